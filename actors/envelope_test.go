@@ -46,6 +46,9 @@ func envelopeCases() map[string]any {
 		"refused": toSession{to: 5, message: Answered{Session: 5, Outcome: board.PlaceOutcome{
 			Verdict: board.VerdictRefused, Code: board.CodeCooldown, At: tile, TrueColour: true, Colour: 200, WaitMs: -1,
 		}}},
+		"refused by a newer node": toSession{to: 5, message: Answered{Session: 5, Outcome: board.PlaceOutcome{
+			Verdict: board.VerdictRefused, Code: 200, At: tile, WaitMs: 9,
+		}}},
 		"status":  toSession{to: 5, message: StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
 		"charges": ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", Forwarded: true, Placements: []store.Pending{pending(64, 8, tile), pending(64, 9, tile)}},
 		"placed": PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []ConfirmedTicket{
