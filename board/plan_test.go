@@ -201,3 +201,36 @@ func TestPlanTimes(t *testing.T) {
 		}
 	}
 }
+
+// TestPatchHasEverySetting fails when a field of SettingsPatch is left out of Apply or Empty: the setting would be accepted and ignored.
+func TestPatchHasEverySetting(t *testing.T) {
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[SettingsPatch]()) {
+		if !field.IsExported() {
+			continue
+		}
+		var patch SettingsPatch
+		value := reflect.ValueOf(&patch).Elem().FieldByIndex(field.Index)
+		if field.Type.Kind() == reflect.Slice {
+			value.Set(reflect.MakeSlice(field.Type, 1, 1))
+		} else {
+			value.Set(reflect.New(field.Type.Elem()))
+			switch v := value.Elem(); v.Kind() {
+			case reflect.Bool:
+				v.SetBool(true)
+			case reflect.String:
+				v.SetString("x")
+			case reflect.Slice:
+				v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+			default:
+				v.SetInt(1)
+			}
+		}
+		if patch.Empty() {
+			t.Errorf("Empty ignores %s", field.Name)
+		}
+		changed := patch.Apply(Settings{})
+		if reflect.ValueOf(changed).FieldByName(field.Name).IsZero() {
+			t.Errorf("Apply ignores %s", field.Name)
+		}
+	}
+}
