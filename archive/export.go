@@ -62,7 +62,7 @@ func (c *ExportConfig) Validate() error {
 		errs = append(errs, fmt.Errorf("the rectangle does not lie within 0..%d", board.SideMax-1))
 	}
 	if c.Span.ToMs != 0 && c.Span.ToMs <= c.Span.FromMs {
-		errs = append(errs, errors.New("the span ends before it begins"))
+		errs = append(errs, errors.New("the end is before the start"))
 	}
 	if n := len(c.PseudonymKey); n > 0 && n < PseudonymKeyBytesMin {
 		errs = append(errs, fmt.Errorf("a pseudonym key of %d bytes is shorter than %d", n, PseudonymKeyBytesMin))
@@ -73,8 +73,8 @@ func (c *ExportConfig) Validate() error {
 // ExportReport tells what an export wrote.
 type ExportReport struct {
 	Placements int64
-	// Raised is how many times were raised to that of the tile's placement before, so that the rows of a tile keep their order
-	// when somebody sorts them by time. Two shards' clocks differ by milliseconds, and a placement may have waited for its node.
+	// Raised is how many timestamps were moved up to that of the tile's previous placement, so that the rows of a tile keep their order when
+	// somebody sorts them by time. Two shards' clocks differ by milliseconds, and a placement may have waited for its node.
 	Raised int64
 }
 

@@ -52,7 +52,7 @@ func (f *Film) Validate() error {
 	case !f.Rect.Valid():
 		return errors.New("the rectangle has no tiles")
 	case f.StepMs < 1 || f.ToMs < f.FromMs:
-		return errors.New("the span ends before it begins, or the step is none")
+		return errors.New("the end is before the start, or the step is shorter than a millisecond")
 	case f.frames() > FramesMax:
 		return fmt.Errorf("%d frames are more than %d", f.frames(), FramesMax)
 	}
@@ -64,8 +64,8 @@ func (f *Film) frames() int64 { return (f.ToMs-f.FromMs)/f.StepMs + 1 }
 // Changed is the part of a picture that differs from the one before, in the picture's own coordinates.
 type Changed = image.Rectangle
 
-// Frames calls show with the picture at each time, and what has changed since the one before; of the
-// first it is all. The picture is the same one, changed, each time. Dots come about in the order of time.
+// Frames calls show with the picture at each time and the rectangle that has changed since the previous one; for the first it is all. The
+// picture is the same one, changed, each time. The dots must be nearly in the order of time.
 func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *Picture, changed Changed) error) error {
 	if err := f.Validate(); err != nil {
 		return fmt.Errorf("archive: film: %w", err)

@@ -105,8 +105,8 @@ func TestRoundedNumbersAreRefused(t *testing.T) {
 // A history whose columns nobody can tell is refused, and the message names what is missing.
 func TestUnknownColumns(t *testing.T) {
 	for content, want := range map[string]string{
-		"ts,x,y,color\n1,2,3,4\n":                                 `line 1: ` + ErrHeader.Error() + `: "ts,x,y,color" has none for the user`,
-		"Our evening\nts;who;coordinate;hue\n1;a;2,3;4\n":         "line 2: " + ErrHeader.Error() + `: "ts;who;coordinate;hue" has none for the user and the colour`,
+		"ts,x,y,color\n1,2,3,4\n":                                 `line 1: ` + ErrHeader.Error() + `: "ts,x,y,color" has no column for the user`,
+		"Our evening\nts;who;coordinate;hue\n1;a;2,3;4\n":         "line 2: " + ErrHeader.Error() + `: "ts;who;coordinate;hue" has no column for the user and the colour`,
 		"zeit,wer,spalte,zeile,farbe\n1491077462000,AAA,9,2,11\n": `line 1: ` + ErrHeader.Error() + `: "zeit,wer,spalte,zeile,farbe"; write a line like "ts,`,
 	} {
 		if _, _, err := rows(t, write(t, "history.csv", content)); !errors.Is(err, ErrHeader) || !strings.Contains(err.Error(), want) {

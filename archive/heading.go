@@ -15,7 +15,7 @@ const headingLinesMax = 20
 // columnsMax is the most columns that a file may have.
 const columnsMax = 24
 
-// columns tells where the rows of a file have what.
+// columns says in which column of a row each value is.
 type columns struct {
 	shape                        Shape
 	count                        int
@@ -80,7 +80,7 @@ func headingOf(head string) (heading, error) {
 				return heading{c, separator, 0}, nil
 			}
 			if len(missing) < 3 {
-				return heading{}, fmt.Errorf("line %d: %w: %.80q has none for the %s; name it as in %q", seen, ErrHeader, line, strings.Join(missing, " and the "), Header2017)
+				return heading{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", seen, ErrHeader, line, strings.Join(missing, " and the "), Header2017)
 			}
 		}
 		if seen == headingLinesMax {
@@ -90,7 +90,7 @@ func headingOf(head string) (heading, error) {
 	return heading{}, fault
 }
 
-// namedColumns returns the columns that the names in a line mean, and what has none. Other columns do not matter.
+// namedColumns finds the columns by their names in a header line. missing lists the values that have no column.
 func namedColumns(names []string) (c columns, missing []string) {
 	if all := strings.Join(names, ","); all == pandasNames || all == ","+pandasNames {
 		names = strings.Split(strings.Replace(all, pandasNames, Header2017, 1), ",")

@@ -28,7 +28,7 @@ type ImportConfig struct {
 	BadRow func(*RowError)
 }
 
-// Bad rows that an import takes for granted.
+// Bad rows that an import tolerates by default.
 const (
 	badRowsFree    = 1000 // of any input
 	badRowsPortion = 100  // one in so many
@@ -85,7 +85,7 @@ type ImportReport struct {
 var (
 	// ErrBoardExists says that the store holds a board that is not waiting for this import.
 	ErrBoardExists = errors.New("the store holds a board already")
-	// ErrOtherImport says that another import was begun and not ended.
+	// ErrOtherImport says that another import was interrupted and has to be finished first.
 	ErrOtherImport = errors.New("an import of other files, or onto another board, was interrupted")
 	// ErrBadRows says that too many rows cannot be used.
 	ErrBadRows = errors.New("too many rows cannot be used")
@@ -218,7 +218,7 @@ func (im *importer) read(ctx context.Context) error {
 		if im.firstBad != nil {
 			return fmt.Errorf("%w, of %d; the first: %w", ErrNoRows, im.report.BadRows, im.firstBad)
 		}
-		return fmt.Errorf("%w: there is none", ErrNoRows)
+		return fmt.Errorf("%w: the files have only header lines", ErrNoRows)
 	}
 	return im.tooManyBad(im.report.Rows)
 }
@@ -268,7 +268,7 @@ func (im *importer) badRow(bad *RowError) error {
 	return nil
 }
 
-// tooManyBad judges the bad rows so far beside a number of good ones.
+// tooManyBad returns an error if there are too many bad rows for the number of good ones.
 func (im *importer) tooManyBad(rows int64) error {
 	most := im.config.BadRowsMax
 	if most < 0 {

@@ -22,9 +22,9 @@ type Span struct {
 	FromMs int64      // at this time or later
 	ToMs   int64      // before this time; 0: without end
 	Rect   board.Rect // the zero Rect: everywhere
-	// LateMs is how much later than its time a placement may have come into its journal; with it, reading begins and ends near
-	// the span instead of reading whole journals. 0 reads everything and is exact: a placement that was open while its node was
-	// down for hours came hours late. An hour is wrong for those alone.
+	// LateMs is how long after its time a placement may have reached its journal. If it is set, reading begins and ends near the span instead of
+	// reading whole journals, and misses placements that came later. 0 reads everything: a placement that was open while its node was down for
+	// hours came hours late. An hour is wrong for those alone.
 	LateMs int64
 }
 

@@ -30,8 +30,8 @@ const importOwner = "import"
 // loader makes commits of sorted placements. The merge runs in one goroutine, which knows every block and every user's newest
 // placement; committers write what it has sealed, each block's commits in their order.
 //
-// Everything that it writes follows from the input alone, attempt ids aside: after an interruption it makes the same commits
-// again, passes over those that a block's journal has, and checks the last of them byte by byte.
+// Everything that it writes follows from the input alone, attempt ids aside: after an interruption it makes the same commits again, skips
+// those that a block's journal already has, and compares the last of them byte by byte.
 type loader struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -48,7 +48,7 @@ type loading struct {
 	state   *store.BlockState
 	written uint64 // version of the journal when the import began
 	pending []board.Placement
-	maybe   [64]uint64 // bits of the users in pending, by their numbers: a bit that is not set saves a look
+	maybe   [64]uint64 // Bloom filter of the users in pending
 }
 
 // holds reports whether the commit that the block is at has a placement of the user.
@@ -283,7 +283,7 @@ func commit(ctx context.Context, st store.Store, c *store.Commit) error {
 		case err == nil && (result.Applied || result.Head.Attempt == c.Head.Attempt):
 			return nil
 		case err == nil:
-			return errors.New("somebody else writes to the board")
+			return errors.New("another process is writing to this board")
 		case !errors.Is(err, store.ErrUnknown) || try == commitTries || ctx.Err() != nil:
 			return err
 		}

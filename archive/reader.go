@@ -25,7 +25,7 @@ const (
 
 // Errors of history files; they end the reading.
 var (
-	ErrHeader = errors.New("the columns are not named as placed knows them")
+	ErrHeader = errors.New("unknown column names")
 	ErrEmpty  = errors.New("the file is empty")
 )
 
@@ -44,8 +44,8 @@ type Reader struct {
 	fields   [columnsMax + 1]string
 }
 
-// OpenReader opens a file and tells its shape by the names of its columns, or by its first row. number is the file's in the
-// positions of its rows. A nil layout means that of the shape.
+// OpenReader opens a file and detects its format from its column names, or from its first row. number identifies the file in the positions of
+// its rows. A nil layout means that of the shape.
 func OpenReader(path string, number int, layout *Layout) (*Reader, error) {
 	file, err := os.Open(path)
 	if err != nil {

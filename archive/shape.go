@@ -27,12 +27,12 @@ const (
 // Header2017 is the first line of a file of Shape2017, as export writes it.
 const Header2017 = "ts,user,x_coordinate,y_coordinate,color"
 
-// Layout says how a history lies on a board.
+// Layout maps the coordinates and colours of a history to a board.
 type Layout struct {
 	Origin  board.Point // the coordinate in the files that becomes tile (0,0)
 	Width   int         // of the board in tiles
 	Height  int
-	Palette []board.PaletteEntry // colours named by index, or by their value, where several have it the first
+	Palette []board.PaletteEntry // colours are looked up by index or by RGB value; the first match wins
 }
 
 // Layout returns what fits the public files of the shape: 1000x1000 tiles in 16 colours; 2000x2000 in 32; 3000x2000 around

@@ -120,7 +120,7 @@ func (r *record) encode(b *[recordBytes]byte) []byte {
 	return b[:]
 }
 
-// finish ends the adding, gives the memory free and returns the records in order.
+// finish frees the memory and returns the records in order.
 func (s *sorter) finish() (*merge, error) {
 	if err := s.spill(); err != nil {
 		return nil, err

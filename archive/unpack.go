@@ -31,7 +31,7 @@ const (
 // Errors of compressed files; they end the reading.
 var (
 	ErrCut  = errors.New("the compressed data ends too early: the file is cut short")
-	ErrBomb = errors.New("the file unpacks to more than a history does")
+	ErrBomb = errors.New("the file unpacks to far more than its size allows")
 
 	errDamaged = errors.New("the compressed data is damaged: download or copy the file again")
 )

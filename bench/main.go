@@ -1,6 +1,5 @@
-// Command bench measures placed from outside and the baselines that it is held against, and says PASS or FAIL.
-// README.md in this folder lists every command with the figure it prints; the commands are in internal/bench/command, the
-// baselines in bench/baseline.
+// Command bench measures a running placed and the baselines that it is compared with, and prints PASS or FAIL. README.md in this folder lists
+// every command with the figure it prints; the commands are in internal/bench/command, the baselines in bench/baseline.
 package main
 
 import (

@@ -75,7 +75,7 @@ type BanRequest struct {
 	UntilMs int64        `json:"until_ms"`         // Unix milliseconds; board.BannedForever has no end
 	Why     string       `json:"why"`              // the moderators' own note
 	Reason  string       `json:"reason,omitempty"` // what the banned user reads
-	Unseen  bool         `json:"unseen,omitempty"` // also a user that the board has never seen; others are refused
+	Unseen  bool         `json:"unseen,omitempty"` // allow a user that the board has never seen; without it, that is refused
 }
 
 // BanUser keeps a user from placing. Placements that are pending already still land. The short name of an anonymous user, "anon xk67", is
@@ -89,7 +89,7 @@ func (a *Admin) BanUser(ctx context.Context, r BanRequest) (board.UserID, error)
 	return out.User, err
 }
 
-// Ban does the same with a user that the board has seen, and gives no reason.
+// Ban bans a user that the board has seen, without a reason for the user to read.
 func (a *Admin) Ban(ctx context.Context, user board.UserID, untilMs int64, why string) (board.UserID, error) {
 	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why})
 }
@@ -151,7 +151,7 @@ func (a *Admin) Cluster(ctx context.Context) (board.ClusterReport, error) {
 	return out, err
 }
 
-// DrainNode asks the node to give up what it owns, to part from its sessions and to end; it returns at once.
+// DrainNode asks the node to hand over what it owns, close its sessions and exit. It returns at once.
 func (a *Admin) DrainNode(ctx context.Context) error {
 	return a.json(ctx, http.MethodPost, "/admin/v1/cluster/drain", struct{}{}, &struct{}{})
 }

@@ -101,8 +101,8 @@ func (a *API) Login(ctx context.Context, name string) (SignedIn, error) {
 	return a.signIn(ctx, "/api/login/"+pathName(name), nil)
 }
 
-// Anonymous gets an identity with a name that nobody chose; the token is kept and sent with later requests. It is all there
-// is of the user: whoever loses it is somebody else.
+// Anonymous gets an identity with a random name. The token is kept and sent with later requests. There is no other proof is of the user:
+// whoever loses it is somebody else.
 func (a *API) Anonymous(ctx context.Context) (SignedIn, error) {
 	return a.signIn(ctx, "/api/v1/anonymous", nil)
 }

@@ -1,6 +1,6 @@
-// Package client speaks to a placed node from Go: sessions over the binary websocket protocol with a mirror of the board
-// that stays right across lost connections, placements with turns that survive retries, the public HTTP API and the
-// operators' API. Bots, ctl, bench and the system tests are built on it.
+// Package client speaks to a placed node from Go: sessions over the binary websocket protocol with a mirror of the board that stays correct
+// when connections are lost, placements that take effect once despite retries, the public HTTP API and the operators' API. Bots, ctl, bench
+// and the system tests are built on it.
 //
 //	s, err := client.Dial(ctx, "http://localhost:8080", client.Options{Name: "ada", Whole: true, Mirror: true})
 //	...

@@ -14,10 +14,10 @@ var ErrEpoch = errors.New("client: board of another epoch")
 // Mirror is a copy of a board, or of a rectangle of its chunks, kept from what a node sends. It does no I/O and is not safe
 // for concurrent use: a Session guards its own.
 //
-// Of every chunk it knows two numbers: held, the sequence up to which its tiles are applied, and sent, the sequence up to
-// which the node has told the session. Frames do not say where a run begins: it begins at sent. A board body may be older or
-// newer than the frames: held < sent is a chunk behind, which Behind names for a repair; held > sent is a chunk ahead, which
-// skips what it has. The mirror equals the node's board at Tick exactly when all chunks have held == sent (Settled).
+// For each chunk it keeps two sequence numbers: held, up to which its tiles are applied, and sent, up to which the node has told the session.
+// Frames do not say where a run begins: it begins at sent. A board body may be older or newer than the frames: held < sent is a chunk behind,
+// which Behind names for a repair; held > sent is a chunk ahead, which skips what it has. The mirror equals the node's board at Tick exactly
+// when all chunks have held == sent (Settled).
 type Mirror struct {
 	epoch      uint64
 	settings   board.Settings
@@ -114,8 +114,7 @@ func (m *Mirror) Hashes() board.Hashes { return m.hashes }
 // Settled reports whether the mirror equals the node's board at Tick.
 func (m *Mirror) Settled() bool { return m.unsettled == 0 }
 
-// Counts returns how many chunks are mirrored, how many of them are not settled, and how many of these are behind and not
-// asked for yet.
+// Counts returns how many chunks are mirrored, how many are not settled, and how many are behind and not asked for yet.
 func (m *Mirror) Counts() (chunks, unsettled, behind int) {
 	return len(m.chunks), m.unsettled, m.wanting
 }
@@ -316,8 +315,7 @@ func (m *Mirror) Retry() {
 	}
 }
 
-// Unknown returns rectangles of at most most chunks that cover the chunks whose frames stand nobody knows where: GetHashes
-// for them tells.
+// Unknown returns rectangles of at most limit chunks that cover all chunks whose position in the frames is unknown. GetHashes for them tells.
 func (m *Mirror) Unknown(most int) []wire.ChunkRect {
 	if m.unknown == 0 {
 		return nil

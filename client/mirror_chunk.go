@@ -127,8 +127,8 @@ func (m *Mirror) extend(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.
 	m.hold(id, c, end)
 }
 
-// set applies an image: the chunk stands there, and the next frames go on from there. An answer to a repair that follows is
-// not needed any more. Repairs may cross, so one of them never moves a chunk back.
+// set applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives later is not needed any
+// more. Repairs may cross, so one of them never moves a chunk back.
 func (m *Mirror) set(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair bool) {
 	if !repair || !c.known || s.Sequence > c.sent {
 		c.known, c.sent = true, s.Sequence
@@ -176,8 +176,8 @@ func (m *Mirror) begin() {
 	}
 }
 
-// news cuts a section down to the placements that are not held yet, and reports whether there are any. A patch or an image cannot be cut:
-// Advance then says for how many new ones it stands.
+// trimToNew removes from a section the placements that the mirror already has, and reports whether any are left. A patch or an image cannot
+// be cut: Advance then says for how many new ones it stands.
 func (m *Mirror) news(tick uint64, repair bool, s *wire.Section) bool {
 	c := m.at(s.Chunk)
 	if c == nil || !repair && tick <= c.tick {

@@ -62,10 +62,10 @@ type Hooks struct {
 	OnHello func(*wire.Hello)
 	// OnFrame hears of every frame.
 	OnFrame func(FrameInfo)
-	// OnSection hears what was placed; the section is valid during the call only. Without Mirror it hears of every placement once, those
-	// during a reconnect included. A run has them one by one. A patch or an image shows the result of as many as Advance says: tiles that
-	// were placed several times at once, or chunks of which the node no longer knows each placement. With Mirror it sees every section at
-	// arrival, before the mirror, also one that a reconnect brings again.
+	// OnSection is called with what was placed. The section is valid only during the call. Without Mirror it gets every placement once, those
+	// during a reconnect included. A run has them one by one. A patch or an image shows the result of as many as Advance says: tiles that were
+	// placed several times at once, or chunks of which the node no longer knows each placement. With Mirror it sees every section at arrival,
+	// before the mirror, also one that a reconnect brings again.
 	OnSection func(f FrameInfo, s *wire.Section)
 	// OnPlaced hears of every answer to a Place of this session, and of placements by the same user's other sessions.
 	OnPlaced func(board.PlaceOutcome)
@@ -179,7 +179,7 @@ const (
 	handshakeTimeout = 20 * time.Second
 	// writeTimeout bounds one write; a socket that takes no bytes for so long is given up.
 	writeTimeout = 10 * time.Second
-	// watchdogDefault is how long silence is borne when the node states no heartbeat.
+	// watchdogDefault is how long a connection may be silent if the node sends no heartbeats.
 	watchdogDefault = 75 * time.Second
 	// watchdogMin keeps very short heartbeats from cutting connections.
 	watchdogMin = time.Second

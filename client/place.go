@@ -138,10 +138,9 @@ func (s *Session) spectating() bool { return s.conn != nil && s.hello.User == ""
 // doubles nor loses the placement. It does not wait for the cooldown: a user who is not ready is refused. Calls on one
 // session queue up.
 //
-// When the context ends first the outcome is the last one heard: charged (it will be on the board) or unknown, and the error
-// wraps the context's. A refusal of a placement that was sent only once changed nothing; after a retry, a passing refusal
-// (busy, store ...) is no verdict over the first copy, and Place goes on asking. Other errors: ErrNotSignedIn, ErrClosed,
-// ErrEpochChanged.
+// When the context ends first the outcome is the last one heard: charged (it will be on the board) or unknown, and the error wraps the
+// context's. A refused placement that was sent only once had no effect. After a retry, a temporary refusal (busy, store ...) is no verdict
+// over the first copy, and Place goes on asking. Other errors: ErrNotSignedIn, ErrClosed, ErrEpochChanged.
 func (s *Session) Place(ctx context.Context, at board.Point, colour board.Colour) (board.PlaceOutcome, error) {
 	p := &pendingPlace{
 		nonce: rand.Uint64(), outcomes: make(chan board.PlaceOutcome, 4), reconnects: make(chan bool, 1), notices: make(chan time.Duration, 1),
@@ -178,7 +177,7 @@ func (s *Session) Place(ctx context.Context, at board.Point, colour board.Colour
 	return s.settle(ctx, p, last)
 }
 
-// settle sends a placement until its answer is final. last says what is placed, and is what nobody has heard of yet.
+// settle sends a placement until its answer is final. last is the outcome to return if no answer comes.
 func (s *Session) settle(ctx context.Context, p *pendingPlace, last board.PlaceOutcome) (board.PlaceOutcome, error) {
 	at, colour := last.At, last.Colour // an answer need not repeat them
 	resend := time.NewTimer(0)

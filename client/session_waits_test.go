@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Whoever waits for a session hears of it when there is nothing to wait for.
+// Calls that wait for a session return an error as soon as the wait is pointless.
 
 // TestSessionThatHasEnded: whatever waits for a session learns why it ended, also when the user's cooldown is long over.
 func TestSessionThatHasEnded(t *testing.T) {

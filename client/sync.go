@@ -182,7 +182,7 @@ func (y *syncer) applyFrame(b []byte) error {
 	err := y.mirror.Apply(b)
 	if err != nil {
 		y.positioned = false
-		y.fault = "a frame that is none: " + err.Error()
+		y.fault = "malformed frame: " + err.Error()
 	}
 	return err
 }

@@ -45,7 +45,7 @@ type Cluster struct {
 
 	linksMu sync.Mutex // guards links
 	links   *links
-	routes  atomic.Pointer[map[string]string] // whom to give what is for each member
+	routes  atomic.Pointer[map[string]string] // next hop for each member, by address
 
 	mu           sync.Mutex          // guards the fields below
 	others       map[string]Member   // alive, by name, as memberlist told: its own records change under its lock
@@ -179,7 +179,7 @@ func (c *Cluster) tellState(ctx context.Context) {
 		timeout = min(timeout, max(time.Millisecond, time.Until(deadline)))
 	}
 	if err := c.list.UpdateNode(timeout); err != nil {
-		c.config.Logger.Warn("not everybody may have heard of this node's state yet", "state", c.ownState().String(), "error", err)
+		c.config.Logger.Warn("announcing this node's state timed out", "state", c.ownState().String(), "error", err)
 	}
 }
 
@@ -210,7 +210,7 @@ func (c *Cluster) SetKeys(keys [][]byte) error {
 func (c *Cluster) Leave() {
 	c.SetState(context.Background(), Draining) // it may still be joining
 	if err := c.list.Leave(leaveTimeout); err != nil {
-		c.config.Logger.Warn("the others may take this node for dead instead of gone", "error", err)
+		c.config.Logger.Warn("announcing the leave failed: other nodes may treat this one as failed", "error", err)
 	}
 	c.close()
 }
@@ -223,7 +223,7 @@ func (c *Cluster) close() {
 	c.packetWriter.close()
 	if c.list != nil {
 		if err := c.list.Shutdown(); err != nil {
-			c.config.Logger.Warn("gossip did not stop in peace", "error", err)
+			c.config.Logger.Warn("stopping gossip failed", "error", err)
 		}
 	}
 	c.running.Wait()
@@ -251,7 +251,7 @@ func (c *Cluster) watch() {
 	}
 }
 
-// look makes a new view if anything has changed, and passes it to Config.Changed.
+// updateView builds a new view if anything has changed, and passes it to Config.Changed.
 func (c *Cluster) look() {
 	c.looking.Lock()
 	defer c.looking.Unlock()
@@ -308,7 +308,7 @@ func (c *Cluster) detectPauses() {
 			continue
 		}
 		c.metrics.pauses.Inc()
-		c.config.Logger.Warn("this process stood still", "for", gap.Round(time.Millisecond))
+		c.config.Logger.Warn("this process was paused", "for", gap.Round(time.Millisecond))
 		if c.config.Paused != nil {
 			c.config.Paused(gap)
 		}

@@ -71,7 +71,8 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	exchange(t, third, second)
 }
 
-// TestWhoIsMissed: nobody misses a member that has left, also where its address is one to join; one that died is tried for a day.
+// TestDeadMembersAreRetried: nodes stop trying to reach a member that has left, even if Config.Join names it. They retry a dead one for a
+// day.
 func TestWhoIsMissed(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()

@@ -26,7 +26,7 @@ func (c *Cluster) sendHeartbeat() {
 			}
 		}
 		if c.cut.Swap(cut) != cut {
-			c.config.Logger.Warn("messages between nodes", "reach_enough_of_the_others", !cut, "faulty_links", len(faults))
+			c.config.Logger.Warn("connectivity to the other nodes changed", "sufficient", !cut, "faulty_links", len(faults))
 			c.tellState(c.ctx)
 		}
 	}

@@ -53,9 +53,9 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	c.metrics.unreachable.Set(float64(len(errs)))
 	switch {
 	case len(errs) == 0:
-		c.unreachable.saidAt.Store(0) // those who go next are told of at once
+		c.unreachable.saidAt.Store(0) // log the next failure at once
 	case c.unreachable.due():
-		c.config.Logger.Warn("nobody to join at some addresses; this node goes on with the members that it has, and goes on trying",
+		c.config.Logger.Warn("some nodes to join did not answer; will keep trying",
 			"members", len(c.View().Members), "error", errors.Join(errs...))
 	}
 	return errors.Join(errs...)
@@ -190,7 +190,7 @@ func (c *Cluster) dead(n *memberlist.Node) {
 	delete(c.others, n.Name)
 }
 
-// isOther reports whether a join failed because a node of another board or protocol is there.
+// isIncompatible reports whether a join failed because a node of another board or protocol answered.
 func isOther(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol)
 }

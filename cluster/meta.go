@@ -58,7 +58,7 @@ func decodeMeta(b []byte) (meta, error) {
 		return m, fmt.Errorf("metadata that is not of placed: %w", err)
 	}
 	if m.Board == "" || len(m.Board) > boardBytesMax || m.Protocol == 0 || m.Incarnation == 0 || m.State > Cut {
-		return m, errors.New("metadata that is not of placed")
+		return m, errors.New("not the metadata of a placed node")
 	}
 	return m, nil
 }

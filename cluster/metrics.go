@@ -15,7 +15,7 @@ const (
 
 var dropReasons = []string{dropFull, dropUnknown, dropUnreachable, dropMalformed, dropBoard, dropProtocol, dropIncarnation}
 
-// refusals are what nodes outside the cluster are refused at.
+// refusals are the points at which a node from outside the cluster can be refused.
 var refusals = []string{"handshake", "message", "gossip"}
 
 // metrics are the cluster's counters. Every label value is made at start, so that a zero shows.
@@ -55,7 +55,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		sentBytes:    counter("placed_cluster_sent_bytes_total", "Bytes of these packets."),
 		received:     counter("placed_cluster_received_messages_total", "Messages received from other nodes."),
 		views:        counter("placed_cluster_view_changes_total", "Changes of the view of the members."),
-		pauses:       counter("placed_cluster_pauses_total", "Times that the process stood still."),
+		pauses:       counter("placed_cluster_pauses_total", "Pauses of this process that were detected."),
 		gone:         counter("placed_cluster_gone_total", "Members whose process was found gone by a refused connection, before gossip."),
 		suspicions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, was suspected itself and spoke up, took a suspect for dead.",

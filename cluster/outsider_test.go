@@ -48,7 +48,7 @@ func batch(target *actor.PID, typeName string, data []byte, change func(*remote.
 	}}}
 }
 
-// sendRaw sends bytes to a node's packetWriter without encryption.
+// sendRaw sends bytes to a node's receiver without encryption.
 func sendRaw(t testing.TB, address string, b []byte) {
 	t.Helper()
 	data, err := proto.Marshal(wrapperspb.Bytes(b))
@@ -341,7 +341,7 @@ func TestNobodyToJoin(t *testing.T) {
 			t.Errorf("the log does not name %q", what)
 		}
 	}
-	if n := log.count("nobody to join"); n != 1 {
+	if n := log.count("some nodes to join did not answer"); n != 1 {
 		t.Errorf("said %d times at once", n)
 	}
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })

@@ -6,8 +6,8 @@ import (
 	"fmt"
 )
 
-// A packet carries messages from one node to another. Its head says who speaks to whom: a packet that waited while a process
-// at that address ended reaches the next one there, which must not take it.
+// A packet carries messages from one node to another. Its header names the sending and the
+// receiving process. If the receiver restarts, a packet that was queued for the old process reaches the new one, which must drop it.
 //
 //	magic 'P' 'C', version 2
 //	kind      one byte
@@ -148,7 +148,7 @@ func (p *packet) each(visit func([]byte)) error {
 	return nil
 }
 
-// cutBytes reads a length and that many bytes, but at most most.
+// cutBytes reads a length-prefixed string of at most limit bytes.
 func cutBytes(b []byte, most int) (cut, rest []byte, ok bool) {
 	n, size := binary.Uvarint(b)
 	if size <= 0 || n > uint64(most) || n > uint64(len(b)-size) {

@@ -24,7 +24,7 @@ import (
 // receiverName is the only actor that other nodes may address, and packetType the only type that they may send. protoactor does not
 // authenticate senders, and a message of an unknown type would end the process.
 const (
-	receiverName = "gate"
+	receiverName = "gate" // an older name, kept because nodes of different versions send to it
 	packetType   = "google.protobuf.BytesValue"
 )
 
@@ -70,7 +70,7 @@ func (c *Cluster) startRemote() (err error) {
 	config := remote.Configure(hostOf(host), port,
 		remote.WithAdvertisedHost(address), remote.WithEndpointWriterQueueSize(writerQueue), remote.WithEndpointWriterBatchSize(writerBatch),
 		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(c.dialOptions()...))
-	config.MaxRetryCount = 1 // more leak a connection each
+	config.MaxRetryCount = 1 // every further retry leaks a connection
 	c.remote = remote.NewRemote(c.system, config)
 	c.remote.Start()
 	return nil
@@ -131,7 +131,7 @@ func (c *Cluster) checkStream(srv any, stream grpc.ServerStream, _ *grpc.StreamS
 	return next(srv, &checkedStream{ServerStream: stream, cluster: c})
 }
 
-// checkCall refuses protoactor's other calls, which it has not written yet.
+// checkCall refuses all unary calls. protoactor does not implement them yet.
 func (c *Cluster) checkCall(ctx context.Context, _ any, call *grpc.UnaryServerInfo, _ grpc.UnaryHandler) (any, error) {
 	c.reportOutsider("message", fmt.Errorf("%s: a call of %s", sender(ctx), call.FullMethod))
 	return nil, status.Error(codes.Unimplemented, "not served here")

@@ -1,9 +1,9 @@
-// Package invites keeps the invites of a board whose host has no identity system: one link for each guest, which the first use
-// makes one name's for ever.
+// Package invites keeps one invite link for each guest, for hosts without an identity system. The first use of a link makes one name's for
+// ever.
 //
-// They are events in a journal of the store, one conditional commit each (ADR 0014): a node makes version n only if it has
-// read all before, so no two guests get one name and no link two, on however many nodes. Book is what the events add up to,
-// Service commits and reads them.
+// They are events in a journal of the store, one conditional commit each (ADR 0014): a node makes version n only if it has read all earlier
+// ones. So a name belongs to one guest and a link to one name, even with several nodes. Book is the state after all events; Service commits
+// and reads them.
 package invites
 
 import (
@@ -80,8 +80,8 @@ func NewBook() *Book {
 	return &Book{byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, names: names.NewIndex()}
 }
 
-// apply adds the next event, and returns the users who are no longer good by it. An event that cannot follow is corrupt, and
-// changes nothing.
+// apply applies the next event, and returns the users whose invites it revokes. An event that does not fit the state is corrupt, and changes
+// nothing.
 func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 	if version != b.version+1 {
 		return nil, fmt.Errorf("invites: event %d after %d: %w", version, b.version, store.ErrCorrupt)
@@ -163,7 +163,7 @@ func taken(name board.UserID, like []board.UserID) error {
 	return fmt.Errorf("%w: %q looks like %q", board.ErrNameTaken, name, like[0])
 }
 
-// use decides what a use of the link does: an event at the first one, none later.
+// use returns the event for a use of the link, or nil if the link was used before.
 func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 	invite := b.byID[id]
 	if err := check(invite, nowMs); err != nil {

@@ -132,7 +132,7 @@ func (s *Service) carryOut(c change) error {
 	}
 }
 
-// commit makes the value the next version, and reports false when another one became that. The bytes are sent again until
+// commit writes the value as the next version. It returns false if another node's event took that version. The bytes are sent again until
 // their outcome is known: an event that was thought lost and came later would be obeyed by all nodes but this one.
 func (s *Service) commit(value []byte) (bool, error) {
 	commit := &store.Commit{

@@ -161,7 +161,7 @@ func (c *nodesOfBoard) running() []*node {
 	return slices.DeleteFunc(slices.Clone(c.list), func(n *node) bool { return !n.running() })
 }
 
-// sees waits until a node sees so many members that serve.
+// waitForMembers waits until a node sees that many serving members.
 func (c *nodesOfBoard) sees(n *node, members int) {
 	c.t.Helper()
 	eventually(c.t, takeOverWithin, fmt.Sprintf("%d members", members), func() bool {
@@ -276,7 +276,7 @@ func TestClusterInAStorm(t *testing.T) {
 	c.sees(second, 3)
 	s.everyone()
 	if second.metrics()["placed_cluster_pauses_total"] == 0 {
-		t.Error("the node did not notice that it stood still")
+		t.Error("the node did not notice that it was paused")
 	}
 
 	for _, size := range []string{"200", "100"} {

@@ -97,7 +97,7 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	}
 }
 
-// loner is a user with one placement, which nothing sends again by itself.
+// singlePlacement is a user whose only placement is sent once, without automatic retries.
 type loner struct {
 	t       *testing.T
 	node    *node
@@ -148,7 +148,7 @@ func (l *loner) answer() (o board.PlaceOutcome, ok bool) {
 // still has the first turn.
 func (l *loner) awaitOutcome(point string, recorded bool) {
 	l.t.Helper()
-	eventually(l.t, moreWithin, "every placement to be placed", func() bool { return l.node.status().OpenCharges == 0 })
+	eventually(l.t, moreWithin, "every accepted placement to be on the board", func() bool { return l.node.status().OpenCharges == 0 })
 	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
 	if err != nil {
 		l.t.Fatal(err)

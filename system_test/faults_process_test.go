@@ -65,7 +65,7 @@ func killedNode(f *trial) {
 	f.judge()
 }
 
-// killed is kill -9 of a node.
+// killAndRestart kills a node with kill -9, waits until the others place, and starts it again.
 func (f *trial) killed(n *node) {
 	f.t.Helper()
 	over := f.fault("kill -9 of node %d", f.number(n))
@@ -160,7 +160,7 @@ func (f *trial) paused(n *node, d time.Duration) {
 	over()
 	f.together()
 	if d > time.Second && n.metrics()["placed_cluster_pauses_total"] == 0 {
-		f.t.Errorf("node %d did not notice that it stood still for %v", f.number(n), d)
+		f.t.Errorf("node %d did not notice that it was paused for %v", f.number(n), d)
 	}
 }
 

@@ -233,7 +233,8 @@ func wrongClocks(f *trial) {
 	f.judge()
 }
 
-// odd waits until a node says that its clock is wrong by about so many seconds, sees that it owns nothing, and that everybody goes on.
+// checkWrongClock waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can
+// place.
 func (f *trial) odd(n *node, ahead float64) {
 	f.t.Helper()
 	eventually(f.t, takeOverWithin, "the node to say that its clock is wrong", func() bool { return strings.Contains(n.reasons(), "owns nothing") })

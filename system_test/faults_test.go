@@ -22,7 +22,7 @@ type scenario struct {
 	run   func(*trial)
 }
 
-// scenarios are all of them, by what is done harm to: processes, the network, the store, everybody's patience.
+// scenarios lists all scenarios: faults of processes, the network and the store, and overload.
 var scenarios = slices.Concat(ownerScenarios, processScenarios, networkScenarios, storeScenarios, overloadScenarios)
 
 var (

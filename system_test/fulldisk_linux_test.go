@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/internal/smalldisk"
 )
 
-// Sizes of the small disk. Below 256 MiB of free space a node placements nobody.
+// Sizes of the small disk. With less than 256 MiB free, a node accepts no new placements.
 const (
 	smallDiskBytes = 512 << 20
 	leaveBytes     = 200 << 20 // what is left of it when it is low

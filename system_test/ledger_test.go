@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// ledger is what the users of a test were told, from all their sessions.
+// ledger records what the users of a test sent and what they were answered, in all their sessions.
 type ledger struct {
 	began    time.Time
 	mu       sync.Mutex // guards the fields below

@@ -65,7 +65,7 @@ type tileWrite struct {
 	call, ret     int64 // ns
 }
 
-// tileSeen is an answer that showed the tile as it was after so many writes, and is the rankth of those.
+// tileSeen is a read that showed the tile after so many writes; rank is its position among the reads that saw the same write.
 type tileSeen struct {
 	colour       board.Colour
 	ofNobody     bool // it names a placement that is not on the board

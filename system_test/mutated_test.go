@@ -16,7 +16,7 @@ import (
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tregistry.MustRegister(collectors.NewGoCollector()", "\tst = mutantStore(st)\n\tregistry.MustRegister(collectors.NewGoCollector()"},
 	{"actors/shard_outbox.go", "\treturn s.unapplied < ShardOpenMax &&", "\treturn IgnoreRoom || s.unapplied < ShardOpenMax &&"},
-	{"actors/feed_actor.go", "\tcase TilesApplied:\n", "\tcase TilesApplied:\n\t\tmutantGap(a.core, m)\n"},
+	{"actors/feed_actor.go", "\tcase PlacementsPublished:\n", "\tcase PlacementsPublished:\n\t\tmutantGap(a.core, m)\n"},
 }
 
 // mutated builds the program that breaks the rule named by PLACED_MUTANT, once. The product's code has no hooks for this: the patched files

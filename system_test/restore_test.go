@@ -75,7 +75,7 @@ func newCrowd(t *testing.T, n *node, users int) *crowd {
 	return c
 }
 
-// place is the life of one of the crowd: it never starts anew, whatever happens to the board.
+// place places tiles over one session for as long as loop lasts, also when the board is replaced.
 func (c *crowd) place(loop context.Context, session *client.Session, random *rand.Rand) {
 	for session.WaitReady(loop) == nil {
 		hello, sentAt := session.Hello(), time.Now()

@@ -22,7 +22,7 @@ const heardWithin = time.Second
 // hearWithin bounds the wait for those that are late.
 const hearWithin = 30 * time.Second
 
-// news is when which session heard of which version of the settings.
+// settingsTimes records when each session received each version of the settings.
 type news struct {
 	mu    sync.Mutex // guards heard
 	heard map[uint64]map[int]time.Time

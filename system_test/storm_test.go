@@ -40,7 +40,7 @@ type load struct {
 	mirrors int
 	area    board.Rect // where users place
 	colours int
-	// attack is the share of placements around which a user's second session sends old, doubled and impossible turns.
+	// attack is the share of placements during which the user's second session also sends repeated, duplicate and invalid turns.
 	attack float64
 	// meet is how many tiles of a block's side, counted from its upper left corner, half of all placements meet on; 0: they
 	// meet in the first 20x20 tiles of the area. Placements that meet are what watch looks at.
@@ -186,7 +186,7 @@ func (s *storm) dial(o client.Options) *client.Session {
 	return session
 }
 
-// place is a user's life.
+// place places tiles until loop ends, and records what it sends and hears.
 func (s *storm) place(loop context.Context, u *user) {
 	var before, last *board.PlaceOutcome
 	attacked := false
@@ -308,7 +308,7 @@ func (s *storm) everyone() {
 	s.all(s.users)
 }
 
-// all waits until each of the users has had another placement accepted.
+// waitForAll waits until each of the users has had another placement accepted.
 func (s *storm) all(users []*user) {
 	s.t.Helper()
 	was := make([]int64, len(users))

@@ -49,7 +49,7 @@ func (f adminTrust) client(host string) (*http.Client, error) {
 				between.AddCert(c)
 			}
 			if _, err := shown.Verify(x509.VerifyOptions{DNSName: host, Roots: authorities, Intermediates: between}); err != nil {
-				return fmt.Errorf("%s shows another certificate than --admin-ca %s has: %w", host, f.AdminCA, err)
+				return fmt.Errorf("the certificate of %s is not the one in --admin-ca %s, nor signed by it: %w", host, f.AdminCA, err)
 			}
 			return nil
 		},

@@ -50,7 +50,7 @@ func TestCtlOverTLS(t *testing.T) {
 	failsWith(t, plain.ctl("status"), "write http://")
 }
 
-// TestOpenOperatorsAreTold: a node whose operators' listener others reach without TLS says so once at the start.
+// TestWarnsOfAdminWithoutTLS: a node whose admin listener is reachable from other machines without TLS warns once at the start.
 func TestOpenOperatorsAreTold(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
 	if n := strings.Count(s.stderr.String(), "without TLS"); n != 1 {

@@ -46,11 +46,11 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 	if auth != transport.AuthOpen {
 		return
 	}
-	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody who takes a new identity sheds the cooldown. "+
+	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
 		"New identities are limited to %d an hour and network.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
-// warnOfBoard says that flags for a new board change nothing of one that exists. Who says the default says nothing.
+// warnOfBoard warns of flags that only count for a new board. A flag with its default value counts as not given.
 func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 	var differ []string
 	usual := board.DefaultSettings() // the flags' defaults

@@ -19,7 +19,7 @@ import (
 
 type backupCommand struct {
 	File  string `arg:"" optional:"" help:"Archive to write; - for standard output (default: a name with the board's epoch and the time)."`
-	Admin string `help:"URL of the operators' listener of a running node (default: http://localhost:8081, unless the board in --data-dir is at rest)."`
+	Admin string `help:"URL of the operators' listener of a running node (default: http://localhost:8081, unless no node serves the board in --data-dir)."`
 	adminTrust
 	DataDir string `default:"./placed-data" type:"path" help:"Directory with the board, or with the admin token of the node that serves it."`
 	By      string `env:"-" help:"Who asks, for the log (default: your user name)."`
@@ -105,7 +105,7 @@ func saveArchive(path string, write func(io.Writer) error) (string, backup.Manif
 	return path, m, nil
 }
 
-// checked copies an archive into w and checks it on the way.
+// copyChecked copies an archive into w and checks it on the way.
 func checked(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) {
 	from, to := io.Pipe()
 	written := make(chan error, 1)
@@ -134,7 +134,7 @@ type restoreCommand struct {
 	Why     string `env:"-" help:"Kept with the settings' version that the restore makes."`
 }
 
-// Run puts an archive in the place of the board. The old board is kept beside it.
+// Run replaces the board by the one in an archive. The old board is kept beside it.
 func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 	by, err := board.ParseUserID(operator(c.By))
 	if err != nil {

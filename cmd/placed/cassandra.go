@@ -68,7 +68,7 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 	return c, nil
 }
 
-// signIn returns the user's name and password. A password that the environment has for nobody is left alone: it may be
+// credentials returns Cassandra's user name and password. Without --cassandra-user, a password in the environment is ignored: it may be
 // another program's.
 func (f *cassandraFlags) signIn() (user, password string, err error) {
 	if f.CassandraUser == "" {

@@ -18,13 +18,13 @@ import (
 	"github.com/placed-board/placed/internal/secretfile"
 )
 
-// clusterFlags are those of a node among others.
+// clusterFlags are the flags for nodes that form a cluster.
 type clusterFlags struct {
 	GossipListen string   `help:"Address of gossip between nodes, as 10.0.0.1:7946, UDP and TCP; empty for a node alone."`
 	RemoteListen string   `default:"localhost:7947" help:"Address of messages between nodes."`
 	Advertise    string   `help:"Host under which the other nodes reach both (default: the host of the listeners)."`
 	Join         []string `placeholder:"HOST:PORT,..." help:"Gossip addresses of other nodes; a DNS name stands for all its addresses. Nodes start in any order."`
-	GossipKeys   string   `type:"path" help:"File with gossip keys, one a line, base64 or hexadecimal; the first sends, all read. SIGHUP reads it again."`
+	GossipKeys   string   `type:"path" help:"File with gossip keys, one per line, base64 or hexadecimal; the first encrypts, all decrypt. SIGHUP reads it again."`
 	ClusterCert  string   `type:"path" help:"Certificate of this node for messages between nodes, PEM; read at every handshake."`
 	ClusterKey   string   `type:"path" help:"Key of that certificate."`
 	ClusterCA    string   `name:"cluster-ca" type:"path" help:"Authority that signs the nodes' certificates."`
@@ -104,7 +104,7 @@ func (c *clusterFlags) joinCluster(ctx context.Context, a *actors.Config) (*node
 	return n, nil
 }
 
-// serveWith lets the actors have what the cluster brings, and lets this node have its share.
+// attach passes messages and view changes of the cluster to the actors, and lets this node own partitions.
 func (n *node) serveWith(s *actors.System) {
 	if n == nil {
 		return
@@ -115,7 +115,7 @@ func (n *node) serveWith(s *actors.System) {
 	n.heedHangups()
 }
 
-// heedHangups reads the gossip keys at every SIGHUP until the node leaves.
+// reloadOnHangup reloads the gossip keys at every SIGHUP until the node leaves.
 func (n *node) heedHangups() {
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
@@ -146,7 +146,7 @@ func (n *node) readKeys() {
 		err = n.SetKeys(keys)
 	}
 	if err != nil {
-		n.log.Error("the gossip keys stay as they were", "error", err)
+		n.log.Error("cannot reload the gossip keys; the old ones stay in use", "error", err)
 		return
 	}
 	n.log.Info("gossip keys read again", "keys", len(keys))

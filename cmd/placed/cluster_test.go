@@ -85,7 +85,7 @@ func TestGossipKeysAtHangup(t *testing.T) {
 		together(2, a, b)
 	}
 	write("keys", "no key")
-	hangup("the gossip keys stay as they were", 1)
+	hangup("cannot reload the gossip keys", 1)
 
 	stranger := join(write("old", old), a)
 	c := join(write("next", next), a)

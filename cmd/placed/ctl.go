@@ -105,7 +105,7 @@ func call[T any](ctx context.Context, root *commands, s *streams, ask func(conte
 	return c.print(s, answer, func(w *tabwriter.Writer) { text(w, answer) })
 }
 
-// explain marks impossible values as the caller's error.
+// asUsageError marks an error about impossible values as a usage error.
 func explain(err error) error {
 	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Status == http.StatusUnprocessableEntity {
 		return usageError{err}

@@ -14,7 +14,7 @@ import (
 
 type clusterCommand struct {
 	Status clusterStatus `cmd:"" help:"Show the nodes of the board as the asked one sees them."`
-	Drain  clusterDrain  `cmd:"" help:"Let the asked node give up what it owns, part from its sessions and end."`
+	Drain  clusterDrain  `cmd:"" help:"Drain this node: hand over its partitions, move its sessions to other nodes, and stop it."`
 }
 
 type clusterStatus struct{}
@@ -43,7 +43,7 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 func nodeState(m *board.NodeReport) string {
 	switch {
 	case !m.Serving:
-		return "gives up or joins"
+		return "draining or joining"
 	case m.Heard && !m.Ready:
 		return "serves, not ready"
 	}

@@ -15,8 +15,8 @@ func (c *settingsSet) pause(now time.Time) bool {
 	return c.FrozenFrom.set() && c.FrozenUntil.set() && c.FrozenFrom.ms(now) < c.FrozenUntil.ms(now)
 }
 
-// replaced returns the ids of the planned openings and closings whose place the flags take; plan is in the order of time. Only
-// those that change nothing else go. A plan may close and open a board every night: what is later than the next turn stays.
+// replaced returns the ids of the planned openings and closings that the flags replace. The plan is sorted by time. Only those that change
+// nothing else go. A plan may close and open a board every night: what is later than the next turn stays.
 func (c *settingsSet) replaced(plan []board.PlannedChange, now time.Time) (ids []string) {
 	closings := 0
 	for i := range plan {
@@ -37,8 +37,8 @@ func (c *settingsSet) replaced(plan []board.PlannedChange, now time.Time) (ids [
 	return ids
 }
 
-// replacesOpening reports whether --frozen-until takes the place of the opening at a time, which so many planned closings precede.
-// That of a pause leaves alone what opens the board before.
+// replacesOpening reports whether --frozen-until takes the place of the opening at a time, which so many planned closings precede. With both
+// flags (a pause), earlier openings stay in the plan.
 func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) bool {
 	if !c.FrozenUntil.set() {
 		return false

@@ -26,8 +26,8 @@ func printHistory(w *tabwriter.Writer, records []board.SettingsRecord) {
 
 func milliseconds(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
 
-// settingsChanges tells in words what next changes of old, one entry a setting; lists are told by their entries, so that the
-// history shows what somebody did and not only that.
+// settingsChanges describes the differences between two versions, one text per setting. For lists it names added and removed entries, so that
+// the history shows what somebody did and not only that.
 func settingsChanges(old, next *board.Settings) []string {
 	var out []string
 	say := func(format string, a ...any) { out = append(out, fmt.Sprintf(format, a...)) }

@@ -109,7 +109,7 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) erro
 	return errors.Join(err, c.print(root, s, made))
 }
 
-// taken refuses files that exist: the links of guests who were asked before are in them.
+// checkNotOverwritten refuses to overwrite files: they may hold the links of other guests.
 func (c *inviteCreate) taken() error {
 	for _, path := range []string{c.CSV, c.HTML} {
 		if path == "" || c.Force {
@@ -122,7 +122,7 @@ func (c *inviteCreate) taken() error {
 	return nil
 }
 
-// roomFor refuses what the board could take only a part of: more invites than it has room for, or names that have one.
+// checkRoom returns an error unless all invites can be made: there must be room for them, and no name may have one yet.
 func roomFor(count int, wanted []string, before []client.Invitation) error {
 	if room := invites.CountMax - len(before); count > room {
 		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in all, with those taken back)", count, room, invites.CountMax)

@@ -39,7 +39,7 @@ func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.Planne
 	}
 }
 
-// patchText tells what a patch sets, also where that is so already; of lists it tells what changes.
+// patchText lists the settings that a patch sets, even if they have that value already; for lists only the changes.
 func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	settings.Plan = nil
 	next := p.Apply(settings)

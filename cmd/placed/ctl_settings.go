@@ -105,7 +105,7 @@ type patchFlags struct {
 	SignInsPerHour        *int `env:"-" help:"New guests of one IPv4 /24 or IPv6 /48; 0: as each node's flag says."`
 }
 
-// settingsSet changes settings now; of two of its flags a part is for later.
+// settingsSet changes settings now. --frozen-from and --frozen-until also plan a change for later.
 type settingsSet struct {
 	patchFlags
 	FrozenUntil when `env:"-" xor:"until,opening" placeholder:"TIME" help:"Refuse placements from now, or from an earlier --frozen-from, until then (22:00, '2026-12-24 20:00' or 2h); replaces the opening that is planned."`

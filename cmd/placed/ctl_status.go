@@ -30,7 +30,7 @@ func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error 
 			}
 			fmt.Fprintf(w, "state\t%s\nversion\t%s\nstore\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nsettings\tversion %d, %s\n",
 				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.SettingsVersion, force)
-			fmt.Fprintf(w, "open charges\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
+			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
 			for _, warning := range st.Warnings {
 				fmt.Fprintf(w, "warning\t%s\n", warning)
 			}

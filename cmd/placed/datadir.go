@@ -41,7 +41,7 @@ func lockData(home backup.DataDir) (io.Closer, error) {
 	return lock, err
 }
 
-// openHome opens the board of a data directory, after a replacement that is decided and not carried out yet.
+// openDataDir opens the board of a data directory, after finishing an interrupted restore or reset.
 func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 	home := backup.DataDir{Dir: dir}
 	lock, err := lockData(home)

@@ -75,8 +75,8 @@ func unquote(value string) string {
 	return value
 }
 
-// warnOfVariables says which variables do nothing, and which were meant. Others may set some that begin alike: only serve mentions those
-// that look like no slip.
+// warnOfVariables warns of unknown PLACED_ variables and suggests known ones. Other software may use the prefix too: only serve mentions
+// those that look like no slip.
 func warnOfVariables(out io.Writer, command *kong.Node, unknown []string) {
 	word := func(variable string) string {
 		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(variable, "PLACED_")), "_", "-")

@@ -35,7 +35,7 @@ type exportCommand struct {
 		Fps    int           `default:"10" help:"Pictures a second of a gif."`
 	} `embed:"" group:"Films (gif and frames):"`
 
-	DataDir string `default:"./placed-data" type:"path" help:"Directory of the embedded store, of a placed that does not run; or with the admin token."`
+	DataDir string `default:"./placed-data" type:"path" help:"Data directory of a stopped node; with --admin, where its admin token is."`
 	Admin   string `placeholder:"URL" help:"Operators' listener of a placed that runs, as http://localhost:8081."`
 	adminTrust
 	Quiet bool `help:"No progress."`
@@ -109,7 +109,7 @@ func (c *exportCommand) format() (archive.Format, error) {
 	if c.Out == "-" {
 		return archive.FormatCSV, nil
 	}
-	return "", usageError{fmt.Errorf("%s does not tell a format: end it in .csv, .ndjson, .png or .gif, or add --format", c.Out)}
+	return "", usageError{fmt.Errorf("%s has no known ending: end it in .csv, .ndjson, .png or .gif, or add --format", c.Out)}
 }
 
 // config turns flags into what is exported.
@@ -196,7 +196,7 @@ func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource
 	}
 	fmt.Fprintf(s.out, "exported %d placements to %s in %v\n", report.Placements, c.Out, took.Round(100*time.Millisecond))
 	if report.Raised > 0 {
-		fmt.Fprintf(s.out, "%d times were raised to that of the tile's placement before, so that sorting by time keeps the order of each tile\n", report.Raised)
+		fmt.Fprintf(s.out, "%d timestamps were moved up to that of the tile's previous placement, so that sorting by time keeps each tile's order\n", report.Raised)
 	}
 	return nil
 }

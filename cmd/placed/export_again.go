@@ -20,7 +20,7 @@ import (
 // A history as CSV tells neither the size nor the colours of its board. importHint says with which flags an import makes that board
 // again, and writes the colours into a file of their own.
 
-// extent passes rows of the shape of 2017 on and notes how large a board they need.
+// extentWriter is a writer that records how large a board the rows (in the format of 2017) need.
 type extent struct {
 	w             io.Writer
 	rest          []byte // the begin of a row whose end has not come yet
@@ -62,8 +62,8 @@ func (e *extent) row(row []byte) {
 	}
 }
 
-// importHint prints the command that makes the exported board again, unless an import without flags does. A board that has shrunk
-// gets the size that holds all its rows.
+// importHint prints the import command that recreates the exported board, unless no flags are needed. A board that has shrunk gets the size
+// that holds all its rows.
 func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *extent) {
 	plain := archive.Shape2017.Layout()
 	width, height := max(settings.Width, rows.width), max(settings.Height, rows.height)

@@ -224,7 +224,7 @@ func TestExportRefuses(t *testing.T) {
 		"--format frames":                       {2, "directory"},
 		"--format xml":                          {2, "--format"},
 		"--from tomorrow":                       {2, "--from"},
-		"--from 1491000000 --to 1491000000":     {2, "ends before it begins"},
+		"--from 1491000000 --to 1491000000":     {2, "the end is before the start"},
 		"--at 1491000000 --to 1491000009":       {2, "--at stands alone"},
 		"--rect 1,2,3":                          {2, "1,2,3"},
 		"--frames 1":                            {2, "--frames"},

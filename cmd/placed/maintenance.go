@@ -19,7 +19,7 @@ type maintenance struct {
 	store   store.Store
 	system  *actors.System
 	log     *slog.Logger
-	restart chan struct{} // has one when the node is to start anew, with the board that replaces this one
+	restart chan struct{} // buffered, size 1: the node must restart, with the new board or another way to sign in
 }
 
 // Backup implements transport.Maintenance.

@@ -58,7 +58,7 @@ func readNames(path string) (list []string, saved textfile.Encoding, err error) 
 		return nil, "", fmt.Errorf("%s: names that nobody can have: %s", path, fewOf(wrong))
 	}
 	if len(doubles) > 0 {
-		return nil, "", fmt.Errorf("%s: names that stand there twice, or look alike: %s", path, fewOf(doubles))
+		return nil, "", fmt.Errorf("%s: duplicate names, or names that look alike: %s", path, fewOf(doubles))
 	}
 	return list, saved, nil
 }

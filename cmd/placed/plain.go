@@ -19,7 +19,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// This file puts errors into words for people. Errors name packages and requests, which help those who read a log or the code.
+// This file turns errors into messages for users: without the package names and requests that errors contain for developers.
 
 var (
 	// packagePrefixes stand at the begin of an error or behind another one.

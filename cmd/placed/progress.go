@@ -71,7 +71,7 @@ func (b *progressBar) clear() {
 	}
 }
 
-// terminal reports whether somebody watches.
+// isTerminal reports whether w is a terminal.
 func terminal(w io.Writer) bool {
 	file, ok := bare(w).(*os.File)
 	if !ok {

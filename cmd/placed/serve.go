@@ -52,7 +52,7 @@ type serveCommand struct {
 	Cooldown   time.Duration `default:"5m" group:"A board that does not exist yet:" help:"Between two tiles of a user, 0 to 24h."`
 	RegionSize int           `default:"100" group:"A board that does not exist yet:" help:"Tiles, a multiple of 100."`
 
-	Unlimited             []addresses `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes that no limit is for."`
+	Unlimited             []addresses `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
 	ConnectionsPerAddress int         `default:"2000" group:"Limits:" help:"Open connections of one address (IPv6: a /64), unless placed ctl settings set gives another limit."`
 	RequestsPerSecond     int         `default:"1000" group:"Limits:" help:"HTTP requests of one address, unless the settings give another limit."`
 	SignInsPerHour        int         `default:"500" group:"Limits:" help:"New guests of one IPv4 /24 or IPv6 /48, unless the settings give another limit."`

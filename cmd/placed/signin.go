@@ -156,8 +156,7 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 	return nil
 }
 
-// keptAuth returns how people signed in when the board was last served. Boards older than that setting signed in by invite if they have
-// invites.
+// storedAuth returns the board's sign-in mode. Boards from before this setting existed use invites if they have invites.
 func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
 	if settings.SignIn != "" {
 		return settings.SignIn, nil

@@ -14,7 +14,7 @@ type result struct {
 	stdout, stderr string
 }
 
-// call runs a command line in this process.
+// callLine runs a command line in this process.
 func callLine(ctx context.Context, args ...string) result {
 	var out, errs lockedBuffer
 	code := run(ctx, args, &out, &errs)

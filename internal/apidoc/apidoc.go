@@ -1,5 +1,5 @@
-// Package apidoc holds answers of a server against an OpenAPI 3.1 document: status, headers, media type and the shape of JSON.
-// Tests of everything that answers over HTTP use it.
+// Package apidoc checks responses of a server against an OpenAPI 3.1 document: status, headers, media type and JSON schema. Tests of
+// everything that answers over HTTP use it.
 package apidoc
 
 import (

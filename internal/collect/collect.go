@@ -1,4 +1,4 @@
-// Package collect keeps the garbage collector from running much more often in a storm than on a quiet evening.
+// Package collect raises GOGC under load, so that garbage collections stay about five seconds apart.
 //
 // Go collects when as much again has been allocated as was alive. A node keeps little alive (30 MB) and allocates as much in
 // a second of 5,000 placements; each collection then costs 20 to 40 ms during which everybody waits longer. Here the room for
@@ -82,9 +82,9 @@ type seen struct {
 	rate float64 // bytes a second
 }
 
-// look takes the bytes alive at the last collection and all bytes allocated so far, and reports whether percent has changed.
-// It rises to what all of the last looks ask for and falls to what none of them asks for: not at every wobble. While much comes
-// to stay, as when thousands connect, it does not rise: what stays would be strewn over the pages that the garbage leaves.
+// look takes the bytes alive at the last collection and all bytes allocated so far, and reports whether percent has changed. The new value
+// follows the last five samples: it rises to their minimum and falls to their maximum, so that short peaks do not count. While much comes to
+// stay, as when thousands connect, it does not rise: what stays would be strewn over the pages that the garbage leaves.
 func (p *pacer) look(live, allocated uint64, now time.Time) bool {
 	rate := float64(allocated-p.allocated) / max(now.Sub(p.at).Seconds(), 1e-3)
 	p.allocated, p.at = allocated, now

@@ -23,8 +23,8 @@ type JWT struct {
 	keys func() []key
 }
 
-// NewJWT reads the keys. told hears of every later reading of changed files, with nil or with why it failed; the keys from
-// before then stay good.
+// NewJWT reads the keys. onReload is called after each later reload of changed files, with nil or the error; the keys from before then stay
+// good.
 func NewJWT(cfg Config, told func(error)) (*JWT, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 		{jwt.ErrTokenRequiredClaimMissing, ReasonClaims, "the token lacks a claim: iss, aud and exp are needed"},
 		{jwt.ErrTokenExpired, ReasonExpired, "the token has expired"},
 		{jwt.ErrTokenNotValidYet, ReasonEarly, "the token is not valid yet"},
-		{jwt.ErrTokenUsedBeforeIssued, ReasonEarly, "the token is of the future"},
+		{jwt.ErrTokenUsedBeforeIssued, ReasonEarly, "the token was issued in the future"},
 		{jwt.ErrTokenInvalidIssuer, ReasonIssuer, "the token is of another issuer"},
 		{jwt.ErrTokenInvalidAudience, ReasonAudience, "the token is meant for somebody else"},
 	} {

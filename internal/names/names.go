@@ -125,7 +125,7 @@ func virama(r rune) bool {
 // anonymous matches how the page shows users without a name, as "anon 4fpc", in each of its languages; in the form of looks.
 var anonymous = regexp.MustCompile(`^anon[a-z]{0,3}\.? [a-z2-7]{4}$`)
 
-// given are the other names that placed itself writes into journals.
+// reservedNames are names that placed itself writes into journals.
 var given = NewIndex("operator", "placed")
 
 // reserved reports whether a name looks like one that placed itself gives.
@@ -171,8 +171,8 @@ func (x *Index) Like(name board.UserID) []board.UserID {
 	return found
 }
 
-// looks returns one or two texts. Names that look alike have one in common. The first ignores case before letters are compared, so
-// that ALICE is Alice; the second compares them first, so that AIice with a capital i is Alice, too.
+// skeletons returns one or two keys. Names that look alike share a key (Unicode calls it a skeleton, UTS 39). The first ignores case before
+// letters are compared, so that ALICE is Alice; the second compares them first, so that AIice with a capital i is Alice, too.
 func looks(name board.UserID) []string {
 	shown := strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		if invisible(r) {

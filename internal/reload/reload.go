@@ -1,6 +1,6 @@
-// Package reload keeps what was made of files, and makes it anew when one of them changes. It needs no signal and no watcher:
-// whoever asks looks at the files, at most once in a while. A file that is half written or wrong changes nothing: what was made
-// before stays, and every later look tries again.
+// Package reload caches a value that was loaded from files, and reloads it when one of them changes. It needs no signal and no watcher:
+// whoever asks looks at the files, at most once in a while. A file that is half written or wrong changes nothing: what was made before stays,
+// and every later look tries again.
 package reload
 
 import (

@@ -1,2 +1,2 @@
-// Package smalldisk gives tests a small file system of the kernel, which can really be filled to the last byte. Only Linux has it.
+// Package smalldisk mounts a small tmpfs that tests can fill up. It works on Linux only.
 package smalldisk

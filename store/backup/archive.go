@@ -79,7 +79,7 @@ func (m *Manifest) At() time.Time { return time.UnixMilli(m.AtMs).UTC() }
 var ErrDamaged = errors.New("damaged archive")
 
 // ErrUnable says that a store cannot be backed up by placed.
-var ErrUnable = errors.New("placed backs up the embedded store alone; the tools of the others do it for theirs (docs/cluster.md)")
+var ErrUnable = errors.New("placed can back up only its built-in database; for Cassandra use its own tools (docs/cluster.md)")
 
 // Write writes the board as it is now into an archive. Placements go on meanwhile. Nothing is written when err is returned before
 // the first byte, as for ErrUnable.
@@ -236,7 +236,7 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 		case err != nil:
 			return nil, fmt.Errorf("%w: it ends before %s: %w", ErrDamaged, name, err)
 		case sparse(h):
-			return nil, fmt.Errorf("%w: %s has holes, which unpack to more than the archive holds: pack it again without --sparse", ErrDamaged, h.Name)
+			return nil, fmt.Errorf("%w: %s is a sparse file: create the archive without --sparse", ErrDamaged, h.Name)
 		case h.Name != name || h.Typeflag != tar.TypeReg:
 			return nil, fmt.Errorf("%w: %q where %s should be", ErrDamaged, h.Name, name)
 		}
@@ -322,7 +322,7 @@ func size(r io.Reader) int64 {
 func (m *Manifest) validate() error {
 	switch {
 	case m.Format < 1 || m.Store == "":
-		return fmt.Errorf("%w: its manifest does not tell a format", ErrDamaged)
+		return fmt.Errorf("%w: its manifest contains no format", ErrDamaged)
 	case m.Format > Format || m.StoreFormat > store.FormatVersion:
 		return fmt.Errorf("the archive is of placed %s: %w; take that one or a newer one", m.Version, store.ErrFormat)
 	case m.Store != "pebble":

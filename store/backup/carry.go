@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Carried counts what a new board has taken over from the one that it replaces, because it is newer there.
+// Carried counts the bans and invites that were copied from the replaced board because they were newer there.
 type Carried struct {
 	Bans    int // users with a newer ban or pardon
 	Invites int // events of the invites' journal
@@ -24,7 +24,7 @@ type Carried struct {
 // board is logged and left out, since a damaged board may be the reason for a restore.
 func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
 	unreadable := func(err error) {
-		log.Warn("some bans and invites of the replaced board cannot be read, so those of the new one hold: compare placed ctl ban list with your notes", "error", err)
+		log.Warn("cannot read all bans and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
 	}
 	old, err := openIn(h.Board(), log)
 	if err != nil {

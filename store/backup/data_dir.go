@@ -53,8 +53,9 @@ type Settled struct {
 	Carried
 }
 
-// Settle ends what was cut short, under the lock: a replacement that is decided is carried out, one that is not is dropped. The
-// newest ban or pardon of each user stays in force, and so do newer invites, whichever of the two boards knows them.
+// Settle finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored) replaces the current one;
+// an incomplete one is deleted. The newest ban or pardon of each user stays in force, and so do newer invites, whichever of the two boards
+// knows them.
 func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
 	if err := os.RemoveAll(h.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
@@ -178,7 +179,7 @@ func openIn(dir string, log *slog.Logger) (*pebble.Store, error) {
 	return pebble.Open(config)
 }
 
-// renew makes another board of the one in dir: clients drop what they held, and the settings' history tells why.
+// renew gives the board in dir a new epoch, so that clients discard their copies, and records the reason in the settings' history.
 func renew(ctx context.Context, dir string, audit Audit, log *slog.Logger) (err error) {
 	st, err := openIn(dir, log)
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// KeepPrivate closes the boards to other users of the machine if the data directory is open to everybody, as one that was made by
-// hand is. Where it is open to a group alone, that group was let in on purpose and goes on reading the boards. So does one that is
-// let into the directory of a board itself.
+// KeepPrivate sets mode 0700 on the boards if other users of the machine can enter the data directory, as one that was made by hand is. Where
+// it is open to a group alone, that group was let in on purpose and goes on reading the boards. So does one that is let into the directory of
+// a board itself.
 func (h DataDir) KeepPrivate(log *slog.Logger) {
 	const others = 0o007
 	info, err := os.Stat(h.Dir)

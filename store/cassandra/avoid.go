@@ -8,12 +8,12 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// avoidFor is how long a host that did not answer in time is asked last.
+// avoidFor is how long a host is tried last after it did not answer in time.
 const avoidFor = 10 * time.Second
 
-// avoiding asks hosts that did not answer in time last. A Cassandra node that stands still, or whose machine is gone, keeps its
-// connections for some 20 s until anybody declares it dead, and the driver sends everything about a partition to the same
-// replica: without this a third of the board would wait that long, request after request.
+// avoiding asks hosts that did not answer in time last. A Cassandra node that stands still, or whose machine is gone, keeps its connections
+// for about 20 s before it is declared dead, and the driver sends all requests for a partition to the same replica: without this a third of
+// the board would wait that long, request after request.
 type avoiding struct {
 	gocql.HostSelectionPolicy
 

@@ -21,8 +21,8 @@ import (
 
 // progress is what this process has learnt of a journal.
 type progress struct {
-	proved uint64 // the highest version seen committed by a commit's answer or by a serial read: the knowledge of the rule above
-	hint   uint64 // the highest version heard of; only a place to begin the search
+	proved uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
+	hint   uint64 // the highest version reported by a snapshot; may be wrong, only the start of the search
 }
 
 // learn notes that the journal has reached a version for certain.

@@ -58,7 +58,7 @@ type Config struct {
 	TLSServerName string // for which the servers' certificates are; empty: the host's name or address
 
 	Log     *slog.Logger          // nil: silence
-	Metrics prometheus.Registerer // of one Store; nil: nobody looks
+	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
 	requestTimeout time.Duration // of requests other than connecting, if longer than Timeout
 	hosts          *hostList     // of the session that looks for data centres
@@ -112,7 +112,7 @@ func (c *Config) fault() string {
 	case (c.TLSCertFile == "") != (c.TLSKeyFile == ""):
 		return "a TLS certificate and its key belong together"
 	case !c.TLS && c.TLSCAFile+c.TLSCertFile+c.TLSServerName != "":
-		return "settings of TLS, and TLS is off"
+		return "TLS settings are given, but TLS is off"
 	}
 	if _, err := parseReplication(c.Replication); err != nil {
 		return err.Error()

@@ -23,7 +23,7 @@ const (
 	rivalPause       = 15 * time.Millisecond // between two commits of one rival
 )
 
-// outcome is what a rival knows of an attempt in the end.
+// fate is what an owner knows about an attempt in the end.
 type outcome int
 
 const (

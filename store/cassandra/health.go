@@ -46,7 +46,7 @@ func (s *Store) noteCommit(ctx context.Context, err error) {
 		return
 	}
 	if said := s.failureLoggedMs.Load(); (now-said >= failureLogEvery.Milliseconds() || now < said) && s.failureLoggedMs.CompareAndSwap(said, now) {
-		s.log.Warn("Cassandra did not accept a write: placed keeps trying", "keyspace", s.keyspace, "error", oneLine(err.Error()))
+		s.log.Warn("a write to Cassandra failed; retrying", "keyspace", s.keyspace, "error", oneLine(err.Error()))
 	}
 }
 
@@ -63,8 +63,8 @@ func (h *health) noteAt(ctx context.Context, nowMs int64, err error) {
 	h.newsMs, h.failure = nowMs, err
 }
 
-// at returns why the store is away at a time, and whether to ask it: for news, or, doubt not being 0, because of a failure that may be
-// one node's. The outcome of that goes to answered.
+// at returns the store's error at a time, and whether to probe it: because the last outcome is old (idle), or because the first failure may
+// be one node's. The outcome of that goes to answered.
 func (h *health) at(nowMs int64) (idle bool, doubt uint64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -69,16 +69,16 @@ func (s *Store) checkBoard(ctx context.Context) error {
 	case err != nil:
 		return err
 	case m.DataCentre != s.dataCentre:
-		// Conditional writes are ordered within one data centre only: a second one would be a second referee.
+		// Paxos orders conditional writes only within one data centre. With two, two owners could both win.
 		return fmt.Errorf("cassandra: the board lives in data centre %s, this node's is %s: only nodes of one data centre may share a board",
 			m.DataCentre, s.dataCentre)
 	}
 	return s.checkSerial(ctx)
 }
 
-// checkSerial compares the board's serial consistency with this node's. LOCAL_SERIAL asks a majority of the local copies and SERIAL
-// one of all copies: two such majorities may have no copy in common, and would be two referees. On a board of an older placed,
-// which did not note it, the first who comes does.
+// checkSerial compares the board's serial consistency with this node's. LOCAL_SERIAL asks a majority of the local copies and SERIAL one of
+// all copies: two such majorities may have no copy in common, and would be two referees. On a board of an older version of placed, which did not store
+// it, the first node to connect sets it.
 func (s *Store) checkSerial(ctx context.Context) error {
 	var found *string
 	err := s.read(ctx, opMeta, "read the board's serial consistency", func() error {

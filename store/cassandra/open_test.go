@@ -77,7 +77,7 @@ func TestReplicationIsLookedAt(t *testing.T) {
 	var said strings.Builder
 	cfg.Log = slog.New(slog.NewTextHandler(&said, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	mustOpen(t, cfg)
-	if !strings.Contains(said.String(), "too few copies") || strings.Contains(said.String(), "commitlog_sync") {
+	if !strings.Contains(said.String(), "too few replicas") || strings.Contains(said.String(), "commitlog_sync") {
 		t.Errorf("one copy, synced before the answer: %q", said.String())
 	}
 	for replication, want := range map[string]string{
@@ -225,9 +225,9 @@ func TestSerialConsistencyIsTheBoards(t *testing.T) {
 	wantOneLine(t, late.Create(t.Context(), meta), "serial consistency SERIAL")
 
 	session := rawSession(t, local)
-	mustExec(t, session, "ALTER TABLE board DROP serial_consistency") // as an older placed made it
+	mustExec(t, session, "ALTER TABLE board DROP serial_consistency") // as an older version of placed made it
 	_, err := Open(t.Context(), local)
-	wantOneLine(t, err, "board is of an older placed", "serial_consistency", "--create-schema")
+	wantOneLine(t, err, "board was made by an older version of placed", "serial_consistency", "--create-schema")
 	if err := CreateSchema(t.Context(), local); err != nil {
 		t.Fatal(err)
 	}

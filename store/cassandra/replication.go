@@ -87,7 +87,7 @@ func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, 
 		cfg.Log.Warn("the keyspace wants more copies than there are nodes", "keyspace", cfg.Keyspace, "copies", copies, "nodes", dc.nodes)
 	}
 	if copies < replicationDefault {
-		cfg.Log.Warn("too few copies of the board: with one node down nobody may be able to place, and with its disk placements may be lost",
+		cfg.Log.Warn("the board has too few replicas: one failed node can stop placements, one failed disk can lose them",
 			"keyspace", cfg.Keyspace, "copies", copies, "want", replicationDefault)
 	}
 	warnOfSync(ctx, session, cfg.Log)

@@ -161,7 +161,7 @@ func checkSchema(ctx context.Context, session *gocql.Session, keyspace string) e
 		for c, typ := range t.columnTypes() {
 			switch is := found[t.name][c]; {
 			case is == "" && slices.Contains(t.added, c):
-				return fmt.Errorf("cassandra: table %s.%s is of an older placed and has no column %s yet: %s", keyspace, t.name, c, createHint)
+				return fmt.Errorf("cassandra: table %s.%s was made by an older version of placed and has no column %s yet: %s", keyspace, t.name, c, createHint)
 			case is == "":
 				return fmt.Errorf("cassandra: table %s.%s has no column %s: it was made by another version of placed, or by somebody else", keyspace, t.name, c)
 			case is != typ:

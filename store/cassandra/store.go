@@ -120,7 +120,7 @@ func (s *Store) Capabilities() store.Capabilities {
 	return store.Capabilities{Name: "cassandra", Slots: cap(s.writes), Shared: true}
 }
 
-// read runs one read, or an unconditional write: bounded, waited for by Close, and its outcome is counted.
+// request runs one read or unconditional write, with a limit on concurrency and a metric. Close waits for it.
 func (s *Store) read(ctx context.Context, op, what string, f func() error) error {
 	if err := s.begin(); err != nil {
 		return err
@@ -146,7 +146,8 @@ func (s *Store) read(ctx context.Context, op, what string, f func() error) error
 // same text for the same prepared statement in every keyspace (CASSANDRA-15252): a batch could end up on another board, or is refused for ever.
 func (s *Store) cql(stmt string) string { return strings.Replace(stmt, "KEYSPACE.", s.keyspace+".", 1) }
 
-// guarded makes a serial read. The driver has no name for it, but the two types share their values on the wire.
+// readSerial prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
+// wire.
 func (s *Store) guarded(ctx context.Context, stmt string, args ...any) *gocql.Query {
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
 }

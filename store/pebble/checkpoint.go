@@ -68,8 +68,7 @@ func (s *Store) makeCheckpoint(dir string) (err error) {
 	return vfs.Copy(f, f.PathJoin(s.config.Dir, formatFile), f.PathJoin(dir, formatFile))
 }
 
-// Renew gives the board another identity: it goes on from what the store holds, and nobody takes it for the board that it was.
-// No node may run on the store.
+// Renew gives the board a new epoch and keeps everything else. Clients then treat it as a different board. No node may run on the store.
 func (s *Store) Renew(ctx context.Context, epoch uint64) error {
 	m, err := s.Meta(ctx)
 	if err != nil {

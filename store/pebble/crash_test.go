@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// ledger is what the world outside of a store knows of its commits: which were answered, and which were sent. Commit n of a
-// partition is always the same, so that what is found can be compared.
+// ledger records which commits of a store were sent and which were answered. Commit n of a partition is always the same, so that what is
+// found can be compared.
 type ledger struct {
 	mu          sync.Mutex
 	acked, sent map[store.Partition]uint64

@@ -2,20 +2,18 @@
 //
 // # Promises
 //
-// A commit is answered after its bytes are synced to the disk (pebble.Sync; the engine syncs the commits that wait at the
-// same time together). Nothing is shown by a read that a power cut could still take back: reads of a partition wait for its
-// commit under way. A failed sync ends the process with one clear line and nothing more is acknowledged, because what the
-// disk holds is not known any more. A full disk, a used-up quota or too many open files make commits wait, and they go on by
-// themselves when that ends; see guard.go. Block snapshots are derived data: they are written without a sync and reach the
-// disk with the next commit, or at Close.
+// A commit is answered after its bytes are synced to the disk (pebble.Sync; the engine syncs the commits that wait at the same time
+// together). Nothing is shown by a read that a power cut could still take back: reads of a partition wait for its commit under way. A failed
+// sync ends the process with one clear line and nothing more is acknowledged, because what the disk holds is unknown then. If the disk or the
+// quota is full, or too many files are open, commits wait and continue by themselves when that ends; see guard.go. Block snapshots are
+// derived data: they are written without a sync and reach the disk with the next commit, or at Close.
 //
 // # Directory
 //
-// FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own
-// format}. It is written before anything else, as FORMAT.first until the first start is through, and checked before anything
-// else is opened. Open raises an old format of the engine, after it has told the new one in FORMAT. LOCK is locked by the
-// process that uses the directory. All other files are the engine's. The directory with .checkpoint after its name holds a
-// checkpoint while somebody reads it.
+// FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}. It is
+// written before anything else. Until the first start has succeeded, it is called FORMAT.first. It is checked before anything else is opened.
+// Open upgrades an old engine format, after it has written the new one to FORMAT. LOCK is locked by the process that uses the directory. All
+// other files are the engine's. The directory with .checkpoint after its name holds a checkpoint while somebody reads it.
 //
 // # Keys
 //

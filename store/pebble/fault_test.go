@@ -171,9 +171,9 @@ func TestFormat(t *testing.T) {
 		"newer format":       {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
 		"older format":       {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
 		"newer engine":       {`{"format":2,"pebble":9000}`, store.ErrFormat, "engine format 9000"},
-		"no format":          {`{}`, store.ErrCorrupt, "does not tell a format"},
-		"something else":     {`hello`, store.ErrCorrupt, "does not tell a format"},
-		"nothing in it":      {``, store.ErrCorrupt, "does not tell a format"},
+		"no format":          {`{}`, store.ErrCorrupt, "contains no format"},
+		"something else":     {`hello`, store.ErrCorrupt, "contains no format"},
+		"nothing in it":      {``, store.ErrCorrupt, "contains no format"},
 		"the format of ours": {fmt.Sprintf(`{"format":2,"pebble":%d}`, 20), nil, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -33,7 +33,7 @@ const engineFormat = engine.FormatValueSeparation
 // format is the content of the format file.
 type format struct {
 	Format int    `json:"format"` // store.FormatVersion
-	Pebble uint64 `json:"pebble"` // the engine's format, so that an older placed can say that it does not know it
+	Pebble uint64 `json:"pebble"` // the engine's format, so that an older version of placed can say that it does not know it
 }
 
 // makeDir makes the directory with its parents and syncs every directory that got an entry.
@@ -105,7 +105,7 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 	var found format
 	switch err := json.Unmarshal(data, &found); {
 	case err != nil || found.Format < 1:
-		err = fmt.Errorf("%s does not tell a format (%q): %w", path, data, store.ErrCorrupt)
+		err = fmt.Errorf("%s contains no format (%q): %w", path, data, store.ErrCorrupt)
 		return 0, false, err
 	case found.Format > store.FormatVersion:
 		err = fmt.Errorf("directory %s: %w: format %d, this placed knows up to %d; start the newer placed", dir, store.ErrFormat, found.Format, store.FormatVersion)
@@ -117,7 +117,7 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 		err = fmt.Errorf("directory %s: %w: engine format %d, this placed knows up to %d; start the newer placed", dir, store.ErrFormat, found.Pebble, engine.FormatNewest)
 		return 0, false, err
 	case found.Pebble < uint64(engine.FormatMinSupported):
-		err = fmt.Errorf("directory %s: %w: engine format %d, this placed knows %d and later; start it once with an older placed that raises the format, then with this one",
+		err = fmt.Errorf("directory %s: %w: engine format %d, this placed knows %d and later; start it once with an older version of placed that upgrades the format, then with this one",
 			dir, store.ErrFormat, found.Pebble, engine.FormatMinSupported)
 		return 0, false, err
 	case found.Pebble < uint64(engineFormat):
@@ -190,7 +190,7 @@ func finishFormat(f vfs.FS, dir string) error {
 	return syncDir(f, dir)
 }
 
-// enginesFile reports whether the engine makes files of that name, its lock aside.
+// isEngineFile reports whether the name is that of a file of the engine, except for its lock.
 func enginesFile(name string) bool {
 	for _, prefix := range []string{"MANIFEST-", "marker.", "OPTIONS-", "CURRENT", "temporary."} {
 		if strings.HasPrefix(name, prefix) {

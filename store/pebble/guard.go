@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// guard is the file system under the engine. The engine takes a write that fails for want of space in its log or its
-// manifest as the end, and a compaction may eat the last space that pending placements need. So:
+// guard wraps the file system that the engine uses. The engine ends the process if a write to its log or manifest finds no space, manifest as
+// the end, and a compaction may eat the last space that pending placements need. So:
 //
 //   - once the store is open, a write or a creation that lacks space, quota or a file descriptor waits and is tried again, until it
 //     succeeds or the store closes. Commits wait with it. A sync that fails is never tried again: nothing is known then about what
@@ -141,7 +141,7 @@ func (g *guard) pause() bool {
 	}
 }
 
-// hold keeps a compaction from making a file while space is low.
+// delayCompaction blocks the creation of a compaction's file while space is low.
 func (g *guard) hold(category vfs.DiskWriteCategory) error {
 	if category != compactionCategory || !g.tight() {
 		return nil
@@ -248,9 +248,9 @@ type guardedDir struct {
 // Sync implements vfs.File.
 func (d *guardedDir) Sync() error { return d.guard.vital(d.name, d.File.Sync()) }
 
-// vital ends the process at an error of a file that the engine cannot do without: its log, its manifest, its markers and the
-// directory itself. The engine would end it too, but by panics in its own goroutines that no operator can read. Tables are
-// not vital: the engine writes them again from what it has.
+// exitOnError ends the process if err concerns a file that the engine cannot lose: its log, its manifest, its markers and the directory
+// itself. The engine would end it too, but by panics in its own goroutines that no operator can read. Tables are not vital: the engine writes
+// them again from what it has.
 func (g *guard) vital(name string, err error) error {
 	if err != nil && g.active.Load() && !strings.HasSuffix(name, ".sst") {
 		g.fail(fmt.Sprintf("%s: %v", name, err))

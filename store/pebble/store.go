@@ -203,7 +203,7 @@ func (l logger) Errorf(f string, args ...any) {
 // Fatalf implements engine.Logger: the engine cannot go on, as after a failed sync.
 func (l logger) Fatalf(f string, args ...any) { l.s.fail(fmt.Sprintf(f, args...)) }
 
-// begin counts a call in; every successful begin needs s.calls.Done.
+// begin registers a call, so that Close waits for it. Every successful begin needs s.calls.Done.
 func (s *Store) begin(ctx context.Context) error {
 	s.closing.RLock()
 	defer s.closing.RUnlock()
@@ -367,8 +367,8 @@ func (s *Store) Capabilities() store.Capabilities {
 	return store.Capabilities{Name: "pebble", Slots: slots}
 }
 
-// Close waits for running calls, writes everything to tables so that the next Open is quick, and gives the directory free.
-// On a full disk it does not wait for space: the process then ends as after a failed sync.
+// Close waits for running calls, flushes memtables so that the next Open is quick, and unlocks the directory. On a full disk it does not wait
+// for space: the process then ends as after a failed sync.
 func (s *Store) Close() error {
 	s.closing.Lock()
 	if s.closed {

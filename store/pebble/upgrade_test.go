@@ -76,7 +76,7 @@ func powerCutsAtStart(t *testing.T, dir string) {
 	}
 }
 
-// TestDroppedEngineFormat: a board that nobody started for years needs an older placed in between.
+// TestDroppedEngineFormat: a board that nobody started for years needs an older version of placed in between.
 func TestDroppedEngineFormat(t *testing.T) {
 	disk := vfs.NewMem()
 	mustClose(t, mustOpen(t, testConfig(t, disk, "data")))
@@ -88,7 +88,7 @@ func TestDroppedEngineFormat(t *testing.T) {
 	if err = errors.Join(err, f.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(testConfig(t, disk, "data")); !errors.Is(err, store.ErrFormat) || !strings.Contains(err.Error(), "an older placed") {
+	if _, err := Open(testConfig(t, disk, "data")); !errors.Is(err, store.ErrFormat) || !strings.Contains(err.Error(), "an older version of placed") {
 		t.Fatalf("%v, want what to do", err)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/internal/bench/measure"
 )
 
-// ackInsertsMax is what the slow acknowledgements over a Cassandra may take, as a multiple of two plain conditional inserts: a
-// placement is as many conditional writes.
+// ackInsertsMax limits the p99 of acknowledgements on Cassandra, as a multiple of two plain conditional inserts: a placement is as many
+// conditional writes.
 const ackInsertsMax = 3.0
 
 // runAckPairs alternates pairs of plain conditional inserts in sequence and an open-loop storm, at the same rate.

@@ -17,7 +17,7 @@ const fanoutRatioMin = 0.70
 // fanoutUsers place what the frames carry.
 const fanoutUsers = 100
 
-// quietStorm is the traffic of the commands that look at frames: 333 placements per second, nobody doubles or retries.
+// steadyLoad is the load of commands that measure frames: 333 placements per second, without duplicates or retries.
 func quietStorm(seed uint64, duration time.Duration) stormFlags {
 	return stormFlags{
 		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: fanoutUsers, Seed: seed,

@@ -76,7 +76,7 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 		nginx, err = exec.LookPath("/usr/sbin/" + c.Nginx) // Debian keeps servers there
 	}
 	if err != nil {
-		return fmt.Errorf("nginx is what placed is compared with: %w", err)
+		return fmt.Errorf("this command needs nginx to compare with: %w", err)
 	}
 	out.results = c.Results
 	st, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: 50 * time.Millisecond}).open(ctx)

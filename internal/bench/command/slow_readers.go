@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/internal/bench/measure"
 )
 
-// slowRatioMax is how much stopped readers may lengthen the others' way from placement to arrival, at the 99th percentile.
+// slowRatioMax limits by which factor stopped readers may raise the p99 fan-out latency of the others.
 const slowRatioMax = 1.5
 
 type slowReadersCommand struct {

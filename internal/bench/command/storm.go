@@ -348,7 +348,7 @@ func (r *stormRun) report(report *measure.Report, suffix string) {
 	counts.Add("sent again for want of an answer", r.result.Resent)
 	counts.Add("sends without a connection", r.result.SendFail)
 	counts.Add("notices", r.result.Notices)
-	counts.Add("left in doubt", r.result.Totals.Doubtful)
+	counts.Add("no final answer", r.result.Totals.Doubtful)
 	counts.Add("events not sent, too many before them", r.result.Unsent)
 	counts.Add("connections of doublers that came and went", r.churned)
 	counts.Add("frames at listeners", r.listeners.Frames)

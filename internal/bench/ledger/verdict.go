@@ -24,7 +24,7 @@ type Board map[board.ChunkID]*Chunk
 type Evidence struct {
 	Before Board // before the first placement of the run
 	After  Board // after everything had come to rest, as the server gives it to a newcomer
-	// Sole says that nobody else placed anything meanwhile: then every step of every chunk must be explained by an answer.
+	// Exclusive says that nobody else placed tiles during the run. Then there must be an answer for every sequence number.
 	Sole bool
 	Seen []Seen // placements as a listener was sent them, as far as it could tell their sequence numbers
 }

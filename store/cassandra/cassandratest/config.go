@@ -114,8 +114,8 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		"-Dlogback.configurationFile=" + o.Path("conf/logback.xml"),
 		"-Dcassandra.storagedir=" + o.Dir,
 		"-Dcassandra-foreground=yes",
-		// The ring is this machine's: do not wait for what takes its time on a network. What a node knew of its ring it keeps: one
-		// that comes back without takes itself for all copies at first, and decides conditional writes alone.
+		// All nodes run on this machine, so skip the waits that are meant for a network. Keep the saved ring state: a node that comes back without
+		// takes itself for all copies at first, and decides conditional writes alone.
 		"-Dcassandra.skip_wait_for_gossip_to_settle=0", "-Dcassandra.ring_delay_ms=1000",
 		"-Dcassandra.superuser_setup_delay_ms=0", "-Dcassandra.disk_usage.monitor_interval_ms=1000",
 	}

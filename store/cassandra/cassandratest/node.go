@@ -1,6 +1,6 @@
-// Package cassandratest runs a real Cassandra on this machine, one node or a ring of three, for tests and for development.
-// It is no imitation: the jars come from Maven, the process is a JVM of its own, and it can be killed, paused, resumed,
-// stopped and started again on the same data, which is what tests of a durable store have to do to it.
+// Package cassandratest runs a real Cassandra on this machine, one node or a ring of three, for tests and for development. The jars come from
+// Maven, and the process is a separate JVM that can be killed, paused, resumed, stopped and started again on the same data, which is what
+// tests of a durable store have to do to it.
 //
 // A node never outlives the process that started it (on Linux; elsewhere it is stopped by Stop or Kill only), and
 // is only ever signalled by the process id that Start got: a Cassandra that somebody else runs is left alone.

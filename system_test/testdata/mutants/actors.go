@@ -7,7 +7,7 @@ var IgnoreGaps bool
 var IgnoreRoom bool
 
 // mutantGap makes the feed believe that it has all earlier placements.
-func mutantGap(f *Feed, m TilesApplied) {
+func mutantGap(f *Feed, m PlacementsPublished) {
 	if !IgnoreGaps {
 		return
 	}

@@ -45,7 +45,7 @@ func main() {
 	}
 }
 
-// run holds a node up until ctx ends; an end of its own is an error.
+// run keeps a node running until ctx ends. If the node exits by itself, that is an error.
 func run(ctx context.Context, opts cassandratest.Options) error {
 	node, err := cassandratest.Start(ctx, opts)
 	if err != nil {
