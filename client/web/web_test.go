@@ -71,7 +71,7 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 		seen[hash] = what
 	}
 	note("the sources as they are")
-	for _, name := range []string{"src/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"} {
+	for _, name := range []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"} {
 		f, err := os.OpenFile(filepath.Join(dir, name), os.O_APPEND|os.O_WRONLY, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -84,7 +84,7 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 		}
 		note(name + " changed")
 	}
-	if err := os.Rename(filepath.Join(dir, "src/main.ts"), filepath.Join(dir, "src/other.ts")); err != nil {
+	if err := os.Rename(filepath.Join(dir, "src/page/main.ts"), filepath.Join(dir, "src/other.ts")); err != nil {
 		t.Fatal(err)
 	}
 	note("main.ts renamed")
@@ -103,7 +103,7 @@ func TestTextsExist(t *testing.T) {
 	if err := json.Unmarshal(body, &english); err != nil {
 		t.Fatal(err)
 	}
-	names, err := filepath.Glob("src/*.ts")
+	names, err := filepath.Glob("src/*/*.ts")
 	if err != nil {
 		t.Fatal(err)
 	}

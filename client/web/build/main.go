@@ -32,7 +32,7 @@ func build(dir string) error {
 	common := []string{"--bundle", "--minify", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
 	bundles := [][]string{
 		{filepath.Join(dir, "src", "app.ts"), "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
-		{filepath.Join(dir, "src", "worker.ts"), "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
+		{filepath.Join(dir, "src", "service-worker.ts"), "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
 		{filepath.Join(dir, "style.css"), "--outfile=" + filepath.Join(assets, "app.css")},
 	}
 	for _, b := range bundles {

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, share, SINGLE_TILES_MAX } from "../src/backlog.ts";
-import { chunkID } from "../src/grid.ts";
+import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, share, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
+import { chunkID } from "../src/protocol/grid.ts";
 
 const FRAME_MS = 16;
 const TICK_MS = 100;

@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Board } from "../src/board.ts";
-import { chunkID, type ChunkRect } from "../src/grid.ts";
-import type { BoardBody, Frame, Section } from "../src/wire.ts";
+import { Board } from "../src/engine/board.ts";
+import { chunkID, type ChunkRect } from "../src/protocol/grid.ts";
+import type { BoardBody, Frame, Section } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
 import { seeded } from "./support.ts";
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Camera, ZOOM_MAX } from "../src/camera.ts";
+import { Camera, ZOOM_MAX } from "../src/engine/camera.ts";
 import { seeded } from "./support.ts";
 
 function camera(ratio = 1): Camera {

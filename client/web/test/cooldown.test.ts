@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clockText, Cooldown } from "../src/cooldown.ts";
+import { clockText, Cooldown } from "../src/engine/cooldown.ts";
 import { TestClock } from "./support.ts";
 
 test("counts down from what the node says, to zero and no further", () => {

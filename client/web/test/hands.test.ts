@@ -7,11 +7,11 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { formatHash, parseHash, parseTile, randomTile, restOfHash } from "../src/address.ts";
-import { Glide } from "../src/glide.ts";
-import { speak, t, type Language, type Table } from "../src/i18n.ts";
-import { COLOUR_KEYS, keyOf } from "../src/keys.ts";
-import { symbolOf } from "../src/marks.ts";
+import { formatHash, parseHash, parseTile, randomTile, restOfHash } from "../src/page/address.ts";
+import { Glide } from "../src/page/glide.ts";
+import { speak, t, type Language, type Table } from "../src/page/i18n.ts";
+import { COLOUR_KEYS, keyOf } from "../src/page/keys.ts";
+import { symbolOf } from "../src/engine/marks.ts";
 import { seeded } from "./support.ts";
 
 const press = (code: string, key: string, shiftKey = false) => ({ code, key, shiftKey });

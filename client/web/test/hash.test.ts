@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sequenceHash, tileHash, tilesHash, wordText } from "../src/hash.ts";
-import { unpackImage } from "../src/wire.ts";
+import { sequenceHash, tileHash, tilesHash, wordText } from "../src/protocol/hash.ts";
+import { unpackImage } from "../src/protocol/wire.ts";
 import { bytesOf, testdata } from "./support.ts";
 
 interface Vector {

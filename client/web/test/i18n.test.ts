@@ -7,7 +7,7 @@ import en from "../lang/en.json";
 import es from "../lang/es.json";
 import fr from "../lang/fr.json";
 import pl from "../lang/pl.json";
-import { choose, colourName, LANGUAGES, LANGUAGE_NAMES, speak, t, type Language, type Table } from "../src/i18n.ts";
+import { choose, colourName, LANGUAGES, LANGUAGE_NAMES, speak, t, type Language, type Table } from "../src/page/i18n.ts";
 
 const tables: Readonly<Record<Language, Table>> = { en, pl, es, de, fr };
 const FORMS = ["zero", "one", "two", "few", "many", "other"];

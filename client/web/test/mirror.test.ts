@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Board } from "../src/board.ts";
-import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/grid.ts";
-import { allOf, Mirror, News, runsOf } from "../src/mirror.ts";
-import type { Chunks, Runs } from "../src/orders.ts";
-import type { Section } from "../src/wire.ts";
+import { Board } from "../src/engine/board.ts";
+import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/protocol/grid.ts";
+import { allOf, Mirror, News, runsOf } from "../src/engine/mirror.ts";
+import type { Chunks, Runs } from "../src/engine/worker-messages.ts";
+import type { Section } from "../src/protocol/wire.ts";
 import { seeded } from "./support.ts";
 
 const SCOPES: readonly ChunkRect[] = [{ col: 0, row: 0, cols: 4, rows: 3 }, { col: 2, row: 1, cols: 4, rows: 3 }, { col: 0, row: 0, cols: 1, rows: 1 }];

@@ -1,9 +1,9 @@
 // A node in a few lines, for tests of the board and the session: per chunk the list of all placements, how far the frames of the
 // one session have come, and answers made from these. It keeps to the protocol and has none of a node's machinery.
 
-import { CHUNK_TILES, rectChunks, rectHas, type ChunkRect } from "../src/grid.ts";
-import { sequenceHash, tilesHash, xorWord, ZERO_WORD, type Word } from "../src/hash.ts";
-import type { BoardBody, ChunkAt, ChunkHash, Frame, Section } from "../src/wire.ts";
+import { CHUNK_TILES, rectChunks, rectHas, type ChunkRect } from "../src/protocol/grid.ts";
+import { sequenceHash, tilesHash, xorWord, ZERO_WORD, type Word } from "../src/protocol/hash.ts";
+import type { BoardBody, ChunkAt, ChunkHash, Frame, Section } from "../src/protocol/wire.ts";
 
 export const EPOCH: Word = { hi: 1, lo: 2 };
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Overview, OVERVIEW_EVERY_MS } from "../src/overview.ts";
+import { Overview, OVERVIEW_EVERY_MS } from "../src/page/overview.ts";
 import { TestClock } from "./support.ts";
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LOOK_EVERY_MS, PARK_AFTER_MS, Presence } from "../src/presence.ts";
+import { LOOK_EVERY_MS, PARK_AFTER_MS, Presence } from "../src/page/presence.ts";
 import { TestClock } from "./support.ts";
 
 /** A presence whose time of day goes with the clock, except where a test says otherwise. */

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StillBoard } from "../src/past.ts";
-import { AWAY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Trouble } from "../src/replay.ts";
-import type { BoardBody } from "../src/wire.ts";
+import { StillBoard } from "../src/engine/past.ts";
+import { AWAY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Trouble } from "../src/page/replay.ts";
+import type { BoardBody } from "../src/protocol/wire.ts";
 import { TestClock } from "./support.ts";
 
 const HOUR = 3_600_000;

@@ -3,13 +3,13 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Refused } from "../src/api.ts";
-import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/grid.ts";
-import { wordText, type Word } from "../src/hash.ts";
-import { Code } from "../src/refusals.ts";
-import { ARM_MS_MAX, Session, type LinkEvents, type PlaceResult } from "../src/session.ts";
-import type { Settings } from "../src/settings.ts";
-import type { BoardBody, ClientMessage, Hello, Placed, ServerMessage } from "../src/wire.ts";
+import { Refused } from "../src/page/api.ts";
+import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/protocol/grid.ts";
+import { wordText, type Word } from "../src/protocol/hash.ts";
+import { Code } from "../src/protocol/refusals.ts";
+import { ARM_MS_MAX, Session, type LinkEvents, type PlaceResult } from "../src/engine/session.ts";
+import type { Settings } from "../src/protocol/settings.ts";
+import type { BoardBody, ClientMessage, Hello, Placed, ServerMessage } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
 import { seeded, TestClock } from "./support.ts";
 

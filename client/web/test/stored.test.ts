@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StillBoard } from "../src/past.ts";
-import { parseSettings } from "../src/settings.ts";
-import { packBoard, storeBoard, storedBoard, unpackBoard } from "../src/stored.ts";
+import { StillBoard } from "../src/engine/past.ts";
+import { parseSettings } from "../src/protocol/settings.ts";
+import { packBoard, storeBoard, storedBoard, unpackBoard } from "../src/page/stored.ts";
 
 const SETTINGS = parseSettings({ version: 9, width: 120, height: 60, palette: [{ name: "grün", rgb: 5 }, { name: "b", rgb: 6, closed: true }], cooldown_ms: 7, frozen: true, announcement: "a\nb", state: "open" });
 

@@ -3,8 +3,8 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Clock } from "../src/clock.ts";
-import type { Word } from "../src/hash.ts";
+import type { Clock } from "../src/engine/clock.ts";
+import type { Word } from "../src/protocol/hash.ts";
 
 /** Reads a file of wire/testdata. */
 export function testdata<T>(name: string): T {

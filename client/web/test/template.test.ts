@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatTemplate, matchPixels, mayLoad, NO_COLOUR, parseTemplate, Template } from "../src/template.ts";
-import { progressWords } from "../src/tracing.ts";
+import { formatTemplate, matchPixels, mayLoad, NO_COLOUR, parseTemplate, Template } from "../src/page/template.ts";
+import { progressWords } from "../src/page/template-dialog.ts";
 
 const PALETTE = [
   { name: "white", rgb: 0xffffff, closed: false }, { name: "red", rgb: 0xe50000, closed: false },

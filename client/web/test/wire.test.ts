@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ChunkRect } from "../src/grid.ts";
-import type { Word } from "../src/hash.ts";
-import { decodeBoard, decodeServer, encodeClient, Malformed, unpackImage, type ClientMessage, type Section } from "../src/wire.ts";
+import type { ChunkRect } from "../src/protocol/grid.ts";
+import type { Word } from "../src/protocol/hash.ts";
+import { decodeBoard, decodeServer, encodeClient, Malformed, unpackImage, type ClientMessage, type Section } from "../src/protocol/wire.ts";
 import { bytesOf, testdata, wordOf } from "./support.ts";
 
 interface Golden {

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
-import { speak } from "../src/i18n.ts";
-import { Code, sentence } from "../src/refusals.ts";
-import type { SessionState } from "../src/session.ts";
-import { parseSettings, type Settings } from "../src/settings.ts";
-import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing } from "../src/words.ts";
+import { speak } from "../src/page/i18n.ts";
+import { Code, sentence } from "../src/protocol/refusals.ts";
+import type { SessionState } from "../src/engine/session.ts";
+import { parseSettings, type Settings } from "../src/protocol/settings.ts";
+import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing } from "../src/page/words.ts";
 import { refusals } from "./support.ts";
 
 test("every refusal of the product has its number, name and a sentence here", () => {

@@ -1,0 +1,157 @@
+// What works behind the page, in a worker where there can be one (start-engine.ts): the session with its link and board, and the painter, which
+// draws that very board. The page tells it what to do and to draw by orders; it hears of placements and of how the session stands by reports.
+
+import { fetchBoard, serveFrom } from "../page/api.ts";
+import { browserClock } from "./clock.ts";
+import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
+import { connect } from "./link.ts";
+import { LOUPE_REACH } from "../page/loupe.ts";
+import { News } from "./mirror.ts";
+import type { Answer, Call, Happening, Order, Report, Status } from "./worker-messages.ts";
+import { Painter } from "./painter.ts";
+import { Session } from "./session.ts";
+import type { Sheet } from "./canvas.ts";
+
+/** The page's copy of the board follows after so long at the latest. What it looks at closely it has at once. */
+const COPY_MS = 1000;
+
+export class Engine {
+  readonly #session: Session;
+  readonly #painter: Painter;
+  readonly #news: News;
+  readonly #report: (r: Report) => void;
+  #happened: Happening[] = [];
+  #due = false; // the end of this task is waited for, to report
+  #all = false; // with the whole board
+  #copied = true; // the page's copy is as new as it has to be: no timer runs
+
+  /** Draws on a sheet, and the small map on another; base is the address that the page was served from. */
+  constructor(sheet: Sheet, map: Sheet, base: string, report: (r: Report) => void) {
+    serveFrom(base);
+    this.#report = report;
+    const happened = (h: Happening) => {
+      this.#happened.push(h);
+      this.#soon();
+    };
+    this.#session = new Session(
+      {
+        clock: browserClock,
+        connect,
+        fetchBoard,
+        random: Math.random,
+        nonce() {
+          const [hi, lo] = crypto.getRandomValues(new Uint32Array(2));
+          return { hi: hi!, lo: lo! };
+        },
+      },
+      {
+        state: () => happened({ kind: "state" }),
+        settings: (settings) => happened({ kind: "settings", settings }),
+        me: () => happened({ kind: "me" }),
+        online: (people) => happened({ kind: "online", people }),
+        pending: () => happened({ kind: "pending" }),
+        accepted: ({ x, y, colour }) => happened({ kind: "accepted", tile: { x, y, colour } }),
+        refused: (_, code) => happened({ kind: "refused", code }),
+        placedElsewhere: ({ x, y }) => happened({ kind: "placedElsewhere", tile: { x, y } }),
+      },
+    );
+    const { board } = this.#session;
+    this.#painter = new Painter(sheet, map, board);
+    this.#news = new News(board);
+    board.onChange = (chunk, tiles) => {
+      this.#painter.changed(chunk, tiles);
+      const close = this.#close(chunk);
+      if (close && tiles !== null) {
+        this.#news.place(chunk, tiles);
+        return this.#soon();
+      }
+      this.#news.note(chunk, tiles === null);
+      if (close || this.#session.state.kind === "loading") this.#soon(true);
+      else this.#later();
+    };
+  }
+
+  take(orders: readonly Order[]): void {
+    for (const o of orders) {
+      if (o.kind === "call") this.#call(o.call);
+      else this.#painter.take(o);
+      if (o.kind === "scene" && (o.change.selected !== undefined || o.change.cursor !== undefined) && this.#news.waits) this.#soon(true);
+    }
+  }
+
+  /** Whether a chunk lies where the page looks closely. */
+  #close(chunk: number): boolean {
+    return this.#painter.chosen.some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
+  }
+
+  #later(): void {
+    if (!this.#copied) return;
+    this.#copied = false;
+    browserClock.after(COPY_MS, () => {
+      this.#copied = true;
+      if (this.#news.waits) this.#soon(true);
+    });
+  }
+
+  #call(c: Call): void {
+    const s = this.#session;
+    switch (c.name) {
+      case "connect":
+        return s.connect();
+      case "relink":
+        return s.relink();
+      case "retryNow":
+        return s.retryNow();
+      case "park":
+        return s.park();
+      case "wake":
+        return s.wake(c.sleptMs);
+      case "disarm":
+        return s.disarm();
+      case "follow": {
+        const before = s.board.scope;
+        s.follow(c.chunks);
+        if (!sameRect(before, s.board.scope)) this.#soon(true);
+        return;
+      }
+      case "hottest":
+        return this.#answer(c.ask, this.#painter.heat.hottest(c.from, browserClock.now()));
+      case "place":
+        return this.#answer(c.ask, s.place(c.x, c.y, c.colour));
+    }
+  }
+
+  #answer(ask: number, answer: Answer): void {
+    this.#happened.push({ kind: "answer", ask, answer });
+    this.#soon();
+  }
+
+  /** Reports at the end of this task, if need be with all that the page's copy lacks. */
+  #soon(all = false): void {
+    this.#all ||= all;
+    if (this.#due) return;
+    this.#due = true;
+    queueMicrotask(() => {
+      this.#due = false;
+      this.#painter.follow();
+      const happened = this.#happened;
+      const news = happened.length > 0 || (this.#all && this.#news.lacking.length > 0);
+      const tiles = this.#news.take(this.#all);
+      this.#happened = [];
+      this.#all = false;
+      this.#report({ tiles, status: news ? this.#status() : null, happened });
+    });
+  }
+
+  #status(): Status {
+    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, cooldown, pending, armed, board } = this.#session;
+    const now = browserClock.now();
+    return {
+      state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,
+      settings, epoch, user, bannedUntilMs, hasBoard, divergences,
+      leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
+      pending: pending.all, armed,
+      unknown: [...this.#news.lacking, ...(state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c)))],
+    };
+  }
+}

@@ -1,0 +1,100 @@
+// Where people paint: a grid of cells whose heat rises with each placement that arrives live and fades by half in a while. It
+// feeds the heat map and the camera that follows the action. Pure arithmetic; nothing here draws.
+
+import { CHUNK_SIZE, chunkCol, chunkRow } from "../protocol/grid.ts";
+import type { Tiles } from "../protocol/wire.ts";
+
+/** The side of a cell in tiles: a divisor of a chunk's. */
+export const HEAT_CELL = 10;
+const CELLS_CHUNK = CHUNK_SIZE / HEAT_CELL;
+/** Heat falls to half in this time. */
+const HALF_MS = 15_000;
+const GONE = 0.02;
+
+/** So many halvings after the time that heat is kept for, all of it is put down anew. */
+const HALVINGS_MAX = 64;
+
+/** Tiles that are noted before they are counted; more are counted at once. */
+const NOTED_MAX = 4096;
+/** Tiles noted within so long count as of one time. */
+const NOTED_MS_MAX = 1000;
+
+export class Heat {
+  // Tiles as they come, row by row over all cells: in a storm they are many and all over the board, while somebody asks for the heat
+  // four times a second at most, so they are only written down here and counted together.
+  readonly #noted = new Uint32Array(NOTED_MAX);
+  #notes = 0;
+  #notedMs = 0; // of the first
+  // Per chunk the heat of its cells at the time #baseMs. What is added later counts by so much more as it will have faded less, so a
+  // tile costs one addition and nothing has to fade one by one.
+  readonly #chunks = new Map<number, Float64Array>();
+  #baseMs = 0;
+
+  /** Notes tiles of a chunk that were placed just now. */
+  add(chunk: number, tiles: Tiles, nowMs: number): void {
+    for (let i = 0; i < tiles.length; i++) {
+      if (this.#notes === NOTED_MAX || (this.#notes > 0 && nowMs - this.#notedMs > NOTED_MS_MAX)) this.#count();
+      if (this.#notes === 0) this.#notedMs = nowMs;
+      const index = tiles[i]! >> 8;
+      const row = Math.floor(index / (CHUNK_SIZE * HEAT_CELL));
+      const col = Math.floor((index % CHUNK_SIZE) / HEAT_CELL);
+      this.#noted[this.#notes++] = (chunk << 8) | (row * CELLS_CHUNK + col);
+    }
+  }
+
+  #count(): void {
+    if (this.#chunks.size === 0) this.#baseMs = this.#notedMs;
+    if (this.#notedMs - this.#baseMs > HALVINGS_MAX * HALF_MS) {
+      const left = faded(this.#notedMs - this.#baseMs);
+      for (const cells of this.#chunks.values()) for (let i = 0; i < cells.length; i++) cells[i]! *= left;
+      this.#baseMs = this.#notedMs;
+    }
+    const one = 1 / faded(this.#notedMs - this.#baseMs);
+    for (let i = 0; i < this.#notes; i++) {
+      const chunk = this.#noted[i]! >>> 8;
+      let cells = this.#chunks.get(chunk);
+      if (cells === undefined) {
+        cells = new Float64Array(CELLS_CHUNK * CELLS_CHUNK);
+        this.#chunks.set(chunk, cells);
+      }
+      cells[this.#noted[i]! & 0xff]! += one;
+    }
+    this.#notes = 0;
+  }
+
+  /** Calls fn with every cell that is still warm; chunks that are cold are forgotten. */
+  each(nowMs: number, fn: (col: number, row: number, heat: number) => void): void {
+    this.#count();
+    const left = faded(nowMs - this.#baseMs);
+    for (const [chunk, cells] of this.#chunks) {
+      let warm = false;
+      for (let i = 0; i < cells.length; i++) {
+        const heat = cells[i]! * left;
+        if (heat < GONE) continue;
+        warm = true;
+        fn(chunkCol(chunk) * CELLS_CHUNK + (i % CELLS_CHUNK), chunkRow(chunk) * CELLS_CHUNK + Math.floor(i / CELLS_CHUNK), heat);
+      }
+      if (!warm) this.#chunks.delete(chunk);
+    }
+  }
+
+  /** The middle of the hottest cells: a tile, or null when nothing happens. The farther from `from`, the less it counts. */
+  hottest(from: { readonly x: number; readonly y: number }, nowMs: number): { x: number; y: number } | null {
+    let best: { x: number; y: number } | null = null;
+    let most = 0;
+    this.each(nowMs, (col, row, heat) => {
+      const x = (col + 0.5) * HEAT_CELL;
+      const y = (row + 0.5) * HEAT_CELL;
+      const worth = heat / (1 + Math.hypot(x - from.x, y - from.y) / 500);
+      if (worth <= most) return;
+      most = worth;
+      best = { x, y };
+    });
+    return best;
+  }
+}
+
+/** What is left of heat after so long. */
+function faded(ms: number): number {
+  return 2 ** (-ms / HALF_MS);
+}

@@ -1,0 +1,97 @@
+// What is drawn over the tiles: the grid, symbols for those who cannot tell colours apart, rings around tiles, tiles that are on
+// their way.
+
+import { ZOOM_AIM } from "./camera.ts";
+import type { Point } from "../protocol/grid.ts";
+import { COLOUR_KEYS } from "../page/keys.ts";
+import type { Picture } from "./past.ts";
+import type { Mark, Scene, Size } from "./scene.ts";
+import type { Pen } from "./canvas.ts";
+import type { Sight } from "./viewport.ts";
+
+/** From this zoom on symbols are legible, px per tile. */
+const ZOOM_SYMBOLS = 16;
+
+/** What stands for a colour: the key that chooses it, and from the 17th on its number, which no key has. */
+export function symbolOf(colour: number): string {
+  return COLOUR_KEYS[colour] ?? String(colour + 1);
+}
+
+/** The part of the board in view, in whole tiles: from the first up to the last, exclusive. */
+function inView(c: Sight, s: Size): { x0: number; y0: number; x1: number; y1: number } {
+  const from = c.toBoard(0, 0);
+  const to = c.toBoard(c.width, c.height);
+  return {
+    x0: Math.max(0, Math.floor(from.x)), y0: Math.max(0, Math.floor(from.y)), x1: Math.min(s.width, Math.ceil(to.x)), y1: Math.min(s.height, Math.ceil(to.y)),
+  };
+}
+
+export function drawGrid(ctx: Pen, c: Sight, s: Size): void {
+  const { x0, y0, x1, y1 } = inView(c, s);
+  const line = Math.max(1, Math.round(c.ratio / 2));
+  ctx.fillStyle = "rgba(110,120,135,.22)";
+  const [top, height] = [c.deviceY(y0), c.deviceY(y1) - c.deviceY(y0)];
+  for (let x = x0 + 1; x < x1; x++) ctx.fillRect(c.deviceX(x), top, line, height);
+  const [left, width] = [c.deviceX(x0), c.deviceX(x1) - c.deviceX(x0)];
+  for (let y = y0 + 1; y < y1; y++) ctx.fillRect(left, c.deviceY(y), width, line);
+}
+
+/** Draws the symbol of every tile in view. light tells whether a colour wants dark ink. */
+export function drawSymbols(ctx: Pen, c: Sight, s: Size, board: Picture, light: readonly boolean[]): void {
+  if (c.view.zoom < ZOOM_SYMBOLS) return;
+  const { x0, y0, x1, y1 } = inView(c, s);
+  const side = c.view.zoom * c.ratio;
+  ctx.font = `${Math.round(side * 0.5)}px system-ui, sans-serif`;
+  ctx.textAlign = "center";
+  ctx.textBaseline = "middle";
+  for (const dark of [true, false]) {
+    ctx.fillStyle = dark ? "rgba(0,0,0,.6)" : "rgba(255,255,255,.8)";
+    for (let y = y0; y < y1; y++) {
+      for (let x = x0; x < x1; x++) {
+        const colour = board.colourAt(x, y);
+        if ((light[colour] ?? true) === dark) ctx.fillText(symbolOf(colour), c.deviceX(x) + side / 2, c.deviceY(y) + side / 2);
+      }
+    }
+  }
+}
+
+export function drawMarks(ctx: Pen, scene: Scene): void {
+  const { sight: c, colours, pending, armed, hover, cursor, selected, aim } = scene;
+  const fill = (p: Mark, alpha: number) => {
+    const [x, y] = [c.deviceX(p.x), c.deviceY(p.y)];
+    ctx.globalAlpha = alpha;
+    ctx.fillStyle = colours.css[p.colour] ?? "#f0f";
+    ctx.fillRect(x, y, c.deviceX(p.x + 1) - x, c.deviceY(p.y + 1) - y);
+    ctx.globalAlpha = 1;
+  };
+  if (aim !== null && c.view.zoom >= ZOOM_AIM) fill(aim, 0.7);
+  if (armed !== null) fill(armed, 0.7);
+  for (const p of pending) fill(p, 1);
+  if (hover !== null) ring(ctx, c, hover, 1, false);
+  if (selected !== null) ring(ctx, c, selected, 2, false);
+  if (cursor !== null) ring(ctx, c, cursor, 3, false);
+  if (armed !== null) ring(ctx, c, armed, 2, true);
+  for (const p of pending) ring(ctx, c, p, 2, true);
+}
+
+/** Draws rings around tiles, of those that are in view. */
+export function drawRings(ctx: Pen, c: Sight, s: Size, tiles: readonly Point[]): void {
+  const { x0, y0, x1, y1 } = inView(c, s);
+  for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, c, p, 1, false);
+}
+
+/** A ring around a tile that shows on every colour: white within black; dashed for what is on its way. Never below 10 px. */
+function ring(ctx: Pen, c: Sight, p: Point, px: number, dashed: boolean): void {
+  const x0 = c.deviceX(p.x);
+  const y0 = c.deviceY(p.y);
+  const side = Math.max(c.deviceX(p.x + 1) - x0, 10 * c.ratio);
+  const grow = (side - (c.deviceX(p.x + 1) - x0)) / 2;
+  const line = px * c.ratio;
+  ctx.lineWidth = line;
+  for (const [colour, out] of [["rgba(10,12,16,.9)", line * 1.5], ["#fff", line / 2]] as const) {
+    ctx.strokeStyle = colour;
+    ctx.setLineDash(dashed && colour === "#fff" ? [3 * c.ratio, 3 * c.ratio] : []);
+    ctx.strokeRect(x0 - grow - out, y0 - grow - out, side + 2 * out, side + 2 * out);
+  }
+  ctx.setLineDash([]);
+}

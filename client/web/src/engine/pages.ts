@@ -1,0 +1,328 @@
+// The tiles as pictures: pages of 250x250 tiles, painted from the colour indices of the board; and for looks from afar the same pages
+// reduced to a half and a fifth, whose pixels are the means of the tiles that they stand for. Each is painted from the board by
+// itself, only where tiles have changed, and only so much of it in a frame (backlog.ts). The first picture of a reduced chunk is made of
+// single tiles, so that it is there at once; its means follow. Nothing is ever read back from a canvas.
+
+import { Backlog, FRAME_COST_MAX, share } from "./backlog.ts";
+import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect } from "../protocol/grid.ts";
+import type { Picture } from "./past.ts";
+import type { Colours } from "./scene.ts";
+import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
+import type { Tiles } from "../protocol/wire.ts";
+
+const PAGE_CHUNKS = 5; // along a side
+export const PAGE_SIZE = PAGE_CHUNKS * CHUNK_SIZE; // tiles
+const PAGES_SIDE_MAX = CHUNKS_SIDE_MAX / PAGE_CHUNKS;
+/** Pages that are kept although out of view. */
+const PAGES_KEPT_MAX = 96;
+/** What a chunk painted whole, and a reduced print put into its canvas, cost of a frame; tiles of a reduced one are cheap. */
+const CHUNK_COST = 16;
+const PUT_COST = 24;
+const REDUCED_TILE_COST = 1 / 8;
+
+/** How often a page is reduced: by 1, 2 or 5, which divide a chunk's side. */
+export type Reduction = 1 | 2 | 5;
+
+/** The reduction that is at least as fine as the screen: device pixels per tile decide. */
+export function reductionFor(deviceZoom: number): Reduction {
+  return deviceZoom > 0.5 ? 1 : deviceZoom > 0.2 ? 2 : 5;
+}
+
+/** A rectangle of pages: column and row of the first, columns and rows. */
+type PageRect = ChunkRect;
+
+/** A page at one reduction. */
+interface Print {
+  readonly by: Reduction;
+  readonly canvas: Sheet;
+  readonly context: Pen;
+  readonly image: ImageData | null; // of a reduced one
+  readonly pixels: Uint32Array; // of the image
+  readonly blank: Set<number>; // chunks that were never painted: those that were not in view
+  readonly rough: Set<number>; // chunks of a reduced one that show one tile for each pixel so far
+  readonly backlog: Backlog; // what has changed of the others
+}
+
+interface Page {
+  readonly prints: Print[];
+}
+
+export class Pages {
+  readonly #board: Picture;
+  readonly #pages = new Map<number, Page>(); // by row * 256 + column, in pages; the least recently drawn first
+  readonly #image = new ImageData(CHUNK_SIZE, CHUNK_SIZE);
+  readonly #pixels = new Uint32Array(this.#image.data.buffer);
+  readonly #words = new Uint32Array(256); // 0xAABBGGRR
+  #colours: readonly string[] = [];
+  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // what was in view when something was painted last
+
+  constructor(board: Picture) {
+    this.#board = board;
+  }
+
+  /** Takes other colours: every page is painted anew. */
+  setColours({ css, words }: Colours): void {
+    this.#colours = css;
+    this.#words.fill(0xffff00ff); // a colour that no palette entry names: loud, and never seen
+    this.#words.set(words);
+    this.clear();
+  }
+
+  /** Notes that other chunks are followed now: those that came or went are painted anew. */
+  follow(before: ChunkRect, now: ChunkRect): void {
+    for (const id of this.#pages.keys()) {
+      for (const chunk of rectChunks(chunksOf(id))) if (rectHas(before, chunk) !== rectHas(now, chunk)) this.mark(chunk, null);
+    }
+  }
+
+  clear(): void {
+    for (const id of [...this.#pages.keys()]) this.#drop(id);
+  }
+
+  /** Notes that some tiles of a chunk, or with null all of them, have changed. What is not in view is painted when it comes there. */
+  mark(chunk: number, tiles: Tiles | null): void {
+    const page = this.#pages.get(pageOf(chunk));
+    if (page === undefined) return;
+    if (!rectHas(this.#view, chunk)) tiles = null;
+    for (const p of page.prints) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
+  }
+
+  /**
+   * Paints what a frame may of the chunks in view: all that was never painted, then a share of what has changed, then the means of
+   * what is rough, and then what was never painted around them, so that a view that moves finds it there. True when there is more to paint.
+   */
+  paint(view: ChunkRect, by: Reduction, nowMs: number): boolean {
+    this.#view = view;
+    let left = FRAME_COST_MAX;
+    const waiting: Print[] = [];
+    const pages = pagesWith(view);
+    for (const id of pagesOf(pages)) {
+      const p = this.#print(id, by);
+      if (p === null) continue;
+      left -= this.#paintBlank(p, Infinity, view);
+      if (p.backlog.has(view)) waiting.push(p);
+      else p.backlog.seenMs = Infinity;
+    }
+    left = share(waiting, nowMs, left, view, (p, most) => this.#paint(p, most, view));
+    return left === -Infinity || this.#paintMeans(pages, by, left) || this.#paintAround(pages, by, left);
+  }
+
+  /** Makes what the first picture will need of canvases, while there is nothing to paint yet: browsers take their time for that. */
+  prepare(view: ChunkRect, by: Reduction): void {
+    for (const id of pagesOf(pagesWith(view))) {
+      if (this.#prints(id).length === 0) this.#print(id, by)?.context.putImageData(this.#image, 0, 0);
+    }
+  }
+
+  /** Gives rough chunks of pages in view their means, as far as the frame goes. True when it does not go beyond them. */
+  #paintMeans(pages: PageRect, by: Reduction, left: number): boolean {
+    if (by === 1) return false;
+    let found = false;
+    for (const id of pagesOf(pages)) {
+      const p = this.#prints(id).find((print) => print.by === by);
+      if (p === undefined || p.rough.size === 0) continue;
+      found = true;
+      if (left <= 0) break;
+      let cost = 0;
+      for (const chunk of p.rough) {
+        if (cost >= left) break;
+        this.#paintWhole(p, chunk);
+        cost += CHUNK_COST;
+      }
+      left -= this.#put(p, cost);
+    }
+    return found;
+  }
+
+  #prints(id: number): readonly Print[] {
+    return this.#pages.get(id)?.prints ?? [];
+  }
+
+  #paintAround({ col, row, cols, rows }: PageRect, by: Reduction, left: number): boolean {
+    for (const id of pagesOf({ col: col - 1, row: row - 1, cols: cols + 2, rows: rows + 2 })) {
+      if ((id & 0xff) >= PAGES_SIDE_MAX || id >> 8 >= PAGES_SIDE_MAX) continue;
+      const p = this.#print(id, by);
+      if (p === null || p.blank.size === 0) continue;
+      if (left <= 0) return true;
+      left -= this.#paintBlank(p, left, null);
+      if (p.blank.size > 0) return true;
+    }
+    return false;
+  }
+
+  /** The print of a page in view as paint has left it, or null when none of its chunks is followed. */
+  canvas(col: number, row: number, by: Reduction): Sheet | null {
+    return this.#prints((row << 8) | col).find((p) => p.by === by)?.canvas ?? null;
+  }
+
+  /** Lets go of pages that were not drawn lately, when there are more than may be kept beside those drawn. */
+  trim(drawn: number): void {
+    for (const id of this.#pages.keys()) {
+      if (this.#pages.size <= drawn + PAGES_KEPT_MAX) break;
+      this.#drop(id);
+    }
+  }
+
+  /** The print of a page, made if need be; null when none of the page's chunks is followed. */
+  #print(id: number, by: Reduction): Print | null {
+    let page = this.#pages.get(id);
+    if (page !== undefined) {
+      this.#pages.delete(id); // it is the most recent one now
+      this.#pages.set(id, page);
+      for (const p of page.prints) if (p.by === by) return p;
+    }
+    const chunks = rectWithin(chunksOf(id), this.#board.scope);
+    if (chunks.cols === 0 || chunks.rows === 0) return null;
+    const side = PAGE_SIZE / by;
+    const canvas = sheetOf(side, side);
+    const context = penOf(canvas);
+    const image = by === 1 ? null : new ImageData(side, side);
+    const pixels = image === null ? this.#pixels : new Uint32Array(image.data.buffer);
+    const print = { by, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), rough: new Set<number>(), backlog: new Backlog() };
+    if (page === undefined) this.#pages.set(id, (page = { prints: [] }));
+    page.prints.push(print);
+    return print;
+  }
+
+  #drop(id: number): void {
+    // A canvas without a size gives its memory back at once.
+    for (const p of this.#prints(id)) p.canvas.width = p.canvas.height = 0;
+    this.#pages.delete(id);
+  }
+
+  /** Paints chunks that were never painted, of those in a rectangle or of all, until it has cost `most`; returns what it has cost. */
+  #paintBlank(p: Print, most: number, within: ChunkRect | null): number {
+    let cost = 0;
+    for (const chunk of p.blank) {
+      if (cost >= most) break;
+      if (within !== null && !rectHas(within, chunk)) continue;
+      p.blank.delete(chunk);
+      if (p.image !== null && within !== null) this.#paintRough(p, chunk);
+      else this.#paintWhole(p, chunk);
+      cost += CHUNK_COST;
+    }
+    return this.#put(p, cost);
+  }
+
+  /** Paints chunks in a rectangle that have changed as a whole, and then single tiles, until it has cost `most`; returns what it has cost. */
+  #paint(p: Print, most: number, within: ChunkRect): number {
+    const tileCost = p.image === null ? 1 : REDUCED_TILE_COST;
+    let cost = 0;
+    do {
+      const chunk = p.backlog.takeChunk(within);
+      if (chunk < 0) break;
+      this.#paintWhole(p, chunk);
+      cost += CHUNK_COST;
+    } while (cost < most);
+    if (cost < most) {
+      const paint = p.image === null ? (chunk: number, index: number) => this.#paintTile(p, chunk, index) : (chunk: number, index: number) => this.#reduceTile(p, chunk, index);
+      cost += p.backlog.takeTiles((most - cost) / tileCost, paint) * tileCost;
+    }
+    return this.#put(p, cost);
+  }
+
+  /** Puts a reduced print into its canvas when something of it has been painted; returns what all of it has cost. */
+  #put(p: Print, cost: number): number {
+    if (p.image === null || cost === 0) return cost;
+    p.context.putImageData(p.image, 0, 0);
+    return cost + PUT_COST;
+  }
+
+  /** Gives each pixel of a reduced chunk the colour of the tile in its middle. */
+  #paintRough(p: Print, chunk: number): void {
+    const colours = this.#board.tilesOf(chunk);
+    if (colours === null) return this.#paintWhole(p, chunk);
+    p.rough.add(chunk);
+    const { by, pixels } = p;
+    const words = this.#words;
+    const side = CHUNK_SIZE / by;
+    const half = by >> 1;
+    for (let y = 0; y < side; y++) {
+      const from = (y * by + half) * CHUNK_SIZE + half;
+      const to = (topOf(chunk) / by + y) * p.canvas.width + leftOf(chunk) / by;
+      for (let x = 0; x < side; x++) pixels[to + x] = words[colours[from + x * by]!]!;
+    }
+  }
+
+  #paintWhole(p: Print, chunk: number): void {
+    p.rough.delete(chunk);
+    if (p.image === null) this.#paintChunk(p, chunk);
+    else this.#reduceChunk(p, chunk);
+  }
+
+  #paintTile(p: Print, chunk: number, index: number): void {
+    const colours = this.#board.tilesOf(chunk);
+    if (colours === null) return; // it is not followed any more, and was marked as a whole
+    p.context.fillStyle = this.#colours[colours[index]!] ?? "#f0f";
+    p.context.fillRect(leftOf(chunk) + (index % CHUNK_SIZE), topOf(chunk) + Math.floor(index / CHUNK_SIZE), 1, 1);
+  }
+
+  #paintChunk(p: Print, chunk: number): void {
+    const colours = this.#board.tilesOf(chunk);
+    if (colours === null && !rectHas(this.#board.scope, chunk)) return p.context.clearRect(leftOf(chunk), topOf(chunk), CHUNK_SIZE, CHUNK_SIZE);
+    if (colours === null) this.#pixels.fill(this.#words[0]!);
+    else for (let i = 0; i < CHUNK_TILES; i++) this.#pixels[i] = this.#words[colours[i]!]!;
+    p.context.putImageData(this.#image, leftOf(chunk), topOf(chunk));
+  }
+
+  #reduceTile(p: Print, chunk: number, index: number): void {
+    const colours = this.#board.tilesOf(chunk);
+    if (colours !== null) this.#reduce(p, chunk, colours, Math.floor((index % CHUNK_SIZE) / p.by), Math.floor(index / CHUNK_SIZE / p.by));
+  }
+
+  #reduceChunk(p: Print, chunk: number): void {
+    const colours = this.#board.tilesOf(chunk);
+    const side = CHUNK_SIZE / p.by;
+    const blank = rectHas(this.#board.scope, chunk) ? this.#words[0]! : 0;
+    for (let y = 0; y < side; y++) {
+      if (colours !== null) for (let x = 0; x < side; x++) this.#reduce(p, chunk, colours, x, y);
+      else p.pixels.fill(blank, (topOf(chunk) / p.by + y) * p.canvas.width + leftOf(chunk) / p.by, (topOf(chunk) / p.by + y) * p.canvas.width + leftOf(chunk) / p.by + side);
+    }
+  }
+
+  /** Gives a pixel of a reduced chunk the mean colour of its tiles. */
+  #reduce(p: Print, chunk: number, colours: Uint8Array, x: number, y: number): void {
+    const { by } = p;
+    let even = 0; // sums of red and blue, 16 bits each
+    let odd = 0; // and of green
+    for (let row = y * by; row < (y + 1) * by; row++) {
+      for (let i = row * CHUNK_SIZE + x * by, end = i + by; i < end; i++) {
+        const word = this.#words[colours[i]!]!;
+        even += word & 0xff00ff;
+        odd += (word >> 8) & 0xff;
+      }
+    }
+    const n = by * by;
+    const half = n >> 1; // shifting drops what is left of a division
+    const word = 0xff000000 | ((((even >> 16) + half) / n) << 16) | (((odd + half) / n) << 8) | (((even & 0xffff) + half) / n);
+    p.pixels[(topOf(chunk) / by + y) * p.canvas.width + leftOf(chunk) / by + x] = word;
+  }
+}
+
+/** Where a chunk lies in its page. */
+function leftOf(chunk: number): number {
+  return (chunkCol(chunk) % PAGE_CHUNKS) * CHUNK_SIZE;
+}
+
+function topOf(chunk: number): number {
+  return (chunkRow(chunk) % PAGE_CHUNKS) * CHUNK_SIZE;
+}
+
+function pageOf(chunk: number): number {
+  return (Math.floor(chunkRow(chunk) / PAGE_CHUNKS) << 8) | Math.floor(chunkCol(chunk) / PAGE_CHUNKS);
+}
+
+function chunksOf(id: number): ChunkRect {
+  return { col: (id & 0xff) * PAGE_CHUNKS, row: (id >> 8) * PAGE_CHUNKS, cols: PAGE_CHUNKS, rows: PAGE_CHUNKS };
+}
+
+/** The pages that hold chunks of a rectangle. */
+export function pagesWith({ col, row, cols, rows }: ChunkRect): PageRect {
+  const [first, top] = [Math.floor(col / PAGE_CHUNKS), Math.floor(row / PAGE_CHUNKS)];
+  return { col: first, row: top, cols: Math.ceil((col + cols) / PAGE_CHUNKS) - first, rows: Math.ceil((row + rows) / PAGE_CHUNKS) - top };
+}
+
+/** The pages of a rectangle, as row * 256 + column. */
+function* pagesOf({ col, row, cols, rows }: PageRect): Generator<number> {
+  for (let r = Math.max(0, row); r < row + rows; r++) for (let c = Math.max(0, col); c < col + cols; c++) yield (r << 8) | c;
+}

@@ -1,0 +1,234 @@
+// Draws the board into a canvas of the size of the viewport: the sheet it lies on, an overview image where the tiles themselves
+// are not followed, the pages of tiles (pages.ts), heat, a template, and the marks (marks.ts). Everything is snapped to device
+// pixels, so that neither seams nor blur show. It knows only what it is told (scene.ts): it works in a worker or in the page (start-engine.ts).
+
+import { HeatLayer } from "./heat-layer.ts";
+import { ZOOM_AIM } from "./camera.ts";
+import { browserClock } from "./clock.ts";
+import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect, type Point } from "../protocol/grid.ts";
+import { Heat, HEAT_CELL } from "./heat.ts";
+import { TemplateLayer } from "./template-layer.ts";
+import { drawGrid, drawMarks, drawRings, drawSymbols } from "./marks.ts";
+import { Mirror } from "./mirror.ts";
+import type { Chunks, Drawing } from "./worker-messages.ts";
+import { Pages, pagesWith, PAGE_SIZE, reductionFor, type Reduction } from "./pages.ts";
+import type { Picture } from "./past.ts";
+import { emptyScene, type Scene, type Size } from "./scene.ts";
+import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
+import { Sight } from "./viewport.ts";
+import { SmallMap } from "./minimap-layer.ts";
+import type { Tiles } from "../protocol/wire.ts";
+
+/** A board, and what is painted of it. */
+class Painting<T extends Picture = Picture> {
+  readonly board: T;
+  readonly pages: Pages;
+  #scope: ChunkRect;
+
+  constructor(board: T) {
+    this.board = board;
+    this.pages = new Pages(board);
+    this.#scope = board.scope;
+  }
+
+  /** Takes note of what the board knows now; false: nothing else than before. */
+  follow(): boolean {
+    const [before, { scope }] = [this.#scope, this.board];
+    if (sameRect(before, scope)) return false;
+    this.#scope = scope;
+    this.pages.follow(before, scope);
+    return true;
+  }
+}
+
+export class Painter {
+  readonly #sheet: Sheet;
+  readonly #pen: Pen;
+  readonly #scene = emptyScene();
+  readonly #live: Painting;
+  #still: Painting<Mirror> | null = null; // a board that stands still, drawn in place of the live one
+  readonly #template = new TemplateLayer();
+  /** Where people paint. */
+  readonly heat = new Heat();
+  readonly #heatLayer = new HeatLayer(this.heat, browserClock, (picture) => this.#takeHeat(picture));
+  readonly #heatSheet = sheetOf(1, 1);
+  #warm = false;
+  readonly #map: SmallMap;
+  #asked = false; // for a call before the next picture
+  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // drawn last; a view that moves is drawn again anyway
+
+  /** Draws the live board on a sheet, and as a small map on another. */
+  constructor(sheet: Sheet, map: Sheet, live: Picture) {
+    this.#live = new Painting(live);
+    this.#sheet = sheet;
+    this.#pen = penOf(sheet, { alpha: false });
+    this.#map = new SmallMap(map, this.#scene, () => (this.#still ?? this.#live).board);
+  }
+
+  take(d: Drawing): void {
+    switch (d.kind) {
+      case "scene":
+        return this.#change(d.change);
+      case "chunks":
+        return this.#replace(d);
+      case "look":
+        this.#still?.pages.clear();
+        this.#still = d.live ? null : new Painting(new Mirror());
+        this.#still?.pages.setColours(this.#scene.colours);
+        this.#stale();
+    }
+  }
+
+  /** Tiles of a chunk of the live board were placed; null: all of it is another now. */
+  changed(chunk: number, tiles: Tiles | null): void {
+    this.#live.pages.mark(chunk, tiles);
+    if (tiles !== null) {
+      this.heat.add(chunk, tiles, browserClock.now());
+      this.#heatLayer.stir();
+    }
+    if (this.#still !== null) return;
+    this.#map.stale();
+    if (tiles === null || rectHas(this.#view, chunk)) this.#due();
+  }
+
+  /** The tiles that somebody has chosen. */
+  get chosen(): readonly (Point | null)[] {
+    return [this.#scene.selected, this.#scene.cursor];
+  }
+
+  #takeHeat(picture: ImageData | null): void {
+    this.#warm = picture !== null;
+    if (picture !== null) {
+      this.#heatSheet.width = picture.width;
+      this.#heatSheet.height = picture.height;
+      penOf(this.#heatSheet).putImageData(picture, 0, 0);
+    }
+    this.#due();
+  }
+
+  /** The live board may know other chunks than before. */
+  follow(): void {
+    if (this.#live.follow()) this.#stale();
+  }
+
+  #change(change: Partial<Scene>): void {
+    const { colours, device, heat, template, sight, board } = change;
+    if (change.overview !== undefined) this.#scene.overview?.close(); // a picture of megabytes every few seconds
+    Object.assign(this.#scene, change);
+    if (sight !== undefined) this.#scene.sight = Sight.of(sight);
+    if (colours !== undefined) for (const p of [this.#live, this.#still]) p?.pages.setColours(colours);
+    if (template !== undefined) this.#template.take(template);
+    if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
+    if (heat !== undefined) this.#heatLayer.on = heat;
+    if ([change.map, board, change.overview, change.ready, colours].some((v) => v !== undefined)) this.#map.stale(true);
+    if (device === undefined) return this.#due();
+    this.#sheet.width = device.width;
+    this.#sheet.height = device.height;
+    this.#draw(performance.now()); // a resized canvas is black
+  }
+
+  #replace(chunks: Chunks): void {
+    const still = this.#still;
+    if (still === null) return;
+    still.board.replace(chunks);
+    still.follow();
+    for (const chunk of [...chunks.ids, ...chunks.blank]) still.pages.mark(chunk, null);
+    this.#stale();
+  }
+
+  /** Much of the board is another now. */
+  #stale(): void {
+    this.#map.stale();
+    this.#due();
+  }
+
+  /** Has a picture drawn next. */
+  #due(): void {
+    if (this.#asked) return;
+    this.#asked = true;
+    requestAnimationFrame((now) => {
+      this.#asked = false;
+      this.#draw(now);
+    });
+  }
+
+  #draw(nowMs: number): void {
+    const { board, ready, grid, symbols, theme, sight, colours, rings } = this.#scene;
+    const pen = this.#pen;
+    pen.fillStyle = theme.backdrop;
+    pen.fillRect(0, 0, this.#sheet.width, this.#sheet.height);
+    if (board === null) return;
+    this.#view = this.#chunksInView(board);
+    const shown = this.#still ?? this.#live;
+    this.#drawSheet(board, shown.board);
+    const by = reductionFor(sight.view.zoom * sight.ratio);
+    if (!ready) return shown.pages.prepare(this.#view, by);
+    if (this.#drawPages(board, shown.pages, by, nowMs)) this.#due();
+    this.#drawHeat();
+    this.#template.draw(pen, this.#scene);
+    if (symbols) drawSymbols(pen, sight, board, shown.board, colours.light);
+    if (grid && sight.view.zoom >= ZOOM_AIM) drawGrid(pen, sight, board);
+    drawRings(pen, sight, board, rings);
+    drawMarks(pen, this.#scene);
+  }
+
+  #chunksInView({ width, height }: Size): ChunkRect {
+    const { sight } = this.#scene;
+    const from = sight.toBoard(0, 0);
+    const to = sight.toBoard(sight.width, sight.height);
+    const first = (v: number) => Math.max(0, Math.floor(v / CHUNK_SIZE));
+    const count = (a: number, b: number, side: number) => Math.max(0, Math.ceil(Math.min(b, side) / CHUNK_SIZE) - first(a));
+    return { col: first(from.x), row: first(from.y), cols: count(from.x, to.x, width), rows: count(from.y, to.y, height) };
+  }
+
+  /** The empty sheet that the board lies on, or the overview of the board where its tiles do not cover that. */
+  #drawSheet({ width, height }: Size, board: Picture): void {
+    const { sight, theme, ready, overview } = this.#scene;
+    const pen = this.#pen;
+    const [x0, y0, x1, y1] = [sight.deviceX(0), sight.deviceY(0), sight.deviceX(width), sight.deviceY(height)];
+    const edge = Math.max(1, Math.round(sight.ratio));
+    pen.fillStyle = theme.edge;
+    pen.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
+    pen.fillStyle = theme.unknown;
+    pen.fillRect(x0, y0, x1 - x0, y1 - y0);
+    if (overview === null || (ready && sameRect(rectWithin(this.#view, board.scope), this.#view))) return;
+    pen.imageSmoothingEnabled = true;
+    pen.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
+  }
+
+  /** Draws the pages in view; true when another picture is due although nothing will have changed: not everything is painted yet. */
+  #drawPages(board: Size, pages: Pages, by: Reduction, nowMs: number): boolean {
+    const { sight } = this.#scene;
+    const pen = this.#pen;
+    const deviceZoom = sight.view.zoom * sight.ratio;
+    pen.imageSmoothingEnabled = deviceZoom < 1;
+    pen.imageSmoothingQuality = "low";
+    const more = pages.paint(this.#view, by, nowMs);
+    const view = pagesWith(this.#view);
+    let drawn = 0;
+    for (let row = view.row; row < view.row + view.rows; row++) {
+      for (let col = view.col; col < view.col + view.cols; col++) {
+        const picture = pages.canvas(col, row, by);
+        if (picture === null) continue;
+        const [x, y] = [col * PAGE_SIZE, row * PAGE_SIZE];
+        const width = Math.min(PAGE_SIZE, board.width - x);
+        const height = Math.min(PAGE_SIZE, board.height - y);
+        const shrink = picture.width / PAGE_SIZE;
+        const [x0, y0] = [sight.deviceX(x), sight.deviceY(y)];
+        pen.drawImage(picture, 0, 0, width * shrink, height * shrink, x0, y0, sight.deviceX(x + width) - x0, sight.deviceY(y + height) - y0);
+        drawn++;
+      }
+    }
+    pages.trim(drawn);
+    return more;
+  }
+
+  #drawHeat(): void {
+    if (!this.#warm) return;
+    const { sight } = this.#scene;
+    const { width, height } = this.#heatSheet;
+    this.#pen.imageSmoothingEnabled = true;
+    const [x0, y0] = [sight.deviceX(0), sight.deviceY(0)];
+    this.#pen.drawImage(this.#heatSheet, x0, y0, sight.deviceX(width * HEAT_CELL) - x0, sight.deviceY(height * HEAT_CELL) - y0);
+  }
+}

@@ -1,0 +1,59 @@
+// A board that stands still: one of the past, or the last one that this browser has seen. It is drawn in place of the live one,
+// which goes on behind it.
+
+import { boardChunks, CHUNK_TILES, chunkOf, tileIndex, type ChunkRect } from "../protocol/grid.ts";
+import type { BoardBody } from "../protocol/wire.ts";
+
+/** What is drawn: the live board, or one that stands still. */
+export interface Picture {
+  /** The chunks that it knows. */
+  readonly scope: ChunkRect;
+  /** The colour of a tile; 0 where nobody has placed one. */
+  colourAt(x: number, y: number): number;
+  /** The colours of a chunk, or null for a chunk without placements. The caller must not write to them. */
+  tilesOf(chunk: number): Uint8Array | null;
+}
+
+export class StillBoard implements Picture {
+  #chunks = new Map<number, Uint8Array>();
+  #width = 1;
+  #height = 1;
+
+  get width(): number {
+    return this.#width;
+  }
+
+  get height(): number {
+    return this.#height;
+  }
+
+  get scope(): ChunkRect {
+    return boardChunks(this.#width, this.#height);
+  }
+
+  colourAt(x: number, y: number): number {
+    return this.#chunks.get(chunkOf(x, y))?.[tileIndex(x, y)] ?? 0;
+  }
+
+  tilesOf(chunk: number): Uint8Array | null {
+    return this.#chunks.get(chunk) ?? null;
+  }
+
+  /** Takes another board in place of this one, and returns the chunks that differ. */
+  take(body: Pick<BoardBody, "width" | "height" | "chunks">): number[] {
+    const before = this.#chunks;
+    this.#chunks = new Map(body.chunks.map((c) => [c.chunk, c.image]));
+    this.#width = body.width;
+    this.#height = body.height;
+    const differ: number[] = [];
+    for (const [chunk, tiles] of this.#chunks) if (!same(tiles, before.get(chunk))) differ.push(chunk);
+    for (const chunk of before.keys()) if (!this.#chunks.has(chunk)) differ.push(chunk);
+    return differ;
+  }
+}
+
+function same(a: Uint8Array, b: Uint8Array | undefined): boolean {
+  if (b === undefined) return false;
+  for (let i = 0; i < CHUNK_TILES; i++) if (a[i] !== b[i]) return false;
+  return true;
+}

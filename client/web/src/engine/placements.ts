@@ -1,0 +1,206 @@
+// The user's placements from asking to the final answer: their turn and cooldown, the one that waits for the cooldown's end, those that
+// are on their way and are sent again with the same turn and nonce, and what answers mean.
+
+import { ARM_MS_MAX, Cooldown } from "./cooldown.ts";
+import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
+import { Code, passes } from "../protocol/refusals.ts";
+import type { Settings } from "../protocol/settings.ts";
+import type { Timers } from "./timers.ts";
+import type * as wire from "../protocol/wire.ts";
+import type { Armed, PlaceResult, SessionEvents, World } from "./session-deps.ts";
+
+const BUSY_RETRIES_MAX = 3;
+export const NOTICE_RETRY_MS_MIN = 500;
+
+/** What placements need of the session. */
+export interface Host {
+  readonly settings: Settings | null;
+  /** The signed-in user, "" for none. */
+  readonly user: string;
+  /** Whether there is a link whose node has said Hello. */
+  readonly linked: boolean;
+  send(m: wire.ClientMessage): void;
+  /** The sequence number that a chunk's tiles stand at; Infinity for one that is not followed. */
+  heldOf(chunk: number): number;
+}
+
+export class Placements {
+  readonly pending = new PendingPlacements();
+  readonly cooldown: Cooldown;
+  readonly #world: World;
+  readonly #events: SessionEvents;
+  readonly #timers: Timers;
+  readonly #host: Host;
+  #turn: number | null = null;
+  #armed: Armed | null = null;
+
+  constructor(world: World, events: SessionEvents, timers: Timers, host: Host) {
+    this.#world = world;
+    this.#events = events;
+    this.#timers = timers;
+    this.#host = host;
+    this.cooldown = new Cooldown(world.clock);
+  }
+
+  /** Another user, or none: nothing is known of them. */
+  forget(): void {
+    this.#turn = null;
+    this.cooldown.forget();
+    this.drop();
+  }
+
+  /** Gives up everything that is on its way: another user, or another board. */
+  drop(): void {
+    if (this.pending.all.length === 0 && this.#armed === null) return;
+    this.pending.clear();
+    this.#armed = null;
+    this.#events.pending();
+  }
+
+  /** Takes the marks away of what is on the board by now. */
+  settle(): void {
+    if (this.pending.settle((chunk) => this.#host.heldOf(chunk))) this.#events.pending();
+  }
+
+  /** Takes the user's turn and how long they have to wait; what is armed is sent when its time comes. */
+  me(turn: number, waitMs: number): void {
+    this.#turn = turn;
+    this.cooldown.set(waitMs);
+    this.#events.me();
+    this.#aim();
+  }
+
+  /** The placement that waits for the end of the cooldown, of which there is one at most. */
+  get armed(): Armed | null {
+    return this.#armed;
+  }
+
+  /** Gives up the placement that waits. */
+  disarm(): void {
+    if (this.#armed === null) return;
+    this.#armed = null;
+    this.#timers.cancel("armed");
+    this.#events.pending();
+  }
+
+  /** Sends what is armed once the cooldown is over, or as soon after it as the node can be reached. */
+  #aim(): void {
+    if (this.#armed === null) return;
+    this.#timers.after("armed", this.cooldown.leftMs(), () => {
+      const a = this.#armed;
+      if (a === null || !this.#host.linked || this.#turn === null) return; // Hello or Me comes back here
+      if (this.cooldown.leftMs() > 0) return this.#aim();
+      this.#armed = null;
+      const result = this.place(a.x, a.y, a.colour);
+      if (result.ok) return;
+      this.#events.pending();
+      this.#events.refused(a, result.code);
+    });
+  }
+
+  /** Sends a placement, arms one whose turn comes in a moment, or says at once why it would be refused. */
+  place(x: number, y: number, colour: number): PlaceResult {
+    const s = this.#host.settings;
+    const refuse = (code: number | "early" | "unsettled"): PlaceResult => ({ ok: false, code });
+    if (s === null || !this.#host.linked) return refuse("early");
+    if (this.#host.user === "") return refuse(Code.signIn);
+    if (this.#turn === null) return refuse("early");
+    if (this.pending.unsettled !== null) return refuse("unsettled");
+    if (s.loading) return refuse(Code.loading);
+    if (x < 0 || y < 0 || x >= s.width || y >= s.height) return refuse(Code.bounds);
+    if (s.palette[colour]?.closed !== false) return refuse(Code.colour);
+    if (s.frozen) return refuse(Code.frozen);
+    const leftMs = this.cooldown.leftMs();
+    if (leftMs > ARM_MS_MAX) return refuse(Code.cooldown);
+    this.#armed = null;
+    if (leftMs > 0) {
+      this.#armed = { x, y, colour };
+      this.#aim();
+      this.#events.pending();
+      return { ok: true, armed: true };
+    }
+    const p = this.pending.add(this.#turn, this.#world.nonce(), x, y, colour, this.#world.clock.now());
+    this.#send(p);
+    this.#events.pending();
+    return { ok: true, armed: false };
+  }
+
+  /** Sends again what has no final answer: the link is another one. */
+  resend(): void {
+    const p = this.pending.unsettled;
+    if (p !== null) this.#send(p);
+  }
+
+  /** The node asks for a pause of so long. */
+  retryIn(ms: number): void {
+    const p = this.pending.unsettled;
+    if (p === null) return;
+    p.sendAgainMs = Math.min(p.sendAgainMs, this.#world.clock.now() + ms);
+    this.#schedule();
+  }
+
+  #send(p: Pending): void {
+    p.sendAgainMs = this.#world.clock.now() + ANSWER_MS_MAX;
+    this.#host.send({ type: "place", turn: p.turn, nonce: p.nonce, x: p.x, y: p.y, colour: p.colour });
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const p = this.pending.unsettled;
+    if (p === null) return this.#timers.cancel("place");
+    this.#timers.after("place", Math.max(0, p.sendAgainMs - this.#world.clock.now()), () => {
+      const again = this.pending.unsettled;
+      if (again !== null && this.#host.linked) this.#send(again);
+    });
+  }
+
+  /** Takes an answer of the node. */
+  placed(m: wire.Placed): void {
+    if (m.nextTurn > 0) this.#turn = m.nextTurn;
+    const onTheBoard = m.verdict === "accepted" || m.verdict === "charged";
+    if (onTheBoard || (m.verdict === "refused" && m.code === Code.cooldown)) this.cooldown.set(m.waitMs);
+    const p = this.pending.find(m);
+    if (p === null) {
+      if (m.verdict === "accepted") this.#events.placedElsewhere(m);
+    } else if (p.state !== "accepted") {
+      this.#answered(p, m);
+    }
+    this.#events.me();
+  }
+
+  #answered(p: Pending, m: wire.Placed): void {
+    const now = this.#world.clock.now();
+    switch (m.verdict) {
+      case "accepted":
+        p.state = "accepted";
+        p.chunk = m.chunk;
+        p.sequence = m.sequence;
+        this.#events.accepted(p);
+        this.settle();
+        break;
+      case "charged":
+        p.state = "charged";
+        p.sendAgainMs = now + ANSWER_MS_MAX;
+        break;
+      case "unknown":
+        p.sendAgainMs = now + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs);
+        break;
+      case "refused":
+        this.#refused(p, m);
+    }
+    this.#schedule();
+    this.#events.pending();
+  }
+
+  #refused(p: Pending, m: wire.Placed): void {
+    if (p.state === "charged" && m.code === Code.superseded) {
+      this.pending.remove(p); // it was promised, so it has been on the board; a newer tile of this user came after it
+    } else if (p.state === "charged" || (passes(m.code, m.waitMs) && p.busy++ < BUSY_RETRIES_MAX)) {
+      // What is promised stays promised: this refusal answers a copy that came at a bad moment.
+      p.sendAgainMs = this.#world.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#world.random());
+    } else {
+      this.pending.remove(p);
+      this.#events.refused(p, m.code);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+// What is drawn, as plain data: the page says it (renderer.ts), the painter draws it (painter.ts). What differs is told by
+// identity, so whoever changes something of it puts another object in its place.
+
+import type { Point } from "../protocol/grid.ts";
+import { Sight } from "./viewport.ts";
+
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** A tile with a colour of its own over the board. */
+export interface Mark extends Point {
+  readonly colour: number;
+}
+
+/** The colours of the palette as they are shown. */
+export interface Colours {
+  readonly css: readonly string[];
+  readonly words: readonly number[]; // of an ImageData, 0xAABBGGRR
+  readonly light: readonly boolean[]; // they want dark ink
+}
+
+/** Colours that come from the style sheet. */
+export interface Theme {
+  readonly backdrop: string;
+  readonly unknown: string;
+  readonly edge: string;
+}
+
+/** How a template lies on the board. */
+export interface Laid extends Point {
+  readonly opacity: number; // 0 to 1
+  readonly dots: boolean;
+}
+
+export interface Scene {
+  sight: Sight;
+  device: Size; // of the canvas, device pixels
+  board: Size | null; // tiles; null: not known yet
+  colours: Colours;
+  theme: Theme;
+  ready: boolean; // there is a board to show
+  overview: ImageBitmap | null; // the whole board in small, for where its tiles are not followed
+  heat: boolean; // where people paint
+  template: ImageData | null; // a pixel for each tile
+  laid: Laid | null; // null: the template is not shown
+  map: Size | null; // the small map's picture, device pixels; null: it is not on show
+  rings: readonly Point[]; // tiles of somebody
+  grid: boolean;
+  symbols: boolean;
+  pending: readonly Mark[];
+  armed: Mark | null; // waits for the cooldown's end
+  hover: Point | null; // the tile under the mouse
+  cursor: Point | null; // the tile that the keyboard is on
+  selected: Point | null;
+  aim: Mark | null; // where the colour in hand would go
+}
+
+export function emptyScene(): Scene {
+  return {
+    sight: new Sight({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
+    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, ready: false, overview: null, heat: false, template: null, laid: null, map: null, rings: [],
+    grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,
+  };
+}

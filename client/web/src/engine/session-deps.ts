@@ -1,0 +1,65 @@
+// What the session needs from the world, and what it tells the page: so that tests can be both.
+
+import type { Clock } from "./clock.ts";
+import type { Word } from "../protocol/hash.ts";
+import type { Pending } from "./pending.ts";
+import type { Settings } from "../protocol/settings.ts";
+import type * as wire from "../protocol/wire.ts";
+
+/** A placement that waits for the end of the cooldown. */
+export interface Armed {
+  readonly x: number;
+  readonly y: number;
+  readonly colour: number;
+}
+
+/** A connection to a node. After close no event comes any more. */
+export interface Link {
+  send(m: wire.ClientMessage): void;
+  close(): void;
+}
+
+export interface LinkEvents {
+  message(m: wire.ServerMessage): void;
+  /** The link broke or could not be made. Code is the websocket's close code. */
+  closed(code: number): void;
+}
+
+/** What the session needs from the world. */
+export interface World {
+  readonly clock: Clock;
+  connect(events: LinkEvents): Link;
+  /** Fetches the whole board; fresh: past every cache. Rejects when there is none to be had. */
+  fetchBoard(fresh: boolean): Promise<wire.BoardBody>;
+  /** Uniform in [0, 1). */
+  random(): number;
+  /** 64 random bits. */
+  nonce(): Word;
+}
+
+export type SessionState =
+  | { readonly kind: "connecting" }
+  | { readonly kind: "loading" }
+  | { readonly kind: "catchingUp"; readonly chunks: number }
+  | { readonly kind: "live" }
+  | { readonly kind: "waiting"; readonly untilMs: number } // on the clock
+  | { readonly kind: "parked" } // closed because nobody looks
+  | { readonly kind: "stopped" }; // the node says that this page is faulty: it does not connect again by itself
+
+/** What the session tells the page. */
+export interface SessionEvents {
+  state(s: SessionState): void;
+  settings(s: Settings): void;
+  /** The signed-in user, their turn, their ban or the cooldown changed. */
+  me(): void;
+  online(people: number): void;
+  /** The list of pending placements changed. */
+  pending(): void;
+  /** A placement of this page is final. */
+  accepted(p: Pending): void;
+  refused(tile: Armed, code: number | "early" | "unsettled"): void;
+  /** Another page of this user placed a tile, or a copy that was given up came through. */
+  placedElsewhere(m: wire.Placed): void;
+}
+
+export type PlaceResult = { readonly ok: true; readonly armed: boolean } | { readonly ok: false; readonly code: number | "early" | "unsettled" };

@@ -1,0 +1,455 @@
+// The state machine between the node and the board: connect, hello, subscribe, keep frames, fetch the board, apply, live;
+// repair of single chunks, and connecting again whenever the link breaks, without losing what is held. Beside it stand the user's
+// placements (placements.ts) and the comparison of hashes (audit.ts). It knows no DOM: main.ts gives it a World (session-deps.ts).
+
+import { Refused } from "../page/api.ts";
+import { Audit } from "./audit.ts";
+import { Board } from "./board.ts";
+import type { Cooldown } from "./cooldown.ts";
+import { boardChunks, rectHas, rectWithin, sameRect, type ChunkRect } from "../protocol/grid.ts";
+import { sameWord, type Word } from "../protocol/hash.ts";
+import type { PendingPlacements } from "./pending.ts";
+import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
+import { Timers } from "./timers.ts";
+import * as wire from "../protocol/wire.ts";
+import type { Armed, Link, PlaceResult, SessionEvents, SessionState, World } from "./session-deps.ts";
+
+export { ARM_MS_MAX } from "./cooldown.ts";
+export type { LinkEvents, PlaceResult, SessionState } from "./session-deps.ts";
+
+// Waits, in milliseconds.
+const HELLO_MS_MAX = 15_000;
+const BACKOFF_MS_BASE = 1000;
+const BACKOFF_MS_MAX = 30_000;
+const HEALTHY_MS_MIN = 30_000; // a link that held this long starts the backoff anew
+const HEARTBEAT_MS_MIN = 1000;
+const HEARTBEAT_MS_MAX = 120_000;
+const SILENT_BEATS = 2.5; // a link that is silent for so many heartbeats is dead, whatever the socket says
+const REPAIR_PAUSE_MS = 100; // between two repairs, within the node's limit of messages
+const REPAIR_ANSWER_MS_MAX = 5000;
+const FETCH_WAIT_MS_MAX = 120_000; // however long the node asks to wait
+
+const LIVE: SessionState = { kind: "live" };
+
+// Close codes, as docs/protocol.md lists them.
+const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // text, too big, malformed: this page speaks wrongly
+const CLOSE_TRY_LATER = 1013;
+const CLOSE_FLOOD = 4000;
+
+export class Session {
+  readonly board = new Board();
+  readonly #world: World;
+  readonly #events: SessionEvents;
+  #state: SessionState = { kind: "connecting" };
+  #link: Link | null = null;
+  #epoch: Word | null = null;
+  #incarnation: Word | null = null;
+  #tick: number | null = null; // the last tick of which everything has come: frames of one tick may be several
+  #newest = 0; // the tick of the newest frame
+  #settings: Settings | null = null;
+  #user = "";
+  #bannedUntilMs = 0;
+  #view: ChunkRect | null = null; // what a board that is not sent whole is followed in
+
+  #greeted = false; // this link has said hello
+  #based = false; // and has answered the subscription
+  #resumes = false; // the subscription under way is a resume
+  #held = false; // the board is here: repairs bring it up to date
+  #heardMs = 0;
+  #greetedMs = 0;
+  #heartbeatMs = 15_000;
+  #attempts = 0;
+  #fetches = 0; // the number of the fetch under way; an older one is ignored
+  #fetchFailures = 0; // one after the other
+  #repairedMs = 0;
+
+  readonly #timers: Timers;
+  readonly #placements: Placements;
+  readonly #audit: Audit;
+
+  constructor(world: World, events: SessionEvents) {
+    this.#world = world;
+    this.#events = events;
+    this.#timers = new Timers(world.clock);
+    this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#link?.send({ type: "getHashes", chunks }));
+    const session = this;
+    this.#placements = new Placements(world, events, this.#timers, {
+      get settings() {
+        return session.#settings;
+      },
+      get user() {
+        return session.#user;
+      },
+      get linked() {
+        return session.#greeted && session.#link !== null;
+      },
+      send: (m) => this.#link?.send(m),
+      heldOf: (chunk) => (rectHas(this.board.scope, chunk) ? this.board.heldOf(chunk) : Infinity),
+    });
+  }
+
+  get state(): SessionState {
+    return this.#state;
+  }
+
+  get settings(): Settings | null {
+    return this.#settings;
+  }
+
+  /** The board's epoch; null before a node has told it. */
+  get epoch(): Word | null {
+    return this.#epoch;
+  }
+
+  /** The signed-in user, "" for none. */
+  get user(): string {
+    return this.#user;
+  }
+
+  /** Until when the user is banned in Unix milliseconds, 0 for not at all. */
+  get bannedUntilMs(): number {
+    return this.#bannedUntilMs;
+  }
+
+  /** Whether there is a board to show, be it an old one. */
+  get hasBoard(): boolean {
+    return this.#held;
+  }
+
+  // ---- connecting ----
+
+  /** Connects now, whatever the state: at the start, after signing in or out, and when a person asks for it. */
+  connect(): void {
+    this.#unlink();
+    this.#setState({ kind: "connecting" });
+    this.#greeted = false;
+    this.#based = false;
+    let link: Link | null = null;
+    const mine = () => this.#link === link && link !== null;
+    link = this.#world.connect({
+      message: (m) => {
+        if (mine()) this.#receive(m);
+      },
+      closed: (code) => {
+        if (mine()) this.#lost(code);
+      },
+    });
+    this.#link = link;
+    this.#heardMs = this.#world.clock.now();
+    this.#watch();
+  }
+
+  /** Waits for the moment when the link has been silent for too long. Messages only note their time: they come ten times a second. */
+  #watch(): void {
+    const leftMs = this.#heardMs + (this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX) - this.#world.clock.now();
+    if (leftMs <= 0) this.#lost(0);
+    else this.#timers.after("watchdog", leftMs, () => this.#watch());
+  }
+
+  /** Makes the link anew if there is one: the network may be gone, which a link notices late. */
+  relink(): void {
+    if (this.#link !== null) this.connect();
+  }
+
+  /** Connects now if it waits to. */
+  retryNow(): void {
+    if (this.#state.kind === "waiting") this.connect();
+  }
+
+  /** Closes the link because nobody looks; wake opens it again. */
+  park(): void {
+    if (this.#state.kind === "stopped") return;
+    this.#unlink();
+    this.#setState({ kind: "parked" });
+  }
+
+  /**
+   * Somebody looks again: connects if need be, also when the link has been silent for longer than it should. sleptMs: for how
+   * long the machine has slept, as far as anybody knows; the clock may have stood still meanwhile.
+   */
+  wake(sleptMs = 0): void {
+    const silentMs = this.#world.clock.now() - this.#heardMs + sleptMs;
+    const stale = this.#greeted && silentMs > this.#heartbeatMs + 1000;
+    if (this.#state.kind === "parked" || this.#state.kind === "waiting" || stale) this.connect();
+  }
+
+  #unlink(): void {
+    const link = this.#link;
+    this.#link = null;
+    this.#audit.stop();
+    this.#fetches++;
+    this.#timers.cancel("reconnect", "watchdog", "repair", "fetch", "place", "resubscribe");
+    link?.close();
+  }
+
+  #lost(code: number): void {
+    const clock = this.#world.clock;
+    if (this.#greeted && clock.now() - this.#greetedMs >= HEALTHY_MS_MIN) this.#attempts = 0;
+    this.#unlink();
+    if (CLOSE_FAULTY.includes(code)) {
+      this.#setState({ kind: "stopped" });
+      return;
+    }
+    // Full jitter: a hundred thousand pages that lose a node together come back spread out.
+    let most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#attempts);
+    if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) most = BACKOFF_MS_MAX;
+    this.#attempts++;
+    this.#reconnectIn(most * this.#world.random());
+  }
+
+  #reconnectIn(ms: number): void {
+    this.#setState({ kind: "waiting", untilMs: this.#world.clock.now() + ms });
+    this.#timers.after("reconnect", ms, () => this.connect());
+  }
+
+  // ---- receiving ----
+
+  #receive(m: wire.ServerMessage): void {
+    this.#heardMs = this.#world.clock.now();
+    if (m.type === "hello") return this.#hello(m);
+    if (!this.#greeted) return;
+    switch (m.type) {
+      case "base":
+        return this.#base(m);
+      case "frame":
+        return this.#frame(m);
+      case "heartbeat":
+        return this.#heartbeat(m);
+      case "me":
+        return this.#me(m.turn, m.waitMs, m.bannedUntilMs);
+      case "placed":
+        return this.#placements.placed(m);
+      case "settingsChanged":
+        return this.#changed(m);
+      case "chunkHashes":
+        return this.#chunkHashes(m);
+      case "notice":
+        return this.#notice(m);
+      case "move": // the node serves on until then; the moments are spread by chance
+        if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#world.random(), () => this.connect());
+        return;
+    }
+  }
+
+  #hello(m: wire.Hello): void {
+    this.#greeted = true;
+    this.#greetedMs = this.#heardMs;
+    this.#heartbeatMs = Math.min(HEARTBEAT_MS_MAX, Math.max(HEARTBEAT_MS_MIN, m.heartbeatMs));
+    this.#watch();
+    if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#newBoard();
+    if (m.user !== this.#user) this.#newUser(m.user);
+    const scope = this.#wantedScope(m.settings);
+    const sameNode = this.#incarnation !== null && sameWord(this.#incarnation, m.incarnation);
+    this.#epoch = m.epoch;
+    this.#incarnation = m.incarnation;
+    this.cooldown.observe(m.serverTimeMs);
+    if (m.me !== null) this.#me(m.me.turn, m.me.waitMs, this.#bannedUntilMs);
+    else this.#events.me();
+    this.#takeSettings(m.settings);
+    const resumes = this.#held && this.#tick !== null && sameNode && sameRect(scope, this.board.scope);
+    this.board.scope = scope;
+    this.#subscribe(resumes ? { epoch: m.epoch, incarnation: m.incarnation, tick: this.#tick! } : null);
+    this.#placements.resend();
+  }
+
+  /** Another board than the one held: what is left of that one means nothing. */
+  #newBoard(): void {
+    this.board.clear();
+    this.#held = false;
+    this.#tick = null;
+    this.#audit.forget();
+    this.#placements.drop();
+  }
+
+  #newUser(user: string): void {
+    this.#user = user;
+    this.#bannedUntilMs = 0;
+    this.#placements.forget();
+  }
+
+  #takeSettings(s: Settings): void {
+    this.#settings = s;
+    this.#events.settings(s);
+  }
+
+  #wantedScope(s: Settings): ChunkRect {
+    const all = boardChunks(s.width, s.height);
+    return sentWhole(s) ? all : rectWithin(this.#view ?? { col: 0, row: 0, cols: 0, rows: 0 }, all);
+  }
+
+  /** Says which chunks are in view. Boards too large to be sent whole are followed there; others do not care. */
+  follow(view: ChunkRect): void {
+    this.#view = view;
+    if (this.#settings === null) return;
+    const scope = this.#wantedScope(this.#settings);
+    if (sameRect(scope, this.board.scope)) return;
+    this.board.scope = scope;
+    if (this.#greeted && this.#link !== null) this.#subscribe(null);
+  }
+
+  #subscribe(resume: wire.Resume | null): void {
+    const whole = this.#settings !== null && sentWhole(this.#settings);
+    this.#based = false;
+    this.#resumes = resume !== null;
+    if (resume === null) this.#tick = null; // no resume from before: the base to come counts anew
+    this.#audit.stop();
+    this.#timers.cancel("repair");
+    if (whole && !this.#held) {
+      this.board.expectBoard();
+      this.#setState({ kind: "loading" });
+    }
+    this.#link?.send({ type: "subscribe", chunks: whole ? null : this.board.scope, resume });
+  }
+
+  #base(m: wire.Base): void {
+    this.#based = true;
+    if (!m.resumed || !this.#resumes) this.board.base(m.tick, m.chunks);
+    this.#resumes = false;
+    this.#tick = this.#newest = m.tick;
+    this.board.forgetRepairs();
+    if (this.#held) return this.#look();
+    if (this.#settings !== null && sentWhole(this.#settings)) return this.#fetch(false);
+    this.#held = true; // there is nothing to fetch: repairs bring the chunks in view
+    this.#look();
+  }
+
+  #fetch(fresh: boolean): void {
+    const number = ++this.#fetches;
+    this.#world.fetchBoard(fresh).then(
+      (body) => {
+        if (number !== this.#fetches) return;
+        if (this.#epoch === null || !sameWord(body.epoch, this.#epoch)) return this.#fetchAgain(true); // a cache's copy of an older board
+        this.#fetchFailures = 0;
+        this.board.load(body);
+        this.#held = true;
+        this.#audit.begin();
+        this.#placements.settle();
+        this.#look();
+      },
+      (err: unknown) => {
+        if (number !== this.#fetches) return;
+        if (err instanceof Refused) this.#fetchAgain(fresh, err.retryMs); // an answer of the server: nothing is wrong with its caches
+        else this.#fetchAgain(true);
+      },
+    );
+  }
+
+  /** Fetches the board again when the server has asked to (0: it has not said), else after longer and longer, as links are made again. */
+  #fetchAgain(fresh: boolean, retryMs = 0): void {
+    const most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
+    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#world.random() : most * this.#world.random();
+    this.#timers.after("fetch", ms, () => this.#fetch(fresh));
+  }
+
+  #frame(m: wire.Frame): void {
+    this.board.apply(m);
+    if (!m.repair && m.tick > this.#newest) {
+      if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newest);
+      this.#newest = m.tick;
+    }
+    this.#placements.settle();
+    this.#look();
+  }
+
+  // ---- staying right ----
+
+  /** Tells the state and repairs what is behind. */
+  #look(): void {
+    if (!this.#based || !this.#held) return;
+    const behind = this.board.behind();
+    this.#setState(behind === 0 ? LIVE : { kind: "catchingUp", chunks: behind });
+    if (behind > 0 && !this.#timers.has("repair")) this.#repair();
+  }
+
+  #repair(): void {
+    const now = this.#world.clock.now();
+    if (now - this.#repairedMs >= REPAIR_ANSWER_MS_MAX) this.board.doubtRepairs();
+    const chunks = this.board.takeRepairs(wire.REPAIR_CHUNKS_MAX);
+    if (chunks.length > 0) {
+      this.#repairedMs = now;
+      this.#link?.send({ type: "repair", chunks });
+    }
+    this.#timers.after("repair", REPAIR_PAUSE_MS, () => {
+      if (this.board.behind() > 0) this.#repair();
+    });
+  }
+
+  #heartbeat(m: wire.Heartbeat): void {
+    this.cooldown.observe(m.serverTimeMs);
+    this.#events.online(m.online);
+    if (this.#based) this.#tick = Math.max(this.#tick ?? 0, m.tick);
+    if (this.#state.kind === "live" && this.#based) this.#audit.heartbeat(m);
+  }
+
+  #chunkHashes(m: wire.ChunkHashes): void {
+    if (this.#audit.take(m)) this.#look();
+  }
+
+  #changed(m: wire.SettingsChanged): void {
+    const whole = this.#settings !== null && sentWhole(this.#settings);
+    const scope = this.#wantedScope(m.settings);
+    this.#takeSettings(m.settings);
+    if (sameRect(scope, this.board.scope)) return;
+    if (whole && sentWhole(m.settings) && this.#based) {
+      this.board.grow(scope); // or shrinks: the subscription goes on
+      return this.#look();
+    }
+    this.board.scope = scope;
+    this.#subscribe(null);
+  }
+
+  #notice(m: wire.Notice): void {
+    if (m.retryMs === 0) return; // trying again would change nothing
+    const ms = Math.max(NOTICE_RETRY_MS_MIN, m.retryMs);
+    this.#placements.retryIn(ms);
+    this.board.forgetRepairs();
+    this.#audit.stop();
+    if (!this.#based) this.#timers.after("resubscribe", ms, () => this.#subscribe(null));
+    else if (this.board.behind() > 0) this.#timers.after("repair", ms, () => this.#repair());
+  }
+
+  #me(turn: number, waitMs: number, bannedUntilMs: number): void {
+    this.#bannedUntilMs = bannedUntilMs;
+    this.#placements.me(turn, waitMs);
+  }
+
+  // ---- placing ----
+
+  /** The placements that are not on the board yet. */
+  get pending(): PendingPlacements {
+    return this.#placements.pending;
+  }
+
+  get cooldown(): Cooldown {
+    return this.#placements.cooldown;
+  }
+
+  /** The placement that waits for the end of the cooldown, of which there is one at most. */
+  get armed(): Armed | null {
+    return this.#placements.armed;
+  }
+
+  /** Gives up the placement that waits. */
+  disarm(): void {
+    this.#placements.disarm();
+  }
+
+  /** Sends a placement, arms one whose turn comes in a moment, or says at once why it would be refused. */
+  place(x: number, y: number, colour: number): PlaceResult {
+    return this.#placements.place(x, y, colour);
+  }
+
+  /** How often a heartbeat showed that this page held other tiles than the node. */
+  get divergences(): number {
+    return this.#audit.divergences;
+  }
+
+  // ---- small things ----
+
+  #setState(s: SessionState): void {
+    const before = this.#state;
+    this.#state = s;
+    if (before !== s && JSON.stringify(before) !== JSON.stringify(s)) this.#events.state(s);
+  }
+}

@@ -1,0 +1,68 @@
+// The part of the page's address after '#': where somebody looks, so that a link shows the same spot. "#x,y" or "#x,y,zoom", and
+// "#x=1&y=2" as the boards of 2017 had it. What follows an ampersand belongs to others (the template).
+
+import type { Point } from "../protocol/grid.ts";
+import type { View } from "../engine/viewport.ts";
+
+/** The zoom of a link that names none. */
+const ZOOM_LINKED = 24;
+
+/** The view that a hash names, at the middle of its tile; null when it names none. */
+export function parseHash(hash: string): View | null {
+  const text = hash.replace(/^#/, "").replace(/%2c/gi, ","); // some programs write commas of links so
+  const short = /^(\d{1,5}),(\d{1,5})(?:,(\d{1,3}(?:\.\d{1,4})?))?(?:&|$)/.exec(text);
+  if (short !== null) return view(short[1]!, short[2]!, short[3]);
+  const long = new URLSearchParams(text);
+  const [x, y] = [long.get("x"), long.get("y")];
+  if (x === null || y === null || !/^\d{1,5}$/.test(x) || !/^\d{1,5}$/.test(y)) return null;
+  return view(x, y, undefined);
+}
+
+function view(x: string, y: string, zoom: string | undefined): View {
+  return { x: Number(x) + 0.5, y: Number(y) + 0.5, zoom: zoom === undefined ? ZOOM_LINKED : Math.max(0.01, Number(zoom)) };
+}
+
+/** The hash of a view, with what follows it; keeps others' part of the hash. */
+export function formatHash(v: View, rest = ""): string {
+  const zoom = v.zoom >= 10 ? v.zoom.toFixed(0) : String(Number(v.zoom.toFixed(2)));
+  return `#${Math.floor(v.x)},${Math.floor(v.y)},${zoom}${rest}`;
+}
+
+/** What stands behind the view in a hash, ampersand included. */
+export function restOfHash(hash: string): string {
+  const at = hash.indexOf("&");
+  return at < 0 || parseHash(hash.slice(0, at)) === null ? "" : hash.slice(at);
+}
+
+/** A tile to begin at on a board too large to be seen whole: anywhere, but away from the edges where there is room. */
+export function randomTile(width: number, height: number, random: () => number): { x: number; y: number } {
+  const within = (side: number) => {
+    const edge = Math.min(100, Math.floor(side / 4));
+    return edge + Math.floor(random() * (side - 2 * edge));
+  };
+  return { x: within(width), y: within(height) };
+}
+
+/** Numbers with nothing but a separator between them: "12, 34", "12 34", "12;34", "12x34". */
+const RUN = /\d+(?:(?:\s*[,;.:x×/|-]\s*|\s+)\d+)*/gi;
+
+/**
+ * The tile that a text names, as people write tiles and as the page itself shows them: two numbers, with or without a sentence around them;
+ * "x=12 y=34"; or a link. Null when it names none of the board's, or several.
+ */
+export function parseTile(text: string, width: number, height: number): Point | null {
+  const tile = tileOf(text.normalize("NFKC").trim()); // some keyboards write digits, commas and brackets of full width
+  return tile !== null && tile.x < width && tile.y < height ? tile : null;
+}
+
+function tileOf(text: string): Point | null {
+  const view = text.includes("#") ? parseHash(text.slice(text.indexOf("#"))) : null;
+  if (view !== null) return { x: Math.floor(view.x), y: Math.floor(view.y) };
+  const [x, y] = ["x", "y"].map((name) => new RegExp(`(?:^|[^a-z])${name}\\s*[=:]?\\s*(\\d+)`, "i").exec(text)?.[1]);
+  if (x !== undefined && y !== undefined) return { x: Number(x), y: Number(y) };
+  if (/=|:\/\//.test(text)) return null; // a link to something else
+  const pairs = [...text.matchAll(RUN)].filter((m) => m[0].match(/\d+/g)!.length === 2 && (m[0] === text || !m[0].includes("."))); // a zoom has a point
+  if (pairs.length !== 1 || /[-−]$/.test(text.slice(0, pairs[0]!.index))) return null;
+  const [first, second] = pairs[0]![0].match(/\d+/g)!.map(Number);
+  return { x: first!, y: second! };
+}

@@ -1,0 +1,249 @@
+// What people may switch on beside the board itself: small map, heat, the camera that follows the action, links, the picture,
+// the bell; and the menu that they are switched with.
+
+import { formatHash, parseHash, randomTile, restOfHash } from "./address.ts";
+import { fetchOverview, overviewURL } from "./api.ts";
+import { Bell } from "./ready-alert.ts";
+import { ZOOM_CLOSE } from "../engine/camera.ts";
+import { browserClock } from "../engine/clock.ts";
+import { copyLink } from "./copy.ts";
+import { element } from "./dom.ts";
+import type { Point } from "../protocol/grid.ts";
+import { t } from "./i18n.ts";
+import { learnChosen } from "./language.ts";
+import { Menu } from "./menu.ts";
+import { Minimap } from "./minimap.ts";
+import { Overview } from "./overview.ts";
+import type { Palette } from "./palette.ts";
+import { savePrefs, type Prefs } from "./prefs.ts";
+import type { RemoteSession } from "./remote.ts";
+import { download, saveBoard } from "./save.ts";
+import { sentWhole, type Settings } from "../protocol/settings.ts";
+import type { Stage } from "./stage.ts";
+import { Tracing } from "./template-dialog.ts";
+import type { UI } from "./ui.ts";
+
+/** The address follows the view when it has rested for so long. */
+const ADDRESS_PAUSE_MS = 400;
+/** The camera that follows the action moves on after so long. */
+const FOLLOW_EVERY_MS = 5000;
+/** Closer than this the camera that follows the action does not need to go. */
+const ZOOM_FOLLOW = 12;
+
+export interface ExtrasEvents {
+  /** Another language is spoken. */
+  relabel(): void;
+  /** Somebody wants to see the board's past. */
+  history(): void;
+}
+
+export class Extras {
+  readonly bell = new Bell();
+  readonly menu: Menu;
+  readonly tracing: Tracing;
+  readonly #session: RemoteSession;
+  readonly #stage: Stage;
+  readonly #palette: Palette;
+  readonly #ui: UI;
+  readonly #prefs: Prefs;
+  readonly #events: ExtrasEvents;
+  readonly #minimap: Minimap;
+  readonly #overview = new Overview({
+    fetch: fetchOverview,
+    after: (ms, fn) => browserClock.after(ms, fn),
+    wanted: () => !document.hidden,
+    show: (picture) => this.#showOverview(picture),
+  });
+  #still = false; // a board that stands still is shown
+  #settings: Settings | null = null;
+  #addressTimer = 0;
+  #movedMs = 0; // when the view moved last
+  #addressed = false; // an address is followed, or written: the view is somebody's choice
+  #followTimer = 0;
+
+  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, events: ExtrasEvents) {
+    this.#session = session;
+    this.#stage = stage;
+    this.#palette = palette;
+    this.#ui = ui;
+    this.#prefs = prefs;
+    this.#events = events;
+    this.#minimap = new Minimap(stage.renderer.scene, stage.camera, (x, y) => {
+      this.follow(false);
+      stage.goTo({ x, y, zoom: stage.camera.view.zoom });
+    });
+    stage.camera.onHand = () => this.follow(false);
+    this.menu = new Menu(prefs, {
+      size: () => this.#settings,
+      goTo: (tile) => this.goTo(tile),
+      random: () => this.random(),
+      copyLink: () => void this.copyLink(),
+      save: () => void this.#save(),
+      template: () => this.tracing.open(),
+      history: () => events.history(),
+      follow: (on) => this.follow(on),
+      chosen: (name) => this.#chosen(name),
+    });
+    this.tracing = new Tracing(session, stage, ui, {
+      goTo: (x, y, colour) => {
+        if (colour !== null && colour !== palette.colour) palette.pick(colour);
+        this.goTo({ x, y });
+      },
+      copy: (link) => void this.#copy(link),
+    });
+    window.addEventListener("hashchange", (e) => {
+      this.#followAddress();
+      const rest = (url: string) => restOfHash(new URL(url).hash);
+      if (this.#settings !== null && rest(e.newURL) !== rest(e.oldURL)) void this.tracing.followLink();
+    });
+    // A finger's touch counts as one for browsers when it ends.
+    for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.bell.sound && this.bell.prepare(), { once: true });
+    this.#apply();
+  }
+
+  /** Takes settings; the first ones decide where the view begins. */
+  setSettings(s: Settings): void {
+    const first = this.#settings === null;
+    this.#settings = s;
+    this.tracing.setSettings(s);
+    this.#overview.keep(!sentWhole(s));
+    element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
+    if (!first || this.#followAddress(0)) return;
+    if (!sentWhole(s)) {
+      const at = randomTile(s.width, s.height, Math.random);
+      this.#stage.camera.flyTo({ ...at, zoom: 4 }, 0, 0);
+    }
+  }
+
+  /** The stage shows a board that stands still, or the live one again. */
+  look(still: boolean): void {
+    this.#still = still;
+    this.#apply();
+  }
+
+  #showOverview(picture: ImageBitmap | null): void {
+    const { renderer } = this.#stage;
+    const before = renderer.scene.overview;
+    renderer.scene.overview = picture;
+    this.#stage.overviewScale = picture === null || this.#settings === null ? 0 : Math.max(1, Math.round(this.#settings.width / picture.width));
+    renderer.draw(); // the painter lets go of it first
+    before?.close();
+    this.#stage.moved();
+  }
+
+  /** Called once per frame. */
+  frame(): void {
+    this.#minimap.draw();
+  }
+
+  /** The view has moved: the address follows when it rests, without a step in the history. */
+  moved(): void {
+    this.#movedMs = performance.now();
+    if (this.#addressTimer === 0) this.#addressTimer = window.setTimeout(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
+  }
+
+  #writeAddress(): void {
+    const leftMs = this.#movedMs + ADDRESS_PAUSE_MS - performance.now();
+    this.#addressTimer = leftMs > 1 ? window.setTimeout(() => this.#writeAddress(), leftMs) : 0;
+    if (this.#settings === null) return; // nothing is shown yet: a link's spot is still to be gone to
+    if (this.#addressTimer !== 0 || (this.#stage.camera.fitted && !this.#addressed)) return;
+    this.#addressed = true;
+    const hash = formatHash(this.#stage.camera.spot, restOfHash(location.hash));
+    if (hash !== location.hash) history.replaceState(history.state, "", hash);
+  }
+
+  #followAddress(lengthMs = this.#stage.flightMs): boolean {
+    const view = parseHash(location.hash);
+    if (view === null) return false;
+    this.#addressed = true;
+    this.#stage.camera.flyTo(view, performance.now(), lengthMs);
+    this.#stage.moved();
+    return true;
+  }
+
+  goTo(tile: Point): void {
+    this.follow(false);
+    this.#stage.goTo({ x: tile.x + 0.5, y: tile.y + 0.5, zoom: Math.max(ZOOM_CLOSE, this.#stage.camera.view.zoom) });
+    this.#ui.say(this.#palette.describe(this.#stage.renderer.board, tile));
+  }
+
+  random(): void {
+    if (this.#settings !== null) this.goTo(randomTile(this.#settings.width, this.#settings.height, Math.random));
+  }
+
+  async copyLink(): Promise<void> {
+    await this.#copy(new URL(formatHash(this.#stage.camera.spot, restOfHash(location.hash)), location.href).href);
+  }
+
+  async #copy(link: string): Promise<void> {
+    if (await copyLink(link)) this.#ui.toast(t("menu.copied"));
+  }
+
+  async #save(): Promise<void> {
+    const s = this.#settings;
+    if (s === null) return;
+    if (!sentWhole(s)) return download(overviewURL(), "board.png");
+    try {
+      const { board, settings, scene } = this.#stage.renderer;
+      await saveBoard(board, settings ?? s, scene.colours.words, `board-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.png`);
+      this.#ui.toast(t("menu.saved"));
+    } catch (err) {
+      this.#ui.toast((err as Error).message);
+    }
+  }
+
+  /** Moves the view to wherever people paint, until somebody moves it by hand. */
+  follow(on: boolean): void {
+    if (!on && this.#followTimer === 0) return; // each step of a pan comes here
+    clearInterval(this.#followTimer);
+    this.#followTimer = 0;
+    this.menu.setFollowing(on);
+    if (!on) return;
+    this.#stage.rest(); // a hand has let go of it
+    const go = async () => {
+      if (document.hidden) return;
+      const at = await this.#session.hottest(this.#stage.camera.view);
+      if (at !== null && this.#followTimer === timer) this.#stage.goTo({ ...at, zoom: Math.max(ZOOM_FOLLOW, this.#stage.camera.view.zoom) });
+      return at;
+    };
+    const timer = (this.#followTimer = window.setInterval(() => void go(), FOLLOW_EVERY_MS));
+    void go().then((at) => at === null && this.#ui.toast(t("menu.followed")));
+  }
+
+  /** Switches what a key switches. */
+  toggle(name: "grid" | "heat"): void {
+    this.#prefs[name] = !this.#prefs[name];
+    this.#chosen(name);
+    this.menu.show();
+    this.#ui.toast(t(this.#prefs[name] ? "menu.on" : "menu.off", { what: t(`menu.${name}`) }));
+  }
+
+  #chosen(name: keyof Prefs): void {
+    if (name === "sound" && this.#prefs.sound) this.bell.prepare();
+    if (name === "notify" && this.#prefs.notify) {
+      void this.bell.ask().then((granted) => {
+        if (granted) return;
+        this.#prefs.notify = false;
+        this.menu.show();
+        this.#ui.toast(t("menu.notifyDenied"));
+        this.#apply();
+      });
+    }
+    if (name === "language") void learnChosen(this.#prefs.language).then(() => this.#events.relabel());
+    this.#apply();
+  }
+
+  #apply(): void {
+    const p = this.#prefs;
+    savePrefs(p);
+    this.bell.sound = p.sound;
+    this.bell.notify = p.notify;
+    this.#stage.renderer.scene.heat = p.heat && !this.#still;
+    this.#stage.renderer.scene.grid = p.grid;
+    this.#stage.renderer.scene.symbols = p.symbols;
+    this.#stage.renderer.setMode(p.colours);
+    this.#palette.setMode(p.colours, p.symbols);
+    this.#minimap.show(p.minimap);
+    this.#stage.draw();
+  }
+}

@@ -1,0 +1,149 @@
+// The bar that goes through the board's past: a slider over its whole life, play and pause, and one press back to the live board,
+// which goes on behind it meanwhile.
+
+import { fetchPastBoard, fetchPastSpan, Refused } from "./api.ts";
+import { browserClock } from "../engine/clock.ts";
+import { element, setText } from "./dom.ts";
+import { ZERO_WORD } from "../protocol/hash.ts";
+import { spoken, t } from "./i18n.ts";
+import { StillBoard } from "../engine/past.ts";
+import type { RemoteSession } from "./remote.ts";
+import { Replay, SPEEDS, type Trouble } from "./replay.ts";
+import type { Settings } from "../protocol/settings.ts";
+import type { Stage } from "./stage.ts";
+import type { UI } from "./ui.ts";
+
+/** A server that is busy and does not say for how long is asked again after this. */
+const BUSY_MS = 2000;
+
+const PLAY = "M7 4v16l13-8z";
+const PAUSE = "M7 4v16M17 4v16";
+
+/** What a failed question for a board of the past means. */
+export function troubleOf(err: unknown): Trouble {
+  if (!(err instanceof Refused)) return { kind: "away" };
+  if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
+  if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {
+    return { kind: "busy", retryMs: Math.max(err.retryMs, BUSY_MS / 4) || BUSY_MS };
+  }
+  return { kind: "missing" };
+}
+
+export class History {
+  readonly #session: RemoteSession;
+  readonly #stage: Stage;
+  readonly #ui: UI;
+  readonly #entered: (on: boolean) => void;
+  readonly #bar = element("history", HTMLElement);
+  readonly #time = element("history-time", HTMLElement);
+  readonly #note = element("history-note", HTMLElement);
+  readonly #slider = element("history-at", HTMLInputElement);
+  readonly #play = element("history-play", HTMLButtonElement);
+  readonly #icon = this.#play.querySelector("path")!;
+  readonly #speed = element("history-speed", HTMLSelectElement);
+  readonly #still = new StillBoard();
+  readonly #replay: Replay;
+  #epoch = ZERO_WORD; // of the board whose past it is
+  #on = false;
+
+  /** entered is told when the past is shown and when no longer. */
+  constructor(session: RemoteSession, stage: Stage, ui: UI, entered: (on: boolean) => void) {
+    this.#session = session;
+    this.#stage = stage;
+    this.#ui = ui;
+    this.#entered = entered;
+    this.#replay = new Replay(
+      { clock: browserClock, board: (atMs) => fetchPastBoard(this.#epoch, atMs), trouble: troubleOf },
+      { changed: () => this.#show(), show: (body) => this.#draw(body) },
+    );
+    this.#slider.addEventListener("input", () => this.#replay.seek(Number(this.#slider.value)));
+    this.#play.addEventListener("click", () => (this.#replay.playing ? this.#replay.pause() : this.#replay.play()));
+    this.#speed.addEventListener("change", () => (this.#replay.stride = Number(this.#speed.value)));
+    element("history-live", HTMLButtonElement).addEventListener("click", () => this.close());
+    this.#bar.addEventListener("keydown", (e) => {
+      if (e.key === "Escape") this.close();
+    });
+    this.#speed.replaceChildren(...SPEEDS.map((n) => new Option(`${n}×`, String(n))));
+  }
+
+  /** Whether the past is shown. */
+  get on(): boolean {
+    return this.#on;
+  }
+
+  /** Asks from when to when there is a past, and shows the end of it. */
+  async open(): Promise<void> {
+    const epoch = this.#session.epoch;
+    if (epoch === null || this.#on) return;
+    try {
+      const span = await fetchPastSpan(epoch);
+      if (span.lastMs === 0) return this.#ui.toast(t("history.none"));
+      if (this.#on) return;
+      this.#epoch = epoch;
+      this.#on = true;
+      this.#bar.hidden = false;
+      document.documentElement.dataset["past"] = "";
+      this.#replay.begin(span);
+      this.#slider.max = String(this.#replay.stops.length - 1);
+      this.#show();
+      this.#slider.focus();
+      this.#entered(true);
+    } catch (err) {
+      this.#ui.toast(err instanceof Refused ? err.message : t("error.unreachable"));
+    }
+  }
+
+  /** Back to the live board. */
+  close(): void {
+    if (!this.#on) return;
+    this.#on = false;
+    this.#replay.end();
+    this.#bar.hidden = true;
+    delete document.documentElement.dataset["past"];
+    const s = this.#session.settings;
+    if (s !== null) this.#stage.setSettings(s);
+    this.#stage.renderer.look(null);
+    this.#still.take({ width: 1, height: 1, chunks: [] });
+    this.#stage.canvas.focus();
+    this.#entered(false);
+  }
+
+  /** The live settings as the stage has to show them: a board of the past has the size that it had. */
+  shaped(s: Settings): Settings {
+    return this.#on && this.#replay.shownMs !== null ? { ...s, width: this.#still.width, height: this.#still.height } : s;
+  }
+
+  #draw(body: Parameters<StillBoard["take"]>[0]): void {
+    const differ = this.#still.take(body);
+    const { renderer } = this.#stage;
+    const s = this.#session.settings;
+    if (s === null) return;
+    const { width, height } = renderer.settings ?? s;
+    if (width !== body.width || height !== body.height) this.#stage.setSettings({ ...s, width: body.width, height: body.height });
+    if (renderer.board === this.#still) return renderer.markStill(differ);
+    renderer.look(this.#still);
+    this.#entered(true);
+  }
+
+  /** Says where it stands. */
+  #show(): void {
+    const { stops, at, playing, shownMs, trouble } = this.#replay;
+    const time = stops[at];
+    if (time === undefined) return;
+    const fine = stops.length > 1 && stops[1]! - stops[0]! < 60_000;
+    const words = (ms: number) => new Date(ms).toLocaleString(spoken(), { dateStyle: "medium", timeStyle: fine ? "medium" : "short" });
+    setText(this.#time, words(time));
+    this.#slider.value = String(at);
+    this.#slider.setAttribute("aria-valuetext", words(time));
+    const label = t(playing ? "history.pause" : "history.play");
+    this.#play.setAttribute("aria-label", label);
+    this.#play.title = label;
+    this.#icon.setAttribute("d", playing ? PAUSE : PLAY);
+    this.#bar.dataset["shown"] = shownMs === time ? String(time) : "";
+    setText(this.#note, trouble !== null ? t(`history.${trouble.kind}`) : shownMs === time ? "" : t("history.loading"));
+  }
+
+  relabel(): void {
+    this.#show();
+  }
+}

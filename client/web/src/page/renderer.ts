@@ -1,0 +1,97 @@
+// Tells the painter what to draw (scene.ts): what has changed of the scene, once before each picture. The painter has the live board
+// itself; of a board that stands still it is told.
+
+import { css, display, isLight, word, type ColourMode } from "./colours.ts";
+import { allOf, chunksOf } from "../engine/mirror.ts";
+import type { Drawing } from "../engine/worker-messages.ts";
+import type { Picture } from "../engine/past.ts";
+import { emptyScene, type Scene, type Theme } from "../engine/scene.ts";
+import type { Settings } from "../protocol/settings.ts";
+
+const SCENE = Object.keys(emptyScene()) as readonly (keyof Scene)[];
+
+export class Renderer {
+  readonly scene: Scene = emptyScene();
+  readonly #live: Picture;
+  #board: Picture; // what is drawn: the live board, or one that stands still
+  #settings: Settings | null = null;
+  #mode: ColourMode = "painted";
+  #shown = ""; // the colours that the painter was told last
+
+  readonly #tell: (drawings: readonly Drawing[]) => void;
+  readonly #told: Partial<Scene> = {};
+
+  /** live is the board that is drawn when no other is; tell reaches the painter. */
+  constructor(live: Picture, tell: (drawings: readonly Drawing[]) => void) {
+    this.#live = this.#board = live;
+    this.#tell = tell;
+    this.scene.theme = readTheme();
+  }
+
+  /** The settings of the board that is drawn. */
+  get settings(): Settings | null {
+    return this.#settings;
+  }
+
+  /** What is drawn. */
+  get board(): Picture {
+    return this.#board;
+  }
+
+  /** Takes the colours of the style sheet anew: light or dark. */
+  restyle(): void {
+    this.scene.theme = readTheme();
+    this.draw();
+  }
+
+  /** Shows colours in another way. */
+  setMode(mode: ColourMode): void {
+    this.#mode = mode;
+    if (this.#settings !== null) this.setSettings(this.#settings);
+  }
+
+  /** Takes new settings: another palette paints everything anew. */
+  setSettings(s: Settings): void {
+    this.#settings = s;
+    this.scene.board = { width: s.width, height: s.height };
+    const colours = s.palette.map((e) => display(e.rgb, this.#mode));
+    const shown = colours.join();
+    if (shown === this.#shown) return;
+    this.#shown = shown;
+    this.scene.colours = { css: colours.map(css), words: colours.map(word), light: colours.map(isLight) };
+  }
+
+  /** Draws a board that stands still in place of the live one, which goes on meanwhile; null: the live one again. */
+  look(still: Picture | null): void {
+    this.#board = still ?? this.#live;
+    this.#tell(still === null ? [{ kind: "look", live: true }] : [{ kind: "look", live: false }, allOf(still)]);
+    this.draw(); // it may be of another size
+  }
+
+  /** Notes that some chunks of the board that stands still are others now. */
+  markStill(chunks: readonly number[]): void {
+    if (this.#board !== this.#live) this.#tell([chunksOf(this.#board, chunks)]);
+  }
+
+  /** Has everything drawn as it is now. */
+  draw(): void {
+    const change: Partial<Scene> = {};
+    let changed = false;
+    for (const name of SCENE) {
+      if (this.#told[name] === this.scene[name]) continue;
+      changed = true;
+      Object.assign(change, { [name]: this.scene[name] });
+    }
+    if (!changed) return;
+    Object.assign(this.#told, change);
+    this.#tell([{ kind: "scene", change }]);
+  }
+}
+
+function readTheme(): Theme {
+  const style = getComputedStyle(document.documentElement);
+  const value = (name: string, otherwise: string) => style.getPropertyValue(name).trim() || otherwise;
+  return {
+    backdrop: value("--backdrop", "#dfe3ea"), unknown: value("--unknown", "#f4f5f7"), edge: value("--edge", "#b9c0cc"),
+  };
+}

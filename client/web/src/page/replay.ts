@@ -1,0 +1,222 @@
+// Goes through the board's past: a span cut into stops, of which one is shown; boards asked for one at a time, no more of them than
+// somebody looks at, and played one after the other. It knows no DOM.
+
+import type { Clock } from "../engine/clock.ts";
+import type { BoardBody } from "../protocol/wire.ts";
+
+/** From when to when placements were made, Unix milliseconds. */
+export interface PastSpan {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** What becomes of a question for a board that was not answered with one. */
+export type Trouble =
+  | { readonly kind: "busy"; readonly retryMs: number } // ask again after so long
+  | { readonly kind: "away" } // the server cannot be reached
+  | { readonly kind: "missing" }; // there is none, and never will be
+
+export interface ReplayWorld {
+  readonly clock: Clock;
+  /** Fetches the board at a time, a whole second; rejects with anything, which trouble explains. */
+  board(atMs: number): Promise<BoardBody>;
+  trouble(err: unknown): Trouble;
+}
+
+export interface ReplayEvents {
+  /** Something that is told of the replay has changed. */
+  changed(): void;
+  /** A board is to be shown. */
+  show(body: BoardBody): void;
+}
+
+/** A span is cut into at most so many stops. */
+const STOPS_MAX = 240;
+/** The slider rests for so long before its board is asked for. */
+export const SEEK_PAUSE_MS = 180;
+/** From one stop to the next while it plays. */
+export const PLAY_MS = 400;
+/** After a failure without a hint. */
+export const AWAY_MS = 3000;
+/** Boards kept, so that a step back asks nobody. */
+const KEPT_MAX = 12;
+/** Stops per step, by the speed chosen. */
+export const SPEEDS = [1, 2, 4, 8] as const;
+
+const S = 1000;
+const MINUTE = 60 * S;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+/** Distances between stops, so that all who look ask for the same times and caches serve them. */
+const STEPS = [1 * S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S, MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 7 * DAY, 28 * DAY];
+
+/** The times at which a span is looked at, ascending: round ones, the first of them empty, and the last placement. */
+export function stopsOf({ firstMs, lastMs }: PastSpan): number[] {
+  const last = Math.ceil(lastMs / S) * S; // with the last placement; may be ahead of the server's clock for a moment
+  const first = Math.ceil(firstMs / S) * S - S;
+  const length = last - first;
+  const step = STEPS.find((s) => length / s < STOPS_MAX) ?? Math.ceil(length / STOPS_MAX / DAY) * DAY;
+  const stops = [];
+  for (let at = Math.floor(first / step) * step; at < last; at += step) stops.push(Math.max(0, at));
+  stops.push(last);
+  return stops;
+}
+
+export class Replay {
+  readonly #world: ReplayWorld;
+  readonly #events: ReplayEvents;
+  readonly #kept = new Map<number, BoardBody>(); // by time; the least recently shown first
+  #stops: readonly number[] = [];
+  #at = 0; // the stop that somebody wants to see
+  #shown: number | null = null; // the time that is on show
+  #playing = false;
+  #stride = 1;
+  #trouble: Trouble | null = null;
+  #loading = false;
+  #run = 0; // changes when a replay ends: what comes later is not for the next one
+  #cancel: () => void = () => {}; // what is due
+
+  constructor(world: ReplayWorld, events: ReplayEvents) {
+    this.#world = world;
+    this.#events = events;
+  }
+
+  get stops(): readonly number[] {
+    return this.#stops;
+  }
+
+  /** The stop that is wanted. */
+  get at(): number {
+    return this.#at;
+  }
+
+  /** The time on show, Unix milliseconds; null before the first board has come. */
+  get shownMs(): number | null {
+    return this.#shown;
+  }
+
+  get playing(): boolean {
+    return this.#playing;
+  }
+
+  /** Why the board that is wanted is not on show; null: it is, or is on its way. */
+  get trouble(): Trouble | null {
+    return this.#trouble;
+  }
+
+  /** Begins with a span, at its end. */
+  begin(span: PastSpan): void {
+    this.end();
+    this.#stops = stopsOf(span);
+    this.#at = this.#stops.length - 1;
+    this.#load();
+  }
+
+  /** Ends and forgets everything. */
+  end(): void {
+    this.#run++;
+    this.#cancel();
+    this.#kept.clear();
+    this.#stops = [];
+    this.#shown = null;
+    this.#playing = this.#loading = false;
+    this.#trouble = null;
+  }
+
+  /** The slider was moved: to a stop. Its board is asked for when it rests. */
+  seek(stop: number): void {
+    this.#at = Math.min(this.#stops.length - 1, Math.max(0, Math.round(stop)));
+    this.#trouble = null;
+    this.#playing = false;
+    this.#due(this.#kept.has(this.#stops[this.#at]!) ? 0 : SEEK_PAUSE_MS, () => this.#load());
+    this.#events.changed();
+  }
+
+  /** Plays from where it stands, from the begin when it stands at the end. */
+  play(): void {
+    if (this.#stops.length < 2) return;
+    this.#playing = true;
+    if (this.#at === this.#stops.length - 1) this.#at = 0;
+    this.#trouble = null;
+    this.#load();
+    this.#events.changed();
+  }
+
+  pause(): void {
+    this.#playing = false;
+    this.#events.changed();
+  }
+
+  /** Stops per step. */
+  set stride(n: number) {
+    this.#stride = Math.max(1, n);
+  }
+
+  #due(ms: number, fn: () => void): void {
+    this.#cancel();
+    this.#cancel = this.#world.clock.after(ms, fn);
+  }
+
+  /** Shows the board that is wanted; one question at a time. */
+  #load(): void {
+    if (this.#loading) return; // and looks again afterwards
+    const time = this.#stops[this.#at];
+    if (time === undefined) return;
+    const kept = this.#kept.get(time);
+    if (kept !== undefined) return this.#show(time, kept);
+    const run = this.#run;
+    this.#loading = true;
+    this.#world.board(time).then(
+      (body) => {
+        if (run !== this.#run) return;
+        this.#loading = false;
+        this.#trouble = null;
+        this.#show(time, body);
+      },
+      (err: unknown) => {
+        if (run !== this.#run) return;
+        this.#loading = false;
+        this.#fail(time, this.#world.trouble(err));
+      },
+    );
+  }
+
+  #show(time: number, body: BoardBody): void {
+    this.#kept.delete(time);
+    this.#kept.set(time, body);
+    if (this.#kept.size > KEPT_MAX) this.#kept.delete(this.#kept.keys().next().value!);
+    if (this.#shown !== time) {
+      this.#shown = time;
+      this.#events.show(body);
+    }
+    if (this.#stops[this.#at] !== time) this.#load(); // somebody went on meanwhile
+    else this.#goOn();
+    this.#events.changed();
+  }
+
+  #fail(time: number, trouble: Trouble): void {
+    if (this.#stops[this.#at] !== time) return this.#load();
+    this.#trouble = trouble;
+    if (trouble.kind === "busy") this.#due(trouble.retryMs, () => this.#load());
+    else if (trouble.kind === "away") this.#due(AWAY_MS, () => this.#load());
+    else this.#goOn();
+    this.#events.changed();
+  }
+
+  /** The next stop, while it plays. */
+  #goOn(): void {
+    if (!this.#playing) return;
+    const last = this.#stops.length - 1;
+    if (this.#at >= last) {
+      this.#playing = false;
+      return;
+    }
+    this.#due(PLAY_MS, () => {
+      if (!this.#playing) return;
+      this.#at = Math.min(last, this.#at + this.#stride);
+      this.#trouble = null;
+      this.#load();
+      this.#events.changed();
+    });
+  }
+}

@@ -1,0 +1,76 @@
+// The last board that this browser has seen, kept in its cache for a start at which the server cannot be reached. Browsers give
+// caches to secure pages only (https, localhost); elsewhere nothing is kept.
+
+import { boardChunks, CHUNK_TILES, chunkID } from "../protocol/grid.ts";
+import { StillBoard, type Picture } from "../engine/past.ts";
+import { parseSettings, sentWhole, type Settings } from "../protocol/settings.ts";
+
+/** A board is stored this often while it is looked at, and whenever nobody looks any more. */
+export const STORE_EVERY_MS = 5 * 60_000;
+/** The first one, after the page has become live. */
+export const STORE_FIRST_MS = 10_000;
+const CACHE = "placed-board";
+const KEY = "last";
+const VERSION = 1;
+
+export interface StoredBoard {
+  readonly settings: Settings;
+  readonly atMs: number; // when it was live last, Unix milliseconds
+  readonly board: StillBoard;
+}
+
+/** A board as bytes: a line of JSON, then 2,500 colours for each chunk that it names. */
+export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array<ArrayBuffer> {
+  const { cols, rows } = boardChunks(s.width, s.height);
+  const chunks: number[] = [];
+  for (let row = 0; row < rows; row++) {
+    for (let col = 0; col < cols; col++) if (board.tilesOf(chunkID(col, row)) !== null) chunks.push(chunkID(col, row));
+  }
+  const settings = {
+    version: s.version, width: s.width, height: s.height, palette: s.palette, cooldown_ms: s.cooldownMs, frozen: s.frozen,
+    announcement: s.announcement, state: s.loading ? "loading" : "open",
+  };
+  const head = new TextEncoder().encode(`${JSON.stringify({ version: VERSION, atMs, settings, chunks })}\n`);
+  const out = new Uint8Array(head.length + chunks.length * CHUNK_TILES);
+  out.set(head);
+  chunks.forEach((chunk, i) => out.set(board.tilesOf(chunk)!, head.length + i * CHUNK_TILES));
+  return out;
+}
+
+/** Reads what packBoard has written; null for what is not that, of another version, or damaged. */
+export function unpackBoard(bytes: Uint8Array): StoredBoard | null {
+  try {
+    const end = bytes.indexOf(10);
+    const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end))) as Record<string, unknown>;
+    const chunks = head["chunks"] as number[];
+    if (head["version"] !== VERSION || bytes.length !== end + 1 + chunks.length * CHUNK_TILES) return null;
+    const settings = parseSettings(head["settings"]);
+    const board = new StillBoard();
+    const image = (i: number) => bytes.slice(end + 1 + i * CHUNK_TILES, end + 1 + (i + 1) * CHUNK_TILES);
+    board.take({ width: settings.width, height: settings.height, chunks: chunks.map((chunk, i) => ({ chunk, sequence: 1, image: image(i) })) });
+    return { settings, atMs: Number(head["atMs"]), board };
+  } catch {
+    return null;
+  }
+}
+
+/** Keeps a board as the last one. A cache that is full or missing keeps what it has. */
+export async function storeBoard(board: Picture, s: Settings, atMs: number): Promise<void> {
+  if (!sentWhole(s) || !("caches" in globalThis)) return;
+  try {
+    await (await caches.open(CACHE)).put(KEY, new Response(packBoard(board, s, atMs)));
+  } catch {
+    // private browsing, or full: it works without
+  }
+}
+
+/** The last board; null when there is none. */
+export async function storedBoard(): Promise<StoredBoard | null> {
+  if (!("caches" in globalThis)) return null;
+  try {
+    const found = await (await caches.open(CACHE)).match(KEY);
+    return found === undefined ? null : unpackBoard(new Uint8Array(await found.arrayBuffer()));
+  } catch {
+    return null;
+  }
+}

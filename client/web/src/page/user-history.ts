@@ -1,0 +1,107 @@
+// Where one user has placed tiles: a card that lists them, the newest first, page by page, and rings around them on the board.
+
+import { fetchUserHistory, Refused, type UserTile } from "./api.ts";
+import { element, setText } from "./dom.ts";
+import type { Point } from "../protocol/grid.ts";
+import { t } from "./i18n.ts";
+import type { Palette } from "./palette.ts";
+import type { Stage } from "./stage.ts";
+import { agoWords, timeWords, userWords } from "./words.ts";
+
+/** So many tiles are listed and ringed; who has placed more has an export for that. */
+export const TILES_MAX = 1000;
+
+export class Trail {
+  readonly #stage: Stage;
+  readonly #palette: Palette;
+  readonly #goTo: (tile: Point) => void;
+  readonly #card = element("trail", HTMLElement);
+  readonly #title = element("trail-title", HTMLElement);
+  readonly #list = element("trail-list", HTMLOListElement);
+  readonly #note = element("trail-note", HTMLElement);
+  readonly #more = element("trail-more", HTMLButtonElement);
+  #user = "";
+  #tiles: UserTile[] = [];
+  #next = ""; // the page behind those that are listed
+  #asked = 0; // changes whenever an older answer no longer counts
+
+  constructor(stage: Stage, palette: Palette, goTo: (tile: Point) => void) {
+    this.#stage = stage;
+    this.#palette = palette;
+    this.#goTo = goTo;
+    element("trail-close", HTMLButtonElement).addEventListener("click", () => this.close());
+    this.#card.addEventListener("keydown", (e) => {
+      if (e.key === "Escape") this.close();
+    });
+    this.#more.addEventListener("click", () => void this.#ask());
+  }
+
+  /** Shows the tiles of a user. */
+  open(user: string): void {
+    this.#clear();
+    this.#user = user;
+    setText(this.#title, t("trail.title", { user: userWords(user) }));
+    this.#card.hidden = false;
+    void this.#ask();
+  }
+
+  /** Lets go of them; false when nobody's were shown. */
+  close(): boolean {
+    if (this.#card.hidden) return false;
+    this.#card.hidden = true;
+    this.#clear();
+    this.#stage.canvas.focus();
+    return true;
+  }
+
+  #clear(): void {
+    this.#asked++;
+    this.#tiles = [];
+    this.#next = "";
+    this.#list.replaceChildren();
+    this.#more.hidden = true;
+    this.#ring();
+  }
+
+  async #ask(): Promise<void> {
+    const asked = ++this.#asked;
+    this.#more.disabled = true;
+    setText(this.#note, this.#tiles.length === 0 ? t("trail.loading") : "");
+    let failed = "";
+    try {
+      const page = await fetchUserHistory(this.#user, this.#next);
+      if (asked !== this.#asked) return;
+      this.#next = page.next;
+      this.#tiles.push(...page.items);
+      this.#list.append(...page.items.map((tile) => this.#item(tile)));
+    } catch (err) {
+      if (asked !== this.#asked) return;
+      failed = err instanceof Refused ? err.message : t("error.unreachable");
+    }
+    setText(this.#note, failed !== "" ? failed : this.#tiles.length === 0 ? t("trail.none") : "");
+    this.#more.disabled = false;
+    this.#more.hidden = failed === "" && (this.#next === "" || this.#tiles.length >= TILES_MAX);
+    this.#ring();
+  }
+
+  #ring(): void {
+    this.#stage.renderer.scene.rings = this.#tiles.map(({ x, y }) => ({ x, y }));
+    this.#stage.draw();
+  }
+
+  #item(tile: UserTile): HTMLLIElement {
+    const item = document.createElement("li");
+    const button = document.createElement("button");
+    button.type = "button";
+    button.title = timeWords(tile.atMs);
+    const chip = document.createElement("span");
+    chip.className = "chip";
+    chip.style.backgroundColor = this.#palette.css(tile.colour);
+    const words = document.createElement("span");
+    words.textContent = `(${tile.x}, ${tile.y}) ${this.#palette.name(tile.colour)}, ${agoWords(Date.now() - tile.atMs)}`;
+    button.append(chip, words);
+    button.addEventListener("click", () => this.#goTo(tile));
+    item.append(button);
+    return item;
+  }
+}
