@@ -103,12 +103,14 @@ func TestTextsExist(t *testing.T) {
 	if err := json.Unmarshal(body, &english); err != nil {
 		t.Fatal(err)
 	}
-	names, err := filepath.Glob("src/*/*.ts")
-	if err != nil {
-		t.Fatal(err)
-	}
 	found := 0
-	for _, name := range append(names, "index.html") {
+	for _, name := range append(scripts(t), "index.html") {
+		var feature struct{ En map[string]string }
+		if body, err := os.ReadFile(filepath.Join(filepath.Dir(name), "texts.json")); err == nil {
+			if err := json.Unmarshal(body, &feature); err != nil {
+				t.Fatal(err)
+			}
+		}
 		source, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -116,8 +118,8 @@ func TestTextsExist(t *testing.T) {
 		for _, m := range keys.FindAllSubmatch(source, -1) {
 			found++
 			key := string(m[1])
-			if english[key] == "" && english[key+".other"] == "" {
-				t.Errorf("%s names the text %q, which lang/en.json lacks", name, key)
+			if english[key]+english[key+".other"]+feature.En[key]+feature.En[key+".other"] == "" {
+				t.Errorf("%s names the text %q, which has no English text", name, key)
 			}
 		}
 	}

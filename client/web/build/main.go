@@ -26,14 +26,29 @@ func main() {
 func build(dir string) error {
 	dist := filepath.Join(dir, source.Dist)
 	assets := filepath.Join(dist, "assets")
+	if err := os.RemoveAll(filepath.Join(assets, "features")); err != nil {
+		return err
+	}
 	if err := os.MkdirAll(assets, 0o755); err != nil {
 		return err
 	}
-	common := []string{"--bundle", "--minify", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
+	common := []string{"--bundle", "--minify", "--charset=utf8", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
 	bundles := [][]string{
 		{filepath.Join(dir, "src", "app.ts"), "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
 		{filepath.Join(dir, "src", "service-worker.ts"), "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
 		{filepath.Join(dir, "style.css"), "--outfile=" + filepath.Join(assets, "app.css")},
+	}
+	features, err := filepath.Glob(filepath.Join(dir, "src", "features", "*"))
+	if err != nil {
+		return err
+	}
+	if len(features) > 0 {
+		// A feature imports the running page as ../../app.js. That path is the same in src and in assets.
+		args := []string{"--format=esm", "--external:*/app.js", "--outbase=" + filepath.Join(dir, "src"), "--outdir=" + assets}
+		for _, feature := range features {
+			args = append(args, filepath.Join(feature, "index.ts"), filepath.Join(feature, "style.css"))
+		}
+		bundles = append(bundles, args)
 	}
 	for _, b := range bundles {
 		if err := esbuild(append(b, common...)); err != nil {

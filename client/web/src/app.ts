@@ -2,7 +2,13 @@
 // browser's cache.
 
 import { openPage } from "./page/main.ts";
-import { work, type Bench } from "./engine/start-engine.ts";
+import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
 
-if (typeof document === "undefined") work(self as unknown as Bench);
+// What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to this list.
+export { Refused, url } from "./engine/http.ts";
+export { problem } from "./page/api.ts";
+export { element, h, setText, translate } from "./page/dom.ts";
+export { addTexts, colourName, numberText, spoken, t } from "./page/i18n.ts";
+
+if (typeof document === "undefined") runWorker(self as unknown as WorkerScope);
 else void openPage();

@@ -10,7 +10,8 @@ import pl from "../lang/pl.json";
 import { formatHash, parseHash, parseTile, randomTile, restOfHash } from "../src/page/address.ts";
 import { Glide } from "../src/page/glide.ts";
 import { speak, t, type Language, type Table } from "../src/page/i18n.ts";
-import { COLOUR_KEYS, keyOf } from "../src/page/keys.ts";
+import { COLOUR_KEYS } from "../src/engine/scene.ts";
+import { keyOf } from "../src/page/keys.ts";
 import { symbolOf } from "../src/engine/marks.ts";
 import { seeded } from "./support.ts";
 

@@ -1,6 +1,7 @@
 // The tables of texts: every language says everything that English says, in all forms that it needs, with the same blanks.
 
 import assert from "node:assert/strict";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { afterEach, test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
@@ -17,14 +18,15 @@ const blanks = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map((m) => m[1
 
 afterEach(() => speak("en", en));
 
-test("every language says everything, with the same blanks and in every form that it has", () => {
+function assertComplete(tables: Readonly<Record<Language, Table>>): void {
+  const { en } = tables;
   for (const code of LANGUAGES) {
     const table = tables[code];
     assert.deepEqual(bases(table), bases(en), code);
     for (const [key, text] of Object.entries(table)) {
       assert.ok(text.trim() === text && text !== "", `${code} ${key}`);
       if (key.startsWith("colour.")) continue;
-      const english = (en as Table)[key] ?? (en as Table)[`${baseOf(key)}.other`]!;
+      const english = en[key] ?? en[`${baseOf(key)}.other`]!;
       const want = blanks(english);
       assert.deepEqual(blanks(text), want, `${code} ${key}`);
     }
@@ -32,8 +34,13 @@ test("every language says everything, with the same blanks and in every form tha
     for (const key of Object.keys(table).filter((k) => k.endsWith(".one"))) {
       for (const form of needed) assert.ok(table[`${baseOf(key)}.${form}`] !== undefined, `${code} ${baseOf(key)}.${form}`);
     }
-    assert.equal(table["lang.name"], LANGUAGE_NAMES[code]);
   }
+}
+
+test("every language has every text, with the same placeholders and all its plural forms", () => {
+  assertComplete(tables);
+  for (const code of LANGUAGES) assert.equal(tables[code]["lang.name"], LANGUAGE_NAMES[code]);
+  for (const feature of existsSync("src/features") ? readdirSync("src/features") : []) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
 });
 
 test("numbers take their form, names their language, and English stands in", () => {

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Refused } from "../src/page/api.ts";
+import { Refused } from "../src/engine/http.ts";
 import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/protocol/grid.ts";
 import { wordText, type Word } from "../src/protocol/hash.ts";
 import { Code } from "../src/protocol/refusals.ts";

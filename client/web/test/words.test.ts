@@ -3,10 +3,10 @@ import { test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
 import { speak } from "../src/page/i18n.ts";
-import { Code, sentence } from "../src/protocol/refusals.ts";
+import { Code } from "../src/protocol/refusals.ts";
 import type { SessionState } from "../src/engine/session.ts";
 import { parseSettings, type Settings } from "../src/protocol/settings.ts";
-import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing } from "../src/page/words.ts";
+import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing, sentence } from "../src/page/words.ts";
 import { refusals } from "./support.ts";
 
 test("every refusal of the product has its number, name and a sentence here", () => {

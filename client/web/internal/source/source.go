@@ -21,9 +21,9 @@ const HashName = "SOURCE_HASH"
 // the page's texts, markup, style, icon and manifest.
 func Files(dir fs.FS) ([]string, error) {
 	names := []string{"icon.svg", "index.html", "manifest.webmanifest", "style.css"}
-	for folder, ext := range map[string]string{"src": ".ts", "lang": ".json"} {
+	for _, folder := range []string{"src", "lang"} {
 		err := fs.WalkDir(dir, folder, func(name string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() && path.Ext(name) == ext {
+			if err == nil && !d.IsDir() && slices.Contains([]string{".ts", ".css", ".json"}, path.Ext(name)) {
 				names = append(names, name)
 			}
 			return err

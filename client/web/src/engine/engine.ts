@@ -1,11 +1,11 @@
 // What works behind the page, in a worker where there can be one (start-engine.ts): the session with its link and board, and the painter, which
 // draws that very board. The page tells it what to do and to draw by orders; it hears of placements and of how the session stands by reports.
 
-import { fetchBoard, serveFrom } from "../page/api.ts";
+import { fetchBoard, serveFrom } from "./http.ts";
 import { browserClock } from "./clock.ts";
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
 import { connect } from "./link.ts";
-import { LOUPE_REACH } from "../page/loupe.ts";
+import { LOUPE_REACH } from "./scene.ts";
 import { News } from "./mirror.ts";
 import type { Answer, Call, Happening, Order, Report, Status } from "./worker-messages.ts";
 import { Painter } from "./painter.ts";

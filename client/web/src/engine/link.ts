@@ -1,6 +1,6 @@
 // A websocket as the session sees it: messages in and out, and one end.
 
-import { socketURL } from "../page/api.ts";
+import { socketURL } from "./http.ts";
 import { decodeServer, encodeClient, OtherVersion, SUBPROTOCOL } from "../protocol/wire.ts";
 import type { Link, LinkEvents } from "./session-deps.ts";
 

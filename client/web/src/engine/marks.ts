@@ -3,7 +3,7 @@
 
 import { ZOOM_AIM } from "./camera.ts";
 import type { Point } from "../protocol/grid.ts";
-import { COLOUR_KEYS } from "../page/keys.ts";
+import { COLOUR_KEYS } from "./scene.ts";
 import type { Picture } from "./past.ts";
 import type { Mark, Scene, Size } from "./scene.ts";
 import type { Pen } from "./canvas.ts";

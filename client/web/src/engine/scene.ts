@@ -64,3 +64,9 @@ export function emptyScene(): Scene {
     grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,
   };
 }
+
+/** What is printed on the keys of the first colours, in the order of the palette. */
+export const COLOUR_KEYS = "1234567890rtyuop";
+
+/** How many tiles the loupe shows on each side of its middle. */
+export const LOUPE_REACH = 3;

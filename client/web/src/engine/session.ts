@@ -2,7 +2,7 @@
 // repair of single chunks, and connecting again whenever the link breaks, without losing what is held. Beside it stand the user's
 // placements (placements.ts) and the comparison of hashes (audit.ts). It knows no DOM: main.ts gives it a World (session-deps.ts).
 
-import { Refused } from "../page/api.ts";
+import { Refused } from "./http.ts";
 import { Audit } from "./audit.ts";
 import { Board } from "./board.ts";
 import type { Cooldown } from "./cooldown.ts";

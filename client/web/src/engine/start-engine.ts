@@ -13,7 +13,7 @@ interface Opening {
 }
 
 /** Gives the canvases of the board and of the small map to an engine. What it is told before it is there waits. */
-export function openStudio(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): Tell {
+export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): Tell {
   const early: Order[] = [];
   let tell: Tell = (orders) => void early.push(...orders);
   const opened = (engine: Tell) => {
@@ -53,17 +53,17 @@ function buffers(o: Order | Report["tiles"][number]): Transferable[] {
 }
 
 /** What the worker is to itself. */
-export interface Bench {
+export interface WorkerScope {
   postMessage(message: Report | null, transfer?: Transferable[]): void;
   onmessage: ((e: MessageEvent<Opening | readonly Order[]>) => void) | null;
 }
 
 /** In the worker: says that it is there, is given the canvases, and then takes orders. */
-export function work(bench: Bench): void {
-  bench.onmessage = ({ data }) => {
+export function runWorker(scope: WorkerScope): void {
+  scope.onmessage = ({ data }) => {
     const { sheets, base } = data as Opening;
-    const engine = new Engine(...sheets, base, (r) => bench.postMessage(r, r.tiles.flatMap(buffers)));
-    bench.onmessage = (e) => engine.take(e.data as readonly Order[]);
+    const engine = new Engine(...sheets, base, (r) => scope.postMessage(r, r.tiles.flatMap(buffers)));
+    scope.onmessage = (e) => engine.take(e.data as readonly Order[]);
   };
-  bench.postMessage(null);
+  scope.postMessage(null);
 }

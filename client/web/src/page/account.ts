@@ -1,6 +1,7 @@
 // The dialog for signing in and out, by the way that the server's configuration names: a chosen name, an invite, or elsewhere.
 
-import { Refused, signIn, signInAnonymously, signInByInvite, signOut, type Config } from "./api.ts";
+import { Refused } from "../engine/http.ts";
+import { signIn, signInAnonymously, signInByInvite, signOut, type Config } from "./api.ts";
 import { element, setText } from "./dom.ts";
 import { t } from "./i18n.ts";
 import { isNamed, userWords } from "./words.ts";

@@ -1,5 +1,6 @@
-// The page's requests over HTTP, all relative to where the page was served from, so that a path prefix needs no setting.
+// The page's requests over HTTP.
 
+import { Refused, url } from "../engine/http.ts";
 import type { Word } from "../protocol/hash.ts";
 import { t } from "./i18n.ts";
 import type { PastSpan } from "./replay.ts";
@@ -15,37 +16,8 @@ export interface TileDetails {
   readonly kind: string; // user, clear, rollback, restore, import
 }
 
-let base = typeof document === "undefined" ? "" : document.baseURI;
-
-/** Says where the page was served from: a worker cannot know. */
-export function serveFrom(address: string): void {
-  base = address;
-}
-
-function url(path: string): URL {
-  return new URL(`api/v1/${path}`, base);
-}
-
-/** The address of the websocket. */
-export function socketURL(): URL {
-  const u = url("ws");
-  u.protocol = u.protocol === "https:" ? "wss:" : "ws:";
-  return u;
-}
-
-/** A request that the server refused; the message is for people, the code ("" for none) for the page. */
-export class Refused extends Error {
-  readonly code: string;
-  readonly retryMs: number; // when to ask again; 0: nobody said
-
-  constructor(message: string, code: string, retryMs = 0) {
-    super(message);
-    this.code = code;
-    this.retryMs = retryMs;
-  }
-}
-
-async function problem(r: Response): Promise<Refused> {
+/** Turns an error response into a message in the page's language. */
+export async function problem(r: Response): Promise<Refused> {
   let p: ProblemDocument = {};
   try {
     p = ((await r.json()) as ProblemDocument | null) ?? {};
@@ -53,12 +25,6 @@ async function problem(r: Response): Promise<Refused> {
     // no problem document: the status says it
   }
   return new Refused(problemWords(p) || t("error.status", { status: String(r.status) }), typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
-}
-
-export async function fetchBoard(fresh: boolean): Promise<BoardBody> {
-  const r = await fetch(url("board"), { cache: fresh ? "reload" : "default" });
-  if (!r.ok) throw await problem(r);
-  return decodeBoard(new Uint8Array(await r.arrayBuffer()));
 }
 
 /** The board's epoch as addresses have it. */
@@ -182,11 +148,11 @@ export async function signInAnonymously(): Promise<void> {
 
 /** Signs in with a chosen name; the next connection is that user's. */
 export async function signIn(name: string): Promise<void> {
-  const r = await fetch(new URL(`api/login/${encodeURIComponent(name)}`, base), { method: "POST" });
+  const r = await fetch(url(`../login/${encodeURIComponent(name)}`), { method: "POST" });
   if (!r.ok) throw await problem(r);
 }
 
 export async function signOut(): Promise<void> {
-  const r = await fetch(new URL("api/logout", base), { method: "POST" });
+  const r = await fetch(url("../logout"), { method: "POST" });
   if (!r.ok) throw await problem(r);
 }

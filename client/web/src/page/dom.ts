@@ -25,3 +25,18 @@ export function translate(root: ParentNode): void {
     if (e instanceof HTMLButtonElement) e.title = label;
   }
 }
+
+/** Creates an element. An attribute that is false is left out, and a function listens to the event of its name. Strings become text, never markup. */
+export function h<K extends keyof HTMLElementTagNameMap>(
+  tag: K,
+  attributes: Readonly<Record<string, string | number | boolean | ((e: Event) => void)>> = {},
+  ...children: readonly (Node | string)[]
+): HTMLElementTagNameMap[K] {
+  const e = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) {
+    if (typeof value === "function") e.addEventListener(name, value);
+    else if (value !== false) e.setAttribute(name, value === true ? "" : String(value));
+  }
+  e.append(...children);
+  return e;
+}

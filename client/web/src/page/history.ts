@@ -1,7 +1,8 @@
 // The bar that goes through the board's past: a slider over its whole life, play and pause, and one press back to the live board,
 // which goes on behind it meanwhile.
 
-import { fetchPastBoard, fetchPastSpan, Refused } from "./api.ts";
+import { Refused } from "../engine/http.ts";
+import { fetchPastBoard, fetchPastSpan } from "./api.ts";
 import { browserClock } from "../engine/clock.ts";
 import { element, setText } from "./dom.ts";
 import { ZERO_WORD } from "../protocol/hash.ts";

@@ -13,6 +13,13 @@ export type Language = (typeof LANGUAGES)[number];
 let language: Language = "en";
 let table: Table = english;
 let plurals = new Intl.PluralRules("en");
+const featureTexts: Readonly<Record<Language, Table>>[] = [];
+
+/** Adds the texts of a feature, in all languages. */
+export function addTexts(tables: Readonly<Record<Language, Table>>): void {
+  featureTexts.push(tables);
+  speak(language, table);
+}
 
 /** The language that is spoken now, for dates and numbers. */
 export function spoken(): Language {
@@ -22,7 +29,7 @@ export function spoken(): Language {
 /** Speaks another language from now on. */
 export function speak(code: Language, texts: Table): void {
   language = code;
-  table = texts;
+  table = Object.assign({}, texts, ...featureTexts.map((tables) => tables[code]));
   plurals = new Intl.PluralRules(code);
 }
 

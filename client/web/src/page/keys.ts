@@ -1,13 +1,12 @@
 // What the keys of the board mean. Movement goes by the place of a key, so that W, A, S, D lie under the same fingers on every
 // layout; letters go by what they print.
 
+import { COLOUR_KEYS } from "../engine/scene.ts";
+
 export type Key =
   | { readonly kind: "enter" | "escape" | "zoomIn" | "zoomOut" | "inspect" | "grid" | "heat" | "menu" | "pan" | "nextWrong" }
   | { readonly kind: "move"; readonly dx: number; readonly dy: number } // of the cursor, in tiles
   | { readonly kind: "colour"; readonly index: number };
-
-/** What is printed on the keys of the first colours, in the order of the palette. */
-export const COLOUR_KEYS = "1234567890rtyuop";
 
 /** How far the cursor moves with Shift, in tiles. */
 const STRIDE = 10;

@@ -1,13 +1,12 @@
 // The loupe: what a finger covers, magnified, for choosing the tile exactly. Its middle is the chosen tile. Dragging moves the
 // board under it, a tap takes another tile, and with the keyboard on it the arrow keys do.
 
+import { LOUPE_REACH } from "../engine/scene.ts";
 import { element } from "./dom.ts";
 import { isNear, type Point } from "../protocol/grid.ts";
 
-/** Tiles along a side of the loupe, an odd number. */
-const TILES = 7;
-/** How far it shows beyond its middle. */
-export const LOUPE_REACH = (TILES - 1) / 2;
+/** Tiles along a side of the loupe. */
+const TILES = 2 * LOUPE_REACH + 1;
 /** Beyond this a press is a drag, px. */
 const TAP_PX = 5;
 

@@ -21,7 +21,7 @@ import { RemoteSession } from "./remote.ts";
 import { Renderer } from "./renderer.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Stage } from "./stage.ts";
-import { openStudio } from "../engine/start-engine.ts";
+import { startEngine } from "../engine/start-engine.ts";
 import { Trail } from "./user-history.ts";
 import { storeBoard, storedBoard, STORE_EVERY_MS, STORE_FIRST_MS, type StoredBoard } from "./stored.ts";
 import { UI } from "./ui.ts";
@@ -58,7 +58,7 @@ class Page {
 
   constructor(prefs: Prefs) {
     translate(document);
-    const tell = openStudio(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.take(r));
+    const tell = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.take(r));
     this.#session = new RemoteSession(browserClock, (call) => tell([{ kind: "call", call }]));
     this.#session.connect();
     this.#session.onHappening = (h) => this.#happened(h);

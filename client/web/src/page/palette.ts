@@ -4,7 +4,7 @@ import { css, display, type ColourMode } from "./colours.ts";
 import { element, setText } from "./dom.ts";
 import { chunkOf, rectHas, type Point } from "../protocol/grid.ts";
 import { colourName, t } from "./i18n.ts";
-import { COLOUR_KEYS } from "./keys.ts";
+import { COLOUR_KEYS } from "../engine/scene.ts";
 import { symbolOf } from "../engine/marks.ts";
 import type { Picture } from "../engine/past.ts";
 import type { PaletteEntry } from "../protocol/settings.ts";

@@ -1,6 +1,7 @@
 // Where one user has placed tiles: a card that lists them, the newest first, page by page, and rings around them on the board.
 
-import { fetchUserHistory, Refused, type UserTile } from "./api.ts";
+import { Refused } from "../engine/http.ts";
+import { fetchUserHistory, type UserTile } from "./api.ts";
 import { element, setText } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";

@@ -4,7 +4,7 @@
 import type { TileDetails } from "./api.ts";
 import { clockText } from "../engine/cooldown.ts";
 import { numberText, spoken, t, textOf } from "./i18n.ts";
-import { Code, refusalOf, sentence } from "../protocol/refusals.ts";
+import { Code, CODE_NAMES } from "../protocol/refusals.ts";
 import type { SessionState } from "../engine/session.ts";
 import type { Settings } from "../protocol/settings.ts";
 
@@ -204,4 +204,15 @@ export function onlineWords(people: number): string {
   if (people < 10_000) return numberText(people);
   const digits = people < 100_000 ? 1 : 0;
   return (people / 1000).toLocaleString(spoken(), { minimumFractionDigits: digits, maximumFractionDigits: digits }) + "k";
+}
+
+/** The sentence for a refusal. */
+export function sentence(code: number): string {
+  return t(`refusal.${CODE_NAMES[code] ?? "unknown"}`);
+}
+
+/** The sentence for a refusal by its label, as HTTP has it; "" for other labels. */
+export function refusalOf(label: string): string {
+  const key = label.replace(/_(.)/g, (_, c: string) => c.toUpperCase());
+  return CODE_NAMES.includes(key) ? t(`refusal.${key}`) : "";
 }

@@ -1,24 +1,12 @@
-// The closed list of refusals, numbered as on the wire (board/refusal.go), with what a page says to a person.
-
-import { t } from "../page/i18n.ts";
+// The closed list of refusals, numbered as on the wire (board/refusal.go).
 
 export const Code = {
   ok: 0, cooldown: 1, bounds: 2, colour: 3, frozen: 4, protected: 5, banned: 6, superseded: 7, turn: 8, busy: 9, store: 10,
   signIn: 11, rate: 12, badMessage: 13, loading: 14, draining: 15, clock: 16,
 } as const;
 
-const KEYS = Object.keys(Code);
-
-/** The sentence for a refusal. */
-export function sentence(code: number): string {
-  return t(`refusal.${KEYS[code] ?? "unknown"}`);
-}
-
-/** The sentence for a refusal by its label, as HTTP has it; "" for other labels. */
-export function refusalOf(label: string): string {
-  const key = label.replace(/_(.)/g, (_, c: string) => c.toUpperCase());
-  return KEYS.includes(key) ? t(`refusal.${key}`) : "";
-}
+/** The names of the codes, by number. */
+export const CODE_NAMES = Object.keys(Code);
 
 /** A placement that came early by no more than this was sent at the right moment by a clock that is a little off. */
 const EARLY_MS_MAX = 1000;
@@ -28,5 +16,5 @@ const EARLY_MS_MAX = 1000;
  * that pass by themselves last longer, so people are told at once. Codes that this page does not know count as busy.
  */
 export function passes(code: number, waitMs = Infinity): boolean {
-  return (code === Code.cooldown && waitMs <= EARLY_MS_MAX) || code === Code.busy || code === Code.draining || code === Code.rate || code >= KEYS.length;
+  return (code === Code.cooldown && waitMs <= EARLY_MS_MAX) || code === Code.busy || code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
 }

@@ -1,0 +1,42 @@
+// The server's addresses, and the one HTTP request that the engine makes. Addresses are relative to the page, so a path prefix needs no setting.
+
+import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
+
+let base = typeof document === "undefined" ? "" : document.baseURI;
+
+/** Says where the page was served from: a worker cannot know. */
+export function serveFrom(address: string): void {
+  base = address;
+}
+
+/** The address of a route below /api/v1. */
+export function url(path: string): URL {
+  return new URL(`api/v1/${path}`, base);
+}
+
+/** The address of the websocket. */
+export function socketURL(): URL {
+  const u = url("ws");
+  u.protocol = u.protocol === "https:" ? "wss:" : "ws:";
+  return u;
+}
+
+/** A request that the server refused; the message is for people, the code ("" for none) for the page. */
+export class Refused extends Error {
+  readonly code: string;
+  readonly retryMs: number; // when to ask again; 0: nobody said
+
+  constructor(message: string, code: string, retryMs = 0) {
+    super(message);
+    this.code = code;
+    this.retryMs = retryMs;
+  }
+}
+
+/** Fetches the whole board. With fresh, the request bypasses caches. */
+export async function fetchBoard(fresh: boolean): Promise<BoardBody> {
+  const r = await fetch(url("board"), { cache: fresh ? "reload" : "default" });
+  if (r.ok) return decodeBoard(new Uint8Array(await r.arrayBuffer()));
+  const problem = (await r.json().catch(() => null)) as { retry_after_ms?: unknown } | null;
+  throw new Refused(`status ${r.status}`, "", Number(problem?.retry_after_ms ?? 0));
+}
