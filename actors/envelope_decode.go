@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"

@@ -6,7 +6,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/wire"
 )
 
 // roundDone tells how long a subscriber took to write a frame. From: a subscriber.

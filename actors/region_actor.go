@@ -52,7 +52,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		}
 	case SettingsChanged:
 		for _, b := range a.blocks {
-			b.SetRules(m.rules)
+			b.SetRules(m.Rules)
 		}
 	case retireRegion:
 		a.retire(ctx)

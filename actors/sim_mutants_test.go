@@ -191,7 +191,7 @@ func mutantDropSettled(_ *simBlock, e RegionEffect) RegionEffect {
 
 // mutantRefund takes an overdue placement back: the user gets the turn again.
 func mutantRefund(s *simShard, m any) {
-	if _, ok := m.(Tick); !ok || s.index == board.OpsShard {
+	if _, ok := m.(ShardTick); !ok || s.index == board.OpsShard {
 		return
 	}
 	for _, c := range s.core.outbox {
@@ -340,7 +340,7 @@ func mutantUnconditional(w *world, c *store.Commit) (store.Result, bool) {
 
 // mutantCloseEarly takes a placement for placed when it is sent.
 func mutantCloseEarly(s *simShard, m any) {
-	if _, ok := m.(Tick); !ok {
+	if _, ok := m.(ShardTick); !ok {
 		return
 	}
 	for _, c := range s.core.outbox {

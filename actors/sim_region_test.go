@@ -51,7 +51,7 @@ func (r *simRegion) receive(m any) {
 		}
 	case SettingsChanged:
 		for _, b := range r.blocks {
-			b.core.SetRules(m.rules)
+			b.core.SetRules(m.Rules)
 		}
 	case SnapshotBlocks:
 		for _, b := range r.blocks {

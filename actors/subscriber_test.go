@@ -362,7 +362,7 @@ func TestSubscriberKeepsFewNotes(t *testing.T) {
 	for i := range SessionRepliesMax + 3 {
 		r.tell(Answered{Session: 1, Outcome: board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: uint64(i)}})
 	}
-	if n := len(r.sub.sessions[1].notes); n != SessionRepliesMax || r.sub.Counters().NotesDropped != 2 { // one is in the socket
+	if n := len(r.sub.sessions[1].replies); n != SessionRepliesMax || r.sub.Counters().NotesDropped != 2 { // one is in the socket
 		t.Fatalf("%d notes, %d dropped", n, r.sub.Counters().NotesDropped)
 	}
 	c.stalled = false
