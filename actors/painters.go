@@ -1,0 +1,41 @@
+package actors
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// painterBansMax is how many painters have their ban looked up, at one read each. The rest of the list appears as not banned.
+const painterBansMax = 50
+
+// Painters returns who has painted in a rectangle at sinceMs or later. It reads the store in the caller's goroutine, so no
+// actor waits for it. The error wraps board.ErrRefused if the rectangle is off the board.
+func (s *System) Painters(ctx context.Context, rect board.Rect, sinceMs int64) (board.Painters, error) {
+	rect, err := s.clip(rect)
+	if err != nil {
+		return board.Painters{}, err
+	}
+	jobs, err := s.storedJobs(ctx)
+	if err != nil {
+		return board.Painters{}, err
+	}
+	found, err := store.Painters(ctx, s.store, jobs.forPlan, rect, sinceMs)
+	if err != nil {
+		return board.Painters{}, fmt.Errorf("actors: %w", err)
+	}
+	nowMs, _ := s.guard.now()
+	for i := range min(len(found.People), painterBansMax) {
+		p := &found.People[i]
+		row, err := store.ReadUserRow(ctx, s.store, p.User)
+		if err != nil {
+			return board.Painters{}, fmt.Errorf("actors: read the ban of %q: %w", p.User, err)
+		}
+		if row.BannedUntilMs > nowMs {
+			p.BannedUntilMs = row.BannedUntilMs
+		}
+	}
+	return found, nil
+}

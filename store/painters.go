@@ -1,0 +1,102 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Painters returns who has painted in a rectangle at sinceMs or later, without their bans. It needs all jobs of the board,
+// because a tile that a roll-back has restored belongs to its original painter.
+//
+// It reads the journals of the rectangle's blocks once, from rollbackLateMs before sinceMs.
+func Painters(ctx context.Context, st Past, jobs []Job, rect board.Rect, sinceMs int64) (board.Painters, error) {
+	blocks, err := st.Blocks(ctx)
+	if err != nil {
+		return board.Painters{}, fmt.Errorf("store: list painters: list blocks: %w", err)
+	}
+	t := painterTally{rule: newRule(jobs, rect), rect: rect, sinceMs: sinceMs, people: map[board.UserID]*board.Painter{}}
+	for _, b := range blocks {
+		if !b.Rect().Meets(rect) {
+			continue
+		}
+		if err := t.addBlock(ctx, st, b); err != nil {
+			return board.Painters{}, fmt.Errorf("store: list painters: %v: %w", Block(b), err)
+		}
+	}
+	return t.result(), nil
+}
+
+// painterTally counts placements and visible tiles by user.
+type painterTally struct {
+	rule    *rule
+	rect    board.Rect
+	sinceMs int64
+	people  map[board.UserID]*board.Painter
+}
+
+func (t *painterTally) addBlock(ctx context.Context, st Past, b board.BlockID) error {
+	from, err := firstSince(ctx, st, b, t.sinceMs-rollbackLateMs)
+	if err != nil {
+		return err
+	}
+	shown := map[board.Point]*board.Painter{} // nil: the tile shows a clear, or a placement from before sinceMs
+	for commit, err := range Commits(ctx, st, b, from) {
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		for i := range commit.Placements {
+			p := &commit.Placements[i]
+			at := p.Point()
+			if !t.rect.Contains(at) {
+				continue
+			}
+			switch painter := t.add(p); {
+			case !t.rule.counts(p):
+			case t.rule.cleared(at, p.AtMs):
+				shown[at] = nil
+			default:
+				shown[at] = painter
+			}
+		}
+	}
+	for _, painter := range shown {
+		if painter != nil {
+			painter.Tiles++
+		}
+	}
+	return nil
+}
+
+// add counts a placement and returns its painter. It returns nil for older placements and for operators' writes.
+func (t *painterTally) add(p *board.Placement) *board.Painter {
+	if p.AtMs < t.sinceMs || p.Kind != board.KindUser && p.Kind != board.KindImport {
+		return nil
+	}
+	painter := t.people[p.User]
+	if painter == nil {
+		painter = &board.Painter{User: p.User, FirstMs: p.AtMs}
+		t.people[p.User] = painter
+	}
+	painter.Placements++
+	painter.FirstMs, painter.LastMs = min(painter.FirstMs, p.AtMs), max(painter.LastMs, p.AtMs)
+	return painter
+}
+
+func (t *painterTally) result() board.Painters {
+	all := board.Painters{People: make([]board.Painter, 0, len(t.people))}
+	for _, p := range t.people {
+		all.Placements += p.Placements
+		all.People = append(all.People, *p)
+	}
+	slices.SortFunc(all.People, func(a, b board.Painter) int {
+		return cmp.Or(cmp.Compare(b.Tiles, a.Tiles), cmp.Compare(b.Placements, a.Placements), cmp.Compare(a.User, b.User))
+	})
+	if all.More = len(all.People) > board.PaintersMax; all.More {
+		all.People = all.People[:board.PaintersMax]
+	}
+	return all
+}

@@ -1,0 +1,87 @@
+package store_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Moderators decide from this list whom to ban. It must agree with a model that keeps a stack of placements for each tile.
+func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
+	users := rapid.SampledFrom([]board.UserID{"ann", "bob", "eve", "mallory"})
+	rects := rapid.Custom(func(r *rapid.T) board.Rect { // across the border of two blocks
+		return board.Rect{X: rapid.IntRange(97, 101).Draw(r, "x"), Width: rapid.IntRange(1, 6).Draw(r, "width"), Height: 1}
+	})
+	rapid.Check(t, func(r *rapid.T) {
+		j, stacks, want := newJournals(t), map[board.Point][]board.Placement{}, map[board.UserID]board.Painter{}
+		rect, sinceMs := rects.Draw(r, "rect"), rapid.Int64Range(0, 30).Draw(r, "since")*hourMs
+		var jobs []store.Job
+		for step := range int64(40) {
+			nowMs, user := (step+1)*hourMs, users.Draw(r, "user")
+			action := rapid.SampledFrom([]string{"place", "place", "place", "place", "roll back", "clear"}).Draw(r, "action")
+			if action == "place" {
+				at, p := board.Point{X: rapid.IntRange(97, 102).Draw(r, "x")}, board.Placement{User: user, Colour: 1, AtMs: nowMs}
+				j.add(p, at)
+				stacks[at] = append(stacks[at], p)
+				if w := want[user]; rect.Contains(at) && nowMs >= sinceMs {
+					if w.Placements++; w.Placements == 1 {
+						w.User, w.FirstMs = user, nowMs
+					}
+					w.LastMs = nowMs
+					want[user] = w
+				}
+				continue
+			}
+			job := store.Job{Number: uint64(step + 1), Rect: rects.Draw(r, "job"), AtMs: nowMs, Clears: action == "clear"}
+			if !job.Clears {
+				job.Users, job.SinceMs = []board.UserID{user}, nowMs/2
+			}
+			jobs = append(jobs, job)
+			for at := (board.Point{X: job.Rect.X}); job.Rect.Contains(at); at.X++ {
+				stacks[at] = slices.DeleteFunc(stacks[at], func(p board.Placement) bool {
+					return job.Clears || p.User == user && p.AtMs >= job.SinceMs
+				})
+				if !job.Clears { // a clear covers tiles even without writing them
+					j.add(board.Placement{User: "ops", Kind: board.KindRollback, Nonce: job.Number, AtMs: nowMs, Ticket: board.Ticket{Shard: board.OpsShard}}, at)
+				}
+			}
+		}
+		for at, stack := range stacks {
+			if n := len(stack); n > 0 && rect.Contains(at) && stack[n-1].AtMs >= sinceMs {
+				w := want[stack[n-1].User]
+				w.Tiles++
+				want[w.User] = w
+			}
+		}
+
+		found, err := store.Painters(t.Context(), j.st, jobs, rect, sinceMs)
+		got := map[board.UserID]board.Painter{}
+		for _, p := range found.People {
+			got[p.User] = p
+		}
+		if err != nil || !maps.Equal(got, want) {
+			r.Fatalf("got %v, %v; want %v", got, err, want)
+		}
+	})
+}
+
+// In a crowd, the list keeps those who cover the most tiles, and says that it is incomplete.
+func TestPaintersAreBounded(t *testing.T) {
+	j := newJournals(t)
+	for i := range board.PaintersMax {
+		j.add(board.Placement{User: board.UserID(fmt.Sprint("guest", i)), AtMs: 1}, board.Point{X: i})
+	}
+	for x := range 2 {
+		j.add(board.Placement{User: "vandal", AtMs: 2}, board.Point{X: x, Y: 1})
+	}
+	got, err := store.Painters(t.Context(), j.st, nil, everywhere, 0)
+	if err != nil || !got.More || len(got.People) != board.PaintersMax || got.People[0].User != "vandal" || got.Placements != board.PaintersMax+2 {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
