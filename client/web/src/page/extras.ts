@@ -15,6 +15,7 @@ import { Menu } from "./menu.ts";
 import { Minimap } from "./minimap.ts";
 import { Overview } from "./overview.ts";
 import type { Palette } from "./palette.ts";
+import type { Placing } from "./placing.ts";
 import { savePrefs, type Prefs } from "./prefs.ts";
 import type { RemoteSession } from "./remote.ts";
 import { download, saveBoard } from "./save.ts";
@@ -30,6 +31,15 @@ const FOLLOW_EVERY_MS = 5000;
 /** Closer than this the camera that follows the action does not need to go. */
 const ZOOM_FOLLOW = 12;
 
+/** The parts of the running page that features work with. */
+export interface PageParts {
+  readonly session: RemoteSession;
+  readonly stage: Stage;
+  readonly palette: Palette;
+  readonly ui: UI;
+  readonly placing: Placing;
+}
+
 export interface ExtrasEvents {
   /** Another language is spoken. */
   relabel(): void;
@@ -40,7 +50,7 @@ export interface ExtrasEvents {
 export class Extras {
   readonly bell = new Bell();
   readonly menu: Menu;
-  readonly tracing: Tracing;
+  readonly templates: Tracing;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #palette: Palette;
@@ -61,7 +71,8 @@ export class Extras {
   #addressed = false; // an address is followed, or written: the view is somebody's choice
   #followTimer = 0;
 
-  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, events: ExtrasEvents) {
+  constructor(parts: PageParts, prefs: Prefs, events: ExtrasEvents) {
+    const { session, stage, palette, ui } = parts;
     this.#session = session;
     this.#stage = stage;
     this.#palette = palette;
@@ -79,12 +90,12 @@ export class Extras {
       random: () => this.random(),
       copyLink: () => void this.copyLink(),
       save: () => void this.#save(),
-      template: () => this.tracing.open(),
+      template: () => this.templates.open(),
       history: () => events.history(),
       follow: (on) => this.follow(on),
       chosen: (name) => this.#chosen(name),
     });
-    this.tracing = new Tracing(session, stage, ui, {
+    this.templates = new Tracing(session, stage, ui, {
       goTo: (x, y, colour) => {
         if (colour !== null && colour !== palette.colour) palette.pick(colour);
         this.goTo({ x, y });
@@ -94,7 +105,7 @@ export class Extras {
     window.addEventListener("hashchange", (e) => {
       this.#followAddress();
       const rest = (url: string) => restOfHash(new URL(url).hash);
-      if (this.#settings !== null && rest(e.newURL) !== rest(e.oldURL)) void this.tracing.followLink();
+      if (this.#settings !== null && rest(e.newURL) !== rest(e.oldURL)) void this.templates.followLink();
     });
     // A finger's touch counts as one for browsers when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.bell.sound && this.bell.prepare(), { once: true });
@@ -105,7 +116,7 @@ export class Extras {
   setSettings(s: Settings): void {
     const first = this.#settings === null;
     this.#settings = s;
-    this.tracing.setSettings(s);
+    this.templates.setSettings(s);
     this.#overview.keep(!sentWhole(s));
     element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
     if (!first || this.#followAddress(0)) return;

@@ -85,7 +85,7 @@ class Page {
     this.#history = new History(this.#session, this.#stage, this.#ui, (on) => this.#still(on));
     this.#trail = new Trail(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
     this.#placing.onWhose = (user) => this.#trail.open(user);
-    this.#extras = new Extras(this.#session, this.#stage, this.#palette, this.#ui, prefs, {
+    this.#extras = new Extras({ session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing }, prefs, {
       relabel: () => this.relabel(),
       history: () => void this.#history.open(),
     });
@@ -377,7 +377,7 @@ class Page {
       case "heat":
         return this.#extras.toggle(key.kind);
       case "nextWrong":
-        return this.#extras.tracing.nextWrong();
+        return this.#extras.templates.next();
       case "pan": // the input does that itself
     }
   }

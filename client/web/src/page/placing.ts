@@ -24,7 +24,16 @@ const PAST_MAX = 12;
 /** Moving the cursor is spoken only when it rests this long, so that holding an arrow key does not chatter. */
 const SPEAK_PAUSE_MS = 350;
 
+/** Helps to paint a template (features/templates). */
+export interface Guide {
+  /** The player tapped a tile with a colour selected. Returns true if the guide handled the tap. */
+  tap(tile: Point): boolean;
+  /** The player aims at this tile, or at none. The guide may select another colour. */
+  aim(tile: Point | null): void;
+}
+
 export class Placing {
+  guide: Guide | null = null;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #palette: Palette;
@@ -101,8 +110,8 @@ export class Placing {
       // Too far away to hit one tile: go closer first.
       return this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
     }
-    if (this.#off) return;
-    if (brush !== null && !touch) this.#place(tile); // a finger chooses; the card's button places
+    if (this.#off || (brush !== null && this.guide?.tap(tile))) return;
+    if (brush !== null && !touch) void this.place(tile); // a finger chooses; the card's button places
     else this.select(tile, brush !== null, touch);
   }
 
@@ -133,7 +142,7 @@ export class Placing {
     if (tile === null || this.#off) return;
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
-    else if (this.#cursor !== null || same(this.#selected, tile)) this.#place(tile);
+    else if (this.#cursor !== null || same(this.#selected, tile)) void this.place(tile);
     else this.select(tile, true);
   }
 
@@ -160,18 +169,22 @@ export class Placing {
 
   /** The button of the card: it places there, in place of what waits for the cooldown. */
   press(): void {
-    if (this.#selected !== null) this.#place(this.#selected);
+    if (this.#selected !== null) void this.place(this.#selected);
   }
 
-  #place(tile: Point): void {
+  /** Places the selected colour on a tile. Returns false if that is refused at once. */
+  async place(tile: Point): Promise<boolean> {
     const colour = this.#palette.colour;
-    if (colour === null) return;
+    if (colour === null || this.#off) return false;
     const selected = this.#selected;
-    void this.#session.place(tile.x, tile.y, colour).then((result) => {
-      if (!result.ok) return this.#refused(result.code);
-      if (result.armed) this.#ui.toast(t("place.armed"));
-      if (selected !== null && this.#selected === selected) this.select(null);
-    });
+    const result = await this.#session.place(tile.x, tile.y, colour);
+    if (!result.ok) {
+      this.#refused(result.code);
+      return false;
+    }
+    if (result.armed) this.#ui.toast(t("place.armed"));
+    if (selected !== null && this.#selected === selected) this.select(null);
+    return true;
   }
 
   #setCursor(tile: Point | null): void {
@@ -184,6 +197,7 @@ export class Placing {
   /** Shows where the colour in hand would go. */
   aim(): void {
     const at = this.#cursor ?? (this.#chosen ? this.#selected : this.#stage.hover);
+    this.guide?.aim(at);
     const colour = this.#off ? null : this.#palette.colour;
     this.#stage.renderer.scene.aim = at === null || colour === null ? null : { ...at, colour };
   }

@@ -82,7 +82,7 @@ export class Tracing {
     element("template-show", HTMLButtonElement).addEventListener("click", () => this.#goTo());
     element("template-share", HTMLButtonElement).addEventListener("click", () => this.#share());
     element("template-remove", HTMLButtonElement).addEventListener("click", () => this.#remove());
-    element("template-next", HTMLButtonElement).addEventListener("click", () => this.nextWrong());
+    element("template-next", HTMLButtonElement).addEventListener("click", () => this.next());
   }
 
   open(): void {
@@ -274,7 +274,7 @@ export class Tracing {
   }
 
   /** Goes to the next tile that is not as the template wants it, with its colour in hand. */
-  nextWrong(): void {
+  next(): void {
     if (this.#template === null) return;
     this.#wrong = this.#template.nextWrong(this.#painted(), this.#wrong);
     if (this.#wrong === null) this.#ui.toast(t("template.done"));
