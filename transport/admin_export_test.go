@@ -12,19 +12,21 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // fakeExporter writes text, then fails if it has an error.
 type fakeExporter struct {
 	mu    sync.Mutex // guards asked
-	asked []ExportQuery
+	asked []admin.ExportQuery
 	text  string
 	err   error
 	gate  chan struct{} // Export waits for it to be closed; nil: for nothing
 	begun chan struct{}
 }
 
-func (f *fakeExporter) Export(ctx context.Context, w io.Writer, ask ExportQuery) (int64, error) {
+func (f *fakeExporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
 	f.mu.Lock()
 	f.asked = append(f.asked, ask)
 	f.mu.Unlock()
@@ -64,14 +66,13 @@ func exportRequest(t *testing.T, h *harness, query string, header ...string) (*h
 }
 
 func TestExportStreams(t *testing.T) {
-	h := start(t, nil)
 	f := &fakeExporter{text: "some rows\n"}
-	h.deps.Exporter = f
-	resp, body, err := exportRequest(t, h, "format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", headerPseudonymKey, "0aff")
-	if err != nil || string(body) != f.text || resp.Header.Get("Content-Type") != "application/x-ndjson" || resp.Trailer.Get(headerPlacements) != "3" {
+	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
+	resp, body, err := exportRequest(t, h, "format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", "Placed-Pseudonym-Key", "0aff")
+	if err != nil || string(body) != f.text || resp.Header.Get("Content-Type") != "application/x-ndjson" || resp.Trailer.Get("Placed-Placements") != "3" {
 		t.Fatalf("%q, %v, %v, %v", body, resp.Header, resp.Trailer, err)
 	}
-	want := ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
+	want := admin.ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
 	if !reflect.DeepEqual(f.asked[0], want) {
 		t.Errorf("asked for %+v, want %+v", f.asked[0], want)
 	}
@@ -79,37 +80,35 @@ func TestExportStreams(t *testing.T) {
 
 // TestExportFails: a failure before the first byte is a problem, one on the way cuts the answer off.
 func TestExportFails(t *testing.T) {
-	h := start(t, nil)
 	f := &fakeExporter{err: errors.New("the disk is gone")}
-	h.deps.Exporter = f
+	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
 	if resp, body, err := exportRequest(t, h, ""); err != nil || resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), `"code":"store"`) {
 		t.Errorf("before: %d %s %v", resp.StatusCode, body, err)
 	}
 	f.text = strings.Repeat("a row\n", 100_000)
-	if resp, _, err := exportRequest(t, h, ""); err == nil || resp.Trailer.Get(headerPlacements) != "" {
+	if resp, _, err := exportRequest(t, h, ""); err == nil || resp.Trailer.Get("Placed-Placements") != "" {
 		t.Errorf("on the way: no error, trailer %v", resp.Trailer)
 	}
 	for _, query := range []string{"format=xml", "from=x", "to=1.5", "from=5&to=5", "rect=1,2,3", "rect=1,2,0,4", "rect=0,0,99999,1", "names=perhaps", "nmaes=1"} {
-		wantProblem(t, query, h.admin("GET", "/admin/v1/export?"+query, ""), 400, problemBadRequest)
+		wantProblem(t, query, h.admin("GET", "/admin/v1/export?"+query, ""), 400, problem.BadRequest)
 	}
-	if _, body, _ := exportRequest(t, h, "", headerPseudonymKey, "zz"); !strings.Contains(string(body), "hexadecimal") {
+	if _, body, _ := exportRequest(t, h, "", "Placed-Pseudonym-Key", "zz"); !strings.Contains(string(body), "hexadecimal") {
 		t.Errorf("a key of no digits: %s", body)
 	}
-	h.deps.Exporter = nil
-	wantProblem(t, "without an exporter", h.admin("GET", "/admin/v1/export", ""), 404, problemNotFound)
+	h = startWith(t, nil, func(deps *Deps) { deps.Exporter = nil })
+	wantProblem(t, "without an exporter", h.admin("GET", "/admin/v1/export", ""), 404, problem.NotFound)
 }
 
 func TestOneExportAtATime(t *testing.T) {
-	h := start(t, nil)
 	f := &fakeExporter{gate: make(chan struct{}), begun: make(chan struct{})}
-	h.deps.Exporter = f
+	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		_, _, _ = exportRequest(t, h, "")
 	}()
 	<-f.begun
-	wantProblem(t, "a second export", h.admin("GET", "/admin/v1/export", ""), 409, problemRunning)
+	wantProblem(t, "a second export", h.admin("GET", "/admin/v1/export", ""), 409, problem.Running)
 	close(f.gate)
 	<-done
 }

@@ -19,6 +19,10 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 const asAdmin = "Authorization: Bearer " + testToken
@@ -42,13 +46,13 @@ func TestAdminToken(t *testing.T) {
 		for _, header := range []string{
 			"X: y", "Authorization: Bearer " + testToken + "x", "Authorization: Bearer " + testToken[:len(testToken)-1] + "x",
 			"Authorization: Bearer", "Authorization: Basic " + testToken,
-			"Authorization: Bearer " + h.token("ann"), "Cookie: " + CookieName + "=" + testToken,
+			"Authorization: Bearer " + h.token("ann"), "Cookie: " + auth.CookieName + "=" + testToken,
 		} {
 			res := h.do(method, h.adm+path, `{"user":"ann"}`, header, "Content-Type: application/json")
 			switch res.StatusCode {
 			case 401:
 				denied++
-				wantProblem(t, path, res, 401, problemAdminToken)
+				wantProblem(t, path, res, 401, problem.AdminToken)
 			case 429:
 				limited++
 				wantProblem(t, path, res, 429, "rate")
@@ -57,7 +61,7 @@ func TestAdminToken(t *testing.T) {
 			}
 		}
 	}
-	if denied < adminFailuresPerMinute || denied > adminFailuresPerMinute+1 || denied+limited != 7*len(paths) {
+	if denied < limit.AdminFailuresPerMinute || denied > limit.AdminFailuresPerMinute+1 || denied+limited != 7*len(paths) {
 		t.Errorf("%d denied, %d limited of %d", denied, limited, 7*len(paths))
 	}
 	if n := h.count("placed_admin_requests_total", "result", adminDenied); n != float64(denied+limited) {
@@ -75,7 +79,7 @@ func TestAdminToken(t *testing.T) {
 	if strings.Contains(h.logs.String(), testToken) {
 		t.Error("the token is logged")
 	}
-	wantProblem(t, "the public listener", h.do("GET", "/admin/v1/status", "", asAdmin), 404, problemNotFound)
+	wantProblem(t, "the public listener", h.do("GET", "/admin/v1/status", "", asAdmin), 404, problem.NotFound)
 }
 
 // TestMetricsToken reads the metrics with a token that opens nothing else.
@@ -89,10 +93,10 @@ func TestMetricsToken(t *testing.T) {
 	}
 	for _, path := range []string{"GET /admin/v1/settings", "POST /admin/v1/clear", "GET /debug/pprof/cmdline", "GET /livez", "GET /metrics/", "GET //metrics", "GET /debug/../metrics"} {
 		method, path, _ := strings.Cut(path, " ")
-		wantProblem(t, path, h.do(method, h.adm+path, "", "Authorization: Bearer "+token), 401, problemAdminToken)
+		wantProblem(t, path, h.do(method, h.adm+path, "", "Authorization: Bearer "+token), 401, problem.AdminToken)
 	}
 	without := start(t, nil)
-	wantProblem(t, "no metrics token is configured", without.do("GET", without.adm+"/metrics", "", "Authorization: Bearer "), 401, problemAdminToken)
+	wantProblem(t, "no metrics token is configured", without.do("GET", without.adm+"/metrics", "", "Authorization: Bearer "), 401, problem.AdminToken)
 }
 
 // TestNoOperatorsNoAdminToken: a node without an operators' listener takes the admin token nowhere.
@@ -102,7 +106,7 @@ func TestNoOperatorsNoAdminToken(t *testing.T) {
 			nc := b.connect(t, "127.0.0.1")
 			const form = "x=1&y=1&width=2&height=2"
 			res := ask(t, nc, bufio.NewReader(nc), fmt.Sprintf("POST /api/place/drawrect.json HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Type: application/x-www-form-urlencoded\r\n"+
-				"Cookie: %s=%s\r\nContent-Length: %d\r\n\r\n%s", asAdmin, CookieName, b.token("ann"), len(form), form))
+				"Cookie: %s=%s\r\nContent-Length: %d\r\n\r\n%s", asAdmin, auth.CookieName, b.token("ann"), len(form), form))
 			if body, _ := io.ReadAll(res.Body); !strings.Contains(string(body), want) {
 				t.Errorf("drawrect.json with the admin token and --admin-listen=%s: %s, want %s", listen, body, want)
 			}
@@ -127,12 +131,12 @@ func TestSettingsChange(t *testing.T) {
 		record.Width != want.Width || record.RegionSize != want.RegionSize || record.By != "zoe" || record.Why != "storm" {
 		t.Fatalf("%d %s", res.StatusCode, res.body)
 	}
-	p := wantProblem(t, "an old base", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"frozen":true}}`), 409, problemConflict)
+	p := wantProblem(t, "an old base", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"frozen":true}}`), 409, problem.Conflict)
 	if p.Newest == nil || p.Newest.Version != 2 || p.Newest.By != "zoe" {
 		t.Errorf("the newest settings are not told: %+v", p)
 	}
 	h.fake.change = func(uint64, board.Settings) error { return fmt.Errorf("commit: %w", board.ErrConflict) }
-	wantProblem(t, "another was faster", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 409, problemConflict)
+	wantProblem(t, "another was faster", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 409, problem.Conflict)
 	h.fake.change = func(uint64, board.Settings) error { return errors.New("the store is away") }
 	wantProblem(t, "the store is away", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 503, "store")
 	h.fake.change = nil
@@ -186,7 +190,7 @@ func TestOlderClientsKeepNewerSettings(t *testing.T) {
 	}
 	whole["sign_in"] = "open"
 	b, _ := json.Marshal(map[string]any{"base": 4, "settings": whole})
-	wantProblem(t, "another sign-in mode", h.admin("PUT", "/admin/v1/settings", string(b)), 400, problemBadRequest)
+	wantProblem(t, "another sign-in mode", h.admin("PUT", "/admin/v1/settings", string(b)), 400, problem.BadRequest)
 }
 
 func paletteJSON(n int) string {
@@ -246,22 +250,22 @@ func TestImpossibleSettings(t *testing.T) {
 		{`"base":1,"patch":{"frozen":true},"why":"a\u0007b"`, 400, "why"},
 		{`"base":1,"patch":{"frozen":true},"reason":"x"`, 400, "reason"},
 	} {
-		code := problemBadRequest
+		code := problem.BadRequest
 		if c.status == 422 {
-			code = problemSettings
+			code = problem.Settings
 		}
 		p := wantProblem(t, c.change, h.admin("PUT", "/admin/v1/settings", "{"+c.change+"}"), c.status, code)
 		if !strings.Contains(p.Detail, c.says) || (c.status == 422 && len(p.Faults) == 0) {
 			t.Errorf("%.80s: %q does not speak of %q", c.change, p.Detail, c.says)
 		}
 	}
-	p := wantProblem(t, "two faults", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"width":0,"region_size":7}}`), 422, problemSettings)
+	p := wantProblem(t, "two faults", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"width":0,"region_size":7}}`), 422, problem.Settings)
 	if len(p.Faults) != 2 {
 		t.Errorf("faults %q", p.Faults)
 	}
-	wantProblem(t, "a form", h.do("PUT", h.adm+"/admin/v1/settings", "width=1", asAdmin, "Content-Type: application/x-www-form-urlencoded"), 415, problemMediaType)
-	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", adminBodyBytesMax)+`"}`), 413, problemTooLarge)
-	wantProblem(t, "another method", h.admin("POST", "/admin/v1/settings", "{}"), 405, problemMethod)
+	wantProblem(t, "a form", h.do("PUT", h.adm+"/admin/v1/settings", "width=1", asAdmin, "Content-Type: application/x-www-form-urlencoded"), 415, problem.MediaType)
+	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", admin.BodyBytesMax)+`"}`), 413, problem.TooLarge)
+	wantProblem(t, "another method", h.admin("POST", "/admin/v1/settings", "{}"), 405, problem.Method)
 	if h.fake.settings.Version != 1 {
 		t.Errorf("the settings are at version %d", h.fake.settings.Version)
 	}
@@ -288,16 +292,16 @@ func TestBans(t *testing.T) {
 		status int
 		code   string
 	}{
-		`{"user":""}`:                    {422, problemUserName},
-		`{"user":"ann","until_ms":0}`:    {400, problemBadRequest},
-		`{"user":"ann","until_ms":1}`:    {400, problemBadRequest},
-		`{"user":"ann","until_ms":1e17}`: {400, problemBadRequest},
-		`{"user":"ann","until":1}`:       {400, problemBadRequest},
-		`{"user":"ann","by":"\u0000"}`:   {400, problemBadRequest},
+		`{"user":""}`:                    {422, problem.UserName},
+		`{"user":"ann","until_ms":0}`:    {400, problem.BadRequest},
+		`{"user":"ann","until_ms":1}`:    {400, problem.BadRequest},
+		`{"user":"ann","until_ms":1e17}`: {400, problem.BadRequest},
+		`{"user":"ann","until":1}`:       {400, problem.BadRequest},
+		`{"user":"ann","by":"\u0000"}`:   {400, problem.BadRequest},
 
-		`{"user":"ann","reason":"\u001f"}`:                                                                    {400, problemBadRequest},
-		`{"user":"ann","reason":"` + strings.Repeat("x", 301) + `"}`:                                          {400, problemBadRequest},
-		`{"user":"ann","reason":"` + strings.Repeat("x", 200) + `","why":"` + strings.Repeat("x", 100) + `"}`: {400, problemBadRequest},
+		`{"user":"ann","reason":"\u001f"}`:                                                                    {400, problem.BadRequest},
+		`{"user":"ann","reason":"` + strings.Repeat("x", 301) + `"}`:                                          {400, problem.BadRequest},
+		`{"user":"ann","reason":"` + strings.Repeat("x", 200) + `","why":"` + strings.Repeat("x", 100) + `"}`: {400, problem.BadRequest},
 	} {
 		wantProblem(t, body, h.admin("POST", "/admin/v1/bans", body), c.status, c.code)
 	}
@@ -309,14 +313,14 @@ func TestBans(t *testing.T) {
 // TestOperatorsHearTheTruth has the board refuse, not know, and not answer.
 func TestOperatorsHearTheTruth(t *testing.T) {
 	for code, err := range map[string]error{
-		problemRefused: fmt.Errorf("ban: %w: too many at once", board.ErrRefused), problemOutcome: fmt.Errorf("ban: %w", board.ErrUnknown),
+		problem.Refused: fmt.Errorf("ban: %w: too many at once", board.ErrRefused), problem.Outcome: fmt.Errorf("ban: %w", board.ErrUnknown),
 		board.CodeStore.String(): errors.New("no row"),
 	} {
 		t.Run(code, func(t *testing.T) {
 			h := start(t, nil)
 			h.fake.adminErr = err
 			status := 503
-			if code == problemRefused {
+			if code == problem.Refused {
 				status = 409
 			}
 			wantProblem(t, "a ban", h.admin("POST", "/admin/v1/bans", `{"user":"ann"}`), status, code)
@@ -345,7 +349,7 @@ func TestClear(t *testing.T) {
 		`{}`, `{"rect":{"x":0,"y":0,"width":0,"height":1}}`, `{"rect":{"x":-1,"y":0,"width":1,"height":1}}`, `{"rect":{"x":9999,"y":0,"width":2,"height":1}}`,
 		`{"rect":{"x":9223372036854775807,"y":0,"width":1,"height":1}}`, `{"rect":{"x":1,"y":0,"width":9223372036854775807,"height":1}}`, `{"rect":{"x":0,"y":0,"w":1}}`,
 	} {
-		wantProblem(t, body, h.admin("POST", "/admin/v1/clear", body), 400, problemBadRequest)
+		wantProblem(t, body, h.admin("POST", "/admin/v1/clear", body), 400, problem.BadRequest)
 	}
 	if len(h.fake.jobs) != 1 {
 		t.Errorf("%d jobs", len(h.fake.jobs))
@@ -355,7 +359,7 @@ func TestClear(t *testing.T) {
 func TestRollback(t *testing.T) {
 	h := start(t, nil)
 	res := h.admin("POST", "/admin/v1/rollback", `{"user":"ann","since_ms":7,"dry_run":true}`)
-	var plan rollbackPlan
+	var plan admin.RollbackPreview
 	json.Unmarshal(res.body, &plan)
 	if res.StatusCode != 200 || plan.Tiles != 3 || plan.Placements != 4 || plan.Job.User != "ann" || plan.Job.Rect.Width != 1000 || plan.Job.SinceMs != 7 {
 		t.Errorf("%d %s", res.StatusCode, res.body)
@@ -377,7 +381,7 @@ func TestRollback(t *testing.T) {
 		`{"user":"a,b","users":["eve, 2"],"since_ms":7,"dry_run":true}`:                      {"a,b", "eve, 2"},
 		`{"rect":{"x":1,"y":2,"width":3,"height":4},"since_ms":7,"dry_run":true,"users":[]}`: nil,
 	} {
-		var plan rollbackPlan
+		var plan admin.RollbackPreview
 		res := h.admin("POST", "/admin/v1/rollback", body)
 		json.Unmarshal(res.body, &plan)
 		if got := plan.Job.Users.Users(); res.StatusCode != 200 || !slices.Equal(got, want) || len(want) > 0 && plan.Job.User != want[0] {
@@ -399,15 +403,15 @@ func TestRollback(t *testing.T) {
 		`{"undo":"2","users":["ann"],"dry_run":true}`, `{"users":[],"since_ms":7,"dry_run":true}`, `{"users":"ann","since_ms":7,"dry_run":true}`,
 		`{"users":` + string(tooMany) + `,"since_ms":7,"dry_run":true}`,
 	} {
-		wantProblem(t, body, h.admin("POST", "/admin/v1/rollback", body), 400, problemBadRequest)
+		wantProblem(t, body, h.admin("POST", "/admin/v1/rollback", body), 400, problem.BadRequest)
 	}
-	wantProblem(t, "a bad name", h.admin("POST", "/admin/v1/rollback", `{"user":" ","since_ms":7,"dry_run":false}`), 422, problemUserName)
+	wantProblem(t, "a bad name", h.admin("POST", "/admin/v1/rollback", `{"user":" ","since_ms":7,"dry_run":false}`), 422, problem.UserName)
 	if len(h.fake.jobs) != 2 {
 		t.Errorf("%d jobs", len(h.fake.jobs))
 	}
 	h.fake.adminErr = fmt.Errorf("%w: no such job", board.ErrRefused)
 	res = h.admin("POST", "/admin/v1/rollback", `{"undo":"9","dry_run":true}`)
-	wantProblem(t, "refused", res, 409, problemRefused)
+	wantProblem(t, "refused", res, 409, problem.Refused)
 	if !strings.Contains(string(res.body), `"detail":"no such job"`) { // and not what the code says already
 		t.Errorf("%s", res.body)
 	}
@@ -416,7 +420,7 @@ func TestRollback(t *testing.T) {
 func TestStatus(t *testing.T) {
 	h := start(t, nil)
 	h.dial()
-	eventually(t, "the session counts", func() bool { return h.sessionCount() == 1 })
+	eventually(t, "the session counts", func() bool { return h.sessions.Count() == 1 })
 	var status board.Status
 	json.Unmarshal(h.admin("GET", "/admin/v1/status", "").body, &status)
 	if status.Version != "test" || status.Sessions != 1 || !status.Readiness.Ready {
@@ -455,7 +459,7 @@ func TestVerify(t *testing.T) {
 	done := make(chan response)
 	go func() { done <- h.admin("POST", "/admin/v1/verify", "") }()
 	<-begun
-	wantProblem(t, "a second one", h.admin("POST", "/admin/v1/verify", ""), 409, problemRunning)
+	wantProblem(t, "a second one", h.admin("POST", "/admin/v1/verify", ""), 409, problem.Running)
 	close(proceed)
 	res := <-done
 	lines := strings.Split(strings.TrimSpace(string(res.body)), "\n")
@@ -468,8 +472,8 @@ func TestVerify(t *testing.T) {
 		return board.VerifyReport{}, errors.New("block 7 cannot be read")
 	}
 	res = h.admin("POST", "/admin/v1/verify", "")
-	var line verifyLine
-	if p := strictJSON(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
+	var line admin.VerifyLine
+	if p := problem.StrictJSON(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
 		t.Errorf("%s", res.body)
 	}
 }
@@ -548,7 +552,7 @@ func TestOperatorsNameKnownUsers(t *testing.T) {
 			"unban":     h.admin("DELETE", "/admin/v1/bans/"+url.PathEscape(name), ""),
 			"roll back": h.admin("POST", "/admin/v1/rollback", `{"user":"`+name+`","since_ms":7,"dry_run":false}`),
 		} {
-			if p := wantProblem(t, what+" "+name, res, 409, problemRefused); !strings.Contains(p.Detail, says) {
+			if p := wantProblem(t, what+" "+name, res, 409, problem.Refused); !strings.Contains(p.Detail, says) {
 				t.Errorf("%s %s: %s", what, name, p.Detail)
 			}
 		}

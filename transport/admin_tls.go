@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // With a certificate the operators' listener speaks both TLS and plain HTTP on its port: the first byte of a connection tells which.
@@ -18,7 +20,7 @@ func (s *Server) adminTLS(ln net.Listener) net.Listener {
 	if s.certificate != nil {
 		return &eitherListener{Listener: ln, config: s.tlsConfig()}
 	}
-	if !isLoopback(addressOf(ln.Addr())) {
+	if !limit.AddressOf(ln.Addr()).IsLoopback() {
 		s.log.Warn("the operators' listener is open to other machines without TLS, so the admin token can be read on its way. "+
 			"Give placed a certificate (--tls-cert, --tls-key), or let --admin-listen be on localhost", "address", ln.Addr())
 	}
@@ -28,7 +30,7 @@ func (s *Server) adminTLS(ln net.Listener) net.Listener {
 // warnOfPlainToken says once that a token came from another machine over plain HTTP although there is a certificate.
 func (s *Server) warnOfPlainToken(r *http.Request, from netip.Addr) {
 	c, ok := r.Context().Value(eitherConnKey{}).(*eitherConn)
-	if !ok || c.secure.Load() != nil || isLoopback(from) {
+	if !ok || c.secure.Load() != nil || from.IsLoopback() {
 		return
 	}
 	s.plainToken.Do(func() {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -33,7 +35,7 @@ func startJWT(t *testing.T, change func(*Config)) *harness {
 	cfg := outside.DefaultConfig()
 	cfg.Algorithm, cfg.Secret, cfg.Issuer, cfg.Audience, cfg.Leeway = outside.HS256, providerSecret, "provider", "board", 0
 	return start(t, func(c *Config) {
-		c.Auth, c.JWT = AuthJWT, cfg
+		c.Auth, c.JWT = auth.JWT, cfg
 		if change != nil {
 			change(c)
 		}
@@ -67,12 +69,12 @@ func TestTokensOfAProvider(t *testing.T) {
 		t.Errorf("config %s", body)
 	}
 	for _, path := range []string{"/api/v1/anonymous", "/api/login/ann", "/api/v1/invite"} {
-		wantProblem(t, path, h.do("POST", path, ""), 403, problemAuth)
+		wantProblem(t, path, h.do("POST", path, ""), 403, problem.Auth)
 	}
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 0 {
 		t.Error("the page hands out an identity")
 	}
-	if n := h.count("placed_sign_ins_total", "kind", signInToken); n != 1 {
+	if n := h.count("placed_sign_ins_total", "kind", "token"); n != 1 {
 		t.Errorf("%v sign-ins", n)
 	}
 }
@@ -81,21 +83,21 @@ func TestTokensOfAProvider(t *testing.T) {
 func TestBadTokensOfAProvider(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.JWTCookie = "provider_token" })
 	// A token of the same board when everybody could take a name.
-	open := newSigner(testKey, AuthOpen).seal("Zoë", false, time.Now().Add(time.Hour))
-	invited := newSigner(testKey, AuthInvite).seal("Zoë", false, time.Now().Add(time.Hour))
+	open := auth.NewSigner(testKey, auth.Open).Seal("Zoë", false, time.Now().Add(time.Hour))
+	invited := auth.NewSigner(testKey, auth.Invite).Seal("Zoë", false, time.Now().Add(time.Hour))
 	for name, c := range map[string]struct{ token, reason string }{
-		"expired":         {provide(t, "Zoë", -time.Minute), tokenExpired},
+		"expired":         {provide(t, "Zoë", -time.Minute), "expired"},
 		"cut":             {provide(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
-		"forged":          {provide(t, "Zoë", time.Hour) + "A", tokenForged},
+		"forged":          {provide(t, "Zoë", time.Hour) + "A", "forged"},
 		"huge":            {strings.Repeat("a.", outside.TokenBytesMax/2+1), string(outside.ReasonLong)},
 		"a name for none": {provide(t, "anon-x", time.Hour), string(outside.ReasonUser)},
-		"of open times":   {open, tokenForged},
-		"of an invite":    {invited, tokenForged},
+		"of open times":   {open, "forged"},
+		"of an invite":    {invited, "forged"},
 	} {
 		before := h.count("placed_bad_tokens_total", "reason", c.reason)
 		auth := "Authorization: Bearer " + c.token
-		wantProblem(t, name, h.do("GET", "/api/v1/me", "", auth), 401, problemToken)
-		wantProblem(t, name, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, auth, "Idempotency-Key: a", "Content-Type: application/json"), 401, problemToken)
+		wantProblem(t, name, h.do("GET", "/api/v1/me", "", auth), 401, problem.Token)
+		wantProblem(t, name, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, auth, "Idempotency-Key: a", "Content-Type: application/json"), 401, problem.Token)
 		if _, res, err := h.tryDial(auth); err == nil || res == nil || res.StatusCode != 401 {
 			t.Errorf("%s: a session: %v", name, err)
 		}
@@ -105,12 +107,12 @@ func TestBadTokensOfAProvider(t *testing.T) {
 		if c.token == open || c.token == invited {
 			continue
 		}
-		wantProblem(t, name, h.do("POST", "/api/v1/session", "", auth), 401, problemToken)
+		wantProblem(t, name, h.do("POST", "/api/v1/session", "", auth), 401, problem.Token)
 		if m, status := h.me("Cookie: provider_token=" + c.token); status != 200 || m.User != "" {
 			t.Errorf("%s, in the provider's cookie: %d %+v", name, status, m)
 		}
 	}
-	wantProblem(t, "no token", h.do("POST", "/api/v1/session", ""), 401, problemToken)
+	wantProblem(t, "no token", h.do("POST", "/api/v1/session", ""), 401, problem.Token)
 	if m, _ := h.me("Cookie: provider_token=" + provide(t, "Zoë", time.Hour)); m.User != "Zoë" {
 		t.Errorf("the provider's cookie: %+v", m)
 	}
@@ -129,7 +131,7 @@ func TestSessionOutlivesItsToken(t *testing.T) {
 	next(t, ws)
 	eventually(t, "a placement is refused", func() bool {
 		send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-		return h.count("placed_ws_bad_messages_total", "reason", badSignedOut) > 0
+		return h.count("placed_ws_bad_messages_total", "reason", "signed_out") > 0
 	})
 	// What came while the token was good went to the board, which answers nothing here; notices of the rate may stand before.
 	for {
@@ -143,7 +145,7 @@ func TestSessionOutlivesItsToken(t *testing.T) {
 func TestProxyNamesTheUser(t *testing.T) {
 	trusted := func(prefix string) func(*Config) {
 		return func(cfg *Config) {
-			cfg.Auth, cfg.AuthHeader = AuthProxy, "Remote-User"
+			cfg.Auth, cfg.AuthHeader = auth.Proxy, "Remote-User"
 			cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(prefix)}
 		}
 	}
@@ -154,7 +156,7 @@ func TestProxyNamesTheUser(t *testing.T) {
 	if m, status := h.me("Remote-User: Zoë", "X-Forwarded-For: 192.0.2.1"); status != 200 || m.User != "Zoë" {
 		t.Errorf("with an address: %d %+v", status, m)
 	}
-	for _, none := range [][]string{nil, {"Remote-User: "}, {"Cookie: " + CookieName + "=" + h.token("ann")}} {
+	for _, none := range [][]string{nil, {"Remote-User: "}, {"Cookie: " + auth.CookieName + "=" + h.token("ann")}} {
 		if m, status := h.me(none...); status != 200 || m.User != "" {
 			t.Errorf("%q: %d %+v", none, status, m)
 		}
@@ -163,21 +165,21 @@ func TestProxyNamesTheUser(t *testing.T) {
 	next(t, ws)
 	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
 	eventually(t, "the placement arrives", func() bool { received, _ := h.fake.state(); return received == 1 })
-	wantProblem(t, "twice", h.do("GET", "/api/v1/me", "", "Remote-User: ann", "Remote-User: bob"), 403, problemProxy)
-	wantProblem(t, "no name", h.do("GET", "/api/v1/me", "", "Remote-User: "+strings.Repeat("x", 49)), 422, problemUserName)
-	wantProblem(t, "nobody's name", h.do("GET", "/api/v1/me", "", "Remote-User: anon-x"), 422, problemUserName)
+	wantProblem(t, "twice", h.do("GET", "/api/v1/me", "", "Remote-User: ann", "Remote-User: bob"), 403, problem.Proxy)
+	wantProblem(t, "no name", h.do("GET", "/api/v1/me", "", "Remote-User: "+strings.Repeat("x", 49)), 422, problem.UserName)
+	wantProblem(t, "nobody's name", h.do("GET", "/api/v1/me", "", "Remote-User: anon-x"), 422, problem.UserName)
 	if _, res, err := h.tryDial("Remote-User: Zoë", "Origin: https://evil.example"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a foreign page opens a session of the proxy's user: %v", err)
 	}
 
 	stranger := start(t, trusted("10.0.0.0/8"))
 	for _, header := range [][]string{{"Remote-User: Zoë"}, {"Remote-User: Zoë", "X-Forwarded-For: 10.0.0.1"}, {"remote-user: Zoë"}} {
-		wantProblem(t, "a stranger", stranger.do("GET", "/api/v1/me", "", header...), 403, problemProxy)
+		wantProblem(t, "a stranger", stranger.do("GET", "/api/v1/me", "", header...), 403, problem.Proxy)
 	}
 	if _, res, err := stranger.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a stranger's session: %v", err)
 	}
-	if n := stranger.count("placed_bad_tokens_total", "reason", tokenStranger); n != 4 {
+	if n := stranger.count("placed_bad_tokens_total", "reason", "untrusted"); n != 4 {
 		t.Errorf("%v counted", n)
 	}
 	if m, status := stranger.me(); status != 200 || m.User != "" {
@@ -189,12 +191,12 @@ func TestProxyNamesTheUser(t *testing.T) {
 func TestImpossibleAuth(t *testing.T) {
 	for says, change := range map[string]func(*Config){
 		"no way to sign in":   func(c *Config) { c.Auth = "magic" },
-		"no proxy is trusted": func(c *Config) { c.Auth, c.AuthHeader = AuthProxy, "Remote-User" },
-		"is no name of a":     func(c *Config) { c.Auth, c.AuthHeader = AuthProxy, "Remote User" },
+		"no proxy is trusted": func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote-User" },
+		"is no name of a":     func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote User" },
 		"the sign-in URL":     func(c *Config) { c.SignInURL = "javascript:alert(1)" },
 		"the public URL":      func(c *Config) { c.PublicURL = "board.example.org" },
-		"an algorithm":        func(c *Config) { c.Auth = AuthJWT },
-		"invites are for":     func(c *Config) { c.Auth = AuthInvite },
+		"an algorithm":        func(c *Config) { c.Auth = auth.JWT },
+		"invites are for":     func(c *Config) { c.Auth = auth.Invite },
 	} {
 		cfg := testConfig()
 		change(&cfg)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // TestBannedHearWhy: a banned user reads until when and why, and never the moderators' note.
@@ -20,7 +21,7 @@ func TestBannedHearWhy(t *testing.T) {
 		t.Errorf("me is %d %+v", status, m)
 	}
 	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, as, "Content-Type: application/json", "Idempotency-Key: k")
-	var refused problem
+	var refused problem.Problem
 	if err := json.Unmarshal(res.body, &refused); err != nil || res.StatusCode != 403 || refused.Code != board.CodeBanned.String() ||
 		refused.BannedUntilMs != 9_000_000_000_000 || refused.Reason != "Be kind." {
 		t.Errorf("a placement is answered by %d %s", res.StatusCode, res.body)

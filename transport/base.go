@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // withinBase removes the base path from a request. It returns false if it has answered the request. Health checks also work without the base
@@ -22,7 +24,7 @@ func (s *Server) withinBase(w http.ResponseWriter, r *http.Request) (*http.Reque
 	path, ok := strings.CutPrefix(r.URL.Path, base)
 	raw, okRaw := strings.CutPrefix(r.URL.RawPath, base)
 	if !ok || !strings.HasPrefix(path, "/") || r.URL.RawPath != "" && !okRaw {
-		s.fail(w, newProblem(problemNotFound, "everything here is below "+base+"/"))
+		s.problems.Write(w, problem.New(problem.NotFound, "everything here is below "+base+"/"))
 		return nil, false
 	}
 	inner := new(http.Request)
@@ -52,4 +54,19 @@ func pagePolicy(embedOrigins []string) string {
 		return contentSecurityPolicy
 	}
 	return strings.Replace(contentSecurityPolicy, "frame-ancestors 'none'", "frame-ancestors "+strings.Join(embedOrigins, " "), 1)
+}
+
+// publicURL returns where people find the page: as configured, else on this machine.
+func (s *Server) publicURL() string {
+	if s.cfg.PublicURL != "" {
+		return strings.TrimRight(s.cfg.PublicURL, "/")
+	}
+	u := url.URL{Scheme: "http", Host: "localhost"}
+	if s.certificate != nil {
+		u.Scheme = "https"
+	}
+	if addr := s.Addr(); addr != nil {
+		u.Host += addr.String()[strings.LastIndexByte(addr.String(), ':'):]
+	}
+	return u.String()
 }

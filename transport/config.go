@@ -12,6 +12,7 @@ import (
 	"time"
 
 	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // Config holds the settings of a Server. Sizes are in bytes, rates in events per second unless the name says otherwise.
@@ -28,17 +29,17 @@ type Config struct {
 	// logged.
 	SessionKey []byte
 	// Auth is how people sign in.
-	Auth Auth
-	// AuthHeader is the header in which a trusted proxy names the user, with AuthProxy.
+	Auth auth.Mode
+	// AuthHeader is the header in which a trusted proxy names the user, with auth.Proxy.
 	AuthHeader string
-	// AuthRecheck is how long a session lasts at most with AuthProxy. The client then connects again, and the proxy says again who
+	// AuthRecheck is how long a session lasts at most with auth.Proxy. The client then connects again, and the proxy says again who
 	// it is.
 	AuthRecheck time.Duration
-	// JWT says which tokens are valid, with AuthJWT. Its secret is never logged.
+	// JWT says which tokens are valid, with auth.JWT. Its secret is never logged.
 	JWT outside.Config
-	// JWTCookie is a cookie of the identity provider that holds its token, with AuthJWT; "" for none.
+	// JWTCookie is a cookie of the identity provider that holds its token, with auth.JWT; "" for none.
 	JWTCookie string
-	// SignInURL is where people sign in with AuthJWT and AuthProxy, for the page to send them there; "" for nowhere.
+	// SignInURL is where people sign in with auth.JWT and auth.Proxy, for the page to send them there; "" for nowhere.
 	SignInURL string
 	// PublicURL is where people find the page, for the links of invites; "" for this machine's own address.
 	PublicURL string
@@ -120,12 +121,12 @@ const (
 // countMax bounds every count of Config; rates stay well within what nanoseconds can tell apart.
 const countMax = 1_000_000_000
 
-// DefaultConfig returns the defaults. AdminToken and SessionKey have none: LoadSecret makes and keeps them.
+// DefaultConfig returns the defaults. AdminToken and SessionKey have none: auth.LoadSecret makes and keeps them.
 func DefaultConfig() Config {
 	return Config{
 		Listen:      "localhost:8080",
 		AdminListen: "localhost:8081",
-		Auth:        AuthOpen,
+		Auth:        auth.Open,
 		AuthRecheck: 10 * time.Minute,
 		Unlimited:   []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")},
 
@@ -248,12 +249,12 @@ var headerName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9-]*$`)
 // validateAuth checks how people sign in.
 func (c *Config) validateAuth(fail func(format string, a ...any)) {
 	switch c.Auth {
-	case AuthOpen, AuthInvite:
-	case AuthJWT:
+	case auth.Open, auth.Invite:
+	case auth.JWT:
 		if err := c.JWT.Validate(); err != nil {
 			fail("%w", err)
 		}
-	case AuthProxy:
+	case auth.Proxy:
 		if !headerName.MatchString(c.AuthHeader) {
 			fail("the header that names the user, %q, is no name of a header", c.AuthHeader)
 		}

@@ -1,7 +1,13 @@
-// Package transport is the public server of a node: the HTTP routes, the websocket sessions, signing in, the limits on what a
-// stranger may send, and the operators' listener. It owns no state of the board: what it needs of the board it asks through
-// the interfaces Sessions, Placer, BoardReader and Admin.
+// Package transport is the HTTP server of a node: its two listeners, the page, and the routes for the board and its history. It holds no
+// state of the board, and reaches the actors through the interfaces in Deps.
 //
-// gorilla/websocket is used for the upgrade and for reading only. Everything that goes out after the upgrade, pongs and
-// closes included, goes through one non-blocking path (conn.go), so that no reader can hold up anybody.
+// It assembles these packages, each of which imports only those above it:
+//
+//   - problem: error responses and JSON bodies
+//   - limit: limits per client address, and trusted proxies
+//   - auth: who a request comes from
+//   - ws: websocket sessions
+//   - admin: the operators' API
+//
+// Begin with Server.ServeHTTP in routes.go.
 package transport

@@ -32,6 +32,14 @@ const (
 	testEpoch = 0x0123456789abcdef
 )
 
+// The websocket subprotocol, and the first bytes of control frames.
+const (
+	subprotocol = "placed.v1"
+	opClose     = 0x88
+	opPing      = 0x89
+	opPong      = 0x8a
+)
+
 var testKey = []byte("a-session-key-for-tests-of-32-by")
 
 // fakeSystem is the board behind a server under test: one that does nothing but keep what it was told.
@@ -540,11 +548,13 @@ var testClient = &http.Client{
 
 // login signs in and returns the token.
 func (h *harness) token(user string) string {
-	return h.signer.seal(board.UserID(user), false, time.Now().Add(time.Hour))
+	return h.auth.Signer().Seal(board.UserID(user), false, time.Now().Add(time.Hour))
 }
 
 // cookieOf returns the header of a browser that has the token in this board's cookie.
-func (h *harness) cookieOf(token string) string { return "Cookie: " + h.signer.cookie + "=" + token }
+func (h *harness) cookieOf(token string) string {
+	return "Cookie: " + h.auth.Signer().CookieName() + "=" + token
+}
 
 // dial opens a session by a real websocket client.
 func (h *harness) dial(header ...string) *websocket.Conn {
@@ -567,7 +577,7 @@ func (h *harness) tryDial(header ...string) (*websocket.Conn, *http.Response, er
 		name, value, _ := strings.Cut(line, ": ")
 		lines.Add(name, value)
 	}
-	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{Subprotocol}}
+	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{subprotocol}}
 	return d.Dial("ws"+strings.TrimPrefix(h.url, "http")+"/api/v1/ws", lines)
 }
 
@@ -616,7 +626,7 @@ func rawSession(t testing.TB, nc net.Conn, header ...string) *rawConn {
 	t.Helper()
 	var request strings.Builder
 	request.WriteString("GET /api/v1/ws HTTP/1.1\r\nHost: board.test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n" +
-		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Protocol: " + Subprotocol + "\r\n")
+		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Protocol: " + subprotocol + "\r\n")
 	for _, line := range header {
 		request.WriteString(line + "\r\n")
 	}

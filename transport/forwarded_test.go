@@ -5,64 +5,9 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/transport/problem"
 )
-
-// TestClientOf reads chains of proxies, true and made up.
-func TestClientOf(t *testing.T) {
-	proxy := netip.MustParseAddr("10.0.0.1")
-	trusted := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
-	for _, c := range []struct {
-		header string // lines between "|"
-		want   string
-		result string
-	}{
-		{"192.0.2.1", "192.0.2.1", forwardedUsed},
-		{" 192.0.2.1 ", "192.0.2.1", forwardedUsed},
-		{"192.0.2.1:4711", "192.0.2.1", forwardedUsed},
-		{"2001:db8::1", "2001:db8::1", forwardedUsed},
-		{"[2001:db8::1]", "2001:db8::1", forwardedUsed},
-		{"[2001:db8::1]:4711", "2001:db8::1", forwardedUsed},
-		{"::ffff:192.0.2.1", "192.0.2.1", forwardedUsed},
-		{"192.0.2.1, 10.0.0.2", "192.0.2.1", forwardedUsed},
-		{"192.0.2.1|10.0.0.2", "192.0.2.1", forwardedUsed},
-		{"192.0.2.1, fd00::2, 10.0.0.2", "192.0.2.1", forwardedUsed},
-		{"10.0.0.3, 10.0.0.2", "10.0.0.3", forwardedUsed},
-		{"127.0.0.1, 192.0.2.1", "192.0.2.1", forwardedClaimed},
-		{"10.0.0.9, 192.0.2.1", "192.0.2.1", forwardedClaimed},
-		{"127.0.0.1|192.0.2.1", "192.0.2.1", forwardedClaimed},
-		{"rubbish, 192.0.2.1, 10.0.0.2", "192.0.2.1", forwardedClaimed},
-		{"rubbish", "10.0.0.1", forwardedMalformed},
-		{"", "10.0.0.1", forwardedMalformed},
-		{"192.0.2.1, ", "10.0.0.1", forwardedMalformed},
-		{"192.0.2.1, unknown, 10.0.0.2", "10.0.0.2", forwardedMalformed},
-		{"127.0.0.1\x00", "10.0.0.1", forwardedMalformed},
-		{strings.Repeat("10.0.0.2, ", 30) + "10.0.0.2", "10.0.0.2", forwardedMalformed},
-	} {
-		got, result := clientOf(proxy, strings.Split(c.header, "|"), trusted)
-		if got.String() != c.want || result != c.result {
-			t.Errorf("%q: %v %s, want %s %s", c.header, got, result, c.want, c.result)
-		}
-	}
-	if got, result := clientOf(proxy, nil, trusted); got != proxy || result != forwardedNone {
-		t.Errorf("no header: %v %s", got, result)
-	}
-}
-
-func FuzzClientOf(f *testing.F) {
-	f.Add("192.0.2.1, 10.0.0.2", "10.0.0.3")
-	proxy := netip.MustParseAddr("10.0.0.1")
-	trusted := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
-	f.Fuzz(func(t *testing.T, first, second string) {
-		got, result := clientOf(proxy, []string{first, second}, trusted)
-		if !got.IsValid() || result == forwardedNone || got.Zone() != "" {
-			t.Fatalf("%v %s", got, result)
-		}
-		// Whatever the client wrote, what the proxy appends decides.
-		if got, _ := clientOf(proxy, []string{first, second, "192.0.2.1"}, trusted); got != netip.MustParseAddr("192.0.2.1") {
-			t.Fatalf("the client chose its own address: %v", got)
-		}
-	})
-}
 
 // TestTrustedProxy has clients come through a proxy: each has the limits of its own address, and nobody's word but the
 // proxy's counts.
@@ -91,7 +36,7 @@ func TestTrustedProxy(t *testing.T) {
 	if ok := ask("192.0.2.99"); ok != 6 {
 		t.Errorf("%d of 6 requests of an unlimited address behind the proxy", ok)
 	}
-	for result, atLeast := range map[string]float64{forwardedUsed: 18, forwardedClaimed: 6, forwardedUntrusted: 0} {
+	for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
 		if n := h.count("placed_forwarded_requests_total", "result", result); n < atLeast || atLeast == 0 && n != 0 {
 			t.Errorf("%v %s", n, result)
 		}
@@ -101,8 +46,8 @@ func TestTrustedProxy(t *testing.T) {
 		for range 2 {
 			sign(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
 		}
-		wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problemSignIns)
-		if n := h.count("placed_http_refusals_total", "code", problemSignIns); n != float64(i+1) {
+		wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
+		if n := h.count("placed_http_refusals_total", "code", problem.SignIns); n != float64(i+1) {
 			t.Errorf("%v counted", n)
 		}
 	}
@@ -123,7 +68,7 @@ func TestForwardedByStrangers(t *testing.T) {
 			refused++
 		}
 	}
-	if n := h.count("placed_forwarded_requests_total", "result", forwardedUntrusted); refused < 2 || n != 6 {
+	if n := h.count("placed_forwarded_requests_total", "result", "untrusted"); refused < 2 || n != 6 {
 		t.Errorf("%d of 6 refused, %v counted", refused, n)
 	}
 }
@@ -144,7 +89,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	for range 2 {
 		h.dial(other)
 	}
-	if n := h.count("placed_http_refusals_total", "code", problemConnections); n != 1 {
+	if n := h.count("placed_http_refusals_total", "code", problem.Connections); n != 1 {
 		t.Errorf("%v counted", n)
 	}
 	first.Close()

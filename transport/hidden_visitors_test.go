@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testproxy"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // TestHiddenVisitorsAreTold: people whose proxy hides their addresses seem to sit at this machine and have no limits. The log says so
@@ -28,15 +29,15 @@ func TestHiddenVisitorsAreTold(t *testing.T) {
 		},
 		"a trusted proxy behind such a one":  {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
 		"a trusted proxy that tells nothing": {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
-		"more pages than a person has open":  {nil, func(h *harness) { h.openPages(localPagesMax + 1) }, true},
+		"more pages than a person has open":  {nil, func(h *harness) { h.openPages(limit.LocalPagesMax + 1) }, true},
 
 		"somebody here": {nil, func(h *harness) {
-			h.openPages(localPagesMax)
+			h.openPages(limit.LocalPagesMax)
 			h.do("GET", "/", "")
 			h.do("GET", "/", "", "Host: localhost:"+h.url[strings.LastIndex(h.url, ":")+1:])
 		}, false},
 		"a program with many sessions": {nil, func(h *harness) {
-			for range 2 * localPagesMax {
+			for range 2 * limit.LocalPagesMax {
 				h.dial()
 			}
 		}, false},
@@ -53,7 +54,7 @@ func TestHiddenVisitorsAreTold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := start(t, c.change)
-			lines := func() int { return strings.Count(h.logs.String(), noLimitsAdvice) }
+			lines := func() int { return strings.Count(h.logs.String(), "no limits apply") }
 			c.visit(h)
 			want := 0
 			if c.told {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // browser keeps cookies as browsers do: by host and path, for all ports alike.
@@ -73,7 +75,7 @@ func TestBoardsOfOneHost(t *testing.T) {
 		return users
 	}
 	first := whoever()
-	if again := whoever(); !slices.Equal(first, again) || !strings.Contains(first[0], AnonymousPrefix) {
+	if again := whoever(); !slices.Equal(first, again) || !strings.Contains(first[0], "anon-") {
 		t.Errorf("first %q, then %q", first, again)
 	}
 	b.call("POST", boards[1]+"/api/login/ann") // with the cookie of 2017, which all boards share
@@ -91,7 +93,7 @@ func TestBoardsOfOneHost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	old.Jar.SetCookies(here, []*http.Cookie{{Name: CookieName, Value: servers[0].token("zoe"), Path: "/"}})
+	old.Jar.SetCookies(here, []*http.Cookie{{Name: auth.CookieName, Value: servers[0].token("zoe"), Path: "/"}})
 	if mine, other := old.call("GET", boards[0]+"/api/v1/me"), old.call("GET", boards[1]+"/api/v1/me"); !strings.Contains(mine, `"zoe"`) || strings.Contains(other, "zoe") {
 		t.Errorf("an old cookie is %s here and %s elsewhere", mine, other)
 	}
@@ -100,7 +102,7 @@ func TestBoardsOfOneHost(t *testing.T) {
 		t.Errorf("another board has taken the old cookie away: %s", mine)
 	}
 	old.call("POST", boards[0]+"/api/v1/anonymous") // as the page does: the cookie gets its new name
-	if names := old.Jar.Cookies(here); len(names) != 1 || names[0].Name != servers[0].signer.cookie {
+	if names := old.Jar.Cookies(here); len(names) != 1 || names[0].Name != servers[0].auth.Signer().CookieName() {
 		t.Errorf("cookies %v", names)
 	}
 	old.call("POST", boards[0]+"/api/logout")
@@ -115,7 +117,7 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 	const composed, apart = board.UserID("Ren\u00e9"), "Rene\u0301"
 	open, byToken := start(t, nil), startJWT(t, nil)
 	byProxy := start(t, func(c *Config) {
-		c.Auth, c.AuthHeader, c.TrustedProxies = AuthProxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		c.Auth, c.AuthHeader, c.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
 	signedIn := map[string]func(name string) board.UserID{
 		"open": func(name string) board.UserID {
@@ -153,10 +155,10 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 	if res := open.admin("POST", "/admin/v1/bans", `{"user":"Zoe\u0308\u200b","unseen":true}`); !strings.Contains(string(res.body), `"user":"Zoë"`) {
 		t.Errorf("a ban of somebody who has yet to come: %s", res.body)
 	}
-	wantProblem(t, "an operator's name", open.do("POST", "/api/login/0perator", ""), 422, problemReserved)
-	wantProblem(t, "an operator's name", byProxy.do("GET", "/api/v1/me", "", "Remote-User: operator"), 422, problemUserName)
-	wantProblem(t, "an operator's name", byToken.do("GET", "/api/v1/me", "", "Authorization: Bearer "+provide(t, "placed", time.Hour)), 401, problemToken)
-	if p := wantProblem(t, "a long name", open.do("POST", "/api/login/"+strings.Repeat("x", 50), ""), 422, problemUserName); !strings.Contains(p.Detail, "by 2") {
+	wantProblem(t, "an operator's name", open.do("POST", "/api/login/0perator", ""), 422, problem.Reserved)
+	wantProblem(t, "an operator's name", byProxy.do("GET", "/api/v1/me", "", "Remote-User: operator"), 422, problem.UserName)
+	wantProblem(t, "an operator's name", byToken.do("GET", "/api/v1/me", "", "Authorization: Bearer "+provide(t, "placed", time.Hour)), 401, problem.Token)
+	if p := wantProblem(t, "a long name", open.do("POST", "/api/login/"+strings.Repeat("x", 50), ""), 422, problem.UserName); !strings.Contains(p.Detail, "by 2") {
 		t.Errorf("a long name: %q", p.Detail)
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -102,13 +105,13 @@ func (f *fakeInvites) WatchRevoked(told func([]board.UserID)) { f.told = told }
 func startInvites(t *testing.T) (*harness, *fakeInvites) {
 	t.Helper()
 	fake := &fakeInvites{}
-	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = AuthInvite, "https://board.example.org/" }, func(deps *Deps) { deps.Invites = fake }), fake
+	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" }, func(deps *Deps) { deps.Invites = fake }), fake
 }
 
 // invite makes one and returns its link.
 func (h *harness) invite(body string) string {
 	h.t.Helper()
-	var made []invitation
+	var made []admin.Invitation
 	res := h.admin("POST", "/admin/v1/invites", body)
 	if err := json.Unmarshal(res.body, &made); err != nil || res.StatusCode != 201 || len(made) == 0 {
 		h.t.Fatalf("%d %s", res.StatusCode, res.body)
@@ -125,7 +128,7 @@ func TestInviteSignsIn(t *testing.T) {
 	if !strings.HasPrefix(link, "https://board.example.org/#invite=") {
 		t.Errorf("link %s", link)
 	}
-	p := wantProblem(t, "no name yet", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 422, problemInviteName)
+	p := wantProblem(t, "no name yet", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 422, problem.InviteName)
 	if p.Title == "" {
 		t.Error("nothing to say to a person")
 	}
@@ -147,16 +150,16 @@ func TestInviteSignsIn(t *testing.T) {
 	if code := closeCode(t, ws); code != wire.CloseSignedOut {
 		t.Errorf("closed with %d", code)
 	}
-	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problemToken)
-	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 403, problemInvite)
-	wantProblem(t, "nobody's invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problemNotFound)
-	if n := h.count("placed_bad_tokens_total", "reason", tokenRevoked); n != 2 {
+	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problem.Token)
+	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 403, problem.Invite)
+	wantProblem(t, "nobody's invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
+	if n := h.count("placed_bad_tokens_total", "reason", "revoked"); n != 2 {
 		t.Errorf("%v counted", n)
 	}
 	if n := h.count("placed_ws_closes_total", "code", "4003"); n != 1 {
 		t.Errorf("%v sessions closed", n)
 	}
-	if h.sessionCount() != 1 {
+	if h.sessions.Count() != 1 {
 		t.Error("somebody else's session ended")
 	}
 	if strings.Contains(h.logs.String(), link[len(link)-20:]) {
@@ -193,7 +196,7 @@ func TestOnlyGuestsComeIn(t *testing.T) {
 	ways := func(user string) map[string][]string {
 		token := h.token(user)
 		return map[string][]string{
-			"cookie": {h.cookieOf(token)}, "old cookie": {"Cookie: " + CookieName + "=" + token}, "cookie of 2017": {"Cookie: " + cookie2017 + "=" + token},
+			"cookie": {h.cookieOf(token)}, "old cookie": {"Cookie: " + auth.CookieName + "=" + token}, "cookie of 2017": {"Cookie: " + "reddit_session" + "=" + token},
 			"bearer token": {"Authorization: Bearer " + token},
 		}
 	}
@@ -223,14 +226,14 @@ func TestOnlyGuestsComeIn(t *testing.T) {
 			t.Errorf("a guest by %s: the API of 2017 answers %s", way, res.body)
 		}
 	}
-	refused("no invite", "Eve", 401, problemToken)
+	refused("no invite", "Eve", 401, problem.Token)
 	fake.err = errors.New("the store is away")
 	refused("nobody can tell", "Ann", 503, "store")
 	fake.err = nil
 	fake.change(func(i *board.Invite) { i.ExpiresMs = 1 })
-	refused("expired", "Ann", 401, problemToken)
+	refused("expired", "Ann", 401, problem.Token)
 	fake.change(func(i *board.Invite) { i.RevokedMs = 1 })
-	refused("revoked", "Ann", 401, problemToken)
+	refused("revoked", "Ann", 401, problem.Token)
 	if received, placed := h.fake.state(); received+placed != 0 {
 		t.Error("something reached the board")
 	}
@@ -241,24 +244,24 @@ func TestBadInvites(t *testing.T) {
 	h, fake := startInvites(t)
 	link := h.invite(`{"names":["Ada","Bob"],"expires_ms":` + fmt.Sprint(time.Now().Add(time.Hour).UnixMilli()) + `}`)
 	code := link[strings.Index(link, "=")+1:]
-	other := newSigner([]byte(strings.Repeat("another key ", 4)), AuthInvite).code("0000000000000001")
+	other := auth.NewSigner([]byte(strings.Repeat("another key ", 4)), auth.Invite).InviteCode("0000000000000001")
 	for name, c := range map[string]struct {
 		body   string
 		status int
 		code   string
 	}{
-		"no code":         {`{"invite":""}`, 403, problemInvite},
-		"another key's":   {`{"invite":"` + other + `"}`, 403, problemInvite},
-		"cut":             {`{"invite":"` + code[:31] + `"}`, 403, problemInvite},
-		"with a tail":     {`{"invite":"` + code + `A"}`, 403, problemInvite},
-		"line ends in it": {`{"invite":"` + code[:8] + strings.Repeat(`\n`, inviteCodeBytes-8) + `"}`, 403, problemInvite},
-		"the id":          {`{"invite":"0000000000000001"}`, 403, problemInvite},
-		"an unknown id":   {`{"invite":"` + h.signer.code("00000000000000ff") + `"}`, 403, problemInvite},
-		"a huge one":      {`{"invite":"` + strings.Repeat("A", inviteBodyBytesMax) + `"}`, 413, problemTooLarge},
-		"a bad name":      {`{"invite":"` + code + `","name":" x"}`, 422, problemUserName},
-		"a name for bot":  {`{"invite":"` + code + `","name":"anon-x"}`, 422, problemReserved},
-		"no JSON":         {`invite`, 400, problemBadRequest},
-		"another field":   {`{"code":"x"}`, 400, problemBadRequest},
+		"no code":         {`{"invite":""}`, 403, problem.Invite},
+		"another key's":   {`{"invite":"` + other + `"}`, 403, problem.Invite},
+		"cut":             {`{"invite":"` + code[:31] + `"}`, 403, problem.Invite},
+		"with a tail":     {`{"invite":"` + code + `A"}`, 403, problem.Invite},
+		"line ends in it": {`{"invite":"` + code[:8] + strings.Repeat(`\n`, len(code)-8) + `"}`, 403, problem.Invite},
+		"the id":          {`{"invite":"0000000000000001"}`, 403, problem.Invite},
+		"an unknown id":   {`{"invite":"` + h.auth.Signer().InviteCode("00000000000000ff") + `"}`, 403, problem.Invite},
+		"a huge one":      {`{"invite":"` + strings.Repeat("A", 1024) + `"}`, 413, problem.TooLarge},
+		"a bad name":      {`{"invite":"` + code + `","name":" x"}`, 422, problem.UserName},
+		"a name for bot":  {`{"invite":"` + code + `","name":"anon-x"}`, 422, problem.Reserved},
+		"no JSON":         {`invite`, 400, problem.BadRequest},
+		"another field":   {`{"code":"x"}`, 400, problem.BadRequest},
 	} {
 		wantProblem(t, name, h.do("POST", "/api/v1/invite", c.body, inJSON), c.status, c.code)
 	}
@@ -266,25 +269,25 @@ func TestBadInvites(t *testing.T) {
 		status int
 		code   string
 	}{
-		`{}`:                                   {400, problemBadRequest},
-		`{"count":-1}`:                         {400, problemBadRequest},
-		`{"count":251}`:                        {400, problemBadRequest},
-		`{"count":2,"names":["x"]}`:            {400, problemBadRequest},
-		`{"names":["anon-x"]}`:                 {422, problemUserName},
-		`{"names":[""]}`:                       {422, problemUserName},
-		`{"count":1,"expires_ms":1}`:           {400, problemBadRequest},
-		`{"count":1,"why":"\u0007"}`:           {400, problemBadRequest},
-		`{"count":1,"for":"x"}`:                {400, problemBadRequest},
-		`{"count":1,"names":["x"],"by":" zo"}`: {400, problemBadRequest},
+		`{}`:                                   {400, problem.BadRequest},
+		`{"count":-1}`:                         {400, problem.BadRequest},
+		`{"count":251}`:                        {400, problem.BadRequest},
+		`{"count":2,"names":["x"]}`:            {400, problem.BadRequest},
+		`{"names":["anon-x"]}`:                 {422, problem.UserName},
+		`{"names":[""]}`:                       {422, problem.UserName},
+		`{"count":1,"expires_ms":1}`:           {400, problem.BadRequest},
+		`{"count":1,"why":"\u0007"}`:           {400, problem.BadRequest},
+		`{"count":1,"for":"x"}`:                {400, problem.BadRequest},
+		`{"count":1,"names":["x"],"by":" zo"}`: {400, problem.BadRequest},
 	} {
 		wantProblem(t, body, h.admin("POST", "/admin/v1/invites", body), c.status, c.code)
 	}
-	wantProblem(t, "revoke nothing", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":[]}`), 400, problemBadRequest)
+	wantProblem(t, "revoke nothing", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":[]}`), 400, problem.BadRequest)
 	for err, want := range map[error]struct {
 		status int
 		code   string
 	}{
-		board.ErrInvitesFull: {409, problemRefused}, board.ErrNameTaken: {409, problemNameTaken}, board.ErrUnknown: {503, problemOutcome}, board.ErrRefused: {409, problemRefused},
+		board.ErrInvitesFull: {409, problem.Refused}, board.ErrNameTaken: {409, problem.NameTaken}, board.ErrUnknown: {503, problem.Outcome}, board.ErrRefused: {409, problem.Refused},
 	} {
 		fake.mu.Lock()
 		fake.err = fmt.Errorf("commit: %w", err)
@@ -294,17 +297,4 @@ func TestBadInvites(t *testing.T) {
 	if res := h.admin("GET", "/admin/v1/invites", ""); res.StatusCode != 200 || strings.Count(string(res.body), `"id"`) != 2 {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}
-}
-
-func FuzzInviteCode(f *testing.F) {
-	s := newSigner(testKey, AuthInvite)
-	good := s.code("0123456789abcdef")
-	f.Add(good)
-	f.Add(strings.Repeat("A", inviteCodeBytes))
-	f.Add(strings.Repeat("A", 8) + strings.Repeat("\n", inviteCodeBytes-8))
-	f.Fuzz(func(t *testing.T, code string) {
-		if id, ok := s.inviteOf(code); ok && (!strings.HasSuffix(code, good) || id != "0123456789abcdef") {
-			t.Fatalf("a code of nobody's making is invite %s", id)
-		}
-	})
 }

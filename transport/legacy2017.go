@@ -2,18 +2,22 @@ package transport
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"html"
 	"mime"
 	"net/http"
-	"net/netip"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
 )
 
 // LegacyAPI is the HTTP and websocket API of r/place in 2017 (transport/place2017).
@@ -28,11 +32,8 @@ type LegacyAPI interface {
 	Refresh()
 }
 
-// Of the 2017 API.
-const (
-	prefix2017 = "/api/place/"
-	cookie2017 = "reddit_session"
-)
+// prefix2017 begins the paths of the 2017 API.
+const prefix2017 = "/api/place/"
 
 // checkSite refuses requests that a page of another site has a browser send.
 func (s *Server) checkSite(r *http.Request) error {
@@ -50,10 +51,10 @@ func (s *Server) isProgram2017(r *http.Request) bool {
 	if s.legacy == nil || r.URL.Path != prefix2017+"draw.json" && r.URL.Path != prefix2017+"drawrect.json" {
 		return false
 	}
-	if _, bearer := cutBearer(r.Header.Get("Authorization")); bearer {
+	if _, bearer := auth.CutBearer(r.Header.Get("Authorization")); bearer {
 		return true // which a page may only send after it has asked, and it is never allowed to
 	}
-	return r.Header.Get("Sec-Fetch-Site") == "" && s.cfg.Auth != AuthProxy
+	return r.Header.Get("Sec-Fetch-Site") == "" && s.cfg.Auth != auth.Proxy
 }
 
 // openLegacy builds the 2017 API, if there is one.
@@ -65,7 +66,6 @@ func (s *Server) openLegacy() error {
 	if s.legacy, err = s.deps.LegacyAPI(&LegacyHost{s}); err != nil {
 		return fmt.Errorf("transport: 2017 API: %w", err)
 	}
-	s.textCfg = textConfig(s.cfg)
 	return nil
 }
 
@@ -73,28 +73,35 @@ func (s *Server) openLegacy() error {
 type LegacyHost struct{ s *Server }
 
 // refuse answers a refusal that comes before any route, in the form that whoever asks for the path reads.
-func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *problem) {
+func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	if s.legacy == nil || !strings.HasPrefix(r.URL.Path, prefix2017) {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	s.failLegacy(w, p)
 }
 
 // failLegacy answers and counts a problem in the form of 2017.
-func (s *Server) failLegacy(w http.ResponseWriter, p *problem) {
-	s.metrics.refuse(p.Code)
+func (s *Server) failLegacy(w http.ResponseWriter, p *problem.Problem) {
+	s.problems.Count(p.Code)
 	s.legacy.WriteFailure(w, p.Status, time.Duration(p.RetryAfterMs)*time.Millisecond, p.Title)
 }
 
 // Visitor returns the user of a request, or "" for an invalid token. It also reports whether the request has a bearer token, which pages of
 // other sites cannot make a browser send.
 func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
-	who, p := h.s.identify(r)
+	who, p := h.s.auth.Identify(r)
 	if p != nil {
 		return "", false
 	}
-	return who.user, who.by == byBearer
+	return who.User, who.By == auth.ByBearer
+}
+
+// Upgrade turns a request into a websocket that only listens, or answers why not. See ws.Server.Serve2017.
+func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn)) {
+	if p := h.s.sessions.Serve2017(w, r, join, leave); p != nil {
+		h.s.failLegacy(w, p)
+	}
 }
 
 // Auth names how people sign in.
@@ -103,41 +110,36 @@ func (h *LegacyHost) Auth() string { return string(h.s.cfg.Auth) }
 // Operator reports whether a request carries the admin token, and who says to be acting. Without an operators' listener no token is
 // valid. wait is above 0 when there were too many wrong ones: they are limited as on that listener. A user's own token does not count.
 func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Duration) {
-	token, bearer := cutBearer(r.Header.Get("Authorization"))
+	token, bearer := auth.CutBearer(r.Header.Get("Authorization"))
 	if !bearer {
 		return "", false, 0
 	}
 	if h.s.isAdmin(token) {
 		h.s.metrics.adminCalls[adminOK].Inc()
-		if by, _, p := whoAndWhy(r, "", ""); p == nil {
-			return by, true, 0
-		}
-		return operatorDefault, true, 0
+		return admin.Operator(r), true, 0
 	}
 	if user, _ := h.Visitor(r); user != "" {
 		return "", false, 0
 	}
 	h.s.metrics.adminCalls[adminDenied].Inc()
-	if wait, ok := h.s.limits.adminFailure(h.s.peerOf(r).addr, time.Now()); !ok {
+	if wait, ok := h.s.peers.TakeAdminFailure(h.s.peers.Of(r).Addr, time.Now()); !ok {
 		return "", false, wait
 	}
 	why := "a request to the 2017 API came with a wrong admin token"
 	if h.s.cfg.AdminListen == "" {
 		why = "a request to the 2017 API came with a token, but no admin token is valid without an operators' listener (--admin-listen)"
 	}
-	h.s.log.Warn(why, "address", h.s.peerOf(r).addr, "path", r.URL.Path)
+	h.s.log.Warn(why, "address", h.s.peers.Of(r).Addr, "path", r.URL.Path)
 	return "", false, 0
 }
 
 // Secure reports whether the client came by TLS, here or at a proxy that is believed: programs of 2017 are told addresses with
 // a scheme, so a proxy on the same machine is believed without being named.
 func (h *LegacyHost) Secure(r *http.Request) bool {
-	peer := h.s.peerOf(r)
-	local := peer.carrier == nil && isLoopback(peer.addr) && strings.EqualFold(r.Header.Get(forwardedProto), "https")
-	return r.TLS != nil || peer.https || local
+	peer := h.s.peers.Of(r)
+	local := !peer.Proxied() && peer.Addr.IsLoopback() && strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https")
+	return r.TLS != nil || peer.HTTPS || local
 }
-
-func isLoopback(addr netip.Addr) bool { return addr.Unmap().IsLoopback() }
 
 // AllowedOrigin reports whether pages of an origin may read what is here.
 func (h *LegacyHost) AllowedOrigin(r *http.Request, origin string) bool {
@@ -155,10 +157,7 @@ func (h *LegacyHost) Draining() bool { return h.s.refusesPlaces() }
 // by their hashes. They are made for the visitor, who may have become somebody just now.
 func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
 	user, _ := h.Visitor(r)
-	if h.s.wantsIdentity(r) && h.s.takeIdentity(r) == nil {
-		h.s.metrics.signIns[signInAnon].Inc()
-		user = h.s.issue(w, r, identity{user: newAnonymousUser(), anonymous: true}).User
-	}
+	user = cmp.Or(h.s.auth.Welcome(w, r), user)
 	head, sources := inlineScripts(scripts(user))
 	body := insertScripts(h.s.page.index, head)
 	header := w.Header()
@@ -199,7 +198,7 @@ func insertScripts(index *file, head []byte) []byte {
 
 // loggedIn is the answer to a sign-in without a form of 2017. It has the fields of both APIs.
 type loggedIn struct {
-	signedIn
+	auth.SignedIn
 	JSON any `json:"json"`
 }
 
@@ -222,32 +221,30 @@ func (s *Server) postLoginForm(w http.ResponseWriter, r *http.Request) {
 }
 
 // answerLogin answers a sign-in by name: a form of 2017 with the fields of that API, everything else with those of both.
-func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in signedIn) {
+func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
 	if s.legacy == nil {
-		writeJSON(w, http.StatusOK, in)
+		problem.WriteJSON(w, http.StatusOK, in)
 		return
 	}
-	cookie := s.cookie(r, in.Token, 0)
-	cookie.Name = cookie2017
-	http.SetCookie(w, cookie)
+	s.auth.SetCookie2017(w, r, in.Token)
 	answer := s.legacy.SignIn(in.User, in.Token, "")
 	if s.isForm2017(r) {
-		writeJSON(w, http.StatusOK, form2017{answer})
+		problem.WriteJSON(w, http.StatusOK, form2017{answer})
 		return
 	}
-	writeJSON(w, http.StatusOK, loggedIn{in, answer})
+	problem.WriteJSON(w, http.StatusOK, loggedIn{in, answer})
 }
 
 // failLogin answers a sign-in that is refused, to the forms of 2017 as those expect it.
-func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem) {
+func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	switch {
 	case !s.isForm2017(r):
-		s.fail(w, p)
+		s.problems.Write(w, p)
 	case p.RetryAfterMs > 0:
 		s.failLegacy(w, p)
 	default:
-		s.metrics.refuse(p.Code)
-		writeJSON(w, http.StatusOK, form2017{s.legacy.SignIn("", "", p.Title)})
+		s.problems.Count(p.Code)
+		problem.WriteJSON(w, http.StatusOK, form2017{s.legacy.SignIn("", "", p.Title)})
 	}
 }
 

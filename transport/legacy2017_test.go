@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // TestOtherSites2017 sends placements to the API of 2017 as browsers do for a page of another site, and as programs do that name one.
@@ -13,7 +15,7 @@ func TestOtherSites2017(t *testing.T) {
 	const draw, evil = "/api/place/draw.json", "Origin: https://evil.example"
 	open := start(t, nil)
 	proxy := start(t, func(cfg *Config) {
-		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = AuthProxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
 	open.fake.publish(7) // the bitmap shows what is placed
 	proxy.fake.publish(7)
@@ -24,10 +26,10 @@ func TestOtherSites2017(t *testing.T) {
 		header  []string
 		allowed bool
 	}{
-		{"a cookie, from a program that names another site", open, "Cookie: " + CookieName + "=" + open.token("ann"), []string{evil}, true},
-		{"a cookie, from the own page", open, "Cookie: " + CookieName + "=" + open.token("ann"), []string{"Origin: " + open.url, "Sec-Fetch-Site: same-origin"}, true},
-		{"a cookie, from another page", open, "Cookie: " + CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: cross-site"}, false},
-		{"a cookie, from another page of the same domain", open, "Cookie: " + CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: same-site"}, false},
+		{"a cookie, from a program that names another site", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil}, true},
+		{"a cookie, from the own page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{"Origin: " + open.url, "Sec-Fetch-Site: same-origin"}, true},
+		{"a cookie, from another page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: cross-site"}, false},
+		{"a cookie, from another page of the same domain", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: same-site"}, false},
 		{"a bearer token", open, "Authorization: Bearer " + open.token("ann"), []string{evil}, true},
 		{"the proxy's user, from the own page", proxy, "Remote-User: ann", []string{"Origin: " + proxy.url}, true},
 		{"the proxy's user, from a program", proxy, "Remote-User: ann", nil, true},

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // TestRequestRate sends more requests than an address may, and one from another.
@@ -79,7 +81,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 			}
 			body, _ := io.ReadAll(res.Body)
 			if res.StatusCode == 429 {
-				wantProblem(t, "too many", response{res, body}, 429, problemConnections)
+				wantProblem(t, "too many", response{res, body}, 429, problem.Connections)
 				if !res.Close {
 					t.Error("the connection stays open")
 				}
@@ -110,7 +112,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 				t.Errorf("an unlimited address: %s", got)
 			}
 		}
-		if n := count(t, b.reg, "placed_http_refusals_total", "code", problemConnections); n != 3 {
+		if n := count(t, b.reg, "placed_http_refusals_total", "code", problem.Connections); n != 3 {
 			t.Errorf("%v counted", n)
 		}
 		second.Close()
@@ -144,77 +146,8 @@ func TestForwardedWarning(t *testing.T) {
 	for range 3 {
 		exempt.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
 	}
-	if n := strings.Count(exempt.logs.String(), noLimitsAdvice); n != 1 {
+	if n := strings.Count(exempt.logs.String(), "no limits apply"); n != 1 {
 		t.Errorf("%d warnings of an exempt address", n)
-	}
-}
-
-// TestPeerTableBounded fills the table: it never grows beyond its bound, makes room for newcomers, and limits them when it
-// cannot.
-func TestPeerTableBounded(t *testing.T) {
-	const peersMax, window, burst = 100, 2 * time.Second, 2
-	table := newPeerTable(peersMax, window)
-	now := time.Unix(1000, 0)
-	prefix := func(i int) netip.Prefix {
-		return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}), 32)
-	}
-	for i := range peersMax {
-		if _, ok := table.take(prefix(i), now, 1, burst); !ok {
-			t.Fatalf("newcomer %d refused", i)
-		}
-	}
-	ok := 0
-	for i := range 50 { // all entries are busy: these share one
-		if _, taken := table.take(prefix(1000+i), now, 1, burst); taken {
-			ok++
-		}
-	}
-	if ok != burst {
-		t.Errorf("%d of 50 beyond a full table, want %d", ok, burst)
-	}
-	if _, taken := table.take(prefix(0), now, 1, burst); !taken {
-		t.Error("one who was there before suffers from newcomers")
-	}
-	now = now.Add(time.Minute) // all buckets are full again
-	for i := range 10_000 {
-		now = now.Add(time.Minute)
-		if _, taken := table.take(prefix(2000+i), now, 1, burst); !taken {
-			t.Fatalf("newcomer %d refused though entries are stale", i)
-		}
-		if len(table.peers) > peersMax {
-			t.Fatalf("%d entries", len(table.peers))
-		}
-	}
-	p, open := table.connect(prefix(99_999), now)
-	if open != 1 {
-		t.Errorf("%d connections", open)
-	}
-	for i := range 1000 {
-		now = now.Add(time.Minute)
-		table.take(prefix(200_000+i), now, 1, burst)
-	}
-	if table.peers[prefix(99_999)] != p {
-		t.Error("an address with a connection was forgotten")
-	}
-	table.release(p, now)
-	if _, there := table.peers[prefix(99_999)]; there {
-		t.Error("an address without connections is kept for nothing")
-	}
-}
-
-func TestPrefixOf(t *testing.T) {
-	for _, c := range []struct{ addr, want string }{
-		{"192.0.2.77", "192.0.2.77/32"},
-		{"::ffff:192.0.2.77", "192.0.2.77/32"},
-		{"2001:db8:1:2:3:4:5:6", "2001:db8:1:2::/64"},
-		{"fe80::1%eth0", "fe80::/64"},
-	} {
-		if got := prefixOf(netip.MustParseAddr(c.addr), addressBits4, addressBits6).String(); got != c.want {
-			t.Errorf("%s: %s, want %s", c.addr, got, c.want)
-		}
-	}
-	if prefixOf(netip.Addr{}, 32, 64).IsValid() {
-		t.Error("no address has a prefix")
 	}
 }
 

@@ -1,30 +1,29 @@
 package transport
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
-	"net/netip"
 	"net/url"
-	"os"
-	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // sign returns the answer and the cookie of signing in.
-func sign(t *testing.T, res response) (signedIn, *http.Cookie) {
+func sign(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	t.Helper()
-	var got signedIn
+	var got auth.SignedIn
 	if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 200 {
 		t.Fatalf("%d %s", res.StatusCode, res.body)
 	}
-	cookies := slices.DeleteFunc(res.Cookies(), func(c *http.Cookie) bool { return c.Name == cookie2017 && c.Value == got.Token })
+	cookies := slices.DeleteFunc(res.Cookies(), func(c *http.Cookie) bool { return c.Name == "reddit_session" && c.Value == got.Token })
 	if len(cookies) != 1 {
 		t.Fatalf("cookies %v", cookies)
 	}
@@ -36,7 +35,7 @@ func (h *harness) me(header ...string) (me, int) {
 	var got me
 	res := h.do("GET", "/api/v1/me", "", header...)
 	json.Unmarshal(res.body, &got)
-	if res.Header.Get("Cache-Control") != cacheNone {
+	if res.Header.Get("Cache-Control") != problem.CacheNone {
 		h.t.Errorf("me may be cached: %q", res.Header.Get("Cache-Control"))
 	}
 	return got, res.StatusCode
@@ -49,7 +48,7 @@ func TestLogin(t *testing.T) {
 	if got.User != "Zoë Ω/1" || got.Anonymous || got.Token == "" || got.ExpiresMs < time.Now().UnixMilli() {
 		t.Errorf("%+v", got)
 	}
-	if cookie.Name != h.signer.cookie || !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || cookie.Secure || cookie.Path != "/" || cookie.MaxAge != 0 || cookie.Value != got.Token {
+	if cookie.Name != h.auth.Signer().CookieName() || !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || cookie.Secure || cookie.Path != "/" || cookie.MaxAge != 0 || cookie.Value != got.Token {
 		t.Errorf("cookie %+v", cookie)
 	}
 	for _, header := range []string{h.cookieOf(cookie.Value), "Authorization: Bearer " + got.Token, "Authorization: bearer " + got.Token} {
@@ -74,18 +73,18 @@ func TestLoginRefused(t *testing.T) {
 	for _, c := range []struct {
 		path, code string
 	}{
-		{"/api/login/" + strings.Repeat("x", 49), problemUserName},
-		{"/api/login/%20ann", problemUserName},
-		{"/api/login/a%0Ab", problemUserName},
-		{"/api/login/%ff", problemUserName},
-		{"/api/login/anon-abc", problemReserved},
-		{"/api/login/ANON-abc", problemReserved},
-		{"/api/login/anon-", problemReserved},
+		{"/api/login/" + strings.Repeat("x", 49), problem.UserName},
+		{"/api/login/%20ann", problem.UserName},
+		{"/api/login/a%0Ab", problem.UserName},
+		{"/api/login/%ff", problem.UserName},
+		{"/api/login/anon-abc", problem.Reserved},
+		{"/api/login/ANON-abc", problem.Reserved},
+		{"/api/login/anon-", problem.Reserved},
 	} {
 		wantProblem(t, c.path, h.do("POST", c.path, ""), 422, c.code)
 	}
-	wantProblem(t, "no name", h.do("POST", "/api/login/", ""), 404, problemNotFound)
-	for _, kind := range []string{signInAnon, signInNamed} {
+	wantProblem(t, "no name", h.do("POST", "/api/login/", ""), 404, problem.NotFound)
+	for _, kind := range []string{"anonymous", "named"} {
 		if n := h.count("placed_sign_ins_total", "kind", kind); n != 0 {
 			t.Errorf("%v %s identities handed out", n, kind)
 		}
@@ -96,7 +95,7 @@ func TestLoginRefused(t *testing.T) {
 func TestAnonymous(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SecureCookies = true })
 	got, cookie := sign(t, h.do("POST", "/api/v1/anonymous", ""))
-	if !strings.HasPrefix(string(got.User), AnonymousPrefix) || len(got.User) != len(AnonymousPrefix)+16 || !got.Anonymous || !cookie.Secure || cookie.MaxAge < 86400 {
+	if !strings.HasPrefix(string(got.User), names.AnonymousPrefix) || len(got.User) != len(names.AnonymousPrefix)+16 || !got.Anonymous || !cookie.Secure || cookie.MaxAge < 86400 {
 		t.Errorf("%+v %+v", got, cookie)
 	}
 	if m, _ := h.me("Authorization: Bearer " + got.Token); m.User != got.User || !m.Anonymous {
@@ -110,7 +109,7 @@ func TestAnonymous(t *testing.T) {
 	if other.User == got.User {
 		t.Error("two have the same name")
 	}
-	if n := h.count("placed_sign_ins_total", "kind", signInAnon); n != 2 {
+	if n := h.count("placed_sign_ins_total", "kind", "anonymous"); n != 2 {
 		t.Errorf("%v handed out", n)
 	}
 }
@@ -123,26 +122,26 @@ func TestBadTokens(t *testing.T) {
 	changed := func(change func(b []byte) []byte) string {
 		return base64.RawURLEncoding.EncodeToString(change(append([]byte(nil), raw...)))
 	}
-	other := newSigner([]byte(strings.Repeat("another key ", 4)), AuthOpen)
-	expired := h.signer.seal("ann", false, time.Now().Add(-time.Second))
+	other := auth.NewSigner([]byte(strings.Repeat("another key ", 4)), auth.Open)
+	expired := h.auth.Signer().Seal("ann", false, time.Now().Add(-time.Second))
 	for name, c := range map[string]struct{ token, reason string }{
-		"empty":              {"", tokenForged},
-		"garbage":            {"%%%", tokenForged},
-		"another key":        {other.seal("ann", false, time.Now().Add(time.Hour)), tokenForged},
-		"another user":       {changed(func(b []byte) []byte { b[tokenHeaderBytes] = 'b'; return b }), tokenForged},
-		"a longer life":      {changed(func(b []byte) []byte { b[5]++; return b }), tokenForged},
-		"a flag":             {changed(func(b []byte) []byte { b[1] ^= tokenAnonymous; return b }), tokenForged},
-		"a cut signature":    {changed(func(b []byte) []byte { return b[:len(b)-1] }), tokenForged},
-		"no signature":       {changed(func(b []byte) []byte { return b[:len(b)-tokenMacBytes] }), tokenForged},
-		"padded":             {good + "=", tokenForged},
-		"a loose last bit":   {looseLastBit(t, good), tokenForged},
-		"very long":          {strings.Repeat("A", 5000), tokenForged},
-		"expired":            {expired, tokenExpired},
-		"the operators' one": {testToken, tokenForged},
+		"empty":              {"", "forged"},
+		"garbage":            {"%%%", "forged"},
+		"another key":        {other.Seal("ann", false, time.Now().Add(time.Hour)), "forged"},
+		"another user":       {changed(func(b []byte) []byte { b[len(b)-sha256.Size-1] = 'b'; return b }), "forged"},
+		"a longer life":      {changed(func(b []byte) []byte { b[5]++; return b }), "forged"},
+		"a flag":             {changed(func(b []byte) []byte { b[1] ^= 1; return b }), "forged"},
+		"a cut signature":    {changed(func(b []byte) []byte { return b[:len(b)-1] }), "forged"},
+		"no signature":       {changed(func(b []byte) []byte { return b[:len(b)-sha256.Size] }), "forged"},
+		"padded":             {good + "=", "forged"},
+		"a loose last bit":   {looseLastBit(t, good), "forged"},
+		"very long":          {strings.Repeat("A", 5000), "forged"},
+		"expired":            {expired, "expired"},
+		"the operators' one": {testToken, "forged"},
 	} {
 		before := h.count("placed_bad_tokens_total", "reason", c.reason)
 		res := h.do("GET", "/api/v1/me", "", "Authorization: Bearer "+c.token)
-		p := wantProblem(t, name, res, 401, problemToken)
+		p := wantProblem(t, name, res, 401, problem.Token)
 		if res.Header.Get("WWW-Authenticate") != "Bearer" || strings.Contains(p.Detail, "ann") {
 			t.Errorf("%s: %v %+v", name, res.Header, p)
 		}
@@ -151,7 +150,7 @@ func TestBadTokens(t *testing.T) {
 		}
 	}
 	res := h.do("GET", "/api/v1/me", "", h.cookieOf(expired))
-	wantProblem(t, "an expired cookie", res, 401, problemToken)
+	wantProblem(t, "an expired cookie", res, 401, problem.Token)
 	if c := res.Cookies(); len(c) != 1 || c[0].MaxAge >= 0 {
 		t.Errorf("the browser keeps a cookie that is not good: %v", c)
 	}
@@ -171,70 +170,6 @@ func looseLastBit(t *testing.T, token string) string {
 	return token[:len(token)-1] + string(alphabet[i|1])
 }
 
-// TestTokenTime checks the expiry to the second.
-func TestTokenTime(t *testing.T) {
-	s := newSigner(testKey, AuthOpen)
-	at := time.Unix(2_000_000_000, 0)
-	token := s.seal("ann", true, at)
-	if got, err := s.open(token, at.Add(-time.Second)); got != (pass{"ann", true, at}) || err != nil {
-		t.Errorf("a second before: %+v %v", got, err)
-	}
-	if _, err := s.open(token, at); err != errTokenExpired {
-		t.Errorf("at its end: %v", err)
-	}
-	long := board.UserID(strings.Repeat("ä", board.UserBytesMax/2))
-	if got, err := s.open(s.seal(long, false, at), at.Add(-time.Hour)); got.user != long || err != nil {
-		t.Errorf("the longest name: %+v %v", got, err)
-	}
-}
-
-func FuzzToken(f *testing.F) {
-	s := newSigner(testKey, AuthOpen)
-	at := time.Unix(2_000_000_000, 0)
-	f.Add(s.seal("ann", true, at))
-	f.Add("")
-	f.Fuzz(func(t *testing.T, token string) {
-		if got, err := s.open(token, at.Add(-time.Hour)); err == nil && got != (pass{"ann", true, at}) {
-			t.Fatalf("a token of nobody's making is %+v", got)
-		}
-	})
-}
-
-// TestLoadSecret makes a secret, keeps it, and refuses those that are none.
-func TestLoadSecret(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "secret")
-	secret, err := LoadSecret(path)
-	if err != nil || len(secret) != 64 {
-		t.Fatalf("%q, %v", secret, err)
-	}
-	if again, err := LoadSecret(path); again != secret || err != nil {
-		t.Errorf("read again: %v", err)
-	}
-	if other, _ := LoadSecret(filepath.Join(t.TempDir(), "secret")); other == secret {
-		t.Error("two secrets are the same")
-	}
-	if runtime.GOOS != "windows" {
-		if info, _ := os.Stat(path); info.Mode().Perm() != 0o600 {
-			t.Errorf("mode %v", info.Mode())
-		}
-		os.Chmod(path, 0o640)
-		if _, err := LoadSecret(path); err == nil || strings.Contains(err.Error(), secret) || !strings.Contains(err.Error(), "chmod 600") {
-			t.Errorf("a secret that others may read: %v", err)
-		}
-	}
-	short := filepath.Join(t.TempDir(), "short")
-	os.WriteFile(short, []byte("abc\n"), 0o600)
-	if _, err := LoadSecret(short); err == nil {
-		t.Error("a secret of three characters")
-	}
-	if _, err := LoadSecret(filepath.Join(t.TempDir(), "no", "where")); err == nil {
-		t.Error("a secret in no directory")
-	}
-	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(path), ".secret-*")); len(left) != 0 {
-		t.Errorf("left behind: %v", left)
-	}
-}
-
 // TestSignInQuota asks for more identities than one address range gets, by every way there is.
 func TestSignInQuota(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.SignInsPerHour = 3; cfg.RequestsPerSecond = 10_000 })
@@ -243,22 +178,21 @@ func TestSignInQuota(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 1 {
 		t.Error("the page comes without an identity")
 	}
-	p := wantProblem(t, "anonymous", h.do("POST", "/api/v1/anonymous", ""), 429, problemSignIns)
+	p := wantProblem(t, "anonymous", h.do("POST", "/api/v1/anonymous", ""), 429, problem.SignIns)
 	if p.RetryAfterMs < 19*60*1000 || p.RetryAfterMs > 20*60*1000 {
 		t.Errorf("try again in %d ms", p.RetryAfterMs)
 	}
-	wantProblem(t, "named", h.do("POST", "/api/login/bob", ""), 429, problemSignIns)
+	wantProblem(t, "named", h.do("POST", "/api/login/bob", ""), 429, problem.SignIns)
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); res.StatusCode != 200 || len(res.Cookies()) != 0 {
 		t.Errorf("the page: %d, %v", res.StatusCode, res.Cookies())
 	}
 	if _, cookie := sign(t, h.do("POST", "/api/v1/anonymous", "", "Authorization: Bearer "+h.token("ann"))); cookie.Value == "" {
 		t.Error("who has an identity needs no other")
 	}
-	now := time.Now()
-	if _, ok := h.limits.signIn(netip.MustParseAddr("127.0.0.200"), now); ok {
+	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
 		t.Error("another address of the range is not limited")
 	}
-	if _, ok := h.limits.signIn(netip.MustParseAddr("127.0.1.1"), now); !ok {
+	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.1.1:1"}) != nil {
 		t.Error("another range is limited")
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/apidoc"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 func openAPI(t testing.TB) *apidoc.Document {
@@ -53,7 +54,7 @@ func TestOpenAPIKnowsEveryProblem(t *testing.T) {
 	for _, code := range openAPI(t).Components.Schemas["ProblemCode"].Value.Enum {
 		documented = append(documented, code.(string))
 	}
-	codes := problemCodes()
+	codes := problem.Codes()
 	slices.Sort(codes)
 	slices.Sort(documented)
 	if !slices.Equal(codes, documented) {

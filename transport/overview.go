@@ -34,7 +34,7 @@ func (s *Server) getOverview(w http.ResponseWriter, r *http.Request) {
 		return renderOverview(body, settings.Palette)
 	})
 	if err != nil {
-		s.failInternal(w, r, err)
+		s.problems.WriteInternal(w, r, err)
 		return
 	}
 	s.serveRendition(w, r, out, cached, nil)

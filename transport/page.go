@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // page holds the page's files as they go out. Every file has two addresses: /name, to be asked for anew each time and answered
@@ -127,29 +126,8 @@ const (
 // getIndex answers GET /. A browser without a valid cookie gets an anonymous identity, so that its user can place at once. When the
 // sign-in quota of its network is used up, the page comes without one.
 func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) {
-	if s.wantsIdentity(r) {
-		if _, ok := s.limits.signIn(s.peerOf(r).addr, time.Now()); ok {
-			s.metrics.signIns[signInAnon].Inc()
-			s.issue(w, r, identity{user: newAnonymousUser(), anonymous: true})
-		}
-	}
+	s.auth.Welcome(w, r)
 	s.serveFile(w, r, s.page.index, "private, no-cache") // it may come with a cookie
-}
-
-// opensPage reports whether a browser will show the answer as a page. Sec-Fetch-Dest alone does not tell: it is "empty" when the page's
-// service worker passes the request on, "iframe" in a frame, and missing over plain HTTP. Then the media types do.
-func opensPage(r *http.Request) bool {
-	return r.Header.Get("Sec-Fetch-Dest") == "document" || strings.Contains(r.Header.Get("Accept"), "text/html")
-}
-
-// wantsIdentity reports whether a browser opens the page and nobody is signed in there. Programs ask for an identity if they
-// want one.
-func (s *Server) wantsIdentity(r *http.Request) bool {
-	if s.cfg.Auth != AuthOpen || r.Method != http.MethodGet || !opensPage(r) || r.Header.Get("Authorization") != "" {
-		return false
-	}
-	who, p := s.identify(r)
-	return p != nil || who.user == ""
 }
 
 // getFile answers requests for a file of the page, by its bare name or under /assets/<hash>/; false when there is none. The

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 func testPage() fstest.MapFS {
@@ -64,9 +67,9 @@ func TestPage(t *testing.T) {
 	for _, path := range []string{
 		"/index.html.bak", "/assets/" + h.page.hash + "/nothing.js", "/assets/", "/..%2f..%2fetc/passwd", "/assets/x/..%2f..%2f..%2fetc%2fpasswd", "/.git/config",
 	} {
-		wantProblem(t, path, h.do("GET", path, ""), 404, problemNotFound)
+		wantProblem(t, path, h.do("GET", path, ""), 404, problem.NotFound)
 	}
-	wantProblem(t, "posting a file", h.do("POST", "/style.css", ""), 404, problemNotFound)
+	wantProblem(t, "posting a file", h.do("POST", "/style.css", ""), 404, problem.NotFound)
 }
 
 // TestPageIdentity checks who gets an identity with the page: a browser that opens it without a good one, and nobody else.
@@ -77,8 +80,8 @@ func TestPageIdentity(t *testing.T) {
 	if c := first.Cookies(); len(c) != 1 || first.Header.Get("Cache-Control") != "private, no-cache" {
 		t.Fatalf("cookies %v, %v", c, first.Header)
 	}
-	cookie := "Cookie: " + CookieName + "=" + first.Cookies()[0].Value
-	if m, _ := h.me(cookie); !strings.HasPrefix(string(m.User), AnonymousPrefix) {
+	cookie := "Cookie: " + auth.CookieName + "=" + first.Cookies()[0].Value
+	if m, _ := h.me(cookie); !strings.HasPrefix(string(m.User), "anon-") {
 		t.Errorf("%+v", m)
 	}
 	for name, c := range map[string]struct {
@@ -86,7 +89,7 @@ func TestPageIdentity(t *testing.T) {
 		want   int
 	}{
 		"again":                  {[]string{opens, cookie}, 0},
-		"a bad cookie":           {[]string{opens, "Cookie: " + CookieName + "=bad"}, 1},
+		"a bad cookie":           {[]string{opens, "Cookie: " + auth.CookieName + "=bad"}, 1},
 		"a program":              {nil, 0},
 		"by a service worker":    {[]string{"Sec-Fetch-Dest: empty", "Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
 		"in a frame":             {[]string{"Sec-Fetch-Dest: iframe", "Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},

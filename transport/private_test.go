@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // TestPrivateAnswers asks for everything in the name of different people and pages. What is not the same for all of them says "private",
@@ -17,8 +19,8 @@ func TestPrivateAnswers(t *testing.T) {
 		nil,
 		{"Sec-Fetch-Dest: document"},
 		{"Authorization: Bearer " + h.token("ann")},
-		{"Cookie: " + CookieName + "=" + h.token("bob"), "Sec-Fetch-Dest: document"},
-		{"Cookie: " + CookieName + "=nonsense"},
+		{"Cookie: " + auth.CookieName + "=" + h.token("bob"), "Sec-Fetch-Dest: document"},
+		{"Cookie: " + auth.CookieName + "=nonsense"},
 		{"Origin: " + h.url},
 		{"Origin: https://elsewhere.example"},
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestProxyNamesTheUserAgain(t *testing.T) {
 	const sessions = 1000
 	bubble(t, func(cfg *Config) {
-		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = AuthProxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
+		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
 		cfg.Unlimited = cfg.TrustedProxies
 	}, func(t *testing.T, b *bubbleServer) {
 		began := time.Now()

@@ -5,9 +5,11 @@ import (
 	"maps"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // routes is a mux that lists its patterns, for tests.
@@ -32,7 +34,7 @@ func (m *routes) HandleFunc(pattern string, handler func(http.ResponseWriter, *h
 // publicRoutes returns the routes of the public listener.
 func (s *Server) publicRoutes() *routes {
 	mux := newRoutes()
-	for pattern, handler := range map[string]http.HandlerFunc{
+	handlers := map[string]http.HandlerFunc{
 		"GET " + boardPath:                   s.getBoard,
 		"GET /api/v1/board.png":              s.getBoardPNG,
 		"GET /api/v1/overview.png":           s.getOverview,
@@ -48,21 +50,19 @@ func (s *Server) publicRoutes() *routes {
 		"GET /api/v1/ws":                     s.serveWS,
 		"GET /api/v1/me":                     s.getMe,
 		"POST /api/v1/placements":            s.postPlacement,
-		"POST /api/v1/anonymous":             s.only(AuthOpen, s.postAnonymous),
-		"POST /api/login/{name}":             s.only(AuthOpen, s.postLogin),
-		"POST /api/v1/session":               s.only(AuthJWT, s.postSession),
-		"POST /api/v1/invite":                s.only(AuthInvite, s.postInvite),
-		"POST /api/logout":                   s.postLogout,
+		"POST /api/login/{name}":             s.auth.Only(auth.Open, s.postLogin),
 		"GET " + livezPath:                   s.getLivez,
 		"GET " + readyzPath:                  s.getReadyz,
 		"GET /{$}":                           s.getIndex,
-	} {
+	}
+	maps.Copy(handlers, s.auth.Routes())
+	for pattern, handler := range handlers {
 		mux.HandleFunc(pattern, handler)
 		s.metrics.requests.WithLabelValues(pattern)
 	}
 	if s.legacy != nil {
 		handlers := maps.Clone(s.legacy.Routes())
-		handlers["POST /api/login"] = s.only(AuthOpen, s.postLoginForm)
+		handlers["POST /api/login"] = s.auth.Only(auth.Open, s.postLoginForm)
 		handlers["POST /post/login"] = handlers["POST /api/login"]
 		for pattern, handler := range handlers {
 			mux.ServeMux.HandleFunc(pattern, handler) // docs/api-2017.md describes them, not openapi.yaml
@@ -99,13 +99,15 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	r = s.seen(r)
-	if p := s.checkLimits(w, r); p != nil {
-		s.refuse(w, r, p)
-		return
+	r = s.peers.Resolve(r)
+	if r.URL.Path != livezPath && r.URL.Path != readyzPath { // health checks are free
+		if p := s.peers.TakeRequest(w, r); p != nil {
+			s.refuse(w, r, p)
+			return
+		}
 	}
 	if err := s.checkSite(r); err != nil {
-		s.refuse(w, r, newProblem(problemOrigin, err.Error()))
+		s.refuse(w, r, problem.New(problem.Origin, err.Error()))
 		return
 	}
 	if r.URL.Path == boardPath && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
@@ -126,24 +128,6 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.routes.ServeHTTP(w, r)
 }
 
-// checkLimits counts a request against the limit of its address. Health checks are free.
-func (s *Server) checkLimits(w http.ResponseWriter, r *http.Request) *problem {
-	peer := s.peerOf(r)
-	if peer.unlimited || r.URL.Path == livezPath || r.URL.Path == readyzPath {
-		return nil
-	}
-	if peer.over {
-		w.Header().Set("Connection", "close")
-		p := newProblem(problemConnections, "")
-		p.RetryAfterMs = retryMsDefault
-		return p
-	}
-	if wait, ok := s.limits.request(peer.addr, time.Now()); !ok {
-		return rateProblem(wait)
-	}
-	return nil
-}
-
 // failUnrouted answers a request without a route. It takes status and headers from the mux, which knows whether the path or the method is
 // wrong.
 func (s *Server) failUnrouted(w http.ResponseWriter, r *http.Request, handler http.Handler) {
@@ -153,12 +137,12 @@ func (s *Server) failUnrouted(w http.ResponseWriter, r *http.Request, handler ht
 	case answer.status == http.StatusMethodNotAllowed:
 		allow := answer.header.Get("Allow")
 		w.Header().Set("Allow", allow)
-		s.fail(w, newProblem(problemMethod, "allowed: "+allow))
+		s.problems.Write(w, problem.New(problem.Method, "allowed: "+allow))
 	case answer.status >= 300 && answer.status < 400:
 		w.Header().Set("Location", answer.header.Get("Location"))
 		w.WriteHeader(answer.status)
 	default:
-		s.fail(w, newProblem(problemNotFound, ""))
+		s.problems.Write(w, problem.New(problem.NotFound, ""))
 	}
 }
 
@@ -187,7 +171,7 @@ func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFu
 }
 
 func (s *Server) getLivez(w http.ResponseWriter, _ *http.Request) {
-	writeJSON(w, http.StatusOK, map[string]bool{"live": true})
+	problem.WriteJSON(w, http.StatusOK, map[string]bool{"live": true})
 }
 
 // getReadyz answers 200 while the node serves placements and is not draining, else 503; both say why.
@@ -202,7 +186,7 @@ func (s *Server) getReadyz(w http.ResponseWriter, _ *http.Request) {
 	if !ready.Ready {
 		status = http.StatusServiceUnavailable
 	}
-	writeJSON(w, status, ready)
+	problem.WriteJSON(w, status, ready)
 }
 
 // acceptsGzip reports whether the client takes gzip (RFC 9110, 12.5.3).

@@ -2,11 +2,8 @@ package transport
 
 import (
 	"bytes"
-	"context"
-	"errors"
 	"fmt"
 	"image"
-	"image/color"
 	"image/png"
 	"net/http"
 	"strconv"
@@ -15,6 +12,10 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -32,7 +33,7 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) {
 	}
 	out, cached, err := s.board.gzip.get(s, plain, 0, s.cfg.RenderEvery, "gzip", wire.BoardType, compress)
 	if err != nil {
-		s.failInternal(w, r, err)
+		s.problems.WriteInternal(w, r, err)
 		return
 	}
 	s.serveRendition(w, r, out, cached, valueGzip)
@@ -61,7 +62,7 @@ func (s *Server) plainBoard(w http.ResponseWriter) *plainForm {
 	plain := s.board.current(s, wire.BoardType)
 	if plain == nil {
 		s.metrics.snapshots[snapshotWait].Inc()
-		s.fail(w, refusalProblem(board.CodeLoading, 0))
+		s.problems.Write(w, problem.Refusal(board.CodeLoading, 0))
 	}
 	return plain
 }
@@ -71,7 +72,7 @@ func (s *Server) plainBoard(w http.ResponseWriter) *plainForm {
 func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) {
 	settings := s.deps.Board.Settings().Settings
 	if !settings.Whole() {
-		s.fail(w, newProblem(problemBoardLarge, ""))
+		s.problems.Write(w, problem.New(problem.BoardLarge, ""))
 		return
 	}
 	plain := s.plainBoard(w)
@@ -82,7 +83,7 @@ func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) {
 		return renderPNG(body, settings.Palette)
 	})
 	if err != nil {
-		s.failInternal(w, r, err)
+		s.problems.WriteInternal(w, r, err)
 		return
 	}
 	s.serveRendition(w, r, out, cached, nil)
@@ -95,7 +96,7 @@ func renderPNG(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	palette := paletteOf(entries)
+	palette := picture.Palette(entries)
 	img := image.NewPaletted(image.Rect(0, 0, body.Width, body.Height), palette)
 	var tiles board.Tiles
 	for _, c := range body.Chunks {
@@ -118,15 +119,6 @@ func renderPNG(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// paletteOf returns a board's colours for images.
-func paletteOf(entries []board.PaletteEntry) color.Palette {
-	palette := make(color.Palette, len(entries))
-	for i, e := range entries {
-		palette[i] = color.RGBA{R: uint8(e.RGB >> 16), G: uint8(e.RGB >> 8), B: uint8(e.RGB), A: 0xff}
-	}
-	return palette
-}
-
 // Headers of a chunk's image.
 const (
 	headerSequence = "Placed-Sequence" // of the chunk
@@ -140,18 +132,18 @@ func (s *Server) getChunk(w http.ResponseWriter, r *http.Request) {
 	col, okCol := pathNumber(r, "col")
 	row, okRow := pathNumber(r, "row")
 	if !okCol || !okRow {
-		s.fail(w, newProblem(problemBadRequest, "column and row are whole numbers"))
+		s.problems.Write(w, problem.New(problem.BadRequest, "column and row are whole numbers"))
 		return
 	}
 	const side = board.SideMax / board.ChunkSize
 	settings := s.deps.Board.Settings().Settings
 	if col < 0 || row < 0 || col >= side || row >= side || !settings.HasChunk(board.NewChunkID(col, row)) {
-		s.fail(w, refusalProblem(board.CodeBounds, 0))
+		s.problems.Write(w, problem.Refusal(board.CodeBounds, 0))
 		return
 	}
 	sequence, width, packed, ok := s.deps.Board.ChunkImage(board.NewChunkID(col, row))
 	if !ok {
-		s.fail(w, refusalProblem(board.CodeLoading, 0))
+		s.problems.Write(w, problem.Refusal(board.CodeLoading, 0))
 		return
 	}
 	epoch := epochText(s.deps.Board.Epoch())
@@ -167,13 +159,13 @@ func (s *Server) pathTile(w http.ResponseWriter, r *http.Request) (board.Point, 
 	x, okX := pathNumber(r, "x")
 	y, okY := pathNumber(r, "y")
 	if !okX || !okY {
-		s.fail(w, newProblem(problemBadRequest, "x and y are whole numbers"))
+		s.problems.Write(w, problem.New(problem.BadRequest, "x and y are whole numbers"))
 		return board.Point{}, false
 	}
 	p := board.Point{X: x, Y: y}
 	settings := s.deps.Board.Settings().Settings
 	if !settings.Bounds().Contains(p) {
-		s.fail(w, refusalProblem(board.CodeBounds, 0))
+		s.problems.Write(w, problem.Refusal(board.CodeBounds, 0))
 		return p, false
 	}
 	return p, true
@@ -189,10 +181,10 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	details, err := s.deps.Board.Tile(ctx, p)
 	if err != nil {
-		s.storeFailed(w, r, err)
+		s.problems.WriteStoreError(w, r, err)
 		return
 	}
-	writeCachedJSON(w, http.StatusOK, "public, max-age=1", details)
+	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
 }
 
 // pathNumber reads a whole number of at most 9 digits in its one canonical form, so that a resource has one address.
@@ -210,7 +202,7 @@ type config struct {
 	Version        string         `json:"version"`
 	Protocol       int            `json:"protocol"`
 	Subprotocol    string         `json:"subprotocol"`
-	Auth           Auth           `json:"auth"`                  // "open": anybody gets an identity for the asking; "jwt", "proxy", "invite"
+	Auth           auth.Mode      `json:"auth"`                  // "open": anybody gets an identity for the asking; "jwt", "proxy", "invite"
 	SignInURL      string         `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
 	Whole          bool           `json:"whole"`
 	ChunkSize      int            `json:"chunk_size"`
@@ -227,25 +219,10 @@ type config struct {
 func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) {
 	record := s.deps.Board.Settings()
 	settings := record.Public()
-	writeCachedJSON(w, http.StatusOK, "public, max-age=1", config{
-		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: Subprotocol,
+	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", config{
+		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
 		ServerTimeMs: time.Now().UnixMilli(), MessageBytes: wire.ClientMessageBytesMax, MessagesPerSec: s.cfg.MessagesPerSecond,
 		PingAfterMs: s.cfg.PingAfter.Milliseconds(), DeadAfterMs: s.cfg.DeadAfter.Milliseconds(), Settings: settings,
 	})
-}
-
-// storeFailed answers a question that the store did not answer.
-func (s *Server) storeFailed(w http.ResponseWriter, r *http.Request, err error) {
-	if r.Context().Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
-		s.log.Warn("a question failed", "path", r.URL.Path, "err", err)
-	}
-	p := refusalProblem(board.CodeStore, 0)
-	p.Title = "The board's store does not answer at the moment."
-	s.fail(w, p)
-}
-
-func (s *Server) failInternal(w http.ResponseWriter, r *http.Request, err error) {
-	s.log.Error("a request failed", "path", r.URL.Path, "err", err)
-	s.fail(w, newProblem(problemInternal, ""))
 }

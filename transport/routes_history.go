@@ -11,9 +11,10 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // Bounds of histories.
@@ -54,9 +55,9 @@ func (s *Server) getTileHistory(w http.ResponseWriter, r *http.Request) {
 
 // getUserHistory answers GET /api/v1/users/{user}/history: what the user placed, the newest placement first.
 func (s *Server) getUserHistory(w http.ResponseWriter, r *http.Request) {
-	user, err := board.ParseUserID(pathName(r, "user"))
+	user, err := board.ParseUserID(auth.PathName(r, "user"))
 	if err != nil {
-		s.fail(w, newProblem(problemUserName, err.Error()))
+		s.problems.Write(w, problem.New(problem.UserName, err.Error()))
 		return
 	}
 	s.serveHistory(w, r, "user "+string(user), func(ctx context.Context, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
@@ -70,7 +71,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 ) {
 	query, p := readQuery(r, "page", "limit")
 	if p != nil {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	limit, ok := historyPageDefault, true
@@ -78,20 +79,20 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 		limit, ok = canonical(text)
 	}
 	if !ok || limit < 1 || limit > historyPageMax {
-		s.fail(w, newProblem(problemBadRequest, fmt.Sprintf("limit is a whole number from 1 to %d", historyPageMax)))
+		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("limit is a whole number from 1 to %d", historyPageMax)))
 		return
 	}
 	from, cache := board.HistoryCursor{}, "public, max-age=1"
 	epoch := s.deps.Board.Epoch()
 	if text, given := query["page"]; given {
 		if from, ok = readPage(text, epoch, of); !ok {
-			s.fail(w, newProblem(problemPage, ""))
+			s.problems.Write(w, problem.New(problem.Page, ""))
 			return
 		}
 		cache = cacheForEver
 	}
-	if p := s.countCost(r, historyCost); p != nil {
-		s.fail(w, p)
+	if p := s.peers.TakeCost(r, historyCost); p != nil {
+		s.problems.Write(w, p)
 		return
 	}
 	ctx, cancel := s.readContext(r)
@@ -99,32 +100,32 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 	items, next, err := read(ctx, from, limit)
 	switch {
 	case errors.Is(err, board.ErrCursor):
-		s.fail(w, newProblem(problemPage, ""))
+		s.problems.Write(w, problem.New(problem.Page, ""))
 	case err != nil:
-		s.storeFailed(w, r, err)
+		s.problems.WriteStoreError(w, r, err)
 	default:
 		page := historyPage{Items: items}
 		if !next.End() {
 			page.Next = writePage(next, epoch, of)
 		}
-		writeCachedJSON(w, http.StatusOK, cache, page)
+		problem.WriteCachedJSON(w, http.StatusOK, cache, page)
 	}
 }
 
 // readQuery returns the query's parameters, each of which must be one of names and be there once: everything else would be
 // another address of the same thing, and pass by every cache.
-func readQuery(r *http.Request, names ...string) (map[string]string, *problem) {
+func readQuery(r *http.Request, names ...string) (map[string]string, *problem.Problem) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return nil, newProblem(problemBadRequest, "the query cannot be read")
+		return nil, problem.New(problem.BadRequest, "the query cannot be read")
 	}
 	out := map[string]string{}
 	for name, list := range values {
 		if !slices.Contains(names, name) {
-			return nil, newProblem(problemBadRequest, fmt.Sprintf("the query has %q; known here: %q", name, names))
+			return nil, problem.New(problem.BadRequest, fmt.Sprintf("the query has %q; known here: %q", name, names))
 		}
 		if len(list) != 1 {
-			return nil, newProblem(problemBadRequest, fmt.Sprintf("%q is there more than once", name))
+			return nil, problem.New(problem.BadRequest, fmt.Sprintf("%q is there more than once", name))
 		}
 		out[name] = list[0]
 	}
@@ -135,18 +136,6 @@ func readQuery(r *http.Request, names ...string) (map[string]string, *problem) {
 func canonical(text string) (int, bool) {
 	n, err := strconv.Atoi(text)
 	return n, err == nil && strconv.Itoa(n) == text
-}
-
-// countCost counts an expensive request against the limit of its address. checkLimits has already counted one.
-func (s *Server) countCost(r *http.Request, cost int) *problem {
-	peer := s.peerOf(r)
-	if peer.unlimited {
-		return nil
-	}
-	if wait, ok := s.limits.requests(peer.addr, time.Now(), cost-1); !ok {
-		return rateProblem(wait)
-	}
-	return nil
 }
 
 // A page's token is a cursor and a checksum over it, the board's epoch and what the history is of. It is no secret and needs no

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 func getHistory(t *testing.T, h *harness, path, cache string) historyPage {
@@ -56,28 +57,28 @@ func TestHistoryBadQuestions(t *testing.T) {
 	forged := writePage(board.NewestIn(board.Entry{Version: 6}), testEpoch, "tile 3 4")
 	otherEpoch := writePage(board.NewestIn(board.Entry{Version: 3}), testEpoch+1, "tile 3 4")
 	for query, want := range map[string]string{
-		"page=" + ofAnother: problemPage, "page=" + changed: problemPage, "page=" + forged: problemPage, "page=" + otherEpoch: problemPage,
-		"page=": problemPage, "page=%00": problemPage, "page=" + page + "=": problemPage, "page=" + page + page: problemPage,
-		"page=" + strings.Repeat("A", 4000): problemPage, "page=..%2F..%2Fetc": problemPage,
-		"limit=0": problemBadRequest, "limit=101": problemBadRequest, "limit=-1": problemBadRequest, "limit=07": problemBadRequest,
-		"limit=1e2": problemBadRequest, "limit=": problemBadRequest, "limit=99999999999999999999": problemBadRequest,
-		"limit=1&limit=1": problemBadRequest, "bust=7": problemBadRequest, "Limit=5": problemBadRequest, "limit=%zz": problemBadRequest, "a;b": problemBadRequest,
-		"page=" + page + "&page=" + page: problemBadRequest,
+		"page=" + ofAnother: problem.Page, "page=" + changed: problem.Page, "page=" + forged: problem.Page, "page=" + otherEpoch: problem.Page,
+		"page=": problem.Page, "page=%00": problem.Page, "page=" + page + "=": problem.Page, "page=" + page + page: problem.Page,
+		"page=" + strings.Repeat("A", 4000): problem.Page, "page=..%2F..%2Fetc": problem.Page,
+		"limit=0": problem.BadRequest, "limit=101": problem.BadRequest, "limit=-1": problem.BadRequest, "limit=07": problem.BadRequest,
+		"limit=1e2": problem.BadRequest, "limit=": problem.BadRequest, "limit=99999999999999999999": problem.BadRequest,
+		"limit=1&limit=1": problem.BadRequest, "bust=7": problem.BadRequest, "Limit=5": problem.BadRequest, "limit=%zz": problem.BadRequest, "a;b": problem.BadRequest,
+		"page=" + page + "&page=" + page: problem.BadRequest,
 	} {
 		if p := wantProblem(t, query, h.do("GET", path+"?"+query, ""), 400, want); p.Title == "" {
 			t.Errorf("%s: no sentence", query)
 		}
 	}
-	if n := count(t, h.reg, "placed_http_refusals_total", "code", problemPage); n != 10 {
+	if n := count(t, h.reg, "placed_http_refusals_total", "code", problem.Page); n != 10 {
 		t.Errorf("%v refusals of pages are counted, want 10", n)
 	}
 	for path, want := range map[string]struct {
 		status int
 		code   string
 	}{
-		"/api/v1/tiles/1000/0/history": {422, "bounds"}, "/api/v1/tiles/a/0/history": {400, problemBadRequest},
-		"/api/v1/tiles/01/0/history": {400, problemBadRequest}, "/api/v1/users/%00/history": {422, problemUserName},
-		"/api/v1/users/" + strings.Repeat("u", 49) + "/history": {422, problemUserName}, "/api/v1/users//history": {404, problemNotFound},
+		"/api/v1/tiles/1000/0/history": {422, "bounds"}, "/api/v1/tiles/a/0/history": {400, problem.BadRequest},
+		"/api/v1/tiles/01/0/history": {400, problem.BadRequest}, "/api/v1/users/%00/history": {422, problem.UserName},
+		"/api/v1/users/" + strings.Repeat("u", 49) + "/history": {422, problem.UserName}, "/api/v1/users//history": {404, problem.NotFound},
 	} {
 		if res := h.do("GET", path, ""); res.StatusCode != 307 && res.StatusCode != 301 {
 			wantProblem(t, path, res, want.status, want.code)

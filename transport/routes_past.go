@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -71,7 +73,7 @@ func (s *Server) getPastBoardPNG(w http.ResponseWriter, r *http.Request) {
 				}
 			}
 		}
-		return drawTiles(bounds, colours, b.Settings.Palette)
+		return picture.PNG(bounds, colours, b.Settings.Palette)
 	})
 }
 
@@ -81,7 +83,7 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if _, p := readQuery(r); p != nil {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	s.servePast(w, r, pastKey{what: "span"}, "", "application/json", func(ctx context.Context) ([]byte, bool, error) {
@@ -101,7 +103,7 @@ func (s *Server) pastEpoch(w http.ResponseWriter, r *http.Request) bool {
 	if r.PathValue("epoch") == epoch {
 		return true
 	}
-	s.fail(w, newProblem(problemNotFound, "this is the board of epoch "+epoch))
+	s.problems.Write(w, problem.New(problem.NotFound, "this is the board of epoch "+epoch))
 	return false
 }
 
@@ -112,12 +114,12 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 	}
 	query, p := readQuery(r, "at_ms")
 	if p != nil {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	at, ok := canonical(query["at_ms"])
 	if !ok || at < 0 || at%pastStepMs != 0 || int64(at) > time.Now().UnixMilli() {
-		s.fail(w, newProblem(problemBadRequest, fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", pastStepMs)))
+		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", pastStepMs)))
 		return
 	}
 	key := pastKey{what: what, at: int64(at)}
@@ -139,7 +141,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 	query, p := readQuery(r, "minutes")
 	if p != nil {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	minutes, ok := 60, true
@@ -147,11 +149,11 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 		minutes, ok = canonical(text)
 	}
 	if !ok || minutes < 1 || minutes > heatMinutesMax {
-		s.fail(w, newProblem(problemBadRequest, fmt.Sprintf("minutes is a whole number from 1 to %d", heatMinutesMax)))
+		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("minutes is a whole number from 1 to %d", heatMinutesMax)))
 		return
 	}
 	if settings := s.deps.Board.Settings().Settings; !settings.Whole() {
-		s.fail(w, newProblem(problemBoardLarge, ""))
+		s.problems.Write(w, problem.New(problem.BoardLarge, ""))
 		return
 	}
 	toMs := time.Now().UnixMilli()
@@ -184,8 +186,8 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 
 // servePast answers from what is kept, or makes it. etag is of an answer that never changes; "" when none is such.
 func (s *Server) servePast(w http.ResponseWriter, r *http.Request, key pastKey, etag, mediaType string, make pastMaker) {
-	if p := s.countCost(r, pastCost); p != nil {
-		s.fail(w, p)
+	if p := s.peers.TakeCost(r, pastCost); p != nil {
+		s.problems.Write(w, p)
 		return
 	}
 	ctx, cancel := s.readContext(r)
@@ -193,13 +195,13 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, key pastKey, 
 	answer, err := s.past.get(ctx, key, make)
 	switch {
 	case errors.Is(err, errPastBusy), err != nil && ctx.Err() != nil && r.Context().Err() == nil:
-		s.fail(w, refusalProblem(board.CodeBusy, pastRetryMs))
+		s.problems.Write(w, problem.Refusal(board.CodeBusy, pastRetryMs))
 		return
 	case errors.Is(err, errPastLarge):
-		s.fail(w, newProblem(problemBoardLarge, ""))
+		s.problems.Write(w, problem.New(problem.BoardLarge, ""))
 		return
 	case err != nil:
-		s.storeFailed(w, r, err)
+		s.problems.WriteStoreError(w, r, err)
 		return
 	}
 	h := w.Header()

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -57,8 +58,8 @@ func TestPastSpan(t *testing.T) {
 	if res.StatusCode != 200 || string(res.body) != `{"first_ms":4000,"last_ms":6000}` || res.Header.Get("Cache-Control") != "public, max-age=10" {
 		t.Errorf("%d %v %s", res.StatusCode, res.Header, res.body)
 	}
-	wantProblem(t, "another board", h.do("GET", "/api/v1/past/0123456789abcdee", ""), 404, problemNotFound)
-	wantProblem(t, "a query", h.do("GET", path+"?a=1", ""), 400, problemBadRequest)
+	wantProblem(t, "another board", h.do("GET", "/api/v1/past/0123456789abcdee", ""), 404, problem.NotFound)
+	wantProblem(t, "a query", h.do("GET", path+"?a=1", ""), 400, problem.BadRequest)
 	h = start(t, nil)
 	h.fake.tileErr = errors.New("store away")
 	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
@@ -107,13 +108,13 @@ func TestPastBadQuestions(t *testing.T) {
 		status int
 		code   string
 	}{
-		pastPath: {400, problemBadRequest}, pastPath + "?at_ms=": {400, problemBadRequest}, pastPath + "?at_ms=5001": {400, problemBadRequest},
-		pastPath + "?at_ms=-1000": {400, problemBadRequest}, pastPath + "?at_ms=05000": {400, problemBadRequest}, pastPath + "?at_ms=5e3": {400, problemBadRequest},
-		pastPath + "?at_ms=99999999999999000": {400, problemBadRequest}, pastPath + "?at_ms=99999999999999999999": {400, problemBadRequest},
-		pastPath + "?at_ms=5000&at_ms=5000": {400, problemBadRequest}, pastPath + "?at_ms=5000&bust=1": {400, problemBadRequest},
-		pastPath + ".png?at=5000": {400, problemBadRequest}, "/api/v1/past/0123456789abcdee/board?at_ms=5000": {404, problemNotFound},
-		"/api/v1/past/x/board.png?at_ms=5000": {404, problemNotFound}, "/api/v1/heat.png?minutes=0": {400, problemBadRequest},
-		"/api/v1/heat.png?minutes=1441": {400, problemBadRequest}, "/api/v1/heat.png?hours=1": {400, problemBadRequest},
+		pastPath: {400, problem.BadRequest}, pastPath + "?at_ms=": {400, problem.BadRequest}, pastPath + "?at_ms=5001": {400, problem.BadRequest},
+		pastPath + "?at_ms=-1000": {400, problem.BadRequest}, pastPath + "?at_ms=05000": {400, problem.BadRequest}, pastPath + "?at_ms=5e3": {400, problem.BadRequest},
+		pastPath + "?at_ms=99999999999999000": {400, problem.BadRequest}, pastPath + "?at_ms=99999999999999999999": {400, problem.BadRequest},
+		pastPath + "?at_ms=5000&at_ms=5000": {400, problem.BadRequest}, pastPath + "?at_ms=5000&bust=1": {400, problem.BadRequest},
+		pastPath + ".png?at=5000": {400, problem.BadRequest}, "/api/v1/past/0123456789abcdee/board?at_ms=5000": {404, problem.NotFound},
+		"/api/v1/past/x/board.png?at_ms=5000": {404, problem.NotFound}, "/api/v1/heat.png?minutes=0": {400, problem.BadRequest},
+		"/api/v1/heat.png?minutes=1441": {400, problem.BadRequest}, "/api/v1/heat.png?hours=1": {400, problem.BadRequest},
 	} {
 		wantProblem(t, path, h.do("GET", path, ""), want.status, want.code)
 	}
@@ -129,8 +130,8 @@ func TestPastBadQuestions(t *testing.T) {
 	h.fake.mu.Lock()
 	h.fake.settings.Width, h.fake.settings.Height = 10_000, 10_000
 	h.fake.mu.Unlock()
-	wantProblem(t, "a large board", h.do("GET", pastPath+"?at_ms=7000", ""), 422, problemBoardLarge)
-	wantProblem(t, "a large board's heat", h.do("GET", "/api/v1/heat.png", ""), 422, problemBoardLarge)
+	wantProblem(t, "a large board", h.do("GET", pastPath+"?at_ms=7000", ""), 422, problem.BoardLarge)
+	wantProblem(t, "a large board's heat", h.do("GET", "/api/v1/heat.png", ""), 422, problem.BoardLarge)
 }
 
 // TestPastIsBounded: whatever is asked for, one answer is made at a time; who asks for another one is told to come again, who

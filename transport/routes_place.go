@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // placement is the body of POST /api/v1/placements. X, Y and Colour must be there; a Turn of 0 or none takes whatever the
@@ -44,30 +45,30 @@ const (
 // Idempotency-Key is the placement's nonce: a repeated request with the same key gets the same answer until the user's next
 // placement, and with a turn for ever.
 func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
-	who, p := s.identify(r)
+	who, p := s.auth.Identify(r)
 	if p != nil {
-		s.dropBadCookie(w, r, p)
-		s.fail(w, p)
+		s.auth.DropBadCookie(w, r, p)
+		s.problems.Write(w, p)
 		return
 	}
-	if who.user == "" {
-		s.fail(w, refusalProblem(board.CodeSignIn, 0))
+	if who.User == "" {
+		s.problems.Write(w, problem.Refusal(board.CodeSignIn, 0))
 		return
 	}
-	request, p := readPlacement(w, r, who.user)
+	request, p := readPlacement(w, r, who.User)
 	if p != nil {
-		s.fail(w, p)
+		s.problems.Write(w, p)
 		return
 	}
 	if s.refusesPlaces() {
-		s.fail(w, refusalProblem(board.CodeDraining, 0))
+		s.problems.Write(w, problem.Refusal(board.CodeDraining, 0))
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.cfg.PlaceTimeout)
 	defer cancel()
 	outcome := s.deps.Placer.Place(ctx, request)
 	if outcome.Verdict == board.VerdictRefused && outcome.Code == board.CodeBanned {
-		s.failBanned(ctx, w, who.user, outcome)
+		s.failBanned(ctx, w, who.User, outcome)
 		return
 	}
 	s.answerPlacement(w, outcome)
@@ -79,24 +80,24 @@ func (s *Server) failBanned(ctx context.Context, w http.ResponseWriter, user boa
 	if status, err := s.deps.Placer.UserStatus(ctx, user); err == nil {
 		p.BannedUntilMs, p.Reason = status.BannedUntil, status.BanReason
 	}
-	s.fail(w, p)
+	s.problems.Write(w, p)
 }
 
 // readPlacement reads the request; the user is the signed-in one whatever the body says.
-func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (board.PlaceRequest, *problem) {
+func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (board.PlaceRequest, *problem.Problem) {
 	nonce, ok := nonceOf(r.Header.Values("Idempotency-Key"))
 	if !ok {
-		return board.PlaceRequest{}, newProblem(problemKey, "")
+		return board.PlaceRequest{}, problem.New(problem.Key, "")
 	}
 	var body placement
-	if p := readJSON(w, r, placementBytesMax, &body); p != nil {
+	if p := problem.ReadJSON(w, r, placementBytesMax, &body); p != nil {
 		return board.PlaceRequest{}, p
 	}
 	if body.X == nil || body.Y == nil || body.Colour == nil {
-		return board.PlaceRequest{}, newProblem(problemBadRequest, "x, y and colour are needed")
+		return board.PlaceRequest{}, problem.New(problem.BadRequest, "x, y and colour are needed")
 	}
 	if *body.Colour < 0 || *body.Colour >= board.PaletteMax {
-		return board.PlaceRequest{}, refusalProblem(board.CodeColour, 0)
+		return board.PlaceRequest{}, problem.Refusal(board.CodeColour, 0)
 	}
 	return board.PlaceRequest{
 		User: user, Turn: body.Turn, Nonce: nonce, At: board.Point{X: *body.X, Y: *body.Y}, Colour: board.Colour(*body.Colour),
@@ -137,9 +138,9 @@ func (s *Server) answerPlacement(w http.ResponseWriter, o board.PlaceOutcome) {
 			answer.Col, answer.Row, answer.Sequence = &col, &row, o.Sequence
 			status = http.StatusOK
 		}
-		writeJSON(w, status, answer)
+		problem.WriteJSON(w, status, answer)
 	case board.VerdictRefused:
-		s.fail(w, refusedProblem(o))
+		s.problems.Write(w, refusedProblem(o))
 	case board.VerdictUnknown:
 		s.failUnknown(w, o)
 	default:
@@ -148,8 +149,8 @@ func (s *Server) answerPlacement(w http.ResponseWriter, o board.PlaceOutcome) {
 }
 
 // refusedProblem returns the problem of a placement that was refused.
-func refusedProblem(o board.PlaceOutcome) *problem {
-	p := refusalProblem(o.Code, o.WaitMs)
+func refusedProblem(o board.PlaceOutcome) *problem.Problem {
+	p := problem.Refusal(o.Code, o.WaitMs)
 	p.NextTurn = o.NextTurn
 	if o.TrueColour {
 		p.TrueColour = &o.Colour
@@ -158,7 +159,7 @@ func refusedProblem(o board.PlaceOutcome) *problem {
 }
 
 func (s *Server) failUnknown(w http.ResponseWriter, o board.PlaceOutcome) {
-	p := newProblem(problemUnknown, "")
-	p.RetryAfterMs = max(o.WaitMs, retryMsDefault)
-	s.fail(w, p)
+	p := problem.New(problem.Unknown, "")
+	p.RetryAfterMs = max(o.WaitMs, problem.RetryMsDefault)
+	s.problems.Write(w, p)
 }

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -67,7 +69,7 @@ func TestBoard(t *testing.T) {
 		{"one that only begins so", "", strings.TrimSuffix(tag, `"`), 200},
 	} {
 		for _, method := range []string{"GET", "HEAD"} {
-			res := h.do(method, "/api/v1/board?nocache=1", "", "Accept-Encoding: "+c.accept, "If-None-Match: "+c.match, "Cookie: "+CookieName+"=forged")
+			res := h.do(method, "/api/v1/board?nocache=1", "", "Accept-Encoding: "+c.accept, "If-None-Match: "+c.match, "Cookie: "+auth.CookieName+"=forged")
 			if res.StatusCode != c.status {
 				t.Errorf("%s %s: status %d, want %d", method, c.name, res.StatusCode, c.status)
 			}
@@ -176,7 +178,7 @@ func TestBoardPNG(t *testing.T) {
 	h.fake.mu.Lock()
 	h.fake.settings.Width, h.fake.settings.Height = 10_000, 10_000
 	h.fake.mu.Unlock()
-	wantProblem(t, "a board that is not sent whole", h.do("GET", "/api/v1/board.png", ""), 422, problemBoardLarge)
+	wantProblem(t, "a board that is not sent whole", h.do("GET", "/api/v1/board.png", ""), 422, problem.BoardLarge)
 }
 
 func TestChunk(t *testing.T) {
@@ -199,11 +201,11 @@ func TestAddressesOutside(t *testing.T) {
 		code   string
 	}{
 		"/api/v1/tiles/1000/0": {422, "bounds"}, "/api/v1/tiles/0/1000": {422, "bounds"}, "/api/v1/tiles/-1/0": {422, "bounds"},
-		"/api/v1/tiles/4294967296/0": {422, "bounds"}, "/api/v1/tiles/18446744073709551616/0": {400, problemBadRequest},
-		"/api/v1/tiles/a/0": {400, problemBadRequest}, "/api/v1/tiles/1.5/0": {400, problemBadRequest}, "/api/v1/tiles/01/0": {400, problemBadRequest},
-		"/api/v1/tiles/+1/0": {400, problemBadRequest}, "/api/v1/tiles/1": {404, problemNotFound}, "/api/v1/tiles/1/2/3": {404, problemNotFound},
+		"/api/v1/tiles/4294967296/0": {422, "bounds"}, "/api/v1/tiles/18446744073709551616/0": {400, problem.BadRequest},
+		"/api/v1/tiles/a/0": {400, problem.BadRequest}, "/api/v1/tiles/1.5/0": {400, problem.BadRequest}, "/api/v1/tiles/01/0": {400, problem.BadRequest},
+		"/api/v1/tiles/+1/0": {400, problem.BadRequest}, "/api/v1/tiles/1": {404, problem.NotFound}, "/api/v1/tiles/1/2/3": {404, problem.NotFound},
 		"/api/v1/chunks/20/0": {422, "bounds"}, "/api/v1/chunks/0/20": {422, "bounds"}, "/api/v1/chunks/-1/0": {422, "bounds"},
-		"/api/v1/chunks/256/0": {422, "bounds"}, "/api/v1/chunks/0/65536": {422, "bounds"}, "/api/v1/chunks/x/0": {400, problemBadRequest},
+		"/api/v1/chunks/256/0": {422, "bounds"}, "/api/v1/chunks/0/65536": {422, "bounds"}, "/api/v1/chunks/x/0": {400, problem.BadRequest},
 	} {
 		wantProblem(t, path, h.do("GET", path, ""), want.status, want.code)
 	}
@@ -228,7 +230,7 @@ func TestConfig(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Version = "v9" })
 	res := h.do("GET", "/api/v1/config", "", "Authorization: Bearer "+h.token("zoe-7"))
 	var got config
-	if p := strictJSON(res.body, &got); p != nil {
+	if p := problem.StrictJSON(res.body, &got); p != nil {
 		t.Fatal(p.Detail)
 	}
 	if got.Epoch != "0123456789abcdef" || got.Settings.Width != 1000 || len(got.Settings.Palette) != 16 || got.Version != "v9" ||
@@ -274,16 +276,16 @@ func TestUnrouted(t *testing.T) {
 		code         string
 		allow        string
 	}{
-		{"GET", "/nothing", 404, problemNotFound, ""},
-		{"POST", "/nothing", 404, problemNotFound, ""},
-		{"GET", "/api/v1/", 404, problemNotFound, ""},
-		{"GET", "/metrics", 404, problemNotFound, ""},
-		{"GET", "/debug/pprof/", 404, problemNotFound, ""},
-		{"GET", "/admin/v1/settings", 404, problemNotFound, ""},
-		{"POST", "/api/v1/board", 405, problemMethod, "GET, HEAD"},
-		{"GET", "/api/v1/placements", 405, problemMethod, "POST"},
-		{"DELETE", "/", 405, problemMethod, "GET, HEAD"},
-		{"OPTIONS", "/api/login/ann", 405, problemMethod, "POST"},
+		{"GET", "/nothing", 404, problem.NotFound, ""},
+		{"POST", "/nothing", 404, problem.NotFound, ""},
+		{"GET", "/api/v1/", 404, problem.NotFound, ""},
+		{"GET", "/metrics", 404, problem.NotFound, ""},
+		{"GET", "/debug/pprof/", 404, problem.NotFound, ""},
+		{"GET", "/admin/v1/settings", 404, problem.NotFound, ""},
+		{"POST", "/api/v1/board", 405, problem.Method, "GET, HEAD"},
+		{"GET", "/api/v1/placements", 405, problem.Method, "POST"},
+		{"DELETE", "/", 405, problem.Method, "GET, HEAD"},
+		{"OPTIONS", "/api/login/ann", 405, problem.Method, "POST"},
 	} {
 		res := h.do(c.method, c.path, "")
 		wantProblem(t, c.method+" "+c.path, res, c.status, c.code)
@@ -291,7 +293,7 @@ func TestUnrouted(t *testing.T) {
 			t.Errorf("%s %s: allow %q, want %q", c.method, c.path, got, c.allow)
 		}
 	}
-	if n := h.count("placed_http_refusals_total", "code", problemMethod); n != 4 {
+	if n := h.count("placed_http_refusals_total", "code", problem.Method); n != 4 {
 		t.Errorf("%v counted", n)
 	}
 }
@@ -305,7 +307,7 @@ func TestPlacement(t *testing.T) {
 	}
 	res := post(`{"x":999,"y":-1,"colour":15,"turn":4}`, "00000000000000fF")
 	want := `{"verdict":"accepted","x":999,"y":-1,"colour":15,"turn":4,"nonce":"00000000000000ff","col":19,"row":0,"sequence":7,"wait_ms":300000,"next_turn":5}`
-	if res.StatusCode != 200 || strings.TrimSpace(string(res.body)) != want || res.Header.Get("Cache-Control") != cacheNone {
+	if res.StatusCode != 200 || strings.TrimSpace(string(res.body)) != want || res.Header.Get("Cache-Control") != problem.CacheNone {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}
 	if got := h.fake.placed[0]; got != (board.PlaceRequest{User: "ann", Turn: 4, Nonce: 255, At: board.Point{X: 999, Y: -1}, Colour: 15}) {
@@ -327,7 +329,7 @@ func TestPlacement(t *testing.T) {
 		t.Errorf("charged: %d %s", res.StatusCode, res.body)
 	}
 	outcomes(board.PlaceOutcome{Verdict: board.VerdictUnknown})
-	if p := wantProblem(t, "unknown", post(`{"x":1,"y":1,"colour":1}`, "k"), 503, problemUnknown); p.RetryAfterMs == 0 {
+	if p := wantProblem(t, "unknown", post(`{"x":1,"y":1,"colour":1}`, "k"), 503, problem.Unknown); p.RetryAfterMs == 0 {
 		t.Error("unknown without a time to try again")
 	}
 	for _, r := range board.Refusals[1:] {
@@ -350,7 +352,7 @@ func TestPlacementTimesOut(t *testing.T) {
 		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Nonce: r.Nonce}
 	}
 	wantProblem(t, "timed out", h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, "Content-Type: application/json",
-		"Idempotency-Key: k", "Authorization: Bearer "+h.token("ann")), 503, problemUnknown)
+		"Idempotency-Key: k", "Authorization: Bearer "+h.token("ann")), 503, problem.Unknown)
 }
 
 // TestBadPlacements sends placements that none can be made of; nothing reaches the board.
@@ -364,37 +366,37 @@ func TestBadPlacements(t *testing.T) {
 	}
 	bearer, js := "Bearer "+h.token("ann"), "application/json"
 	for _, c := range []c{
-		{"no content type", good, "", "k", bearer, 415, problemMediaType},
-		{"a form", "x=1&y=1&colour=1", "application/x-www-form-urlencoded", "k", bearer, 415, problemMediaType},
-		{"text", good, "text/plain", "k", bearer, 415, problemMediaType},
-		{"a broken content type", good, "application/json; charset", "k", bearer, 415, problemMediaType},
-		{"no key", good, js, "", bearer, 400, problemKey},
-		{"a long key", good, js, strings.Repeat("k", 129), bearer, 400, problemKey},
-		{"a key that is not ASCII", good, js, "schlüssel", bearer, 400, problemKey},
+		{"no content type", good, "", "k", bearer, 415, problem.MediaType},
+		{"a form", "x=1&y=1&colour=1", "application/x-www-form-urlencoded", "k", bearer, 415, problem.MediaType},
+		{"text", good, "text/plain", "k", bearer, 415, problem.MediaType},
+		{"a broken content type", good, "application/json; charset", "k", bearer, 415, problem.MediaType},
+		{"no key", good, js, "", bearer, 400, problem.Key},
+		{"a long key", good, js, strings.Repeat("k", 129), bearer, 400, problem.Key},
+		{"a key that is not ASCII", good, js, "schlüssel", bearer, 400, problem.Key},
 		{"nobody", good, js, "k", "", 401, "sign_in"},
-		{"a forged token", good, js, "k", "Bearer " + strings.Repeat("A", 100), 401, problemToken},
-		{"another scheme", good, js, "k", "Basic YW5uOmFubg==", 401, problemToken},
-		{"no JSON", "x", js, "k", bearer, 400, problemBadRequest},
-		{"no body", "", js, "k", bearer, 400, problemBadRequest},
-		{"null", "null", js, "k", bearer, 400, problemBadRequest},
-		{"a list", "[]", js, "k", bearer, 400, problemBadRequest},
-		{"half of it", `{"x":1,"y":1,"col`, js, "k", bearer, 400, problemBadRequest},
-		{"two of it", good + good, js, "k", bearer, 400, problemBadRequest},
-		{"an unknown field", `{"x":1,"y":1,"colour":1,"user":"bob"}`, js, "k", bearer, 400, problemBadRequest},
-		{"a field twice", `{"x":1,"x":2,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"a field in another case", `{"X":1,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"a field in two cases", `{"x":1,"X":2,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"no x", `{"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"no colour", `{"x":1,"y":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"x null", `{"x":null,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"x a text", `{"x":"1","y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"x a fraction", `{"x":1.5,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"x NaN", `{"x":NaN,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"x beyond 64 bits", `{"x":18446744073709551616,"y":1,"colour":1}`, js, "k", bearer, 400, problemBadRequest},
-		{"a turn below 0", `{"x":1,"y":1,"colour":1,"turn":-1}`, js, "k", bearer, 400, problemBadRequest},
+		{"a forged token", good, js, "k", "Bearer " + strings.Repeat("A", 100), 401, problem.Token},
+		{"another scheme", good, js, "k", "Basic YW5uOmFubg==", 401, problem.Token},
+		{"no JSON", "x", js, "k", bearer, 400, problem.BadRequest},
+		{"no body", "", js, "k", bearer, 400, problem.BadRequest},
+		{"null", "null", js, "k", bearer, 400, problem.BadRequest},
+		{"a list", "[]", js, "k", bearer, 400, problem.BadRequest},
+		{"half of it", `{"x":1,"y":1,"col`, js, "k", bearer, 400, problem.BadRequest},
+		{"two of it", good + good, js, "k", bearer, 400, problem.BadRequest},
+		{"an unknown field", `{"x":1,"y":1,"colour":1,"user":"bob"}`, js, "k", bearer, 400, problem.BadRequest},
+		{"a field twice", `{"x":1,"x":2,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"a field in another case", `{"X":1,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"a field in two cases", `{"x":1,"X":2,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"no x", `{"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"no colour", `{"x":1,"y":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"x null", `{"x":null,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"x a text", `{"x":"1","y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"x a fraction", `{"x":1.5,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"x NaN", `{"x":NaN,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"x beyond 64 bits", `{"x":18446744073709551616,"y":1,"colour":1}`, js, "k", bearer, 400, problem.BadRequest},
+		{"a turn below 0", `{"x":1,"y":1,"colour":1,"turn":-1}`, js, "k", bearer, 400, problem.BadRequest},
 		{"colour 256", `{"x":1,"y":1,"colour":256}`, js, "k", bearer, 422, "colour"},
 		{"colour -1", `{"x":1,"y":1,"colour":-1}`, js, "k", bearer, 422, "colour"},
-		{"too large", `{"x":1,"y":1,"colour":1` + strings.Repeat(" ", 1024) + "}", js, "k", bearer, 413, problemTooLarge},
+		{"too large", `{"x":1,"y":1,"colour":1` + strings.Repeat(" ", 1024) + "}", js, "k", bearer, 413, problem.TooLarge},
 	} {
 		var header []string
 		for name, value := range map[string]string{"Content-Type": c.kind, "Idempotency-Key": c.key, "Authorization": c.auth} {
@@ -409,7 +411,7 @@ func TestBadPlacements(t *testing.T) {
 		}
 	}
 	wantProblem(t, "two keys", h.do("POST", "/api/v1/placements", good, "Content-Type: "+js, "Authorization: "+bearer,
-		"Idempotency-Key: a", "Idempotency-Key: b"), 400, problemKey)
+		"Idempotency-Key: a", "Idempotency-Key: b"), 400, problem.Key)
 	if _, placed := h.fake.state(); placed != 0 {
 		t.Errorf("%d placements reached the board", placed)
 	}
@@ -418,14 +420,14 @@ func TestBadPlacements(t *testing.T) {
 // TestCrossOrigin posts from another site's page.
 func TestCrossOrigin(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.AllowedOrigins = []string{"https://friend.example"} })
-	cookie := "Cookie: " + CookieName + "=" + h.token("ann")
+	cookie := "Cookie: " + auth.CookieName + "=" + h.token("ann")
 	post := func(header ...string) response {
 		return h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, append(header, cookie, "Content-Type: application/json", "Idempotency-Key: k")...)
 	}
-	wantProblem(t, "another site", post("Sec-Fetch-Site: cross-site", "Origin: https://evil.example"), 403, problemOrigin)
-	wantProblem(t, "another site, old browser", post("Origin: https://evil.example"), 403, problemOrigin)
-	wantProblem(t, "a sandbox", post("Origin: null"), 403, problemOrigin)
-	wantProblem(t, "signing in from another site", h.do("POST", "/api/login/eve", "", "Origin: https://evil.example"), 403, problemOrigin)
+	wantProblem(t, "another site", post("Sec-Fetch-Site: cross-site", "Origin: https://evil.example"), 403, problem.Origin)
+	wantProblem(t, "another site, old browser", post("Origin: https://evil.example"), 403, problem.Origin)
+	wantProblem(t, "a sandbox", post("Origin: null"), 403, problem.Origin)
+	wantProblem(t, "signing in from another site", h.do("POST", "/api/login/eve", "", "Origin: https://evil.example"), 403, problem.Origin)
 	if res := post("Sec-Fetch-Site: same-origin"); res.StatusCode != 200 {
 		t.Errorf("the own page: %d", res.StatusCode)
 	}
@@ -495,7 +497,7 @@ func TestZeroShows(t *testing.T) {
 			}
 		}
 	}
-	if want := len(ownProblems) + len(board.Refusals) - 1 + len(closeCodes); series < want {
+	if want := len(problem.Codes()); series < want {
 		t.Errorf("%d series, want at least %d", series, want)
 	}
 	text := string(h.do("GET", "/metrics", "").body)

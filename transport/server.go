@@ -17,20 +17,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
-	outside "github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/internal/reload"
-	"github.com/placed-board/placed/wire"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
 )
-
-// Sessions handles websocket sessions and their messages. No method blocks.
-type Sessions interface {
-	// Connect takes over the write half of a new session; user "" is a spectator. The session's Hello is sent at once.
-	Connect(conn wire.Conn, user board.UserID) wire.SessionID
-	// Receive hands over one decoded message that is within the session's rate.
-	Receive(id wire.SessionID, m wire.ClientMessage)
-	// Disconnect says that the session is over. It is called exactly once for every Connect.
-	Disconnect(id wire.SessionID)
-}
 
 // Placer handles placements over HTTP, and knows the turns and cooldowns of users.
 type Placer interface {
@@ -61,52 +54,19 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Admin carries out operators' requests.
-type Admin interface {
-	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
-	// ChangeSettings makes next the successor of the version base; board.ErrConflict when base is not the newest.
-	ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error)
-	// Ban bans a user, or lifts the ban with an UntilMs of 0. The time of the ban is the node's.
-	Ban(ctx context.Context, ban board.Ban) error
-	// Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
-	Bans(ctx context.Context) ([]board.Ban, error)
-	// KnownUser reports whether the board has ever seen a user; FindUsers returns at most limit known ones that match.
-	KnownUser(ctx context.Context, user board.UserID) (bool, error)
-	FindUsers(ctx context.Context, match func(board.UserID) bool, limit int) ([]board.UserID, error)
-	// Clear starts a job that sets a rectangle to colour 0; PlanClear tells what it would do.
-	Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error)
-	PlanClear(ctx context.Context, rect board.Rect, by, why string) (board.RollbackPlan, error)
-	// Rollback starts a job that takes placements back (see board.Job); PlanRollback tells what it would do.
-	Rollback(ctx context.Context, j board.Job) (board.Job, error)
-	PlanRollback(ctx context.Context, j board.Job) (board.RollbackPlan, error)
-	Jobs(ctx context.Context) ([]board.Job, error)
-	Status(ctx context.Context) board.Status
-	// Verify replays all journals; progress is called now and then from one goroutine.
-	Verify(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error)
-}
-
-// ClusterInfo describes the nodes of the board.
-type ClusterInfo interface {
-	Cluster(ctx context.Context) board.ClusterReport
-	// Regions returns all regions, row by row; nil when they are not known now.
-	Regions(ctx context.Context) []board.RegionReport
-	// OthersServe reports whether other nodes place what this one gives up while it drains.
-	OthersServe() bool
-}
-
 // Deps are the dependencies of a Server. Only Invites, Exporter and LegacyAPI are optional.
 type Deps struct {
-	Sessions    Sessions
+	Sessions    ws.Sessions
 	Placer      Placer
 	Board       BoardReader
-	Admin       Admin
-	ClusterInfo ClusterInfo
+	Admin       admin.Operations
+	ClusterInfo admin.ClusterInfo
 	Drain       func() // asks for a drain and the end of the process; must not block; nil: not served
 	History     Historian
 	Past        Past
-	Invites     Invites // with AuthInvite
-	Maintenance Maintenance
-	Exporter    Exporter
+	Invites     auth.Invites // with auth.Invite
+	Maintenance admin.Maintenance
+	Exporter    admin.Exporter
 	Log         *slog.Logger
 	Registry    *prometheus.Registry
 	// LegacyAPI builds the 2017 API; nil for none.
@@ -115,16 +75,16 @@ type Deps struct {
 
 // Server serves the public and the operators' listener of a node. Call New, then Run. Call Drain or Close from another goroutine.
 type Server struct {
-	cfg               Config
-	deps              Deps
-	log               *slog.Logger
-	metrics           *metrics
-	limits            *limits
-	signer            *signer
-	retiredIdentities *retiredIdentities
-	tokens            outside.Verifier // with AuthJWT
+	cfg     Config
+	deps    Deps
+	log     *slog.Logger
+	metrics *metrics
 
-	exporting sync.Mutex // held by the one export that runs
+	problems *problem.Writer
+	peers    *limit.Peers
+	auth     *auth.Authenticator
+	sessions *ws.Server
+	adminAPI *admin.API
 
 	certificate *reload.Kept[*tls.Certificate] // nil for plain HTTP
 
@@ -138,22 +98,17 @@ type Server struct {
 	page    *page
 	policy  string    // Content-Security-Policy of the page
 	legacy  LegacyAPI // of 2017; nil for none
-	textCfg *Config   // of its sessions
 
-	public        *http.Server
-	admin         *http.Server
-	stopAdmin     context.CancelFunc // ends streams on the admin listener
-	draining      atomic.Bool
-	forwardOnce   sync.Once   // the warning about X-Forwarded-For from a limited address
-	hidesVisitors atomic.Bool // a proxy on this machine hides whom it speaks for
-	plainToken    sync.Once   // the warning about operators without TLS
+	public     *http.Server
+	admin      *http.Server
+	stopAdmin  context.CancelFunc // ends streams on the admin listener
+	draining   atomic.Bool
+	plainToken sync.Once // the warning about operators without TLS
 
-	mu            sync.Mutex // guards the fields below
-	publicLn      net.Listener
-	adminLn       net.Listener
-	sessions      map[*session]struct{}
-	sessionsReady chan struct{} // closed when the last session ends; nil unless someone waits
-	closed        bool
+	mu       sync.Mutex // guards the fields below
+	publicLn net.Listener
+	adminLn  net.Listener
+	closed   bool
 }
 
 // New checks the configuration and builds a server that does not listen yet.
@@ -164,28 +119,20 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
 		return nil, errors.New("transport: a dependency is missing")
 	}
-	if (cfg.Auth == AuthInvite) != (deps.Invites != nil) {
+	if (cfg.Auth == auth.Invite) != (deps.Invites != nil) {
 		return nil, errors.New("transport: invites are for AuthInvite, which needs them")
 	}
-	s := &Server{cfg: cfg, deps: deps, log: deps.Log, sessions: map[*session]struct{}{}, origins: map[string]bool{}}
-	var err error
-	if s.metrics, err = newMetrics(deps.Registry, s); err != nil {
-		return nil, fmt.Errorf("transport: register metrics: %w", err)
+	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
+	err := s.assemble()
+	if err != nil {
+		return nil, err
 	}
 	var salt [6]byte
 	rand.Read(salt[:])
-	if cfg.Auth == AuthJWT {
-		if s.tokens, err = outside.NewJWT(cfg.JWT, s.reloaded(reloadKeys)); err != nil {
-			return nil, fmt.Errorf("transport: %w", err)
-		}
-	}
 	if err := s.openCertificate(); err != nil {
 		return nil, err
 	}
 	s.salt = hex.EncodeToString(salt[:])
-	s.limits = newLimits(&s.cfg, deps.Board.Settings, newTurnedAway(deps.Log, s.metrics.turnedAway))
-	s.signer = newSigner(cfg.SessionKey, cfg.Auth)
-	s.retiredIdentities = newRetiredIdentities()
 	s.cross = http.NewCrossOriginProtection()
 	for _, o := range cfg.AllowedOrigins {
 		if err := s.cross.AddTrustedOrigin(o); err != nil {
@@ -203,7 +150,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.routes, s.ops = s.publicRoutes(), s.adminRoutes()
 	errorLog := slog.NewLogLogger(deps.Log.Handler(), slog.LevelDebug)
 	if deps.Invites != nil {
-		deps.Invites.WatchRevoked(func(users []board.UserID) { s.SignOut(users) })
+		deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
 	}
 	s.public = &http.Server{
 		Handler:           s,
@@ -213,7 +160,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		IdleTimeout:       cfg.IdleTimeout,
 		MaxHeaderBytes:    cfg.HeaderBytesMax,
 		ErrorLog:          errorLog,
-		ConnContext:       withPeerConn,
+		ConnContext:       limit.ConnContext,
 
 		DisableGeneralOptionsHandler: true, // it would answer an upgrade request and keep the connection
 	}
@@ -255,12 +202,12 @@ func (s *Server) Listen() error {
 		return fmt.Errorf("transport: listen: %w", err)
 	}
 	if s.cfg.AdminListen != "" {
-		admin, err := lc.Listen(context.Background(), "tcp", s.cfg.AdminListen)
+		adminLn, err := lc.Listen(context.Background(), "tcp", s.cfg.AdminListen)
 		if err != nil {
 			ln.Close()
 			return fmt.Errorf("%w: %w", ErrAdminListen, err)
 		}
-		s.adminLn = admin
+		s.adminLn = adminLn
 	}
 	s.publicLn = ln
 	return nil
@@ -325,7 +272,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	s.mu.Lock()
 	s.publicLn = ln
 	s.mu.Unlock()
-	return ignoreClosed(s.public.Serve(s.secured(&peerListener{Listener: ln, server: s})))
+	return ignoreClosed(s.public.Serve(s.secured(s.peers.Listener(ln))))
 }
 
 func ignoreClosed(err error) error {
@@ -342,42 +289,20 @@ func (s *Server) Drain(ctx context.Context) error {
 	if s.draining.Swap(true) {
 		return errors.New("transport: already draining")
 	}
-	s.log.Info("draining", "sessions", s.sessionCount())
-	waitFor(ctx, s.cfg.DrainNotice, nil)
+	s.log.Info("draining", "sessions", s.sessions.Count())
+	select {
+	case <-time.After(s.cfg.DrainNotice):
+	case <-ctx.Done():
+	}
 	shut := make(chan error, 1)
 	go func() { shut <- s.public.Shutdown(ctx) }()
 
-	gone := s.sessionsGone()
-	move := wire.SealServer(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
-	for _, session := range s.sessionList() {
-		if !session.isText {
-			session.Send(move)
-		}
-	}
-	waitFor(ctx, s.cfg.DrainMove, gone)
-	for _, session := range s.sessionList() {
-		session.Close(wire.CloseRestart, "this server is going down")
-	}
-	waitFor(ctx, 2*s.cfg.Linger, gone)
+	s.sessions.Drain(ctx)
 	err := <-shut
 	s.stopAdmin()
 	err = errors.Join(err, s.admin.Shutdown(ctx))
-	s.log.Info("drained", "sessions_left", s.sessionCount(), "err", err)
+	s.log.Info("drained", "sessions_left", s.sessions.Count(), "err", err)
 	return errors.Join(err, s.Close())
-}
-
-// waitFor returns after d, when done closes, or when ctx ends.
-func waitFor(ctx context.Context, d time.Duration, done <-chan struct{}) {
-	if d <= 0 {
-		return
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-done:
-	case <-ctx.Done():
-	}
 }
 
 // Close closes all listeners, requests and sessions immediately. It may be called more than once.
@@ -393,8 +318,11 @@ func (s *Server) Close() error {
 		}
 	}
 	s.mu.Unlock()
-	for _, session := range s.sessionList() {
-		session.shut()
-	}
+	s.sessions.Close()
 	return err
+}
+
+// refusesPlaces reports whether the node refuses placements because it is stopping and no other node can take them.
+func (s *Server) refusesPlaces() bool {
+	return s.draining.Load() && (s.deps.ClusterInfo == nil || !s.deps.ClusterInfo.OthersServe())
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 var signedSocket = regexp.MustCompile(`"place_websocket_url": "(ws://[^"]+)"`)
@@ -230,10 +231,10 @@ func TestLimits2017(t *testing.T) {
 func TestOperator2017(t *testing.T) {
 	h := start(t, nil)
 	statuses := map[int]int{}
-	for range 3 * adminFailuresPerMinute {
+	for range 3 * limit.AdminFailuresPerMinute {
 		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", "Content-Type: application/x-www-form-urlencoded", "Authorization: Bearer guess").StatusCode]++
 	}
-	if statuses[200] != adminFailuresPerMinute || statuses[429] != 2*adminFailuresPerMinute {
+	if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
 		t.Errorf("%v", statuses)
 	}
 }

@@ -19,6 +19,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -28,7 +30,7 @@ var place = wire.AppendClient(nil, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Co
 func TestSession(t *testing.T) {
 	h := start(t, nil)
 	ws := h.dial("Authorization: Bearer " + h.token("ann"))
-	if got := ws.Subprotocol(); got != Subprotocol {
+	if got := ws.Subprotocol(); got != subprotocol {
 		t.Errorf("subprotocol %q", got)
 	}
 	if _, ok := next(t, ws).(*wire.Hello); !ok {
@@ -70,7 +72,7 @@ func TestSession(t *testing.T) {
 	if code := closeCode(t, ws); code != websocket.CloseNormalClosure {
 		t.Errorf("closed with %d", code)
 	}
-	eventually(t, "the session is over", func() bool { return h.sessionCount() == 0 })
+	eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
 	if n := h.count("placed_ws_closes_total", "code", "1000"); n != 1 {
 		t.Errorf("%v closes counted", n)
 	}
@@ -90,24 +92,24 @@ func TestMalformedFrames(t *testing.T) {
 		code   int
 		reason string
 	}{
-		{"text", frame(0x81, []byte("hello")), wire.CloseText, badText},
-		{"a message of 1,025 bytes", frame(0x82, large), wire.CloseTooBig, badTooBig},
-		{"a message announced as 1 GB", []byte{0x82, 0xff, 0, 0, 0, 0, 0x40, 0, 0, 0, 0, 0, 0, 0}, wire.CloseTooBig, badTooBig},
-		{"a message announced as 2^63 bytes", []byte{0x82, 0xff, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, wire.CloseTooBig, badTooBig},
-		{"fragments beyond 1,024 bytes", append(frame(0x02, large[:1000]), frame(0x80, large[:1000])...), wire.CloseTooBig, badTooBig},
-		{"an unmasked message", unmasked, wire.CloseProtocol, badWebsocket},
-		{"a compressed message", frame(0xc2, place), wire.CloseProtocol, badWebsocket},
-		{"a reserved bit", frame(0xa2, place), wire.CloseProtocol, badWebsocket},
-		{"an unknown opcode", frame(0x83, place), wire.CloseProtocol, badWebsocket},
-		{"an unknown control frame", frame(0x8b, nil), wire.CloseProtocol, badWebsocket},
-		{"a stray continuation", frame(0x80, place), wire.CloseProtocol, badWebsocket},
-		{"a message within a message", append(frame(0x02, place[:1]), frame(0x82, place)...), wire.CloseProtocol, badWebsocket},
-		{"a ping of 126 bytes", frame(0x89, large[:126]), wire.CloseProtocol, badWebsocket},
-		{"a ping in fragments", frame(0x09, nil), wire.CloseProtocol, badWebsocket},
-		{"a close with an impossible code", frame(0x88, []byte{0x03, 0xed}), wire.CloseProtocol, badWebsocket},
-		{"a close with a reason that is not UTF-8", frame(0x88, []byte{0x03, 0xe8, 0xff}), wire.CloseProtocol, badWebsocket},
+		{"text", frame(0x81, []byte("hello")), wire.CloseText, "text"},
+		{"a message of 1,025 bytes", frame(0x82, large), wire.CloseTooBig, "too_big"},
+		{"a message announced as 1 GB", []byte{0x82, 0xff, 0, 0, 0, 0, 0x40, 0, 0, 0, 0, 0, 0, 0}, wire.CloseTooBig, "too_big"},
+		{"a message announced as 2^63 bytes", []byte{0x82, 0xff, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, wire.CloseTooBig, "too_big"},
+		{"fragments beyond 1,024 bytes", append(frame(0x02, large[:1000]), frame(0x80, large[:1000])...), wire.CloseTooBig, "too_big"},
+		{"an unmasked message", unmasked, wire.CloseProtocol, "websocket"},
+		{"a compressed message", frame(0xc2, place), wire.CloseProtocol, "websocket"},
+		{"a reserved bit", frame(0xa2, place), wire.CloseProtocol, "websocket"},
+		{"an unknown opcode", frame(0x83, place), wire.CloseProtocol, "websocket"},
+		{"an unknown control frame", frame(0x8b, nil), wire.CloseProtocol, "websocket"},
+		{"a stray continuation", frame(0x80, place), wire.CloseProtocol, "websocket"},
+		{"a message within a message", append(frame(0x02, place[:1]), frame(0x82, place)...), wire.CloseProtocol, "websocket"},
+		{"a ping of 126 bytes", frame(0x89, large[:126]), wire.CloseProtocol, "websocket"},
+		{"a ping in fragments", frame(0x09, nil), wire.CloseProtocol, "websocket"},
+		{"a close with an impossible code", frame(0x88, []byte{0x03, 0xed}), wire.CloseProtocol, "websocket"},
+		{"a close with a reason that is not UTF-8", frame(0x88, []byte{0x03, 0xe8, 0xff}), wire.CloseProtocol, "websocket"},
 		{"a close with a code of one byte", frame(0x88, []byte{0x03}), 0, ""},
-		{"endless empty fragments", endless, wire.CloseFlood, badFlood},
+		{"endless empty fragments", endless, wire.CloseFlood, "flood"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := start(t, limited)
@@ -120,7 +122,7 @@ func TestMalformedFrames(t *testing.T) {
 				t.Errorf("a frame %x follows the close", op)
 			}
 			r.Close()
-			eventually(t, "the session is over", func() bool { return h.sessionCount() == 0 })
+			eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
 			if c.reason != "" {
 				if n := h.count("placed_ws_bad_messages_total", "reason", c.reason); n != 1 {
 					t.Errorf("counted %v times as %s", n, c.reason)
@@ -174,7 +176,7 @@ func TestLargestMessage(t *testing.T) {
 			t.Errorf("notice %v", code)
 		}
 	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", badTooBig); n != 0 {
+	if n := h.count("placed_ws_bad_messages_total", "reason", "too_big"); n != 0 {
 		t.Errorf("%v counted as too big", n)
 	}
 }
@@ -224,7 +226,7 @@ func TestUndecodable(t *testing.T) {
 	if code := r.closeCode(); code != wire.CloseMalformed {
 		t.Errorf("closed with %d", code)
 	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", badMalformed); n != float64(len(bad)) {
+	if n := h.count("placed_ws_bad_messages_total", "reason", "malformed"); n != float64(len(bad)) {
 		t.Errorf("%v counted", n)
 	}
 	if received, _ := h.fake.state(); received != 0 {
@@ -236,7 +238,7 @@ func TestUndecodable(t *testing.T) {
 // them, and the session lives on.
 func TestRate(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.MessagesPerSecond = 5 }, func(t *testing.T, b *bubbleServer) {
-		r := b.dial(t, "Authorization: Bearer "+b.signer.seal("ann", false, time.Now().Add(time.Hour)))
+		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal("ann", false, time.Now().Add(time.Hour)))
 		refused, notices := 0, 0
 		go func() {
 			for {
@@ -276,7 +278,7 @@ func TestRate(t *testing.T) {
 		if received, _ := b.fake.state(); received != 6 || refused != 4 {
 			t.Errorf("200 ms later: %d received, %d refused", received, refused)
 		}
-		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", badRate); n != 6 {
+		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "rate"); n != 6 {
 			t.Errorf("%v counted", n)
 		}
 	})
@@ -293,8 +295,8 @@ func TestFlood(t *testing.T) {
 				t.Errorf("closed with %d", code)
 			}
 			r.Close()
-			eventually(t, "the session is over", func() bool { return h.sessionCount() == 0 })
-			if n := h.count("placed_ws_bad_messages_total", "reason", badFlood); n != 1 {
+			eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
+			if n := h.count("placed_ws_bad_messages_total", "reason", "flood"); n != 1 {
 				t.Errorf("%v counted", n)
 			}
 			if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
@@ -325,7 +327,7 @@ func TestSpectatorPlaces(t *testing.T) {
 	if received, _ := h.fake.state(); received != 0 {
 		t.Error("it reached the board")
 	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", badSpectator); n != 1 {
+	if n := h.count("placed_ws_bad_messages_total", "reason", "spectator"); n != 1 {
 		t.Errorf("%v counted", n)
 	}
 }
@@ -387,7 +389,7 @@ func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubble
 			t.Error(err)
 		}
 		synctest.Wait()
-		if n := s.sessionCount(); n != 0 {
+		if n := s.sessions.Count(); n != 0 {
 			t.Errorf("%d sessions outlived the server", n)
 		}
 	})
@@ -439,7 +441,7 @@ func TestSilence(t *testing.T) {
 		}
 		r.Close()
 		synctest.Wait()
-		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", badSilent); n != 1 {
+		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "silent"); n != 1 {
 			t.Errorf("%v counted", n)
 		}
 		if n := count(t, b.reg, "placed_ws_closes_total", "code", "4001"); n != 1 {
@@ -477,16 +479,16 @@ func TestHalfOpen(t *testing.T) {
 		b.fake.greeting = nil
 		b.dial(t)
 		synctest.Wait()
-		if n := b.sessionCount(); n != 1 {
+		if n := b.sessions.Count(); n != 1 {
 			t.Fatalf("%d sessions", n)
 		}
 		<-time.After(74 * time.Second)
-		if n := b.sessionCount(); n != 1 {
+		if n := b.sessions.Count(); n != 1 {
 			t.Errorf("%d sessions after 74 s", n)
 		}
 		<-time.After(2 * time.Second)
 		synctest.Wait()
-		if n := b.sessionCount(); n != 0 || len(b.fake.disconnected) != 1 {
+		if n := b.sessions.Count(); n != 0 || len(b.fake.disconnected) != 1 {
 			t.Errorf("%d sessions after 76 s, %d disconnected", n, len(b.fake.disconnected))
 		}
 	})
@@ -515,7 +517,7 @@ func TestOrigin(t *testing.T) {
 		cfg.AllowedOrigins = []string{"https://friend.example", "http://friend.example:444"}
 	})
 	host := h.Addr().String()
-	cookie := "Cookie: " + CookieName + "=" + h.token("ann")
+	cookie := "Cookie: " + auth.CookieName + "=" + h.token("ann")
 	bearer := "Authorization: Bearer " + h.token("ann")
 	for _, c := range []struct {
 		name   string
@@ -546,7 +548,7 @@ func TestOrigin(t *testing.T) {
 		{"empty", false, []string{cookie, "Origin: "}},
 		{"two", false, []string{cookie, "Origin: http://" + host, "Origin: https://evil.example"}},
 	} {
-		before := h.count("placed_http_refusals_total", "code", problemOrigin)
+		before := h.count("placed_http_refusals_total", "code", problem.Origin)
 		ws, res, err := h.tryDial(c.header...)
 		if (err == nil) != c.ok {
 			t.Errorf("%s: let in %v, want %v (%v)", c.name, err == nil, c.ok, err)
@@ -558,7 +560,7 @@ func TestOrigin(t *testing.T) {
 			if res == nil || res.StatusCode != http.StatusForbidden {
 				t.Errorf("%s: no status 403", c.name)
 			}
-			if after := h.count("placed_http_refusals_total", "code", problemOrigin); after != before+1 {
+			if after := h.count("placed_http_refusals_total", "code", problem.Origin); after != before+1 {
 				t.Errorf("%s: not counted", c.name)
 			}
 		}
@@ -595,15 +597,15 @@ func TestUpgradeRefused(t *testing.T) {
 		res := h.do("GET", "/api/v1/ws", "", header...)
 		wantProblem(t, name, res, status, code)
 	}
-	try("no upgrade", 426, problemUpgrade)
-	try("another subprotocol", 400, problemSubprotocol, append(upgrade, "Sec-WebSocket-Protocol: chat, placed.v2")...)
-	try("another version", 426, problemUpgrade, append(upgrade[:2:2], "Sec-WebSocket-Version: 8", upgrade[3])...)
-	try("no key", 426, problemUpgrade, upgrade[:3]...)
-	try("a forged token", 401, problemToken, append(upgrade, "Authorization: Bearer nonsense")...)
-	try("a forged cookie", 401, problemToken, append(upgrade, h.cookieOf("nonsense"))...)
+	try("no upgrade", 426, problem.Upgrade)
+	try("another subprotocol", 400, problem.Subprotocol, append(upgrade, "Sec-WebSocket-Protocol: chat, placed.v2")...)
+	try("another version", 426, problem.Upgrade, append(upgrade[:2:2], "Sec-WebSocket-Version: 8", upgrade[3])...)
+	try("no key", 426, problem.Upgrade, upgrade[:3]...)
+	try("a forged token", 401, problem.Token, append(upgrade, "Authorization: Bearer nonsense")...)
+	try("a forged cookie", 401, problem.Token, append(upgrade, h.cookieOf("nonsense"))...)
 
 	h.dial()
-	eventually(t, "the session counts", func() bool { return h.sessionCount() == 1 })
+	eventually(t, "the session counts", func() bool { return h.sessions.Count() == 1 })
 	try("one session more than there may be", 503, "busy", upgrade...)
 	h.fake.mu.Lock()
 	h.fake.body = nil
@@ -646,13 +648,7 @@ func TestSessionsMax(t *testing.T) {
 	if h.fake.connected != 1 {
 		t.Errorf("%d connected", h.fake.connected)
 	}
-	eventually(t, "the place is free", func() bool { return h.sessionCount() == 0 })
-	if !h.addSession(&session{}) || h.addSession(&session{}) {
-		t.Error("the bound is not exact")
-	}
-	h.mu.Lock()
-	clear(h.sessions)
-	h.mu.Unlock()
+	eventually(t, "the place is free", func() bool { return h.sessions.Count() == 0 })
 }
 
 // TestDrain parts from two sessions, of which one leaves when asked to, and from a placement that is under way.
@@ -727,7 +723,7 @@ func TestDrainBounded(t *testing.T) {
 	if took := time.Since(began); took >= patience {
 		t.Errorf("took %v", took)
 	}
-	eventually(t, "the session is cut", func() bool { return h.sessionCount() == 0 })
+	eventually(t, "the session is cut", func() bool { return h.sessions.Count() == 0 })
 }
 
 // TestIdleSessions measures 1,000 idle sessions that have said and heard something: goroutines and heap for both, and stacks.
@@ -774,19 +770,19 @@ func measure() memory {
 }
 
 // wantProblem checks an answer to be a whole problem.
-func wantProblem(t *testing.T, name string, res response, status int, code string) problem {
+func wantProblem(t *testing.T, name string, res response, status int, code string) problem.Problem {
 	t.Helper()
-	var p problem
+	var p problem.Problem
 	if res.StatusCode != status {
 		t.Errorf("%s: status %d, want %d (%s)", name, res.StatusCode, status, res.body)
 	}
 	if got := res.Header.Get("Content-Type"); got != "application/problem+json" {
 		t.Errorf("%s: content type %q", name, got)
 	}
-	if got := res.Header.Get("Cache-Control"); got != cacheNone {
+	if got := res.Header.Get("Cache-Control"); got != problem.CacheNone {
 		t.Errorf("%s: cache control %q", name, got)
 	}
-	if fault := strictJSON(res.body, &p); fault != nil {
+	if fault := problem.StrictJSON(res.body, &p); fault != nil {
 		t.Errorf("%s: %s: %s", name, fault.Detail, res.body)
 	}
 	if p.Code != code || p.Status != res.StatusCode || p.Title == "" || !strings.HasSuffix(p.Type, ":"+p.Code) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -48,9 +49,9 @@ func (h *harness) serial() int64 {
 // TestSessionOverTLS opens sessions over wss: origin, cookie, messages both ways, a large answer, a close.
 func TestSessionOverTLS(t *testing.T) {
 	h, p := startTLS(t)
-	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{Subprotocol}, TLSClientConfig: p.Trust()}
+	d := websocket.Dialer{HandshakeTimeout: 10 * time.Second, Subprotocols: []string{subprotocol}, TLSClientConfig: p.Trust()}
 	host := h.Addr().String()
-	header := map[string][]string{"Origin": {"https://" + host}, "Cookie": {CookieName + "=" + h.token("ann")}}
+	header := map[string][]string{"Origin": {"https://" + host}, "Cookie": {auth.CookieName + "=" + h.token("ann")}}
 	ws, _, err := d.Dial("wss://"+host+"/api/v1/ws", header)
 	if err != nil {
 		t.Fatal(err)

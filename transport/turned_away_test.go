@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
 	"strings"
 	"syscall"
@@ -56,12 +56,14 @@ func TestAConferenceBehindOneAddress(t *testing.T) {
 			}
 			b.dial(t)
 			for range connections - 2 {
-				b.limits.connect(addr, time.Now())
+				b.connect(t, addr.String())
 			}
-			b.limits.requests(addr, time.Now(), requests-2)
+			for range requests - 2 {
+				b.peers.TakeRequest(nil, &http.Request{RemoteAddr: addr.String() + ":1"})
+			}
 			<-time.After(10 * time.Second / people)
 		}
-		for limit := range limitAdvice {
+		for _, limit := range []string{"connections_per_address", "requests_per_second", "sign_ins_per_hour", "sessions_max"} {
 			if n := b.away(t, limit); n != 0 {
 				t.Errorf("%v turned away by %s", n, limit)
 			}
@@ -77,11 +79,11 @@ func TestLimitsChangeLive(t *testing.T) {
 		visit := func(n int) (ok, named int) {
 			t.Helper()
 			for range n {
-				before := count(t, b.reg, "placed_sign_ins_total", "kind", signInAnon)
+				before := count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous")
 				if b.get(t, addr, "/") == 200 {
 					ok++
 				}
-				named += int(count(t, b.reg, "placed_sign_ins_total", "kind", signInAnon) - before)
+				named += int(count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous") - before)
 			}
 			return ok, named
 		}
@@ -124,7 +126,7 @@ func TestTurnedAwayIsTold(t *testing.T) {
 		raise string
 		run   func(t *testing.T, b *bubbleServer) // is turned away once
 	}{
-		limitConnections: {
+		"connections_per_address": {
 			func(cfg *Config) { cfg.ConnectionsPerAddress = 1 }, "ctl settings set --connections-per-address",
 			func(t *testing.T, b *bubbleServer) {
 				first := b.connect(t, addr)
@@ -134,15 +136,15 @@ func TestTurnedAwayIsTold(t *testing.T) {
 				}
 			},
 		},
-		limitRequests: {
+		"requests_per_second": {
 			func(cfg *Config) { cfg.RequestsPerSecond = 1 }, "ctl settings set --requests-per-second",
 			func(t *testing.T, b *bubbleServer) { b.get(t, addr, "/"); b.get(t, addr, "/") },
 		},
-		limitSignIns: {
+		"sign_ins_per_hour": {
 			func(cfg *Config) { cfg.SignInsPerHour = 1 }, "ctl settings set --sign-ins-per-hour",
 			func(t *testing.T, b *bubbleServer) { b.get(t, addr, "/"); b.get(t, addr, "/") },
 		},
-		limitSessions: {
+		"sessions_max": {
 			func(cfg *Config) { cfg.SessionsMax = 1 }, "--sessions-max",
 			func(t *testing.T, b *bubbleServer) {
 				defer b.dial(t).Close()
@@ -152,7 +154,7 @@ func TestTurnedAwayIsTold(t *testing.T) {
 				}
 			},
 		},
-		limitMessages: {
+		"messages_per_second": {
 			func(cfg *Config) { cfg.MessagesPerSecond = 1 }, "--messages-per-second",
 			func(t *testing.T, b *bubbleServer) {
 				r := b.dial(t)
@@ -174,13 +176,13 @@ func TestTurnedAwayIsTold(t *testing.T) {
 					t.Errorf("%v counted and %d lines, want 1 and 1: %s", n, lines(), b.logs)
 				}
 				for range 3 {
-					b.limits.turnedAway.by(limit, 1, nil)
+					b.peers.TurnAway(limit, 1, nil)
 				}
 				if lines() != 1 {
 					t.Errorf("%d lines within a minute", lines())
 				}
-				<-time.After(turnedAwayEvery)
-				b.limits.turnedAway.by(limit, 1, nil)
+				<-time.After(time.Minute)
+				b.peers.TurnAway(limit, 1, nil)
 				if lines() != 2 || !strings.Contains(b.logs.String(), "times=4") {
 					t.Errorf("%d lines after a minute: %s", lines(), b.logs)
 				}
@@ -208,24 +210,11 @@ func (fullListener) Accept() (net.Conn, error) {
 // TestNoFileDescriptorsAreTold: net/http only waits and tries again when it cannot accept a connection.
 func TestNoFileDescriptorsAreTold(t *testing.T) {
 	s, _, reg, logs := newServer(t, nil)
-	ln := &peerListener{Listener: fullListener{}, server: s}
+	ln := s.peers.Listener(fullListener{})
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {
 		t.Fatal(err)
 	}
-	if n := count(t, reg, "placed_turned_away_total", "limit", limitFiles); n != 1 || !strings.Contains(logs.String(), "ulimit -n") {
+	if n := count(t, reg, "placed_turned_away_total", "limit", "open_files"); n != 1 || !strings.Contains(logs.String(), "ulimit -n") {
 		t.Errorf("%v counted: %s", n, logs)
-	}
-}
-
-// TestEverySessionHasAnAddress fills the table of addresses with as many sessions as the node takes: each counts for its own address.
-func TestEverySessionHasAnAddress(t *testing.T) {
-	cfg := DefaultConfig()
-	cfg.ConnectionsPerAddress = 1
-	l := newLimits(&cfg, func() board.SettingsRecord { return board.SettingsRecord{} }, newTurnedAway(slog.New(slog.DiscardHandler), nil))
-	for i := range cfg.SessionsMax {
-		addr := addressOf(&net.TCPAddr{IP: net.IPv4(10, byte(i>>16), byte(i>>8), byte(i))})
-		if _, above := l.connect(addr, time.Now()); above != 0 {
-			t.Fatalf("session %d, the only one of its address, is turned away", i)
-		}
 	}
 }

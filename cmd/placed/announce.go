@@ -12,10 +12,11 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // announce prints every address that works, and how to let the phones in the room in.
-func (c *serveCommand) announce(s *streams, server *transport.Server, system *actors.System, auth transport.Auth) {
+func (c *serveCommand) announce(s *streams, server *transport.Server, system *actors.System, mode auth.Mode) {
 	settings := system.Settings()
 	fmt.Fprintf(s.out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
 		time.Duration(settings.CooldownMs)*time.Millisecond, c.where())
@@ -43,7 +44,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		fmt.Fprintf(s.out, "Only this machine reaches it. For the phones in the room: placed --listen :%s\n", port)
 		return
 	}
-	if auth != transport.AuthOpen {
+	if mode != auth.Open {
 		return
 	}
 	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+

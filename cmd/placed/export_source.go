@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/admin"
 )
 
 // exportSource is a board to export: of a store, or of a node that runs.
@@ -145,7 +145,7 @@ func (r *remoteSource) close() error { return nil }
 type exporter struct{ store store.Store }
 
 // Export implements transport.Exporter.
-func (e exporter) Export(ctx context.Context, w io.Writer, ask transport.ExportQuery) (int64, error) {
+func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(ask.Format), Span: archive.Span{FromMs: ask.FromMs, ToMs: ask.ToMs}, Names: ask.Names, PseudonymKey: ask.Key,
 	}

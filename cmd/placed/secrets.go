@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // Files of secrets in the data directory, made at the first start and readable by their owner only.
@@ -51,5 +51,5 @@ func secret(variable, path string) (string, error) {
 	if v := os.Getenv(variable); v != "" {
 		return v, nil
 	}
-	return transport.LoadSecret(path)
+	return auth.LoadSecret(path)
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // Times of a stop.
@@ -268,7 +269,7 @@ func (c *serveCommand) logger(s *streams) *slog.Logger {
 func (c *serveCommand) board() (board.Settings, error) {
 	b := board.DefaultSettings()
 	b.Width, b.Height, b.RegionSize = c.Width, c.Height, c.RegionSize
-	b.SignIn = cmp.Or(c.Auth, string(transport.AuthOpen))
+	b.SignIn = cmp.Or(c.Auth, string(auth.Open))
 	var err error
 	if b.CooldownMs, err = wholeMs("cooldown", c.Cooldown); err != nil {
 		return b, err
@@ -324,7 +325,7 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	config.BasePath, config.EmbedOrigins = c.BasePath, origins(c.EmbedOrigins)
 	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = origins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
 	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
-		c.Auth = string(transport.AuthOpen) // a new board: no settings say how people sign in
+		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
 	}
 	if err := c.publicFlags.apply(&config); err != nil {
 		return config, err

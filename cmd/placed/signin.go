@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // publicFlags are about who people are and how they reach the node.
@@ -61,11 +62,11 @@ func (f *publicFlags) apply(config *transport.Config) error {
 }
 
 // applyAuth sets how people sign in, with the flags for that way. An error names the flags that are missing.
-func (f *publicFlags) applyAuth(config *transport.Config, auth string) error {
-	config.Auth = transport.Auth(auth)
-	if config.Auth != transport.AuthJWT {
+func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
+	config.Auth = auth.Mode(mode)
+	if config.Auth != auth.JWT {
 		if f.JWTAlg+f.JWTKeyFile+f.JWKSFile+f.JWTIssuer+f.JWTAudience+f.JWTCookie != "" {
-			return usageError{fmt.Errorf("the flags --jwt-... are for --auth=jwt, and this is --auth=%s", auth)}
+			return usageError{fmt.Errorf("the flags --jwt-... are for --auth=jwt, and this is --auth=%s", mode)}
 		}
 		return nil
 	}
@@ -103,7 +104,7 @@ func (f *publicFlags) applyAuth(config *transport.Config, auth string) error {
 // the invites.
 func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
 	nothing := func() {}
-	if err := f.settleAuth(ctx, k, config); err != nil || config.Auth != transport.AuthInvite {
+	if err := f.settleAuth(ctx, k, config); err != nil || config.Auth != auth.Invite {
 		return nothing, err
 	}
 	book, err := invites.Open(ctx, invites.Config{Store: k.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: k.log})
@@ -132,24 +133,24 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 		if err != nil {
 			return err
 		}
-		auth := f.Auth
-		if auth == "" {
-			auth = kept
-			if err := errors.Join(f.applyAuth(config, auth), config.Validate()); err != nil {
-				return usageError{fmt.Errorf("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", auth, err)}
+		mode := f.Auth
+		if mode == "" {
+			mode = kept
+			if err := errors.Join(f.applyAuth(config, mode), config.Validate()); err != nil {
+				return usageError{fmt.Errorf("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)}
 			}
 		}
-		if auth == kept {
+		if mode == kept {
 			break
 		}
 		next := settings.Settings
-		next.SignIn = auth
-		_, err = k.system.ChangeSettings(ctx, settings.Version, next, operator(""), "started with --auth="+auth)
+		next.SignIn = mode
+		_, err = k.system.ChangeSettings(ctx, settings.Version, next, operator(""), "started with --auth="+mode)
 		if errors.Is(err, board.ErrConflict) {
 			continue // the newest settings decide
 		}
 		if err != nil {
-			return fmt.Errorf("change how people sign in to %s: %w", auth, err)
+			return fmt.Errorf("change how people sign in to %s: %w", mode, err)
 		}
 	}
 	f.Auth = "" // the flag counts once: if the node restarts by itself, the settings decide
@@ -166,9 +167,9 @@ func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (str
 		return "", fmt.Errorf("look for invites: %w", err)
 	}
 	if head.Version > 0 {
-		return string(transport.AuthInvite), nil
+		return string(auth.Invite), nil
 	}
-	return string(transport.AuthOpen), nil
+	return string(auth.Open), nil
 }
 
 // followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new way logs an
@@ -183,16 +184,16 @@ func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config tra
 			return
 		case <-ticker.C:
 		}
-		auth := k.system.Settings().SignIn
-		if auth == "" || auth == served {
+		mode := k.system.Settings().SignIn
+		if mode == "" || mode == served {
 			continue
 		}
-		if err := errors.Join(f.applyAuth(&config, auth), config.Validate()); err != nil {
-			k.log.Error("people sign in to this board in another way now, and this node lacks the flags for it: start it again with them", "auth", auth, "err", err)
-			served = auth // say it once
+		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
+			k.log.Error("people sign in to this board in another way now, and this node lacks the flags for it: start it again with them", "auth", mode, "err", err)
+			served = mode // say it once
 			continue
 		}
-		k.log.Info("people sign in to this board in another way now: the node restarts", "auth", auth)
+		k.log.Info("people sign in to this board in another way now: the node restarts", "auth", mode)
 		k.startAnew()
 		return
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/auth"
 )
 
 // signsInBy returns how people sign in, as the page hears it.
@@ -107,7 +108,7 @@ func TestSignInIsRemembered(t *testing.T) {
 // TestRememberedSignInNeedsItsFlags: a board whose users come from elsewhere does not start as an open one. The error names what is missing.
 func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 	key := strings.Repeat("k", 32)
-	for auth, c := range map[string]struct {
+	for mode, c := range map[string]struct {
 		flags   []string
 		missing string
 	}{
@@ -117,13 +118,13 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 		t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 		t.Setenv("PLACED_JWT_SECRET", key)
 		listen := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
-		serve(t, slices.Concat(listen, c.flags, []string{"--auth", auth})...).stop()
-		if r := callLine(t.Context(), listen...); r.code != 2 || !strings.Contains(r.stderr, "--auth="+auth) || !strings.Contains(r.stderr, c.missing) || !oneLineOnly(r.stderr) {
-			t.Errorf("%s without its flags: %+v", auth, r)
+		serve(t, slices.Concat(listen, c.flags, []string{"--auth", mode})...).stop()
+		if r := callLine(t.Context(), listen...); r.code != 2 || !strings.Contains(r.stderr, "--auth="+mode) || !strings.Contains(r.stderr, c.missing) || !oneLineOnly(r.stderr) {
+			t.Errorf("%s without its flags: %+v", mode, r)
 		}
 		s := serve(t, slices.Concat(listen, c.flags)...)
-		if got := s.signsInBy(); got != auth {
-			t.Errorf("with its flags, but without --auth=%s, people sign in by %s", auth, got)
+		if got := s.signsInBy(); got != mode {
+			t.Errorf("with its flags, but without --auth=%s, people sign in by %s", mode, got)
 		}
 		s.stop()
 	}
@@ -144,7 +145,7 @@ func (m *member) settle(t *testing.T) {
 	}
 }
 
-func joinAs(t *testing.T, core *mem.Core, auth string, others ...*member) *member {
+func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *member {
 	t.Helper()
 	flags := clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}
 	for _, other := range others {
@@ -167,7 +168,7 @@ func joinAs(t *testing.T, core *mem.Core, auth string, others ...*member) *membe
 		n.leave()
 	})
 	m := &member{node: n, maintenance: &maintenance{store: config.Store, system: system, log: config.Logger, restart: make(chan struct{}, 1)}}
-	m.Auth, m.config = auth, transport.DefaultConfig()
+	m.Auth, m.config = mode, transport.DefaultConfig()
 	m.config.SessionKey, m.config.AdminListen = make([]byte, transport.SessionKeyBytes), ""
 	return m
 }
@@ -185,12 +186,12 @@ func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 	}
 	together.Wait()
 	for i, m := range members {
-		if m.config.Auth == transport.AuthInvite {
+		if m.config.Auth == auth.Invite {
 			continue
 		}
 		go m.followAuth(t.Context(), m.maintenance, m.config)
 		await(t, "the node to start anew", func() bool { return len(m.restart) > 0 })
-		if m.settle(t); m.config.Auth != transport.AuthInvite {
+		if m.settle(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d has people sign in by %s", i, m.config.Auth)
 		}
 	}
@@ -202,7 +203,7 @@ func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 	old := mem.NewCore()
 	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte("{}")}}})
 	m := joinAs(t, old, "")
-	if m.settle(t); m.config.Auth != transport.AuthInvite || m.system.Settings().Version != 1 {
+	if m.settle(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {
 		t.Errorf("on an old board with invites people sign in by %s, and its settings have version %d", m.config.Auth, m.system.Settings().Version)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/placed-board/placed/internal/apidoc"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/place2017"
 )
 
@@ -58,7 +59,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	cfg.AdminToken, cfg.SessionKey, cfg.Web = operatorsToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
 	cfg.DrainNotice, cfg.DrainMove, cfg.Linger = 500*time.Millisecond, 100*time.Millisecond, 500*time.Millisecond
 	server, err := transport.New(cfg, transport.Deps{
-		Sessions: system, Placer: system, Board: system, Admin: system, History: system, Past: struct{ transport.Past }{}, Maintenance: struct{ transport.Maintenance }{}, Log: log, Registry: reg,
+		Sessions: system, Placer: system, Board: system, Admin: system, History: system, Past: struct{ transport.Past }{}, Maintenance: struct{ admin.Maintenance }{}, Log: log, Registry: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
 			legacy.Key = cfg.SessionKey

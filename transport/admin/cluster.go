@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// ClusterInfo describes the nodes of the board.
+type ClusterInfo interface {
+	Cluster(ctx context.Context) board.ClusterReport
+	// Regions returns all regions, row by row; nil when they are not known now.
+	Regions(ctx context.Context) []board.RegionReport
+	// OthersServe reports whether other nodes place what this one gives up while it drains.
+	OthersServe() bool
+}
+
+func (a *API) getCluster(w http.ResponseWriter, r *http.Request) {
+	problem.WriteJSON(w, http.StatusOK, a.deps.ClusterInfo.Cluster(r.Context()))
+}
+
+// errFeed says that the node's feed did not answer.
+var errFeed = errors.New("the regions are not known now: try again")
+
+func (a *API) getRegions(w http.ResponseWriter, r *http.Request) {
+	regions := a.deps.ClusterInfo.Regions(r.Context())
+	if regions == nil {
+		a.problems.WriteStoreError(w, r, errFeed)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, regions)
+}
+
+// postDrain asks the process to hand over its share, close its sessions and exit.
+func (a *API) postDrain(w http.ResponseWriter, r *http.Request) {
+	if a.deps.Drain == nil {
+		a.problems.WriteError(w, r, board.ErrRefused)
+		return
+	}
+	a.log.Info("an operator asks for a drain", "operator", r.Header.Get(operatorHeader))
+	a.deps.Drain()
+	problem.WriteJSON(w, http.StatusAccepted, struct {
+		Draining bool `json:"draining"`
+	}{true})
+}
+
+func (a *API) getStatus(w http.ResponseWriter, r *http.Request) {
+	problem.WriteJSON(w, http.StatusOK, a.deps.Status(r.Context()))
+}

@@ -1,0 +1,149 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// invitesAskedMax bounds the invites of one request, to be made or taken back; they are one commit.
+const invitesAskedMax = 250
+
+// inviteOrder is the body of POST /admin/v1/invites: names, or how many without.
+type inviteOrder struct {
+	Count     int      `json:"count"`
+	Names     []string `json:"names"`
+	ExpiresMs int64    `json:"expires_ms"` // Unix milliseconds; 0 or none: never
+	By        string   `json:"by"`
+	Why       string   `json:"why"`
+}
+
+// withInvites returns the handler for boards that have invites.
+func (a *API) withInvites(handler http.HandlerFunc) http.HandlerFunc {
+	if a.deps.Invites != nil {
+		return handler
+	}
+	return func(w http.ResponseWriter, _ *http.Request) {
+		a.problems.Write(w, problem.New(problem.Refused, "this board has no invites: start placed with --auth=invite"))
+	}
+}
+
+// postInvites answers POST /admin/v1/invites: 201 with all of the new invites and their links, or none was made.
+func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
+	var body inviteOrder
+	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	request, p := body.request(r)
+	if p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	made, err := a.deps.Invites.CreateInvites(r.Context(), request)
+	if err != nil {
+		a.deps.Auth.WriteInviteError(w, r, err)
+		return
+	}
+	a.log.Info("invites made", "count", len(made), "by", request.By, "why", request.Why)
+	problem.WriteJSON(w, http.StatusCreated, a.invitations(made))
+}
+
+func (o *inviteOrder) request(r *http.Request) (board.InviteRequest, *problem.Problem) {
+	q := board.InviteRequest{Count: o.Count, ExpiresMs: o.ExpiresMs}
+	var p *problem.Problem
+	if q.By, q.Why, p = whoAndWhy(r, o.By, o.Why); p != nil {
+		return q, p
+	}
+	for _, name := range o.Names {
+		user, err := names.Choose(name)
+		if err != nil {
+			return q, problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", name, err))
+		}
+		q.Names = append(q.Names, user)
+	}
+	if len(o.Names) > 0 && o.Count != 0 && o.Count != len(o.Names) {
+		return q, problem.New(problem.BadRequest, "count and names do not agree: give one of them")
+	}
+	if len(o.Names) > 0 {
+		q.Count = len(o.Names)
+	}
+	if q.Count < 1 || q.Count > invitesAskedMax {
+		return q, problem.New(problem.BadRequest, fmt.Sprintf("1 to %d invites can be made at once", invitesAskedMax))
+	}
+	if o.ExpiresMs != 0 && (o.ExpiresMs <= time.Now().UnixMilli() || o.ExpiresMs > board.BannedForever) {
+		return q, problem.New(problem.BadRequest, "expires_ms is not in the future; leave it out for invites without end")
+	}
+	return q, nil
+}
+
+func (a *API) getInvites(w http.ResponseWriter, _ *http.Request) {
+	problem.WriteJSON(w, http.StatusOK, a.invitations(a.deps.Invites.ListInvites()))
+}
+
+// inviteRevoke is the body of POST /admin/v1/invites/revoke.
+type inviteRevoke struct {
+	Invites []string `json:"invites"` // ids, names or links
+	By      string   `json:"by"`
+	Why     string   `json:"why"`
+}
+
+// postRevoke answers POST /admin/v1/invites/revoke with the invites that are revoked now; all of the named ones, or none when
+// one does not exist. The sessions of their users are closed, here at once and on other nodes within a second.
+func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
+	var body inviteRevoke
+	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	by, why, p := whoAndWhy(r, body.By, body.Why)
+	if p == nil && (len(body.Invites) < 1 || len(body.Invites) > invitesAskedMax) {
+		p = problem.New(problem.BadRequest, fmt.Sprintf("name 1 to %d invites, by id, by the user's name or by link", invitesAskedMax))
+	}
+	if p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	for i, name := range body.Invites {
+		if id, ok := a.deps.Auth.Signer().InviteOf(name); ok {
+			body.Invites[i] = id
+		}
+	}
+	revoked, err := a.deps.Invites.RevokeInvites(r.Context(), body.Invites, by, why)
+	if errors.Is(err, board.ErrInviteUnknown) {
+		a.problems.Write(w, problem.New(problem.NotFound, err.Error()))
+		return
+	}
+	if err != nil {
+		a.deps.Auth.WriteInviteError(w, r, err)
+		return
+	}
+	a.log.Info("invites revoked", "count", len(revoked), "by", by, "why", why)
+	problem.WriteJSON(w, http.StatusOK, a.invitations(revoked))
+}
+
+// Invitation is an invite with its link, for operators.
+type Invitation struct {
+	board.Invite
+	State string `json:"state"`
+	Link  string `json:"link,omitempty"` // of one that is good
+}
+
+func (a *API) invitations(invites []board.Invite) []Invitation {
+	now := time.Now().UnixMilli()
+	list := make([]Invitation, 0, len(invites))
+	for _, i := range invites {
+		v := Invitation{Invite: i, State: i.State(now)}
+		if v.State == "open" || v.State == "used" {
+			v.Link = a.deps.PublicURL() + "/" + auth.InviteMark + a.deps.Auth.Signer().InviteCode(i.ID)
+		}
+		list = append(list, v)
+	}
+	return list
+}

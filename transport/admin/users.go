@@ -1,0 +1,193 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/spelling"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// suggestionsMax is how many users the answer about an unknown one names.
+const suggestionsMax = 5
+
+// shortPartChars is how much pages show of the random part of an anonymous user's name.
+const shortPartChars = 4
+
+// spelled returns the user whom somebody names, and whether the board knows them. A spelling that no user has stands for the usual one.
+func (a *API) spelled(ctx context.Context, user board.UserID) (board.UserID, bool, error) {
+	known, err := a.deps.Operations.KnownUser(ctx, user)
+	usual, invalid := names.Parse(string(user))
+	if err != nil || known || invalid != nil || usual == user {
+		return user, known, err
+	}
+	known, err = a.deps.Operations.KnownUser(ctx, usual)
+	return usual, known, err
+}
+
+// knownUser returns the user that an operator names. A user that the board has never seen is refused, since that is likely a slip. The short
+// name of an anonymous user, as pages show it, stands for the only one whose name begins so. An error that wraps board.ErrRefused names
+// those who may be meant.
+func (a *API) knownUser(ctx context.Context, user board.UserID) (board.UserID, error) {
+	user, known, err := a.spelled(ctx, user)
+	if err != nil || known {
+		return user, err
+	}
+	prefix, short := anonymousPrefixOf(string(user))
+	var meant []board.UserID // anonymous users with this short name
+	alike := likeNames{name: string(user), looks: names.NewIndex(user), unlike: map[board.UserID]int{}}
+	if _, err = a.deps.Operations.FindUsers(ctx, func(other board.UserID) bool {
+		if short && strings.HasPrefix(string(other), prefix) && !slices.Contains(meant, other) {
+			meant = append(meant, other)
+		}
+		alike.add(other)
+		return len(meant) >= suggestionsMax
+	}, 1); err != nil {
+		return user, err
+	}
+	if len(meant) == 1 {
+		return meant[0], nil
+	}
+	if len(meant) == 0 {
+		meant = alike.best()
+	}
+	if len(meant) == 0 {
+		return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, user)
+	}
+	slices.Sort(meant)
+	quoted := make([]string, len(meant))
+	for i, other := range meant {
+		quoted[i] = fmt.Sprintf("%q", other)
+	}
+	return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, user, strings.Join(quoted, " or "))
+}
+
+// likeNames collects the users whose names are most like one.
+type likeNames struct {
+	name   string
+	looks  *names.Index         // of the name
+	unlike map[board.UserID]int // how differently each is spelled
+}
+
+// add notes a user if the name is like enough. Of many only the best are kept.
+func (l *likeNames) add(other board.UserID) {
+	unlike := spelling.Difference(l.name, string(other))
+	if len(l.looks.Like(other)) > 0 {
+		unlike = 0
+	}
+	if unlike < 0 {
+		return
+	}
+	l.unlike[other] = unlike
+	if len(l.unlike) > 10*suggestionsMax {
+		best := l.best()
+		maps.DeleteFunc(l.unlike, func(name board.UserID, _ int) bool { return !slices.Contains(best, name) })
+	}
+}
+
+func (l *likeNames) best() []board.UserID {
+	users := slices.SortedFunc(maps.Keys(l.unlike), func(a, b board.UserID) int {
+		return cmp.Or(cmp.Compare(l.unlike[a], l.unlike[b]), cmp.Compare(a, b))
+	})
+	return users[:min(len(users), suggestionsMax)]
+}
+
+// anonymousPrefixOf returns how the full name begins of an anonymous user with this short one: "anon xk67" as an English page shows
+// it, "anonym xk67" or "anón. xk67" as those in other languages do, or "anon-xk67".
+func anonymousPrefixOf(name string) (string, bool) {
+	lower := strings.ToLower(name)
+	part, ok := strings.CutPrefix(lower, names.AnonymousPrefix)
+	if !ok {
+		var word string
+		word, part, ok = strings.Cut(lower, " ")
+		ok = ok && (strings.HasPrefix(word, "anon") || strings.HasPrefix(word, "anón"))
+	}
+	return names.AnonymousPrefix + part, ok && len(part) >= shortPartChars
+}
+
+// ban is the body of POST /admin/v1/bans.
+type ban struct {
+	User    string `json:"user"`
+	UntilMs *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
+	By      string `json:"by"`
+	Why     string `json:"why"`    // the moderators' own note
+	Reason  string `json:"reason"` // what the banned user reads
+	Unseen  bool   `json:"unseen"` // also a user that the board has never seen
+}
+
+func (a *API) getBans(w http.ResponseWriter, r *http.Request) {
+	bans, err := a.deps.Operations.Bans(r.Context())
+	if err != nil {
+		a.problems.WriteError(w, r, err)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, append([]board.Ban{}, bans...))
+}
+
+func (a *API) postBan(w http.ResponseWriter, r *http.Request) {
+	var body ban
+	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	until := board.BannedForever
+	if body.UntilMs != nil {
+		until = *body.UntilMs
+	}
+	if until <= time.Now().UnixMilli() || until > board.BannedForever {
+		a.problems.Write(w, problem.New(problem.BadRequest, "until_ms is not in the future; leave it out to ban for ever, delete the ban to lift it"))
+		return
+	}
+	a.setBan(w, r, body, until)
+}
+
+// deleteBan takes who and why from the query, because a DELETE has no body.
+func (a *API) deleteBan(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	a.setBan(w, r, ban{User: auth.PathName(r, "user"), By: query.Get("by"), Why: query.Get("why")}, 0)
+}
+
+func (a *API) setBan(w http.ResponseWriter, r *http.Request, b ban, untilMs int64) {
+	by, why, p := whoAndWhy(r, b.By, b.Why)
+	if p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	if fault := textFault(b.Reason); fault != "" {
+		a.problems.Write(w, problem.New(problem.BadRequest, "reason: "+fault))
+		return
+	}
+	ban := board.Ban{UntilMs: untilMs, By: board.UserID(by), Why: why, Reason: b.Reason}
+	if err := ban.CheckTexts(); err != nil {
+		a.problems.Write(w, problem.New(problem.BadRequest, err.Error()))
+		return
+	}
+	user, err := names.Existing(b.User)
+	if err != nil {
+		a.problems.Write(w, problem.New(problem.UserName, err.Error()))
+		return
+	}
+	if b.Unseen {
+		user, _, err = a.spelled(r.Context(), user)
+	} else {
+		user, err = a.knownUser(r.Context(), user)
+	}
+	if err == nil {
+		ban.User = user
+		err = a.deps.Operations.Ban(r.Context(), ban)
+	}
+	if err != nil {
+		a.problems.WriteError(w, r, err)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, map[string]any{"user": user, "until_ms": untilMs})
+}

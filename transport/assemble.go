@@ -1,0 +1,87 @@
+package transport
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/internal/counters"
+	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
+)
+
+// assemble builds the server's parts, each from its share of the configuration.
+func (s *Server) assemble() error {
+	cfg, deps := &s.cfg, &s.deps
+	set := &counters.Set{Registry: deps.Registry}
+	s.metrics = newMetrics(set, s.certificateEnd)
+	s.problems = problem.NewWriter(s.log, set)
+	s.peers = limit.NewPeers(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
+
+	var tokens outside.Verifier
+	if cfg.Auth == auth.JWT {
+		var err error
+		if tokens, err = outside.NewJWT(cfg.JWT, s.reloaded(reloadKeys)); err != nil {
+			return fmt.Errorf("transport: %w", err)
+		}
+	}
+	s.auth = auth.New(authConfig(cfg), auth.Deps{
+		Users: deps.Admin, Invites: deps.Invites, Tokens: tokens,
+		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
+	})
+	s.sessions = ws.New(sessionConfig(cfg), ws.Deps{
+		Sessions: deps.Sessions, Peers: s.peers, Metrics: set,
+		Loaded: deps.Board.Loaded, Draining: s.draining.Load, RefusesPlaces: s.refusesPlaces,
+	})
+	s.adminAPI = admin.New(admin.Deps{
+		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
+		Invites: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
+		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: cfg.ResponseTimeout,
+	})
+	if err := set.Err(); err != nil {
+		return fmt.Errorf("transport: register metrics: %w", err)
+	}
+	return nil
+}
+
+func limitConfig(cfg *Config) limit.Config {
+	return limit.Config{
+		TrustedProxies:        cfg.TrustedProxies,
+		Unlimited:             cfg.Unlimited,
+		ConnectionsPerAddress: cfg.ConnectionsPerAddress,
+		RequestsPerSecond:     cfg.RequestsPerSecond,
+		SignInsPerHour:        cfg.SignInsPerHour,
+		SessionsMax:           cfg.SessionsMax,
+	}
+}
+
+func authConfig(cfg *Config) auth.Config {
+	return auth.Config{
+		Mode:          cfg.Auth,
+		SessionKey:    cfg.SessionKey,
+		AuthHeader:    cfg.AuthHeader,
+		JWTCookie:     cfg.JWTCookie,
+		SecureCookies: cfg.SecureCookies,
+		BasePath:      cfg.BasePath,
+		EmbedOrigins:  cfg.EmbedOrigins,
+		ReadTimeout:   cfg.ReadTimeout,
+	}
+}
+
+func sessionConfig(cfg *Config) ws.Config {
+	return ws.Config{
+		SessionsMax:       cfg.SessionsMax,
+		MessagesPerSecond: cfg.MessagesPerSecond,
+		FloodFactor:       cfg.FloodFactor,
+		BytesPerSecond:    cfg.BytesPerSecond,
+		BadMessagesMax:    cfg.BadMessagesMax,
+		SendBufferBytes:   cfg.SendBufferBytes,
+		PingAfter:         cfg.PingAfter,
+		DeadAfter:         cfg.DeadAfter,
+		Linger:            cfg.Linger,
+		HandshakeTimeout:  cfg.HandshakeTimeout,
+		DrainMove:         cfg.DrainMove,
+	}
+}

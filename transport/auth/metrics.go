@@ -1,0 +1,50 @@
+package auth
+
+import (
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/internal/counters"
+	outside "github.com/placed-board/placed/internal/identity"
+)
+
+// Labels of placed_sign_ins_total.
+const (
+	signInAnon   = "anonymous"
+	signInNamed  = "named"
+	signInToken  = "token" // a token of the identity provider became a cookie
+	signInInvite = "invite"
+)
+
+// Labels of placed_bad_tokens_total.
+const (
+	tokenForged   = "forged"    // not signed by us, or malformed
+	tokenExpired  = "expired"   // signed by us once
+	tokenGivenUp  = "given_up"  // of an anonymous identity whose owner chose a name instead
+	tokenRevoked  = "revoked"   // of an invite that is no more
+	tokenStranger = "untrusted" // a header that names a user, not from a trusted proxy or not once
+)
+
+type metrics struct {
+	signIns map[string]prometheus.Counter // by kind
+	tokens  map[string]prometheus.Counter // bad tokens by reason
+}
+
+func newMetrics(set *counters.Set) metrics {
+	return metrics{
+		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.", "kind", signInAnon, signInNamed, signInToken, signInInvite),
+		tokens:  set.Vec("placed_bad_tokens_total", "Tokens, headers and invites that would say who somebody is and were refused, by reason.", "reason", badTokenReasons()...),
+	}
+}
+
+// badTokenReasons lists our own reasons and those of tokens of an identity provider.
+func badTokenReasons() []string {
+	reasons := []string{tokenForged, tokenExpired, tokenGivenUp, tokenRevoked, tokenStranger}
+	for _, r := range outside.Reasons {
+		if !slices.Contains(reasons, string(r)) {
+			reasons = append(reasons, string(r))
+		}
+	}
+	return reasons
+}

@@ -1,0 +1,61 @@
+package auth
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/placed-board/placed/internal/secretfile"
+)
+
+// LoadSecret returns the secret kept in the file, as text of at least 64 hexadecimal digits that stand for 32 random bytes; a
+// missing file is made first, readable by its owner only. A file that others may read is refused: its secret is none.
+func LoadSecret(path string) (string, error) {
+	b, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		if err := makeSecret(path); err != nil {
+			return "", fmt.Errorf("auth: make secret: %w", err)
+		}
+		b, err = os.ReadFile(path)
+	}
+	if err != nil {
+		return "", fmt.Errorf("auth: read secret: %w", err)
+	}
+	if err := secretfile.Check(path, secretfile.OwnerOnly); err != nil {
+		return "", fmt.Errorf("auth: %s: %w", path, err)
+	}
+	secret := strings.TrimSpace(string(b))
+	if len(secret) < secretCharsMin {
+		return "", fmt.Errorf("auth: secret %s is shorter than %d characters", path, secretCharsMin)
+	}
+	return secret, nil
+}
+
+// makeSecret writes a new secret under another name and links it to path, so that of two processes that do so at once both
+// read the same, and nobody reads half of one.
+func makeSecret(path string) error {
+	var secret [32]byte
+	rand.Read(secret[:])
+	tmp, err := os.CreateTemp(filepath.Dir(path), ".secret-*") // mode 0600
+	if err != nil {
+		return err
+	}
+	defer os.Remove(tmp.Name())
+	_, err = tmp.WriteString(hex.EncodeToString(secret[:]) + "\n")
+	err = errors.Join(err, tmp.Sync(), tmp.Close())
+	if err != nil {
+		return err
+	}
+	if err := os.Link(tmp.Name(), path); err != nil && !errors.Is(err, fs.ErrExist) {
+		return os.Rename(tmp.Name(), path) // a file system without links
+	}
+	return nil
+}
+
+// secretCharsMin is the length of the shortest secret that LoadSecret accepts.
+const secretCharsMin = 32

@@ -1,0 +1,110 @@
+package auth
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+)
+
+var testKey = []byte("a-session-key-for-tests-of-32-by")
+
+// TestTokenTime checks the expiry to the second.
+func TestTokenTime(t *testing.T) {
+	s := NewSigner(testKey, Open)
+	at := time.Unix(2_000_000_000, 0)
+	token := s.Seal("ann", true, at)
+	if got, err := s.open(token, at.Add(-time.Second)); got != (pass{"ann", true, at}) || err != nil {
+		t.Errorf("a second before: %+v %v", got, err)
+	}
+	if _, err := s.open(token, at); err != errTokenExpired {
+		t.Errorf("at its end: %v", err)
+	}
+	long := board.UserID(strings.Repeat("ä", board.UserBytesMax/2))
+	if got, err := s.open(s.Seal(long, false, at), at.Add(-time.Hour)); got.user != long || err != nil {
+		t.Errorf("the longest name: %+v %v", got, err)
+	}
+}
+
+func FuzzToken(f *testing.F) {
+	s := NewSigner(testKey, Open)
+	at := time.Unix(2_000_000_000, 0)
+	f.Add(s.Seal("ann", true, at))
+	f.Add("")
+	f.Fuzz(func(t *testing.T, token string) {
+		if got, err := s.open(token, at.Add(-time.Hour)); err == nil && got != (pass{"ann", true, at}) {
+			t.Fatalf("a token of nobody's making is %+v", got)
+		}
+	})
+}
+
+// TestLoadSecret makes a secret, keeps it, and refuses those that are none.
+func TestLoadSecret(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "secret")
+	secret, err := LoadSecret(path)
+	if err != nil || len(secret) != 64 {
+		t.Fatalf("%q, %v", secret, err)
+	}
+	if again, err := LoadSecret(path); again != secret || err != nil {
+		t.Errorf("read again: %v", err)
+	}
+	if other, _ := LoadSecret(filepath.Join(t.TempDir(), "secret")); other == secret {
+		t.Error("two secrets are the same")
+	}
+	if runtime.GOOS != "windows" {
+		if info, _ := os.Stat(path); info.Mode().Perm() != 0o600 {
+			t.Errorf("mode %v", info.Mode())
+		}
+		os.Chmod(path, 0o640)
+		if _, err := LoadSecret(path); err == nil || strings.Contains(err.Error(), secret) || !strings.Contains(err.Error(), "chmod 600") {
+			t.Errorf("a secret that others may read: %v", err)
+		}
+	}
+	short := filepath.Join(t.TempDir(), "short")
+	os.WriteFile(short, []byte("abc\n"), 0o600)
+	if _, err := LoadSecret(short); err == nil {
+		t.Error("a secret of three characters")
+	}
+	if _, err := LoadSecret(filepath.Join(t.TempDir(), "no", "where")); err == nil {
+		t.Error("a secret in no directory")
+	}
+	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(path), ".secret-*")); len(left) != 0 {
+		t.Errorf("left behind: %v", left)
+	}
+}
+
+func FuzzInviteCode(f *testing.F) {
+	s := NewSigner(testKey, Invite)
+	good := s.InviteCode("0123456789abcdef")
+	f.Add(good)
+	f.Add(strings.Repeat("A", inviteCodeBytes))
+	f.Add(strings.Repeat("A", 8) + strings.Repeat("\n", inviteCodeBytes-8))
+	f.Fuzz(func(t *testing.T, code string) {
+		if id, ok := s.InviteOf(code); ok && (!strings.HasSuffix(code, good) || id != "0123456789abcdef") {
+			t.Fatalf("a code of nobody's making is invite %s", id)
+		}
+	})
+}
+
+// TestGivenUpBounded gives up more identities than are remembered.
+func TestGivenUpBounded(t *testing.T) {
+	g := newRetiredIdentities()
+	for i := range 3 * retiredMax {
+		if !g.add(board.UserID(fmt.Sprint(i))) {
+			t.Fatalf("%d was given up before", i)
+		}
+		if len(g.recent)+len(g.older) > 2*retiredMax {
+			t.Fatalf("%d are remembered", len(g.recent)+len(g.older))
+		}
+	}
+	for i := 2 * retiredMax; i < 3*retiredMax; i++ {
+		if !g.has(board.UserID(fmt.Sprint(i))) || g.add(board.UserID(fmt.Sprint(i))) {
+			t.Fatalf("%d of the last is forgotten", i)
+		}
+	}
+}

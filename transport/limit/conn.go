@@ -1,0 +1,121 @@
+package limit
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Listener wraps ln, so that its connections count against the limit of their address.
+func (l *Peers) Listener(ln net.Listener) net.Listener { return &peerListener{Listener: ln, peers: l} }
+
+// peerListener counts connections by address. A connection above the limit gets an answer that says so. Above twice the limit, it is closed
+// at once.
+type peerListener struct {
+	net.Listener
+	peers *Peers
+}
+
+// Accept returns the next connection as a *Conn.
+func (ln *peerListener) Accept() (net.Conn, error) {
+	l := ln.peers
+	for {
+		nc, err := ln.Listener.Accept()
+		if err != nil {
+			l.turnedAway.acceptFailed(err)
+			return nil, err
+		}
+		c := &Conn{Conn: nc, peers: l, Addr: AddressOf(nc.RemoteAddr())}
+		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
+			return c, nil // a proxy's connections are many people's: see forwarded.go
+		}
+		place, above := l.connect(c.Addr, time.Now())
+		c.place.Store(place)
+		if c.over = above > 0; above < 2 {
+			return c, nil
+		}
+		l.problems.Count(problem.Connections)
+		c.Close()
+	}
+}
+
+func AddressOf(a net.Addr) netip.Addr {
+	if tcp, ok := a.(*net.TCPAddr); ok {
+		return tcp.AddrPort().Addr().Unmap()
+	}
+	return netip.Addr{}
+}
+
+// Conn is one accepted connection, with what is known of its address. Its embedded Conn is a *net.TCPConn unless a test
+// or a wrapper listens.
+type Conn struct {
+	net.Conn
+	peers     *Peers
+	place     atomic.Pointer[peer] // nil when it is not counted
+	Addr      netip.Addr
+	Unlimited bool
+	over      bool // above ConnectionsPerAddress when it came
+	closed    atomic.Bool
+
+	// Of a request that a trusted proxy passed on (forwarded.go): a stand-in for the connection, with the client's address.
+	carrier *Conn // the proxy's connection; nil for all others
+	HTTPS   bool  // the proxy was asked over TLS
+}
+
+// Close closes the connection and returns its place once.
+func (c *Conn) Close() error {
+	c.closed.Store(true)
+	c.giveBack()
+	return c.Conn.Close()
+}
+
+func (c *Conn) giveBack() {
+	if place := c.place.Swap(nil); place != nil {
+		c.peers.addresses.release(place, time.Now())
+	}
+}
+
+// CloseWrite ends the sending half, or all of a connection that has no halves.
+func (c *Conn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return c.Close()
+}
+
+type peerConnKey struct{}
+
+// ConnContext is the http.Server hook that lets handlers find the connection.
+func ConnContext(ctx context.Context, nc net.Conn) context.Context {
+	for {
+		switch c := nc.(type) {
+		case *Conn:
+			return context.WithValue(ctx, peerConnKey{}, c)
+		case interface{ NetConn() net.Conn }: // *tls.Conn
+			nc = c.NetConn()
+		default:
+			return ctx
+		}
+	}
+}
+
+// Of returns the connection of a request, or a stand-in with the client's address behind a trusted proxy.
+func (l *Peers) Of(r *http.Request) *Conn {
+	if c, ok := r.Context().Value(peerConnKey{}).(*Conn); ok {
+		return c
+	}
+	c := &Conn{peers: l}
+	if ap, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
+		c.Addr = ap.Addr().Unmap()
+	}
+	c.Unlimited = l.exempt(c.Addr)
+	return c
+}
+
+// Proxied reports whether the request came through a trusted proxy.
+func (c *Conn) Proxied() bool { return c.carrier != nil }

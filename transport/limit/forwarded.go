@@ -1,0 +1,188 @@
+package limit
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Behind a proxy, every connection comes from the proxy's address. The node believes X-Forwarded-For only from Config.TrustedProxies. From
+// others it ignores and counts the header.
+
+// forwardedHopsMax is how many proxies in a row are followed. A longer chain is taken for malformed.
+const forwardedHopsMax = 16
+
+// Headers in which a proxy reports its client.
+const (
+	forwardedFor   = "X-Forwarded-For"
+	forwardedProto = "X-Forwarded-Proto"
+)
+
+// Labels of placed_forwarded_requests_total.
+const (
+	forwardedUsed      = "used"      // a trusted proxy named the client
+	forwardedClaimed   = "claimed"   // so, and the client had written further addresses before its own
+	forwardedMalformed = "malformed" // a trusted proxy passed on what is no address
+	forwardedNone      = "none"      // a trusted proxy asked for itself
+	forwardedUntrusted = "untrusted" // the header came from somebody else and is ignored
+)
+
+// Resolve returns the request with its true address, if a trusted proxy reports one. Of then returns that address.
+func (l *Peers) Resolve(r *http.Request) *http.Request {
+	values := r.Header[forwardedFor]
+	peer := l.Of(r)
+	if !contains(l.cfg.TrustedProxies, peer.Addr) {
+		if len(values) > 0 {
+			l.forwarded[forwardedUntrusted].Inc()
+		}
+		l.lookForProxy(r, peer)
+		return r
+	}
+	addr, result := clientOf(peer.Addr, values, l.cfg.TrustedProxies)
+	l.forwarded[result].Inc()
+	behind := &Conn{
+		Conn: peer.Conn, peers: l, Addr: addr, Unlimited: l.exempt(addr), carrier: peer,
+		HTTPS: strings.EqualFold(r.Header.Get(forwardedProto), "https"),
+	}
+	l.lookForProxy(r, behind)
+	return r.WithContext(context.WithValue(r.Context(), peerConnKey{}, behind))
+}
+
+// lookForProxy notices a proxy that hides whom it speaks for. If the address that stands for its visitors has no limits, as those of
+// this machine, nobody has any. Else all of them share the limits of that address.
+func (l *Peers) lookForProxy(r *http.Request, client *Conn) {
+	switch {
+	case client.Unlimited:
+		if !l.hidesVisitors.Load() && (client.carrier == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && asksElsewhere(r, client)) {
+			l.noLimitsFor(client.Addr)
+		}
+	case r.Header[forwardedFor] != nil && len(l.cfg.TrustedProxies) == 0:
+		l.forwardOnce.Do(func() {
+			l.log.Warn("a limited address forwards for others, so all of them share its limits: if it is a proxy of yours, name it in --trusted-proxies",
+				"address", client.Addr, "connections_per_address", l.connectionsPerAddress(), "requests_per_second", l.requestsPerSecond())
+		})
+	}
+}
+
+// noLimitsAdvice says what a proxy that hides its visitors means, and what to do.
+const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, because it hides their addresses: " +
+	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
+
+// noLimitsFor says once that a proxy at addr hides its visitors.
+func (l *Peers) noLimitsFor(addr netip.Addr) {
+	if !l.hidesVisitors.Swap(true) {
+		l.log.Warn(noLimitsAdvice, "address", addr)
+	}
+}
+
+// proxyHeaders are set by proxies and by no browser.
+var proxyHeaders = []string{forwardedFor, forwardedProto, "X-Forwarded-Host", "X-Real-Ip", "Forwarded", "Via"}
+
+func hasProxyHeader(r *http.Request) bool {
+	return slices.ContainsFunc(proxyHeaders, func(name string) bool { return r.Header[name] != nil })
+}
+
+// asksElsewhere reports whether a request of this very machine was meant for another address than the one at which it arrived. Then
+// something on this machine has passed it on.
+func asksElsewhere(r *http.Request, client *Conn) bool {
+	host, port, err := net.SplitHostPort(r.Host)
+	if err != nil {
+		host, port = strings.Trim(r.Host, "[]"), ""
+	}
+	if addr, err := netip.ParseAddr(host); err == nil && !addr.IsLoopback() || err != nil && !strings.EqualFold(host, "localhost") {
+		return true
+	}
+	if client.carrier != nil || client.Conn == nil {
+		return false // a trusted proxy has another port, and may well speak for somebody who sits here
+	}
+	own, ok := client.Conn.LocalAddr().(*net.TCPAddr)
+	return ok && port != "" && port != strconv.Itoa(own.Port)
+}
+
+// LocalPagesMax is how many pages one person may have open on this machine before they are taken for visitors of a proxy.
+const LocalPagesMax = 8
+
+// CheckLocalPages warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
+// rewrites the Host header. After the warning, count is no longer called.
+func (l *Peers) CheckLocalPages(from netip.Addr, count func() int) {
+	if !l.hidesVisitors.Load() && count() > LocalPagesMax {
+		l.noLimitsFor(from)
+	}
+}
+
+// clientOf reads X-Forwarded-For from the right, because each proxy appends the address of its client. The first address that is not a
+// trusted proxy is the client; everything further left may be forged. If an entry is not an address, the proxy that passed it on counts as
+// the client.
+func clientOf(proxy netip.Addr, values []string, trusted []netip.Prefix) (client netip.Addr, result string) {
+	if len(values) == 0 {
+		return proxy, forwardedNone
+	}
+	client, rest := proxy, strings.Join(values, ",")
+	for range forwardedHopsMax {
+		comma := strings.LastIndexByte(rest, ',')
+		addr, ok := parseHop(rest[comma+1:])
+		switch {
+		case !ok:
+			return client, forwardedMalformed
+		case comma < 0:
+			return addr, forwardedUsed
+		case !contains(trusted, addr):
+			return addr, forwardedClaimed
+		}
+		client, rest = addr, rest[:comma]
+	}
+	return client, forwardedMalformed
+}
+
+// parseHop parses one entry: an address, with or without a port.
+func parseHop(entry string) (netip.Addr, bool) {
+	entry = strings.TrimSpace(entry)
+	if addr, err := netip.ParseAddr(entry); err == nil {
+		return addr.Unmap().WithZone(""), true
+	}
+	if ap, err := netip.ParseAddrPort(entry); err == nil {
+		return ap.Addr().Unmap().WithZone(""), true
+	}
+	if host := strings.TrimSuffix(strings.TrimPrefix(entry, "["), "]"); len(host) == len(entry)-2 {
+		if addr, err := netip.ParseAddr(host); err == nil {
+			return addr.WithZone(""), true
+		}
+	}
+	return netip.Addr{}, false
+}
+
+// contains reports whether one of the prefixes holds the address; IPv4 in IPv6 counts as IPv4.
+func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
+	addr = addr.Unmap().WithZone("")
+	for _, p := range prefixes {
+		if p.Contains(addr) {
+			return true
+		}
+	}
+	return false
+}
+
+// Admit counts a websocket behind a proxy as a connection of its client's address. It returns false if that address has too many.
+// The count lasts until the proxy's connection closes, which it also does after a failed upgrade.
+func (l *Peers) Admit(from *Conn) bool {
+	if from.carrier == nil || from.Unlimited {
+		return true
+	}
+	now := time.Now()
+	place, above := l.connect(from.Addr, now)
+	if above > 0 {
+		l.addresses.release(place, now)
+		return false
+	}
+	from.carrier.giveBack() // a connection counts once, however often it asks
+	from.carrier.place.Store(place)
+	if from.carrier.closed.Load() {
+		from.carrier.giveBack()
+	}
+	return true
+}

@@ -1,0 +1,196 @@
+package limit
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Config holds the limits of a node. transport.Config describes and validates each field.
+type Config struct {
+	TrustedProxies        []netip.Prefix
+	Unlimited             []netip.Prefix
+	ConnectionsPerAddress int
+	RequestsPerSecond     int
+	SignInsPerHour        int
+	SessionsMax           int
+}
+
+// Peers tracks what each client address has used. It is safe for concurrent use.
+type Peers struct {
+	cfg        Config
+	settings   func() board.SettingsRecord // the newest
+	problems   *problem.Writer
+	log        *slog.Logger
+	forwarded  map[string]prometheus.Counter
+	turnedAway *turnedAway
+
+	addresses *peerTable // by IPv4 address or IPv6 /64: connections and requests
+	signIns   *peerTable // by IPv4 /24 or IPv6 /48: identities
+	failures  *peerTable // by address: wrong admin tokens
+
+	forwardOnce   sync.Once   // the warning about X-Forwarded-For from a limited address
+	hidesVisitors atomic.Bool // a proxy on this machine hides its clients' addresses
+}
+
+// addressesMin is the least number of addresses that the tables hold.
+const addressesMin = 65_536
+
+// NewPeers returns empty tables and adds their metrics to set. Limits in the live settings override those in cfg.
+func NewPeers(cfg Config, settings func() board.SettingsRecord, problems *problem.Writer, log *slog.Logger, set *counters.Set) *Peers {
+	addressesMax := max(addressesMin, 2*cfg.SessionsMax) // each session may come from an address of its own
+	return &Peers{
+		cfg: cfg, settings: settings, problems: problems, log: log,
+		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by what became of it.", "result",
+			forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted),
+		turnedAway: newTurnedAway(log, set),
+		addresses:  newPeerTable(addressesMax, time.Second),
+		signIns:    newPeerTable(addressesMax, time.Hour),
+		failures:   newPeerTable(addressesMax, time.Minute),
+	}
+}
+
+// The limits that apply now: those of the settings, which operators change live, else those of this node's flags.
+
+func (l *Peers) connectionsPerAddress() int {
+	return cmp.Or(l.settings().ConnectionsPerAddress, l.cfg.ConnectionsPerAddress)
+}
+
+func (l *Peers) requestsPerSecond() int {
+	return cmp.Or(l.settings().RequestsPerSecond, l.cfg.RequestsPerSecond)
+}
+
+func (l *Peers) signInsPerHour() int {
+	return cmp.Or(l.settings().SignInsPerHour, l.cfg.SignInsPerHour)
+}
+
+// Prefixes that share a limit. An IPv6 customer usually controls a whole /64.
+const (
+	addressBits4, addressBits6 = 32, 64
+	signInBits4, signInBits6   = 24, 48
+)
+
+// prefixOf returns the address's prefix of bits4 or bits6 bits; IPv4 in IPv6 counts as IPv4.
+func prefixOf(addr netip.Addr, bits4, bits6 int) netip.Prefix {
+	addr = addr.Unmap().WithZone("")
+	bits := bits6
+	if addr.Is4() {
+		bits = bits4
+	}
+	p, err := addr.Prefix(bits)
+	if err != nil {
+		return netip.Prefix{} // no address at all: all such peers share one entry
+	}
+	return p
+}
+
+func (l *Peers) exempt(addr netip.Addr) bool {
+	return contains(l.cfg.Unlimited, addr)
+}
+
+// connect counts a connection of the address. It returns the place that the connection takes, and by how much the address is
+// above its limit: 0 is within it, 1 above it, 2 above twice the limit.
+func (l *Peers) connect(addr netip.Addr, now time.Time) (place *peer, above int) {
+	place, open := l.addresses.connect(prefixOf(addr, addressBits4, addressBits6), now)
+	limit := l.connectionsPerAddress()
+	if open <= limit {
+		return place, 0
+	}
+	l.turnedAway.by(Connections, limit, addr)
+	if open <= 2*limit {
+		return place, 1
+	}
+	return place, 2
+}
+
+// TakeRequest counts a request against the limit of its address.
+func (l *Peers) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.Problem {
+	peer := l.Of(r)
+	if peer.Unlimited {
+		return nil
+	}
+	if peer.over {
+		w.Header().Set("Connection", "close")
+		p := problem.New(problem.Connections, "")
+		p.RetryAfterMs = problem.RetryMsDefault
+		return p
+	}
+	if wait, ok := l.requests(peer.Addr, time.Now(), 1); !ok {
+		return problem.Rate(wait)
+	}
+	return nil
+}
+
+// TakeCost counts an expensive request against the limit of its address. TakeRequest has already counted one.
+func (l *Peers) TakeCost(r *http.Request, cost int) *problem.Problem {
+	peer := l.Of(r)
+	if peer.Unlimited {
+		return nil
+	}
+	if wait, ok := l.requests(peer.Addr, time.Now(), cost-1); !ok {
+		return problem.Rate(wait)
+	}
+	return nil
+}
+
+// TakeSignIn counts a new identity against the address's quota.
+func (l *Peers) TakeSignIn(r *http.Request) *problem.Problem {
+	wait, ok := l.signIn(l.Of(r).Addr, time.Now())
+	if ok {
+		return nil
+	}
+	p := problem.New(problem.SignIns, fmt.Sprintf("%d new guests an hour may come from one network: the next one in %v", l.signInsPerHour(), roundUp(wait)))
+	p.RetryAfterMs = max(wait.Milliseconds(), 1)
+	return p
+}
+
+// roundUp rounds a wait up to whole seconds or minutes, for people.
+func roundUp(wait time.Duration) time.Duration {
+	unit := time.Second
+	if wait > 2*time.Minute {
+		unit = time.Minute
+	}
+	return (wait + unit - 1) / unit * unit
+}
+
+// requests takes the cost of several requests at once, at most what an address may ask for in a second.
+func (l *Peers) requests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
+	perSecond := l.requestsPerSecond()
+	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, min(cost, perSecond), perSecond)
+	if !ok {
+		l.turnedAway.by(Requests, perSecond, addr)
+	}
+	return wait, ok
+}
+
+// signIn takes one identity from the address's quota.
+func (l *Peers) signIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
+	if l.exempt(addr) {
+		return 0, true
+	}
+	perHour := l.signInsPerHour()
+	wait, ok := l.signIns.take(prefixOf(addr, signInBits4, signInBits6), now, 1, perHour)
+	if !ok {
+		l.turnedAway.by(SignIns, perHour, addr)
+	}
+	return wait, ok
+}
+
+// AdminFailuresPerMinute bounds the answers to wrong admin tokens that are worth a log line.
+const AdminFailuresPerMinute = 10
+
+// TakeAdminFailure takes one wrong admin token of the address. Exempt addresses are not exempt from this one.
+func (l *Peers) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
+	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
+}

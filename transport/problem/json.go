@@ -1,0 +1,108 @@
+package problem
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"net/http"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// CacheNone is the Cache-Control of everything that depends on who asks, or on the moment. Some shared caches ignore "no-store" and obey
+// "private".
+const CacheNone = "private, no-store"
+
+// WriteJSON answers with v, which no cache may keep.
+func WriteJSON(w http.ResponseWriter, status int, v any) { WriteCachedJSON(w, status, CacheNone, v) }
+
+// WriteCachedJSON answers with v, which caches may keep as cacheControl says.
+func WriteCachedJSON(w http.ResponseWriter, status int, cacheControl string, v any) {
+	body, err := json.Marshal(v)
+	if err != nil {
+		panic(fmt.Sprintf("transport: JSON of %T: %v", v, err)) // a type of ours that JSON cannot say
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/json")
+	h.Set("Cache-Control", cacheControl)
+	h.Set("Content-Length", strconv.Itoa(len(body)+1))
+	w.WriteHeader(status)
+	w.Write(append(body, '\n'))
+}
+
+// ReadJSON decodes the whole request body into v: JSON only, at most bytesMax bytes, no unknown field, nothing after it.
+func ReadJSON(w http.ResponseWriter, r *http.Request, bytesMax int64, v any) *Problem {
+	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
+		return New(MediaType, "")
+	}
+	if r.Header.Get("Content-Encoding") != "" {
+		return New(MediaType, "an encoded body")
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bytesMax))
+	if err != nil {
+		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
+			return New(TooLarge, fmt.Sprintf("more than %d bytes", bytesMax))
+		}
+		return New(BadRequest, "the body ended early")
+	}
+	return StrictJSON(body, v)
+}
+
+// StrictJSON decodes all of body into v. Names that are there twice, and names in another case than ours, would pass the
+// decoder: it takes the last one, and does not look at the case.
+func StrictJSON(body []byte, v any) *Problem {
+	if name, why := faultyName(json.NewDecoder(bytes.NewReader(body))); why != "" {
+		return New(BadRequest, fmt.Sprintf("field %q %s", name, why))
+	}
+	dec := json.NewDecoder(bytes.NewReader(body))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(v); err != nil {
+		return New(BadRequest, strings.TrimPrefix(err.Error(), "json: "))
+	}
+	if _, err := dec.Token(); err != io.EOF {
+		return New(BadRequest, "something follows the JSON value")
+	}
+	return nil
+}
+
+// faultyName looks for a field's name that is there twice in its object or is not in lower case, as all of ours are. It leaves
+// whatever is no JSON to the decoder.
+func faultyName(dec *json.Decoder) (name, why string) {
+	type level struct {
+		names map[string]bool // nil in an array
+		value bool            // the next token is the value of a name
+	}
+	var levels []level
+	for {
+		token, err := dec.Token()
+		if err != nil {
+			return "", ""
+		}
+		top := len(levels) - 1
+		if name, ok := token.(string); ok && top >= 0 && levels[top].names != nil && !levels[top].value {
+			switch {
+			case levels[top].names[name]:
+				return name, "is there twice"
+			case strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII || unicode.IsUpper(r) }):
+				return name, "is unknown: names are in lower case"
+			}
+			levels[top].names[name], levels[top].value = true, true
+			continue
+		}
+		if top >= 0 {
+			levels[top].value = false
+		}
+		switch token {
+		case json.Delim('{'):
+			levels = append(levels, level{names: map[string]bool{}})
+		case json.Delim('['):
+			levels = append(levels, level{})
+		case json.Delim('}'), json.Delim(']'):
+			levels = levels[:top]
+		}
+	}
+}

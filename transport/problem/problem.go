@@ -1,0 +1,136 @@
+package problem
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Problem is the body of every answer that is not a success (RFC 9457, application/problem+json). Code is the label of a
+// board.Refusal or one of ownProblems; programs go by it.
+type Problem struct {
+	Type         string `json:"type"`
+	Title        string `json:"title"`
+	Status       int    `json:"status"`
+	Detail       string `json:"detail,omitempty"`
+	Code         string `json:"code"`
+	RetryAfterMs int64  `json:"retry_after_ms,omitempty"`
+
+	// Of a refused placement: the next turn when it is known, and the tile's true colour.
+	NextTurn   uint64        `json:"next_turn,omitempty"`
+	TrueColour *board.Colour `json:"true_colour,omitempty"`
+	// Of a placement of somebody banned: until when (Unix milliseconds), and the reason if the moderators gave one.
+	BannedUntilMs int64  `json:"banned_until_ms,omitempty"`
+	Reason        string `json:"reason,omitempty"`
+	// Of a conflict: the newest settings.
+	Newest *board.SettingsRecord `json:"newest,omitempty"`
+	// Of impossible settings: every fault.
+	Faults []string `json:"faults,omitempty"`
+}
+
+// Codes of the problems that are not refusals of a placement.
+const (
+	NotFound    = "not_found"
+	Method      = "method"
+	MediaType   = "media_type"
+	TooLarge    = "too_large"
+	BadRequest  = "bad_request"
+	Origin      = "origin"
+	Token       = "token"
+	UserName    = "user_name"
+	Reserved    = "user_reserved"
+	SignIns     = "sign_ins"
+	Auth        = "auth"
+	Proxy       = "proxy"
+	Invite      = "invite"
+	InviteName  = "invite_name"
+	NameTaken   = "name_taken"
+	Key         = "idempotency_key"
+	Unknown     = "unknown"
+	Conflict    = "conflict"
+	Settings    = "settings"
+	AdminToken  = "admin_token"
+	Subprotocol = "subprotocol"
+	Upgrade     = "upgrade"
+	Connections = "connections"
+	BoardLarge  = "board_large"
+	Page        = "page"
+	Running     = "running"
+	Refused     = "refused"
+	Outcome     = "outcome_unknown"
+	Internal    = "internal"
+)
+
+// ownProblems is the one table of them: HTTP status and the sentence for people.
+var ownProblems = map[string]struct {
+	status int
+	title  string
+}{
+	NotFound:    {http.StatusNotFound, "There is nothing here."},
+	Method:      {http.StatusMethodNotAllowed, "This address does not take that method."},
+	MediaType:   {http.StatusUnsupportedMediaType, "Send application/json."},
+	TooLarge:    {http.StatusRequestEntityTooLarge, "That request is too large."},
+	BadRequest:  {http.StatusBadRequest, "That request was not understood."},
+	Origin:      {http.StatusForbidden, "Requests from that origin are not allowed."},
+	Token:       {http.StatusUnauthorized, "Your session is not valid any more: sign in again."},
+	UserName:    {http.StatusUnprocessableEntity, "That name cannot be used."},
+	Reserved:    {http.StatusUnprocessableEntity, "Names like that are given by the server only."},
+	SignIns:     {http.StatusTooManyRequests, "Too many new guests have come from your network just now: try again a little later, or ask the host."},
+	Auth:        {http.StatusForbidden, "People sign in to this board in another way."},
+	Proxy:       {http.StatusForbidden, "Only a trusted proxy may say who you are."},
+	Invite:      {http.StatusForbidden, "This invite is not good: ask the host for another one."},
+	InviteName:  {http.StatusUnprocessableEntity, "Welcome! Choose a name: it is yours from then on."},
+	NameTaken:   {http.StatusConflict, "Somebody else has that name: choose another one."},
+	Key:         {http.StatusBadRequest, "Send an Idempotency-Key header of 1 to 128 printable ASCII characters."},
+	Unknown:     {http.StatusServiceUnavailable, "Nobody knows yet what became of your placement: send it again with the same key."},
+	Conflict:    {http.StatusConflict, "The settings were changed since: read them again."},
+	Settings:    {http.StatusUnprocessableEntity, "Those settings are not possible."},
+	AdminToken:  {http.StatusUnauthorized, "This listener needs the admin token as a bearer token."},
+	Subprotocol: {http.StatusBadRequest, "This server speaks the websocket subprotocol placed.v1."},
+	Upgrade:     {http.StatusUpgradeRequired, "This address takes websocket connections only."},
+	Connections: {http.StatusTooManyRequests, "Too many connections from your network: close other pages, try again in a moment, or ask the host."},
+	BoardLarge:  {http.StatusUnprocessableEntity, "The board is too large to be sent whole: fetch its chunks."},
+	Page:        {http.StatusBadRequest, "That page is not one of this history: begin at its newest page."},
+	Running:     {http.StatusConflict, "That is running already."},
+	Refused:     {http.StatusConflict, "That was refused: nothing has changed."},
+	Outcome:     {http.StatusServiceUnavailable, "Nobody knows yet whether that was done: look first, then ask again."},
+	Internal:    {http.StatusInternalServerError, "Something went wrong on our side."},
+}
+
+// RetryMsDefault is the retry hint of busy answers without a better one.
+const RetryMsDefault = 1000
+
+// New returns the problem with one of our own codes.
+func New(code, detail string) *Problem {
+	own := ownProblems[code]
+	return &Problem{Type: "urn:placed:problem:" + code, Title: own.title, Status: own.status, Code: code, Detail: detail}
+}
+
+// Refusal returns the problem of a board refusal. Refusals that pass by themselves always say when to try again.
+func Refusal(code board.Code, waitMs int64) *Problem {
+	r := code.Refusal()
+	if waitMs <= 0 && r.Status == http.StatusServiceUnavailable {
+		waitMs = RetryMsDefault
+	}
+	return &Problem{Type: "urn:placed:problem:" + r.Label, Title: r.Sentence, Status: r.Status, Code: r.Label, RetryAfterMs: max(waitMs, 0)}
+}
+
+// Rate returns the problem for a client that has to wait before its next request.
+func Rate(wait time.Duration) *Problem {
+	return Refusal(board.CodeRate, max(wait.Milliseconds(), 1))
+}
+
+// Codes lists every code that a problem may have: the board's refusals and our own.
+func Codes() []string {
+	var codes []string
+	for _, r := range board.Refusals {
+		if r.Code != board.CodeOK {
+			codes = append(codes, r.Label)
+		}
+	}
+	for code := range ownProblems {
+		codes = append(codes, code)
+	}
+	return codes
+}

@@ -1,0 +1,53 @@
+package transport
+
+import (
+	"net/http"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// postLogin answers POST /api/login/{name}, for this API and that of 2017.
+func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) {
+	in, p := s.auth.Login(w, r, auth.PathName(r, "name"))
+	if p != nil {
+		s.failLogin(w, r, p)
+		return
+	}
+	s.answerLogin(w, r, in)
+}
+
+// me is the answer to GET /api/v1/me.
+type me struct {
+	User          board.UserID `json:"user"` // "" when not signed in; then the rest is missing
+	Anonymous     bool         `json:"anonymous"`
+	Turn          uint64       `json:"turn,omitempty"`
+	WaitMs        int64        `json:"wait_ms"`
+	BannedUntilMs int64        `json:"banned_until_ms,omitempty"` // Unix milliseconds; board.BannedForever: without end
+	Reason        string       `json:"reason,omitempty"`          // of the ban, if the moderators gave one
+}
+
+// getMe answers GET /api/v1/me.
+func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
+	who, p := s.auth.Identify(r)
+	if p != nil {
+		s.auth.DropBadCookie(w, r, p)
+		s.problems.Write(w, p)
+		return
+	}
+	if who.User == "" {
+		problem.WriteJSON(w, http.StatusOK, me{})
+		return
+	}
+	ctx, cancel := s.readContext(r)
+	defer cancel()
+	status, err := s.deps.Placer.UserStatus(ctx, who.User)
+	if err != nil {
+		s.problems.WriteStoreError(w, r, err)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, me{
+		User: who.User, Anonymous: who.Anonymous, Turn: status.Turn, WaitMs: status.WaitMs, BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
+	})
+}

@@ -1,0 +1,89 @@
+package transport
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
+)
+
+// serveWS answers GET /api/v1/ws.
+func (s *Server) serveWS(w http.ResponseWriter, r *http.Request) {
+	if p := s.sessions.CheckUpgrade(r); p != nil {
+		s.problems.Write(w, p)
+		return
+	}
+	who, p := s.auth.Identify(r)
+	if p == nil {
+		p = s.checkOrigin(r, who)
+	}
+	if p == nil {
+		p = s.sessions.Serve(w, r, s.sessionUser(who))
+	}
+	if p != nil {
+		s.auth.DropBadCookie(w, r, p)
+		s.problems.Write(w, p)
+	}
+}
+
+// sessionUser returns what a session needs to know about an identity.
+func (s *Server) sessionUser(who auth.Identity) ws.User {
+	if who.User == "" {
+		return ws.User{}
+	}
+	user := ws.User{ID: who.User, SignedOut: func(now time.Time) bool { return s.auth.SignedOut(who, now) }}
+	if s.cfg.Auth == auth.Proxy {
+		user.Recheck = s.cfg.AuthRecheck
+	}
+	return user
+}
+
+// checkOrigin decides whether a session may be opened from where the request says it comes. A browser always names the
+// origin of the page that opens a websocket, so:
+//
+//   - an origin that is the own host, with either scheme (TLS may end at a proxy), or in AllowedOrigins, is let in;
+//   - any other one, "null" and a doubled header among them, is not, whoever asks;
+//   - none at all comes from a program. It is let in unless a cookie says who it is: cookies are for browsers, which name
+//     an origin, and programs have bearer tokens. So no way remains to use somebody's cookie from elsewhere.
+func (s *Server) checkOrigin(r *http.Request, who auth.Identity) *problem.Problem {
+	origins := r.Header.Values("Origin")
+	switch {
+	case len(origins) == 0 && who.By == auth.ByCookie:
+		return problem.New(problem.Origin, "a cookie needs an Origin header; programs use a bearer token")
+	case len(origins) == 0:
+		return nil
+	case len(origins) == 1 && (s.origins[origins[0]] || sameHost(origins[0], r.Host)):
+		return nil
+	}
+	return problem.New(problem.Origin, "")
+}
+
+// sameHost reports whether the origin is a page of host, which is a Host header.
+func sameHost(origin, host string) bool {
+	u, err := url.Parse(origin)
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Scheme+"://"+u.Host != origin {
+		return false
+	}
+	port := ":80"
+	if u.Scheme == "https" {
+		port = ":443"
+	}
+	return host != "" && strings.EqualFold(strings.TrimSuffix(u.Host, port), strings.TrimSuffix(host, port))
+}
+
+// closeUnlessUpgraded has the connection of an upgrade request closed after any answer but 101, which gorilla writes without this
+// header. Some proxies, Varnish among them, pass on unread what follows an upgrade request. On an open connection a client could then
+// send the headers that only the proxy may set, as X-Forwarded-User.
+func closeUnlessUpgraded(w http.ResponseWriter, r *http.Request) {
+	if asksUpgrade(r) {
+		w.Header().Set("Connection", "close")
+	}
+}
+
+// asksUpgrade reports whether a proxy may take the request for one that upgrades. Proxies differ in what else they ask for, so the
+// Upgrade header alone decides.
+func asksUpgrade(r *http.Request) bool { return len(r.Header["Upgrade"]) > 0 }

@@ -1,0 +1,185 @@
+package ws
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/wire"
+)
+
+// Config holds the limits and timeouts of sessions. transport.Config describes and validates each field.
+type Config struct {
+	SessionsMax       int
+	MessagesPerSecond int
+	FloodFactor       int
+	BytesPerSecond    int
+	BadMessagesMax    int
+	SendBufferBytes   int
+	PingAfter         time.Duration
+	DeadAfter         time.Duration
+	Linger            time.Duration
+	HandshakeTimeout  time.Duration
+	DrainMove         time.Duration
+}
+
+// Sessions handles websocket sessions and their messages. No method blocks.
+type Sessions interface {
+	// Connect takes over the write half of a new session; user "" is a spectator. The session's Hello is sent at once.
+	Connect(conn wire.Conn, user board.UserID) wire.SessionID
+	// Receive hands over one decoded message that is within the session's rate.
+	Receive(id wire.SessionID, m wire.ClientMessage)
+	// Disconnect says that the session is over. It is called exactly once for every Connect.
+	Disconnect(id wire.SessionID)
+}
+
+// Deps are the dependencies of a Server.
+type Deps struct {
+	Sessions Sessions
+	Peers    *limit.Peers
+	Metrics  *counters.Set
+
+	Loaded        func() bool // whether the board is loaded; sessions are refused until then
+	Draining      func() bool // whether the node is stopping, and refuses new sessions
+	RefusesPlaces func() bool // whether it also refuses placements
+}
+
+// Server holds the open sessions of a node. It is safe for concurrent use.
+type Server struct {
+	cfg     Config
+	textCfg *Config // for sessions of the 2017 API
+	deps    Deps
+	metrics *metrics
+
+	mu            sync.Mutex // guards the fields below
+	sessions      map[*session]struct{}
+	sessionsReady chan struct{} // closed when the last session ends; nil unless someone waits
+}
+
+// New returns a Server without sessions and registers its metrics.
+func New(cfg Config, deps Deps) *Server {
+	s := &Server{cfg: cfg, textCfg: textConfig(cfg), deps: deps, sessions: map[*session]struct{}{}}
+	s.metrics = newMetrics(deps.Metrics, s.Count)
+	return s
+}
+
+// Drain asks all clients to move to another node. After DrainMove, it closes the remaining sessions with wire.CloseRestart.
+func (s *Server) Drain(ctx context.Context) {
+	gone := s.sessionsGone()
+	move := wire.SealServer(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
+	for _, session := range s.sessionList() {
+		if !session.isText {
+			session.Send(move)
+		}
+	}
+	waitFor(ctx, s.cfg.DrainMove, gone)
+	for _, session := range s.sessionList() {
+		session.Close(wire.CloseRestart, "this server is going down")
+	}
+	waitFor(ctx, 2*s.cfg.Linger, gone)
+}
+
+// waitFor returns after d, when done closes, or when ctx ends.
+func waitFor(ctx context.Context, d time.Duration, done <-chan struct{}) {
+	if d <= 0 {
+		return
+	}
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-done:
+	case <-ctx.Done():
+	}
+}
+
+// Close closes the sockets of all sessions immediately.
+func (s *Server) Close() {
+	for _, session := range s.sessionList() {
+		session.shut()
+	}
+}
+
+// SignOut closes the sessions of the users, who are told to sign in anew, and returns how many there were.
+func (s *Server) SignOut(users []board.UserID) int {
+	gone := make(map[board.UserID]bool, len(users))
+	for _, user := range users {
+		gone[user] = user != ""
+	}
+	closed := 0
+	for _, session := range s.sessionList() {
+		if gone[session.user.ID] {
+			session.Close(wire.CloseSignedOut, "you are signed out")
+			closed++
+		}
+	}
+	return closed
+}
+
+// Count returns the number of open sessions.
+func (s *Server) Count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.sessions)
+}
+
+// addSession takes the session in unless there are SessionsMax already.
+func (s *Server) addSession(session *session) bool {
+	s.mu.Lock()
+	full := len(s.sessions) >= s.cfg.SessionsMax
+	if !full {
+		s.sessions[session] = struct{}{}
+	}
+	s.mu.Unlock()
+	if full {
+		s.deps.Peers.TurnAway(limit.Sessions, s.cfg.SessionsMax, nil)
+	}
+	return !full
+}
+
+func (s *Server) removeSession(session *session) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.sessions, session)
+	if len(s.sessions) == 0 && s.sessionsReady != nil {
+		close(s.sessionsReady)
+		s.sessionsReady = nil
+	}
+}
+
+func (s *Server) sessionList() []*session {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	list := make([]*session, 0, len(s.sessions))
+	for session := range s.sessions {
+		list = append(list, session)
+	}
+	return list
+}
+
+// sessionsGone returns a channel that closes when no session is left.
+func (s *Server) sessionsGone() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	gone := make(chan struct{})
+	if len(s.sessions) == 0 {
+		close(gone)
+		return gone
+	}
+	s.sessionsReady = gone
+	return gone
+}
+
+// localPages counts the pages that seem to be open on this machine.
+func (s *Server) localPages() int {
+	pages := 0
+	for _, session := range s.sessionList() {
+		if session.local {
+			pages++
+		}
+	}
+	return pages
+}

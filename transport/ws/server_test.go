@@ -1,0 +1,20 @@
+package ws
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/limit"
+)
+
+func TestSessionsMaxIsExact(t *testing.T) {
+	set := &counters.Set{Registry: prometheus.NewRegistry()}
+	peers := limit.NewPeers(limit.Config{}, nil, nil, slog.New(slog.DiscardHandler), set)
+	s := New(Config{SessionsMax: 1}, Deps{Peers: peers, Metrics: set})
+	if !s.addSession(&session{}) || s.addSession(&session{}) {
+		t.Errorf("%d sessions, want 1", s.Count())
+	}
+}

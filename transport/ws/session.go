@@ -1,0 +1,332 @@
+package ws
+
+// A websocket session: it checks the user, the limits and the format of each message, and answers invalid ones itself. Valid ones go to Sessions.
+// Its subscriber in package actors sends frames and answers through conn.
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
+)
+
+// session is one websocket connection. It has one goroutine, which reads, and no queue. An idle one has to stay within a few
+// KiB all told, so there is no buffer in here: messages are read into pooled ones.
+type session struct {
+	conn
+	server *Server
+	ws     *websocket.Conn
+	br     *bufio.Reader // gorilla's
+	id     wire.SessionID
+	user   User
+	isText bool // of the 2017 API (session2017.go)
+	local  bool // of a page that has no limits because it seems to be open on this machine
+
+	rechecks []*time.Timer // see recheck
+
+	// Only the reading goroutine uses the fields below.
+	unlimited bool
+	grown     bool         // the stack may be larger than it has to be
+	malformed int          // undecodable messages so far
+	messageAt time.Time    // when the last message came
+	rate      limit.Bucket // MessagesPerSecond
+	flood     limit.Bucket // FloodFactor times that
+}
+
+// Buffers of the upgrade. gorilla takes a reader of ours from above 256 bytes; smaller is not worth having, larger is not
+// worth its memory. Nothing is written through its write buffer after the upgrade.
+const (
+	readBufferBytes  = 288
+	writeBufferBytes = 1024
+)
+
+var (
+	writeBuffers sync.Pool
+	readBuffers  = sync.Pool{New: func() any { return new([wire.ClientMessageBytesMax]byte) }}
+)
+
+// attach takes the upgraded connection over.
+func (s *session) attach(ws *websocket.Conn) {
+	s.ws = ws
+	ws.SetReadLimit(wire.ClientMessageBytesMax)
+	ws.SetPingHandler(s.heardPing)
+	ws.SetCloseHandler(s.heardClose)
+	s.startReading()
+}
+
+// start makes the upgraded connection a session.
+func (s *session) start(ws *websocket.Conn) {
+	s.attach(ws)
+	if !s.server.addSession(s) {
+		s.Close(wire.CloseTryLater, "too many sessions")
+		go func() {
+			s.discard()
+			s.shut()
+			s.metrics.closed(wire.CloseTryLater)
+		}()
+		return
+	}
+	s.id = s.server.deps.Sessions.Connect(&s.conn, s.user.ID)
+	if s.server.deps.Draining() { // since we looked: Drain may have missed us
+		s.Close(wire.CloseRestart, "this server is going down")
+	}
+	if s.user.Recheck > 0 {
+		s.recheck(s.user.Recheck)
+	}
+	go s.read()
+}
+
+// read handles messages until the session ends. It waits for them here and not within gorilla, which takes more stack: an
+// idle session has to get along with the 2 KiB that a goroutine begins with. A stack that a message has grown never shrinks
+// back to that, so a fresh goroutine reads on when the session seems to rest.
+func (s *session) read() {
+	for {
+		pong, err := s.wait()
+		if err == nil && !pong {
+			err = s.readMessage()
+		}
+		if err != nil {
+			s.end(err)
+			return
+		}
+		if s.rests(pong) {
+			go s.read()
+			return
+		}
+	}
+}
+
+// restAfter is how far apart messages have to be for a fresh goroutine after each. Closer ones are a busy session, which gets
+// it with the first pong after them.
+const restAfter = time.Second
+
+func (s *session) rests(pong bool) bool {
+	if pong {
+		grown := s.grown
+		s.grown = false
+		return grown
+	}
+	quiet := s.heardAt.Sub(s.messageAt) > restAfter
+	s.messageAt, s.grown = s.heardAt, !quiet
+	return quiet
+}
+
+// wait returns when gorilla has a frame to read. It reads pongs itself, and then returns pong = true.
+func (s *session) wait() (pong bool, err error) {
+	head, err := s.br.Peek(2)
+	if err != nil {
+		return false, err
+	}
+	masked, n := head[1]&0x80 != 0, int(head[1]&0x7f)
+	if head[0] != opPong || !masked || n > controlBytesMax {
+		return false, nil
+	}
+	_, err = s.br.Discard(2 + 4 + n)
+	return true, err
+}
+
+// end closes what reading failed on, and says so to everybody.
+func (s *session) end(err error) {
+	code := s.readFailed(err)
+	s.stopRecheck()
+	s.shut()
+	s.server.metrics.closed(s.endedWith(code))
+	s.server.deps.Sessions.Disconnect(s.id)
+	s.server.removeSession(s)
+}
+
+// readMessage reads and handles one message. The next call of NextReader skips the rest of an unwanted one.
+func (s *session) readMessage() error {
+	kind, r, err := s.ws.NextReader()
+	if err != nil {
+		return err
+	}
+	if !s.open() {
+		return nil // lingering
+	}
+	if kind != websocket.BinaryMessage {
+		s.metrics.bad[badText].Inc()
+		s.Close(wire.CloseText, "messages are binary")
+		return nil
+	}
+	buf := readBuffers.Get().(*[wire.ClientMessageBytesMax]byte)
+	defer readBuffers.Put(buf)
+	n, err := io.ReadFull(r, buf[:])
+	if err != nil && err != io.EOF && err != io.ErrUnexpectedEOF {
+		return err
+	}
+	if err == nil {
+		// The buffer is full; at the read limit that must be all. Asking again ends a fragmented message properly.
+		if extra, err := r.Read(make([]byte, 1)); extra > 0 || (err != nil && err != io.EOF) {
+			return cmpErr(err, websocket.ErrReadLimit)
+		}
+	}
+	s.handle(buf[:n])
+	return nil
+}
+
+func cmpErr(err, otherwise error) error {
+	if err != nil {
+		return err
+	}
+	return otherwise
+}
+
+// handle answers one whole message, or has it answered. b is not kept.
+func (s *session) handle(b []byte) {
+	now := time.Now()
+	within := s.withinRate(now)
+	if !s.open() {
+		return
+	}
+	m, err := wire.DecodeClient(b)
+	if err != nil {
+		s.heardMalformed(err)
+		return
+	}
+	place, isPlace := m.(*wire.Place)
+	switch {
+	case !within:
+		s.metrics.bad[badRate].Inc()
+		s.server.deps.Peers.TurnAway(limit.Messages, s.cfg.MessagesPerSecond, s.user.ID)
+		wait := s.messageInterval().Milliseconds() + 1
+		if isPlace {
+			s.refuse(place, board.CodeRate, wait)
+			return
+		}
+		s.Send(wire.SealServer(&wire.Notice{Code: board.CodeRate, RetryMs: wait}))
+	case isPlace && s.server.deps.RefusesPlaces():
+		s.metrics.bad[badDraining].Inc()
+		s.refuse(place, board.CodeDraining, problem.RetryMsDefault)
+	case isPlace && s.user.ID == "":
+		s.metrics.bad[badSpectator].Inc()
+		s.refuse(place, board.CodeSignIn, 0)
+	case isPlace && s.user.SignedOut(now):
+		s.metrics.bad[badSignedOut].Inc()
+		s.refuse(place, board.CodeSignIn, 0)
+	default:
+		s.metrics.message(m)
+		s.server.deps.Sessions.Receive(s.id, m)
+	}
+}
+
+// refuse refuses a placement that never reaches the user's shard. The refusal is valid only for this copy; another one may still be accepted
+// (I3).
+func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
+	s.Send(wire.SealServer(&wire.Placed{PlaceOutcome: board.PlaceOutcome{
+		Verdict: board.VerdictRefused, Code: code, Turn: m.Turn, Nonce: m.Nonce, At: board.Point{X: m.X, Y: m.Y}, WaitMs: waitMs,
+	}}))
+}
+
+func (s *session) messageInterval() time.Duration {
+	return time.Second / time.Duration(s.cfg.MessagesPerSecond)
+}
+
+// withinRate takes one message from the session's rate, and closes a session that stays far above it.
+func (s *session) withinRate(now time.Time) bool {
+	if s.unlimited {
+		return true
+	}
+	perSecond := s.cfg.MessagesPerSecond
+	_, within := s.rate.Take(now, 1, s.messageInterval(), perSecond)
+	many := perSecond * s.cfg.FloodFactor
+	if _, ok := s.flood.Take(now, 1, time.Second/time.Duration(many), many); !ok && s.open() {
+		s.metrics.bad[badFlood].Inc()
+		s.Close(wire.CloseFlood, "too many messages")
+	}
+	return within
+}
+
+func (s *session) heardMalformed(err error) {
+	s.metrics.bad[badMalformed].Inc()
+	s.malformed++
+	s.Send(wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: err.Error()}))
+	if s.malformed >= s.cfg.BadMessagesMax {
+		s.Close(wire.CloseMalformed, "too many messages that are not of this protocol")
+	}
+}
+
+// heardPing answers a ping, or leaves it: pings count as messages, and one above the rate gets nothing.
+func (s *session) heardPing(payload string) error {
+	if s.withinRate(time.Now()) {
+		s.pong(payload)
+	}
+	return nil
+}
+
+// heardClose answers the peer's close with the same code.
+func (s *session) heardClose(code int, _ string) error {
+	s.Close(code, "")
+	return nil
+}
+
+// readFailed answers what ended the reading as far as the peer can still hear it, counts it, and returns the close code.
+func (s *session) readFailed(err error) int {
+	if s.flooded && s.open() {
+		s.metrics.bad[badFlood].Inc()
+		s.Close(wire.CloseFlood, "too many bytes")
+		s.discard()
+		return wire.CloseFlood
+	}
+	if s.silent {
+		s.metrics.bad[badSilent].Inc()
+		s.Close(wire.CloseSilent, "nothing was heard for too long")
+		s.discard()
+		return wire.CloseSilent
+	}
+	if closed, ok := errors.AsType[*websocket.CloseError](err); ok {
+		if _, queued := s.out.(*queueSender); queued && closed.Code != codeLost {
+			s.discard() // our own close may still wait there
+		}
+		return closed.Code
+	}
+	if !s.open() || isConnError(err) {
+		return codeLost
+	}
+	if errors.Is(err, websocket.ErrReadLimit) {
+		s.metrics.bad[badTooBig].Inc()
+		s.Close(wire.CloseTooBig, fmt.Sprintf("messages have at most %d bytes", wire.ClientMessageBytesMax))
+		s.discard()
+		return wire.CloseTooBig
+	}
+	s.metrics.bad[badWebsocket].Inc()
+	s.Close(wire.CloseProtocol, strings.TrimPrefix(err.Error(), "websocket: "))
+	s.discard()
+	return wire.CloseProtocol
+}
+
+// isConnError reports whether the connection itself failed, as opposed to what came over it.
+func isConnError(err error) bool {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) {
+		return true
+	}
+	_, ok := errors.AsType[net.Error](err)
+	return ok
+}
+
+// discardBytesMax is how much is read and thrown away so that a close frame arrives.
+const discardBytesMax = 256 * 1024
+
+// discard reads on after gorilla gave up, until the peer has closed, Linger has passed, or it was enough.
+func (s *session) discard() {
+	buf := readBuffers.Get().(*[wire.ClientMessageBytesMax]byte)
+	defer readBuffers.Put(buf)
+	for left := discardBytesMax; left > 0; {
+		n, err := s.nc.Read(buf[:])
+		if err != nil {
+			return
+		}
+		left -= n
+	}
+}

@@ -1,0 +1,161 @@
+package ws
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
+)
+
+// textSession is a websocket of the 2017 API: it only listens. What its client sends is read and dropped, so that pongs, a
+// close and floods are noticed.
+type textSession struct {
+	session
+	leave func(conn wire.Conn)
+}
+
+// Of a text session's silence: programs of 2017 may never answer a ping, so none ends for it; a dead peer's socket fills up.
+const (
+	textPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
+	textDeadAfter = 100 * 365 * 24 * time.Hour
+)
+
+func textConfig(cfg Config) *Config {
+	cfg.PingAfter, cfg.DeadAfter = min(cfg.PingAfter, textPingAfter), textDeadAfter
+	return &cfg
+}
+
+// Serve2017 turns a request into a session that only listens. It calls join with the handshake response, which join has to send
+// first, and leave when the connection is gone. If it returns a problem, the caller has to send it.
+func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn)) *problem.Problem {
+	if s.deps.Draining() {
+		p := problem.Refusal(board.CodeDraining, 0)
+		p.Status, p.RetryAfterMs = http.StatusGone, 0
+		return p
+	}
+	if p := s.checkRoom(); p != nil {
+		return p
+	}
+	from := s.deps.Peers.Of(r)
+	if !s.deps.Peers.Admit(from) {
+		p := problem.New(problem.Connections, "")
+		p.RetryAfterMs = problem.RetryMsDefault
+		return p
+	}
+	session := &textSession{session: session{server: s, isText: true, unlimited: from.Unlimited}, leave: leave}
+	var refused *problem.Problem
+	upgrader := s.upgrader(func(status int, reason error) {
+		problem.NameUpgrade(w.Header())
+		refused = &problem.Problem{Code: problem.Upgrade, Status: status, Title: reason.Error()}
+	})
+	joins := &joinHijacker{hijacker: hijacker{ResponseWriter: w, session: &session.session}, join: join}
+	ws, err := upgrader.Upgrade(joins, r, nil)
+	if err != nil {
+		s.metrics.connects[connectFailed].Inc()
+		if session.nc != nil {
+			session.shut()
+			leave(&session.conn)
+		}
+		return refused
+	}
+	s.metrics.connects[connectOK].Inc()
+	session.start(ws)
+	return nil
+}
+
+// joinHijacker gives gorilla a connection whose first write, the answer to the upgrade, goes out as the session joins.
+type joinHijacker struct {
+	hijacker
+	join func(wire.Conn, wire.Sealed)
+}
+
+// Hijack implements http.Hijacker.
+func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	nc, brw, err := h.hijacker.Hijack()
+	if err != nil {
+		return nil, nil, err
+	}
+	h.session.cfg = h.session.server.textCfg
+	return &joiningConn{Conn: nc, session: h.session, join: h.join}, brw, nil
+}
+
+type joiningConn struct {
+	net.Conn
+	session *session
+	join    func(wire.Conn, wire.Sealed)
+}
+
+// Write joins with the first bytes and swallows all others, as readHalf does after an upgrade. The socket is empty, so they are
+// sent at once or never.
+func (c *joiningConn) Write(p []byte) (int, error) {
+	if c.join != nil {
+		c.join(&c.session.conn, bytes.Clone(p))
+		c.join = nil
+	}
+	return len(p), nil
+}
+
+// start makes the upgraded connection a session.
+func (s *textSession) start(ws *websocket.Conn) {
+	s.attach(ws)
+	switch {
+	case !s.server.addSession(&s.session):
+		s.Close(wire.CloseTryLater, "too many sessions")
+	case s.server.deps.Draining(): // since the API looked: Drain may have missed this session
+		s.Close(wire.CloseRestart, "this server is going down")
+	}
+	go s.read()
+}
+
+// read waits for what is to be dropped until the session ends. As in session.read, a fresh goroutine goes on after anything that
+// has grown the stack.
+func (s *textSession) read() {
+	for {
+		pong, err := s.wait()
+		if err == nil && !pong {
+			if err = s.drop(); err == nil {
+				go s.read()
+				return
+			}
+		}
+		if err != nil {
+			s.end(err)
+			return
+		}
+	}
+}
+
+// drop reads one message to its end.
+func (s *textSession) drop() error {
+	_, r, err := s.ws.NextReader()
+	if err != nil {
+		return err
+	}
+	buf := readBuffers.Get().(*[wire.ClientMessageBytesMax]byte)
+	defer readBuffers.Put(buf)
+	for {
+		if _, err := r.Read(buf[:]); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// end closes what reading failed on, and says so to everybody.
+func (s *textSession) end(err error) {
+	code := s.readFailed(err)
+	s.shut()
+	s.server.metrics.closed(s.endedWith(code))
+	s.leave(&s.conn)
+	s.server.removeSession(&s.session)
+}

@@ -1,0 +1,117 @@
+package ws
+
+import (
+	"bufio"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/limit"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Subprotocol is the websocket subprotocol that clients offer. One that offers none at all is taken for this one.
+const Subprotocol = "placed.v1"
+
+// User is the person behind a session. The zero value is a spectator.
+type User struct {
+	ID board.UserID
+	// SignedOut reports whether the sign-in has ended. It is called for every placement and must not block.
+	SignedOut func(now time.Time) bool
+	// Recheck is the time within which the client has to reconnect; 0 for never.
+	Recheck time.Duration
+}
+
+// CheckUpgrade refuses what cannot become a session whoever asks.
+func (s *Server) CheckUpgrade(r *http.Request) *problem.Problem {
+	if !websocket.IsWebSocketUpgrade(r) {
+		return problem.New(problem.Upgrade, "")
+	}
+	if offered := websocket.Subprotocols(r); len(offered) > 0 && !slices.Contains(offered, Subprotocol) {
+		return problem.New(problem.Subprotocol, "offered: "+strings.Join(offered, ", "))
+	}
+	if s.deps.Draining() {
+		return problem.Refusal(board.CodeDraining, 0)
+	}
+	return s.checkRoom()
+}
+
+// checkRoom refuses all new websockets while there is no board or no room.
+func (s *Server) checkRoom() *problem.Problem {
+	if !s.deps.Loaded() {
+		return problem.Refusal(board.CodeLoading, 0)
+	}
+	if s.Count() >= s.cfg.SessionsMax { // addSession looks again
+		s.deps.Peers.TurnAway(limit.Sessions, s.cfg.SessionsMax, nil)
+		return problem.Refusal(board.CodeBusy, 0)
+	}
+	return nil
+}
+
+// Serve turns a request that has passed CheckUpgrade into a session. If it returns a problem, the caller has to send it.
+//
+// A new goroutine reads the session, because the handler's goroutine has a grown stack and holds the buffers of net/http.
+func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) *problem.Problem {
+	from := s.deps.Peers.Of(r)
+	if !s.deps.Peers.Admit(from) {
+		return problem.New(problem.Connections, "")
+	}
+	session := &session{server: s, user: user, unlimited: from.Unlimited}
+	session.local = from.Unlimited && from.Addr.IsLoopback() && r.Header["Origin"] != nil
+	var refused *problem.Problem
+	upgrader := s.upgrader(func(_ int, reason error) { refused = problem.New(problem.Upgrade, reason.Error()) })
+	upgrader.Subprotocols = []string{Subprotocol}
+	ws, err := upgrader.Upgrade(&hijacker{ResponseWriter: w, session: session}, r, nil)
+	if err != nil {
+		s.metrics.connects[connectFailed].Inc()
+		if session.nc != nil {
+			session.shut()
+		}
+		return refused
+	}
+	s.metrics.connects[connectOK].Inc()
+	session.start(ws)
+	if session.local {
+		s.deps.Peers.CheckLocalPages(from.Addr, s.localPages)
+	}
+	return nil
+}
+
+// upgrader returns an upgrader that reports a bad handshake to refuse instead of answering it.
+func (s *Server) upgrader(refuse func(status int, reason error)) websocket.Upgrader {
+	return websocket.Upgrader{
+		HandshakeTimeout: s.cfg.HandshakeTimeout,
+		ReadBufferSize:   0, // the reader comes from hijacker
+		WriteBufferSize:  writeBufferBytes,
+		WriteBufferPool:  &writeBuffers,
+		CheckOrigin:      func(*http.Request) bool { return true }, // the caller has checked it
+		Error:            func(_ http.ResponseWriter, _ *http.Request, status int, reason error) { refuse(status, reason) },
+	}
+}
+
+// hijacker gives gorilla the session's readHalf instead of the connection itself, and a small reader to read it through.
+type hijacker struct {
+	http.ResponseWriter
+	session *session
+}
+
+// Hijack implements http.Hijacker.
+func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	nc, brw, err := http.NewResponseController(h.ResponseWriter).Hijack()
+	if err != nil {
+		return nil, nil, err
+	}
+	s := h.session.server
+	h.session.conn = conn{nc: nc, in: unwrap(nc), out: newSender(nc, &s.cfg), metrics: s.metrics, cfg: &s.cfg}
+	half := (*readHalf)(&h.session.conn)
+	if brw.Reader.Buffered() == 0 { // else gorilla refuses: nobody may talk before the upgrade is answered
+		h.session.br = bufio.NewReaderSize(half, readBufferBytes)
+		brw = bufio.NewReadWriter(h.session.br, brw.Writer)
+	}
+	return half, brw, nil
+}
