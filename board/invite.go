@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Invite is a link for one person. The link itself is a secret made from the id; it is kept nowhere.
+// Invite is one person's entry in the book of names. The person's link is a secret derived from the ID, and is stored nowhere.
 type Invite struct {
 	ID        string `json:"id"`                   // 16 hexadecimal digits
 	Name      UserID `json:"name,omitempty"`       // who it is: given with the invite, else chosen at its first use
@@ -15,6 +15,9 @@ type Invite struct {
 	ExpiresMs int64  `json:"expires_ms,omitempty"` // 0: never
 	UsedMs    int64  `json:"used_ms,omitempty"`    // its first use; 0: not used
 	RevokedMs int64  `json:"revoked_ms,omitempty"` // 0: not revoked
+	Role      Role   `json:"role,omitempty"`
+	// SignIn is the sign-in mode in which the name was claimed; the entry is valid only in that mode. It is "" for a host's invite.
+	SignIn string `json:"sign_in,omitempty"`
 }
 
 // State says in a word where an invite stands at a time: "revoked", "expired", "used" or "open".

@@ -1,15 +1,12 @@
-// Package invites keeps one invite link for each guest, for hosts without an identity system. The first use of a link makes one name's for
-// ever.
+// Package invites keeps the book that says who owns which name, and who has a role. An entry begins as a host's invite, as a name that a
+// player claims, or as an account at a provider. Begin reading at Book.
 //
-// They are events in a journal of the store, one conditional commit each (ADR 0014): a node makes version n only if it has read all earlier
-// ones. So a name belongs to one guest and a link to one name, even with several nodes. Book is the state after all events; Service commits
-// and reads them.
+// The book is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
+// all earlier ones, so a name has one owner even with several nodes. Book is the state after all events; Service commits and reads them.
 package invites
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -18,69 +15,39 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// CountMax is how many invites a board may have, taken back ones included.
+// CountMax is how many entries a board may have, revoked ones included.
 const CountMax = 100_000
 
-// kind of an event.
-type kind string
+// idBytes is the size of an entry's ID, which is written in hexadecimal.
+const idBytes = 8
 
-const (
-	kindMade    kind = "made"
-	kindTaken   kind = "taken" // used for the first time
-	kindRevoked kind = "revoked"
-)
-
-// event is one commit of the journal, as JSON.
-type event struct {
-	Kind      kind           `json:"kind"`
-	Attempt   string         `json:"attempt"` // random: no two events have the same bytes
-	IDs       []string       `json:"ids"`
-	Names     []board.UserID `json:"names,omitempty"` // made: of each id, or none; taken: of the one
-	AtMs      int64          `json:"at_ms"`           // Unix milliseconds
-	ExpiresMs int64          `json:"expires_ms,omitempty"`
-	By        string         `json:"by,omitempty"`
-	Why       string         `json:"why,omitempty"`
-}
-
-func (e *event) encode() ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(e); err != nil {
-		return nil, fmt.Errorf("invites: encode: %w", err)
-	}
-	if b.Len() > store.CommitRowBytesMax {
-		return nil, fmt.Errorf("invites: %w: %d bytes are more than a commit of %d: ask for fewer at once", board.ErrRefused, b.Len(), store.CommitRowBytesMax)
-	}
-	return b.Bytes(), nil
-}
-
-func decode(value []byte) (*event, error) {
-	var e event
-	if err := json.Unmarshal(value, &e); err != nil {
-		return nil, fmt.Errorf("invites: decode: %w: %w", store.ErrCorrupt, err)
-	}
-	if e.Kind != kindMade && e.Kind != kindTaken && e.Kind != kindRevoked {
-		return nil, fmt.Errorf("invites: %w: an event of the kind %q: start the newer placed", store.ErrFormat, e.Kind)
-	}
-	return &e, nil
-}
-
-// Book is what the events up to a version add up to: a plain value without I/O or a clock.
+// Book is the state after the events up to a version. It does no I/O and reads no clock.
 type Book struct {
-	version uint64
-	list    []*board.Invite // in the order in which they were made
-	byID    map[string]*board.Invite
-	byUser  map[board.UserID]*board.Invite
-	names   *names.Index // of byUser; books of before this index may have names that look alike
+	signIn    string // the node's sign-in mode; it affects decisions, never how events are applied
+	version   uint64
+	list      []*board.Invite // oldest first
+	byID      map[string]*board.Invite
+	byUser    map[board.UserID]*board.Invite
+	byAccount map[string]*board.Invite
+	passwords map[string]string // hashes, by entry ID
+	names     *names.Index      // of byUser; old books may have names that look alike
+	room      string            // the seed of the room code
+	hadHost   bool
+	actions   []Action
 }
 
 // NewBook returns the book before the first event.
 func NewBook() *Book {
-	return &Book{byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, names: names.NewIndex()}
+	return &Book{
+		byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, byAccount: map[string]*board.Invite{},
+		passwords: map[string]string{}, names: names.NewIndex(),
+	}
 }
 
-// apply applies the next event, and returns the users whose invites it revokes. An event that does not fit the state is corrupt, and changes
+// external reports whether names come from an identity provider or a proxy. The book then holds only their roles.
+func (b *Book) external() bool { return b.signIn == "jwt" || b.signIn == "proxy" }
+
+// apply applies the next event, and returns the users whose sign-ins it ends. An event that does not fit the state is corrupt, and changes
 // nothing.
 func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 	if version != b.version+1 {
@@ -90,64 +57,126 @@ func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 		return nil, fmt.Errorf("invites: event %d: %w: %w", version, store.ErrCorrupt, err)
 	}
 	b.version = version
+	b.hadHost = b.hadHost || e.Role == board.RoleHost
+	if e.Kind == kindRoom {
+		b.room = e.Room
+	}
 	var gone []board.UserID
-	for i, id := range e.IDs {
-		switch e.Kind {
-		case kindMade:
-			invite := &board.Invite{ID: id, AtMs: e.AtMs, By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs}
-			b.list = append(b.list, invite)
-			b.byID[id] = invite
-			if len(e.Names) > 0 {
-				b.name(invite, e.Names[i])
-			}
-		case kindTaken:
-			b.byID[id].UsedMs = e.AtMs
-			if b.byID[id].Name == "" {
-				b.name(b.byID[id], e.Names[0])
-			}
-		case kindRevoked:
-			invite := b.byID[id]
-			invite.RevokedMs = e.AtMs
-			if invite.Name != "" {
-				gone = append(gone, invite.Name)
-			}
+	for i := range e.IDs {
+		if user := b.applyTo(e, i); user != "" {
+			gone = append(gone, user)
 		}
 	}
+	b.record(e)
 	return gone, nil
 }
 
-func (b *Book) name(invite *board.Invite, name board.UserID) {
-	invite.Name = name
-	b.byUser[name] = invite
-	b.names.Add(name)
+// applyTo applies the event to its i-th entry, and returns the user whose sign-ins end, if any.
+func (b *Book) applyTo(e *event, i int) (gone board.UserID) {
+	entry := b.byID[e.IDs[i]]
+	switch {
+	case entry == nil:
+		entry = b.create(e, e.IDs[i])
+	case e.Kind == kindTaken:
+		entry.UsedMs = e.AtMs
+	case e.Kind == kindRole:
+		entry.Role = e.Role
+	case e.Kind == kindRevoked:
+		entry.RevokedMs = e.AtMs
+		return entry.Name
+	}
+	if entry.Name != "" || len(e.Names) == 0 {
+		return ""
+	}
+	return b.name(entry, e.Names[i], e)
+}
+
+// create adds an entry without a name.
+func (b *Book) create(e *event, id string) *board.Invite {
+	entry := &board.Invite{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role}
+	if e.Kind != kindMade {
+		entry.UsedMs = e.AtMs
+	}
+	if e.Kind == kindClaimed || e.External {
+		entry.SignIn = e.SignIn
+	}
+	if e.Password != "" {
+		b.passwords[id] = e.Password
+	}
+	b.list = append(b.list, entry)
+	b.byID[id] = entry
+	return entry
+}
+
+// name names an entry, and returns the name if another entry loses it. Only a host's invite replaces an owner. Other events meet an owner
+// only where a restore has joined two journals; then the first owner stays.
+func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone board.UserID) {
+	entry.Name = name
+	switch owner := b.byUser[name]; {
+	case owner != nil && e.Kind != kindMade, b.byAccount[e.Account] != nil:
+		entry.RevokedMs = e.AtMs
+		return ""
+	case owner != nil:
+		owner.RevokedMs, gone = cmp.Or(owner.RevokedMs, e.AtMs), name
+	default:
+		b.names.Add(name)
+	}
+	b.byUser[name] = entry
+	if e.Account != "" {
+		b.byAccount[e.Account] = entry
+	}
+	return gone
 }
 
 // follows checks that the event fits the book.
 func (b *Book) follows(e *event) error {
 	switch {
-	case len(e.IDs) == 0:
-		return fmt.Errorf("%s: no invite", e.Kind)
-	case e.Kind == kindMade && len(e.Names) != 0 && len(e.Names) != len(e.IDs):
+	case (len(e.IDs) == 0) != (e.Kind == kindRoom):
+		return fmt.Errorf("%s: %d invites", e.Kind, len(e.IDs))
+	case len(e.Names) != 0 && len(e.Names) != len(e.IDs):
 		return fmt.Errorf("%d names for %d invites", len(e.Names), len(e.IDs))
-	case e.Kind == kindTaken && (len(e.IDs) != 1 || len(e.Names) != 1):
-		return fmt.Errorf("%d invites taken by %d names", len(e.IDs), len(e.Names))
+	case (e.Kind == kindTaken || e.Kind == kindClaimed || e.Kind == kindHosted) && len(e.Names) != 1:
+		return fmt.Errorf("%s: %d names", e.Kind, len(e.Names))
 	}
 	for i, id := range e.IDs {
-		if _, known := b.byID[id]; known != (e.Kind != kindMade) || slices.Contains(e.IDs[:i], id) {
+		// The IDs of claims and of the first host are not random, so joined journals may repeat them. The repeat changes nothing.
+		if _, known := b.byID[id]; known && e.Kind == kindMade || !known && !e.creates() || slices.Contains(e.IDs[:i], id) {
 			return fmt.Errorf("%s: invite %q", e.Kind, id)
 		}
 	}
 	return nil
 }
 
-// make decides to make invites with the ids.
+// checkRoom returns an error unless count more entries fit.
+func (b *Book) checkRoom(count int) error {
+	if len(b.list)+count > CountMax {
+		return fmt.Errorf("%w: %d of %d", board.ErrInvitesFull, len(b.list), CountMax)
+	}
+	return nil
+}
+
+// checkFree returns an error if the name, or one that looks like it, has an owner.
+func (b *Book) checkFree(name board.UserID) error {
+	if like := b.names.Like(name); len(like) > 0 {
+		return taken(name, like)
+	}
+	return nil
+}
+
+// fitsMode reports whether an entry counts in the node's sign-in mode. A name claimed on an open board is no invite to a closed one.
+func (b *Book) fitsMode(entry *board.Invite) bool {
+	return entry.SignIn == b.signIn || entry.SignIn == "" && !b.external()
+}
+
+// make returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
 func (b *Book) make(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
-	if len(b.list)+len(ids) > CountMax {
-		return nil, fmt.Errorf("%w: %d of %d", board.ErrInvitesFull, len(b.list), CountMax)
+	if err := b.checkRoom(len(ids)); err != nil {
+		return nil, err
 	}
 	asked := names.NewIndex()
 	for _, name := range r.Names {
-		if like := append(b.names.Like(name), asked.Like(name)...); len(like) > 0 {
+		owned := slices.DeleteFunc(b.names.Like(name), func(other board.UserID) bool { return !b.fitsMode(b.byUser[other]) })
+		if like := append(owned, asked.Like(name)...); len(like) > 0 {
 			return nil, taken(name, like)
 		}
 		asked.Add(name)
@@ -158,7 +187,7 @@ func (b *Book) make(r *board.InviteRequest, ids []string, nowMs int64) (*event, 
 // taken returns the error for a name that other guests' names look like.
 func taken(name board.UserID, like []board.UserID) error {
 	if slices.Contains(like, name) {
-		return fmt.Errorf("%w: %q has an invite already", board.ErrNameTaken, name)
+		return fmt.Errorf("%w: %q is taken", board.ErrNameTaken, name)
 	}
 	return fmt.Errorf("%w: %q looks like %q", board.ErrNameTaken, name, like[0])
 }
@@ -166,7 +195,7 @@ func taken(name board.UserID, like []board.UserID) error {
 // use returns the event for a use of the link, or nil if the link was used before.
 func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 	invite := b.byID[id]
-	if err := check(invite, nowMs); err != nil {
+	if err := b.check(invite, nowMs); err != nil {
 		return nil, err
 	}
 	switch {
@@ -177,15 +206,15 @@ func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 	case name == "":
 		return nil, board.ErrNameNeeded
 	default:
-		if like := b.names.Like(name); len(like) > 0 {
-			return nil, taken(name, like)
+		if err := b.checkFree(name); err != nil {
+			return nil, err
 		}
 	}
 	return &event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
 }
 
 // check returns nil for an invite that is valid, else why it is not. nil is no invite.
-func check(invite *board.Invite, nowMs int64) error {
+func (b *Book) check(invite *board.Invite, nowMs int64) error {
 	switch {
 	case invite == nil:
 		return board.ErrInviteUnknown
@@ -193,11 +222,13 @@ func check(invite *board.Invite, nowMs int64) error {
 		return board.ErrInviteRevoked
 	case invite.Expired(nowMs):
 		return board.ErrInviteExpired
+	case !b.fitsMode(invite):
+		return fmt.Errorf("%w: people sign in to this board in another way now", board.ErrInviteExpired)
 	}
 	return nil
 }
 
-// revoke decides to take invites back, named by id or by user; without an event when all of them are taken back already.
+// revoke returns the event that revokes invites, named by ID or by user, or nil if all of them are revoked already.
 func (b *Book) revoke(wanted []string, by, why string, nowMs int64) (*event, error) {
 	e := &event{Kind: kindRevoked, AtMs: nowMs, By: by, Why: why}
 	for _, name := range wanted {

@@ -2,6 +2,7 @@ package invites
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -18,8 +19,10 @@ import (
 
 // Bounds of a Service.
 const (
-	// queueMax is how many changes wait for the one under way; beyond: refused.
+	// queueMax is how many changes by hosts and operators may wait. More are refused with ErrBusy.
 	queueMax = 64
+	// guestQueueMax is the same for guests. They have their own queue, so that a crowd cannot delay a revocation.
+	guestQueueMax = 1024
 	// pollEvery is how often the events of other nodes are read, where the store is shared.
 	pollEvery = 400 * time.Millisecond
 	// commitTimeout is when one try of a commit is given up: its outcome is unknown then, and it is sent again.
@@ -29,11 +32,16 @@ const (
 	retryMax = time.Second
 )
 
+// ErrBusy says that too many changes are waiting. Nothing has changed.
+var ErrBusy = fmt.Errorf("invites: %w: too many changes at once: try again", board.ErrRefused)
+
 // Config is what a Service needs.
 type Config struct {
 	Store store.Store
 	Owner store.Owner // of this node's commits
 	Log   *slog.Logger
+	// SignIn is the node's sign-in mode, as in board.Settings.
+	SignIn string
 }
 
 // Service serves the invites of one node. Its methods may be called from many goroutines; one goroutine of its own makes the
@@ -41,6 +49,7 @@ type Config struct {
 type Service struct {
 	cfg    Config
 	queue  chan change
+	guests chan change
 	ctx    context.Context
 	cancel context.CancelFunc
 	ended  chan struct{}
@@ -50,15 +59,19 @@ type Service struct {
 	watchers []func([]board.UserID)
 }
 
-// change is a change that somebody asks for. decide returns its event. It is called again if events of other nodes came first.
+// decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
+type decision func(b *Book, nowMs int64) (*event, error)
+
+// change is a decision that waits in a queue.
 type change struct {
-	decide func(b *Book, nowMs int64) (*event, error)
+	decide decision
 	done   chan error
 }
 
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, queue: make(chan change, queueMax), ended: make(chan struct{}), book: NewBook()}
+	s := &Service{cfg: cfg, queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax), ended: make(chan struct{}), book: NewBook()}
+	s.book.signIn = cfg.SignIn
 	if _, err := s.read(ctx, nil); err != nil {
 		return nil, err
 	}
@@ -87,6 +100,8 @@ func (s *Service) run() {
 			return
 		case c := <-s.queue:
 			c.done <- s.carryOut(c)
+		case c := <-s.guests:
+			c.done <- s.carryOut(c)
 		case <-poll:
 			if _, err := s.read(s.ctx, nil); err != nil && s.ctx.Err() == nil && !errors.Is(err, store.ErrClosed) {
 				s.cfg.Log.Warn("invites of other nodes cannot be read", "err", err)
@@ -95,13 +110,37 @@ func (s *Service) run() {
 	}
 }
 
-// ask has a change made and waits for its end.
-func (s *Service) ask(ctx context.Context, decide func(b *Book, nowMs int64) (*event, error)) error {
+// ask makes a change for a host or an operator, and waits for its outcome.
+func (s *Service) ask(ctx context.Context, decide decision) error {
+	return s.enqueue(ctx, s.queue, decide)
+}
+
+// askAsGuest makes a change that anybody can ask for. It is dropped if the caller stops waiting before its turn.
+func (s *Service) askAsGuest(ctx context.Context, decide decision) error {
+	return s.enqueue(ctx, s.guests, func(b *Book, nowMs int64) (*event, error) {
+		if ctx.Err() != nil {
+			return nil, ErrBusy
+		}
+		return decide(b, nowMs)
+	})
+}
+
+// afterReading reads other nodes' events before it decides. Without that, a refusal could rest on an outdated book.
+func (s *Service) afterReading(decide decision) decision {
+	return func(b *Book, nowMs int64) (*event, error) {
+		if _, err := s.read(s.ctx, nil); err != nil {
+			return nil, err
+		}
+		return decide(b, nowMs)
+	}
+}
+
+func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decision) error {
 	c := change{decide: decide, done: make(chan error, 1)}
 	select {
-	case s.queue <- c:
+	case queue <- c:
 	default:
-		return fmt.Errorf("invites: %w: too many changes at once: try again", board.ErrRefused)
+		return ErrBusy
 	}
 	select {
 	case err := <-c.done:
@@ -120,7 +159,7 @@ func (s *Service) carryOut(c change) error {
 		if err != nil || e == nil {
 			return err
 		}
-		e.Attempt = randomHex(8)
+		e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
 		value, err := e.encode()
 		if err != nil {
 			return err
@@ -217,7 +256,7 @@ func randomAttempt() uint64 {
 func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.Invite, error) {
 	ids := make([]string, r.Count)
 	for i := range ids {
-		ids[i] = randomHex(8)
+		ids[i] = randomHex(idBytes)
 	}
 	err := s.ask(ctx, func(b *Book, nowMs int64) (*event, error) { return b.make(&r, ids, nowMs) })
 	if err != nil {
@@ -226,19 +265,14 @@ func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]b
 	return s.copies(ids), nil
 }
 
-// UseInvite returns the invite with the name of who it is: the given one at the first use of an invite without a name.
+// UseInvite returns the entry of a link. An invite without a name gets the given one at its first use.
 func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (board.Invite, error) {
 	s.mu.RLock()
 	e, err := s.book.use(id, name, time.Now().UnixMilli())
 	s.mu.RUnlock()
 	behind := errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrNameNeeded) // unless another node knows more
 	if (err == nil && e != nil) || (behind && s.cfg.Store.Capabilities().Shared) {
-		err = s.ask(ctx, func(b *Book, nowMs int64) (*event, error) {
-			if _, err := s.read(s.ctx, nil); err != nil {
-				return nil, err
-			}
-			return b.use(id, name, nowMs)
-		})
+		err = s.askAsGuest(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.use(id, name, nowMs) }))
 	}
 	if err != nil {
 		return board.Invite{}, err
@@ -246,16 +280,16 @@ func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (
 	return s.copies([]string{id})[0], nil
 }
 
-// RevokeInvites takes invites back, all of the named ones or none, and returns those that were good until now.
+// RevokeInvites revokes all of the named invites or none, and returns those that were valid until now.
 func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why string) ([]board.Invite, error) {
 	var ids []string
-	err := s.ask(ctx, func(b *Book, nowMs int64) (*event, error) {
+	err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
 		e, err := b.revoke(names, by, why, nowMs)
 		if e != nil {
 			ids = e.IDs
 		}
 		return e, err
-	})
+	}))
 	if err != nil {
 		return nil, err
 	}
@@ -280,26 +314,54 @@ func (s *Service) ListInvites() []board.Invite {
 	return list
 }
 
-// CheckUser returns nil when the user has a valid invite, else an ErrInvite of board, or why nobody knows. Another node may have made
-// an invite a moment ago: one that is not known here is looked up in the store first.
+// CheckUser returns nil if the name has a valid entry. Errors are those of Entry.
 func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
-	err := s.checkKnown(user)
-	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
-		return err
-	}
-	if err := s.ask(ctx, func(*Book, int64) (*event, error) {
-		_, err := s.read(s.ctx, nil)
-		return nil, err
-	}); err != nil {
-		return err
-	}
-	return s.checkKnown(user)
+	_, err := s.lookUp(ctx, func(b *Book) *board.Invite { return b.byUser[user] })
+	return err
 }
 
-func (s *Service) checkKnown(user board.UserID) error {
+// lookUp is known, except that it reads a shared store before it gives up: another node may have made the entry a moment ago.
+func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (board.Invite, error) {
+	entry, err := s.known(find)
+	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
+		return entry, err
+	}
+	err = s.askAsGuest(ctx, func(b *Book, _ int64) (_ *event, err error) {
+		if find(b) == nil {
+			_, err = s.read(s.ctx, nil)
+		}
+		return nil, err
+	})
+	if err != nil {
+		return board.Invite{}, err
+	}
+	return s.known(find)
+}
+
+// known returns a copy of the entry that find picks, and an error unless it is valid.
+func (s *Service) known(find func(*Book) *board.Invite) (board.Invite, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return check(s.book.byUser[user], time.Now().UnixMilli())
+	entry := find(s.book)
+	if entry == nil {
+		return board.Invite{}, board.ErrInviteUnknown
+	}
+	return *entry, s.book.check(entry, time.Now().UnixMilli())
+}
+
+// FirstSignIn returns the sign-in mode in which the book's first event was written, or "" for an empty book.
+func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
+	for entry, err := range st.Journal(ctx, store.Invites(), 1) {
+		if err != nil {
+			return "", fmt.Errorf("invites: read: %w", err)
+		}
+		e, err := decode(entry.Value)
+		if err != nil {
+			return "", err
+		}
+		return cmp.Or(e.SignIn, "invite"), nil
+	}
+	return "", nil
 }
 
 // WatchRevoked has f called with the users of every invite that is taken back from now on, on the service's own goroutine: f

@@ -145,7 +145,7 @@ func TestExpiredInvite(t *testing.T) {
 			t.Errorf("%s: %v", id, err)
 		}
 	}
-	if before, after := check(b.byUser["ann"], end-1), check(b.byUser["ann"], end); before != nil || !errors.Is(after, board.ErrInviteExpired) {
+	if before, after := b.check(b.byUser["ann"], end-1), b.check(b.byUser["ann"], end); before != nil || !errors.Is(after, board.ErrInviteExpired) {
 		t.Errorf("ann's invite: %v, then %v", before, after)
 	}
 	if state := b.list[0].State(end - 1); state != "used" {

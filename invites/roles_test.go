@@ -1,0 +1,155 @@
+package invites
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// node opens a service with a sign-in mode on a shared store.
+func node(t *testing.T, core *mem.Core, signIn string) *Service {
+	t.Helper()
+	s, err := Open(t.Context(), Config{Store: mem.Open(core), SignIn: signIn, Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Close)
+	return s
+}
+
+func claim(t *testing.T, s *Service, c Claim, want error) board.Invite {
+	t.Helper()
+	entry, err := s.ClaimName(t.Context(), c)
+	if !errors.Is(err, want) {
+		t.Fatalf("%+v: %v, want %v", c, err, want)
+	}
+	return entry
+}
+
+func setRole(t *testing.T, s *Service, r board.RoleRequest, want error) board.Invite {
+	t.Helper()
+	entry, err := s.SetRole(t.Context(), r)
+	if !errors.Is(err, want) {
+		t.Fatalf("%+v: %v, want %v", r, err, want)
+	}
+	return entry
+}
+
+func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
+	core := mem.NewCore()
+	var won atomic.Int64
+	var wg sync.WaitGroup
+	for range 3 {
+		s := node(t, core, "open")
+		for _, name := range []board.UserID{"Ann", "ann", "\u0410nn", "Bob", "B0b"} {
+			wg.Go(func() {
+				if _, err := s.ClaimName(t.Context(), Claim{Name: name}); err == nil {
+					won.Add(1)
+				} else if !errors.Is(err, board.ErrNameTaken) {
+					t.Error(err)
+				}
+			})
+		}
+	}
+	wg.Wait()
+	if won.Load() != 2 {
+		t.Errorf("%d claims won, want one Ann and one Bob", won.Load())
+	}
+}
+
+func TestRepeatedClaimsGetOneName(t *testing.T) {
+	s := node(t, mem.NewCore(), "open")
+	for _, c := range []Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
+		if first, again := claim(t, s, c, nil), claim(t, s, c, nil); first != again {
+			t.Errorf("%+v, then %+v", first, again)
+		}
+	}
+	claim(t, s, Claim{ID: "01", Name: "Eve"}, board.ErrRefused)
+	claim(t, s, Claim{Password: "wrong", Name: "bot"}, board.ErrNameTaken)
+	claim(t, s, Claim{Account: "github:2", Name: "Bob"}, board.ErrNameTaken)
+	if got := claim(t, s, Claim{Account: "github:1", Name: "Eve"}, nil); got.Name != "Bob" {
+		t.Errorf("an account got the second name %q", got.Name)
+	}
+}
+
+// A troll who takes the name of a future moderator must not get the role by accident.
+func TestRoleForANameInUse(t *testing.T) {
+	core := mem.NewCore()
+	a, b := node(t, core, "open"), node(t, core, "open")
+	troll := claim(t, a, Claim{Name: "Ada"}, nil)
+	claim(t, a, Claim{Name: "Bob"}, nil)
+	claim(t, a, Claim{Name: "bot", Password: "hash"}, nil)
+	setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleHost}, board.ErrNameTaken)
+	setRole(t, b, board.RoleRequest{Name: "ada", Role: board.RoleHost}, board.ErrNameTaken)
+	setRole(t, b, board.RoleRequest{Name: "bot", Role: board.RoleHost, Existing: true}, board.ErrRefused)
+	setRole(t, b, board.RoleRequest{Name: "Cy", Role: "king"}, board.ErrRefused)
+	setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleHost, NewLink: true}, nil)
+	useFails(t, b, troll.ID, "", board.ErrInviteRevoked)
+
+	setRole(t, b, board.RoleRequest{Name: "Bob", Role: board.RoleModerator, Existing: true}, nil)
+	setRole(t, a, board.RoleRequest{Name: "Bob", By: "Ada"}, nil)
+	eventually(t, "the other node drops the role", func() bool { return b.RoleOf("Bob") == board.RoleNone })
+	if actions := b.Actions(); len(b.Moderators()) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
+		t.Errorf("moderators %+v, actions %+v", b.Moderators(), actions)
+	}
+}
+
+func TestEntriesStayInTheirSignInMode(t *testing.T) {
+	core := mem.NewCore()
+	ann := claim(t, node(t, core, "open"), Claim{Name: "Ann"}, nil)
+	setRole(t, node(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
+	setRole(t, node(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
+	for mode, want := range map[string]string{"open": "host/", "invite": "host/", "accounts": "host/", "jwt": "/host", "proxy": "/"} {
+		s := node(t, core, mode)
+		if got := fmt.Sprintf("%s/%s", s.RoleOf("Ada"), s.RoleOf("Joe")); got != want {
+			t.Errorf("%s: Ada/Joe are %q, want %q", mode, got, want)
+		}
+	}
+	closed := node(t, core, "invite")
+	useFails(t, closed, ann.ID, "", board.ErrInviteExpired)
+	makeInvites(t, closed, board.InviteRequest{Names: []board.UserID{"Ann"}})
+	useFails(t, node(t, core, "open"), ann.ID, "", board.ErrInviteRevoked)
+	if mode, err := FirstSignIn(t.Context(), mem.Open(core)); mode != "open" || err != nil {
+		t.Errorf("the book began as %q, %v", mode, err)
+	}
+}
+
+func TestOnlyOneFirstHost(t *testing.T) {
+	core := mem.NewCore()
+	a, b := node(t, core, "open"), node(t, core, "open")
+	for i, s := range []*Service{a, b} {
+		if got, err := s.UseHostLink(t.Context(), "01", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
+			t.Fatalf("%+v, %v", got, err)
+		}
+	}
+	setRole(t, a, board.RoleRequest{Name: "Zoe0"}, nil)
+	if got, _ := a.UseHostLink(t.Context(), "01", "Eve"); got.Role != board.RoleNone {
+		t.Errorf("the link brought a removed role back: %+v", got)
+	}
+	if _, err := a.UseHostLink(t.Context(), "02", "Eve"); !errors.Is(err, board.ErrInviteUnknown) {
+		t.Errorf("a second startup link: %v", err)
+	}
+}
+
+// A restore appends the events of the replaced board, whose players did not know the names in the backup.
+func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
+	b := NewBook()
+	for i, e := range []*event{
+		{Kind: kindHosted, IDs: []string{"a"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, AtMs: 1},
+		{Kind: kindClaimed, IDs: []string{"b"}, Names: []board.UserID{"Ada"}, AtMs: 2},
+		{Kind: kindHosted, IDs: []string{"a"}, Names: []board.UserID{"Eve"}, Role: board.RoleHost, AtMs: 3},
+	} {
+		if _, err := b.apply(uint64(i+1), e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if b.byUser["Ada"].ID != "a" || b.check(b.byID["b"], 4) == nil || b.byUser["Eve"] != nil {
+		t.Errorf("%+v", b.invites([]string{"a", "b"}))
+	}
+}
