@@ -27,6 +27,9 @@ type SettingsPatch struct {
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
 	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
 
+	KeepNames      *bool  `json:"keep_names,omitempty"`
+	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
+
 	// The limits of one network address; 0 leaves a limit to the node's flags.
 	ConnectionsPerAddress *int `json:"connections_per_address,omitempty"`
 	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`
@@ -38,7 +41,7 @@ type SettingsPatch struct {
 // Empty reports whether the patch changes nothing.
 func (p *SettingsPatch) Empty() bool {
 	return p.Width == nil && p.Height == nil && p.Palette == nil && p.CooldownMs == nil && p.RegionSize == nil && p.Frozen == nil &&
-		p.Protected == nil && p.Announcement == nil && p.AnnouncementUntilMs == nil &&
+		p.Protected == nil && p.Announcement == nil && p.AnnouncementUntilMs == nil && p.KeepNames == nil && p.NewcomerWaitMs == nil &&
 		p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
 }
 
@@ -57,6 +60,8 @@ func (p *SettingsPatch) Apply(s Settings) Settings {
 		s.Announcement, s.AnnouncementUntilMs = *p.Announcement, 0
 	}
 	set(&s.AnnouncementUntilMs, p.AnnouncementUntilMs)
+	set(&s.KeepNames, p.KeepNames)
+	set(&s.NewcomerWaitMs, p.NewcomerWaitMs)
 	set(&s.ConnectionsPerAddress, p.ConnectionsPerAddress)
 	set(&s.RequestsPerSecond, p.RequestsPerSecond)
 	set(&s.SignInsPerHour, p.SignInsPerHour)
@@ -126,10 +131,10 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 }
 
 // Public returns the settings that everybody may see. The plan, which names operators, is replaced by the time at which it opens or
-// closes the board. The sign-in mode and the limits of an address are left out.
+// closes the board. The rules of sign-in and the limits of an address are left out.
 func (s *Settings) Public() Settings {
 	out := *s
-	out.Plan, out.SignIn = nil, ""
+	out.Plan, out.SignIn, out.KeepNames, out.NewcomerWaitMs = nil, "", false, 0
 	out.ConnectionsPerAddress, out.RequestsPerSecond, out.SignInsPerHour = 0, 0, 0
 	turn, _ := s.NextTurn() // none: at 0
 	if s.Frozen {

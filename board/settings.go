@@ -60,8 +60,12 @@ type Settings struct {
 	// ClosesMs is when an open board closes by its plan, told as OpensMs is.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
 
-	// SignIn is how people sign in: open, invite, jwt or proxy. The node sets it when it starts; "": the board is older than this field.
+	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it when it starts; "": the board is older than this field.
 	SignIn string `json:"sign_in,omitempty"`
+	// KeepNames makes a name chosen in open sign-in belong to whoever took it first. Without it, several people can use one name.
+	KeepNames bool `json:"keep_names,omitempty"`
+	// NewcomerWaitMs is how long a new identity waits before its first tile, 0 to 24 h. Invited guests do not wait.
+	NewcomerWaitMs int64 `json:"newcomer_wait_ms,omitempty"`
 	// The limits of one network address; 0: the node's flags decide.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests
@@ -172,6 +176,9 @@ func (s *Settings) Validate() error {
 	}
 	if s.OpensMs != 0 || s.ClosesMs != 0 {
 		fail("opens_ms and closes_ms follow from the plan and cannot be set: plan a change of frozen instead")
+	}
+	if s.NewcomerWaitMs < 0 || s.NewcomerWaitMs > CooldownMsMax {
+		fail("the newcomers' wait must be between 0 and 24 hours")
 	}
 	if len(s.SignIn) > SignInBytesMax {
 		fail("the sign-in mode has %d bytes, at most %d are allowed", len(s.SignIn), SignInBytesMax)

@@ -52,6 +52,12 @@ func settingsChanges(old, next *board.Settings) []string {
 		}
 		say("announcement %q%s", next.Announcement, until)
 	}
+	if old.KeepNames != next.KeepNames {
+		say("keep names %v", next.KeepNames)
+	}
+	if old.NewcomerWaitMs != next.NewcomerWaitMs {
+		say("newcomers wait %v", milliseconds(next.NewcomerWaitMs))
+	}
 	was := addressLimits(old)
 	for i, limit := range addressLimits(next) {
 		if limit != was[i] {

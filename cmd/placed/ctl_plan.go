@@ -60,6 +60,12 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	if p.Announcement != nil || p.AnnouncementUntilMs != nil {
 		old.AnnouncementUntilMs = -1
 	}
+	if p.KeepNames != nil {
+		old.KeepNames = !next.KeepNames
+	}
+	if p.NewcomerWaitMs != nil {
+		old.NewcomerWaitMs = -1
+	}
 	if p.ConnectionsPerAddress != nil {
 		old.ConnectionsPerAddress = -1
 	}

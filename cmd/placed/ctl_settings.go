@@ -45,6 +45,7 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	if r.SignIn != "" {
 		fmt.Fprintf(w, "sign-in\t%s (--auth)\n", r.SignIn)
 	}
+	fmt.Fprintf(w, "keep names\t%v\nnewcomers wait\t%v\n", r.KeepNames, milliseconds(r.NewcomerWaitMs))
 	for _, limit := range addressLimits(&r.Settings) {
 		fmt.Fprintf(w, "%s\t%s\n", limit.name, limitText(limit.value))
 	}
@@ -99,6 +100,10 @@ type patchFlags struct {
 	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour a line as #FF0000; replaces the palette, which may only grow."`
 
 	AnnouncementUntil when `env:"-" placeholder:"TIME" help:"When the announcement ends."`
+
+	KeepNames    bool           `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
+	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
+	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, as 2m."`
 
 	ConnectionsPerAddress *int `env:"-" help:"Open connections of one address (IPv6: a /64); 0: as each node's flag says."`
 	RequestsPerSecond     *int `env:"-" help:"HTTP requests of one address; 0: as each node's flag says."`
@@ -294,6 +299,16 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 			return p, err
 		}
 		p.CooldownMs = &ms
+	}
+	if c.KeepNames || c.NoKeepNames {
+		p.KeepNames = &c.KeepNames
+	}
+	if c.NewcomerWait != nil {
+		ms, err := wholeMs("newcomer-wait", *c.NewcomerWait)
+		if err != nil {
+			return p, err
+		}
+		p.NewcomerWaitMs = &ms
 	}
 	if len(c.Protect) > 0 || c.NoProtect {
 		areas, err := parseRects(c.Protect)
