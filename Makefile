@@ -11,7 +11,7 @@ TOOL := $(GO) tool -modfile=tools.mod
 
 # Packages whose tests start processes of their own (a Cassandra, servers, a browser). They run one at a time, after
 # all others, and not a second time under the race detector. `make race-cassandra` does that for the Cassandra store.
-HEAVY := /(cmd|bench|internal/bench|system_test|client/web|store/cassandra|deploy/packaging)(/|$$)
+HEAVY := /(cmd|bench|internal/load|internal/measure|system_test|client/web|store/cassandra|deploy/packaging)(/|$$)
 quick = $$($(GO) list ./... | grep -vE '$(HEAVY)')
 # Those that look at documents and configurations have nothing that runs side by side.
 racing = $$($(GO) list ./... | grep -vE '$(HEAVY)|/(docs|deploy)$$')

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/bench/measure"
+	"github.com/placed-board/placed/internal/measure"
 )
 
 // benchWithin is for one command of bench that measures for a moment.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gocql/gocql"
 
-	"github.com/placed-board/placed/internal/bench/measure"
+	"github.com/placed-board/placed/internal/measure"
 )
 
 // Waits and sizes of the Cassandra baseline.

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/placed-board/placed/internal/bench/measure"
+	"github.com/placed-board/placed/internal/measure"
 )
 
 // Buffers and waits of the raw HTTP loop.

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/placed-board/placed/internal/bench/measure"
+	"github.com/placed-board/placed/internal/measure"
 )
 
 // Nginx is a running nginx that serves one folder of files.

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/bench/baseline"
+	"github.com/placed-board/placed/internal/measure"
+)
+
+// ackInsertsMax limits the p99 of acknowledgements on Cassandra, as a multiple of two plain conditional inserts: a placement is as many
+// conditional writes.
+const ackInsertsMax = 3.0
+
+// runAckPairs alternates pairs of plain conditional inserts in sequence and an open-loop storm, at the same rate.
+func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
+	pairs := max(c.Pairs, 1)
+	table := &measure.Table{Title: fmt.Sprintf("at %g/s, from when they were due", c.Rate), Columns: append(measure.SummaryColumns("pair"), "ratio of p99")}
+	report.Tables = append(report.Tables, table)
+	var ratios, p99s, inserts []float64
+	var checks [][]measure.Check
+	for pair := range pairs {
+		out.say("pair %d of %d: two conditional inserts in sequence, then the storm", pair+1, pairs)
+		base, err := baseline.CassandraPairs(ctx, baseline.CassandraPairConfig{
+			Hosts: c.CassandraHosts, Rate: c.Rate, Warmup: c.Warmup, Duration: c.Duration, Seed: c.Seed + uint64(pair),
+		})
+		if err != nil {
+			return fmt.Errorf("pair %d: %w", pair+1, err)
+		}
+		run, err := c.storm(ctx, st, stormExtras{name: fmt.Sprintf("ack%d", pair+1)})
+		if err != nil {
+			return fmt.Errorf("pair %d: %w", pair+1, err)
+		}
+		response := run.latencies.Response.Summary()
+		ratios = append(ratios, float64(response.P99)/float64(max(1, base.P99)))
+		p99s, inserts = append(p99s, float64(response.P99)), append(inserts, float64(base.P99))
+		table.AddSummary(fmt.Sprintf("%d, two inserts", pair+1), base)
+		table.AddSummary(fmt.Sprintf("%d, acknowledgement", pair+1), response)
+		row := &table.Rows[len(table.Rows)-1]
+		*row = append(*row, fmt.Sprintf("%.3f", ratios[pair]))
+		checks = append(checks, run.checks)
+	}
+	report.Figures["ackP99Ns"], report.Figures["twoInsertsP99Ns"] = measure.Median(p99s), measure.Median(inserts)
+	report.Figures["ackToInsertsRatio"] = measure.Median(ratios)
+	report.Checks = append(report.Checks, mergeChecks(checks)...)
+	if check, ok := st.verify(ctx); ok {
+		report.Checks = append(report.Checks, check)
+	}
+	report.Checks = append(report.Checks,
+		measure.AtMost(fmt.Sprintf("p99 of the acknowledgement to that of two conditional inserts (%v), median of %d pairs",
+			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios), ackInsertsMax, "%.3f"))
+	return nil
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/internal/measure"
+)
+
+// crossNodeMax is what a placement may cost several nodes in processor time, against one node on the same store.
+const crossNodeMax = 1.7
+
+type clusterCommand struct {
+	resultsFlag
+	Placed         string        `help:"Binary of bench's own nodes; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
+	CassandraHosts []string      `help:"Running Cassandra nodes, as host or host:port." default:"127.0.0.1"`
+	Keyspace       string        `help:"Begins the names of two keyspaces, which must not hold a board yet." default:"placed_bench"`
+	Nodes          int           `help:"Nodes of the board that one node's is compared with." default:"3"`
+	Pairs          int           `help:"Pairs of a storm on one node and one on several." default:"5"`
+	Rate           float64       `help:"Placements per second of each storm." default:"2000"`
+	Users          int           `help:"Placing users." default:"2000"`
+	Listeners      int           `help:"Sessions that mirror the whole board." default:"100"`
+	Warmup         time.Duration `help:"Time of each storm that is not measured." default:"4s"`
+	StormTime      time.Duration `help:"Measured time of each storm." default:"10s"`
+	Seed           uint64        `help:"Seed of the placements." default:"1"`
+}
+
+func (c *clusterCommand) validate() error {
+	if c.Nodes < 2 || c.Pairs < 1 {
+		return usageError(fmt.Errorf("nodes %d must be at least 2, pairs %d at least 1", c.Nodes, c.Pairs))
+	}
+	if c.Rate <= 0 || c.StormTime <= 0 || c.Users < 1 {
+		return usageError(fmt.Errorf("rate %g, storm time %v and users %d must be above 0", c.Rate, c.StormTime, c.Users))
+	}
+	flags := c.flags(0)
+	return flags.validate()
+}
+
+// flags are those of the storms of a pair; users place half as often as their cooldown lets them.
+func (c *clusterCommand) flags(pair int) stormFlags {
+	flags := quietStorm(c.Seed+uint64(pair), c.StormTime)
+	flags.Warmup, flags.Rate, flags.Users, flags.Listeners, flags.CooldownAware = c.Warmup, c.Rate, c.Users, c.Listeners, true
+	return flags
+}
+
+// open starts the nodes of one board, in a keyspace of its own.
+func (c *clusterCommand) open(ctx context.Context, nodes int) (*stage, error) {
+	return (&targetFlags{
+		cassandraFlags: cassandraFlags{Store: storeCassandra, CassandraHosts: c.CassandraHosts, Keyspace: fmt.Sprintf("%s_%d", c.Keyspace, nodes), Nodes: nodes},
+		Placed:         c.Placed, Width: boardSide, Height: boardSide, Cooldown: time.Duration(float64(c.Users) / c.Rate / 2 * float64(time.Second)).Truncate(time.Millisecond),
+	}).open(ctx)
+}
+
+func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
+	if err := c.validate(); err != nil {
+		return err
+	}
+	out.results = c.Results
+	var stages [2]*stage
+	for i, nodes := range []int{1, c.Nodes} {
+		if stages[i], err = c.open(ctx, nodes); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, stages[i].close()) }()
+	}
+	flags := c.flags(0)
+	report := out.start(stages[0].note(), stages[1].note(), flags.note(), "CPU time of the processes of placed alone, without the store's")
+	table := &measure.Table{Title: "CPU time per placement", Columns: []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"}}
+	report.Tables = append(report.Tables, table)
+	var ratios []float64
+	var each [2][]float64
+	var checks [][]measure.Check
+	for pair := range c.Pairs {
+		var cost [2]float64
+		for i, st := range stages {
+			out.say("pair %d of %d: %d node(s)", pair+1, c.Pairs, len(st.urls()))
+			flags := c.flags(pair)
+			run, err := flags.storm(ctx, st, stormExtras{name: fmt.Sprintf("cluster%d", pair)})
+			if err != nil {
+				return err
+			}
+			cost[i] = float64(run.serverCPU) / float64(max(1, run.result.InWindow)) / float64(time.Microsecond)
+			each[i] = append(each[i], cost[i])
+			response := run.latencies.Response.Summary()
+			row := []any{pair + 1, len(st.urls()), fmt.Sprintf("%.0f", run.result.PerSecond), measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ""}
+			if i == 1 {
+				ratios = append(ratios, cost[1]/max(cost[0], 1e-3))
+				row[len(row)-1] = fmt.Sprintf("%.3f", ratios[pair])
+			}
+			table.Add(row...)
+			checks = append(checks, append(run.checks,
+				measure.AtLeast("share of the rate that was placed", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
+		}
+	}
+	report.Figures["serverCPUUsPerPlacementOneNode"], report.Figures["serverCPUUsPerPlacement"] = measure.Median(each[0]), measure.Median(each[1])
+	report.Figures["crossNodeRatio"] = measure.Median(ratios)
+	report.Checks = append(report.Checks, mergeChecks(checks)...)
+	for _, st := range stages {
+		if check, ok := st.verify(ctx); ok {
+			check.Name += fmt.Sprintf(", %d node(s)", len(st.urls()))
+			report.Checks = append(report.Checks, check)
+		}
+	}
+	report.Checks = append(report.Checks,
+		measure.AtMost(fmt.Sprintf("CPU time per placement of %d nodes to one node's, median of %d pairs", c.Nodes, c.Pairs), measure.Median(ratios), crossNodeMax, "%.3f"))
+	return out.finish(report)
+}

@@ -1,0 +1,340 @@
+package load
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load/ledger"
+	"github.com/placed-board/placed/internal/measure"
+	"github.com/placed-board/placed/wire"
+)
+
+// Bounds of listeners.
+const (
+	// fanoutSamplesMax bounds the placements whose way to the listeners is followed.
+	fanoutSamplesMax = 20_000
+	// listenWait is how long all listeners together may take until they hold the board.
+	listenWait = 2 * time.Minute
+)
+
+// Listeners mirror the whole board. The first of them, the witness, also notes which tick carried which placement, so that
+// the arrival of that tick at every other listener of its node is the arrival of the placement: ticks are counted by each node.
+// A board that is not sent whole is mirrored in parts: then a listener is several sessions, and so is the witness.
+type Listeners struct {
+	nodes    int              // listener i is at node i%nodes, the witness at 0
+	parts    []wire.ChunkRect // of the board; nil: it is sent whole
+	sessions []*listener      // perListener() of each listener, one listener after the other
+	witness  *witness
+}
+
+// perListener is how many sessions a listener has.
+func (l *Listeners) perListener() int { return max(len(l.parts), 1) }
+
+// parts cuts a board that is not sent whole into rows of chunks that one session may subscribe to; nil for any other.
+func parts(s *board.Settings) (out []wire.ChunkRect) {
+	if s.Whole() {
+		return nil
+	}
+	cols, rows := (s.Width+board.ChunkSize-1)/board.ChunkSize, (s.Height+board.ChunkSize-1)/board.ChunkSize
+	most := wire.SubscribeChunksMax / cols
+	for row := 0; row < rows; row += most {
+		out = append(out, wire.ChunkRect{Row: row, Cols: cols, Rows: min(most, rows-row)})
+	}
+	return out
+}
+
+// listener is one session of a listener.
+type listener struct {
+	session *client.Session
+	mu      sync.Mutex
+	ticks   []arrival // guarded by mu; ascending
+}
+
+// arrival is when a listener received a tick.
+type arrival struct {
+	tick uint64
+	at   time.Time
+}
+
+// witness notes the placements in frames.
+type witness struct {
+	mu       sync.Mutex
+	sessions []*client.Session // by part; each is set before its first frame of interest
+	seen     []ledger.Seen
+	from     []sighting // of seen
+}
+
+// sighting is where and when the witness saw a placement.
+type sighting struct {
+	part int
+	tick uint64
+}
+
+// DialFunc opens a connection.
+type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
+
+// ListenOptions change some of the listeners.
+type ListenOptions struct {
+	// Dial opens the connection of listener i; nil, or a nil result, for a plain one.
+	Dial func(i int) DialFunc
+}
+
+// Listen opens n listeners, spread over the nodes of urls, and waits until each holds the whole board, which has these settings.
+func Listen(ctx context.Context, urls []string, settings *board.Settings, n int, o ListenOptions) (*Listeners, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, listenWait, fmt.Errorf("no board after %v", listenWait))
+	defer cancel()
+	l := &Listeners{nodes: len(urls), parts: parts(settings)}
+	each := l.perListener()
+	l.sessions, l.witness = make([]*listener, n*each), &witness{sessions: make([]*client.Session, each)}
+	err := parallel(n*each, func(k int) error {
+		i, part := k/each, k%each
+		one := &listener{}
+		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.frame}, Backoff: quickBackoff}
+		if l.parts != nil {
+			options.Chunks = l.parts[part]
+		}
+		if o.Dial != nil {
+			options.Dial = o.Dial(i)
+		}
+		if i == 0 {
+			options.Hooks.OnSection = func(f client.FrameInfo, s *wire.Section) { l.witness.section(part, f, s) }
+		}
+		var err error
+		if one.session, err = client.Dial(ctx, urls[i%len(urls)], options); err != nil {
+			return fmt.Errorf("listener %d: %w", i, err)
+		}
+		l.sessions[k] = one
+		if i == 0 {
+			l.witness.attach(part, one.session)
+		}
+		if err := one.session.Live(ctx); err != nil {
+			if ctx.Err() != nil {
+				err = context.Cause(ctx)
+			}
+			return fmt.Errorf("listener %d is %v: %w", i, one.session.State(), err)
+		}
+		return nil
+	})
+	if err != nil {
+		l.Close()
+		return nil, fmt.Errorf("open listeners: %w", err)
+	}
+	return l, nil
+}
+
+func (l *listener) frame(f client.FrameInfo) {
+	if f.Repair {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if n := len(l.ticks); n == 0 || f.Tick > l.ticks[n-1].tick {
+		l.ticks = append(l.ticks, arrival{f.Tick, f.At})
+	}
+}
+
+// at returns when the listener had the tick: the arrival of the first frame that is not older.
+func (l *listener) at(tick uint64) (time.Time, bool) {
+	i, _ := slices.BinarySearchFunc(l.ticks, tick, func(a arrival, tick uint64) int {
+		switch {
+		case a.tick < tick:
+			return -1
+		case a.tick > tick:
+			return 1
+		}
+		return 0
+	})
+	if i == len(l.ticks) {
+		return time.Time{}, false
+	}
+	return l.ticks[i].at, true
+}
+
+func (w *witness) attach(part int, session *client.Session) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.sessions[part] = session
+}
+
+// section notes the placements of a run whose first sequence number is certain: that of a mirror without gaps, plus one.
+func (w *witness) section(part int, f client.FrameInfo, s *wire.Section) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	session := w.sessions[part]
+	if session == nil || f.Repair || s.Kind != wire.SectionRun {
+		return
+	}
+	sequence, certain := uint64(0), false
+	_ = session.View(func(m *client.Mirror) {
+		var tiles board.Tiles
+		if m.Settled() {
+			sequence, certain = m.Chunk(s.Chunk, &tiles)
+		}
+	})
+	if !certain {
+		return
+	}
+	for i, tile := range s.Tiles {
+		w.seen = append(w.seen, ledger.Seen{Chunk: s.Chunk, Sequence: sequence + 1 + uint64(i), Tile: int(tile.Index), Colour: tile.Colour})
+		w.from = append(w.from, sighting{part, f.Tick})
+	}
+}
+
+// Seen returns the placements as the witness received them.
+func (l *Listeners) Seen() []ledger.Seen {
+	l.witness.mu.Lock()
+	defer l.witness.mu.Unlock()
+	return l.witness.seen
+}
+
+// FanoutConfig says which arrivals count.
+type FanoutConfig struct {
+	Start    time.Time           // of the run
+	From, To time.Duration       // placements first sent within this time after the start
+	User     func(user int) bool // placements of these users; nil: of all
+	Listener func(i int) bool    // at these listeners; nil: at all
+	Timeline *measure.Timeline   // also hears of each, by when it was sent; nil for nobody
+}
+
+// Fanout returns the times from the sending of placements to their arrival at listeners. With very many placements a sample
+// is taken.
+func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary {
+	type key struct {
+		chunk    board.ChunkID
+		sequence uint64
+	}
+	sent := map[key]time.Duration{}
+	book.Each(func(a ledger.Accepted) {
+		if a.Sent >= c.From && a.Sent < c.To && (c.User == nil || c.User(a.User)) {
+			sent[key{a.Chunk, a.Sequence}] = a.Sent
+		}
+	})
+	l.witness.mu.Lock()
+	defer l.witness.mu.Unlock()
+	recorder := measure.NewRecorder()
+	every := len(sent)/fanoutSamplesMax + 1
+	taken := 0
+	for i, seen := range l.witness.seen {
+		at, ok := sent[key{seen.Chunk, seen.Sequence}]
+		if !ok {
+			continue
+		}
+		if taken++; taken%every != 0 {
+			continue
+		}
+		from := l.witness.from[i]
+		for k := from.part; k < len(l.sessions); k += l.perListener() { // those that mirror the same part
+			n, one := k/l.perListener(), l.sessions[k]
+			if n%l.nodes != 0 || c.Listener != nil && !c.Listener(n) {
+				continue
+			}
+			one.mu.Lock()
+			arrived, ok := one.at(from.tick)
+			one.mu.Unlock()
+			if ok {
+				recorder.Record(n, arrived.Sub(c.Start.Add(at)))
+				c.Timeline.Add(at, arrived.Sub(c.Start.Add(at)))
+			}
+		}
+	}
+	return recorder.Summary()
+}
+
+// Waits for the end of a run.
+const (
+	settlePollEvery = 100 * time.Millisecond
+)
+
+// Settle waits, at most for the given time, until a freshly fetched board has everything that the book's acceptances name
+// and every mirror equals it: answers are quicker than frames. It returns the last board fetched, and how each listener that
+// still differs does.
+func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, most time.Duration) (after *wire.BoardBody, divergent []string, err error) {
+	deadline := time.Now().Add(most)
+	for {
+		after, err = api.Board(ctx)
+		if err != nil {
+			return nil, nil, fmt.Errorf("fetch the board: %w", err)
+		}
+		divergent = l.compare(after)
+		if len(divergent) == 0 && holds(after, book) || time.Now().After(deadline) {
+			return after, divergent, nil
+		}
+		if err := sleep(ctx, settlePollEvery); err != nil {
+			return nil, nil, err
+		}
+	}
+}
+
+// holds reports whether the board has got as far as every acceptance says.
+func holds(body *wire.BoardBody, book *ledger.Ledger) bool {
+	sequences := make(map[board.ChunkID]uint64, len(body.Chunks))
+	for i := range body.Chunks {
+		sequences[body.Chunks[i].Chunk] = body.Chunks[i].Sequence
+	}
+	all := true
+	book.Each(func(a ledger.Accepted) { all = all && a.Sequence <= sequences[a.Chunk] })
+	return all
+}
+
+func (l *Listeners) compare(body *wire.BoardBody) (divergent []string) {
+	for k, one := range l.sessions {
+		var differ []board.ChunkID
+		settled := false
+		err := one.session.View(func(m *client.Mirror) { differ, settled = m.Diff(body), m.Settled() })
+		if err != nil || len(differ) > 0 || !settled {
+			divergent = append(divergent, fmt.Sprintf("listener %d: %s, %d chunks differ, settled %v, error %v", k/l.perListener(), one.session.State(), len(differ), settled, err))
+		}
+	}
+	return divergent
+}
+
+// ListenerStats are the sums of what the listeners went through.
+type ListenerStats struct {
+	Frames, Bytes, Repairs, Fetches, Divergences, Losses, Undecodable uint64
+}
+
+// Stats returns the sums over all listeners.
+func (l *Listeners) Stats() ListenerStats {
+	var sum ListenerStats
+	for _, one := range l.sessions {
+		s := one.session.Stats()
+		sum.Frames += s.Frames
+		sum.Bytes += s.Bytes
+		sum.Repairs += s.Repairs
+		sum.Fetches += s.Fetches
+		sum.Divergences += s.Divergences
+		sum.Losses += s.Losses
+		sum.Undecodable += s.Undecodable
+	}
+	return sum
+}
+
+// Close ends all listeners.
+func (l *Listeners) Close() {
+	_ = parallel(len(l.sessions), func(k int) error {
+		if one := l.sessions[k]; one != nil && one.session != nil {
+			return one.session.Close()
+		}
+		return nil
+	})
+}
+
+// Board turns a fetched body into the ledger's view of a board.
+func Board(body *wire.BoardBody) (ledger.Board, error) {
+	view := make(ledger.Board, len(body.Chunks))
+	for i := range body.Chunks {
+		from := &body.Chunks[i]
+		chunk := &ledger.Chunk{Sequence: from.Sequence}
+		if err := chunk.Tiles.SetImage(from.Image, body.ColourWidth); err != nil {
+			return nil, fmt.Errorf("chunk %d of the board: %w", from.Chunk, err)
+		}
+		view[from.Chunk] = chunk
+	}
+	return view, nil
+}
