@@ -73,62 +73,6 @@ func someData(name string, count int64) measure.Check {
 	return measure.AtLeast(name, float64(count), 1, "%.0f")
 }
 
-type pebbleCommand struct {
-	loadFlags
-	resultsFlag
-	Dir      string `help:"Directory on the disk to measure; empty for the system's temporary one." placeholder:"DIR"`
-	InFlight []int  `help:"Placements under way at a time, one run each." default:"1,50,500,2000"`
-	Slots    int    `help:"Commits under way at a time." default:"32"`
-	Seed     uint64 `help:"Seed of all random choices." default:"1"`
-}
-
-func (c *pebbleCommand) Run(ctx context.Context, out *output) error {
-	if err := c.validate(); err != nil {
-		return err
-	}
-	if c.Slots < 1 || len(c.InFlight) == 0 {
-		return usageError(fmt.Errorf("slots %d must be at least 1, and some placements must be in flight", c.Slots))
-	}
-	for _, n := range c.InFlight {
-		if n < 1 {
-			return usageError(fmt.Errorf("%d placements in flight place nothing", n))
-		}
-	}
-	out.results = c.Results
-	report := out.start("two Sync commits per placement, 64 shard and 100 block partitions, sealed at the slot")
-	fsync, err := baseline.Fsync(ctx, dirOrTemp(c.Dir))
-	if err != nil {
-		return err
-	}
-	report.Figures["fsyncP50Ns"] = float64(fsync.P50)
-	disk := &measure.Table{Title: "disk", Columns: measure.SummaryColumns("latency")}
-	disk.AddSummary("append and fdatasync", fsync)
-	table := &measure.Table{
-		Title:   "pebble, " + fmt.Sprint(c.Slots) + " slots",
-		Columns: append(measure.SummaryColumns("in flight"), "placements/s", "commits/s", "per commit"),
-	}
-	report.Tables = append(report.Tables, disk, table)
-	for _, inFlight := range c.InFlight {
-		result, err := baseline.Pebble(ctx, baseline.PebbleConfig{
-			Dir: dirOrTemp(c.Dir), InFlight: inFlight, Slots: c.Slots, Warmup: c.Warmup, Duration: c.Duration, Seed: c.Seed,
-		})
-		if err != nil {
-			return err
-		}
-		table.AddSummary(fmt.Sprint(inFlight), result.Latency)
-		row := &table.Rows[len(table.Rows)-1]
-		*row = append(*row, fmt.Sprintf("%.0f", result.PerSecond), fmt.Sprintf("%.0f", result.CommitsPerSecond), fmt.Sprintf("%.1f", result.PlacementsPerCommit))
-		report.Figures[fmt.Sprintf("pebblePlacementsPerSecondAt%d", inFlight)] = result.PerSecond
-		report.Checks = append(report.Checks, someData(fmt.Sprintf("placements with %d in flight", inFlight), result.Latency.Count))
-	}
-	disks, err := onDisk(dirOrTemp(c.Dir))
-	if err != nil {
-		return err
-	}
-	report.Checks = append(report.Checks, disks)
-	return out.finish(report)
-}
-
 // onDisk is INVALID for a directory without a disk under it.
 func onDisk(dir string) (measure.Check, error) {
 	memory, err := baseline.InMemory(dir)

@@ -38,7 +38,6 @@ type commands struct {
 	Import      importCommand      `cmd:"" help:"Import and export of a history of the size of 2017: time, memory, and whether the board is right."`
 	Generate    generateCommand    `cmd:"" help:"Write a history in the shape of 2017, for import."`
 	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`
-	Pebble      pebbleCommand      `cmd:"" help:"Baseline: the embedded store alone, two durable commits per placement."`
 	Cassandra   cassandraCommand   `cmd:"" help:"Baseline: plain conditional inserts into a running Cassandra."`
 	Fanout      fanoutCommand      `cmd:"" help:"Baseline: a raw loop of sends of one frame to many sockets; or the same through placed, against it."`
 

@@ -43,8 +43,6 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"storm", "--users", "1000000"},
 		{"storm", "--store", "sqlite"},
 		{"echo", "--sessions", "0"},
-		{"pebble", "--in-flight", "0"},
-		{"pebble", "--slots", "0"},
 		{"cassandra", "--concurrencies", "0"},
 		{"fanout", "--connections", "0"},
 		{"fanout", "--against-placed", "--pairs", "0"},
@@ -82,7 +80,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "echo", "pebble", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "echo", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}
@@ -102,8 +100,7 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 func TestBaselinesPrintAndWriteTheirFigures(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results.json")
 	for figure, args := range map[string][]string{
-		"echoRoundTripsPerSecond":      {"echo", "--sessions", "10", "--duration", "200ms", "--warmup", "50ms"},
-		"pebblePlacementsPerSecondAt8": {"pebble", "--in-flight", "8", "--duration", "200ms", "--warmup", "50ms", "--dir", t.TempDir()},
+		"echoRoundTripsPerSecond": {"echo", "--sessions", "10", "--duration", "200ms", "--warmup", "50ms"},
 	} {
 		code, stdout, stderr := bench(t, append(args, "--results", results)...)
 		if code != measure.ExitPass || !strings.Contains(stdout, "PASS") {

@@ -1,4 +1,3 @@
-// Package baseline measures what placed is held against, each without any code of placed: a bare websocket echo, the
-// embedded store alone, plain conditional inserts, and a loop of raw sends. It may use gorilla, Pebble, gocql and raw
-// sockets directly; nothing else in bench may.
+// Package baseline measures what placed is compared with, without any code of placed: a bare websocket echo, fsync, plain conditional
+// inserts, nginx, and a loop of raw sends. It is the only part of bench that uses gorilla, gocql and raw sockets directly.
 package baseline

@@ -4,8 +4,6 @@ import (
 	"os"
 	"testing"
 	"time"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // helper is the argument with which this test binary plays a helper process instead of running tests.
@@ -47,38 +45,6 @@ func TestEchoMeasuresRoundTrips(t *testing.T) {
 	config.AnswerBytes++
 	if _, err := Echo(t.Context(), config, helperEcho); err == nil {
 		t.Error("answers of the wrong size went unnoticed")
-	}
-}
-
-func TestPebbleCommitsTwicePerPlacement(t *testing.T) {
-	db, err := pebble.Open(t.TempDir(), &pebble.Options{Logger: quiet{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	p := newPebbleLoad(db)
-	config := PebbleConfig{InFlight: 400, Slots: 2, Duration: 300 * time.Millisecond, Seed: 1}
-	if _, err := p.run(t.Context(), config); err != nil {
-		t.Fatal(err)
-	}
-	placed, rows, commits := p.placed.Load(), p.rows.Load(), p.commits.Load()
-	if placed < int64(config.InFlight) || rows != 2*placed {
-		t.Errorf("%d placements in %d commit rows, want two each", placed, rows)
-	}
-	// 400 wait for 164 partitions and two slots: what waits for one partition shares a commit.
-	if commits >= rows {
-		t.Errorf("%d commits for %d rows", commits, rows)
-	}
-}
-
-func TestPebbleLeavesNothingBehind(t *testing.T) {
-	config := PebbleConfig{Dir: t.TempDir(), InFlight: 4, Slots: 4, Duration: 50 * time.Millisecond, Seed: 1}
-	if _, err := Pebble(t.Context(), config); err != nil {
-		t.Fatal(err)
-	}
-	left, err := os.ReadDir(config.Dir)
-	if err != nil || len(left) != 0 {
-		t.Errorf("%d files are left behind, error %v", len(left), err)
 	}
 }
 
