@@ -10,9 +10,9 @@ import (
 
 // Bounds of a feed.
 const (
-	// FeedTickMs is the time between frames. It grows up to FeedTickMsMax if writing a frame to all sessions takes more than half of it.
+	// FeedTickMs is the time between frames. In a crowd it grows up to FeedTickMsMax (see Fanout).
 	FeedTickMs    = 100
-	FeedTickMsMax = 250
+	FeedTickMsMax = 5000
 	// FeedRingMs and FeedRingBytesMax limit the recent frames that are kept for clients that reconnect.
 	FeedRingMs       = 60_000
 	FeedRingBytesMax = 4 << 20
@@ -30,7 +30,7 @@ type Feed struct {
 	epoch       uint64
 	incarnation uint64
 	rules       *Rules
-	next        *Rules // in force with the next frame
+	next        *Rules // active from the next frame
 	tick        uint64
 	resumable   uint64 // the oldest tick that a client may resume from
 	restarted   bool   // an earlier feed of this process has sent frames, so clients may be ahead of this one
@@ -69,6 +69,9 @@ func NewFeed(epoch, incarnation, tick uint64, rules *Rules) *Feed {
 // Tick returns the number of the newest frame.
 func (f *Feed) Tick() uint64 { return f.tick }
 
+// HasNewSettings reports whether settings wait for the next tick.
+func (f *Feed) HasNewSettings() bool { return f.next != nil }
+
 // Chunks returns how many chunks the replica holds.
 func (f *Feed) Chunks() int { return len(f.chunks) }
 
@@ -83,6 +86,8 @@ func (f *Feed) Receive(wallMs int64, message FeedMessage) []FeedEffect {
 		f.blockImages(m)
 	case FeedTick:
 		f.makeFrame(wallMs)
+	case AskAgain:
+		f.askAgain(wallMs)
 	case SettingsChanged:
 		if m.Rules.Version() > max(f.rules.Version(), f.next.Version()) {
 			f.next = m.Rules

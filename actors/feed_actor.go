@@ -1,27 +1,32 @@
 package actors
 
 import (
-	"time"
-
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/board"
 )
 
-// roundDone tells how long a subscriber took to write a frame. From: a subscriber.
-type roundDone struct{ took time.Duration }
+// feedPoll asks the feed to check whether a frame is due. From: the feed's timer.
+type feedPoll struct{}
+
+// batchEnd follows the messages of a Batch. It is a message of its own, so that a subscriber that panics over a frame still answers after its
+// restart. From: the feed. Answer: batchDone.
+type batchEnd struct{}
+
+// batchDone says that a subscriber has handled its Batch, and how many subscribed sessions it has. From: a subscriber.
+type batchDone struct{ sessions int }
 
 // watchFeed asks the feed to tell every placement. From: System.WatchPlacements.
 type watchFeed struct{}
 
-// feedActor is the shell around Feed. It schedules the ticks.
+// feedActor is the shell around Feed and Fanout.
 type feedActor struct {
-	sys        *System
-	core       *Feed
-	intervalMs int64
-	lastMs     int64           // monotonic time of the last tick
-	heard      []board.BlockID // blocks whose images the next frame shows for the first time
-	rates      blockRates
+	sys     *System
+	core    *Feed
+	fanout  *Fanout         // outlives a panic of the actor, so that the running round ends
+	askedMs int64           // monotonic time of the last AskAgain
+	heard   []board.BlockID // blocks whose images the next frame shows for the first time
+	rates   blockRates
 }
 
 // Receive implements actor.Actor.
@@ -30,7 +35,6 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = NewFeed(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.tick.Load(), a.sys.router.rules.Load())
-		a.intervalMs = FeedTickMs
 		if a.sys.watchers.any() {
 			a.core.Watch()
 		}
@@ -39,18 +43,13 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.sys.metrics.restarts.WithLabelValues("feed").Inc()
 	case watchFeed:
 		a.core.Watch()
-	case roundDone:
-		a.pace(m.took)
-	case FeedTick:
-		if a.due() {
-			effects := a.core.Receive(wallMs, m)
-			a.sys.frameMade(a.core.Tick(), a.core) // before the frame goes out: a client that has it must not get an older board
-			a.do(effects)
-			for _, block := range a.heard {
-				a.sys.blockReady(block)
-			}
-			a.heard = a.heard[:0]
+	case feedPoll:
+		a.poll(wallMs)
+	case batchDone:
+		if roundMs, ended := a.fanout.Done(a.monoMs(), m.sessions); ended {
+			a.sys.metrics.roundSeconds.Observe(float64(roundMs) / 1000)
 		}
+		a.sendBatches()
 	case PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
 		a.do(a.core.Receive(wallMs, m))
@@ -64,35 +63,43 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	}
 }
 
+func (a *feedActor) monoMs() int64 {
+	_, mono := a.sys.guard.clock.Read()
+	return mono
+}
+
 // second returns the monotonic time in seconds.
-func (a *feedActor) second() int64 {
-	_, mono := a.sys.guard.clock.Read()
-	return mono / 1000
-}
+func (a *feedActor) second() int64 { return a.monoMs() / 1000 }
 
-// due reports whether the interval since the last tick is over.
-func (a *feedActor) due() bool {
-	_, mono := a.sys.guard.clock.Read()
-	if mono-a.lastMs < a.intervalMs {
-		return false
-	}
-	a.lastMs = mono
-	return true
-}
-
-// pace makes ticks longer while writing a frame takes more than half of one, and shorter again afterwards.
-func (a *feedActor) pace(took time.Duration) {
-	half := time.Duration(a.intervalMs) * time.Millisecond / 2
-	switch {
-	case took > half:
-		a.intervalMs = min(FeedTickMsMax, a.intervalMs+FeedPaceMs)
-	case took < half/2:
-		a.intervalMs = max(FeedTickMs, a.intervalMs-FeedPaceMs)
+// poll makes a frame if one is due. New settings and requests for missing placements do not wait for the longer interval of a crowd.
+func (a *feedActor) poll(wallMs int64) {
+	switch nowMs := a.monoMs(); {
+	case a.fanout.Poll(nowMs, a.core.HasNewSettings()):
+		a.tick(wallMs)
+	case nowMs-a.askedMs >= FeedTickMs:
+		a.askedMs = nowMs
+		a.do(a.core.Receive(wallMs, AskAgain{}))
 	}
 }
 
-// FeedPaceMs is the step by which ticks become longer or shorter.
-const FeedPaceMs = 25
+func (a *feedActor) tick(wallMs int64) {
+	effects := a.core.Receive(wallMs, FeedTick{})
+	a.sys.frameMade(a.core.Tick(), a.core) // before the frame goes out: a client that has it must not get an older board
+	a.do(effects)
+	for _, block := range a.heard {
+		a.sys.blockReady(block)
+	}
+	a.heard = a.heard[:0]
+}
+
+func (a *feedActor) sendBatches() {
+	for _, batch := range a.fanout.Release() {
+		for _, m := range batch.Messages {
+			a.sys.router.toSubscriber(batch.Subscriber, m)
+		}
+		a.sys.root.Send(a.sys.router.subscribers[batch.Subscriber], batchEnd{})
+	}
+}
 
 func (a *feedActor) do(effects []FeedEffect) {
 	for _, effect := range effects {
@@ -101,13 +108,16 @@ func (a *feedActor) do(effects []FeedEffect) {
 			if _, ok := e.Message.(FrameMade); ok {
 				a.sys.metrics.frames.Inc()
 			}
-			a.sys.router.toSubscribers(e.Message)
+			a.fanout.Broadcast(e.Message)
 		case ToSubscriber:
-			a.sys.router.toSubscriber(e.Subscriber, e.Message)
+			if !a.fanout.Hold(e.Subscriber, e.Message) {
+				a.sys.router.toSubscriber(e.Subscriber, e.Message)
+			}
 		case AskBlock:
 			a.sys.router.pull(e.Block)
 		case TellWatchers:
 			a.sys.watchers.tell(e)
 		}
 	}
+	a.sendBatches()
 }

@@ -19,8 +19,11 @@ type countBlocks struct{ reply func([]blockCount) }
 func (blocksCounted) feedMessage() {}
 func (countBlocks) feedMessage()   {}
 
-// FeedTick asks for the next frame. From: the feed's timer.
+// FeedTick asks for the next frame. From: the feed's shell.
 type FeedTick struct{}
+
+// AskAgain repeats unanswered requests for missing placements between two ticks. From: the feed's shell.
+type AskAgain struct{}
 
 // GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairMade.
 type GetRepair struct {
@@ -57,6 +60,7 @@ type GetTiles struct {
 
 func (PlacementsPublished) feedMessage() {}
 func (BlockImages) feedMessage()         {}
+func (AskAgain) feedMessage()            {}
 func (FeedTick) feedMessage()            {}
 func (SettingsChanged) feedMessage()     {}
 func (GetRepair) feedMessage()           {}

@@ -128,7 +128,7 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	one[AskBlock](t, r.send(FeedTick{})) // nobody answers: asked again, without a new placement
 	r.image(chunk0, 3, t3(5, 1), t3(9, 1), t3(6, 1))
 	r.nowMs += AskBlockMs
-	one[AskBlock](t, r.send(FeedTick{})) // the image was older than the gap
+	one[AskBlock](t, r.send(AskAgain{})) // the image was older than the gap
 	r.image(chunk0, 4, t3(5, 1), t3(9, 1), t3(6, 1), t3(7, 1))
 	r.applied(chunk0, 5, t3(5, 15))
 	sections = r.tick()

@@ -1,8 +1,6 @@
 package actors
 
 import (
-	"time"
-
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/wire"
@@ -33,12 +31,8 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 	case SessionClosed:
 		delete(a.conns.open, m.Session)
 		a.do(a.core.Receive(wallMs, m))
-	case FrameMade:
-		start := time.Now()
-		a.do(a.core.Receive(wallMs, m))
-		took := time.Since(start)
-		a.sys.metrics.roundSeconds.Observe(took.Seconds())
-		a.sys.root.Send(a.sys.router.feed, roundDone{took})
+	case batchEnd:
+		a.sys.root.Send(a.sys.router.feed, batchDone{sessions: a.core.Subscribed()})
 	case SubscriberTick:
 		a.do(a.core.Receive(wallMs, m))
 		a.sys.subscriberCounted(a.index, a.core)
@@ -66,5 +60,14 @@ func (a *subscriberActor) do(effects []SubscriberEffect) {
 		case ToShard:
 			a.sys.router.toUser(e.User, e.Message)
 		}
+	}
+}
+
+// tickSubscribers sends SubscriberTick to the subscribers that are due at this poll. Each is due every SubscribeMs. They are staggered, so that
+// the heartbeats of a crowd do not occupy all processors at once.
+func (s *System) tickSubscribers(poll int) {
+	const groups = SubscribeMs / FeedPollMs
+	for i := poll % groups; i < s.config.Subscribers; i += groups {
+		s.router.toSubscriber(i, SubscriberTick{Online: s.Online()})
 	}
 }

@@ -30,7 +30,7 @@ type Config struct {
 	Logger      *slog.Logger
 	Metrics     prometheus.Registerer
 	Version     string // of the program, for the status
-	Subscribers int    // subscriber actors, 1 to 1024; one a processor by default
+	Subscribers int    // subscriber actors, 1 to 1024
 	TickMs      int    // interval at which shards check for overdue placements, 10 to 1000
 	// Board holds the settings of a new board.
 	Board board.Settings
@@ -42,7 +42,6 @@ type Config struct {
 const (
 	ShardTickMs  = 100  // between looks of the shards at overdue placements
 	RegionTickMs = 250  // between looks of the regions at due snapshots
-	FeedPollMs   = 10   // between looks of the feed at whether a frame is due
 	SubscribeMs  = 250  // between looks of the subscribers at lagging sessions
 	HealthMs     = 1000 // between looks at the store's health
 	LoadsMax     = 16   // blocks loaded, or their snapshots written, at once
@@ -51,9 +50,13 @@ const (
 	OpenWait = time.Second
 )
 
+// SubscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
+// 16,000 sessions, each of them writes for about 6 ms.
+const SubscribersDefault = 32
+
 // DefaultConfig returns a Config with every default set.
 func DefaultConfig() Config {
-	return Config{Clock: NewSystemClock(), Subscribers: runtime.GOMAXPROCS(0), TickMs: ShardTickMs, Board: board.DefaultSettings()}
+	return Config{Clock: NewSystemClock(), Subscribers: max(SubscribersDefault, runtime.GOMAXPROCS(0)), TickMs: ShardTickMs, Board: board.DefaultSettings()}
 }
 
 // Validate returns what is missing or impossible.
@@ -270,7 +273,8 @@ func (s *System) spawn(rules *Rules) {
 		s.router.subscribers = append(s.router.subscribers, s.actors.NewLocalPID(subscriberName(i)))
 	}
 	s.named("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	s.named("feed", func() actor.Actor { return &feedActor{sys: s} })
+	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0))
+	s.named("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers { // after the feed, which tells them where every chunk stands
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
 		s.named(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} })
@@ -317,8 +321,12 @@ func (s *System) startTimers() {
 			s.root.Send(pid, RegionTick{})
 		}
 	})
-	every(FeedPollMs, func() { s.root.Send(s.router.feed, FeedTick{}) })
-	every(SubscribeMs, func() { s.router.toSubscribers(SubscriberTick{Online: s.Online()}) })
+	polls := 0
+	every(FeedPollMs, func() {
+		s.root.Send(s.router.feed, feedPoll{})
+		s.tickSubscribers(polls)
+		polls++
+	})
 	every(SettingsTickMs, func() { s.root.Send(s.router.settings, SettingsTick{}) })
 	every(HealthMs, s.checkHealth)
 	if s.config.Network != nil {
