@@ -26,6 +26,7 @@ import (
 // commands is the command line. Kong makes the names of commands and flags from those of the fields.
 type commands struct {
 	Storm       stormCommand       `cmd:"" help:"A placement storm: rate, latency, and whether the board is right."`
+	Crowd       crowdCommand       `cmd:"" help:"A large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
 	Replay      replayCommand      `cmd:"" help:"A recorded history through real sessions, faster than it was."`
 	Board       boardCommand       `cmd:"" help:"Full boards over HTTP: against nginx serving the same bytes, and during a storm."`
 	TileDetails tileDetailsCommand `cmd:"" help:"Details of random tiles during a storm, and what asking costs the storm."`
@@ -42,6 +43,7 @@ type commands struct {
 	Fanout      fanoutCommand      `cmd:"" help:"Baseline: a raw loop of sends of one frame to many sockets; or the same through placed, against it."`
 
 	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
+	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
 	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process full of reading sockets; started by bench itself."`
 }
 
@@ -130,11 +132,12 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return out.code
 }
 
-// selfEcho and selfSink are the arguments with which this binary plays a helper.
+// Arguments that start this binary as a helper process.
 var (
-	selfEcho   = []string{"echo-server"}
-	selfAccept = []string{"echo-server", "--accept"}
-	selfSink   = []string{"sink"}
+	selfEcho     = []string{"echo-server"}
+	selfAccept   = []string{"echo-server", "--accept"}
+	selfVisitors = []string{"visitors"}
+	selfSink     = []string{"sink"}
 )
 
 type echoServerCommand struct {

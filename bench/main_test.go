@@ -17,7 +17,7 @@ import (
 
 // TestMain lets this test binary play the helpers that a command starts as further copies of its own binary.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && (os.Args[1] == selfEcho[0] || os.Args[1] == selfSink[0]) {
+	if len(os.Args) > 1 && (os.Args[1] == selfEcho[0] || os.Args[1] == selfSink[0] || os.Args[1] == selfVisitors[0]) {
 		main()
 	}
 	os.Exit(m.Run())
@@ -42,6 +42,9 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"storm", "--listeners", "-1"},
 		{"storm", "--users", "1000000"},
 		{"storm", "--store", "sqlite"},
+		{"crowd", "--sessions", "0"},
+		{"crowd", "--edges=-1"},
+		{"crowd", "--sessions", "2000000000", "--edges", "0"},
 		{"echo", "--sessions", "0"},
 		{"cassandra", "--concurrencies", "0"},
 		{"fanout", "--connections", "0"},
@@ -80,7 +83,7 @@ func TestHelpNamesEveryCommandButTheHelpers(t *testing.T) {
 	if code != measure.ExitPass {
 		t.Fatalf("exit code %d", code)
 	}
-	for _, command := range []string{"storm", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "echo", "cassandra", "fanout"} {
+	for _, command := range []string{"storm", "crowd", "replay", "board", "tile-details", "memory", "big-board", "bytes", "restart", "cluster", "slow-readers", "echo", "cassandra", "fanout"} {
 		if !strings.Contains(stdout, "\n  "+command+" ") {
 			t.Errorf("help does not name %s", command)
 		}

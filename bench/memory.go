@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/internal/measure"
 )
 
@@ -68,7 +69,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer sinks.Close()
-	busy, err := measure.ProcessRSS(st.node.PID())
+	busy, err := st.resident()
 	if err != nil {
 		return err
 	}
@@ -133,26 +134,44 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 // boardSide is the side of the board of 2017, in tiles.
 const boardSide = 1000
 
-// memory is the resident memory of the node after its garbage is collected.
+// memory returns the resident bytes of all nodes after a garbage collection.
 func (st *stage) memory(ctx context.Context) (int64, error) {
 	for range 2 { // the second collection frees what finalizers held
-		if err := st.collect(ctx); err != nil {
-			return 0, err
+		for _, n := range st.node.Nodes() {
+			if err := freeMemory(ctx, n); err != nil {
+				return 0, err
+			}
 		}
 	}
 	if err := pause(ctx, settleMemory); err != nil {
 		return 0, err
 	}
-	return measure.ProcessRSS(st.node.PID())
+	return st.resident()
 }
 
-// collect has the node collect its garbage and give free memory back to the system.
-func (st *stage) collect(ctx context.Context) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, st.admin.URL+"/debug/free-memory", nil)
+// resident returns the resident bytes of all nodes.
+func (st *stage) resident() (total int64, err error) {
+	for _, n := range st.node.Nodes() {
+		bytes, err := measure.ProcessRSS(n.PID())
+		if err != nil {
+			return 0, err
+		}
+		total += bytes
+	}
+	return total, nil
+}
+
+// freeMemory has the node collect its garbage and give free memory back to the system.
+func freeMemory(ctx context.Context, n *target.Node) error {
+	admin, err := n.Admin()
+	if err != nil {
+		return err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, admin.URL+"/debug/free-memory", nil)
 	if err != nil {
 		return fmt.Errorf("collect garbage: %w", err)
 	}
-	request.Header.Set("Authorization", "Bearer "+st.admin.Token)
+	request.Header.Set("Authorization", "Bearer "+admin.Token)
 	answer, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("collect garbage: %w", err)

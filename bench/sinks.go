@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -23,20 +22,22 @@ const signInsAtOnce = 32
 // openSinks opens sessions that read the whole board as cheaply as sockets can be read. With signedIn every session has an
 // identity of its own; otherwise all are spectators.
 func openSinks(ctx context.Context, st *stage, sessions int, signedIn bool, name string) (*baseline.Sinks, error) {
-	u, err := url.Parse(st.url)
+	config, err := sinkConfig(ctx, st, sessions, signedIn, name)
 	if err != nil {
 		return nil, err
 	}
-	config := baseline.SinkConfig{
-		Addresses: []string{u.Host}, Connections: sessions, Path: websocketPath, Protocol: client.Subprotocol,
+	return baseline.OpenSinks(ctx, config, selfSink...)
+}
+
+func sinkConfig(ctx context.Context, st *stage, sessions int, signedIn bool, name string) (config baseline.SinkConfig, err error) {
+	config = baseline.SinkConfig{
+		Addresses: st.addresses(), Connections: sessions, Path: websocketPath, Protocol: client.Subprotocol,
 		Hello: clientFrame(wire.AppendClient(nil, &wire.Subscribe{Whole: true})),
 	}
 	if signedIn {
-		if config.Tokens, err = signIn(ctx, st, sessions, name); err != nil {
-			return nil, err
-		}
+		config.Tokens, err = signIn(ctx, st, sessions, name)
 	}
-	return baseline.OpenSinks(ctx, config, selfSink...)
+	return config, err
 }
 
 // clientFrame wraps a message below 126 bytes into a websocket frame, with a mask of zeros.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
@@ -24,6 +25,8 @@ type targetFlags struct {
 	Cooldown time.Duration `help:"Cooldown of bench's own node." default:"50ms"`
 	Width    int           `help:"Width of its board, in tiles." default:"1000"`
 	Height   int           `help:"Height of its board, in tiles." default:"1000"`
+
+	edges int // of bench's own node
 }
 
 // cassandraFlags say where bench's own nodes keep their board.
@@ -41,9 +44,10 @@ type stage struct {
 	url      string
 	api      *client.API
 	settings board.Settings
-	node     *target.Node  // nil when the server is not ours
-	admin    *client.Admin // nil when there is none
-	sole     bool          // nobody else places
+	node     *target.Node   // nil when the server is not ours
+	front    []*target.Node // our nodes that take sessions
+	admin    *client.Admin  // nil when there is none
+	sole     bool           // nobody else places
 }
 
 // open starts or finds the server.
@@ -55,12 +59,15 @@ func (f *targetFlags) open(ctx context.Context) (*stage, error) {
 	if f.URL == "" {
 		node, err := target.Start(ctx, target.Options{
 			Binary: f.Placed, DataDir: f.DataDir, Store: f.Store, CassandraHosts: f.CassandraHosts, Keyspace: f.Keyspace,
-			Nodes: f.Nodes, Cooldown: f.Cooldown, Width: f.Width, Height: f.Height,
+			Nodes: f.Nodes, Edges: f.edges, Cooldown: f.Cooldown, Width: f.Width, Height: f.Height,
 		})
 		if err != nil {
 			return nil, err
 		}
-		st.node, st.url = node, node.URL
+		st.node, st.url, st.front = node, node.URL, node.Nodes()
+		if f.edges > 0 {
+			st.front = st.front[1:]
+		}
 		if st.admin, err = node.Admin(); err != nil {
 			return nil, errors.Join(err, st.close())
 		}
@@ -96,16 +103,25 @@ func (st *stage) cooldown() time.Duration {
 	return time.Duration(st.settings.CooldownMs) * time.Millisecond
 }
 
-// urls are those of all nodes of the board.
+// urls returns the URLs of the nodes that take sessions.
 func (st *stage) urls() []string {
 	if st.node == nil {
 		return []string{st.url}
 	}
 	var urls []string
-	for _, n := range st.node.Nodes() {
+	for _, n := range st.front {
 		urls = append(urls, n.URL)
 	}
 	return urls
+}
+
+// addresses returns host:port of our nodes that take sessions.
+func (st *stage) addresses() []string {
+	var addresses []string
+	for _, n := range st.front {
+		addresses = append(addresses, strings.TrimPrefix(n.URL, "http://"))
+	}
+	return addresses
 }
 
 // cpu is the CPU time of the server's processes so far, 0 when they are not ours.

@@ -182,6 +182,7 @@ type stormRun struct {
 	serverCPU time.Duration // within the measured time
 	clientCPU time.Duration
 	churned   int64
+	lost      int // connections of users and listeners that broke
 	checks    []measure.Check
 	curves    *curves
 }
@@ -191,12 +192,13 @@ const settleWait = 15 * time.Second
 
 // stormExtras are what some commands add to a storm.
 type stormExtras struct {
-	events  *history                                                   // what is placed instead of the plan's events; nil for those
-	name    string                                                     // tells the users of several storms on one board apart
-	dial    func(listener int) load.DialFunc                           // opens a listener's connection; nil for a plain one
-	healthy func(listener int) bool                                    // whose arrivals count; nil for all
-	beside  func(ctx context.Context, s *load.Storm) error             // runs while the storm does, and is waited for; nil for nothing
-	atEnd   func(ctx context.Context, listeners *load.Listeners) error // runs when the last placement is answered; nil for nothing
+	events   *history                                                   // what is placed instead of the plan's events; nil for those
+	name     string                                                     // tells the users of several storms on one board apart
+	dial     func(listener int) load.DialFunc                           // opens a listener's connection; nil for a plain one
+	balancer load.Balancer                                              // moves sessions away from a dead node; nil for none
+	healthy  func(listener int) bool                                    // whose arrivals count; nil for all
+	beside   func(ctx context.Context, s *load.Storm) error             // runs while the storm does, and is waited for; nil for nothing
+	atEnd    func(ctx context.Context, listeners *load.Listeners) error // runs when the last placement is answered; nil for nothing
 }
 
 // storm runs one storm.
@@ -206,7 +208,7 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	if err != nil {
 		return nil, fmt.Errorf("fetch the board: %w", err)
 	}
-	listeners, err := load.Listen(ctx, st.urls(), &st.settings, f.Listeners, load.ListenOptions{Dial: extras.dial})
+	listeners, err := load.Listen(ctx, st.urls(), &st.settings, f.Listeners, load.ListenOptions{Dial: extras.dial, Balancer: extras.balancer})
 	if err != nil {
 		return nil, err
 	}
@@ -217,7 +219,7 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
-	sessions, err := load.OpenSessions(ctx, s, st.urls(), load.SessionOptions{Prefix: fmt.Sprintf("bench%s-%x", extras.name, time.Now().UnixNano())})
+	sessions, err := load.OpenSessions(ctx, s, st.urls(), load.SessionOptions{Prefix: fmt.Sprintf("bench%s-%x", extras.name, time.Now().UnixNano()), Balancer: extras.balancer})
 	if err != nil {
 		return nil, err
 	}
@@ -258,6 +260,7 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 		return nil, err
 	}
 	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
+	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
 		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: extras.healthy,
 		User:     func(user int) bool { return user >= plan.Doublers }, // what doublers wait for is their own doing

@@ -18,33 +18,31 @@ const (
 // RawFanout is the least that sending one frame to many sockets can cost: a loop of non-blocking sends over bare file
 // descriptors. Not safe for concurrent use.
 type RawFanout struct {
-	listeners []int
-	addresses []string
-	conns     []int
+	listener int
+	address  string
+	conns    []int
 }
 
-// ListenRaw listens on 127.0.0.1, 127.0.0.2 and so on, one address for every 4,000 connections to come.
-func ListenRaw(connections int) (*RawFanout, error) {
-	f := &RawFanout{}
-	for i := 0; i*sinkSocketsPerAddress < connections; i++ {
-		if err := f.listen(byte(i + 1)); err != nil {
-			f.Close()
-			return nil, fmt.Errorf("raw fan-out: listen on 127.0.0.%d: %w", i+1, err)
-		}
+// ListenRaw listens on a free port of 127.0.0.1.
+func ListenRaw() (*RawFanout, error) {
+	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, fmt.Errorf("raw fan-out: %w", err)
+	}
+	f := &RawFanout{listener: fd}
+	if err := f.listen(); err != nil {
+		f.Close()
+		return nil, fmt.Errorf("raw fan-out: listen: %w", err)
 	}
 	return f, nil
 }
 
-func (f *RawFanout) listen(host byte) error {
-	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return err
-	}
-	f.listeners = append(f.listeners, fd)
+func (f *RawFanout) listen() error {
+	fd := f.listener
 	if err := unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_RCVTIMEO, &unix.Timeval{Sec: rawAcceptSeconds}); err != nil {
 		return err
 	}
-	if err := unix.Bind(fd, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, host}}); err != nil {
+	if err := unix.Bind(fd, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
 		return err
 	}
 	if err := unix.Listen(fd, rawBacklog); err != nil {
@@ -54,25 +52,20 @@ func (f *RawFanout) listen(host byte) error {
 	if err != nil {
 		return err
 	}
-	f.addresses = append(f.addresses, fmt.Sprintf("127.0.0.%d:%d", host, name.(*unix.SockaddrInet4).Port))
+	f.address = fmt.Sprintf("127.0.0.1:%d", name.(*unix.SockaddrInet4).Port)
 	return nil
 }
 
-// Addresses to connect to; each takes 4,000 connections.
-func (f *RawFanout) Addresses() []string { return f.addresses }
-
-// Accept takes the connections: 4,000 at each address, the rest at the last.
+// Accept waits for so many connections.
 func (f *RawFanout) Accept(connections int) error {
-	for i, listener := range f.listeners {
-		for range min(connections-i*sinkSocketsPerAddress, sinkSocketsPerAddress) {
-			fd, err := accept(listener)
-			if err != nil {
-				return fmt.Errorf("raw fan-out: accept connection %d: %w", len(f.conns), err)
-			}
-			f.conns = append(f.conns, fd)
-			if err := unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY, 1); err != nil {
-				return fmt.Errorf("raw fan-out: %w", err)
-			}
+	for range connections {
+		fd, err := accept(f.listener)
+		if err != nil {
+			return fmt.Errorf("raw fan-out: accept connection %d: %w", len(f.conns), err)
+		}
+		f.conns = append(f.conns, fd)
+		if err := unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY, 1); err != nil {
+			return fmt.Errorf("raw fan-out: %w", err)
 		}
 	}
 	return nil
@@ -117,21 +110,21 @@ func threadCPU() time.Duration {
 
 // Close closes all sockets.
 func (f *RawFanout) Close() {
-	for _, fd := range append(f.listeners, f.conns...) {
+	for _, fd := range append(f.conns, f.listener) {
 		_ = unix.Close(fd)
 	}
-	f.listeners, f.conns = nil, nil
+	f.listener, f.conns = -1, nil
 }
 
 // OpenRawFanout listens, starts the sinks and accepts all their connections.
 func OpenRawFanout(ctx context.Context, connections int, sinkArgs ...string) (*RawFanout, *Sinks, error) {
-	fanout, err := ListenRaw(connections)
+	fanout, err := ListenRaw()
 	if err != nil {
 		return nil, nil, err
 	}
 	accepted := make(chan error, 1)
 	go func() { accepted <- fanout.Accept(connections) }()
-	sinks, err := OpenSinks(ctx, SinkConfig{Addresses: fanout.addresses, Connections: connections}, sinkArgs...)
+	sinks, err := OpenSinks(ctx, SinkConfig{Addresses: []string{fanout.address}, Connections: connections}, sinkArgs...)
 	acceptErr := <-accepted
 	if err == nil {
 		err = acceptErr

@@ -1,6 +1,10 @@
 package baseline
 
-import "testing"
+import (
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
 
 func TestFanoutDeliversEveryFrame(t *testing.T) {
 	for _, paused := range []bool{false, true} {
@@ -16,16 +20,22 @@ func TestFanoutDeliversEveryFrame(t *testing.T) {
 }
 
 func TestFanoutSpreadsItsConnectionsOverAddresses(t *testing.T) {
-	const connections = 2*sinkSocketsPerAddress + 100 // three addresses, two processes
+	const connections = sinkSocketsMax + 100 // two processes
 	fanout, sinks, err := OpenRawFanout(t.Context(), connections, helperSink)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer fanout.Close()
 	defer sinks.Close()
+	sources := map[[4]byte]bool{}
+	for _, fd := range fanout.conns {
+		if peer, err := unix.Getpeername(fd); err == nil {
+			sources[peer.(*unix.SockaddrInet4).Addr] = true
+		}
+	}
 	stats, err := sinks.Stats(t.Context())
-	if err != nil || stats.Connected != connections || len(fanout.conns) != connections || len(fanout.Addresses()) != 3 {
-		t.Fatalf("%d sockets connected, %d accepted at %d addresses, error %v", stats.Connected, len(fanout.conns), len(fanout.Addresses()), err)
+	if err != nil || stats.Connected != connections || len(fanout.conns) != connections || len(sources) != 2 {
+		t.Fatalf("%d sockets connected, %d accepted from %d addresses, error %v", stats.Connected, len(fanout.conns), len(sources), err)
 	}
 }
 

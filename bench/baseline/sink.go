@@ -15,13 +15,15 @@ const sinkSocketsMax = 5000
 
 // SinkConfig is what a sink process connects to: its first line of standard input.
 type SinkConfig struct {
-	Addresses   []string `json:"addresses"`   // host:port, taken in turn, for 4,000 connections each
+	Addresses   []string `json:"addresses"`   // host:port on loopback, taken in turn
 	Connections int      `json:"connections"` // sockets to open
 	First       int      `json:"first"`       // number of the first of them among those of all processes
 	Path        string   `json:"path"`        // of the websocket; empty: a bare TCP connection without any handshake
 	Protocol    string   `json:"protocol"`    // subprotocol asked for; empty for none
-	Tokens      []string `json:"tokens"`      // bearer tokens of the handshakes, taken in turn; none: no identity
+	Tokens      []string `json:"tokens"`      // a bearer token for each connection; none: no identity
 	Hello       []byte   `json:"hello"`       // bytes to send after the handshake, already framed and masked
+	// Backoff is the longest wait before the first attempt to reopen a lost socket; 0 leaves it closed.
+	Backoff time.Duration `json:"backoff"`
 }
 
 // sinkCommand is each later line of standard input; every one is answered with a line of SinkStats.
@@ -68,6 +70,9 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 		s.children = append(s.children, child)
 		part := config
 		part.First, part.Connections = first, min(config.Connections-first, sinkSocketsMax)
+		if len(config.Tokens) > 0 {
+			part.Tokens = config.Tokens[first:][:part.Connections]
+		}
 		if err := child.Ask(ctx, part, nil); err != nil {
 			_ = s.Close()
 			return nil, fmt.Errorf("start sink: %w", err)

@@ -83,6 +83,8 @@ type DialFunc func(ctx context.Context, network, address string) (net.Conn, erro
 type ListenOptions struct {
 	// Dial opens the connection of listener i; nil, or a nil result, for a plain one.
 	Dial func(i int) DialFunc
+	// Balancer moves the listeners of a dead node to the others.
+	Balancer Balancer
 }
 
 // Listen opens n listeners, spread over the nodes of urls, and waits until each holds the whole board, which has these settings.
@@ -99,6 +101,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 		if l.parts != nil {
 			options.Chunks = l.parts[part]
 		}
+		o.Balancer.route(&options)
 		if o.Dial != nil {
 			options.Dial = o.Dial(i)
 		}

@@ -45,6 +45,8 @@ type SessionOptions struct {
 	Prefix string
 	// Token, where it is set, is everybody's, and nobody signs in.
 	Token string
+	// Balancer moves the sessions of a dead node to the others.
+	Balancer Balancer
 }
 
 // OpenSessions signs every user in and opens its connections. Users are spread over the nodes of urls, and the connections of
@@ -66,6 +68,7 @@ func OpenSessions(ctx context.Context, s *Storm, urls []string, o SessionOptions
 			if len(sessions[user]) > 0 {
 				options.Name, options.Token = "", sessions[user][0].Token()
 			}
+			o.Balancer.route(&options)
 			connection, answered := s.Connect(user, nil)
 			options.Hooks.OnPlaced = answered
 			options.Hooks.OnNotice = func(wire.Notice) { s.counts.notices.Add(1) }

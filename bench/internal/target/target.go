@@ -38,6 +38,7 @@ type Options struct {
 	CassandraHosts []string // with the store cassandra
 	Keyspace       string   // with the store cassandra
 	Nodes          int      // on one board, with the store cassandra; 0 and 1 for a node that gossips with nobody
+	Edges          int      // of one node with the embedded store
 	Cooldown       time.Duration
 	Width, Height  int // of the board, in tiles; 0 for the program's own default
 }
@@ -65,6 +66,9 @@ type Node struct {
 // Start builds the program if need be, starts it and waits until it is ready, for at most a minute. Of several nodes the
 // first is returned, and each waits until the one before it is ready.
 func Start(ctx context.Context, o Options) (*Node, error) {
+	if o.Edges > 0 {
+		return startWithEdges(ctx, o)
+	}
 	if o.Nodes < 2 {
 		return start(ctx, o, nil)
 	}

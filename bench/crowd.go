@@ -1,0 +1,223 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/bench/baseline"
+	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/measure"
+)
+
+type crowdCommand struct {
+	targetOwnFlags
+	resultsFlag
+	Sessions  int           `help:"Signed-in sessions that follow the whole board." default:"100000"`
+	Edges     int           `help:"Edges that hold the sessions; 0 for one node alone." default:"7"`
+	Rate      float64       `help:"Placements per second." default:"333"`
+	Users     int           `help:"Further sessions, which make the placements." default:"1000"`
+	Listeners int           `help:"Further sessions, which keep a board and compare it." default:"100"`
+	Visitors  int           `help:"People who open the page on one node within --window, after the crowd has left; 0 for none." default:"10000"`
+	Duration  time.Duration `help:"Measured time with the crowd." default:"30s"`
+	Window    time.Duration `help:"Length of the other steps: the run without a crowd, the crowd's warm-up, and the times around a fault." default:"10s"`
+	Seed      uint64        `help:"Seed of the placements." default:"1"`
+}
+
+const (
+	// crowdCooldown is short, so that few users reach the rate.
+	crowdCooldown = 50 * time.Millisecond
+	// nodeFilesSpare is how many of its open files a node does not give to sessions.
+	nodeFilesSpare = 1000
+	// The raw sends go to at most rawSocketsMax sockets, rawBursts times.
+	rawSocketsMax = 16_000
+	rawBursts     = 7
+)
+
+func (c *crowdCommand) validate() error {
+	if min(c.Sessions, c.Users, c.Listeners) < 1 || !(c.Rate > 0) || min(c.Duration, c.Window) <= 0 {
+		return usageError(errors.New("--sessions, --users, --listeners, --rate, --duration and --window must be above 0"))
+	}
+	if min(c.Edges, c.Visitors) < 0 {
+		return usageError(errors.New("--edges and --visitors must not be negative"))
+	}
+	survivors := max(1, c.Edges-1)
+	each := max((c.Sessions+c.Users+c.Listeners)/survivors, c.Visitors)
+	if limit := measure.FilesMax(); limit > 0 && each+nodeFilesSpare > limit {
+		return usageError(fmt.Errorf("a node would hold %d sessions, but a process may open only %d files: add --edges, or raise ulimit -n", each, limit))
+	}
+	return nil
+}
+
+// crowdRun is one run of the command. Each step runs a storm of its own against the same board.
+type crowdRun struct {
+	*crowdCommand
+	stage      *stage
+	report     *measure.Report
+	latencies  *measure.Table
+	totals     *measure.Table
+	invariants [][]measure.Check // of each storm
+
+	sinks          *baseline.Sinks // the crowd; nil while it is not connected
+	quiet, crowded *stormRun
+	memoryBefore   int64
+	received       traffic // by the crowd, within the measured time
+}
+
+// traffic is what sinks have received.
+type traffic struct{ frames, messages, bytes int64 }
+
+func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
+	if err := c.validate(); err != nil {
+		return err
+	}
+	out.results = c.Results
+	st, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: crowdCooldown, edges: c.Edges}).open(ctx)
+	if err != nil {
+		return err
+	}
+	r := &crowdRun{
+		crowdCommand: c, stage: st,
+		latencies: &measure.Table{Title: "latency", Columns: measure.SummaryColumns("")},
+		totals:    &measure.Table{Title: "crowd", Columns: []string{"figure", "result"}},
+	}
+	defer func() { err = errors.Join(err, r.leave(ctx), st.close()) }()
+	if err := r.flags(0, c.Duration).plan(st).Validate(); err != nil {
+		return usageError(err)
+	}
+	r.report = out.start(st.note(), fmt.Sprintf("%d sessions, %d edges, %g placements/s by %d users, %d listeners", c.Sessions, c.Edges, c.Rate, c.Users, c.Listeners))
+	r.report.Tables = append(r.report.Tables, r.latencies, r.totals)
+	start := time.Now()
+	for _, step := range []struct {
+		name    string
+		applies bool
+		run     func(context.Context) error
+	}{
+		{"place without a crowd", true, r.placeQuietly},
+		{"connect the crowd", true, r.connect},
+		{"place in the crowd", true, r.placeInCrowd},
+		{"measure memory", true, r.measureMemory},
+		{"kill an edge", c.Edges > 1, r.killEdge},
+		{"kill and restart the owner", c.Edges > 0, r.restartOwner},
+		{"disconnect the crowd", true, r.leave},
+		{"open the page in a rush", c.Visitors > 0, r.rush},
+		{"compare with raw sends", true, r.compareWithRaw},
+	} {
+		if !step.applies {
+			continue
+		}
+		out.say("%3.0f s: %s", time.Since(start).Seconds(), step.name)
+		if err := step.run(ctx); err != nil {
+			r.check(measure.Zero("steps that could not finish", 1, fmt.Sprintf("%s: %v", step.name, err)))
+			break // the figures so far took minutes, so print them
+		}
+	}
+	r.check(mergeChecks(r.invariants)...)
+	if check, ok := st.verify(ctx); ok {
+		r.check(check)
+	}
+	return out.finish(r.report)
+}
+
+func (r *crowdRun) flags(warmup, duration time.Duration) *stormFlags {
+	return &stormFlags{
+		loadFlags: loadFlags{Warmup: warmup, Duration: duration}, Rate: r.Rate, Users: r.Users, Listeners: r.Listeners,
+		Seed: r.Seed + uint64(len(r.invariants)), CooldownAware: true, HotShare: 0.8, HotArea: 0.1, Connections: 1, RetryShare: 0.05,
+	}
+}
+
+// storm runs the storm of one step, and records its latencies and invariants. beside runs at the same time; it may be nil.
+func (r *crowdRun) storm(ctx context.Context, when string, flags *stormFlags, beside func(context.Context, *load.Storm) error) (*stormRun, error) {
+	run, err := flags.storm(ctx, r.stage, stormExtras{balancer: r.stage.addresses(), beside: beside})
+	if err != nil {
+		return nil, err
+	}
+	var invariants []measure.Check
+	for _, check := range run.checks {
+		if check.Invariant {
+			invariants = append(invariants, check)
+		}
+	}
+	r.invariants = append(r.invariants, invariants)
+	r.latencies.AddSummary("acknowledgement, "+when, run.latencies.Response.Summary())
+	r.latencies.AddSummary("placement to screen, "+when, run.fanout)
+	return run, nil
+}
+
+func (r *crowdRun) placeQuietly(ctx context.Context) (err error) {
+	if r.quiet, err = r.storm(ctx, "no crowd", r.flags(r.Window/5, r.Window), nil); err != nil {
+		return err
+	}
+	r.memoryBefore, err = r.stage.memory(ctx)
+	return err
+}
+
+func (r *crowdRun) connect(ctx context.Context) error {
+	config, err := sinkConfig(ctx, r.stage, r.Sessions, true, "crowd")
+	if err != nil {
+		return err
+	}
+	config.Backoff = pageBackoff
+	r.sinks, err = baseline.OpenSinks(ctx, config, selfSink...)
+	return err
+}
+
+func (r *crowdRun) leave(context.Context) error {
+	sinks := r.sinks
+	if r.sinks = nil; sinks == nil {
+		return nil
+	}
+	return sinks.Close()
+}
+
+func (r *crowdRun) placeInCrowd(ctx context.Context) (err error) {
+	var before, after baseline.SinkStats
+	r.crowded, err = r.storm(ctx, "crowd", r.flags(r.Window, r.Duration), func(ctx context.Context, s *load.Storm) (err error) {
+		if before, err = statsAt(ctx, r.sinks, s.Start().Add(r.Window)); err != nil {
+			return err
+		}
+		after, err = statsAt(ctx, r.sinks, s.Start().Add(r.Window+r.Duration))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	r.received = traffic{frames: tickFrames(after) - tickFrames(before), bytes: after.Bytes - before.Bytes}
+	for kind, n := range after.Frames {
+		r.received.messages += n - before.Frames[kind]
+	}
+	r.check(measure.Zero("sessions lost in the crowd", after.Closed+r.crowded.lost, ""))
+	r.reportPlacements()
+	return nil
+}
+
+func (r *crowdRun) measureMemory(ctx context.Context) error {
+	busy, err := r.stage.resident()
+	if err != nil {
+		return err
+	}
+	collected, err := r.stage.memory(ctx)
+	if err != nil {
+		return err
+	}
+	r.total("residentMiB", "MiB resident in all nodes, garbage included", float64(busy)/(1<<20))
+	r.atMost("residentKiBPerSession", "KiB per session in all nodes, after a collection", float64(collected-r.memoryBefore)/1024/float64(r.Sessions), crowdSessionKiBMax)
+	return nil
+}
+
+// compareWithRaw measures a bare loop of sends, with messages of the size that the crowd got.
+func (r *crowdRun) compareWithRaw(ctx context.Context) error {
+	if r.received.frames == 0 {
+		r.check(measure.NotMeasured("cost of a delivery", "some frames", "no frame arrived within the measured time: raise --duration"))
+		return nil
+	}
+	raw, err := baseline.Fanout(ctx, baseline.FanoutConfig{
+		Connections: min(r.Sessions, rawSocketsMax), FrameBytes: int(r.received.bytes / r.received.messages), Bursts: rawBursts,
+	}, selfSink...)
+	if err != nil {
+		return err
+	}
+	r.reportDeliveries(measure.Median(raw.NsPerDelivery))
+	return nil
+}

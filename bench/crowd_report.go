@@ -1,0 +1,77 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/internal/measure"
+)
+
+// Limits of a crowd. Ratios compare figures of one run.
+const (
+	crowdAcceptedMin   = 0.99 // accepted to planned placements
+	crowdAckP50Max     = 5    // acknowledgement with the crowd to that without
+	crowdAckP99Max     = 10
+	crowdScreenMax     = 4    // p99 from placement to screen, to one raw round over all sessions
+	crowdDeliveryMax   = 1.25 // processor time of a delivery to that of a raw send
+	crowdAfterKillMin  = 0.9  // accepted rate after an edge is killed to that before
+	crowdSessionKiBMax = 8
+	rushWaitMax        = 5 * time.Second // until the slowest visitor has the board
+)
+
+func (r *crowdRun) check(checks ...measure.Check) {
+	r.report.Checks = append(r.report.Checks, checks...)
+}
+
+// total records a figure without a limit. key is its name in the file of results.
+func (r *crowdRun) total(key, name string, value float64) {
+	r.report.Figures[key] = value
+	r.totals.Add(name, fmt.Sprintf("%.2f", value))
+}
+
+func (r *crowdRun) atMost(key, name string, value, limit float64) {
+	if value <= 0 {
+		r.check(measure.NotMeasured(name, fmt.Sprint("at most ", limit), "the run was too small or too short for this figure"))
+		return
+	}
+	r.report.Figures[key] = value
+	r.check(measure.AtMost(name, value, limit, "%.2f"))
+}
+
+func (r *crowdRun) atLeast(key, name string, value, limit float64) {
+	r.report.Figures[key] = value
+	r.check(measure.AtLeast(name, value, limit, "%.3f"))
+}
+
+// quotient returns a/b, or 0 if b was not measured.
+func quotient[T ~int64 | ~float64](a, b T) float64 {
+	if b == 0 {
+		return 0
+	}
+	return float64(a) / float64(b)
+}
+
+func (r *crowdRun) reportPlacements() {
+	quiet, crowded := r.quiet.latencies.Response.Summary(), r.crowded.latencies.Response.Summary()
+	sessionSeconds := float64(r.Sessions) * r.Duration.Seconds()
+	r.total("placementsPerSecond", "accepted placements/s", r.crowded.result.PerSecond)
+	r.total("secondsBetweenFrames", "seconds between frames", quotient(sessionSeconds, float64(r.received.frames)))
+	r.total("bytesPerSessionSecond", "bytes/s to a session", float64(r.received.bytes)/sessionSeconds)
+	r.total("quietCores", "cores used by all nodes, no crowd", quotient(r.quiet.serverCPU, r.Window))
+	r.total("crowdCores", "cores used by all nodes, crowd", quotient(r.crowded.serverCPU, r.Duration))
+	r.check(measure.Schedule(r.crowded.latencies))
+	r.atLeast("acceptedRatio", "accepted / planned placements", r.crowded.result.PerSecond/r.Rate, crowdAcceptedMin)
+	r.atMost("ackP50Ratio", "acknowledgement p50: crowd / no crowd", quotient(crowded.P50, quiet.P50), crowdAckP50Max)
+	r.atMost("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99), crowdAckP99Max)
+}
+
+// reportDeliveries charges all processor time that the crowd adds to the frames and heartbeats that it got.
+func (r *crowdRun) reportDeliveries(rawNs float64) {
+	addedNs := float64(r.crowded.serverCPU) - float64(r.quiet.serverCPU)*quotient(r.Duration, r.Window)
+	deliveryNs, roundNs := addedNs/float64(r.received.messages), rawNs*float64(r.Sessions)
+	r.total("deliveryUs", "processor time of a delivery, us", deliveryNs/1e3)
+	r.total("rawSendUs", "processor time of a raw send, us", rawNs/1e3)
+	r.total("rawRoundSeconds", "seconds of a raw round over all sessions", roundNs/1e9)
+	r.atMost("screenRatio", "placement to screen p99 / raw round", quotient(float64(r.crowded.fanout.P99), roundNs), crowdScreenMax)
+	r.atMost("deliveryRatio", "processor time: delivery / raw send", quotient(deliveryNs, rawNs), crowdDeliveryMax)
+}
