@@ -3,170 +3,190 @@ package archive
 import (
 	"context"
 	"fmt"
-	"sort"
+	"math"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// Bounds of what is remembered of journals, so that the second question about the past does not read them again.
-const (
-	checkpointsMax    = 3200 // of all blocks, 10 KB each; then every second one is dropped
-	checkpointStepMin = 256  // placements between two marks of a block, at first
-)
+// checkpointStep is the number of placements between two checkpoints of a block. A checkpoint takes 10 KB of the store and 32 bytes of memory.
+const checkpointStep = 2048
 
-// checkpoints keep past states of the blocks that somebody has asked for. The placements of a journal are only nearly in the order of time,
-// because one that was pending for hours comes hours late. So a mark also knows the latest time before it and the earliest one after it. A
-// board from marks is therefore the same as one that was read from the beginning.
-type checkpoints struct {
-	journals Journals
-	blocks   map[board.BlockID]*blockCheckpoints
-	step     int // placements between two marks of a block
-	marks    int
+// blockChunks are the chunks of a block by slot.
+type blockChunks = [board.BlockChunks]*board.PastChunk
+
+// timeline finds past states of one block. It starts from a stored checkpoint and replays a few commits.
+// Any node may write the next checkpoint: the store accepts one, and the other nodes read it.
+type timeline struct {
+	store    Store
+	block    board.BlockID
+	step     int              // placements between two checkpoints
+	segments []store.Segment  // of the stored checkpoints, in order
+	tail     store.Checkpoint // the commits after the last checkpoint, and the newest tiles
+	inTail   int              // placements in those commits
 }
 
-// blockCheckpoints are the marks of one block, and its newest state that was read.
-type blockCheckpoints struct {
-	marks []mark // ascending; the first is the block before its first commit
-	tail  mark   // after the last commit that was read
-	since int    // placements of the tail behind the last mark
+func newTimeline(st Store, b board.BlockID, step int) *timeline {
+	t := &timeline{store: st, block: b, step: step}
+	t.startSegment()
+	return t
 }
 
-// mark is a block as the commits before a version made it.
-type mark struct {
-	version  uint64 // of the first commit that is not in it
-	latestMs int64  // no placement in it is later
-	// earliestMs is the time before which none of the placements is that follow up to the next mark.
-	earliestMs int64
-	chunks     [board.BlockChunks]*board.PastChunk // nil: nobody has placed anything; never changed but in the tail
-}
+func (t *timeline) startSegment() { t.tail.EarliestMs, t.tail.LateMs, t.inTail = math.MaxInt64, 0, 0 }
 
-const never = 1<<63 - 1
-
-func newCheckpoints(j Journals) *checkpoints {
-	return &checkpoints{journals: j, blocks: map[board.BlockID]*blockCheckpoints{}, step: checkpointStepMin}
-}
-
-// at returns the chunks of a block by slot as its placements up to a time left them.
-func (r *checkpoints) at(ctx context.Context, b board.BlockID, atMs int64) ([board.BlockChunks]*board.PastChunk, error) {
-	block := r.blocks[b]
-	if block == nil {
-		block = &blockCheckpoints{marks: []mark{{version: 1, earliestMs: never}}, tail: mark{version: 1}}
-		r.blocks[b] = block
-		r.marks++
+// update reads the block's new commits and stores the checkpoints that are due.
+// If the store does not take a checkpoint, the tail grows: answers stay correct, but take longer.
+func (t *timeline) update(ctx context.Context) error {
+	if err := t.readSegments(ctx); err != nil {
+		return fmt.Errorf("%v: %w", store.Checkpoints(t.block), err)
 	}
-	if err := r.readOn(ctx, b, block); err != nil {
-		return mark{}.chunks, err
-	}
-	if block.tail.latestMs <= atMs {
-		return block.tail.copied().chunks, nil
-	}
-	// The first mark with something later in it, and from the one before it: whatever is in that one counts.
-	i := sort.Search(len(block.marks), func(i int) bool { return block.marks[i].latestMs > atMs }) - 1
-	out := block.marks[max(i, 0)].copied()
-	for i = max(i, 0); i < len(block.marks); i++ {
-		if block.marks[i].earliestMs > atMs {
-			continue
-		}
-		end := block.tail.version
-		if i+1 < len(block.marks) {
-			end = block.marks[i+1].version
-		}
-		err := r.read(ctx, b, block.marks[i].version, end, func(commit *store.BlockCommit) { out.add(commit, atMs) })
+	writable := true
+	for commit, err := range store.Commits(ctx, t.store, t.block, t.tail.Version+1) {
 		if err != nil {
-			return mark{}.chunks, err
+			return fmt.Errorf("%v: %w", store.Block(t.block), err)
 		}
-	}
-	return out.chunks, nil
-}
-
-// readOn reads what the journal has got since, and sets marks on the way.
-func (r *checkpoints) readOn(ctx context.Context, b board.BlockID, block *blockCheckpoints) error {
-	err := r.read(ctx, b, block.tail.version, never, func(commit *store.BlockCommit) {
-		if block.since >= r.step {
-			next := block.tail.copied()
-			next.earliestMs = never
-			block.marks = append(block.marks, next)
-			block.since = 0
-			r.marks++
-		}
-		last := &block.marks[len(block.marks)-1]
 		for i := range commit.Placements {
-			at := commit.Placements[i].AtMs
-			last.earliestMs = min(last.earliestMs, at)
-			block.tail.latestMs = max(block.tail.latestMs, at)
+			p := &commit.Placements[i]
+			t.tail.EarliestMs = min(t.tail.EarliestMs, p.AtMs)
+			t.tail.LatestMs = max(t.tail.LatestMs, p.AtMs)
+			t.tail.LateMs = max(t.tail.LateMs, t.tail.LatestMs-p.AtMs)
+			paint(&t.tail.Chunks, p)
 		}
-		block.tail.add(commit, never)
-		block.tail.version++
-		block.since += len(commit.Placements)
-	})
-	for r.marks > checkpointsMax && r.thin() {
-	}
-	return err
-}
-
-// thin drops every second mark and doubles the distance of those to come; false when there was none to drop.
-func (r *checkpoints) thin() bool {
-	dropped := false
-	for _, block := range r.blocks {
-		kept := block.marks[:1]
-		for i := 1; i < len(block.marks); i++ {
-			m := block.marks[i]
-			if i%2 == 0 {
-				kept = append(kept, m)
-				continue
-			}
-			before := &kept[len(kept)-1]
-			before.earliestMs = min(before.earliestMs, m.earliestMs)
-			dropped = true
-			r.marks--
+		t.tail.Version = commit.Version
+		t.inTail += len(commit.Placements)
+		if writable && t.inTail >= t.step {
+			writable = t.saveTail(ctx)
 		}
-		clear(block.marks[len(kept):])
-		block.marks = kept
-	}
-	r.step *= 2
-	return dropped
-}
-
-// read calls fn with the commits of a block's journal from a version up to another, exclusive.
-func (r *checkpoints) read(ctx context.Context, b board.BlockID, from, end uint64, fn func(*store.BlockCommit)) error {
-	for commit, err := range store.Commits(ctx, r.journals, b, from) {
-		if err != nil {
-			return fmt.Errorf("%v: %w", store.Block(b), err)
-		}
-		if commit.Version >= end {
-			break
-		}
-		fn(&commit.BlockCommit)
 	}
 	return nil
 }
 
-// add adds a commit's placements up to a time.
-func (m *mark) add(commit *store.BlockCommit, atMs int64) {
-	for i := range commit.Placements {
-		q := &commit.Placements[i]
-		if q.AtMs > atMs {
-			continue
-		}
-		c := m.chunks[q.Chunk.Slot()]
-		if c == nil {
-			c = &board.PastChunk{Chunk: q.Chunk, Tiles: new(board.Tiles)}
-			m.chunks[q.Chunk.Slot()] = c
-		}
-		c.Sequence, c.Tiles[q.Tile] = q.Sequence, q.Colour
+// saveTail stores the tail as the next checkpoint, and reports whether the store took it.
+func (t *timeline) saveTail(ctx context.Context) bool {
+	if t.store.Health(ctx).Tight {
+		return false // accepted placements need the space that is left
 	}
+	applied, err := store.Append(ctx, t.store, store.Checkpoints(t.block), uint64(len(t.segments)+1), t.tail.AppendTo(nil))
+	if err != nil || !applied {
+		return false
+	}
+	t.segments = append(t.segments, t.tail.Segment)
+	t.startSegment()
+	return true
 }
 
-// copied returns a mark that shares nothing with this one.
-func (m *mark) copied() mark {
-	out := *m
-	for i, c := range m.chunks {
-		if c == nil {
-			continue
+// readSegments reads the checkpoints that other processes have stored, and restarts the tail from the newest one.
+func (t *timeline) readSegments(ctx context.Context) error {
+	segments := t.segments
+	for entry, err := range t.store.Journal(ctx, store.Checkpoints(t.block), uint64(len(segments)+1)) {
+		if err != nil {
+			return err
 		}
-		tiles := *c.Tiles
-		out.chunks[i] = &board.PastChunk{Chunk: c.Chunk, Sequence: c.Sequence, Tiles: &tiles}
+		segment, err := store.DecodeSegment(entry.Value)
+		if err != nil {
+			return err
+		}
+		segments = append(segments, segment)
 	}
-	return out
+	if len(segments) == len(t.segments) {
+		return nil
+	}
+	newest, err := t.checkpoint(ctx, len(segments))
+	if err != nil {
+		return err
+	}
+	t.segments, t.tail = segments, newest
+	t.startSegment()
+	return nil
+}
+
+// checkpoint reads checkpoint n. Checkpoint 0 is the empty block.
+func (t *timeline) checkpoint(ctx context.Context, n int) (store.Checkpoint, error) {
+	if n == 0 {
+		return store.Checkpoint{}, nil
+	}
+	for entry, err := range t.store.Journal(ctx, store.Checkpoints(t.block), uint64(n)) {
+		if err != nil {
+			return store.Checkpoint{}, err
+		}
+		return store.DecodeCheckpoint(t.block, entry.Value)
+	}
+	return store.Checkpoint{}, store.ErrNotFound
+}
+
+// at returns the block as the placements up to and including atMs left it. The caller may change the result.
+func (t *timeline) at(ctx context.Context, atMs int64) (blockChunks, error) {
+	if err := t.update(ctx); err != nil {
+		return blockChunks{}, err
+	}
+	segments := append(slices.Clip(t.segments), t.tail.Segment)
+	first := slices.IndexFunc(segments, func(s store.Segment) bool { return s.LatestMs > atMs })
+	if first < 0 {
+		return cloneChunks(t.tail.Chunks), nil
+	}
+	state, err := t.checkpoint(ctx, first)
+	if err != nil {
+		return blockChunks{}, fmt.Errorf("%v: %w", store.Checkpoints(t.block), err)
+	}
+	from := state.Version + 1
+	for _, s := range segments[first:] {
+		if s.EarliestMs <= atMs {
+			if err := t.replay(ctx, &state.Chunks, from, s, atMs); err != nil {
+				return blockChunks{}, fmt.Errorf("%v: %w", store.Block(t.block), err)
+			}
+		}
+		from = s.Version + 1
+	}
+	return state.Chunks, nil
+}
+
+// replay paints the placements of a segment up to and including atMs. from is the segment's first version.
+func (t *timeline) replay(ctx context.Context, chunks *blockChunks, from uint64, s store.Segment, atMs int64) error {
+	for commit, err := range store.Commits(ctx, t.store, t.block, from) {
+		if err != nil || commit.Version > s.Version {
+			return err
+		}
+		for i := range commit.Placements {
+			switch p := &commit.Placements[i]; {
+			case p.AtMs <= atMs:
+				paint(chunks, p)
+			case p.AtMs-s.LateMs > atMs:
+				return nil // the rest of the segment is later too
+			}
+		}
+	}
+	return nil
+}
+
+func paint(chunks *blockChunks, p *board.Placement) {
+	c := chunks[p.Chunk.Slot()]
+	if c == nil {
+		c = &board.PastChunk{Chunk: p.Chunk, Tiles: new(board.Tiles)}
+		chunks[p.Chunk.Slot()] = c
+	}
+	c.Sequence, c.Tiles[p.Tile] = p.Sequence, p.Colour
+}
+
+func cloneChunks(chunks blockChunks) blockChunks {
+	for i, c := range chunks {
+		if c != nil {
+			chunks[i] = &board.PastChunk{Chunk: c.Chunk, Sequence: c.Sequence, Tiles: new(*c.Tiles)}
+		}
+	}
+	return chunks
+}
+
+// WriteCheckpoints stores the checkpoints that are due in all blocks, as after an import.
+func WriteCheckpoints(ctx context.Context, st Store) error {
+	blocks, err := st.Blocks(ctx)
+	if err != nil {
+		return fmt.Errorf("archive: list blocks: %w", err)
+	}
+	for _, b := range blocks {
+		if err := newTimeline(st, b, checkpointStep).update(ctx); err != nil {
+			return fmt.Errorf("archive: write checkpoints: %w", err)
+		}
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -10,38 +11,62 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Bounds of questions about the past.
 const (
-	// settledAfterMs is after how long a shard that has been idle since is taken to have no commit of that time under way.
+	// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
 	settledAfterMs = 600_000
-	// heatLateMs is Span.LateMs of a heat map.
-	heatLateMs = 3600 * 1000
+	// checkpointInterval is how often Run reads new commits.
+	checkpointInterval = time.Minute
 )
+
+// Store is what Past needs of a store. It writes only checkpoints.
+type Store interface {
+	Journals
+	store.Committer
+	Health(ctx context.Context) store.Health
+}
 
 // Past answers questions about a board's past from its journals.
 type Past struct {
-	journals    Journals
-	settings    func(context.Context) ([]board.SettingsRecord, error)
-	now         func() time.Time
-	mu          sync.Mutex // guards checkpoints
-	checkpoints *checkpoints
+	store    Store
+	settings func(context.Context) ([]board.SettingsRecord, error)
+	now      func() time.Time
+	step     int // placements between two checkpoints
+
+	mu        sync.Mutex // guards timelines
+	timelines map[board.BlockID]*timeline
+
+	heatMu  sync.Mutex    // guards windows
+	windows []*heatWindow // the most recently used one last
 }
 
 // NewPast returns the past of the board in a store. settings returns every version of the settings, ascending.
-func NewPast(j Journals, settings func(context.Context) ([]board.SettingsRecord, error)) *Past {
-	return &Past{journals: j, settings: settings, now: time.Now, checkpoints: newCheckpoints(j)}
+func NewPast(st Store, settings func(context.Context) ([]board.SettingsRecord, error)) *Past {
+	return &Past{store: st, settings: settings, now: time.Now, step: checkpointStep, timelines: map[board.BlockID]*timeline{}}
+}
+
+// Run keeps the checkpoints current until ctx ends, so that no request has to read a long journal.
+func (p *Past) Run(ctx context.Context, log *slog.Logger) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(checkpointInterval):
+		}
+		if _, err := p.BoardAt(ctx, p.now().UnixMilli()); err != nil && ctx.Err() == nil {
+			log.Warn("cannot update the checkpoints for past boards; will retry", "error", err)
+		}
+	}
 }
 
 // Span returns the times of the first and the last placement in Unix milliseconds, as Times finds them; ok is false when there
 // are none.
 func (p *Past) Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error) {
-	return Times(ctx, p.journals)
+	return Times(ctx, p.store)
 }
 
 // BoardAt returns the board at a time in Unix milliseconds: of each tile the last placement in the order of the journal among
-// those of that time or earlier. The first call reads every journal from its begin, about half a microsecond a placement; later
-// ones read what has come since and some thousands of placements around the time. A board that is too large to be sent whole
-// comes with its settings alone. One call runs at a time.
+// those of that time or earlier. In each block it reads the new commits, one checkpoint, and about a thousand placements.
+// For a board that is too large to be sent whole, it returns only the settings. One call runs at a time.
 func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -57,7 +82,7 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error
 	if !settings.Whole() {
 		return out, nil
 	}
-	blocks, err := p.journals.Blocks(ctx)
+	blocks, err := p.store.Blocks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("archive: list blocks: %w", err)
 	}
@@ -66,7 +91,10 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error
 		if !settings.Bounds().Meets(b.Rect()) {
 			continue
 		}
-		found, err := p.checkpoints.at(ctx, b, atMs)
+		if p.timelines[b] == nil {
+			p.timelines[b] = newTimeline(p.store, b, p.step)
+		}
+		found, err := p.timelines[b].at(ctx, atMs)
 		if err != nil {
 			return nil, fmt.Errorf("archive: board at %d: %w", atMs, err)
 		}
@@ -116,7 +144,7 @@ func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 	idle := atMs < p.now().UnixMilli()-settledAfterMs
 	for shard := range board.Shards {
-		head, err := p.journals.Head(ctx, store.Shard(shard))
+		head, err := p.store.Head(ctx, store.Shard(shard))
 		if err != nil {
 			return false, err
 		}
@@ -134,25 +162,4 @@ func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 		}
 	}
 	return true, nil
-}
-
-// Heat counts people's placements in a span (up to, not including toMs) by tile. One that came into its journal more than an
-// hour late may be missing.
-func (p *Past) Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error) {
-	settings, err := p.settingsAt(ctx, toMs)
-	if err != nil {
-		return nil, fmt.Errorf("archive: heat: %w", err)
-	}
-	bounds := settings.Bounds()
-	heat := &board.Heat{Width: bounds.Width, Height: bounds.Height, Counts: make([]uint32, bounds.Width*bounds.Height)}
-	for q, err := range Placements(ctx, p.journals, Span{FromMs: fromMs, ToMs: toMs, Rect: bounds, LateMs: heatLateMs}) {
-		if err != nil {
-			return nil, err
-		}
-		if q.Kind == board.KindUser {
-			at := q.Point()
-			heat.Counts[at.Y*bounds.Width+at.X]++
-		}
-	}
-	return heat, nil
 }

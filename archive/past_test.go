@@ -2,8 +2,10 @@ package archive
 
 import (
 	"context"
+	"log/slog"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -13,7 +15,7 @@ import (
 )
 
 // pastOf is a board of 200x200 that became 150x150 at 20,000 ms; its clock stands at nowMs.
-func pastOf(st Journals, nowMs int64) *Past {
+func pastOf(st Store, nowMs int64) *Past {
 	first := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: 500}
 	first.Width, first.Height = 200, 200
 	second := first
@@ -62,9 +64,9 @@ func TestPastBoards(t *testing.T) {
 	}
 }
 
-// TestReelsAgreeWithTheJournals asks for boards in any order while the journals grow, with placements that come long after their
-// time and marks that are thinned out, and compares each with a replay (I6).
-func TestReelsAgreeWithTheJournals(t *testing.T) {
+// TestCheckpointsAgreeWithTheJournals asks for boards in any order while the journals grow, with placements that come long after their
+// time, and compares each with a replay (I6). Three nodes answer in turn: one restarts, and one cannot write.
+func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 	st, all := mem.New(), randomPlacements(6000)
 	r := rand.New(rand.NewPCG(3, 4))
 	for i := range all {
@@ -72,8 +74,7 @@ func TestReelsAgreeWithTheJournals(t *testing.T) {
 			all[i].AtMs = max(0, all[i].AtMs-int64(r.IntN(30_000))) // it was open while its node was down
 		}
 	}
-	p := pastOf(st, 10_000_000)
-	p.checkpoints.step = 16
+	nodes := []*Past{pastWithStep(readOnlyStore{st}, 16), pastWithStep(st, 16), nil}
 	versions := map[board.BlockID]uint64{}
 	for done := 0; done < len(all); done += 1500 {
 		for _, q := range all[done : done+1500] {
@@ -86,10 +87,9 @@ func TestReelsAgreeWithTheJournals(t *testing.T) {
 				t.Fatal(res, err)
 			}
 		}
-		if done == 3000 && !p.checkpoints.thin() {
-			t.Error("there was nothing to thin out")
-		}
-		for range 12 {
+		nodes[2] = pastWithStep(st, 16)
+		for n := range 30 {
+			p := nodes[n%len(nodes)]
 			atMs := int64(r.IntN(70_000))
 			got, err := p.BoardAt(t.Context(), atMs)
 			if err != nil {
@@ -115,26 +115,44 @@ func TestReelsAgreeWithTheJournals(t *testing.T) {
 			}
 		}
 	}
-	if len(p.checkpoints.blocks) != 4 || p.checkpoints.marks < 20 {
-		t.Errorf("%d marks of %d blocks: the test does not go by them", p.checkpoints.marks, len(p.checkpoints.blocks))
+	if n := len(nodes[0].timelines[0].segments); n < 20 {
+		t.Errorf("only %d checkpoints were used", n)
 	}
 }
 
-// TestReelsAreBounded: however long journals are, the marks are few.
-func TestReelsAreBounded(t *testing.T) {
-	st := mem.New()
-	storetest.CommitPlacements(t, st, randomPlacements(4*checkpointsMax))
+type readOnlyStore struct{ Store }
+
+func (readOnlyStore) Commit(context.Context, *store.Commit) (store.Result, error) {
+	return store.Result{}, store.ErrFull
+}
+
+func pastWithStep(st Store, step int) *Past {
 	p := pastOf(st, 10_000_000)
-	p.checkpoints.step = 1
-	if _, err := p.BoardAt(t.Context(), 1000); err != nil {
-		t.Fatal(err)
-	}
-	counted := 0
-	for _, b := range p.checkpoints.blocks {
-		counted += len(b.marks)
-	}
-	if counted > checkpointsMax || counted != p.checkpoints.marks || p.checkpoints.step < 2 {
-		t.Errorf("%d marks, counted as %d, at most %d; one each %d placements", counted, p.checkpoints.marks, checkpointsMax, p.checkpoints.step)
+	p.step = step
+	return p
+}
+
+// After a restart, the first past board reads the checkpoints instead of the journals. Later ones cost the same for any length of history.
+func TestPastBoardsOfALongHistory(t *testing.T) {
+	const step, blocks = 64, 4
+	for _, placements := range []int{2000, 20_000} {
+		st := &countedStore{Store: mem.New()}
+		storetest.CommitPlacements(t, st, randomPlacements(placements))
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), checkpointInterval+time.Second)
+			defer cancel()
+			pastWithStep(st, step).Run(ctx, slog.New(slog.DiscardHandler))
+		})
+		restarted := pastWithStep(st, step)
+		for i, most := range []int{placements/step + 2*blocks*step, blocks * step} {
+			st.reads = 0
+			if _, err := restarted.BoardAt(t.Context(), int64(placements*(3+i))); err != nil {
+				t.Fatal(err)
+			}
+			if st.reads > most {
+				t.Errorf("board %d of %d placements took %d reads, want at most %d", i+1, placements, st.reads, most)
+			}
+		}
 	}
 }
 
@@ -145,8 +163,8 @@ func TestPastOfALargeBoard(t *testing.T) {
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
 	p := NewPast(st, func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil })
-	if got, err := p.BoardAt(t.Context(), 5000); err != nil || got.Settings.Whole() || len(got.Chunks) != 0 || len(p.checkpoints.blocks) != 0 {
-		t.Errorf("%d chunks of %d blocks, %v", len(got.Chunks), len(p.checkpoints.blocks), err)
+	if got, err := p.BoardAt(t.Context(), 5000); err != nil || got.Settings.Whole() || len(got.Chunks) != 0 || len(p.timelines) != 0 {
+		t.Errorf("%d chunks of %d blocks, %v", len(got.Chunks), len(p.timelines), err)
 	}
 	if first, last, ok, err := p.Span(t.Context()); err != nil || !ok || first > last || first < 1000 {
 		t.Errorf("from %d to %d, %v, %v", first, last, ok, err)
@@ -187,26 +205,6 @@ func TestSettledBoards(t *testing.T) {
 		got, err := pastOf(mem.Open(core), nowMs).BoardAt(t.Context(), c.atMs)
 		if err != nil || got.Settled != c.want {
 			t.Errorf("%s: settled %v, want %v (%v)", name, got.Settled, c.want, err)
-		}
-	}
-}
-
-func TestHeat(t *testing.T) {
-	st, placements := mem.New(), randomPlacements(2000)
-	storetest.CommitPlacements(t, st, placements)
-	heat, err := pastOf(st, 10_000_000).Heat(t.Context(), 5000, 12_000)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := make([]uint32, 200*200)
-	for i := range placements {
-		if p := &placements[i]; p.AtMs >= 5000 && p.AtMs < 12_000 {
-			want[p.Point().Y*200+p.Point().X]++
-		}
-	}
-	for i := range want {
-		if heat.Width != 200 || heat.Counts[i] != want[i] {
-			t.Fatalf("tile %d: %d placements, want %d", i, heat.Counts[i], want[i])
 		}
 	}
 }

@@ -11,9 +11,9 @@ func (p Partition) Valid() bool {
 	switch p.Class {
 	case ClassShard:
 		return p.Index < board.Shards
-	case ClassBlock:
+	case ClassBlock, ClassCheckpoints:
 		return board.BlockID(p.Index).Valid()
-	case ClassSettings, ClassInvites:
+	case ClassSettings, ClassInvites, ClassBanIndex:
 		return p.Index == 0
 	}
 	return false
@@ -21,7 +21,7 @@ func (p Partition) Valid() bool {
 
 // Journal reports whether the partition keeps every commit's row for ever instead of rows replaced by key.
 func (p Partition) Journal() bool {
-	return p.Class == ClassBlock || p.Class == ClassSettings || p.Class == ClassInvites
+	return p.Class >= ClassBlock && p.Class <= ClassBanIndex
 }
 
 // Validate checks the rules that every commit obeys before it is sent. An error wraps ErrInvalid: the caller is at fault.

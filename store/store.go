@@ -25,6 +25,9 @@ const (
 	ClassBlock    Class = 2 // a journal: one row a commit, kept for ever
 	ClassSettings Class = 3 // a journal of settings versions
 	ClassInvites  Class = 4 // a journal of invites: made, taken, revoked
+
+	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
+	ClassBanIndex    Class = 6 // a journal of the users who may have a ban
 )
 
 // Partition identifies a part of the store with a version of its own, which only conditional commits change.
@@ -45,6 +48,12 @@ func Settings() Partition { return Partition{Class: ClassSettings} }
 // Invites returns the partition of the invites.
 func Invites() Partition { return Partition{Class: ClassInvites} }
 
+// Checkpoints returns the partition with the past states of a block.
+func Checkpoints(id board.BlockID) Partition { return Partition{ClassCheckpoints, uint16(id)} }
+
+// BanIndex returns the partition of the ban index.
+func BanIndex() Partition { return Partition{Class: ClassBanIndex} }
+
 // String returns the partition's name, as "shard/17".
 func (p Partition) String() string {
 	switch p.Class {
@@ -56,6 +65,10 @@ func (p Partition) String() string {
 		return "settings"
 	case ClassInvites:
 		return "invites"
+	case ClassCheckpoints:
+		return "checkpoints/" + Block(board.BlockID(p.Index)).String()
+	case ClassBanIndex:
+		return "bans"
 	}
 	return fmt.Sprintf("class%d/%d", p.Class, p.Index)
 }

@@ -80,6 +80,9 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	}
 	begun := time.Now()
 	report, err := archive.Import(ctx, st, config)
+	if err == nil {
+		_ = archive.WriteCheckpoints(ctx, st) // the board is complete; a node writes any checkpoints that are missing
+	}
 	bar.clear()
 	if err = errors.Join(err, st.Close()); err != nil {
 		return c.explain(ctx, err)

@@ -123,9 +123,11 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	maintenance := &maintenance{dir: c.DataDir, store: st, system: system, log: log, restart: make(chan struct{}, 1)}
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
+	past := archive.NewPast(st, system.SettingsHistory)
+	go past.Run(ctx, log)
 	deps := transport.Deps{
 		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, Drain: drain, History: system,
-		Past: archive.NewPast(st, system.SettingsHistory), Maintenance: maintenance, Exporter: exporter{st}, Log: log, Registry: registry,
+		Past: past, Maintenance: maintenance, Exporter: exporter{st}, Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
 	closeInvites, err := c.openSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)

@@ -141,17 +141,21 @@ func testJournal(t *testing.T, o Opener) {
 	check(4000, entries+1)
 }
 
-func testSettingsJournal(t *testing.T, o Opener) {
+func testOtherJournals(t *testing.T, o Opener) {
 	s := open(t, o)
-	p := store.Settings()
-	for v := uint64(1); v <= 3; v++ {
-		mustApply(t, s, &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: v}, Rows: []store.Row{{Value: journalValue(v, v)}}})
+	for _, p := range []store.Partition{store.Settings(), store.Invites(), store.BanIndex(), store.Checkpoints(0)} {
+		for v := uint64(1); v <= 3; v++ {
+			mustApply(t, s, &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: v}, Rows: []store.Row{{Value: journalValue(v, v)}}})
+		}
+		s = reopen(t, o, s)
+		if got := journal(t, s, p, 2); len(got) != 2 || got[0].Version != 2 || string(got[1].Value) != string(journalValue(3, 3)) {
+			t.Fatalf("%v from 2: %v", p, got)
+		}
+		wantHead(t, s, p, store.Head{Version: 3, Attempt: 3})
 	}
-	s = reopen(t, o, s)
-	if got := journal(t, s, p, 2); len(got) != 2 || got[0].Version != 2 || string(got[1].Value) != string(journalValue(3, 3)) {
-		t.Fatalf("settings journal from 2: %v", got)
+	if blocks, err := s.Blocks(t.Context()); err != nil || len(blocks) != 0 {
+		t.Errorf("blocks: %v, %v", blocks, err)
 	}
-	wantHead(t, s, p, store.Head{Version: 3, Attempt: 3})
 	wantHead(t, s, store.Block(0), store.Head{})
 	wantHead(t, s, store.Shard(0), store.Head{})
 }

@@ -47,7 +47,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener, model Model) {
 		{"ManyPartitions", testManyPartitions},
 		{"Rows", testRows},
 		{"Journal", testJournal},
-		{"SettingsJournal", testSettingsJournal},
+		{"OtherJournals", testOtherJournals},
 		{"Blocks", testBlocks},
 		{"Snapshots", testSnapshots},
 		{"CorruptSnapshots", testCorruptSnapshots},

@@ -1,0 +1,128 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// heatLateMs is Span.LateMs of a heat map.
+	heatLateMs = 3600 * 1000
+	// heatWindowsMax is how many windows of different lengths are kept, with 4 bytes a tile each. The least recently used one is evicted.
+	heatWindowsMax = 3
+)
+
+// heatWindow counts the placements of a sliding window of time. To move, it reads only the commits that enter or leave.
+type heatWindow struct {
+	span   Span
+	counts []uint32 // by tile, row by row
+	blocks map[board.BlockID]*counted
+}
+
+// counted is the part of a block's journal that a window counts: from start up to, but not including, end.
+type counted struct{ start, end position }
+
+// position is the place of a placement in a block's journal.
+type position struct {
+	version uint64
+	index   int
+}
+
+// Heat counts people's placements by tile, from fromMs up to, but not including, toMs. A placement that reached its journal after a newer one
+// counts at the time of that one. If an earlier call had an overlapping span of the same length, Heat reads only the difference.
+func (p *Past) Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error) {
+	settings, err := p.settingsAt(ctx, toMs)
+	if err != nil {
+		return nil, fmt.Errorf("archive: heat: %w", err)
+	}
+	span := Span{FromMs: fromMs, ToMs: toMs, Rect: settings.Bounds(), LateMs: heatLateMs}
+	p.heatMu.Lock()
+	defer p.heatMu.Unlock()
+	w := p.takeWindow(span)
+	if err := w.moveTo(ctx, p.store, span); err != nil {
+		return nil, fmt.Errorf("archive: heat: %w", err)
+	}
+	if p.windows = append(p.windows, w); len(p.windows) > heatWindowsMax {
+		p.windows = slices.Delete(p.windows, 0, 1)
+	}
+	return &board.Heat{Width: span.Rect.Width, Height: span.Rect.Height, Counts: slices.Clone(w.counts)}, nil
+}
+
+// takeWindow removes and returns a window that can slide forward to the span, or returns a new one.
+func (p *Past) takeWindow(s Span) *heatWindow {
+	for i, w := range p.windows {
+		shiftMs := s.FromMs - w.span.FromMs
+		if w.span.Rect == s.Rect && shiftMs >= 0 && shiftMs == s.ToMs-w.span.ToMs && s.FromMs < w.span.ToMs {
+			p.windows = slices.Delete(p.windows, i, i+1)
+			return w
+		}
+	}
+	return &heatWindow{counts: make([]uint32, s.Rect.Width*s.Rect.Height), blocks: map[board.BlockID]*counted{}}
+}
+
+func (w *heatWindow) moveTo(ctx context.Context, j Journals, s Span) error {
+	w.span = s
+	blocks, err := blocksOf(ctx, j, s.Rect)
+	if err != nil {
+		return err
+	}
+	for _, b := range blocks {
+		c := w.blocks[b]
+		if c == nil {
+			version, err := firstCommit(ctx, j, b, &s)
+			if err != nil {
+				return err
+			}
+			c = &counted{start: position{version: version}, end: position{version: version}}
+			w.blocks[b] = c
+		}
+		// The start moves first, and pushes the end along when it reaches it. So only placements that were counted are subtracted.
+		err := c.start.advance(ctx, j, b, s.FromMs, func(p *board.Placement) {
+			if c.start.before(c.end) {
+				w.add(p, -1)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		if c.end.before(c.start) {
+			c.end = c.start
+		}
+		if err := c.end.advance(ctx, j, b, s.ToMs, func(p *board.Placement) { w.add(p, 1) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *heatWindow) add(p *board.Placement, n int) {
+	if at := p.Point(); p.Kind == board.KindUser && w.span.Rect.Contains(at) {
+		w.counts[at.Y*w.span.Rect.Width+at.X] += uint32(n)
+	}
+}
+
+func (at *position) before(other position) bool {
+	return at.version < other.version || at.version == other.version && at.index < other.index
+}
+
+// advance moves to the first placement of untilMs or later, and calls visit at each placement on the way.
+func (at *position) advance(ctx context.Context, j Journals, b board.BlockID, untilMs int64, visit func(*board.Placement)) error {
+	for commit, err := range store.Commits(ctx, j, b, at.version) {
+		if err != nil {
+			return fmt.Errorf("%v: %w", store.Block(b), err)
+		}
+		for ; at.index < len(commit.Placements); at.index++ {
+			p := &commit.Placements[at.index]
+			if p.AtMs >= untilMs {
+				return nil
+			}
+			visit(p)
+		}
+		*at = position{version: commit.Version + 1}
+	}
+	return nil
+}

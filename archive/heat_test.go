@@ -1,0 +1,58 @@
+package archive
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/storetest"
+)
+
+// The window slides, jumps, goes back and changes its length, and the board shrinks at 20,000 ms.
+func TestHeatAgreesWithTheJournals(t *testing.T) {
+	st, placements := mem.New(), randomPlacements(3000)
+	storetest.CommitPlacements(t, st, placements)
+	past := pastOf(st, 10_000_000)
+	for _, span := range [][2]int64{{0, 7000}, {5000, 12_000}, {5003, 12_003}, {4000, 11_000}, {6000, 8000}, {12_500, 19_500}, {14_000, 21_000}, {20_000, 27_000}, {26_000, 33_000}, {32_000, 39_000}} {
+		heat, err := past.Heat(t.Context(), span[0], span[1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		side := 200
+		if span[1] >= 20_000 {
+			side = 150
+		}
+		want, latest := make([]uint32, side*side), map[board.BlockID]int64{}
+		for _, p := range placements {
+			atMs := max(p.AtMs, latest[p.Chunk.Block()])
+			latest[p.Chunk.Block()] = atMs
+			if at := p.Point(); atMs >= span[0] && atMs < span[1] && at.X < side && at.Y < side {
+				want[at.Y*side+at.X]++
+			}
+		}
+		if heat.Width != side || !slices.Equal(heat.Counts, want) {
+			t.Errorf("wrong counts for %v", span)
+		}
+	}
+	if len(past.windows) > heatWindowsMax {
+		t.Errorf("%d windows are kept", len(past.windows))
+	}
+}
+
+func TestHeatReadsOnlyWhatChanged(t *testing.T) {
+	st := &countedStore{Store: mem.New()}
+	storetest.CommitPlacements(t, st, randomPlacements(2000))
+	past := pastOf(st, 10_000_000)
+	var reads []int
+	for _, fromMs := range []int64{2000, 2100} {
+		st.reads = 0
+		if _, err := past.Heat(t.Context(), fromMs, fromMs+17_000); err != nil {
+			t.Fatal(err)
+		}
+		reads = append(reads, st.reads)
+	}
+	if reads[1] > 40 || reads[0] < 400 {
+		t.Errorf("%d reads for 1,700 placements, then %d for 10 that entered and 10 that left", reads[0], reads[1])
+	}
+}
