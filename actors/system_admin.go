@@ -47,6 +47,9 @@ func (s *System) Ban(ctx context.Context, ban board.Ban) error {
 	if err != nil {
 		return err
 	}
+	if err := store.IndexBans(ctx, s.store, ban.User); err != nil {
+		return fmt.Errorf("actors: ban: %w", err)
+	}
 	s.router.toUser(ban.User, SetBan{User: ban.User, UntilMs: ban.UntilMs, Note: note, ReplyTo: to})
 	select {
 	case o := <-answers:
@@ -92,38 +95,22 @@ func (s *System) banReason(ctx context.Context, user board.UserID) string {
 // BansListedMax is how many bans, lifted and ended ones included, a listing names: the newest.
 const BansListedMax = 10_000
 
-// Bans returns the newest ban of each user, lifted and ended ones included, the newest first. It reads every user's row.
+// Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
 func (s *System) Bans(ctx context.Context) ([]board.Ban, error) {
-	var out []board.Ban
-	err := s.eachBan(ctx, func(ban board.Ban) { out = append(out, ban) }, func() {
-		slices.SortFunc(out, func(a, b board.Ban) int { return cmp.Or(cmp.Compare(b.AtMs, a.AtMs), cmp.Compare(a.User, b.User)) })
-		out = out[:min(len(out), BansListedMax)]
-	})
-	return out, err
-}
-
-// eachBan visits the bans of all users, lifted and ended ones included, and tells when it is through with a shard.
-func (s *System) eachBan(ctx context.Context, visit func(board.Ban), shardDone func()) error {
-	for shard := range board.UserShards {
-		for row, err := range s.store.Rows(ctx, store.Shard(shard)) {
-			if err != nil {
-				return fmt.Errorf("actors: list bans: %w", err)
-			}
-			r, err := store.DecodeUserRow(row.Value)
-			if err != nil {
-				return fmt.Errorf("actors: list bans: user %q: %w", row.Key, err)
-			}
-			ban := board.Ban{User: board.UserID(row.Key), UntilMs: r.BannedUntilMs}
-			if n := r.BanNote; n != nil {
-				ban.By, ban.Why, ban.Reason, ban.AtMs = n.By, n.Why, n.Reason, n.AtMs
-			} else if ban.UntilMs == 0 {
-				continue // never banned
-			}
-			visit(ban)
-		}
-		shardDone()
+	stored, err := store.Bans(ctx, s.store)
+	if err != nil {
+		return nil, fmt.Errorf("actors: list bans: %w", err)
 	}
-	return nil
+	var out []board.Ban
+	for user, b := range stored {
+		ban := board.Ban{User: user, UntilMs: b.BannedUntilMs}
+		if n := b.BanNote; n != nil {
+			ban.By, ban.Why, ban.Reason, ban.AtMs = n.By, n.Why, n.Reason, n.AtMs
+		}
+		out = append(out, ban)
+	}
+	slices.SortFunc(out, func(a, b board.Ban) int { return cmp.Or(cmp.Compare(b.AtMs, a.AtMs), cmp.Compare(a.User, b.User)) })
+	return out[:min(len(out), BansListedMax)], nil
 }
 
 // Clear starts a job that sets every tile of the rectangle that differs to colour 0.

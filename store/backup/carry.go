@@ -38,7 +38,7 @@ func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	}
 	defer func() { err = errors.Join(err, next.Close()) }()
 	for shard := range board.UserShards {
-		bans, err := bansOf(ctx, old, store.Shard(shard))
+		bans, err := store.ScanBans(ctx, old, store.Shard(shard))
 		if err != nil {
 			unreadable(err)
 		}
@@ -56,54 +56,35 @@ func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	return c, err
 }
 
-// userBan is the newest ban or pardon of a user.
-type userBan struct {
-	user string
-	store.Ban
-}
-
-// atMs returns when somebody was banned or pardoned. Bans from before notes were kept have no time: they are the oldest.
-func (b userBan) atMs() int64 {
+// bannedAtMs returns when somebody was banned or pardoned. Bans from before notes were kept have no time: they are the oldest.
+func bannedAtMs(b store.Ban) int64 {
 	if b.BanNote == nil {
 		return 0
 	}
 	return b.BanNote.AtMs
 }
 
-// bansOf returns the bans and pardons of a shard's users, ended ones included. With an error come those read before it.
-func bansOf(ctx context.Context, st store.Store, shard store.Partition) ([]userBan, error) {
-	var bans []userBan
-	for row, err := range st.Rows(ctx, shard) {
-		if err != nil {
-			return bans, fmt.Errorf("%v: %w", shard, err)
-		}
-		r, err := store.DecodeUserRow(row.Value)
-		if err != nil {
-			return bans, fmt.Errorf("%v: user %q: %w", shard, row.Key, err)
-		}
-		if r.BanNote != nil || r.BannedUntilMs != 0 {
-			bans = append(bans, userBan{row.Key, r.Ban})
-		}
-	}
-	return bans, nil
-}
-
 // bansOfCommit is how many users' rows fit into a commit.
 const bansOfCommit = 64
 
 // carryBans writes the bans and pardons that are newer than those in the store, and returns how many are.
-func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans []userBan) (int, error) {
+func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans map[board.UserID]store.Ban) (int, error) {
 	var rows []store.Row
-	for _, b := range bans {
-		r, err := store.ReadUserRow(ctx, st, board.UserID(b.user))
+	var users []board.UserID
+	for user, b := range bans {
+		r, err := store.ReadUserRow(ctx, st, user)
 		if err != nil {
-			return 0, fmt.Errorf("%v: user %q: %w", shard, b.user, err)
+			return 0, fmt.Errorf("%v: user %q: %w", shard, user, err)
 		}
-		if there := (userBan{b.user, r.Ban}); (r.BanNote != nil || r.BannedUntilMs != 0) && there.atMs() >= b.atMs() {
+		if r.Ban.Exists() && bannedAtMs(r.Ban) >= bannedAtMs(b) {
 			continue
 		}
-		r.Ban = b.Ban
-		rows = append(rows, store.Row{Key: b.user, Value: r.AppendTo(nil)})
+		r.Ban = b
+		users = append(users, user)
+		rows = append(rows, store.Row{Key: string(user), Value: r.AppendTo(nil)})
+	}
+	if err := store.IndexBans(ctx, st, users...); err != nil {
+		return 0, err
 	}
 	for some := range slices.Chunk(rows, bansOfCommit) {
 		head, err := st.Head(ctx, shard)

@@ -125,6 +125,9 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		for user, p := range users {
 			writeRow(t, st, user, store.UserRow{Turn: 7, Nonce: 8, Ban: p.archived})
 		}
+		if _, err := store.Bans(t.Context(), st); err != nil { // completes the archive's index
+			t.Fatal(err)
+		}
 	}, func(st *pebble.Store) {
 		for user, p := range users {
 			writeRow(t, st, user, store.UserRow{Turn: 99, Ban: p.there})
@@ -138,6 +141,9 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 			row.BanNote != nil && *row.BanNote != *p.want.BanNote {
 			t.Errorf("%s: %+v with %+v, want %+v", user, row, row.BanNote, p.want)
 		}
+	}
+	if bans, err := store.Bans(t.Context(), st); err != nil || !bans["banned since"].Exists() {
+		t.Errorf("the list lacks a ban that was carried over (%v)", err)
 	}
 	crowd := 0
 	for row, err := range st.Rows(t.Context(), store.Shard(7)) {

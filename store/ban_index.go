@@ -1,0 +1,125 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
+
+// The ban index is a journal of the users who may have a ban. The ban itself is in the user's row. A user enters the index before the ban is
+// written, so a crash can leave a name too many, but never one too few. Boards of the first release have bans that are not in the index.
+// The first listing adds them, and then writes an entry without users, which marks the index as complete.
+
+// banIndexEntryUsers is how many users fit into one entry of the index.
+const banIndexEntryUsers = CommitRowBytesMax/(board.UserBytesMax+1) - 1
+
+// Exists reports whether the user was ever banned or pardoned.
+func (b Ban) Exists() bool { return b.BanNote != nil || b.BannedUntilMs != 0 }
+
+// IndexBans adds users to the ban index. Call it before their bans are written.
+func IndexBans(ctx context.Context, st Store, users ...board.UserID) error {
+	for some := range slices.Chunk(users, banIndexEntryUsers) {
+		if err := appendToBanIndex(ctx, st, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// appendToBanIndex writes one entry. It retries while other writers are faster, until ctx ends.
+func appendToBanIndex(ctx context.Context, st Store, users []board.UserID) error {
+	value := []byte{recordVersion}
+	for _, user := range users {
+		value = appendUser(value, user)
+	}
+	for {
+		head, err := st.Head(ctx, BanIndex())
+		if err != nil {
+			return fmt.Errorf("store: read the ban index: %w", err)
+		}
+		applied, err := Append(ctx, st, BanIndex(), head.Version+1, value)
+		if err != nil {
+			return fmt.Errorf("store: write the ban index: %w", err)
+		}
+		if applied {
+			return nil
+		}
+	}
+}
+
+// banLookupsMax is the most users whose rows are read one by one. With more in the index, Bans pages through all rows, which takes fewer requests.
+const banLookupsMax = 2000
+
+// Bans returns the newest ban or pardon of each user who has one. It reads one row for each of them.
+// Only the first call on a board reads every user's row.
+func Bans(ctx context.Context, st Store) (map[board.UserID]Ban, error) {
+	users, complete, err := readBanIndex(ctx, st)
+	if err != nil {
+		return nil, fmt.Errorf("store: read the ban index: %w", err)
+	}
+	bans := map[board.UserID]Ban{}
+	if complete && len(users) <= banLookupsMax {
+		for user := range users {
+			row, err := ReadUserRow(ctx, st, user)
+			if err != nil {
+				return nil, fmt.Errorf("store: user %q: %w", user, err)
+			}
+			if row.Ban.Exists() {
+				bans[user] = row.Ban
+			}
+		}
+		return bans, nil
+	}
+	for shard := range board.UserShards {
+		found, err := ScanBans(ctx, st, Shard(shard))
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(bans, found)
+	}
+	// The list is correct even if the store refuses these writes. The next call then scans again.
+	if !complete && IndexBans(ctx, st, slices.Sorted(maps.Keys(bans))...) == nil {
+		_ = appendToBanIndex(ctx, st, nil)
+	}
+	return bans, nil
+}
+
+func readBanIndex(ctx context.Context, st Journals) (users map[board.UserID]bool, complete bool, err error) {
+	users = map[board.UserID]bool{}
+	for entry, err := range st.Journal(ctx, BanIndex(), 1) {
+		if err != nil {
+			return nil, false, err
+		}
+		d := decoder{b: entry.Value}
+		d.version("ban index")
+		complete = complete || len(d.b) == 0
+		for len(d.b) > 0 {
+			users[d.user()] = true
+		}
+		if err := d.end(); err != nil {
+			return nil, false, err
+		}
+	}
+	return users, complete, nil
+}
+
+// ScanBans reads all rows of a shard and returns their bans and pardons. After an error it returns those that it has read.
+func ScanBans(ctx context.Context, st Store, shard Partition) (map[board.UserID]Ban, error) {
+	bans := map[board.UserID]Ban{}
+	for row, err := range st.Rows(ctx, shard) {
+		if err != nil {
+			return bans, fmt.Errorf("%v: %w", shard, err)
+		}
+		r, err := DecodeUserRow(row.Value)
+		if err != nil {
+			return bans, fmt.Errorf("%v: user %q: %w", shard, row.Key, err)
+		}
+		if r.Ban.Exists() {
+			bans[board.UserID(row.Key)] = r.Ban
+		}
+	}
+	return bans, nil
+}

@@ -1,0 +1,64 @@
+package store_test
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"sync"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// countedRows also counts the rows of scans.
+type countedRows struct{ counted }
+
+func (c *countedRows) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+	return func(yield func(store.Row, error) bool) {
+		for row, err := range c.Store.Rows(ctx, p) {
+			if c.reads++; !yield(row, err) {
+				return
+			}
+		}
+	}
+}
+
+// The list has the bans from before the index and those after it. Its cost does not grow with the number of users.
+func TestBansComeFromTheIndex(t *testing.T) {
+	st := mem.New()
+	write := func(user board.UserID, untilMs int64) {
+		p, row := store.Shard(user.Shard()), store.UserRow{Ban: store.Ban{BannedUntilMs: untilMs}}
+		head := store.Head{Version: st.Core().Head(p).Version + 1, Attempt: 1}
+		st.Core().Commit(&store.Commit{Partition: p, Head: head, Rows: []store.Row{{Key: string(user), Value: row.AppendTo(nil)}}})
+	}
+	for i := range 5000 {
+		write(board.UserID(fmt.Sprint("player ", i)), 0)
+	}
+	write("old troll", 7)
+	if err := store.IndexBans(t.Context(), st, "player 1"); err != nil { // the node crashed before it wrote this ban
+		t.Fatal(err)
+	}
+	if bans, err := store.Bans(t.Context(), st); err != nil || len(bans) != 1 {
+		t.Fatalf("first list: %v, %v", bans, err)
+	}
+	trolls := []board.UserID{"a", "b", "c", "d", "e", "f"}
+	var moderators sync.WaitGroup
+	for _, troll := range trolls {
+		moderators.Go(func() {
+			if err := store.IndexBans(t.Context(), st, troll); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	moderators.Wait()
+	for _, troll := range trolls {
+		write(troll, 9)
+	}
+	c := &countedRows{counted{Store: st}}
+	bans, err := store.Bans(t.Context(), c)
+	if err != nil || len(bans) != 7 || bans["old troll"].BannedUntilMs != 7 || bans["f"].BannedUntilMs != 9 || c.reads > 20 {
+		t.Errorf("second list, after %d reads: %v, %v", c.reads, bans, err)
+	}
+}
