@@ -1,0 +1,169 @@
+// Package testprovider is an OpenID Connect and OAuth 2.0 provider on loopback, for tests. It checks the client's secret, the redirect
+// address and PKCE, and it can be slow, down or wrong.
+package testprovider
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"golang.org/x/oauth2"
+)
+
+const clientID, clientSecret = "board", "secret of the board"
+
+// The paths that a node calls.
+const (
+	Discovery = "/.well-known/openid-configuration"
+	Keys      = "/keys"
+	Token     = "/token"
+	User      = "/user"
+)
+
+// Fault is how the provider misbehaves. The zero value is no fault.
+type Fault struct {
+	Path     string // is answered by Answer
+	Answer   http.HandlerFunc
+	Claims   map[string]any // replace fields of ID tokens and of the user
+	WrongKey bool           // signs ID tokens with a key that it does not publish
+}
+
+// Slow answers only after the client has given up.
+func Slow(_ http.ResponseWriter, r *http.Request) {
+	io.Copy(io.Discard, r.Body)
+	<-r.Context().Done()
+}
+
+// Down drops the connection.
+func Down(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
+
+// Nonsense answers with a web page.
+func Nonsense(w http.ResponseWriter, _ *http.Request) {
+	io.WriteString(w, "<h1>Under maintenance</h1>")
+}
+
+// Provider is a running provider.
+type Provider struct {
+	URL    string
+	key    ed25519.PrivateKey
+	fault  atomic.Pointer[Fault]
+	codes  sync.Map // code -> grant
+	tokens sync.Map // access token -> claims
+}
+
+// grant is a person's consent to one sign-in.
+type grant struct {
+	request  url.Values
+	id, name string
+}
+
+// Start runs a provider until the test ends.
+func Start(t testing.TB) *Provider {
+	p := &Provider{key: newKey()}
+	p.SetFault(Fault{})
+	server := httptest.NewUnstartedServer(http.HandlerFunc(p.serve))
+	p.URL = "http://" + server.Listener.Addr().String()
+	server.Start()
+	t.Cleanup(func() {
+		server.CloseClientConnections()
+		server.Close()
+	})
+	return p
+}
+
+// SetFault replaces the fault.
+func (p *Provider) SetFault(f Fault) { p.fault.Store(&f) }
+
+// Accounts returns an accounts file that lists this provider twice: as "oidc" and as "oauth2".
+func (p *Provider) Accounts() []byte {
+	return fmt.Appendf(nil, `[{"provider": "oidc", "client_id": %[2]q, "client_secret": %[3]q, "issuer": %[1]q},
+		{"provider": "oauth2", "client_id": %[2]q, "client_secret": %[3]q,
+		"auth_url": "%[1]s/authorize", "token_url": "%[1]s/token", "user_url": "%[1]s/user"}]`, p.URL, clientID, clientSecret)
+}
+
+// Agree acts as a person who agrees on the sign-in page at address. It returns where the provider sends the browser next.
+func (p *Provider) Agree(t testing.TB, address, id, name string) *url.URL {
+	t.Helper()
+	query, ours := strings.CutPrefix(address, p.URL+"/authorize?")
+	request, _ := url.ParseQuery(query)
+	back, err := url.Parse(request.Get("redirect_uri"))
+	if !ours || err != nil || request.Get("client_id") != clientID || request.Get("code_challenge_method") != "S256" {
+		t.Fatalf("%q is no valid request to sign in", address)
+	}
+	code := rand.Text()
+	p.codes.Store(code, grant{request, id, name})
+	back.RawQuery = url.Values{"code": {code}, "state": {request.Get("state")}}.Encode()
+	return back
+}
+
+func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
+	var answer any
+	switch fault := p.fault.Load(); r.URL.Path {
+	case fault.Path:
+		fault.Answer(w, r)
+		return
+	case Discovery:
+		answer = map[string]any{
+			"issuer": p.URL, "authorization_endpoint": p.URL + "/authorize", "token_endpoint": p.URL + Token, "jwks_uri": p.URL + Keys,
+			"id_token_signing_alg_values_supported": []string{"EdDSA"},
+		}
+	case Keys:
+		answer = map[string]any{"keys": []any{map[string]string{"kty": "OKP", "crv": "Ed25519", "x": encode(p.key.Public().(ed25519.PublicKey))}}}
+	case Token:
+		answer = p.exchange(r, fault)
+	case User:
+		answer, _ = p.tokens.Load(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
+	}
+	w.Header().Set("Content-Type", "application/json")
+	if answer == nil {
+		w.WriteHeader(http.StatusBadRequest)
+		answer = map[string]string{"error": "invalid_grant"}
+	}
+	json.NewEncoder(w).Encode(answer)
+}
+
+// exchange returns the tokens for a code, or nil if the request is invalid.
+func (p *Provider) exchange(r *http.Request, fault *Fault) any {
+	if id, secret, _ := r.BasicAuth(); id != clientID || secret != url.QueryEscape(clientSecret) {
+		return nil
+	}
+	stored, _ := p.codes.LoadAndDelete(r.FormValue("code"))
+	g, ok := stored.(grant)
+	if !ok || r.FormValue("redirect_uri") != g.request.Get("redirect_uri") ||
+		oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier")) != g.request.Get("code_challenge") {
+		return nil
+	}
+	claims := map[string]any{
+		"iss": p.URL, "aud": clientID, "exp": time.Now().Add(time.Hour).Unix(), "nonce": g.request.Get("nonce"),
+		"sub": g.id, "id": g.id, "name": g.name,
+	}
+	maps.Copy(claims, fault.Claims)
+	key := p.key
+	if fault.WrongKey {
+		key = newKey()
+	}
+	payload, _ := json.Marshal(claims)
+	signed := encode([]byte(`{"alg":"EdDSA"}`)) + "." + encode(payload)
+	access := rand.Text()
+	p.tokens.Store(access, claims)
+	return map[string]string{"token_type": "Bearer", "access_token": access, "id_token": signed + "." + encode(ed25519.Sign(key, []byte(signed)))}
+}
+
+func newKey() ed25519.PrivateKey {
+	_, key, _ := ed25519.GenerateKey(nil)
+	return key
+}
+
+func encode(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
