@@ -1,8 +1,9 @@
-// The page: puts session, stage, placing and the panels together and shows how the user stands.
+// Creates the parts of the page, and routes the session's events and the player's input to them.
 
 import { Account } from "./account.ts";
-import { fetchBanReason, fetchConfig } from "./api.ts";
+import { fetchConfig } from "./api.ts";
 import { browserClock } from "../engine/clock.ts";
+import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
 import { Extras } from "./extras.ts";
 import type { Point } from "../protocol/grid.ts";
@@ -13,7 +14,7 @@ import type { Happening } from "../engine/worker-messages.ts";
 import { Palette } from "./palette.ts";
 import { Placing } from "./placing.ts";
 import { learnChosen } from "./language.ts";
-import { unsettledOf } from "../engine/pending.ts";
+import { OfflineBoard } from "./offline-board.ts";
 import { loadPrefs, type Prefs } from "./prefs.ts";
 import { Presence, watch } from "./presence.ts";
 import { Code } from "../protocol/refusals.ts";
@@ -23,18 +24,9 @@ import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Stage } from "./stage.ts";
 import { startEngine } from "../engine/start-engine.ts";
 import { Trail } from "./user-history.ts";
-import { storeBoard, storedBoard, STORE_EVERY_MS, STORE_FIRST_MS, type StoredBoard } from "./stored.ts";
 import { UI } from "./ui.ts";
-import { bannerWords, isLinked, knowsStanding, mayPlace, momentWords, refusalWords, stateWords, timerSpoken, timerWords, type Ban, type Standing } from "./words.ts";
+import { isLinked, momentWords, refusalWords, stateWords } from "./words.ts";
 import type { SessionState } from "../engine/session-deps.ts";
-
-// How often what counts down is shown anew: seconds and minutes.
-const TICK_MS = 250;
-const TICK_SELDOM_MS = 5000;
-/** Up to here seconds are shown. */
-const SECONDS_MS_MAX = 70_000;
-/** A board that has not come by then is stood in for by the last one that this browser has seen. */
-const STORED_AFTER_MS = 2000;
 
 class Page {
   readonly #session: RemoteSession;
@@ -46,15 +38,11 @@ class Page {
   readonly #history: History;
   readonly #trail: Trail;
   readonly #account = new Account(() => this.#session.connect(), (user) => this.#ui.toast(t("account.welcome", { user })));
-  #tick = 0; // the interval of what counts down
-  #tickMs = 0; // its length, 0 for none
-  #ban: Ban = { untilMs: 0, reason: "" };
-  #liveUntil: Date | null = null; // when the board on show was last live; null while it is, or before it ever was
-  #stored: StoredBoard | null = null; // the last board that this browser has seen, on show until there is a newer one
-  #storedAsked = false;
-  #linked = false; // to the node, and the board is there
-  #onlineAsked = 0; // changes whenever an older answer about the people online no longer counts
-  #leftMs = 0; // of the cooldown when it was shown last
+  readonly #countdowns: Countdowns;
+  readonly #offline: OfflineBoard;
+  #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
+  #linked = false; // connected, with the board loaded
+  #onlineAsked = 0; // answers to earlier requests for the number of people are ignored
 
   constructor(prefs: Prefs) {
     translate(document);
@@ -74,8 +62,6 @@ class Page {
     this.#ui = new UI({
       retry: () => this.#session.retryNow(),
       zoom: (step) => this.#zoom(step),
-      place: () => this.#placing.press(),
-      closeTile: () => this.#placing.select(null),
       disarm: () => {
         this.#placing.cancel();
         this.#stage.canvas.focus(); // the button is gone
@@ -96,14 +82,24 @@ class Page {
       this.#placing.show();
       this.#stage.draw();
     };
-    this.#keepBoard(); // before the page is parked
+    this.#countdowns = new Countdowns(this.#session, this.#ui, {
+      tick: () => this.#showState(this.#session.state),
+      timer: (words) => this.#placing.setTimer(words),
+      ready: () => this.#extras.bell.ring(),
+    });
+    // Created before Presence, so that it saves the board before the connection closes.
+    this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
+      if (stored !== null && this.#session.settings === null) this.#show(stored.settings);
+      this.#still(stored !== null);
+      this.#showState(this.#session.state);
+    });
     watch(new Presence(browserClock, () => Date.now(), this.#session));
     for (const name of ["online", "offline", "visibilitychange"]) {
       window.addEventListener(name, () => this.#showState(this.#session.state), true);
     }
   }
 
-  // ---- what the session tells ----
+  // ---- the session's events ----
 
   #happened(h: Exclude<Happening, { kind: "answer" }>): void {
     switch (h.kind) {
@@ -134,14 +130,13 @@ class Page {
   #showState(s: SessionState): void {
     if (s.kind === "live" || s.kind === "catchingUp") this.#liveUntil = null;
     else if (this.#session.hasBoard) this.#liveUntil ??= new Date();
-    if (this.#session.hasBoard) this.#dropStored();
-    const old = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#stored?.atMs;
+    this.#offline.update();
+    const old = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#offline.shown?.atMs;
     const boardTime = old === undefined ? "" : momentWords(old, Date.now());
-    if (s.kind === "waiting") void this.#showStored();
     this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
     this.#askConfig(isLinked(s) && s.kind !== "loading");
     const scene = this.#stage.renderer.scene;
-    const ready = this.#session.hasBoard || this.#stored !== null;
+    const ready = this.#session.hasBoard || this.#offline.shown !== null;
     if (scene.ready !== ready) {
       scene.ready = ready;
       this.#stage.draw();
@@ -149,10 +144,7 @@ class Page {
     this.#showMe();
   }
 
-  /**
-   * Asks how people sign in, and how many are here: a heartbeat tells that too, but the first one only after an interval. Once the board is there,
-   * so that the browser needs no further connection for it.
-   */
+  /** Fetches the sign-in method and the number of people. It waits for the board, so that the browser reuses that connection. */
   #askConfig(linked: boolean): void {
     if (linked === this.#linked) return;
     this.#linked = linked;
@@ -170,46 +162,8 @@ class Page {
     );
   }
 
-  // ---- the last board, for when the server is away ----
-
-  /** Stores the board now and then while it is live, and when nobody looks any more. */
-  #keepBoard(): void {
-    const store = () => {
-      const s = this.#session.settings;
-      if (s !== null && this.#session.state.kind === "live") void storeBoard(this.#session.board, s, Date.now());
-    };
-    setTimeout(store, STORE_FIRST_MS);
-    setInterval(() => document.hidden || store(), STORE_EVERY_MS);
-    document.addEventListener("visibilitychange", () => document.hidden && store());
-    window.addEventListener("pagehide", store);
-    setTimeout(() => void this.#showStored(), STORED_AFTER_MS);
-  }
-
-  /** Shows the last board, if no newer one has come yet. */
-  async #showStored(): Promise<void> {
-    if (this.#stored !== null || this.#session.hasBoard || this.#storedAsked) return;
-    this.#storedAsked = true;
-    const stored = await storedBoard();
-    if (stored === null || this.#session.hasBoard) return;
-    this.#stored = stored;
-    this.#stage.renderer.look(stored.board);
-    this.#stage.canvas.classList.add("old");
-    if (this.#session.settings === null) this.#show(stored.settings);
-    this.#still(true);
-    this.#showState(this.#session.state);
-  }
-
-  #dropStored(): void {
-    if (this.#stored === null) return;
-    this.#stored = null;
-    this.#stage.canvas.classList.remove("old");
-    this.#stage.renderer.look(null);
-    this.#still(false);
-  }
-
   #takeSettings(s: Settings): void {
-    this.#showBanners();
-    if (!sentWhole(s)) this.#history.close(); // it cannot be asked for
+    if (!sentWhole(s)) this.#history.close(); // the node serves no past of such a large board
     this.#show(s);
     this.#showMe();
   }
@@ -223,98 +177,25 @@ class Page {
     this.#stage.moved();
   }
 
-  #showBanners(): void {
-    const { settings } = this.#session;
-    if (settings === null) return;
-    const { text, left } = bannerWords(settings, this.#ban, this.#turnInMs(), Date.now());
-    this.#ui.setBanners(settings.announcement, text, left);
-  }
-
-  /** Until the board opens or closes, by the node's clock; 0: nobody has planned that. */
-  #turnInMs(): number {
-    const { settings, cooldown } = this.#session;
-    const atMs = settings === null ? 0 : settings.opensMs || settings.closesMs;
-    return atMs === 0 ? 0 : Math.max(0, atMs - (cooldown.serverMs ?? Date.now()));
-  }
-
-  /** Takes note of a ban, or of its end, and asks for the reason. */
-  #takeBan(untilMs: number): void {
-    if (untilMs === this.#ban.untilMs) return;
-    const ban = (this.#ban = { untilMs, reason: "" });
-    this.#showBanners();
-    if (untilMs <= Date.now()) return;
-    fetchBanReason().then(
-      (reason) => {
-        if (this.#ban !== ban) return;
-        this.#ban = { untilMs, reason };
-        this.#showBanners();
-      },
-      () => {}, // the end alone says enough
-    );
-  }
-
   #showMe(): void {
-    const { state, user, bannedUntilMs } = this.#session;
+    const { state, user } = this.#session;
     this.#account.show(user);
     if (user === "" && isLinked(state)) void this.#account.join();
-    this.#takeBan(bannedUntilMs);
-    this.#showTimer();
-    this.#keepTicking();
-  }
-
-  #showTimer(): void {
-    const { armed, cooldown, settings, pending, user, bannedUntilMs } = this.#session;
-    const unsettled = unsettledOf(pending);
-    const leftMs = cooldown.leftMs();
-    const standing: Standing = {
-      signedIn: user !== "",
-      connected: knowsStanding(this.#session.state, user, cooldown.known),
-      frozen: settings?.frozen === true || settings?.loading === true,
-      opensInMs: this.#turnInMs(), // counts on a frozen board only
-      bannedUntilMs,
-      pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",
-      armed: armed !== null,
-      leftMs,
-    };
-    const timer = timerWords(standing, Date.now());
-    const whole = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
-    this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / whole : 0, armed !== null);
-    this.#placing.setTimer(timer);
-    if (mayPlace(standing, Date.now())) {
-      const words = timerSpoken(this.#leftMs, leftMs);
-      if (words !== "") this.#ui.say(words);
-      if (this.#leftMs > 0 && leftMs === 0) this.#extras.bell.ring();
-    }
-    this.#leftMs = leftMs;
-  }
-
-  /** Counts down while there is something to count: seconds often, minutes seldom. */
-  #keepTicking(): void {
-    const changes = [this.#turnInMs(), this.#ban.untilMs - Date.now()].filter((ms) => ms > 0);
-    const seconds = this.#session.cooldown.leftMs() > 0 || this.#session.state.kind === "waiting" || changes.some((ms) => ms <= SECONDS_MS_MAX);
-    const everyMs = seconds ? TICK_MS : changes.length > 0 ? TICK_SELDOM_MS : 0;
-    if (everyMs === this.#tickMs) return;
-    this.#tickMs = everyMs;
-    clearInterval(this.#tick);
-    if (everyMs === 0) return;
-    this.#tick = window.setInterval(() => {
-      this.#showState(this.#session.state);
-      this.#showBanners();
-    }, everyMs);
+    this.#countdowns.show();
   }
 
   #showPending(): void {
     const { armed, pending } = this.#session;
     const scene = this.#stage.renderer.scene;
-    const seen = !this.#history.on && this.#stored === null; // tiles on their way belong to the live board
+    const seen = !this.#history.on && this.#offline.shown === null; // pending tiles belong to the live board
     scene.pending = seen ? pending.map(({ x, y, colour }) => ({ x, y, colour })) : [];
     scene.armed = seen && armed !== null ? { x: armed.x, y: armed.y, colour: armed.colour } : null;
     this.#stage.canvas.dataset["pending"] = String(pending.length);
-    this.#showTimer();
+    this.#countdowns.show();
     this.#stage.draw();
   }
 
-  /** A board that stands still is shown, or the live one again. */
+  /** Switches between a past or saved board and the live one. */
   #still(on: boolean): void {
     this.#placing.off = on;
     if (on) this.#trail.close();
@@ -327,18 +208,17 @@ class Page {
     if (code === Code.signIn) this.#account.open();
   }
 
-  /** Says everything anew, in the language spoken. */
+  /** Rewrites all texts in the current language. */
   relabel(): void {
     translate(document);
     this.#palette.relabel();
     this.#extras.menu.relabel();
     this.#history.relabel();
-    this.#showBanners();
     this.#showState(this.#session.state);
     this.#placing.show();
   }
 
-  // ---- what hands do ----
+  // ---- the player's input ----
 
   #moved(hover: Point | null, middle: Point): void {
     this.#placing.aim();
@@ -383,7 +263,7 @@ class Page {
   }
 }
 
-/** A language that takes longer to come than this is spoken later. */
+/** If a language takes longer than this to load, the page starts in English. */
 const LANGUAGE_MS_MAX = 1500;
 
 export async function openPage(): Promise<void> {
@@ -396,7 +276,7 @@ export async function openPage(): Promise<void> {
 
 let kept = false;
 
-/** Has the browser keep the page for when the server is away. Secure pages only; in a frame there is nothing to open without a server. */
+/** Registers the service worker, which serves the page while the server is down. It needs a secure page outside a frame. */
 function keepPage(): void {
   if (!kept && window.top === window) navigator.serviceWorker?.register(new URL("worker.js", document.baseURI)).catch(() => {});
   kept = true;

@@ -1,7 +1,7 @@
 // The palette: a group of radio buttons with the names of the colours, and one more for looking without placing.
 
 import { css, display, type ColourMode } from "./colours.ts";
-import { element, setText } from "./dom.ts";
+import { element, h, setText } from "./dom.ts";
 import { chunkOf, rectHas, type Point } from "../protocol/grid.ts";
 import { colourName, t } from "./i18n.ts";
 import { COLOUR_KEYS } from "../engine/scene.ts";
@@ -53,6 +53,13 @@ export class Palette {
   /** The colour as it is shown, as CSS. */
   css(colour: number): string {
     return css(display(this.#entries[colour]?.rgb ?? 0xff00ff, this.#mode));
+  }
+
+  /** Returns a small square of the colour, for lists. */
+  chip(colour: number): HTMLElement {
+    const chip = h("span", { class: "chip" });
+    chip.style.backgroundColor = this.css(colour);
+    return chip;
   }
 
   /** Takes the colour with this index into the hand, if it may be placed; the same again puts it down. */

@@ -1,26 +1,18 @@
-// What a tap or a key on the board means: choose a tile, look at it, place on it. It keeps the chosen tile, the cursor of the
-// keyboard, and the card that shows them.
+// Decides what a tap or a key does on the board: select a tile, inspect it or place on it. Keeps the selection and the keyboard's cursor.
 
-import { fetchTile, fetchTileHistory } from "./api.ts";
 import { ZOOM_AIM, ZOOM_CLOSE } from "../engine/camera.ts";
-import { element, setText } from "./dom.ts";
-import { chunkOf, tileIndex, type Point } from "../protocol/grid.ts";
+import { chunkOf, type Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import type { Tap } from "./input.ts";
 import { Loupe } from "./loupe.ts";
 import type { Palette } from "./palette.ts";
 import type { RemoteSession } from "./remote.ts";
 import { ZOOM_LOOK, type Stage } from "./stage.ts";
-import type { PlaceButton, UI } from "./ui.ts";
+import { TileCard, type PlaceButton } from "./tile-card.ts";
+import type { UI } from "./ui.ts";
 import type { Tiles } from "../protocol/wire.ts";
-import { tileWords, timeWords, userWords, type TimerWords } from "./words.ts";
+import type { TimerWords } from "./words.ts";
 
-/** A tile that has changed is asked about after so long, and not again meanwhile. */
-const DETAILS_PAUSE_MS = 300;
-/** When the server cannot tell who placed a tile, it is asked again after so long. */
-const ASK_AGAIN_MS = 3000;
-/** Placements of a tile that are shown of its past. */
-const PAST_MAX = 12;
 /** Moving the cursor is spoken only when it rests this long, so that holding an arrow key does not chatter. */
 const SPEAK_PAUSE_MS = 350;
 
@@ -40,20 +32,12 @@ export class Placing {
   readonly #ui: UI;
   readonly #refused: (code: number | "early" | "unsettled") => void;
   readonly #loupe: Loupe;
-  readonly #past = element("past", HTMLDetailsElement);
-  readonly #pastList = element("past-list", HTMLOListElement);
-  readonly #whose = element("tile-whose", HTMLButtonElement);
-  #off = false; // a board that stands still is shown: nothing to place on
+  readonly #card: TileCard;
+  #off = false; // a past or saved board is shown
   #selected: Point | null = null;
   #chosen = false; // the selected tile was chosen to place on, not only to look at
   #touched = false; // by a finger
   #cursor: Point | null = null;
-  #who = ""; // what the card says of the selected tile
-  #when = "";
-  #placer = ""; // the user that placed the selected tile, "" when nobody did or it is not known
-  #said = ""; // what the newest answer told of it
-  #asked = 0; // the number of the newest question about a tile
-  #askTimer = 0;
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
@@ -71,13 +55,16 @@ export class Placing {
         return within ? palette.css(session.board.colourAt(tile.x, tile.y)) : null;
       },
     });
-    this.#past.addEventListener("toggle", () => {
-      if (this.#past.open && this.#selected !== null) void this.#showPast(this.#selected);
-    });
-    this.#whose.addEventListener("click", () => {
-      const user = this.#placer;
-      this.select(null);
-      this.onWhose(user);
+    this.#card = new TileCard(palette, {
+      place: () => this.press(),
+      close: () => this.select(null),
+      whose: (user) => {
+        this.select(null);
+        this.onWhose(user);
+      },
+      loaded: (tile, who) => {
+        if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
+      },
     });
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
@@ -85,7 +72,7 @@ export class Placing {
   /** Called when somebody wants to see where a user has placed tiles. */
   onWhose: (user: string) => void = () => {};
 
-  /** Lets people look and go about only, and puts away what they had chosen. */
+  /** Disables selecting and placing. Players can still move the view. */
   set off(off: boolean) {
     if (off && !this.#off) this.select(null);
     this.#off = off;
@@ -94,6 +81,11 @@ export class Placing {
 
   get selected(): Point | null {
     return this.#selected;
+  }
+
+  /** The user who placed the selected tile; "" if none is known. */
+  get placer(): string {
+    return this.#card.placer;
   }
 
   get cursor(): Point | null {
@@ -136,7 +128,7 @@ export class Placing {
     return this.#palette.describe(this.#stage.renderer.board, tile);
   }
 
-  /** Enter: places on the cursor's tile, or on the chosen one; without a colour in hand it looks. */
+  /** Enter: places on the cursor's tile, or on the chosen one; without a colour it inspects the tile. */
   act(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
     if (tile === null || this.#off) return;
@@ -152,7 +144,7 @@ export class Placing {
     if (tile !== null && !this.#off) this.select(tile);
   }
 
-  /** Escape: lets go of one thing; false when there is nothing left. */
+  /** Escape: cancels the waiting tile, or else the selection, or else the colour. Returns false if there is none of them. */
   unwind(): boolean {
     if (this.#session.armed !== null) this.cancel();
     else if (this.#selected !== null) this.select(null);
@@ -167,7 +159,7 @@ export class Placing {
     this.#ui.say(t("place.disarmed"));
   }
 
-  /** The button of the card: it places there, in place of what waits for the cooldown. */
+  /** Places on the selected tile. */
   press(): void {
     if (this.#selected !== null) void this.place(this.#selected);
   }
@@ -194,7 +186,7 @@ export class Placing {
     this.#stage.draw();
   }
 
-  /** Shows where the colour in hand would go. */
+  /** Shows where the selected colour would go. */
   aim(): void {
     const at = this.#cursor ?? (this.#chosen ? this.#selected : this.#stage.hover);
     this.guide?.aim(at);
@@ -219,13 +211,8 @@ export class Placing {
     this.#chosen = chosen;
     this.#touched = touched;
     this.#stage.renderer.scene.selected = tile;
-    this.#forgetWho();
-    this.#said = "";
-    clearTimeout(this.#askTimer);
-    this.#askTimer = 0;
-    this.#past.open = false;
-    if (tile !== null) this.#ask(tile);
-    else if (this.#ui.hideTile()) this.#stage.canvas.focus();
+    if (tile === null && this.#card.element.contains(document.activeElement)) this.#stage.canvas.focus();
+    this.#card.setTile(tile);
     this.aim();
     this.show();
     this.#stage.moved();
@@ -242,11 +229,7 @@ export class Placing {
     const tile = this.#selected;
     const fine = tile !== null && this.#chosen && this.#touched && this.#palette.colour !== null;
     this.#loupe.show(fine ? tile : null, this.#palette.colour === null ? null : this.#palette.css(this.#palette.colour));
-    if (tile === null) return;
-    this.#whose.hidden = this.#placer === "";
-    setText(this.#whose, this.#placer === "" ? "" : t("trail.open", { user: userWords(this.#placer) }));
-    const colour = this.#session.board.colourAt(tile.x, tile.y);
-    this.#ui.showTile({ ...tile, css: this.#palette.css(colour), name: this.#palette.name(colour), who: this.#who, when: this.#when }, this.#button());
+    if (tile !== null) this.#card.show(this.#session.board.colourAt(tile.x, tile.y), this.#button());
   }
 
   #button(): PlaceButton | null {
@@ -259,81 +242,13 @@ export class Placing {
     return { text: state === "waiting" ? t("place.wait", { clock }) : state === "sending" ? t("place.sending") : text, enabled: false };
   }
 
-  /** Tiles of a chunk were placed; []: what is known of it was late and is new now; null: all of it may be another. */
+  /** Follows a change of the board; see RemoteSession.onChange. */
   changed(chunk: number, tiles: Tiles | null): void {
     const tile = this.#selected;
     if (tile === null) return;
     this.#loupe.changed(chunk);
-    const index = tileIndex(tile.x, tile.y);
-    if (chunkOf(tile.x, tile.y) !== chunk) return;
-    if (tiles !== null && !Array.from(tiles).some((t) => t >> 8 === index)) return tiles.length === 0 ? this.show() : undefined;
-    this.#asked++; // an answer that is still under way speaks of the tile before
-    this.#forgetWho();
-    this.show();
-    if (this.#askTimer !== 0) return;
-    this.#askTimer = window.setTimeout(() => {
-      this.#askTimer = 0;
-      if (this.#selected !== null) this.#ask(this.#selected);
-    }, DETAILS_PAUSE_MS);
-  }
-
-  #forgetWho(): void {
-    this.#who = "";
-    this.#when = "";
-    this.#placer = "";
-  }
-
-  /** Asks who placed the tile. */
-  #ask(tile: Point): void {
-    const number = ++this.#asked;
-    const answer = (who: string, when: string, placer: string) => {
-      if (number !== this.#asked || this.#selected !== tile) return;
-      this.#who = who;
-      this.#when = when;
-      this.#placer = placer;
-      this.show();
-      const said = `${this.#describe(tile)}, ${placer} ${when}`; // how long ago changes by itself, and is no news
-      if (this.#cursor !== null && said !== this.#said) this.#ui.say(`${this.#describe(tile)}, ${who}`);
-      this.#said = said;
-    };
-    fetchTile(tile.x, tile.y).then(
-      (d) => answer(tileWords(d, Date.now()), d.placed ? timeWords(d.atMs) : "", d.kind === "user" ? d.user : ""),
-      () => {
-        answer(t("tile.away"), "", "");
-        window.setTimeout(() => number === this.#asked && this.#selected === tile && this.#ask(tile), ASK_AGAIN_MS);
-      },
-    );
-  }
-
-  /** Lists the placements of a tile, the newest first. */
-  async #showPast(tile: Point): Promise<void> {
-    this.#pastList.replaceChildren();
-    let lines: { words: string; colour: number | null; title: string }[];
-    try {
-      const past = await fetchTileHistory(tile.x, tile.y, PAST_MAX);
-      lines = past.map((d) => ({
-        words: t("tile.past", { colour: this.#palette.name(d.colour), what: tileWords(d, Date.now()) }), colour: d.colour, title: timeWords(d.atMs),
-      }));
-      if (lines.length === 0) lines = [{ words: t("tile.none"), colour: null, title: "" }];
-    } catch {
-      lines = [{ words: t("tile.away"), colour: null, title: "" }];
-    }
-    if (this.#selected !== tile) return;
-    const items = lines.map(({ words, colour, title }) => {
-      const item = document.createElement("li");
-      item.title = title;
-      if (colour !== null) {
-        const chip = document.createElement("span");
-        chip.className = "chip";
-        chip.style.backgroundColor = this.#palette.css(colour);
-        item.append(chip);
-      }
-      const text = document.createElement("span");
-      setText(text, words);
-      item.append(text);
-      return item;
-    });
-    this.#pastList.replaceChildren(...items);
+    this.#card.changed(chunk, tiles);
+    if (chunkOf(tile.x, tile.y) === chunk) this.show();
   }
 
   /** Drops what lies outside a board of this size. */

@@ -1,5 +1,4 @@
-// Everything around the board: connection, people, banners, timer, coordinates, the card of a tile, toasts. It shows what it is
-// told and knows nothing of the session. Names and announcements go in as text, never as markup.
+// The panels around the board: connection, people, banners, timer, coordinates and toasts. They know nothing of the session.
 
 import { element, setText } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
@@ -14,24 +13,8 @@ const COORDS_PAUSE_MS = 100;
 export interface UIEvents {
   retry(): void;
   zoom(step: "in" | "out" | "fit"): void;
-  place(): void;
-  closeTile(): void;
   /** Gives up the placement that waits for the cooldown. */
   disarm(): void;
-}
-
-/** The card of a tile. */
-export interface TileCard extends Point {
-  readonly css: string;
-  readonly name: string; // of its colour
-  readonly who: string;
-  readonly when: string; // the exact time, "" when there is none
-}
-
-/** The button of the card that places the colour in hand; null: none. */
-export interface PlaceButton {
-  readonly text: string;
-  readonly enabled: boolean;
 }
 
 export class UI {
@@ -50,11 +33,6 @@ export class UI {
   readonly #timerText = element("timer-text", HTMLElement);
   readonly #timerFill = element("timer-fill", HTMLElement);
   readonly #disarm = element("disarm", HTMLButtonElement);
-  readonly #tile = element("tile", HTMLElement);
-  readonly #tileChip = element("tile-chip", HTMLElement);
-  readonly #tileTitle = element("tile-title", HTMLElement);
-  readonly #tileWho = element("tile-who", HTMLElement);
-  readonly #place = element("place", HTMLButtonElement);
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
   #closedAnnouncement = "";
@@ -66,12 +44,10 @@ export class UI {
     element("zoom-in", HTMLButtonElement).addEventListener("click", () => events.zoom("in"));
     element("zoom-out", HTMLButtonElement).addEventListener("click", () => events.zoom("out"));
     element("zoom-fit", HTMLButtonElement).addEventListener("click", () => events.zoom("fit"));
-    element("tile-close", HTMLButtonElement).addEventListener("click", () => events.closeTile());
     element("announcement-close", HTMLButtonElement).addEventListener("click", () => {
       this.#closedAnnouncement = this.#announcementText.textContent ?? "";
       this.#announcement.hidden = true;
     });
-    this.#place.addEventListener("click", () => events.place());
     this.#disarm.addEventListener("click", () => events.disarm());
   }
 
@@ -121,26 +97,6 @@ export class UI {
     const changed = this.#coords.textContent !== this.#coordsWords;
     setText(this.#coords, this.#coordsWords);
     this.#coordsTimer = changed ? window.setTimeout(() => this.#writeCoords(), COORDS_PAUSE_MS) : 0;
-  }
-
-  showTile(card: TileCard, place: PlaceButton | null): void {
-    this.#tile.hidden = false;
-    this.#tile.dataset["at"] = `${card.x},${card.y}`;
-    this.#tileChip.style.backgroundColor = card.css;
-    setText(this.#tileTitle, `(${card.x}, ${card.y}) ${card.name}`);
-    setText(this.#tileWho, card.who);
-    this.#tileWho.title = card.when;
-    this.#place.hidden = place === null;
-    if (place === null) return;
-    setText(this.#place, place.text);
-    this.#place.disabled = !place.enabled;
-  }
-
-  /** Hides the card and returns whether the keyboard was on it: it has to go on somewhere. */
-  hideTile(): boolean {
-    const held = this.#tile.contains(document.activeElement);
-    this.#tile.hidden = true;
-    return held;
   }
 
   /** Shows a sentence for a few seconds. */

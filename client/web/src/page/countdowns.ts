@@ -1,0 +1,101 @@
+// Shows everything that counts down: the cooldown, a ban, and the time until the board opens or closes.
+
+import { unsettledOf } from "../engine/pending.ts";
+import { fetchBanReason } from "./api.ts";
+import type { RemoteSession } from "./remote.ts";
+import type { UI } from "./ui.ts";
+import { bannerWords, knowsStanding, mayPlace, timerSpoken, timerWords, type Ban, type Standing, type TimerWords } from "./words.ts";
+
+/** Refresh intervals of countdowns that show seconds, and of those that show minutes. */
+const TICK_MS = 250;
+const SLOW_TICK_MS = 5000;
+/** A countdown shorter than this is about to show seconds. */
+const SECONDS_MS_MAX = 70_000;
+
+export interface CountdownEvents {
+  /** Time has passed. The page has to call show. */
+  tick(): void;
+  timer(words: TimerWords): void;
+  /** The cooldown has ended, and the player may place. */
+  ready(): void;
+}
+
+export class Countdowns {
+  readonly #session: RemoteSession;
+  readonly #ui: UI;
+  readonly #events: CountdownEvents;
+  #ban: Ban = { untilMs: 0, reason: "" };
+  #leftMs = 0; // of the cooldown, as last shown
+  #interval = 0;
+  #intervalMs = 0; // 0 while nothing counts down
+
+  constructor(session: RemoteSession, ui: UI, events: CountdownEvents) {
+    this.#session = session;
+    this.#ui = ui;
+    this.#events = events;
+  }
+
+  show(): void {
+    if (this.#session.bannedUntilMs !== this.#ban.untilMs) void this.#loadBan(this.#session.bannedUntilMs);
+    this.#showBanners();
+    this.#showTimer();
+    this.#schedule();
+  }
+
+  async #loadBan(untilMs: number): Promise<void> {
+    const ban = (this.#ban = { untilMs, reason: "" });
+    if (untilMs <= Date.now()) return;
+    ban.reason = await fetchBanReason().catch(() => "");
+    this.#showBanners();
+  }
+
+  #showBanners(): void {
+    const { settings } = this.#session;
+    if (settings === null) return;
+    const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), Date.now());
+    this.#ui.setBanners(settings.announcement, text, left);
+  }
+
+  /** The time until the board opens or closes, by the node's clock; 0 if nothing is planned. */
+  #plannedInMs(): number {
+    const { settings, cooldown } = this.#session;
+    const atMs = settings === null ? 0 : settings.opensMs || settings.closesMs;
+    return atMs === 0 ? 0 : Math.max(0, atMs - (cooldown.serverMs ?? Date.now()));
+  }
+
+  #showTimer(): void {
+    const { armed, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
+    const unsettled = unsettledOf(pending);
+    const leftMs = cooldown.leftMs();
+    const standing: Standing = {
+      signedIn: user !== "",
+      connected: knowsStanding(state, user, cooldown.known),
+      frozen: settings?.frozen === true || settings?.loading === true,
+      opensInMs: this.#plannedInMs(),
+      bannedUntilMs,
+      pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",
+      armed: armed !== null,
+      leftMs,
+    };
+    const timer = timerWords(standing, Date.now());
+    const whole = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
+    this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / whole : 0, armed !== null);
+    this.#events.timer(timer);
+    if (mayPlace(standing, Date.now())) {
+      const words = timerSpoken(this.#leftMs, leftMs);
+      if (words !== "") this.#ui.say(words);
+      if (this.#leftMs > 0 && leftMs === 0) this.#events.ready();
+    }
+    this.#leftMs = leftMs;
+  }
+
+  #schedule(): void {
+    const running = [this.#plannedInMs(), this.#ban.untilMs - Date.now()].filter((ms) => ms > 0);
+    const seconds = this.#leftMs > 0 || this.#session.state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
+    const everyMs = seconds ? TICK_MS : running.length > 0 ? SLOW_TICK_MS : 0;
+    if (everyMs === this.#intervalMs) return;
+    this.#intervalMs = everyMs;
+    clearInterval(this.#interval);
+    if (everyMs > 0) this.#interval = window.setInterval(() => this.#events.tick(), everyMs);
+  }
+}

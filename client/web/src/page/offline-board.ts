@@ -1,0 +1,53 @@
+// Saves the live board in the browser (stored.ts), and shows that copy while the server cannot be reached.
+
+import type { RemoteSession } from "./remote.ts";
+import type { Stage } from "./stage.ts";
+import { storeBoard, storedBoard, STORE_EVERY_MS, STORE_FIRST_MS, type StoredBoard } from "./stored.ts";
+
+/** The page shows the saved board if the live one takes longer than this to load. */
+const SHOW_AFTER_MS = 2000;
+
+export class OfflineBoard {
+  /** The saved board while it is on screen. */
+  shown: StoredBoard | null = null;
+
+  readonly #session: RemoteSession;
+  readonly #stage: Stage;
+  readonly #changed: (shown: StoredBoard | null) => void;
+  #tried = false;
+
+  constructor(session: RemoteSession, stage: Stage, changed: (shown: StoredBoard | null) => void) {
+    this.#session = session;
+    this.#stage = stage;
+    this.#changed = changed;
+    const save = () => {
+      if (session.settings !== null && session.state.kind === "live") void storeBoard(session.board, session.settings, Date.now());
+    };
+    setTimeout(save, STORE_FIRST_MS);
+    setInterval(() => document.hidden || save(), STORE_EVERY_MS);
+    document.addEventListener("visibilitychange", () => document.hidden && save());
+    window.addEventListener("pagehide", save);
+    setTimeout(() => void this.#load(), SHOW_AFTER_MS);
+  }
+
+  /** Follows the state of the connection. */
+  update(): void {
+    if (this.#session.hasBoard) this.#show(null);
+    else if (this.#session.state.kind === "waiting") void this.#load();
+  }
+
+  async #load(): Promise<void> {
+    if (this.#tried || this.#session.hasBoard) return;
+    this.#tried = true;
+    const stored = await storedBoard();
+    if (!this.#session.hasBoard) this.#show(stored);
+  }
+
+  #show(stored: StoredBoard | null): void {
+    if (stored === this.shown) return;
+    this.shown = stored;
+    this.#stage.renderer.look(stored?.board ?? null);
+    this.#stage.canvas.classList.toggle("old", stored !== null);
+    this.#changed(stored);
+  }
+}

@@ -1,0 +1,134 @@
+// The card of the selected tile: its colour, who placed it, its earlier placements, and the button that places on it.
+
+import { chunkOf, tileIndex, type Point } from "../protocol/grid.ts";
+import type { Tiles } from "../protocol/wire.ts";
+import { fetchTile, fetchTileHistory } from "./api.ts";
+import { element, h, setText } from "./dom.ts";
+import { t } from "./i18n.ts";
+import type { Palette } from "./palette.ts";
+import { tileWords, timeWords, userWords } from "./words.ts";
+
+/** The card waits this long before it reloads a tile that changed, so a contested tile causes few requests. */
+const RELOAD_MS = 300;
+const RETRY_MS = 3000;
+/** The card lists this many earlier placements. */
+const PAST_MAX = 12;
+
+export interface PlaceButton {
+  readonly text: string;
+  readonly enabled: boolean;
+}
+
+export interface TileCardEvents {
+  place(): void;
+  close(): void;
+  /** The player wants to see all tiles of this user. */
+  whose(user: string): void;
+  /** The card has new details, which say who placed the tile. */
+  loaded(tile: Point, who: string): void;
+}
+
+export class TileCard {
+  readonly element = element("tile", HTMLElement);
+  /** The user who placed the tile; "" if there is none, or while the details load. */
+  placer = "";
+
+  readonly #chip = element("tile-chip", HTMLElement);
+  readonly #title = element("tile-title", HTMLElement);
+  readonly #who = element("tile-who", HTMLElement);
+  readonly #whose = element("tile-whose", HTMLButtonElement);
+  readonly #place = element("place", HTMLButtonElement);
+  readonly #past = element("past", HTMLDetailsElement);
+  readonly #pastList = element("past-list", HTMLOListElement);
+  readonly #palette: Palette;
+  readonly #events: TileCardEvents;
+  #tile: Point | null = null;
+  #request = 0; // answers to earlier requests are ignored
+  #reloadTimer = 0;
+  #reported = ""; // identifies the details that events.loaded saw last
+
+  constructor(palette: Palette, events: TileCardEvents) {
+    this.#palette = palette;
+    this.#events = events;
+    this.#place.addEventListener("click", () => events.place());
+    this.#whose.addEventListener("click", () => events.whose(this.placer));
+    this.#past.addEventListener("toggle", () => void this.#loadPast());
+    element("tile-close", HTMLButtonElement).addEventListener("click", () => events.close());
+  }
+
+  /** Opens the card for a tile. Null closes it. */
+  setTile(tile: Point | null): void {
+    this.#tile = tile;
+    this.#reported = "";
+    this.#past.open = false;
+    this.element.hidden = tile === null;
+    this.#setDetails("");
+    void this.#load();
+  }
+
+  /** Shows the tile's current colour, and the button if there is one. */
+  show(colour: number, button: PlaceButton | null): void {
+    if (this.#tile === null) return;
+    const { x, y } = this.#tile;
+    this.element.dataset["at"] = `${x},${y}`;
+    this.#chip.style.backgroundColor = this.#palette.css(colour);
+    setText(this.#title, `(${x}, ${y}) ${this.#palette.name(colour)}`);
+    this.#labelWhose();
+    this.#place.hidden = button === null;
+    if (button === null) return;
+    setText(this.#place, button.text);
+    this.#place.disabled = !button.enabled;
+  }
+
+  /** Reloads the details if the card's tile is among these placed tiles. Null stands for the whole chunk. */
+  changed(chunk: number, tiles: Tiles | null): void {
+    const tile = this.#tile;
+    if (tile === null || chunkOf(tile.x, tile.y) !== chunk) return;
+    if (tiles !== null && !Array.from(tiles).some((placed) => placed >> 8 === tileIndex(tile.x, tile.y))) return;
+    this.#request++;
+    this.#setDetails("");
+    this.#reloadTimer ||= window.setTimeout(() => void this.#load(), RELOAD_MS);
+  }
+
+  #setDetails(who: string, when = "", placer = ""): void {
+    this.placer = placer;
+    setText(this.#who, who);
+    this.#who.title = when;
+    this.#labelWhose();
+  }
+
+  #labelWhose(): void {
+    this.#whose.hidden = this.placer === "";
+    setText(this.#whose, this.placer === "" ? "" : t("trail.open", { user: userWords(this.placer) }));
+  }
+
+  async #load(): Promise<void> {
+    clearTimeout(this.#reloadTimer);
+    this.#reloadTimer = 0;
+    const request = ++this.#request;
+    const tile = this.#tile;
+    if (tile === null) return;
+    const details = await fetchTile(tile.x, tile.y).catch(() => null);
+    if (request !== this.#request) return;
+    if (details === null) this.#reloadTimer = window.setTimeout(() => void this.#load(), RETRY_MS);
+    const who = details === null ? t("tile.away") : tileWords(details, Date.now());
+    this.#setDetails(who, details?.placed ? timeWords(details.atMs) : "", details?.kind === "user" ? details.user : "");
+    const identity = JSON.stringify(details);
+    if (identity !== this.#reported) this.#events.loaded(tile, who);
+    this.#reported = identity;
+  }
+
+  async #loadPast(): Promise<void> {
+    const tile = this.#tile;
+    if (tile === null || !this.#past.open) return;
+    this.#pastList.replaceChildren();
+    const past = await fetchTileHistory(tile.x, tile.y, PAST_MAX).catch(() => null);
+    if (this.#tile !== tile) return;
+    const items = (past ?? []).map((d) => {
+      const words = t("tile.past", { colour: this.#palette.name(d.colour), what: tileWords(d, Date.now()) });
+      return h("li", { title: timeWords(d.atMs) }, this.#palette.chip(d.colour), h("span", {}, words));
+    });
+    if (items.length === 0) items.push(h("li", {}, past === null ? t("tile.away") : t("tile.none")));
+    this.#pastList.replaceChildren(...items);
+  }
+}
