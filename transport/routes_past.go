@@ -86,7 +86,7 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
 		s.problems.Write(w, p)
 		return
 	}
-	s.servePast(w, r, pastKey{what: "span"}, "", "application/json", func(ctx context.Context) ([]byte, bool, error) {
+	s.servePast(w, r, &s.past, pastKey{what: "span"}, "", "application/json", func(ctx context.Context) ([]byte, bool, error) {
 		first, last, _, err := s.deps.Past.Span(ctx)
 		if err != nil {
 			return nil, false, err
@@ -123,7 +123,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 		return
 	}
 	key := pastKey{what: what, at: int64(at)}
-	s.servePast(w, r, key, fmt.Sprintf(`"%s-%s-%d"`, r.PathValue("epoch"), what, at), mediaType, func(ctx context.Context) ([]byte, bool, error) {
+	s.servePast(w, r, &s.past, key, fmt.Sprintf(`"%s-%s-%d"`, r.PathValue("epoch"), what, at), mediaType, func(ctx context.Context) ([]byte, bool, error) {
 		b, err := s.deps.Past.BoardAt(ctx, int64(at))
 		if err != nil {
 			return nil, false, err
@@ -157,7 +157,7 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	toMs := time.Now().UnixMilli()
-	s.servePast(w, r, pastKey{what: "heat", at: int64(minutes)}, "", "image/png", func(ctx context.Context) ([]byte, bool, error) {
+	s.servePast(w, r, &s.heat, pastKey{what: "heat", at: int64(minutes)}, "", "image/png", func(ctx context.Context) ([]byte, bool, error) {
 		heat, err := s.deps.Past.Heat(ctx, toMs-int64(minutes)*60_000, toMs)
 		if err != nil {
 			return nil, false, err
@@ -185,14 +185,14 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 }
 
 // servePast answers from what is kept, or makes it. etag is of an answer that never changes; "" when none is such.
-func (s *Server) servePast(w http.ResponseWriter, r *http.Request, key pastKey, etag, mediaType string, make pastMaker) {
+func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, make pastMaker) {
 	if p := s.peers.TakeCost(r, pastCost); p != nil {
 		s.problems.Write(w, p)
 		return
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	answer, err := s.past.get(ctx, key, make)
+	answer, err := cache.get(ctx, key, make)
 	switch {
 	case errors.Is(err, errPastBusy), err != nil && ctx.Err() != nil && r.Context().Err() == nil:
 		s.problems.Write(w, problem.Refusal(board.CodeBusy, pastRetryMs))

@@ -158,6 +158,9 @@ func TestPastIsBounded(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	}
+	if res := h.do("GET", "/api/v1/heat.png", ""); res.StatusCode != 200 {
+		t.Errorf("a heat map meanwhile: %d", res.StatusCode)
+	}
 	close(h.fake.pastBlock)
 	wait.Wait()
 	for at := range 2 * pastKept {

@@ -95,6 +95,7 @@ type Server struct {
 	salt    string          // of ETags: another run of a process never repeats one
 	board   boardCache
 	past    pastCache
+	heat    pastCache // separate, so that heat maps and past boards do not wait for each other
 	page    *page
 	policy  string    // Content-Security-Policy of the page
 	legacy  LegacyAPI // of 2017; nil for none
