@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -220,7 +219,7 @@ func (d *envelopeReader) toSession(kind envelopeKind) any {
 		return t
 	}
 	o := board.PlaceOutcome{
-		Verdict: board.Verdict(d.upTo(uint64(board.VerdictRefused))), Code: board.Code(d.upTo(math.MaxUint8)), // a newer node may know more codes
+		Verdict: board.Verdict(d.upTo(uint64(board.VerdictRefused))), Code: board.Code(d.byte()), // a newer node may know more codes
 		Colour: board.Colour(d.byte()), TrueColour: d.flag(), Turn: d.uint(), Nonce: d.fixed(), At: d.anyPoint(),
 		Chunk: board.ChunkID(d.upTo(1<<16 - 1)), Sequence: d.uint(), WaitMs: d.int(), NextTurn: d.uint(),
 	}
