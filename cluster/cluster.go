@@ -154,6 +154,9 @@ func (c *Cluster) View() *View { return c.view.Load() }
 // payload.
 func (c *Cluster) Send(to string, payload []byte) bool { return c.packetWriter.send(to, payload) }
 
+// Reaches reports whether messages get through to a member and back.
+func (c *Cluster) Reaches(member string) bool { return c.route(member) != "" }
+
 // SetState announces this node's state to the others. It returns when the announcement is on its way, or when ctx ends.
 func (c *Cluster) SetState(ctx context.Context, s State) {
 	if State(c.state.Swap(uint32(s))) == s {
@@ -165,7 +168,10 @@ func (c *Cluster) SetState(ctx context.Context, s State) {
 // ownState returns the state that this node announces.
 func (c *Cluster) ownState() State {
 	s := State(c.state.Load())
-	if s == Serving && c.cut.Load() {
+	switch {
+	case s != Draining && c.config.EdgeOf != "":
+		return Edge
+	case s == Serving && c.cut.Load():
 		return Cut
 	}
 	return s
@@ -283,7 +289,8 @@ func (c *Cluster) look() {
 	for _, state := range States {
 		c.metrics.members.WithLabelValues(state.String()).Set(float64(counts[state]))
 	}
-	c.config.Logger.Info("members changed", "view", v.Number, "serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Cut])
+	c.config.Logger.Info("members changed", "view", v.Number, "serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Cut],
+		"edges", counts[Edge])
 	if c.config.Changed != nil {
 		c.config.Changed(v)
 	}
@@ -316,5 +323,13 @@ func (c *Cluster) detectPauses() {
 }
 
 func (c *Cluster) ownMeta() meta {
-	return meta{Board: c.config.Board, Protocol: c.config.Protocol, Incarnation: c.config.Incarnation, State: c.ownState()}
+	return meta{Board: c.config.Board, Protocol: c.config.Protocol, Incarnation: c.config.Incarnation, State: c.ownState(), SoleOwner: c.soleOwner()}
+}
+
+// soleOwner returns the address of the only node that can own keys, or "" if every member can.
+func (c *Cluster) soleOwner() string {
+	if c.config.SoleOwner {
+		return c.address
+	}
+	return c.config.EdgeOf
 }

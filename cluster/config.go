@@ -27,6 +27,11 @@ type Config struct {
 	Protocol    uint16 // version of the payloads; members with another one are refused
 	Incarnation uint64 // random, of this run of the process
 
+	// SoleOwner says that only this node can own keys. It accepts no members but its edges.
+	SoleOwner bool
+	// EdgeOf is the address of the sole owner, if this node is an edge. An edge never owns a key. Only Cluster.Join reconnects it.
+	EdgeOf string
+
 	// Keys encrypt gossip. Each has 16, 24 or 32 bytes. The first one encrypts, all of them decrypt. Without keys, gossip is not encrypted.
 	Keys [][]byte
 	// TLS secures the messages between nodes. nil means no TLS.
@@ -49,6 +54,8 @@ type Config struct {
 
 	// Receive is called with each payload from another node, one at a time. It must not block or keep the payload.
 	Receive func(from string, payload []byte)
+	// Calls are the handlers that a Client can call, by name.
+	Calls map[string]Handler
 	// Changed is called with every new view, one at a time. It may be nil.
 	Changed func(*View)
 	// Paused is called after the process did not run for the given time. It may be nil.
@@ -105,9 +112,10 @@ func (c *Config) Validate() error {
 	fault(c.Logger == nil || c.Metrics == nil || c.Receive == nil, "logger, metrics and receive must be set")
 	fault(c.Board == "" || len(c.Board) > boardBytesMax, "the board's name must have 1..%d bytes", boardBytesMax)
 	fault(c.Protocol == 0 || c.Incarnation == 0, "protocol and incarnation must not be 0")
+	fault(c.SoleOwner && c.EdgeOf != "", "a node cannot be both the sole owner and an edge")
 	fault(len(c.Join) > joinMax, "%d addresses to join, at most %d", len(c.Join), joinMax)
 	for _, address := range c.Join {
-		if err := checkAddress(address); err != nil {
+		if err := CheckAddress(address); err != nil {
 			errs = append(errs, fmt.Errorf("join %q: %w", address, err))
 		}
 	}
@@ -126,12 +134,12 @@ func (c *Config) Validate() error {
 func (c *Config) checkListeners() []error {
 	var errs []error
 	for _, l := range []struct{ what, address string }{{"gossip", c.GossipListen}, {"remote", c.RemoteListen}} {
-		if err := checkAddress(l.address); err != nil {
+		if err := CheckAddress(l.address); err != nil {
 			errs = append(errs, fmt.Errorf("%s listener %q: %w", l.what, l.address, err))
 			continue
 		}
 		host, _, _ := net.SplitHostPort(l.address)
-		if isLoopback(host) {
+		if IsLoopback(host) {
 			continue
 		}
 		if ip := net.ParseIP(host); c.Advertise == "" && (host == "" || ip != nil && ip.IsUnspecified()) {
@@ -145,8 +153,8 @@ func (c *Config) checkListeners() []error {
 	return errs
 }
 
-// checkAddress returns what is wrong with a host:port.
-func checkAddress(address string) error {
+// CheckAddress returns what is wrong with a host:port.
+func CheckAddress(address string) error {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return err
@@ -160,7 +168,8 @@ func checkAddress(address string) error {
 	return nil
 }
 
-func isLoopback(host string) bool {
+// IsLoopback reports whether only this machine can reach a host.
+func IsLoopback(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

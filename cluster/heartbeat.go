@@ -16,7 +16,7 @@ func (c *Cluster) sendHeartbeat() {
 		c.linksMu.Lock()
 		now := time.Now()
 		faults := c.links.faults(now)
-		cut := c.links.cut(now, v)
+		cut := c.soleOwner() == "" && c.links.cut(now, v)
 		c.linksMu.Unlock()
 		c.reroute()
 		heartbeat := appendFaults(nil, faults)

@@ -13,6 +13,14 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
+// Join exchanges the lists of members with the node at a gossip address, once.
+func (c *Cluster) Join(address string) error {
+	if _, err := c.list.Join([]string{address}); err != nil {
+		return asRefusal(address, err)
+	}
+	return nil
+}
+
 // rejoin keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
 func (c *Cluster) rejoin() {
 	again := time.NewTicker(c.config.RejoinEvery)
@@ -41,10 +49,8 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	}
 	for i, address := range addresses {
 		all.Go(func() {
-			if _, err := c.list.Join([]string{address}); err != nil {
-				if err = asRefusal(address, err); isOther(err) || !c.saidGoodbye(address) {
-					failed[i] = err
-				}
+			if err := c.Join(address); isOther(err) || !c.saidGoodbye(address) {
+				failed[i] = err
 			}
 		})
 	}
@@ -176,7 +182,9 @@ func (c *Cluster) alive(n *memberlist.Node) {
 	if before.Gossip != address {
 		delete(c.seen, before.Gossip)
 	}
-	c.sight(address)
+	if c.soleOwner() == "" { // edges come and go, and find their owner themselves
+		c.sight(address)
+	}
 }
 
 // dead removes a member. memberlist reports members that left and members that died in the same way, but a leaving member announces it
@@ -192,12 +200,12 @@ func (c *Cluster) dead(n *memberlist.Node) {
 
 // isIncompatible reports whether a join failed because a node of another board or protocol answered.
 func isOther(err error) bool {
-	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol)
+	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }
 
 // asRefusal recognises our own errors in the text that memberlist makes of them.
 func asRefusal(address string, err error) error {
-	for _, reason := range []error{ErrOtherBoard, ErrOtherProtocol} {
+	for _, reason := range []error{ErrOtherBoard, ErrOtherProtocol, ErrOtherOwner} {
 		if strings.Contains(err.Error(), reason.Error()) {
 			return fmt.Errorf("cluster: join %s: %w (%w)", address, reason, err)
 		}

@@ -15,10 +15,11 @@ const (
 	Serving               // owns its share
 	Draining              // gives up what it owns, is about to leave
 	Cut                   // would serve, but messages reach too few of the others
+	Edge                  // never serves (Config.EdgeOf)
 )
 
 // States are all of them.
-var States = []State{Joining, Serving, Draining, Cut}
+var States = []State{Joining, Serving, Draining, Cut, Edge}
 
 // String returns the state's name, as metrics and operators see it.
 func (s State) String() string {
@@ -31,6 +32,8 @@ func (s State) String() string {
 		return "draining"
 	case Cut:
 		return "cut"
+	case Edge:
+		return "edge"
 	}
 	return "unknown"
 }
@@ -41,6 +44,7 @@ type meta struct {
 	Protocol    uint16 `json:"p"`
 	Incarnation uint64 `json:"i,string"`
 	State       State  `json:"s"`
+	SoleOwner   string `json:"o,omitempty"` // its address, if the cluster has one
 }
 
 func (m meta) encode() []byte {
@@ -57,16 +61,17 @@ func decodeMeta(b []byte) (meta, error) {
 	if err := json.Unmarshal(b, &m); err != nil {
 		return m, fmt.Errorf("metadata that is not of placed: %w", err)
 	}
-	if m.Board == "" || len(m.Board) > boardBytesMax || m.Protocol == 0 || m.Incarnation == 0 || m.State > Cut {
+	if m.Board == "" || len(m.Board) > boardBytesMax || m.Protocol == 0 || m.Incarnation == 0 || m.State > Edge {
 		return m, errors.New("not the metadata of a placed node")
 	}
 	return m, nil
 }
 
-// ErrOtherBoard says that a node gossips for another board, and ErrOtherProtocol that it speaks another version.
+// Reasons why a node cannot be a member.
 var (
 	ErrOtherBoard    = errors.New("it serves another board")
 	ErrOtherProtocol = errors.New("it speaks another version of the protocol between nodes")
+	ErrOtherOwner    = errors.New("it serves another copy of this board")
 )
 
 // fits returns an error if a node with this metadata cannot be in the same cluster as one with own.
@@ -76,6 +81,8 @@ func (m meta) fits(own meta) error {
 		return fmt.Errorf("%w: %s, this node serves %s", ErrOtherBoard, m.Board, own.Board)
 	case m.Protocol != own.Protocol:
 		return fmt.Errorf("%w: %d, this node %d", ErrOtherProtocol, m.Protocol, own.Protocol)
+	case m.SoleOwner != own.SoleOwner:
+		return fmt.Errorf("%w: its owner is %q, that of this node %q", ErrOtherOwner, m.SoleOwner, own.SoleOwner)
 	}
 	return nil
 }

@@ -69,7 +69,7 @@ func (c *Cluster) startRemote() (err error) {
 	})
 	config := remote.Configure(hostOf(host), port,
 		remote.WithAdvertisedHost(address), remote.WithEndpointWriterQueueSize(writerQueue), remote.WithEndpointWriterBatchSize(writerBatch),
-		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(c.dialOptions()...))
+		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(dialOptions(c.config.TLS)...))
 	config.MaxRetryCount = 1 // every further retry leaks a connection
 	c.remote = remote.NewRemote(c.system, config)
 	c.remote.Start()
@@ -98,7 +98,7 @@ func (c *Cluster) serverOptions() []grpc.ServerOption {
 		grpc.MaxRecvMsgSize(messageBytesMax),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveEvery / 2, PermitWithoutStream: true}),
-		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.checkCall),
+		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.checkCall), grpc.UnknownServiceHandler(c.handleCall),
 	}
 	if c.config.TLS != nil {
 		options = append(options, grpc.Creds(c.countRefused(c.config.TLS.server())))
@@ -106,10 +106,10 @@ func (c *Cluster) serverOptions() []grpc.ServerOption {
 	return options
 }
 
-func (c *Cluster) dialOptions() []grpc.DialOption {
+func dialOptions(tls *TLS) []grpc.DialOption {
 	creds := insecure.NewCredentials()
-	if c.config.TLS != nil {
-		creds = c.config.TLS.client()
+	if tls != nil {
+		creds = tls.client()
 	}
 	return []grpc.DialOption{
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(),

@@ -1,0 +1,117 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+)
+
+// A call is a request with one reply. Unlike a message, it needs no membership, so a node can call another one before it joins. Calls use
+// the listener and the certificates of messages. They have their own connection, so a large reply delays no message.
+const callPrefix = "/placed.Calls/"
+
+// Handler answers a call. It may block until ctx ends. The caller gets only the text of an error.
+type Handler func(ctx context.Context, request []byte) (reply []byte, err error)
+
+// Errors of Client.Call.
+var (
+	// ErrNoConnection says that the request was not sent.
+	ErrNoConnection = errors.New("no connection")
+	// ErrHandshake comes with ErrNoConnection if something listens at the address, but is not a node or has other certificates.
+	ErrHandshake = errors.New("the handshake failed")
+	// ErrNoHandler says that the node does not offer the call.
+	ErrNoHandler = errors.New("the node does not offer this call")
+)
+
+// handleCall serves every gRPC method that is not protoactor's.
+func (c *Cluster) handleCall(_ any, stream grpc.ServerStream) error {
+	method, _ := grpc.MethodFromServerStream(stream)
+	handler := c.config.Calls[strings.TrimPrefix(method, callPrefix)]
+	if handler == nil {
+		return status.Error(codes.Unimplemented, "not served here")
+	}
+	var request wrapperspb.BytesValue
+	if err := stream.RecvMsg(&request); err != nil {
+		return err
+	}
+	reply, err := handler(stream.Context(), request.Value)
+	if err != nil {
+		return err
+	}
+	return stream.SendMsg(wrapperspb.Bytes(reply))
+}
+
+// Client calls the handlers (Config.Calls) of one node. It connects at the first call, and reconnects by itself.
+type Client struct {
+	conn   *grpc.ClientConn
+	dialed atomic.Pointer[dialed] // nil until a TCP connection has been opened
+}
+
+// dialed describes the newest TCP connection of a Client.
+type dialed struct {
+	localHost string
+	startedAt time.Time
+}
+
+// NewClient returns a client for the node whose Config.RemoteListen is address. tls may be nil.
+func NewClient(address string, tls *TLS) (*Client, error) {
+	c := &Client{}
+	options := append(dialOptions(tls), grpc.WithContextDialer(c.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(messageBytesMax)))
+	var err error
+	if c.conn, err = grpc.NewClient("passthrough:///"+address, options...); err != nil {
+		return nil, fmt.Errorf("cluster: connect to %s: %w", address, err)
+	}
+	return c, nil
+}
+
+func (c *Client) dial(ctx context.Context, address string) (net.Conn, error) {
+	start := time.Now()
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	if err == nil {
+		c.dialed.Store(&dialed{localHost: conn.LocalAddr().(*net.TCPAddr).IP.String(), startedAt: start})
+	}
+	return conn, err
+}
+
+// LocalHost returns the IP address from which this machine reaches the node, or "" before the first connection.
+func (c *Client) LocalHost() string {
+	if d := c.dialed.Load(); d != nil {
+		return d.localHost
+	}
+	return ""
+}
+
+// Call sends a request to the named handler and waits for the reply. It fails at once while the node is known to be unreachable.
+func (c *Client) Call(ctx context.Context, name string, request []byte) ([]byte, error) {
+	stream, err := c.conn.NewStream(ctx, &grpc.StreamDesc{}, callPrefix+name)
+	if err != nil {
+		// A handshake that times out does not count: the node may only be overloaded.
+		if d := c.dialed.Load(); d != nil && ctx.Err() == nil && time.Since(d.startedAt) < joinTimeout/2 {
+			return nil, fmt.Errorf("%w: %w: %s", ErrNoConnection, ErrHandshake, status.Convert(err).Message())
+		}
+		return nil, fmt.Errorf("%w: %s", ErrNoConnection, status.Convert(err).Message())
+	}
+	var reply wrapperspb.BytesValue
+	if err = stream.SendMsg(wrapperspb.Bytes(request)); err == nil {
+		err = stream.RecvMsg(&reply)
+	}
+	switch {
+	case status.Code(err) == codes.Unimplemented:
+		return nil, ErrNoHandler
+	case err != nil:
+		return nil, errors.New(status.Convert(err).Message())
+	}
+	return reply.Value, nil
+}
+
+// Close closes the connection. Running calls fail.
+func (c *Client) Close() error { return c.conn.Close() }
