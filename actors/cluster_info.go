@@ -119,7 +119,7 @@ func (s *System) Cluster(context.Context) board.ClusterReport {
 	})
 	for _, p := range peers {
 		node := told[p.Address]
-		node.Address, node.Incarnation, node.Serving = p.Address, fmt.Sprintf("%016x", p.Incarnation), p.Serving
+		node.Address, node.Incarnation, node.Serving, node.Edge = p.Address, fmt.Sprintf("%016x", p.Incarnation), p.Serving, p.Edge
 		for shard := range s.router.shards {
 			if s.router.ownership.ShardOwner(shard) == p.Address {
 				node.Shards++

@@ -53,6 +53,12 @@ func (s *System) missing(tell func(reason notReady, text string)) {
 	if shards > 0 {
 		say(reasonShardsLoading, "%d shards are loading", shards)
 	}
+	if s.draining.Load() {
+		say(reasonDraining, "draining")
+	}
+	if s.config.Role == RoleEdge {
+		return // it stays ready without its owner; otherwise a load balancer would empty all edges at once
+	}
 	if health.Err != nil {
 		say(reasonStoreFails, "store: %v", health.Err)
 	} else if health.Tight {
@@ -75,9 +81,6 @@ func (s *System) missing(tell func(reason notReady, text string)) {
 	}
 	if _, mono := s.guard.clock.Read(); s.nonMemberMs.Load() != 0 && mono-s.nonMemberMs.Load() < NonMemberMs {
 		say(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberIs.Load())
-	}
-	if s.draining.Load() {
-		say(reasonDraining, "draining")
 	}
 }
 

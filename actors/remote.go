@@ -24,6 +24,9 @@ func (s *System) Deliver(from string, envelope []byte) {
 		return
 	}
 	s.metrics.envelopes.WithLabelValues("taken").Inc()
+	if s.config.Role == RoleEdge && startsPartition(message) {
+		return // the sender retries, and finds the owner
+	}
 	p := s.router
 	switch m := message.(type) {
 	case forUser:
@@ -278,7 +281,7 @@ func (s *System) Join() {
 func (s *System) heardClocks() bool {
 	heard := 0
 	s.peersNow(func(string, *peerStatus) { heard++ })
-	return heard > 1 || len(s.config.Network.Peers()) < 3
+	return s.config.Role != RolePeer || heard > 1 || len(s.config.Network.Peers()) < 3
 }
 
 // serve announces whether this node may own shards and regions.
@@ -297,6 +300,9 @@ func (s *System) serve() {
 // the other nodes reach the store and this one does not.
 func (s *System) checkFit() {
 	clockOff, storeOff := s.checkClock(), s.checkStore()
+	if s.config.Role != RolePeer {
+		return // edges cannot take over, so they must not outvote the owner
+	}
 	clockWas, storeWas := s.clockOff.Swap(clockOff), s.storeOff.Swap(storeOff)
 	if clockWas == clockOff && storeWas == storeOff {
 		return

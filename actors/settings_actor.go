@@ -1,6 +1,8 @@
 package actors
 
 import (
+	"time"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/store"
@@ -22,7 +24,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("settings").Inc()
 	case SettingsTick:
-		if trusted {
+		if trusted && a.sys.config.Role != RoleEdge { // planned changes follow the owner's clock
 			a.do(ctx, a.core.Receive(wallMs, m))
 		}
 	case SettingsMessage:
@@ -44,6 +46,7 @@ func (a *settingsActor) do(ctx actor.Context, effects []SettingsEffect) {
 				records, err := readSettings(sys.ctx, sys.store, e.From)
 				if err != nil {
 					sys.storeIO.failed("read_settings", "settings", err)
+					time.Sleep(LoadRetryMs * time.Millisecond) // the core retries at once
 				}
 				root.Send(self, SettingsRead{Records: records, Failed: err != nil})
 			}()

@@ -26,6 +26,7 @@ type Config struct {
 	Store       store.Store
 	Ownership   Ownership // nil: that of Network, or Alone
 	Network     Network   // nil: no other nodes
+	Role        Role      // in the Network
 	Clock       Clock     // nil: the machine's
 	Logger      *slog.Logger
 	Metrics     prometheus.Registerer

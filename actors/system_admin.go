@@ -21,6 +21,9 @@ func (s *System) SettingsHistory(ctx context.Context) ([]board.SettingsRecord, e
 // ChangeSettings makes a new version on top of version base: board.ErrConflict with the newest record when base is not the
 // newest, or what is wrong with next.
 func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error) {
+	if s.ownerAway() {
+		return board.SettingsRecord{}, errOwnerAway
+	}
 	type answer struct {
 		record board.SettingsRecord
 		err    error
@@ -40,6 +43,9 @@ func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Set
 // Ban bans a user, or lifts the ban with an UntilMs of 0. The ban is kept in the user's row, with the time of now. Placements that are
 // pending already still land.
 func (s *System) Ban(ctx context.Context, ban board.Ban) error {
+	if s.ownerAway() {
+		return errOwnerAway
+	}
 	answers := make(chan board.PlaceOutcome, 1)
 	to, done := s.wait(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
 	defer done()
@@ -149,6 +155,9 @@ func (s *System) clearJob(rect board.Rect, by, why string) (board.Job, error) {
 
 // startJob waits until a job is durable.
 func (s *System) startJob(ctx context.Context, job board.Job) (board.Job, error) {
+	if s.ownerAway() {
+		return job, errOwnerAway
+	}
 	type answer struct {
 		job board.Job
 		err error
@@ -175,6 +184,9 @@ func (s *System) clip(r board.Rect) (board.Rect, error) {
 
 // Jobs returns the operators' jobs, the newest first.
 func (s *System) Jobs(ctx context.Context) ([]board.Job, error) {
+	if s.ownerAway() {
+		return nil, errOwnerAway
+	}
 	answers := make(chan []board.Job, 1)
 	s.router.toShard(board.OpsShard, GetJobs{Reply: func(j []board.Job) { offer(answers, j) }})
 	select {

@@ -138,6 +138,9 @@ func (s *System) tileKnown(ctx context.Context, p board.Point) (TileKnown, error
 	if !s.router.rules.Load().Settings().Bounds().Contains(p) {
 		return TileKnown{}, ErrBounds
 	}
+	if s.ownerAway() {
+		return TileKnown{}, errOwnerAway
+	}
 	answer := make(chan TileKnown, 1)
 	s.router.toBlock(p.Block(), GetTile{At: p, Reply: func(k TileKnown) { offer(answer, k) }})
 	select {

@@ -124,6 +124,9 @@ func (s *System) withTrueColour(ctx context.Context, o board.PlaceOutcome) board
 
 // UserStatus returns a user's turn, cooldown and ban.
 func (s *System) UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error) {
+	if s.ownerAway() {
+		return board.UserStatus{}, errOwnerAway
+	}
 	answers := make(chan board.UserStatus, 1)
 	to, done := s.wait(waiter{outcome: func(board.PlaceOutcome) {}, status: func(u board.UserStatus) { offer(answers, u) }})
 	defer done()

@@ -30,6 +30,7 @@ type Peer struct {
 	Incarnation uint64
 	Serving     bool // owns its share
 	Cut         bool // would, but messages reach too few of the others
+	Edge        bool // never owns anything
 }
 
 // Times of a cluster.
@@ -190,6 +191,9 @@ func (s *System) follow(ownership *clusterOwnership) (gone bool) {
 // takeOver loads every used block of this node's share, because nobody may have published their last commits. Old owners that are still
 // running first get time to finish their commits.
 func (s *System) takeOver(gone bool) {
+	if s.config.Role != RolePeer {
+		return
+	}
 	if !gone {
 		select {
 		case <-s.ctx.Done():
@@ -216,16 +220,24 @@ func (s *System) loadOwnedBlocks(blocks []board.BlockID) {
 	}
 }
 
-// Paused makes the node forget its state after the process was paused, because other nodes may have taken over. It also registers its
-// sessions again, once the others must have noticed that this node is back.
+// Paused makes the node forget its state after the process was paused, because other nodes may have taken over.
 func (s *System) Paused(time.Duration) {
+	if s.config.Role != RolePeer {
+		return
+	}
 	s.forgetOwned()
+	s.Rejoined()
+	go s.takeOver(false)
+}
+
+// Rejoined registers this node's sessions again, because shards forget the sessions of a node that they take for dead. It first gives the
+// other nodes time to notice that this one is back.
+func (s *System) Rejoined() {
 	s.router.later(RegisterAgainMs*time.Millisecond, func() {
 		for shard := range board.Shards {
 			s.router.toSubscribers(RegisterAgain{Shard: shard})
 		}
 	})
-	go s.takeOver(false)
 }
 
 // forgetOwned makes every shard and region of this node reload from the store.

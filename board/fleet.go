@@ -10,8 +10,9 @@ type ClusterReport struct {
 type NodeReport struct {
 	Address         string `json:"address"` // where other nodes reach it
 	Incarnation     string `json:"incarnation"`
-	Serving         bool   `json:"serving"` // may own shards and regions
-	Heard           bool   `json:"heard"`   // its status is recent; otherwise the fields below are zero
+	Serving         bool   `json:"serving"`        // may own shards and regions
+	Edge            bool   `json:"edge,omitempty"` // only holds sessions, and never serves
+	Heard           bool   `json:"heard"`          // its status is recent; otherwise the fields below are zero
 	Ready           bool   `json:"ready"`
 	SkewMs          int64  `json:"skew_ms"`  // of its clock against that of the node that answers
 	Sessions        int    `json:"sessions"` // websockets

@@ -1387,6 +1387,7 @@ components:
         address: {type: string, description: Where other nodes reach it.}
         incarnation: {type: string}
         serving: {type: boolean, description: It owns a share.}
+        edge: {type: boolean, description: "It only holds sessions, and never owns a share. Absent if false."}
         heard: {type: boolean, description: "It has told of itself lately; otherwise what follows is zero."}
         ready: {type: boolean}
         skew_ms: {type: integer, description: Of its clock against that of the node that answers.}

@@ -40,6 +40,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		}
 		fmt.Fprintf(s.out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, adminTokenFile))
 	}
+	fmt.Fprintf(s.out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	if loopback {
 		fmt.Fprintf(s.out, "Only this machine reaches it. For the phones in the room: placed --listen :%s\n", port)
 		return
@@ -76,6 +77,9 @@ func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 }
 
 func (c *serveCommand) where() string {
+	if c.EdgeOf != "" {
+		return "the store of its owner, " + c.EdgeOf
+	}
 	switch c.Store {
 	case "mem":
 		return "memory: it is lost at the end"

@@ -18,9 +18,18 @@ import (
 	"github.com/placed-board/placed/internal/secretfile"
 )
 
+const (
+	// defaultRemoteListen is the default of --remote-listen.
+	defaultRemoteListen = "localhost:7947"
+	// edgeProbeInterval makes gossip between an owner and its edges more patient than that between peers. Nobody takes over from a dead
+	// node, so haste gains nothing, and a crowded node may answer late.
+	edgeProbeInterval = time.Second
+)
+
 // clusterFlags are the flags for nodes that form a cluster.
 type clusterFlags struct {
-	GossipListen string   `help:"Address of gossip between nodes, as 10.0.0.1:7946, UDP and TCP; empty for a node alone."`
+	EdgeOf       string   `placeholder:"HOST:PORT" help:"Run as an edge: hold sessions for the node that has the embedded store. Give that node's --remote-listen."`
+	GossipListen string   `help:"Address of gossip between nodes, as 10.0.0.1:7946, UDP and TCP; empty for a node alone. With the embedded store, it lets edges join."`
 	RemoteListen string   `default:"localhost:7947" help:"Address of messages between nodes."`
 	Advertise    string   `help:"Host under which the other nodes reach both (default: the host of the listeners)."`
 	Join         []string `placeholder:"HOST:PORT,..." help:"Gossip addresses of other nodes; a DNS name stands for all its addresses. Nodes start in any order."`
@@ -34,10 +43,9 @@ type clusterFlags struct {
 
 // checkCluster refuses flags that do not go together, before anything is written.
 func (c *clusterFlags) checkCluster(storeName string) error {
-	several := c.GossipListen != "" || len(c.Join) > 0
 	switch {
-	case several && storeName != "cassandra":
-		return usageError{fmt.Errorf("--store %s keeps a board for one node alone, so it cannot join others: several nodes share a board through --store cassandra", storeName)}
+	case len(c.Join) > 0 && storeName != "cassandra":
+		return usageError{fmt.Errorf("--store %s keeps a board for one node alone, so it cannot join others: add edges with --edge-of, or share a board through --store cassandra", storeName)}
 	case len(c.Join) > 0 && c.GossipListen == "":
 		return usageError{errors.New("--join needs --gossip-listen, the address under which this node gossips itself")}
 	case (c.ClusterCert == "") != (c.ClusterKey == "") || (c.ClusterCert == "") != (c.ClusterCA == ""):
@@ -49,6 +57,7 @@ func (c *clusterFlags) checkCluster(storeName string) error {
 // node is this process's part in a cluster; nil for a node alone, whose methods do nothing.
 type node struct {
 	*cluster.Cluster
+	role     actors.Role
 	log      *slog.Logger
 	keysFile string
 	system   atomic.Pointer[actors.System]
@@ -56,32 +65,76 @@ type node struct {
 	stop     context.CancelFunc
 }
 
-// joinCluster joins the others before the actors start, so that their first view is right, and puts the cluster into the
-// actors' settings. Without --gossip-listen there is none.
-func (c *clusterFlags) joinCluster(ctx context.Context, a *actors.Config) (*node, error) {
-	if c.GossipListen == "" {
+// role returns this node's role in a cluster.
+func (c *serveCommand) role() actors.Role {
+	switch {
+	case c.EdgeOf != "":
+		return actors.RoleEdge
+	case c.GossipListen != "" && c.Store != "cassandra":
+		return actors.RoleOwner
+	}
+	return actors.RolePeer
+}
+
+// joinCluster joins the other nodes before the actors start, so that their first view is right, and adds the cluster to the actors' Config.
+// It returns nil for a node alone.
+func (c *serveCommand) joinCluster(ctx context.Context, a *actors.Config, sessionKey []byte) (*node, error) {
+	if c.GossipListen == "" && c.EdgeOf == "" {
 		return nil, nil
 	}
 	meta, err := actors.OpenMeta(ctx, a.Store, time.Now().UnixMilli())
 	if err != nil {
 		return nil, fmt.Errorf("open the board: %w", err)
 	}
-	n := &node{log: a.Logger, keysFile: c.GossipKeys}
-	config := cluster.DefaultConfig()
-	config.GossipListen, config.RemoteListen, config.Advertise, config.Join, config.Insecure = c.GossipListen, c.RemoteListen, c.Advertise, c.Join, c.Insecure
+	n := &node{role: c.role(), log: a.Logger, keysFile: c.GossipKeys}
+	config, err := c.clusterConfig(n)
+	if err != nil {
+		return nil, err
+	}
 	config.Board, config.Protocol, config.Incarnation = fmt.Sprintf("%016x", meta.Epoch), actors.EnvelopeVersion, a.Node.Incarnation
 	config.Logger, config.Metrics = a.Logger, a.Metrics
+	switch n.role {
+	case actors.RolePeer:
+		n.Cluster, err = cluster.Start(ctx, config)
+	case actors.RoleOwner:
+		err = c.startOwner(ctx, n, config, meta.Epoch, sessionKey)
+	case actors.RoleEdge:
+		err = a.Store.(*ownerStore).startEdge(ctx, n, config)
+	}
+	if err != nil {
+		return nil, err
+	}
+	a.Network, a.Role, a.Node.Address = n, n.role, n.Address()
+	if n.role == actors.RolePeer {
+		a.Node.ID, a.Node.Shared = xxhash.Sum64String(n.Address()), true
+	}
+	return n, nil
+}
+
+// loadTLS reads the cluster's certificates. It returns nil if there are none.
+func (c *clusterFlags) loadTLS() (*cluster.TLS, error) {
+	if c.ClusterCert == "" {
+		return nil, nil
+	}
+	return cluster.LoadTLS(c.ClusterCert, c.ClusterKey, c.ClusterCA, c.ClusterName)
+}
+
+// clusterConfig returns the Config that the flags describe, with callbacks to the actors of n.
+func (c *clusterFlags) clusterConfig(n *node) (config cluster.Config, err error) {
+	config = cluster.DefaultConfig()
+	config.GossipListen, config.RemoteListen, config.Advertise, config.Join, config.Insecure = c.GossipListen, c.RemoteListen, c.Advertise, c.Join, c.Insecure
+	if n.role != actors.RolePeer {
+		config.ProbeInterval, config.ProbeTimeout = edgeProbeInterval, edgeProbeInterval/2
+	}
 	if c.GossipKeys != "" {
 		if config.Keys, err = readGossipKeys(c.GossipKeys); err != nil {
-			return nil, err
+			return config, err
 		}
 	}
-	if c.ClusterCert != "" {
-		if config.TLS, err = cluster.LoadTLS(c.ClusterCert, c.ClusterKey, c.ClusterCA, c.ClusterName); err != nil {
-			return nil, err
-		}
+	if config.TLS, err = c.loadTLS(); err != nil {
+		return config, err
 	}
-	// What comes before the actors are there is lost, and sent again.
+	// Messages that arrive before the actors run are dropped; their senders retry.
 	config.Receive = func(from string, payload []byte) {
 		if s := n.system.Load(); s != nil {
 			s.Deliver(from, payload)
@@ -97,11 +150,7 @@ func (c *clusterFlags) joinCluster(ctx context.Context, a *actors.Config) (*node
 			s.Paused(gap)
 		}
 	}
-	if n.Cluster, err = cluster.Start(ctx, config); err != nil {
-		return nil, err
-	}
-	a.Network, a.Node.Address, a.Node.ID, a.Node.Shared = n, n.Address(), xxhash.Sum64String(n.Address()), true
-	return n, nil
+	return config, nil
 }
 
 // attach passes messages and view changes of the cluster to the actors, and lets this node own partitions.
@@ -173,13 +222,22 @@ func (n *node) leave() {
 
 // announce prints where others join.
 func (n *node) announce(s *streams) {
-	if n != nil {
-		fmt.Fprintf(s.out, "  cluster    gossip %s, messages %s, %d members (placed ctl cluster status)\n", n.GossipAddress(), n.Address(), len(n.Peers()))
+	if n == nil {
+		return
+	}
+	fmt.Fprintf(s.out, "  cluster    gossip %s, messages %s, %d members (placed ctl cluster status)\n", n.GossipAddress(), n.Address(), len(n.Peers()))
+	if n.role == actors.RoleOwner {
+		fmt.Fprintf(s.out, "  edges      placed --edge-of %s\n", n.Address())
 	}
 }
 
 // Owner implements actors.Network.
-func (n *node) Owner(key string) string { return n.View().Owner(key) }
+func (n *node) Owner(key string) string {
+	if n.role == actors.RoleOwner {
+		return n.Address() // even while it drains, so that its pending placements land
+	}
+	return n.View().Owner(key)
+}
 
 // Serve implements actors.Network.
 func (n *node) Serve(on bool) {
@@ -205,7 +263,7 @@ func (n *node) Peers() []actors.Peer {
 	seen := &seenPeers{view: v}
 	for _, m := range v.Members {
 		seen.peers = append(seen.peers, actors.Peer{
-			Address: m.Address, Incarnation: m.Incarnation, Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut,
+			Address: m.Address, Incarnation: m.Incarnation, Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut, Edge: m.State == cluster.Edge,
 		})
 	}
 	n.peers.Store(seen)

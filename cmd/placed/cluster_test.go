@@ -28,7 +28,7 @@ func TestGossipKeysAtHangup(t *testing.T) {
 	}
 	var logs []*lockedBuffer
 	join := func(keys string, others ...*node) *node {
-		flags := clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0", GossipKeys: keys}
+		flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0", GossipKeys: keys}}
 		for _, other := range others {
 			flags.Join = append(flags.Join, other.GossipAddress())
 		}
@@ -37,7 +37,7 @@ func TestGossipKeysAtHangup(t *testing.T) {
 		config := actors.DefaultConfig()
 		config.Node.Incarnation = uint64(len(logs))
 		config.Store, config.Logger, config.Metrics = mem.Open(core), slog.New(slog.NewTextHandler(log, nil)), prometheus.NewRegistry()
-		n, err := flags.joinCluster(t.Context(), &config)
+		n, err := flags.joinCluster(t.Context(), &config, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

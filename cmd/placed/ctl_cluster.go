@@ -42,6 +42,10 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 
 func nodeState(m *board.NodeReport) string {
 	switch {
+	case m.Edge && m.Heard && !m.Ready:
+		return "edge, not ready"
+	case m.Edge:
+		return "edge"
 	case !m.Serving:
 		return "draining or joining"
 	case m.Heard && !m.Ready:

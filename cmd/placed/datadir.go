@@ -14,7 +14,15 @@ import (
 // replaceableStore is the embedded store in a data directory that this process has locked.
 type replaceableStore struct {
 	*pebble.Store
-	lock io.Closer
+	lock   io.Closer
+	shared bool // edges use the store, too
+}
+
+// Capabilities implements store.Store.
+func (h *replaceableStore) Capabilities() store.Capabilities {
+	c := h.Store.Capabilities()
+	c.Shared = h.shared
+	return c
 }
 
 // Close implements store.Store.
@@ -68,5 +76,5 @@ func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 		return nil, err
 	}
 	home.KeepPrivate(log)
-	return &replaceableStore{st, lock}, nil
+	return &replaceableStore{Store: st, lock: lock}, nil
 }

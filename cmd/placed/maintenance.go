@@ -22,8 +22,13 @@ type maintenance struct {
 	restart chan struct{} // buffered, size 1: the node must restart, with the new board or another way to sign in
 }
 
+var errAskOwner = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
+
 // Backup implements transport.Maintenance.
 func (k *maintenance) Backup(ctx context.Context, w io.Writer) error {
+	if _, edge := k.store.(*ownerStore); edge {
+		return errAskOwner
+	}
 	return refusedBy(backup.Write(ctx, w, k.store, version()))
 }
 
@@ -37,6 +42,9 @@ func refusedBy(err error) error {
 
 // Reset implements transport.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
 func (k *maintenance) Reset(ctx context.Context, by, why string) error {
+	if _, edge := k.store.(*ownerStore); edge {
+		return errAskOwner
+	}
 	if _, ok := k.store.(*replaceableStore); !ok {
 		return fmt.Errorf("%w: a board kept in %s is not reset: start placed on another keyspace", board.ErrRefused, k.store.Capabilities().Name)
 	}

@@ -45,7 +45,7 @@ type serveCommand struct {
 	Store string `default:"pebble" enum:"pebble,cassandra,mem" help:"Where the board is kept: ${enum}. mem loses it at the end."`
 
 	cassandraFlags `embed:"" group:"The board in Cassandra, with --store cassandra:"`
-	clusterFlags   `embed:"" group:"Several nodes on Cassandra:"`
+	clusterFlags   `embed:"" group:"Edges, and several nodes on Cassandra:"`
 	publicFlags    `embed:"" group:"Signing in, TLS and proxies:"`
 
 	Width      int           `default:"1000" group:"A board that does not exist yet:" help:"Tiles, 1 to 10000."`
@@ -73,6 +73,9 @@ func (c *serveCommand) Run(ctx context.Context, s *streams) error {
 	go collect.Pace(ctx, collect.DefaultConfig())
 	for {
 		restart, err := c.runOnce(ctx, s)
+		if errors.Is(err, errOwnerAway) {
+			restart, err = awaitNextPoll(ctx), nil
+		}
 		if err != nil || !restart || ctx.Err() != nil {
 			return err
 		}
@@ -87,7 +90,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	if err != nil {
 		return false, err
 	}
-	if err := errors.Join(c.checkAddresses(), c.checkCluster(c.Store), c.checkCassandra(c.Store)); err != nil {
+	if err := errors.Join(c.checkAddresses(), c.checkEdge(), c.checkCluster(c.Store), c.checkCassandra(c.Store)); err != nil {
 		return false, err // before anything is written
 	}
 	config, err := c.transportConfig()
@@ -95,7 +98,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 		return false, err
 	}
 	registry := prometheus.NewRegistry()
-	st, err := c.openStore(ctx, log, registry)
+	st, err := c.openStore(ctx, log, registry, config.SessionKey)
 	if err != nil {
 		return false, err
 	}
@@ -110,7 +113,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	if wrong := wrongClock(); wrong != nil {
 		actorsConfig.Clock = wrong
 	}
-	net, err := c.joinCluster(ctx, &actorsConfig)
+	net, err := c.joinCluster(ctx, &actorsConfig, config.SessionKey)
 	if err != nil {
 		return false, errors.Join(err, st.Close())
 	}
@@ -146,6 +149,9 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	c.announce(s, server, system, config.Auth)
 	net.announce(s)
 	go c.followAuth(ctx, maintenance, config)
+	if owner, ok := st.(*ownerStore); ok {
+		go owner.followOwner(ctx, net, registry, maintenance.startAnew)
+	}
 	err = c.serve(ctx, server, maintenance)
 	c.keepPorts(server)
 	return len(maintenance.restart) > 0, err
@@ -291,11 +297,18 @@ func wholeMs(name string, d time.Duration) (int64, error) {
 }
 
 // openStore opens the chosen store.
-func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics prometheus.Registerer) (store.Store, error) {
+func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics prometheus.Registerer, sessionKey []byte) (store.Store, error) {
+	if c.EdgeOf != "" {
+		return asStore(c.openOwnerStore(ctx, log, sessionKey))
+	}
+	shared := c.role() == actors.RoleOwner // edges write invites, too
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	switch c.Store {
 	case "mem":
+		if shared {
+			return mem.Open(mem.NewCore()), nil
+		}
 		return mem.New(), nil
 	case "cassandra":
 		config, err := c.cassandraFlags.config(log, metrics)
@@ -304,7 +317,12 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 		}
 		return asStore(c.cassandraFlags.open(ctx, config))
 	default:
-		return asStore(openHome(c.DataDir, log))
+		st, err := openHome(c.DataDir, log)
+		if err != nil {
+			return nil, err
+		}
+		st.shared = shared
+		return st, nil
 	}
 }
 
@@ -323,10 +341,10 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	config.Listen, config.AdminListen, config.Version, config.Web = c.Listen, c.AdminListen, version(), web.FS()
 	config.Unlimited, config.ConnectionsPerAddress = prefixes(c.Unlimited), c.ConnectionsPerAddress
 	config.RequestsPerSecond, config.SignInsPerHour = c.RequestsPerSecond, c.SignInsPerHour
-	config.MessagesPerSecond, config.SessionsMax = c.MessagesPerSecond, c.SessionsMax
+	config.MessagesPerSecond, config.SessionsMax = c.MessagesPerSecond, sessionsWithin(c.SessionsMax, openFileLimit())
 	config.BasePath, config.EmbedOrigins = c.BasePath, origins(c.EmbedOrigins)
 	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = origins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
-	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.EdgeOf == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
 		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
 	}
 	if err := c.publicFlags.apply(&config); err != nil {

@@ -147,14 +147,14 @@ func (m *member) settle(t *testing.T) {
 
 func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *member {
 	t.Helper()
-	flags := clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}
+	flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}}
 	for _, other := range others {
 		flags.Join = append(flags.Join, other.node.GossipAddress())
 	}
 	config := actors.DefaultConfig()
 	config.Node.Incarnation = uint64(len(others) + 1)
 	config.Store, config.Logger, config.Metrics = mem.Open(core), slog.New(slog.DiscardHandler), prometheus.NewRegistry()
-	n, err := flags.joinCluster(t.Context(), &config)
+	n, err := flags.joinCluster(t.Context(), &config, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,209 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/remote"
+)
+
+// An edge is a cluster node that owns nothing and uses the store of its owner. This file finds the owner and stays in touch with it.
+
+const (
+	// ownerPollEvery is how often an edge asks for the ownerInfo.
+	ownerPollEvery = 500 * time.Millisecond
+	// ownerLogEvery is how often an edge logs that the owner does not answer.
+	ownerLogEvery = 30 * time.Second
+	// rejectionsMax is how many handshakes or joins may fail in a row before a starting edge gives up.
+	rejectionsMax = 4
+)
+
+// errOwnerAway says that the owner does not answer. If that interrupts the start of an edge, the edge starts again.
+var errOwnerAway = errors.New("the owner does not answer")
+
+// checkEdge refuses flags that do not go with --edge-of.
+func (c *serveCommand) checkEdge() error {
+	host, _, _ := net.SplitHostPort(c.EdgeOf)
+	switch {
+	case c.EdgeOf == "":
+		return nil
+	case host == "" || cluster.CheckAddress(c.EdgeOf) != nil:
+		return usageError{fmt.Errorf("--edge-of %s is not a host and a port: give the owner's --remote-listen, such as 10.0.0.1:7947", c.EdgeOf)}
+	case c.Store != "pebble":
+		return usageError{errors.New("an edge uses the store of its owner: leave out --store")}
+	case c.Auth != "":
+		return usageError{errors.New("people sign in to an edge as they do to its owner: give --auth to the owner only")}
+	case !cluster.IsLoopback(host) && !c.Insecure && (c.GossipKeys == "" || c.ClusterCert == ""):
+		return usageError{fmt.Errorf("--edge-of %s is not on the loopback interface, so the edge needs the cluster's keys: "+
+			"give --gossip-keys, --cluster-cert, --cluster-key and --cluster-ca, or --insecure on a network that only you can use", c.EdgeOf)}
+	}
+	return nil
+}
+
+// ownerStore is the store of an edge, with its connection to the owner.
+type ownerStore struct {
+	*remote.Store
+	client *cluster.Client
+	info   ownerInfo // as of the edge's start
+}
+
+// Close implements store.Store.
+func (o *ownerStore) Close() error { return errors.Join(o.client.Close(), o.Store.Close()) }
+
+// call implements remote.Call.
+func (o *ownerStore) call(ctx context.Context, request []byte) ([]byte, error) {
+	reply, err := o.client.Call(ctx, callStore, request)
+	switch {
+	case errors.Is(err, cluster.ErrNoConnection):
+		return nil, fmt.Errorf("%w: %w", errOwnerAway, store.ErrClosed)
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", errOwnerAway, err)
+	}
+	return reply, nil
+}
+
+// openOwnerStore connects to the owner, and fails if this edge does not fit it.
+func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, sessionKey []byte) (*ownerStore, error) {
+	tls, err := c.loadTLS()
+	if err != nil {
+		return nil, err
+	}
+	o := &ownerStore{}
+	if o.client, err = cluster.NewClient(c.EdgeOf, tls); err != nil {
+		return nil, err
+	}
+	o.info, err = awaitOwner(ctx, o.client, log.With("owner", c.EdgeOf))
+	switch {
+	case err != nil:
+	case o.info.Protocol != edgeProtocol():
+		err = fmt.Errorf("the owner runs placed %s (protocol %s), and this edge %s (protocol %s): install the same version on both",
+			o.info.Version, o.info.Protocol, version(), edgeProtocol())
+	case o.info.SessionKey != fingerprint(sessionKey):
+		err = fmt.Errorf("that board has another session key: if the address is right, copy the file %s from the owner's data directory to %s, "+
+			"or give both the same PLACED_SESSION_KEY", sessionKeyFile, c.DataDir)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("--edge-of %s: %w", c.EdgeOf, err), o.client.Close())
+	}
+	o.Store = remote.New(o.info.boardID(), o.call)
+	return o, nil
+}
+
+// awaitOwner waits until the owner answers, so nodes can start in any order. It fails if something else answers.
+func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (ownerInfo, error) {
+	var loggedAt time.Time
+	for rejections := 0; ; {
+		info, err := askOwner(ctx, client)
+		switch {
+		case err == nil:
+			return info, nil
+		case errors.Is(err, cluster.ErrNoHandler):
+			return info, errors.New("that node takes no edges: it is an edge itself, uses Cassandra, or runs an older placed. Name the node with the embedded store")
+		case !errors.Is(err, cluster.ErrHandshake):
+			rejections = 0
+		default:
+			if rejections++; rejections == rejectionsMax {
+				return info, fmt.Errorf("check that this is the owner's --remote-listen, and that both have certificates of the same --cluster-ca (%w)", err)
+			}
+		}
+		if rejections == 0 && time.Since(loggedAt) >= ownerLogEvery {
+			loggedAt = time.Now()
+			log.Warn("waiting for the owner, which must run with --gossip-listen", "error", err)
+		}
+		if !awaitNextPoll(ctx) {
+			return info, errOwnerAway
+		}
+	}
+}
+
+// awaitNextPoll waits for ownerPollEvery. It returns false if ctx ends first.
+func awaitNextPoll(ctx context.Context) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(ownerPollEvery):
+		return true
+	}
+}
+
+// startEdge starts the cluster of an edge and joins the owner. By default it listens on free ports of the interface that reaches the owner.
+func (o *ownerStore) startEdge(ctx context.Context, n *node, config cluster.Config) (err error) {
+	config.EdgeOf = o.info.Address
+	freePort := net.JoinHostPort(o.client.LocalHost(), "0")
+	if config.GossipListen == "" {
+		config.GossipListen = freePort
+	}
+	if config.RemoteListen == defaultRemoteListen {
+		config.RemoteListen = freePort
+	}
+	if n.Cluster, err = cluster.Start(ctx, config); err != nil {
+		return err
+	}
+	for range rejectionsMax {
+		if err = n.Join(o.info.Gossip); err == nil {
+			return nil
+		}
+		awaitNextPoll(ctx)
+	}
+	n.Leave()
+	if info, err := askOwner(ctx, o.client); err != nil || info.Incarnation != o.info.Incarnation {
+		return errOwnerAway
+	}
+	return fmt.Errorf("cannot gossip with the owner at %s: check that both have the same --gossip-keys, and that the port is open (%w)", o.info.Gossip, err)
+}
+
+// followOwner polls the owner until ctx ends. It joins again when either has lost the other, and restarts the edge when the board was
+// replaced. While the owner is away, the edge keeps its sessions.
+func (o *ownerStore) followOwner(ctx context.Context, n *node, metrics prometheus.Registerer, restart func()) {
+	connected := prometheus.NewGauge(prometheus.GaugeOpts{Name: "placed_edge_connected", Help: "1 while this edge reaches its owner, else 0."})
+	connected.Set(1)
+	metrics.MustRegister(connected)
+	log := n.log.With("owner", o.info.Address)
+	var loggedAt time.Time // zero while connected
+	for awaitNextPoll(ctx) {
+		info, err := askOwner(ctx, o.client)
+		if err == nil && info.ownerIdentity != o.info.ownerIdentity {
+			log.Warn("the owner has another board, version or session key now: this edge restarts")
+			restart()
+			return
+		}
+		if err == nil {
+			err = n.stayJoined(&info)
+		}
+		switch {
+		case err == nil && !loggedAt.IsZero():
+			loggedAt = time.Time{}
+			connected.Set(1)
+			log.Info("the owner is back")
+		case err != nil && ctx.Err() == nil && time.Since(loggedAt) >= ownerLogEvery:
+			loggedAt = time.Now()
+			connected.Set(0)
+			log.Warn("cannot reach the owner: people can watch but not place until it is back", "error", err)
+		}
+	}
+}
+
+// stayJoined joins the owner again, unless both have each other in their views. It fails if messages cannot get through.
+func (n *node) stayJoined(info *ownerInfo) error {
+	owner := n.View().Member(info.Address)
+	if owner != nil && owner.Incarnation == info.Incarnation && slices.Contains(info.Members, n.Address()) {
+		if !n.Reaches(info.Address) {
+			return fmt.Errorf("messages do not get through: check that the owner can connect to %s", n.Address())
+		}
+		return nil
+	}
+	err := n.Join(info.Gossip)
+	if err == nil && owner != nil { // the actors may see no change of ownership, but the owner has forgotten their sessions
+		n.system.Load().Rejoined()
+	}
+	return err
+}

@@ -1,0 +1,157 @@
+package main
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/remote"
+)
+
+// The owner is the node with the embedded store. This file has what it offers to its edges; edge.go has the other side.
+
+// Names of the calls that an owner answers.
+const (
+	callInfo  = "info"  // no request; the reply is an ownerInfo in JSON
+	callStore = "store" // see package remote
+)
+
+const (
+	// infoTimeout is how long a node waits for an ownerInfo.
+	infoTimeout = 5 * time.Second
+	// ownerAddressFile, in the data directory, holds the address at which an owner last served the directory.
+	ownerAddressFile = "owner-address"
+)
+
+// ownerInfo tells an edge whether it fits the owner, and how to join it. Every version must be able to read it, so only add fields.
+type ownerInfo struct {
+	ownerIdentity
+	Version     string   `json:"version"` // of the program, for error messages
+	Gossip      string   `json:"gossip"`
+	Incarnation uint64   `json:"incarnation,string"`
+	Members     []string `json:"members"` // addresses of the nodes in the owner's view
+}
+
+// ownerIdentity is what stays the same when an owner restarts. If it changes, edges must start from scratch.
+type ownerIdentity struct {
+	Protocol   string `json:"protocol"`
+	SessionKey string `json:"session_key"` // a fingerprint
+	Address    string `json:"address"`
+	Epoch      uint64 `json:"epoch,string"`
+	DataDir    uint64 `json:"data_dir,string"` // a hash of the path: a copy has the same epoch, but may lack tiles that edges have seen
+}
+
+// boardID identifies the owner's data in requests to its store.
+func (o *ownerIdentity) boardID() string { return fmt.Sprintf("%016x/%016x", o.Epoch, o.DataDir) }
+
+// edgeProtocol combines the versions of everything that an owner and its edges exchange.
+func edgeProtocol() string {
+	return fmt.Sprintf("%d.%d.%d", actors.EnvelopeVersion, remote.Version, store.FormatVersion)
+}
+
+// fingerprint lets two nodes compare a key without revealing it.
+func fingerprint(key []byte) string {
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte("placed key fingerprint"))
+	return hex.EncodeToString(mac.Sum(nil)[:8])
+}
+
+var errOwnerStarting = errors.New("the owner is still starting")
+
+// ownerCalls returns the handlers of an owner. They fail until the actors run, so an edge never sees a board that is half created.
+func (n *node) ownerCalls(epoch uint64, dataDir string, sessionKey []byte) map[string]cluster.Handler {
+	identity := ownerIdentity{Protocol: edgeProtocol(), SessionKey: fingerprint(sessionKey), Epoch: epoch, DataDir: xxhash.Sum64String(dataDir)}
+	server := sync.OnceValue(func() *remote.Server { return remote.NewServer(identity.boardID(), n.system.Load().StoreForEdges()) })
+	return map[string]cluster.Handler{
+		callInfo: func(context.Context, []byte) ([]byte, error) {
+			system := n.system.Load()
+			if system == nil {
+				return nil, errOwnerStarting
+			}
+			info := ownerInfo{ownerIdentity: identity, Version: version(), Gossip: n.GossipAddress(), Incarnation: system.Incarnation()}
+			info.Address = n.Address()
+			for _, m := range n.View().Members {
+				info.Members = append(info.Members, m.Address)
+			}
+			return json.Marshal(info)
+		},
+		callStore: func(ctx context.Context, request []byte) ([]byte, error) {
+			if n.system.Load() == nil {
+				return nil, errOwnerStarting
+			}
+			return server().Handle(ctx, request)
+		},
+	}
+}
+
+// askOwner fetches the ownerInfo of a node.
+func askOwner(ctx context.Context, client *cluster.Client) (info ownerInfo, err error) {
+	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
+	defer cancel()
+	reply, err := client.Call(ctx, callInfo, nil)
+	if err == nil {
+		err = json.Unmarshal(reply, &info)
+	}
+	return info, err
+}
+
+// startOwner starts the cluster of a node with an embedded store.
+func (c *serveCommand) startOwner(ctx context.Context, n *node, config cluster.Config, epoch uint64, sessionKey []byte) (err error) {
+	addressFile := filepath.Join(c.DataDir, ownerAddressFile)
+	if err := refuseCopy(ctx, addressFile, epoch, config.TLS); err != nil {
+		return err
+	}
+	config.SoleOwner, config.Calls = true, n.ownerCalls(epoch, c.DataDir, sessionKey)
+	if n.Cluster, err = cluster.Start(ctx, config); err != nil {
+		return err
+	}
+	// Edges must find this node again after a reset, even if the kernel chose its ports.
+	c.GossipListen, c.RemoteListen = withPortOf(c.GossipListen, n.GossipAddress()), withPortOf(c.RemoteListen, n.Address())
+	if err := os.WriteFile(addressFile, []byte(n.Address()+"\n"), 0o600); err != nil {
+		n.log.Warn("cannot record this node's address: a copy of the data directory will not be recognised", "error", err)
+	}
+	return nil
+}
+
+// withPortOf returns the host of one host:port with the port of another.
+func withPortOf(address, other string) string {
+	return address[:strings.LastIndexByte(address, ':')] + other[strings.LastIndexByte(other, ':'):]
+}
+
+// refuseCopy fails if the owner that last used a data directory still serves its board. This process has locked the directory, so it must
+// then be a copy.
+func refuseCopy(ctx context.Context, addressFile string, epoch uint64, tls *cluster.TLS) error {
+	text, err := os.ReadFile(addressFile)
+	address := strings.TrimSpace(string(text))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if cluster.CheckAddress(address) != nil {
+		return nil // no owner has used the directory, or the file was cut short
+	}
+	client, err := cluster.NewClient(address, tls)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if info, err := askOwner(ctx, client); err != nil || info.Epoch != epoch {
+		return nil
+	}
+	return fmt.Errorf("%s is a copy of the board that %s is serving, and a board has only one owner: to add this machine, use --edge-of %[2]s; "+
+		"to move the board, stop that node and copy its directory again", filepath.Dir(addressFile), address)
+}
