@@ -127,7 +127,9 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
 	past := archive.NewPast(st, system.SettingsHistory)
-	go past.Run(ctx, log)
+	if c.role() != actors.RoleEdge { // the owner keeps the checkpoints current
+		go past.Run(ctx, log)
+	}
 	deps := transport.Deps{
 		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, Drain: drain, History: system,
 		Past: past, Maintenance: maintenance, Exporter: exporter{st}, Log: log, Registry: registry,
