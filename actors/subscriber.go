@@ -37,6 +37,7 @@ type Subscriber struct {
 	tick         uint64
 	hashes       board.Hashes
 	table        map[board.ChunkID]ChunkMark // every chunk that meets the board and has placements
+	wholeBase    wire.Sealed                 // table as a wire.Base; nil until a session needs it
 	sessions     map[wire.SessionID]*session
 	order        []*session // writes start at a rotating place, so that nobody is always last
 	firstSession int        // index in order at which the next round of writes begins
@@ -139,6 +140,7 @@ func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
 // start stores the sequence of every chunk, and lets waiting sessions begin.
 func (s *Subscriber) start(wallMs int64, m TableMade) {
 	s.ready, s.tick, s.rules, s.hashes = true, m.Tick, m.Rules, m.Hashes
+	s.wholeBase = nil
 	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
 	for _, mark := range m.Table {
 		s.table[mark.Chunk] = mark
@@ -251,14 +253,7 @@ func (s *Subscriber) base(x *session) {
 		s.lag(x)
 		return
 	}
-	b := wire.Base{Tick: s.tick}
-	for id, mark := range s.table {
-		if x.sees(id) {
-			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: mark.Sequence})
-		}
-	}
-	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return int(p.Chunk) - int(q.Chunk) })
-	for sealed := wire.SealServer(&b); x.basesOwed > 0 && s.write(x, sealed) != wire.WriteBusy; {
+	for sealed := s.sealBase(x); x.basesOwed > 0 && s.write(x, sealed) != wire.WriteBusy; {
 		x.basesOwed--
 	}
 }
@@ -302,7 +297,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 
 // frame writes a tick to every session: the whole frame, or the part to which the session subscribes.
 func (s *Subscriber) frame(wallMs int64, m FrameMade) {
-	s.tick, s.hashes = m.Tick, m.Hashes
+	s.tick, s.hashes, s.wholeBase = m.Tick, m.Hashes, nil
 	for _, mark := range m.Marks {
 		s.table[mark.Chunk] = mark
 	}
@@ -340,6 +335,7 @@ func (s *Subscriber) each(visit func(*session)) {
 // settings applies new settings to the following frames.
 func (s *Subscriber) settings(wallMs int64, m SettingsPublished) {
 	s.ready, s.tick, s.rules, s.hashes = true, m.Tick, m.Rules, m.Hashes
+	s.wholeBase = nil
 	old := s.table
 	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
 	var added []ChunkMark

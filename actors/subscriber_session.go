@@ -57,6 +57,25 @@ func (x *session) part(m FrameMade) wire.Sealed {
 	return wire.SealServer(&wire.Frame{Tick: m.Tick, Sections: sections})
 }
 
+// sealBase encodes the sequences of a session's chunks. Sessions of the whole board share the bytes, because thousands may arrive in one tick.
+func (s *Subscriber) sealBase(x *session) wire.Sealed {
+	if x.whole && s.wholeBase != nil {
+		return s.wholeBase
+	}
+	b := wire.Base{Tick: s.tick}
+	for id, mark := range s.table {
+		if x.sees(id) {
+			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: mark.Sequence})
+		}
+	}
+	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return int(p.Chunk) - int(q.Chunk) })
+	sealed := wire.SealServer(&b)
+	if x.whole {
+		s.wholeBase = sealed
+	}
+	return sealed
+}
+
 // miss records the chunks of a skipped frame, with the sequences that the client has.
 func (x *session) miss(marks []ChunkMark) {
 	for _, mark := range marks {

@@ -493,6 +493,30 @@ func TestSubscriberSendsParts(t *testing.T) {
 	}
 }
 
+// A session that got the base of an earlier tick, or of another subscription, would apply later frames at the wrong sequences.
+func TestSubscriberSharesOnlyACurrentBase(t *testing.T) {
+	r := newSubscriberRig(t)
+	var id wire.SessionID
+	want := func(chunks int, subscribe wire.Subscribe) {
+		t.Helper()
+		id++
+		c := r.open(id, "")
+		c.take(t)
+		r.tell(SessionSent{Session: id, Message: &subscribe})
+		if base := only1[*wire.Base](t, c.take(t)); len(base.Chunks) != chunks {
+			t.Errorf("base %+v, want %d chunks", base, chunks)
+		}
+	}
+	whole, corner := wire.Subscribe{Whole: true}, wire.Subscribe{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}}
+	want(0, whole)
+	r.frame(far, 1, t3(1, 3))
+	want(0, corner)
+	want(1, whole)
+	want(0, corner)
+	r.change(func(s *board.Settings) { s.Width, s.Height = board.ChunkSize, board.ChunkSize })
+	want(0, whole)
+}
+
 func TestSubscriberHeartbeats(t *testing.T) {
 	r := newSubscriberRig(t)
 	a, b := r.live(1), r.live(2)
