@@ -274,7 +274,7 @@ func (j *journals) told(l *ledger) {
 			l.fault("I3", "user %s: accepted as %+v, on the board is %+v", p.User, *e.accepted, *p)
 		case e.accepted == nil && e.copies > 0 && e.refusals >= e.copies:
 			l.fault(e.broken(), "user %s: every copy of turn %d was refused, on the board is %+v", p.User, e.turn, *p)
-		case e.accepted == nil && e.copies == 0 && !e.retiredIdentities:
+		case e.accepted == nil && e.copies == 0 && !e.abandoned:
 			l.fault(e.broken(), "user %s: the final answer was no acceptance, on the board is %+v", p.User, *p)
 		}
 		found[key] = true

@@ -37,16 +37,16 @@ type attempt struct {
 
 // entry is what is known of one placement.
 type entry struct {
-	turn              uint64
-	at                board.Point
-	colour            board.Colour
-	sentAt            time.Time // of the first copy
-	heardAt           time.Time // of the acceptance
-	accepted          *board.PlaceOutcome
-	copies            int // sent by raw; 0 when the client's Place sent them
-	refusals          int
-	last              string // answer
-	retiredIdentities bool   // its user did not wait for the final answer: it may be on the board or not
+	turn      uint64
+	at        board.Point
+	colour    board.Colour
+	sentAt    time.Time // of the first copy
+	heardAt   time.Time // of the acceptance
+	accepted  *board.PlaceOutcome
+	copies    int // sent by raw; 0 when the client's Place sent them
+	refusals  int
+	last      string // answer
+	abandoned bool   // its user did not wait for the final answer: it may be on the board or not
 }
 
 // final says what became of the placement as far as its user knows.
@@ -54,7 +54,7 @@ func (e *entry) final() string {
 	switch {
 	case e.accepted != nil:
 		return board.VerdictAccepted.String()
-	case e.retiredIdentities || e.last == "" || e.copies > e.refusals:
+	case e.abandoned || e.last == "" || e.copies > e.refusals:
 		return board.VerdictUnknown.String()
 	}
 	return e.last
@@ -147,7 +147,7 @@ func (l *ledger) gaveUp(user board.UserID, o board.PlaceOutcome, colour board.Co
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	e := l.entryOf(attempt{user, o.Nonce}, o, colour)
-	e.sentAt, e.retiredIdentities = sentAt, true
+	e.sentAt, e.abandoned = sentAt, true
 }
 
 // finals counts the placements by what became of each.
