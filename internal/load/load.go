@@ -223,7 +223,7 @@ func (s *Storm) sweep(ctx context.Context) {
 			return
 		case <-ticker.C:
 			for _, p := range s.players {
-				p.resendOld()
+				p.resendOlder(resendAfter)
 			}
 		}
 	}

@@ -273,15 +273,15 @@ func (p *player) resend(a *attempt) {
 	p.send(a, 0)
 }
 
-// resendOld sends again what has been without any answer for too long.
-func (p *player) resendOld() {
+// resendOlder resends the unanswered placements that were last sent at least age ago.
+func (p *player) resendOlder(age time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.move == nil || p.storm.now() < resendAfter {
+	if p.move == nil {
 		return
 	}
 	for _, a := range p.open {
-		if a.move == p.move && p.storm.now()-a.lastSent >= resendAfter {
+		if a.move == p.move && p.storm.now()-a.lastSent >= age {
 			p.resend(a)
 		}
 	}

@@ -71,6 +71,9 @@ func OpenSessions(ctx context.Context, s *Storm, urls []string, o SessionOptions
 			o.Balancer.route(&options)
 			connection, answered := s.Connect(user, nil)
 			options.Hooks.OnPlaced = answered
+			if i == 0 { // the protocol has clients resend on a new connection
+				options.Hooks.OnHello = func(*wire.Hello) { s.players[user].resendOlder(0) }
+			}
 			options.Hooks.OnNotice = func(wire.Notice) { s.counts.notices.Add(1) }
 			session, err := client.Dial(ctx, urls[(user+i)%len(urls)], options)
 			if err != nil {
