@@ -149,7 +149,7 @@ func (r *crowdRun) placeQuietly(ctx context.Context) (err error) {
 	if r.quiet, err = r.storm(ctx, "no crowd", r.flags(r.Window/5, r.Window), nil); err != nil {
 		return err
 	}
-	r.memoryBefore, err = r.stage.memory(ctx)
+	r.memoryBefore, err = r.stage.memory(ctx, 0)
 	return err
 }
 
@@ -197,7 +197,7 @@ func (r *crowdRun) measureMemory(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	collected, err := r.stage.memory(ctx)
+	collected, err := r.stage.memory(ctx, 0)
 	if err != nil {
 		return err
 	}

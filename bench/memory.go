@@ -56,7 +56,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := makeKnown(ctx, st, c.Users, out); err != nil {
 		return err
 	}
-	before, err := st.memory(ctx)
+	before, err := st.memory(ctx, settleMemory)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := pause(ctx, c.Idle); err != nil {
 		return err
 	}
-	after, err := st.memory(ctx)
+	after, err := st.memory(ctx, settleMemory)
 	if err != nil {
 		return err
 	}
@@ -134,8 +134,8 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 // boardSide is the side of the board of 2017, in tiles.
 const boardSide = 1000
 
-// memory returns the resident bytes of all nodes after a garbage collection.
-func (st *stage) memory(ctx context.Context) (int64, error) {
+// memory returns the resident bytes of all nodes after a garbage collection and a wait of settle.
+func (st *stage) memory(ctx context.Context, settle time.Duration) (int64, error) {
 	for range 2 { // the second collection frees what finalizers held
 		for _, n := range st.node.Nodes() {
 			if err := freeMemory(ctx, n); err != nil {
@@ -143,7 +143,7 @@ func (st *stage) memory(ctx context.Context) (int64, error) {
 			}
 		}
 	}
-	if err := pause(ctx, settleMemory); err != nil {
+	if err := pause(ctx, settle); err != nil {
 		return 0, err
 	}
 	return st.resident()
@@ -252,7 +252,7 @@ func (c *bigBoardCommand) board(ctx context.Context, table *measure.Table, side 
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
 	var at [3]int64
-	if at[0], err = st.memory(ctx); err != nil {
+	if at[0], err = st.memory(ctx, settleMemory); err != nil {
 		return 0, err
 	}
 	storm := quietStorm(c.Seed, bigBoardDuration)
@@ -260,13 +260,13 @@ func (c *bigBoardCommand) board(ctx context.Context, table *measure.Table, side 
 	if _, err := storm.storm(ctx, st, stormExtras{}); err != nil {
 		return 0, err
 	}
-	if at[1], err = st.memory(ctx); err != nil {
+	if at[1], err = st.memory(ctx, settleMemory); err != nil {
 		return 0, err
 	}
 	if err := errors.Join(st.node.Stop(), st.node.Start(ctx)); err != nil {
 		return 0, err
 	}
-	if at[2], err = st.memory(ctx); err != nil {
+	if at[2], err = st.memory(ctx, settleMemory); err != nil {
 		return 0, err
 	}
 	row := []any{fmt.Sprintf("%dx%d", side, side)}
