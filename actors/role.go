@@ -34,7 +34,7 @@ var errOwnerAway = fmt.Errorf("%w: this edge cannot reach its owner: try again w
 // ownerAway reports whether this node is an edge without its owner. Requests then fail at once instead of timing out.
 func (s *System) ownerAway() bool { return s.config.Role == RoleEdge && !s.OthersServe() }
 
-// StoreForEdges returns the owner's store as its edges may use it. They can read everything, and change settings and invites.
+// StoreForEdges returns the owner's store as its edges may use it. They can read everything, and write all but shards and blocks.
 func (s *System) StoreForEdges() store.Store { return edgeAccess{s.store, s} }
 
 // edgeAccess refuses the writes that would make an edge a second owner. The owner relies on this: it never checks for commits of others.

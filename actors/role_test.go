@@ -1,0 +1,79 @@
+package actors
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// edgeNetwork is the Network of a node that never serves.
+type edgeNetwork struct{ Network }
+
+func (e edgeNetwork) Serve(bool) { e.Network.Serve(false) }
+
+// withEdge runs a test on an owner and an edge, in virtual time. The owner has a failingStore.
+func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
+	synctest.Test(t, func(t *testing.T) {
+		net, core := newTestNet(), mem.NewCore()
+		owner := net.start(t, core, "owner", func(c *Config) { c.Role, c.Node.Shared, c.Store = RoleOwner, false, &failingStore{Store: c.Store} })
+		edge := net.start(t, core, "edge", func(c *Config) {
+			c.Role, c.Store, c.Network = RoleEdge, owner.node.StoreForEdges(), edgeNetwork{c.Network}
+		})
+		test(t, owner, edge)
+		edge.node.Stop(context.Background())
+		owner.node.Stop(context.Background())
+		<-time.After(10 * time.Second)
+	})
+}
+
+// TestEdgeNeverBecomesAnOwner: an edge drops the forwarded messages that a peer would serve, and the owner would refuse its writes anyway.
+func TestEdgeNeverBecomesAnOwner(t *testing.T) {
+	withEdge(t, func(t *testing.T, owner, edge *member) {
+		place := PlaceTile{Request: board.PlaceRequest{User: "ada", Nonce: 1}, ReplyTo: SessionRef{Node: "owner", Session: 1}, Forwarded: true}
+		edge.node.Deliver("owner", encodeEnvelope(forUser{"ada", place}))
+		<-time.After(time.Second)
+		if users := edge.node.users.Load(); users != 0 {
+			t.Errorf("the edge runs %d users", users)
+		}
+		st, ctx, head := owner.node.StoreForEdges(), t.Context(), store.Head{Version: 1, Attempt: 1}
+		_, shardErr := st.Commit(ctx, &store.Commit{Partition: store.Shard(0), Head: head})
+		_, blockErr := st.Commit(ctx, &store.Commit{Partition: store.Block(0), Head: head, Rows: []store.Row{{Value: []byte{1}}}})
+		for i, err := range []error{shardErr, blockErr, st.Create(ctx, store.Meta{}), st.PutSnapshot(ctx, 0, store.Snapshot{Version: 1})} {
+			if !errors.Is(err, errOwnerOnly) {
+				t.Errorf("write %d of an edge: %v", i, err)
+			}
+		}
+	})
+}
+
+// TestOwnerKeepsServing: a peer whose store fails yields to a node that is ready. An owner must not, or nobody would own the board.
+func TestOwnerKeepsServing(t *testing.T) {
+	withEdge(t, func(t *testing.T, owner, edge *member) {
+		owner.node.store.(*failingStore).off.Store(true)
+		<-time.After(time.Minute)
+		if !edge.node.OthersServe() || !edge.node.Readiness().Ready {
+			t.Errorf("the edge sees %+v and is %+v", edge.Peers(), edge.node.Readiness())
+		}
+	})
+}
+
+// TestOwnerObeysUnannouncedSettings: a freeze counts even if the edge that committed it can no longer announce it.
+func TestOwnerObeysUnannouncedSettings(t *testing.T) {
+	withEdge(t, func(t *testing.T, owner, edge *member) {
+		edge.net.mu.Lock()
+		edge.net.unreachable = true
+		edge.net.mu.Unlock()
+		next := edge.node.Settings().Settings
+		next.Frozen = true
+		if _, err := edge.node.ChangeSettings(t.Context(), next.Version, next, "op", "test"); err != nil {
+			t.Fatal(err)
+		}
+		owner.node.until("the board to be frozen", func() bool { return owner.node.Settings().Frozen })
+	})
+}

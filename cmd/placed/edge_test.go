@@ -1,0 +1,67 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/cluster"
+)
+
+// TestEdgeFlags: mistakes in the flags are refused before the edge connects to anything.
+func TestEdgeFlags(t *testing.T) {
+	for _, c := range []struct {
+		change func(*serveCommand)
+		want   string // empty: accepted
+	}{
+		{func(*serveCommand) {}, ""},
+		{func(c *serveCommand) { c.EdgeOf = "localhost" }, "not a host and a port"},
+		{func(c *serveCommand) { c.EdgeOf = ":7947" }, "not a host and a port"},
+		{func(c *serveCommand) { c.EdgeOf = "http://localhost:8080" }, "not a host and a port"},
+		{func(c *serveCommand) { c.Store = "cassandra" }, "leave out --store"},
+		{func(c *serveCommand) { c.Auth = "open" }, "to the owner only"},
+		{func(c *serveCommand) { c.EdgeOf = "owner.invalid:7947" }, "needs the cluster's keys"},
+		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys = "owner.invalid:7947", "keys" }, "needs the cluster's keys"},
+		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys, c.ClusterCert = "owner.invalid:7947", "keys", "cert" }, ""},
+		{func(c *serveCommand) { c.EdgeOf, c.Insecure = "owner.invalid:7947", true }, ""},
+	} {
+		command := serveCommand{Store: "pebble", clusterFlags: clusterFlags{EdgeOf: "localhost:7947"}}
+		c.change(&command)
+		err := command.checkEdge()
+		if errors.Is(err, errUsage) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("--edge-of %s: %v, want %q", command.EdgeOf, err, c.want)
+		}
+	}
+}
+
+// TestEdgeOfAnotherVersion: an edge that would misread its owner's messages exits, and names both versions.
+func TestEdgeOfAnotherVersion(t *testing.T) {
+	config := cluster.DefaultConfig()
+	config.GossipListen, config.RemoteListen, config.Board, config.Protocol, config.Incarnation = "127.0.0.1:0", "127.0.0.1:0", "board", 99, 1
+	config.Logger, config.Metrics, config.Receive = slog.New(slog.DiscardHandler), prometheus.NewRegistry(), func(string, []byte) {}
+	config.Calls = map[string]cluster.Handler{callInfo: func(context.Context, []byte) ([]byte, error) {
+		return []byte(`{"protocol": "99.1.2", "version": "v9.0.0", "added_later": true}`), nil
+	}}
+	owner, err := cluster.Start(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer owner.Leave()
+	var out lockedBuffer
+	code := run(t.Context(), []string{"--edge-of", owner.Address(), "--data-dir", t.TempDir(), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}, &out, &out)
+	if code != 1 || !strings.Contains(out.String(), "the owner runs placed v9.0.0 (protocol 99.1.2), and this edge "+version()) {
+		t.Errorf("exit code %d: %s", code, out.String())
+	}
+}
+
+func TestSessionsWithinTheFileLimit(t *testing.T) {
+	for fileLimit, want := range map[int]int{0: 100_000, 1024: 512, 20_000: 19_000, 1 << 20: 100_000} {
+		if got := sessionsWithin(100_000, fileLimit); got != want {
+			t.Errorf("%d files allow %d sessions, want %d", fileLimit, got, want)
+		}
+	}
+}
