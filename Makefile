@@ -129,6 +129,10 @@ cluster: build ## three nodes and a Cassandra on this machine until Ctrl-C; CLUS
 	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
 	@exec .ci/cluster $(CLUSTER)
 
+.PHONY: edges
+edges: build ## an owner and two edges on this machine until Ctrl-C; OWNER='--cooldown 10s ...' for flags of the owner
+	@exec .ci/edges $(OWNER)
+
 .PHONY: bench-storm
 bench-storm: build ## a placement storm against a server of its own; STORM='--duration 10s ...'
 	.ci/bench-storm $(STORM)

@@ -23,11 +23,19 @@ sleep 600 >/dev/null 2>&1 &
 wait
 `
 
-// TestNodesOfATrialStartAgain runs .ci/cluster (make cluster) with stand-ins for the programs: by the lines that it prints for a node that
-// one is killed, and starts again as it was started.
+// TestNodesOfATrialStartAgain runs the scripts of make cluster and make edges with stand-ins for the programs. The commands that they
+// print must kill a node, and start it again as it was started.
 func TestNodesOfATrialStartAgain(t *testing.T) {
+	for _, script := range []string{".ci/cluster", ".ci/edges"} {
+		t.Run(filepath.Base(script), func(t *testing.T) { testTrial(t, script) })
+	}
+}
+
+func testTrial(t *testing.T, script string) {
 	dir := t.TempDir()
-	for path, text := range map[string]string{".ci/cluster": read(t, "../.ci/cluster"), "bin/placed": standIn, "bin/cassandra": standIn} {
+	for path, text := range map[string]string{
+		script: read(t, "../"+script), ".ci/processes.sh": read(t, "../.ci/processes.sh"), "bin/placed": standIn, "bin/cassandra": standIn,
+	} {
 		path = filepath.Join(dir, path)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			t.Fatal(err)
@@ -36,7 +44,7 @@ func TestNodesOfATrialStartAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	trial := exec.CommandContext(t.Context(), filepath.Join(dir, ".ci/cluster"), "--announce", "two words")
+	trial := exec.CommandContext(t.Context(), filepath.Join(dir, script), "--announce", "two words")
 	trial.Cancel = func() error { return trial.Process.Signal(syscall.SIGTERM) }
 	trial.Env, trial.WaitDelay = append(os.Environ(), "DIR=its data"), readyWithin
 	output, err := trial.StdoutPipe()
