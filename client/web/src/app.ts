@@ -9,6 +9,7 @@ export { Refused, url } from "./engine/http.ts";
 export { problem } from "./page/api.ts";
 export { element, h, setText, translate } from "./page/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/i18n.ts";
+export { agoWords, leftWords, momentWords, userWords } from "./page/words.ts";
 
 if (typeof document === "undefined") runWorker(self as unknown as WorkerScope);
 else void openPage();

@@ -11,6 +11,7 @@ import { History } from "./history.ts";
 import { t } from "./i18n.ts";
 import type { Key } from "./keys.ts";
 import type { Happening } from "../engine/worker-messages.ts";
+import { Moderation } from "./moderation.ts";
 import { Palette } from "./palette.ts";
 import { Placing } from "./placing.ts";
 import { learnChosen } from "./language.ts";
@@ -37,6 +38,7 @@ class Page {
   readonly #extras: Extras;
   readonly #history: History;
   readonly #trail: Trail;
+  readonly #moderation: Moderation;
   readonly #account = new Account(() => this.#session.connect(), (user) => this.#ui.toast(t("account.welcome", { user })));
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
@@ -75,6 +77,7 @@ class Page {
       relabel: () => this.relabel(),
       history: () => void this.#history.open(),
     });
+    this.#moderation = new Moderation({ session: this.#session, stage: this.#stage, placing: this.#placing, palette: this.#palette, ui: this.#ui });
     this.#stage.onFrame = () => this.#extras.frame();
     this.#session.onChange = (chunk, tiles) => this.#placing.changed(chunk, tiles);
     this.#palette.onChange = () => {
@@ -180,6 +183,7 @@ class Page {
   #showMe(): void {
     const { state, user } = this.#session;
     this.#account.show(user);
+    this.#moderation.show(user);
     if (user === "" && isLinked(state)) void this.#account.join();
     this.#countdowns.show();
   }

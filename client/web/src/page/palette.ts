@@ -16,6 +16,8 @@ const COLUMNS_PHONE_MAX = 7; // of 44 px each on a screen of 360
 const EYE = "M2 12s3.6-7 10-7 10 7 10 7-3.6 7-10 7-10-7-10-7z";
 
 export class Palette {
+  /** While it is set, no colour counts as selected, so nothing can be placed. */
+  locked = false;
   /** Called when another colour, or none, is in hand. */
   onChange: () => void = () => {};
 
@@ -35,7 +37,7 @@ export class Palette {
 
   /** The colour in hand, or null for looking. */
   get colour(): number | null {
-    return this.#colour;
+    return this.locked ? null : this.#colour;
   }
 
   /** The name of a colour. */

@@ -1,0 +1,107 @@
+// The tab "Area": who painted in a rectangle, and what to do about them.
+
+import { h, t, userWords } from "../../app.js";
+import { pickArea } from "./area-picker.ts";
+import { askBan, banText } from "./bans.ts";
+import type { Desk } from "./desk.ts";
+import { askRollback, BEGINNING_MS } from "./rollback.ts";
+import { MINUTE_MS } from "./schedule.ts";
+import type { Painter, Rect } from "./types.ts";
+import { duration, field, hint, keyed, list, moment, rectText, row, select, stack, type Child, type Part } from "./widgets.ts";
+
+/** The server refuses a job with more users. */
+const USERS_MAX = 50;
+
+function periodSelect(): HTMLSelectElement {
+  const periods = [10, 30, 120].map((minutes) => [minutes * MINUTE_MS, t("desk.last", { time: duration(minutes * MINUTE_MS) })] as const);
+  return select([...periods, [Infinity, t("desk.allTime")]], 30 * MINUTE_MS);
+}
+
+const sinceOf = (desk: Desk, period: HTMLSelectElement) => Math.max(BEGINNING_MS, desk.nowMs - Number(period.value));
+
+/** Asks how far back to go, then previews the roll-back of one user on the whole board. */
+export function askUserRollback(desk: Desk, user: string): void {
+  const period = periodSelect();
+  desk.openStep({
+    title: t("desk.rollbackTitle", { users: userWords(user) }),
+    body: [hint(t("desk.wholeBoard")), field(t("desk.period"), period)],
+    action: { label: t("desk.preview"), run: () => askRollback(desk, { users: [user], rect: undefined, since_ms: sinceOf(desk, period) }) },
+  });
+}
+
+export class AreaTab implements Part {
+  readonly element = stack();
+  area: Rect | undefined;
+  readonly #desk: Desk;
+  readonly #period = periodSelect();
+  readonly #parts: Part[];
+
+  constructor(desk: Desk) {
+    this.#desk = desk;
+    this.#period.setAttribute("aria-label", t("desk.period"));
+    this.#period.addEventListener("change", () => desk.changed());
+    this.#parts = [keyed(stack(), () => [this.area], () => this.#heading()), keyed(stack(), () => [this.area, desk.revision], () => this.#results())];
+    this.element.append(...this.#parts.map((part) => part.element));
+  }
+
+  update(): void {
+    for (const part of this.#parts) part.update();
+  }
+
+  #choose(area: Rect | undefined): void {
+    this.area = area;
+    this.#desk.closeStep();
+    this.#desk.changed();
+    if (area) this.#desk.overlay.frame(area);
+  }
+
+  #heading(): Child[] {
+    const desk = this.#desk;
+    const pick = () => pickArea(desk, t("desk.whoPainted"), (area) => this.#choose(area), this.area);
+    if (this.area) {
+      const clear = h("button", { type: "button", class: "close", "aria-label": t("desk.deselect"), click: () => this.#choose(undefined) }, "×");
+      return [h("div", { class: "desk-area" }, desk.button(rectText(this.area), pick), this.#period, clear)];
+    }
+    const whole = () => this.#choose({ x: 0, y: 0, width: desk.settings.width, height: desk.settings.height });
+    return [h("h3", {}, t("desk.whoPainted")), hint(t("desk.areaIntro")), row(desk.button(t("desk.choose"), pick, "main"), desk.button(t("desk.wholeBoard"), whole))];
+  }
+
+  #results(): Child[] {
+    const rect = this.area;
+    if (!rect) return [];
+    const sinceMs = sinceOf(this.#desk, this.#period); // the roll-back uses the same time as the list
+    const path = `painters?rect=${[rect.x, rect.y, rect.width, rect.height].join()}&since=${sinceMs}`;
+    return [this.#desk.load<{ people: Painter[]; more: boolean }>(path, ({ people, more }) => {
+      if (people.length === 0) return [hint(t("desk.nobody"))];
+      return [more ? hint(t("desk.morePainters", { n: people.length })) : "", ...painterList(this.#desk, people, rect, sinceMs)];
+    })];
+  }
+}
+
+/** The painters with their tick boxes, and the buttons for those who are ticked. */
+function painterList(desk: Desk, people: readonly Painter[], rect: Rect, sinceMs: number): Child[] {
+  const boxes = people.map((p) => h("input", { type: "checkbox", value: p.user, change: () => actions.update() }));
+  const ticked = () => boxes.filter((box) => box.checked).map((box) => box.value);
+  const everywhere = h("input", { type: "checkbox" });
+  const actions: Part = keyed(h("div", { class: "desk-sticky" }), ticked, () => {
+    const users = ticked();
+    if (users.length > USERS_MAX) return [h("p", { class: "desk-warning", role: "alert" }, t("desk.tooMany", { n: USERS_MAX }))];
+    if (users.length === 0) return [row(desk.button(`${t("desk.rollbackAll")}…`, () => askRollback(desk, { users, rect, since_ms: sinceMs })))];
+    const rollback = () => askRollback(desk, { users, rect: everywhere.checked ? undefined : rect, since_ms: sinceMs });
+    return [
+      h("label", { class: "desk-check" }, everywhere, t("desk.everywhere")),
+      row(desk.button(`${t("desk.ban")}…`, () => askBan(desk, users)), desk.button(`${t("desk.rollback")} (${users.length})…`, rollback, "main")),
+    ];
+  });
+  actions.update();
+  const items = people.map((p, i) => {
+    const times = [...new Set([p.first_ms, p.last_ms].map(moment))].join("–");
+    const text = h("span", { class: "desk-text" },
+      h("strong", {}, userWords(p.user)),
+      h("span", { class: "desk-hint" }, `${t("desk.visible", { tiles: p.tiles, all: p.placements })} · ${times}`),
+      p.banned_until_ms > desk.nowMs ? h("span", { class: "desk-banned" }, banText(p.banned_until_ms)) : "",
+    );
+    return h("li", {}, h("label", { class: "desk-check" }, boxes[i]!, text), desk.button(t("desk.show"), () => desk.page.placing.onWhose(p.user)));
+  });
+  return [list(items), actions.element];
+}

@@ -1,0 +1,98 @@
+// Banning users and lifting bans.
+
+import { h, Refused, t, userWords } from "../../app.js";
+import type { Desk } from "./desk.ts";
+import { MINUTE_MS } from "./schedule.ts";
+import { messageOf } from "./server.ts";
+import type { Ban } from "./types.ts";
+import { duration, field, hint, item, list, moment, names, section, select, stack, type Part } from "./widgets.ts";
+
+const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
+/** A ban that ends after this time is permanent. */
+const PERMANENT_MS = Date.UTC(3000, 0);
+/** At three bytes a character, this is the longest reason that the server accepts. */
+const REASON_CHARS_MAX = 99;
+
+export const banText = (untilMs: number) => (untilMs > PERMANENT_MS ? t("desk.bannedForGood") : t("desk.bannedUntil", { time: moment(untilMs) }));
+
+/** The fields for a ban's length and reason. An optional ban starts as "No ban". */
+export class BanForm {
+  readonly element: HTMLElement;
+  readonly #desk: Desk;
+  readonly #users: readonly string[];
+  readonly #banned = new Set<string>();
+  readonly #length: HTMLSelectElement;
+  readonly #reason = h("input", { maxlength: REASON_CHARS_MAX, autocomplete: "off" });
+
+  constructor(desk: Desk, users: readonly string[], optional: boolean) {
+    this.#desk = desk;
+    this.#users = users;
+    const lengths = [[0, t("desk.noBan")], ...LENGTHS_MS.map((ms) => [ms, duration(ms)] as const), [Infinity, t("desk.forGood")]] as const;
+    this.#length = select(optional ? lengths : lengths.slice(1));
+    const replaced = desk.load<Ban[]>("bans", (bans) =>
+      bans.filter((b) => users.includes(b.user) && b.until_ms > desk.nowMs).map((b) => hint(t("desk.replaces", { user: userWords(b.user), ban: banText(b.until_ms) }))),
+    );
+    const details = stack(field(t("desk.reason"), this.#reason), replaced);
+    details.hidden = optional;
+    this.#length.addEventListener("change", () => {
+      details.hidden = this.#length.value === "0";
+      details.scrollIntoView({ block: "nearest" });
+    });
+    this.element = stack(field(optional ? t("desk.alsoBan") : t("desk.banLength"), this.#length), details);
+  }
+
+  /** Says who has been banned so far; "" for nobody. */
+  get outcome(): string {
+    return this.#banned.size === 0 ? "" : t("desk.banned", { users: names([...this.#banned]) });
+  }
+
+  /** Bans the users. After a failure, the next call bans only those who are left. */
+  async run(): Promise<void> {
+    const ms = Number(this.#length.value);
+    if (ms === 0) return;
+    const ban = { reason: this.#reason.value.trim(), ...(ms < Infinity && { until_ms: this.#desk.nowMs + ms }) };
+    const failed: string[] = [];
+    let why = "";
+    await Promise.all(this.#users.filter((user) => !this.#banned.has(user)).map(async (user) => {
+      try {
+        await this.#desk.server.send("POST", "bans", { user, ...ban });
+        this.#banned.add(user);
+      } catch (err) {
+        failed.push(user);
+        why = messageOf(err);
+      }
+    }));
+    if (failed.length > 0) throw new Refused(`${this.outcome} ${t("desk.banFailed", { users: names(failed) })} ${why}`, "");
+  }
+}
+
+export function askBan(desk: Desk, users: readonly string[]): void {
+  const form = new BanForm(desk, users, false);
+  const run = async () => {
+    await form.run();
+    desk.say("good", form.outcome);
+  };
+  desk.openStep({
+    title: t("desk.banTitle", { users: names(users) }),
+    body: [hint(t("desk.banEffect")), form.element],
+    action: { label: t("desk.ban"), look: "danger", run },
+  });
+}
+
+export function liftButton(desk: Desk, user: string): HTMLElement {
+  const run = async () => {
+    // The server drops the trailing space. Without it, the browser would read the name ".." as a path.
+    await desk.server.send("DELETE", `bans/${encodeURIComponent(`${user} `)}`);
+    desk.say("good", t("desk.saved"));
+  };
+  const label = t("desk.lift");
+  return desk.button(label, () => desk.openStep({ title: label, body: [t("desk.liftEffect", { user: userWords(user) })], action: { label, run } }));
+}
+
+export function bansSection(desk: Desk): Part {
+  const build = (bans: Ban[]) => {
+    const items = bans.filter((b) => b.until_ms > desk.nowMs).map((b) => item(userWords(b.user), [banText(b.until_ms), b.reason ?? ""], liftButton(desk, b.user)));
+    return [items.length > 0 ? list(items) : hint(t("desk.noBans"))];
+  };
+  return section(t("desk.bans"), () => "", () => [desk.load("bans", build)], () => desk.revision);
+}

@@ -1,0 +1,153 @@
+// What every tool uses: buttons that report failures, the notice, and the step that asks before anything changes.
+
+import { h, t } from "../../app.js";
+import type { DeskPage } from "../../page/moderation.ts";
+import type { Marks, Overlay } from "./overlay.ts";
+import { codeOf, messageOf, type Server } from "./server.ts";
+import type { Settings, SettingsChange } from "./types.ts";
+import { hint, stack, type Child } from "./widgets.ts";
+
+type Look = "" | "main" | "danger";
+
+/** A question or a result that takes the place of the tabs. */
+export interface Step {
+  readonly title: string;
+  readonly body: readonly Child[];
+  readonly marks?: Marks;
+  /** The step closes when run succeeds, and stays for another try when it throws. */
+  readonly action?: { readonly label: string; readonly look?: Look; run(): unknown };
+  onClose?(): void;
+}
+
+export class Desk {
+  readonly page: DeskPage;
+  readonly server: Server;
+  readonly overlay: Overlay;
+  readonly notice = h("div", { class: "desk-notice", role: "alert" });
+  readonly stepHolder = h("div", { class: "desk-step" });
+  /** Counts finished actions. Lists reload when it changes. */
+  revision = 0;
+  /** Called when a step has opened or closed, or the revision has changed. */
+  onChange = () => {};
+  #step: Step | null = null;
+  #opener: HTMLElement | null = null; // gets the focus back when the step closes
+
+  constructor(page: DeskPage, server: Server, overlay: Overlay) {
+    this.page = page;
+    this.server = server;
+    this.overlay = overlay;
+  }
+
+  get settings(): Settings {
+    return this.server.summary.settings;
+  }
+
+  get isHost(): boolean {
+    return this.server.summary.role === "host";
+  }
+
+  get step(): Step | null {
+    return this.#step;
+  }
+
+  /** The server's time. A phone's clock may be wrong by more than a ban lasts. */
+  get nowMs(): number {
+    return Math.round(this.page.session.cooldown.serverMs ?? Date.now());
+  }
+
+  /** Shows an outcome until the next action starts. */
+  say(tone: "good" | "bad" | "busy", text: string, ...controls: Child[]): void {
+    this.notice.dataset["tone"] = tone;
+    const dismiss = h("button", { type: "button", class: "close", "aria-label": t("desk.dismiss"), click: () => this.notice.replaceChildren() }, "×");
+    this.notice.replaceChildren(h("p", {}, text), ...controls, dismiss);
+  }
+
+  /** Makes the lists reload. */
+  changed(): void {
+    this.revision++;
+    this.onChange();
+  }
+
+  /** A button that ignores presses while its work runs, and shows what the work throws. */
+  button(label: string, work: () => unknown, look: Look = ""): HTMLButtonElement {
+    const button = h("button", { type: "button", class: `desk-button ${look}` }, label);
+    button.addEventListener("click", async (e) => {
+      e.preventDefault();
+      // The second half of a double click would hit whatever the first half brought up.
+      if (e.detail > 1 || button.hasAttribute("aria-disabled")) return;
+      if (button.type === "submit" && !button.form?.reportValidity()) return;
+      button.setAttribute("aria-disabled", "true");
+      this.notice.replaceChildren();
+      try {
+        await work();
+      } catch (err) {
+        if (codeOf(err) === "stale") this.closeStep();
+        this.say("bad", messageOf(err));
+      }
+      button.removeAttribute("aria-disabled");
+    });
+    return button;
+  }
+
+  /** A button that submits its form once the fields are valid. */
+  submit(label: string, work: () => unknown, look: Look = "main"): HTMLButtonElement {
+    return Object.assign(this.button(label, work, look), { type: "submit" });
+  }
+
+  /** An element that fills itself with an answer of the server, or offers another try. */
+  load<T>(path: string, build: (answer: T) => Child[]): HTMLElement {
+    const holder = stack(hint(t("desk.loading")));
+    const fill = (): Promise<void> => this.server.get<T>(path).then(
+      (answer) => holder.replaceChildren(...build(answer)),
+      (err) => holder.replaceChildren(h("p", { role: "alert" }, messageOf(err)), this.button(t("desk.retry"), fill)),
+    );
+    void fill();
+    return holder;
+  }
+
+  openStep(step: Step): void {
+    if (this.#step === null) this.#opener = document.activeElement as HTMLElement | null;
+    this.#step?.onClose?.();
+    this.#step = step;
+    const { action } = step;
+    const cancel = this.button(action ? t("desk.cancel") : t("desk.back"), () => this.closeStep());
+    const run = async () => {
+      cancel.disabled = true; // a request that was sent cannot be cancelled
+      try {
+        await action?.run();
+        if (this.#step === step) this.closeStep();
+      } finally {
+        cancel.disabled = false;
+        this.changed();
+      }
+    };
+    const title = h("h3", { tabindex: -1 }, step.title);
+    this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },
+      h("div", { class: "desk-scroll desk-stack", tabindex: 0 }, title, ...step.body),
+      h("div", { class: "desk-row desk-foot" }, cancel, action ? this.submit(action.label, run, action.look) : ""),
+    ));
+    this.onChange();
+    title.focus();
+  }
+
+  closeStep(): void {
+    if (this.#step === null) return;
+    this.#step.onClose?.();
+    this.#step = null;
+    this.stepHolder.replaceChildren();
+    this.onChange();
+    this.#opener?.focus();
+  }
+
+  /** Changes the settings and says so. seen are the settings that the moderator saw when deciding. */
+  async save(change: SettingsChange, seen = this.settings): Promise<void> {
+    await this.server.changeSettings(seen, change);
+    this.say("good", t("desk.saved"));
+  }
+
+  /** Explains what a change of the settings will do, and makes it once the moderator agrees. */
+  confirm(label: string, effect: string, change: SettingsChange, marks: Marks = {}): void {
+    const seen = this.settings;
+    this.openStep({ title: label, body: [h("p", {}, effect)], marks, action: { label, run: () => this.save(change, seen) } });
+  }
+}

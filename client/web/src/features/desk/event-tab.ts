@@ -1,0 +1,138 @@
+// The hosts' tab "Event": schedule, announcement, protected areas, cooldown, size, downloads and health.
+
+import { h, Refused, setText, t } from "../../app.js";
+import { pickArea } from "./area-picker.ts";
+import type { Desk } from "./desk.ts";
+import { plannedText } from "./log-tab.ts";
+import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan, WHY_CLOSED } from "./schedule.ts";
+import type { Rect } from "./types.ts";
+import { duration, durationSelect, field, group, hint, item, list, moment, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
+
+// The server's limits.
+const SIDE_TILES_MAX = 10_000;
+const ANNOUNCEMENT_BYTES_MAX = 500;
+/** How long a downloaded file stays in memory for the browser to save it. */
+const DOWNLOAD_KEEP_MS = 5 * MINUTE_MS;
+
+export function eventTab(desk: Desk): Part {
+  const s = () => desk.settings;
+  const healthy = () => desk.server.reachable && desk.server.summary.ready && !desk.server.summary.warnings?.length;
+  return group(
+    section(t("desk.schedule"), () => turns(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
+    section(t("desk.announcement"), () => s().announcement || t("desk.none"), () => announcement(desk), () => [s().announcement, s().announcement_until_ms]),
+    section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected),
+    section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
+    section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
+    section(t("desk.downloads"), () => "", () => downloads(desk)),
+    section(t("desk.health"), () => (healthy() ? t("desk.fine") : t("desk.attention")), () => health(desk).map((line) => h("p", {}, line)), () => health(desk)),
+  );
+}
+
+const turns = (desk: Desk) => (desk.settings.plan ?? []).filter((p) => p.patch.frozen !== undefined);
+
+function schedule(desk: Desk): Child[] {
+  const items = turns(desk).map((p) => {
+    const remove = () => desk.confirm(t("desk.remove"), t("desk.unplanEffect", { what: plannedText(p) }), unplan([p]));
+    return item(plannedText(p), [], desk.button(t("desk.remove"), remove));
+  });
+  return [list(items), timeForm(desk, false), timeForm(desk, true)];
+}
+
+/** The form that plans the closing or the opening, in the browser's time zone. */
+function timeForm(desk: Desk, closes: boolean): HTMLElement {
+  const [opening, closing] = [nextOpening(desk.settings), nextClosing(desk.settings)];
+  const proposedMs = (closes ? closing : opening)?.at_ms ?? (opening?.at_ms ?? desk.nowMs) + 60 * MINUTE_MS;
+  const value = new Date(proposedMs - new Date(proposedMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
+  const time = h("input", { type: "datetime-local", required: true, value });
+  const plan = () => {
+    const atMs = new Date(time.value).getTime();
+    if (!(atMs > desk.nowMs)) throw new Refused(t("desk.past"), "");
+    if (closes ? desk.settings.frozen && opening && atMs <= opening.at_ms : closing && atMs >= closing.at_ms) throw new Refused(t("desk.order"), "");
+    const when = { time: moment(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
+    const change = planAt(desk.settings, closes, atMs);
+    if (closes) desk.confirm(t("desk.plan"), t("desk.closingEffect", when), change);
+    else desk.confirm(t("desk.plan"), t("desk.openingEffect", when), { ...change, patch: { frozen: true }, why: WHY_CLOSED });
+  };
+  return h("form", { class: "desk-inline" }, field(closes ? t("desk.closing") : t("desk.opening"), time), desk.submit(`${t("desk.plan")}…`, plan, ""));
+}
+
+function announcement(desk: Desk): Child[] {
+  const { announcement: current, announcement_until_ms: untilMs } = desk.settings;
+  const banner = h("p", { class: "desk-banner" }, current);
+  const text = h("input", { value: current, required: true, pattern: ".*\\S.*", autocomplete: "off" });
+  text.addEventListener("input", () => {
+    setText(banner, text.value);
+    text.setCustomValidity(new Blob([text.value]).size > ANNOUNCEMENT_BYTES_MAX ? t("desk.tooLong") : "");
+  });
+  const length = select([
+    ...(untilMs ? [["same", t("desk.until", { time: moment(untilMs) })] as const] : []),
+    [0, t("desk.untilRemoved")],
+    ...[2, 10, 60].map((minutes) => [minutes * MINUTE_MS, duration(minutes * MINUTE_MS)] as const),
+  ]);
+  const publish = () => {
+    const endMs = length.value === "same" ? untilMs! : length.value === "0" ? 0 : desk.nowMs + Number(length.value);
+    return desk.save({ patch: { announcement: text.value.trim(), announcement_until_ms: endMs } });
+  };
+  const remove = current && desk.button(t("desk.remove"), () => desk.save({ patch: { announcement: "" } }));
+  return [h("form", { class: "desk-stack" }, field(t("desk.message"), text), banner, field(t("desk.showFor"), length), row(remove, desk.submit(t("desk.publish"), publish)))];
+}
+
+function protectedAreas(desk: Desk): Child[] {
+  const areas = desk.settings.protected;
+  const add = async (area: Rect) => {
+    await desk.server.refresh(); // another host may have added an area while this one was drawn
+    await desk.save({ patch: { protected: [...desk.settings.protected.filter((r) => rectText(r) !== rectText(area)), area] } });
+  };
+  const remove = (area: Rect) => {
+    desk.confirm(t("desk.unprotect"), t("desk.unprotectEffect", { area: rectText(area) }), { patch: { protected: areas.filter((r) => r !== area) } }, { area });
+    desk.overlay.frame(area);
+  };
+  return [
+    hint(t("desk.protectedIntro")),
+    list(areas.map((area) => item(rectText(area), [], desk.button(`${t("desk.remove")}…`, () => remove(area))))),
+    desk.button(t("desk.choose"), () => pickArea(desk, t("desk.protect"), add), "main"),
+  ];
+}
+
+function cooldown(desk: Desk): Child[] {
+  const length = durationSelect([0, 1, 3, 5, 10, 15, 20, 30, 45, 60, 120, 180, 300, 600, 1200, 3600], desk.settings.cooldown_ms);
+  const save = () => desk.save({ patch: { cooldown_ms: Number(length.value) } });
+  return [h("form", { class: "desk-inline" }, field(t("desk.cooldownLabel"), length), desk.submit(t("desk.save"), save))];
+}
+
+function size(desk: Desk): Child[] {
+  const old = desk.settings;
+  const [width, height] = [numberInput(old.width, 1, SIDE_TILES_MAX), numberInput(old.height, 1, SIDE_TILES_MAX)];
+  const preview = () => {
+    const patch = { width: width.valueAsNumber, height: height.valueAsNumber };
+    const effect = t("desk.resizeEffect", { from: `${old.width} × ${old.height}`, to: `${patch.width} × ${patch.height}` });
+    const shrinks = patch.width < old.width || patch.height < old.height;
+    desk.confirm(t("desk.resize"), `${effect} ${shrinks ? t("desk.shrinks") : ""}`, { patch }, { area: { x: 0, y: 0, ...patch } });
+    desk.overlay.frame({ x: 0, y: 0, width: Math.max(old.width, patch.width), height: Math.max(old.height, patch.height) });
+  };
+  return [h("form", { class: "desk-inline" }, field(t("desk.width"), width), field(t("desk.height"), height), desk.submit(t("desk.preview"), preview))];
+}
+
+function downloads(desk: Desk): Child[] {
+  // The file is saved only when all of it has arrived, so a broken backup never looks like a good one.
+  const button = (label: string, method: string, path: string) => desk.button(label, async () => {
+    desk.say("busy", t("desk.preparing"));
+    const r = await desk.server.fetch(path, { method });
+    const name = /filename="?([^";]+)/.exec(r.headers.get("Content-Disposition") ?? "")?.[1] ?? "placed";
+    const href = URL.createObjectURL(await r.blob());
+    h("a", { href, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEEP_MS);
+    desk.say("good", t("desk.downloaded", { name }));
+  });
+  return [
+    row(button(t("desk.picture"), "GET", "export?format=png"), button(t("desk.film"), "GET", "export?format=gif")),
+    row(button(t("desk.table"), "GET", "export?format=csv"), button(t("desk.backup"), "POST", "backup")),
+    hint(t("desk.filmNote")),
+  ];
+}
+
+function health(desk: Desk): string[] {
+  const { ready, reasons, warnings, people, jobs_running } = desk.server.summary;
+  if (!desk.server.reachable) return [t("desk.unreachable")];
+  return [ready ? t("desk.healthy") : t("desk.unhealthy"), ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
+}

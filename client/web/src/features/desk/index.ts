@@ -1,0 +1,63 @@
+// The desk: the tools of moderators and hosts, beside the live board. Begin with desk.ts and panel.ts; each tab has its own file.
+
+import { addTexts, h, spoken, t } from "../../app.js";
+import type { DeskPage } from "../../page/moderation.ts";
+import { Desk } from "./desk.ts";
+import { Overlay } from "./overlay.ts";
+import { Panel } from "./panel.ts";
+import { Server } from "./server.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+const POLL_MS = 5000;
+
+let overlay: Overlay | undefined;
+
+/** Adds the desk to the page, and returns a function that removes it. */
+export function addDesk(page: DeskPage): () => void {
+  const server = new Server();
+  const desk = new Desk(page, server, (overlay ??= new Overlay(page.stage)));
+  let panel: Panel | undefined;
+  let builtFor = "";
+  server.onSummary = () => {
+    const wanted = `${server.summary.role} ${spoken()}`;
+    if (wanted === builtFor) return panel?.update();
+    builtFor = wanted;
+    const open = panel?.isOpen;
+    panel?.remove();
+    panel = new Panel(desk);
+    if (open) panel.setOpen(true);
+  };
+  const poll = () => void (document.hidden || server.refresh());
+  const timer = setInterval(poll, POLL_MS);
+  const language = new MutationObserver(poll);
+  language.observe(document.documentElement, { attributeFilter: ["lang"] });
+  document.addEventListener("visibilitychange", poll);
+  const remove = () => {
+    clearInterval(timer);
+    language.disconnect();
+    document.removeEventListener("visibilitychange", poll);
+    server.onSummary = server.onLockedOut = () => {};
+    panel?.remove();
+  };
+  server.onLockedOut = (why) => {
+    remove();
+    explainLockout(why);
+  };
+  poll();
+  return remove;
+}
+
+function explainLockout(why: string): void {
+  const dialog: HTMLDialogElement = h("dialog", { id: "desk-locked", "aria-labelledby": "desk-locked-title", close: () => dialog.remove() },
+    h("form", { method: "dialog" },
+      h("h2", { id: "desk-locked-title" }, t("desk.locked")),
+      h("p", {}, why),
+      h("p", {}, t("desk.lockedEffect")),
+      h("div", { class: "actions" }, h("button", { class: "primary" }, t("desk.back"))),
+    ),
+  );
+  document.body.append(dialog);
+  dialog.showModal();
+}

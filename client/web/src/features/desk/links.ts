@@ -1,0 +1,67 @@
+// Showing links to pass on: as text, as a QR code, and as cards to print.
+
+import { h, problem, t, url } from "../../app.js";
+import type { Desk } from "./desk.ts";
+import { messageOf, retryOn } from "./server.ts";
+import type { Invite } from "./types.ts";
+import { field, hint, stack, type Child } from "./widgets.ts";
+
+/** The side of one square of a QR code. */
+const MODULE_PX = 6;
+
+const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+
+/** Returns a link as other devices can open it. The address of this page is known to work, unless it is a local one. */
+export function shareable(desk: Desk, link = ""): string {
+  const here = location.origin + location.pathname;
+  const address = new URL((isLocal(here) && desk.server.summary.url) || here);
+  address.hash = new URL(link, here).hash;
+  return address.href;
+}
+
+async function qrCode(link: string): Promise<HTMLElement> {
+  const { size, path } = await retryOn("rate", async () => {
+    const r = await fetch(url("qr"), { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ text: link }) });
+    if (!r.ok) throw await problem(r);
+    return (await r.json()) as { size: number; path: string };
+  });
+  const canvas = h("canvas", { class: "desk-qr", role: "img", "aria-label": t("desk.qr"), width: size * MODULE_PX, height: size * MODULE_PX });
+  const pen = canvas.getContext("2d")!;
+  pen.scale(MODULE_PX, MODULE_PX);
+  pen.fill(new Path2D(path));
+  return canvas;
+}
+
+export function linkView(desk: Desk, link: string): Child[] {
+  const text = h("input", { readonly: true, value: link });
+  const copy = () => {
+    text.select();
+    // navigator.clipboard does not exist on plain HTTP, which is usual on a Wi-Fi.
+    if (document.execCommand("copy")) desk.say("good", t("desk.copied"));
+  };
+  const code = stack();
+  qrCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
+  return [
+    isLocal(link) ? h("p", { class: "desk-warning" }, t("desk.localOnly")) : "",
+    h("div", { class: "desk-inline" }, field(t("desk.link"), text), desk.button(t("desk.copy"), copy)),
+    code,
+  ];
+}
+
+export const inviteName = (invite: Invite) => invite.name || t("desk.unused", { id: invite.id.slice(0, 4) });
+
+export function showPersonalLink(desk: Desk, invite: Invite): void {
+  desk.openStep({ title: inviteName(invite), body: [hint(t("desk.personal")), ...linkView(desk, shareable(desk, invite.link))] });
+}
+
+/** Opens the browser's print dialog with one card for each invite. */
+export async function printCards(desk: Desk, invites: readonly Invite[]): Promise<void> {
+  const cards = h("div", { id: "desk-cards" });
+  for (const invite of invites) {
+    cards.append(h("div", {}, h("p", {}, t("desk.scan")), await qrCode(shareable(desk, invite.link)), h("p", {}, invite.name || invite.id.slice(0, 4))));
+  }
+  // The cards stay in the page, because phones print long after print() has returned.
+  document.getElementById("desk-cards")?.remove();
+  document.body.append(cards);
+  window.print();
+}

@@ -1,0 +1,75 @@
+// The tab "Log": who did what and when, with a button to undo a job or lift a ban.
+
+import { t, userWords } from "../../app.js";
+import { banText, liftButton } from "./bans.ts";
+import type { Desk } from "./desk.ts";
+import { scopeText, undoButton } from "./rollback.ts";
+import { WHY_CLOSED } from "./schedule.ts";
+import type { LogEntry, Planned, Settings } from "./types.ts";
+import { duration, item, keyed, list, moment, names, stack, type Child, type Part } from "./widgets.ts";
+
+/** A page of this length may be followed by an older one. */
+const PAGE_ENTRIES = 100;
+
+export function logTab(desk: Desk): Part {
+  const page = (query: string): HTMLElement => desk.load<LogEntry[]>(`log${query}`, (entries) => {
+    const older: HTMLElement = desk.button(t("desk.older"), () => older.replaceWith(page(`?before=${entries.at(-1)!.at_ms}`)));
+    return [list(entries.map((e) => logItem(desk, e))), entries.length >= PAGE_ENTRIES ? older : ""];
+  });
+  return keyed(stack(), () => [desk.revision, desk.settings.version], () => [page("")]);
+}
+
+function logItem(desk: Desk, e: LogEntry): HTMLElement {
+  const control: Child = e.undo ? undoButton(desk, e.undo) : e.ban && e.in_force ? liftButton(desk, e.ban.user) : "";
+  const lines = [
+    e.job ? `${t("desk.tiles", { n: e.job.placed })} · ${scopeText(desk, e.job)}` : "",
+    e.ban?.until_ms ? banText(e.ban.until_ms) : "",
+    e.ban?.reason ? `“${e.ban.reason}”` : "",
+    e.why === WHY_CLOSED ? "" : (e.why ?? ""),
+    `${e.by} · ${moment(e.at_ms)}`,
+  ];
+  return item(title(e), lines, control);
+}
+
+function title(e: LogEntry): string {
+  const target = userWords(e.target ?? "");
+  switch (e.what) {
+    case "settings":
+      return Object.keys(e.changes ?? {}).map((key) => settingText(key, e.changes!, e.planned || e.why === WHY_CLOSED)).filter(Boolean).join(" · ") || t("desk.did.settings");
+    case "rollback":
+      return e.job?.users?.length ? t("desk.did.rollback", { target: names(e.job.users) }) : t("desk.did.rollbackAll");
+    case "role":
+      return e.role ? `${t(`desk.role.${e.role}`)}: ${target}` : t("desk.did.unrole", { target });
+    default:
+      return t(`desk.did.${e.what}`, { target: target || (e.count ?? "") });
+  }
+}
+
+export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${moment(p.at_ms)}`;
+
+/** Describes the new value of one setting. Those that only operators can change appear under their JSON names. */
+function settingText(key: string, s: Partial<Settings>, closes: boolean): string {
+  const labelled = (label: string, value: string | number | undefined) => `${label}: ${value || t("desk.none")}`;
+  switch (key) {
+    case "frozen":
+      return !s.frozen ? t("desk.did.open") : closes ? t("desk.did.close") : t("desk.did.pause");
+    case "plan":
+      return labelled(t("desk.schedule"), s.plan?.map((p) => (p.patch.frozen === undefined ? moment(p.at_ms) : plannedText(p))).join(", "));
+    case "protected":
+      return labelled(t("desk.protected"), s.protected?.length);
+    case "announcement":
+    case "width":
+    case "height":
+      return labelled(t(`desk.${key}`), s[key]);
+    case "announcement_until_ms":
+      return s[key] ? t("desk.until", { time: moment(s[key]) }) : "";
+    case "cooldown_ms":
+      return labelled(t("desk.cooldown"), duration(s[key] ?? 0));
+    case "newcomer_wait_ms":
+      return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
+    case "keep_names":
+      return labelled(t("desk.names"), s[key] ? t("desk.namesKept") : t("desk.namesShared"));
+    default:
+      return key;
+  }
+}

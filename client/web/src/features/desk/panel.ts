@@ -1,0 +1,130 @@
+// The desk's frame: a column beside the board, or a sheet below it on a phone.
+
+import { element, h, setText, t } from "../../app.js";
+import { AreaTab, askUserRollback } from "./area-tab.ts";
+import { askBan } from "./bans.ts";
+import type { Desk } from "./desk.ts";
+import { eventTab } from "./event-tab.ts";
+import { logTab } from "./log-tab.ts";
+import { peopleTab } from "./people-tab.ts";
+import { reportsTab } from "./reports-tab.ts";
+import { strip } from "./strip.ts";
+import { hint, type Part } from "./widgets.ts";
+
+interface Tab {
+  readonly button: HTMLElement;
+  readonly part: Part;
+}
+
+export class Panel {
+  readonly #desk: Desk;
+  readonly #element: HTMLElement;
+  readonly #opener: HTMLElement;
+  readonly #cardButtons: HTMLElement[];
+  readonly #badges = [h("span", { class: "desk-badge" }), h("span", { class: "desk-badge" })] as const;
+  readonly #content = h("div", { class: "desk-scroll", role: "tabpanel", tabindex: 0 });
+  readonly #strip: Part;
+  readonly #area: AreaTab;
+  readonly #tabs: Tab[];
+  #tab: Tab;
+
+  constructor(desk: Desk) {
+    this.#desk = desk;
+    this.#strip = strip(desk);
+    this.#area = new AreaTab(desk);
+    const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), ...(desk.isHost && { event: eventTab(desk) }), log: logTab(desk) };
+    this.#tabs = Object.entries(parts).map(([name, part], i) => ({
+      part,
+      button: h("button", { type: "button", role: "tab", id: `desk-${name}`, click: () => this.#select(i) }, t(`desk.tab.${name}`), name === "reports" ? this.#badges[0] : ""),
+    }));
+    this.#tab = this.#tabs[0]!;
+    this.#element = h("aside", { id: "desk", "aria-labelledby": "desk-title", hidden: true, keydown: (e) => this.#key(e as KeyboardEvent) },
+      h("h2", { id: "desk-title", class: "unseen" }, t("desk.title")),
+      this.#strip.element,
+      h("button", { type: "button", class: "close", "aria-label": t("desk.hide"), title: t("desk.hide"), click: () => this.setOpen(false) }, "×"),
+      desk.notice,
+      h("div", { class: "desk-tabs", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)),
+      this.#content,
+      desk.stepHolder,
+    );
+    if (!isSecureContext) parts.people.element.append(hint(t("desk.insecure")));
+    const toggle = () => this.setOpen(!this.isOpen);
+    this.#opener = h("button", { type: "button", id: "desk-open", class: "pill", "aria-expanded": "false", click: toggle }, t("desk.title"), this.#badges[1]);
+    this.#cardButtons = [this.#cardButton(t("desk.rollback"), (user) => askUserRollback(desk, user)), this.#cardButton(t("desk.ban"), (user) => askBan(desk, [user]))];
+    element("account", HTMLElement).before(this.#opener);
+    element("tile-tools", HTMLElement).append(...this.#cardButtons);
+    document.body.append(this.#element);
+    desk.onChange = () => this.update();
+    this.#select(0);
+  }
+
+  get isOpen(): boolean {
+    return !this.#element.hidden;
+  }
+
+  setOpen(open: boolean): void {
+    this.#desk.closeStep();
+    this.#element.hidden = !open;
+    this.#opener.setAttribute("aria-expanded", String(open));
+    this.#desk.page.palette.locked = open;
+    this.#desk.changed();
+    (open ? this.#tab.button : this.#opener).focus();
+    if (open) void this.#desk.server.refresh();
+  }
+
+  remove(): void {
+    if (this.isOpen) this.setOpen(false);
+    this.#desk.onChange = () => {};
+    for (const e of [this.#element, this.#opener, ...this.#cardButtons]) e.remove();
+  }
+
+  update(): void {
+    const { server, step, overlay } = this.#desk;
+    for (const badge of this.#badges) setText(badge, String(server.summary.open_reports || ""));
+    if (!this.isOpen) {
+      delete document.documentElement.dataset["desk"];
+      return overlay.show({});
+    }
+    document.documentElement.dataset["desk"] = step === null ? "tabs" : step.marks?.handles ? "picking" : "step";
+    overlay.show(step?.marks ?? { area: step === null && this.#tab.part === this.#area ? this.#area.area : undefined });
+    this.#strip.update();
+    if (step === null) this.#tab.part.update();
+    // The focused control may just have been replaced. Keep the keyboard in the desk.
+    if (document.activeElement === document.body) this.#content.focus({ preventScroll: true });
+  }
+
+  #select(index: number): void {
+    this.#tab = this.#tabs.at(index % this.#tabs.length)!;
+    for (const { button } of this.#tabs) {
+      button.setAttribute("aria-selected", String(button === this.#tab.button));
+      button.tabIndex = button === this.#tab.button ? 0 : -1;
+    }
+    this.#content.setAttribute("aria-labelledby", this.#tab.button.id);
+    this.#content.replaceChildren(this.#tab.part.element);
+    this.#content.scrollTop = 0;
+    if (this.#desk.notice.dataset["tone"] === "good") this.#desk.notice.replaceChildren();
+    this.#desk.changed();
+  }
+
+  /** A button on a tile's card that acts on the tile's painter. */
+  #cardButton(label: string, ask: (user: string) => void): HTMLElement {
+    return this.#desk.button(`${label}…`, () => {
+      const { placing } = this.#desk.page;
+      const user = placing.placer;
+      if (user === "") return;
+      placing.select(null);
+      this.setOpen(true);
+      ask(user);
+    });
+  }
+
+  #key(e: KeyboardEvent): void {
+    e.stopPropagation(); // the board's shortcuts do not apply here
+    if (e.key === "Escape") return this.#desk.step === null ? this.setOpen(false) : this.#desk.closeStep();
+    const at = this.#tabs.findIndex((tab) => tab.button === e.target);
+    const to = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: -1 }[e.key];
+    if (at < 0 || to === undefined) return;
+    this.#select(to);
+    this.#tab.button.focus();
+  }
+}

@@ -1,0 +1,141 @@
+// The tab "People": bans, and for hosts who gets in and who moderates.
+
+import { h, Refused, t } from "../../app.js";
+import { bansSection } from "./bans.ts";
+import type { Desk } from "./desk.ts";
+import { inviteName, linkView, printCards, shareable, showPersonalLink } from "./links.ts";
+import { codeOf } from "./server.ts";
+import type { Invite } from "./types.ts";
+import { duration, durationSelect, field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
+
+/** The server creates at most this many invites at once. */
+const INVITES_MAX = 250;
+/** Longer lists of invites are cut off; the search field finds the rest. */
+const LISTED_MAX = 50;
+
+interface Room {
+  readonly code: string; // "" if none is needed
+  readonly link?: string;
+}
+
+export function peopleTab(desk: Desk): Part {
+  const bans = bansSection(desk);
+  if (!desk.isHost) {
+    bans.element.setAttribute("open", "");
+    return group(bans);
+  }
+  const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
+    section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], () => desk.revision);
+  const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
+  return group(
+    ...only(["open", "accounts"], loaded<Room>(t("desk.guestLink"), "room", (desk, room) => linkView(desk, shareable(desk, room.link)))),
+    loaded(t("desk.moderators"), "moderators", moderators),
+    ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites", invites)),
+    ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
+    ...only(["open", "accounts"], section(t("desk.newcomers"), () => duration(desk.settings.newcomer_wait_ms ?? 0), () => newcomers(desk))),
+    ...only(["open"], section(t("desk.names"), () => (desk.settings.keep_names ? t("desk.namesKept") : t("desk.namesShared")), () => nameRule(desk))),
+    bans,
+  );
+}
+
+/** A button that explains its effect, and posts a request once the host agrees. */
+function askButton(desk: Desk, label: string, effect: string, path: string, body: object): HTMLElement {
+  const run = async () => {
+    await desk.server.send("POST", path, body);
+    desk.say("good", t("desk.saved"));
+  };
+  return desk.button(`${label}…`, () => desk.openStep({ title: label, body: [h("p", {}, effect)], action: { label, run } }));
+}
+
+const linkButton = (desk: Desk, invite: Invite) => (invite.link ? desk.button(t("desk.link"), () => showPersonalLink(desk, invite)) : "");
+
+function moderators(desk: Desk, all: Invite[]): Child[] {
+  const isMe = (name = "") => name.toLowerCase() === desk.page.session.user.toLowerCase();
+  const items = all.filter((m) => m.name).map((m) => item(m.name!, [t(`desk.role.${m.role}`)],
+    linkButton(desk, m),
+    isMe(m.name) ? "" : askButton(desk, t("desk.remove"), t("desk.unroleEffect", { user: m.name! }), "moderators", { name: m.name, role: "" }),
+  ));
+  const name = h("input", { required: true, maxlength: 48, autocomplete: "off" });
+  const role = select(["moderator", "host"].map((r) => [r, t(`desk.role.${r}`)]));
+  const add = () => {
+    if (isMe(name.value.trim())) throw new Refused(t("desk.yourself"), "");
+    return addModerator(desk, name.value.trim(), role.value);
+  };
+  return [
+    list(items),
+    h("form", { class: "desk-stack" }, h("div", { class: "desk-inline" }, field(t("desk.name"), name), field(t("desk.roleLabel"), role)), desk.submit(t("desk.add"), add)),
+    hint(t("desk.roles")),
+  ];
+}
+
+async function addModerator(desk: Desk, name: string, role: string): Promise<void> {
+  const add = async (choice = {}) => {
+    const entry = await desk.server.send<Invite>("POST", "moderators", { name, role, ...choice });
+    desk.closeStep();
+    desk.changed();
+    if (entry.link) showPersonalLink(desk, entry);
+    else desk.say("good", t("desk.roleGiven", { user: name }));
+  };
+  try {
+    await add();
+  } catch (err) {
+    if (codeOf(err) !== "name_taken") throw err;
+    // A troll may have taken the name, so the host decides who gets the role.
+    desk.openStep({
+      title: t("desk.taken", { user: name }),
+      body: [
+        desk.button(t("desk.promote"), () => add({ existing: true })), hint(t("desk.promoteEffect")),
+        desk.button(t("desk.newLink"), () => add({ new_link: true })), hint(t("desk.newLinkEffect")),
+      ],
+    });
+  }
+}
+
+function invites(desk: Desk, all: Invite[]): Child[] {
+  const valid = all.filter((i) => i.link && !i.role).reverse();
+  const unused = valid.filter((i) => i.state === "open");
+  const count = numberInput(1, 1, INVITES_MAX);
+  const create = async () => {
+    const made = await desk.server.send<Invite[]>("POST", "invites", { count: count.valueAsNumber });
+    desk.changed();
+    if (made.length === 1) showPersonalLink(desk, made[0]!);
+    else desk.say("good", t("desk.did.invite", { target: made.length }), desk.button(t("desk.print"), () => printCards(desk, made)));
+  };
+  const items = list([]);
+  const more = hint(t("desk.moreInvites", { n: LISTED_MAX }));
+  const filter = () => {
+    const found = valid.filter((i) => inviteName(i).toLowerCase().includes(search.value.toLowerCase()));
+    const revoke = (i: Invite) => askButton(desk, t("desk.revoke"), t("desk.revokeEffect", { user: inviteName(i) }), "invites/revoke", { invites: [i.id] });
+    items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revoke(i))));
+    more.hidden = found.length <= LISTED_MAX;
+  };
+  const search = h("input", { type: "search", input: filter });
+  filter();
+  return [
+    h("form", { class: "desk-inline" }, field(t("desk.inviteCount"), count), desk.submit(t("desk.create"), create)),
+    unused.length > 0 ? desk.button(t("desk.printUnused", { n: unused.length }), () => printCards(desk, unused)) : "",
+    valid.length > 0 ? field(t("desk.search"), search) : "",
+    items,
+    more,
+  ];
+}
+
+function roomCode(desk: Desk, { code }: Room): Child[] {
+  return [
+    h("p", { class: "desk-code" }, code),
+    hint(code ? t("desk.roomOn") : t("desk.roomOff")),
+    row(code && askButton(desk, t("desk.remove"), t("desk.roomOff"), "room", { on: false }), askButton(desk, t("desk.newCode"), t("desk.newCodeEffect"), "room", { on: true })),
+  ];
+}
+
+function newcomers(desk: Desk): Child[] {
+  const wait = durationSelect([0, 60, 120, 300], desk.settings.newcomer_wait_ms ?? 0);
+  const save = () => desk.save({ patch: { newcomer_wait_ms: Number(wait.value) } });
+  return [h("form", { class: "desk-inline" }, field(t("desk.firstTile"), wait), desk.submit(t("desk.save"), save)), hint(t("desk.newcomersEffect"))];
+}
+
+function nameRule(desk: Desk): Child[] {
+  const keep = h("input", { type: "checkbox", checked: desk.settings.keep_names === true });
+  const save = () => desk.save({ patch: { keep_names: keep.checked } });
+  return [h("form", { class: "desk-inline" }, h("label", { class: "desk-check" }, keep, t("desk.keepNames")), desk.submit(t("desk.save"), save))];
+}

@@ -1,0 +1,38 @@
+// The tab "Reports": what players have reported, newest first.
+
+import { agoWords, t, userWords } from "../../app.js";
+import type { Desk } from "./desk.ts";
+import type { Report } from "./types.ts";
+import { hint, item, keyed, list, row, stack, type Part } from "./widgets.ts";
+
+export function reportsTab(desk: Desk): Part {
+  const build = (reports: Report[]) => {
+    const open = reports.filter((r) => r.state === "open");
+    if (open.length === 0) return [hint(t("desk.noReports"))];
+    return [list(open.map((r) => reportItem(desk, r))), desk.button(t("desk.refresh"), () => desk.changed())];
+  };
+  // Only an empty list reloads by itself. A new report must not slide under a finger that is about to dismiss another one.
+  return keyed(stack(), () => [desk.revision, desk.server.summary.open_reports > 0], () => [desk.load("reports", build)]);
+}
+
+function reportItem(desk: Desk, r: Report): HTMLElement {
+  const { x, y } = r;
+  const show = () => {
+    desk.overlay.frame({ x, y, width: 1, height: 1 });
+    desk.page.placing.select({ x, y });
+  };
+  const settle = async (state: string) => {
+    try {
+      await desk.server.send("POST", `reports/${r.id}`, { state });
+    } finally {
+      await desk.server.refresh();
+      desk.changed();
+    }
+  };
+  const at = `(${x}, ${y})`;
+  return item(
+    r.reason === "other" ? t("desk.report.else") : t(`desk.report.${r.reason}`),
+    [r.user ? t("desk.paintedBy", { at, user: userWords(r.user) }) : at, `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`, r.text ? `“${r.text}”` : ""],
+    row(desk.button(t("desk.show"), show, "main"), desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed"))),
+  );
+}

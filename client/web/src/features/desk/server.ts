@@ -1,0 +1,89 @@
+// The desk's requests, and the summary that it polls.
+
+import { problem, Refused, t, url } from "../../app.js";
+import { collides } from "./schedule.ts";
+import type { Settings, SettingsChange, Summary } from "./types.ts";
+
+/** A request fails after this long. Downloads have no limit. */
+const REQUEST_MS_MAX = 40_000;
+/** How often a request is sent while the server is busy with another one. After that, the moderator sees the refusal. */
+const ATTEMPTS_MAX = 5;
+const RETRY_MS = 500;
+
+export const delay = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+export const codeOf = (err: unknown) => (err instanceof Refused ? err.code : "");
+export const messageOf = (err: unknown) => (err instanceof Refused ? err.message : t("error.unreachable"));
+
+export class Server {
+  /** The newest summary. The panel exists only after the first one has arrived. */
+  summary!: Summary;
+  reachable = true;
+  onSummary = () => {};
+  /** Called with the server's explanation when the user has lost the role or the sign-in. */
+  onLockedOut = (_why: string) => {};
+  #asked = 0; // counts requests for the summary
+  #answered = 0; // the newest of them that has been answered
+
+  /** Sends a request to a route below /api/v1/desk. Throws Refused with a sentence for the moderator. */
+  async fetch(path: string, init: RequestInit): Promise<Response> {
+    const writes = init.method !== "GET";
+    const r = await fetch(url(`desk/${path}`), { cache: "no-store", ...init }).catch(() => {
+      throw new Refused(writes ? t("desk.unknown") : t("desk.unreachable"), "");
+    });
+    if (r.ok) return r;
+    const refusal = await problem(r);
+    if (r.status === 401 || refusal.code === "role") {
+      // A single tool may need a higher role. Only a refused summary means that the role is gone.
+      if (path === "") this.onLockedOut(refusal.message);
+      else await this.refresh();
+    }
+    if (writes && r.status >= 500) throw new Refused(refusal.code === "outcome_unknown" ? t("desk.unknown") : t("desk.notSaved"), refusal.code);
+    throw refusal;
+  }
+
+  async send<T>(method: string, path: string, body?: object): Promise<T> {
+    const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+    const r = await this.fetch(path, { method, signal: AbortSignal.timeout(REQUEST_MS_MAX), ...content });
+    return (r.status === 204 ? null : await r.json()) as T;
+  }
+
+  get<T>(path: string): Promise<T> {
+    return retryOn("running", () => this.send<T>("GET", path));
+  }
+
+  /** Fetches the summary. It never throws: reachable tells whether it worked. */
+  async refresh(): Promise<void> {
+    const asked = ++this.#asked;
+    const summary = await this.get<Summary>("").catch(() => null);
+    if (asked < this.#answered) return;
+    this.#answered = asked;
+    this.reachable = summary !== null;
+    this.summary = summary ?? this.summary;
+    if (this.summary !== undefined) this.onSummary();
+  }
+
+  /** Applies a change that was made from the settings seen. Throws "stale" if somebody else has changed the same settings since. */
+  async changeSettings(seen: Settings, change: SettingsChange): Promise<void> {
+    try {
+      await retryOn("conflict", async () => {
+        const current = await this.get<Settings>("settings");
+        if (collides(change, seen, current)) throw new Refused(t("desk.stale", { user: current.by }), "stale");
+        await this.send("PUT", "settings", { base: current.version, ...change });
+      });
+    } finally {
+      await this.refresh();
+    }
+  }
+}
+
+/** Repeats a request while the server refuses it with the given code. */
+export async function retryOn<T>(code: string, request: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await request();
+    } catch (err) {
+      if (codeOf(err) !== code || attempt === ATTEMPTS_MAX) throw err;
+    }
+    await delay(attempt * RETRY_MS);
+  }
+}

@@ -1,0 +1,72 @@
+// The strip at the top of the desk: whether the board is open, what happens next, and Pause.
+
+import { h, leftWords, Refused, t } from "../../app.js";
+import type { Desk } from "./desk.ts";
+import { closeNow, MINUTE_MS, nextClosing, nextOpening, openNow, planAt, WHY_CLOSED } from "./schedule.ts";
+import { messageOf } from "./server.ts";
+import { hint, keyed, moment, row, type Child, type Part } from "./widgets.ts";
+
+const EXTENSION_MS = 10 * MINUTE_MS;
+
+export function strip(desk: Desk): Part {
+  const lines = () => [stateText(desk), nextText(desk)] as const;
+  const state = keyed(h("div", { class: "desk-state" }), lines, () => [h("strong", {}, lines()[0]), hint(lines()[1])]);
+  const controls = keyed(row(), () => [stateOf(desk), desk.settings.plan], () => buttons(desk));
+  const element = h("div", { class: "desk-strip" }, state.element, controls.element);
+  const update = () => {
+    element.dataset["board"] = desk.server.reachable && desk.server.summary.ready ? stateOf(desk) : "failing";
+    state.update();
+    controls.update();
+  };
+  return { element, update };
+}
+
+function stateOf(desk: Desk): "open" | "paused" | "closed" {
+  const { frozen_by, frozen_why } = desk.server.summary;
+  if (!desk.settings.frozen) return "open";
+  return frozen_by && frozen_why !== WHY_CLOSED ? "paused" : "closed";
+}
+
+const stateText = (desk: Desk) => t(`desk.state.${stateOf(desk)}`, { user: desk.server.summary.frozen_by ?? "" });
+
+function nextText(desk: Desk): string {
+  if (!desk.server.reachable) return t("desk.unreachable");
+  if (!desk.server.summary.ready) return t("desk.unhealthy");
+  const s = desk.settings;
+  const next = (s.plan ?? []).find((p) => p.patch.frozen === true || (s.frozen && p.patch.frozen === false));
+  if (!next) return s.frozen ? t("desk.noOpening") : t("desk.noClosing");
+  const when = { time: moment(next.at_ms), left: leftWords(Math.max(MINUTE_MS, next.at_ms - desk.nowMs)) };
+  return next.patch.frozen ? t("desk.closes", when) : t("desk.opens", when);
+}
+
+function buttons(desk: Desk): Child[] {
+  const state = stateOf(desk);
+  const label = state === "closed" ? t("desk.openNow") : t("desk.resume");
+  const resume = () => desk.confirm(label, t("desk.resumeEffect"), desk.isHost ? openNow(desk.settings) : { patch: { frozen: false } });
+  const first = state === "open" ? desk.button(t("desk.pause"), () => pause(desk), "main") : desk.button(label, resume, "main");
+  if (!desk.isHost) return [first];
+  const closing = nextClosing(desk.settings);
+  const extend = (fromMs: number) => {
+    const toMs = fromMs + EXTENSION_MS;
+    const opening = desk.settings.plan?.find((p) => p.patch.frozen === false && p.at_ms >= fromMs);
+    if (opening && opening.at_ms <= toMs) throw new Refused(t("desk.order"), "");
+    desk.confirm(t("desk.extend"), t("desk.extendEffect", { from: moment(fromMs), to: moment(toMs) }), planAt(desk.settings, true, toMs));
+  };
+  const close = () => desk.confirm(t("desk.closeBoard"), t("desk.closeEffect"), closeNow(desk.settings));
+  return [
+    first,
+    closing ? desk.button(t("desk.extend"), () => extend(closing.at_ms)) : "",
+    state !== "closed" || nextOpening(desk.settings) ? desk.button(t("desk.closeBoard"), close) : "",
+  ];
+}
+
+/** Pauses without asking: it is urgent, and Resume takes it back. */
+async function pause(desk: Desk): Promise<void> {
+  desk.say("busy", t("desk.pausing"));
+  try {
+    await desk.server.changeSettings(desk.settings, { patch: { frozen: true } });
+  } catch (err) {
+    if (!desk.settings.frozen) throw new Refused(`${t("desk.pauseFailed")} ${messageOf(err)}`, "");
+  }
+  desk.say("good", t("desk.pauseDone"));
+}

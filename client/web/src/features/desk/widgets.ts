@@ -1,0 +1,82 @@
+// The controls and phrases that the desk's tabs share.
+
+import { h, leftWords, momentWords, spoken, t, userWords } from "../../app.js";
+import type { Rect } from "./types.ts";
+
+/** A child of an element; "" leaves it out. */
+export type Child = Node | string;
+
+/** A part of the panel. update runs after every summary while the part is visible. */
+export interface Part {
+  readonly element: HTMLElement;
+  update(): void;
+}
+
+export const hint = (...children: Child[]) => h("p", { class: "desk-hint" }, ...children);
+export const row = (...children: Child[]) => h("div", { class: "desk-row" }, ...children);
+export const stack = (...children: Child[]) => h("div", { class: "desk-stack" }, ...children);
+export const list = (items: readonly Node[]) => h("ul", { class: "desk-list" }, ...items);
+export const field = (label: string, control: Node) => h("label", { class: "desk-field" }, h("span", {}, label), control);
+
+/** An entry of a list: a title, lines below it, and controls on its right. */
+export function item(title: string, lines: readonly string[], ...controls: Child[]): HTMLLIElement {
+  return h("li", {}, h("div", { class: "desk-text" }, h("strong", {}, title), ...lines.map((line) => hint(line))), ...controls);
+}
+
+/** A drop-down list of [value, label] pairs. */
+export function select(options: readonly (readonly [string | number, string])[], chosen?: string | number): HTMLSelectElement {
+  return h("select", {}, ...options.map(([value, label]) => h("option", { value, selected: value === chosen }, label)));
+}
+
+export function numberInput(value: number | "", min: number, max: number): HTMLInputElement {
+  return h("input", { type: "number", inputmode: "numeric", required: true, value, min, max });
+}
+
+/** Rebuilds an element's children only when the key changes, so that polling disturbs neither typing nor focus. */
+export function keyed(element: HTMLElement, key: () => unknown, build: () => Child[]): Part {
+  let shown: string | null = null;
+  const update = () => {
+    const next = JSON.stringify(key());
+    if (next === shown) return;
+    shown = next;
+    const focused = element.contains(document.activeElement);
+    element.replaceChildren(...build());
+    if (focused) element.querySelector("button")?.focus();
+  };
+  return { element, update };
+}
+
+/** A collapsible section whose heading shows the current value. Its content is built when it opens and when the key changes. */
+export function section(title: string, value: () => string, build: () => Child[], key: () => unknown = value): Part {
+  const heading = keyed(h("span"), value, () => [value()]);
+  const content = keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []));
+  const toggle = () => {
+    content.update();
+    if (element.open) element.scrollIntoView({ block: "nearest" });
+  };
+  const element: HTMLDetailsElement = h("details", { class: "desk-section", name: "desk", toggle },
+    h("summary", {}, h("strong", {}, title), heading.element),
+    content.element,
+  );
+  return { element, update: () => [heading, content].forEach((part) => part.update()) };
+}
+
+export function group(...parts: Part[]): Part {
+  return { element: h("div", {}, ...parts.map((part) => part.element)), update: () => parts.forEach((part) => part.update()) };
+}
+
+export const moment = (ms: number) => momentWords(ms, Date.now());
+export const names = (users: readonly string[]) => new Intl.ListFormat(spoken()).format(users.map(userWords));
+export const rectText = (r: Rect) => t("desk.rect", { size: `${r.width} × ${r.height}`, at: `(${r.x}, ${r.y})` });
+
+/** A length of time, exact to the second. */
+export function duration(ms: number): string {
+  if (ms === 0) return t("desk.none");
+  return [ms - (ms % 60_000), ms % 60_000].filter((part) => part > 0).map(leftWords).join(" ");
+}
+
+/** A drop-down list of durations in ms. It includes the current one, so that saving it untouched changes nothing. */
+export function durationSelect(seconds: readonly number[], currentMs: number): HTMLSelectElement {
+  const all = [...new Set([...seconds.map((s) => s * 1000), currentMs])].sort((a, b) => a - b);
+  return select(all.map((ms) => [ms, duration(ms)]), currentMs);
+}

@@ -1,0 +1,65 @@
+// Loads the desk for users with a role, and the report dialog when a player asks for it.
+
+import { url } from "../engine/http.ts";
+import type * as Desk from "../features/desk/index.ts";
+import type * as Report from "../features/report/index.ts";
+import { element } from "./dom.ts";
+import { loadFeature } from "./features.ts";
+import { t } from "./i18n.ts";
+import type { Palette } from "./palette.ts";
+import type { Placing } from "./placing.ts";
+import type { RemoteSession } from "./remote.ts";
+import type { Stage } from "./stage.ts";
+import type { UI } from "./ui.ts";
+import { isNamed } from "./words.ts";
+
+/** How long to wait before asking for the role again after a failure. */
+const RETRY_MS = 10_000;
+
+/** The parts of the page that the desk works with. */
+export interface DeskPage {
+  readonly session: RemoteSession;
+  readonly stage: Stage;
+  readonly placing: Placing;
+  readonly palette: Palette;
+  readonly ui: UI;
+}
+
+export class Moderation {
+  readonly #page: DeskPage;
+  readonly #report = element("tile-report", HTMLButtonElement);
+  #user = "";
+  #removeDesk = () => {};
+
+  constructor(page: DeskPage) {
+    this.#page = page;
+    this.#report.addEventListener("click", () => {
+      const tile = page.placing.selected!;
+      loadFeature<typeof Report>("report").then((f) => f.openReport(tile, page.ui), () => page.ui.toast(t("error.unreachable")));
+    });
+  }
+
+  /** Shows the tools that a user may use; "" is nobody. */
+  show(user: string): void {
+    if (user === this.#user) return;
+    this.#user = user;
+    this.#report.hidden = user === "";
+    this.#removeDesk();
+    // Inside a frame, the outer page could trick a moderator into clicking.
+    if (isNamed(user) && window.top === window) void this.#loadDesk(user);
+  }
+
+  async #loadDesk(user: string): Promise<void> {
+    try {
+      const r = await fetch(url("me"), { cache: "no-store" });
+      if (r.status >= 429) throw new Error(r.statusText);
+      if (!((await r.json()) as { role?: string }).role) return;
+      const { addDesk } = await loadFeature<typeof Desk>("desk");
+      if (user !== this.#user) return;
+      this.#removeDesk();
+      this.#removeDesk = addDesk(this.#page);
+    } catch {
+      setTimeout(() => user === this.#user && this.#loadDesk(user), RETRY_MS);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { closeNow, collides, openNow, planAt } from "../src/features/desk/schedule.ts";
+import type { Planned, Settings } from "../src/features/desk/types.ts";
+
+const board = (...plan: Planned[]): Settings => ({ version: 1, by: "", width: 10, height: 10, cooldown_ms: 0, frozen: false, protected: [], announcement: "", plan });
+const opens = { id: "opens", at_ms: 100, patch: { frozen: false } };
+const grows = { id: "grows", at_ms: 150, patch: { width: 20 } };
+const closes = { id: "closes", at_ms: 200, patch: { frozen: true, announcement: "Goodbye" } };
+
+test("closing cancels planned openings and closings, and nothing else", () => {
+  const change = closeNow(board(opens, grows, closes));
+  assert.deepEqual(change.plan_remove, ["opens", "closes"]);
+  assert.deepEqual(change.plan_add, [{ at_ms: 200, patch: { announcement: "Goodbye" } }]);
+});
+
+test("a later closing takes its goodbye along", () => {
+  assert.deepEqual(planAt(board(grows, closes), true, 300), { plan_remove: ["closes"], plan_add: [{ at_ms: 300, patch: closes.patch }] });
+});
+
+test("opening early replaces today's opening, but resuming keeps tomorrow's", () => {
+  assert.deepEqual(openNow(board(opens, closes)).plan_remove, ["opens"]);
+  assert.deepEqual(openNow(board(closes, { ...opens, at_ms: 900 })), { patch: { frozen: false } });
+});
+
+test("a change collides only with other changes of the same settings", () => {
+  const seen = board(closes);
+  assert.ok(!collides({ patch: { frozen: true } }, seen, { ...board(), width: 20 }), "nothing else holds up a pause");
+  assert.ok(!collides({ patch: { frozen: true } }, seen, { ...seen, frozen: true }), "two people may pause at once");
+  assert.ok(collides({ patch: { width: 30 } }, seen, { ...seen, width: 20 }));
+  assert.ok(collides(planAt(seen, true, 300), seen, board({ ...closes, at_ms: 300 })), "two hosts do not extend twice");
+});
