@@ -24,7 +24,7 @@ func TestCtlOverTLS(t *testing.T) {
 		{"the node's own certificate", s.admin, cert, ""},
 		{"the authority's, by name", byName, ca.File, ""},
 		{"the authority's, at an address that the certificate lacks", s.admin, ca.File, "127.0.0.1"},
-		{"another one", byName, other.CertFile, "another certificate"},
+		{"another one", byName, other.CertFile, "is not the one in --admin-ca"},
 		{"a file without a certificate", byName, key, "no certificate in it"},
 		{"no file", byName, filepath.Join(s.dir, "nothing"), "--admin-ca"},
 		{"nothing", byName, "", "--admin-ca FILE"},

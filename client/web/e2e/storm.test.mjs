@@ -81,7 +81,7 @@ check("a small map that comes and goes during a storm does not stop the painter"
   const frames = await storm("#500,500,8", async (page) => {
     for (let i = 0; i < 12; i++) {
       await visit(page, i % 2 === 0 ? "#500,500,0.2" : "#500,500,8");
-      assert.equal(await page.locator("#minimap").isVisible(), i % 2 === 1);
+      await page.locator("#minimap").waitFor({ ...WAIT, state: i % 2 === 1 ? "visible" : "hidden" });
     }
   });
   assert.ok(frames.length > TICKS / 2, `${frames.length} pictures of a storm of ${TICKS} ticks`);
