@@ -163,14 +163,11 @@ export async function tapUntil(page, x, y, condition) {
 
 /** Goes close enough to a point of the viewport to hit single tiles there. */
 export async function goClose(page, x, y, touch = false) {
-  const close = () => parseFloat(/([\d.]+)×/.exec(document.getElementById("coords").textContent)[1]) >= 20;
-  if (touch) {
-    await tapUntil(page, x, y, close);
-  } else {
-    await page.mouse.click(x, y);
-    await page.waitForFunction(close, null, WAIT);
+  for (let zoom; (zoom = await zoomOf(page)) < 20; await coords(page)) {
+    await (touch ? page.touchscreen.tap(x, y) : page.mouse.click(x, y));
+    await page.waitForFunction((z) => parseFloat(/([\d.]+)×/.exec(document.getElementById("coords").textContent)[1]) > z, zoom, WAIT);
+    await still(page);
   }
-  await still(page);
 }
 
 export const shot = (page, name) => page.screenshot({ path: join(PLACED_ARTIFACTS, `${name}.png`) });

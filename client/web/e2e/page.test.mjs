@@ -1,7 +1,7 @@
 // What people do with the page, on a desktop and on a phone, against a real server (harness.mjs).
 
 import assert from "node:assert/strict";
-import { apart, api, BLUE, check, control, coords, DESKTOP, drawn, goClose, goTo, live, open, PHONE, pixel, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel, WHITE, world, zoomOf } from "./harness.mjs";
+import { adminApi, apart, api, BLUE, check, control, coords, DESKTOP, drawn, goClose, goTo, live, open, PHONE, pixel, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel, WHITE, world, zoomOf } from "./harness.mjs";
 import { everywhere, painterOf } from "./picture.mjs";
 
 let desktop;
@@ -92,17 +92,18 @@ check("another page sees the tile, and who placed it", async () => {
 });
 
 check("a refusal takes the pending mark away and says why", async () => {
-  await settings({ protected: [{ x: 0, y: 0, width: 1000, height: 1000 }] });
+  const { user } = await desktop.evaluate(async () => (await fetch("api/v1/me")).json());
+  await adminApi("bans", "POST", { user, until_ms: Date.now() + 3_600_000, by: "e2e", why: "test" });
   const before = await pixel(desktop, 700, 300);
   await desktop.evaluate(() => (window.pending_.length = 0));
   await desktop.click('label[title="green"]');
   await desktop.mouse.click(700, 300);
   await desktop.waitForFunction(() => window.pending_.join() === "1,0", null, WAIT);
-  assert.match(await text(desktop, "#toasts"), /That area is protected\./);
+  assert.match(await text(desktop, "#toasts"), /You may not place tiles/);
   await desktop.mouse.move(900, 500);
   await waitPixel(desktop, 700, 300, before);
+  await adminApi(`bans/${user}`, "DELETE");
   await ready(desktop);
-  await settings({ protected: [] });
 });
 
 check("the phone: pinch, pan, choose a spot, confirm", async () => {
@@ -186,7 +187,7 @@ check("keys pan and zoom; nothing runs when nothing moves", async () => {
   await still(desktop);
   await desktop.mouse.wheel(0, -600);
   await desktop.waitForFunction((z) => parseFloat(/([\d.]+)×/.exec(document.getElementById("coords").textContent)[1]) > z, zoom, WAIT);
-  for (let i = 0; i < 8; i++) await desktop.mouse.wheel(0, -600);
+  for (let i = 0; i < 3; i++) await still(desktop).then(() => desktop.mouse.wheel(0, -600));
   await desktop.waitForFunction(() => document.getElementById("coords").textContent.endsWith(" 64×"), null, WAIT);
   await still(desktop);
   const frames = await desktop.evaluate(() => window.frames_);

@@ -43,6 +43,11 @@ export class Camera {
     return this.#sight.view;
   }
 
+  /** The view at the end of the current flight, or else the current view. */
+  get target(): View {
+    return this.#flight?.to ?? this.view;
+  }
+
   /** The view by the tile in its middle, or by the nearest one where the board ends before that. */
   get spot(): View {
     const within = (v: number, side: number) => Math.min(side - 1, Math.max(0, Math.floor(v)));
@@ -158,8 +163,8 @@ export class Camera {
 
   /** Starts to move so that a tile shows, away from the edge and from what panels cover; where it does, nothing moves. */
   flyToShow(tile: { readonly x: number; readonly y: number }, zoomLeast: number, nowMs: number, lengthMs: number): void {
-    const zoom = Math.max(this.#flight?.to.zoom ?? this.view.zoom, zoomLeast);
-    const from = this.#flight?.to ?? this.view;
+    const zoom = Math.max(this.target.zoom, zoomLeast);
+    const from = this.target;
     const margin = Math.min(3 * zoom, this.height / 8, this.width / 8);
     const clamp = (v: number, tileAt: number, before: number, after: number) =>
       Math.min(Math.max(v, tileAt + 1 - (after - margin) / zoom), tileAt + (before - margin) / zoom);
@@ -170,7 +175,7 @@ export class Camera {
 
   /** Starts to zoom by about a factor, with (px, py) fixed. */
   flyStep(px: number, py: number, factor: number, nowMs: number, lengthMs: number): void {
-    const from = this.#flight?.to.zoom ?? this.view.zoom;
+    const from = this.target.zoom;
     this.flyTo(this.#anchored(px, py, this.#stepped(from, factor)), nowMs, lengthMs);
   }
 

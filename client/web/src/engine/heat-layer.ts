@@ -60,8 +60,8 @@ export class HeatLayer {
       if (col >= this.#width || row >= this.#height) return;
       warm = true;
       const share = Math.min(1, Math.log1p(heat) / Math.log1p(HEAT_FULL));
-      // From amber to red, never opaque: the tiles stay in sight. 0xAABBGGRR.
-      words[row * this.#width + col] = ((Math.round(60 + 130 * share) << 24) | (Math.round(150 * (1 - share)) << 8) | 0xff) >>> 0;
+      // From red to bright yellow, never quite opaque. 0xAABBGGRR.
+      words[row * this.#width + col] = ((Math.round(150 + 80 * share) << 24) | (Math.round(60 + 180 * share) << 8) | 0xff) >>> 0;
     });
     return warm ? picture : null;
   }

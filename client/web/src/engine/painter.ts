@@ -13,11 +13,15 @@ import { Mirror } from "./mirror.ts";
 import type { Chunks, Drawing } from "./worker-messages.ts";
 import { Pages, pagesWith, PAGE_SIZE, reductionFor, type Reduction } from "./pages.ts";
 import type { Picture } from "./past.ts";
+import { ProtectedLayer } from "./protected-layer.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
 import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
 import { Sight } from "./viewport.ts";
 import { SmallMap } from "./minimap-layer.ts";
 import type { Tiles } from "../protocol/wire.ts";
+
+/** Darkens the board under the heat map, which would otherwise look like more tiles. */
+const HEAT_SHADE = "rgba(10,14,30,.78)";
 
 /** A board, and what is painted of it. */
 class Painting<T extends Picture = Picture> {
@@ -48,6 +52,7 @@ export class Painter {
   readonly #live: Painting;
   #still: Painting<Mirror> | null = null; // a board that stands still, drawn in place of the live one
   readonly #template = new TemplateLayer();
+  readonly #protected = new ProtectedLayer();
   /** Where people paint. */
   readonly heat = new Heat();
   readonly #heatLayer = new HeatLayer(this.heat, browserClock, (picture) => this.#takeHeat(picture));
@@ -164,10 +169,11 @@ export class Painter {
     const by = reductionFor(sight.view.zoom * sight.ratio);
     if (!ready) return shown.pages.prepare(this.#view, by);
     if (this.#drawPages(board, shown.pages, by, nowMs)) this.#due();
-    this.#drawHeat();
+    if (this.#scene.heat) this.#drawHeat(board);
     this.#template.draw(pen, this.#scene);
     if (symbols) drawSymbols(pen, sight, board, shown.board, colours.light);
     if (grid && sight.view.zoom >= ZOOM_AIM) drawGrid(pen, sight, board);
+    this.#protected.draw(pen, this.#scene);
     drawRings(pen, sight, board, rings);
     drawMarks(pen, this.#scene);
   }
@@ -223,12 +229,14 @@ export class Painter {
     return more;
   }
 
-  #drawHeat(): void {
-    if (!this.#warm) return;
+  #drawHeat(board: Size): void {
     const { sight } = this.#scene;
+    const [x0, y0] = [sight.deviceX(0), sight.deviceY(0)];
+    this.#pen.fillStyle = HEAT_SHADE;
+    this.#pen.fillRect(x0, y0, sight.deviceX(board.width) - x0, sight.deviceY(board.height) - y0);
+    if (!this.#warm) return;
     const { width, height } = this.#heatSheet;
     this.#pen.imageSmoothingEnabled = true;
-    const [x0, y0] = [sight.deviceX(0), sight.deviceY(0)];
     this.#pen.drawImage(this.#heatSheet, x0, y0, sight.deviceX(width * HEAT_CELL) - x0, sight.deviceY(height * HEAT_CELL) - y0);
   }
 }

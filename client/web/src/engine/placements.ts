@@ -4,7 +4,7 @@
 import { ARM_MS_MAX, Cooldown } from "./cooldown.ts";
 import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
 import { Code, passes } from "../protocol/refusals.ts";
-import type { Settings } from "../protocol/settings.ts";
+import { isProtected, type Settings } from "../protocol/settings.ts";
 import type { Timers } from "./timers.ts";
 import type * as wire from "../protocol/wire.ts";
 import type { Armed, PlaceResult, SessionEvents, World } from "./session-deps.ts";
@@ -110,6 +110,7 @@ export class Placements {
     if (x < 0 || y < 0 || x >= s.width || y >= s.height) return refuse(Code.bounds);
     if (s.palette[colour]?.closed !== false) return refuse(Code.colour);
     if (s.frozen) return refuse(Code.frozen);
+    if (isProtected(s, { x, y })) return refuse(Code.protected);
     const leftMs = this.cooldown.leftMs();
     if (leftMs > ARM_MS_MAX) return refuse(Code.cooldown);
     this.#armed = null;

@@ -2,6 +2,7 @@
 // identity, so whoever changes something of it puts another object in its place.
 
 import type { Point } from "../protocol/grid.ts";
+import type { Area } from "../protocol/settings.ts";
 import { Sight } from "./viewport.ts";
 
 export interface Size {
@@ -47,6 +48,8 @@ export interface Scene {
   laid: Laid | null; // null: the template is not shown
   map: Size | null; // the small map's picture, device pixels; null: it is not on show
   rings: readonly Point[]; // tiles of somebody
+  protectedAreas: readonly Area[];
+  painting: boolean; // a colour is selected
   grid: boolean;
   symbols: boolean;
   pending: readonly Mark[];
@@ -61,6 +64,7 @@ export function emptyScene(): Scene {
   return {
     sight: new Sight({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
     theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, ready: false, overview: null, heat: false, template: null, laid: null, map: null, rings: [],
+    protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,
   };
 }

@@ -1,9 +1,9 @@
-// What hands do to the board: Pointer Events for mouse, pen and fingers, the wheel, and the keyboard. It moves the camera
-// itself and tells taps, keys and the hovered spot; what they mean is decided in placing.ts and main.ts.
+// Handles mouse, pen, touch, wheel and keyboard on the board. It moves the camera itself, and reports taps and keys (placing.ts, main.ts).
 
 import type { Camera } from "../engine/camera.ts";
 import { Glide } from "./glide.ts";
 import { keyOf, type Key } from "./keys.ts";
+import { NOTCH_PX_MIN, wheelZoom } from "./zoom.ts";
 
 /** How far a pointer may move and still tap, px. */
 const TAP_PX_MOUSE = 4;
@@ -15,7 +15,8 @@ const DOUBLE_MS_MAX = 300;
 const DOUBLE_PX_MAX = 30;
 const KEY_PAN_PX_PER_S = 700;
 const KEY_STEP_MS_MAX = 50;
-export const ZOOM_STEP = 1.5;
+/** This long after a fast spin of the wheel, the zoom snaps to whole pixels. */
+const SETTLE_MS = 200;
 
 export interface Tap {
   readonly px: number;
@@ -39,6 +40,11 @@ export interface InputEvents {
   glides(): boolean;
 }
 
+/** Safari reports a pinch with these events instead of wheel events. */
+interface GestureEvent extends MouseEvent {
+  readonly scale: number;
+}
+
 interface Finger {
   px: number;
   py: number;
@@ -60,6 +66,9 @@ export class Input {
   #tapAt: Finger = { px: 0, py: 0 };
   #pressed: Node | null = null; // where the newest press of a finger or a pen began, until its click comes
   #stepMs: number | null = null; // of the last step of held keys
+  #wheelMs = -Infinity; // of the last wheel event
+  #settleTimer = 0;
+  #gestureZoom = 1; // at the start of Safari's pinch
   #steered = false; // the board has the keyboard: arrows steer the cursor
 
   constructor(canvas: HTMLCanvasElement, camera: Camera, events: InputEvents) {
@@ -72,6 +81,7 @@ export class Input {
     canvas.addEventListener("pointercancel", (e) => this.#pointerUp(e, false));
     canvas.addEventListener("pointerleave", () => this.#events.hover(null));
     canvas.addEventListener("wheel", (e) => this.#wheel(e), { passive: false });
+    for (const name of ["gesturestart", "gesturechange", "gestureend"]) document.addEventListener(name, (e) => this.#gesture(e as GestureEvent));
     canvas.addEventListener("contextmenu", (e) => e.preventDefault());
     canvas.addEventListener("focus", () => (this.#steered = canvas.matches(":focus-visible")));
     canvas.addEventListener("blur", () => (this.#steered = false));
@@ -215,10 +225,34 @@ export class Input {
     const lines = e.deltaMode === WheelEvent.DOM_DELTA_LINE ? 33 : e.deltaMode === WheelEvent.DOM_DELTA_PAGE ? 300 : 1;
     const delta = e.deltaY * lines;
     if (delta === 0) return;
-    if (Math.abs(delta) >= 50) this.#camera.zoomStep(px, py, delta < 0 ? ZOOM_STEP : 1 / ZOOM_STEP); // a notch of a wheel
-    else this.#camera.zoomAt(px, py, this.#camera.view.zoom * Math.exp(-delta * (e.ctrlKey ? 0.01 : 0.004))); // a touch pad
+    const { factor, notch } = wheelZoom(delta, e.timeStamp - this.#wheelMs, e.ctrlKey);
+    this.#wheelMs = e.timeStamp;
+    if (notch) this.#camera.zoomStep(px, py, factor);
+    else this.#camera.zoomAt(px, py, this.#camera.view.zoom * factor);
+    clearTimeout(this.#settleTimer);
+    if (!notch && Math.abs(delta) >= NOTCH_PX_MIN) this.#settleLater(px, py);
     this.#events.moved();
     this.#events.hover({ px, py });
+  }
+
+  #settleLater(px: number, py: number): void {
+    const { view } = this.#camera;
+    this.#settleTimer = window.setTimeout(() => {
+      if (this.#camera.target !== view) return; // something else has moved the camera
+      this.#camera.settle(px, py);
+      this.#events.moved();
+    }, SETTLE_MS);
+  }
+
+  #gesture(e: GestureEvent): void {
+    if (document.querySelector("dialog:modal") !== null) return; // people may magnify text
+    e.preventDefault();
+    if (e.type === "gesturestart") this.#gestureZoom = this.#camera.view.zoom;
+    if (this.#fingers.size > 0 || !Number.isFinite(e.clientX)) return; // on a touch screen, pointer events do the zooming
+    const { px, py } = this.#at(e);
+    if (e.type === "gestureend") this.#camera.settle(px, py);
+    else this.#camera.zoomAt(px, py, this.#gestureZoom * e.scale);
+    this.#events.moved();
   }
 
   #keyDown(e: KeyboardEvent): void {

@@ -13,6 +13,8 @@ const LOOK = "look";
 const COLUMNS_MAX = 18;
 const COLUMNS_NARROW_MAX = 9;
 const COLUMNS_PHONE_MAX = 7; // of 44 px each on a screen of 360
+/** A palette that would need more rows on a phone gets smaller swatches. */
+const PHONE_ROWS_MAX = 3;
 const EYE = "M2 12s3.6-7 10-7 10 7 10 7-3.6 7-10 7-10-7-10-7z";
 
 export class Palette {
@@ -104,6 +106,7 @@ export class Palette {
       const count = open.length + 1;
       this.#group.style.setProperty(name, String(Math.ceil(count / Math.ceil(count / most))));
     }
+    this.#group.classList.toggle("many", open.length >= PHONE_ROWS_MAX * COLUMNS_PHONE_MAX);
     this.#group.disabled = false;
     this.#take(this.#colour);
   }

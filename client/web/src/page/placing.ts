@@ -7,11 +7,13 @@ import type { Tap } from "./input.ts";
 import { Loupe } from "./loupe.ts";
 import type { Palette } from "./palette.ts";
 import type { RemoteSession } from "./remote.ts";
+import { isProtected } from "../protocol/settings.ts";
 import { ZOOM_LOOK, type Stage } from "./stage.ts";
 import { TileCard, type PlaceButton } from "./tile-card.ts";
 import type { UI } from "./ui.ts";
 import type { Tiles } from "../protocol/wire.ts";
 import type { TimerWords } from "./words.ts";
+import { clickZoom } from "./zoom.ts";
 
 /** Moving the cursor is spoken only when it rests this long, so that holding an arrow key does not chatter. */
 const SPEAK_PAUSE_MS = 350;
@@ -66,6 +68,7 @@ export class Placing {
         if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
       },
     });
+    new ResizeObserver(() => this.#selected !== null && stage.uncover(this.#selected, this.#card.element)).observe(this.#card.element);
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
 
@@ -98,9 +101,9 @@ export class Placing {
     if (tile === null) return this.select(null);
     const brush = look || this.#off ? null : this.#palette.colour;
     const { zoom } = this.#stage.camera.view;
-    if (zoom < (touch || brush !== null ? ZOOM_AIM : ZOOM_LOOK)) {
+    if (zoom < (look && !touch ? ZOOM_LOOK : ZOOM_AIM)) {
       // Too far away to hit one tile: go closer first.
-      return this.#stage.zoomAt(px, py, ZOOM_CLOSE / zoom);
+      return this.#stage.zoomAt(px, py, clickZoom(this.#stage.camera.target.zoom));
     }
     if (this.#off || (brush !== null && this.guide?.tap(tile))) return;
     if (brush !== null && !touch) void this.place(tile); // a finger chooses; the card's button places
@@ -125,7 +128,13 @@ export class Placing {
   }
 
   #describe(tile: Point): string {
-    return this.#palette.describe(this.#stage.renderer.board, tile);
+    const words = this.#palette.describe(this.#stage.renderer.board, tile);
+    return this.#protected(tile) ? `${words}, ${t("place.protected")}` : words;
+  }
+
+  #protected(tile: Point | null): boolean {
+    const { settings } = this.#session;
+    return tile !== null && settings !== null && isProtected(settings, tile);
   }
 
   /** Enter: places on the cursor's tile, or on the chosen one; without a colour it inspects the tile. */
@@ -191,7 +200,10 @@ export class Placing {
     const at = this.#cursor ?? (this.#chosen ? this.#selected : this.#stage.hover);
     this.guide?.aim(at);
     const colour = this.#off ? null : this.#palette.colour;
-    this.#stage.renderer.scene.aim = at === null || colour === null ? null : { ...at, colour };
+    const forbidden = colour !== null && this.#protected(at);
+    this.#stage.canvas.classList.toggle("forbidden", forbidden);
+    this.#stage.renderer.scene.painting = colour !== null;
+    this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
   }
 
   #nudge(dx: number, dy: number): void {
@@ -233,6 +245,7 @@ export class Placing {
   }
 
   #button(): PlaceButton | null {
+    if (this.#protected(this.#selected)) return { text: t("place.protected"), enabled: false };
     const brush = this.#palette.colour;
     if (brush === null) return null;
     const { state, text, clock } = this.#timer;

@@ -4,17 +4,20 @@
 import { Camera, ZOOM_AIM } from "../engine/camera.ts";
 import { element } from "./dom.ts";
 import { CHUNK_SIZE, type ChunkRect, type Point } from "../protocol/grid.ts";
-import { Input, ZOOM_STEP, type Tap } from "./input.ts";
+import { Input, type Tap } from "./input.ts";
 import type { Key } from "./keys.ts";
 import type { Renderer } from "./renderer.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { View } from "../engine/viewport.ts";
 import { SUBSCRIBE_CHUNKS_MAX } from "../protocol/wire.ts";
+import { ZOOM_STEP } from "./zoom.ts";
 
 const FLIGHT_MS = 220;
 const FOLLOW_PAUSE_MS = 250;
 /** A mouse may look at tiles from this zoom on without going closer first. */
 export const ZOOM_LOOK = 3;
+/** The space that uncover leaves between a tile and a panel, px. */
+const CLEARANCE_PX = 16;
 const NO_CHUNKS: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
 
 export interface StageEvents {
@@ -139,6 +142,20 @@ export class Stage {
   show(tile: Point, zoomLeast = 0): void {
     this.camera.flyToShow(tile, zoomLeast, performance.now(), this.flightMs);
     this.moved();
+  }
+
+  /** Moves the view if a panel hides the tile. The tile ends up above the panel, or beside it where there is no room above. */
+  uncover(tile: Point, panel: Element): void {
+    const box = panel.getBoundingClientRect();
+    const canvas = this.canvas.getBoundingClientRect();
+    const { x, y, zoom } = this.camera.target;
+    const px = canvas.left + canvas.width / 2 + (tile.x + 0.5 - x) * zoom;
+    const py = canvas.top + canvas.height / 2 + (tile.y + 0.5 - y) * zoom;
+    const margin = zoom / 2 + CLEARANCE_PX;
+    if (px < box.left - margin || px > box.right + margin || py < box.top - margin || py > canvas.bottom) return;
+    const above = box.top - this.#banners.getBoundingClientRect().bottom;
+    if (above > 4 * margin || above > canvas.right - box.right) this.goTo({ x, y: y + (py - box.top + margin) / zoom, zoom });
+    else this.goTo({ x: x + (px - box.right - margin) / zoom, y, zoom });
   }
 
   zoom(step: "in" | "out" | "fit"): void {

@@ -1,12 +1,18 @@
 // The settings of a board as the node tells them (JSON, see board/settings.go), checked before anything relies on them.
 
-import { SIDE_MAX, WHOLE_BOARD_TILES_MAX } from "./grid.ts";
+import { SIDE_MAX, WHOLE_BOARD_TILES_MAX, type Point } from "./grid.ts";
 
 /** One colour of the palette; its index in the palette is the colour on the wire. */
 export interface PaletteEntry {
   readonly name: string;
   readonly rgb: number; // 0xRRGGBB
   readonly closed: boolean; // shown, but no longer placed
+}
+
+/** A rectangle of tiles. */
+export interface Area extends Point {
+  readonly width: number;
+  readonly height: number;
 }
 
 export interface Settings {
@@ -18,6 +24,7 @@ export interface Settings {
   readonly frozen: boolean;
   readonly opensMs: number; // when a frozen board opens by the operators' plan, Unix milliseconds; 0: nobody has planned it
   readonly closesMs: number; // when an open board closes by the plan, likewise
+  readonly protected: readonly Area[]; // players may not place here
   readonly announcement: string;
   readonly loading: boolean; // an import or a restore fills the board: no placements yet
 }
@@ -30,6 +37,11 @@ function whole(v: unknown, least: number, most: number, what: string): number {
 function paletteEntry(v: unknown): PaletteEntry {
   const e = v as Record<string, unknown>;
   return { name: String(e["name"] ?? ""), rgb: whole(e["rgb"], 0, 0xffffff, "colour"), closed: e["closed"] === true };
+}
+
+function area(v: unknown): Area {
+  const field = (name: string) => whole((v as Record<string, unknown>)[name], 0, SIDE_MAX, "protected area");
+  return { x: field("x"), y: field("y"), width: field("width"), height: field("height") };
 }
 
 /** Reads settings from parsed JSON; throws when they cannot be those of a board. */
@@ -47,9 +59,14 @@ export function parseSettings(json: unknown): Settings {
     frozen: s["frozen"] === true,
     opensMs: s["frozen"] === true ? whole(s["opens_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "opening") : 0,
     closesMs: s["frozen"] === true ? 0 : whole(s["closes_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "closing"),
+    protected: Array.isArray(s["protected"]) ? s["protected"].map(area) : [],
     announcement: typeof s["announcement"] === "string" ? s["announcement"] : "",
     loading: s["state"] === "loading",
   };
+}
+
+export function isProtected(s: Settings, { x, y }: Point): boolean {
+  return s.protected.some((a) => x >= a.x && y >= a.y && x < a.x + a.width && y < a.y + a.height);
 }
 
 /** Whether the board is small enough to be sent whole. */

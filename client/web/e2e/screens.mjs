@@ -1,0 +1,57 @@
+// Checks one state of the page on every screen size, in both colour schemes and in all languages.
+
+import assert from "node:assert/strict";
+import { accessible, apart, shot, WAIT } from "./harness.mjs";
+
+export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: "reduce" };
+export const MOUSE = { viewport: { width: 1280, height: 640 }, reducedMotion: "reduce" };
+
+const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [844, 390, "dark"], [568, 320, "light"], [390, 844, "light"], [320, 568, "dark"]];
+
+/** Waits until an element is visible and contains the text. */
+export const says = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor(WAIT);
+
+export async function resize(page, width, height) {
+  await page.setViewportSize({ width, height });
+  await page.waitForFunction((w) => document.documentElement.clientWidth === w, width, WAIT);
+  await page.evaluate(() => window.frame_().then(window.frame_));
+}
+
+async function speak(page, language) {
+  await page.evaluate((value) => Object.assign(document.getElementById("language"), { value }).dispatchEvent(new Event("change")), language);
+  await page.waitForFunction((l) => document.documentElement.lang === l, language, WAIT);
+}
+
+/** Fails if panels overlap, or if a text or a colour is cut off. */
+async function fits(page, what) {
+  await apart(page, what);
+  const faults = await page.evaluate(() => {
+    const shown = [...document.querySelectorAll("#timer, .dock > :not(#toasts), .dock button, .callout")].filter((e) => e.checkVisibility());
+    const faults = shown.filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => `${e.id || e.className} is cut off`);
+    const [palette, coords, timer] = ["palette", "coords", "timer"].map((id) => document.getElementById(id));
+    if (palette.scrollHeight > palette.clientHeight + 1) faults.push("some colours are out of sight");
+    if (coords.getBoundingClientRect().right > timer.getBoundingClientRect().left) faults.push("the pills overlap");
+    return faults;
+  });
+  assert.deepEqual(faults, [], what);
+}
+
+/** Resizes the page to each screen, takes a screenshot and calls also(what). The last and narrowest screen gets all languages. */
+export async function onEveryScreen(page, name, also = async () => {}) {
+  const before = page.viewportSize();
+  await page.evaluate(() => document.getElementById("toasts").replaceChildren());
+  for (const [width, height, colorScheme] of SCREENS) {
+    const what = `${name}-${width}x${height}`;
+    await page.emulateMedia({ colorScheme });
+    await resize(page, width, height);
+    await shot(page, what);
+    await fits(page, what);
+    await also(what);
+    if (width < height) await accessible(page, what);
+  }
+  for (const language of ["de", "es", "fr", "pl", "en"]) {
+    await speak(page, language);
+    await fits(page, `${name} in ${language}`);
+  }
+  await resize(page, before.width, before.height);
+}

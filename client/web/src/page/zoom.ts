@@ -1,0 +1,30 @@
+// How far clicks, mouse wheels and touch pads zoom. All results are factors.
+
+import { ZOOM_CLOSE } from "../engine/camera.ts";
+
+/** One notch of a mouse wheel. */
+export const ZOOM_STEP = 1.5;
+/** Beyond this factor, players lose track of where they are. */
+const CLICK_FACTOR_MAX = 8;
+/** A wheel event counts as a notch if it is this large (px) and comes this long after the previous one. */
+export const NOTCH_PX_MIN = 50;
+const NOTCH_PAUSE_MS = 100;
+/** A touch pad sends dozens of large events per swipe, so time limits the zoom. */
+const SWIPE_FACTOR_PER_S = 10;
+/** Natural logarithm of the factor per scrolled pixel. */
+const SWIPE_PER_PX = 0.004;
+const PINCH_PER_PX = 0.01;
+
+/** Returns the factor for a click on a distant board. Equal steps lead to ZOOM_CLOSE. */
+export function clickZoom(zoom: number): number {
+  const whole = ZOOM_CLOSE / zoom;
+  return whole <= CLICK_FACTOR_MAX ? whole : whole ** (1 / Math.ceil(Math.log(whole) / Math.log(CLICK_FACTOR_MAX)));
+}
+
+/** Returns the factor for a wheel event that comes pauseMs after the previous one. Browsers report a pinch as a wheel event with Ctrl. */
+export function wheelZoom(deltaPx: number, pauseMs: number, ctrl: boolean): { factor: number; notch: boolean } {
+  const [size, direction] = [Math.abs(deltaPx), -Math.sign(deltaPx)];
+  if (size >= NOTCH_PX_MIN && pauseMs >= NOTCH_PAUSE_MS) return { factor: ZOOM_STEP ** direction, notch: true };
+  const most = ctrl ? ZOOM_STEP : SWIPE_FACTOR_PER_S ** (pauseMs / 1000);
+  return { factor: Math.min(most, Math.exp(size * (ctrl ? PINCH_PER_PX : SWIPE_PER_PX))) ** direction, notch: false };
+}
