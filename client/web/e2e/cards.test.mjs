@@ -67,7 +67,7 @@ check("while one tile waits for the cooldown another can be chosen in its place,
   const arms = () => /^Rot .*in \d/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
   const choose = async (x, y) => {
     await tapUntil(page, x, y, () => !document.getElementById("tile").hidden);
-    await page.waitForFunction(arms, null, WAIT); // only its last seconds let a tile wait
+    await page.waitForFunction(arms, null, WAIT);
     const at = await page.locator("#tile").getAttribute("data-at");
     await page.locator("#place").tap();
     await page.waitForSelector("#tile", { state: "hidden", ...WAIT });

@@ -59,8 +59,7 @@ check("a click places a tile: a pending mark, then the tile, and the cooldown co
   assert.match(before, /^Next tile in 0:0[1-6]$/);
   await page.waitForFunction((t) => document.getElementById("timer-text").textContent < t, before, WAIT);
   assert.match(await page.title(), /^0:0\d · placed$/);
-  // In the last seconds of the cooldown a click arms the next tile; it goes out by itself.
-  await page.waitForFunction(() => /0:0[1-4]/.test(document.getElementById("timer-text").textContent), null, WAIT);
+  // A click during the cooldown queues the next tile.
   await page.mouse.click(600, 360);
   await page.waitForFunction(() => /as soon as/.test(document.getElementById("toasts").textContent), null, WAIT);
   assert.match(await text(page, "#timer-text"), /^Places in 0:0\d$/);

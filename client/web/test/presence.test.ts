@@ -9,8 +9,11 @@ import { TestClock } from "./support.ts";
 function watched() {
   const clock = new TestClock();
   const told: string[] = [];
-  const world = { aheadMs: 0 };
+  const world = { aheadMs: 0, armed: null as object | null };
   const presence = new Presence(clock, () => 1_790_000_000_000 + clock.now() + world.aheadMs, {
+    get armed() {
+      return world.armed;
+    },
     park: () => told.push("park"),
     wake: (sleptMs) => told.push(sleptMs > 0 ? `wake after ${Math.round(sleptMs / 1000)} s` : "wake"),
     relink: () => told.push("relink"),
@@ -32,6 +35,17 @@ test("a hidden tab goes on for a while, is parked, and wakes when it is looked a
   presence.visible();
   clock.pass(2 * PARK_AFTER_MS);
   assert.deepEqual(told, ["park", "wake", "wake"], "looked at in time, it is not parked");
+});
+
+test("a hidden tab stays connected until its queued tile is sent", () => {
+  const { clock, told, world, presence } = watched();
+  world.armed = {};
+  presence.hidden();
+  clock.pass(3 * PARK_AFTER_MS);
+  assert.deepEqual(told, []);
+  world.armed = null;
+  clock.pass(PARK_AFTER_MS);
+  assert.deepEqual(told, ["park"]);
 });
 
 test("a page that is put aside lets its link go at once, so that the browser can keep it", () => {

@@ -10,7 +10,7 @@ import { TestClock } from "./support.ts";
 const SCOPE = { col: 0, row: 0, cols: 2, rows: 1 };
 const STATUS: Status = {
   state: { kind: "live" }, settings: null, epoch: null, user: "ann", bannedUntilMs: 0, hasBoard: true, divergences: 0, leftMs: 6000, serverMs: 1_790_000_000_000,
-  pending: [], armed: null, unknown: [],
+  pending: [], armed: null, heldMs: 0, unknown: [],
 };
 
 function remote(): { session: RemoteSession; clock: TestClock; calls: Call[]; take: (r: Partial<Report>) => void } {
@@ -25,11 +25,9 @@ test("times are told as what is left, whatever the other clock says", () => {
   take({ status: { ...STATUS, state: { kind: "waiting", untilMs: 2500 } }, happened: [{ kind: "state" }] });
   assert.deepEqual(session.state, { kind: "waiting", untilMs: clock.now() + 2500 });
   assert.equal(session.cooldown.leftMs(), 6000);
-  assert.equal(session.cooldown.mayArm, false);
   clock.pass(1500);
   assert.equal(session.cooldown.leftMs(), 4500);
   assert.equal(session.cooldown.serverMs, 1_790_000_001_500);
-  assert.equal(session.cooldown.mayArm, true);
   clock.pass(4500);
   take({ status: { ...STATUS, leftMs: 20, serverMs: 1_790_000_006_000 }, happened: [{ kind: "online", people: 2 }] });
   assert.equal(session.cooldown.leftMs(), 0, "what is over stays over");
@@ -56,7 +54,7 @@ test("answers find who has asked, in any order", async () => {
   const { session, calls, take } = remote();
   const placed = session.place(1, 2, 3);
   const hottest = session.hottest({ x: 5, y: 6 });
-  assert.deepEqual(calls, [{ name: "place", ask: 1, x: 1, y: 2, colour: 3 }, { name: "hottest", ask: 2, from: { x: 5, y: 6 } }]);
+  assert.deepEqual(calls, [{ name: "place", ask: 1, x: 1, y: 2, colour: 3, holdMs: 0 }, { name: "hottest", ask: 2, from: { x: 5, y: 6 } }]);
   take({ status: STATUS, happened: [{ kind: "answer", ask: 2, answer: null }, { kind: "answer", ask: 1, answer: { ok: true, armed: false } }] });
   assert.deepEqual([await placed, await hottest], [{ ok: true, armed: false }, null]);
 });

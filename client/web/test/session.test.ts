@@ -7,7 +7,7 @@ import { Refused } from "../src/engine/http.ts";
 import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/protocol/grid.ts";
 import { wordText, type Word } from "../src/protocol/hash.ts";
 import { Code } from "../src/protocol/refusals.ts";
-import { ARM_MS_MAX, Session, type LinkEvents, type PlaceResult } from "../src/engine/session.ts";
+import { Session, type LinkEvents, type PlaceResult } from "../src/engine/session.ts";
 import type { Settings } from "../src/protocol/settings.ts";
 import type { BoardBody, ClientMessage, Hello, Placed, ServerMessage } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
@@ -578,7 +578,6 @@ test("a placement is shown until its sequence number is applied", async () => {
   b.frame();
   assert.equal(b.session.pending.all.length, 0);
   assert.equal(b.session.board.colourAt(60, 60), 4);
-  assert.deepEqual(b.session.place(61, 60, 4), { ok: false, code: Code.cooldown });
   b.clock.pass(20_000);
   b.heartbeat();
   b.clock.pass(20_000);
@@ -662,17 +661,38 @@ test("a busy node is asked three times more, then its sentence is told", async (
   assert.equal(b.count("place"), 4);
 });
 
-test("a placement in the last seconds of the cooldown waits for its end, and only the last one does", async () => {
+test("a held tile is sent after its time to undo, which starts again for a replacement", async () => {
   const b = new Bench();
-  b.me = { turn: 3, waitMs: ARM_MS_MAX + 3000 };
   await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4), { ok: false, code: Code.cooldown });
-  b.clock.pass(b.session.cooldown.leftMs() - ARM_MS_MAX);
-  assert.ok(b.session.cooldown.mayArm);
+  assert.deepEqual(b.session.place(60, 60, 4, 3000), { ok: true, armed: true });
+  b.clock.pass(2000);
+  b.session.place(61, 60, 4, 3000);
+  b.receive({ type: "me", turn: 1, waitMs: 0, bannedUntilMs: 0 });
+  b.clock.pass(2999);
+  assert.deepEqual([b.count("place"), b.session.heldMs], [0, 1]);
+  b.clock.pass(1);
+  assert.deepEqual([b.count("place"), b.last("place").x], [1, 61]);
+});
+
+test("a waiting tile is refused as soon as the settings forbid it", async () => {
+  const changes = [[{ frozen: true }, Code.frozen], [{ width: 50 }, Code.bounds], [{ protected: [{ x: 60, y: 60, width: 1, height: 1 }] }, Code.protected]] as const;
+  for (const [change, code] of changes) {
+    const b = new Bench();
+    await b.live();
+    b.session.place(60, 60, 4, 3000);
+    b.receive({ type: "settingsChanged", tick: b.model.tick, settings: { ...SETTINGS, version: 2, ...change } });
+    assert.deepEqual([b.refused, b.session.armed], [[code], null]);
+  }
+});
+
+test("a tile chosen during the cooldown waits for its end, and only the last one does", async () => {
+  const b = new Bench();
+  b.me = { turn: 3, waitMs: 9000 };
+  await b.live();
   assert.deepEqual(b.session.place(60, 60, 4), { ok: true, armed: true });
   assert.deepEqual(b.session.place(61, 60, 5), { ok: true, armed: true });
   assert.deepEqual(b.session.armed, { x: 61, y: 60, colour: 5 });
-  b.clock.pass(ARM_MS_MAX - 1);
+  b.clock.pass(b.session.cooldown.leftMs() - 1);
   assert.equal(b.count("place"), 0);
   b.clock.pass(1);
   assert.equal(b.count("place"), 1);

@@ -8,7 +8,7 @@ import { chunkID } from "../src/protocol/grid.ts";
 import { Heat } from "../src/engine/heat.ts";
 import { symbolOf } from "../src/engine/marks.ts";
 import { reductionFor } from "../src/engine/pages.ts";
-import { DEFAULT_PREFS, parsePrefs } from "../src/page/prefs.ts";
+import { DEFAULT_PREFS, holdMs, loadPrefs } from "../src/page/prefs.ts";
 
 const RED = 0xe50000;
 const GREEN = 0x02be01;
@@ -64,9 +64,13 @@ test("heat rises where people paint, fades, and draws the camera to what is hot 
 });
 
 test("choices are remembered; what makes no sense is not", () => {
+  const parsePrefs = (stored: string | null) => {
+    Object.defineProperty(globalThis, "localStorage", { configurable: true, value: { getItem: () => stored } });
+    return loadPrefs();
+  };
   assert.deepEqual(parsePrefs(null), DEFAULT_PREFS);
   assert.deepEqual(parsePrefs("{"), DEFAULT_PREFS);
-  assert.deepEqual(parsePrefs('{"grid":false,"heat":"yes","colours":"pink","other":1}'), { ...DEFAULT_PREFS, grid: false });
+  assert.deepEqual(parsePrefs('{"grid":false,"heat":"yes","colours":"pink","holdS":1e9,"other":1}'), { ...DEFAULT_PREFS, grid: false });
   assert.deepEqual(parsePrefs(JSON.stringify({ ...DEFAULT_PREFS, colours: "tritan" })).colours, "tritan");
 });
 
@@ -79,4 +83,9 @@ test("of several tabs one rings", () => {
   assert.equal(mayRing(tabs, 50_000), true, "somebody set the clock back");
   const refusing = { getItem: () => null, setItem: () => { throw new Error("full"); } };
   assert.equal(mayRing(refusing, 100_000), true);
+});
+
+test("by default, tiles are held only where a mistake costs a long wait", () => {
+  assert.deepEqual([0, 9999, 10_000].map((cooldownMs) => holdMs(DEFAULT_PREFS, cooldownMs)), [0, 0, 3000]);
+  assert.equal(holdMs({ ...DEFAULT_PREFS, holdS: 5 }, 0), 5000);
 });

@@ -6,8 +6,6 @@ import type { Clock } from "./clock.ts";
 
 /** Differences below this are the network's doing, not a sleep's. */
 const DRIFT_MS_MIN = 1500;
-/** A placement asked for so shortly before the cooldown ends waits for it. */
-export const ARM_MS_MAX = 5000;
 
 export class Cooldown {
   readonly #clock: Clock;
@@ -57,12 +55,6 @@ export class Cooldown {
   /** Milliseconds until the next tile is ready; 0 when it is, or when nothing is known. */
   leftMs(): number {
     return this.#deadline === null ? 0 : Math.max(0, this.#deadline - this.#clock.now());
-  }
-
-  /** Whether a placement asked for now would wait for the end of the cooldown instead of being refused. */
-  get mayArm(): boolean {
-    const leftMs = this.leftMs();
-    return leftMs > 0 && leftMs <= ARM_MS_MAX;
   }
 }
 

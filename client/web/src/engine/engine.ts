@@ -117,7 +117,7 @@ export class Engine {
       case "hottest":
         return this.#answer(c.ask, this.#painter.heat.hottest(c.from, browserClock.now()));
       case "place":
-        return this.#answer(c.ask, s.place(c.x, c.y, c.colour));
+        return this.#answer(c.ask, s.place(c.x, c.y, c.colour, c.holdMs));
     }
   }
 
@@ -144,13 +144,13 @@ export class Engine {
   }
 
   #status(): Status {
-    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, cooldown, pending, armed, board } = this.#session;
+    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, cooldown, pending, armed, heldMs, board } = this.#session;
     const now = browserClock.now();
     return {
       state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,
       settings, epoch, user, bannedUntilMs, hasBoard, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
-      pending: pending.all, armed,
+      pending: pending.all, armed, heldMs,
       unknown: [...this.#news.lacking, ...(state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c)))],
     };
   }

@@ -1,7 +1,7 @@
-// The user's placements from asking to the final answer: their turn and cooldown, the one that waits for the cooldown's end, those that
-// are on their way and are sent again with the same turn and nonce, and what answers mean.
+// Follows the user's placements to their final answer. One tile at a time may wait ("armed") for the cooldown and for the time to undo.
+// A sent tile is retried with the same turn and nonce, so it counts once.
 
-import { ARM_MS_MAX, Cooldown } from "./cooldown.ts";
+import { Cooldown } from "./cooldown.ts";
 import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
 import { Code, passes } from "../protocol/refusals.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
@@ -24,6 +24,15 @@ export interface Host {
   heldOf(chunk: number): number;
 }
 
+/** Returns the code with which the node would refuse a tile under these settings, or Code.ok. */
+function check(s: Settings, { x, y, colour }: Armed): number {
+  if (s.loading) return Code.loading;
+  if (x < 0 || y < 0 || x >= s.width || y >= s.height) return Code.bounds;
+  if (s.palette[colour]?.closed !== false) return Code.colour;
+  if (s.frozen) return Code.frozen;
+  return isProtected(s, { x, y }) ? Code.protected : Code.ok;
+}
+
 export class Placements {
   readonly pending = new PendingPlacements();
   readonly cooldown: Cooldown;
@@ -33,6 +42,7 @@ export class Placements {
   readonly #host: Host;
   #turn: number | null = null;
   #armed: Armed | null = null;
+  #heldUntilMs = 0;
 
   constructor(world: World, events: SessionEvents, timers: Timers, host: Host) {
     this.#world = world;
@@ -83,39 +93,50 @@ export class Placements {
     this.#events.pending();
   }
 
-  /** Sends what is armed once the cooldown is over, or as soon after it as the node can be reached. */
+  /** What is left of the armed tile's time to undo. */
+  get heldMs(): number {
+    return this.#armed === null ? 0 : Math.max(0, this.#heldUntilMs - this.#world.clock.now());
+  }
+
+  /** Refuses the armed tile as soon as new settings forbid it, so that the player can choose another. */
+  recheck(s: Settings): void {
+    const tile = this.#armed;
+    const code = tile === null ? Code.ok : check(s, tile);
+    if (tile === null || code === Code.ok) return;
+    this.disarm();
+    this.#events.refused(tile, code);
+  }
+
+  /** Sends the armed tile when its wait is over and the node can be reached. */
   #aim(): void {
     if (this.#armed === null) return;
-    this.#timers.after("armed", this.cooldown.leftMs(), () => {
+    const waitMs = () => Math.max(this.cooldown.leftMs(), this.heldMs);
+    this.#timers.after("armed", waitMs(), () => {
       const a = this.#armed;
-      if (a === null || !this.#host.linked || this.#turn === null) return; // Hello or Me comes back here
-      if (this.cooldown.leftMs() > 0) return this.#aim();
+      if (a === null || !this.#host.linked || this.#turn === null) return; // me() tries again after reconnecting
+      if (waitMs() > 0) return this.#aim();
       this.#armed = null;
-      const result = this.place(a.x, a.y, a.colour);
+      const result = this.place(a.x, a.y, a.colour, 0);
       if (result.ok) return;
       this.#events.pending();
       this.#events.refused(a, result.code);
     });
   }
 
-  /** Sends a placement, arms one whose turn comes in a moment, or says at once why it would be refused. */
-  place(x: number, y: number, colour: number): PlaceResult {
+  /** Sends a placement after holdMs and the cooldown, or refuses it at once. It replaces a tile that is still waiting. */
+  place(x: number, y: number, colour: number, holdMs: number): PlaceResult {
     const s = this.#host.settings;
     const refuse = (code: number | "early" | "unsettled"): PlaceResult => ({ ok: false, code });
     if (s === null || !this.#host.linked) return refuse("early");
     if (this.#host.user === "") return refuse(Code.signIn);
     if (this.#turn === null) return refuse("early");
     if (this.pending.unsettled !== null) return refuse("unsettled");
-    if (s.loading) return refuse(Code.loading);
-    if (x < 0 || y < 0 || x >= s.width || y >= s.height) return refuse(Code.bounds);
-    if (s.palette[colour]?.closed !== false) return refuse(Code.colour);
-    if (s.frozen) return refuse(Code.frozen);
-    if (isProtected(s, { x, y })) return refuse(Code.protected);
-    const leftMs = this.cooldown.leftMs();
-    if (leftMs > ARM_MS_MAX) return refuse(Code.cooldown);
+    const code = check(s, { x, y, colour });
+    if (code !== Code.ok) return refuse(code);
     this.#armed = null;
-    if (leftMs > 0) {
+    if (holdMs > 0 || this.cooldown.leftMs() > 0) {
       this.#armed = { x, y, colour };
+      this.#heldUntilMs = this.#world.clock.now() + holdMs;
       this.#aim();
       this.#events.pending();
       return { ok: true, armed: true };

@@ -6,7 +6,7 @@ import type { Pending } from "./pending.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
 
-/** A placement that waits for the end of the cooldown. */
+/** A placement that is not sent yet. It waits for the cooldown and for the player's time to undo. */
 export interface Armed {
   readonly x: number;
   readonly y: number;

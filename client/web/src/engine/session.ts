@@ -15,7 +15,6 @@ import { Timers } from "./timers.ts";
 import * as wire from "../protocol/wire.ts";
 import type { Armed, Link, PlaceResult, SessionEvents, SessionState, World } from "./session-deps.ts";
 
-export { ARM_MS_MAX } from "./cooldown.ts";
 export type { LinkEvents, PlaceResult, SessionState } from "./session-deps.ts";
 
 // Waits, in milliseconds.
@@ -271,6 +270,7 @@ export class Session {
   #takeSettings(s: Settings): void {
     this.#settings = s;
     this.#events.settings(s);
+    this.#placements.recheck(s);
   }
 
   #wantedScope(s: Settings): ChunkRect {
@@ -430,14 +430,18 @@ export class Session {
     return this.#placements.armed;
   }
 
+  get heldMs(): number {
+    return this.#placements.heldMs;
+  }
+
   /** Gives up the placement that waits. */
   disarm(): void {
     this.#placements.disarm();
   }
 
   /** Sends a placement, arms one whose turn comes in a moment, or says at once why it would be refused. */
-  place(x: number, y: number, colour: number): PlaceResult {
-    return this.#placements.place(x, y, colour);
+  place(x: number, y: number, colour: number, holdMs = 0): PlaceResult {
+    return this.#placements.place(x, y, colour, holdMs);
   }
 
   /** How often a heartbeat showed that this page held other tiles than the node. */

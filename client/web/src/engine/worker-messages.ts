@@ -38,7 +38,7 @@ export type Call =
   | { readonly name: "wake"; readonly sleptMs: number }
   | { readonly name: "follow"; readonly chunks: ChunkRect }
   | { readonly name: "hottest"; readonly ask: number; readonly from: Point }
-  | { readonly name: "place"; readonly ask: number; readonly x: number; readonly y: number; readonly colour: number };
+  | { readonly name: "place"; readonly ask: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
 
 export type Order = Drawing | { readonly kind: "call"; readonly call: Call };
 
@@ -68,6 +68,7 @@ export interface Status {
   readonly serverMs: number | null; // the node's time of day
   readonly pending: readonly Pending[];
   readonly armed: Armed | null;
+  readonly heldMs: number; // what is left of the armed tile's time to undo
   readonly unknown: readonly number[]; // chunks of which the page has not been told, or of which something is still to come
 }
 

@@ -64,7 +64,7 @@ export class Countdowns {
   }
 
   #showTimer(): void {
-    const { armed, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
+    const { armed, heldMs, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
     const unsettled = unsettledOf(pending);
     const leftMs = cooldown.leftMs();
     const standing: Standing = {
@@ -75,23 +75,23 @@ export class Countdowns {
       bannedUntilMs,
       pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",
       armed: armed !== null,
-      leftMs,
+      leftMs: Math.max(leftMs, heldMs),
     };
     const timer = timerWords(standing, Date.now());
     const whole = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
     this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / whole : 0, armed !== null);
     this.#events.timer(timer);
-    if (mayPlace(standing, Date.now())) {
+    if (armed === null && mayPlace(standing, Date.now())) {
       const words = timerSpoken(this.#leftMs, leftMs);
       if (words !== "") this.#ui.say(words);
       if (this.#leftMs > 0 && leftMs === 0) this.#events.ready();
     }
-    this.#leftMs = leftMs;
+    this.#leftMs = armed === null ? leftMs : 0; // a waiting tile uses up the turn: there is nothing to announce
   }
 
   #schedule(): void {
     const running = [this.#plannedInMs(), this.#ban.untilMs - Date.now()].filter((ms) => ms > 0);
-    const seconds = this.#leftMs > 0 || this.#session.state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
+    const seconds = this.#leftMs > 0 || this.#session.armed !== null || this.#session.state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
     const everyMs = seconds ? TICK_MS : running.length > 0 ? SLOW_TICK_MS : 0;
     if (everyMs === this.#intervalMs) return;
     this.#intervalMs = everyMs;

@@ -50,6 +50,11 @@ interface Finger {
   py: number;
 }
 
+/** Reports whether the device is mainly used with fingers. */
+export function usesTouch(): boolean {
+  return matchMedia("(pointer: coarse)").matches;
+}
+
 export class Input {
   readonly #canvas: HTMLCanvasElement;
   readonly #camera: Camera;

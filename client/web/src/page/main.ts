@@ -7,6 +7,7 @@ import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
 import { Extras } from "./extras.ts";
 import type { Point } from "../protocol/grid.ts";
+import { HeldTile } from "./held-tile.ts";
 import { History } from "./history.ts";
 import { t } from "./i18n.ts";
 import type { Key } from "./keys.ts";
@@ -40,6 +41,7 @@ class Page {
   readonly #trail: Trail;
   readonly #moderation: Moderation;
   readonly #account = new Account(() => this.#session.connect(), (user) => this.#ui.toast(t("account.welcome", { user })));
+  readonly #held: HeldTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
   #liveUntil: Date | null = null; // when the connection was lost; null while it is live, and before the first board
@@ -64,21 +66,22 @@ class Page {
     this.#ui = new UI({
       retry: () => this.#session.retryNow(),
       zoom: (step) => this.#zoom(step),
-      disarm: () => {
-        this.#placing.cancel();
-        this.#stage.canvas.focus(); // the button is gone
-      },
     });
-    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, (code) => this.#refuse(code));
+    this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#refuse(code));
     this.#history = new History(this.#session, this.#stage, this.#ui, (on) => this.#still(on));
     this.#trail = new Trail(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
     this.#placing.onWhose = (user) => this.#trail.open(user);
-    this.#extras = new Extras({ session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing }, prefs, {
+    const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing };
+    this.#held = new HeldTile(parts);
+    this.#extras = new Extras(parts, prefs, {
       relabel: () => this.relabel(),
       history: () => void this.#history.open(),
     });
-    this.#moderation = new Moderation({ session: this.#session, stage: this.#stage, placing: this.#placing, palette: this.#palette, ui: this.#ui });
-    this.#stage.onFrame = () => this.#extras.frame();
+    this.#moderation = new Moderation(parts);
+    this.#stage.onFrame = () => {
+      this.#extras.frame();
+      this.#held.frame();
+    };
     this.#session.onChange = (chunk, tiles) => this.#placing.changed(chunk, tiles);
     this.#palette.onChange = () => {
       this.#placing.aim();
@@ -137,7 +140,9 @@ class Page {
     const old = this.#session.hasBoard ? this.#liveUntil?.getTime() : this.#offline.shown?.atMs;
     const boardTime = old === undefined ? "" : momentWords(old, Date.now());
     this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
-    this.#askConfig(isLinked(s) && s.kind !== "loading");
+    const linked = isLinked(s) && s.kind !== "loading";
+    if (linked && !this.#linked) this.#held.offerUnsent();
+    this.#askConfig(linked);
     const scene = this.#stage.renderer.scene;
     const ready = this.#session.hasBoard || this.#offline.shown !== null;
     if (scene.ready !== ready) {

@@ -5,7 +5,7 @@ import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 import { element } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
 import { LANGUAGES, LANGUAGE_NAMES, t } from "./i18n.ts";
-import type { Prefs } from "./prefs.ts";
+import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";
 
 export interface MenuEvents {
   /** The board's size, to judge what was written. */
@@ -27,6 +27,7 @@ export class Menu {
   readonly #dialog = element("menu", HTMLDialogElement);
   readonly #modes = element("colour-mode", HTMLSelectElement);
   readonly #language = element("language", HTMLSelectElement);
+  readonly #hold = element("hold", HTMLSelectElement);
   readonly #follow = element("show-follow", HTMLInputElement);
   readonly #text = element("goto-text", HTMLInputElement);
   readonly #error = element("goto-error", HTMLElement);
@@ -69,6 +70,10 @@ export class Menu {
       prefs.colours = this.#modes.value as ColourMode;
       events.chosen("colours");
     });
+    this.#hold.addEventListener("change", () => {
+      prefs.holdS = Number(this.#hold.value);
+      events.chosen("holdS");
+    });
     this.#language.addEventListener("change", () => {
       prefs.language = this.#language.value;
       events.chosen("language");
@@ -86,6 +91,7 @@ export class Menu {
   show(): void {
     for (const [name, id] of Object.entries(SWITCHES) as [keyof typeof SWITCHES, string][]) element(id, HTMLInputElement).checked = this.#prefs[name];
     this.#modes.value = this.#prefs.colours;
+    this.#hold.value = String(this.#prefs.holdS);
     this.#language.value = this.#prefs.language;
   }
 
@@ -95,6 +101,8 @@ export class Menu {
 
   relabel(): void {
     this.#modes.replaceChildren(...COLOUR_MODES.map((mode) => new Option(t(`colours.${mode}`), mode)));
+    const holdName = (s: number) => (s === HOLD_AUTOMATIC ? t("hold.automatic") : s === 0 ? t("hold.off") : `${s} s`);
+    this.#hold.replaceChildren(...HOLD_CHOICES.map((s) => new Option(holdName(s), String(s))));
     this.#language.replaceChildren(
       new Option(t("menu.byBrowser"), ""),
       ...LANGUAGES.map((code) => {

@@ -3,9 +3,10 @@
 import { ZOOM_AIM, ZOOM_CLOSE } from "../engine/camera.ts";
 import { chunkOf, type Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
-import type { Tap } from "./input.ts";
+import { usesTouch, type Tap } from "./input.ts";
 import { Loupe } from "./loupe.ts";
 import type { Palette } from "./palette.ts";
+import { holdMs, type Prefs } from "./prefs.ts";
 import type { RemoteSession } from "./remote.ts";
 import { isProtected } from "../protocol/settings.ts";
 import { ZOOM_LOOK, type Stage } from "./stage.ts";
@@ -17,6 +18,8 @@ import { clickZoom } from "./zoom.ts";
 
 /** Moving the cursor is spoken only when it rests this long, so that holding an arrow key does not chatter. */
 const SPEAK_PAUSE_MS = 350;
+/** A second click on a tile within this time is ignored. It would queue the tile again and waste the next turn. */
+const DOUBLE_CLICK_MS = 400;
 
 /** Helps to paint a template (features/templates). */
 export interface Guide {
@@ -32,6 +35,7 @@ export class Placing {
   readonly #stage: Stage;
   readonly #palette: Palette;
   readonly #ui: UI;
+  readonly #prefs: Prefs;
   readonly #refused: (code: number | "early" | "unsettled") => void;
   readonly #loupe: Loupe;
   readonly #card: TileCard;
@@ -40,14 +44,16 @@ export class Placing {
   #chosen = false; // the selected tile was chosen to place on, not only to look at
   #touched = false; // by a finger
   #cursor: Point | null = null;
+  #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
-  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, refused: (code: number | "early" | "unsettled") => void) {
+  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, refused: (code: number | "early" | "unsettled") => void) {
     this.#session = session;
     this.#stage = stage;
     this.#palette = palette;
     this.#ui = ui;
+    this.#prefs = prefs;
     this.#refused = refused;
     this.#loupe = new Loupe({
       nudge: (dx, dy) => this.#nudge(dx, dy),
@@ -106,8 +112,10 @@ export class Placing {
       return this.#stage.zoomAt(px, py, clickZoom(this.#stage.camera.target.zoom));
     }
     if (this.#off || (brush !== null && this.guide?.tap(tile))) return;
-    if (brush !== null && !touch) void this.place(tile); // a finger chooses; the card's button places
-    else this.select(tile, brush !== null, touch);
+    if (brush === null || touch) return this.select(tile, brush !== null, touch); // a finger chooses; the card's button places
+    if (same(tile, this.#clicked) && performance.now() - this.#clicked.ms < DOUBLE_CLICK_MS) return;
+    this.#clicked = { ...tile, ms: performance.now() };
+    void this.place(tile);
   }
 
   /** Steers the keyboard's cursor by so many tiles. */
@@ -162,7 +170,7 @@ export class Placing {
     return true;
   }
 
-  /** Gives up the placement that waits for the cooldown. */
+  /** Cancels the tile that waits to be sent. */
   cancel(): void {
     this.#session.disarm();
     this.#ui.say(t("place.disarmed"));
@@ -178,12 +186,13 @@ export class Placing {
     const colour = this.#palette.colour;
     if (colour === null || this.#off) return false;
     const selected = this.#selected;
-    const result = await this.#session.place(tile.x, tile.y, colour);
+    const result = await this.#session.place(tile.x, tile.y, colour, holdMs(this.#prefs, this.#session.settings?.cooldownMs ?? 0));
     if (!result.ok) {
       this.#refused(result.code);
       return false;
     }
-    if (result.armed) this.#ui.toast(t("place.armed"));
+    if (result.armed && this.#session.cooldown.leftMs() > 0) this.#ui.toast(t("place.armed"));
+    else if (result.armed) this.#ui.say(t("place.held"));
     if (selected !== null && this.#selected === selected) this.select(null);
     return true;
   }
@@ -230,6 +239,12 @@ export class Placing {
     this.#stage.moved();
   }
 
+  /** Flies to a tile and selects it for placing. */
+  offer(tile: Point): void {
+    this.#stage.goTo({ x: tile.x + 0.5, y: tile.y + 0.5, zoom: Math.max(ZOOM_CLOSE, this.#stage.camera.view.zoom) });
+    this.select(tile, true, usesTouch());
+  }
+
   /** Shows the timer's new state on the card. */
   setTimer(timer: TimerWords): void {
     this.#timer = timer;
@@ -250,9 +265,9 @@ export class Placing {
     if (brush === null) return null;
     const { state, text, clock } = this.#timer;
     const colour = this.#palette.name(brush);
-    if (state === "ready" || state === "signedOut") return { text: t("place.place", { colour }), enabled: true };
-    if (state === "waiting" && this.#session.cooldown.mayArm) return { text: t("place.arm", { colour, clock }), enabled: true };
-    return { text: state === "waiting" ? t("place.wait", { clock }) : state === "sending" ? t("place.sending") : text, enabled: false };
+    if (state === "waiting" && this.#session.cooldown.leftMs() > 0) return { text: t("place.arm", { colour, clock }), enabled: true };
+    if (state === "ready" || state === "waiting" || state === "signedOut") return { text: t("place.place", { colour }), enabled: true };
+    return { text: state === "sending" ? t("place.sending") : text, enabled: false };
   }
 
   /** Follows a change of the board; see RemoteSession.onChange. */

@@ -11,41 +11,55 @@ export interface Prefs {
   colours: ColourMode;
   sound: boolean;
   notify: boolean;
+  holdS: number; // the time to undo, one of HOLD_CHOICES
+}
+
+export const HOLD_AUTOMATIC = -1;
+export const HOLD_CHOICES = [HOLD_AUTOMATIC, 0, 3, 5, 10];
+const AUTOMATIC_HOLD_MS = 3000;
+/** With a shorter cooldown a mistake costs little, and holding tiles would slow players down. */
+const AUTOMATIC_COOLDOWN_MS_MIN = 10_000;
+
+/** Returns how long a tile is held before it is sent. */
+export function holdMs({ holdS }: Prefs, cooldownMs: number): number {
+  if (holdS !== HOLD_AUTOMATIC) return holdS * 1000;
+  return cooldownMs >= AUTOMATIC_COOLDOWN_MS_MIN ? AUTOMATIC_HOLD_MS : 0;
 }
 
 export const DEFAULT_PREFS: Readonly<Prefs> = {
   language: "", grid: true, heat: false, symbols: false, minimap: true, colours: "painted", sound: false, notify: false,
+  holdS: HOLD_AUTOMATIC,
 };
 
 const KEY = "placed.prefs";
 
-/** Reads what was written; what makes no sense is left at its default. */
-export function parsePrefs(text: string | null): Prefs {
-  const prefs = { ...DEFAULT_PREFS };
-  try {
-    const read = JSON.parse(text ?? "{}") as Record<string, unknown>;
-    for (const [name, value] of Object.entries(DEFAULT_PREFS)) {
-      if (typeof read[name] === typeof value) (prefs as Record<string, unknown>)[name] = read[name];
-    }
-    if (!COLOUR_MODES.includes(prefs.colours)) prefs.colours = "painted";
-  } catch {
-    // not ours, or damaged
-  }
+export function loadPrefs(): Prefs {
+  const prefs = recall<Prefs>(KEY, DEFAULT_PREFS);
+  if (!COLOUR_MODES.includes(prefs.colours)) prefs.colours = "painted";
+  if (!HOLD_CHOICES.includes(prefs.holdS)) prefs.holdS = HOLD_AUTOMATIC;
   return prefs;
 }
 
-export function loadPrefs(): Prefs {
-  try {
-    return parsePrefs(localStorage.getItem(KEY));
-  } catch {
-    return { ...DEFAULT_PREFS };
-  }
+export function savePrefs(prefs: Prefs): void {
+  remember(KEY, prefs);
 }
 
-export function savePrefs(prefs: Prefs): void {
+/** Reads a flat object from the browser's storage. A field that is missing or has another type keeps its default. */
+export function recall<T extends object>(key: string, defaults: T): T {
+  const result = { ...defaults };
   try {
-    localStorage.setItem(KEY, JSON.stringify(prefs));
+    const stored = JSON.parse(localStorage.getItem(key) ?? "{}") as T;
+    for (const name in defaults) if (typeof stored[name] === typeof defaults[name]) result[name] = stored[name];
   } catch {
-    // private browsing, or full: it works without
+    // Storage is blocked, or the value is damaged.
+  }
+  return result;
+}
+
+export function remember(key: string, value: object): void {
+  try {
+    localStorage.setItem(key, JSON.stringify(value));
+  } catch {
+    // Storage is blocked or full. The page works without it.
   }
 }

@@ -13,6 +13,8 @@ const SLEPT_MS_MIN = 10_000;
 
 /** What presence moves: the session. */
 export interface Parked {
+  /** The tile that waits to be sent, if any. It needs the connection. */
+  readonly armed: object | null;
   park(): void;
   wake(sleptMs: number): void;
   relink(): void;
@@ -57,7 +59,11 @@ export class Presence {
   hidden(): void {
     if (this.#hidden) return;
     this.#hidden = true;
-    this.#cancelPark = this.#clock.after(PARK_AFTER_MS, () => this.#session.park());
+    this.#parkLater();
+  }
+
+  #parkLater(): void {
+    this.#cancelPark = this.#clock.after(PARK_AFTER_MS, () => (this.#session.armed === null ? this.#session.park() : this.#parkLater()));
   }
 
   visible(): void {

@@ -27,10 +27,11 @@ export class RemoteSession {
   readonly #clock: Clock;
   readonly #answers = new Map<number, (a: Answer) => void>();
   #asked = 0;
+  #heldUntilMs = 0;
   #unknown: ReadonlySet<number> = new Set();
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0, hasBoard: false, divergences: 0, leftMs: null, serverMs: null,
-    pending: [], armed: null, unknown: [],
+    pending: [], armed: null, heldMs: 0, unknown: [],
   };
 
   constructor(clock: Clock, send: (c: Call) => void) {
@@ -84,6 +85,11 @@ export class RemoteSession {
     return this.#status.armed;
   }
 
+  /** What is left of the armed tile's time to undo. */
+  get heldMs(): number {
+    return Math.max(0, this.#heldUntilMs - this.#clock.now());
+  }
+
   /** Whether a chunk's tiles are known: it is followed, and nothing of it is still to come. */
   knows(chunk: number): boolean {
     return rectHas(this.board.scope, chunk) && !this.#unknown.has(chunk);
@@ -127,8 +133,8 @@ export class RemoteSession {
   }
 
   /** Has a placement sent or armed, or hears why it would be refused. */
-  place(x: number, y: number, colour: number): Promise<PlaceResult> {
-    return this.#ask((ask) => ({ name: "place", ask, x, y, colour }));
+  place(x: number, y: number, colour: number, holdMs = 0): Promise<PlaceResult> {
+    return this.#ask((ask) => ({ name: "place", ask, x, y, colour, holdMs }));
   }
 
   /** The tile about which people paint most, rather a near one; null: nobody does. */
@@ -171,6 +177,7 @@ export class RemoteSession {
   /** Takes how the session stands. Its clock is another one than the page's, so times came as what was left. */
   #takeStatus(s: Status): void {
     this.#status = s.state.kind === "waiting" ? { ...s, state: { kind: "waiting", untilMs: this.#clock.now() + s.state.untilMs } } : s;
+    this.#heldUntilMs = this.#clock.now() + s.heldMs;
     this.#unknown = new Set(s.unknown);
     if (s.serverMs !== null) this.cooldown.observe(s.serverMs);
     if (s.leftMs === null) this.cooldown.forget();

@@ -13,8 +13,6 @@ const COORDS_PAUSE_MS = 100;
 export interface UIEvents {
   retry(): void;
   zoom(step: "in" | "out" | "fit"): void;
-  /** Gives up the placement that waits for the cooldown. */
-  disarm(): void;
 }
 
 export class UI {
@@ -48,7 +46,6 @@ export class UI {
       this.#closedAnnouncement = this.#announcementText.textContent ?? "";
       this.#announcement.hidden = true;
     });
-    this.#disarm.addEventListener("click", () => events.disarm());
   }
 
   /** The connection: its kind for the colour of the dot, its words, and whether there is something to retry. */

@@ -1,0 +1,91 @@
+// Tiles that wait before they are sent: the time to undo, and the queue for the cooldown. Run by player_test.go.
+
+import assert from "node:assert/strict";
+import { api, check, control, goTo, live, open, ready, settings, WAIT, world } from "./harness.mjs";
+import { MOUSE, onEveryScreen, says } from "./screens.mjs";
+
+let page;
+const placed = async () => (await page.evaluate(async () => (await fetch("api/v1/me")).json())).turn - firstTurn;
+let firstTurn = 0;
+const nothingWaits = () => page.waitForSelector("#disarm", { state: "hidden", ...WAIT });
+
+/** Clicks a tile of row 100, and waits until it can be cancelled. */
+async function choose(x) {
+  await goTo(page, x, 100);
+  await page.mouse.click(640, 320);
+  await says(page, "#undo", "Cancel");
+}
+
+async function setHold(seconds) {
+  await page.click("#menu-open");
+  await page.selectOption("#hold", String(seconds));
+  await page.keyboard.press("Escape");
+}
+
+check("mouse, finger and keyboard cancel a held tile, which costs no turn", async () => {
+  page = world.pages.held = await open({ ...MOUSE, hasTouch: true }, "");
+  await ready(page);
+  firstTurn = await placed();
+  await setHold(10);
+  await page.click('label[title="red"]');
+  for (const [i, cancel] of [() => page.click("#undo button"), () => page.tap("#undo button"), () => page.keyboard.press("Escape")].entries()) {
+    await choose(100 + i);
+    const box = await page.locator("#undo button").boundingBox();
+    assert.ok(Math.hypot(box.x + box.width / 2 - 640, box.y + box.height - 320) < 40, "Cancel is next to the tile");
+    await cancel();
+    await ready(page);
+  }
+  assert.equal(await placed(), 0);
+});
+
+check("a freeze cancels the held tile and says so", async () => {
+  await choose(104);
+  await settings({ frozen: true });
+  await says(page, "#toasts", "frozen");
+  await settings({ frozen: false });
+  await ready(page);
+  assert.equal(await placed(), 0);
+});
+
+check("closing the page sends nothing, and the next visit offers the tile again", async () => {
+  await choose(105);
+  await page.reload(WAIT);
+  await says(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
+  await says(page, '#tile[data-at="105,100"] #place', "Place red");
+  assert.equal(await page.inputValue("#hold"), "10");
+  assert.equal(await placed(), 0);
+  await page.click("#tile-close");
+});
+
+check("a double click places one tile and queues none", async () => {
+  await setHold(0);
+  await goTo(page, 106, 100);
+  await page.evaluate(() => (performance.now = ((now) => () => now)(performance.now()))); // both clicks at once, however busy the machine is
+  await page.mouse.click(640, 320);
+  await says(page, "#timer", "Next tile in");
+  await page.mouse.click(640, 320);
+  await page.evaluate(() => delete performance.now);
+  await goTo(page, 107, 100);
+  assert.ok(await page.isHidden("#disarm"));
+});
+
+check("a tile can be queued minutes ahead", async () => {
+  await choose(107);
+  await says(page, "#timer", /Places in [45]:/);
+  await goTo(page, 107, 101);
+  await onEveryScreen(page, "queued");
+});
+
+check("the queued tile outlasts a crash of the node and is placed once", async () => {
+  world.serverAway = true;
+  await control("kill");
+  await page.waitForSelector('#status[data-state="waiting"]', WAIT);
+  await control("start");
+  await page.evaluate(() => document.getElementById("retry").click());
+  await live(page, { timeout: 40_000 });
+  await settings({ cooldown_ms: 0 });
+  await nothingWaits();
+  await says(page, "#spoken", "Placed red at 107, 100");
+  assert.equal((await api("/api/v1/tiles/107/100")).colour, 5);
+  assert.equal(await placed(), 2);
+});

@@ -1,0 +1,48 @@
+// The tile that waits to be sent (engine/placements.ts): its Cancel buttons, and what happens to it when the page closes.
+
+import { pointAt } from "./callout.ts";
+import { element } from "./dom.ts";
+import type { PageParts } from "./extras.ts";
+import { t } from "./i18n.ts";
+import { recall, remember } from "./prefs.ts";
+
+const KEY = "placed.unsent";
+
+export class HeldTile {
+  readonly #page: PageParts;
+  readonly #callout = element("undo", HTMLElement);
+
+  constructor(page: PageParts) {
+    this.#page = page;
+    const { session, placing, stage } = page;
+    for (const button of [this.#callout, element("disarm", HTMLElement)]) {
+      button.addEventListener("click", () => {
+        placing.cancel();
+        stage.canvas.focus(); // the button disappears
+      });
+    }
+    // Sending the tile on a later visit would surprise the player, so that visit only offers it.
+    window.addEventListener("pagehide", () => {
+      if (session.armed === null) return;
+      remember(KEY, { ...session.armed, user: session.user });
+      session.disarm();
+    });
+  }
+
+  frame(): void {
+    pointAt(this.#callout, this.#page.stage, this.#page.stage.renderer.scene.armed);
+  }
+
+  /** Selects the tile that was still waiting when the page closed, if there was one. */
+  offerUnsent(): void {
+    const { session, palette, placing, ui } = this.#page;
+    const { user, x, y, colour } = recall(KEY, { user: "", x: 0, y: 0, colour: 0 });
+    const s = session.settings;
+    if (s === null || user === "" || user !== session.user) return;
+    remember(KEY, {});
+    ui.toast(t("place.unsent", { x: String(x), y: String(y) }));
+    if (x >= s.width || y >= s.height) return;
+    if (palette.colour !== colour) palette.pick(colour);
+    placing.offer({ x, y });
+  }
+}
