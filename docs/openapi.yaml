@@ -281,6 +281,7 @@ paths:
       operationId: postAnonymous
       summary: Get an anonymous identity
       description: Whoever is signed in already stays who they are. New identities are rationed by network (429 rate).
+      parameters: [{$ref: "#/components/parameters/Room"}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -290,7 +291,9 @@ paths:
       operationId: postLogin
       summary: Sign in under a name of one's choice
       description: A form in the body, of whatever fields, marks a program of 2017, which is answered as api-2017.md says.
+        A name with an owner needs the owner's token or the form field passwd; otherwise 409 name_taken, as for names that look like it.
       parameters:
+        - {$ref: "#/components/parameters/Room"}
         - {name: name, in: path, required: true, description: "1 to 48 bytes of UTF-8 in normal form C; else it is brought into that. Not one that looks like a name that the server gives, as anon-4fpc.", schema: {type: string, minLength: 1}}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -313,7 +316,7 @@ paths:
       operationId: postInvite
       summary: Sign in by an invite
       description: >
-        With auth invite; 403 auth elsewhere. The first use binds the invite to the chosen name (422 invite_name without one,
+        With auth open, invite and accounts; 403 auth elsewhere. The first use binds the invite to the chosen name (422 invite_name without one,
         409 name_taken if it looks like another guest's), every later one signs that name in. 403 invite: it was not made here, was taken back, or is over.
       requestBody:
         required: true
@@ -326,6 +329,92 @@ paths:
               properties:
                 invite: {type: string, description: "The link, or what stands in it after #invite=."}
                 name: {type: string, description: "At the first use of an invite without a name; later it does not matter."}
+      responses:
+        "200": {$ref: "#/components/responses/SignedIn"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/link:
+    post:
+      tags: [people]
+      operationId: postLink
+      summary: The caller's personal link
+      responses:
+        "200":
+          description: The link is a password. It is empty if the caller owns no name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [link]
+                additionalProperties: false
+                properties:
+                  link: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/qr:
+    post:
+      tags: [people]
+      operationId: postQR
+      summary: Draw a QR code
+      description: "For people who are signed in. It counts as 50 requests."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [text]
+              additionalProperties: false
+              properties:
+                text: {type: string, maxLength: 512}
+      responses:
+        "200":
+          description: The dark modules as an SVG path, in a square of that size with its border.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [size, path]
+                additionalProperties: false
+                properties:
+                  size: {type: integer}
+                  path: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/accounts/{provider}:
+    get:
+      tags: [people]
+      operationId: getAccount
+      summary: Begin to sign in at a provider
+      description: "With auth accounts; 403 auth elsewhere."
+      parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
+      responses:
+        "303": {description: "To the provider, or to the page with #sign-in=away."}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/accounts/{provider}/back:
+    get:
+      tags: [people]
+      operationId: getAccountBack
+      summary: Where the provider sends the browser back
+      description: "The query has state, and code or error (RFC 6749)."
+      parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
+      responses:
+        "303": {description: "To the page: signed in, with #name=PROPOSAL for a new account, or with #sign-in= and denied, expired, away, busy or revoked."}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/accounts/name:
+    post:
+      tags: [people]
+      operationId: postAccountName
+      summary: Choose the name of a new account
+      description: "409 name_taken; 403 room; 401 token ten minutes after the provider sent the browser back."
+      parameters: [{$ref: "#/components/parameters/Room"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              additionalProperties: false
+              properties:
+                name: {type: string}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -581,7 +670,7 @@ paths:
       tags: [operators]
       operationId: adminGetInvites
       summary: All invites, in the order in which they were made
-      description: 409 refused unless people sign in by invites.
+      description: Names that players claimed are included. 409 refused with auth jwt and proxy.
       security: [{admin: []}]
       responses:
         "200": {$ref: "#/components/responses/Invites"}
@@ -607,6 +696,76 @@ paths:
                 why: {$ref: "#/components/schemas/Why"}
       responses:
         "201": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/moderators:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetModerators
+      summary: Everybody who has a role
+      security: [{admin: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [operators]
+      operationId: adminPostModerator
+      summary: Give or remove a role
+      description: "A name that is in use gets its first role only with existing or new_link; otherwise 409 name_taken."
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, role]
+              additionalProperties: false
+              properties:
+                name: {$ref: "#/components/schemas/UserName"}
+                role: {type: string, enum: [moderator, host, ""], description: Empty removes the role.}
+                existing: {type: boolean, description: The player who has the name gets the role.}
+                new_link: {type: boolean, description: A new link gets the name and the role. The old link and its sign-ins end.}
+                expires_ms: {type: integer, description: "When a new link ends, in Unix milliseconds."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: The entry of the name.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Invite"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/room:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetRoom
+      summary: The room code
+      security: [{admin: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [operators]
+      operationId: adminPostRoom
+      summary: Make a new room code, or turn it off
+      description: "With auth open and accounts; 409 refused elsewhere. People who are signed in stay."
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: ["on"]
+              additionalProperties: false
+              properties:
+                "on": {type: boolean}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/invites/revoke:
     servers: [{url: "http://localhost:8081"}]
@@ -994,6 +1153,7 @@ components:
     admin: {type: http, scheme: bearer, description: The admin token.}
     metrics: {type: http, scheme: bearer, description: "The metrics token, which opens nothing else."}
   parameters:
+    Room: {name: Placed-Room, in: header, description: "The room code, if the board has one; else 403 room.", schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: ETags that the client holds; 304 without a body if one is right., schema: {type: string}}
     Page: {name: page, in: query, description: "The `next` of the page before.", schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 50}}
@@ -1002,6 +1162,17 @@ components:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
     CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
   responses:
+    Room:
+      description: The code is empty if newcomers need none.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [code, link]
+            additionalProperties: false
+            properties:
+              code: {type: string}
+              link: {type: string}
     NotModified: {description: The client has it.}
     Problem:
       description: Anything that is no success.
@@ -1173,6 +1344,8 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
+        newcomer_wait_ms: {type: integer, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
         at_ms: {type: integer, description: Unix milliseconds.}
@@ -1193,6 +1366,8 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
+        newcomer_wait_ms: {type: integer, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
     AddressLimit:
       type: integer
       minimum: 0
@@ -1239,7 +1414,10 @@ components:
         version: {type: string, description: Of the program.}
         protocol: {type: integer}
         subprotocol: {const: placed.v1}
-        auth: {type: string, enum: [open, invite, jwt, proxy], description: "How people sign in; open: anybody gets an identity for the asking."}
+        auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: "How people sign in; open: anybody gets an identity for the asking."}
+        accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
+        room: {type: boolean, description: New players need the room code.}
+        keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
         whole: {type: boolean, description: The board is small enough to be sent whole.}
         chunk_size: {const: 50}
@@ -1282,6 +1460,7 @@ components:
       properties:
         user: {type: string, description: "Empty: not signed in, and the rest is missing or 0."}
         anonymous: {type: boolean}
+        role: {type: string, enum: [moderator, host]}
         turn: {type: integer, description: The number of the user's next placement.}
         wait_ms: {type: integer, minimum: 0, description: Until the next placement may be accepted.}
         banned_until_ms: {$ref: "#/components/schemas/BannedUntil"}
@@ -1331,6 +1510,9 @@ components:
         expires_ms: {type: integer}
         used_ms: {type: integer, description: The first use.}
         revoked_ms: {type: integer}
+        role: {type: string, enum: [moderator, host]}
+        wait_ms: {type: integer, description: "The newcomers' wait, counted from at_ms."}
+        sign_in: {type: string, description: "The sign-in mode in which the name was claimed; the entry is valid only there. Missing for an invite."}
         state: {type: string, enum: [open, used, expired, revoked]}
         link: {type: string, description: "A secret: whoever has it is that person."}
     Ban:
@@ -1504,6 +1686,7 @@ components:
         - media_type
         - method
         - name_taken
+        - room
         - not_found
         - origin
         - outcome_unknown

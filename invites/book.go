@@ -29,9 +29,10 @@ type Book struct {
 	byID      map[string]*board.Invite
 	byUser    map[board.UserID]*board.Invite
 	byAccount map[string]*board.Invite
-	passwords map[string]string // hashes, by entry ID
-	names     *names.Index      // of byUser; old books may have names that look alike
-	room      string            // the seed of the room code
+	passwords map[string]string     // hashes, by entry ID
+	names     *names.Index          // of byUser; old books may have names that look alike
+	moved     map[board.UserID]bool // names that a host has moved to a new link
+	room      string                // the seed of the room code
 	hadHost   bool
 	actions   []Action
 }
@@ -40,7 +41,7 @@ type Book struct {
 func NewBook() *Book {
 	return &Book{
 		byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, byAccount: map[string]*board.Invite{},
-		passwords: map[string]string{}, names: names.NewIndex(),
+		passwords: map[string]string{}, moved: map[board.UserID]bool{}, names: names.NewIndex(),
 	}
 }
 
@@ -93,7 +94,7 @@ func (b *Book) applyTo(e *event, i int) (gone board.UserID) {
 
 // create adds an entry without a name.
 func (b *Book) create(e *event, id string) *board.Invite {
-	entry := &board.Invite{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role}
+	entry := &board.Invite{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role, WaitMs: e.WaitMs}
 	if e.Kind != kindMade {
 		entry.UsedMs = e.AtMs
 	}
@@ -108,16 +109,17 @@ func (b *Book) create(e *event, id string) *board.Invite {
 	return entry
 }
 
-// name names an entry, and returns the name if another entry loses it. Only a host's invite replaces an owner. Other events meet an owner
+// name names an entry, and returns the name if another entry loses it. Only a host replaces an owner. Other events meet an owner
 // only where a restore has joined two journals; then the first owner stays.
 func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone board.UserID) {
 	entry.Name = name
 	switch owner := b.byUser[name]; {
-	case owner != nil && e.Kind != kindMade, b.byAccount[e.Account] != nil:
+	case owner != nil && e.Kind != kindMade && owner.ID != e.Replaces, b.byAccount[e.Account] != nil:
 		entry.RevokedMs = e.AtMs
 		return ""
 	case owner != nil:
 		owner.RevokedMs, gone = cmp.Or(owner.RevokedMs, e.AtMs), name
+		b.moved[name] = true
 	default:
 		b.names.Add(name)
 	}

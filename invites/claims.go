@@ -22,6 +22,7 @@ type Claim struct {
 	ID       string
 	Name     board.UserID
 	SinceMs  int64  // when the person arrived, in Unix milliseconds; 0: now
+	WaitMs   int64  // the newcomers' wait at that time
 	Account  string // the person's permanent ID at an account provider, if any. An account gets one name only
 	Password string // the hash of a program's password, if any
 }
@@ -62,7 +63,7 @@ func (b *Book) claim(c *Claim, nowMs int64) (string, *event, error) {
 	}
 	return c.ID, &event{
 		Kind: kindClaimed, IDs: []string{c.ID}, Names: []board.UserID{c.Name}, AtMs: nowMs,
-		SinceMs: c.SinceMs, Account: c.Account, Password: c.Password,
+		SinceMs: c.SinceMs, WaitMs: c.WaitMs, Account: c.Account, Password: c.Password,
 	}, nil
 }
 
@@ -75,6 +76,20 @@ func (s *Service) CheckFree(name board.UserID) error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.book.checkFree(name)
+}
+
+// Has reports whether the book has an entry with this ID, valid or not. It reads only memory.
+func (s *Service) Has(id string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.byID[id] != nil
+}
+
+// Moved reports whether a host has ever moved the name to a new link. It reads only memory.
+func (s *Service) Moved(name board.UserID) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.moved[name]
 }
 
 // Owner returns the entry that owns exactly this name. It reads only memory. The error is board.ErrInviteUnknown if there is none;

@@ -41,6 +41,8 @@ type event struct {
 	Role     board.Role `json:"role,omitempty"`     // made, hosted, role
 	External bool       `json:"external,omitempty"` // made: the name comes from an identity provider or a proxy
 	SinceMs  int64      `json:"since_ms,omitempty"` // claimed: see Claim
+	WaitMs   int64      `json:"wait_ms,omitempty"`  // claimed
+	Replaces string     `json:"replaces,omitempty"` // hosted: the ID of the entry that the host had as a player
 	Account  string     `json:"account,omitempty"`  // claimed
 	Password string     `json:"password,omitempty"` // claimed
 	Room     string     `json:"room,omitempty"`     // room: the seed of the code; "" turns it off

@@ -97,9 +97,10 @@ func (s *Service) HadHost() bool {
 }
 
 // UseHostLink is UseInvite for the link that nodes print at startup. Its first use creates the entry, unless the board has ever had a host.
-func (s *Service) UseHostLink(ctx context.Context, id string, name board.UserID) (board.Invite, error) {
+// own is the ID of the entry that the caller has as a player, if any: the host may keep that name.
+func (s *Service) UseHostLink(ctx context.Context, id, own string, name board.UserID) (board.Invite, error) {
 	if !s.HadHost() {
-		err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.firstHost(id, name, nowMs) }))
+		err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.firstHost(id, own, name, nowMs) }))
 		if err != nil {
 			return board.Invite{}, err
 		}
@@ -107,15 +108,15 @@ func (s *Service) UseHostLink(ctx context.Context, id string, name board.UserID)
 	return s.UseInvite(ctx, id, name)
 }
 
-func (b *Book) firstHost(id string, name board.UserID, nowMs int64) (*event, error) {
+func (b *Book) firstHost(id, own string, name board.UserID, nowMs int64) (*event, error) {
 	switch {
 	case b.hadHost:
 		return nil, nil
 	case name == "":
 		return nil, board.ErrNameNeeded
 	}
-	if err := b.checkFree(name); err != nil {
+	if err := b.checkFree(name); err != nil && (b.byID[own] == nil || b.byID[own] != b.byUser[name]) {
 		return nil, err
 	}
-	return &event{Kind: kindHosted, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, AtMs: nowMs, By: string(name)}, nil
+	return &event{Kind: kindHosted, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, Replaces: own, AtMs: nowMs, By: string(name)}, nil
 }

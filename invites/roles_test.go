@@ -124,15 +124,15 @@ func TestOnlyOneFirstHost(t *testing.T) {
 	core := mem.NewCore()
 	a, b := node(t, core, "open"), node(t, core, "open")
 	for i, s := range []*Service{a, b} {
-		if got, err := s.UseHostLink(t.Context(), "01", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
+		if got, err := s.UseHostLink(t.Context(), "01", "", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
 			t.Fatalf("%+v, %v", got, err)
 		}
 	}
 	setRole(t, a, board.RoleRequest{Name: "Zoe0"}, nil)
-	if got, _ := a.UseHostLink(t.Context(), "01", "Eve"); got.Role != board.RoleNone {
+	if got, _ := a.UseHostLink(t.Context(), "01", "", "Eve"); got.Role != board.RoleNone {
 		t.Errorf("the link brought a removed role back: %+v", got)
 	}
-	if _, err := a.UseHostLink(t.Context(), "02", "Eve"); !errors.Is(err, board.ErrInviteUnknown) {
+	if _, err := a.UseHostLink(t.Context(), "02", "", "Eve"); !errors.Is(err, board.ErrInviteUnknown) {
 		t.Errorf("a second startup link: %v", err)
 	}
 }

@@ -20,17 +20,9 @@ func (s *Server) assemble() error {
 	s.problems = problem.NewWriter(s.log, set)
 	s.peers = limit.NewPeers(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
-	var tokens outside.Verifier
-	if cfg.Auth == auth.JWT {
-		var err error
-		if tokens, err = outside.NewJWT(cfg.JWT, s.reloaded(reloadKeys)); err != nil {
-			return fmt.Errorf("transport: %w", err)
-		}
+	if err := s.assembleAuth(set); err != nil {
+		return fmt.Errorf("transport: %w", err)
 	}
-	s.auth = auth.New(authConfig(cfg), auth.Deps{
-		Users: deps.Admin, Invites: deps.Invites, Tokens: tokens,
-		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
-	})
 	s.sessions = ws.New(sessionConfig(cfg), ws.Deps{
 		Sessions: deps.Sessions, Peers: s.peers, Metrics: set,
 		Loaded: deps.Board.Loaded, Draining: s.draining.Load, RefusesPlaces: s.refusesPlaces,
@@ -44,6 +36,21 @@ func (s *Server) assemble() error {
 		return fmt.Errorf("transport: register metrics: %w", err)
 	}
 	return nil
+}
+
+func (s *Server) assembleAuth(set *counters.Set) (err error) {
+	deps := auth.Deps{
+		Users: s.deps.Admin, Status: s.deps.Placer, Board: s.deps.Board, Invites: s.deps.Invites, PublicURL: s.publicURL,
+		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
+	}
+	if s.cfg.Auth == auth.JWT {
+		deps.Tokens, err = outside.NewJWT(s.cfg.JWT, s.reloaded(reloadKeys))
+	}
+	if s.cfg.Auth == auth.Accounts {
+		deps.Providers, err = s.cfg.Accounts.Watch(s.reloaded(reloadAccounts))
+	}
+	s.auth = auth.New(authConfig(&s.cfg), deps)
+	return err
 }
 
 func limitConfig(cfg *Config) limit.Config {

@@ -83,8 +83,8 @@ func TestTokensOfAProvider(t *testing.T) {
 func TestBadTokensOfAProvider(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.JWTCookie = "provider_token" })
 	// A token of the same board when everybody could take a name.
-	open := auth.NewSigner(testKey, auth.Open).Seal("Zoë", false, time.Now().Add(time.Hour))
-	invited := auth.NewSigner(testKey, auth.Invite).Seal("Zoë", false, time.Now().Add(time.Hour))
+	open := auth.NewSigner(testKey, auth.Open).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
+	invited := auth.NewSigner(testKey, auth.Invite).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	for name, c := range map[string]struct{ token, reason string }{
 		"expired":         {provide(t, "Zoë", -time.Minute), "expired"},
 		"cut":             {provide(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
@@ -196,7 +196,6 @@ func TestImpossibleAuth(t *testing.T) {
 		"the sign-in URL":     func(c *Config) { c.SignInURL = "javascript:alert(1)" },
 		"the public URL":      func(c *Config) { c.PublicURL = "board.example.org" },
 		"an algorithm":        func(c *Config) { c.Auth = auth.JWT },
-		"invites are for":     func(c *Config) { c.Auth = auth.Invite },
 	} {
 		cfg := testConfig()
 		change(&cfg)

@@ -61,7 +61,7 @@ func (s *Server) publicURL() string {
 	if s.cfg.PublicURL != "" {
 		return strings.TrimRight(s.cfg.PublicURL, "/")
 	}
-	u := url.URL{Scheme: "http", Host: "localhost"}
+	u := url.URL{Scheme: "http", Host: "localhost", Path: s.cfg.BasePath}
 	if s.certificate != nil {
 		u.Scheme = "https"
 	}

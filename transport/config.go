@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/placed-board/placed/internal/accounts"
 	outside "github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -37,6 +38,8 @@ type Config struct {
 	AuthRecheck time.Duration
 	// JWT says which tokens are valid, with auth.JWT. Its secret is never logged.
 	JWT outside.Config
+	// Accounts lists the providers, with auth.Accounts.
+	Accounts accounts.Source
 	// JWTCookie is a cookie of the identity provider that holds its token, with auth.JWT; "" for none.
 	JWTCookie string
 	// SignInURL is where people sign in with auth.JWT and auth.Proxy, for the page to send them there; "" for nowhere.
@@ -250,6 +253,10 @@ var headerName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9-]*$`)
 func (c *Config) validateAuth(fail func(format string, a ...any)) {
 	switch c.Auth {
 	case auth.Open, auth.Invite:
+	case auth.Accounts:
+		if err := accounts.CheckURL("--public-url", c.PublicURL); err != nil {
+			fail("providers need an address to send people back to: %w", err)
+		}
 	case auth.JWT:
 		if err := c.JWT.Validate(); err != nil {
 			fail("%w", err)

@@ -23,6 +23,9 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/place2017"
 	"github.com/placed-board/placed/wire"
 )
@@ -402,6 +405,7 @@ func newServerWith(t testing.TB, change func(*Config), with func(*Deps)) (*Serve
 	}
 	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
 	deps := Deps{
+		Invites:  openBook(t, mem.New(), cfg.Auth),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {}, History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
 		Log: slog.New(slog.NewTextHandler(logs, nil)),
 	}
@@ -548,7 +552,7 @@ var testClient = &http.Client{
 
 // login signs in and returns the token.
 func (h *harness) token(user string) string {
-	return h.auth.Signer().Seal(board.UserID(user), false, time.Now().Add(time.Hour))
+	return h.auth.Signer().Seal(auth.Identity{User: board.UserID(user), Expires: time.Now().Add(time.Hour)})
 }
 
 // cookieOf returns the header of a browser that has the token in this board's cookie.
@@ -720,6 +724,7 @@ func frame(bits byte, payload []byte) []byte {
 func tryNew(cfg Config) error {
 	fake := newFakeSystem()
 	_, err := New(cfg, Deps{
+		Invites:  new(invites.Service),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 	})
 	return err

@@ -1,111 +1,61 @@
 package transport
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
-// fakeInvites keeps invites as package invites does, without its store.
-type fakeInvites struct {
-	mu   sync.Mutex
-	list []board.Invite
-	told func([]board.UserID)
-	err  error
-}
-
-func (f *fakeInvites) CreateInvites(_ context.Context, r board.InviteRequest) ([]board.Invite, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.err != nil {
-		return nil, f.err
-	}
-	from := len(f.list)
-	for i := range r.Count {
-		invite := board.Invite{ID: fmt.Sprintf("%016x", len(f.list)+1), AtMs: 1, By: r.By, Why: r.Why, ExpiresMs: r.ExpiresMs}
-		if len(r.Names) > 0 {
-			invite.Name = r.Names[i]
-		}
-		f.list = append(f.list, invite)
-	}
-	return f.list[from:], nil
-}
-
-func (f *fakeInvites) UseInvite(_ context.Context, id string, name board.UserID) (board.Invite, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for i := range f.list {
-		switch invite := &f.list[i]; {
-		case invite.ID != id:
-			continue
-		case invite.RevokedMs != 0:
-			return board.Invite{}, board.ErrInviteRevoked
-		case invite.Name == "" && name == "":
-			return board.Invite{}, board.ErrNameNeeded
-		case invite.Name == "":
-			invite.Name = name
-		}
-		return f.list[i], f.err
-	}
-	return board.Invite{}, board.ErrInviteUnknown
-}
-
-func (f *fakeInvites) RevokeInvites(_ context.Context, names []string, _, _ string) ([]board.Invite, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for i := range f.list {
-		if string(f.list[i].Name) == names[0] {
-			f.list[i].RevokedMs = 2
-			f.told([]board.UserID{f.list[i].Name})
-			return f.list[i : i+1], nil
-		}
-	}
-	return nil, board.ErrInviteUnknown
-}
-
-func (f *fakeInvites) ListInvites() []board.Invite { return f.list }
-
-func (f *fakeInvites) CheckUser(_ context.Context, user board.UserID) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, invite := range f.list {
-		switch {
-		case invite.Name != user:
-		case invite.RevokedMs != 0:
-			return board.ErrInviteRevoked
-		case invite.Expired(time.Now().UnixMilli()):
-			return board.ErrInviteExpired
-		default:
-			return f.err
-		}
-	}
-	return board.ErrInviteUnknown
-}
-
-// change changes the newest invite.
-func (f *fakeInvites) change(change func(*board.Invite)) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	change(&f.list[len(f.list)-1])
-}
-
-func (f *fakeInvites) WatchRevoked(told func([]board.UserID)) { f.told = told }
-
-func startInvites(t *testing.T) (*harness, *fakeInvites) {
+// openBook opens the book of names on a store.
+func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
 	t.Helper()
-	fake := &fakeInvites{}
-	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" }, func(deps *Deps) { deps.Invites = fake }), fake
+	book, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(book.Close)
+	return book
+}
+
+func startInvites(t *testing.T) (*harness, *mem.Store) {
+	t.Helper()
+	st := mem.Open(mem.NewCore())
+	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" },
+		func(deps *Deps) { deps.Invites = openBook(t, st, auth.Invite) }), st
+}
+
+// useLink signs in by a personal link and returns the token.
+func (h *harness) useLink(link string) string {
+	h.t.Helper()
+	var in auth.SignedIn
+	res := h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON)
+	if err := json.Unmarshal(res.body, &in); err != nil || res.StatusCode != 200 {
+		h.t.Fatalf("%d %s", res.StatusCode, res.body)
+	}
+	return in.Token
+}
+
+// withRole gives a new name a role and returns its token.
+func (h *harness) withRole(name string, role board.Role) string {
+	h.t.Helper()
+	var made admin.Invitation
+	res := h.admin("POST", "/admin/v1/moderators", fmt.Sprintf(`{"name":%q,"role":%q}`, name, role))
+	if err := json.Unmarshal(res.body, &made); err != nil || res.StatusCode != 200 {
+		h.t.Fatalf("%d %s", res.StatusCode, res.body)
+	}
+	return h.useLink(made.Link)
 }
 
 // invite makes one and returns its link.
@@ -167,30 +117,26 @@ func TestInviteSignsIn(t *testing.T) {
 	}
 }
 
-// TestSignedOutPlaces: a placement that comes before the close is refused, and reaches no shard.
+// TestSignedOutPlaces: once a name has an owner, the open sessions of others who used it place nothing more.
 func TestSignedOutPlaces(t *testing.T) {
-	for what, end := range map[string]func(*board.Invite){
-		"revoked": func(i *board.Invite) { i.RevokedMs = 1 }, "expired": func(i *board.Invite) { i.ExpiresMs = 1 },
-	} {
-		h, fake := startInvites(t)
-		h.invite(`{"names":["Ann"]}`)
-		ws := h.dial("Authorization: Bearer " + h.token("Ann"))
-		next(t, ws)
-		fake.change(end)
-		send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-		if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeSignIn {
-			t.Errorf("%s: %+v", what, m)
-		}
-		if received, _ := h.fake.state(); received != 0 {
-			t.Errorf("%s: it reached the board", what)
-		}
+	h := start(t, nil)
+	in, _ := sign(t, h.do("POST", "/api/login/Ann", ""))
+	ws := h.dial("Authorization: Bearer " + in.Token)
+	next(t, ws)
+	h.invite(`{"names":["Ann"]}`)
+	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
+	if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeSignIn {
+		t.Errorf("%+v", m)
+	}
+	if received, _ := h.fake.state(); received != 0 {
+		t.Error("it reached the board")
 	}
 }
 
 // TestOnlyGuestsComeIn: a token that this board signed lets nobody in without a valid invite, by whichever way it comes. When nobody can
 // tell, the token is not taken away.
 func TestOnlyGuestsComeIn(t *testing.T) {
-	h, fake := startInvites(t)
+	h, st := startInvites(t)
 	h.invite(`{"names":["Ann"]}`)
 	place := []string{"Idempotency-Key: a", inJSON}
 	ways := func(user string) map[string][]string {
@@ -227,13 +173,14 @@ func TestOnlyGuestsComeIn(t *testing.T) {
 		}
 	}
 	refused("no invite", "Eve", 401, problem.Token)
-	fake.err = errors.New("the store is away")
-	refused("nobody can tell", "Ann", 503, "store")
-	fake.err = nil
-	fake.change(func(i *board.Invite) { i.ExpiresMs = 1 })
-	refused("expired", "Ann", 401, problem.Token)
-	fake.change(func(i *board.Invite) { i.RevokedMs = 1 })
+	if _, err := h.deps.Invites.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"Bob"}, ExpiresMs: 1}); err != nil {
+		t.Fatal(err)
+	}
+	refused("expired", "Bob", 401, problem.Token)
+	h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Ann"]}`)
 	refused("revoked", "Ann", 401, problem.Token)
+	st.Close()
+	refused("nobody can tell", "Eve", 503, "store")
 	if received, placed := h.fake.state(); received+placed != 0 {
 		t.Error("something reached the board")
 	}
@@ -241,7 +188,7 @@ func TestOnlyGuestsComeIn(t *testing.T) {
 
 // TestBadInvites makes up codes and orders.
 func TestBadInvites(t *testing.T) {
-	h, fake := startInvites(t)
+	h, st := startInvites(t)
 	link := h.invite(`{"names":["Ada","Bob"],"expires_ms":` + fmt.Sprint(time.Now().Add(time.Hour).UnixMilli()) + `}`)
 	code := link[strings.Index(link, "=")+1:]
 	other := auth.NewSigner([]byte(strings.Repeat("another key ", 4)), auth.Invite).InviteCode("0000000000000001")
@@ -283,17 +230,9 @@ func TestBadInvites(t *testing.T) {
 		wantProblem(t, body, h.admin("POST", "/admin/v1/invites", body), c.status, c.code)
 	}
 	wantProblem(t, "revoke nothing", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":[]}`), 400, problem.BadRequest)
-	for err, want := range map[error]struct {
-		status int
-		code   string
-	}{
-		board.ErrInvitesFull: {409, problem.Refused}, board.ErrNameTaken: {409, problem.NameTaken}, board.ErrUnknown: {503, problem.Outcome}, board.ErrRefused: {409, problem.Refused},
-	} {
-		fake.mu.Lock()
-		fake.err = fmt.Errorf("commit: %w", err)
-		fake.mu.Unlock()
-		wantProblem(t, err.Error(), h.admin("POST", "/admin/v1/invites", `{"count":1}`), want.status, want.code)
-	}
+	wantProblem(t, "a taken name", h.admin("POST", "/admin/v1/invites", `{"names":["ada"]}`), 409, problem.NameTaken)
+	st.Close()
+	wantProblem(t, "no store", h.admin("POST", "/admin/v1/invites", `{"count":1}`), 503, "store")
 	if res := h.admin("GET", "/admin/v1/invites", ""); res.StatusCode != 200 || strings.Count(string(res.body), `"id"`) != 2 {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}

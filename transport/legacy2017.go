@@ -104,6 +104,15 @@ func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(c
 	}
 }
 
+// NewcomerWaitMs returns how long the user of a request still waits before the first tile.
+func (h *LegacyHost) NewcomerWaitMs(r *http.Request) int64 {
+	if h.s.deps.Board.Settings().NewcomerWaitMs == 0 {
+		return 0 // saves checking the token again
+	}
+	who, _ := h.s.auth.Identify(r)
+	return h.s.auth.NewcomerWaitMs(who, time.Now())
+}
+
 // Auth names how people sign in.
 func (h *LegacyHost) Auth() string { return string(h.s.cfg.Auth) }
 

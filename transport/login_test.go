@@ -123,11 +123,11 @@ func TestBadTokens(t *testing.T) {
 		return base64.RawURLEncoding.EncodeToString(change(append([]byte(nil), raw...)))
 	}
 	other := auth.NewSigner([]byte(strings.Repeat("another key ", 4)), auth.Open)
-	expired := h.auth.Signer().Seal("ann", false, time.Now().Add(-time.Second))
+	expired := h.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(-time.Second)})
 	for name, c := range map[string]struct{ token, reason string }{
 		"empty":              {"", "forged"},
 		"garbage":            {"%%%", "forged"},
-		"another key":        {other.Seal("ann", false, time.Now().Add(time.Hour)), "forged"},
+		"another key":        {other.Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}), "forged"},
 		"another user":       {changed(func(b []byte) []byte { b[len(b)-sha256.Size-1] = 'b'; return b }), "forged"},
 		"a longer life":      {changed(func(b []byte) []byte { b[5]++; return b }), "forged"},
 		"a flag":             {changed(func(b []byte) []byte { b[1] ^= 1; return b }), "forged"},

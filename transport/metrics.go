@@ -21,19 +21,20 @@ type metrics struct {
 // Labels of the metrics.
 const (
 	reloadCertificate = "certificate" // of TLS
-	reloadKeys        = "jwt_keys"    // of who signs people in
-	snapshotHit       = "hit"         // ready bytes
-	snapshotMiss      = "miss"        // rendered for this request
-	snapshot304       = "304"         // the client has it
-	snapshotWait      = "not_loaded"  // no board yet
+	reloadAccounts    = "accounts"
+	reloadKeys        = "jwt_keys"   // of who signs people in
+	snapshotHit       = "hit"        // ready bytes
+	snapshotMiss      = "miss"       // rendered for this request
+	snapshot304       = "304"        // the client has it
+	snapshotWait      = "not_loaded" // no board yet
 	adminOK           = "ok"
 	adminDenied       = "denied"
 )
 
 func newMetrics(set *counters.Set, certificateEnd func() float64) *metrics {
 	m := &metrics{
-		reloads:       set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what", reloadCertificate, reloadKeys),
-		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what", reloadCertificate, reloadKeys),
+		reloads:       set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
+		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
 		snapshots:     set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache", snapshotHit, snapshotMiss, snapshot304, snapshotWait),
 		adminCalls: set.Vec("placed_admin_requests_total", "Requests on the operators' listener, by result.", "result",
 			adminOK, adminDenied),

@@ -85,10 +85,18 @@ var openAPIRequests = map[string]struct {
 	"POST /api/v1/anonymous":             {"/api/v1/anonymous", "", 200},
 	"POST /api/login/{name}":             {"/api/login/zoe", "", 200},
 	"POST /api/v1/session":               {"/api/v1/session", "", 403},
-	"POST /api/v1/invite":                {"/api/v1/invite", "", 403},
-	"GET /admin/v1/invites":              {"/admin/v1/invites", "", 409},
-	"POST /admin/v1/invites":             {"/admin/v1/invites", `{"count":1}`, 409},
-	"POST /admin/v1/invites/revoke":      {"/admin/v1/invites/revoke", `{"invites":["bob"]}`, 409},
+	"POST /api/v1/invite":                {"/api/v1/invite", `{"invite":"x"}`, 403},
+	"POST /api/v1/link":                  {"/api/v1/link", "", 200},
+	"POST /api/v1/qr":                    {"/api/v1/qr", `{"text":"x"}`, 200},
+	"GET /api/v1/accounts/{provider}":    {"/api/v1/accounts/x", "", 403},
+	"POST /api/v1/accounts/name":         {"/api/v1/accounts/name", "", 403},
+	"GET /admin/v1/moderators":           {"/admin/v1/moderators", "", 200},
+	"POST /admin/v1/moderators":          {"/admin/v1/moderators", `{"name":"Mo","role":"moderator"}`, 200},
+	"GET /admin/v1/room":                 {"/admin/v1/room", "", 200},
+	"POST /admin/v1/room":                {"/admin/v1/room", `{"on":false}`, 200},
+	"GET /admin/v1/invites":              {"/admin/v1/invites", "", 200},
+	"POST /admin/v1/invites":             {"/admin/v1/invites", `{"count":1}`, 201},
+	"POST /admin/v1/invites/revoke":      {"/admin/v1/invites/revoke", `{"invites":["bob"]}`, 404},
 	"POST /api/logout":                   {"/api/logout", "", 204},
 	"GET /livez":                         {"/livez", "", 200},
 	"GET /readyz":                        {"/readyz", "", 200},
@@ -119,6 +127,8 @@ var openAPIRequests = map[string]struct {
 	"POST /debug/pprof/symbol":           {"/debug/pprof/symbol", "", 200},
 	"GET /debug/pprof/trace":             {"/debug/pprof/trace?seconds=0.01", "", 200},
 	"POST /debug/free-memory":            {"/debug/free-memory", "", 204},
+
+	"GET /api/v1/accounts/{provider}/back": {"/api/v1/accounts/x/back", "", 403},
 }
 
 // TestOpenAPIAnswers asks for every operation; like every answer to a test's harness.do, these are held against the

@@ -198,21 +198,24 @@ func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
 // config is the answer to GET /api/v1/config: what a client has to know that is the same for everybody.
 type config struct {
-	Epoch          string         `json:"epoch"` // 16 hexadecimal digits
-	Version        string         `json:"version"`
-	Protocol       int            `json:"protocol"`
-	Subprotocol    string         `json:"subprotocol"`
-	Auth           auth.Mode      `json:"auth"`                  // "open": anybody gets an identity for the asking; "jwt", "proxy", "invite"
-	SignInURL      string         `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
-	Whole          bool           `json:"whole"`
-	ChunkSize      int            `json:"chunk_size"`
-	Online         int            `json:"online"`
-	ServerTimeMs   int64          `json:"server_time_ms"`
-	MessageBytes   int            `json:"message_bytes_max"`
-	MessagesPerSec int            `json:"messages_per_second"`
-	PingAfterMs    int64          `json:"ping_after_ms"`
-	DeadAfterMs    int64          `json:"dead_after_ms"`
-	Settings       board.Settings `json:"settings"`
+	Epoch          string          `json:"epoch"` // 16 hexadecimal digits
+	Version        string          `json:"version"`
+	Protocol       int             `json:"protocol"`
+	Subprotocol    string          `json:"subprotocol"`
+	Auth           auth.Mode       `json:"auth"`                  // "open": anybody gets an identity for the asking; "jwt", "proxy", "invite", "accounts"
+	SignInURL      string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
+	Accounts       []auth.Provider `json:"accounts,omitempty"`
+	Room           bool            `json:"room,omitempty"` // newcomers need the room code
+	KeepNames      bool            `json:"keep_names,omitempty"`
+	Whole          bool            `json:"whole"`
+	ChunkSize      int             `json:"chunk_size"`
+	Online         int             `json:"online"`
+	ServerTimeMs   int64           `json:"server_time_ms"`
+	MessageBytes   int             `json:"message_bytes_max"`
+	MessagesPerSec int             `json:"messages_per_second"`
+	PingAfterMs    int64           `json:"ping_after_ms"`
+	DeadAfterMs    int64           `json:"dead_after_ms"`
+	Settings       board.Settings  `json:"settings"`
 }
 
 // getConfig answers GET /api/v1/config. It says nothing about who asks: that is /api/v1/me.
@@ -222,6 +225,7 @@ func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) {
 	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", config{
 		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
+		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames,
 		ServerTimeMs: time.Now().UnixMilli(), MessageBytes: wire.ClientMessageBytesMax, MessagesPerSec: s.cfg.MessagesPerSecond,
 		PingAfterMs: s.cfg.PingAfter.Milliseconds(), DeadAfterMs: s.cfg.DeadAfter.Milliseconds(), Settings: settings,
 	})

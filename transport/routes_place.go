@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
@@ -62,6 +63,10 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
 	}
 	if s.refusesPlaces() {
 		s.problems.Write(w, problem.Refusal(board.CodeDraining, 0))
+		return
+	}
+	if waitMs := s.auth.NewcomerWaitMs(who, time.Now()); waitMs > 0 {
+		s.problems.Write(w, problem.Refusal(board.CodeCooldown, waitMs))
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.cfg.PlaceTimeout)

@@ -2,15 +2,20 @@ package transport
 
 import (
 	"net/http"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
 
+// Auth returns the server's authenticator.
+func (s *Server) Auth() *auth.Authenticator { return s.auth }
+
 // postLogin answers POST /api/login/{name}, for this API and that of 2017.
 func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) {
-	in, p := s.auth.Login(w, r, auth.PathName(r, "name"))
+	r.Body = http.MaxBytesReader(w, r.Body, placementBytesMax)
+	in, p := s.auth.Login(w, r, auth.PathName(r, "name"), r.FormValue("passwd"))
 	if p != nil {
 		s.failLogin(w, r, p)
 		return
@@ -22,6 +27,7 @@ func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) {
 type me struct {
 	User          board.UserID `json:"user"` // "" when not signed in; then the rest is missing
 	Anonymous     bool         `json:"anonymous"`
+	Role          board.Role   `json:"role,omitempty"`
 	Turn          uint64       `json:"turn,omitempty"`
 	WaitMs        int64        `json:"wait_ms"`
 	BannedUntilMs int64        `json:"banned_until_ms,omitempty"` // Unix milliseconds; board.BannedForever: without end
@@ -48,6 +54,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	problem.WriteJSON(w, http.StatusOK, me{
-		User: who.User, Anonymous: who.Anonymous, Turn: status.Turn, WaitMs: status.WaitMs, BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
+		User: who.User, Anonymous: who.Anonymous, Role: who.Role, Turn: status.Turn,
+		WaitMs: max(status.WaitMs, s.auth.NewcomerWaitMs(who, time.Now())), BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
 	})
 }

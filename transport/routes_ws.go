@@ -36,6 +36,9 @@ func (s *Server) sessionUser(who auth.Identity) ws.User {
 		return ws.User{}
 	}
 	user := ws.User{ID: who.User, SignedOut: func(now time.Time) bool { return s.auth.SignedOut(who, now) }}
+	if s.auth.NewcomerWaitMs(who, time.Now()) > 0 {
+		user.WaitMs = func(now time.Time) int64 { return s.auth.NewcomerWaitMs(who, now) }
+	}
 	if s.cfg.Auth == auth.Proxy {
 		user.Recheck = s.cfg.AuthRecheck
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/limit"
@@ -54,7 +55,7 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Deps are the dependencies of a Server. Only Invites, Exporter and LegacyAPI are optional.
+// Deps are the dependencies of a Server. Only Exporter and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
 	Placer      Placer
@@ -64,7 +65,7 @@ type Deps struct {
 	Drain       func() // asks for a drain and the end of the process; must not block; nil: not served
 	History     Historian
 	Past        Past
-	Invites     auth.Invites // with auth.Invite
+	Invites     *invites.Service
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
 	Log         *slog.Logger
@@ -117,11 +118,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
+	if deps.Sessions == nil || deps.Placer == nil || deps.Board == nil || deps.Admin == nil || deps.History == nil || deps.Past == nil ||
+		deps.Invites == nil || deps.Maintenance == nil || deps.Log == nil || deps.Registry == nil {
 		return nil, errors.New("transport: a dependency is missing")
-	}
-	if (cfg.Auth == auth.Invite) != (deps.Invites != nil) {
-		return nil, errors.New("transport: invites are for AuthInvite, which needs them")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
 	err := s.assemble()
@@ -150,9 +149,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s.routes, s.ops = s.publicRoutes(), s.adminRoutes()
 	errorLog := slog.NewLogLogger(deps.Log.Handler(), slog.LevelDebug)
-	if deps.Invites != nil {
-		deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
-	}
+	deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
 	s.public = &http.Server{
 		Handler:           s,
 		ReadHeaderTimeout: cfg.HeaderTimeout,

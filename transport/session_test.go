@@ -238,7 +238,7 @@ func TestUndecodable(t *testing.T) {
 // them, and the session lives on.
 func TestRate(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.MessagesPerSecond = 5 }, func(t *testing.T, b *bubbleServer) {
-		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal("ann", false, time.Now().Add(time.Hour)))
+		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}))
 		refused, notices := 0, 0
 		go func() {
 			for {

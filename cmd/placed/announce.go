@@ -41,6 +41,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		fmt.Fprintf(s.out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, adminTokenFile))
 	}
 	fmt.Fprintf(s.out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
+	c.announceSignIn(s, server)
 	if loopback {
 		fmt.Fprintf(s.out, "Only this machine reaches it. For the phones in the room: placed --listen :%s\n", port)
 		return
@@ -49,7 +50,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		return
 	}
 	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
-		"New identities are limited to %d an hour and network.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
+		"New identities are limited to %d an hour and network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
 // warnOfBoard warns of flags that only count for a new board. A flag with its default value counts as not given.

@@ -28,18 +28,20 @@ type ctlCommand struct {
 	Output  string        `short:"o" default:"text" enum:"text,json" help:"${enum}."`
 	Timeout time.Duration `default:"30s" help:"For everything but verify."`
 
-	Settings settingsCommand `cmd:"" help:"Read and change the live settings."`
-	Ban      banCommand      `cmd:"" help:"Keep a user from placing; list who is banned."`
-	Unban    unbanCommand    `cmd:"" help:"Take a ban back."`
-	Invite   inviteCommand   `cmd:"" help:"Make, list and take back guests' links (--auth=invite)."`
-	Clear    clearCommand    `cmd:"" help:"Set every tile of a rectangle back to colour 0."`
-	Rollback rollbackCommand `cmd:"" help:"Take placements of a user or in a rectangle back; without --yes only show what would happen."`
-	Jobs     jobsCommand     `cmd:"" help:"Show operators' writes and how far they are."`
-	Board    boardCommand    `cmd:"" help:"Begin with an empty board."`
-	Status   statusCommand   `cmd:"" help:"Show where the node stands."`
-	Cluster  clusterCommand  `cmd:"" help:"Show the nodes of the board; drain one."`
-	Region   regionCommand   `cmd:"" help:"Show the regions; change their size."`
-	Verify   verifyCommand   `cmd:"" help:"Replay every journal and check the invariants I1 to I6."`
+	Settings  settingsCommand  `cmd:"" help:"Read and change the live settings."`
+	Ban       banCommand       `cmd:"" help:"Keep a user from placing; list who is banned."`
+	Unban     unbanCommand     `cmd:"" help:"Take a ban back."`
+	Invite    inviteCommand    `cmd:"" help:"Make, list and revoke guests' links."`
+	Moderator moderatorCommand `cmd:"" help:"Give and remove the roles moderator and host."`
+	Room      roomCommand      `cmd:"" help:"Require a code from new players."`
+	Clear     clearCommand     `cmd:"" help:"Set every tile of a rectangle back to colour 0."`
+	Rollback  rollbackCommand  `cmd:"" help:"Take placements of a user or in a rectangle back; without --yes only show what would happen."`
+	Jobs      jobsCommand      `cmd:"" help:"Show operators' writes and how far they are."`
+	Board     boardCommand     `cmd:"" help:"Begin with an empty board."`
+	Status    statusCommand    `cmd:"" help:"Show where the node stands."`
+	Cluster   clusterCommand   `cmd:"" help:"Show the nodes of the board; drain one."`
+	Region    regionCommand    `cmd:"" help:"Show the regions; change their size."`
+	Verify    verifyCommand    `cmd:"" help:"Replay every journal and check the invariants I1 to I6."`
 }
 
 // admin returns the client of the operators' API.

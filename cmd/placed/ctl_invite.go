@@ -129,7 +129,9 @@ func roomFor(count int, wanted []string, before []client.Invitation) error {
 	}
 	known := names.NewIndex()
 	for i := range before {
-		known.Add(before[i].Name)
+		if before[i].SignIn == "" || before[i].Link != "" { // names claimed in another sign-in mode can be handed out
+			known.Add(before[i].Name)
+		}
 	}
 	var taken []string
 	for _, name := range wanted {
@@ -173,8 +175,8 @@ func (p *invitePaper) check(s *streams, printed bool) error {
 	return nil
 }
 
-// print writes the links where they are wanted.
-func (p *invitePaper) print(root *commands, s *streams, invites []client.Invitation) error {
+// address puts --url into the links, and warns of links that work only on this machine.
+func (p *invitePaper) address(s *streams, invites []client.Invitation) {
 	local := false
 	for i := range invites {
 		if _, code, ok := strings.Cut(invites[i].Link, "#"); ok && p.URL != "" {
@@ -185,6 +187,11 @@ func (p *invitePaper) print(root *commands, s *streams, invites []client.Invitat
 	if local {
 		fmt.Fprintln(s.err, "These links work on this machine only: name the address that guests use by --url, or start placed with --public-url.")
 	}
+}
+
+// print writes the links where they are wanted.
+func (p *invitePaper) print(root *commands, s *streams, invites []client.Invitation) error {
+	p.address(s, invites)
 	if p.HTML != "" {
 		if err := writeLinks(p.HTML, func(w io.Writer) error { return writeInvitePage(w, p.Title, invites) }); err != nil {
 			return err
@@ -239,7 +246,7 @@ func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error 
 	}
 	var good []client.Invitation
 	for _, i := range all {
-		if i.Link != "" {
+		if i.Link != "" && i.Role == board.RoleNone { // a moderator's link must not end up among the guests' cards
 			good = append(good, i)
 		}
 	}

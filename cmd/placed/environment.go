@@ -14,7 +14,7 @@ import (
 )
 
 // secretNames are the variables that hold secrets. No flag stands for them.
-var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPassword, "PLACED_JWT_SECRET"}
+var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPassword, "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
 
 // externalSecrets come from other systems, so spaces and quotes may be a part of them.
 var externalSecrets = []string{cassandraPassword, "PLACED_JWT_SECRET"}

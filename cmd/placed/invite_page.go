@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"strings"
-
-	goqr "github.com/piglig/go-qr"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/qr"
 )
 
 // invitePage is a page to print and cut up: it asks nobody for anything.
@@ -57,24 +55,13 @@ func writeInvitePage(w io.Writer, title string, invites []client.Invitation) err
 	}{title, cards})
 }
 
-// quietModules is the white border that scanners need.
-const quietModules = 4
-
 // svgOf draws the text as a QR code.
 func svgOf(text string) (string, error) {
-	code, err := goqr.EncodeText(text, goqr.Medium)
+	code, err := qr.New(text)
 	if err != nil {
 		return "", err
 	}
-	var path strings.Builder
-	for y := range code.Size() {
-		for x := range code.Size() {
-			if code.Module(x, y) {
-				fmt.Fprintf(&path, "M%d %dh1v1h-1z", x+quietModules, y+quietModules)
-			}
-		}
-	}
-	side := code.Size() + 2*quietModules
+	side := code.Size()
 	return fmt.Sprintf(`<svg viewBox="0 0 %d %d" role="img" aria-label="QR code"><rect width="%d" height="%d" fill="#fff"/><path d="%s"/></svg>`,
-		side, side, side, side, path.String()), nil
+		side, side, side, side, code.Path()), nil
 }

@@ -318,8 +318,8 @@ func TestInviteUsage(t *testing.T) {
 	if s.ask(&made, "invite", "list"); len(made) != 0 {
 		t.Errorf("%d invites were made", len(made))
 	}
-	open := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "100", "--height", "100")
-	if r := open.ctl("invite", "create", "3"); r.code != 1 || !strings.Contains(r.stderr, "--auth=invite") {
+	proxied := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
+	if r := proxied.ctl("invite", "create", "3"); r.code != 1 || !strings.Contains(r.stderr, "--auth=invite") {
 		t.Errorf("a board without invites: %d %s", r.code, r.stderr)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/store"
@@ -20,18 +22,19 @@ import (
 
 // publicFlags are about who people are and how they reach the node.
 type publicFlags struct {
-	Auth        string        `default:"" enum:"open,invite,jwt,proxy," help:"How people sign in, on all nodes and from now on (default: as when the board was last served; a new one is open). open: everybody takes a name or stays anonymous; invite: by a link of their own (placed ctl invite); jwt: by tokens of an identity provider; proxy: a proxy in front names them."`
-	JWTAlg      string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"The one algorithm of the tokens: HS256, RS256 or EdDSA, which is also called Ed25519."`
-	JWTKeyFile  string        `type:"path" help:"Public key or certificate of the provider, PEM; of HS256 the secret, which PLACED_JWT_SECRET may hold instead. Read anew when it changes."`
-	JWKSFile    string        `type:"path" help:"JSON Web Key Set of the provider. Read anew when it changes."`
-	JWTIssuer   string        `help:"What the tokens' iss must be."`
-	JWTAudience string        `help:"What their aud must be or hold."`
-	JWTClaim    string        `default:"sub" help:"The claim with the user's name."`
-	JWTCookie   string        `help:"A cookie of the provider on this site that holds the token."`
-	AuthHeader  string        `default:"X-Forwarded-User" help:"The header in which a trusted proxy names the user."`
-	AuthRecheck time.Duration `default:"10m" help:"With --auth=proxy: how long a page stays connected before the proxy has to name its user again. Whoever is signed out there can place for so long."`
-	PublicURL   string        `name:"public-url" help:"Where people find the page, as https://board.example.org: for the links of invites."`
-	SignInURL   string        `name:"sign-in-url" help:"Where people sign in, with jwt and proxy: the page sends them there."`
+	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," help:"How people sign in, on all nodes and from now on (default: as when the board was last served; a new one is open). open: everybody takes a name or stays anonymous; invite: by a link of their own (placed ctl invite); accounts: at Discord, GitHub, Google or another provider; jwt: by tokens of an identity provider; proxy: a proxy in front names them."`
+	AccountsFile string        `type:"path" help:"With --auth=accounts: the providers as JSON, which PLACED_ACCOUNTS may hold instead. Reloaded when it changes."`
+	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"The one algorithm of the tokens: HS256, RS256 or EdDSA, which is also called Ed25519."`
+	JWTKeyFile   string        `type:"path" help:"Public key or certificate of the provider, PEM; of HS256 the secret, which PLACED_JWT_SECRET may hold instead. Read anew when it changes."`
+	JWKSFile     string        `type:"path" help:"JSON Web Key Set of the provider. Read anew when it changes."`
+	JWTIssuer    string        `help:"What the tokens' iss must be."`
+	JWTAudience  string        `help:"What their aud must be or hold."`
+	JWTClaim     string        `default:"sub" help:"The claim with the user's name."`
+	JWTCookie    string        `help:"A cookie of the provider on this site that holds the token."`
+	AuthHeader   string        `default:"X-Forwarded-User" help:"The header in which a trusted proxy names the user."`
+	AuthRecheck  time.Duration `default:"10m" help:"With --auth=proxy: how long a page stays connected before the proxy has to name its user again. Whoever is signed out there can place for so long."`
+	PublicURL    string        `name:"public-url" help:"Where people find the page, as https://board.example.org: for links, and for account providers."`
+	SignInURL    string        `name:"sign-in-url" help:"Where people sign in, with jwt and proxy: the page sends them there."`
 
 	TLSCert        string      `type:"path" help:"Certificate of both listeners with its chain, PEM; read anew when it changes. The operators' listener takes plain HTTP as well."`
 	TLSKey         string      `type:"path" help:"Its key, PEM."`
@@ -64,6 +67,9 @@ func (f *publicFlags) apply(config *transport.Config) error {
 // applyAuth sets how people sign in, with the flags for that way. An error names the flags that are missing.
 func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 	config.Auth = auth.Mode(mode)
+	if err := f.applyAccounts(config); err != nil {
+		return err
+	}
 	if config.Auth != auth.JWT {
 		if f.JWTAlg+f.JWTKeyFile+f.JWKSFile+f.JWTIssuer+f.JWTAudience+f.JWTCookie != "" {
 			return usageError{fmt.Errorf("the flags --jwt-... are for --auth=jwt, and this is --auth=%s", mode)}
@@ -100,14 +106,30 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 	return nil
 }
 
-// openSignIn sets how people sign in to the board, and opens its invites if they sign in by invite. The function that it returns closes
-// the invites.
+// applyAccounts sets the account providers, and checks their list.
+func (f *publicFlags) applyAccounts(config *transport.Config) error {
+	if config.Auth != auth.Accounts {
+		if f.AccountsFile != "" {
+			return usageError{fmt.Errorf("--accounts-file is for --auth=accounts, and this is --auth=%s", config.Auth)}
+		}
+		return nil
+	}
+	config.Accounts = accounts.Source{File: f.AccountsFile, Text: os.Getenv("PLACED_ACCOUNTS")}
+	if _, err := config.Accounts.Load(); err != nil {
+		return usageError{fmt.Errorf("%s: %w", cmp.Or(f.AccountsFile, "--auth=accounts"), err)}
+	}
+	return nil
+}
+
+// openSignIn sets how people sign in, and opens the book of names. The returned function closes the book.
 func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
 	nothing := func() {}
-	if err := f.settleAuth(ctx, k, config); err != nil || config.Auth != auth.Invite {
+	if err := f.settleAuth(ctx, k, config); err != nil {
 		return nothing, err
 	}
-	book, err := invites.Open(ctx, invites.Config{Store: k.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: k.log})
+	book, err := invites.Open(ctx, invites.Config{
+		SignIn: string(config.Auth), Store: k.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: k.log,
+	})
 	if err != nil {
 		return nothing, err
 	}
@@ -157,19 +179,13 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 	return nil
 }
 
-// storedAuth returns the board's sign-in mode. Boards from before this setting existed use invites if they have invites.
+// keptAuth returns the board's sign-in mode. Boards from before this setting existed have the mode in which their book began.
 func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
 	if settings.SignIn != "" {
 		return settings.SignIn, nil
 	}
-	head, err := st.Head(ctx, store.Invites())
-	if err != nil {
-		return "", fmt.Errorf("look for invites: %w", err)
-	}
-	if head.Version > 0 {
-		return string(auth.Invite), nil
-	}
-	return string(auth.Open), nil
+	mode, err := invites.FirstSignIn(ctx, st)
+	return cmp.Or(mode, string(auth.Open)), err
 }
 
 // followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new way logs an

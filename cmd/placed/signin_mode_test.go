@@ -201,7 +201,7 @@ func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 	}
 
 	old := mem.NewCore()
-	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte("{}")}}})
+	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
 	m := joinAs(t, old, "")
 	if m.settle(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {
 		t.Errorf("on an old board with invites people sign in by %s, and its settings have version %d", m.config.Auth, m.system.Settings().Version)

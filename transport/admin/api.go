@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -42,14 +43,14 @@ type Board interface {
 	Epoch() uint64
 }
 
-// Deps are the dependencies of an API. Invites, Exporter and Drain are optional.
+// Deps are the dependencies of an API. Exporter and Drain are optional.
 type Deps struct {
 	Operations  Operations
 	Board       Board
 	ClusterInfo ClusterInfo
 	Maintenance Maintenance
 	Exporter    Exporter
-	Invites     auth.Invites
+	Invites     *invites.Service
 	Auth        *auth.Authenticator
 	Problems    *problem.Writer
 	Log         *slog.Logger
@@ -95,6 +96,10 @@ func (a *API) Routes() map[string]http.HandlerFunc {
 		"POST /admin/v1/invites":         a.withInvites(a.postInvites),
 		"GET /admin/v1/invites":          a.withInvites(a.getInvites),
 		"POST /admin/v1/invites/revoke":  a.withInvites(a.postRevoke),
+		"GET /admin/v1/moderators":       a.getModerators,
+		"POST /admin/v1/moderators":      a.postModerator,
+		"GET /admin/v1/room":             a.getRoom,
+		"POST /admin/v1/room":            a.postRoom,
 		"POST /admin/v1/backup":          a.postBackup,
 		"POST /admin/v1/reset":           a.postReset,
 		"POST /admin/v1/verify":          a.postVerify,

@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -26,7 +25,7 @@ type inviteOrder struct {
 
 // withInvites returns the handler for boards that have invites.
 func (a *API) withInvites(handler http.HandlerFunc) http.HandlerFunc {
-	if a.deps.Invites != nil {
+	if a.deps.Auth.Mode().HasLinks() {
 		return handler
 	}
 	return func(w http.ResponseWriter, _ *http.Request) {
@@ -136,12 +135,15 @@ type Invitation struct {
 }
 
 func (a *API) invitations(invites []board.Invite) []Invitation {
-	now := time.Now().UnixMilli()
+	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
 	list := make([]Invitation, 0, len(invites))
 	for _, i := range invites {
 		v := Invitation{Invite: i, State: i.State(now)}
-		if v.State == "open" || v.State == "used" {
-			v.Link = a.deps.PublicURL() + "/" + auth.InviteMark + a.deps.Auth.Signer().InviteCode(i.ID)
+		if i.RevokedMs == 0 && i.SignIn != "" && i.SignIn != string(mode) {
+			v.State = "expired" // it was claimed in another sign-in mode
+		}
+		if mode.HasLinks() && (v.State == "open" || v.State == "used") {
+			v.Link = a.deps.Auth.Link(i.ID)
 		}
 		list = append(list, v)
 	}

@@ -138,7 +138,7 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 // wholeSettings decodes all settings. A field that older clients do not know stays as it is when it is left out.
 func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.Problem) {
 	whole := board.Settings{
-		SignIn: current.SignIn, ConnectionsPerAddress: current.ConnectionsPerAddress,
+		SignIn: current.SignIn, KeepNames: current.KeepNames, NewcomerWaitMs: current.NewcomerWaitMs, ConnectionsPerAddress: current.ConnectionsPerAddress,
 		RequestsPerSecond: current.RequestsPerSecond, SignInsPerHour: current.SignInsPerHour,
 	}
 	if p := problem.StrictJSON(b, &whole); p != nil {

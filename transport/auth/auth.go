@@ -7,8 +7,11 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/counters"
 	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -18,11 +21,18 @@ type Mode string
 
 // The ways to sign in.
 const (
-	Open   Mode = "open"   // everybody takes a name or stays anonymous (login.go)
-	JWT    Mode = "jwt"    // an identity provider signs tokens
-	Proxy  Mode = "proxy"  // a trusted proxy names the user in a header
-	Invite Mode = "invite" // everybody has a link of their own (invite.go)
+	Open     Mode = "open"     // everybody takes a name or stays anonymous
+	JWT      Mode = "jwt"      // an identity provider signs tokens
+	Proxy    Mode = "proxy"    // a trusted proxy names the user in a header
+	Invite   Mode = "invite"   // everybody has a link of their own
+	Accounts Mode = "accounts" // people sign in at Discord, GitHub, Google or another provider
 )
+
+// HasLinks reports whether personal links sign people in. With JWT and Proxy they do not: a link could take the name of an outside user.
+func (m Mode) HasLinks() bool { return m != JWT && m != Proxy }
+
+// HasNewcomers reports whether people can create identities by themselves.
+func (m Mode) HasNewcomers() bool { return m == Open || m == Accounts }
 
 // Config says how people sign in. transport.Config describes and validates each field.
 type Config struct {
@@ -42,15 +52,30 @@ type Users interface {
 	KnownUser(ctx context.Context, user board.UserID) (bool, error)
 }
 
+// Status looks up a user's ban.
+type Status interface {
+	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
+}
+
+// Board returns the node's current view of the board, from memory.
+type Board interface {
+	Settings() board.SettingsRecord
+	Epoch() uint64
+}
+
 // Deps are the dependencies of an Authenticator.
 type Deps struct {
-	Users    Users
-	Invites  Invites          // only in mode Invite
-	Tokens   outside.Verifier // only in mode JWT
-	Peers    *limit.Peers
-	Problems *problem.Writer
-	Log      *slog.Logger
-	Metrics  *counters.Set
+	Users     Users
+	Status    Status
+	Board     Board
+	Invites   *invites.Service
+	PublicURL func() string                      // the page's address, without a slash at the end
+	Providers *reload.Kept[[]*accounts.Provider] // only in mode Accounts
+	Tokens    outside.Verifier                   // only in mode JWT
+	Peers     *limit.Peers
+	Problems  *problem.Writer
+	Log       *slog.Logger
+	Metrics   *counters.Set
 }
 
 // Authenticator signs people in and identifies their requests. It is safe for concurrent use.
@@ -71,29 +96,42 @@ func New(cfg Config, deps Deps) *Authenticator {
 	}
 }
 
+// Mode returns how people sign in.
+func (a *Authenticator) Mode() Mode { return a.cfg.Mode }
+
 // Signer returns the signer of this board's tokens and invite links.
 func (a *Authenticator) Signer() *Signer { return a.signer }
 
 // Routes returns the handlers for signing in and out, by pattern of http.ServeMux.
 func (a *Authenticator) Routes() map[string]http.HandlerFunc {
 	return map[string]http.HandlerFunc{
-		"POST /api/v1/anonymous": a.Only(Open, a.postAnonymous),
-		"POST /api/v1/session":   a.Only(JWT, a.postSession),
-		"POST /api/v1/invite":    a.Only(Invite, a.postInvite),
-		"POST /api/logout":       a.postLogout,
+		"POST /api/v1/anonymous":               a.Only(Open, a.postAnonymous),
+		"POST /api/v1/session":                 a.Only(JWT, a.signIn(signInToken, a.postSession)),
+		"POST /api/v1/invite":                  a.onlyIf(a.cfg.Mode.HasLinks(), a.signIn(signInInvite, a.postInvite)),
+		"POST /api/v1/link":                    a.postLink,
+		"POST /api/v1/qr":                      a.postQR,
+		"GET /api/v1/accounts/{provider}":      a.withProvider(a.getAccount),
+		"GET /api/v1/accounts/{provider}/back": a.withProvider(a.getAccountBack),
+		"POST /api/v1/accounts/name":           a.Only(Accounts, a.signIn(signInAccount, a.postAccountName)),
+		"POST /api/logout":                     a.postLogout,
 	}
 }
 
 // Only returns the handler for boards with this sign-in mode. On other boards, the answer explains how to sign in.
 func (a *Authenticator) Only(mode Mode, handler http.HandlerFunc) http.HandlerFunc {
-	if a.cfg.Mode == mode {
+	return a.onlyIf(a.cfg.Mode == mode, handler)
+}
+
+func (a *Authenticator) onlyIf(offered bool, handler http.HandlerFunc) http.HandlerFunc {
+	if offered {
 		return handler
 	}
 	detail := map[Mode]string{
-		Open:   "everybody takes a name or stays anonymous",
-		JWT:    "send a token of the board's identity provider",
-		Proxy:  "the proxy in front signs people in",
-		Invite: "everybody has a link of their own",
+		Open:     "everybody takes a name or stays anonymous",
+		JWT:      "send a token of the board's identity provider",
+		Proxy:    "the proxy in front signs people in",
+		Accounts: "sign in on the page; programs then use your personal link",
+		Invite:   "everybody has a link of their own",
 	}[a.cfg.Mode]
 	return func(w http.ResponseWriter, _ *http.Request) { a.problems.Write(w, problem.New(problem.Auth, detail)) }
 }

@@ -1,5 +1,5 @@
-// Package auth finds out who a request comes from, and signs people in: by a name of their choice, a token of an identity provider,
-// a header of a trusted proxy, or an invite link.
+// Package auth signs people in, and finds out who a request comes from and which role they have. People sign in by a name of their choice
+// (names.go), a personal link (invite.go), an account at a provider (accounts.go), or a JWT or proxy header (provider.go).
 //
-// Begin with Authenticator.Identify in identity.go.
+// A token proves who somebody was when they signed in. Package invites says who owns the name now. Begin with Identify in identity.go.
 package auth

@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -16,7 +15,25 @@ type Identity struct {
 	User      board.UserID // "" for nobody
 	Anonymous bool
 	By        Source
-	Expires   time.Time // when it ends; zero: not known
+	Expires   time.Time  // when it ends; zero: not known
+	Role      board.Role // at the time of the request
+
+	entry   string       // the ID of the entry by which the user owns the name; "" if they do not
+	sinceMs int64        // when the user arrived, in Unix milliseconds
+	waitMs  int64        // the newcomers' wait at that time
+	retired board.UserID // instead of User: the token's anonymous user, who has chosen a name since
+}
+
+// old reports whether a token is from before names had owners. It stays valid until it expires, but brings no role and no link.
+func (who Identity) old() bool { return who.entry == "" && who.sinceMs == 0 }
+
+// identityOf returns the identity of an entry's owner.
+func identityOf(entry board.Invite) Identity {
+	who := Identity{User: entry.Name, Role: entry.Role, entry: entry.ID, sinceMs: entry.AtMs, waitMs: entry.WaitMs}
+	if entry.ExpiresMs != 0 {
+		who.Expires = time.UnixMilli(entry.ExpiresMs)
+	}
+	return who
 }
 
 // Source says where a request carries its identity.
@@ -63,22 +80,77 @@ func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Ide
 		return a.fromOutside(r, token, by)
 	}
 	found, err := a.signer.open(token, time.Now())
-	reason, detail := "", ""
+	refused, reason, detail := Identity{By: by}, "", ""
 	switch {
 	case errors.Is(err, errTokenExpired):
 		reason, detail = tokenExpired, "the token has expired"
 	case err != nil:
 		reason, detail = tokenForged, "the token was not made by this board, or for another way to sign in"
-	case found.anonymous && a.retiredIdentities.has(found.user):
-		reason, detail = tokenGivenUp, "that identity was given up for a name"
+	case found.Anonymous && a.isRetired(found.User):
+		refused.retired, reason, detail = found.User, tokenGivenUp, "that identity was given up for a name"
 	default:
-		if p := a.checkInvite(r, found.user); p != nil {
-			return Identity{By: by}, p
+		found.By = by
+		if found, err = a.lookUp(r, found); err == nil {
+			return found, nil
 		}
-		return Identity{User: found.user, Anonymous: found.anonymous, By: by, Expires: found.expires}, nil
+		if !invalidInvite(err) && !errors.Is(err, board.ErrNameTaken) {
+			return refused, problem.Refusal(board.CodeStore, 0) // the token may be valid, so its cookie has to stay
+		}
+		reason, detail = tokenRevoked, err.Error()
 	}
 	a.metrics.tokens[reason].Inc()
-	return Identity{By: by}, problem.New(problem.Token, detail)
+	return refused, problem.New(problem.Token, detail)
+}
+
+// lookUp is checkOwner, but reads the store before it refuses: another node may have made the entry a moment ago.
+func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error) {
+	who, err := a.checkOwner(token)
+	if err == nil {
+		return who, nil
+	}
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	if token.entry != "" {
+		_, err = a.deps.Invites.Entry(ctx, token.entry)
+	} else {
+		err = a.deps.Invites.CheckUser(ctx, token.User)
+	}
+	if err != nil {
+		return Identity{}, err
+	}
+	return a.checkOwner(token)
+}
+
+// checkOwner compares a signed identity with the book, and returns it with its current role. It does no I/O.
+func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
+	owner, err := a.deps.Invites.Owner(who.User)
+	switch {
+	case !a.cfg.Mode.HasLinks(): // the provider or the proxy vouches for the name
+		if err == nil && !who.old() {
+			who.Role = owner.Role
+		}
+		return who, nil
+	case a.cfg.Mode == Open && who.entry == "" && errors.Is(err, board.ErrInviteUnknown): // nobody owns the name
+		return who, nil
+	case err != nil:
+		return Identity{}, err
+	case who.old() && !a.deps.Invites.Moved(who.User):
+		return who, nil
+	case who.entry != owner.ID:
+		return Identity{}, board.ErrNameTaken
+	}
+	who.Role, who.sinceMs, who.waitMs = owner.Role, owner.AtMs, owner.WaitMs
+	return who, nil
+}
+
+// visitor is Identify for requests that sign in: an invalid token counts as none. A token that cannot be checked now is still an error,
+// because a new cookie would replace somebody's only proof of their name.
+func (a *Authenticator) visitor(r *http.Request) (Identity, *problem.Problem) {
+	who, p := a.Identify(r)
+	if p != nil && p.Code == problem.Token {
+		p = nil
+	}
+	return who, p
 }
 
 // CutBearer returns the token of an Authorization header.
@@ -91,17 +163,16 @@ func CutBearer(header string) (string, bool) {
 }
 
 // SignedOut reports whether an identity that Identify returned has ended since: its token has expired, the anonymous visitor has
-// chosen a name, or the invite was revoked. It does no I/O.
+// chosen a name, or the name was revoked or has a new owner. It does no I/O.
 func (a *Authenticator) SignedOut(who Identity, now time.Time) bool {
 	switch {
 	case !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix():
 		return true
 	case who.Anonymous:
-		return a.retiredIdentities.has(who.User)
-	case a.deps.Invites != nil:
-		return a.deps.Invites.CheckUser(context.Background(), who.User) != nil // in memory, as the user had an invite before
+		return a.isRetired(who.User)
 	}
-	return false
+	_, err := a.checkOwner(who)
+	return err != nil
 }
 
 // PathName returns the name of a user in the request's path, without a space behind it: no name ends in one. Clients add it to the names

@@ -1,24 +1,26 @@
 package auth
 
 import (
-	"context"
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/qr"
+	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 // An invite's link is the page's address with "#invite=" and a code: the invite's id and a signature of it by the session key.
-// What follows the # stays in the browser, so no log and no proxy sees it, and a program that looks at links (a messenger's
-// preview, say) uses nothing up. Who knows only the ids, of a list or of the store, cannot make a link.
+// The fragment stays in the browser, so logs, proxies and link previews never see it. The IDs in a list or a backup are not enough to
+// make a link.
 
 const (
 	inviteDomain   = "placed invite v1\n"
@@ -28,8 +30,10 @@ const (
 	inviteCodeBytes = (inviteIDBytes + inviteMacBytes) / 3 * 4
 	// InviteMark stands before the code in a link.
 	InviteMark = "#invite="
-	// inviteBodyBytesMax bounds the body of a use.
-	inviteBodyBytesMax = 1024
+	// bodyBytesMax bounds the JSON bodies of this package's routes.
+	bodyBytesMax = 1024
+	// qrBytesMax bounds the text of a QR code, and qrCost is how many requests one counts as.
+	qrBytesMax, qrCost = 512, 50
 )
 
 // InviteCode returns the code of an invite's link; "" when the id is none.
@@ -70,60 +74,94 @@ type inviteUse struct {
 	Name   string `json:"name"`   // at the first use of an invite without one; else it does not matter
 }
 
-// postInvite answers POST /api/v1/invite: the first use of a link makes it the chosen name's for ever, and every use signs that
-// one in, on as many devices as the person has.
-func (a *Authenticator) postInvite(w http.ResponseWriter, r *http.Request) {
+// Link returns the personal link of an entry.
+func (a *Authenticator) Link(id string) string {
+	return a.deps.PublicURL() + "/" + InviteMark + a.signer.InviteCode(id)
+}
+
+// hostID is the ID in the first host's link. It is the board's epoch, so all nodes print the same link, and no other board accepts it.
+func (a *Authenticator) hostID() string { return fmt.Sprintf("%016x", a.deps.Board.Epoch()) }
+
+// HostCode returns the code of the link that makes somebody the first host, or "" if the board has had a host or has no links.
+func (a *Authenticator) HostCode() string {
+	if !a.cfg.Mode.HasLinks() || a.deps.Invites.HadHost() {
+		return ""
+	}
+	return a.signer.InviteCode(a.hostID())
+}
+
+// postInvite answers POST /api/v1/invite. The first use of a link without a name binds it to one. Every use signs that name in.
+func (a *Authenticator) postInvite(w http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
 	var body inviteUse
-	if p := problem.ReadJSON(w, r, inviteBodyBytesMax, &body); p != nil {
-		a.problems.Write(w, p)
-		return
+	if p := problem.ReadJSON(w, r, bodyBytesMax, &body); p != nil {
+		return Identity{}, p
 	}
 	id, ok := a.signer.InviteOf(body.Invite)
 	if !ok {
 		a.metrics.tokens[tokenForged].Inc()
-		a.problems.Write(w, problem.New(problem.Invite, "it was not made by this board, or is not complete"))
-		return
+		return Identity{}, problem.New(problem.Invite, "it was not made by this board, or is not complete")
 	}
-	var name board.UserID
-	if body.Name != "" {
-		var err error
-		if name, err = names.Choose(body.Name); err != nil {
-			a.problems.Write(w, nameProblem(err))
-			return
-		}
+	name, err := names.Choose(body.Name)
+	if err != nil && body.Name != "" {
+		return Identity{}, nameProblem(err)
 	}
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	invite, err := a.deps.Invites.UseInvite(ctx, id, name)
+	var entry board.Invite
+	if id == a.hostID() {
+		player, _ := a.Identify(r)
+		entry, err = a.deps.Invites.UseHostLink(ctx, id, player.entry, name)
+	} else {
+		entry, err = a.deps.Invites.UseInvite(ctx, id, name)
+	}
 	if err != nil {
-		a.WriteInviteError(w, r, err)
-		return
+		return Identity{}, a.inviteProblem(err)
 	}
-	a.metrics.signIns[signInInvite].Inc()
-	who := Identity{User: invite.Name}
-	if invite.ExpiresMs != 0 {
-		who.Expires = time.UnixMilli(invite.ExpiresMs)
-	}
-	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
+	return identityOf(entry), nil
 }
 
-// checkInvite returns why the user of a good token may not come in, on boards on which everybody has an invite.
-func (a *Authenticator) checkInvite(r *http.Request, user board.UserID) *problem.Problem {
-	if a.deps.Invites == nil {
-		return nil
+// postLink answers POST /api/v1/link with the caller's personal link, or "" if they own no name. It is a POST so that nothing caches it.
+func (a *Authenticator) postLink(w http.ResponseWriter, r *http.Request) {
+	who, p := a.visitor(r)
+	if p != nil {
+		a.problems.Write(w, p)
+		return
 	}
-	ctx, cancel := a.readContext(r)
-	defer cancel()
-	err := a.deps.Invites.CheckUser(ctx, user)
-	switch {
-	case err == nil:
-		return nil
-	case invalidInvite(err):
-		a.metrics.tokens[tokenRevoked].Inc()
-		return problem.New(problem.Token, err.Error())
+	link := ""
+	if who.entry != "" {
+		link = a.Link(who.entry)
 	}
-	a.deps.Log.Warn("an invite cannot be looked up", "err", err)
-	return problem.Refusal(board.CodeStore, 0)
+	problem.WriteJSON(w, http.StatusOK, map[string]string{"link": link})
+}
+
+// postQR answers POST /api/v1/qr, so that the page can show links as QR codes without an encoder of its own.
+func (a *Authenticator) postQR(w http.ResponseWriter, r *http.Request) {
+	code, p := a.readQR(w, r)
+	if p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, map[string]any{"size": code.Size(), "path": code.Path()})
+}
+
+func (a *Authenticator) readQR(w http.ResponseWriter, r *http.Request) (qr.Code, *problem.Problem) {
+	if who, _ := a.Identify(r); who.User == "" {
+		return qr.Code{}, problem.New(problem.Token, "")
+	}
+	var body struct {
+		Text string `json:"text"`
+	}
+	if p := cmp.Or(a.deps.Peers.TakeCost(r, qrCost), problem.ReadJSON(w, r, bodyBytesMax, &body)); p != nil {
+		return qr.Code{}, p
+	}
+	if len(body.Text) > qrBytesMax {
+		return qr.Code{}, problem.New(problem.TooLarge, fmt.Sprintf("send at most %d bytes of text", qrBytesMax))
+	}
+	code, err := qr.New(body.Text)
+	if err != nil {
+		return code, problem.New(problem.BadRequest, err.Error())
+	}
+	return code, nil
 }
 
 // invalidInvite reports whether the error says that there is no valid invite.
@@ -131,36 +169,45 @@ func invalidInvite(err error) bool {
 	return errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrInviteRevoked) || errors.Is(err, board.ErrInviteExpired)
 }
 
-// WriteInviteError answers the failed use of an invite.
+// WriteInviteError answers a request that failed with an error of package invites.
 func (a *Authenticator) WriteInviteError(w http.ResponseWriter, r *http.Request, err error) {
+	if p := a.refusal(err); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	a.problems.WriteError(w, r, err)
+}
+
+// inviteProblem returns what somebody who signs in is told about an error of package invites.
+func (a *Authenticator) inviteProblem(err error) *problem.Problem {
+	if p := a.refusal(err); p != nil {
+		return p
+	}
+	if errors.Is(err, board.ErrUnknown) {
+		return problem.New(problem.Outcome, "sign in again with the same name")
+	}
+	a.deps.Log.Warn("a sign-in failed in the store", "err", err)
+	p := problem.Refusal(board.CodeStore, 0)
+	p.Title = "The board cannot save names at the moment. Try again soon."
+	return p
+}
+
+// refusal returns the problem for an error with which the book refused a request, or nil if the store failed.
+func (a *Authenticator) refusal(err error) *problem.Problem {
 	switch {
 	case invalidInvite(err):
 		a.metrics.tokens[tokenRevoked].Inc()
-		a.problems.Write(w, problem.New(problem.Invite, err.Error()))
+		return problem.New(problem.Invite, err.Error())
 	case errors.Is(err, board.ErrNameNeeded):
-		a.problems.Write(w, problem.New(problem.InviteName, ""))
+		return problem.New(problem.InviteName, "")
 	case errors.Is(err, board.ErrNameTaken):
-		a.problems.Write(w, problem.New(problem.NameTaken, problem.DetailOf(err, board.ErrNameTaken)))
+		return problem.New(problem.NameTaken, problem.DetailOf(err, board.ErrNameTaken))
 	case errors.Is(err, board.ErrInvitesFull):
-		a.problems.Write(w, problem.New(problem.Refused, err.Error()))
-	default:
-		a.problems.WriteError(w, r, err)
+		return problem.New(problem.Refused, err.Error())
+	case errors.Is(err, invites.ErrBusy):
+		return problem.Refusal(board.CodeBusy, 0)
+	case errors.Is(err, board.ErrRefused):
+		return problem.New(problem.Refused, problem.DetailOf(err, board.ErrRefused))
 	}
-}
-
-// Invites manages the invites of a board with Invite.
-type Invites interface {
-	// CreateInvites makes them all or none.
-	CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.Invite, error)
-	// UseInvite returns the invite with the name of who it is, which is the given one at its first use.
-	UseInvite(ctx context.Context, id string, name board.UserID) (board.Invite, error)
-	// RevokeInvites takes back the named ones, by id or by user, and returns those that were good until now.
-	RevokeInvites(ctx context.Context, names []string, by, why string) ([]board.Invite, error)
-	// ListInvites returns all, in the order in which they were made.
-	ListInvites() []board.Invite
-	// CheckUser returns nil when the user has a valid invite, on whichever node it was made. Otherwise the error is ErrInviteUnknown,
-	// ErrInviteRevoked or ErrInviteExpired of board, or says why nobody knows. It waits only for users of whom it has never heard.
-	CheckUser(ctx context.Context, user board.UserID) error
-	// WatchRevoked has f called with the users of every invite that is taken back from now on, here or on another node.
-	WatchRevoked(f func([]board.UserID))
+	return nil
 }

@@ -12,8 +12,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Sign-in with Open; provider.go and invite.go have the other modes. Everybody gets an anonymous identity, or chooses a name. Browsers get a
-// signed cookie. Programs get the same token in the answer, and send it as "Authorization: Bearer <token>".
+// Browsers get a signed cookie. Programs get the same token in the answer, and send it as "Authorization: Bearer <token>".
 
 // SignedIn is the answer to signing in.
 type SignedIn struct {
@@ -23,67 +22,79 @@ type SignedIn struct {
 	ExpiresMs int64        `json:"expires_ms"` // Unix milliseconds
 }
 
-// issue makes a token and sets its cookie. Browsers keep the cookie of an anonymous user, who could not come back without it. The cookie of a
-// chosen name ends with the browser session.
+// signIn turns a function that establishes an identity into a handler. kind labels the metric.
+func (a *Authenticator) signIn(kind string, identify func(http.ResponseWriter, *http.Request) (Identity, *problem.Problem)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		who, p := identify(w, r)
+		if p != nil {
+			a.problems.Write(w, p)
+			return
+		}
+		a.metrics.signIns[kind].Inc()
+		problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
+	}
+}
+
+// issue makes a token and sets its cookie. The cookie of a name that anybody may use ends with the browser session. Others last, because
+// their users could not come back without them.
 func (a *Authenticator) issue(w http.ResponseWriter, r *http.Request, who Identity) SignedIn {
 	now := time.Now()
-	expires := now.Add(tokenLife)
-	if !who.Expires.IsZero() && who.Expires.Before(expires) {
-		expires = who.Expires
+	if latest := now.Add(tokenLife); who.Expires.IsZero() || who.Expires.After(latest) {
+		who.Expires = latest
 	}
-	token := a.signer.Seal(who.User, who.Anonymous, expires)
-	maxAge := max(int(expires.Sub(now)/time.Second), 1)
-	if a.cfg.Mode == Open && !who.Anonymous {
+	token := a.signer.Seal(who)
+	maxAge := max(int(who.Expires.Sub(now)/time.Second), 1)
+	if a.cfg.Mode == Open && !who.Anonymous && who.entry == "" {
 		maxAge = 0
 	}
 	http.SetCookie(w, a.cookie(r, token, maxAge))
 	a.dropShared(w, r, CookieName) // the new one takes its place
-	return SignedIn{User: who.User, Anonymous: who.Anonymous, Token: token, ExpiresMs: expires.UnixMilli()}
+	return SignedIn{User: who.User, Anonymous: who.Anonymous, Token: token, ExpiresMs: who.Expires.UnixMilli()}
 }
 
-// newAnonymousUser returns a random name with 80 bits.
-func newAnonymousUser() board.UserID {
+// newAnonymous admits a newcomer under a random name of 80 bits.
+func (a *Authenticator) newAnonymous(r *http.Request) (Identity, *problem.Problem) {
 	var b [10]byte
 	rand.Read(b[:])
-	return board.UserID(names.AnonymousPrefix + strings.ToLower(base32.StdEncoding.EncodeToString(b[:])))
+	who, p := a.admit(r, board.UserID(names.AnonymousPrefix+strings.ToLower(base32.StdEncoding.EncodeToString(b[:]))))
+	if p == nil {
+		p = a.deps.Peers.TakeSignIn(r)
+	}
+	if p != nil {
+		return Identity{}, p
+	}
+	a.metrics.signIns[signInAnon].Inc()
+	who.Anonymous = true
+	return who, nil
 }
 
-// postAnonymous answers POST /api/v1/anonymous. Somebody who is signed in already stays who they are.
+// postAnonymous answers POST /api/v1/anonymous. Somebody who is signed in already stays who they are, with a fresh token.
 func (a *Authenticator) postAnonymous(w http.ResponseWriter, r *http.Request) {
-	who, p := a.Identify(r)
-	if p == nil && who.User != "" {
-		problem.WriteJSON(w, http.StatusOK, a.issue(w, r, Identity{User: who.User, Anonymous: who.Anonymous}))
-		return
+	who, p := a.visitor(r)
+	if p == nil && who.User == "" {
+		who, p = a.newAnonymous(r)
 	}
-	if p := a.deps.Peers.TakeSignIn(r); p != nil {
+	if p != nil {
 		a.problems.Write(w, p)
 		return
 	}
-	a.metrics.signIns[signInAnon].Inc()
-	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, Identity{User: newAnonymousUser(), Anonymous: true}))
-}
-
-// Login signs the client in under a name of its choice and sets the cookie. The caller writes the response.
-func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, name string) (SignedIn, *problem.Problem) {
-	user, p := a.userCalled(r, name)
-	if p == nil {
-		p = a.takeName(r)
+	if who.Anonymous || !who.old() { // an old token may carry somebody else's name, so it has to run out
+		who.Expires = time.Time{}
 	}
-	if p != nil {
-		return SignedIn{}, p
-	}
-	a.metrics.signIns[signInNamed].Inc()
-	return a.issue(w, r, Identity{User: user}), nil
+	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
 }
 
 // Welcome gives a new anonymous identity to a browser that opens the page without one, and returns its user. It returns "" for
-// other requests, and when the network's sign-in quota is used up.
+// other requests, when the room needs a code, and when the network's sign-in quota is used up.
 func (a *Authenticator) Welcome(w http.ResponseWriter, r *http.Request) board.UserID {
-	if !a.wantsIdentity(r) || a.deps.Peers.TakeSignIn(r) != nil {
+	if !a.wantsIdentity(r) {
 		return ""
 	}
-	a.metrics.signIns[signInAnon].Inc()
-	return a.issue(w, r, Identity{User: newAnonymousUser(), Anonymous: true}).User
+	who, p := a.newAnonymous(r)
+	if p != nil {
+		return ""
+	}
+	return a.issue(w, r, who).User
 }
 
 // wantsIdentity reports whether a browser opens the page and nobody is signed in there. Programs ask for an identity if they
@@ -92,8 +103,8 @@ func (a *Authenticator) wantsIdentity(r *http.Request) bool {
 	if a.cfg.Mode != Open || r.Method != http.MethodGet || !opensPage(r) || r.Header.Get("Authorization") != "" {
 		return false
 	}
-	who, p := a.Identify(r)
-	return p != nil || who.User == ""
+	who, p := a.visitor(r)
+	return p == nil && who.User == ""
 }
 
 // opensPage reports whether a browser will show the answer as a page. Sec-Fetch-Dest alone does not tell: it is "empty" when the page's

@@ -11,19 +11,21 @@ import (
 
 // Labels of placed_sign_ins_total.
 const (
-	signInAnon   = "anonymous"
-	signInNamed  = "named"
-	signInToken  = "token" // a token of the identity provider became a cookie
-	signInInvite = "invite"
+	signInAnon    = "anonymous"
+	signInNamed   = "named"
+	signInToken   = "token" // a token of the identity provider became a cookie
+	signInInvite  = "invite"
+	signInAccount = "account"
 )
 
 // Labels of placed_bad_tokens_total.
 const (
-	tokenForged   = "forged"    // not signed by us, or malformed
-	tokenExpired  = "expired"   // signed by us once
-	tokenGivenUp  = "given_up"  // of an anonymous identity whose owner chose a name instead
-	tokenRevoked  = "revoked"   // of an invite that is no more
-	tokenStranger = "untrusted" // a header that names a user, not from a trusted proxy or not once
+	tokenForged    = "forged"    // not signed by us, or malformed
+	tokenExpired   = "expired"   // signed by us once
+	tokenGivenUp   = "given_up"  // of an anonymous identity whose owner chose a name instead
+	tokenRevoked   = "revoked"   // its name was revoked, has expired, or has another owner
+	tokenOfAccount = "id_token"  // from an account provider, and failed a check
+	tokenStranger  = "untrusted" // a header that names a user, not from a trusted proxy or not once
 )
 
 type metrics struct {
@@ -33,14 +35,14 @@ type metrics struct {
 
 func newMetrics(set *counters.Set) metrics {
 	return metrics{
-		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.", "kind", signInAnon, signInNamed, signInToken, signInInvite),
+		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.", "kind", signInAnon, signInNamed, signInToken, signInInvite, signInAccount),
 		tokens:  set.Vec("placed_bad_tokens_total", "Tokens, headers and invites that would say who somebody is and were refused, by reason.", "reason", badTokenReasons()...),
 	}
 }
 
 // badTokenReasons lists our own reasons and those of tokens of an identity provider.
 func badTokenReasons() []string {
-	reasons := []string{tokenForged, tokenExpired, tokenGivenUp, tokenRevoked, tokenStranger}
+	reasons := []string{tokenForged, tokenExpired, tokenGivenUp, tokenRevoked, tokenStranger, tokenOfAccount}
 	for _, r := range outside.Reasons {
 		if !slices.Contains(reasons, string(r)) {
 			reasons = append(reasons, string(r))

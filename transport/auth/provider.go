@@ -28,7 +28,13 @@ func (a *Authenticator) fromOutside(r *http.Request, token string, by Source) (I
 		a.metrics.tokens[string(outside.ReasonUser)].Inc()
 		p = problem.New(problem.Token, p.Title)
 	}
-	return Identity{User: user, By: by, Expires: person.Expires}, p
+	return a.vouchedFor(Identity{User: user, By: by, Expires: person.Expires}), p
+}
+
+// vouchedFor adds the role to an identity that the provider or the proxy has just confirmed.
+func (a *Authenticator) vouchedFor(who Identity) Identity {
+	who.Role, who.sinceMs = a.deps.Invites.RoleOf(who.User), time.Now().UnixMilli()
+	return who
 }
 
 // byProviderCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board cannot delete it, and
@@ -65,7 +71,7 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Probl
 		a.metrics.tokens[string(outside.ReasonUser)].Inc()
 		p = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" names them: "+p.Detail, ": "))
 	}
-	return Identity{User: user, By: ByProxy}, p
+	return a.vouchedFor(Identity{User: user, By: ByProxy}), p
 }
 
 // nameProblem returns the problem of an error of the package names.
@@ -103,17 +109,10 @@ func (a *Authenticator) userCalled(r *http.Request, name string) (board.UserID, 
 
 // postSession answers POST /api/v1/session: it turns a token of the identity provider into a cookie, because a browser's
 // websocket can carry no other. The cookie ends with the token.
-func (a *Authenticator) postSession(w http.ResponseWriter, r *http.Request) {
+func (a *Authenticator) postSession(_ http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
 	token, ok := CutBearer(r.Header.Get("Authorization"))
 	if !ok {
-		a.problems.Write(w, problem.New(problem.Token, "send the provider's token as Authorization: Bearer"))
-		return
+		return Identity{}, problem.New(problem.Token, "send the provider's token as Authorization: Bearer")
 	}
-	who, p := a.fromOutside(r, token, ByBearer)
-	if p != nil {
-		a.problems.Write(w, p)
-		return
-	}
-	a.metrics.signIns[signInToken].Inc()
-	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))
+	return a.fromOutside(r, token, ByBearer)
 }

@@ -1,11 +1,9 @@
 package auth
 
 import (
-	"net/http"
 	"sync"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/problem"
 )
 
 // The sign-in quota counts people, not names. The page gives everybody an anonymous identity, and choosing a name replaces it at no extra
@@ -15,7 +13,7 @@ import (
 // lets its owner avoid one cooldown.
 const retiredMax = 65_536
 
-// retiredIdentities remembers anonymous identities whose owners have chosen a name.
+// retiredIdentities remembers anonymous identities whose owners have chosen a name without claiming it. The book knows the others.
 type retiredIdentities struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}
@@ -49,12 +47,4 @@ func (g *retiredIdentities) hasLocked(user board.UserID) bool {
 	_, recent := g.recent[user]
 	_, older := g.older[user]
 	return recent || older
-}
-
-// takeName counts a chosen name against the address's quota, unless it replaces an anonymous identity of this board.
-func (a *Authenticator) takeName(r *http.Request) *problem.Problem {
-	if who, p := a.Identify(r); p == nil && who.Anonymous && a.retiredIdentities.add(who.User) {
-		return nil
-	}
-	return a.deps.Peers.TakeSignIn(r)
 }

@@ -2,7 +2,6 @@ package auth
 
 import (
 	"crypto/hmac"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
@@ -13,16 +12,16 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Signer makes and checks session tokens: base64url of version, flags, expiry (Unix seconds), 8 random bytes, the user's
-// name, and the HMAC-SHA256 of a fixed text and all of these. The key never leaves the node.
+// Signer makes and checks session tokens. A token is base64url of version, flags, expiry (Unix seconds), 8 bytes that the flags explain,
+// the user's name, and an HMAC-SHA256 of all these. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
 type Signer struct {
 	key    []byte
 	domain string
 	cookie string // name of the cookie that holds the tokens: another key or way to sign in has another
 }
 
-// NewSigner returns the signer of boards with one way to sign in: a token of another way is not good after a change, or somebody
-// who chose a name in the open would be the guest of that name.
+// NewSigner returns the signer for one sign-in mode. Tokens of other modes are invalid: otherwise somebody who chose a name on an open
+// board would become the invited guest of that name.
 func NewSigner(key []byte, mode Mode) *Signer {
 	domain := tokenDomain
 	if mode != Open {
@@ -33,16 +32,16 @@ func NewSigner(key []byte, mode Mode) *Signer {
 	return s
 }
 
-// pass is what a token says.
-type pass struct {
-	user      board.UserID
-	anonymous bool
-	expires   time.Time
-}
+// Flags of a token. One with neither tokenEntry nor tokenArrival is from before names had owners.
+const (
+	tokenAnonymous = 1 << iota
+	tokenEntry     // the 8 bytes are the ID of the name's entry
+	tokenArrival   // they are the time of arrival in Unix milliseconds, then tokenWaitBits of the newcomers' wait in seconds
+)
 
 const (
 	tokenVersion     = 1
-	tokenAnonymous   = 1 << 0
+	tokenWaitBits    = 20
 	tokenHeaderBytes = 1 + 1 + 8 + 8
 	tokenMacBytes    = sha256.Size
 	// tokenTextMax is the longest token in characters.
@@ -66,41 +65,64 @@ func (s *Signer) mac(payload []byte) []byte {
 	return h.Sum(nil)
 }
 
-// Seal makes a token for the user that ends at expires.
-func (s *Signer) Seal(user board.UserID, anonymous bool, expires time.Time) string {
-	b := make([]byte, tokenHeaderBytes, tokenHeaderBytes+len(user)+tokenMacBytes)
+// derive returns a secret that all nodes agree on. Different purposes and values give unrelated secrets.
+func (s *Signer) derive(purpose, value string) []byte {
+	h := hmac.New(sha256.New, s.key)
+	h.Write([]byte("placed derived v1\n" + purpose + "\n" + value))
+	return h.Sum(nil)
+}
+
+// Seal makes the token of an identity. It holds no role, so a role can be removed at any time.
+func (s *Signer) Seal(who Identity) string {
+	b := make([]byte, tokenHeaderBytes, tokenHeaderBytes+len(who.User)+tokenMacBytes)
 	b[0] = tokenVersion
-	if anonymous {
+	if who.Anonymous {
 		b[1] = tokenAnonymous
 	}
-	binary.BigEndian.PutUint64(b[2:], uint64(expires.Unix()))
-	rand.Read(b[10:18])
-	b = append(b, user...)
+	binary.BigEndian.PutUint64(b[2:], uint64(who.Expires.Unix()))
+	switch {
+	case who.entry != "":
+		b[1] |= tokenEntry
+		id, _ := hex.DecodeString(who.entry)
+		copy(b[10:], id)
+	case who.sinceMs != 0:
+		b[1] |= tokenArrival
+		binary.BigEndian.PutUint64(b[10:], uint64(who.sinceMs)<<tokenWaitBits|uint64(who.waitMs+999)/1000)
+	}
+	b = append(b, who.User...)
 	return base64.RawURLEncoding.EncodeToString(append(b, s.mac(b)...))
 }
 
 // open checks a token and returns whose it is.
-func (s *Signer) open(token string, now time.Time) (pass, error) {
+func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	if len(token) > tokenTextMax {
-		return pass{}, errTokenForged
+		return Identity{}, errTokenForged
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(token)
 	if err != nil || len(b) <= tokenHeaderBytes+tokenMacBytes {
-		return pass{}, errTokenForged
+		return Identity{}, errTokenForged
 	}
 	payload, mac := b[:len(b)-tokenMacBytes], b[len(b)-tokenMacBytes:]
 	if !hmac.Equal(mac, s.mac(payload)) || payload[0] != tokenVersion {
-		return pass{}, errTokenForged
+		return Identity{}, errTokenForged
 	}
 	expires := int64(binary.BigEndian.Uint64(payload[2:]))
 	if now.Unix() >= expires {
-		return pass{}, errTokenExpired
+		return Identity{}, errTokenExpired
 	}
 	user, err := board.ParseUserID(string(payload[tokenHeaderBytes:]))
 	if err != nil {
-		return pass{}, errTokenForged
+		return Identity{}, errTokenForged
 	}
-	return pass{user: user, anonymous: payload[1]&tokenAnonymous != 0, expires: time.Unix(expires, 0)}, nil
+	who := Identity{User: user, Anonymous: payload[1]&tokenAnonymous != 0, Expires: time.Unix(expires, 0)}
+	switch extra := payload[10:tokenHeaderBytes]; {
+	case payload[1]&tokenEntry != 0:
+		who.entry = hex.EncodeToString(extra)
+	case payload[1]&tokenArrival != 0:
+		n := binary.BigEndian.Uint64(extra)
+		who.sinceMs, who.waitMs = int64(n>>tokenWaitBits), int64(n%(1<<tokenWaitBits))*1000
+	}
+	return who, nil
 }
 
 // CookieName returns the name of the cookie that holds this signer's tokens.

@@ -18,15 +18,15 @@ var testKey = []byte("a-session-key-for-tests-of-32-by")
 func TestTokenTime(t *testing.T) {
 	s := NewSigner(testKey, Open)
 	at := time.Unix(2_000_000_000, 0)
-	token := s.Seal("ann", true, at)
-	if got, err := s.open(token, at.Add(-time.Second)); got != (pass{"ann", true, at}) || err != nil {
+	token := s.Seal(Identity{User: "ann", Anonymous: true, Expires: at})
+	if got, err := s.open(token, at.Add(-time.Second)); got != (Identity{User: "ann", Anonymous: true, Expires: at}) || err != nil {
 		t.Errorf("a second before: %+v %v", got, err)
 	}
 	if _, err := s.open(token, at); err != errTokenExpired {
 		t.Errorf("at its end: %v", err)
 	}
 	long := board.UserID(strings.Repeat("ä", board.UserBytesMax/2))
-	if got, err := s.open(s.Seal(long, false, at), at.Add(-time.Hour)); got.user != long || err != nil {
+	if got, err := s.open(s.Seal(Identity{User: long, Expires: at}), at.Add(-time.Hour)); got.User != long || err != nil {
 		t.Errorf("the longest name: %+v %v", got, err)
 	}
 }
@@ -34,10 +34,10 @@ func TestTokenTime(t *testing.T) {
 func FuzzToken(f *testing.F) {
 	s := NewSigner(testKey, Open)
 	at := time.Unix(2_000_000_000, 0)
-	f.Add(s.Seal("ann", true, at))
+	f.Add(s.Seal(Identity{User: "ann", Anonymous: true, Expires: at}))
 	f.Add("")
 	f.Fuzz(func(t *testing.T, token string) {
-		if got, err := s.open(token, at.Add(-time.Hour)); err == nil && got != (pass{"ann", true, at}) {
+		if got, err := s.open(token, at.Add(-time.Hour)); err == nil && got != (Identity{User: "ann", Anonymous: true, Expires: at}) {
 			t.Fatalf("a token of nobody's making is %+v", got)
 		}
 	})

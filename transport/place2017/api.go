@@ -54,6 +54,8 @@ type Host interface {
 	// Visitor tells who a request comes from, and whether by a token of its own, which no page of another site can make a browser
 	// send. Whoever comes with a token that is not good is nobody.
 	Visitor(r *http.Request) (user board.UserID, bearer bool)
+	// NewcomerWaitMs returns how long the user of a request still waits before the first tile.
+	NewcomerWaitMs(r *http.Request) int64
 	// Auth names how people sign in: "open", "invite", "jwt" or "proxy".
 	Auth() string
 	// Operator reports whether a request carries the operators' token, and who says to be acting; wait is above 0 when there were

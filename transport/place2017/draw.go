@@ -67,6 +67,10 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeDraining, 0)
 		return
 	}
+	if waitMs := api.deps.Host.NewcomerWaitMs(r); waitMs > 0 {
+		api.failCode(w, board.CodeCooldown, waitMs)
+		return
+	}
 	colour := clamped(r, "color", 0, len(settings.Palette)-1, 0)
 	ctx, cancel := context.WithTimeout(r.Context(), api.cfg.PlaceTimeout)
 	defer cancel()
@@ -130,7 +134,7 @@ func (api *LegacyAPI) getTime(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeStore, 0)
 		return
 	}
-	writeJSON(w, http.StatusOK, map[string]seconds{"wait_seconds": secondsOf(status.WaitMs)})
+	writeJSON(w, http.StatusOK, map[string]seconds{"wait_seconds": secondsOf(max(status.WaitMs, api.deps.Host.NewcomerWaitMs(r)))})
 }
 
 // pixel is the answer to GET /api/place/pixel.json for a tile that somebody has placed.

@@ -46,6 +46,7 @@ const (
 	Invite      = "invite"
 	InviteName  = "invite_name"
 	NameTaken   = "name_taken"
+	Room        = "room"
 	Key         = "idempotency_key"
 	Unknown     = "unknown"
 	Conflict    = "conflict"
@@ -81,6 +82,7 @@ var ownProblems = map[string]struct {
 	Proxy:       {http.StatusForbidden, "Only a trusted proxy may say who you are."},
 	Invite:      {http.StatusForbidden, "This invite is not good: ask the host for another one."},
 	InviteName:  {http.StatusUnprocessableEntity, "Welcome! Choose a name: it is yours from then on."},
+	Room:        {http.StatusForbidden, "New players need the current room code. Ask the host for it."},
 	NameTaken:   {http.StatusConflict, "Somebody else has that name: choose another one."},
 	Key:         {http.StatusBadRequest, "Send an Idempotency-Key header of 1 to 128 printable ASCII characters."},
 	Unknown:     {http.StatusServiceUnavailable, "Nobody knows yet what became of your placement: send it again with the same key."},

@@ -33,6 +33,7 @@ const (
 	badSilent    = "silent"     // nothing came for DeadAfter: no message, but as final as one
 	badDraining  = "draining"   // a placement while the node drains
 	badSpectator = "spectator"  // a placement of somebody who has not signed in
+	badNewcomer  = "newcomer"   // a placement during the newcomers' wait
 	badSignedOut = "signed_out" // a placement of somebody whose sign-in is over
 )
 
@@ -52,7 +53,7 @@ func newMetrics(set *counters.Set, sessions func() int) *metrics {
 	m := &metrics{
 		connects:  set.Vec("placed_ws_connects_total", "Websocket upgrades, by result.", "result", connectOK, connectFailed),
 		messages:  set.Vec("placed_ws_messages_total", "Messages acted on, by kind.", "kind", "subscribe", "place", "repair", "get_hashes"),
-		bad:       set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.", "reason", badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining, badSpectator, badSignedOut),
+		bad:       set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.", "reason", badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining, badSpectator, badSignedOut, badNewcomer),
 		sent:      set.Counter("placed_ws_sent_messages_total", "Messages handed to sockets."),
 		sentBytes: set.Counter("placed_ws_sent_bytes_total", "Bytes of the messages handed to sockets."),
 		slow:      set.Counter("placed_ws_slow_client_drops_total", "Messages not taken because the socket was still full."),

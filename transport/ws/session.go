@@ -215,6 +215,9 @@ func (s *session) handle(b []byte) {
 	case isPlace && s.user.SignedOut(now):
 		s.metrics.bad[badSignedOut].Inc()
 		s.refuse(place, board.CodeSignIn, 0)
+	case isPlace && s.user.WaitMs != nil && s.user.WaitMs(now) > 0:
+		s.metrics.bad[badNewcomer].Inc()
+		s.refuse(place, board.CodeCooldown, s.user.WaitMs(now))
 	default:
 		s.metrics.message(m)
 		s.server.deps.Sessions.Receive(s.id, m)

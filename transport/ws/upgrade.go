@@ -23,6 +23,8 @@ type User struct {
 	ID board.UserID
 	// SignedOut reports whether the sign-in has ended. It is called for every placement and must not block.
 	SignedOut func(now time.Time) bool
+	// WaitMs returns how long a newcomer still waits before the first tile, and must not block. It is nil for everybody else.
+	WaitMs func(now time.Time) int64
 	// Recheck is the time within which the client has to reconnect; 0 for never.
 	Recheck time.Duration
 }

@@ -1,0 +1,211 @@
+package auth
+
+import (
+	"crypto/hmac"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/accounts"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Signing in with an account takes up to three requests: getAccount, getAccountBack, and for new people postAccountName. Signed cookies
+// carry the state between them, so each request can reach another node.
+
+// stepLife is how long somebody may take at the provider, and then to choose a name. After that they start again.
+const stepLife = 10 * time.Minute
+
+// The cookies of the steps.
+const (
+	stepAttempt = "attempt" // a random secret, from which state, PKCE verifier and nonce are derived
+	stepAccount = "account" // the verified account that has no name yet
+)
+
+// Why a sign-in failed, as fragments of the page's address. The page puts them into words.
+const (
+	backDenied  = "#sign-in=denied"
+	backExpired = "#sign-in=expired"
+	backAway    = "#sign-in=away"
+	backBusy    = "#sign-in=busy"
+	backRevoked = "#sign-in=revoked"
+)
+
+// Provider describes a place to sign in, for the page.
+type Provider struct {
+	ID    string `json:"id"`
+	Title string `json:"title"`
+}
+
+// Providers lists where people can sign in with an account.
+func (a *Authenticator) Providers() []Provider {
+	if a.cfg.Mode != Accounts {
+		return nil
+	}
+	var list []Provider
+	for _, p := range a.deps.Providers.Get() {
+		list = append(list, Provider{ID: p.ID(), Title: p.Title()})
+	}
+	return list
+}
+
+// RedirectURL returns the address that the host registers at a provider. It comes from the configuration, never from a Host header.
+func (a *Authenticator) RedirectURL(provider string) string {
+	return a.deps.PublicURL() + "/api/v1/accounts/" + provider + "/back"
+}
+
+// withProvider turns a step into a handler. The step returns where the browser goes next: a URL, or a fragment of the page.
+func (a *Authenticator) withProvider(step func(http.ResponseWriter, *http.Request, *accounts.Provider) string) http.HandlerFunc {
+	return a.Only(Accounts, func(w http.ResponseWriter, r *http.Request) {
+		for _, provider := range a.deps.Providers.Get() {
+			if provider.ID() != r.PathValue("provider") {
+				continue
+			}
+			next := step(w, r, provider)
+			if strings.HasPrefix(next, "#") {
+				next = a.cfg.BasePath + "/" + next
+			}
+			w.Header().Set("Cache-Control", problem.CacheNone)
+			w.Header().Set("Location", next)
+			w.WriteHeader(http.StatusSeeOther)
+			return
+		}
+		a.problems.Write(w, problem.New(problem.NotFound, "this board has no such provider: reload the page"))
+	})
+}
+
+// attempt derives the values of a sign-in. The secret appears in no URL, so a stolen callback address is useless in another browser.
+func (a *Authenticator) attempt(provider *accounts.Provider, secret string) accounts.Attempt {
+	derive := func(what string) string { return hex.EncodeToString(a.signer.derive(what, provider.ID()+" "+secret)) }
+	return accounts.Attempt{RedirectURL: a.RedirectURL(provider.ID()), State: derive("state"), Verifier: derive("verifier"), Nonce: derive("nonce")}
+}
+
+// getAccount answers GET /api/v1/accounts/{provider}.
+func (a *Authenticator) getAccount(w http.ResponseWriter, r *http.Request, provider *accounts.Provider) string {
+	secret := rand.Text()
+	address, err := provider.Begin(r.Context(), a.attempt(provider, secret))
+	if err != nil {
+		return a.providerFailed(provider, err)
+	}
+	a.setStep(w, r, stepAttempt, secret)
+	return address
+}
+
+// getAccountBack answers GET /api/v1/accounts/{provider}/back.
+func (a *Authenticator) getAccountBack(w http.ResponseWriter, r *http.Request, provider *accounts.Provider) string {
+	secret, query := a.step(r, stepAttempt), r.URL.Query()
+	attempt := a.attempt(provider, secret)
+	if secret == "" || !hmac.Equal([]byte(query.Get("state")), []byte(attempt.State)) {
+		return backExpired
+	}
+	a.setStep(w, r, stepAttempt, "")
+	switch {
+	case query.Get("error") == "access_denied":
+		return backDenied
+	case a.deps.Peers.TakeSignIn(r) != nil: // also bounds the calls that one network can cause at the provider
+		return backBusy
+	case query.Get("code") == "":
+		return a.providerFailed(provider, fmt.Errorf("it sent no code, but the error %q", query.Get("error")))
+	}
+	person, err := provider.Finish(r.Context(), attempt, query.Get("code"))
+	if err != nil {
+		return a.providerFailed(provider, err)
+	}
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	entry, err := a.deps.Invites.ByAccount(ctx, person.Account)
+	switch {
+	case errors.Is(err, board.ErrInviteUnknown):
+		a.setStep(w, r, stepAccount, person.Account)
+		proposal, _ := names.Choose(person.Name)
+		return "#name=" + url.QueryEscape(string(proposal))
+	case invalidInvite(err):
+		return backRevoked
+	case err != nil:
+		return backBusy
+	}
+	a.metrics.signIns[signInAccount].Inc()
+	a.issue(w, r, identityOf(entry))
+	return "#"
+}
+
+func (a *Authenticator) providerFailed(provider *accounts.Provider, err error) string {
+	if errors.Is(err, accounts.ErrIDToken) {
+		a.metrics.tokens[tokenOfAccount].Inc()
+	}
+	a.deps.Log.Warn("a sign-in at a provider failed. If all do, check its entry in the accounts file", "provider", provider.ID(), "err", fmt.Sprintf("%.300s", err))
+	return backAway
+}
+
+// postAccountName answers POST /api/v1/accounts/name.
+func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
+	var body struct {
+		Name string `json:"name"`
+	}
+	if p := problem.ReadJSON(w, r, bodyBytesMax, &body); p != nil {
+		return Identity{}, p
+	}
+	account := a.step(r, stepAccount)
+	if account == "" {
+		return Identity{}, problem.New(problem.Token, "choose a name within ten minutes of signing in")
+	}
+	user, err := names.Choose(body.Name)
+	if err != nil {
+		return Identity{}, nameProblem(err)
+	}
+	who, p := a.admit(r, user)
+	if p == nil {
+		who, p = a.claim(r, who, invites.Claim{Account: account})
+	}
+	if p == nil {
+		a.setStep(w, r, stepAccount, "")
+	}
+	return who, p
+}
+
+// setStep stores a value in a step's cookie; "" deletes the cookie.
+func (a *Authenticator) setStep(w http.ResponseWriter, r *http.Request, step, value string) {
+	c := a.cookie(r, "", -1)
+	if value != "" {
+		c = a.cookie(r, a.signer.sealStep(step, value, time.Now()), int(stepLife/time.Second))
+	}
+	c.Name += "_" + step
+	http.SetCookie(w, c)
+}
+
+// step returns the value in a step's cookie, or "" if that is missing or invalid.
+func (a *Authenticator) step(r *http.Request, step string) string {
+	c, err := r.Cookie(a.signer.cookie + "_" + step)
+	if err != nil {
+		return ""
+	}
+	return a.signer.openStep(step, c.Value, time.Now())
+}
+
+// sealStep returns base64url of a signature, the expiry in Unix seconds, and the value.
+func (s *Signer) sealStep(step, value string, now time.Time) string {
+	payload := append(binary.BigEndian.AppendUint64(nil, uint64(now.Add(stepLife).Unix())), value...)
+	return base64.RawURLEncoding.EncodeToString(append(s.derive(step, string(payload)), payload...))
+}
+
+func (s *Signer) openStep(step, sealed string, now time.Time) string {
+	b, err := base64.RawURLEncoding.DecodeString(sealed)
+	if err != nil || len(b) < tokenMacBytes+8 {
+		return ""
+	}
+	mac, payload := b[:tokenMacBytes], b[tokenMacBytes:]
+	if !hmac.Equal(mac, s.derive(step, string(payload))) || now.Unix() >= int64(binary.BigEndian.Uint64(payload)) {
+		return ""
+	}
+	return string(payload[8:])
+}

@@ -1,0 +1,147 @@
+package auth
+
+import (
+	"cmp"
+	"crypto/pbkdf2"
+	"crypto/sha256"
+	"encoding/hex"
+	"net/http"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// passwordRounds is the cost of hashing a password. It is low, because programs sign in by the hundred. What protects a stolen backup is
+// the salt, which comes from the session key.
+const passwordRounds = 10_000
+
+// Login signs the client in under a name of its choice and sets the cookie. The caller writes the response. A name that has an owner
+// needs the owner's token, or the password with which it was claimed.
+func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, name, password string) (SignedIn, *problem.Problem) {
+	user, p := a.userCalled(r, name)
+	if p != nil {
+		return SignedIn{}, p
+	}
+	who, p := a.takeName(r, user, password)
+	if p != nil {
+		return SignedIn{}, p
+	}
+	a.metrics.signIns[signInNamed].Inc()
+	return a.issue(w, r, who), nil
+}
+
+// takeName returns the identity of a client that asks for a name.
+func (a *Authenticator) takeName(r *http.Request, user board.UserID, password string) (Identity, *problem.Problem) {
+	current, p := a.visitor(r)
+	if p != nil {
+		return Identity{}, p
+	}
+	if owner, err := a.deps.Invites.Owner(user); err == nil {
+		switch {
+		case owner.ID == current.entry:
+			return identityOf(owner), nil
+		case current.retired != "" && owner.ID == a.claimID(current.retired): // the answer to the claim was lost
+			return a.claim(r, Identity{User: user}, invites.Claim{ID: owner.ID})
+		case password != "":
+			return a.byPassword(r, user, password)
+		}
+	}
+	if err := a.deps.Invites.CheckFree(user); err != nil {
+		return Identity{}, a.inviteProblem(err)
+	}
+	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isOperatorsProgram(r))
+	// The first name of an anonymous visitor is free. The book ensures that there is only one, or else the set of retired identities.
+	who, p := a.rename(r, current, user, current.Anonymous)
+	if p == nil && current.Anonymous && !owns && !a.retiredIdentities.add(current.User) {
+		who, p = a.rename(r, current, user, false) // a parallel request was faster
+	}
+	if p != nil || !owns {
+		return who, p
+	}
+	c := invites.Claim{Password: a.hashPassword(user, password)}
+	if current.Anonymous {
+		c.ID = a.claimID(current.User)
+	}
+	return a.claim(r, who, c)
+}
+
+// rename returns the identity with the new name. People keep their place in the room and their wait if they keep their name, or replace
+// an anonymous one that is not banned. Everybody else is a newcomer.
+func (a *Authenticator) rename(r *http.Request, current Identity, user board.UserID, replaces bool) (Identity, *problem.Problem) {
+	stays := replaces || current.User == user
+	if replaces && (a.RoomCode() != "" || a.deps.Board.Settings().NewcomerWaitMs > 0) {
+		ctx, cancel := a.readContext(r)
+		defer cancel()
+		status, err := a.deps.Status.UserStatus(ctx, current.User)
+		if err != nil {
+			return Identity{}, problem.Refusal(board.CodeStore, 0)
+		}
+		stays = status.BannedUntil <= time.Now().UnixMilli()
+	}
+	who := Identity{User: user, sinceMs: cmp.Or(current.sinceMs, time.Now().UnixMilli()), waitMs: current.waitMs}
+	var p *problem.Problem
+	if !stays {
+		who, p = a.admit(r, user)
+	}
+	if p == nil && !replaces {
+		p = a.deps.Peers.TakeSignIn(r)
+	}
+	return who, p
+}
+
+// claim enters who in the book as the owner of their name.
+func (a *Authenticator) claim(r *http.Request, who Identity, c invites.Claim) (Identity, *problem.Problem) {
+	ctx, cancel := a.readContext(r)
+	defer cancel()
+	c.Name, c.SinceMs, c.WaitMs = who.User, who.sinceMs, who.waitMs
+	entry, err := a.deps.Invites.ClaimName(ctx, c)
+	if err != nil {
+		return Identity{}, a.inviteProblem(err)
+	}
+	return identityOf(entry), nil
+}
+
+// claimID returns the ID of the one entry that an anonymous visitor can claim.
+func (a *Authenticator) claimID(anonymous board.UserID) string {
+	return hex.EncodeToString(a.signer.derive("claim", string(anonymous))[:inviteIDBytes])
+}
+
+// isRetired reports whether an anonymous visitor has chosen a name since.
+func (a *Authenticator) isRetired(anonymous board.UserID) bool {
+	return a.retiredIdentities.has(anonymous) || a.deps.Invites.Has(a.claimID(anonymous))
+}
+
+// isOperatorsProgram reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
+// Such programs use free names without claiming them. That is no privilege, so a wrong guess behind a proxy does no harm to others.
+func (a *Authenticator) isOperatorsProgram(r *http.Request) bool {
+	peer := a.deps.Peers.Of(r)
+	return peer.Unlimited && r.Header.Get("Origin") == "" && (peer.Proxied() || r.Header.Get("X-Forwarded-For") == "")
+}
+
+// byPassword signs in the owner of a name. Every attempt counts against the sign-in quota, which bounds guessing.
+func (a *Authenticator) byPassword(r *http.Request, user board.UserID, password string) (Identity, *problem.Problem) {
+	if p := a.deps.Peers.TakeSignIn(r); p != nil {
+		return Identity{}, p
+	}
+	entry, err := a.deps.Invites.ByPassword(user, a.hashPassword(user, password))
+	if err != nil {
+		p := problem.New(problem.NameTaken, "")
+		p.Title = "That name is taken, and this is not its password. Check the password, or choose another name."
+		return Identity{}, p
+	}
+	return identityOf(entry), nil
+}
+
+// hashPassword returns what the book stores for a password, or "" for none.
+func (a *Authenticator) hashPassword(user board.UserID, password string) string {
+	if password == "" {
+		return ""
+	}
+	hash, err := pbkdf2.Key(sha256.New, password, a.signer.derive("password", string(user)), passwordRounds, sha256.Size)
+	if err != nil {
+		panic(err) // only invalid lengths of salt and hash fail
+	}
+	return hex.EncodeToString(hash)
+}

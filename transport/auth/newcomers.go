@@ -1,0 +1,55 @@
+package auth
+
+import (
+	"crypto/hmac"
+	"encoding/base32"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Hosts have two ways to make a new identity useless to a banned player: the room code and the newcomers' wait. No address is exempt
+// from either, because everybody behind a local proxy seems to sit at this machine.
+
+const (
+	// RoomMark precedes the room code in a link.
+	RoomMark = "#room="
+	// roomHeader carries the room code in requests that create an identity.
+	roomHeader = "Placed-Room"
+	// roomCodeBytes gives eight letters. Guessing them takes years at the default request limit.
+	roomCodeBytes = 5
+)
+
+// roomLetters leaves out I, O, 0 and 1, which people confuse.
+var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
+
+// RoomCode returns the eight letters that newcomers need, or "" if they need none.
+func (a *Authenticator) RoomCode() string {
+	seed := a.deps.Invites.Room()
+	if seed == "" || !a.cfg.Mode.HasNewcomers() {
+		return ""
+	}
+	return roomLetters.EncodeToString(a.signer.derive("room", seed)[:roomCodeBytes])
+}
+
+// admit checks the room code of somebody who asks for a new identity, and starts their wait.
+func (a *Authenticator) admit(r *http.Request, user board.UserID) (Identity, *problem.Problem) {
+	given := strings.ToUpper(strings.NewReplacer("-", "", " ", "").Replace(r.Header.Get(roomHeader)))
+	if code := a.RoomCode(); code != "" && !hmac.Equal([]byte(given), []byte(code)) {
+		return Identity{}, problem.New(problem.Room, "")
+	}
+	return Identity{User: user, sinceMs: time.Now().UnixMilli(), waitMs: a.deps.Board.Settings().NewcomerWaitMs}, nil
+}
+
+// NewcomerWaitMs returns how long somebody still waits before their first tile. As with cooldowns, a shorter setting helps those who wait,
+// and a longer one never extends the wait that they began with. It does no I/O.
+func (a *Authenticator) NewcomerWaitMs(who Identity, now time.Time) int64 {
+	if who.waitMs == 0 || who.Role != board.RoleNone {
+		return 0
+	}
+	passedMs := max(now.UnixMilli()-who.sinceMs, 0)
+	return max(min(who.waitMs, a.deps.Board.Settings().NewcomerWaitMs)-passedMs, 0)
+}
