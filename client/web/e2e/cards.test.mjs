@@ -175,20 +175,6 @@ check("a board that still glides goes where it is sent", async () => {
   await page.context().close();
 });
 
-check("a template's link works in a tab that shows the board already", async () => {
-  const page = await open(DESKTOP, "");
-  await goTo(page, 300, 760);
-  const go = async (hash) => page.evaluate((h) => (location.hash = h), hash);
-  const progress = (want) => page.waitForFunction((w) => document.getElementById("template-progress").textContent === w, want, WAIT);
-  await go(`#300,760,24${await redTemplate(page, 3, 1, 300, 760)}`);
-  await progress("0 % · 3 to go");
-  await go(`#300,760,24${await redTemplate(page, 5, 1, 300, 760)}`);
-  await progress("0 % · 5 to go");
-  await go(`#998,760,24${await redTemplate(page, 5, 1, 998, 760)}`);
-  await progress("0 % · 2 to go"); // the others lie off the board
-  await page.context().close();
-});
-
 check("of a board that is followed in part, nothing is said that is not known", async () => {
   await settings({ width: 3000, height: 3000, cooldown_ms: 0 });
   for (const x of [300, 301]) await placeAs("tracer", x, 780, 5);
@@ -196,7 +182,7 @@ check("of a board that is followed in part, nothing is said that is not known", 
   await page.evaluate((hash) => (location.hash = hash), `#300,780,24${await redTemplate(page, 2, 1, 300, 780)}`);
   await page.reload(WAIT);
   const done = "100 % · all tiles are right";
-  await page.waitForFunction((w) => document.getElementById("template-progress").textContent === w, done, WAIT);
+  await page.waitForFunction((w) => document.getElementById("template-progress")?.textContent === w, done, WAIT);
   await listen(page);
   await page.click("#menu-open");
   await page.fill("#goto-text", "2500, 2500");
@@ -225,12 +211,12 @@ check("where pages may not use the clipboard, links are copied all the same, or 
   };
   await copy();
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);
-  assert.match(await page.evaluate(() => window.copied_()), /#333,444,24$/);
+  assert.match(await page.evaluate(() => window.copied_()), /\?at=333,444,24$/);
   assert.ok(await page.locator("#link").isHidden());
   await page.evaluate(() => (document.execCommand = () => false));
   await copy();
   await page.waitForSelector("#link", { state: "visible", ...WAIT });
-  assert.match(await page.evaluate(() => getSelection().toString()), /#333,444,24$/);
+  assert.match(await page.evaluate(() => getSelection().toString()), /\?at=333,444,24$/);
   await shot(page, "desktop-link");
   await page.context().close();
 });

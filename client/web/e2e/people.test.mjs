@@ -65,8 +65,6 @@ check("axe finds nothing wrong, on a desktop and on a phone, in the dark too", a
   await page.click("#menu-open");
   await accessible(page, "the menu");
   await shot(page, "desktop-menu");
-  await page.click("#template-open");
-  await accessible(page, "the template");
   await page.context().close();
   const phone = await open(PHONE, "");
   await accessible(phone, "a phone");
@@ -104,34 +102,6 @@ check("a finger chooses under the loupe and places exactly there", async () => {
   await page.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting", null, WAIT);
   assert.equal((await api(`/api/v1/tiles/${first[0] + 2}/${first[1] - 1}`)).user, "thumb");
   await page.context().close();
-});
-
-check("a template by link: how far it is painted, the next wrong tile, and no clicks are lost to it", async () => {
-  const page = await open(DESKTOP, "");
-  const src = await page.evaluate(() => {
-    const canvas = document.createElement("canvas");
-    canvas.width = canvas.height = 4;
-    const context = canvas.getContext("2d");
-    context.fillStyle = "#e50000";
-    context.fillRect(0, 0, 4, 4);
-    return canvas.toDataURL();
-  });
-  await page.context().close();
-  const hash = `#702,702,24&template=${encodeURIComponent(src)}&tx=700&ty=700`;
-  const traced = await open(DESKTOP, "", null, hash);
-  const progress = (want) => traced.waitForFunction((w) => document.getElementById("template-progress").textContent === w, want, WAIT);
-  await progress("0 % · 16 to go");
-  await placeAs("tracer", 700, 700, 5);
-  await progress("6 % · 15 to go");
-  await traced.keyboard.press("n");
-  await traced.waitForFunction(() => document.getElementById("brush").textContent === "red", null, WAIT);
-  await still(traced);
-  assert.match(await text(traced, "#coords"), /^\(701, 700\)/);
-  await shot(traced, "desktop-template");
-  await traced.keyboard.press("Escape");
-  await traced.mouse.click(640, 400);
-  await traced.waitForFunction(() => document.getElementById("tile").dataset.at === "701,700", null, WAIT);
-  await traced.context().close();
 });
 
 check("a page put aside and a machine that slept come back by themselves with what they missed", async () => {
@@ -206,7 +176,7 @@ check("the board as a picture, and a link to a spot", async () => {
   await page.click("#menu-open");
   await page.click("#copy-link");
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);
-  assert.match(await page.evaluate(() => navigator.clipboard.readText()), /#321,654,24$/);
+  assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\?at=321,654,24$/);
   assert.equal(await page.evaluate(() => history.length), 3, "moving about leaves no trail in the history");
   await page.click("#menu-open");
   await page.fill("#goto-text", "99999, 1");

@@ -1,86 +1,116 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatTemplate, matchPixels, mayLoad, NO_COLOUR, parseTemplate, Template } from "../src/page/template.ts";
-import { progressWords } from "../src/page/template-dialog.ts";
+import { formatFragment, LINK_CHARS_MAX, mayLoad, parseLink, readSpec, withoutTemplates, type Spec } from "../src/features/templates/links.ts";
+import { matchPixels, NO_COLOUR, paintingMs, shrinkPixelArt, Template, type Painted } from "../src/features/templates/template.ts";
+import { addressAt, linkTo, parseTile, viewOfLink } from "../src/page/address.ts";
 
 const PALETTE = [
   { name: "white", rgb: 0xffffff, closed: false }, { name: "red", rgb: 0xe50000, closed: false },
   { name: "old red", rgb: 0xff0000, closed: true }, { name: "blue", rgb: 0x0000ea, closed: false },
 ];
+const BASE = "https://board.example/b/";
+const any = () => true;
 
-test("pixels become the open colour next to them, transparent ones none", () => {
+/** Rows of palette indices as RGBA; a dot is transparent. */
+function picture(...rows: string[]) {
+  const rgba = (rgb?: number) => (rgb === undefined ? [0, 0, 0, 0] : [rgb >> 16, (rgb >> 8) & 255, rgb & 255, 255]);
+  return { width: rows[0]!.length, height: rows.length, data: Uint8ClampedArray.from([...rows.join("")].flatMap((c) => rgba(PALETTE[Number(c)]?.rgb))) };
+}
+
+/** Rows of palette indices as a board; "?" is not followed, and "c" is covered by another template. */
+function board(...rows: string[]): Painted {
+  return { width: rows[0]!.length, height: rows.length, covered: (x, y) => rows[y]![x] === "c", colourAt: (x, y) => (rows[y]![x] === "?" ? null : Number(rows[y]![x])) };
+}
+
+/** Counts in slices of two tiles, and returns right, wrong and unseen. */
+function count(template: Template, on: Painted): number[] {
+  for (let i = 0; !template.count(on, 2); i++) assert.ok(i < template.tiles.length, "the count does not end");
+  const { right, wrong, unseen } = template.progress!;
+  return [right, wrong, unseen];
+}
+
+const spec = (fields: Partial<Spec>): Spec => ({ name: "", src: "a.png", from: "", x: 0, y: 0, width: 0, shown: true, ...fields });
+
+test("pixels of another palette become the nearest open colour", () => {
   const pixels = Uint8ClampedArray.from([255, 0, 0, 255, 250, 250, 250, 255, 10, 10, 200, 255, 1, 2, 3, 0]);
   assert.deepEqual([...matchPixels(pixels, PALETTE)], [1, 0, 3, NO_COLOUR]);
   assert.deepEqual([...matchPixels(pixels, [])], [NO_COLOUR, NO_COLOUR, NO_COLOUR, NO_COLOUR]);
 });
 
 test("a tile in the picture's colour stays right when that colour is closed", () => {
-  const pixels = Uint8ClampedArray.from([255, 0, 0, 255, 255, 0, 0, 255, 255, 0, 0, 255]);
-  const exact = matchPixels(pixels, PALETTE, true);
-  assert.deepEqual([...exact], [2, 2, 2]);
-  const board = { width: 3, height: 1, colourAt: (x: number) => [2, 1, 0][x]! }; // the closed red, the red that is left, white
-  const template = new Template(3, 1, matchPixels(pixels, PALETTE), 0, 0, exact);
-  assert.deepEqual(template.count(board, 100), { right: 2, wrong: 1, unseen: 0 });
-  assert.deepEqual(template.nextWrong(board, null), { x: 2, y: 0, colour: 1 }, "a colour that can be placed");
+  const template = new Template(picture("222"), PALETTE);
+  assert.deepEqual(count(template, board("210")), [2, 1, 0]);
+  assert.deepEqual(template.nextWrong(board("210"), 0, any), { x: 2, y: 0, colour: 1 }, "a colour that can be placed");
 });
 
-test("nothing is said of a template that nobody has seen yet", () => {
-  assert.equal(progressWords({ right: 0, wrong: 0, unseen: 2 }), "");
-  assert.equal(progressWords({ right: 1, wrong: 1, unseen: 2 }), "50 % of what you have seen of it");
-  assert.equal(progressWords({ right: 1, wrong: 1, unseen: 0 }), "50 % · 1 to go");
-  assert.equal(progressWords({ right: 2, wrong: 0, unseen: 0 }), "100 % · all tiles are right");
+test("wrong tiles are counted by colour and found in order, wrapping around", () => {
+  const template = new Template(picture("1.0", "311"), PALETTE);
+  template.moveTo({ x: 1, y: 0 });
+  const blank = board("0000", "0000");
+  assert.deepEqual(count(template, blank), [1, 4, 0]);
+  assert.deepEqual([...template.progress!.wrongByColour], [[1, 3], [3, 1]]);
+  assert.deepEqual(template.nextWrong(blank, 1, any), { x: 1, y: 1, colour: 3 });
+  assert.deepEqual(template.nextWrong(blank, 1, (tile) => tile.colour === 1), { x: 2, y: 1, colour: 1 });
+  assert.deepEqual(template.nextWrong(blank, 6, any), { x: 1, y: 0, colour: 1 });
+  assert.equal(template.nextWrong(board("0130", "0311"), 0, any), null);
 });
 
-test("it counts what is right in slices and finds the wrong tiles one after another, round and round", () => {
-  const board = new Map<string, number>();
-  const painted = { width: 1000, height: 1000, colourAt: (x: number, y: number) => board.get(`${x},${y}`) ?? 0 };
-  const template = new Template(3, 2, Int16Array.from([1, NO_COLOUR, 0, 3, 1, 1]), 10, 20);
-  const count = () => {
-    for (let i = 0; i < 10; i++) {
-      const progress = template.count(painted, 2);
-      if (progress !== null) return progress;
-    }
-    return assert.fail("the count does not end");
-  };
-  assert.deepEqual(count(), { right: 1, wrong: 4, unseen: 0 });
-  const first = template.nextWrong(painted, null);
-  assert.deepEqual(first, { x: 10, y: 20, colour: 1 });
-  assert.deepEqual(template.nextWrong(painted, first), { x: 10, y: 21, colour: 3 });
-  assert.deepEqual(template.nextWrong(painted, { x: 12, y: 21 }), first, "from the last to the first");
-  for (const [x, y, colour] of [[10, 20, 1], [10, 21, 3], [11, 21, 1], [12, 21, 1]] as const) board.set(`${x},${y}`, colour);
-  assert.equal(template.nextWrong(painted, first), null);
-  assert.deepEqual(count(), { right: 5, wrong: 0, unseen: 0 });
-  board.set("12,21", 0);
-  assert.deepEqual(template.nextWrong(painted, first), { x: 12, y: 21, colour: 1 });
+test("covered tiles and tiles off the board do not count; tiles out of view count as last seen", () => {
+  const template = new Template(picture("11111", "11111"), PALETTE);
+  template.moveTo({ x: -1, y: 0 });
+  assert.deepEqual(count(template, board("13c")), [1, 1, 0]);
+  assert.deepEqual(count(template, board("???")), [1, 1, 1]);
+  assert.equal(template.nextWrong(board("???"), 3, any)?.x, 1, "a wrong tile comes before an unseen one");
+  template.moveTo({ x: 0, y: 0 });
+  assert.deepEqual(count(template, board("???")), [0, 0, 3]);
+  assert.equal(template.nextWrong(board("???"), 2, any)?.x, 2);
 });
 
-test("tiles off the board do not count, and those that are out of view count as they were seen last", () => {
-  let followed = true;
-  const tiles = new Map([["8,0", 1], ["9,0", 1]]);
-  const board = { width: 10, height: 1, colourAt: (x: number, y: number) => (followed ? (tiles.get(`${x},${y}`) ?? 0) : null) };
-  const template = new Template(4, 2, new Int16Array(8).fill(1), 8, 0); // two of its eight tiles lie on the board
-  assert.deepEqual(template.count(board, 100), { right: 2, wrong: 0, unseen: 0 });
-  assert.equal(template.nextWrong(board, null), null);
-  tiles.set("9,0", 3);
-  followed = false;
-  assert.deepEqual(template.count(board, 100), { right: 2, wrong: 0, unseen: 0 }, "nobody has told of the change");
-  assert.equal(template.nextWrong(board, null), null);
-  followed = true;
-  assert.deepEqual(template.count(board, 100), { right: 1, wrong: 1, unseen: 0 });
-  followed = false;
-  assert.deepEqual(template.nextWrong(board, null), { x: 9, y: 0, colour: 1 });
-  template.moveTo(7, 0);
-  assert.deepEqual(template.count(board, 100), { right: 0, wrong: 0, unseen: 3 });
-  assert.deepEqual(template.nextWrong(board, { x: 7, y: 0 }), { x: 8, y: 0, colour: null }, "the next one to look at");
+test("enlarged and dotted pixel art shrinks exactly, and photos are left to the browser", () => {
+  assert.deepEqual(shrinkPixelArt(picture("1133..", "1133.."), 3), picture("13.").data);
+  assert.deepEqual(shrinkPixelArt(picture("...3.3", ".1....", "...3.3"), 2), picture("13").data);
+  assert.equal(shrinkPixelArt(picture("13", "11"), 1), null);
+  assert.equal(shrinkPixelArt(picture("111"), 2), null);
 });
 
-test("a link carries a template, and pages load pictures of their own host or of the link alone", () => {
-  const link = { src: "data:image/png;base64,AA+/=&x", x: 5, y: 9999 };
-  assert.deepEqual(parseTemplate(formatTemplate(link)), link);
-  for (const bad of ["", "&template=&tx=1&ty=1", "&template=a&tx=-1&ty=1", "&template=a&tx=1.5&ty=1", "&template=a&tx=10000&ty=0"]) assert.equal(parseTemplate(bad), null, bad);
-  const base = "https://board.example/b/";
-  for (const good of ["data:image/png;base64,AAAA", "pictures/a.png", "/a.png", "https://board.example/a.png"]) assert.ok(mayLoad(good, base), good);
-  for (const bad of ["https://elsewhere.example/a.png", "//elsewhere.example/a.png", "data:image/svg+xml;base64,AAAA", "data:text/html,x", "javascript:alert(1)", "blob:https://board.example/1", "http://board.example/a.png"]) {
-    assert.ok(!mayLoad(bad, base), bad);
+test("ten people paint 1,200 tiles in ten hours at five minutes each", () => {
+  assert.equal(paintingMs(1200, 10, 300_000), 10 * 3_600_000);
+  assert.ok(paintingMs(1, 10_000, 0) > 0);
+});
+
+test("a link carries a list, and leaves out only the pictures that do not fit", () => {
+  const list = [spec({ src: "data:image/png;base64,AA+/=", name: "a&b #1 ż", x: 5, y: 9999 }), spec({ width: 7 })];
+  assert.deepEqual(parseLink(`${BASE}?at=1,2,3${formatFragment(list, () => 0).fragment}`), list);
+  const { fragment, omitted } = formatFragment([spec({ src: "A".repeat(LINK_CHARS_MAX + 1), x: 4 }), ...list], () => 300);
+  assert.equal(omitted, 1);
+  assert.deepEqual(parseLink(fragment), [spec({ src: "file:", x: 4, width: 300 }), ...list]);
+});
+
+test("links of older versions and of Pxls are understood", () => {
+  assert.deepEqual(parseLink(`${BASE}#6,5,24&template=a.png&tx=5&ty=7`), [spec({ x: 5, y: 7 })]);
+  assert.deepEqual(parseLink("https://pxls.example/#x=1&y=2&ox=-3&template=a.png&oy=4&tw=50&oo=1&title=Our%20flag"), [spec({ x: -3, y: 4, width: 50, name: "Our flag" })]);
+  assert.deepEqual(parseLink("https://pxls.example/?template=a.png&ox=3&oy=4&tw=-1"), [spec({ x: 3, y: 4 })]);
+  assert.equal(withoutTemplates(`${BASE}?at=1,2#6,5,24&template=a&tx=5&ty=7&title=b`), `${BASE}?at=1,2#6,5,24`);
+});
+
+test("invalid links and stored values give no template", () => {
+  for (const bad of ["", "%", "#template=&tx=1", "#template=a&tx=1.5", "#template=a&tx=10000", "#template=a&oy=x"]) assert.deepEqual(parseLink(bad), [], bad);
+  assert.deepEqual([null, 7, "a", [], { src: 1, x: 0, y: 0 }].flatMap(readSpec), []);
+});
+
+test("the page loads pictures only from its own host or from the link itself", () => {
+  for (const good of ["data:image/png;base64,AAAA", "pictures/a.png", "/a.png", "https://board.example/a.png"]) assert.ok(mayLoad(good, BASE), good);
+  const foreign = ["https://elsewhere.example/a.png", "//elsewhere.example/a.png", "http://board.example/a.png", "blob:https://board.example/1"];
+  for (const bad of [...foreign, "data:image/svg+xml;base64,AAAA", "data:text/html,x", "javascript:alert(1)", "file:"]) assert.ok(!mayLoad(bad, BASE), bad);
+});
+
+test("new links name the spot in the query, and old ones still work", () => {
+  const view = { x: 12.5, y: 34.5, zoom: 6 };
+  assert.equal(linkTo(view, `${BASE}?view=stream#1,2`), `${BASE}?at=12,34,6`);
+  for (const link of ["?at=12,34,6", "?a=b&at=12%2C34%2C6#template=a", "#12,34,6", "?at=1,1#12,34,6", "#x=12&y=34&scale=6"]) {
+    assert.deepEqual(viewOfLink(BASE + link), view, link);
+    assert.deepEqual(parseTile(BASE + link, 100, 100), { x: 12, y: 34 }, link);
   }
+  for (const link of ["", "?at=", "?at=a,b", "?at=-1,2"]) assert.equal(viewOfLink(BASE + link), null, link);
+  assert.equal(addressAt(view, `${BASE}?at=1,1#template=a`), `${BASE}#12,34,6&template=a`);
 });

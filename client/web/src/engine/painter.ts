@@ -7,7 +7,7 @@ import { ZOOM_AIM } from "./camera.ts";
 import { browserClock } from "./clock.ts";
 import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect, type Point } from "../protocol/grid.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
-import { TemplateLayer } from "./template-layer.ts";
+import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { drawGrid, drawMarks, drawRings, drawSymbols } from "./marks.ts";
 import { Mirror } from "./mirror.ts";
 import type { Chunks, Drawing } from "./worker-messages.ts";
@@ -117,12 +117,12 @@ export class Painter {
   }
 
   #change(change: Partial<Scene>): void {
-    const { colours, device, heat, template, sight, board } = change;
+    const { colours, device, heat, templates, sight, board } = change;
     if (change.overview !== undefined) this.#scene.overview?.close(); // a picture of megabytes every few seconds
     Object.assign(this.#scene, change);
     if (sight !== undefined) this.#scene.sight = Sight.of(sight);
     if (colours !== undefined) for (const p of [this.#live, this.#still]) p?.pages.setColours(colours);
-    if (template !== undefined) this.#template.take(template);
+    if (templates !== undefined) this.#template.take(templates);
     if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
     if (heat !== undefined) this.#heatLayer.on = heat;
     if ([change.map, board, change.overview, change.ready, colours].some((v) => v !== undefined)) this.#map.stale(true);
@@ -176,6 +176,7 @@ export class Painter {
     this.#protected.draw(pen, this.#scene);
     drawRings(pen, sight, board, rings);
     drawMarks(pen, this.#scene);
+    drawTarget(pen, this.#scene);
   }
 
   #chunksInView({ width, height }: Size): ChunkRect {

@@ -29,10 +29,12 @@ export interface Theme {
   readonly edge: string;
 }
 
-/** How a template lies on the board. */
-export interface Laid extends Point {
+/** How the templates are shown. */
+export interface Overlay {
+  readonly corners: readonly Point[]; // the top left tile of each
   readonly opacity: number; // 0 to 1
   readonly dots: boolean;
+  readonly target: Mark | null; // the tile to paint next
 }
 
 export interface Scene {
@@ -44,8 +46,8 @@ export interface Scene {
   ready: boolean; // there is a board to show
   overview: ImageBitmap | null; // the whole board in small, for where its tiles are not followed
   heat: boolean; // where people paint
-  template: ImageData | null; // a pixel for each tile
-  laid: Laid | null; // null: the template is not shown
+  templates: readonly ImageData[]; // one pixel per tile; the last is on top
+  overlay: Overlay | null;
   map: Size | null; // the small map's picture, device pixels; null: it is not on show
   rings: readonly Point[]; // tiles of somebody
   protectedAreas: readonly Area[];
@@ -63,7 +65,7 @@ export interface Scene {
 export function emptyScene(): Scene {
   return {
     sight: new Sight({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
-    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, ready: false, overview: null, heat: false, template: null, laid: null, map: null, rings: [],
+    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, ready: false, overview: null, heat: false, templates: [], overlay: null, map: null, rings: [],
     protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,
   };

@@ -1,57 +1,76 @@
-// A template as it lies over the tiles: whole, or a dot in the middle of each tile so that what is painted shows around it.
+// Draws templates over the board: whole, or as a dot on each tile so that the board shows around it.
 
-import type { Scene, Size } from "./scene.ts";
-import { penOf, sheetOf, type Pen } from "./canvas.ts";
+import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
+import type { Scene } from "./scene.ts";
+import type { Sight } from "./viewport.ts";
 
-/** From this zoom on (device pixels per tile) dots can be told from tiles. */
+/** Dots need at least this many device pixels per tile. */
 const DOTS_ZOOM_MIN = 3;
+/** The ring around the next tile is at least this large, in CSS pixels. */
+const RING_RADIUS_MIN = 7;
 
 export class TemplateLayer {
-  readonly #picture = sheetOf(1, 1); // a pixel for each tile
+  #pictures: Sheet[] = [];
   readonly #scratch = sheetOf(1, 1);
 
-  /** Takes another picture; null: none. */
-  take(pixels: ImageData | null): void {
-    this.#picture.width = pixels?.width ?? 1;
-    this.#picture.height = pixels?.height ?? 1;
-    if (pixels !== null) penOf(this.#picture).putImageData(pixels, 0, 0);
+  take(templates: readonly ImageData[]): void {
+    this.#pictures = templates.map((pixels) => {
+      const picture = sheetOf(pixels.width, pixels.height);
+      penOf(picture).putImageData(pixels, 0, 0);
+      return picture;
+    });
   }
 
-  draw(pen: Pen, { laid, template, sight, device }: Scene): void {
-    if (laid === null || template === null) return;
-    const [x0, y0] = [sight.deviceX(laid.x), sight.deviceY(laid.y)];
-    const [x1, y1] = [sight.deviceX(laid.x + template.width), sight.deviceY(laid.y + template.height)];
-    if (x1 <= 0 || y1 <= 0 || x0 >= device.width || y0 >= device.height) return;
+  draw(pen: Pen, { overlay, sight, device }: Scene): void {
+    if (overlay === null) return;
+    const inView = this.#pictures.flatMap((picture, i) => {
+      const { x, y } = overlay.corners[i]!;
+      const [x0, y0, x1, y1] = [sight.deviceX(x), sight.deviceY(y), sight.deviceX(x + picture.width), sight.deviceY(y + picture.height)];
+      return x1 > 0 && y1 > 0 && x0 < device.width && y0 < device.height ? [{ picture, x0, y0, x1, y1 }] : [];
+    });
+    if (inView.length === 0) return;
+
+    // The templates are merged first, so that a lower one does not shine through a higher one.
+    const scratch = this.#scratch;
+    if (scratch.width !== device.width || scratch.height !== device.height) Object.assign(scratch, device);
+    const merged = penOf(scratch);
     const deviceZoom = sight.view.zoom * sight.ratio;
-    const dots = laid.dots && deviceZoom >= DOTS_ZOOM_MIN;
-    pen.imageSmoothingEnabled = deviceZoom < 1;
-    pen.globalAlpha = laid.opacity;
-    if (dots) pen.drawImage(this.#dots(deviceZoom, device, x0, y0, x1, y1), 0, 0);
-    else pen.drawImage(this.#picture, x0, y0, x1 - x0, y1 - y0);
+    merged.clearRect(0, 0, device.width, device.height);
+    merged.globalCompositeOperation = "source-over";
+    merged.imageSmoothingEnabled = deviceZoom < 1;
+    for (const { picture, x0, y0, x1, y1 } of inView) merged.drawImage(picture, x0, y0, x1 - x0, y1 - y0);
+    if (overlay.dots && deviceZoom >= DOTS_ZOOM_MIN) keepDots(merged, sight);
+    pen.globalAlpha = overlay.opacity;
+    pen.drawImage(scratch, 0, 0);
     pen.globalAlpha = 1;
   }
+}
 
-  /** The picture through a mask of one dot per tile: two fills, however many tiles. */
-  #dots(deviceZoom: number, { width, height }: Size, x0: number, y0: number, x1: number, y1: number): CanvasImageSource {
-    const scratch = this.#scratch;
-    if (scratch.width !== width || scratch.height !== height) {
-      scratch.width = width;
-      scratch.height = height;
-    }
-    const pen = penOf(scratch);
-    pen.globalCompositeOperation = "copy";
-    pen.imageSmoothingEnabled = false;
-    pen.drawImage(this.#picture, x0, y0, x1 - x0, y1 - y0);
-    const cell = Math.max(DOTS_ZOOM_MIN, Math.round(deviceZoom));
-    const dot = sheetOf(cell, cell);
-    const edge = Math.floor(cell / 3);
-    penOf(dot).fillRect(edge, edge, cell - 2 * edge, cell - 2 * edge);
-    const mask = pen.createPattern(dot, "repeat");
-    if (mask === null) return scratch;
-    mask.setTransform(new DOMMatrix([deviceZoom / cell, 0, 0, deviceZoom / cell, x0, y0]));
-    pen.globalCompositeOperation = "destination-in";
-    pen.fillStyle = mask;
-    pen.fillRect(0, 0, width, height);
-    return scratch;
+/** Erases all but the middle of each tile, with a single fill. */
+function keepDots(pen: Pen, sight: Sight): void {
+  const { x, y, zoom } = sight.view;
+  const cell = Math.round(zoom * sight.ratio);
+  const edge = Math.floor(cell / 3);
+  const dot = sheetOf(cell, cell);
+  penOf(dot).fillRect(edge, edge, cell - 2 * edge, cell - 2 * edge);
+  const mask = pen.createPattern(dot, "repeat");
+  if (mask === null) return;
+  const scale = (zoom * sight.ratio) / cell;
+  mask.setTransform(new DOMMatrix([scale, 0, 0, scale, sight.deviceX(Math.floor(x)), sight.deviceY(Math.floor(y))]));
+  pen.globalCompositeOperation = "destination-in";
+  pen.fillStyle = mask;
+  pen.fillRect(0, 0, pen.canvas.width, pen.canvas.height);
+}
+
+/** Rings the template's next tile in the colour that it needs. */
+export function drawTarget(pen: Pen, { overlay, sight, colours }: Scene): void {
+  if (!overlay?.target) return;
+  const { x, y, colour } = overlay.target;
+  pen.beginPath();
+  pen.arc(sight.deviceX(x + 0.5), sight.deviceY(y + 0.5), (RING_RADIUS_MIN + 0.55 * sight.view.zoom) * sight.ratio, 0, 2 * Math.PI);
+  for (const [style, px] of [["#0a0c10", 8], ["#fff", 6], [colours.css[colour] ?? "#fff", 3.5]] as const) {
+    pen.strokeStyle = style;
+    pen.lineWidth = px * sight.ratio;
+    pen.stroke();
   }
 }

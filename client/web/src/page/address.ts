@@ -1,5 +1,5 @@
-// The part of the page's address after '#': where somebody looks, so that a link shows the same spot. "#x,y" or "#x,y,zoom", and
-// "#x=1&y=2" as the boards of 2017 had it. What follows an ampersand belongs to others (the template).
+// Links to a spot of the board (docs/templates.md). Shared links say "?at=x,y,zoom", which the server sees and previews.
+// The address bar says "#x,y,zoom". Links of r/place and Pxls say "#x=1&y=2".
 
 import type { Point } from "../protocol/grid.ts";
 import type { View } from "../engine/viewport.ts";
@@ -7,29 +7,54 @@ import type { View } from "../engine/viewport.ts";
 /** The zoom of a link that names none. */
 const ZOOM_LINKED = 24;
 
-/** The view that a hash names, at the middle of its tile; null when it names none. */
+/** Returns the view that a fragment names, centred on its tile, or null. */
 export function parseHash(hash: string): View | null {
-  const text = hash.replace(/^#/, "").replace(/%2c/gi, ","); // some programs write commas of links so
+  const text = hash.replace(/^#/, "").replace(/%2c/gi, ","); // some programs escape commas
   const short = /^(\d{1,5}),(\d{1,5})(?:,(\d{1,3}(?:\.\d{1,4})?))?(?:&|$)/.exec(text);
   if (short !== null) return view(short[1]!, short[2]!, short[3]);
   const long = new URLSearchParams(text);
   const [x, y] = [long.get("x"), long.get("y")];
   if (x === null || y === null || !/^\d{1,5}$/.test(x) || !/^\d{1,5}$/.test(y)) return null;
-  return view(x, y, undefined);
+  return view(x, y, long.get("scale")?.match(/^\d+(\.\d+)?$/)?.[0]);
+}
+
+/** Returns the view that a link names, or null. The fragment wins over the query. */
+export function viewOfLink(link: string): View | null {
+  const [, query = "", fragment = ""] = /^[^?#]*\??([^#]*)(.*)/.exec(link)!;
+  return parseHash(fragment) ?? parseHash(new URLSearchParams(query).get("at") ?? query);
+}
+
+/** Returns a link to a view of the page at `base`. */
+export function linkTo(v: View, base: string): string {
+  return new URL(`?at=${formatHash(v).slice(1)}`, base).href;
+}
+
+/** Returns the page's address after the view has moved to v. It drops `at`, which would preview the wrong spot. */
+export function addressAt(v: View, href: string): string {
+  const url = new URL(href);
+  url.searchParams.delete("at");
+  url.hash = formatHash(v, restOfHash(url.hash));
+  return url.href;
+}
+
+/** Reports whether an address asks for the view without controls. */
+export function isStream(href: string): boolean {
+  return new URL(href).searchParams.get("view") === "stream";
 }
 
 function view(x: string, y: string, zoom: string | undefined): View {
   return { x: Number(x) + 0.5, y: Number(y) + 0.5, zoom: zoom === undefined ? ZOOM_LINKED : Math.max(0.01, Number(zoom)) };
 }
 
-/** The hash of a view, with what follows it; keeps others' part of the hash. */
+/** Returns the fragment of a view, followed by `rest`. */
 export function formatHash(v: View, rest = ""): string {
   const zoom = v.zoom >= 10 ? v.zoom.toFixed(0) : String(Number(v.zoom.toFixed(2)));
   return `#${Math.floor(v.x)},${Math.floor(v.y)},${zoom}${rest}`;
 }
 
-/** What stands behind the view in a hash, ampersand included. */
+/** Returns what a fragment says besides the view, starting with an ampersand. */
 export function restOfHash(hash: string): string {
+  if (hash.startsWith("#template=")) return `&${hash.slice(1)}`;
   const at = hash.indexOf("&");
   return at < 0 || parseHash(hash.slice(0, at)) === null ? "" : hash.slice(at);
 }
@@ -56,7 +81,7 @@ export function parseTile(text: string, width: number, height: number): Point | 
 }
 
 function tileOf(text: string): Point | null {
-  const view = text.includes("#") ? parseHash(text.slice(text.indexOf("#"))) : null;
+  const view = viewOfLink(text);
   if (view !== null) return { x: Math.floor(view.x), y: Math.floor(view.y) };
   const [x, y] = ["x", "y"].map((name) => new RegExp(`(?:^|[^a-z])${name}\\s*[=:]?\\s*(\\d+)`, "i").exec(text)?.[1]);
   if (x !== undefined && y !== undefined) return { x: Number(x), y: Number(y) };

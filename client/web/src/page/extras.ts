@@ -1,7 +1,7 @@
 // What people may switch on beside the board itself: small map, heat, the camera that follows the action, links, the picture,
 // the bell; and the menu that they are switched with.
 
-import { formatHash, parseHash, randomTile, restOfHash } from "./address.ts";
+import { addressAt, linkTo, randomTile, viewOfLink } from "./address.ts";
 import { fetchOverview, overviewURL } from "./api.ts";
 import { Bell } from "./ready-alert.ts";
 import { ZOOM_CLOSE } from "../engine/camera.ts";
@@ -21,7 +21,7 @@ import type { RemoteSession } from "./remote.ts";
 import { download, saveBoard } from "./save.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
-import { Tracing } from "./template-dialog.ts";
+import { TemplateLoader } from "./template-loader.ts";
 import type { UI } from "./ui.ts";
 
 /** The address follows the view when it has rested for so long. */
@@ -50,7 +50,7 @@ export interface ExtrasEvents {
 export class Extras {
   readonly bell = new Bell();
   readonly menu: Menu;
-  readonly templates: Tracing;
+  readonly templates: TemplateLoader;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #palette: Palette;
@@ -95,18 +95,8 @@ export class Extras {
       follow: (on) => this.follow(on),
       chosen: (name) => this.#chosen(name),
     });
-    this.templates = new Tracing(session, stage, ui, {
-      goTo: (x, y, colour) => {
-        if (colour !== null && colour !== palette.colour) palette.pick(colour);
-        this.goTo({ x, y });
-      },
-      copy: (link) => void this.#copy(link),
-    });
-    window.addEventListener("hashchange", (e) => {
-      this.#followAddress();
-      const rest = (url: string) => restOfHash(new URL(url).hash);
-      if (this.#settings !== null && rest(e.newURL) !== rest(e.oldURL)) void this.templates.followLink();
-    });
+    this.templates = new TemplateLoader(parts);
+    window.addEventListener("hashchange", () => this.#followAddress());
     // A finger's touch counts as one for browsers when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.bell.sound && this.bell.prepare(), { once: true });
     this.#apply();
@@ -149,6 +139,7 @@ export class Extras {
 
   /** The view has moved: the address follows when it rests, without a step in the history. */
   moved(): void {
+    this.templates.update();
     this.#movedMs = performance.now();
     if (this.#addressTimer === 0) this.#addressTimer = window.setTimeout(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
   }
@@ -159,12 +150,12 @@ export class Extras {
     if (this.#settings === null) return; // nothing is shown yet: a link's spot is still to be gone to
     if (this.#addressTimer !== 0 || (this.#stage.camera.fitted && !this.#addressed)) return;
     this.#addressed = true;
-    const hash = formatHash(this.#stage.camera.spot, restOfHash(location.hash));
-    if (hash !== location.hash) history.replaceState(history.state, "", hash);
+    const address = addressAt(this.#stage.camera.spot, location.href);
+    if (address !== location.href) history.replaceState(history.state, "", address);
   }
 
   #followAddress(lengthMs = this.#stage.flightMs): boolean {
-    const view = parseHash(location.hash);
+    const view = viewOfLink(location.href);
     if (view === null) return false;
     this.#addressed = true;
     this.#stage.camera.flyTo(view, performance.now(), lengthMs);
@@ -183,11 +174,7 @@ export class Extras {
   }
 
   async copyLink(): Promise<void> {
-    await this.#copy(new URL(formatHash(this.#stage.camera.spot, restOfHash(location.hash)), location.href).href);
-  }
-
-  async #copy(link: string): Promise<void> {
-    if (await copyLink(link)) this.#ui.toast(t("menu.copied"));
+    if (await copyLink(linkTo(this.#stage.camera.spot, location.href))) this.#ui.toast(t("menu.copied"));
   }
 
   async #save(): Promise<void> {

@@ -1,0 +1,70 @@
+// Helpers of the template and sharing tests: pictures to work with, and a check of a panel on every screen.
+
+import assert from "node:assert/strict";
+import { accessible, shot, WAIT } from "./harness.mjs";
+
+export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true };
+export const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
+const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [390, 844, "dark"], [844, 390, "light"], [320, 568, "light"]];
+
+/** Waits until an element's text matches a string exactly, or a pattern. */
+export const says = (page, selector, want) => page.locator(selector).and(page.getByText(want, { exact: true })).first().waitFor(WAIT);
+
+/** Presses a button of the menu. */
+export async function fromMenu(page, selector) {
+  await page.click("#menu-open");
+  await page.click(selector);
+}
+
+export async function speak(page, language) {
+  await page.selectOption("#language", language, { force: true });
+  await page.waitForSelector(`html[lang=${language}]`, WAIT);
+}
+
+/** Fails if a panel leaves the viewport, or its content is wider than the panel or its button. */
+export async function fits(page, selector) {
+  const faults = await page.locator(selector).evaluate((panel) => {
+    const { left, top, right, bottom, width } = panel.getBoundingClientRect();
+    const outside = width === 0 || left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
+    const wide = [panel, ...panel.querySelectorAll("button")].filter((e) => e.scrollWidth > e.clientWidth + 1);
+    return [...(outside ? ["not in the viewport"] : []), ...wide.map((e) => `too wide: ${e.id || e.textContent}`)];
+  });
+  assert.deepEqual(faults, [], `${selector} at ${JSON.stringify(page.viewportSize())}`);
+}
+
+/** Checks a panel at five sizes, and with axe in dark and light. It leaves the page at the smallest size. */
+export async function onEveryScreen(page, selector, more = () => {}) {
+  for (const [width, height, colorScheme] of SCREENS) {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    await more();
+    await shot(page, `${selector.slice(1)}-${width}x${height}`);
+    await fits(page, selector);
+    if (width === 1280 || width === 320) await accessible(page, `${selector}, ${colorScheme}`);
+  }
+}
+
+/** Draws rows of letters (red, blue, yellow, black) as a PNG data URL. A dot is transparent. */
+export const art = (page, ...rows) => page.evaluate((lines) => {
+  const pen = Object.assign(document.createElement("canvas"), { width: lines[0].length, height: lines.length }).getContext("2d");
+  lines.forEach((line, y) => [...line].forEach((letter, x) => {
+    pen.fillStyle = { r: "#e50000", b: "#0000ea", y: "#e5d900", k: "#222222", ".": "#0000" }[letter];
+    pen.fillRect(x, y, 1, 1);
+  }));
+  return pen.canvas.toDataURL();
+}, rows);
+
+/** Draws a sunset of 800x600 pixels as a JPEG data URL. */
+export const photo = (page) => page.evaluate(() => {
+  const pen = Object.assign(document.createElement("canvas"), { width: 800, height: 600 }).getContext("2d");
+  const sky = (pen.fillStyle = pen.createLinearGradient(0, 0, 0, 450));
+  ["#1070d0", "#e080e0", "#ff9010"].forEach((colour, i) => sky.addColorStop(i / 2, colour));
+  pen.fillRect(0, 0, 800, 600);
+  for (const [colour, x, y, radius] of [["#fe2", 500, 340, 130], ["#8d4", 700, 900, 480], ["#1a2", 100, 850, 480]]) {
+    pen.fillStyle = colour;
+    pen.beginPath();
+    pen.arc(x, y, radius, 0, 7);
+    pen.fill();
+  }
+  return pen.canvas.toDataURL("image/jpeg");
+});

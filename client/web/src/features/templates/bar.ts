@@ -1,0 +1,100 @@
+// The bar above the palette: progress, the choice of one colour, and the button that paints.
+
+import { element, h, numberText, openSheet, setText, t, translate } from "../../app.js";
+import type { PageParts } from "../../page/extras.ts";
+import type { TemplateGuide } from "./guide.ts";
+import type { TemplateList } from "./list.ts";
+import { percentOf } from "./template.ts";
+import { nameOf, progressWords } from "./widgets.ts";
+
+export class Bar {
+  readonly #page: PageParts;
+  readonly #list: TemplateList;
+  readonly #guide: TemplateGuide;
+  readonly #name = h("strong");
+  readonly #progress = h("span", { id: "template-progress" });
+  readonly #only = h("span", { class: "template-swatch" });
+  readonly #swatch = h("span", { class: "template-swatch", role: "img" });
+  readonly #action = h("span");
+  readonly #next: HTMLButtonElement;
+  readonly #root: HTMLElement;
+
+  constructor(page: PageParts, list: TemplateList, guide: TemplateGuide, openList: () => void) {
+    this.#page = page;
+    this.#list = list;
+    this.#guide = guide;
+    const skip = (e: Event) => {
+      guide.skip();
+      if ((e as MouseEvent).detail > 0) this.focus();
+    };
+    this.#next = h("button", { type: "button", id: "template-next", class: "primary", "aria-keyshortcuts": "Space", click: () => void guide.press() },
+      this.#action, this.#swatch, h("kbd", { "data-t": "template.space", "aria-hidden": "true" }));
+    this.#root = h("div", { id: "template-bar", class: "template-bar", hidden: true },
+      h("button", { type: "button", id: "template-list", class: "template-summary", "aria-haspopup": "dialog", click: openList }, this.#name, this.#progress),
+      h("button", { type: "button", id: "template-only", class: "template-icon", "data-t-label": "template.colours", click: () => this.#chooseColour() }, this.#only),
+      this.#next,
+      h("button", { type: "button", id: "template-skip", class: "template-icon template-arrow", "data-t-label": "template.skip", click: skip }));
+    translate(this.#root);
+    element("palette", HTMLElement).before(this.#root);
+    new ResizeObserver(() => {
+      page.stage.measure();
+      page.stage.moved();
+    }).observe(this.#root);
+    document.addEventListener("keydown", (e) => this.#keyDown(e));
+  }
+
+  /** Focuses the main button, so that Space and Enter paint. */
+  focus(): void {
+    this.#next.focus({ preventScroll: true });
+  }
+
+  update(shown: boolean): void {
+    const { palette } = this.#page;
+    const { target, ready, only } = this.#guide;
+    const entry = this.#list.current;
+    this.#root.hidden = entry === null || !shown;
+    if (entry === null) return;
+    const { progress } = entry.template;
+    setText(this.#name, nameOf(entry));
+    setText(this.#progress, only === null ? progressWords(progress) : t("template.colourLeft", { colour: palette.name(only), n: progress?.wrongByColour.get(only) ?? 0 }));
+    setText(this.#action, t(ready ? "template.place" : "template.next"));
+    this.#root.style.setProperty("--done", `${progress?.right ? percentOf(progress) : 0}%`);
+    this.#root.dataset["at"] = target === null ? "" : `${target.x},${target.y}`;
+    this.#only.style.background = only === null ? "" : palette.css(only);
+    this.#swatch.hidden = !ready;
+    if (target === null) return;
+    this.#swatch.style.background = palette.css(target.colour);
+    this.#swatch.setAttribute("aria-label", palette.name(target.colour));
+  }
+
+  #keyDown(e: KeyboardEvent): void {
+    if (e.target === this.#next && e.key === "Enter" && e.repeat) e.preventDefault(); // one tile per press
+    if (e.key !== " " || e.repeat || e.ctrlKey || e.metaKey || e.altKey || this.#root.offsetParent === null) return;
+    if ((e.target as Element).closest("dialog, button, summary, select, textarea, input:not([name=colour])") !== null) return;
+    e.preventDefault();
+    void this.#guide.press();
+  }
+
+  #chooseColour(): void {
+    const { palette } = this.#page;
+    const guide = this.#guide;
+    const progress = this.#list.current?.template.progress;
+    const option = (colour: number | null, left: number) => {
+      const swatch = h("span", { class: "template-swatch" });
+      if (colour !== null) swatch.style.background = palette.css(colour);
+      const click = () => {
+        dialog.close();
+        guide.only = colour;
+        guide.refresh();
+        guide.present();
+        this.focus();
+      };
+      const name = colour === null ? t("template.allColours") : palette.name(colour);
+      return h("button", { type: "button", "aria-pressed": String(colour === guide.only), click }, swatch, h("span", {}, name), h("b", {}, numberText(left)));
+    };
+    const colours = [...(progress?.wrongByColour ?? [])].sort((a, b) => b[1] - a[1]).map(([colour, left]) => option(colour, left));
+    const dialog = openSheet("template-colours", t("template.colours"),
+      h("p", {}, t("template.coloursLeft")),
+      h("div", { class: "grid" }, option(null, progress?.wrong ?? 0), ...colours));
+  }
+}

@@ -1,0 +1,188 @@
+// Leads the player through a template: it rings a wrong tile, selects its colour, places it on request and moves on.
+
+import { t } from "../../app.js";
+import { unsettledOf } from "../../engine/pending.ts";
+import type { Mark } from "../../engine/scene.ts";
+import type { PageParts } from "../../page/extras.ts";
+import type { Guide } from "../../page/placing.ts";
+import { chunkOf, type Point } from "../../protocol/grid.ts";
+import { isProtected } from "../../protocol/settings.ts";
+import type { TemplateList, Visible } from "./list.ts";
+import { NO_COLOUR } from "./template.ts";
+import { onScreen, showTile } from "./view.ts";
+
+/** In a larger template each player starts at a random tile, so that a group does not place the same one. */
+const IN_ORDER_TILES_MAX = 256;
+/** The page's copy of the board lags by up to a second. The player's own tiles are skipped for this long. */
+const OWN_TILE_MS = 2500;
+/** Presses that wait for the answer to the previous tile. Further ones are dropped. */
+const PRESSES_MAX = 4;
+/** A press waits this long for that answer, and is then refused as usual. */
+const ANSWER_MS_MAX = 5000;
+const ANSWER_POLL_MS = 15;
+
+const keyOf = (tile: Point | null) => (tile === null ? "" : `${tile.x},${tile.y}`);
+
+export class TemplateGuide implements Guide {
+  /** The ringed tile. */
+  target: Mark | null = null;
+  /** The one colour that the player works on, or null for all. */
+  only: number | null = null;
+  onChange: () => void = () => {};
+  readonly #page: PageParts;
+  readonly #list: TemplateList;
+  readonly #own = new Map<string, number>(); // when each of the player's tiles was last seen on its way
+  #presented = false; // the player was led to the target
+  #aimed = "";
+  #aiming = true; // false while the guide moves the board under a resting mouse
+  #presses = 0;
+
+  constructor(page: PageParts, list: TemplateList) {
+    this.#page = page;
+    this.#list = list;
+    for (const type of ["pointermove", "pointerdown", "keydown"]) page.stage.canvas.addEventListener(type, () => (this.#aiming = true));
+  }
+
+  /** Whether the player can see the target, so that a press places it. */
+  get ready(): boolean {
+    const { stage, session } = this.#page;
+    if (this.target === null || !session.knows(chunkOf(this.target.x, this.target.y))) return false;
+    if (this.#presented && stage.camera.flying) return true;
+    const { x, y } = onScreen(stage, this.target.x + 0.5, this.target.y + 0.5);
+    return stage.closeEnough && x > 0 && y > 0 && x < stage.camera.width && y < stage.camera.height;
+  }
+
+  /** Moves the ring if its tile no longer needs painting. */
+  refresh(): void {
+    const { pending, armed } = this.#page.session;
+    const now = performance.now();
+    for (const tile of armed === null ? pending : [...pending, armed]) this.#own.set(keyOf(tile), now);
+    for (const [key, ms] of this.#own) if (now - ms > OWN_TILE_MS) this.#own.delete(key);
+
+    const entry = this.#list.current;
+    if (entry === null) return this.#setTarget(null);
+    const { template } = entry;
+    const { progress } = template;
+    if (this.only !== null && progress?.unseen === 0 && !progress.wrongByColour.has(this.only)) this.only = null;
+    const { target } = this;
+    if (target === null) {
+      if (progress !== null && progress.wrong + progress.unseen > 0) this.#setTarget(this.#find(entry, null));
+    } else if (template.colourAt(target.x, target.y) !== target.colour) {
+      this.#setTarget(this.#find(entry, null));
+    } else if (!this.#accepts(target)) {
+      this.#setTarget(this.#find(entry, target));
+    } else if (!template.needs(this.#list.boardFor(entry), target)) {
+      this.#setTarget(this.#find(entry, null)); // somebody else is painting here
+    }
+  }
+
+  /** Leads to the ringed tile, or skips it if the player is there already. */
+  next(): void {
+    this.refresh();
+    if (this.target === null || (this.#presented && this.ready)) this.skip();
+    else this.present();
+  }
+
+  /** Leads to the following tile. */
+  skip(): void {
+    this.#advance();
+    if (this.target === null) this.#page.ui.toast(t(this.#own.size > 0 ? "template.lastOnItsWay" : "template.done"));
+  }
+
+  /** Brings the ringed tile into view and selects its colour. */
+  present(): void {
+    const { stage, palette, placing, ui } = this.#page;
+    const { target } = this;
+    if (target === null) return;
+    this.#presented = true;
+    this.#aiming = false;
+    if (placing.selected !== null) placing.select(null);
+    this.#select(target.colour);
+    showTile(stage, target);
+    ui.say(t("template.spoken", { x: String(target.x), y: String(target.y), colour: palette.name(target.colour) }));
+    this.onChange();
+  }
+
+  /** Places the ringed tile if the player can see it, and otherwise leads there. */
+  async press(): Promise<void> {
+    if (this.#presses === PRESSES_MAX || ++this.#presses > 1) return;
+    const { session } = this.#page;
+    do {
+      const deadline = performance.now() + ANSWER_MS_MAX;
+      while (unsettledOf(session.pending) !== null && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, ANSWER_POLL_MS));
+    } while ((await this.#place()) && --this.#presses > 0);
+    this.#presses = 0;
+  }
+
+  tap(tile: Point): boolean {
+    this.aim(tile);
+    if (keyOf(tile) !== keyOf(this.target) || this.#page.palette.colour !== this.target?.colour) return false;
+    void this.press();
+    return true;
+  }
+
+  aim(tile: Point | null): void {
+    if (!this.#aiming || keyOf(tile) === this.#aimed) return; // a colour chosen by hand stays until the next tile
+    this.#aimed = keyOf(tile);
+    const { palette, stage } = this.#page;
+    if (tile === null || palette.colour === null || !stage.closeEnough || !this.#list.options.pick || this.only !== null) return;
+    const colour = this.#list.colourAt(tile);
+    if (colour !== NO_COLOUR) this.#select(colour);
+  }
+
+  async #place(): Promise<boolean> {
+    const { session, placing, ui } = this.#page;
+    this.refresh();
+    const { target } = this;
+    if (target === null || !this.ready) {
+      this.next();
+      return false;
+    }
+    if (session.armed !== null) {
+      ui.toast(t("template.queued"));
+      return false;
+    }
+    this.#aiming = false;
+    this.#select(target.colour);
+    if (!(await placing.place(target))) return false;
+    this.#own.set(keyOf(target), performance.now());
+    if (this.target === target) this.#advance();
+    else this.present();
+    return true;
+  }
+
+  /** Leads to the tile after the target: of the chosen colour, else of any colour, else of another template. */
+  #advance(): void {
+    const { current, visible } = this.#list;
+    let next = current && this.#find(current, this.target);
+    if (next === null) this.only = null;
+    for (const entry of current === null ? [] : new Set([current, ...visible])) {
+      if (next !== null) break;
+      next = this.#find(entry, null);
+      if (next !== null) this.#list.selected = entry;
+    }
+    this.#setTarget(next);
+    this.present();
+  }
+
+  #find(entry: Visible, after: Point | null): Mark | null {
+    const { template } = entry;
+    const start = template.tiles.length > IN_ORDER_TILES_MAX ? Math.floor(Math.random() * template.tiles.length) : 0;
+    return template.nextWrong(this.#list.boardFor(entry), after === null ? start : template.indexOf(after) + 1, (tile) => this.#accepts(tile));
+  }
+
+  #accepts(tile: Mark): boolean {
+    return (this.only === null || tile.colour === this.only) && !this.#own.has(keyOf(tile)) && !isProtected(this.#list.settings, tile);
+  }
+
+  #setTarget(target: Mark | null): void {
+    if (target === this.target) return;
+    this.target = target;
+    this.#presented = false;
+    this.onChange();
+  }
+
+  #select(colour: number): void {
+    if (this.#page.palette.colour !== colour) this.#page.palette.pick(colour);
+  }
+}

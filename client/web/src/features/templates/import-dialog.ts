@@ -1,0 +1,76 @@
+// The dialog that turns a picture into a template: width, a preview in the palette, and the time that it will take.
+
+import { h, openSheet, spoken, t } from "../../app.js";
+import type { Size } from "../../engine/scene.ts";
+import type { Settings } from "../../protocol/settings.ts";
+import { cutName, NAME_CHARS_MAX } from "./links.ts";
+import { TILES_MAX } from "./list.ts";
+import { canvasOf, heightAt, render, scaleImage } from "./picture.ts";
+import { NO_COLOUR, paintingMs, Template } from "./template.ts";
+import { field } from "./widgets.ts";
+
+/** Pictures up to this width start at one tile per pixel. Wider ones start at PHOTO_WIDTH tiles. */
+const PIXEL_ART_WIDTH_MAX = 256;
+const PHOTO_WIDTH = 48;
+const PEOPLE = 10;
+
+/** A picture in the palette, with one pixel per tile. */
+export interface Imported extends Size {
+  readonly name: string;
+  readonly src: string;
+}
+
+/** Opens the dialog; a preset width of 0 lets it choose. Resolves to null if the player closes it. */
+export function importImage(image: HTMLImageElement, settings: Settings, preset: { name: string; width: number }): Promise<Imported | null> {
+  const aspect = image.width / image.height;
+  const max = Math.max(1, Math.floor(Math.min(settings.width, settings.height * aspect, Math.sqrt(TILES_MAX * aspect))));
+  const value = Math.min(max, preset.width || (image.width <= PIXEL_ART_WIDTH_MAX ? image.width : PHOTO_WIDTH));
+  const name = h("input", { type: "text", id: "import-name", value: cutName(preset.name), maxlength: NAME_CHARS_MAX, autocomplete: "off" });
+  const width = h("input", { type: "number", id: "import-width", min: 1, max, value, required: true });
+  const slider = h("input", { type: "range", min: 1, max: Math.min(max, Math.max(value, PIXEL_ART_WIDTH_MAX)), value, "aria-label": t("template.width") });
+  const people = h("input", { type: "number", id: "import-people", min: 1, value: PEOPLE });
+  const preview = h("div", { class: "template-preview", role: "img", "aria-label": t("template.preview") });
+  const estimate = h("p", { id: "import-estimate", role: "status" });
+  const submit = h("button", { type: "submit", id: "import-add", class: "primary" }, t("template.add"));
+  let canvas: HTMLCanvasElement;
+  let tiles = 0;
+
+  const showEstimate = () => {
+    const n = Math.max(1, Math.floor(people.valueAsNumber) || 1);
+    const time = durationWords(paintingMs(tiles, n, settings.cooldownMs));
+    estimate.textContent = tiles === 0 ? t("template.empty") : [t("template.tiles", { n: tiles }), t("template.people", { n }), time].join(", ");
+  };
+  const resize = (to: number) => {
+    const template = new Template(scaleImage(image, to), settings.palette);
+    tiles = template.tiles.reduce((n, colour) => n + Number(colour !== NO_COLOUR), 0);
+    canvas = canvasOf(render(template, settings.palette));
+    preview.replaceChildren(canvas, h("span", {}, `${to} × ${heightAt(image, to)}`));
+    slider.valueAsNumber = to;
+    submit.disabled = tiles === 0;
+    showEstimate();
+  };
+  resize(value);
+  width.addEventListener("input", () => width.validity.valid && resize(width.valueAsNumber));
+  slider.addEventListener("input", () => resize((width.valueAsNumber = slider.valueAsNumber)));
+  people.addEventListener("input", showEstimate);
+
+  const form = h("form", { method: "dialog" },
+    preview,
+    slider,
+    h("div", { class: "template-fields" }, field(t("template.width"), width), field(t("template.painters"), people)),
+    estimate,
+    h("div", { class: "template-fields" }, field(t("template.name"), name), submit));
+  const dialog = openSheet("template-import", t("template.new"), form);
+  return new Promise((resolve) => {
+    let result: Imported | null = null;
+    form.addEventListener("submit", () => (result = { name: cutName(name.value), src: canvas.toDataURL(), width: canvas.width, height: canvas.height }));
+    dialog.addEventListener("close", () => resolve(result));
+  });
+}
+
+/** Rounds a duration to the largest unit of which it has at least two. */
+function durationWords(ms: number): string {
+  const units = [["day", 86_400_000], ["hour", 3_600_000], ["minute", 60_000]] as const;
+  const [unit, unitMs] = units.find(([, length]) => ms >= 2 * length) ?? ["second", 1000];
+  return Math.round(ms / unitMs).toLocaleString(spoken(), { style: "unit", unit, unitDisplay: "long" });
+}

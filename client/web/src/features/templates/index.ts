@@ -1,0 +1,236 @@
+// Templates: pictures that players paint from (docs/templates.md). This file connects the list, the guide and the panels.
+
+import { addTexts, copyLink, t } from "../../app.js";
+import { linkTo, viewOfLink } from "../../page/address.ts";
+import type { PageParts } from "../../page/extras.ts";
+import type { Point } from "../../protocol/grid.ts";
+import type { Settings } from "../../protocol/settings.ts";
+import { Bar } from "./bar.ts";
+import { TemplateGuide } from "./guide.ts";
+import { importImage } from "./import-dialog.ts";
+import { formatFragment, parseLink, readSpec, withoutTemplates } from "./links.ts";
+import { ListDialog } from "./list-dialog.ts";
+import { TemplateList, type Entry } from "./list.ts";
+import { Mover } from "./mover.ts";
+import { loadImage, render } from "./picture.ts";
+import { percentOf, type Template } from "./template.ts";
+import texts from "./texts.json";
+import { showArea } from "./view.ts";
+import { nameOf } from "./widgets.ts";
+
+addTexts(texts);
+
+/** Progress is counted in slices of this many tiles, so that a large template does not stall the page. */
+const SLICE_TILES = 20_000;
+const SLICE_PAUSE_MS = 30;
+const COUNT_PAUSE_MS = 500;
+/** A link zooms so that its first template is about this large, which fits a phone. */
+const LINKED_PX = 300;
+const LINKED_ZOOM_MAX = 24;
+
+/** How far a template is painted; x and y are its middle. */
+export interface Summary extends Point {
+  readonly name: string;
+  readonly percent: number;
+  readonly left: number;
+}
+
+export class Templates {
+  readonly list: TemplateList;
+  readonly #page: PageParts;
+  readonly #guide: TemplateGuide;
+  readonly #bar: Bar;
+  readonly #dialog: ListDialog;
+  #mover: Mover | null = null;
+  #drawn = { templates: [] as Template[], only: null as number | null }; // what the painter has
+  #timer = 0;
+  #counted = 0; // templates that are done in this round of counting
+  #stored = true;
+
+  constructor(page: PageParts, settings: Settings) {
+    this.#page = page;
+    this.list = new TemplateList(page.session, settings);
+    this.#guide = page.placing.guide = new TemplateGuide(page, this.list);
+    this.#bar = new Bar(page, this.list, this.#guide, () => this.open());
+    this.#dialog = new ListDialog(this.list, {
+      addFile: (file, missing) => void this.#addFile(file, missing),
+      addLink: (link) => void this.#addLink(link, true),
+      paint: (entry) => this.#paint(entry),
+      move: (entry) => this.#move(entry),
+      share: (entries) => void this.#share(entries),
+    });
+    this.#guide.onChange = () => this.update();
+    this.list.onChange = () => {
+      if (this.#stored && !this.list.stored) this.#report(t("template.notStored"));
+      this.#stored = this.list.stored;
+      this.#counted = 0;
+      this.#count();
+    };
+  }
+
+  open(): void {
+    this.#mover?.end();
+    this.#dialog.open(this.list.entries.length === 1 ? this.list.entries[0]! : null);
+  }
+
+  /** Leads to the next wrong tile. */
+  next(): void {
+    if (this.list.current === null || !this.#painting) return;
+    this.#guide.next();
+    this.#bar.focus();
+  }
+
+  /** Adds the templates of the page's address. They then leave the address, so that a reload does not undo the player's changes. */
+  async followAddress(href: string): Promise<void> {
+    const added = await this.#addLink(href, viewOfLink(href) === null);
+    if (added && this.list.stored) history.replaceState(history.state, "", withoutTemplates(location.href));
+  }
+
+  /** Returns the progress of the current template, or null if there is none or the page has not seen all of it. */
+  progress(): Summary | null {
+    const entry = this.list.current;
+    if (entry === null) return null;
+    // The first call finishes a count that may have begun before the board arrived.
+    for (let i = 0; i < 2; i++) entry.template.count(this.list.boardFor(entry), Infinity);
+    const { progress, x, y, width, height } = entry.template;
+    if (progress === null || progress.unseen > 0) return null;
+    return { name: nameOf(entry), percent: percentOf(progress), left: progress.wrong, x: x + (width >> 1), y: y + (height >> 1) };
+  }
+
+  /** Brings the panels and the board up to date. */
+  update(): void {
+    this.#bar.update(this.#painting);
+    this.#mover?.update();
+    this.#dialog.update();
+    this.#draw();
+  }
+
+  /** False while a template is being moved, or the board's past is shown. */
+  get #painting(): boolean {
+    return this.#mover === null && this.#page.stage.renderer.board === this.#page.session.board;
+  }
+
+  #draw(): void {
+    const { stage } = this.#page;
+    const { scene } = stage.renderer;
+    const { visible, current, options, settings } = this.list;
+    const { only, target } = this.#guide;
+    const templates = visible.filter((e) => only === null || e === current).map((e) => e.template).reverse();
+    const drawn = this.#drawn;
+    if (only !== drawn.only || templates.length !== drawn.templates.length || templates.some((template, i) => template !== drawn.templates[i])) {
+      this.#drawn = { templates, only };
+      scene.templates = templates.map((template) => render(template, settings.palette, only));
+      stage.draw();
+    }
+    const overlay = {
+      corners: templates.map(({ x, y }) => ({ x, y })),
+      opacity: options.opacity / 100,
+      dots: options.dots && this.#mover === null,
+      target: this.#painting ? target : null,
+    };
+    if (JSON.stringify(overlay) === JSON.stringify(scene.overlay)) return;
+    scene.overlay = overlay;
+    stage.draw();
+  }
+
+  /** Counts one slice and schedules the next: of the current template, or of all while the list is open. */
+  #count(): void {
+    clearTimeout(this.#timer);
+    const { visible, current } = this.list;
+    const due = document.hidden || this.#mover !== null ? [] : visible.filter((e) => e === current || this.#dialog.isOpen);
+    const entry = due[this.#counted];
+    if (entry?.template.count(this.list.boardFor(entry), SLICE_TILES)) this.#counted++;
+    const finished = this.#counted >= due.length;
+    if (finished) this.#counted = 0;
+    if (this.#mover === null && (finished || this.#guide.target !== null)) this.#guide.refresh();
+    this.update();
+    if (current !== null) this.#timer = window.setTimeout(() => this.#count(), finished ? COUNT_PAUSE_MS : SLICE_PAUSE_MS);
+  }
+
+  /** Returns whether all of the link's templates are in the list now. */
+  async #addLink(link: string, fly: boolean): Promise<boolean> {
+    const specs = parseLink(link);
+    if (specs.length === 0) {
+      this.#report(t("template.badLink"));
+      return false;
+    }
+    this.#mover?.end();
+    const { entries, error } = await this.list.add(specs);
+    const missing = entries.find((e) => e.template === null);
+    if (missing !== undefined) {
+      this.#dialog.open(missing);
+    } else if (entries[0] !== undefined) {
+      if (fly) this.#paint(entries[0]);
+      this.#page.ui.toast(t("template.added", { n: entries.length }));
+    }
+    if (error !== "") this.#report(error);
+    return error === "";
+  }
+
+  async #addFile(file: File, missing: Entry | null): Promise<void> {
+    const url = URL.createObjectURL(file);
+    this.#dialog.showError("");
+    try {
+      const image = await loadImage(url);
+      const { settings } = this.list;
+      const preset = { name: missing?.name || file.name.replace(/\.\w+$/, ""), width: missing === null ? 0 : missing.width || image.width };
+      const picture = await importImage(image, settings, preset);
+      if (picture === null) return;
+      if (missing !== null) {
+        await this.list.supply(missing, picture.src, picture.name);
+        this.#paint(missing);
+      } else {
+        const { x, y } = this.#page.stage.camera.spot;
+        const corner = (middle: number, side: "width" | "height") => Math.max(0, Math.min(settings[side] - picture[side], middle - (picture[side] >> 1)));
+        const { entries, error } = await this.list.add(readSpec({ name: picture.name, src: picture.src, x: corner(x, "width"), y: corner(y, "height") }));
+        if (entries[0] === undefined) return this.#report(error);
+        this.#move(entries[0]);
+      }
+      if (!this.list.stored) this.#report(t("template.notStored"));
+    } catch (err) {
+      this.#report((err as Error).message);
+    } finally {
+      URL.revokeObjectURL(url);
+    }
+  }
+
+  /** Makes an entry the current template and flies to it. It must have its picture. */
+  #paint(entry: Entry): void {
+    this.#dialog.close();
+    this.#page.placing.select(null);
+    this.#guide.only = null;
+    entry.shown = true;
+    this.list.selected = entry;
+    this.list.save();
+    showArea(this.#page.stage, entry.template!);
+    this.#bar.focus();
+  }
+
+  #move(entry: Entry): void {
+    const { stage, palette } = this.#page;
+    this.#paint(entry);
+    palette.drop(); // a click beside the template must not place a tile
+    this.#mover = new Mover(stage, this.list, this.list.current!, () => {
+      this.#mover = null;
+      this.#guide.target = null;
+      this.#count();
+      this.#bar.focus();
+    });
+    this.update();
+    showArea(stage, entry.template!); // the palette has made room
+  }
+
+  async #share(entries: readonly Entry[]): Promise<void> {
+    const { fragment, omitted } = formatFragment(entries, (e) => e.template?.width ?? e.width);
+    const { x, y, width, height } = entries[0]!.template ?? { ...entries[0]!, width: 1, height: 1 };
+    const view = { x: Math.max(0, x + width / 2), y: Math.max(0, y + height / 2), zoom: Math.min(LINKED_ZOOM_MAX, LINKED_PX / Math.max(width, height)) };
+    if (omitted === 0) this.#dialog.close();
+    if (await copyLink(linkTo(view, location.href) + fragment)) this.#page.ui.toast(t("template.copied"));
+    if (omitted > 0) this.#report(t("template.tooLong", { n: omitted }));
+  }
+
+  #report(message: string): void {
+    if (this.#dialog.isOpen) this.#dialog.showError(message);
+    else this.#page.ui.toast(message);
+  }
+}

@@ -1,0 +1,198 @@
+// The dialog with the list of templates.
+
+import { h, openSheet, setText, t } from "../../app.js";
+import { download } from "../../page/save.ts";
+import { SIDE_MAX } from "../../protocol/grid.ts";
+import { cutName, NAME_CHARS_MAX } from "./links.ts";
+import type { Entry, TemplateList } from "./list.ts";
+import { canvasOf } from "./picture.ts";
+import { button, field, nameOf, progressWords } from "./widgets.ts";
+
+export interface ListActions {
+  /** Adds a picture, or gives it to the entry that misses one. */
+  addFile(file: File, missing: Entry | null): void;
+  addLink(link: string): void;
+  paint(entry: Entry): void;
+  move(entry: Entry): void;
+  share(entries: readonly Entry[]): void;
+}
+
+export class ListDialog {
+  readonly #list: TemplateList;
+  readonly #actions: ListActions;
+  readonly #rows = h("ol", { id: "template-rows" });
+  readonly #error = h("p", { id: "template-error", class: "error", role: "alert" });
+  #dialog: HTMLDialogElement | null = null;
+  #expanded: Entry | null = null;
+  #rendered: { entry: Entry; update(): void }[] = [];
+
+  constructor(list: TemplateList, actions: ListActions) {
+    this.#list = list;
+    this.#actions = actions;
+  }
+
+  get isOpen(): boolean {
+    return this.#dialog?.open === true;
+  }
+
+  /** Opens the dialog with the details of one entry. */
+  open(expanded: Entry | null): void {
+    const link = h("input", { type: "text", id: "template-link", inputmode: "url", autocomplete: "off", required: true });
+    const submit = (e: Event) => {
+      e.preventDefault();
+      this.#actions.addLink(link.value);
+    };
+    this.#expanded = expanded;
+    this.#error.textContent = "";
+    this.#render();
+    this.#dialog = openSheet("template", t("template.title"),
+      h("p", { class: "template-intro" }, t("template.what")),
+      this.#rows,
+      this.#error,
+      this.#filePicker("template-file", t("template.file"), null),
+      h("form", { class: "template-fields", submit }, field(t("template.link"), link), h("button", { type: "submit", id: "template-link-add" }, t("template.add"))),
+      this.#options());
+    this.#dialog.addEventListener("dragover", (e) => e.preventDefault());
+    this.#dialog.addEventListener("drop", (e) => this.#receive(e, e.dataTransfer));
+    this.#dialog.addEventListener("paste", (e) => this.#receive(e, e.clipboardData));
+    this.#rows.querySelector(".template-details")?.scrollIntoView({ block: "nearest" });
+    this.update();
+  }
+
+  close(): void {
+    this.#dialog?.close();
+  }
+
+  showError(message: string): void {
+    this.#error.textContent = message;
+    this.#error.scrollIntoView({ block: "nearest" });
+  }
+
+  update(): void {
+    if (!this.isOpen) return;
+    const { entries } = this.#list;
+    if (entries.length !== this.#rendered.length || entries.some((e, i) => e !== this.#rendered[i]!.entry)) this.#render();
+    for (const row of this.#rendered) row.update();
+    this.#dialog!.querySelector<HTMLElement>("#template-share-all")!.hidden = entries.filter((e) => e.shown).length < 2;
+  }
+
+  #receive(e: Event, data: DataTransfer | null): void {
+    const file = data?.files[0];
+    if (file === undefined) return;
+    e.preventDefault();
+    this.#actions.addFile(file, this.#expanded?.template === null ? this.#expanded : null);
+  }
+
+  /** Rebuilds the rows and keeps the keyboard focus. */
+  #render(): void {
+    const focused = this.#rows.contains(document.activeElement) ? document.activeElement!.id : null;
+    if (!this.#list.entries.some((e) => e === this.#expanded)) this.#expanded = null;
+    this.#rendered = [];
+    this.#rows.replaceChildren(...this.#list.entries.map((entry, i) => this.#row(entry, i)));
+    if (focused !== null) (document.getElementById(focused) ?? document.getElementById("template-file"))?.focus();
+  }
+
+  #row(entry: Entry, i: number): HTMLElement {
+    const expanded = entry === this.#expanded;
+    const [name, note] = [h("strong"), h("span")];
+    const shown = this.#toggle(`template-shown-${i}`, entry, "shown");
+    const update = () => {
+      setText(name, nameOf(entry));
+      setText(note, entry.template === null ? t("template.missing") : entry.shown ? progressWords(entry.template.progress) : t("template.off"));
+      shown.checked = entry.shown;
+      shown.setAttribute("aria-label", t("template.show", { name: nameOf(entry) }));
+    };
+    this.#rendered.push({ entry, update });
+    const click = () => {
+      this.#expanded = expanded ? null : entry;
+      this.#render();
+      this.update();
+    };
+    const head = h("div", { class: "template-head" },
+      h("button", { type: "button", id: `template-row-${i}`, class: "template-arrow", "aria-expanded": String(expanded), click },
+        h("span", { class: "template-preview", "aria-hidden": "true" }, entry.pixels === null ? "?" : canvasOf(entry.pixels)),
+        h("span", { class: "template-summary" }, name, note)),
+      h("span", { class: "switches" }, h("label", {}, shown)));
+    if (!expanded) return h("li", {}, head);
+    return h("li", {}, head, h("div", { class: "template-details" }, ...(entry.template === null ? this.#askForPicture(entry) : this.#details(entry)), this.#footer(entry, i)));
+  }
+
+  #details(entry: Entry): Node[] {
+    const input = (attributes: Record<string, string | number | boolean>, take: (input: HTMLInputElement) => void) => {
+      const e = h("input", attributes);
+      e.addEventListener("input", () => {
+        if (!e.validity.valid) return;
+        take(e);
+        this.#list.save();
+      });
+      return e;
+    };
+    const name = input({ type: "text", id: "template-name", value: entry.name, maxlength: NAME_CHARS_MAX }, (e) => (entry.name = cutName(e.value)));
+    const coordinate = (axis: "x" | "y") =>
+      field(axis, input({ type: "number", id: `template-${axis}`, value: entry[axis], min: 0, max: SIDE_MAX - 1, required: true }, (e) => (entry[axis] = e.valueAsNumber)));
+    return [
+      h("div", { class: "grid" },
+        button("template-show", t("template.paint"), () => this.#actions.paint(entry)),
+        button("template-move", t("template.move"), () => this.#actions.move(entry)),
+        button("template-share", t("menu.copy"), () => this.#actions.share([entry])),
+        button("template-save", t("template.save"), () => download(canvasOf(entry.pixels!).toDataURL(), `${nameOf(entry)}.png`))),
+      h("div", { class: "template-fields" }, field(t("template.name"), name), coordinate("x"), coordinate("y")),
+    ];
+  }
+
+  #askForPicture(entry: Entry): Node[] {
+    const picker = this.#filePicker("template-supply", t("template.supply"), entry);
+    const link = h("a", { href: entry.src, target: "_blank", rel: "noopener noreferrer" });
+    if (!/^https?:/.test(entry.src) || link.host === "") return [h("p", {}, t("template.askSender")), picker];
+    link.textContent = t("template.openAt", { host: link.host });
+    return [h("p", {}, t("template.foreign")), link, picker];
+  }
+
+  #footer(entry: Entry, i: number): HTMLElement {
+    const list = this.#list;
+    const arrow = (id: string, label: string, by: number) => h("button", {
+      type: "button", id, class: "template-icon", title: label, "aria-label": label, "aria-disabled": String(list.entries[i + by] === undefined),
+      click: () => list.reorder(entry, by),
+    }, by < 0 ? "↑" : "↓");
+    const remove = button("template-remove", t("template.remove"), () => {
+      if (remove.textContent === t("template.confirm")) list.remove(entry);
+      else remove.textContent = t("template.confirm");
+    }, "link");
+    return h("div", { class: "template-footer" }, arrow("template-up", t("template.up"), -1), arrow("template-down", t("template.down"), 1), remove);
+  }
+
+  #options(): HTMLElement {
+    const list = this.#list;
+    const opacity = h("input", { type: "range", id: "template-opacity", min: 10, max: 100, step: 5, value: list.options.opacity, change: () => list.save() });
+    opacity.addEventListener("input", () => {
+      list.options.opacity = opacity.valueAsNumber;
+      list.changed();
+    });
+    return h("div", { id: "template-options" },
+      h("div", { class: "grid" }, button("template-share-all", t("template.shareAll"), () => this.#actions.share(list.entries.filter((e) => e.shown)))),
+      h("div", { class: "line" }, h("label", { for: opacity.id }, t("template.opacity")), opacity),
+      h("div", { class: "switches" },
+        h("label", {}, this.#toggle("template-dots", list.options, "dots"), t("template.dots")),
+        h("label", {}, this.#toggle("template-pick", list.options, "pick"), t("template.pick"))));
+  }
+
+  /** Returns a switch that edits owner[key]. */
+  #toggle<K extends string>(id: string, owner: Record<K, boolean>, key: K): HTMLInputElement {
+    const input = h("input", { type: "checkbox", role: "switch", id, checked: owner[key] });
+    input.addEventListener("change", () => {
+      owner[key] = input.checked;
+      this.#list.save();
+    });
+    return input;
+  }
+
+  #filePicker(id: string, text: string, missing: Entry | null): HTMLElement {
+    const input = h("input", { type: "file", id, accept: "image/*", class: "unseen" });
+    input.addEventListener("change", () => {
+      const file = input.files?.[0];
+      if (file !== undefined) this.#actions.addFile(file, missing);
+      input.value = ""; // so that the same file can be chosen again
+    });
+    return h("label", { class: "primary template-picker" }, input, text);
+  }
+}

@@ -1,0 +1,195 @@
+// The player's templates in order. The list is kept in localStorage and follows changes in other tabs.
+
+import { t } from "../../app.js";
+import type { RemoteSession } from "../../page/remote.ts";
+import { chunkOf, type Point } from "../../protocol/grid.ts";
+import type { Settings } from "../../protocol/settings.ts";
+import { mayLoad, readSpec, sameTemplate, type Spec } from "./links.ts";
+import { heightAt, loadImage, scaleImage } from "./picture.ts";
+import { NO_COLOUR, Template, type Painted } from "./template.ts";
+
+const KEY = "placed.templates";
+/** Older versions kept a single template here. It moves into the list. */
+const SINGLE_KEY = "placed.template";
+/** Further templates are refused. */
+const TEMPLATES_MAX = 50;
+/** Tiles of all templates together. A template that does not fit is refused. */
+export const TILES_MAX = 4_000_000;
+
+export interface Entry extends Spec {
+  /** Both are null while the picture is missing. */
+  pixels: ImageData | null;
+  template: Template | null;
+}
+
+export type Visible = Entry & { template: Template };
+
+export class TemplateList {
+  /** Where templates overlap, the earlier one wins. Call `save` after changing entries or options. */
+  entries: Entry[] = [];
+  readonly options = { opacity: 70, dots: true, pick: true };
+  /** The entry that the player chose last. */
+  selected: Entry | null = null;
+  /** Whether the browser stored the last change. */
+  stored = true;
+  onChange: () => void = () => {};
+  readonly #session: RemoteSession;
+  #settings: Settings;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(session: RemoteSession, settings: Settings) {
+    this.#session = session;
+    this.#settings = settings;
+    window.addEventListener("storage", (e) => e.key === KEY && void this.restore());
+    window.addEventListener("pageshow", () => this.stored && void this.restore()); // a cached page gets no storage events
+  }
+
+  get settings(): Settings {
+    return this.#settings;
+  }
+
+  set settings(s: Settings) {
+    const samePalette = JSON.stringify(s.palette) === JSON.stringify(this.#settings.palette);
+    this.#settings = s;
+    if (samePalette) return;
+    for (const e of this.entries) e.template = e.pixels && new Template(e.pixels, s.palette);
+    this.changed();
+  }
+
+  get visible(): Visible[] {
+    return this.entries.filter((e): e is Visible => e.shown && e.template !== null);
+  }
+
+  /** The template that is being painted. */
+  get current(): Visible | null {
+    const { visible } = this;
+    return visible.find((e) => e === this.selected) ?? visible[0] ?? null;
+  }
+
+  /** Returns the colour that the visible templates want on a tile, or NO_COLOUR. */
+  colourAt({ x, y }: Point): number {
+    return this.visible.map((e) => e.template.colourAt(x, y)).find((colour) => colour !== NO_COLOUR) ?? NO_COLOUR;
+  }
+
+  /** Returns the live board as one template sees it right now. */
+  boardFor(entry: Visible): Painted {
+    const session = this.#session;
+    const above = this.visible.slice(0, this.visible.indexOf(entry)).filter((e) => e.template.overlaps(entry.template));
+    let [lastChunk, known] = [-1, false];
+    return {
+      width: this.#settings.width,
+      height: this.#settings.height,
+      covered: (x, y) => above.length > 0 && above.some((e) => e.template.colourAt(x, y) !== NO_COLOUR),
+      colourAt(x, y) {
+        const chunk = chunkOf(x, y);
+        if (chunk !== lastChunk) [lastChunk, known] = [chunk, session.knows(chunk)];
+        return known ? session.board.colourAt(x, y) : null;
+      },
+    };
+  }
+
+  /** Loads the stored list. An entry whose picture fails to load stays in it, and asks for the picture. */
+  restore(): Promise<void> {
+    return this.#serially(async () => {
+      const single = readStorage(SINGLE_KEY);
+      const { templates, opacity, dots, pick } = { ...single, ...readStorage(KEY) };
+      const entries: Entry[] = [];
+      for (const spec of [templates, single].flat().flatMap(readSpec).slice(0, TEMPLATES_MAX)) {
+        const loaded = this.entries.find((e) => e.src === spec.src && e.width === spec.width && !entries.includes(e));
+        entries.push(loaded ? Object.assign(loaded, spec) : await this.#load(spec, entries).catch(() => withoutPicture(spec)));
+      }
+      this.entries = entries;
+      Object.assign(this.options, { opacity: Math.min(100, Math.max(10, Number(opacity) || this.options.opacity)), dots: dots !== false, pick: pick !== false });
+      this.changed();
+    });
+  }
+
+  /**
+   * Adds templates at the top, and selects the first. One that is in the list already is only switched on.
+   * Returns their entries, and a message if some were refused.
+   */
+  add(specs: readonly Spec[]): Promise<{ entries: Entry[]; error: string }> {
+    return this.#serially(async () => {
+      const entries: Entry[] = [];
+      let error = "";
+      for (const spec of specs.slice(0, TEMPLATES_MAX + 1)) {
+        const all = [...new Set([...entries, ...this.entries])];
+        try {
+          const entry = all.find((e) => sameTemplate(e, spec)) ?? (await this.#load(spec, all));
+          entry.shown = true;
+          if (!entries.includes(entry)) entries.push(entry);
+        } catch (err) {
+          error = (err as Error).message;
+        }
+      }
+      this.entries.unshift(...entries.filter((e) => !this.entries.includes(e)));
+      this.selected = entries[0] ?? this.selected;
+      this.save();
+      return { entries, error };
+    });
+  }
+
+  /** Gives an entry its missing picture. Throws a message for the player if there is no room for it. */
+  async supply(entry: Entry, src: string, name: string): Promise<void> {
+    const spec = { ...entry, name, src, from: entry.src, width: 0, shown: true };
+    Object.assign(entry, await this.#load(spec, this.entries.filter((e) => e !== entry)));
+    this.save();
+  }
+
+  remove(entry: Entry): void {
+    this.entries = this.entries.filter((e) => e !== entry);
+    this.save();
+  }
+
+  /** Moves an entry up (-1) or down (1). */
+  reorder(entry: Entry, by: number): void {
+    const from = this.entries.indexOf(entry);
+    this.entries.splice(Math.max(0, from + by), 0, ...this.entries.splice(from, 1));
+    this.save();
+  }
+
+  save(): void {
+    try {
+      localStorage.setItem(KEY, JSON.stringify({ ...this.options, templates: this.entries.flatMap(readSpec) }));
+      localStorage.removeItem(SINGLE_KEY);
+      this.stored = true;
+    } catch {
+      this.stored = false;
+    }
+    this.changed();
+  }
+
+  /** Shows a change without storing it. */
+  changed(): void {
+    for (const e of this.entries) e.template?.moveTo(e);
+    this.onChange();
+  }
+
+  /** Loading pictures takes time. Links and other tabs must not change the list meanwhile. */
+  #serially<T>(task: () => Promise<T>): Promise<T> {
+    return (this.#queue = this.#queue.then(task, task));
+  }
+
+  async #load(spec: Spec, others: readonly Entry[]): Promise<Entry> {
+    if (others.length >= TEMPLATES_MAX) throw new Error(t("template.full", { most: TEMPLATES_MAX }));
+    if (!mayLoad(spec.src, document.baseURI)) return withoutPicture(spec);
+    const image = await loadImage(spec.src);
+    const width = spec.width || image.width;
+    const tiles = others.reduce((sum, e) => sum + (e.template?.tiles.length ?? 0), width * heightAt(image, width));
+    if (tiles > TILES_MAX) throw new Error(t("template.noRoom", { most: TILES_MAX }));
+    const pixels = scaleImage(image, width);
+    return { ...spec, pixels, template: new Template(pixels, this.#settings.palette) };
+  }
+}
+
+function withoutPicture(spec: Spec): Entry {
+  return { ...spec, pixels: null, template: null };
+}
+
+function readStorage(key: string): Record<string, unknown> {
+  try {
+    return { ...JSON.parse(localStorage.getItem(key) ?? "{}") };
+  } catch {
+    return {}; // blocked or damaged
+  }
+}

@@ -1,0 +1,201 @@
+// A template is a picture in the board's palette, at a position on the board. This file compares the two and uses no DOM.
+
+import type { Mark, Size } from "../../engine/scene.ts";
+import type { Point } from "../../protocol/grid.ts";
+import type { PaletteEntry } from "../../protocol/settings.ts";
+
+/** Marks a transparent tile. */
+export const NO_COLOUR = -1;
+/** Pixels with less alpha are transparent. */
+export const ALPHA_MIN = 128;
+/** Even without a cooldown, a player needs about this long for a tile. */
+const TILE_MS_MIN = 2000;
+
+/** The board that a template is compared with. */
+export interface Painted extends Size {
+  /** Returns null where the page does not follow the board. */
+  colourAt(x: number, y: number): number | null;
+  /** Reports whether a template higher in the list decides this tile. */
+  covered(x: number, y: number): boolean;
+}
+
+/** Returns the nearest palette colour of each RGBA pixel, or NO_COLOUR. It uses closed colours only if `closed` is set. */
+export function matchPixels(pixels: Uint8ClampedArray, palette: readonly PaletteEntry[], closed = false): Int16Array {
+  const out = new Int16Array(pixels.length / 4).fill(NO_COLOUR);
+  const known = new Map<number, number>();
+  for (let i = 0; i < out.length; i++) {
+    if (pixels[4 * i + 3]! < ALPHA_MIN) continue;
+    const rgb = (pixels[4 * i]! << 16) | (pixels[4 * i + 1]! << 8) | pixels[4 * i + 2]!;
+    let colour = known.get(rgb);
+    if (colour === undefined) known.set(rgb, (colour = nearest(rgb, palette, closed)));
+    out[i] = colour;
+  }
+  return out;
+}
+
+function nearest(rgb: number, palette: readonly PaletteEntry[], closed: boolean): number {
+  let best = NO_COLOUR;
+  let least = Infinity;
+  palette.forEach((e, i) => {
+    if (e.closed && !closed) return;
+    // The eye is most sensitive to green.
+    const d = 2 * ((rgb >> 16) - (e.rgb >> 16)) ** 2 + 4 * (((rgb >> 8) & 255) - ((e.rgb >> 8) & 255)) ** 2 + 3 * ((rgb & 255) - (e.rgb & 255)) ** 2;
+    if (d >= least) return;
+    least = d;
+    best = i;
+  });
+  return best;
+}
+
+/** Estimates how long a group needs if nobody paints over its tiles. */
+export function paintingMs(tiles: number, people: number, cooldownMs: number): number {
+  return Math.ceil(tiles / people) * Math.max(cooldownMs, TILE_MS_MIN);
+}
+
+/** Counts of a template's tiles. A tile that the page no longer follows counts as it was last seen. */
+export interface Progress {
+  right: number;
+  wrong: number;
+  unseen: number;
+  readonly wrongByColour: Map<number, number>;
+}
+
+const noProgress = (): Progress => ({ right: 0, wrong: 0, unseen: 0, wrongByColour: new Map() });
+
+/** Returns the share of seen tiles that are right, rounded down. */
+export function percentOf({ right, wrong }: Progress): number {
+  return wrong === 0 ? 100 : Math.floor((100 * right) / (right + wrong));
+}
+
+const UNSEEN = 0;
+const RIGHT = 1;
+const WRONG = 2;
+
+export class Template {
+  readonly width: number;
+  readonly height: number;
+  /** The colours to place, row by row. */
+  readonly tiles: Int16Array;
+  /** The picture's own colours, including closed ones. A tile that has this colour is right too. */
+  readonly exact: Int16Array;
+  /** The result of the last complete count. */
+  progress: Progress | null = null;
+  readonly #seen: Uint8Array;
+  #x = 0;
+  #y = 0;
+  #counted = 0; // tiles of the count in progress
+  #counts = noProgress();
+
+  constructor({ width, height, data }: Size & { readonly data: Uint8ClampedArray }, palette: readonly PaletteEntry[]) {
+    this.width = width;
+    this.height = height;
+    this.tiles = matchPixels(data, palette);
+    this.exact = palette.some((e) => e.closed) ? matchPixels(data, palette, true) : this.tiles;
+    this.#seen = new Uint8Array(width * height);
+  }
+
+  get x(): number {
+    return this.#x;
+  }
+
+  get y(): number {
+    return this.#y;
+  }
+
+  /** Moves the top left corner. */
+  moveTo({ x, y }: Point): void {
+    if (x === this.#x && y === this.#y) return;
+    this.#x = x;
+    this.#y = y;
+    this.#seen.fill(UNSEEN);
+    this.progress = null;
+    this.#restartCount();
+  }
+
+  overlaps(other: Template): boolean {
+    return this.x < other.x + other.width && other.x < this.x + this.width && this.y < other.y + other.height && other.y < this.y + this.height;
+  }
+
+  /** Returns the colour to place on a tile of the board, or NO_COLOUR. */
+  colourAt(x: number, y: number): number {
+    const inside = x >= this.x && y >= this.y && x < this.x + this.width && y < this.y + this.height;
+    return inside ? this.tiles[this.indexOf({ x, y })]! : NO_COLOUR;
+  }
+
+  /** Returns the index in `tiles` of a board tile inside the template. */
+  indexOf({ x, y }: Point): number {
+    return (y - this.y) * this.width + x - this.x;
+  }
+
+  /** Reports whether a tile inside the template is wrong, or has never been seen. */
+  needs(board: Painted, tile: Point): boolean {
+    return (this.#compare(board, this.indexOf(tile)) ?? RIGHT) !== RIGHT;
+  }
+
+  /** Counts up to `most` more tiles. Returns true when that completes the count and updates `progress`. */
+  count(board: Painted, most: number): boolean {
+    const counts = this.#counts;
+    for (const end = Math.min(this.tiles.length, this.#counted + most); this.#counted < end; this.#counted++) {
+      const state = this.#compare(board, this.#counted);
+      if (state === RIGHT) counts.right++;
+      if (state === UNSEEN) counts.unseen++;
+      if (state !== WRONG) continue;
+      const colour = this.tiles[this.#counted]!;
+      counts.wrong++;
+      counts.wrongByColour.set(colour, (counts.wrongByColour.get(colour) ?? 0) + 1);
+    }
+    if (this.#counted < this.tiles.length) return false;
+    this.progress = counts;
+    this.#restartCount();
+    return true;
+  }
+
+  /** Returns the first wrong tile that `accept` takes, starting at an index and wrapping around. It falls back to an unseen tile. */
+  nextWrong(board: Painted, from: number, accept: (tile: Mark) => boolean): Mark | null {
+    let unseen: Mark | null = null;
+    for (let n = 0; n < this.tiles.length; n++) {
+      const i = (from + n) % this.tiles.length;
+      const state = this.#compare(board, i);
+      if (state === null || state === RIGHT || (state === UNSEEN && unseen !== null)) continue;
+      const tile = { x: this.x + (i % this.width), y: this.y + Math.floor(i / this.width), colour: this.tiles[i]! };
+      if (!accept(tile)) continue;
+      if (state === WRONG) return tile;
+      unseen = tile;
+    }
+    return unseen;
+  }
+
+  #restartCount(): void {
+    this.#counted = 0;
+    this.#counts = noProgress();
+  }
+
+  /** Returns the state of tile i, or null if it is transparent, covered or off the board. */
+  #compare(board: Painted, i: number): number | null {
+    const wanted = this.tiles[i]!;
+    const x = this.#x + (i % this.width);
+    const y = this.#y + Math.floor(i / this.width);
+    if (wanted === NO_COLOUR || x < 0 || y < 0 || x >= board.width || y >= board.height || board.covered(x, y)) return null;
+    const colour = board.colourAt(x, y);
+    if (colour !== null) this.#seen[i] = colour === wanted || colour === this.exact[i] ? RIGHT : WRONG;
+    return this.#seen[i]!;
+  }
+}
+
+/**
+ * Shrinks pixel art whose tiles are squares of several pixels, such as the dotted templates of Pxls. Returns RGBA pixels, or null if
+ * the picture does not divide into squares of one opaque colour each.
+ */
+export function shrinkPixelArt(source: Size & { readonly data: Uint8ClampedArray }, width: number): Uint8ClampedArray<ArrayBuffer> | null {
+  const side = source.width / width;
+  if (!Number.isInteger(side) || source.height % side !== 0) return null;
+  const pixels = new Uint32Array(source.data.buffer);
+  const tiles = new Uint32Array((width * source.height) / side);
+  for (let i = 0; i < pixels.length; i++) {
+    if (pixels[i]! >>> 24 < ALPHA_MIN) continue;
+    const tile = Math.floor(i / source.width / side) * width + Math.floor((i % source.width) / side);
+    if (tiles[tile] !== 0 && tiles[tile] !== pixels[i]) return null;
+    tiles[tile] = pixels[i]!;
+  }
+  return new Uint8ClampedArray(tiles.buffer);
+}

@@ -1,0 +1,41 @@
+// Moves the camera so that tiles appear between the panels.
+
+import { ZOOM_CLOSE } from "../../engine/camera.ts";
+import type { Size } from "../../engine/scene.ts";
+import type { Stage } from "../../page/stage.ts";
+import type { Point } from "../../protocol/grid.ts";
+
+/** The share of the free area that a whole template takes. */
+const FILL = 0.7;
+
+/** Returns where a point of the board is in the viewport, in CSS pixels. */
+export function onScreen({ camera: { sight } }: Stage, x: number, y: number): Point {
+  return { x: sight.deviceX(x) / sight.ratio, y: sight.deviceY(y) / sight.ratio };
+}
+
+/** Returns the area between the top bar and the dock, in CSS pixels. */
+function freeArea(): { top: number; bottom: number } {
+  const box = (selector: string) => document.querySelector(selector)!.getBoundingClientRect();
+  return { top: box(".top").bottom, bottom: box(".dock").top };
+}
+
+/** Flies so that a point of the board is in the middle of the free area. */
+function centre(stage: Stage, x: number, y: number, zoom: number): void {
+  const { top, bottom } = freeArea();
+  stage.camera.onHand(); // stops following the action
+  stage.goTo({ x, y: y + (stage.camera.height - top - bottom) / 2 / zoom, zoom });
+}
+
+export function showArea(stage: Stage, { x, y, width, height }: Point & Size): void {
+  const { top, bottom } = freeArea();
+  const zoom = FILL * Math.min(stage.camera.width / width, Math.max(bottom - top, stage.camera.height / 4) / height);
+  centre(stage, x + width / 2, y + height / 2, stage.camera.crisp(Math.min(ZOOM_CLOSE, zoom), Math.floor));
+}
+
+/** Flies to a tile, unless it is already large and clear of all panels. */
+export function showTile(stage: Stage, { x, y }: Point): void {
+  const { view, flying } = stage.camera;
+  const corners = [-0.5, 1.5].flatMap((dx) => [-0.5, 1.5].map((dy) => onScreen(stage, x + dx, y + dy)));
+  if (!flying && Math.round(view.zoom) >= ZOOM_CLOSE && corners.every((p) => document.elementFromPoint(p.x, p.y) === stage.canvas)) return;
+  centre(stage, x + 0.5, y + 0.5, Math.max(ZOOM_CLOSE, view.zoom));
+}

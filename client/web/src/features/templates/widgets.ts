@@ -1,0 +1,26 @@
+// Elements and phrases that the template panels share.
+
+import { h, t } from "../../app.js";
+import type { Entry } from "./list.ts";
+import { percentOf, type Progress } from "./template.ts";
+
+export function button(id: string, text: string, click: () => void, className = ""): HTMLButtonElement {
+  return h("button", { type: "button", id, class: className, click }, text);
+}
+
+export function field(text: string, input: HTMLInputElement): HTMLLabelElement {
+  return h("label", { class: "template-field" }, h("span", {}, text), input);
+}
+
+export function nameOf(entry: Entry): string {
+  return entry.name || t("template.unnamed", { x: String(entry.x), y: String(entry.y) });
+}
+
+/** Says how far a template is painted. Returns "" while none of it has been seen. */
+export function progressWords(progress: Progress | null): string {
+  if (progress === null) return "";
+  const { right, wrong, unseen } = progress;
+  if (right + wrong === 0) return unseen > 0 ? "" : t("template.nothing");
+  if (unseen > 0) return t("template.partly", { percent: percentOf(progress) });
+  return wrong === 0 ? t("template.done") : t("template.progress", { percent: percentOf(progress), n: wrong });
+}

@@ -1,0 +1,19 @@
+// Modal dialogs that features build when they need them.
+
+import { h } from "./dom.ts";
+import { t } from "./i18n.ts";
+
+/** Opens a dialog with a title and a close button. It leaves the document when it closes. */
+export function openSheet(id: string, title: string, ...children: readonly Node[]): HTMLDialogElement {
+  document.getElementById(id)?.remove();
+  const close = h("button", { type: "button", class: "close", id: `${id}-close`, "aria-label": t("tile.close"), click: () => dialog.close() }, "×");
+  const head = h("div", { class: "head" }, h("h2", { id: `${id}-title` }, title), close);
+  const dialog: HTMLDialogElement = h("dialog", { id, class: "sheet", "aria-labelledby": `${id}-title`, close: () => dialog.remove() }, head, ...children);
+  dialog.addEventListener("click", ({ target, x, y }) => {
+    const { left, right, top, bottom } = dialog.getBoundingClientRect();
+    if (target === dialog && (x < left || x > right || y < top || y > bottom)) dialog.close();
+  });
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}

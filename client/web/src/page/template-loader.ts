@@ -1,0 +1,77 @@
+// Loads the templates feature for players who have a template, follow a link with one, or ask for it.
+
+import type * as feature from "../features/templates/index.ts";
+import type { Settings } from "../protocol/settings.ts";
+import { isStream } from "./address.ts";
+import type { PageParts } from "./extras.ts";
+import { loadFeature } from "./features.ts";
+import { t } from "./i18n.ts";
+
+export class TemplateLoader {
+  readonly #page: PageParts;
+  #settings: Settings | null = null;
+  #loading: Promise<feature.Templates | null> | null = null;
+  #templates: feature.Templates | null = null;
+
+  constructor(page: PageParts) {
+    this.#page = page;
+  }
+
+  setSettings(s: Settings): void {
+    const first = this.#settings === null;
+    this.#settings = s;
+    if (this.#templates !== null) this.#templates.list.settings = s;
+    if (!first || isStream(location.href)) return;
+    window.addEventListener("hashchange", (e) => this.#follow(e.newURL));
+    this.#follow(location.href);
+    if (hasStoredTemplates()) void this.#load();
+  }
+
+  open(): void {
+    void this.#load().then((templates) => templates?.open());
+  }
+
+  next(): void {
+    this.#templates?.next();
+  }
+
+  /** Call this when the view has changed. */
+  update(): void {
+    this.#templates?.update();
+  }
+
+  /** Returns how far the current template is painted, or null if that is unknown. */
+  async progress(): Promise<feature.Summary | null> {
+    return (await this.#loading)?.progress() ?? null;
+  }
+
+  #follow(href: string): void {
+    if (/[?#&]template=/.test(href)) void this.#load().then((templates) => templates?.followAddress(href));
+  }
+
+  async #load(): Promise<feature.Templates | null> {
+    if (this.#settings === null) {
+      this.#page.ui.toast(t("refusal.early"));
+      return null;
+    }
+    return (this.#loading ??= loadFeature<typeof feature>("templates").then(
+      async ({ Templates }) => {
+        this.#templates = new Templates(this.#page, this.#settings!);
+        await this.#templates.list.restore();
+        return this.#templates;
+      },
+      () => {
+        this.#page.ui.toast(t("error.unreachable"));
+        return (this.#loading = null);
+      },
+    ));
+  }
+}
+
+function hasStoredTemplates(): boolean {
+  try {
+    return Object.keys(localStorage).some((key) => key.startsWith("placed.template"));
+  } catch {
+    return false;
+  }
+}
