@@ -45,7 +45,10 @@ export class Engine {
         },
       },
       {
-        state: () => happened({ kind: "state" }),
+        state: () => {
+          happened({ kind: "state" });
+          if (this.#session.state.kind === "live") this.#soon(true); // an empty board reports no changes, but the page needs its scope
+        },
         settings: (settings) => happened({ kind: "settings", settings }),
         me: () => happened({ kind: "me" }),
         online: (people) => happened({ kind: "online", people }),
