@@ -18,7 +18,7 @@ var layers = []struct {
 	{"settings", "settings settings_messages settings_plan"},
 	{"users and shards", "user user_messages shard shard_messages shard_load shard_owned shard_seal shard_outbox ops ops_walk"},
 	{"regions and blocks", "region region_messages region_owned"},
-	{"feed and subscribers", "feed feed_messages feed_chunk feed_digest fanout fanout_pace subscriber subscriber_messages subscriber_session"},
+	{"feed and subscribers", "feed feed_messages feed_chunk feed_digest fanout fanout_pace subscriber subscriber_messages subscriber_register subscriber_session"},
 	{"messages between nodes", "envelope envelope_decode remote_messages"},
 	{"actors and the system", ""}, // all other files
 }

@@ -9,6 +9,8 @@ import (
 
 // Bounds of a session.
 const (
+	// SubscribeMs is the time between two SubscriberTick messages.
+	SubscribeMs = 250
 	// HeartbeatMs is the time between heartbeats of a session.
 	HeartbeatMs = 10_000
 	// SessionRepliesMax is how many answers can wait for a full socket. Beyond that, the oldest one is dropped and counted; its client retries.
@@ -119,15 +121,11 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		}
 	case StatusChanged:
 		if x := s.sessions[m.Session]; x != nil {
-			x.registeredMs = 0
+			x.registration.sentMs, x.registration.answered = 0, true
 			s.reply(x, wire.SealServer(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
 		}
 	case RegisterAgain:
-		for _, x := range s.order {
-			if x.user != "" && x.user.Shard() == m.Shard {
-				s.register(wallMs, x)
-			}
-		}
+		s.registerAgain(wallMs, m.Shard)
 	case SubscriberTick:
 		s.online = m.Online
 		s.timePassed(wallMs)
@@ -163,12 +161,6 @@ func (s *Subscriber) open(wallMs int64, m SessionOpened) {
 	if m.User != "" {
 		s.register(wallMs, x)
 	}
-}
-
-// register subscribes the session to its user's turns.
-func (s *Subscriber) register(wallMs int64, x *session) {
-	x.registeredMs = max(wallMs, 1)
-	s.emit(ToShard{User: x.user, Message: RegisterSession{User: x.user, Session: s.ref(x)}})
 }
 
 // answered sends an answer to its session. For a refusal, it first asks the feed for the colour of the tile.
@@ -361,11 +353,9 @@ func (s *Subscriber) timePassed(wallMs int64) {
 		s.tableMs = wallMs
 		s.emit(ToFeed{GetTable{Subscriber: s.index}})
 	}
+	s.registerDue(wallMs)
 	var shared wire.Sealed
 	s.each(func(x *session) {
-		if x.registeredMs != 0 && elapsed(wallMs, x.registeredMs, HeartbeatMs) {
-			s.register(wallMs, x) // the owner took this node for dead, or was another: nobody else would tell the session its turn
-		}
 		if x.lagging {
 			s.catchUp(wallMs, x)
 		}

@@ -27,7 +27,7 @@ type session struct {
 	replies   []wire.Sealed            // answers that wait for the socket
 	beatMs    int64
 
-	registeredMs int64 // when the session was registered with its user's shard; 0 after the first answer
+	registration registration
 }
 
 type sessionState uint8

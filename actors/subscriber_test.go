@@ -517,6 +517,40 @@ func TestSubscriberSharesOnlyACurrentBase(t *testing.T) {
 	want(0, whole)
 }
 
+// If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.
+func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
+	const crowd = 500
+	r := newSubscriberRig(t)
+	for id := range wire.SessionID(crowd) {
+		r.open(id, alice)
+		r.tell(StatusChanged{Session: id})
+	}
+	r.open(crowd, alice)
+	if sent := r.tell(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
+		t.Fatalf("%d registrations at once, want only that of the session that does not know its turn", len(sent))
+	}
+	r.tell(StatusChanged{Session: crowd})
+	registered := map[wire.SessionID]bool{}
+	for tick := range RegisterSpreadMs / SubscribeMs {
+		r.nowMs += SubscribeMs
+		sent := r.tell(SubscriberTick{})
+		if len(sent) > 2 {
+			t.Fatalf("%d registrations in tick %d", len(sent), tick)
+		}
+		if tick < 100 {
+			continue // the owner is still away
+		}
+		for _, e := range sent {
+			id := e.Message.(RegisterSession).Session.Session
+			registered[id] = true
+			r.tell(StatusChanged{Session: id})
+		}
+	}
+	if len(registered) != crowd {
+		t.Errorf("%d of %d sessions are registered again", len(registered), crowd)
+	}
+}
+
 func TestSubscriberHeartbeats(t *testing.T) {
 	r := newSubscriberRig(t)
 	a, b := r.live(1), r.live(2)

@@ -43,7 +43,6 @@ type Config struct {
 const (
 	ShardTickMs  = 100  // between looks of the shards at overdue placements
 	RegionTickMs = 250  // between looks of the regions at due snapshots
-	SubscribeMs  = 250  // between looks of the subscribers at lagging sessions
 	HealthMs     = 1000 // between looks at the store's health
 	LoadsMax     = 16   // blocks loaded, or their snapshots written, at once
 	DrainLookMs  = 20   // between looks at the pending placements of a node that drains
