@@ -20,7 +20,7 @@ type crowdCommand struct {
 	Users     int           `help:"Further sessions, which make the placements." default:"1000"`
 	Listeners int           `help:"Further sessions, which keep a board and compare it." default:"100"`
 	Visitors  int           `help:"People who open the page on one node within --window, after the crowd has left; 0 for none." default:"10000"`
-	Duration  time.Duration `help:"Measured time with the crowd." default:"30s"`
+	Duration  time.Duration `help:"Measured time with the crowd." default:"20s"`
 	Window    time.Duration `help:"Length of the other steps: the run without a crowd, the crowd's warm-up, and the times around a fault." default:"10s"`
 	Seed      uint64        `help:"Seed of the placements." default:"1"`
 }
@@ -158,7 +158,7 @@ func (r *crowdRun) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	config.Backoff = pageBackoff
+	config.Backoff = pageBackoff(r.Sessions)
 	r.sinks, err = baseline.OpenSinks(ctx, config, selfSink...)
 	return err
 }

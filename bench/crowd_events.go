@@ -15,12 +15,15 @@ import (
 )
 
 const (
-	// pageBackoff is the longest time that a page waits before its first reconnect.
-	pageBackoff = time.Second
 	// Sessions that are not back returnTimeout after their edge was killed count as lost.
 	returnTimeout   = time.Minute
 	returnPollEvery = 200 * time.Millisecond
 )
+
+// pageBackoff returns the longest time that a page waits before its first reconnect (docs/protocol.md, section 8).
+func pageBackoff(online int) time.Duration {
+	return min(max(time.Second, time.Duration(online)*time.Second/5000), 30*time.Second)
+}
 
 // killEdge kills the last edge in the middle of a storm. Its part of the crowd, the users and the listeners moves to the other edges.
 func (r *crowdRun) killEdge(ctx context.Context) error {

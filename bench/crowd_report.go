@@ -70,6 +70,8 @@ func (r *crowdRun) reportDeliveries(rawNs float64) {
 	addedNs := float64(r.crowded.serverCPU) - float64(r.quiet.serverCPU)*quotient(r.Duration, r.Window)
 	deliveryNs, roundNs := addedNs/float64(r.received.messages), rawNs*float64(r.Sessions)
 	r.total("deliveryUs", "processor time of a delivery, us", deliveryNs/1e3)
+	// Busy nodes batch their other work and get cheaper at it, so the difference above is a lower bound. This is the upper one.
+	r.total("deliveryAllInUs", "the same with all other work of the nodes, us", float64(r.crowded.serverCPU)/float64(r.received.messages)/1e3)
 	r.total("rawSendUs", "processor time of a raw send, us", rawNs/1e3)
 	r.total("rawRoundSeconds", "seconds of a raw round over all sessions", roundNs/1e9)
 	r.atMost("screenRatio", "placement to screen p99 / raw round", quotient(float64(r.crowded.fanout.P99), roundNs), crowdScreenMax)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"sync"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -15,6 +16,8 @@ import (
 const (
 	sinkReadBytes = 64 << 10
 	sinkEvents    = 512
+	// sinkReadEvery lets messages collect. Waking up for each one would take as much processor time from the server as sending it.
+	sinkReadEvery = 20 * time.Millisecond
 )
 
 // pongFrame answers a ping: final, masked with a mask of zeros, no payload.
@@ -95,6 +98,9 @@ func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 			if err := s.obey(command, out); err != nil {
 				return err
 			}
+		}
+		if n < len(events) {
+			time.Sleep(sinkReadEvery)
 		}
 	}
 }
