@@ -118,9 +118,9 @@ class Bench {
     this.receive(this.model.frame());
   }
 
-  heartbeat(): void {
+  heartbeat(online = 3): void {
     const h = this.model.hashes(this.session.board.scope);
-    this.receive({ type: "heartbeat", tick: this.model.tick, serverTimeMs: 1_790_000_000_000 + this.clock.now(), online: 3, ...h });
+    this.receive({ type: "heartbeat", tick: this.model.tick, serverTimeMs: 1_790_000_000_000 + this.clock.now(), online, ...h });
   }
 
   last<T extends ClientMessage["type"]>(type: T): Extract<ClientMessage, { type: T }> {
@@ -347,6 +347,18 @@ test("a restarted node is caught up with without a fetch; another board is loade
   b.base();
   await settled();
   b.assertConverged();
+});
+
+test("a crowd spreads its reconnects, but a page with a tile under way comes back soon", async () => {
+  for (const placing of [false, true]) {
+    const b = new Bench();
+    await b.live();
+    b.random = 0.999;
+    b.heartbeat(100_000);
+    if (placing) b.session.place(60, 60, 4);
+    b.close();
+    assert.equal(Math.round(b.waitMs() / 1000), placing ? 1 : 20);
+  }
 });
 
 test("waits longer after each failure, spread by chance, and anew after a link that held", async () => {

@@ -21,6 +21,7 @@ export type { LinkEvents, PlaceResult, SessionState } from "./session-deps.ts";
 const HELLO_MS_MAX = 15_000;
 const BACKOFF_MS_BASE = 1000;
 const BACKOFF_MS_MAX = 30_000;
+const BACKOFF_MS_PER_PERSON = 0.2; // a crowd of 100,000 comes back over 20 s
 const HEALTHY_MS_MIN = 30_000; // a link that held this long starts the backoff anew
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
@@ -59,6 +60,7 @@ export class Session {
   #greetedMs = 0;
   #heartbeatMs = 15_000;
   #attempts = 0;
+  #online = 0; // people on the board at the last heartbeat
   #fetches = 0; // the number of the fetch under way; an older one is ignored
   #fetchFailures = 0; // one after the other
   #repairedMs = 0;
@@ -191,7 +193,9 @@ export class Session {
       return;
     }
     // Full jitter: a hundred thousand pages that lose a node together come back spread out.
-    let most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#attempts);
+    // A page with a tile under way does not wait for the crowd.
+    const crowdMs = this.pending.unsettled === null && this.armed === null ? this.#online * BACKOFF_MS_PER_PERSON : 0;
+    let most = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) most = BACKOFF_MS_MAX;
     this.#attempts++;
     this.#reconnectIn(most * this.#world.random());
@@ -377,6 +381,7 @@ export class Session {
 
   #heartbeat(m: wire.Heartbeat): void {
     this.cooldown.observe(m.serverTimeMs);
+    this.#online = m.online;
     this.#events.online(m.online);
     if (this.#based) this.#tick = Math.max(this.#tick ?? 0, m.tick);
     if (this.#state.kind === "live" && this.#based) this.#audit.heartbeat(m);
