@@ -58,5 +58,5 @@ func (b *Book) record(e *event) {
 	if len(e.IDs) > 0 {
 		a.Name = b.byID[e.IDs[0]].Name
 	}
-	b.actions = append(b.actions[max(len(b.actions)+1-actionsMax, 0):], a)
+	b.actions = appendLatest(b.actions, a, actionsMax)
 }

@@ -35,6 +35,8 @@ type Book struct {
 	room      string                // the seed of the room code
 	hadHost   bool
 	actions   []Action
+	reports   reports
+	bans      []board.Ban // see RecordBan
 }
 
 // NewBook returns the book before the first event.
@@ -42,6 +44,7 @@ func NewBook() *Book {
 	return &Book{
 		byID: map[string]*board.Invite{}, byUser: map[board.UserID]*board.Invite{}, byAccount: map[string]*board.Invite{},
 		passwords: map[string]string{}, moved: map[board.UserID]bool{}, names: names.NewIndex(),
+		reports: reports{sentMs: map[board.UserID][]int64{}},
 	}
 }
 
@@ -59,8 +62,13 @@ func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 	}
 	b.version = version
 	b.hadHost = b.hadHost || e.Role == board.RoleHost
-	if e.Kind == kindRoom {
+	switch e.Kind {
+	case kindRoom:
 		b.room = e.Room
+	case kindReported, kindSettled:
+		b.reports.apply(e)
+	case kindBanned:
+		b.bans = appendLatest(b.bans, *e.Ban, actionsMax)
 	}
 	var gone []board.UserID
 	for i := range e.IDs {
@@ -133,7 +141,9 @@ func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone boar
 // follows checks that the event fits the book.
 func (b *Book) follows(e *event) error {
 	switch {
-	case (len(e.IDs) == 0) != (e.Kind == kindRoom):
+	case (e.Report != nil) != (e.Kind == kindReported || e.Kind == kindSettled), (e.Ban != nil) != (e.Kind == kindBanned):
+		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
+	case (len(e.IDs) == 0) != (e.Kind == kindRoom || e.Report != nil || e.Ban != nil):
 		return fmt.Errorf("%s: %d invites", e.Kind, len(e.IDs))
 	case len(e.Names) != 0 && len(e.Names) != len(e.IDs):
 		return fmt.Errorf("%d names for %d invites", len(e.Names), len(e.IDs))

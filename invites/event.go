@@ -21,10 +21,15 @@ const (
 	kindHosted  kind = "hosted"  // the first host used the link printed at startup
 	kindRole    kind = "role"
 	kindRoom    kind = "room"
+
+	// Moderation events change no entry.
+	kindReported kind = "reported"
+	kindSettled  kind = "settled"
+	kindBanned   kind = "banned"
 )
 
 // kinds are the kinds that this version can read.
-var kinds = []kind{kindMade, kindTaken, kindRevoked, kindClaimed, kindHosted, kindRole, kindRoom}
+var kinds = []kind{kindMade, kindTaken, kindRevoked, kindClaimed, kindHosted, kindRole, kindRoom, kindReported, kindSettled, kindBanned}
 
 // event is one commit of the journal, as JSON.
 type event struct {
@@ -46,6 +51,10 @@ type event struct {
 	Account  string     `json:"account,omitempty"`  // claimed
 	Password string     `json:"password,omitempty"` // claimed
 	Room     string     `json:"room,omitempty"`     // room: the seed of the code; "" turns it off
+
+	Epoch  uint64        `json:"epoch,omitempty"`  // reported, settled: of the board
+	Report *board.Report `json:"report,omitempty"` // reported, settled
+	Ban    *board.Ban    `json:"ban,omitempty"`    // banned
 }
 
 // creates reports whether the event adds entries to the book.

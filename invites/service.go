@@ -42,6 +42,8 @@ type Config struct {
 	Log   *slog.Logger
 	// SignIn is the node's sign-in mode, as in board.Settings.
 	SignIn string
+	// Epoch is the board's. Reports from other epochs are ignored.
+	Epoch uint64
 }
 
 // Service serves the invites of one node. Its methods may be called from many goroutines; one goroutine of its own makes the
@@ -71,7 +73,7 @@ type change struct {
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{cfg: cfg, queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax), ended: make(chan struct{}), book: NewBook()}
-	s.book.signIn = cfg.SignIn
+	s.book.signIn, s.book.reports.epoch = cfg.SignIn, cfg.Epoch
 	if _, err := s.read(ctx, nil); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,27 @@
+package board
+
+// ReportState says whether a moderator has handled a report.
+type ReportState string
+
+// The states of a report.
+const (
+	ReportOpen      ReportState = "open"
+	ReportSettled   ReportState = "settled"   // a moderator has dealt with it
+	ReportDismissed ReportState = "dismissed" // a moderator found nothing wrong
+)
+
+// Report is a complaint by one or more players about what somebody painted. Place, reason and text come from the first of them.
+type Report struct {
+	ID        string      `json:"id"`
+	X         int         `json:"x"`
+	Y         int         `json:"y"`
+	User      UserID      `json:"user"`   // who painted the tile
+	Count     int         `json:"count"`  // how many players reported it
+	Reason    string      `json:"reason"` // picture, text, bot or other
+	Text      string      `json:"text"`
+	Reporter  UserID      `json:"reporter"`
+	AtMs      int64       `json:"at_ms"` // Unix milliseconds
+	State     ReportState `json:"state"`
+	By        string      `json:"by,omitempty"`         // who handled it
+	HandledMs int64       `json:"handled_ms,omitempty"` // when, in Unix milliseconds
+}
