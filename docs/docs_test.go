@@ -21,7 +21,7 @@ const (
 
 // checked are the documents whose names are checked: those that newcomers find their way by.
 var checked = []string{
-	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/host-an-event.md", "docs/adr/*.md",
+	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md", "docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/host-an-event.md", "docs/adr/*.md",
 }
 
 // documents returns the paths of the documents that the patterns name; each pattern names at least one.

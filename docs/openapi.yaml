@@ -17,6 +17,7 @@ tags:
   - {name: people, description: Signing in and placing.}
   - {name: "2017", description: "The API of 2017 (api-2017.md), for programs that were written for it."}
   - {name: node, description: Health and the page.}
+  - {name: desk, description: "Moderators' and hosts' tools (moderation.md). The signed-in name replaces `by`."}
   - {name: operators, description: "The operators' listener, http://localhost:8081 by default."}
 
 paths:
@@ -619,6 +620,244 @@ paths:
         "304": {$ref: "#/components/responses/NotModified"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /api/v1/reports:
+    post:
+      tags: [people]
+      operationId: postReport
+      summary: Report a tile to the moderators
+      security: [{cookie: []}, {token: []}]
+      description: 429 rate above 5 reports an hour. 409 refused if no player painted the tile, or if the queue is full.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [x, y, reason]
+              additionalProperties: false
+              properties:
+                x: {type: integer}
+                y: {type: integer}
+                reason: {type: string, enum: [picture, text, bot, other]}
+                text: {$ref: "#/components/schemas/Why"}
+      responses:
+        "202":
+          description: The report is stored.
+          content: {application/json: {schema: {type: object}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/:
+    get:
+      tags: [desk]
+      operationId: deskGetOverview
+      summary: Settings, counts and health (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200":
+          description: The overview.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeskOverview"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/log:
+    get:
+      tags: [desk]
+      operationId: deskGetLog
+      summary: Who did what (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: before, in: query, description: The last at_ms of the previous page., schema: {type: integer}}
+      responses:
+        "200":
+          description: About 100 entries, newest first.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/LogEntry"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/painters:
+    get:
+      tags: [desk]
+      operationId: deskGetPainters
+      summary: Who painted in a rectangle (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: rect, in: query, required: true, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: since, in: query, description: Unix milliseconds., schema: {type: integer, default: 0}}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1painters/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/rollback:
+    post:
+      tags: [desk]
+      operationId: deskPostRollback
+      summary: Take placements back (moderator)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1rollback/post/requestBody"}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1rollback/post/responses/200"}
+        "202": {$ref: "#/paths/~1admin~1v1~1rollback/post/responses/202"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/jobs:
+    get:
+      tags: [desk]
+      operationId: deskGetJobs
+      summary: Jobs under way, and the latest that are done (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1jobs/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/bans:
+    get:
+      tags: [desk]
+      operationId: deskGetBans
+      summary: Who is banned (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1bans/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostBan
+      summary: Ban a user (moderator)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1bans/post/requestBody"}
+      responses:
+        "200": {$ref: "#/components/responses/BanSet"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/bans/{user}:
+    delete:
+      tags: [desk]
+      operationId: deskDeleteBan
+      summary: Lift a ban (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
+        - {name: why, in: query, schema: {$ref: "#/components/schemas/Why"}}
+      responses:
+        "200": {$ref: "#/components/responses/BanSet"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/reports:
+    get:
+      tags: [desk]
+      operationId: deskGetReports
+      summary: Players' reports (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1reports/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/reports/{id}:
+    post:
+      tags: [desk]
+      operationId: deskPostReport
+      summary: Close a report (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      requestBody: {$ref: "#/paths/~1admin~1v1~1reports~1%7Bid%7D/post/requestBody"}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1reports~1%7Bid%7D/post/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/settings:
+    get:
+      tags: [desk]
+      operationId: deskGetSettings
+      summary: The newest settings (moderator)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1settings/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      tags: [desk]
+      operationId: deskPutSettings
+      summary: Change settings (moderator)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1settings/put/requestBody"}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1settings/put/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites:
+    get:
+      tags: [desk]
+      operationId: deskGetInvites
+      summary: All invites, in the order in which they were made (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostInvites
+      summary: Make invites, all of them or none (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1invites/post/requestBody"}
+      responses:
+        "201": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites/revoke:
+    post:
+      tags: [desk]
+      operationId: deskPostInvitesRevoke
+      summary: Take invites back, all of the named ones or none (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1invites~1revoke/post/requestBody"}
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/moderators:
+    get:
+      tags: [desk]
+      operationId: deskGetModerators
+      summary: Everybody who has a role (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Invites"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostModerator
+      summary: Give or remove a role (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1moderators/post/requestBody"}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1moderators/post/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/room:
+    get:
+      tags: [desk]
+      operationId: deskGetRoom
+      summary: The room code (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [desk]
+      operationId: deskPostRoom
+      summary: Make a new room code, or turn it off (host)
+      security: [{cookie: []}, {token: []}]
+      requestBody: {$ref: "#/paths/~1admin~1v1~1room/post/requestBody"}
+      responses:
+        "200": {$ref: "#/components/responses/Room"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/export:
+    get:
+      tags: [desk]
+      operationId: deskGetExport
+      summary: The history of the board, or a picture of it (host)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}
+        - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
+        - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
+        - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: names, in: query, description: Users keep their names., schema: {type: boolean, default: false}}
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1export/get/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/backup:
+    post:
+      tags: [desk]
+      operationId: deskPostBackup
+      summary: The whole board in one archive (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/paths/~1admin~1v1~1backup/post/responses/200"}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/settings:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -961,6 +1200,58 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Job"}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/painters:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetPainters
+      summary: Who painted in a rectangle
+      security: [{admin: []}]
+      parameters:
+        - {name: rect, in: query, required: true, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: since, in: query, description: Unix milliseconds., schema: {type: integer, default: 0}}
+      responses:
+        "200":
+          description: At most 500 people, those with the most visible tiles first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/reports:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetReports
+      summary: Players' reports
+      security: [{admin: []}]
+      responses:
+        "200":
+          description: The open reports and then the latest 200 closed ones, each newest first.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Report"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/reports/{id}:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostReport
+      summary: Close a report
+      security: [{admin: []}]
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [state]
+              additionalProperties: false
+              properties:
+                state: {type: string, enum: [settled, dismissed]}
+                by: {type: string}
+      responses:
+        "200":
+          description: The closed report.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Report"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/jobs:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -1047,7 +1338,7 @@ paths:
         (409) while another export runs. Without names, keyed hashes stand for users.
       security: [{admin: []}]
       parameters:
-        - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png], default: csv}}
+        - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}
         - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
@@ -1060,6 +1351,7 @@ paths:
             text/csv: {}
             application/x-ndjson: {}
             image/png: {}
+            image/gif: {}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/verify:
     servers: [{url: "http://localhost:8081"}]
@@ -1449,7 +1741,7 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        user: {type: string, description: Of a clear or a roll-back the operator.}
+        user: {type: string, description: Empty for a clear or a rollback.}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
         sequence: {type: integer, description: Of the placement in its chunk.}
@@ -1544,6 +1836,77 @@ components:
         charged: {type: integer, description: Tiles promised so far.}
         placed: {type: integer, description: Tiles on the board so far.}
         done: {type: boolean}
+    Painters:
+      type: object
+      required: [placements, people, more]
+      additionalProperties: false
+      properties:
+        placements: {type: integer}
+        people: {type: array, items: {$ref: "#/components/schemas/Painter"}}
+        more: {type: boolean, description: More people painted than are listed.}
+    Painter:
+      type: object
+      required: [user, tiles, placements, first_ms, last_ms, banned_until_ms]
+      additionalProperties: false
+      properties:
+        user: {type: string}
+        tiles: {type: integer, description: Placements that are still visible.}
+        placements: {type: integer}
+        first_ms: {type: integer}
+        last_ms: {type: integer}
+        banned_until_ms: {type: integer, description: 0 if not banned. Only the first 50 people are looked up.}
+    Report:
+      type: object
+      required: [id, x, y, user, count, reason, text, reporter, at_ms, state]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        x: {type: integer}
+        y: {type: integer}
+        user: {type: string, description: The painter.}
+        count: {type: integer, description: How many players reported it.}
+        reason: {type: string, enum: [picture, text, bot, other]}
+        text: {type: string}
+        reporter: {type: string}
+        at_ms: {type: integer}
+        state: {type: string, enum: [open, settled, dismissed]}
+        by: {type: string, description: Who closed it.}
+        handled_ms: {type: integer}
+    DeskOverview:
+      type: object
+      required: [role, url, people, open_reports, jobs_running, settings, frozen_by, frozen_why, ready, reasons, warnings]
+      additionalProperties: false
+      properties:
+        role: {type: string, enum: [moderator, host]}
+        url: {type: string, description: The address to give to guests.}
+        people: {type: integer}
+        open_reports: {type: integer}
+        jobs_running: {type: integer}
+        settings: {$ref: "#/components/schemas/SettingsRecord"}
+        frozen_by: {type: string, description: Empty if the board is open or the plan froze it.}
+        frozen_why: {type: string}
+        ready: {type: boolean}
+        reasons: {type: array, items: {type: string}}
+        warnings: {type: array, items: {type: string}}
+    LogEntry:
+      type: object
+      required: [at_ms, by, what, target, why]
+      additionalProperties: false
+      properties:
+        at_ms: {type: integer}
+        by: {type: string}
+        what: {type: string, enum: [rollback, clear, undo, ban, unban, settings, role, invite, revoke, room, settled, dismissed]}
+        target: {type: string, description: "Names of users; for room, on or off."}
+        why: {type: string}
+        job: {$ref: "#/components/schemas/Job"}
+        undo: {type: string, description: "The ID of the job, unless it is undone."}
+        ban: {$ref: "#/components/schemas/Ban"}
+        in_force: {type: boolean, description: The ban still applies.}
+        changes: {type: object, description: The new values of the settings that changed.}
+        planned: {type: boolean, description: The plan made the change.}
+        role: {type: string, enum: [moderator, host]}
+        count: {type: integer, description: Of invites.}
+        report: {$ref: "#/components/schemas/Report"}
     RollbackPlan:
       type: object
       required: [job, tiles, placements, picture]
@@ -1677,6 +2040,7 @@ components:
         - connections
         - cooldown
         - draining
+        - forbidden
         - frozen
         - idempotency_key
         - internal
@@ -1695,6 +2059,7 @@ components:
         - proxy
         - rate
         - refused
+        - role
         - running
         - settings
         - sign_in

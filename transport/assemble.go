@@ -7,6 +7,7 @@ import (
 	outside "github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/desk"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
@@ -31,6 +32,11 @@ func (s *Server) assemble() error {
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
 		Invites: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: cfg.ResponseTimeout,
+	})
+	s.desk = desk.New(desk.Deps{
+		Admin: s.adminAPI, Auth: s.auth, Peers: s.peers, Problems: s.problems,
+		Board: deps.Board, Users: deps.Placer, Audit: deps.Admin, Invites: deps.Invites,
+		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
 	})
 	if err := set.Err(); err != nil {
 		return fmt.Errorf("transport: register metrics: %w", err)

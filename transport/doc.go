@@ -8,6 +8,7 @@
 //   - auth: who a request comes from
 //   - ws: websocket sessions
 //   - admin: the operators' API
+//   - desk: the moderators' API, and players' reports
 //
 // Begin with Server.ServeHTTP in routes.go.
 package transport

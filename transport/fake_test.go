@@ -320,6 +320,10 @@ func (f *fakeSystem) PlanRollback(_ context.Context, j board.Job) (board.Rollbac
 	}, f.adminErr
 }
 
+func (f *fakeSystem) Painters(context.Context, board.Rect, int64) (board.Painters, error) {
+	return board.Painters{Placements: 1, People: []board.Painter{{User: "ann", Tiles: 1, Placements: 1}}}, f.adminErr
+}
+
 func (f *fakeSystem) Jobs(context.Context) ([]board.Job, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -142,13 +142,8 @@ func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Du
 	return "", false, 0
 }
 
-// Secure reports whether the client came by TLS, here or at a proxy that is believed: programs of 2017 are told addresses with
-// a scheme, so a proxy on the same machine is believed without being named.
-func (h *LegacyHost) Secure(r *http.Request) bool {
-	peer := h.s.peers.Of(r)
-	local := !peer.Proxied() && peer.Addr.IsLoopback() && strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https")
-	return r.TLS != nil || peer.HTTPS || local
-}
+// Secure reports whether the client uses TLS, to this node or to a proxy.
+func (h *LegacyHost) Secure(r *http.Request) bool { return h.s.secure(r) }
 
 // AllowedOrigin reports whether pages of an origin may read what is here.
 func (h *LegacyHost) AllowedOrigin(r *http.Request, origin string) bool {

@@ -112,6 +112,10 @@ var openAPIRequests = map[string]struct {
 	"DELETE /admin/v1/bans/{user}":       {"/admin/v1/bans/bob?why=sorry", "", 200},
 	"POST /admin/v1/clear":               {"/admin/v1/clear", `{"rect":{"x":0,"y":0,"width":2,"height":2}}`, 202},
 	"POST /admin/v1/rollback":            {"/admin/v1/rollback", `{"user":"bob","since_ms":7,"dry_run":true}`, 200},
+	"POST /api/v1/reports":               {"/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, 202},
+	"GET /admin/v1/painters":             {"/admin/v1/painters?rect=0,0,5,5", "", 200},
+	"GET /admin/v1/reports":              {"/admin/v1/reports", "", 200},
+	"POST /admin/v1/reports/{id}":        {"/admin/v1/reports/1", `{"state":"settled"}`, 409},
 	"GET /admin/v1/jobs":                 {"/admin/v1/jobs", "", 200},
 	"POST /admin/v1/refresh":             {"/admin/v1/refresh", "", 204},
 	"GET /admin/v1/status":               {"/admin/v1/status", "", 200},
@@ -142,6 +146,9 @@ func TestOpenAPIAnswers(t *testing.T) {
 	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adm, asAdmin, h.ops.patterns}}
 	for _, listener := range listeners {
 		for _, pattern := range listener.patterns {
+			if strings.Contains(pattern, "/desk/") {
+				continue // the desk tests in cmd/placed check these on real nodes
+			}
 			request, ok := openAPIRequests[pattern]
 			if !ok {
 				t.Errorf("openAPIRequests has no request for %q", pattern)

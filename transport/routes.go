@@ -56,6 +56,7 @@ func (s *Server) publicRoutes() *routes {
 		"GET /{$}":                           s.getIndex,
 	}
 	maps.Copy(handlers, s.auth.Routes())
+	maps.Copy(handlers, s.desk.Routes())
 	for pattern, handler := range handlers {
 		mux.HandleFunc(pattern, handler)
 		s.metrics.requests.WithLabelValues(pattern)

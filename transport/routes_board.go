@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/desk"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
@@ -184,6 +185,7 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 		s.problems.WriteStoreError(w, r, err)
 		return
 	}
+	details.User = desk.Painter(details.Kind, details.User)
 	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
 }
 

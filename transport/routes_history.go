@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/desk"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -104,6 +105,9 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 	case err != nil:
 		s.problems.WriteStoreError(w, r, err)
 	default:
+		for i, item := range items {
+			items[i].User = desk.Painter(item.Kind, item.User)
+		}
 		page := historyPage{Items: items}
 		if !next.End() {
 			page.Next = writePage(next, epoch, of)

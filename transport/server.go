@@ -21,6 +21,7 @@ import (
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/desk"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
@@ -86,6 +87,7 @@ type Server struct {
 	auth     *auth.Authenticator
 	sessions *ws.Server
 	adminAPI *admin.API
+	desk     *desk.Desk
 
 	certificate *reload.Kept[*tls.Certificate] // nil for plain HTTP
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -29,7 +30,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 	loopback := err == nil && address.IsLoopback()
 	fmt.Fprintf(s.out, "  board      %slocalhost:%s%s\n", c.scheme(), port, c.BasePath)
 	if !loopback {
-		for _, a := range lanAddresses(address) {
+		for _, a := range lan.Addresses(address) {
 			fmt.Fprintf(s.out, "             %s%s%s\n", c.scheme(), net.JoinHostPort(a, port), c.BasePath)
 		}
 	}
@@ -88,22 +89,4 @@ func (c *serveCommand) where() string {
 		return "cassandra " + strings.Join(c.CassandraHosts, ",")
 	}
 	return c.DataDir
-}
-
-// lanAddresses returns the addresses under which others reach a listener on address.
-func lanAddresses(address netip.Addr) []string {
-	if address.IsValid() && !address.IsUnspecified() {
-		return []string{address.String()}
-	}
-	found, err := net.InterfaceAddrs()
-	if err != nil {
-		return nil
-	}
-	var out []string
-	for _, a := range found {
-		if n, ok := a.(*net.IPNet); ok && !n.IP.IsLoopback() && !n.IP.IsLinkLocalUnicast() {
-			out = append(out, n.IP.String())
-		}
-	}
-	return out
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/internal/qr"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
@@ -52,8 +53,8 @@ func (c *serveCommand) announceSignIn(s *streams, server *transport.Server) {
 func (c *serveCommand) pageAddress(listener net.Addr) string {
 	own, _ := netip.ParseAddrPort(listener.String())
 	host := "localhost"
-	if lan := lanAddresses(own.Addr()); !own.Addr().IsLoopback() && len(lan) > 0 {
-		host = lan[0]
+	if others := lan.Addresses(own.Addr()); !own.Addr().IsLoopback() && len(others) > 0 {
+		host = others[0]
 	}
 	return c.scheme() + net.JoinHostPort(host, fmt.Sprint(own.Port())) + c.BasePath
 }

@@ -144,7 +144,7 @@ func (r *remoteSource) close() error { return nil }
 // exporter lets a server's operators export.
 type exporter struct{ store store.Store }
 
-// Export implements transport.Exporter.
+// Export implements admin.Exporter.
 func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(ask.Format), Span: archive.Span{FromMs: ask.FromMs, ToMs: ask.ToMs}, Names: ask.Names, PseudonymKey: ask.Key,
@@ -157,8 +157,11 @@ func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery
 	c.Palette = settings.Palette
 	if ask.Rect != nil {
 		c.Span.Rect = *ask.Rect
-	} else if c.Format == archive.FormatPNG {
+	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
 		c.Span.Rect = settings.Bounds()
+	}
+	if c.Format == formatGIF {
+		return 0, e.film(ctx, w, c.Span, c.Palette)
 	}
 	if err := c.Validate(); err != nil {
 		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/store/backup"
 )
 
-// maintenance backs the board up and resets it. It implements transport.Maintenance.
+// maintenance backs the board up and resets it. It implements admin.Maintenance.
 type maintenance struct {
 	dir     string // the data directory
 	store   store.Store
@@ -24,7 +24,7 @@ type maintenance struct {
 
 var errAskOwner = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
-// Backup implements transport.Maintenance.
+// Backup implements admin.Maintenance.
 func (k *maintenance) Backup(ctx context.Context, w io.Writer) error {
 	if _, edge := k.store.(*ownerStore); edge {
 		return errAskOwner
@@ -40,7 +40,7 @@ func refusedBy(err error) error {
 	return err
 }
 
-// Reset implements transport.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
+// Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
 func (k *maintenance) Reset(ctx context.Context, by, why string) error {
 	if _, edge := k.store.(*ownerStore); edge {
 		return errAskOwner

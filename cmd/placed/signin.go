@@ -129,6 +129,7 @@ func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actor
 	}
 	book, err := invites.Open(ctx, invites.Config{
 		SignIn: string(config.Auth), Store: k.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: k.log,
+		Epoch: k.system.Epoch(),
 	})
 	if err != nil {
 		return nothing, err

@@ -31,6 +31,8 @@ type Operations interface {
 	// Rollback starts a job that takes placements back (see board.Job); PlanRollback tells what it would do.
 	Rollback(ctx context.Context, j board.Job) (board.Job, error)
 	PlanRollback(ctx context.Context, j board.Job) (board.RollbackPlan, error)
+	// Painters returns who has painted in a rectangle since a time in Unix milliseconds.
+	Painters(ctx context.Context, rect board.Rect, sinceMs int64) (board.Painters, error)
 	Jobs(ctx context.Context) ([]board.Job, error)
 	Status(ctx context.Context) board.Status
 	// Verify replays all journals; progress is called now and then from one goroutine.
@@ -69,12 +71,15 @@ type API struct {
 	problems *problem.Writer
 	log      *slog.Logger
 
-	exporting sync.Mutex // held while an export runs; a second one is refused
-	verifying sync.Mutex // the same for verify
+	exporting sync.Mutex    // held while an export runs; a second one is refused
+	verifying sync.Mutex    // the same for verify
+	searches  chan struct{} // a semaphore of size searchesMax
 }
 
 // New returns the API of a node.
-func New(deps Deps) *API { return &API{deps: deps, problems: deps.Problems, log: deps.Log} }
+func New(deps Deps) *API {
+	return &API{deps: deps, problems: deps.Problems, log: deps.Log, searches: make(chan struct{}, searchesMax)}
+}
 
 // Routes returns the handlers by pattern of http.ServeMux. They do not authenticate requests: the caller has to.
 func (a *API) Routes() map[string]http.HandlerFunc {
@@ -87,6 +92,9 @@ func (a *API) Routes() map[string]http.HandlerFunc {
 		"DELETE /admin/v1/bans/{user}":   a.deleteBan,
 		"POST /admin/v1/clear":           a.postClear,
 		"POST /admin/v1/rollback":        a.postRollback,
+		"GET /admin/v1/painters":         a.getPainters,
+		"GET /admin/v1/reports":          a.getReports,
+		"POST /admin/v1/reports/{id}":    a.settleReport,
 		"GET /admin/v1/jobs":             a.getJobs,
 		"GET /admin/v1/status":           a.getStatus,
 		"GET /admin/v1/cluster":          a.getCluster,

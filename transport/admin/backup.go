@@ -24,28 +24,6 @@ type Maintenance interface {
 // archiveBufferBytes is what is gathered of an archive before it is sent.
 const archiveBufferBytes = 256 << 10
 
-// archiveWriter sends an archive. The status is sent with the first bytes, so that earlier errors can still be reported. It gives up on a
-// client that reads nothing for Config.ResponseTimeout.
-type archiveWriter struct {
-	w       http.ResponseWriter
-	control *http.ResponseController
-	timeout time.Duration
-	begun   bool
-}
-
-// Write implements io.Writer.
-func (a *archiveWriter) Write(p []byte) (int, error) {
-	if !a.begun {
-		a.begun = true
-		a.w.Header().Set("Content-Type", "application/x-tar")
-		a.w.WriteHeader(http.StatusOK)
-	}
-	if err := a.control.SetWriteDeadline(time.Now().Add(a.timeout)); err != nil {
-		return 0, err
-	}
-	return a.w.Write(p)
-}
-
 // postBackup streams the archive. If it fails halfway, it aborts the connection, so that nobody takes the rest for a complete archive.
 func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 	by, _, p := whoAndWhy(r, r.URL.Query().Get("by"), "")
@@ -53,7 +31,7 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	out := &archiveWriter{w: w, control: http.NewResponseController(w), timeout: a.deps.WriteTimeout}
+	out := a.newDownload(w, "application/x-tar", "tar")
 	buffered := bufio.NewWriterSize(out, archiveBufferBytes)
 	began := time.Now()
 	err := a.deps.Maintenance.Backup(r.Context(), buffered)

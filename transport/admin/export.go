@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
@@ -22,7 +21,7 @@ type Exporter interface {
 
 // ExportQuery says what is exported.
 type ExportQuery struct {
-	Format string // csv, ndjson or png
+	Format string // csv, ndjson, png or gif
 	FromMs int64  // placements at this time or later
 	ToMs   int64  // before this time; 0: all
 	Rect   *board.Rect
@@ -36,9 +35,9 @@ const (
 	headerPlacements   = "Placed-Placements"    // trailer of the answer: how many there are. Without it the export was cut short
 )
 
-var exportTypes = map[string]string{"csv": "text/csv; charset=utf-8", "ndjson": "application/x-ndjson", "png": "image/png"}
+var exportTypes = map[string]string{"csv": "text/csv; charset=utf-8", "ndjson": "application/x-ndjson", "png": "image/png", "gif": "image/gif"}
 
-// getExport answers GET /admin/v1/export?format=csv|ndjson|png&from=MS&to=MS&rect=X,Y,WIDTH,HEIGHT&names=1, as a stream. If it fails
+// getExport answers GET /admin/v1/export?format=csv|ndjson|png|gif&from=MS&to=MS&rect=X,Y,WIDTH,HEIGHT&names=1, as a stream. If it fails
 // halfway, the stream ends without its trailer.
 func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 	if a.deps.Exporter == nil {
@@ -51,17 +50,16 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !a.exporting.TryLock() {
-		a.problems.Write(w, problem.New(problem.Running, "export"))
+		a.problems.Write(w, problem.New(problem.Running, "another export is running. Try again when it has finished"))
 		return
 	}
 	defer a.exporting.Unlock()
-	w.Header().Set("Content-Type", exportTypes[ask.Format])
 	w.Header().Set("Trailer", headerPlacements)
-	out := &patientWriter{w: w, control: http.NewResponseController(w), patience: a.deps.WriteTimeout}
+	out := a.newDownload(w, exportTypes[ask.Format], ask.Format)
 	n, err := a.deps.Exporter.Export(r.Context(), out, ask)
 	switch {
 	case err == nil:
-		a.log.Info("exported", "format", ask.Format, "placements", n, "names", ask.Names)
+		a.log.Info("exported", "by", Operator(r), "format", ask.Format, "placements", n, "names", ask.Names)
 		w.Header().Set(headerPlacements, strconv.FormatInt(n, 10))
 	case !out.begun:
 		w.Header().Del("Trailer")
@@ -99,7 +97,7 @@ func exportQuery(r *http.Request) (ask ExportQuery, p *problem.Problem) {
 		}
 	}
 	if _, ok := exportTypes[ask.Format]; !ok {
-		return bad("format is csv, ndjson or png")
+		return bad("format is csv, ndjson, png or gif")
 	}
 	if ask.ToMs != 0 && ask.ToMs <= ask.FromMs {
 		return bad("to is not after from")
@@ -133,21 +131,3 @@ func parseRect(text string) (*board.Rect, error) {
 }
 
 var errRect = errors.New("not a rectangle")
-
-// patientWriter gives each write of a long answer its own time.
-type patientWriter struct {
-	w        io.Writer
-	control  *http.ResponseController
-	patience time.Duration
-	begun    bool // something was written
-}
-
-// Write implements io.Writer.
-func (p *patientWriter) Write(b []byte) (int, error) {
-	if len(b) == 0 {
-		return 0, nil // not even the header goes out before there is something to say
-	}
-	p.begun = true
-	_ = p.control.SetWriteDeadline(time.Now().Add(p.patience)) // without deadlines the connection has none to be set
-	return p.w.Write(b)
-}

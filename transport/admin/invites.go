@@ -51,7 +51,7 @@ func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("invites made", "count", len(made), "by", request.By, "why", request.Why)
-	problem.WriteJSON(w, http.StatusCreated, a.invitations(made))
+	problem.WriteJSON(w, http.StatusCreated, a.invitations(r, made))
 }
 
 func (o *inviteOrder) request(r *http.Request) (board.InviteRequest, *problem.Problem) {
@@ -82,8 +82,8 @@ func (o *inviteOrder) request(r *http.Request) (board.InviteRequest, *problem.Pr
 	return q, nil
 }
 
-func (a *API) getInvites(w http.ResponseWriter, _ *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.invitations(a.deps.Invites.ListInvites()))
+func (a *API) getInvites(w http.ResponseWriter, r *http.Request) {
+	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Invites.ListInvites()))
 }
 
 // inviteRevoke is the body of POST /admin/v1/invites/revoke.
@@ -114,6 +114,10 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 			body.Invites[i] = id
 		}
 	}
+	if p := a.checkNotSelf(r, body.Invites...); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
 	revoked, err := a.deps.Invites.RevokeInvites(r.Context(), body.Invites, by, why)
 	if errors.Is(err, board.ErrInviteUnknown) {
 		a.problems.Write(w, problem.New(problem.NotFound, err.Error()))
@@ -124,7 +128,7 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("invites revoked", "count", len(revoked), "by", by, "why", why)
-	problem.WriteJSON(w, http.StatusOK, a.invitations(revoked))
+	problem.WriteJSON(w, http.StatusOK, a.invitations(r, revoked))
 }
 
 // Invitation is an invite with its link, for operators.
@@ -134,7 +138,10 @@ type Invitation struct {
 	Link  string `json:"link,omitempty"` // of one that is good
 }
 
-func (a *API) invitations(invites []board.Invite) []Invitation {
+// invitations adds states and links. The desk never shows a used link that has a role: a host could act under that name, even after
+// losing their own role.
+func (a *API) invitations(r *http.Request, invites []board.Invite) []Invitation {
+	_, atDesk := CallerOf(r)
 	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
 	list := make([]Invitation, 0, len(invites))
 	for _, i := range invites {
@@ -142,7 +149,8 @@ func (a *API) invitations(invites []board.Invite) []Invitation {
 		if i.RevokedMs == 0 && i.SignIn != "" && i.SignIn != string(mode) {
 			v.State = "expired" // it was claimed in another sign-in mode
 		}
-		if mode.HasLinks() && (v.State == "open" || v.State == "used") {
+		secret := atDesk && i.Role != board.RoleNone && i.UsedMs != 0
+		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
 			v.Link = a.deps.Auth.Link(i.ID)
 		}
 		list = append(list, v)

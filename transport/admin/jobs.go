@@ -61,7 +61,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 			answer.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
 		}
 		if err != nil {
-			a.problems.WriteError(w, r, err)
+			a.searchFailed(w, r, err)
 			return
 		}
 		problem.WriteJSON(w, http.StatusOK, answer)

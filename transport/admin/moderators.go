@@ -12,7 +12,7 @@ import (
 
 // getModerators answers GET /admin/v1/moderators.
 func (a *API) getModerators(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.invitations(a.deps.Invites.Moderators()))
+	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Invites.Moderators()))
 }
 
 // postModerator answers POST /admin/v1/moderators with the entry of the name. Other nodes follow within a second.
@@ -28,7 +28,7 @@ func (a *API) postModerator(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
-	problem.WriteJSON(w, http.StatusOK, a.invitations([]board.Invite{entry})[0])
+	problem.WriteJSON(w, http.StatusOK, a.invitations(r, []board.Invite{entry})[0])
 }
 
 func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.RoleRequest, p *problem.Problem) {
@@ -42,6 +42,9 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 	}
 	if q.ExpiresMs != 0 && (q.ExpiresMs <= time.Now().UnixMilli() || q.ExpiresMs > board.BannedForever) {
 		return q, problem.New(problem.BadRequest, "expires_ms is not in the future; leave it out for a role without end")
+	}
+	if p = a.checkNotSelf(r, string(q.Name)); p != nil {
+		return q, p
 	}
 	q.By, q.Why, p = whoAndWhy(r, q.By, q.Why)
 	return q, p

@@ -19,7 +19,11 @@ const (
 )
 
 // whoAndWhy checks the name and the reason that an operator gives. The token proves that somebody is an operator, but not which one.
+// At the desk, the signed-in name replaces whatever the request says.
 func whoAndWhy(r *http.Request, by, why string) (string, string, *problem.Problem) {
+	if caller, ok := CallerOf(r); ok {
+		by = string(caller.Name)
+	}
 	if by == "" {
 		by = r.Header.Get(operatorHeader)
 	}
@@ -29,15 +33,15 @@ func whoAndWhy(r *http.Request, by, why string) (string, string, *problem.Proble
 	if _, err := board.ParseUserID(by); err != nil {
 		return "", "", problem.New(problem.BadRequest, "by: "+err.Error())
 	}
-	if fault := textFault(why); fault != "" {
+	if fault := TextFault(why); fault != "" {
 		return "", "", problem.New(problem.BadRequest, "why: "+fault)
 	}
 	return by, why, nil
 }
 
-// textFault returns why an operator's text cannot be kept; "" if it can. Control characters are refused, and those that turn the direction
+// TextFault returns why a note or reason cannot be stored; "" if it can. Control characters are refused, and those that turn the direction
 // of text; spaces of any width and the joiners of scripts and emojis are not.
-func textFault(text string) string {
+func TextFault(text string) string {
 	if n := len(text) - board.WhyBytesMax; n > 0 {
 		return fmt.Sprintf("the text is %d bytes too long, at most %d are kept", n, board.WhyBytesMax)
 	}

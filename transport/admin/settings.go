@@ -69,6 +69,10 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	current := a.deps.Board.Settings()
+	if p := checkMayChange(r, &change, current.Plan); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
 	if current.Version != *change.Base {
 		a.failConflict(w)
 		return

@@ -162,7 +162,7 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b ban, untilMs int6
 		a.problems.Write(w, p)
 		return
 	}
-	if fault := textFault(b.Reason); fault != "" {
+	if fault := TextFault(b.Reason); fault != "" {
 		a.problems.Write(w, problem.New(problem.BadRequest, "reason: "+fault))
 		return
 	}
@@ -181,13 +181,19 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b ban, untilMs int6
 	} else {
 		user, err = a.knownUser(r.Context(), user)
 	}
-	if err == nil {
-		ban.User = user
-		err = a.deps.Operations.Ban(r.Context(), ban)
-	}
 	if err != nil {
 		a.problems.WriteError(w, r, err)
 		return
 	}
+	if p := a.checkMayBan(r, user); p != nil {
+		a.problems.Write(w, p)
+		return
+	}
+	ban.User = user
+	if err := a.deps.Operations.Ban(r.Context(), ban); err != nil {
+		a.problems.WriteError(w, r, err)
+		return
+	}
+	a.recordBan(r, ban)
 	problem.WriteJSON(w, http.StatusOK, map[string]any{"user": user, "until_ms": untilMs})
 }

@@ -60,6 +60,8 @@ const (
 	Running     = "running"
 	Refused     = "refused"
 	Outcome     = "outcome_unknown"
+	Role        = "role"
+	Forbidden   = "forbidden"
 	Internal    = "internal"
 )
 
@@ -97,6 +99,8 @@ var ownProblems = map[string]struct {
 	Running:     {http.StatusConflict, "That is running already."},
 	Refused:     {http.StatusConflict, "That was refused: nothing has changed."},
 	Outcome:     {http.StatusServiceUnavailable, "Nobody knows yet whether that was done: look first, then ask again."},
+	Role:        {http.StatusForbidden, "You do not have the role that this tool needs."},
+	Forbidden:   {http.StatusForbidden, "You may not do that. Nothing has changed."},
 	Internal:    {http.StatusInternalServerError, "Something went wrong on our side."},
 }
 

@@ -36,7 +36,7 @@ func (pw *Writer) Count(code string) { pw.refusals[code].Inc() }
 func (pw *Writer) Write(w http.ResponseWriter, p *Problem) {
 	pw.Count(p.Code)
 	h := w.Header()
-	for _, name := range []string{"ETag", "Vary", "Content-Encoding", "Content-Length", "Last-Modified"} {
+	for _, name := range []string{"ETag", "Vary", "Content-Disposition", "Content-Encoding", "Content-Length", "Last-Modified"} {
 		h.Del(name)
 	}
 	h.Set("Cache-Control", CacheNone)

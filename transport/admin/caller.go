@@ -1,0 +1,130 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Caller is a moderator or host who uses a handler through the desk. A request without a Caller comes from an operator, who may
+// do everything.
+type Caller struct {
+	Name board.UserID
+	Role board.Role
+}
+
+type callerKey struct{}
+
+// WithCaller returns a context in which handlers act under the caller's name, and only as far as the role allows.
+func WithCaller(ctx context.Context, c Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+// CallerOf returns the caller of a request, or false for an operator.
+func CallerOf(r *http.Request) (Caller, bool) {
+	c, ok := r.Context().Value(callerKey{}).(Caller)
+	return c, ok
+}
+
+// settingRoles holds the role that may change each setting, by JSON name. Only operators may change the others.
+var settingRoles = map[string]board.Role{
+	"frozen":                board.RoleModerator,
+	"announcement":          board.RoleHost,
+	"announcement_until_ms": board.RoleHost,
+	"cooldown_ms":           board.RoleHost,
+	"height":                board.RoleHost,
+	"keep_names":            board.RoleHost,
+	"newcomer_wait_ms":      board.RoleHost,
+	"protected":             board.RoleHost,
+	"width":                 board.RoleHost,
+}
+
+// checkMayChange refuses a change of settings that exceeds the caller's role, whether it is immediate, planned or a cancellation.
+func checkMayChange(r *http.Request, change *settingsChange, plan []board.PlannedChange) *problem.Problem {
+	caller, ok := CallerOf(r)
+	switch {
+	case !ok:
+		return nil
+	case change.Settings != nil:
+		return problem.New(problem.Forbidden, "only an operator may replace all settings. Send a patch instead")
+	case len(change.PlanAdd)+len(change.PlanRemove) > 0 && !caller.Role.Includes(board.RoleHost):
+		return problem.New(problem.Forbidden, "ask a host to change the plan")
+	}
+	var patches []json.RawMessage
+	if change.Patch != nil {
+		patches = append(patches, change.Patch)
+	}
+	for _, add := range change.PlanAdd {
+		patches = append(patches, add.Patch)
+	}
+	for _, planned := range plan {
+		if slices.Contains(change.PlanRemove, planned.ID) {
+			patch, _ := json.Marshal(planned.Patch) // it was stored as JSON
+			patches = append(patches, patch)
+		}
+	}
+	for _, patch := range patches {
+		if p := checkMayPatch(caller.Role, patch); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+func checkMayPatch(role board.Role, patch json.RawMessage) *problem.Problem {
+	var fields map[string]json.RawMessage
+	if p := problem.StrictJSON(patch, &fields); p != nil {
+		return p
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		switch needed, listed := settingRoles[name]; {
+		case !listed:
+			return problem.New(problem.Forbidden, fmt.Sprintf("ask an operator to change %.40q with placed ctl", name))
+		case !role.Includes(needed):
+			return problem.New(problem.Forbidden, fmt.Sprintf("ask a host to change %q", name))
+		}
+	}
+	return nil
+}
+
+// checkMayBan refuses to ban or unban somebody whose role is as high as the caller's.
+func (a *API) checkMayBan(r *http.Request, user board.UserID) *problem.Problem {
+	caller, ok := CallerOf(r)
+	if !ok {
+		return nil
+	}
+	if role := a.deps.Invites.RoleOf(user); role.Includes(caller.Role) {
+		return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", user, role))
+	}
+	return nil
+}
+
+// checkNotSelf keeps hosts from locking themselves out by changing their own role or link. targets are names or IDs of invites.
+func (a *API) checkNotSelf(r *http.Request, targets ...string) *problem.Problem {
+	caller, ok := CallerOf(r)
+	if !ok {
+		return nil
+	}
+	own, err := a.deps.Invites.Owner(caller.Name)
+	if err == nil && slices.ContainsFunc(targets, func(t string) bool { return t == own.ID || strings.EqualFold(t, string(own.Name)) }) {
+		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
+	}
+	return nil
+}
+
+// recordBan adds a ban that was made at the desk to the log. If that fails, the log still shows the ban until the user's next one.
+func (a *API) recordBan(r *http.Request, ban board.Ban) {
+	if _, ok := CallerOf(r); !ok {
+		return
+	}
+	if err := a.deps.Invites.RecordBan(r.Context(), ban); err != nil {
+		a.log.Warn("cannot add a ban to the moderators' log", "user", ban.User, "by", ban.By, "err", err)
+	}
+}

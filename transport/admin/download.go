@@ -1,0 +1,33 @@
+package admin
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+)
+
+// download streams a file to the client. It sends the headers with the first bytes, so that earlier errors can still be answered as
+// problems. Each write has its own deadline.
+type download struct {
+	w       http.ResponseWriter
+	timeout time.Duration
+	begun   bool
+}
+
+func (a *API) newDownload(w http.ResponseWriter, mediaType, extension string) *download {
+	w.Header().Set("Content-Type", mediaType)
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="placed-%s.%s"`, time.Now().UTC().Format("20060102T150405Z"), extension))
+	return &download{w: w, timeout: a.deps.WriteTimeout}
+}
+
+// Write implements io.Writer.
+func (d *download) Write(p []byte) (int, error) {
+	if len(p) == 0 {
+		return 0, nil
+	}
+	d.begun = true
+	if err := http.NewResponseController(d.w).SetWriteDeadline(time.Now().Add(d.timeout)); err != nil {
+		return 0, err
+	}
+	return d.w.Write(p)
+}

@@ -1,0 +1,193 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"net/http"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// logPage is the number of entries on a page. A page is longer if that keeps the entries of one millisecond together.
+const logPage = 100
+
+// LogEntry is one action of a moderator, a host or an operator. The log has no store of its own: it merges the histories of the
+// settings, jobs, bans, roles and reports.
+type LogEntry struct {
+	AtMs   int64  `json:"at_ms"` // Unix milliseconds
+	By     string `json:"by"`
+	What   string `json:"what"`   // a code, listed in docs/openapi.yaml
+	Target string `json:"target"` // usually the names of users
+	Why    string `json:"why"`
+
+	Job     *board.Job     `json:"job,omitempty"`
+	Undo    string         `json:"undo,omitempty"` // the job's ID, unless it is undone
+	Ban     *board.Ban     `json:"ban,omitempty"`
+	InForce bool           `json:"in_force,omitempty"` // the ban still applies
+	Changes map[string]any `json:"changes,omitzero"`   // new values of settings, by JSON name
+	Planned bool           `json:"planned,omitempty"`  // the plan made the change
+	Role    board.Role     `json:"role,omitempty"`
+	Count   int            `json:"count,omitempty"` // of invites
+	Report  *board.Report  `json:"report,omitempty"`
+}
+
+// getLog answers GET /api/v1/desk/log?before=MS, newest first.
+func (d *Desk) getLog(w http.ResponseWriter, r *http.Request) {
+	beforeMs, err := strconv.ParseInt(cmp.Or(r.URL.Query().Get("before"), "0"), 10, 64)
+	if err != nil || beforeMs < 0 {
+		d.problems.Write(w, problem.New(problem.BadRequest, "before must be a time in Unix milliseconds"))
+		return
+	}
+	entries, err := d.readLog(r.Context())
+	if err != nil {
+		d.problems.WriteError(w, r, err)
+		return
+	}
+	problem.WriteJSON(w, http.StatusOK, page(entries, cmp.Or(beforeMs, math.MaxInt64)))
+}
+
+// readLog returns the entries of all sources, those of each source oldest first.
+func (d *Desk) readLog(ctx context.Context) ([]LogEntry, error) {
+	history, err := d.deps.Audit.SettingsHistory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	bans, err := d.deps.Audit.Bans(ctx)
+	if err != nil {
+		return nil, err
+	}
+	jobs, err := d.deps.Audit.Jobs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	book := d.deps.Invites
+	return slices.Concat(
+		actionEntries(book.Actions()),
+		banEntries(book.RecordedBans(), bans, time.Now().UnixMilli()),
+		jobEntries(jobs),
+		settingsEntries(history),
+		reportEntries(book.Reports()),
+	), nil
+}
+
+// page sorts the entries and returns the newest ones before a time.
+func page(entries []LogEntry, beforeMs int64) []LogEntry {
+	slices.SortStableFunc(entries, func(a, b LogEntry) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	out := []LogEntry{}
+	for _, e := range slices.Backward(entries) {
+		if len(out) >= logPage && e.AtMs != out[len(out)-1].AtMs {
+			break
+		}
+		if e.AtMs < beforeMs {
+			out = append(out, e)
+		}
+	}
+	return out
+}
+
+// jobEntries describes jobs, which are given newest first. A job can be undone again after its undo was undone.
+func jobEntries(jobs []board.Job) []LogEntry {
+	var entries []LogEntry
+	undone := map[string]bool{}
+	for _, job := range jobs {
+		var users []string
+		for _, user := range job.Users.Users() {
+			users = append(users, string(user))
+		}
+		e := LogEntry{AtMs: job.AtMs, By: job.By, What: job.Kind, Target: strings.Join(users, ", "), Why: job.Why, Job: &job}
+		if job.Undoes != "" {
+			e.What = "undo"
+		}
+		if !undone[job.ID] {
+			e.Undo = job.ID
+			undone[job.Undoes] = true
+		}
+		entries = append(entries, e)
+	}
+	slices.Reverse(entries)
+	return entries
+}
+
+// banEntries merges the bans recorded at the desk with each user's current ban, which may be an operator's.
+func banEntries(recorded, current []board.Ban, nowMs int64) []LogEntry {
+	var entries []LogEntry
+	latest := map[board.UserID]int{} // index in entries
+	add := func(ban board.Ban) {
+		e := LogEntry{AtMs: ban.AtMs, By: string(ban.By), What: "ban", Target: string(ban.User), Why: ban.Why, Ban: &ban}
+		if ban.UntilMs == 0 {
+			e.What = "unban"
+		}
+		latest[ban.User] = len(entries)
+		entries = append(entries, e)
+	}
+	for _, ban := range recorded {
+		add(ban)
+	}
+	for _, ban := range current {
+		if i, ok := latest[ban.User]; !ok || entries[i].Ban.By != ban.By || entries[i].Ban.UntilMs != ban.UntilMs {
+			add(ban)
+		}
+		entries[latest[ban.User]].InForce = ban.UntilMs > nowMs
+	}
+	return entries
+}
+
+// settingsEntries describes how each version of the settings differs from the previous one.
+func settingsEntries(history []board.SettingsRecord) []LogEntry {
+	var entries []LogEntry
+	for i := 1; i < len(history); i++ {
+		old, next := &history[i-1], &history[i]
+		entries = append(entries, LogEntry{
+			AtMs: next.AtMs, By: next.By, What: "settings", Why: next.Why, Changes: changes(old.Settings, next.Settings),
+			Planned: len(old.Plan) > len(next.Plan) && old.Plan[0].AtMs <= next.AtMs,
+		})
+	}
+	return entries
+}
+
+// changes returns the new values of the fields that differ, by JSON name. It uses reflection so that the log also covers future settings.
+func changes(old, next board.Settings) map[string]any {
+	old.Version = next.Version
+	for _, s := range []*board.Settings{&old, &next} { // an empty list equals a missing one, and is never null
+		s.Plan = append([]board.PlannedChange{}, s.Plan...)
+		s.Protected = append([]board.Rect{}, s.Protected...)
+	}
+	changed := map[string]any{}
+	for field, value := range reflect.ValueOf(next).Fields() {
+		if field.IsExported() && !reflect.DeepEqual(value.Interface(), reflect.ValueOf(old).FieldByIndex(field.Index).Interface()) {
+			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			changed[name] = value.Interface()
+		}
+	}
+	return changed
+}
+
+func actionEntries(actions []invites.Action) []LogEntry {
+	var entries []LogEntry
+	for _, a := range actions {
+		e := LogEntry{AtMs: a.AtMs, By: a.By, What: string(a.Kind), Target: string(a.Name), Why: a.Why, Role: a.Role, Count: a.Count}
+		if state, ok := strings.CutPrefix(e.What, "room_"); ok {
+			e.What, e.Target = "room", state
+		}
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+func reportEntries(reports []board.Report) []LogEntry {
+	var entries []LogEntry
+	for _, r := range slices.Backward(reports) {
+		if r.State != board.ReportOpen {
+			entries = append(entries, LogEntry{AtMs: r.HandledMs, By: r.By, What: string(r.State), Target: string(r.User), Report: &r})
+		}
+	}
+	return entries
+}

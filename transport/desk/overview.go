@@ -1,0 +1,84 @@
+package desk
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Overview is the answer to GET /api/v1/desk/, which an open desk polls.
+type Overview struct {
+	Role        board.Role           `json:"role"`
+	URL         string               `json:"url"`    // the address to give to guests
+	People      int                  `json:"people"` // online
+	OpenReports int                  `json:"open_reports"`
+	JobsRunning int                  `json:"jobs_running"`
+	Settings    board.SettingsRecord `json:"settings"`
+	FrozenBy    string               `json:"frozen_by"` // "" if the board is open, or was frozen by the plan
+	FrozenWhy   string               `json:"frozen_why"`
+	Ready       bool                 `json:"ready"`
+	Reasons     []string             `json:"reasons"` // why the node is not ready
+	Warnings    []string             `json:"warnings"`
+}
+
+// getOverview also answers while the store is down, because that is when hosts need the health report. It leaves out what it cannot read.
+func (d *Desk) getOverview(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), lookupTimeout)
+	defer cancel()
+	caller, _ := admin.CallerOf(r)
+	status := d.deps.Status(ctx)
+	o := Overview{
+		Role: caller.Role, URL: d.deps.GuestURL(r), People: status.Online, Settings: d.deps.Board.Settings(),
+		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings,
+	}
+	for _, report := range d.deps.Invites.Reports() {
+		if report.State == board.ReportOpen {
+			o.OpenReports++
+		}
+	}
+	if o.Settings.Frozen {
+		f := d.frozenBy(ctx, o.Settings.Version)
+		o.FrozenBy, o.FrozenWhy = f.by, f.why
+	}
+	jobs, _ := d.deps.Audit.Jobs(ctx)
+	for _, job := range jobs {
+		if !job.Done {
+			o.JobsRunning++
+		}
+	}
+	problem.WriteJSON(w, http.StatusOK, o)
+}
+
+// freeze says who froze the board and why, as of one version of the settings.
+type freeze struct {
+	version uint64
+	by, why string
+}
+
+// frozenBy finds the change that froze the board. Closing a board that is already paused counts too.
+func (d *Desk) frozenBy(ctx context.Context, version uint64) freeze {
+	if cached := d.freeze.Load(); cached != nil && cached.version == version {
+		return *cached
+	}
+	history, err := d.deps.Audit.SettingsHistory(ctx)
+	if err != nil {
+		return freeze{}
+	}
+	f := freeze{version: version}
+	for _, e := range settingsEntries(history) {
+		if _, flipped := e.Changes["frozen"]; flipped || e.Why == whyClosed {
+			f.by, f.why = e.By, e.Why
+			if e.Planned {
+				f.by = ""
+			}
+		}
+	}
+	d.freeze.Store(&f)
+	return f
+}
+
+// whyClosed is the reason by which the page tells closing from pausing.
+const whyClosed = "closed"

@@ -1,0 +1,103 @@
+package desk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Bounds of a report.
+const (
+	reportBytesMax = 4096 // of the request body
+	reportCost     = 10   // requests that it counts as, for the limit of an address
+)
+
+var reportReasons = []string{"picture", "text", "bot", "other"}
+
+// postReport answers POST /api/v1/reports, by which any signed-in player reports a tile. The painter's name comes from the board.
+func (d *Desk) postReport(w http.ResponseWriter, r *http.Request) {
+	report, p := d.readReport(w, r)
+	if p != nil {
+		d.problems.Write(w, p)
+		return
+	}
+	err := d.addReport(r.Context(), report)
+	if rate, ok := errors.AsType[*invites.ReportRateError](err); ok {
+		p := problem.Rate(rate.Wait)
+		p.Detail = fmt.Sprintf("you can send %d reports an hour. Try again in %.0f min", invites.ReportsPerHour, math.Ceil(rate.Wait.Minutes()))
+		d.problems.Write(w, p)
+		return
+	}
+	if err != nil {
+		d.problems.WriteError(w, r, err)
+		return
+	}
+	problem.WriteJSON(w, http.StatusAccepted, struct{}{})
+}
+
+// readReport checks the sender and the body.
+func (d *Desk) readReport(w http.ResponseWriter, r *http.Request) (board.Report, *problem.Problem) {
+	who, p := d.deps.Auth.Identify(r)
+	if p != nil {
+		return board.Report{}, p
+	}
+	if who.User == "" {
+		return board.Report{}, problem.New(problem.Token, "sign in to report a tile")
+	}
+	if p := d.deps.Peers.TakeCost(r, reportCost); p != nil {
+		return board.Report{}, p
+	}
+	var body struct {
+		X      *int   `json:"x"`
+		Y      *int   `json:"y"`
+		Reason string `json:"reason"`
+		Text   string `json:"text"`
+	}
+	if p := problem.ReadJSON(w, r, reportBytesMax, &body); p != nil {
+		return board.Report{}, p
+	}
+	settings := d.deps.Board.Settings()
+	switch fault := admin.TextFault(body.Text); {
+	case body.X == nil || body.Y == nil || !slices.Contains(reportReasons, body.Reason):
+		return board.Report{}, problem.New(problem.BadRequest, "send x, y and one of these reasons: "+strings.Join(reportReasons, ", "))
+	case fault != "":
+		return board.Report{}, problem.New(problem.BadRequest, fault)
+	case !settings.Bounds().Contains(board.Point{X: *body.X, Y: *body.Y}):
+		return board.Report{}, problem.Refusal(board.CodeBounds, 0)
+	case d.banned(r.Context(), who.User):
+		return board.Report{}, problem.Refusal(board.CodeBanned, 0)
+	}
+	return board.Report{X: *body.X, Y: *body.Y, Reason: body.Reason, Text: body.Text, Reporter: who.User}, nil
+}
+
+// addReport looks up the painter and stores the report.
+func (d *Desk) addReport(ctx context.Context, report board.Report) error {
+	ctx, cancel := context.WithTimeout(ctx, d.deps.Timeout)
+	defer cancel()
+	tile, err := d.deps.Board.Tile(ctx, board.Point{X: report.X, Y: report.Y})
+	if err != nil {
+		return err
+	}
+	if report.User = Painter(tile.Kind, tile.User); report.User == "" {
+		return fmt.Errorf("%w: no player painted this tile. Choose another tile of the drawing", board.ErrRefused)
+	}
+	return d.deps.Invites.AddReport(ctx, report)
+}
+
+// Painter returns the name that everybody may see on a placement. It is "" for clears and rollbacks, so that trolls cannot single out a
+// moderator.
+func Painter(kind string, user board.UserID) board.UserID {
+	if kind == board.KindUser.String() || kind == board.KindImport.String() {
+		return user
+	}
+	return ""
+}
