@@ -36,6 +36,8 @@ type ctlCommand struct {
 	Room      roomCommand      `cmd:"" help:"Require a code from new players."`
 	Clear     clearCommand     `cmd:"" help:"Set every tile of a rectangle back to colour 0."`
 	Rollback  rollbackCommand  `cmd:"" help:"Take placements of a user or in a rectangle back; without --yes only show what would happen."`
+	Painters  paintersCommand  `cmd:"" help:"List who has painted in a rectangle."`
+	Reports   reportsCommand   `cmd:"" help:"List what players have reported; close a report."`
 	Jobs      jobsCommand      `cmd:"" help:"Show operators' writes and how far they are."`
 	Board     boardCommand     `cmd:"" help:"Begin with an empty board."`
 	Status    statusCommand    `cmd:"" help:"Show where the node stands."`

@@ -1,0 +1,194 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// deskRoute is a row of the table in docs/moderation.md.
+type deskRoute struct {
+	method, path string
+	role         board.Role
+}
+
+// deskRoutes reads that table, and checks that it lists every route of docs/openapi.yaml, which in turn lists every served one.
+func deskRoutes(t *testing.T) []deskRoute {
+	text, err := os.ReadFile("../../docs/moderation.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var routes []deskRoute
+	for _, m := range regexp.MustCompile("(?m)^\\| `([A-Z]+) (/[^`?]*)[^`]*` \\| (\\w+) ").FindAllStringSubmatch(string(text), -1) {
+		routes = append(routes, deskRoute{m[1], m[2], board.Role(m[3])})
+	}
+	for path, item := range apiDocument(t).Paths.Map() {
+		for method := range item.Operations() {
+			listed := slices.ContainsFunc(routes, func(r deskRoute) bool { return r.method == method && deskPath+r.path == path })
+			if strings.HasPrefix(path, deskPath) && !listed {
+				t.Errorf("docs/moderation.md lacks %s %s", method, path)
+			}
+		}
+	}
+	return routes
+}
+
+// wantAllRefused checks that every route of the desk refuses the visitor.
+func wantAllRefused(v visitor, status int, text string) {
+	v.t.Helper()
+	for _, route := range deskRoutes(v.t) {
+		v.desk(route.method, route.path, "").want(status, text)
+	}
+}
+
+func TestDeskRoutesAndRoles(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	wantAllRefused(n.stranger(), 401, "personal link")
+	wantAllRefused(n.operator.at(n), 401, `"token"`)
+	wantAllRefused(n.player("ann"), 403, `"role"`)
+	for name, role := range map[string]board.Role{"Ada": board.RoleModerator, "Hal": board.RoleHost} {
+		v := n.staff(name, role)
+		for _, route := range deskRoutes(t) {
+			r := v.desk(route.method, route.path, "")
+			if !role.Includes(route.role) {
+				r.want(403, "ask a host")
+			} else if !slices.Contains([]int{200, 400, 409}, r.status) { // the handler may miss its arguments
+				t.Errorf("%s as %s: %d %s", r.request, role, r.status, r.body)
+			}
+			if r.header.Get("Cache-Control") != problem.CacheNone || r.header.Get("Access-Control-Allow-Origin") != "" {
+				t.Errorf("%s: others may read the response: %v", r.request, r.header)
+			}
+		}
+		for _, path := range []string{"/reset", "/clear", "/verify", "/cluster/drain"} {
+			v.desk("POST", path, "{}").want(404)
+		}
+		v.url = n.operator.url
+		v.send("GET", "/admin/v1/status", "").want(401)
+	}
+}
+
+func TestDeskRefusesOtherSites(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	signedIn := n.stranger().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, n.link("Hal", board.RoleHost))).want(200)
+	cookie, _, _ := strings.Cut(signedIn.header.Get("Set-Cookie"), ";")
+	browser := n.stranger()
+	for _, header := range []http.Header{
+		{"Origin": {"https://other.example"}},
+		{"Origin": {"null"}},
+		{"Origin": {friendlySite}},
+		{"Origin": {friendlySite}, "Sec-Fetch-Site": {"same-site"}},
+		{"Sec-Fetch-Site": {"cross-site"}},
+	} {
+		header.Set("Cookie", cookie)
+		browser.header = header
+		wantAllRefused(browser, 403, `"origin"`)
+	}
+	browser.header = http.Header{"Origin": {n.url}, "Cookie": {cookie}}
+	browser.change(`"patch":{"frozen":true}`).want(200)
+}
+
+func TestDeskRefusesOldLinks(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	squatter := n.player("Ada")
+	replaced := n.link("Ada", board.RoleHost)
+	oldPhone := n.open(replaced)
+	if r := squatter.desk("GET", "/", ""); r.status != 401 && r.status != 403 {
+		t.Errorf("the player who had the name before: %d %s", r.status, r.body)
+	}
+	revoked := n.link("Ada", board.RoleHost)
+	newPhone := n.open(revoked)
+	wantAllRefused(oldPhone, 401, `"token"`)
+	newPhone.overview()
+	n.operator.send("POST", "/admin/v1/invites/revoke", `{"invites":["Ada"]}`).want(200)
+	wantAllRefused(newPhone, 401, `"token"`)
+	for _, link := range []string{replaced, revoked} {
+		n.stranger().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(403)
+	}
+}
+
+// TestRoleIsGoneWithinASecond in package invites checks the delay on a fake clock.
+func TestDeskRoleIsRemovedOnAllNodes(t *testing.T) {
+	nodes := startDeskNodes(t, 2)
+	hal, ada := nodes[0].staff("Hal", board.RoleHost), nodes[0].staff("Ada", board.RoleModerator)
+	ada.at(nodes[1]).overview()
+	hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`).want(200)
+	removed := time.Now()
+	ada.desk("GET", "/", "").want(403)
+	await(t, "the other node to refuse", func() bool { return ada.at(nodes[1]).desk("GET", "/settings", "").status == 403 })
+	t.Logf("the other node refused after %v", time.Since(removed))
+	wantAllRefused(ada.at(nodes[1]), 403, "Hal removed your role")
+}
+
+func TestDeskLimitsSettingsByRole(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal, ada := n.staff("Hal", board.RoleHost), n.staff("Ada", board.RoleModerator)
+	plan := func(patch string) string {
+		return fmt.Sprintf(`"plan_add":[{"at_ms":%d,"patch":%s}]`, time.Now().Add(time.Hour).UnixMilli(), patch)
+	}
+	n.operator.send("PUT", "/admin/v1/settings", fmt.Sprintf(`{"base":%d,%s}`, hal.overview().Settings.Version, plan(`{"region_size":200}`))).want(200)
+	for _, c := range []struct {
+		change          string
+		moderator, host int
+	}{
+		{`"patch":{"frozen":true}`, 200, 200},
+		{`"patch":{"frozen":false,"cooldown_ms":5}`, 403, 200},
+		{`"patch":{"width":1100,"height":1100,"announcement":"Hello","protected":[]}`, 403, 200},
+		{`"patch":{"keep_names":true,"newcomer_wait_ms":1000}`, 403, 200},
+		{`"patch":{"region_size":200}`, 403, 403},
+		{`"patch":{"Region_size":200}`, 400, 400},
+		{`"patch":{"requests_per_second":1}`, 403, 403},
+		{`"settings":{}`, 403, 403},
+		{plan(`{"frozen":true}`), 403, 200},
+		{plan(`{"region_size":300}`), 403, 403},
+		{fmt.Sprintf(`"plan_remove":[%q]`, hal.overview().Settings.Plan[0].ID), 403, 403},
+	} {
+		ada.change(c.change).want(c.moderator)
+		hal.change(c.change).want(c.host)
+	}
+}
+
+func TestDeskLimitsBansByRole(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal, ada, mia := n.staff("Hal", board.RoleHost), n.staff("Ada", board.RoleModerator), n.staff("Mia", board.RoleModerator)
+	ada.desk("POST", "/bans", `{"user":"Mia","unseen":true}`).want(403, "Mia is a moderator")
+	ada.desk("POST", "/bans", `{"user":"Hal","unseen":true}`).want(403, "Hal is a host")
+	hal.desk("POST", "/bans", `{"user":"Hal","unseen":true}`).want(403)
+	hal.desk("POST", "/bans", `{"user":"Mia","unseen":true}`).want(200)
+	mia.change(`"patch":{"frozen":true}`).want(403, "you are banned")
+	ada.desk("DELETE", "/bans/Mia", "").want(403)
+	hal.desk("DELETE", "/bans/Mia", "").want(200)
+	mia.change(`"patch":{"frozen":true}`).want(200)
+}
+
+func TestDeskKeepsLinksPersonal(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal := n.staff("Hal", board.RoleHost)
+	link := decoded[admin.Invitation](hal.desk("POST", "/moderators", `{"name":"Ada","role":"moderator"}`).want(200)).Link
+	n.open(link).overview()
+	for _, r := range []reply{
+		hal.desk("GET", "/moderators", ""), hal.desk("GET", "/invites", ""), hal.desk("POST", "/moderators", `{"name":"Ada","role":"host"}`),
+	} {
+		if strings.Contains(string(r.want(200, "Ada").body), auth.InviteMark) {
+			t.Errorf("%s lets one host sign in as another: %s", r.request, r.body)
+		}
+	}
+	hal.desk("POST", "/moderators", `{"name":"Hal","role":""}`).want(403, "lock you out")
+	hal.desk("POST", "/invites/revoke", `{"invites":["Ada","hal"]}`).want(403, "lock you out")
+
+	hal.desk("POST", "/invites", `{"names":["Zoe"]}`).want(201, auth.InviteMark)
+	hal.desk("POST", "/invites/revoke", `{"invites":["Zoe"]}`).want(200)
+	hal.desk("POST", "/room", `{"on":true}`).want(200)
+	if got, want := hal.log(), []string{"Hal role Ada", "Hal role Ada", "Hal invite Zoe", "Hal revoke Zoe", "Hal room on"}; !slices.Equal(got, want) {
+		t.Errorf("log: %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,245 @@
+package main
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/apidoc"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/transport/desk"
+)
+
+const (
+	deskPath       = "/api/v1/desk"
+	deskAdminToken = "the-admin-token-of-the-desk-tests"
+	// friendlySite may place tiles, but not moderate.
+	friendlySite = "https://friend.example"
+)
+
+// deskNode is a whole node on a store in memory, which it may share with others.
+type deskNode struct {
+	*member
+	t        *testing.T
+	url      string
+	operator visitor
+}
+
+// startDeskNodes starts a cluster whose board has no cooldown.
+func startDeskNodes(t *testing.T, count int) []*deskNode {
+	t.Helper()
+	core := mem.NewCore()
+	var members []*member
+	var nodes []*deskNode
+	for range count {
+		m := joinAs(t, core, "open", members...)
+		members, nodes = append(members, m), append(nodes, serveMember(t, m))
+	}
+	settings := members[0].system.Settings().Settings
+	settings.CooldownMs = 0
+	record, err := members[0].system.ChangeSettings(t.Context(), settings.Version, settings, "setup", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range members {
+		await(t, "the node to be ready", func() bool { return m.system.Readiness().Ready && m.system.Settings().Version == record.Version })
+	}
+	return nodes
+}
+
+func serveMember(t *testing.T, m *member) *deskNode {
+	t.Helper()
+	m.config.Listen, m.config.AdminListen, m.config.AdminToken = "127.0.0.1:0", "127.0.0.1:0", deskAdminToken
+	m.config.AllowedOrigins = []string{friendlySite}
+	deps := transport.Deps{
+		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
+		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: exporter{m.store}, Log: m.log, Registry: prometheus.NewRegistry(),
+	}
+	closeBook, err := m.openSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
+	t.Cleanup(closeBook)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server, err := transport.New(m.config, deps)
+	if err == nil {
+		err = server.Listen()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var running sync.WaitGroup
+	running.Go(func() { server.Run(t.Context()) })
+	t.Cleanup(running.Wait)
+	return &deskNode{
+		member: m, t: t, url: "http://" + server.Addr().String(),
+		operator: visitor{t: t, url: "http://" + server.AdminAddr().String(), token: deskAdminToken},
+	}
+}
+
+// visitor sends requests to one node as one person.
+type visitor struct {
+	t      *testing.T
+	url    string
+	token  string
+	header http.Header
+}
+
+// at returns the same person on another node.
+func (v visitor) at(n *deskNode) visitor {
+	v.url = n.url
+	return v
+}
+
+func (n *deskNode) stranger() visitor { return visitor{t: n.t, url: n.url} }
+
+func (n *deskNode) player(name string) visitor {
+	n.t.Helper()
+	v := n.stranger()
+	v.token = decoded[client.SignedIn](v.send("POST", "/api/login/"+name, "").want(200)).Token
+	return v
+}
+
+// link gives a name a role and returns its new personal link.
+func (n *deskNode) link(name string, role board.Role) string {
+	n.t.Helper()
+	body := fmt.Sprintf(`{"name":%q,"role":%q,"new_link":true,"by":"setup"}`, name, role)
+	return decoded[client.Invitation](n.operator.send("POST", "/admin/v1/moderators", body).want(200)).Link
+}
+
+// open signs in by a link.
+func (n *deskNode) open(link string) visitor {
+	n.t.Helper()
+	v := n.stranger()
+	v.token = decoded[client.SignedIn](v.send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(200)).Token
+	return v
+}
+
+func (n *deskNode) staff(name string, role board.Role) visitor {
+	n.t.Helper()
+	return n.open(n.link(name, role))
+}
+
+// reply is a response that was read to its end.
+type reply struct {
+	t       *testing.T
+	request string
+	status  int
+	header  http.Header
+	body    []byte
+}
+
+// send sends a request, and checks the response against docs/openapi.yaml if its path has no parameters. Any goroutine may call it.
+func (v visitor) send(method, path, body string) reply {
+	v.t.Helper()
+	r := reply{t: v.t, request: method + " " + path + " " + body}
+	req, _ := http.NewRequestWithContext(v.t.Context(), method, v.url+path, strings.NewReader(body))
+	maps.Copy(req.Header, v.header)
+	req.Header.Set("Content-Type", "application/json")
+	if v.token != "" {
+		req.Header.Set("Authorization", "Bearer "+v.token)
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		v.t.Error(err)
+		return r
+	}
+	defer res.Body.Close()
+	r.status, r.header = res.StatusCode, res.Header
+	if r.body, err = io.ReadAll(res.Body); err != nil {
+		v.t.Error(err)
+	}
+	if operation := apiDocument(v.t).Operation(method + " " + req.URL.Path); operation != nil {
+		if err := apidoc.CheckAnswer(operation, res, r.body); err != nil {
+			v.t.Errorf("%s: the response differs from docs/openapi.yaml: %v", r.request, err)
+		}
+	}
+	return r
+}
+
+func apiDocument(t *testing.T) *apidoc.Document {
+	doc, err := apidoc.Load("../../docs/openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return doc
+}
+
+// desk sends a request to a route of the desk.
+func (v visitor) desk(method, path, body string) reply {
+	v.t.Helper()
+	return v.send(method, deskPath+path, body)
+}
+
+// want stops the test unless the reply has the status and contains the texts.
+func (r reply) want(status int, texts ...string) reply {
+	r.t.Helper()
+	if r.status != status || slices.ContainsFunc(texts, func(text string) bool { return !bytes.Contains(r.body, []byte(text)) }) {
+		r.t.Fatalf("%s: %d %.600s\nwant %d %q", r.request, r.status, r.body, status, texts)
+	}
+	return r
+}
+
+func decoded[T any](r reply) (v T) {
+	r.t.Helper()
+	if err := json.Unmarshal(r.body, &v); err != nil {
+		r.t.Fatalf("%s: %v", r.request, err)
+	}
+	return v
+}
+
+// paint places a tile. It retries with the same key while the nodes hand over their shares.
+func (v visitor) paint(x, y, colour int) {
+	v.t.Helper()
+	v.header = http.Header{"Idempotency-Key": {rand.Text()}}
+	await(v.t, "the tile to be placed", func() bool {
+		return v.send("POST", "/api/v1/placements", fmt.Sprintf(`{"x":%d,"y":%d,"colour":%d}`, x, y, colour)).status == http.StatusOK
+	})
+}
+
+func (v visitor) overview() desk.Overview {
+	v.t.Helper()
+	return decoded[desk.Overview](v.desk("GET", "/", "").want(200))
+}
+
+// change sends fields of a change of settings, based on the node's current version.
+func (v visitor) change(fields string) reply {
+	v.t.Helper()
+	return v.desk("PUT", "/settings", fmt.Sprintf(`{"base":%d,%s}`, v.overview().Settings.Version, fields))
+}
+
+// log returns the log without the test's setup, oldest first, as "by what target".
+func (v visitor) log() []string {
+	v.t.Helper()
+	var lines []string
+	for _, e := range slices.Backward(decoded[[]desk.LogEntry](v.desk("GET", "/log", "").want(200))) {
+		if e.By != "setup" && e.Changes["sign_in"] == nil {
+			lines = append(lines, e.By+" "+e.What+" "+e.Target+strings.Join(slices.Sorted(maps.Keys(e.Changes)), ","))
+		}
+	}
+	return lines
+}
+
+// awaitRow waits until the tiles from (0, 0) to the right have the colours.
+func (n *deskNode) awaitRow(colours ...board.Colour) {
+	n.t.Helper()
+	for x, colour := range colours {
+		await(n.t, fmt.Sprintf("tile %d to have colour %d", x, colour), func() bool {
+			tile, err := n.system.Tile(n.t.Context(), board.Point{X: x})
+			return err == nil && tile.Colour == colour
+		})
+	}
+}
