@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestOddClockOwnsNothing lets a node whose clock is ten minutes ahead join two others, and then one of these leap: whoever is odd
-// owns nothing, from the first moment on, says so, and accepts no placements, until it is right.
+// TestOddClockOwnsNothing adds a node whose clock is ten minutes ahead, and then makes another node's clock jump. A node with a wrong clock
+// owns nothing, reports it, and accepts no placements until its clock is right.
 func TestOddClockOwnsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
@@ -55,7 +55,7 @@ func TestOddClockOwnsNothing(t *testing.T) {
 		odd(a, true)
 		c.node.want(a.node.place("user", 0, 3, 1, 1), board.VerdictAccepted, board.CodeOK)
 		a.node.want(a.node.place("user", 0, 4, 1, 1), board.VerdictRefused, board.CodeCooldown)
-		<-time.After(70 * time.Second) // by now the leap is believed, and still odd
+		<-time.After(70 * time.Second) // by now the node trusts the new time, which still differs from the others
 		odd(a, true)
 		clocks["a:1"].shift(-600_000)
 		<-time.After(3 * time.Second)
@@ -64,7 +64,7 @@ func TestOddClockOwnsNothing(t *testing.T) {
 		clocks["b:1"].shift(-600_000)
 		<-time.After(3 * time.Second)
 		odd(b, true)
-		clocks["b:1"].shift(600_000) // right again, and a leap: the others have its share until it is believed
+		clocks["b:1"].shift(600_000) // the clock is right again, but has jumped: the others keep its share until it is trusted
 		<-time.After(3 * time.Second)
 		odd(b, true)
 		for i := range 30 {
@@ -80,7 +80,8 @@ func TestOddClockOwnsNothing(t *testing.T) {
 	})
 }
 
-// TestSlowMessagesAreNoWrongClock lets what another node tells be late now and then, as on a busy machine, and its clock jump.
+// TestSlowMessagesAreNoWrongClock delays some status messages, as on a busy machine. That must not look like a wrong clock, but a real jump
+// must.
 func TestSlowMessagesAreNoWrongClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
@@ -101,7 +102,7 @@ func TestSlowMessagesAreNoWrongClock(t *testing.T) {
 				t.Errorf("%d: a clock that is %d ms ahead, %d ms later, seems %d ms ahead, want %d", i, c.wrongMs, c.lateMs, got, c.want)
 			}
 		}
-		clock.shift(400) // the own one is seen at once
+		clock.shift(400) // a jump of this node's clock shows at once
 		if got := skew(700, 50); got != 300 {
 			t.Errorf("after a jump of the own clock: %d", got)
 		}
@@ -116,7 +117,7 @@ func TestSlowMessagesAreNoWrongClock(t *testing.T) {
 	})
 }
 
-// TestDigestFromBefore lets a node stay ready when another tells late that it has yet to load what is this node's by now.
+// TestDigestFromBefore: a late status says that a shard is still loading, but this node owns it by now. The node must stay ready.
 func TestDigestFromBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newTestNet().start(t, mem.NewCore(), "a:1", nil).node
@@ -138,7 +139,7 @@ func TestDigestFromBefore(t *testing.T) {
 	})
 }
 
-// TestRegionsComeAndGo spawns a region again while the one before waits for the outcome of its last commit.
+// TestRegionsComeAndGo spawns a region again while its predecessor waits for the outcome of its last commit.
 func TestRegionsComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()

@@ -19,7 +19,7 @@ type blockRates struct {
 	now     int64 // second of the newest entry
 }
 
-// add counts placements of a block at a time in seconds, by a clock that does not run back.
+// add counts placements of a block. second must come from a monotonic clock.
 func (r *blockRates) add(second int64, b board.BlockID, placements int) {
 	r.pass(second)
 	at := &r.seconds[second%RateSeconds]
@@ -29,7 +29,7 @@ func (r *blockRates) add(second int64, b board.BlockID, placements int) {
 	(*at)[b] += placements
 }
 
-// pass forgets what is older than RateSeconds.
+// pass drops counts older than RateSeconds.
 func (r *blockRates) pass(second int64) {
 	for ; r.now < second; r.now++ {
 		if second-r.now > RateSeconds {
@@ -56,8 +56,8 @@ type getRates struct {
 	reply func(counts []blockCount, rates map[board.BlockID]float64)
 }
 
-// Regions returns the regions that meet the board, row by row, with who owns them in this node's view and their rates as its
-// feed sees them. It is nil when the feed does not answer.
+// Regions returns the regions of the board, row by row, with their owners and rates as this node sees them. It returns nil if the feed does
+// not answer.
 func (s *System) Regions(ctx context.Context) []board.RegionReport {
 	type known struct {
 		counts []blockCount

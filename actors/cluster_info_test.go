@@ -25,7 +25,7 @@ func TestBlockRates(t *testing.T) {
 	}
 }
 
-// TestRegionsAndNodes asks a node alone for its regions and its cluster.
+// TestRegionsAndNodes checks the reports of a single node.
 func TestRegionsAndNodes(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("ann", 0, 1, 250, 150), board.VerdictAccepted, board.CodeOK)

@@ -29,7 +29,7 @@ type testNet struct {
 	loss    float64
 	random  *rand.Rand
 
-	unreachable bool // nobody reaches anybody by messages, which is known
+	unreachable bool // every Send fails
 }
 
 // member is the Network of one node.
@@ -40,7 +40,7 @@ type member struct {
 	run     uint64
 	serving bool
 	served  bool // at any time
-	dead    bool // for the others
+	dead    bool // in the views of the others
 	cut     bool // nothing reaches it, nothing leaves it
 }
 
@@ -119,7 +119,7 @@ func (m *member) Send(to string, envelope []byte) bool {
 	m.net.mu.Lock()
 	defer m.net.mu.Unlock()
 	i := slices.IndexFunc(m.net.members, func(o *member) bool { return o.address == to && (m.sees(o) || o.dead && !m.cut) })
-	if i < 0 || m.net.unreachable { // what is for one that has just died is lost without a word
+	if i < 0 || m.net.unreachable { // messages to a node that has just died are lost silently
 		return false
 	}
 	if m.dead || m.net.random.Float64() < m.net.loss {
@@ -145,7 +145,7 @@ func (m *member) Serve(on bool) {
 	m.net.changed()
 }
 
-// kill ends a node without a word; the others notice after a while.
+// kill stops a node abruptly. The others notice after a while.
 func (m *member) kill() {
 	m.net.mu.Lock()
 	m.dead = true
@@ -172,8 +172,7 @@ func (m *member) leave() {
 	m.net.changed()
 }
 
-// placeUntil places one tile through a node, sending the same again until it is accepted, and returns how long that took and
-// whether it was refused on the way. A node that does not answer is tried for what a client waits.
+// placeUntil retries one placement until it is accepted. It returns how long that took, and the refusals on the way.
 func placeUntil(t *testing.T, through func() *member, user string, nonce uint64, p board.Point) (took time.Duration, refused []board.Code) {
 	t.Helper()
 	begin := time.Now()
@@ -266,7 +265,7 @@ func storm(t *testing.T, members func() []*member, users, side int) (stop func()
 	}
 }
 
-// inCluster storms three nodes while something happens to them; do returns those that are left.
+// inCluster runs a storm on three nodes while do causes faults. do returns the nodes that remain.
 func inCluster(t *testing.T, change func(*testNet), do func(t *testing.T, net *testNet, core *mem.Core, members []*member, through func(...*member)) []*member) (placed int, slowest time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -356,8 +355,7 @@ func TestClusterNodeDrainsAndAnotherJoins(t *testing.T) {
 	}
 }
 
-// TestClusterNodeIsCutOff lets a node believe for a while that it is alone, with the store at hand: a case that only the
-// fenced partitions can settle.
+// TestClusterNodeIsCutOff cuts a node off from the others, but not from the store. Only conditional commits keep the board correct then.
 func TestClusterNodeIsCutOff(t *testing.T) {
 	inCluster(t, nil, func(_ *testing.T, net *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
 		set := func(cut bool) {
@@ -422,8 +420,8 @@ func TestSessionsOfANodeThatStoodStill(t *testing.T) {
 	})
 }
 
-// TestClusterRegionComesBack lets a node give up its regions and take them again while their commits are on the way to a slow
-// store: the old actors end when they know the outcome of those, long after the new ones have begun.
+// TestClusterRegionComesBack makes nodes drop their regions and load them again while commits wait for a slow store. The old actors stop long
+// after the new ones have started.
 func TestClusterRegionComesBack(t *testing.T) {
 	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
 		slow := func(c mem.Call) mem.Outcome {
@@ -449,8 +447,8 @@ func TestClusterRegionComesBack(t *testing.T) {
 	})
 }
 
-// TestClusterRegionSizeChangesUnderLoad changes the size twice a second, with a store that takes as long as a Cassandra. Blocks change
-// their owner each time, and nobody waits for longer than one second more than before.
+// TestClusterRegionSizeChangesUnderLoad changes the size twice a second, on a store as slow as Cassandra. Blocks move each time, which may
+// delay a placement by at most a second.
 func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 	const slow = 120 * time.Millisecond // three commits and a read, one after the other
 	_, slowest := inCluster(t, nil, func(t *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
@@ -530,7 +528,7 @@ func TestClusterTellsOtherNodesThings(t *testing.T) {
 	})
 }
 
-// failingStore says that it fails while off.
+// failingStore reports bad health while off is set.
 type failingStore struct {
 	store.Store
 	off atomic.Bool
@@ -544,8 +542,7 @@ func (f *failingStore) Health(ctx context.Context) store.Health {
 	return f.Store.Health(ctx)
 }
 
-// TestStoreOfOneNode takes the store away from one of three nodes: it leaves its share to the others while they have it, and no
-// longer.
+// TestStoreOfOneNode: a node whose store fails gives up its share, but only while the store works for another node.
 func TestStoreOfOneNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, core := newTestNet(), mem.NewCore()
@@ -593,7 +590,7 @@ func TestStoreOfOneNode(t *testing.T) {
 	})
 }
 
-// TestUnreachableOwner refuses what cannot leave for an owner that is a member, and whose node it is.
+// TestUnreachableOwner: a placement is refused as busy if its shard's owner is a member but cannot be reached.
 func TestUnreachableOwner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, core := newTestNet(), mem.NewCore()
@@ -621,7 +618,7 @@ func TestUnreachableOwner(t *testing.T) {
 	})
 }
 
-// TestOutsiderJoins lets readyz name a node that is no member, and forget it once it is one.
+// TestOutsiderJoins: /readyz names a node that writes without being a member, until it joins.
 func TestOutsiderJoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, core := newTestNet(), mem.NewCore()
@@ -646,8 +643,8 @@ func TestOutsiderJoins(t *testing.T) {
 	})
 }
 
-// TestClusterNodeCommitsUnheard cuts a node off from the others and not from the store: it goes on serving what they have taken over,
-// and dies before anybody hears of it. No view changes afterwards, and nobody places where it did.
+// TestClusterNodeCommitsUnheard cuts a node off from the others, but not from the store. It commits placements and dies before it can publish
+// them. The others must find them without a membership change or further placements.
 func TestClusterNodeCommitsUnheard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
@@ -670,7 +667,7 @@ func TestClusterNodeCommitsUnheard(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		c.node.Stop(ctx)
-		<-time.After(time.Minute) // looks have become rarer while c went on
+		<-time.After(time.Minute) // head checks have become rarer meanwhile
 		for i := range 9 {
 			p := board.Point{X: i%3*100 + 7, Y: i/3*100 + 7}
 			a.node.until(fmt.Sprintf("the placement at %v", p), func() bool {

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// What the tests of the cores share.
+// Helpers for the tests of the cores.
 
 const (
 	testStartMs = 1_700_000_000_000
@@ -21,7 +21,7 @@ var (
 	nodeB = Node{ID: 2, Address: "b:1", Incarnation: 22}
 )
 
-// testRules returns the rules at one more version than before; change may alter the settings.
+// testRules returns the version that follows before. change may alter its settings.
 func testRules(before *Rules, change func(*board.Settings)) *Rules {
 	s := board.DefaultSettings()
 	if before != nil {

@@ -11,10 +11,10 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// errEnvelope says that bytes are no envelope of this version.
+// errEnvelope says that bytes are not an envelope of this version.
 var errEnvelope = errors.New("actors: malformed envelope")
 
-// Bounds of what an envelope may say.
+// Limits of an envelope. Larger values fail to decode.
 const (
 	envelopeTextMax  = 1 << 20 // bytes of a list of jobs
 	envelopeCountMax = 1 << 16 // of anything else
@@ -158,7 +158,7 @@ func (d *envelopeReader) json(v any) {
 	}
 }
 
-// user reads a name that a user may have.
+// user reads a valid user name.
 func (d *envelopeReader) user() board.UserID {
 	u, err := board.ParseUserID(d.text(board.UserBytesMax))
 	if err != nil {

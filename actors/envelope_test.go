@@ -17,7 +17,7 @@ import (
 
 var updateEnvelopes = flag.Bool("update-envelopes", false, "rewrite testdata/envelopes.txt")
 
-// envelopeCases are one message of each kind and more, by name.
+// envelopeCases returns at least one message of each kind, by name.
 func envelopeCases() map[string]any {
 	tile := board.Point{X: 199, Y: 101}
 	ref := SessionRef{Node: "10.0.0.1:7947", Session: 1<<63 | 5}
@@ -132,7 +132,7 @@ func sortedKeys(cases map[string]any) []string {
 	return names
 }
 
-// TestEnvelopesOfOthers refuses another version, an unknown kind, bytes too many and placements of another block.
+// TestEnvelopesOfOthers checks that decoding rejects another version, an unknown kind, trailing bytes and placements of another block.
 func TestEnvelopesOfOthers(t *testing.T) {
 	good := encodeEnvelope(PullBlock{Block: 1, From: "h:1"})
 	other := envelopeCases()["charges"].(ApplyPlacements)

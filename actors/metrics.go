@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics are the actors' counters. Every label value is made at start, so that a zero shows.
+// metrics are the actors' counters. Every label value is exported from the start, with 0.
 type metrics struct {
 	placements    *prometheus.CounterVec // by result
 	commits       *prometheus.CounterVec // by class and outcome

@@ -86,7 +86,7 @@ func (r *router) place(m PlaceTile) {
 		return
 	}
 	r.open.add(m, to)
-	if r.sent(to, "shard", forUser{request.User, m}) || to != "" && !r.ownership.Alive(to) { // who is gone has a successor in the next view
+	if r.sent(to, "shard", forUser{request.User, m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
 		return
 	}
 	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: BusyRetryMs})

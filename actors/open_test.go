@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestOpenPlacementsFollowTheirShard asks once for placements of users whose shards, and on blocks whose regions, are a node's that
-// has just died: each is accepted soon after the others notice, though nobody asks again.
+// TestOpenPlacementsFollowTheirShard sends placements to shards and regions of a node that has just died. Each must be accepted soon after the
+// other nodes notice, without a retry by the client.
 func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
@@ -21,7 +21,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
 			members = append(members, net.start(t, core, address, nil))
 		}
-		<-time.After(2 * time.Second) // every shard has its settings in force
+		<-time.After(2 * time.Second) // every shard has committed under the settings
 		var wait sync.WaitGroup
 		wait.Go(members[2].kill)
 		synctest.Wait()
@@ -32,7 +32,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 				defer cancel()
 				r := board.PlaceRequest{User: board.UserID(fmt.Sprintf("user-%d", i)), Nonce: 1, At: board.Point{X: 11 * i % 300, Y: 7 * i % 300}, Colour: 5}
 				o := through.Place(ctx, r)
-				if o.Verdict == board.VerdictCharged { // its region was there
+				if o.Verdict == board.VerdictCharged { // its region ran on the dead node
 					o = through.Place(ctx, r)
 				}
 				if took := time.Since(began); o.Verdict != board.VerdictAccepted || took > 1500*time.Millisecond {
@@ -49,7 +49,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 	})
 }
 
-// TestRefusalOfOneCopyIsNoVerdict passes refusals on as they are, unless the node has sent more copies than the client knows of (I3).
+// TestRefusalOfOneCopyIsNoVerdict: refusals reach the client unchanged, unless the node has resent the placement by itself (I3).
 func TestRefusalOfOneCopyIsNoVerdict(t *testing.T) {
 	var open openPlacements
 	add := func() {
@@ -75,7 +75,7 @@ func TestRefusalOfOneCopyIsNoVerdict(t *testing.T) {
 		if n := len(open.orphans(Alone{"a:1"}, false)); n != 1 {
 			t.Errorf("%d are sent again", n)
 		}
-		answer(board.VerdictRefused, board.CodeBusy, 8) // another one
+		answer(board.VerdictRefused, board.CodeBusy, 8) // another placement
 		answer(board.VerdictCharged, board.CodeOK, 7)   // not final
 		if n := len(open.orphans(Alone{"a:1"}, true)); n != 1 {
 			t.Errorf("%d are sent a third time", n)

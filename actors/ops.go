@@ -13,13 +13,13 @@ import (
 
 // Bounds of operators' jobs.
 const (
-	// JobsActiveMax is how many jobs may be under way; beyond: refused.
+	// JobsActiveMax is how many jobs can be unfinished. More are refused.
 	JobsActiveMax = 64
-	// JobsListedMax is how many jobs, ended ones included, a listing names: the newest.
+	// JobsListedMax is how many of the newest jobs are listed, finished ones included.
 	JobsListedMax = 100
 	// ChunkAskMs is how long a job waits before it asks for a chunk again, or for a plan after a failure.
 	ChunkAskMs = 1000
-	// PlanAskMs is after how long a roll-back asks again for a plan of which nothing was heard.
+	// PlanAskMs is how long a roll-back waits for a plan before it asks again.
 	PlanAskMs = 60_000
 	// PlanMs is how long a plan is used. The next one includes placements made meanwhile.
 	PlanMs = 1000
@@ -76,7 +76,7 @@ type job struct {
 	board.Job
 	number  uint64 // the nonce of its placements
 	at      cursor // of the walk
-	sealed  cursor // behind the last placement that a commit carries: what is stored
+	sealed  cursor // after the last placement that is in a commit; this one is stored
 	made    int    // placements handed out
 	queued  int    // of these, not in a commit yet
 	open    int    // of these, in a commit and not on the board yet
@@ -85,7 +85,7 @@ type job struct {
 	ready   bool  // the plan belongs to the chunk at the cursor
 	readyMs int64 // since when
 	askMs   int64 // when to ask for the chunk or plan again
-	askedMs int64 // for how long to wait then; 0: not asked
+	askedMs int64 // the length of that wait; 0 if no request is open
 	isDirty bool
 	reply   func(board.Job, error)
 }
@@ -114,7 +114,7 @@ func (j *job) view() board.Job {
 	return v
 }
 
-// chunk returns the chunk at index i of the walk, and false behind the last.
+// chunk returns the chunk at index i of the walk, or false after the last one.
 func (j *job) chunk(i int) (board.ChunkID, bool) {
 	r := j.Rect
 	first := board.Point{X: r.X, Y: r.Y}.Chunk()
@@ -126,7 +126,7 @@ func (j *job) chunk(i int) (board.ChunkID, bool) {
 	return board.NewChunkID(first.Col()+i%cols, first.Row()+i/cols), true
 }
 
-// load takes the stored jobs; the error names those that do not decode, which are left alone.
+// load decodes the stored jobs. It skips those that do not decode, and names them in its error.
 func (l *jobs) load(rows []store.Row) error {
 	var errs []error
 	for _, r := range rows {
@@ -145,7 +145,7 @@ func (l *jobs) load(rows []store.Row) error {
 	return errors.Join(errs...)
 }
 
-// add adds a new job behind the others. The times of jobs tell their order, also when nodes' clocks differ.
+// add appends a job. It keeps the times ascending even if nodes' clocks differ, because they define the order of jobs.
 func (l *jobs) add(j *job) {
 	if n := len(l.all); n > 0 {
 		j.AtMs = max(j.AtMs, l.all[n-1].AtMs+1)
@@ -216,7 +216,7 @@ func nameUsers(j *board.Job) {
 	}
 }
 
-// checkJob refuses what a placement cannot carry.
+// checkJob refuses a job with invalid names, reason or rectangle.
 func checkJob(j *board.Job) error {
 	if _, err := board.ParseUserID(j.By); err != nil {
 		return fmt.Errorf("actors: start job: %w: by %q: %w", board.ErrRefused, j.By, err)
@@ -242,7 +242,7 @@ func checkJob(j *board.Job) error {
 	return nil
 }
 
-// errJobUnknown says that a job may have been stored or not.
+// errJobUnknown says that a job may or may not have been stored.
 var errJobUnknown = fmt.Errorf("actors: start job: %w: look at the list of jobs", board.ErrUnknown)
 
 // lost answers "unknown" to everybody who waits for a job to be recorded.
@@ -276,7 +276,7 @@ func (l *jobs) changed() bool {
 	return slices.ContainsFunc(l.all, func(j *job) bool { return j.isDirty })
 }
 
-// applied tells who started a job that it is durable.
+// applied answers StartJob for jobs that are now durable.
 func (l *jobs) applied(written []*job) {
 	for _, j := range written {
 		if j.reply != nil {

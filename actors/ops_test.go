@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// opsRig is the ops shard over a board that takes placements at once.
+// opsRig runs the ops shard against a fake board that applies placements at once.
 type opsRig struct {
 	t       *testing.T
 	shard   *Shard
@@ -21,9 +21,9 @@ type opsRig struct {
 	rules   *Rules
 	tiles   map[board.Point]board.Colour
 	written map[board.Point]int
-	unheard []store.Pending // on the board, the shard has not heard
+	unheard []store.Pending // on the board, but not confirmed to the shard
 	deaf    bool            // PlacementsConfirmed is lost
-	mute    bool            // and ApplyPlacements
+	mute    bool            // ApplyPlacements is lost too
 	commits int
 	stopAt  int // crash after this many commits; 0: never
 	answers []error
@@ -41,8 +41,7 @@ func (r *opsRig) restart() {
 	r.run(r.shard.Receive(r.nowMs, ShardTick{}))
 }
 
-// run carries out effects, and those that follow, until there are none; a commit that stopAt names is the last thing a core
-// does.
+// run carries out effects until none are left, or until the commit that stopAt names.
 func (r *opsRig) run(effects []ShardEffect) {
 	queue := slices.Clone(effects)
 	more := func(m ShardMessage) { queue = append(queue, r.shard.Receive(r.nowMs, m)...) }
@@ -76,7 +75,7 @@ func (r *opsRig) run(effects []ShardEffect) {
 	}
 }
 
-// place is the board: it takes each ticket once.
+// place acts as the board: it applies each ticket once.
 func (r *opsRig) place(m ApplyPlacements, more func(ShardMessage)) {
 	if r.mute {
 		return
@@ -204,7 +203,7 @@ func TestClearWritesWhatDiffers(t *testing.T) {
 	}
 }
 
-// It goes on where it was after a crash at every one of its commits: no tile is left out, none is written twice.
+// A clear continues after a crash at any of its commits. It skips no tile and writes none twice.
 func TestClearGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	r := newOpsRig(t)
 	want := r.paint(clearRect)
@@ -234,7 +233,7 @@ func TestClearGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	}
 }
 
-// A job has at most 32 placements open for a block and 512 in all, and goes on as they close.
+// A job has at most 32 pending placements for a block and 512 in all, and continues as they are confirmed.
 func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	r := newOpsRig(t)
 	rect := board.Rect{X: 0, Y: 0, Width: 1000, Height: 1000}
@@ -277,7 +276,7 @@ func TestJobThatDoesNotDecode(t *testing.T) {
 	}
 }
 
-// A stored job of an older program has no list of users; it still takes back what its only user placed, and nothing else.
+// A job stored by an older version has no list of users. It still rolls back the placements of its one user, and nothing else.
 func TestJobOfAnOlderProgram(t *testing.T) {
 	var l jobs
 	row := `{"id":"00000000000000ff","kind":"rollback","by":"op","why":"","rect":{"x":0,"y":0,"width":9,"height":9},"user":"ann","since_ms":5,"at_ms":7,` +
@@ -329,7 +328,7 @@ func TestJobsRefused(t *testing.T) {
 	}
 }
 
-// Whoever started a job hears that its outcome is unknown when the shard loses its memory.
+// If the shard reloads while it records a job, the operator is told that the outcome is unknown.
 func TestJobUnknown(t *testing.T) {
 	r := newOpsRig(t)
 	var got []error

@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A job walks the chunks of its rectangle, row by row. For each it hears what has to be written: a clear from the feed's copy
-// of the chunk, a roll-back from the journals.
+// A job walks the chunks of its rectangle, row by row, and makes a plan for each. A clear plans from the feed's copy of the chunk, a roll-back
+// from the journals.
 
 // chunkRead makes a clear's plan: every tile that is not blank yet.
 func (l *jobs) chunkRead(wallMs int64, m ChunkRead) {
@@ -45,7 +45,7 @@ func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
 
 func (j *job) rollsBack() bool { return j.Kind == board.KindRollback.String() }
 
-// ask notes that a question is under way, to be asked again after a while.
+// ask records a request that is repeated after againMs without an answer.
 func (j *job) ask(wallMs, againMs int64) { j.askMs, j.askedMs = wallMs+againMs, againMs }
 
 // next hands out placements of the oldest job that is not done, as far as there is room.
@@ -81,7 +81,7 @@ func (j *job) walk(s *Shard, wallMs int64) {
 	}
 }
 
-// prepare asks what has to be written in a chunk, unless an answer is awaited.
+// prepare requests the plan for a chunk, unless a request is open.
 func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
 	switch {
 	case j.askedMs != 0 && waits(wallMs, j.askMs, j.askedMs):

@@ -12,23 +12,22 @@ import (
 type notReady string
 
 const (
-	reasonBlocksLoading    notReady = "blocks"     // of the board are loading
-	reasonShardsLoading    notReady = "shards"     // are loading
-	reasonStoreFails       notReady = "store"      // cannot be reached, or fails
-	reasonDiskFull         notReady = "space"      // on the store's disk is too little
-	reasonClockJumped      notReady = "leapt"      // the wall clock, which is not believed yet
-	reasonClockOff         notReady = "clock"      // of this node against the others'
-	reasonStoreUnreachable notReady = "store_here" // fails, and serves other nodes
+	reasonBlocksLoading    notReady = "blocks"     // blocks are loading
+	reasonShardsLoading    notReady = "shards"     // shards are loading
+	reasonStoreFails       notReady = "store"      // the store fails or cannot be reached
+	reasonDiskFull         notReady = "space"      // the store's disk is nearly full
+	reasonClockJumped      notReady = "leapt"      // the wall clock jumped ahead and is not trusted yet
+	reasonClockOff         notReady = "clock"      // the clock differs from the other nodes' clocks
+	reasonStoreUnreachable notReady = "store_here" // the store fails here, but works for other nodes
 	reasonCutOff           notReady = "cut"        // messages do not get through to enough of the others
-	reasonNonMember        notReady = "stranger"   // writes to the board
+	reasonNonMember        notReady = "stranger"   // a node outside the cluster writes to the board
 	reasonDraining         notReady = "draining"
 )
 
-// notReadyReasons are all of them.
+// notReadyReasons lists every reason.
 var notReadyReasons = []notReady{reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped, reasonClockOff, reasonStoreUnreachable, reasonCutOff, reasonNonMember, reasonDraining}
 
-// Readiness tells whether the node serves: every shard and every touched block is loaded, the clock is trusted and the store
-// takes writes.
+// Readiness reports whether the node can serve: its shards and blocks are loaded, its clock is trusted, and the store accepts writes.
 func (s *System) Readiness() board.Readiness {
 	r := board.Readiness{Reasons: []string{}}
 	s.missing(func(_ notReady, text string) { r.Reasons = append(r.Reasons, text) })
@@ -36,7 +35,7 @@ func (s *System) Readiness() board.Readiness {
 	return r
 }
 
-// missing returns each reason why the node is not ready, with a sentence for operators.
+// missing calls tell with each reason why the node is not ready, and a sentence for operators.
 func (s *System) missing(tell func(reason notReady, text string)) {
 	say := func(reason notReady, format string, a ...any) { tell(reason, fmt.Sprintf(format, a...)) }
 	s.state.mu.Lock()
@@ -71,7 +70,7 @@ func (s *System) missing(tell func(reason notReady, text string)) {
 	case !trusted:
 		say(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet")
 	case off:
-		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is mended", MaxClockSkewMs)
+		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", MaxClockSkewMs)
 	}
 	if s.storeOff.Load() {
 		say(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")

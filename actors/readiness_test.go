@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// readyNow gathers whether a node says that it is ready, and each reason why not.
+// readyNow reads from the metrics whether a node is ready, and each reason why not.
 func readyNow(t *testing.T, n *node) (ready float64, missing map[string]float64) {
 	t.Helper()
 	registry := prometheus.NewRegistry()

@@ -55,7 +55,7 @@ type Block struct {
 	changedAtMs     int64 // of the first placement since the newest snapshot; 0: none
 	tiles           []GetTile
 	early           []ApplyPlacements // until the block is loaded
-	dropped         int               // placements for want of room, see Dropped
+	dropped         int               // see Dropped
 	out             []RegionEffect
 }
 

@@ -13,7 +13,7 @@ type RegionTick struct{}
 // retireRegion tells a region that another one runs its blocks now. It finishes its commits, passes on the rest, and stops.
 type retireRegion struct{}
 
-// viewChanged tells a region that other nodes are alive now.
+// viewChanged tells a region that the membership has changed.
 type viewChanged struct{}
 
 // regionActor is the shell around the blocks of one region.

@@ -60,7 +60,7 @@ func (b *Block) unplaced() []ApplyPlacements {
 
 // moved handles a conflict: another node has committed the version that this one tried to make.
 func (b *Block) moved(wallMs int64, head store.Head) {
-	if head.Owner.SettingsVersion >= b.rules.Version() { // else the winner lacks the newest settings, and stands back as soon as it loses (ADR 0017)
+	if head.Owner.SettingsVersion >= b.rules.Version() { // a winner with outdated settings will yield itself (ADR 0017)
 		b.conflict.lost(wallMs, head, b.node.Address, b.random)
 	}
 	b.needSettings(head)

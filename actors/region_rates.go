@@ -15,8 +15,8 @@ import (
 // without a bound a large one with small regions would fill Prometheus with series.
 const RegionRatesMax = 100
 
-// regionRates exports the rates of regions as they are when Prometheus asks. Only the owner tells a region's rate, so that each
-// is there once, whichever nodes are asked. It tells none while the feed does not answer.
+// regionRates exports the rates of regions at the time of a scrape. Each node exports only its own regions, so none appears twice. It exports
+// nothing if the feed does not answer.
 type regionRates struct {
 	regions func(context.Context) []board.RegionReport
 	self    string // address of this node

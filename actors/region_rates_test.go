@@ -30,7 +30,7 @@ func gatherRates(t *testing.T, c prometheus.Collector) map[string]float64 {
 	return rates
 }
 
-// TestRegionRates: a running node tells the rate of each of its regions, the quiet ones too.
+// TestRegionRates: a node exports the rate of each of its regions, idle ones included.
 func TestRegionRates(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("ann", 0, 1, 250, 150), board.VerdictAccepted, board.CodeOK)
@@ -45,7 +45,7 @@ func TestRegionRates(t *testing.T) {
 	})
 }
 
-// TestRegionRatesAreBounded: of a board with very many regions a node tells the busiest of its own.
+// TestRegionRatesAreBounded: a node with very many regions exports only the busiest.
 func TestRegionRatesAreBounded(t *testing.T) {
 	var list []board.RegionReport
 	for i := range 10_000 {

@@ -120,7 +120,7 @@ func TestBlockJudgesTickets(t *testing.T) {
 		t.Fatal("a low-water mark that came late lowered it")
 	}
 
-	// Everything that judges tickets is there again after a takeover.
+	// A new owner recognises the same tickets.
 	r.place(6, r.pending(6, 0, tile, 3))
 	r.commit()
 	r.restart(nodeB)
@@ -233,7 +233,7 @@ func TestBlockSnapshots(t *testing.T) {
 		none[WriteSnapshot](t, r.block.Tick(r.nowMs+SnapshotMs))
 		r.send(SnapshotDone{Version: e.Snapshot.Version, Failed: true})
 		none[WriteSnapshot](t, r.block.Tick(r.nowMs+SnapshotMs-1))
-		one[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+SnapshotMs))) // it failed: again
+		one[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+SnapshotMs))) // it failed, so it is retried
 	})
 	t.Run("after a load with a tail", func(t *testing.T) {
 		r := newBlockRig(t)
@@ -248,7 +248,7 @@ func TestBlockSnapshots(t *testing.T) {
 		c := r.seal()
 		e := one[WriteSnapshot](t, r.send(SnapshotBlocks{}))
 		r.send(SnapshotDone{Version: e.Snapshot.Version})
-		one[WriteSnapshot](t, r.apply(c)) // and of what was in flight
+		one[WriteSnapshot](t, r.apply(c)) // including the commit that was in flight
 		none[WriteSnapshot](t, newBlockRig(t).send(SnapshotBlocks{}))
 	})
 }
@@ -258,7 +258,7 @@ func TestBlockLoads(t *testing.T) {
 	r.place(1, r.pending(1, 0, tile, 9))
 	r.commit()
 	r.block = NewBlock(0, nodeA, r.rules, testRandom())
-	load := r.place(1, r.pending(2, 0, tile, 8)) // waits, with whatever else comes
+	load := r.place(1, r.pending(2, 0, tile, 8)) // waits until the block is loaded
 	var known []TileKnown
 	for range BlockTilesMax + 1 {
 		r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
@@ -314,10 +314,10 @@ func TestBlockYields(t *testing.T) {
 	if forward.Address != nodeB.Address || !forward.Message.Forwarded || len(forward.Message.Placements) != 1 {
 		t.Fatalf("forwarded %+v", forward)
 	}
-	effects := r.load(r.send(forward.Message)) // forwarded once already: served
+	effects := r.load(r.send(forward.Message)) // already forwarded once, so it is served here
 	one[TakeBlockSlot](t, effects)
 	r.commit()
-	one[LoadBlock](t, lose(nodeA)) // an earlier process of this very node
+	one[LoadBlock](t, lose(nodeA)) // an earlier process of this node
 
 	r = newBlockRig(t)
 	lose(nodeB)
@@ -325,8 +325,8 @@ func TestBlockYields(t *testing.T) {
 	one[LoadBlock](t, slices.Clone(r.block.Tick(r.nowMs+YieldMsMax)))
 }
 
-// TestBlockMovesUnderLoad lets the owner before make one more version: it had not heard yet that the block has moved. The new owner
-// loads again at once, and places what it has been given without being asked twice.
+// TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. The new owner
+// reloads at once, and applies its queued placements without a resend.
 func TestBlockMovesUnderLoad(t *testing.T) {
 	r := newBlockRig(t)
 	r.block.SetRules(testRules(r.rules, nil))
@@ -361,7 +361,7 @@ func TestBlockRetires(t *testing.T) {
 	}
 	first, second := r.pending(1, 0, tile, 1), r.pending(1, 1, tile, 2)
 	r.place(1, first)
-	retire(true, first.Ticket) // a slot is on its way, which has to go back
+	retire(true, first.Ticket) // a requested slot must still be released
 	one[DropBlockSlot](t, r.send(BlockSlotGranted{}))
 	retire(false)
 	r.place(1, first)
@@ -376,7 +376,7 @@ func TestBlockRetires(t *testing.T) {
 		t.Errorf("what was forwarded is passed on as %+v", unplaced)
 	}
 
-	// Who asks for a tile of a block that will not load any more hears so, and who places there is passed on.
+	// A retired block answers waiting tile requests as not known, and passes placements on.
 	loading := NewBlock(0, nodeA, r.block.rules, testRandom())
 	var known []TileKnown
 	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
@@ -386,11 +386,11 @@ func TestBlockRetires(t *testing.T) {
 	}
 }
 
-// TestBlockThatAnotherNodeCommitted lets a block that is loaded hear of a commit of which nothing was published.
+// TestBlockThatAnotherNodeCommitted: a loaded block discovers a commit that another node never published.
 func TestBlockThatAnotherNodeCommitted(t *testing.T) {
 	r := newBlockRig(t)
 	here := r.block
-	r.restart(nodeB) // takes itself for the owner too
+	r.restart(nodeB) // also acts as the owner
 	r.place(1, r.pending(1, 0, board.Point{X: 3, Y: 4}, 9))
 	r.apply(r.seal())
 
@@ -405,7 +405,7 @@ func TestBlockThatAnotherNodeCommitted(t *testing.T) {
 	}
 }
 
-// TestBlockLooksAtItsHead lets time pass over a block that another node has committed without a word.
+// TestBlockLooksAtItsHead: periodic head checks find a commit that another node never announced.
 func TestBlockLooksAtItsHead(t *testing.T) {
 	r := newBlockRig(t)
 	none[CheckHead](t, r.block.Tick(r.nowMs+HeadCheckMsMax)) // no other node serves the board
@@ -424,12 +424,12 @@ func TestBlockLooksAtItsHead(t *testing.T) {
 		none[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))}))
 	}
 	r.block.ViewChanged(r.nowMs)
-	for turn := range uint64(5) { // placements put it off, and do not make the wait longer
+	for turn := range uint64(5) { // placements postpone the check, but do not lengthen the interval
 		r.nowMs += HeadCheckMs / 2
 		r.place(1, r.pending(turn+1, 0, board.Point{X: 3, Y: 4}, 9))
 		r.apply(r.seal())
 	}
 	check := look(HeadCheckMs)
-	r.send(HeadChecked{Generation: check.Generation, Failed: true}) // the store is away
+	r.send(HeadChecked{Generation: check.Generation, Failed: true}) // the store is unavailable
 	look(HeadCheckMs)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// What the nodes of a board tell each other without being asked: placements, and a status once a second.
+// Messages that arrive from other nodes.
 
 // Deliver handles a message from another node. It never blocks and does not keep the bytes. It counts messages that it cannot decode, and
 // logs one now and then.
@@ -44,7 +44,7 @@ func (s *System) Deliver(from string, envelope []byte) {
 	case BlockImages:
 		p.toFeed(m)
 	case PullBlock:
-		if p.ownsBlock(m.Block) { // otherwise whoever asks will ask the right one
+		if p.ownsBlock(m.Block) { // otherwise the feed retries at the real owner
 			p.toBlock(m.Block, m)
 		}
 	case nodeStatus:
@@ -197,7 +197,7 @@ func (t *peerStatus) readClock(reading int64) []int64 {
 	return append(slices.Clone(clocks[max(0, len(clocks)-ClockReadingsMax+1):]), reading)
 }
 
-// skewMs returns by how much the node's clock is ahead of this one's.
+// skewMs returns how far the peer's clock is ahead of this node's.
 func (t *peerStatus) skewMs(wallMs, monoMs int64) int64 {
 	return slices.Max(t.clocks) + monoMs - wallMs
 }
@@ -223,13 +223,13 @@ func (s *System) nodeStatus(from string, m nodeStatus) {
 	s.peers.told[from] = peerStatus{nodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
 	s.peers.mu.Unlock()
 	if !known {
-		offer(s.tellNow, struct{}{}) // it waits for that before it serves
+		offer(s.tellNow, struct{}{}) // a new node waits for our clock before it serves
 	}
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	for _, t := range m.Shards {
 		if s.router.ownership.ShardOwner(t.Shard) == s.node.Address {
-			continue // it was told before the view changed: this node knows better
+			continue // the status is older than this node's view
 		}
 		s.state.shards[t.Shard], s.state.older[t.Shard] = t.Version, t.OpenOlder
 	}
@@ -262,7 +262,7 @@ func (s *System) peersNow(visit func(address string, told *peerStatus)) {
 // With a fast clock it would end cooldowns too early.
 func (s *System) Join() {
 	s.timers.Go(func() {
-		offer(s.tellNow, struct{}{}) // they answer with their own
+		offer(s.tellNow, struct{}{}) // the others answer with their status
 		for waited := 0; waited < JoinPatienceMs && !s.heardClocks(); waited += JoinLookMs {
 			select {
 			case <-s.ctx.Done():

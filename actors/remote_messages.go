@@ -12,7 +12,7 @@ type publishedBatches struct{ Batches []PlacementsPublished }
 type nodeStatus struct {
 	SettingsVersion uint64
 	WallMs          int64 // of its clock
-	Whole           bool  // the fields below but Blocks are set
+	Whole           bool  // false: only SettingsVersion and Blocks are set
 	Online          int
 	Sessions        int
 	Regions         int
@@ -24,14 +24,14 @@ type nodeStatus struct {
 	Blocks          []blockCount // of blocks that it owns
 }
 
-// shardTold is where a shard stands with the settings.
+// shardTold reports which settings a shard obeys.
 type shardTold struct {
 	Shard     int
 	Version   uint64
 	OpenOlder int
 }
 
-// tileRequest asks for what GetTile asks, for a request of another node. Answer: tileReply.
+// tileRequest is GetTile for a block on another node. Answer: tileReply.
 type tileRequest struct {
 	At board.Point
 	To SessionRef

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestMalformedEnvelopesAreSaid floods a node with what does not decode: the log names the sender, once a second.
+// TestMalformedEnvelopesAreSaid floods a node with messages that do not decode. The log names the sender once a second.
 func TestMalformedEnvelopesAreSaid(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder

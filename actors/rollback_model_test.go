@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// moderated is a few tiles of a real board, on which users paint and operators clear and roll back. Beside it stands the naive
-// model: all that was ever put on each tile, and all jobs.
+// moderated is a few tiles of a real board, on which users paint and operators clear and roll back. It also holds a naive model: every
+// placement of each tile, and all jobs.
 type moderated struct {
 	*node
 	area   board.Rect // at the corner of four blocks
@@ -29,7 +29,7 @@ type layer struct {
 	user   board.UserID // "": a clear
 	colour board.Colour
 	atMs   int64
-	job    string // a clear's
+	job    string // of a clear
 }
 
 type modelJob struct {
@@ -121,7 +121,7 @@ func (m *moderated) undo(t *rapid.T) {
 	m.start(t, board.Job{Undoes: rapid.SampledFrom(m.jobs).Draw(t, "job").ID, By: "ops"}, nil)
 }
 
-// start sees that the job does what its dry run has said.
+// start starts a job, and checks that it does what its dry run predicted.
 func (m *moderated) start(t *rapid.T, j board.Job, users []board.UserID) {
 	plan, err := m.PlanRollback(t.Context(), j)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// A roll-back goes on where it was after a crash at every one of its commits, as a clear does.
+// A roll-back continues after a crash at any of its commits, as a clear does.
 func TestRollbackGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	start := func(r *opsRig) {
 		r.run(r.shard.Receive(r.nowMs, StartJob{
@@ -52,7 +52,7 @@ func TestRollbackGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	}
 }
 
-// A plan that could not be made is asked for again, and one that is old is made anew.
+// A job requests its plan again if planning failed or the plan is old.
 func TestRollbackPlansAgain(t *testing.T) {
 	r := newOpsRig(t)
 	s := r.shard
@@ -90,7 +90,7 @@ func TestRollbackPlansAgain(t *testing.T) {
 	}
 }
 
-// colourOf returns a tile's colour and kind as details tell them.
+// colourOf returns the colour and kind from a tile's details.
 func (n *node) colourOf(x, y int) string {
 	n.t.Helper()
 	d, err := n.Tile(n.t.Context(), board.Point{X: x, Y: y})

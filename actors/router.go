@@ -71,7 +71,7 @@ type router struct {
 	regions   map[board.RegionID]*actor.PID
 
 	waiters  sync.Map              // wire.SessionID -> waiter
-	waiterID func() wire.SessionID // a new one
+	waiterID func() wire.SessionID // returns an unused ID
 	deltas   deltas
 	early    awaitingSettings
 	open     openPlacements
@@ -112,7 +112,7 @@ func (r *router) toShardAt(address string, shard int, message any) {
 	case GetJobs:
 		message = jobRequest{List: true, To: r.ask(waiter{jobs: func(t jobsReply) {
 			if t.err() == nil {
-				m.Reply(t.Jobs) // otherwise who asks gives up in time
+				m.Reply(t.Jobs) // otherwise the caller times out
 			}
 		}})}
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// sentBoxes notes what is put into mailboxes.
+// sentBoxes records the messages sent to mailboxes.
 type sentBoxes struct{ to []string }
 
 func (b *sentBoxes) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
 
-// sentNetwork is a network on which b:1 owns everything; it notes what is sent.
+// sentNetwork is a network on which b:1 owns everything. It records the messages sent.
 type sentNetwork struct {
 	to   []string
 	sent []any
@@ -34,8 +34,8 @@ func (n *sentNetwork) Send(to string, envelope []byte) bool {
 	return true
 }
 
-// TestForwardedOnce sends what has reached a node that owns nothing on once. When that was done before it
-// serves it there, or drops what a region has left.
+// TestForwardedOnce: a node that owns nothing forwards a message once. If it was forwarded before, the node serves it, or drops it if it comes
+// from a retired region.
 func TestForwardedOnce(t *testing.T) {
 	for _, already := range []bool{false, true} {
 		boxes, network := &sentBoxes{}, &sentNetwork{}

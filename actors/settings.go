@@ -25,9 +25,9 @@ type SettingsWriter struct {
 	step    *board.PlanStep  // in flight; nil: none
 	nowMs   int64            // the newest time that is trusted
 	reading bool
-	readFor uint64 // the base that the newest reading was for
+	readFor uint64 // the Base that caused the last read
 	out     []SettingsEffect
-	answers []SettingsEffect // the last of out
+	answers []SettingsEffect // appended to out at the end
 }
 
 // NewSettingsWriter returns the core, at the newest version read from the store.
@@ -64,7 +64,7 @@ func (w *SettingsWriter) Receive(wallMs int64, message SettingsMessage) []Settin
 			if w.step == nil {
 				w.lost = w.value
 			}
-			w.step = nil // another node's step, or still to do: what is read says which
+			w.step = nil // the read shows whether another node has made the step
 			w.readNewer()
 		case outcomeStale, outcomeUnknown:
 		}
@@ -84,7 +84,7 @@ func (w *SettingsWriter) Receive(wallMs int64, message SettingsMessage) []Settin
 // read takes over versions that another node made, after this node lost a conflict.
 func (w *SettingsWriter) read(m SettingsRead) {
 	if !w.reading {
-		return // an echo
+		return // a duplicate answer
 	}
 	if m.Failed {
 		w.out = append(w.out, ReadSettings{From: w.rules.Version() + 1})

@@ -20,7 +20,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = NewSettingsWriter(a.sys.node, a.sys.router.rules.Load(), a.sys.random)
-		ctx.Send(ctx.Self(), SettingsTick{}) // what was due while no node ran
+		ctx.Send(ctx.Self(), SettingsTick{}) // runs changes that became due while no node ran
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("settings").Inc()
 	case SettingsTick:

@@ -61,7 +61,7 @@ type ReadSettings struct{ From uint64 }
 // AnnounceSettings gives newer settings to every shard, region and feed of the node.
 type AnnounceSettings struct{ Rules *Rules }
 
-// AnswerChange tells who asked for a change what has become of it: after AnnounceSettings, so that this node shows what it has accepted.
+// AnswerChange answers ChangeSettings. It follows AnnounceSettings, so the caller already sees the new settings on this node.
 type AnswerChange struct {
 	Reply  func(board.SettingsRecord, error)
 	Record board.SettingsRecord

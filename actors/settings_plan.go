@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// SettingsTickMs is the time between two looks at the plan. Sessions hear of a planned change within a second of its time.
+// SettingsTickMs is how often a node checks for planned changes that are due.
 const SettingsTickMs = 250
 
 // planAuthor is the author of changes that placed makes by itself.

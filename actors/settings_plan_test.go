@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// planFreeze plans a freezing for a time.
+// planFreeze plans to freeze the board at a given time.
 func planFreeze(id string, atMs int64) func(*board.Settings) {
 	return func(s *board.Settings) {
 		yes := true
@@ -46,14 +46,14 @@ func TestPlanStepsAreCommits(t *testing.T) {
 	if len(r.answers) != 1 {
 		t.Errorf("%d answers", len(r.answers))
 	}
-	// What is past when it is entered is refused.
+	// A change planned for the past is refused.
 	none[MakeSettingsCommit](t, r.change(3, planFreeze("4", testStartMs)))
 	if a := r.answer(1); !errors.Is(a.err, board.ErrRefused) || !strings.Contains(a.err.Error(), "in the past") {
 		t.Errorf("a change planned for now: %+v", a)
 	}
 }
 
-// TestPlanStepsHappenOnce: two nodes see the same time come; one makes the version, the other finds the plan without it.
+// TestPlanStepsHappenOnce: a change becomes due on two nodes. One commits it, and the other finds it gone from the plan.
 func TestPlanStepsHappenOnce(t *testing.T) {
 	a := newWriterRig(t)
 	a.apply(a.change(1, planFreeze("2", testStartMs+10)))
@@ -69,7 +69,7 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 	if v := a.store.Head(store.Settings()).Version; v != 3 || b.writer.rules.Version() != 3 || !b.writer.rules.Settings().Frozen {
 		t.Errorf("version %d, %d", v, b.writer.rules.Version())
 	}
-	// A change of an operator that comes while a step is in flight is not answered by it.
+	// The commit of a planned change does not answer an operator's change that arrived meanwhile.
 	a.apply(a.change(3, planFreeze("4", testStartMs+40)))
 	effects = a.tick(testStartMs + 40)
 	answered := len(a.answers)
@@ -80,7 +80,7 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 	}
 }
 
-// TestPlanStepsThatBecameImpossibleAreDropped, with a reason that stays in the history.
+// TestPlanStepsThatBecameImpossibleAreDropped: the history records why.
 func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 	r := newWriterRig(t)
 	r.apply(r.change(1, func(s *board.Settings) {
@@ -100,7 +100,7 @@ func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 	}
 }
 
-// TestPlanInANode goes through a plan as sessions see it, across a time in which no node runs.
+// TestPlanInANode runs a plan on a whole node, including changes that become due while the node is down.
 func TestPlanInANode(t *testing.T) {
 	core := mem.NewCore()
 	freeze := func(n *node, id string, after time.Duration, yes bool) {
@@ -123,7 +123,7 @@ func TestPlanInANode(t *testing.T) {
 		}
 		freeze(n, "c", 2*time.Minute+time.Second, true)
 	})
-	bubble(t, mem.Open(core), func(c *Config) {}, func(n *node) { // begins when the bubble before did: nothing is due
+	bubble(t, mem.Open(core), func(c *Config) {}, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
 		<-time.After(2 * time.Minute)
 		n.want(n.place("alice", 2, 3, 1, 1), board.VerdictRefused, board.CodeFrozen)
 	})

@@ -32,7 +32,7 @@ func newWriterRig(t *testing.T) *writerRig {
 	return r
 }
 
-// put lets somebody make the next version.
+// put commits the next version directly to the store.
 func (r *writerRig) put(record board.SettingsRecord, attempt uint64) {
 	r.t.Helper()
 	value, err := store.EncodeSettings(record)
@@ -45,7 +45,7 @@ func (r *writerRig) put(record board.SettingsRecord, attempt uint64) {
 	}
 }
 
-// send carries answers out: they are the last that is to be done.
+// send passes a message to the core and delivers its answers, which must be the last effects.
 func (r *writerRig) send(m SettingsMessage) []SettingsEffect {
 	r.t.Helper()
 	effects := slices.Clone(r.writer.Receive(testStartMs, m))
@@ -197,7 +197,7 @@ func TestSettingsLostConflict(t *testing.T) {
 	other := testRules(r.writer.rules, hello)
 	r.put(other.Record, 77)
 	one[ReadSettings](t, r.apply(effects))
-	none[MakeSettingsCommit](t, r.change(2, frozen)) // not before it is read what won
+	none[MakeSettingsCommit](t, r.change(2, frozen)) // no answer before the winning version is read
 	if effects = r.send(SettingsRead{Failed: true}); len(only[ReadSettings](effects)) != 1 {
 		t.Fatalf("the store was away: %+v", effects)
 	}
@@ -216,7 +216,7 @@ func TestSettingsLostConflict(t *testing.T) {
 	}
 }
 
-// A change that was applied, and then another one before its answer came, has not lost.
+// A change counts as applied even if the store's answer was lost and another change followed.
 func TestSettingsFindsItsOwn(t *testing.T) {
 	r := newWriterRig(t)
 	c := one[MakeSettingsCommit](t, r.change(1, frozen)).Commit

@@ -278,7 +278,7 @@ func (s *Shard) healthChanged(refuse board.Code) {
 		if c.Kind == board.KindUser {
 			s.refuseQueued(c, refuse, StoreRetryMs)
 		} else {
-			s.queue = append(s.queue, c) // a job's: it waits
+			s.queue = append(s.queue, c) // a job's placement waits
 		}
 	}
 }
@@ -406,7 +406,7 @@ func (s *Shard) tilesPlaced(wallMs int64, m PlacementsConfirmed) {
 	for _, r := range m.Results {
 		i := slices.IndexFunc(l.head, func(c *outboxEntry) bool { return c.Ticket == r.Ticket })
 		if i < 0 || l.head[i].state != entryRecorded {
-			continue // an echo
+			continue // a duplicate answer
 		}
 		if r.Settled {
 			// The block knows a low-water mark above a ticket that is pending here, so another owner has committed.

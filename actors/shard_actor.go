@@ -85,7 +85,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweep(ctx, wallMs)
 		effects := a.core.Receive(wallMs, m)
-		a.sys.metrics.resends.Add(float64(placements(effects))) // what is sent at a tick was sent before
+		a.sys.metrics.resends.Add(float64(placements(effects))) // a tick only resends
 		a.do(ctx, wallMs, effects)
 	case ShardMessage:
 		a.updateHealth(ctx, wallMs, trusted)

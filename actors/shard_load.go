@@ -60,7 +60,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 type rowRequest struct {
 	user     board.UserID
 	instance uint64
-	failed   bool // once already
+	failed   bool // an earlier read has failed
 }
 
 // notRead handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
@@ -78,7 +78,7 @@ type rowKnown struct {
 	placement bool   // row contains a newer placement
 	ban       bool   // row.Ban is newer
 	instance  uint64 // of the newest user actor that asks
-	failed    bool   // the read before this one
+	failed    bool   // the previous read has failed
 }
 
 // readRow reads a user's row from the store, unless a read is already running. Its answer goes to the newest actor of the user.

@@ -59,10 +59,10 @@ func TestShardYields(t *testing.T) {
 
 	r = newShardRig(t)
 	r.ask(alice, inBlock(0))
-	one[LoadShard](t, r.lose(nodeA)) // an earlier process of this very node
+	one[LoadShard](t, r.lose(nodeA)) // an earlier process of this node
 }
 
-// A commit whose outcome is not known stays as it is: nothing else is sealed.
+// While the outcome of a commit is unknown, the shard seals no other.
 func TestShardWaitsForAnUnknownCommit(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
@@ -210,7 +210,7 @@ func TestShardHealth(t *testing.T) {
 			}
 			effects = r.send(ShardSlotGranted{})
 			one[DropShardSlot](t, effects)
-			none[TakeShardSlot](t, effects) // no turning in circles
+			none[TakeShardSlot](t, effects) // no busy loop
 			r.placed(r.open()...)
 			r.nowMs += RemoveMs
 			if got, want := len(only[TakeShardSlot](r.send(ShardTick{}))), 1; code == board.CodeClock && got != 0 || code != board.CodeClock && got != want {
@@ -369,7 +369,7 @@ func TestShardWritesBans(t *testing.T) {
 	}
 }
 
-// A commit of the life before may be applied after this life has loaded: its placement must not be forgotten.
+// A commit of the previous owner may be applied after this one has loaded. Its placement must not be forgotten.
 func TestShardFencesTheLifeBefore(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(bob, inBlock(0))
@@ -402,7 +402,7 @@ func TestShardFencesTheLifeBefore(t *testing.T) {
 	none[TakeShardSlot](t, r.send(ShardTick{}))
 }
 
-// What users of the life before ask for is not done.
+// The shard ignores requests that user actors made before it reloaded.
 func TestShardIgnoresEarlierGenerations(t *testing.T) {
 	r := newShardRig(t)
 	old := r.shard.Generation() - 1
@@ -419,5 +419,5 @@ func TestShardIgnoresEarlierGenerations(t *testing.T) {
 		t.Error("the first generation is the same for every core")
 	}
 	r.commit()
-	one[DropShardSlot](t, r.send(ShardSlotGranted{})) // asked for in an earlier life
+	one[DropShardSlot](t, r.send(ShardSlotGranted{})) // requested before the reload
 }

@@ -6,19 +6,20 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestShardThatNeverLoadedLetsItsUsersGo: a shard that is another's again before it has loaded stops the users who wait for their
-// rows; they hand on what they were asked.
+// TestShardThatNeverLoadedLetsItsUsersGo: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
+// forward their requests.
 func TestShardThatNeverLoadedLetsItsUsersGo(t *testing.T) {
 	s := NewShard(alice.Shard(), nodeA, testRules(nil, func(*board.Settings) {}), testRandom())
 	s.SetOwned(testStartMs, ownerChanged{})
-	none[LoadShard](t, s.SetOwned(testStartMs, ownerChanged{owned: true, handover: true})) // the old owner has time to end what it has in flight
+	none[LoadShard](t, s.SetOwned(testStartMs, ownerChanged{owned: true, handover: true})) // the old owner gets time to finish its commit
 	none[StopUsers](t, s.FromUser(testStartMs, AskRow{User: alice, Generation: s.Generation(), Instance: 1}))
 	one[StopUsers](t, s.SetOwned(testStartMs+1, ownerChanged{}))
 	none[StopUsers](t, s.SetOwned(testStartMs+2, ownerChanged{owned: true, handover: true}))
 	none[StopUsers](t, s.SetOwned(testStartMs+3, ownerChanged{}))
 }
 
-// TestShardHurriesWhenAMemberIsGone loads at once and sends pending placements again, to be served even where nobody knows yet why.
+// TestShardHurriesWhenAMemberIsGone: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
+// older view serve them too.
 func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 	s := NewShard(alice.Shard(), nodeA, testRules(nil, func(*board.Settings) {}), testRandom())
 	s.SetOwned(testStartMs, ownerChanged{})
@@ -33,8 +34,8 @@ func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 	}
 }
 
-// TestShardThatStrayedComesHome: a shard that has served although it was another's says anew what is in force when it is its node's,
-// since others have told of it meanwhile.
+// TestShardThatStrayedComesHome: a shard that served forwarded messages reports its settings version again when this node becomes its owner.
+// Another node has reported for it meanwhile.
 func TestShardThatStrayedComesHome(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
@@ -42,8 +43,8 @@ func TestShardThatStrayedComesHome(t *testing.T) {
 	one[ShardActive](t, r.shard.SetOwned(r.nowMs, ownerChanged{owned: true}))
 }
 
-// TestShardClosesBeforeItLeaves commits the removals of what is placed before another node takes over: its users would be told "busy"
-// there until their placements are found again.
+// TestShardClosesBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
+// would get "busy" there.
 func TestShardClosesBeforeItLeaves(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
@@ -59,8 +60,8 @@ func TestShardClosesBeforeItLeaves(t *testing.T) {
 	}
 }
 
-// TestShardIsHandedOver lets the new owner load when the old one has left, whichever comes first: the notice or the new view; and
-// without a notice after HandoverMs.
+// TestShardIsHandedOver: the new owner loads once it has both ShardLeft and the new view, in either order. Without ShardLeft, it loads after
+// HandoverMs.
 func TestShardIsHandedOver(t *testing.T) {
 	mine := ownerChanged{owned: true, handover: true}
 	away := func() *Shard {

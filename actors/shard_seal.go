@@ -13,7 +13,7 @@ type shardBuilder struct {
 	rows   []store.Row
 	bytes  int
 	at     map[string]int             // index in rows by key
-	banned map[board.UserID]store.Ban // bans of this very commit
+	banned map[board.UserID]store.Ban // bans of this commit
 }
 
 func newShardBuilder(s *Shard, atMs int64) *shardBuilder {

@@ -108,7 +108,7 @@ func (r *shardRig) open() []store.Pending {
 	return state.Open
 }
 
-// told returns what a user is told of one kind.
+// told returns the messages of one kind to a user.
 func told[T UserMessage](effects []ShardEffect, user board.UserID) []T {
 	var out []T
 	for _, e := range only[TellUser](effects) {
@@ -145,7 +145,7 @@ func TestShardLimits(t *testing.T) {
 		if m := told[PlacementRejected](r.ask(bob, inBlock(50)), bob); len(m) != 1 || m[0].Code != board.CodeBusy {
 			t.Fatalf("beyond %d placements: %+v", ShardOpenMax, m)
 		}
-		for len(r.shard.queue) > 0 { // a commit takes as many as it has rows
+		for len(r.shard.queue) > 0 { // a commit has room for a limited number of rows
 			c := r.seal()
 			if err := c.Validate(); err != nil || len(c.Rows) != store.CommitRowsMax {
 				t.Fatalf("%d rows: %v", len(c.Rows), err)
@@ -166,7 +166,7 @@ func TestShardLimits(t *testing.T) {
 	t.Run("tickets above the low-water mark", func(t *testing.T) {
 		r := newShardRig(t)
 		r.ask(bob, inBlock(0))
-		r.commit() // stays open and holds the low-water mark down
+		r.commit() // stays pending and holds the low-water mark down
 		for i := range ShardBlockTicketsMax {
 			if refused := told[PlacementRejected](r.ask(someone(i), inBlock(0)), someone(i)); len(refused) > 0 {
 				if tickets := len(r.shard.blocks[0].tickets); i < 200 || tickets+1 > ShardBlockTicketsMax {
@@ -186,7 +186,7 @@ func TestShardLimits(t *testing.T) {
 	})
 }
 
-// Nothing is charged that the settings of the commit, or a ban in it, refuse.
+// A commit records no placement that its settings or one of its bans forbid.
 func TestShardChecksAgainAtSealing(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -248,7 +248,7 @@ func TestShardCarriesTheSettingsOfTheSealing(t *testing.T) {
 	}
 }
 
-// Closings are sealed before new placements, and a user has one row in a commit: the newest.
+// Removals come before new placements, and a commit holds only the newest row of each user.
 func TestShardClosesBeforeItCharges(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
@@ -263,7 +263,7 @@ func TestShardClosesBeforeItCharges(t *testing.T) {
 	if open := r.open(); len(open) != 1 || open[0].Turn != 2 || r.row(alice).Turn != 2 {
 		t.Fatalf("open %+v, row %+v", open, r.row(alice))
 	}
-	for i := range 3 { // a row of another user comes beside it
+	for i := range 3 { // another user gets a separate row
 		r.ask(someone(i), inBlock(i))
 	}
 	if c := r.seal(); len(c.Rows) != 3 {
@@ -341,7 +341,7 @@ func TestShardSendsUntilPlaced(t *testing.T) {
 	if again := only[SendPlacements](r.send(ShardTick{})); len(again) != 2 || again[0].Message.Placements[0] != first[0].Message.Placements[0] {
 		t.Fatalf("sent again %+v", again)
 	}
-	r.nowMs -= 3_600_000 // the wall clock jumps back: nothing waits for the old time to come again
+	r.nowMs -= 3_600_000 // the wall clock jumps back, which must not delay resends
 	if again := only[SendPlacements](r.send(ShardTick{})); len(again) != 2 {
 		t.Fatalf("after a jump back: %+v", again)
 	}
@@ -355,7 +355,7 @@ func TestShardSendsUntilPlaced(t *testing.T) {
 	}
 }
 
-// The low-water mark comes from the committed head: a placement that is placed holds it down until its removal is durable.
+// The low-water mark comes from the committed head. An applied placement holds it down until its removal is durable.
 func TestShardLowWater(t *testing.T) {
 	r := newShardRig(t)
 	lowWater := func() uint64 { return r.shard.lowWater(0) }
@@ -387,7 +387,7 @@ func TestShardLowWater(t *testing.T) {
 	}
 }
 
-// A block that calls an open ticket settled proves that a newer head exists.
+// If a block reports a pending ticket as settled, another owner has committed.
 func TestShardReloadsWhenSettled(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))

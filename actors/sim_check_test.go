@@ -41,7 +41,7 @@ type placementKey struct {
 	turn, nonce uint64
 }
 
-// coreInstance is one life of a core's memory.
+// coreInstance identifies a core between two reloads.
 type coreInstance struct {
 	commits    *committer // which core
 	generation uint64
@@ -52,7 +52,7 @@ type attemptKey struct {
 	attempt   uint64
 }
 
-// shardSeen is a shard as its commits made it.
+// shardSeen is the state of a shard according to its commits.
 type shardSeen struct {
 	state   store.ShardState
 	version uint64 // of the settings
@@ -68,7 +68,7 @@ func newChecker(w *world) *checker {
 	}
 }
 
-// sealed checks that an attempt id names one commit only (rules of commits, 2).
+// sealed checks that an attempt ID belongs to only one commit.
 func (k *checker) sealed(instance coreInstance, c *store.Commit) {
 	if _, twice := k.sealers[c.Head.Attempt]; twice {
 		k.w.fail("commits", "%v: attempt %x sealed twice", c.Partition, c.Head.Attempt)
@@ -182,8 +182,8 @@ func (k *checker) rowApplied(user board.UserID, old, row store.UserRow) {
 	w.fail("ban", "row of %s: banned until %d after %d, which nobody asked for", user, row.BannedUntilMs, old.BannedUntilMs)
 }
 
-// hadBan reports whether a commit may have written the ban without a change to be seen: it was there already, or another ban
-// of the user took its place in the very commit.
+// hadBan reports whether a commit may have written the ban without a visible change: it was there already, or another ban in the same commit
+// replaced it.
 func (k *checker) hadBan(b *simBan) bool { return k.written[b.user] > b.earlier }
 
 // smallest returns the smallest cooldown of the settings versions from a to b (I1).
@@ -195,7 +195,7 @@ func (k *checker) smallest(a, b uint64) int64 {
 	return least
 }
 
-// promises checks the pending placements of a commit: new ones are legal and complete, and none goes before it is placed.
+// promises checks the outbox of a commit: new entries are legal and complete, and none is removed before it is on the board.
 func (k *checker) promises(c *store.Commit, seen *shardSeen, state *store.ShardState, rows map[board.UserID]store.UserRow) {
 	w := k.w
 	open, users := map[board.Ticket]bool{}, map[board.UserID]bool{}
@@ -340,16 +340,14 @@ func (k *checker) answer(u *simUser, a Answer) {
 	}
 }
 
-// answered checks that a session gets answers of its own user (I8): one that was meant for a session of an earlier process must
-// not find another.
+// answered checks that a session gets only answers for its own user, and none for a session of an earlier process (I8).
 func (k *checker) answered(s *simSession, o *board.PlaceOutcome) {
 	if r := k.requests[o.Nonce]; r == nil || r.user != s.c.id {
 		k.w.fail("I8", "session %d of %s gets another's answer: %+v", s.id, s.c.id, *o)
 	}
 }
 
-// arrived checks what a node's actors get from another one: meant for this run of this process, and not sent round
-// and round (I7).
+// arrived checks that a message from another node was meant for this process, and is not forwarded in circles (I7).
 func (k *checker) arrived(p *simPacket, n *simNode) {
 	if p.meant != n.node.Incarnation {
 		k.w.fail("incarnation", "%s, run %x, takes a packet for run %x", n.node.Address, n.node.Incarnation, p.meant)
@@ -387,7 +385,7 @@ func (k *checker) active(e ShardActive) {
 	}
 }
 
-// conflict checks that no core loses against itself: what it sealed first is what goes again (rules of commits, 2).
+// conflict checks that no core conflicts with itself: a retry must repeat the sealed commit.
 func (k *checker) conflict(instance coreInstance, attempt uint64, r store.Result) {
 	if !r.Applied && r.Head.Attempt != attempt && k.sealers[r.Head.Attempt] == instance {
 		k.w.fail("commits", "version %d was lost to attempt %x of the same core", r.Head.Version, r.Head.Attempt)
@@ -416,7 +414,7 @@ func (k *checker) snapshot(id board.BlockID, s store.Snapshot) {
 	}
 }
 
-// bounds checks the named bounds of everything that lives (I7).
+// bounds checks the limits of all running cores (I7).
 func (k *checker) bounds(w *world) {
 	for _, n := range w.nodes {
 		if !n.up {

@@ -146,7 +146,7 @@ func (c *simClient) giveUp() {
 	}
 }
 
-// answered takes an answer that came to one of the user's sessions.
+// answered handles an answer to one of the user's sessions.
 func (c *simClient) answered(o *board.PlaceOutcome) {
 	if o.NextTurn > c.turn {
 		c.turn = o.NextTurn

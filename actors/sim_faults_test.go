@@ -32,7 +32,7 @@ type simJob struct {
 	durable bool
 }
 
-// tickSome lets timers fire, at no regular pace.
+// tickSome fires timers at irregular intervals.
 func (w *world) tickSome() {
 	all := append(slices.Clone(w.nodes), w.ghosts...)
 	n := all[w.rand.IntN(len(all))]
@@ -99,7 +99,7 @@ func (w *world) faults() {
 	}
 }
 
-// crashOne replaces one core of a node by a fresh one. Its mailbox stays, or goes too.
+// crashOne replaces one core of a node with a fresh one. Its mailbox may be lost too.
 func (w *world) crashOne(n *simNode) {
 	keep := w.chance(0.6)
 	switch w.rand.IntN(3) {
@@ -137,7 +137,7 @@ func (w *world) crashOne(n *simNode) {
 	}
 }
 
-// empty throws a mailbox away; slots that were granted in it go back, and it returns how many.
+// empty discards the messages of a mailbox. It releases the store slots among them, and returns their number.
 func (n *simNode) empty(b *box, keep bool) (slots int) {
 	if keep {
 		return 0
@@ -154,8 +154,8 @@ func (n *simNode) empty(b *box, keep bool) (slots int) {
 	return slots
 }
 
-// crashNode ends a node's process; another is started sooner or later. Sometimes the old one goes on for a while, cut off from
-// everybody but the store: a machine that was given up too early.
+// crashNode ends a node's process and starts another later. Sometimes the old one keeps running for a while and reaches only the store, like a
+// machine that was wrongly taken for dead.
 func (w *world) crashNode(n *simNode) {
 	w.log("crash of %s", n.node.Address)
 	w.past = append(w.past, n.member())
@@ -183,7 +183,7 @@ func (w *world) crashNode(n *simNode) {
 // begin starts a node that is down, and lets it serve after a while.
 func (n *simNode) begin() {
 	if n.up || n.w.nodes[n.index] != n {
-		return // it runs, or was given up before it could start
+		return // it is running, or was replaced before it could start
 	}
 	n.w.log("%s starts", n.node.Address)
 	n.start()
@@ -231,7 +231,7 @@ func (w *world) drainNode(n *simNode) {
 	})
 }
 
-// stay ends the draining of a node.
+// stay cancels the drain of a node.
 func (n *simNode) stay() {
 	n.sys.draining.Store(false)
 	n.setHealth(board.CodeOK)
@@ -249,7 +249,7 @@ func (w *world) crashFeed(n *simNode) {
 	n.loadAllBlocks()
 }
 
-// crashSubscriber gives a node a fresh subscriber; it closes the sessions of the one before, whose clients connect again.
+// crashSubscriber restarts a node's subscriber. That closes its sessions, and their clients reconnect.
 func (w *world) crashSubscriber(n *simNode) {
 	w.log("crash of %s", n.sub.box.name)
 	if w.chance(0.5) {
@@ -259,7 +259,7 @@ func (w *world) crashSubscriber(n *simNode) {
 	w.moveSessions(n)
 }
 
-// moveSessions lets those who were connected to a node connect again.
+// moveSessions reconnects the clients of a node.
 func (w *world) moveSessions(n *simNode) {
 	for _, c := range w.clients {
 		for _, s := range c.sessions {
@@ -277,8 +277,7 @@ func (w *world) forgetSome(n *simNode) {
 	s.do(s.core.Forget(n.wallMs()))
 }
 
-// standStill lets a node's process stand still for a while. The others notice, or not; it may notice itself, soon after it goes
-// on: with old messages before and behind it.
+// standStill pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
 func (w *world) standStill(n *simNode) {
 	n.standsToMs = w.nowMs + w.between(50, 8000)
 	w.log("%s stands still", n.node.Address)
@@ -338,7 +337,7 @@ func (w *world) ask(n *simNode, base uint64, next board.Settings) {
 	}})
 }
 
-// pollSettings lets a node read the newest settings: how it hears of what another node made.
+// pollSettings makes a node read settings that other nodes have committed.
 func (w *world) pollSettings(n *simNode) { n.adopt(w.rulesOf()) }
 
 func (w *world) ban() {
@@ -423,7 +422,7 @@ func (w *world) retireSome(n *simNode) {
 	}
 }
 
-// changeHealth lets the node's watch distrust its clock or its store, or trust them again.
+// changeHealth makes a node distrust its clock or its store, or trust them again.
 func (w *world) changeHealth(n *simNode) {
 	codes := []board.Code{board.CodeOK, board.CodeOK, board.CodeClock, board.CodeStore, board.CodeDraining}
 	n.setHealth(codes[w.rand.IntN(len(codes))])

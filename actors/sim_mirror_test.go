@@ -64,7 +64,7 @@ func (m *simMirror) lost() {
 }
 
 func (m *simMirror) hello(h *wire.Hello) {
-	m.adopt(h.Settings) // perhaps older ones than another node had: this session goes by them
+	m.adopt(h.Settings) // may be older than those of the previous node; the session uses them anyway
 	subscribe := &wire.Subscribe{Whole: m.s.part.Cols == 0, Chunks: m.s.part}
 	m.positioned = m.positioned && m.incarnation == h.Incarnation
 	if m.positioned {
@@ -235,7 +235,7 @@ func (m *simMirror) next() {
 	}
 }
 
-// String says where the mirror stands.
+// String describes the mirror's position.
 func (m *simMirror) String() string {
 	if m == nil {
 		return "nothing heard"

@@ -8,8 +8,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// mutant breaks the cores from the outside: its functions may change a message, a core or an effect on the way. A simulation
-// that catches none of them proves nothing.
+// mutant breaks the cores from outside: its functions may change a message, a core or an effect. The simulation must catch every mutant.
 type mutant struct {
 	name           string
 	shard          func(*simShard, any) any                     // before a shard's message
@@ -22,14 +21,14 @@ type mutant struct {
 	feed           func(*simFeed, FeedMessage) FeedMessage      //
 	subscriber     func(SubscriberMessage) SubscriberMessage    //
 	settingsWriter func(*simSettingsWriter, SettingsMessage) SettingsMessage
-	resend         func(*sending)                                   // before a commit goes again
+	resend         func(*sending)                                   // before a commit is retried
 	store          func(*world, *store.Commit) (store.Result, bool) // instead of the store
 	packet         func(*simPacket, *simNode)                       // before a packet arrives
 	owned          func(*simShard, bool) bool                       // what a shard hears of its owner
 	sessions       func(*world) uint64                              // the first session of a process
 }
 
-// simMutantSeeds is within how many seeds every mutant has to be caught.
+// simMutantSeeds is how many seeds the simulation gets to catch a mutant.
 const simMutantSeeds = 20_000
 
 // TestSimMutants breaks the cores, one rule at a time, and checks that the simulation notices.
@@ -103,7 +102,7 @@ func mutantNoHopLimit(p *simPacket, _ *simNode) {
 	}
 }
 
-// mutantAnyRun takes packets whatever runs of processes they are of.
+// mutantAnyRun accepts packets regardless of their incarnations.
 func mutantAnyRun(p *simPacket, n *simNode) {
 	p.to.Incarnation = n.node.Incarnation
 	if from := n.view.Member(p.from.Address); from != nil {
@@ -114,10 +113,10 @@ func mutantAnyRun(p *simPacket, n *simNode) {
 // mutantFirstSessions gives the sessions of every process the same numbers.
 func mutantFirstSessions(*world) uint64 { return 1 << 48 }
 
-// mutantOldView lets a shard go on as the owner that it was in an older view.
+// mutantOldView lets a shard keep the ownership that it had in an older view.
 func mutantOldView(s *simShard, owned bool) bool { return owned || s.core.loaded }
 
-// mutantOldImage lets a feed go back to what the node of an older view has.
+// mutantOldImage lets a feed accept an outdated image from a previous owner.
 func mutantOldImage(f *simFeed, m FeedMessage) FeedMessage {
 	if images, ok := m.(BlockImages); ok {
 		for _, i := range images.Chunks {
@@ -129,7 +128,7 @@ func mutantOldImage(f *simFeed, m FeedMessage) FeedMessage {
 	return m
 }
 
-// mutantViewOwns lets a node commit whatever the version is to what it owns in its own view.
+// mutantViewOwns skips the version check for partitions that a node owns in its own view.
 func mutantViewOwns(w *world, c *store.Commit) (store.Result, bool) {
 	n := w.byAddress(c.Head.Owner.Address)
 	if c.Partition.Class != store.ClassShard || n == nil || n.node.Incarnation != c.Head.Owner.Incarnation ||
@@ -164,8 +163,8 @@ func mutantNoTickets(b *simBlock, m RegionMessage) RegionMessage {
 	return m
 }
 
-// mutantMemoryLowWater takes the low-water mark from the placements that are open in memory: those that are placed, but not closed in the
-// committed head, no longer hold it down.
+// mutantMemoryLowWater computes the low-water mark from memory instead of the committed outbox. Applied placements then raise it before their
+// removal is durable.
 func mutantMemoryLowWater(s *simShard, e ShardEffect) ShardEffect {
 	send, ok := e.(SendPlacements)
 	if !ok {
@@ -218,7 +217,7 @@ func mutantEarlyAccept(u *simUser, e UserEffect) {
 	}})
 }
 
-// mutantEarlyPlaced tells the shards what a commit will place when it is sealed.
+// mutantEarlyPlaced confirms placements as soon as their commit is sealed.
 func mutantEarlyPlaced(b *simBlock, e RegionEffect) RegionEffect {
 	if _, ok := e.(MakeBlockCommit); !ok {
 		return e
@@ -252,7 +251,7 @@ func mutantStrict(s *simShard, _ any) {
 	}
 }
 
-// mutantForgetOlder lets a placement come before the removal of the user's last one, whose row then is written over the newer.
+// mutantForgetOlder records a placement before the removal of the user's previous one, which then overwrites the newer row.
 func mutantForgetOlder(s *simShard, m any) any {
 	for _, c := range s.core.queue {
 		c.older = nil
@@ -260,7 +259,7 @@ func mutantForgetOlder(s *simShard, m any) any {
 	return m
 }
 
-// mutantAnyGeneration takes what was meant for an earlier life of the shard.
+// mutantAnyGeneration accepts messages for an earlier generation of the shard.
 func mutantAnyGeneration(s *simShard, m any) any {
 	switch m := m.(type) {
 	case ShardLoaded:
@@ -282,10 +281,10 @@ func mutantAnyGeneration(s *simShard, m any) any {
 	return m
 }
 
-// mutantResend seals the commit anew instead of sending it again.
+// mutantResend seals a new commit instead of retrying the same one.
 func mutantResend(s *sending) {
 	if s.core.commits.inFlight != s.commit {
-		return // of an earlier life
+		return // of an earlier generation
 	}
 	s.commit = s.commit.Clone()
 	s.commit.Head.Attempt = s.n.random() | 1
@@ -304,7 +303,7 @@ func mutantNoGap(f *simFeed, m FeedMessage) FeedMessage {
 	return m
 }
 
-// mutantRepairNothing takes a session that missed a frame for one that has its chunks.
+// mutantRepairNothing treats a session that missed a frame as up to date.
 func mutantRepairNothing(m SubscriberMessage) SubscriberMessage {
 	f, ok := m.(FrameMade)
 	if !ok {
@@ -326,7 +325,7 @@ func mutantAnyBase(k *simSettingsWriter, m SettingsMessage) SettingsMessage {
 	return m
 }
 
-// mutantUnconditional lets the store take a commit whatever the version is.
+// mutantUnconditional lets the store accept a commit of any version.
 func mutantUnconditional(w *world, c *store.Commit) (store.Result, bool) {
 	if c.Partition.Class != store.ClassShard {
 		return store.Result{}, false
@@ -338,7 +337,7 @@ func mutantUnconditional(w *world, c *store.Commit) (store.Result, bool) {
 	return r, true
 }
 
-// mutantCloseEarly takes a placement for placed when it is sent.
+// mutantCloseEarly treats a placement as applied as soon as it is sent.
 func mutantCloseEarly(s *simShard, m any) {
 	if _, ok := m.(ShardTick); !ok {
 		return
@@ -351,14 +350,14 @@ func mutantCloseEarly(s *simShard, m any) {
 	}
 }
 
-// closeNow closes a placement, whatever its region says.
+// closeNow confirms a placement without an answer from its region.
 func (s *simShard) closeNow(c *outboxEntry, sequence uint64) {
 	s.core.out = nil
 	s.core.confirm(s.n.wallMs(), c, sequence, 1)
 	s.do(s.core.out)
 }
 
-// mutantSequence gives a block's chunks one sequence together.
+// mutantSequence makes the chunks of a block share one sequence.
 func mutantSequence(b *simBlock, m RegionMessage) RegionMessage {
 	if _, ok := m.(BlockSlotGranted); ok && b.core.loaded {
 		for _, c := range b.core.state.Chunks {

@@ -13,13 +13,13 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// What is between the nodes: their own code routes (router, System.Deliver, clusterOwnership, the views and packets of package
-// cluster), the world loses, delays, repeats and misleads.
+// The network between the nodes. The product's own code does the routing: router, System.Deliver, clusterOwnership, and the views and packets
+// of package cluster. The simulation loses, delays and duplicates packets, and gives nodes wrong views.
 
-// simBoard is what the packets of all nodes name.
+// simBoard is the board name in all packets.
 const simBoard = "sim"
 
-// simForwardsMax is how often a message may go from node to node: to its owner, and on once if that was wrong.
+// simForwardsMax is how often a message may travel between nodes: to its owner, and once more if that was the wrong node.
 const simForwardsMax = 2
 
 // simPacket is a packet under way.
@@ -60,7 +60,7 @@ func (n *simNode) Send(to string, envelope []byte) bool {
 	return true
 }
 
-// Serve implements Network: the node itself knows at once, the others hear of it sooner or later, or not.
+// Serve implements Network. The node's own view changes at once, those of the others later or never.
 func (n *simNode) Serve(on bool) {
 	if n.serving == on {
 		return
@@ -84,7 +84,7 @@ func (n *simNode) member() cluster.Member {
 	return m
 }
 
-// arrive gives a packet to the process that runs at its address by now. The kernel keeps it for one that stands still.
+// arrive delivers a packet to the process that now runs at its address. A paused process gets it when it resumes.
 func (w *world) arrive(from *simNode, p *simPacket) {
 	n := w.byAddress(p.to.Address)
 	switch {
@@ -117,7 +117,7 @@ type simMail struct {
 	message any
 }
 
-// Send implements mailboxes. What may cross nodes is lost and delayed on its own node too: a mailbox ends with its actor.
+// Send implements mailboxes. Messages that can cross nodes are also lost and delayed within a node, as when an actor loses its mailbox.
 func (b simBoxes) Send(to *actor.PID, message any) {
 	n := b.n
 	if n.sorting {
@@ -137,8 +137,7 @@ func (b simBoxes) Send(to *actor.PID, message any) {
 	}
 }
 
-// inOrder does what goes through the regions of a node in the order of a map, and lets the messages arrive in another that
-// each run of the seed repeats.
+// inOrder runs code that iterates over a map of regions, and delivers its messages in an order that depends only on the seed.
 func (n *simNode) inOrder(do func()) {
 	n.sorting = true
 	do()
@@ -220,13 +219,13 @@ func (n *simNode) newRouter(rules *Rules) *router {
 	return p
 }
 
-// see lets a node have a view, and follow it as the product does.
+// see gives a node a view, which it handles as the product does.
 func (n *simNode) see(members []cluster.Member) {
 	if !n.up || n.w.odds.nodes == 1 {
 		return
 	}
 	members = slices.DeleteFunc(slices.Clone(members), func(m cluster.Member) bool { return m.Address == n.node.Address })
-	v := cluster.NewView(n.view.Number+1, append(members, n.member())) // of itself a node is always right
+	v := cluster.NewView(n.view.Number+1, append(members, n.member())) // a node always knows its own state
 	if slices.Equal(v.Members, n.view.Members) {
 		return
 	}
@@ -252,7 +251,7 @@ func (n *simNode) takeOver() {
 	n.later(AcquireMs, "take over", func() { n.sys.loadOwnedBlocks(n.w.core.Blocks()) })
 }
 
-// seeAll shows a node who is really there.
+// seeAll gives a node the true view.
 func (n *simNode) seeAll() {
 	if n.isCut() {
 		n.see(nil)
@@ -267,7 +266,7 @@ func (n *simNode) seeAll() {
 	n.see(members)
 }
 
-// gossip lets most others hear of a change of a node after a while; some have to wait for another.
+// gossip tells most other nodes about a node's change after a delay. Some miss it until the next change.
 func (w *world) gossip(about *simNode) {
 	for _, n := range w.nodes {
 		if n != about && (w.quiet || w.chance(0.7)) {
@@ -276,7 +275,7 @@ func (w *world) gossip(about *simNode) {
 	}
 }
 
-// mislead gives a node a view of its own: somebody is missing, somebody is as he was.
+// mislead gives a node a wrong view, in which a member is missing or outdated.
 func (w *world) mislead(n *simNode) {
 	members := slices.Clone(n.view.Members)
 	switch i := w.rand.IntN(len(members)); w.rand.IntN(6) {
@@ -289,7 +288,7 @@ func (w *world) mislead(n *simNode) {
 		members[i].State = []cluster.State{cluster.Joining, cluster.Serving, cluster.Draining}[w.rand.IntN(3)]
 	case 4:
 		members = nil
-	case 5: // somebody who has been seen before, perhaps in another life
+	case 5: // a former member, perhaps with an old incarnation
 		if len(w.past) > 0 {
 			old := w.past[w.rand.IntN(len(w.past))]
 			members = append(slices.DeleteFunc(members, func(m cluster.Member) bool { return m.Address == old.Address }), old)
@@ -298,7 +297,7 @@ func (w *world) mislead(n *simNode) {
 	n.see(members)
 }
 
-// cut lets nothing reach a node or leave it for a while. It and the others notice after a time of their own.
+// cut isolates a node for a while. Each node notices after its own delay.
 func (w *world) cut(n *simNode) {
 	n.cutToMs = w.nowMs + w.between(100, 6000)
 	w.log("%s is cut off", n.node.Address)
@@ -312,5 +311,5 @@ func (w *world) cut(n *simNode) {
 
 func (n *simNode) isCut() bool { return n.w.nowMs < n.cutToMs }
 
-// stands reports whether the node's process stands still.
+// stands reports whether the node's process is paused.
 func (n *simNode) stands() bool { return n.w.nowMs < n.standsToMs }

@@ -15,15 +15,15 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// simNode is a run of a node's process: its cores, each with a mailbox, its own router and view of the cluster, and what the
-// shells do with their effects.
+// simNode is one process of a node: its cores with their mailboxes, its router, and its view of the cluster. It carries out effects as the
+// shells do.
 type simNode struct {
 	w              *world
 	index          int
 	instance       int // counts the runs of its process
 	node           Node
 	skewMs         int64
-	sys            *System // for what it does between nodes; nothing of it is started
+	sys            *System // handles messages between nodes; its actors never start
 	shards         []*simShard
 	regions        []*simRegion
 	feed           *simFeed
@@ -32,7 +32,7 @@ type simNode struct {
 	inUse          int
 	waiting        []*box // for a slot
 	grants         []any
-	refuse         board.Code      // what the node's watch tells the shards
+	refuse         board.Code      // the result of the node's health check
 	pending        []board.BlockID // that the feed has not heard of
 
 	boxes    map[*actor.PID]func(any)
@@ -47,7 +47,7 @@ type simNode struct {
 	standsToMs int64
 }
 
-// simMetrics count what nobody looks at.
+// simMetrics are required by the product's code, and never read.
 var simMetrics = newMetrics(prometheus.NewRegistry())
 
 func newSimNode(w *world, index int) *simNode {
@@ -99,8 +99,7 @@ func (n *simNode) loadAllBlocks() {
 	}
 }
 
-// firstSession is what a process counts its sessions from, at random: an answer for a session of an earlier process at its
-// address finds nobody.
+// firstSession returns a random first session ID, so that an answer for a session of an earlier process reaches nobody.
 func (w *world) firstSession() uint64 {
 	if w.mutant.sessions != nil {
 		return w.mutant.sessions(w)
@@ -300,7 +299,7 @@ func (n *simNode) toFeed(m any) {
 	}
 }
 
-// tell lets the node tell the others where it stands.
+// tell sends the node's status to the others.
 func (n *simNode) tell() {
 	if n.w.odds.nodes > 1 {
 		n.sys.sendStatus(n.feed.core.counts())

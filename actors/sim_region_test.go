@@ -17,10 +17,10 @@ type simRegion struct {
 	pid      *actor.PID
 	box      *box
 	blocks   []*simBlock
-	retired  bool // out of the node's directory
-	ending   bool // ends after what is in its mailbox
+	retired  bool // removed from the router
+	ending   bool // stops when its mailbox is empty
 	usedMs   int64
-	slots    int // on their way here; it outlives a panic
+	slots    int // requested and not granted yet; survives a panic
 }
 
 // regionPoison ends a region.
@@ -89,7 +89,7 @@ func (r *simRegion) get(m RegionMessage) {
 	}
 }
 
-// tick lets time pass: the region of another node that has had no work for a while ends.
+// tick advances time. A region that another node owns stops after a while without work.
 func (r *simRegion) tick() {
 	n := r.n
 	for _, b := range r.blocks {

@@ -8,20 +8,20 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// simQuietMs and simQuietStepMs say how long the world may take to come to rest: well above the longest cooldown, ban, jump
-// of a clock and delay, and two heartbeats.
+// simQuietMs and simQuietStepMs limit how long the world may take to settle. That is well above the longest cooldown, ban, clock jump and
+// delay, plus two heartbeats.
 const (
 	simQuietMs     = 120_000
 	simQuietStepMs = 250
 	simArriveMs    = 500 // how long old messages are still under way
 )
 
-// settle stops all faults. Then everything that was promised must come true, within bounds.
+// settle stops all faults. Then every invariant must hold within a time limit.
 func (w *world) settle() {
 	w.quiet, w.down = true, false
 	w.log("quiet from here on")
 	w.mendNodes()
-	for i := range w.bag { // what is under way arrives: whoever is not the owner may serve it once more
+	for i := range w.bag { // messages in flight still arrive, and a node that is not the owner may serve them
 		w.bag[i].atMs = min(w.bag[i].atMs, w.nowMs+simArriveMs)
 	}
 	w.lastFromMs = w.nowMs
@@ -54,7 +54,7 @@ func (w *world) settle() {
 	w.check.replicas()
 }
 
-// mendNodes has every node run, see all others and own its share.
+// mendNodes restarts all nodes that are down, and gives each the true view and its share.
 func (w *world) mendNodes() {
 	for _, n := range slices.Clone(w.ghosts) {
 		n.end()
@@ -99,7 +99,7 @@ func (w *world) calm() {
 	}
 }
 
-// calm ends what the user is at, then makes one last placement.
+// calm finishes the user's current placement, then makes a last one.
 func (c *simClient) calm() {
 	w := c.w
 	if len(c.sessions) == 0 {
@@ -125,7 +125,7 @@ func (c *simClient) calm() {
 	}
 }
 
-// settled says what has not come to rest yet.
+// settled describes what has not settled yet.
 func (w *world) settled() string {
 	for _, c := range w.clients {
 		if c.last == nil || !c.last.accepted || c.now != nil {
@@ -155,7 +155,7 @@ func (w *world) settled() string {
 	return w.jobsOpen()
 }
 
-// busy says what a shard or its users are still at.
+// busy describes the unfinished work of a shard and its users.
 func (s *simShard) busy() string {
 	switch loaded := s.core.loaded && !s.core.conflict.yields(s.n.wallMs()); {
 	case s.n.w.shardOwner(s.index) != s.n && loaded:
@@ -193,7 +193,7 @@ func (w *world) jobsOpen() string {
 	return open
 }
 
-// journals checks what the journals add up to: every promise is kept (I2), blocks rebuild alike (I6).
+// journals checks that the journals hold every recorded placement (I2), and that blocks rebuild to the same state (I6).
 func (k *checker) journals() {
 	w := k.w
 	for key, o := range k.charged {
@@ -225,7 +225,7 @@ func (k *checker) journals() {
 	}
 }
 
-// differ says how two states of a block differ in what can be seen. LowWaters may be higher where more has been heard.
+// differ describes the visible differences between two states of a block. Low-water marks may be higher in memory.
 func differ(a, b *store.BlockState) string {
 	if a.Version != b.Version {
 		return "another version"

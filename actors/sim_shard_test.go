@@ -37,7 +37,7 @@ func newSimShard(n *simNode, index int) *simShard {
 	return s
 }
 
-// shard returns a shard of the node, one of those that somebody is in.
+// shard returns one of the node's shards that has simulated users.
 func (n *simNode) shard(index int) *simShard {
 	return n.shards[slices.Index(n.w.shards, index)]
 }
@@ -107,7 +107,7 @@ func (s *simShard) instances(user board.UserID) bool {
 	return slices.ContainsFunc(s.users, func(u *simUser) bool { return u.id == user })
 }
 
-// withoutActor serves sessions of users without an actor, as the shell does: they come, hear where they stand, and go.
+// withoutActor registers and forgets sessions of users without an actor, as the shell does.
 func (s *simShard) withoutActor(m forUser) bool {
 	if s.instances(m.user) {
 		return false
@@ -146,8 +146,7 @@ func (s *simShard) unpark(user board.UserID, session SessionRef) {
 	s.parked[user] = slices.DeleteFunc(s.parked[user], func(o SessionRef) bool { return o == session })
 }
 
-// seal lets the core seal its next commit. Sometimes the commit is full before every removal is in it, which takes hundreds
-// of rows otherwise: removals are hidden from it.
+// seal lets the core seal its next commit. It sometimes hides removals from the core, to simulate a full commit without hundreds of rows.
 func (s *simShard) seal(wallMs int64, m ShardSlotGranted) {
 	var hidden []*outboxEntry
 	if len(s.core.queue) > 0 && s.n.w.happens(s.n.w.odds.full) {
@@ -196,7 +195,7 @@ func (s *simShard) do(effects []ShardEffect) {
 			n.sys.router.toShardAt(e.Address, s.index, forUser{e.User, e.Message})
 		case ShardNeedsSettings:
 			n.sys.needSettings(e.Version)
-		case StopUsers: // once they have done what they have got
+		case StopUsers: // after their queued messages
 			for _, u := range slices.Clone(s.users) {
 				for len(u.box.queue) > 0 {
 					m := u.box.queue[0]

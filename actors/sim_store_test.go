@@ -62,7 +62,7 @@ func (n *simNode) commit(core coreInstance, c *store.Commit, slot bool, done fun
 	s.send()
 }
 
-// send lets the commit be on time, late, lost, or applied without an answer; then the same bytes go again.
+// send makes the commit arrive on time, late or never, or loses its answer. Without an answer, it retries the same bytes.
 func (s *sending) send() {
 	w := s.n.w
 	if s.known || s.n.instance != s.instance {
@@ -119,7 +119,7 @@ func (s *sending) answer(c *store.Commit, r store.Result) {
 	s.done(c.Head.Attempt, r)
 }
 
-// rival makes a commit of an owner that nobody simulates: it changes nothing but the version.
+// rival commits as an unknown other owner. The commit changes only the version.
 func (w *world) rival(p store.Partition) *store.Commit {
 	n := w.nodes[w.rand.IntN(len(w.nodes))]
 	owner := store.Owner{Address: n.node.Address, Incarnation: 1, SettingsVersion: w.core.Head(p).Owner.SettingsVersion}
@@ -133,7 +133,7 @@ func (w *world) storeDelay() int64 {
 	return w.between(0, 6)
 }
 
-// read reads in two steps that other events may come between; a failed one reads nothing.
+// read takes two steps, so other events can come between them. A failed read returns nothing.
 func (n *simNode) read(what string, first, second func(), done func(failed bool)) {
 	w, instance := n.w, n.instance
 	w.after(w.storeDelay(), what, func() {
@@ -204,7 +204,7 @@ func (n *simNode) loadBlock(b *simBlock, generation uint64) {
 	}, func(failed bool) { loaded.Failed = failed; b.box.put(loaded) })
 }
 
-// replay rebuilds a block by the very code of the product.
+// replay rebuilds a block with the product's code.
 func (w *world) replay(id board.BlockID) (*store.BlockState, uint64) {
 	state, version, err := store.ReplayBlock(context.Background(), mem.Open(w.core), id)
 	if err != nil {

@@ -103,7 +103,7 @@ func TestSimEndedProcess(t *testing.T) {
 		for w.odds.nodes > 1 {
 			w = newWorld(w.seed+1, nil, false)
 		}
-		w.odds = odds{nodes: 1, slotsMax: 1} // no faults but the end
+		w.odds = odds{nodes: 1, slotsMax: 1} // no other faults
 		pass := func() {
 			for range 100 {
 				w.nowMs += 100
@@ -143,5 +143,5 @@ func TestSimSeed(t *testing.T) {
 	}
 }
 
-// simPointers are what two runs may differ in.
+// simPointers matches memory addresses, in which two runs may differ.
 var simPointers = regexp.MustCompile(`0x[0-9a-f]+`)

@@ -30,7 +30,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// odds are one seed's circumstances: probabilities per event, unless the name says otherwise.
+// odds are the fault rates of one seed: probabilities per event, unless the name says otherwise.
 type odds struct {
 	nodes    int
 	users    int
@@ -38,7 +38,7 @@ type odds struct {
 	slotsMax int
 
 	lose, repeat, late float64 // of messages between actors that may live on different nodes
-	older              float64 // of them: much later than late
+	older              float64 // of the same messages: a very long delay
 
 	view, cut, drain, still float64 // per step, of a cluster
 	apart                   float64 // of nodes: their clocks are seconds off
@@ -74,8 +74,8 @@ type world struct {
 	down       bool // the store answers nothing
 	upAtMs     int64
 	nodes      []*simNode
-	ghosts     []*simNode       // processes that go on beside their successors
-	past       []cluster.Member // who has run before
+	ghosts     []*simNode       // old processes that keep running beside their successors
+	past       []cluster.Member // former members
 	hops       int              // of the message that is being handled
 	bag        []simEvent
 	ready      []*box
@@ -99,7 +99,7 @@ type simEvent struct {
 // box is the mailbox of one actor: in order, nothing lost.
 type box struct {
 	w       *world
-	n       *simNode // nil: of nobody that may stand still
+	n       *simNode // nil if the mailbox belongs to no node
 	name    string
 	queue   []any
 	receive func(any)
@@ -115,7 +115,7 @@ func (w *world) newBox(n *simNode, name string, receive func(any)) *box {
 	return b
 }
 
-// put puts a message into the mailbox; those of a process that has ended take none. Sessions have no process.
+// put adds a message to the mailbox, unless its process has ended. Sessions have no process.
 func (b *box) put(m any) {
 	if b.n != nil && !b.n.up {
 		return
@@ -242,7 +242,7 @@ func (w *world) runEvent(i int) {
 	e.run()
 }
 
-// run lets the world live through its faults, and then come to rest.
+// run runs the phase with faults, then lets the world settle.
 func (w *world) run() {
 	for w.step = 0; w.step < w.odds.steps; w.step++ {
 		w.passTime()
@@ -309,7 +309,7 @@ type simResult struct {
 	placements int
 }
 
-// runSeed runs one seed and catches what its checks, and the cores themselves, panic with.
+// runSeed runs one seed, and recovers panics of its checks and of the cores.
 func runSeed(seed uint64, m *mutant, tracing bool) (result simResult) {
 	w := newWorld(seed, m, tracing)
 	defer func() {
@@ -355,7 +355,7 @@ func newWorld(seed uint64, m *mutant, tracing bool) *world {
 	return w
 }
 
-// drawOdds draws a seed's circumstances: every kind of fault is there or not, so that each is also met alone.
+// drawOdds draws the fault rates of a seed. Each kind of fault is on or off, so that some seeds test it alone.
 func (w *world) drawOdds() odds {
 	p := func(most float64) float64 {
 		if w.chance(0.4) {

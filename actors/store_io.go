@@ -42,7 +42,7 @@ type storeIO struct {
 // FailureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
 const FailureLogMs = 1000
 
-// failed counts a failed read or snapshot and says why, so that nobody has to guess why a block or shard keeps loading.
+// failed counts a failed read or snapshot, and logs it at a limited rate.
 func (s *storeIO) failed(op, of string, err error) {
 	s.metrics.storeError(op)
 	now, said := time.Now().UnixMilli(), s.saidMs.Load()
@@ -78,7 +78,7 @@ func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
 			s.crash(after)
 			return result, true
 		case errors.Is(err, store.ErrInvalid):
-			panic(err) // a commit that breaks the bounds of the store: our own sealing is wrong
+			panic(err) // a bug: the commit exceeds the store's limits
 		}
 		select {
 		case <-s.ctx.Done():

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// Actors that panic again and again go on all the same: nobody's placements are lost in a mailbox that nobody empties.
+// An actor restarts however often it panics. Otherwise placements would wait for ever in its mailbox.
 func TestActorsAreNeverGivenUp(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)

@@ -39,13 +39,13 @@ type Config struct {
 	CrashPoint func(point string)
 }
 
-// Times of a System.
+// Intervals and limits of a System.
 const (
-	ShardTickMs  = 100  // between looks of the shards at overdue placements
-	RegionTickMs = 250  // between looks of the regions at due snapshots
-	HealthMs     = 1000 // between looks at the store's health
-	LoadsMax     = 16   // blocks loaded, or their snapshots written, at once
-	DrainLookMs  = 20   // between looks at the pending placements of a node that drains
+	ShardTickMs  = 100  // how often shards check for overdue placements
+	RegionTickMs = 250  // how often regions check for due snapshots
+	HealthMs     = 1000 // how often the node checks the store's health
+	LoadsMax     = 16   // concurrent block loads and snapshot writes; more wait
+	DrainLookMs  = 20   // how often a draining node counts its pending placements
 	// OpenWait is how long a shard may take to count its pending placements. One that takes longer counts as one.
 	OpenWait = time.Second
 )
@@ -105,7 +105,7 @@ type System struct {
 	instances       atomic.Uint64               // of user cores
 	generations     [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
 	users           atomic.Int64                // user actors alive
-	blocks          atomic.Int64                // blocks of the living regions
+	blocks          atomic.Int64                // blocks of the running regions
 	tick            atomic.Uint64
 	body            bodyCache
 	watchers        watchers
@@ -115,32 +115,31 @@ type System struct {
 	state           systemState
 	counted         []atomic.Pointer[SubscriberCounters]
 
-	viewing     sync.Mutex // held while a new view is followed
+	viewing     sync.Mutex // held during ViewChanged
 	peers       peers
 	digests     atomic.Int64  // index of the first block in the next status message
 	fit         sync.Mutex    // guards calls of Network.Serve, so that they keep their order
 	tellNow     chan struct{} // capacity 1: makes sendStatusLoop send at once
-	joined      atomic.Bool   // this node may own something, if it is fit
+	joined      atomic.Bool   // Join has compared the clocks
 	clockOff    atomic.Bool
 	aheadMs     atomic.Int64 // how far this node's clock is ahead of the median of all members
 	storeOff    atomic.Bool
-	failingMs   atomic.Int64 // since when the store fails, monotonic; 0: it does not
-	nonMemberMs atomic.Int64 // monotonic, of the newest commit of a node that is no member
+	failingMs   atomic.Int64 // when the store began to fail, monotonic; 0 while it works
+	nonMemberMs atomic.Int64 // when a node outside the cluster last committed, monotonic
 	nonMemberIs atomic.Pointer[string]
 }
 
-// systemState is what the actors report of themselves.
+// systemState holds what the actors have reported about themselves.
 type systemState struct {
 	mu     sync.Mutex             // guards the fields below
-	blocks map[board.BlockID]bool // touched blocks that the feed has not heard of yet
-	shards [board.Shards]uint64   // settings version in force
+	blocks map[board.BlockID]bool // blocks with placements that the feed has not received yet
+	shards [board.Shards]uint64   // active settings version
 	older  [board.Shards]int      // pending placements under older settings
 	health store.Health
 	begun  time.Time
 }
 
-// Start opens the board in the store, creating it when there is none, and starts the actors. The store stays the caller's
-// to close, after Stop.
+// Start opens the board in the store, creates it if there is none, and starts the actors. The caller closes the store after Stop.
 func Start(ctx context.Context, config Config) (*System, error) {
 	if config.Ownership == nil && config.Network != nil {
 		config.Ownership = newClusterOwnership(config.Network)
@@ -255,7 +254,7 @@ func (s *System) spawn(rules *Rules) {
 		root: s.root, later: func(d time.Duration, f func()) { time.AfterFunc(d, f) }, node: s.node, ownership: s.config.Ownership, network: s.config.Network, metrics: s.metrics, regions: map[board.RegionID]*actor.PID{},
 		waiterID: func() wire.SessionID { return wire.SessionID(s.lastSession.Add(1)) | waiterBit },
 	}
-	s.lastSession.Store(rand.Uint64() >> 2) // an answer for a session of an earlier process at this address finds nobody
+	s.lastSession.Store(rand.Uint64() >> 2) // so that late answers for an earlier process reach no session
 	s.router.rules.Store(rules)
 	// Each region gets a new name, because a region with the same ID may still be waiting for its last commit.
 	s.router.spawnRegion = func(id board.RegionID) *actor.PID {

@@ -76,7 +76,7 @@ func (s *System) Ban(ctx context.Context, ban board.Ban) error {
 	}
 }
 
-// banNote returns the audit of a ban; it refuses what a row has no room for.
+// banNote returns the audit record of a ban. It refuses texts that do not fit a row.
 func (s *System) banNote(ban *board.Ban) (*store.BanNote, error) {
 	if _, err := board.ParseUserID(string(ban.By)); err != nil {
 		return nil, fmt.Errorf("actors: ban: %w: by: %w", board.ErrRefused, err)
@@ -264,7 +264,7 @@ func (t *SubscriberCounters) add(c *SubscriberCounters) {
 	t.lagging += c.lagging
 }
 
-// registerGauges exports what is read when it is asked for.
+// registerGauges registers the metrics that are computed at the time of a scrape.
 func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge := func(name, help string, read func() float64) {
 		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, read))

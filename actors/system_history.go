@@ -48,7 +48,7 @@ func (s *System) items(found []board.Placement) []board.HistoryItem {
 	return items
 }
 
-// historyErr counts what the store could not answer; a wrong cursor is the reader's.
+// historyErr counts and wraps errors of the store. An invalid cursor is the client's mistake, and is returned as it is.
 func (s *System) historyErr(what string, p store.Partition, err error) error {
 	if err == nil || errors.Is(err, board.ErrCursor) {
 		return err

@@ -123,7 +123,7 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 		})
 		compareHistories(n)
 		n.stopClean()
-		n = start(t, st, nil) // another process goes on with the chains
+		n = start(t, st, nil) // a new process continues the histories
 		n.want(n.place("user-3", 21, 21, 98, 0), board.VerdictAccepted, board.CodeOK)
 		compareHistories(n)
 		n.stopClean()

@@ -21,7 +21,7 @@ type bodyCache struct {
 	newest atomic.Pointer[cachedBody]
 }
 
-// cachedBody is a body with the version of the settings that the feed had at least when it made it.
+// cachedBody is an encoded board. Its settings have at least this version.
 type cachedBody struct {
 	PublishedBody
 	version uint64
@@ -61,7 +61,7 @@ func (s *System) newestBody() *cachedBody {
 	return nil
 }
 
-// Loaded tells whether every block is loaded: BoardBody has something to encode then.
+// Loaded reports whether every block is loaded. Until then, BoardBody returns nil.
 func (s *System) Loaded() bool { return s.blocksLoading() == 0 }
 
 func (s *System) blocksLoading() int {
@@ -170,7 +170,7 @@ func placementAt(ctx context.Context, st store.Store, p board.Point, version uin
 	return nil, fmt.Errorf("commit %d does not place the tile: %w", version, store.ErrCorrupt)
 }
 
-// watchers are those who hear of every placement.
+// watchers holds the callbacks of WatchPlacements.
 type watchers struct {
 	mu  sync.RWMutex // guards all
 	all []func(placed []board.PlacedTile, lost bool)

@@ -77,7 +77,7 @@ func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	s.router.place(PlaceTile{Request: request, ReplyTo: to})
 }
 
-// precheck refuses what no user actor has to see.
+// precheck finds the refusals that need no user actor.
 func (s *System) precheck(user board.UserID, colour int) board.Code {
 	switch {
 	case user == "":
@@ -156,7 +156,7 @@ func (s *System) wait(w waiter) (SessionRef, func()) {
 	}
 }
 
-// offer gives a value to a channel of one without blocking; later values are dropped.
+// offer sends a value to a channel, or drops it if the channel is full.
 func offer[T any](c chan T, v T) {
 	select {
 	case c <- v:
@@ -164,8 +164,7 @@ func offer[T any](c chan T, v T) {
 	}
 }
 
-// pendingPlacements counts what the shards have under way, as they last reported. They are asked all at once, so that it takes
-// OpenWait at most.
+// pendingPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
 func (s *System) pendingPlacements() int {
 	answers := make(chan int, len(s.router.shards))
 	for shard := range s.router.shards {
@@ -178,7 +177,7 @@ func (s *System) pendingPlacements() int {
 		select {
 		case n := <-answers:
 			open += n
-		case <-late.C: // the others are busy: something is under way
+		case <-late.C: // each shard that has not answered counts as one
 			return open + len(s.router.shards) - heard
 		case <-s.ctx.Done():
 			return 0

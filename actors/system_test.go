@@ -172,7 +172,7 @@ func TestParallelSubmitsGiveOnePlacement(t *testing.T) {
 			})
 		}
 		wait.Wait()
-		// Ten copies carry the nonce that won and hear the same; the others are superseded or told to wait.
+		// The ten copies with the winning nonce get the same answer. The others are superseded or told to wait.
 		if counts["accepted ok"] > 10 || counts["accepted ok"] < 1 {
 			t.Errorf("answers: %v", counts)
 		}
@@ -217,7 +217,7 @@ func TestIdleUsersAreStopped(t *testing.T) {
 	})
 }
 
-// heardConn keeps the messages that a session gets, except frames.
+// heardConn records the messages to a session, except frames.
 type heardConn struct {
 	mu    sync.Mutex // guards heard
 	heard []wire.ServerMessage
@@ -238,7 +238,7 @@ func (c *heardConn) Send(m wire.Sealed) wire.WriteStatus {
 func (c *heardConn) Flush() wire.WriteStatus { return wire.WriteDone }
 func (c *heardConn) Close(int, string)       {}
 
-// has reports whether a message that fits has come.
+// has reports whether a matching message has arrived.
 func (c *heardConn) has(fits func(wire.ServerMessage) bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -298,9 +298,9 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			n.until(crash.kind+" restarts", func() bool {
 				return n.counter("placed_actor_restarts_total", crash.kind) == before+1
 			})
-			// Nothing is accepted that its state forbids, and what was accepted is still known.
+			// After the panics, cooldowns still hold and accepted placements are still known.
 			var o board.PlaceOutcome
-			n.until("an answer", func() bool { // a shard that has loaded is busy with alice until it hears again that her tile is placed
+			n.until("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
 				o = n.place("alice", 0, 2, 5, 5)
 				return o.Code != board.CodeBusy
 			})
@@ -418,7 +418,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 		n.want(n.place("alice", 2, 2, 250, 250), board.VerdictAccepted, board.CodeOK)
 		n.want(n.place("alice", 3, 3, 250, 250), board.VerdictRefused, board.CodeCooldown)
 		change(func(s *board.Settings) { s.CooldownMs = 1000 })
-		<-time.After(time.Second) // a cut shortens it
+		<-time.After(time.Second) // a shorter one shortens it
 		n.want(n.place("alice", 3, 3, 250, 250), board.VerdictAccepted, board.CodeOK)
 		change(func(s *board.Settings) { s.Frozen = true })
 		n.until("frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
@@ -580,7 +580,7 @@ func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
 	})
 }
 
-// Those who watch hear of a placement once the board shows it, with its user.
+// Watchers get each placement with its user, once the board shows it.
 func TestWatchPlacements(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		told := make(chan board.PlacedTile, 10)

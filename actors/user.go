@@ -52,8 +52,8 @@ type placing struct {
 	at       board.Point
 	colour   board.Colour
 	recorded bool // durable
-	unsure   bool // the replies have heard "unknown"
-	overdue  bool // the replies have heard "charged"
+	unsure   bool // clients were told "unknown"
+	overdue  bool // clients were told "charged"
 	replies  []SessionRef
 }
 
@@ -386,7 +386,7 @@ func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
 
 func (u *User) banWritten(nowMs int64, m BanWritten) {
 	if !u.loaded {
-		return // the row tells
+		return // the row that is being read will include it
 	}
 	u.row.Ban = store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}
 	u.banSettled(m.To, board.PlaceOutcome{Verdict: board.VerdictAccepted})

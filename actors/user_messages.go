@@ -185,8 +185,8 @@ type AskBan struct {
 	Before     store.UserRow
 }
 
-// UserIdle answers GetIdle: with Idle the actor may be stopped if no message followed; whoever stops it keeps its sessions and
-// registers them again with the next actor of the user. To: the shard.
+// UserIdle answers GetIdle. If Idle is set and no message has followed, the shard stops the actor. It keeps the sessions for the user's next
+// actor. To: the shard.
 type UserIdle struct {
 	User     board.UserID
 	Messages uint64

@@ -126,8 +126,8 @@ func TestUserRefusesBeforeTheCharge(t *testing.T) {
 	}
 }
 
-// TestUserReadsItsRowAgain lets another node have accepted placements of which this one knows nothing: no retry of them is refused
-// (I3), and what is refused was looked up for it.
+// TestUserReadsItsRowAgain: another node has accepted placements that this one does not know. The user reads its row again before it refuses,
+// so no retry of them is refused (I3).
 func TestUserReadsItsRowAgain(t *testing.T) {
 	later := lastRow()
 	later.Turn, later.Nonce, later.AtMs = 5, 55, testStartMs+20_000
@@ -232,7 +232,7 @@ func TestUserJoinsCopies(t *testing.T) {
 	}
 	wantAnswer(t, r.place(4, 0, 11), 4, board.VerdictCharged, board.CodeOK)
 	placed := r.send(PlacementApplied{Turn: row.Turn, Sequence: 2, Rules: r.rules})
-	for _, session := range []int{1, 2, 4, 9} { // 9 is registered: it hears what the others did
+	for _, session := range []int{1, 2, 4, 9} { // session 9 is registered, so it gets the result too
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
 	}
 	if n := len(only[Answer](placed)); n != 4 {
@@ -289,7 +289,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 	wantAnswer(t, r.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: r.rules}), 3, board.VerdictAccepted, board.CodeOK)
 }
 
-// An actor of a user that was made anew must not ask for a second placement while the first is on its way.
+// A restarted user actor must not request a second placement while the first is unfinished.
 func TestUserTakesOverAChargeOnItsWay(t *testing.T) {
 	r := newUserRig(t)
 	r.place(1, 1, 11)
@@ -300,7 +300,7 @@ func TestUserTakesOverAChargeOnItsWay(t *testing.T) {
 	one[RequestPlacement](t, r.place(1, 1, 11))
 }
 
-// When nobody knows for long whether a placement is durable, whoever waits hears just that, and later what became of it (I8).
+// If the outcome of a commit stays unknown, clients get "unknown" first and the final answer later (I8).
 func TestUserSaysThatNobodyKnows(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	ask := one[RequestPlacement](t, r.place(1, 1, 11))
@@ -361,13 +361,13 @@ func TestUserBans(t *testing.T) {
 	wantAnswer(t, r.send(BanRefused{To: ref(3), Code: board.CodeBusy}), 3, board.VerdictRefused, board.CodeBusy)
 	effects = r.send(BanWritten{UntilMs: testStartMs + 99, To: ref(4), Rules: r.rules})
 	wantAnswer(t, effects, 4, board.VerdictAccepted, board.CodeOK)
-	if s := one[TellStatus](t, effects).Status; s.BannedUntil != 0 { // it has passed
+	if s := one[TellStatus](t, effects).Status; s.BannedUntil != 0 { // the ban has ended
 		t.Errorf("status %+v", s)
 	}
 	one[RequestPlacement](t, r.place(1, 2, 22))
 }
 
-// An actor that starts again keeps its mailbox: a row that an earlier life asked for may lie in it, from before a placement.
+// A restarted actor keeps its mailbox, which may hold an outdated row that the previous core requested.
 func TestUserIgnoresRowsOfEarlierLives(t *testing.T) {
 	r := newUserRig(t)
 	r.user = NewUser(alice, nodeA, 7, 2)
@@ -404,7 +404,7 @@ func TestUserIdle(t *testing.T) {
 		{"a session", func(r *userRig) {
 			r.send(RegisterSession{User: alice, Session: ref(1)})
 			r.send(UserRowLoaded{Generation: 7, Rules: r.rules})
-		}, true}, // whoever stops the actor keeps the session
+		}, true}, // the shard keeps the session
 		{"a session that left", func(r *userRig) {
 			r.send(RegisterSession{User: alice, Session: ref(1)})
 			r.send(UserRowLoaded{Generation: 7, Rules: r.rules})
@@ -425,7 +425,7 @@ func TestUserIdle(t *testing.T) {
 	}
 }
 
-// TestUserLeaves hands on what waits for the row when the actor stops, and refuses what was handed on before.
+// TestUserLeaves: a stopping actor forwards the requests that wait for its row, and refuses those that were forwarded before.
 func TestUserLeaves(t *testing.T) {
 	u := NewUser("user", Node{ID: 1, Address: "a:1"}, 1, 1)
 	for i, forwarded := range []bool{false, true} {

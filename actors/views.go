@@ -29,11 +29,11 @@ type Peer struct {
 	Address     string
 	Incarnation uint64
 	Serving     bool // owns its share
-	Cut         bool // would, but messages reach too few of the others
+	Cut         bool // owns nothing, because it reaches too few of the others
 	Edge        bool // never owns anything
 }
 
-// Times of a cluster.
+// Intervals and limits of a cluster.
 const (
 	// DeltaMs is how long committed placements wait so that more can travel in the same message to the other nodes.
 	DeltaMs = 15
@@ -56,10 +56,10 @@ const (
 	NonMemberMs = 30_000
 	// ClockReadingsMax is how many readings of a peer's clock are kept, one every NodeStatusMs.
 	ClockReadingsMax = 10
-	// JoinPatienceMs is how long a node that starts waits to hear the other nodes' clocks, and JoinLookMs between its looks.
+	// JoinPatienceMs is how long a starting node waits for the other nodes' clocks. It checks every JoinLookMs.
 	JoinPatienceMs = 3000
 	JoinLookMs     = 50
-	// AskTimeout is how long a question to another node waits for its answer.
+	// AskTimeout is how long a request to another node waits for its answer.
 	AskTimeout = 5 * time.Second
 )
 
@@ -152,7 +152,7 @@ func (s *System) ViewChanged() {
 	go s.takeOver(s.follow(ownership))
 }
 
-// follow tells the actors what the newest view of the cluster means for them, and returns whether a member is gone.
+// follow passes the newest view to the actors, and reports whether a member has left.
 func (s *System) follow(ownership *clusterOwnership) (gone bool) {
 	before, now := ownership.refresh()
 	gone = now.lacks(before)

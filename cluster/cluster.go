@@ -22,16 +22,16 @@ type Cluster struct {
 	config       Config
 	address      string
 	metrics      *metrics
-	system       *actor.ActorSystem // of the remote package alone
+	system       *actor.ActorSystem // used only by protoactor's remote package
 	remote       *remote.Remote
 	packetWriter *packetWriter
 	list         *memberlist.Memberlist
 	keyring      *memberlist.Keyring
 
-	state       atomic.Uint32 // State of this node, links aside
-	cut         atomic.Bool   // its links say that it should own nothing
+	state       atomic.Uint32 // the State that SetState has set
+	cut         atomic.Bool   // this node reaches too few members to own anything
 	view        atomic.Pointer[View]
-	kick        chan struct{}              // of one: look at the members
+	kick        chan struct{}              // capacity 1: triggers updateView
 	dropped     map[string]*rateLimitedLog // by reason; never changed
 	refused     map[string]*rateLimitedLog // by what was refused; never changed
 	unreachable rateLimitedLog             // of addresses to join
@@ -39,22 +39,22 @@ type Cluster struct {
 	stop        context.CancelFunc
 	running     sync.WaitGroup
 
-	looking sync.Mutex // held while a view is made and told
+	looking sync.Mutex // held during updateView
 
-	gossip string // address of the own gossip listener
+	gossip string // address of this node's gossip listener
 
 	linksMu sync.Mutex // guards links
 	links   *links
 	routes  atomic.Pointer[map[string]string] // next hop for each member, by address
 
 	mu           sync.Mutex          // guards the fields below
-	others       map[string]Member   // alive, by name, as memberlist told: its own records change under its lock
+	others       map[string]Member   // copies of memberlist's live members, by name
 	seen         map[string]sighting // gossip addresses of members and of former ones
-	lookingAfter map[string]bool     // to which a connection has ended
+	lookingAfter map[string]bool     // members that probeMember is checking
 }
 
-// Start opens the listeners and joins the other nodes. This node owns nothing yet (StateJoining). If no other node answers, Start succeeds
-// and the node keeps trying. It fails if a node of another board or protocol answers.
+// Start opens the listeners and joins the other nodes. This node owns nothing yet (Joining). If no other node answers, Start succeeds and the
+// node keeps trying. It fails if an incompatible node answers.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("cluster: %w", err)

@@ -40,11 +40,11 @@ func TestNodesFindEachOther(t *testing.T) {
 		t.Error("a message for a node that has left was not dropped and counted")
 	}
 
-	c.close() // without a word
+	c.close() // without announcing it
 	see(t, a)
 }
 
-// TestRejoinAfterFullStop starts the nodes in an order in which nobody is there to join at first, and one at its old address.
+// TestRejoinAfterFullStop starts nodes before those that they should join, and restarts one at its old address.
 func TestRejoinAfterFullStop(t *testing.T) {
 	first := startNode(t)
 	gossip, remote := first.GossipAddress(), first.Address()
@@ -57,7 +57,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	see(t, again, second)
 	exchange(t, again, second)
 
-	// A killed process that comes back at once, before anybody has noticed, is a new run for the others.
+	// A killed process restarts before anybody has noticed. The others see its new incarnation.
 	run := second.View().Member(remote).Incarnation
 	again.close()
 	third := startWith(t, func(c *Config) {
@@ -71,8 +71,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	exchange(t, third, second)
 }
 
-// TestDeadMembersAreRetried: nodes stop trying to reach a member that has left, even if Config.Join names it. They retry a dead one for a
-// day.
+// TestWhoIsMissed: nodes retry a dead member for a day. They do not report one that has left on purpose, even if Config.Join names it.
 func TestWhoIsMissed(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()
@@ -92,7 +91,7 @@ func TestWhoIsMissed(t *testing.T) {
 			t.Errorf("a node %s goes on trying where one has left", what)
 		}
 	}
-	again := startWith(t, func(c *Config) { c.GossipListen = gossip }) // joins nobody: the one that has its address finds it
+	again := startWith(t, func(c *Config) { c.GossipListen = gossip }) // it joins nobody, but the node that remembers its address finds it
 	see(t, a, b, dies, again)
 
 	address := dies.GossipAddress()
@@ -116,7 +115,7 @@ func (n *testNode) seenAt(address string) sighting {
 	return n.seen[address]
 }
 
-// TestAddressesAreBounded remembers as many as there may be, and the newest.
+// TestAddressesAreBounded: a node remembers only the newest seenMax addresses.
 func TestAddressesAreBounded(t *testing.T) {
 	a := startNode(t)
 	a.Cluster.mu.Lock()
@@ -155,8 +154,7 @@ func (n *names) LookupHost(_ context.Context, host string) ([]string, error) {
 	return n.addresses, nil
 }
 
-// TestJoinByNameOfSeveral joins by a name that stands for nobody at first, then for several nodes on hosts of their own, itself and
-// one that is not there included.
+// TestJoinByNameOfSeveral joins by a DNS name that has no addresses at first. Later it has several, including this node's and a dead one.
 func TestJoinByNameOfSeveral(t *testing.T) {
 	resolver := &names{}
 	var nodes []*testNode
@@ -221,7 +219,7 @@ func TestPacketsOfOthersAreDropped(t *testing.T) {
 	}
 }
 
-// TestPeersAreBounded fills what waits for one node.
+// TestPeersAreBounded fills the send queue for one node.
 func TestPeersAreBounded(t *testing.T) {
 	change := func(c *Config) { c.Linger, c.PeerBytesMax = time.Hour, 1<<16 }
 	a := startWith(t, change)
@@ -242,7 +240,7 @@ func TestPeersAreBounded(t *testing.T) {
 	}
 }
 
-// TestPacketsLeaveApart sends message after message, and counts how many packets they make.
+// TestPacketsLeaveApart checks that a stream of messages is batched into few packets.
 func TestPacketsLeaveApart(t *testing.T) {
 	a := startWith(t, func(c *Config) { c.PacketEvery = 20 * time.Millisecond })
 	b := startNode(t, a.GossipAddress())
@@ -289,7 +287,7 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 }
 
-// TestAddressesInUse names what cannot be listened on.
+// TestAddressesInUse: the error names the listener that cannot be opened.
 func TestAddressesInUse(t *testing.T) {
 	a := startNode(t)
 	if _, err := tryNode(t, func(c *Config) { c.RemoteListen = a.Address() }); err == nil || !strings.Contains(err.Error(), "listen for messages on "+a.Address()) {

@@ -23,7 +23,7 @@ type Config struct {
 	// Resolver looks up the names of Join; nil: the machine's.
 	Resolver Resolver
 
-	Board       string // what the members have in common, at most boardBytesMax bytes; others are refused
+	Board       string // name of the board, at most boardBytesMax bytes; nodes with another one are refused
 	Protocol    uint16 // version of the payloads; members with another one are refused
 	Incarnation uint64 // random, of this run of the process
 
@@ -43,10 +43,10 @@ type Config struct {
 	ProbeTimeout   time.Duration // of one probe
 	SuspicionMult  int           // a suspect is declared dead after about this many ProbeIntervals
 	GossipInterval time.Duration
-	RejoinEvery    time.Duration // between tries to reach those of Join who are no members
+	RejoinEvery    time.Duration // between attempts to join missing nodes
 	PausedAfter    time.Duration // a gap between two clock readings that counts as a pause
 	Linger         time.Duration // how long a message waits so that others can share its packet
-	PacketEvery    time.Duration // between two packets to the same node; the first after a silence waits for Linger alone
+	PacketEvery    time.Duration // minimum time between two packets to the same node
 	PeerBytesMax   int           // bytes that wait for one node; further messages are dropped and counted
 
 	Logger  *slog.Logger
@@ -74,12 +74,12 @@ const (
 	joinMax         = 64                     // addresses to join
 	joinTimeout     = 2 * time.Second        // of one address
 	leaveTimeout    = 2 * time.Second        // until the others must have heard a leave
-	pauseTick       = 100 * time.Millisecond // between looks at the clock for pauses of this process
-	viewEvery       = 2 * time.Second        // between looks at the members besides those at every event
+	pauseTick       = 100 * time.Millisecond // how often the process checks whether it was paused
+	viewEvery       = 2 * time.Second        // how often the view is rebuilt without an event
 	seenMax         = 64                     // gossip addresses of members and former ones that are remembered
 	missedFor       = 24 * time.Hour         // how long a member that died is tried again
-	gossipLogEvery  = time.Second            // between log lines about gossip's troubles
-	joinLogEvery    = 30 * time.Second       // between log lines about addresses at which there is nobody to join
+	gossipLogEvery  = time.Second            // between log lines about gossip errors
+	joinLogEvery    = 30 * time.Second       // between log lines about failed joins
 	messageBytesMax = 64 << 20               // of one gRPC message
 	writerBatch     = 4                      // packets of one gRPC message
 	writerQueue     = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
@@ -87,7 +87,7 @@ const (
 	keepaliveWait   = 3 * time.Second        // for the answer to one, before the connection is closed
 	wakeTold        = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
 	reclaimAfter    = time.Millisecond       // after this, a node that restarts at another address can use its old name
-	pushPullEvery   = 10 * time.Second       // between whole exchanges with a random member
+	pushPullEvery   = 10 * time.Second       // between full state exchanges with a random member
 	redialMin       = 50 * time.Millisecond  // between tries to connect to a node, doubling
 	redialMax       = time.Second
 )

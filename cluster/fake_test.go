@@ -114,7 +114,7 @@ func eventually(t testing.TB, what string, holds func() bool) {
 	}
 }
 
-// see waits until every node sees exactly the nodes serve.
+// see waits until every node's view has exactly these nodes, all serving.
 func see(t testing.TB, nodes ...*testNode) {
 	t.Helper()
 	eventually(t, "everybody to see everybody", func() bool {
@@ -133,7 +133,7 @@ func see(t testing.TB, nodes ...*testNode) {
 	})
 }
 
-// exchange waits until each node has got a message of each other one.
+// exchange waits until each node has received a message from every other one.
 func exchange(t testing.TB, nodes ...*testNode) {
 	t.Helper()
 	for _, from := range nodes {

@@ -59,7 +59,7 @@ func (c *Cluster) probeMember(m Member) {
 		}
 	}
 	c.setGone(m, false)
-	c.config.Logger.Warn("a member that gossips had refused connections and takes them again", "node", m.Address)
+	c.config.Logger.Warn("a member accepts connections again", "node", m.Address)
 }
 
 // refuses reports whether a connection to an address is refused.

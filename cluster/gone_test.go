@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestGoneProcess finds a member whose process has died out of the view long before gossip could have noticed.
+// TestGoneProcess: a member whose process has died leaves the view long before gossip could notice.
 func TestGoneProcess(t *testing.T) {
 	slow := func(join ...string) *testNode {
 		return startWith(t, func(c *Config) { c.Join, c.ProbeInterval, c.ProbeTimeout = join, time.Hour, time.Hour })
@@ -30,7 +30,7 @@ func TestGoneProcess(t *testing.T) {
 	exchange(t, a, b, again)
 }
 
-// TestListenerComesBack takes a member out of the view while its listener is away, though it gossips, and back afterwards.
+// TestListenerComesBack: a member that still gossips leaves the view while it refuses connections, and returns afterwards.
 func TestListenerComesBack(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
@@ -46,7 +46,7 @@ func TestListenerComesBack(t *testing.T) {
 	eventually(t, "the listener to be noticed", func() bool { return a.View().Member(b.Address()) != nil })
 }
 
-// TestSuspicionsAreCounted sees that the lines by which memberlist tells of suspicions are the ones that are counted.
+// TestSuspicionsAreCounted checks that we still recognise memberlist's log lines about suspicions.
 func TestSuspicionsAreCounted(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
@@ -54,7 +54,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	if n := a.counted(t, "placed_cluster_suspicions_total", ""); n != 0 {
 		t.Errorf("%v suspicions of members that are well", n)
 	}
-	if err := b.list.Shutdown(); err != nil { // gossips no more, and still listens for messages
+	if err := b.list.Shutdown(); err != nil { // stops gossiping, but still accepts connections
 		t.Fatal(err)
 	}
 	see(t, a)

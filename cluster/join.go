@@ -98,8 +98,8 @@ func (c *Cluster) missing(ctx context.Context) (addresses []string, errs []error
 
 // sighting records when a member was last seen at a gossip address.
 type sighting struct {
-	gone    time.Time // when the member died or left; zero: it is there
-	goodbye bool      // it left
+	gone    time.Time // when the member died or left; zero while it is alive
+	goodbye bool      // it announced that it leaves
 }
 
 // missed returns the addresses of members, and of those that died within missedFor. A dead member may only be disconnected, and may have
@@ -256,7 +256,7 @@ func (d delegate) changed() {
 	}
 }
 
-// NotifyAlive implements memberlist.AliveDelegate: who serves another board is no member.
+// NotifyAlive implements memberlist.AliveDelegate. It rejects incompatible nodes.
 func (d delegate) NotifyAlive(n *memberlist.Node) error { return d.c.check(n) }
 
 // NotifyMerge implements memberlist.MergeDelegate: a join that would mix two boards is refused on both sides.

@@ -21,7 +21,7 @@ type fault uint8
 
 const (
 	faultNone   fault = iota
-	faultDeaf         // nothing is heard from it
+	faultDeaf         // no heartbeats arrive from it
 	faultOneWay       // this node gets its heartbeats, but not the other way round
 )
 
@@ -34,8 +34,8 @@ type links struct {
 
 // linkTo describes the link to a member.
 type linkTo struct {
-	since  time.Time        // when the member came, or was heard last
-	faults map[string]fault // as its newest heartbeat told
+	since  time.Time        // when the member joined, or its last heartbeat arrived
+	faults map[string]fault // from its newest heartbeat
 }
 
 func newLinks(self string) *links { return &links{self: self, of: map[string]*linkTo{}} }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// mesh is the links of several nodes whose heartbeats arrive unless the mesh is broken there.
+// mesh simulates the heartbeats between several nodes, with some links broken.
 type mesh struct {
 	now   time.Time
 	view  *View
@@ -29,7 +29,7 @@ func newMesh(addresses ...string) *mesh {
 	return m
 }
 
-// pass lets time pass with heartbeats, and every node follow what it finds.
+// pass advances time. The nodes exchange heartbeats and update their states.
 func (m *mesh) pass(d time.Duration) {
 	for end := m.now.Add(d); m.now.Before(end); m.now = m.now.Add(heartbeatEvery) {
 		for from, l := range m.nodes {
@@ -55,7 +55,7 @@ func (m *mesh) pass(d time.Duration) {
 
 func (m *mesh) both(a, b string) { m.cut[[2]string{a, b}], m.cut[[2]string{b, a}] = true, true }
 
-// TestLinks cuts links and looks at who serves then, and by which way messages go.
+// TestLinks cuts links, and checks which nodes serve and how messages are routed.
 func TestLinks(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -107,7 +107,7 @@ func (m *mesh) serves() string {
 	return serves.String()
 }
 
-// TestTwoNodesApart lets the first of two go on.
+// TestTwoNodesApart: if two nodes cannot reach each other, the one with the first address keeps serving.
 func TestTwoNodesApart(t *testing.T) {
 	m := newMesh("a", "b")
 	m.both("a", "b")

@@ -18,7 +18,7 @@ const (
 	Edge                  // never serves (Config.EdgeOf)
 )
 
-// States are all of them.
+// States lists every state.
 var States = []State{Joining, Serving, Draining, Cut, Edge}
 
 // String returns the state's name, as metrics and operators see it.

@@ -4,10 +4,10 @@ import "github.com/prometheus/client_golang/prometheus"
 
 // Reasons for which a message between nodes is dropped.
 const (
-	dropFull        = "full"        // too much waits for the node
+	dropFull        = "full"        // the send queue for the node is full
 	dropUnknown     = "unknown"     // no member at that address
-	dropUnreachable = "unreachable" // a member without a link, nor a way round
-	dropMalformed   = "malformed"   // no packet of ours
+	dropUnreachable = "unreachable" // no direct or indirect link to the member
+	dropMalformed   = "malformed"   // not a valid packet
 	dropBoard       = "board"       // of another board
 	dropProtocol    = "protocol"    // of another version
 	dropIncarnation = "incarnation" // from or for another run of the process
@@ -18,7 +18,7 @@ var dropReasons = []string{dropFull, dropUnknown, dropUnreachable, dropMalformed
 // refusals are the points at which a node from outside the cluster can be refused.
 var refusals = []string{"handshake", "message", "gossip"}
 
-// metrics are the cluster's counters. Every label value is made at start, so that a zero shows.
+// metrics are the cluster's counters. Every label value is exported from the start, with 0.
 type metrics struct {
 	dropped      *prometheus.CounterVec
 	members      *prometheus.GaugeVec
@@ -58,13 +58,13 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		pauses:       counter("placed_cluster_pauses_total", "Pauses of this process that were detected."),
 		gone:         counter("placed_cluster_gone_total", "Members whose process was found gone by a refused connection, before gossip."),
 		suspicions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, was suspected itself and spoke up, took a suspect for dead.",
+			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, refuted a suspicion of itself, or declared a suspect dead.",
 		}, []string{"step"}),
 		passedOn:     counter("placed_cluster_passed_on_total", "Packets passed on between two nodes that have no link."),
-		gossipErrors: counter("placed_cluster_gossip_errors_total", "Troubles that memberlist reported."),
+		gossipErrors: counter("placed_cluster_gossip_errors_total", "Errors and warnings that memberlist reported."),
 	}
 	m.unreachable = prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, at which there was nobody at the last try.",
+		Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, that did not answer the last attempt.",
 	})
 	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received, m.views, m.pauses, m.gone, m.suspicions, m.passedOn, m.gossipErrors)
 	for _, reason := range dropReasons {

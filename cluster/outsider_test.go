@@ -60,7 +60,7 @@ func sendRaw(t testing.TB, address string, b []byte) {
 	}
 }
 
-// TestMessagesFromOutside sends what protoactor would crash at, obey or pass on.
+// TestMessagesFromOutside sends messages that protoactor would obey, forward or crash on. The node must refuse them.
 func TestMessagesFromOutside(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
@@ -126,7 +126,7 @@ func TestGossipFromOutside(t *testing.T) {
 	exchange(t, a, b)
 }
 
-// TestGossipKeys keeps nodes with another key, or none, out, and changes the key under way.
+// TestGossipKeys keeps out nodes with another key or none, and rotates the key while the cluster runs.
 func TestGossipKeys(t *testing.T) {
 	old, next := make([]byte, 32), []byte("0123456789abcdef0123456789abcdef")
 	keyed := func(join string, keys ...[]byte) func(*Config) {
@@ -153,13 +153,13 @@ func TestGossipKeys(t *testing.T) {
 			}
 		}
 	}
-	see(t, a, b, c) // which has had the new key all the time, and goes on trying
+	see(t, a, b, c) // it has had the new key from the start, and keeps trying
 	if d.SetKeys([][]byte{next}) == nil {
 		t.Error("a node without keys got some")
 	}
 }
 
-// TestGossipWithoutTheKey counts and names those who gossip with another key, or with none, and who get a key where there is none.
+// TestGossipWithoutTheKey: gossip is counted and logged if it has a wrong key, no key, or a key where none is configured.
 func TestGossipWithoutTheKey(t *testing.T) {
 	ours, theirs := make([]byte, 32), []byte("0123456789abcdef0123456789abcdef")
 	for what, c := range map[string]struct {
@@ -217,14 +217,14 @@ func TestMutualTLS(t *testing.T) {
 			}
 		}
 		eventually(t, what, func() bool {
-			// The client of another authority refuses first, and the node hears of it.
+			// A client of another authority aborts the handshake itself, and the node counts that.
 			return a.counted(t, "placed_cluster_refused_total", "handshake") > before
 		})
 	}
 	exchange(t, a, b)
 }
 
-// TestIntermediateCertificates lets nodes talk whose certificates are signed by an authority below the one that they know.
+// TestIntermediateCertificates: nodes accept certificates of an intermediate authority.
 func TestIntermediateCertificates(t *testing.T) {
 	root := newAuthority(t)
 	cert, key := root.Below().Sign("node", "placed")
@@ -280,7 +280,7 @@ func (l *logged) count(what string) int {
 // into makes a node log into l.
 func (l *logged) into(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestDropsAreSaid floods a node with packets that it drops: each is counted, of each reason a line is written now and then.
+// TestDropsAreSaid floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
 func TestDropsAreSaid(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
@@ -322,7 +322,7 @@ func TestDropsAreSaid(t *testing.T) {
 	}
 }
 
-// TestNobodyToJoin starts a node that reaches none of those to join: it says so, serves alone, and finds them when they come.
+// TestNobodyToJoin: a node that reaches nobody logs it, serves alone, and joins the others when they start.
 func TestNobodyToJoin(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()
@@ -349,7 +349,7 @@ func TestNobodyToJoin(t *testing.T) {
 	eventually(t, "one to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 1 })
 }
 
-// TestSameNameTwice starts a node that says of itself what another one does: that its messages go to the same address.
+// TestSameNameTwice starts a node that advertises the message address of another one.
 func TestSameNameTwice(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
@@ -363,7 +363,7 @@ func TestSameNameTwice(t *testing.T) {
 		c.RemoteListen, c.Advertise, c.Join = "127.0.0.2:"+port, "127.0.0.1", []string{b.GossipAddress()}
 	})
 	if err != nil {
-		t.Skipf("no second loopback address here: %v", err) // it is there on Linux
+		t.Skipf("no second loopback address here: %v", err) // this address exists on Linux
 	}
 	if double.Address() != a.Address() {
 		t.Fatalf("%s and %s", double.Address(), a.Address())

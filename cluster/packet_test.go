@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestPacketGolden pins the bytes of version 2: nodes of the version before read them.
+// TestPacketGolden pins the bytes of version 2, which older builds must still understand.
 func TestPacketGolden(t *testing.T) {
 	p := packet{kind: packetMessages, board: "b1", protocol: 300, from: "h:1", fromRun: 1, toRun: 0xff}
 	b := appendBytes(appendBytes(p.appendHead(nil), "one"), "")

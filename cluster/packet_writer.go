@@ -24,7 +24,7 @@ type peer struct {
 	packetWriter *packetWriter
 	member       Member
 	pid          *actor.PID
-	signal       chan struct{} // of one: something waits
+	signal       chan struct{} // capacity 1: messages are waiting
 	gone         chan struct{} // closed when the member is gone
 
 	mu    sync.Mutex // guards buf and count
@@ -101,7 +101,7 @@ func (g *packetWriter) viewChanged(v *View) {
 		}
 	}
 	g.mu.Unlock()
-	for _, address := range left { // the connection goes too, with what waits in it; disconnected hears of it
+	for _, address := range left { // closes the connection and drops its queue; disconnected is called
 		g.cluster.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: address})
 	}
 }

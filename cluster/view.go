@@ -14,7 +14,7 @@ type Member struct {
 	Incarnation uint64
 	State       State
 
-	gone bool   // connections to it are refused; such a one is in no View
+	gone bool   // it refuses connections, and is left out of views
 	hash uint64 // of Address
 }
 
