@@ -13,14 +13,14 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestOddClockOwnsNothing adds a node whose clock is ten minutes ahead, and then makes another node's clock jump. A node with a wrong clock
+// TestWrongClockOwnsNothing adds a node whose clock is ten minutes ahead, and then makes another node's clock jump. A node with a wrong clock
 // owns nothing, reports it, and accepts no placements until its clock is right.
-func TestOddClockOwnsNothing(t *testing.T) {
+func TestWrongClockOwnsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
-		clocks := map[string]*leapClock{}
+		clocks := map[string]*jumpingClock{}
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
-			clocks[address] = &leapClock{SystemClock: *NewSystemClock()}
+			clocks[address] = &jumpingClock{SystemClock: *NewSystemClock()}
 		}
 		begin := func(address string) *member {
 			return net.start(t, core, address, func(c *Config) { c.Clock, c.Board.CooldownMs = clocks[address], 5000 })
@@ -80,18 +80,18 @@ func TestOddClockOwnsNothing(t *testing.T) {
 	})
 }
 
-// TestSlowMessagesAreNoWrongClock delays some status messages, as on a busy machine. That must not look like a wrong clock, but a real jump
+// TestDelayIsNotClockSkew delays some status messages, as on a busy machine. That must not look like a wrong clock, but a real jump
 // must.
-func TestSlowMessagesAreNoWrongClock(t *testing.T) {
+func TestDelayIsNotClockSkew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
-		clock := &leapClock{SystemClock: *NewSystemClock()}
+		clock := &jumpingClock{SystemClock: *NewSystemClock()}
 		a := net.start(t, core, "a:1", func(c *Config) { c.Clock = clock }).node
 		skew := func(wrongMs, lateMs int64) (skewMs int64) {
 			wall, mono := time.Now().UnixMilli(), int64(0)
 			_, mono = clock.Read()
-			a.nodeStatus("b:1", nodeStatus{Whole: true, WallMs: wall + wrongMs - lateMs})
-			a.peersNow(func(_ string, told *peerStatus) {
+			a.receiveStatus("b:1", nodeStatus{Whole: true, WallMs: wall + wrongMs - lateMs})
+			a.eachPeerStatus(func(_ string, told *peerStatus) {
 				now, _ := clock.Read()
 				skewMs = told.skewMs(now, mono)
 			})
@@ -117,8 +117,8 @@ func TestSlowMessagesAreNoWrongClock(t *testing.T) {
 	})
 }
 
-// TestDigestFromBefore: a late status says that a shard is still loading, but this node owns it by now. The node must stay ready.
-func TestDigestFromBefore(t *testing.T) {
+// TestStaleStatusIsIgnored: a late status says that a shard is still loading, but this node owns it by now. The node must stay ready.
+func TestStaleStatusIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newTestNet().start(t, mem.NewCore(), "a:1", nil).node
 		for deadline := time.Now().Add(10 * time.Second); !a.Readiness().Ready; <-time.After(10 * time.Millisecond) {
@@ -128,9 +128,9 @@ func TestDigestFromBefore(t *testing.T) {
 		}
 		late := nodeStatus{Whole: true, WallMs: time.Now().UnixMilli()}
 		for shard := range board.Shards {
-			late.Shards = append(late.Shards, shardTold{Shard: shard})
+			late.Shards = append(late.Shards, shardStatus{Shard: shard})
 		}
-		a.nodeStatus("b:1", late)
+		a.receiveStatus("b:1", late)
 		if r := a.Readiness(); !r.Ready {
 			t.Errorf("not ready: %v", r.Reasons)
 		}

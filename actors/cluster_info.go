@@ -21,7 +21,7 @@ type blockRates struct {
 
 // add counts placements of a block. second must come from a monotonic clock.
 func (r *blockRates) add(second int64, b board.BlockID, placements int) {
-	r.pass(second)
+	r.advance(second)
 	at := &r.seconds[second%RateSeconds]
 	if *at == nil {
 		*at = map[board.BlockID]int{}
@@ -29,8 +29,8 @@ func (r *blockRates) add(second int64, b board.BlockID, placements int) {
 	(*at)[b] += placements
 }
 
-// pass drops counts older than RateSeconds.
-func (r *blockRates) pass(second int64) {
+// advance drops counts older than RateSeconds.
+func (r *blockRates) advance(second int64) {
 	for ; r.now < second; r.now++ {
 		if second-r.now > RateSeconds {
 			r.now = second - RateSeconds
@@ -41,7 +41,7 @@ func (r *blockRates) pass(second int64) {
 
 // perSecond returns the rate of each block that had placements lately.
 func (r *blockRates) perSecond(second int64) map[board.BlockID]float64 {
-	r.pass(second)
+	r.advance(second)
 	rates := map[board.BlockID]float64{}
 	for _, blocks := range r.seconds {
 		for b, n := range blocks {
@@ -107,18 +107,18 @@ func (s *System) Cluster(context.Context) board.ClusterReport {
 	if s.config.Network != nil {
 		peers = s.config.Network.Peers()
 	}
-	told := map[string]board.NodeReport{s.node.Address: {
+	reports := map[string]board.NodeReport{s.node.Address: {
 		Heard: true, Ready: s.Readiness().Ready, Sessions: s.people.connections(), Online: s.people.count(), Regions: len(s.router.allRegions()),
 		Blocks: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())), SettingsVersion: s.router.rules.Load().Version(),
 	}}
-	s.peersNow(func(address string, t *peerStatus) {
-		told[address] = board.NodeReport{
+	s.eachPeerStatus(func(address string, t *peerStatus) {
+		reports[address] = board.NodeReport{
 			Heard: true, Ready: t.Ready, SkewMs: t.skewMs(s.guard.clock.Read()), Sessions: t.Sessions, Online: t.Online, Regions: t.Regions, Blocks: t.BlocksLoaded,
 			Users: t.Users, SettingsVersion: t.SettingsVersion,
 		}
 	})
 	for _, p := range peers {
-		node := told[p.Address]
+		node := reports[p.Address]
 		node.Address, node.Incarnation, node.Serving, node.Edge = p.Address, fmt.Sprintf("%016x", p.Incarnation), p.Serving, p.Edge
 		for shard := range s.router.shards {
 			if s.router.ownership.ShardOwner(shard) == p.Address {

@@ -374,23 +374,23 @@ func TestClusterNodeIsCutOff(t *testing.T) {
 	})
 }
 
-func TestClusterNodeStoodStill(t *testing.T) {
+func TestClusterNodeWasPaused(t *testing.T) {
 	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
 		members[1].node.Paused(10 * time.Second)
 		return members
 	})
 }
 
-// TestSessionsOfANodeThatStoodStill: the others took it for dead and forgot its sessions, while its own view never changed.
-func TestSessionsOfANodeThatStoodStill(t *testing.T) {
+// TestSessionsOfAPausedNode: the others took it for dead and forgot its sessions, while its own view never changed.
+func TestSessionsOfAPausedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
 		a, b := net.start(t, core, "a:1", nil), net.start(t, core, "b:1", nil)
 		net.changed()
-		conns := map[string]*heardConn{}
+		conns := map[string]*recordingConn{}
 		for i := range 20 {
 			user := fmt.Sprintf("user-%d", i)
-			conns[user] = &heardConn{}
+			conns[user] = &recordingConn{}
 			b.node.Connect(conns[user], board.UserID(user))
 		}
 		hear := func(what string, fits func(wire.ServerMessage) bool) {
@@ -478,8 +478,8 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 	}
 }
 
-// TestClusterTellsOtherNodesThings asks one node for what another one knows.
-func TestClusterTellsOtherNodesThings(t *testing.T) {
+// TestClusterQueries asks one node for what another one knows.
+func TestClusterQueries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
 		a := net.start(t, core, "a:1", nil)
@@ -542,8 +542,8 @@ func (f *failingStore) Health(ctx context.Context) store.Health {
 	return f.Store.Health(ctx)
 }
 
-// TestStoreOfOneNode: a node whose store fails gives up its share, but only while the store works for another node.
-func TestStoreOfOneNode(t *testing.T) {
+// TestStoreFailsForOneNode: a node whose store fails gives up its share, but only while the store works for another node.
+func TestStoreFailsForOneNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, core := newTestNet(), mem.NewCore()
 		var stores []*failingStore
@@ -643,9 +643,9 @@ func TestOutsiderJoins(t *testing.T) {
 	})
 }
 
-// TestClusterNodeCommitsUnheard cuts a node off from the others, but not from the store. It commits placements and dies before it can publish
+// TestClusterFindsUnpublishedCommits cuts a node off from the others, but not from the store. It commits placements and dies before it can publish
 // them. The others must find them without a membership change or further placements.
-func TestClusterNodeCommitsUnheard(t *testing.T) {
+func TestClusterFindsUnpublishedCommits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, core := newTestNet(), mem.NewCore()
 		a, b, c := net.start(t, core, "a:1", nil), net.start(t, core, "b:1", nil), net.start(t, core, "c:1", nil)

@@ -27,7 +27,7 @@ func (c *conflict) lost(wallMs int64, head store.Head, self string, random func(
 }
 
 // yields reports whether this node leaves the partition to the winner.
-func (c *conflict) yields(wallMs int64) bool { return waits(wallMs, c.untilMs, YieldMsMax) }
+func (c *conflict) yields(wallMs int64) bool { return stillWaiting(wallMs, c.untilMs, YieldMsMax) }
 
 // tryAgain ends the conflict early.
 func (c *conflict) tryAgain() { c.untilMs = 0 }

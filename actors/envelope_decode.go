@@ -305,7 +305,7 @@ func (d *envelopeReader) node() any {
 	}
 	m.Ready = d.flag()
 	for n := d.count(); n > 0 && !d.bad; n-- {
-		m.Shards = append(m.Shards, shardTold{Shard: d.shard(), Version: d.uint(), OpenOlder: d.count()})
+		m.Shards = append(m.Shards, shardStatus{Shard: d.shard(), Version: d.uint(), OpenOlder: d.count()})
 	}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		m.Blocks = append(m.Blocks, blockCount{Block: d.block(), Placements: d.uint()})

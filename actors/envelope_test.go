@@ -65,7 +65,7 @@ func envelopeCases() map[string]any {
 		"pull": PullBlock{Block: tile.Block(), From: "h:1"},
 		"node": nodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Whole: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, OpenCharges: 10,
-			Ready: true, Shards: []shardTold{{Shard: 64, Version: 2, OpenOlder: 1}}, Blocks: []blockCount{{Block: tile.Block(), Placements: 1 << 33}},
+			Ready: true, Shards: []shardStatus{{Shard: 64, Version: 2, OpenOlder: 1}}, Blocks: []blockCount{{Block: tile.Block(), Placements: 1 << 33}},
 		},
 		"tile asked": tileRequest{At: tile, To: ref},
 		"tile told":  tileReply{To: ref, Known: TileKnown{OK: true, Colour: 3, Version: 9}},
@@ -132,8 +132,8 @@ func sortedKeys(cases map[string]any) []string {
 	return names
 }
 
-// TestEnvelopesOfOthers checks that decoding rejects another version, an unknown kind, trailing bytes and placements of another block.
-func TestEnvelopesOfOthers(t *testing.T) {
+// TestInvalidEnvelopes checks that decoding rejects another version, an unknown kind, trailing bytes and placements of another block.
+func TestInvalidEnvelopes(t *testing.T) {
 	good := encodeEnvelope(PullBlock{Block: 1, From: "h:1"})
 	other := envelopeCases()["charges"].(ApplyPlacements)
 	other.Block = 0

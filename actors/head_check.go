@@ -46,4 +46,6 @@ func (h *headCheck) committed(wallMs int64, shared bool) {
 
 func (h *headCheck) after(wallMs, ms int64) { h.atMs = wallMs + ms + int64(h.random()%uint64(ms/2+1)) }
 
-func (h *headCheck) due(wallMs int64) bool { return !h.off && !waits(wallMs, h.atMs, 2*HeadCheckMsMax) }
+func (h *headCheck) due(wallMs int64) bool {
+	return !h.off && !stillWaiting(wallMs, h.atMs, 2*HeadCheckMsMax)
+}

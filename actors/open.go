@@ -18,7 +18,7 @@ type openPlacements [64]struct {
 type openPlacement struct {
 	message PlaceTile
 	to      string // address of the node that it was sent to last
-	again   bool   // it was sent more than once
+	resent  bool   // it was sent more than once
 }
 
 // add records that a placement was sent to a node.
@@ -51,7 +51,7 @@ func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome)
 		return outcome
 	}
 	delete(part.list, id)
-	if outcome.Verdict == board.VerdictRefused && open.again && outcome.Code != board.CodeSuperseded {
+	if outcome.Verdict == board.VerdictRefused && open.resent && outcome.Code != board.CodeSuperseded {
 		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: outcome.Turn, Nonce: outcome.Nonce, At: outcome.At, Colour: open.message.Request.Colour, WaitMs: min(outcome.WaitMs, BusyRetryMs)}
 	}
 	return outcome
@@ -65,8 +65,8 @@ func (o *openPlacements) orphans(r Ownership, again bool) []PlaceTile {
 		part := &o[i]
 		part.mu.Lock()
 		for _, open := range part.list {
-			if !r.Alive(open.to) || again && open.again {
-				open.to, open.again = r.ShardOwner(open.message.Request.User.Shard()), true
+			if !r.Alive(open.to) || again && open.resent {
+				open.to, open.resent = r.ShardOwner(open.message.Request.User.Shard()), true
 				orphans = append(orphans, open.message)
 			}
 		}
@@ -86,15 +86,15 @@ func (r *router) place(m PlaceTile) {
 		return
 	}
 	r.open.add(m, to)
-	if r.sent(to, "shard", forUser{request.User, m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
+	if r.trySend(to, "shard", forUser{request.User, m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
 		return
 	}
 	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: BusyRetryMs})
 }
 
-// placeAgain sends placements whose node has left to the current owners. With again, it repeats those that it has sent before. The new owner
+// resendOrphans sends placements whose node has left to the current owners. With again, it repeats those that it has sent before. The new owner
 // handles them even if it does not know yet that it is the owner.
-func (r *router) placeAgain(again bool) {
+func (r *router) resendOrphans(again bool) {
 	for _, m := range r.open.orphans(r.ownership, again) {
 		m.Forwarded = true
 		r.toUser(m.Request.User, m)

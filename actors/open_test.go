@@ -49,8 +49,8 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 	})
 }
 
-// TestRefusalOfOneCopyIsNoVerdict: refusals reach the client unchanged, unless the node has resent the placement by itself (I3).
-func TestRefusalOfOneCopyIsNoVerdict(t *testing.T) {
+// TestRefusalAfterAResendIsUnknown: refusals reach the client unchanged, unless the node has resent the placement by itself (I3).
+func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	var open openPlacements
 	add := func() {
 		open.add(PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: SessionRef{Session: 1}}, "b:1")

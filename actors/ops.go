@@ -74,20 +74,20 @@ type cursor struct {
 
 type job struct {
 	board.Job
-	number  uint64 // the nonce of its placements
-	at      cursor // of the walk
-	sealed  cursor // after the last placement that is in a commit; this one is stored
-	made    int    // placements handed out
-	queued  int    // of these, not in a commit yet
-	open    int    // of these, in a commit and not on the board yet
-	undoes  uint64 // the number of the job that this one undoes
-	plan    []PlannedTile
-	ready   bool  // the plan belongs to the chunk at the cursor
-	readyMs int64 // since when
-	askMs   int64 // when to ask for the chunk or plan again
-	askedMs int64 // the length of that wait; 0 if no request is open
-	isDirty bool
-	reply   func(board.Job, error)
+	number       uint64 // the nonce of its placements
+	at           cursor // of the walk
+	sealed       cursor // after the last placement that is in a commit; this one is stored
+	made         int    // placements handed out
+	queued       int    // of these, not in a commit yet
+	open         int    // of these, in a commit and not on the board yet
+	undoes       uint64 // the number of the job that this one undoes
+	plan         []PlannedTile
+	ready        bool  // the plan belongs to the chunk at the cursor
+	readyMs      int64 // since when
+	retryAtMs    int64 // when to ask for the chunk or plan again
+	retryAfterMs int64 // the length of that wait; 0 if no request is open
+	isDirty      bool
+	reply        func(board.Job, error)
 }
 
 // storedJob is a job's row.
@@ -135,7 +135,7 @@ func (l *jobs) load(rows []store.Row) error {
 			errs = append(errs, fmt.Errorf("actors: decode job %s: %w: %w", r.Key, store.ErrCorrupt, err))
 			continue
 		}
-		nameUsers(&s.Job)
+		fillUsers(&s.Job)
 		l.all = append(l.all, &job{Job: s.Job, number: s.Number, undoes: s.Undoes, at: s.Cursor, sealed: s.Cursor, made: s.Charged})
 	}
 	slices.SortFunc(l.all, func(a, b *job) int { return cmp.Compare(a.AtMs, b.AtMs) })
@@ -176,7 +176,7 @@ func (l *jobs) start(s *Shard, m StartJob) {
 			active++
 		}
 	}
-	nameUsers(&m.Job)
+	fillUsers(&m.Job)
 	switch err := checkJob(&m.Job); {
 	case err != nil:
 		m.Reply(m.Job, err)
@@ -209,8 +209,8 @@ func (l *jobs) copyUndone(j *job) error {
 	return fmt.Errorf("actors: undo job: %w: there is no job %q", board.ErrRefused, j.Undoes)
 }
 
-// nameUsers completes a job of an older program, which names its only user in User alone.
-func nameUsers(j *board.Job) {
+// fillUsers completes a job of an older program, which names its only user in User alone.
+func fillUsers(j *board.Job) {
 	if j.Users == "" && j.User != "" {
 		j.Users = board.NewUserList(j.User)
 	}
@@ -245,8 +245,8 @@ func checkJob(j *board.Job) error {
 // errJobUnknown says that a job may or may not have been stored.
 var errJobUnknown = fmt.Errorf("actors: start job: %w: look at the list of jobs", board.ErrUnknown)
 
-// lost answers "unknown" to everybody who waits for a job to be recorded.
-func (l *jobs) lost() {
+// answerUnknown answers "unknown" to everybody who waits for a job to be recorded.
+func (l *jobs) answerUnknown() {
 	for _, j := range l.all {
 		if j.reply != nil {
 			j.reply(j.view(), errJobUnknown)

@@ -14,7 +14,7 @@ import (
 func (l *jobs) chunkRead(wallMs int64, m ChunkRead) {
 	for _, j := range l.all {
 		chunk, ok := j.chunk(j.at.Chunk)
-		if !ok || j.Done || j.askedMs == 0 || chunk != m.Chunk || j.rollsBack() {
+		if !ok || j.Done || j.retryAfterMs == 0 || chunk != m.Chunk || j.rollsBack() {
 			continue
 		}
 		j.plan = j.plan[:0]
@@ -25,28 +25,28 @@ func (l *jobs) chunkRead(wallMs int64, m ChunkRead) {
 				}
 			}
 		}
-		j.ready, j.readyMs, j.askedMs = true, wallMs, 0
+		j.ready, j.readyMs, j.retryAfterMs = true, wallMs, 0
 	}
 }
 
 func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
 	for _, j := range l.all {
 		chunk, ok := j.chunk(j.at.Chunk)
-		if j.number != m.Number || !ok || j.Done || j.askedMs == 0 || chunk != m.Chunk {
+		if j.number != m.Number || !ok || j.Done || j.retryAfterMs == 0 || chunk != m.Chunk {
 			continue
 		}
 		if m.Failed {
-			j.ask(wallMs, ChunkAskMs)
+			j.awaitPlan(wallMs, ChunkAskMs)
 			continue
 		}
-		j.plan, j.ready, j.readyMs, j.askedMs = m.Tiles, true, wallMs, 0
+		j.plan, j.ready, j.readyMs, j.retryAfterMs = m.Tiles, true, wallMs, 0
 	}
 }
 
 func (j *job) rollsBack() bool { return j.Kind == board.KindRollback.String() }
 
-// ask records a request that is repeated after againMs without an answer.
-func (j *job) ask(wallMs, againMs int64) { j.askMs, j.askedMs = wallMs+againMs, againMs }
+// awaitPlan records a request that is repeated after againMs without an answer.
+func (j *job) awaitPlan(wallMs, againMs int64) { j.retryAtMs, j.retryAfterMs = wallMs+againMs, againMs }
 
 // next hands out placements of the oldest job that is not done, as far as there is room.
 func (l *jobs) next(s *Shard, wallMs int64) {
@@ -84,12 +84,12 @@ func (j *job) walk(s *Shard, wallMs int64) {
 // prepare requests the plan for a chunk, unless a request is open.
 func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
 	switch {
-	case j.askedMs != 0 && waits(wallMs, j.askMs, j.askedMs):
+	case j.retryAfterMs != 0 && stillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):
 	case j.rollsBack():
-		j.ask(wallMs, PlanAskMs)
+		j.awaitPlan(wallMs, PlanAskMs)
 		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
 	default:
-		j.ask(wallMs, ChunkAskMs)
+		j.awaitPlan(wallMs, ChunkAskMs)
 		s.emit(NeedChunk{Chunk: chunk})
 	}
 }
@@ -106,7 +106,7 @@ func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) bool {
 		if !j.Rect.Contains(p) {
 			continue
 		}
-		if !s.room(p.Block()) {
+		if !s.hasRoom(p.Block()) {
 			return false
 		}
 		j.made++

@@ -30,13 +30,13 @@ var notReadyReasons = []notReady{reasonBlocksLoading, reasonShardsLoading, reaso
 // Readiness reports whether the node can serve: its shards and blocks are loaded, its clock is trusted, and the store accepts writes.
 func (s *System) Readiness() board.Readiness {
 	r := board.Readiness{Reasons: []string{}}
-	s.missing(func(_ notReady, text string) { r.Reasons = append(r.Reasons, text) })
+	s.eachNotReady(func(_ notReady, text string) { r.Reasons = append(r.Reasons, text) })
 	r.Ready = len(r.Reasons) == 0
 	return r
 }
 
-// missing calls tell with each reason why the node is not ready, and a sentence for operators.
-func (s *System) missing(tell func(reason notReady, text string)) {
+// eachNotReady calls tell with each reason why the node is not ready, and a sentence for operators.
+func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	say := func(reason notReady, format string, a ...any) { tell(reason, fmt.Sprintf(format, a...)) }
 	s.state.mu.Lock()
 	blocks, shards, health := len(s.state.blocks), 0, s.state.health
@@ -75,11 +75,11 @@ func (s *System) missing(tell func(reason notReady, text string)) {
 	if s.storeOff.Load() {
 		say(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
 	}
-	if s.cut() {
+	if s.isCutOff() {
 		say(reasonCutOff, "messages reach too few of the other nodes: this node owns nothing")
 	}
 	if _, mono := s.guard.clock.Read(); s.nonMemberMs.Load() != 0 && mono-s.nonMemberMs.Load() < NonMemberMs {
-		say(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberIs.Load())
+		say(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberAddress.Load())
 	}
 }
 
@@ -106,7 +106,7 @@ func (r *readyMetrics) Describe(descs chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (r *readyMetrics) Collect(metrics chan<- prometheus.Metric) {
 	missing := map[notReady]float64{}
-	r.system.missing(func(reason notReady, _ string) { missing[reason] = 1 })
+	r.system.eachNotReady(func(reason notReady, _ string) { missing[reason] = 1 })
 	ready := 1.0
 	if len(missing) > 0 {
 		ready = 0

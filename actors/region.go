@@ -92,7 +92,7 @@ func (b *Block) Receive(wallMs int64, message RegionMessage) []RegionEffect {
 	b.out = b.out[:0]
 	switch m := message.(type) {
 	case ApplyPlacements:
-		b.placeTiles(wallMs, m)
+		b.applyPlacements(wallMs, m)
 	case BlockLoaded:
 		b.blockLoaded(wallMs, m)
 	case BlockSlotGranted:
@@ -163,7 +163,7 @@ func (b *Block) drive(wallMs int64) {
 	switch {
 	case b.conflict.yields(wallMs):
 	case !b.loaded:
-		if !b.loading && !waits(wallMs, b.loadAtMs, LoadRetryMs) {
+		if !b.loading && !stillWaiting(wallMs, b.loadAtMs, LoadRetryMs) {
 			b.loading = true
 			b.emit(LoadBlock{Block: b.id, Generation: b.generation})
 		}
@@ -172,8 +172,8 @@ func (b *Block) drive(wallMs int64) {
 	}
 }
 
-// placeTiles queues the placements with new tickets, and answers those whose tickets have been applied before.
-func (b *Block) placeTiles(wallMs int64, m ApplyPlacements) {
+// applyPlacements queues the placements with new tickets, and answers those whose tickets have been applied before.
+func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	if b.conflict.yields(wallMs) {
 		if !m.Forwarded {
 			m.Forwarded = true
@@ -277,7 +277,7 @@ func (b *Block) commitDone(wallMs int64, m BlockCommitDone) {
 	case outcomeApplied:
 		b.applied(wallMs)
 	case outcomeConflict:
-		b.moved(wallMs, m.Result.Head)
+		b.lostConflict(wallMs, m.Result.Head)
 	case outcomeStale, outcomeUnknown:
 	}
 }
@@ -371,7 +371,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 	early := b.early
 	b.early = nil
 	for _, p := range early {
-		b.placeTiles(wallMs, p)
+		b.applyPlacements(wallMs, p)
 	}
 }
 

@@ -18,13 +18,13 @@ type viewChanged struct{}
 
 // regionActor is the shell around the blocks of one region.
 type regionActor struct {
-	id      board.RegionID
-	sys     *System
-	blocks  map[board.BlockID]*Block
-	retired bool
-	settled []func() // wait until every block is settled
-	usedMs  int64    // when it last got work
-	slots   *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
+	id        board.RegionID
+	sys       *System
+	blocks    map[board.BlockID]*Block
+	retired   bool
+	onSettled []func() // wait until every block is settled
+	usedMs    int64    // when it last got work
+	slots     *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
 
 func newRegionActor(id board.RegionID, sys *System, slots *int) *regionActor {
@@ -45,7 +45,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 			a.do(ctx, b.Tick(wallMs))
 		}
 		a.checkSettled()
-		a.giveUp(ctx, wallMs)
+		a.retireIfUnused(ctx, wallMs)
 	case viewChanged:
 		for _, b := range a.blocks {
 			a.do(ctx, b.ViewChanged(wallMs))
@@ -57,7 +57,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 	case retireRegion:
 		a.retire(ctx)
 	case SnapshotBlocks:
-		a.settled = append(a.settled, m.Reply)
+		a.onSettled = append(a.onSettled, m.Reply)
 		for _, b := range a.blocks {
 			a.do(ctx, b.Receive(wallMs, m))
 		}
@@ -205,8 +205,8 @@ func (a *regionActor) retire(ctx actor.Context) {
 	}
 }
 
-// giveUp stops a region that this node does not own, or that has an outdated size, once it has had no work for a while.
-func (a *regionActor) giveUp(ctx actor.Context, wallMs int64) {
+// retireIfUnused stops a region that this node does not own, or that has an outdated size, once it has had no work for a while.
+func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
 	size := a.sys.router.rules.Load().Settings().RegionSize
 	if a.retired || a.id.Size == size && a.sys.router.ownership.RegionOwner(a.id) == a.sys.node.Address || !elapsed(wallMs, a.usedMs, ForwardedGraceMs) {
 		return
@@ -216,7 +216,7 @@ func (a *regionActor) giveUp(ctx actor.Context, wallMs int64) {
 }
 
 func (a *regionActor) checkSettled() {
-	if len(a.settled) == 0 {
+	if len(a.onSettled) == 0 {
 		return
 	}
 	for _, b := range a.blocks {
@@ -224,8 +224,8 @@ func (a *regionActor) checkSettled() {
 			return
 		}
 	}
-	for _, reply := range a.settled {
+	for _, reply := range a.onSettled {
 		reply()
 	}
-	a.settled = nil
+	a.onSettled = nil
 }

@@ -24,7 +24,7 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 
 // reload forgets the state. Placements that are not committed wait until the block is loaded again.
 func (b *Block) reload(wallMs int64) {
-	early := b.unplaced()
+	early := b.takeQueued()
 	b.generation++
 	b.forget()
 	b.loadAtMs = wallMs
@@ -36,8 +36,8 @@ func (b *Block) reload(wallMs int64) {
 	b.early = early
 }
 
-// unplaced removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
-func (b *Block) unplaced() []ApplyPlacements {
+// takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
+func (b *Block) takeQueued() []ApplyPlacements {
 	unplaced, waiting := b.early, b.queue // never both
 	if b.commits.inFlight == nil {
 		waiting = slices.Concat(b.arrivals, b.queue)
@@ -58,8 +58,8 @@ func (b *Block) unplaced() []ApplyPlacements {
 	return unplaced
 }
 
-// moved handles a conflict: another node has committed the version that this one tried to make.
-func (b *Block) moved(wallMs int64, head store.Head) {
+// lostConflict handles a conflict: another node has committed the version that this one tried to make.
+func (b *Block) lostConflict(wallMs int64, head store.Head) {
 	if head.Owner.SettingsVersion >= b.rules.Version() { // a winner with outdated settings will yield itself (ADR 0017)
 		b.conflict.lost(wallMs, head, b.node.Address, b.random)
 	}
@@ -83,5 +83,5 @@ func (b *Block) Retire() (unplaced []ApplyPlacements, busy bool) {
 		t.Reply(TileKnown{})
 	}
 	b.tiles = nil
-	return b.unplaced(), b.commits.inFlight != nil || b.commits.wantsSlot
+	return b.takeQueued(), b.commits.inFlight != nil || b.commits.wantsSlot
 }

@@ -91,7 +91,7 @@ func (r *blockRig) last() store.BlockCommit {
 
 var tile = board.Point{X: 3, Y: 4}
 
-func TestBlockJudgesTickets(t *testing.T) {
+func TestBlockAppliesTicketsOnce(t *testing.T) {
 	r := newBlockRig(t)
 	a, b := r.pending(5, 0, tile, 1), r.pending(5, 1, board.Point{X: 60, Y: 4}, 2)
 	one[TakeBlockSlot](t, r.place(5, a, b))
@@ -405,8 +405,8 @@ func TestBlockThatAnotherNodeCommitted(t *testing.T) {
 	}
 }
 
-// TestBlockLooksAtItsHead: periodic head checks find a commit that another node never announced.
-func TestBlockLooksAtItsHead(t *testing.T) {
+// TestBlockChecksItsHead: periodic head checks find a commit that another node never announced.
+func TestBlockChecksItsHead(t *testing.T) {
 	r := newBlockRig(t)
 	none[CheckHead](t, r.block.Tick(r.nowMs+HeadCheckMsMax)) // no other node serves the board
 

@@ -20,7 +20,7 @@ import (
 func (s *System) Deliver(from string, envelope []byte) {
 	message, err := decodeEnvelope(envelope)
 	if err != nil {
-		s.malformed(from, err)
+		s.reportMalformed(from, err)
 		return
 	}
 	s.metrics.envelopes.WithLabelValues("taken").Inc()
@@ -30,9 +30,9 @@ func (s *System) Deliver(from string, envelope []byte) {
 	p := s.router
 	switch m := message.(type) {
 	case forUser:
-		p.fromOther(m)
+		p.receiveForUser(m)
 	case ApplyPlacements:
-		s.placementsOfOther(m)
+		s.receivePlacements(m)
 	case PlacementsConfirmed:
 		p.root.Send(p.shards[m.Shard], m)
 	case ShardLeft:
@@ -48,7 +48,7 @@ func (s *System) Deliver(from string, envelope []byte) {
 			p.toBlock(m.Block, m)
 		}
 	case nodeStatus:
-		s.nodeStatus(from, m)
+		s.receiveStatus(from, m)
 	case tileRequest:
 		reply := func(k TileKnown) { p.send(m.To.Node, "region", tileReply{To: m.To, Known: k}) }
 		if p.ownsBlock(m.At.Block()) {
@@ -57,7 +57,7 @@ func (s *System) Deliver(from string, envelope []byte) {
 			reply(TileKnown{})
 		}
 	case jobRequest:
-		s.jobOfOther(m)
+		s.receiveJobRequest(m)
 	case tileReply:
 		p.answerWaiter(m.To, func(w waiter) { w.tile(m.Known) })
 	case jobsReply:
@@ -67,12 +67,12 @@ func (s *System) Deliver(from string, envelope []byte) {
 	}
 }
 
-// malformed counts a message that cannot be decoded, and logs its sender at most once in FailureLogMs, because a node of another version
+// reportMalformed counts a message that cannot be decoded, and logs its sender at most once in FailureLogMs, because a node of another version
 // sends many.
-func (s *System) malformed(from string, err error) {
+func (s *System) reportMalformed(from string, err error) {
 	s.metrics.envelopes.WithLabelValues("malformed").Inc()
-	now, said := time.Now().UnixMilli(), s.peers.saidMs.Load()
-	if (now-said >= FailureLogMs || now < said) && s.peers.saidMs.CompareAndSwap(said, now) {
+	now, logged := time.Now().UnixMilli(), s.peers.loggedMs.Load()
+	if (now-logged >= FailureLogMs || now < logged) && s.peers.loggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("a message of another node does not decode", "node", from, "error", err)
 	}
 }
@@ -87,17 +87,17 @@ type awaitingSettings struct {
 	list []ApplyPlacements
 }
 
-// placementsOfOther passes placements from another node's shard to their region. If they were accepted under newer settings, it reads these
+// receivePlacements passes placements from another node's shard to their region. If they were accepted under newer settings, it reads these
 // first: they may have moved the block to another region.
-func (s *System) placementsOfOther(m ApplyPlacements) {
+func (s *System) receivePlacements(m ApplyPlacements) {
 	p := s.router
-	p.early.mu.Lock()
+	p.awaiting.mu.Lock()
 	newer := m.SettingsVersion > p.rules.Load().Version()
-	full := len(p.early.list) >= AwaitingSettingsMax
+	full := len(p.awaiting.list) >= AwaitingSettingsMax
 	if newer && !full {
-		p.early.list = append(p.early.list, m)
+		p.awaiting.list = append(p.awaiting.list, m)
 	}
-	p.early.mu.Unlock()
+	p.awaiting.mu.Unlock()
 	switch {
 	case !newer:
 		p.placeHere(m)
@@ -108,34 +108,34 @@ func (s *System) placementsOfOther(m ApplyPlacements) {
 	s.needSettings(m.SettingsVersion)
 }
 
-// placeEarly delivers the placements that waited for settings that the node has read by now.
-func (s *System) placeEarly() {
-	s.router.early.mu.Lock()
-	list := s.router.early.list
-	s.router.early.list = nil
-	s.router.early.mu.Unlock()
+// deliverAwaiting delivers the placements that waited for settings that the node has read by now.
+func (s *System) deliverAwaiting() {
+	s.router.awaiting.mu.Lock()
+	list := s.router.awaiting.list
+	s.router.awaiting.list = nil
+	s.router.awaiting.mu.Unlock()
 	for _, m := range list {
-		s.placementsOfOther(m)
+		s.receivePlacements(m)
 	}
 }
 
-// jobOfOther handles an operator's request that arrived at another node.
-func (s *System) jobOfOther(m jobRequest) {
+// receiveJobRequest handles an operator's request that arrived at another node.
+func (s *System) receiveJobRequest(m jobRequest) {
 	tell := func(jobs []board.Job, err error) {
-		told := jobsReply{To: m.To, Jobs: jobs}
+		reply := jobsReply{To: m.To, Jobs: jobs}
 		switch {
 		case err == nil:
 		case errors.Is(err, board.ErrRefused):
-			told.Failure = failureRefused
+			reply.Failure = failureRefused
 		case errors.Is(err, board.ErrUnknown):
-			told.Failure = failureUnknown
+			reply.Failure = failureUnknown
 		default:
-			told.Failure = failureOther
+			reply.Failure = failureOther
 		}
 		if err != nil {
-			told.Text = err.Error()
+			reply.Text = err.Error()
 		}
-		s.router.send(m.To.Node, "shard", told)
+		s.router.send(m.To.Node, "shard", reply)
 	}
 	ops := s.router.shards[board.OpsShard]
 	switch {
@@ -154,16 +154,16 @@ func (t *jobsReply) err() error {
 	case failureNone:
 		return nil
 	case failureRefused:
-		return again(board.ErrRefused, t.Text)
+		return remoteError(board.ErrRefused, t.Text)
 	case failureUnknown:
-		return again(board.ErrUnknown, t.Text)
+		return remoteError(board.ErrUnknown, t.Text)
 	case failureOther:
 	}
 	return errors.New(t.Text)
 }
 
-// again rebuilds the error of another node from its text, which usually begins with the kind of error.
-func again(kind error, text string) error {
+// remoteError rebuilds the error of another node from its text, which usually begins with the kind of error.
+func remoteError(kind error, text string) error {
 	return fmt.Errorf("%w: %s", kind, strings.TrimPrefix(text, kind.Error()+": "))
 }
 
@@ -174,9 +174,9 @@ func (s *System) needSettings(version uint64) {
 
 // peers holds the newest status of each other node.
 type peers struct {
-	mu     sync.Mutex // guards told
-	told   map[string]peerStatus
-	saidMs atomic.Int64 // when a malformed envelope was logged last, Unix milliseconds
+	mu       sync.Mutex // guards statuses
+	statuses map[string]peerStatus
+	loggedMs atomic.Int64 // when a malformed envelope was logged last, Unix milliseconds
 }
 
 type peerStatus struct {
@@ -202,8 +202,8 @@ func (t *peerStatus) skewMs(wallMs, monoMs int64) int64 {
 	return slices.Max(t.clocks) + monoMs - wallMs
 }
 
-// nodeStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
-func (s *System) nodeStatus(from string, m nodeStatus) {
+// receiveStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
+func (s *System) receiveStatus(from string, m nodeStatus) {
 	if m.SettingsVersion > s.router.rules.Load().Version() {
 		s.needSettings(m.SettingsVersion)
 	}
@@ -216,14 +216,14 @@ func (s *System) nodeStatus(from string, m nodeStatus) {
 	_, mono := s.guard.clock.Read()
 	m.Blocks = nil
 	s.peers.mu.Lock()
-	if s.peers.told == nil {
-		s.peers.told = map[string]peerStatus{}
+	if s.peers.statuses == nil {
+		s.peers.statuses = map[string]peerStatus{}
 	}
-	before, known := s.peers.told[from]
-	s.peers.told[from] = peerStatus{nodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
+	before, known := s.peers.statuses[from]
+	s.peers.statuses[from] = peerStatus{nodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
 	s.peers.mu.Unlock()
 	if !known {
-		offer(s.tellNow, struct{}{}) // a new node waits for our clock before it serves
+		offer(s.statusDue, struct{}{}) // a new node waits for our clock before it serves
 	}
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
@@ -239,55 +239,55 @@ func (s *System) nodeStatus(from string, m nodeStatus) {
 func (s *System) forgetPeers(alive map[string]bool) {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
-	for address := range s.peers.told {
+	for address := range s.peers.statuses {
 		if !alive[address] {
-			delete(s.peers.told, address)
+			delete(s.peers.statuses, address)
 		}
 	}
 }
 
-// peersNow calls visit with each status that is recent enough.
-func (s *System) peersNow(visit func(address string, told *peerStatus)) {
+// eachPeerStatus calls visit with each status that is recent enough.
+func (s *System) eachPeerStatus(visit func(address string, status *peerStatus)) {
 	_, mono := s.guard.clock.Read()
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
-	for address, told := range s.peers.told {
-		if mono-told.atMs <= PeerStaleMs {
-			visit(address, &told)
+	for address, status := range s.peers.statuses {
+		if mono-status.atMs <= PeerStaleMs {
+			visit(address, &status)
 		}
 	}
 }
 
-// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most JoinPatienceMs.
+// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most JoinTimeoutMs.
 // With a fast clock it would end cooldowns too early.
 func (s *System) Join() {
 	s.timers.Go(func() {
-		offer(s.tellNow, struct{}{}) // the others answer with their status
-		for waited := 0; waited < JoinPatienceMs && !s.heardClocks(); waited += JoinLookMs {
+		offer(s.statusDue, struct{}{}) // the others answer with their status
+		for waited := 0; waited < JoinTimeoutMs && !s.knowsPeerClocks(); waited += JoinPollMs {
 			select {
 			case <-s.ctx.Done():
 				return
-			case <-time.After(JoinLookMs * time.Millisecond):
+			case <-time.After(JoinPollMs * time.Millisecond):
 			}
 		}
-		s.checkFit()
+		s.updateServing()
 		s.joined.Store(true)
-		s.serve()
+		s.announceServing()
 	})
 }
 
-// heardClocks reports whether enough members have sent their status to tell whose clock is wrong. It is also true if the cluster is too small
+// knowsPeerClocks reports whether enough members have sent their status to tell whose clock is wrong. It is also true if the cluster is too small
 // to tell.
-func (s *System) heardClocks() bool {
+func (s *System) knowsPeerClocks() bool {
 	heard := 0
-	s.peersNow(func(string, *peerStatus) { heard++ })
+	s.eachPeerStatus(func(string, *peerStatus) { heard++ })
 	return s.config.Role != RolePeer || heard > 1 || len(s.config.Network.Peers()) < 3
 }
 
-// serve announces whether this node may own shards and regions.
-func (s *System) serve() {
-	s.fit.Lock()
-	defer s.fit.Unlock()
+// announceServing announces whether this node may own shards and regions.
+func (s *System) announceServing() {
+	s.servingMu.Lock()
+	defer s.servingMu.Unlock()
 	switch {
 	case s.draining.Load():
 		s.config.Network.Serve(false)
@@ -296,9 +296,9 @@ func (s *System) serve() {
 	}
 }
 
-// checkFit makes the node give up what it owns while its clock is wrong (more than MaxClockSkewMs from the median of the members), or while
+// updateServing makes the node give up what it owns while its clock is wrong (more than MaxClockSkewMs from the median of the members), or while
 // the other nodes reach the store and this one does not.
-func (s *System) checkFit() {
+func (s *System) updateServing() {
 	clockOff, storeOff := s.checkClock(), s.checkStore()
 	if s.config.Role != RolePeer {
 		return // edges cannot take over, so they must not outvote the owner
@@ -308,14 +308,14 @@ func (s *System) checkFit() {
 		return
 	}
 	s.log.Warn("this node starts or stops owning shards and regions", "may_own", !clockOff && !storeOff, "clock_off", clockOff, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeOff)
-	s.serve()
+	s.announceServing()
 }
 
 // checkClock reports whether the node's clock is off.
 func (s *System) checkClock() bool {
 	skews := []int64{0}
 	wall, mono := s.guard.clock.Read()
-	s.peersNow(func(_ string, told *peerStatus) { skews = append(skews, told.skewMs(wall, mono)) })
+	s.eachPeerStatus(func(_ string, status *peerStatus) { skews = append(skews, status.skewMs(wall, mono)) })
 	slices.SortFunc(skews, cmp.Compare[int64])
 	median := skews[len(skews)/2]
 	if len(skews)%2 == 0 {
@@ -342,32 +342,32 @@ func (s *System) checkStore() bool {
 		return false
 	}
 	others := false
-	s.peersNow(func(_ string, told *peerStatus) { others = others || told.Ready })
+	s.eachPeerStatus(func(_ string, status *peerStatus) { others = others || status.Ready })
 	return others
 }
 
-// cut reports whether this node can reach too few of the other nodes.
-func (s *System) cut() bool {
+// isCutOff reports whether this node can reach too few of the other nodes.
+func (s *System) isCutOff() bool {
 	return s.config.Network != nil && slices.ContainsFunc(s.config.Network.Peers(), func(p Peer) bool { return p.Address == s.node.Address && p.Cut })
 }
 
 // sendStatusLoop sends this node's status to the others every NodeStatusMs, and at once to a new node.
 func (s *System) sendStatusLoop() {
-	again := time.NewTicker(NodeStatusMs * time.Millisecond)
-	defer again.Stop()
+	ticker := time.NewTicker(NodeStatusMs * time.Millisecond)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-again.C:
-		case <-s.tellNow:
+		case <-ticker.C:
+		case <-s.statusDue:
 		}
-		s.tellPeers()
+		s.gatherAndSendStatus()
 	}
 }
 
-// tellPeers asks the feed for its counts and sends the status to the other nodes.
-func (s *System) tellPeers() {
+// gatherAndSendStatus asks the feed for its counts and sends the status to the other nodes.
+func (s *System) gatherAndSendStatus() {
 	answer := make(chan []blockCount, 1)
 	s.router.toFeed(countBlocks{func(c []blockCount) { offer(answer, c) }})
 	var counts []blockCount
@@ -383,30 +383,30 @@ func (s *System) tellPeers() {
 // sendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
 func (s *System) sendStatus(counts []blockCount) {
 	wall, _ := s.guard.now()
-	told := nodeStatus{
+	status := nodeStatus{
 		SettingsVersion: s.router.rules.Load().Version(), WallMs: wall, Whole: true, Online: s.people.count(), Sessions: s.people.connections(),
 		Regions: len(s.router.allRegions()), BlocksLoaded: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())),
-		Ready: s.Readiness().Ready, Blocks: s.share(counts),
+		Ready: s.Readiness().Ready, Blocks: s.ownedCounts(counts),
 	}
 	s.state.mu.Lock()
 	for i, version := range s.state.shards {
 		if s.router.ownership.ShardOwner(i) == s.node.Address {
-			told.Shards = append(told.Shards, shardTold{Shard: i, Version: version, OpenOlder: s.state.older[i]})
+			status.Shards = append(status.Shards, shardStatus{Shard: i, Version: version, OpenOlder: s.state.older[i]})
 		}
 	}
 	s.state.mu.Unlock()
 	s.router.flushDeltas()
-	s.router.toPeers(told)
-	s.checkFit()
+	s.router.toPeers(status)
+	s.updateServing()
 }
 
-// share reduces counts to blocks that this node owns. If there are many, it takes a part of them each time, in turn.
-func (s *System) share(counts []blockCount) []blockCount {
+// ownedCounts reduces counts to blocks that this node owns. If there are many, it takes a part of them each time, in turn.
+func (s *System) ownedCounts(counts []blockCount) []blockCount {
 	counts = slices.DeleteFunc(counts, func(c blockCount) bool { return !s.router.ownsBlock(c.Block) })
 	if len(counts) <= NodeStatusBlocksMax {
 		return counts
 	}
-	from := int(s.digests.Add(NodeStatusBlocksMax)) % len(counts)
+	from := int(s.nextCount.Add(NodeStatusBlocksMax)) % len(counts)
 	return slices.Concat(counts[from:], counts[:from])[:NodeStatusBlocksMax]
 }
 
@@ -416,17 +416,17 @@ func (s *System) winnerIsGone(address string) bool {
 	if address == "" || s.router.ownership.Alive(address) {
 		return false
 	}
-	s.nonMember(address)
+	s.reportNonMember(address)
 	return s.config.Network != nil
 }
 
-// nonMember records that a node outside the cluster has committed. Two nodes on one board that do not know each other lose time, but no
+// reportNonMember records that a node outside the cluster has committed. Two nodes on one board that do not know each other lose time, but no
 // placements.
-func (s *System) nonMember(address string) {
+func (s *System) reportNonMember(address string) {
 	_, mono := s.guard.clock.Read()
-	said := s.nonMemberMs.Swap(max(mono, 1))
-	s.nonMemberIs.Store(&address)
-	if said == 0 || mono-said > NonMemberMs {
+	last := s.nonMemberMs.Swap(max(mono, 1))
+	s.nonMemberAddress.Store(&address)
+	if last == 0 || mono-last > NonMemberMs {
 		s.log.Warn("a node that this one does not see as a member has written to the board; nodes of one board have to join each other (--join)", "node", address)
 	}
 }

@@ -8,7 +8,7 @@ import "github.com/placed-board/placed/board"
 // To: the feed.
 type publishedBatches struct{ Batches []PlacementsPublished }
 
-// nodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
+// receiveStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type nodeStatus struct {
 	SettingsVersion uint64
 	WallMs          int64 // of its clock
@@ -20,12 +20,12 @@ type nodeStatus struct {
 	Users           int
 	OpenCharges     int
 	Ready           bool
-	Shards          []shardTold  // those that it owns
-	Blocks          []blockCount // of blocks that it owns
+	Shards          []shardStatus // those that it owns
+	Blocks          []blockCount  // of blocks that it owns
 }
 
-// shardTold reports which settings a shard obeys.
-type shardTold struct {
+// shardStatus reports which settings a shard obeys.
+type shardStatus struct {
 	Shard     int
 	Version   uint64
 	OpenOlder int

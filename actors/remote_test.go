@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestMalformedEnvelopesAreSaid floods a node with messages that do not decode. The log names the sender once a second.
-func TestMalformedEnvelopesAreSaid(t *testing.T) {
+// TestMalformedEnvelopesAreLogged floods a node with messages that do not decode. The log names the sender once a second.
+func TestMalformedEnvelopesAreLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		a := newTestNet().start(t, mem.NewCore(), "a:1", func(c *Config) {

@@ -88,7 +88,7 @@ func (s *System) rollbackJob(ctx context.Context, asked board.Job) (*job, []stor
 	j := &job{Job: asked}
 	j.Kind = board.KindRollback.String()
 	j.AtMs, _ = s.guard.now()
-	nameUsers(&j.Job)
+	fillUsers(&j.Job)
 	known, err := s.storedJobs(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -73,15 +73,15 @@ type router struct {
 	waiters  sync.Map              // wire.SessionID -> waiter
 	waiterID func() wire.SessionID // returns an unused ID
 	deltas   deltas
-	early    awaitingSettings
+	awaiting awaitingSettings
 	open     openPlacements
 }
 
 // send sends a message to another node. It counts messages that cannot be sent, by the kind of their receiver; their senders retry.
-func (r *router) send(to, kind string, message any) { _ = r.sent(to, kind, message) }
+func (r *router) send(to, kind string, message any) { _ = r.trySend(to, kind, message) }
 
-// sent does the same as send, and reports whether the message may arrive.
-func (r *router) sent(to, kind string, message any) bool {
+// trySend does the same as send, and reports whether the message may arrive.
+func (r *router) trySend(to, kind string, message any) bool {
 	if r.network != nil && r.network.Send(to, encodeEnvelope(message)) {
 		return true
 	}
@@ -126,9 +126,9 @@ func (r *router) tellNextOwner(shard int) {
 	}
 }
 
-// fromOther delivers a message for a user that came from another node. If this node does not own the shard, it forwards the message, but only
+// receiveForUser delivers a message for a user that came from another node. If this node does not own the shard, it forwards the message, but only
 // once: a message that was forwarded before is handled here.
-func (r *router) fromOther(f forUser) {
+func (r *router) receiveForUser(f forUser) {
 	shard := f.user.Shard()
 	owner := r.ownership.ShardOwner(shard)
 	if onward, again := forwarded(f.message); owner != r.node.Address && !again {

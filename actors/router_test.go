@@ -49,7 +49,7 @@ func TestForwardedOnce(t *testing.T) {
 			p.shards = append(p.shards, actor.NewPID("a:1", shardName(i)))
 		}
 		place := PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: ref(1), Forwarded: already}
-		p.fromOther(forUser{alice, place})
+		p.receiveForUser(forUser{alice, place})
 		p.passOn(alice.Shard(), forUser{alice, place})
 		p.placeHere(ApplyPlacements{Forwarded: already})
 		p.requeue(0, ApplyPlacements{Forwarded: already}) // left by a region that retires

@@ -51,7 +51,7 @@ func (w *SettingsWriter) sealStep(step *board.PlanStep, wallMs int64) ([]byte, e
 		}
 	}
 	step.Next.Version = w.rules.Version() + 1
-	w.sealed = board.SettingsRecord{Settings: step.Next, By: by, Why: cut(why, board.WhyBytesMax), AtMs: max(wallMs, w.rules.Record.AtMs)}
+	w.sealed = board.SettingsRecord{Settings: step.Next, By: by, Why: truncate(why, board.WhyBytesMax), AtMs: max(wallMs, w.rules.Record.AtMs)}
 	return store.EncodeSettings(w.sealed)
 }
 
@@ -61,8 +61,8 @@ func (w *SettingsWriter) seal(value []byte) {
 	w.out = append(w.out, MakeSettingsCommit{w.commits.seal(w.sealed.Version, nil, []store.Row{{Value: value}})})
 }
 
-// cut shortens text to at most most bytes, between characters, on one line.
-func cut(text string, most int) string {
+// truncate shortens text to at most most bytes, between characters, on one line.
+func truncate(text string, most int) string {
 	text = strings.ReplaceAll(text, "\n", "; ")
 	for len(text) > most {
 		_, size := utf8.DecodeLastRuneInString(text)

@@ -95,7 +95,7 @@ func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 		!strings.Contains(done.Record.Why, "planned change 2 of zoe is dropped: palette shrinks") {
 		t.Errorf("done %+v", done)
 	}
-	if got := cut("ä\nöü", 6); got != "ä; ö" {
+	if got := truncate("ä\nöü", 6); got != "ä; ö" {
 		t.Errorf("cut to %q", got)
 	}
 }

@@ -217,7 +217,7 @@ func TestSettingsLostConflict(t *testing.T) {
 }
 
 // A change counts as applied even if the store's answer was lost and another change followed.
-func TestSettingsFindsItsOwn(t *testing.T) {
+func TestSettingsRecogniseOwnCommit(t *testing.T) {
 	r := newWriterRig(t)
 	c := one[MakeSettingsCommit](t, r.change(1, frozen)).Commit
 	r.store.Commit(c) // the answer is lost

@@ -44,14 +44,14 @@ type Shard struct {
 	rules      *Rules // newest known
 	refuse     board.Code
 
-	away      bool  // another node owns the shard, as far as this node knows
-	graceToMs int64 // while away: until when it still serves, because a forwarded message came
-	leaveByMs int64 // when it leaves this node at the latest
-	noticeMs  int64 // when the previous owner reported that it has left
-	loaded    bool
-	loading   bool
-	loadAtMs  int64 // not before
-	conflict  conflict
+	notOwned   bool  // another node owns the shard, as far as this node knows
+	graceToMs  int64 // while away: until when it still serves, because a forwarded message came
+	leaveByMs  int64 // when it leaves this node at the latest
+	handoverMs int64 // when the previous owner reported that it has left
+	loaded     bool
+	loading    bool
+	loadAtMs   int64 // not before
+	conflict   conflict
 
 	headCheck   headCheck
 	reportAgain bool   // the last report counted placements under older settings
@@ -62,7 +62,7 @@ type Shard struct {
 	users       map[board.UserID]*outboxEntry
 	blocks      map[board.BlockID]*blockLoad
 	rowRequests []rowRequest // until the shard is loaded, or the store answers again
-	reads       map[board.UserID]*rowKnown
+	reads       map[board.UserID]*rowChanges
 	bans        []AskBan
 	sealed      sealedShard
 	unapplied   int // placements that are queued, in a commit, or pending
@@ -98,7 +98,7 @@ func (s *Shard) forget() {
 	s.commits.reset()
 	s.loaded, s.loading, s.active, s.lastAtMs = false, false, 0, 0
 	s.queue, s.outbox, s.bans, s.sealed, s.unapplied, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
-	s.rowRequests, s.reads = nil, map[board.UserID]*rowKnown{}
+	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
 	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockLoad{}, jobs{}
 }
 
@@ -112,7 +112,7 @@ func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.seale
 // Open returns how many placements are queued, in a commit, or in the outbox. For a shard that is leaving this node, it includes those that
 // still have to be removed from the outbox.
 func (s *Shard) Open() int {
-	if s.away {
+	if s.notOwned {
 		return s.unapplied + s.removals
 	}
 	return s.unapplied
@@ -132,7 +132,7 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 	case ShardCommitDone:
 		s.commitDone(wallMs, m)
 	case PlacementsConfirmed:
-		s.tilesPlaced(wallMs, m)
+		s.placementsConfirmed(wallMs, m)
 	case SettingsChanged:
 		if m.Rules.Version() > s.rules.Version() {
 			s.rules = m.Rules
@@ -205,12 +205,12 @@ func (s *Shard) drive(wallMs int64) {
 	switch {
 	case s.conflict.yields(wallMs) || s.rules == nil:
 	case !s.loaded:
-		if !s.loading && !waits(wallMs, s.loadAtMs, max(LoadRetryMs, HandoverMs)) && s.serves(wallMs) {
+		if !s.loading && !stillWaiting(wallMs, s.loadAtMs, max(LoadRetryMs, HandoverMs)) && s.serves(wallMs) {
 			s.loading = true
 			s.emit(LoadShard{Generation: s.generation})
 		}
 	default:
-		if s.refuse == board.CodeOK && !s.away {
+		if s.refuse == board.CodeOK && !s.notOwned {
 			s.jobs.next(s, wallMs)
 		}
 		if s.refuse != board.CodeClock && s.hasWork(wallMs) && s.commits.askSlot() {
@@ -223,11 +223,11 @@ func (s *Shard) hasWork(wallMs int64) bool {
 	if s.refuse == board.CodeClock {
 		return false // a commit carries a time, so it waits for a trusted clock
 	}
-	if s.away {
+	if s.notOwned {
 		return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.removals > 0
 	}
 	return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.jobs.changed() || s.active != s.rules.Version() ||
-		s.removals > 0 && !waits(wallMs, s.removeAt, RemoveMs) || s.headCheck.due(wallMs)
+		s.removals > 0 && !stillWaiting(wallMs, s.removeAt, RemoveMs) || s.headCheck.due(wallMs)
 }
 
 // requestPlacement queues a placement, unless the shard has no room or refuses all placements at the moment.
@@ -245,7 +245,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 		refuse(s.refuse, StoreRetryMs)
 	case s.users[e.User] != nil && s.users[e.User].state < entryApplied:
 		refuse(board.CodeBusy, BusyRetryMs)
-	case !s.room(e.At.Block()):
+	case !s.hasRoom(e.At.Block()):
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
 		s.enqueue(&outboxEntry{before: e.Before, banned: e.Before.Ban, askedMs: wallMs, Pending: store.Pending{
@@ -326,7 +326,7 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 	case outcomeApplied:
 		s.applied(wallMs)
 	case outcomeConflict:
-		s.moved(wallMs, m.Result.Head)
+		s.lostConflict(wallMs, m.Result.Head)
 	case outcomeStale, outcomeUnknown:
 	}
 }
@@ -348,7 +348,7 @@ func (s *Shard) applied(wallMs int64) {
 	s.jobs.applied(sealed.jobs)
 	s.sealed = sealedShard{}
 	for _, c := range sealed.placements {
-		c.state, c.madeAtMs = entryRecorded, wallMs
+		c.state, c.recordedAtMs = entryRecorded, wallMs
 		s.addToOutbox(c)
 		if c.Kind == board.KindUser {
 			s.tell(c.User, PlacementRecorded{Row: rowOf(c), Rules: s.rules})
@@ -374,13 +374,13 @@ func (s *Shard) setBanned(ban AskBan) {
 
 // sendPlacements sends placements to the regions of their blocks.
 func (s *Shard) sendPlacements(wallMs int64, placements []*outboxEntry) {
-	for _, m := range s.messages(wallMs, placements) {
+	for _, m := range s.groupByBlock(wallMs, placements) {
 		s.emit(SendPlacements{m})
 	}
 }
 
-// messages groups placements into one message for each block.
-func (s *Shard) messages(wallMs int64, placements []*outboxEntry) []ApplyPlacements {
+// groupByBlock groups placements into one message for each block.
+func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []ApplyPlacements {
 	var messages []ApplyPlacements // a few, one a block
 	for _, c := range placements {
 		c.sentAtMs = wallMs
@@ -397,8 +397,8 @@ func (s *Shard) messages(wallMs int64, placements []*outboxEntry) []ApplyPlaceme
 	return messages
 }
 
-// tilesPlaced handles the answer of a block: these placements are on the board.
-func (s *Shard) tilesPlaced(wallMs int64, m PlacementsConfirmed) {
+// placementsConfirmed handles the answer of a block: these placements are on the board.
+func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 	l := s.blocks[m.Block]
 	if !s.loaded || l == nil {
 		return
@@ -451,7 +451,7 @@ func (s *Shard) tick(wallMs int64) {
 		if elapsed(wallMs, c.sentAtMs, ResendMs) {
 			again = append(again, c)
 		}
-		if !c.overdue && elapsed(wallMs, c.madeAtMs, OverdueMs) && c.Kind == board.KindUser {
+		if !c.overdue && elapsed(wallMs, c.recordedAtMs, OverdueMs) && c.Kind == board.KindUser {
 			c.overdue = true
 			s.tell(c.User, PlacementDelayed{Turn: c.Turn, Rules: s.rules})
 		}
@@ -463,8 +463,8 @@ func (s *Shard) tick(wallMs int64) {
 func (s *Shard) tellUnknown(wallMs int64) {
 	for _, waiting := range [][]*outboxEntry{s.sealed.placements, s.queue} {
 		for _, c := range waiting {
-			if c.Kind == board.KindUser && !c.unsure && elapsed(wallMs, c.askedMs, UnknownMs) {
-				c.unsure = true
+			if c.Kind == board.KindUser && !c.toldUnknown && elapsed(wallMs, c.askedMs, UnknownMs) {
+				c.toldUnknown = true
 				s.tell(c.User, OutcomeUnknown{Turn: c.Turn, Rules: s.rules})
 			}
 		}

@@ -53,14 +53,14 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case *actor.Started:
 		a.core = NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.random)
 		a.sys.generations[a.index].Store(a.core.Generation())
-		a.owned(ctx, wallMs, ownerChanged{owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
+		a.ownershipChanged(ctx, wallMs, ownerChanged{owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
 		a.do(ctx, wallMs, a.core.Receive(wallMs, ShardTick{}))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
 		a.sys.router.toSubscribers(RegisterAgain{Shard: a.index})
 		a.sys.users.Add(-int64(len(a.users))) // children end with their parent
 	case ownerChanged:
-		a.owned(ctx, wallMs, m)
+		a.ownershipChanged(ctx, wallMs, m)
 	case forgetAll:
 		a.do(ctx, wallMs, a.core.Forget(wallMs))
 	case forUser:
@@ -97,8 +97,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	}
 }
 
-// owned handles a membership change.
-func (a *shardActor) owned(ctx actor.Context, wallMs int64, m ownerChanged) {
+// ownershipChanged handles a membership change.
+func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m ownerChanged) {
 	a.do(ctx, wallMs, a.core.SetOwned(wallMs, m))
 	for user, sessions := range a.parked {
 		if a.parked[user] = slices.DeleteFunc(sessions, func(s SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) }); len(a.parked[user]) == 0 {
@@ -173,7 +173,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) 
 		case TellNextOwner:
 			sys.router.tellNextOwner(a.index)
 		case ShardActive:
-			sys.active(e)
+			sys.recordShardActive(e)
 		case NeedChunk:
 			if sys.blocksLoading() > 0 {
 				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
@@ -182,7 +182,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) 
 		case NeedPlan:
 			go func() { root.Send(self, sys.storeIO.planChunk(e)) }()
 		case ReportProblem:
-			sys.problem(e.What, e.Err)
+			sys.reportProblem(e.What, e.Err)
 		}
 	}
 }

@@ -18,7 +18,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.needSettings(m.Head)
 		if m.Failed {
 			for i := range s.rowRequests {
-				s.notRead(&s.rowRequests[i])
+				s.rowReadFailed(&s.rowRequests[i])
 			}
 		}
 		return
@@ -37,10 +37,10 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
 	for i := range state.Open {
-		c := &outboxEntry{Pending: state.Open[i], state: entryRecorded, madeAtMs: wallMs}
+		c := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
 		c.banned = m.Rows[c.User].Ban
 		s.unapplied++
-		s.load(c.At.Block()).unapplied++
+		s.loadOf(c.At.Block()).unapplied++
 		s.addToOutbox(c)
 		if c.Kind == board.KindUser {
 			s.users[c.User] = c
@@ -63,17 +63,17 @@ type rowRequest struct {
 	failed   bool // an earlier read has failed
 }
 
-// notRead handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
+// rowReadFailed handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
 // store.
-func (s *Shard) notRead(asked *rowRequest) {
+func (s *Shard) rowReadFailed(asked *rowRequest) {
 	if asked.failed || s.refuse == board.CodeStore {
 		s.tell(asked.user, UserRowLoaded{Generation: s.generation, Instance: asked.instance, Failed: true, Rules: s.rules})
 	}
 	asked.failed = true
 }
 
-// rowKnown holds changes of a user's row that were committed while the row was being read. The store's answer may be older.
-type rowKnown struct {
+// rowChanges holds changes of a user's row that were committed while the row was being read. The store's answer may be older.
+type rowChanges struct {
 	row       store.UserRow
 	placement bool   // row contains a newer placement
 	ban       bool   // row.Ban is newer
@@ -85,7 +85,7 @@ type rowKnown struct {
 func (s *Shard) readRow(asked rowRequest) {
 	known := s.reads[asked.user]
 	if known == nil {
-		known = new(rowKnown)
+		known = new(rowChanges)
 		s.reads[asked.user] = known
 		s.emit(ReadRow{Generation: s.generation, User: asked.user})
 	}
@@ -103,7 +103,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	delete(s.reads, m.User)
 	if m.Failed {
 		again := rowRequest{m.User, known.instance, known.failed}
-		s.notRead(&again)
+		s.rowReadFailed(&again)
 		s.rowRequests = append(s.rowRequests, again) // at the next tick
 		return
 	}
@@ -141,7 +141,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 	row.Ban = banned
 	s.tell(m.User, loaded)
-	if loaded.Placing != nil && pending.unsure {
+	if loaded.Placing != nil && pending.toldUnknown {
 		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn, Rules: s.rules})
 	}
 	if newest != nil && newest.overdue {
@@ -149,8 +149,8 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 }
 
-// moved handles a conflict: another node has committed the version that this one tried to make.
-func (s *Shard) moved(wallMs int64, head store.Head) {
+// lostConflict handles a conflict: another node has committed the version that this one tried to make.
+func (s *Shard) lostConflict(wallMs int64, head store.Head) {
 	s.needSettings(head)
 	s.conflict.lost(wallMs, head, s.node.Address, s.random)
 	s.reload(wallMs)
@@ -160,7 +160,7 @@ func (s *Shard) moved(wallMs int64, head store.Head) {
 // messages in their mailboxes.
 func (s *Shard) reload(wallMs int64) {
 	s.generation++
-	s.jobs.lost()
+	s.jobs.answerUnknown()
 	s.forget()
 	s.loadAtMs = wallMs
 	s.emit(TellUsers{ReloadUser{Generation: s.generation}})

@@ -81,7 +81,7 @@ func TestShardWaitsForAnUnknownCommit(t *testing.T) {
 }
 
 // A user whose placement has waited UnknownMs for its commit hears "unknown", once.
-func TestShardCallsUnsure(t *testing.T) {
+func TestShardReportsUnknownOutcomes(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	c := r.seal() // its answer does not come
@@ -111,7 +111,7 @@ func TestShardCallsUnsure(t *testing.T) {
 	}
 }
 
-func TestShardCallsOverdue(t *testing.T) {
+func TestShardReportsDelays(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	r.commit()
@@ -370,7 +370,7 @@ func TestShardWritesBans(t *testing.T) {
 }
 
 // A commit of the previous owner may be applied after this one has loaded. Its placement must not be forgotten.
-func TestShardFencesTheLifeBefore(t *testing.T) {
+func TestShardFencesThePreviousOwner(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(bob, inBlock(0))
 	r.commit()

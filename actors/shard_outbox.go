@@ -13,19 +13,19 @@ import (
 // outboxEntry is a placement of a shard, from the queue until a commit has removed it from the outbox.
 type outboxEntry struct {
 	store.Pending
-	before   store.UserRow // the user's row before the placement, for the last check
-	older    *outboxEntry  // the user's previous placement, if it was still in the outbox
-	banned   store.Ban     // the user's ban, which the removal writes again
-	state    entryState
-	sequence uint64 // in its chunk; 0 until the block has answered
-	version  uint64 // commit of the block's journal with the placement
-	sentAtMs int64
-	askedMs  int64 // by the wall clock of this node, for UnknownMs
-	unsure   bool  // the user was told "unknown"
-	madeAtMs int64 // for OverdueMs
-	overdue  bool
-	job      *job   // ops only
-	cursor   cursor // ops only: after this placement
+	before       store.UserRow // the user's row before the placement, for the last check
+	older        *outboxEntry  // the user's previous placement, if it was still in the outbox
+	banned       store.Ban     // the user's ban, which the removal writes again
+	state        entryState
+	sequence     uint64 // in its chunk; 0 until the block has answered
+	version      uint64 // commit of the block's journal with the placement
+	sentAtMs     int64
+	askedMs      int64 // by the wall clock of this node, for UnknownMs
+	toldUnknown  bool  // the user was told "unknown"
+	recordedAtMs int64 // for OverdueMs
+	overdue      bool
+	job          *job   // ops only
+	cursor       cursor // ops only: after this placement
 }
 
 type entryState uint8
@@ -46,8 +46,8 @@ type blockLoad struct {
 	tickets   []uint64       // commits of the tickets that the block has to remember
 }
 
-// room reports whether the queue can take one more placement for the block (I7).
-func (s *Shard) room(b board.BlockID) bool {
+// hasRoom reports whether the queue can take one more placement for the block (I7).
+func (s *Shard) hasRoom(b board.BlockID) bool {
 	load := s.blocks[b]
 	return s.unapplied < ShardOpenMax &&
 		(load == nil || load.unapplied < ShardBlockOpenMax && len(load.tickets)+load.unapplied < ShardBlockTicketsMax)
@@ -56,14 +56,14 @@ func (s *Shard) room(b board.BlockID) bool {
 func (s *Shard) enqueue(c *outboxEntry) {
 	s.queue = append(s.queue, c)
 	s.unapplied++
-	s.load(c.At.Block()).unapplied++
+	s.loadOf(c.At.Block()).unapplied++
 	if c.Kind == board.KindUser {
 		c.older = s.users[c.User]
 		s.users[c.User] = c
 	}
 }
 
-func (s *Shard) load(b board.BlockID) *blockLoad {
+func (s *Shard) loadOf(b board.BlockID) *blockLoad {
 	l := s.blocks[b]
 	if l == nil {
 		l = new(blockLoad)
@@ -85,7 +85,7 @@ func (s *Shard) release(c *outboxEntry) {
 
 func (s *Shard) addToOutbox(c *outboxEntry) {
 	s.outbox = append(s.outbox, c)
-	l := s.load(c.At.Block())
+	l := s.loadOf(c.At.Block())
 	l.head = append(l.head, c)
 	l.tickets = append(l.tickets, c.Ticket.Commit)
 }

@@ -25,18 +25,18 @@ func (s *Shard) SetOwned(wallMs int64, m ownerChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.tryAgain()
 	switch {
-	case m.owned && s.away:
-		s.away = false
+	case m.owned && s.notOwned:
+		s.notOwned = false
 		if s.loaded {
 			s.reportActive() // other nodes have reported it meanwhile
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			if m.handover && elapsed(wallMs, s.noticeMs, HandoverMs) {
+			if m.handover && elapsed(wallMs, s.handoverMs, HandoverMs) {
 				s.loadAtMs += HandoverMs
 			}
 		}
-	case !m.owned && !s.away:
-		s.away, s.graceToMs, s.leaveByMs = true, 0, wallMs+LeaveMs
+	case !m.owned && !s.notOwned:
+		s.notOwned, s.graceToMs, s.leaveByMs = true, 0, wallMs+LeaveMs
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
@@ -46,7 +46,7 @@ func (s *Shard) SetOwned(wallMs int64, m ownerChanged) []ShardEffect {
 		s.headCheck.soon(wallMs, AcquireMs)
 	}
 	if m.gone {
-		for _, m := range s.messages(wallMs, s.pendingPlacements()) {
+		for _, m := range s.groupByBlock(wallMs, s.pendingPlacements()) {
 			m.Forwarded = true
 			s.emit(SendPlacements{m})
 		}
@@ -68,8 +68,8 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // shardLeft ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) shardLeft(wallMs int64) {
-	s.noticeMs = wallMs
-	if !s.loaded && !s.loading && !s.away {
+	s.handoverMs = wallMs
+	if !s.loaded && !s.loading && !s.notOwned {
 		s.loadAtMs = wallMs
 	}
 }
@@ -84,12 +84,12 @@ func (s *Shard) Forget(wallMs int64) []ShardEffect {
 
 // serves reports whether the shard may load and commit on this node.
 func (s *Shard) serves(wallMs int64) bool {
-	return !s.away || waits(wallMs, s.graceToMs, ForwardedGraceMs)
+	return !s.notOwned || stillWaiting(wallMs, s.graceToMs, ForwardedGraceMs)
 }
 
 // serveForwarded lets the shard serve for ForwardedGraceMs although another node owns it.
 func (s *Shard) serveForwarded(wallMs int64) {
-	if s.away {
+	if s.notOwned {
 		s.graceToMs = wallMs + ForwardedGraceMs
 		s.leaveByMs = s.graceToMs + LeaveMs
 	}
@@ -100,7 +100,7 @@ func (s *Shard) leave(wallMs int64) {
 	if s.serves(wallMs) || s.commits.inFlight != nil || !s.loaded && !s.loading && len(s.rowRequests) == 0 {
 		return
 	}
-	if s.unapplied+s.removals+len(s.bans) > 0 && waits(wallMs, s.leaveByMs, ForwardedGraceMs+LeaveMs) {
+	if s.unapplied+s.removals+len(s.bans) > 0 && stillWaiting(wallMs, s.leaveByMs, ForwardedGraceMs+LeaveMs) {
 		return
 	}
 	queue := s.queue

@@ -6,9 +6,9 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestShardThatNeverLoadedLetsItsUsersGo: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
+// TestShardThatNeverLoadedStopsItsUsers: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
 // forward their requests.
-func TestShardThatNeverLoadedLetsItsUsersGo(t *testing.T) {
+func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	s := NewShard(alice.Shard(), nodeA, testRules(nil, func(*board.Settings) {}), testRandom())
 	s.SetOwned(testStartMs, ownerChanged{})
 	none[LoadShard](t, s.SetOwned(testStartMs, ownerChanged{owned: true, handover: true})) // the old owner gets time to finish its commit
@@ -34,18 +34,18 @@ func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 	}
 }
 
-// TestShardThatStrayedComesHome: a shard that served forwarded messages reports its settings version again when this node becomes its owner.
+// TestShardBecomesOwnedWhileServing: a shard that served forwarded messages reports its settings version again when this node becomes its owner.
 // Another node has reported for it meanwhile.
-func TestShardThatStrayedComesHome(t *testing.T) {
+func TestShardBecomesOwnedWhileServing(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
 	none[StopUsers](t, r.shard.SetOwned(r.nowMs, ownerChanged{})) // it waits for the placement
 	one[ShardActive](t, r.shard.SetOwned(r.nowMs, ownerChanged{owned: true}))
 }
 
-// TestShardClosesBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
+// TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
 // would get "busy" there.
-func TestShardClosesBeforeItLeaves(t *testing.T) {
+func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
 	r.commit()

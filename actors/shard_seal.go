@@ -23,8 +23,8 @@ func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
 	}
 }
 
-// fits adds a row to the commit, or returns false if the commit is full.
-func (b *shardBuilder) fits(key string, value []byte) bool {
+// addRow adds a row to the commit, or returns false if the commit is full.
+func (b *shardBuilder) addRow(key string, value []byte) bool {
 	size := len(key) + len(value)
 	if i, ok := b.at[key]; ok {
 		b.bytes += len(value) - len(b.rows[i].Value)
@@ -67,7 +67,7 @@ func (b *shardBuilder) bans() {
 			}
 		}
 		row.Ban = ban.ban()
-		b.fits(string(ban.User), encoded(&row))
+		b.addRow(string(ban.User), encoded(&row))
 	}
 	b.sealed.bans, b.s.bans = b.s.bans, nil
 }
@@ -84,7 +84,7 @@ func (b *shardBuilder) removals() {
 		if c.Kind == board.KindUser {
 			row := rowOf(c)
 			row.Ban = b.ban(c.User, c.banned)
-			if !b.fits(string(c.User), encoded(&row)) {
+			if !b.addRow(string(c.User), encoded(&row)) {
 				return
 			}
 		}
@@ -96,7 +96,7 @@ func (b *shardBuilder) removals() {
 // jobs adds the rows of operators' jobs, with their progress up to this commit.
 func (b *shardBuilder) jobs() {
 	for _, j := range b.s.jobs.dirty() {
-		if !b.fits(j.ID, j.encode()) {
+		if !b.addRow(j.ID, j.encode()) {
 			return
 		}
 		j.isDirty = false
@@ -129,7 +129,7 @@ func (b *shardBuilder) placements() {
 		}
 		if c.Kind == board.KindUser {
 			row := rowOf(c)
-			if !b.fits(string(c.User), encoded(&row)) {
+			if !b.addRow(string(c.User), encoded(&row)) {
 				return
 			}
 		}

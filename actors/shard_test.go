@@ -249,7 +249,7 @@ func TestShardCarriesTheSettingsOfTheSealing(t *testing.T) {
 }
 
 // Removals come before new placements, and a commit holds only the newest row of each user.
-func TestShardClosesBeforeItCharges(t *testing.T) {
+func TestShardRemovesBeforeItRecords(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	r.commit()
@@ -272,7 +272,7 @@ func TestShardClosesBeforeItCharges(t *testing.T) {
 }
 
 // A placement waits for the removal of the user's last one: otherwise that removal would be written over the newer row.
-func TestShardClosesOneChargeBeforeTheNext(t *testing.T) {
+func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	r.commit()
@@ -307,7 +307,7 @@ func TestShardClosesOneChargeBeforeTheNext(t *testing.T) {
 	}
 }
 
-func TestShardClosesWhenIdle(t *testing.T) {
+func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	r.commit()

@@ -423,8 +423,8 @@ func (k *checker) bounds(w *world) {
 		for _, s := range n.shards {
 			k.shardBounds(s)
 		}
-		if len(n.sys.router.early.list) > AwaitingSettingsMax {
-			w.fail("I7", "%s keeps %d messages for newer settings", n.node.Address, len(n.sys.router.early.list))
+		if len(n.sys.router.awaiting.list) > AwaitingSettingsMax {
+			w.fail("I7", "%s keeps %d messages for newer settings", n.node.Address, len(n.sys.router.awaiting.list))
 		}
 		for _, b := range n.blocks() {
 			if len(b.core.queue) > BlockQueueMax || len(b.core.early) > BlockEarlyMax || len(b.core.tiles) > BlockTilesMax {

@@ -131,7 +131,7 @@ func (c *simClient) submit(r *simRequest) {
 		s := c.sessions[w.rand.IntN(len(c.sessions))]
 		n, session = s.n, s.id
 	}
-	if n.up && !n.stands() {
+	if n.up && !n.isPaused() {
 		n.sys.router.toUser(c.id, PlaceTile{
 			Request: board.PlaceRequest{User: c.id, Turn: r.turn, Nonce: r.nonce, At: r.at, Colour: r.colour},
 			ReplyTo: SessionRef{Node: n.node.Address, Session: session},

@@ -36,7 +36,7 @@ type simJob struct {
 func (w *world) tickSome() {
 	all := append(slices.Clone(w.nodes), w.ghosts...)
 	n := all[w.rand.IntN(len(all))]
-	if !n.up || n.stands() {
+	if !n.up || n.isPaused() {
 		return
 	}
 	switch w.rand.IntN(6) {
@@ -73,7 +73,7 @@ func (w *world) faults() {
 		{o.view, w.mislead},
 		{o.cut, w.cut},
 		{o.drain, w.drainNode},
-		{o.still, w.standStill},
+		{o.still, w.pauseNode},
 		{o.crashFeed, w.crashFeed},
 		{o.crashFeed, w.crashSubscriber},
 		{o.forget, w.forgetSome},
@@ -90,7 +90,7 @@ func (w *world) faults() {
 		{o.health, w.changeHealth},
 		{0.05, w.pollSettings},
 	} {
-		if w.happens(f.p) && n.up && !n.stands() {
+		if w.happens(f.p) && n.up && !n.isPaused() {
 			f.do(n)
 		}
 	}
@@ -222,7 +222,7 @@ func (w *world) drainNode(n *simNode) {
 	}
 	w.after(w.between(50, 3000), "drained", func() {
 		switch {
-		case w.quiet || n.instance != instance || !n.up || n.stands() || w.nodes[n.index] != n:
+		case w.quiet || n.instance != instance || !n.up || n.isPaused() || w.nodes[n.index] != n:
 		case w.chance(0.7):
 			w.crashNode(n)
 		default:
@@ -277,14 +277,14 @@ func (w *world) forgetSome(n *simNode) {
 	s.do(s.core.Forget(n.wallMs()))
 }
 
-// standStill pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
-func (w *world) standStill(n *simNode) {
+// pauseNode pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
+func (w *world) pauseNode(n *simNode) {
 	n.standsToMs = w.nowMs + w.between(50, 8000)
 	w.log("%s stands still", n.node.Address)
 	for _, o := range w.nodes {
 		if o != n && w.chance(0.5) {
 			o.later(w.between(0, 4000), "misses a node", func() {
-				if n.stands() {
+				if n.isPaused() {
 					o.see(slices.DeleteFunc(slices.Clone(o.view.Members), func(m cluster.Member) bool { return m.Address == n.node.Address }))
 				}
 			})

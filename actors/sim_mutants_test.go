@@ -268,7 +268,7 @@ func mutantAnyGeneration(s *simShard, m any) any {
 	case RowRead:
 		m.Generation = s.core.generation
 		if s.core.loaded && s.core.reads[m.User] == nil {
-			s.core.reads[m.User] = new(rowKnown)
+			s.core.reads[m.User] = new(rowChanges)
 		}
 		return m
 	case RequestPlacement:

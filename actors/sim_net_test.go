@@ -90,7 +90,7 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 	switch {
 	case n == nil || !n.up || n.isCut() || from.isCut():
 		return
-	case n.stands():
+	case n.isPaused():
 		w.after(n.standsToMs-w.nowMs, "packet", func() { w.arrive(from, p) })
 		return
 	}
@@ -181,7 +181,7 @@ func (n *simNode) later(ms int64, what string, do func()) {
 	fire = func() {
 		switch {
 		case n.instance != instance || !n.up:
-		case n.stands():
+		case n.isPaused():
 			n.w.after(n.standsToMs-n.w.nowMs, what, fire)
 		default:
 			do()
@@ -238,7 +238,7 @@ func (n *simNode) see(members []cluster.Member) {
 func (n *simNode) follow() {
 	gone := false
 	if ownership, ok := n.sys.router.ownership.(*clusterOwnership); ok {
-		n.inOrder(func() { gone = n.sys.follow(ownership) })
+		n.inOrder(func() { gone = n.sys.applyView(ownership) })
 	}
 	if gone {
 		n.sys.loadOwnedBlocks(n.w.core.Blocks())
@@ -311,5 +311,5 @@ func (w *world) cut(n *simNode) {
 
 func (n *simNode) isCut() bool { return n.w.nowMs < n.cutToMs }
 
-// stands reports whether the node's process is paused.
-func (n *simNode) stands() bool { return n.w.nowMs < n.standsToMs }
+// isPaused reports whether the node's process is paused.
+func (n *simNode) isPaused() bool { return n.w.nowMs < n.standsToMs }

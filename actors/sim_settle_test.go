@@ -20,7 +20,7 @@ const (
 func (w *world) settle() {
 	w.quiet, w.down = true, false
 	w.log("quiet from here on")
-	w.mendNodes()
+	w.repairNodes()
 	for i := range w.bag { // messages in flight still arrive, and a node that is not the owner may serve them
 		w.bag[i].atMs = min(w.bag[i].atMs, w.nowMs+simArriveMs)
 	}
@@ -54,8 +54,8 @@ func (w *world) settle() {
 	w.check.replicas()
 }
 
-// mendNodes restarts all nodes that are down, and gives each the true view and its share.
-func (w *world) mendNodes() {
+// repairNodes restarts all nodes that are down, and gives each the true view and its share.
+func (w *world) repairNodes() {
 	for _, n := range slices.Clone(w.ghosts) {
 		n.end()
 	}

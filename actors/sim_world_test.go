@@ -269,7 +269,7 @@ func (w *world) passTime() {
 // work lets one actor handle a message, or one event happen.
 func (w *world) work() {
 	if n := len(w.ready); n > 0 && w.chance(0.7) {
-		if i := w.rand.IntN(n); !w.happens(w.ready[i].slow) && (w.ready[i].n == nil || !w.ready[i].n.stands()) {
+		if i := w.rand.IntN(n); !w.happens(w.ready[i].slow) && (w.ready[i].n == nil || !w.ready[i].n.isPaused()) {
 			w.next(i)
 		}
 		return

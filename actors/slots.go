@@ -6,7 +6,7 @@ import "sync"
 // load, and a single placement does not wait.
 type slots struct {
 	mu      sync.Mutex // guards the fields below
-	most    int
+	limit   int
 	taken   int
 	waiting []func() // grants, in the order in which they were asked for: at most one a partition
 }
@@ -14,7 +14,7 @@ type slots struct {
 // SlotsMin is the least number of slots of a node, however many nodes share the store.
 const SlotsMin = 4
 
-func newSlots(most int) *slots { return &slots{most: most} }
+func newSlots(most int) *slots { return &slots{limit: most} }
 
 // slotsOf divides the best number of commits in flight for a store among the nodes. With more, commits would become smaller and the store
 // slower.
@@ -23,7 +23,7 @@ func slotsOf(store, nodes int) int { return max(store/max(nodes, 1), min(store, 
 // take calls grant once a slot is free: at once, or from a later release. grant must not block.
 func (s *slots) take(grant func()) {
 	s.mu.Lock()
-	if s.taken >= s.most {
+	if s.taken >= s.limit {
 		s.waiting = append(s.waiting, grant)
 		s.mu.Unlock()
 		return
@@ -43,13 +43,13 @@ func (s *slots) release() {
 // resize changes the number of slots. Slots in use stay in use until they are released.
 func (s *slots) resize(most int) {
 	s.mu.Lock()
-	s.most = most
+	s.limit = most
 	s.grant()
 }
 
 // grant gives free slots to waiting partitions, then unlocks mu.
 func (s *slots) grant() {
-	n := min(max(0, s.most-s.taken), len(s.waiting))
+	n := min(max(0, s.limit-s.taken), len(s.waiting))
 	s.taken += n
 	grants := s.waiting[:n:n]
 	s.waiting = s.waiting[n:]

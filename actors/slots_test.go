@@ -45,7 +45,7 @@ func TestNodesShareTheStoresSlots(t *testing.T) {
 				m.node.until("a share of the slots", func() bool {
 					m.node.storeIO.slots.mu.Lock()
 					defer m.node.storeIO.slots.mu.Unlock()
-					return m.node.storeIO.slots.most == want
+					return m.node.storeIO.slots.limit == want
 				})
 			}
 		}

@@ -27,14 +27,14 @@ const (
 
 // storeIO calls the store in separate goroutines, so actors never block on I/O. All actors of a node share it.
 type storeIO struct {
-	store   store.Store
-	slots   *slots // of commits
-	rows    *slots // of reads of users' rows
-	metrics *metrics
-	log     *slog.Logger
-	crash   func(point string) // Config.CrashPoint, never nil
-	ctx     context.Context    // ends when the node stops
-	saidMs  atomic.Int64       // when a failure was logged last, Unix milliseconds
+	store    store.Store
+	slots    *slots // of commits
+	rows     *slots // of reads of users' rows
+	metrics  *metrics
+	log      *slog.Logger
+	crash    func(point string) // Config.CrashPoint, never nil
+	ctx      context.Context    // ends when the node stops
+	loggedMs atomic.Int64       // when a failure was logged last, Unix milliseconds
 
 	rollback rollbackPlan // of the ops shard
 }
@@ -45,8 +45,8 @@ const FailureLogMs = 1000
 // failed counts a failed read or snapshot, and logs it at a limited rate.
 func (s *storeIO) failed(op, of string, err error) {
 	s.metrics.storeError(op)
-	now, said := time.Now().UnixMilli(), s.saidMs.Load()
-	if s.ctx.Err() == nil && (now-said >= FailureLogMs || now < said) && s.saidMs.CompareAndSwap(said, now) {
+	now, logged := time.Now().UnixMilli(), s.loggedMs.Load()
+	if s.ctx.Err() == nil && (now-logged >= FailureLogMs || now < logged) && s.loggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("the store failed", "operation", op, "of", of, "error", err)
 	}
 }

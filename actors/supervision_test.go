@@ -10,7 +10,7 @@ import (
 )
 
 // An actor restarts however often it panics. Otherwise placements would wait for ever in its mailbox.
-func TestActorsAreNeverGivenUp(t *testing.T) {
+func TestActorsAlwaysRestart(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
 		for kind, crash := range map[string]func(){

@@ -45,7 +45,7 @@ const (
 	RegionTickMs = 250  // how often regions check for due snapshots
 	HealthMs     = 1000 // how often the node checks the store's health
 	LoadsMax     = 16   // concurrent block loads and snapshot writes; more wait
-	DrainLookMs  = 20   // how often a draining node counts its pending placements
+	DrainPollMs  = 20   // how often a draining node counts its pending placements
 	// OpenWait is how long a shard may take to count its pending placements. One that takes longer counts as one.
 	OpenWait = time.Second
 )
@@ -115,18 +115,18 @@ type System struct {
 	state           systemState
 	counted         []atomic.Pointer[SubscriberCounters]
 
-	viewing     sync.Mutex // held during ViewChanged
-	peers       peers
-	digests     atomic.Int64  // index of the first block in the next status message
-	fit         sync.Mutex    // guards calls of Network.Serve, so that they keep their order
-	tellNow     chan struct{} // capacity 1: makes sendStatusLoop send at once
-	joined      atomic.Bool   // Join has compared the clocks
-	clockOff    atomic.Bool
-	aheadMs     atomic.Int64 // how far this node's clock is ahead of the median of all members
-	storeOff    atomic.Bool
-	failingMs   atomic.Int64 // when the store began to fail, monotonic; 0 while it works
-	nonMemberMs atomic.Int64 // when a node outside the cluster last committed, monotonic
-	nonMemberIs atomic.Pointer[string]
+	viewMu           sync.Mutex // held during ViewChanged
+	peers            peers
+	nextCount        atomic.Int64  // index of the first block in the next status message
+	servingMu        sync.Mutex    // guards calls of Network.Serve, so that they keep their order
+	statusDue        chan struct{} // capacity 1: makes sendStatusLoop send at once
+	joined           atomic.Bool   // Join has compared the clocks
+	clockOff         atomic.Bool
+	aheadMs          atomic.Int64 // how far this node's clock is ahead of the median of all members
+	storeOff         atomic.Bool
+	failingMs        atomic.Int64 // when the store began to fail, monotonic; 0 while it works
+	nonMemberMs      atomic.Int64 // when a node outside the cluster last committed, monotonic
+	nonMemberAddress atomic.Pointer[string]
 }
 
 // systemState holds what the actors have reported about themselves.
@@ -136,7 +136,6 @@ type systemState struct {
 	shards [board.Shards]uint64   // active settings version
 	older  [board.Shards]int      // pending placements under older settings
 	health store.Health
-	begun  time.Time
 }
 
 // Start opens the board in the store, creates it if there is none, and starts the actors. The caller closes the store after Stop.
@@ -157,10 +156,10 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	}
 	s := &System{
 		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: newMetrics(config.Metrics),
-		guard: newClockGuard(config.Clock), loads: newSlots(LoadsMax), workers: newWorkers(), tellNow: make(chan struct{}, 1),
+		guard: newClockGuard(config.Clock), loads: newSlots(LoadsMax), workers: newWorkers(), statusDue: make(chan struct{}, 1),
 		counted: make([]atomic.Pointer[SubscriberCounters], config.Subscribers),
 	}
-	s.state.blocks, s.state.begun = map[board.BlockID]bool{}, time.Now()
+	s.state.blocks = map[board.BlockID]bool{}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.storeIO = &storeIO{store: s.store, slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(RowReadsMax), metrics: s.metrics, log: s.log, crash: config.CrashPoint, ctx: s.ctx}
 	rules, err := s.openBoard(ctx)
@@ -259,7 +258,7 @@ func (s *System) spawn(rules *Rules) {
 	// Each region gets a new name, because a region with the same ID may still be waiting for its last commit.
 	s.router.spawnRegion = func(id board.RegionID) *actor.PID {
 		slots := new(int)
-		return s.named(fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1)), func() actor.Actor { return newRegionActor(id, s, slots) })
+		return s.spawnNamed(fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1)), func() actor.Actor { return newRegionActor(id, s, slots) })
 	}
 	s.userProps = actor.PropsFromProducer(func() actor.Actor { return &userActor{sys: s} },
 		actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
@@ -271,20 +270,20 @@ func (s *System) spawn(rules *Rules) {
 	for i := range s.config.Subscribers {
 		s.router.subscribers = append(s.router.subscribers, s.actors.NewLocalPID(subscriberName(i)))
 	}
-	s.named("settings", func() actor.Actor { return &settingsActor{sys: s} })
+	s.spawnNamed("settings", func() actor.Actor { return &settingsActor{sys: s} })
 	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0))
-	s.named("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
+	s.spawnNamed("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers { // after the feed, which tells them where every chunk stands
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
-		s.named(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} })
+		s.spawnNamed(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} })
 	}
 	for i := range board.Shards {
-		s.named(shardName(i), func() actor.Actor { return newShardActor(i, s) })
+		s.spawnNamed(shardName(i), func() actor.Actor { return newShardActor(i, s) })
 	}
 }
 
-// named spawns a top-level actor.
-func (s *System) named(name string, producer func() actor.Actor) *actor.PID {
+// spawnNamed spawns a top-level actor.
+func (s *System) spawnNamed(name string, producer func() actor.Actor) *actor.PID {
 	panicked := supervision{s.log}
 	pid, err := s.root.SpawnNamed(actor.PropsFromProducer(producer, actor.WithGuardian(panicked), actor.WithSupervisor(panicked),
 		actor.WithDispatcher(s.workers)), name)
@@ -379,14 +378,14 @@ func (s *System) announce(rules *Rules) {
 		}
 		s.router.root.Send(pid, SettingsChanged{Rules: rules})
 	}
-	s.placeEarly()
+	s.deliverAwaiting()
 	if s.config.Network != nil {
 		s.router.toPeers(nodeStatus{SettingsVersion: rules.Version()})
 	}
 	s.log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
 }
 
-func (s *System) problem(what string, err error) {
+func (s *System) reportProblem(what string, err error) {
 	s.metrics.problems.Inc()
 	s.log.Error("stored data could not be used", "what", what, "error", err)
 }
@@ -418,7 +417,7 @@ func (s *System) blockReady(b board.BlockID) {
 	delete(s.state.blocks, b)
 }
 
-func (s *System) active(e ShardActive) {
+func (s *System) recordShardActive(e ShardActive) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	s.state.shards[e.Shard], s.state.older[e.Shard] = e.Version, e.OpenOlder
@@ -429,13 +428,13 @@ func (s *System) active(e ShardActive) {
 func (s *System) Drain(ctx context.Context) {
 	s.draining.Store(true)
 	if s.config.Network != nil {
-		s.serve()
+		s.announceServing()
 	}
 	s.checkHealth()
 	for ctx.Err() == nil && s.pendingPlacements() > 0 {
 		select {
 		case <-ctx.Done():
-		case <-time.After(DrainLookMs * time.Millisecond):
+		case <-time.After(DrainPollMs * time.Millisecond):
 		}
 	}
 }

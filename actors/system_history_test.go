@@ -130,7 +130,7 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 	})
 }
 
-func TestHistoryRefusesStrangePlaces(t *testing.T) {
+func TestHistoryRefusesInvalidPositions(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("alice", 1, 1, 5, 5), board.VerdictAccepted, board.CodeOK)
 		n.want(n.place("bob", 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)

@@ -185,18 +185,18 @@ func (w *watchers) any() bool {
 func (w *watchers) tell(e TellWatchers) {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
-	for _, told := range w.all {
-		told(e.Placed, e.Lost)
+	for _, notify := range w.all {
+		notify(e.Placed, e.Lost)
 	}
 }
 
-// WatchPlacements calls told after each frame that shows something new, from this moment on and until the system stops, with the placements
-// in it, in the order of each chunk. BoardBody already shows them. If the feed has missed single placements, told gets each changed tile
-// once, without a user. If lost is true, read the whole board again. told is called by the feed: it must not block or ask for the board, and
+// WatchPlacements calls notify after each frame that shows something new, from this moment on and until the system stops, with the placements
+// in it, in the order of each chunk. BoardBody already shows them. If the feed has missed single placements, notify gets each changed tile
+// once, without a user. If lost is true, read the whole board again. notify is called by the feed: it must not block or ask for the board, and
 // not keep placed.
-func (s *System) WatchPlacements(told func(placed []board.PlacedTile, lost bool)) {
+func (s *System) WatchPlacements(notify func(placed []board.PlacedTile, lost bool)) {
 	s.watchers.mu.Lock()
-	s.watchers.all = append(s.watchers.all, told)
+	s.watchers.all = append(s.watchers.all, notify)
 	s.watchers.mu.Unlock()
 	s.root.Send(s.router.feed, watchFeed{})
 }
@@ -213,7 +213,7 @@ func (s *System) Incarnation() uint64 { return s.node.Incarnation }
 // Online returns how many people are connected to all nodes. A user counts once for each node, a spectator once for each connection.
 func (s *System) Online() int {
 	online := s.people.count()
-	s.peersNow(func(_ string, told *peerStatus) { online += told.Online })
+	s.eachPeerStatus(func(_ string, peer *peerStatus) { online += peer.Online })
 	return online
 }
 

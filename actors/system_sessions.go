@@ -102,14 +102,14 @@ func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOut
 	s.router.place(PlaceTile{Request: r, ReplyTo: to})
 	select {
 	case o := <-answers:
-		return s.withTrueColour(ctx, o)
+		return s.withCurrentColour(ctx, o)
 	case <-ctx.Done():
 		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: r.Turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: BusyRetryMs}
 	}
 }
 
-// withTrueColour fills in what the board shows at the tile of a refusal.
-func (s *System) withTrueColour(ctx context.Context, o board.PlaceOutcome) board.PlaceOutcome {
+// withCurrentColour fills in what the board shows at the tile of a refusal.
+func (s *System) withCurrentColour(ctx context.Context, o board.PlaceOutcome) board.PlaceOutcome {
 	if o.Verdict != board.VerdictRefused || !s.router.rules.Load().Settings().Bounds().Contains(o.At) {
 		return o
 	}

@@ -217,13 +217,13 @@ func TestIdleUsersAreStopped(t *testing.T) {
 	})
 }
 
-// heardConn records the messages to a session, except frames.
-type heardConn struct {
+// recordingConn records the messages to a session, except frames.
+type recordingConn struct {
 	mu    sync.Mutex // guards heard
 	heard []wire.ServerMessage
 }
 
-func (c *heardConn) Send(m wire.Sealed) wire.WriteStatus {
+func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
 	body := m[2:]
 	if m[1] == 126 {
 		body = m[4:]
@@ -235,11 +235,11 @@ func (c *heardConn) Send(m wire.Sealed) wire.WriteStatus {
 	}
 	return wire.WriteDone
 }
-func (c *heardConn) Flush() wire.WriteStatus { return wire.WriteDone }
-func (c *heardConn) Close(int, string)       {}
+func (c *recordingConn) Flush() wire.WriteStatus { return wire.WriteDone }
+func (c *recordingConn) Close(int, string)       {}
 
 // has reports whether a matching message has arrived.
-func (c *heardConn) has(fits func(wire.ServerMessage) bool) bool {
+func (c *recordingConn) has(fits func(wire.ServerMessage) bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.ContainsFunc(c.heard, fits)
@@ -247,9 +247,9 @@ func (c *heardConn) has(fits func(wire.ServerMessage) bool) bool {
 
 func TestIdleUsersKeepTheirSessions(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
-		conn := &heardConn{}
+		conn := &recordingConn{}
 		id := n.Connect(conn, "alice")
-		other := n.Connect(&heardConn{}, "alice")
+		other := n.Connect(&recordingConn{}, "alice")
 		n.until("the session hears its turn", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		})
@@ -436,7 +436,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 	})
 }
 
-func TestBanHoldsBackOnlyNewCharges(t *testing.T) {
+func TestBanStopsOnlyNewPlacements(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
 		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
 		if err := n.Ban(n.t.Context(), board.Ban{User: "alice", UntilMs: board.BannedForever, By: "op", Why: "spam", Reason: "No advertising, please."}); err != nil {
@@ -497,7 +497,7 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 	})
 }
 
-func TestTightStoreRefusesNewChargesAndLandsOpenOnes(t *testing.T) {
+func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 	core := mem.NewCore()
 	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
 		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
@@ -513,29 +513,29 @@ func TestTightStoreRefusesNewChargesAndLandsOpenOnes(t *testing.T) {
 	})
 }
 
-// leapClock can be shifted against the monotonic clock.
-type leapClock struct {
+// jumpingClock can be shifted against the monotonic clock.
+type jumpingClock struct {
 	SystemClock
 	mu      sync.Mutex // guards shiftMs
 	shiftMs int64
 }
 
-func (c *leapClock) Read() (int64, int64) {
+func (c *jumpingClock) Read() (int64, int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	wall, mono := c.SystemClock.Read()
 	return wall + c.shiftMs, mono
 }
 
-func (c *leapClock) shift(ms int64) {
+func (c *jumpingClock) shift(ms int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.shiftMs += ms
 }
 
-func TestClockLeaps(t *testing.T) {
+func TestClockJumps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clock := &leapClock{SystemClock: *NewSystemClock()}
+		clock := &jumpingClock{SystemClock: *NewSystemClock()}
 		n := start(t, mem.New(), func(c *Config) { c.Clock = clock })
 		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
 		clock.shift(10 * 60_000) // ahead: nothing is sealed until it has stayed there

@@ -33,28 +33,28 @@ type User struct {
 	generation uint64
 	instance   uint64 // of this core, which ignores answers to earlier ones
 
-	loaded   bool
-	asked    bool // for the row
-	fresh    bool // the row was read after the current request had arrived, so it need not be read again
-	before   int  // how many entries of waiting arrived before the row was requested
-	row      store.UserRow
-	placing  *placing
-	waiting  []UserMessage // until the row is loaded
-	sessions []SessionRef
-	bans     []banWaiter // bans that wait for BanWritten, in order
-	out      []UserEffect
+	loaded            bool
+	rowRequested      bool // for the row
+	fresh             bool // the row was read after the current request had arrived, so it need not be read again
+	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
+	row               store.UserRow
+	placing           *placing
+	waiting           []UserMessage // until the row is loaded
+	sessions          []SessionRef
+	bans              []banWaiter // bans that wait for BanWritten, in order
+	out               []UserEffect
 }
 
 // placing is the user's unfinished placement.
 type placing struct {
-	turn     uint64
-	nonce    uint64
-	at       board.Point
-	colour   board.Colour
-	recorded bool // durable
-	unsure   bool // clients were told "unknown"
-	overdue  bool // clients were told "charged"
-	replies  []SessionRef
+	turn        uint64
+	nonce       uint64
+	at          board.Point
+	colour      board.Colour
+	recorded    bool // durable
+	toldUnknown bool // clients were told "unknown"
+	toldDelayed bool // clients were told "charged"
+	replies     []SessionRef
 }
 
 // banWaiter is a ban that is not recorded yet. The user asks the shard for it when no placement is unfinished, and starts none before the
@@ -91,13 +91,13 @@ func (u *User) Receive(nowMs int64, message UserMessage) []UserEffect {
 	case PlacementApplied:
 		u.placementApplied(nowMs, m)
 	case OutcomeUnknown:
-		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.unsure {
-			p.unsure = true
+		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.toldUnknown {
+			p.toldUnknown = true
 			u.answerAll(p.unknown())
 		}
 	case PlacementDelayed:
-		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.overdue {
-			p.overdue = true
+		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.toldDelayed {
+			p.toldDelayed = true
 			u.answerAll(u.delayedOutcome(nowMs, m.Rules))
 		}
 	case BanWritten:
@@ -111,7 +111,7 @@ func (u *User) Receive(nowMs int64, message UserMessage) []UserEffect {
 	case ReloadUser:
 		u.reload(m.Generation)
 	case GetIdle:
-		idle := u.placing == nil && len(u.waiting) == 0 && len(u.bans) == 0 && !u.asked &&
+		idle := u.placing == nil && len(u.waiting) == 0 && len(u.bans) == 0 && !u.rowRequested &&
 			(!u.loaded || u.waitMs(nowMs, m.Rules) == 0)
 		u.emit(UserIdle{User: u.id, Messages: m.Messages, Idle: idle, Sessions: slices.Clone(u.sessions)})
 	}
@@ -130,8 +130,8 @@ func (u *User) wait(m UserMessage) {
 	} else {
 		u.waiting = append(u.waiting, m)
 	}
-	if !u.asked {
-		u.asked, u.before = true, len(u.waiting)
+	if !u.rowRequested {
+		u.rowRequested, u.waitingBeforeRead = true, len(u.waiting)
 		u.emit(AskRow{User: u.id, Generation: u.generation, Instance: u.instance})
 	}
 }
@@ -187,7 +187,7 @@ func (u *User) addSession(s SessionRef) {
 func (u *User) place(nowMs int64, m PlaceTile) {
 	r := m.Request
 	if p := u.placing; p != nil && p.nonce == r.Nonce && (r.Turn == 0 || r.Turn == p.turn) {
-		u.join(nowMs, m)
+		u.joinPlacing(nowMs, m)
 		return
 	}
 	if u.row.Turn > 0 && u.row.Nonce == r.Nonce && (r.Turn == 0 || r.Turn == u.row.Turn) {
@@ -284,12 +284,12 @@ func (u *User) waitMs(nowMs int64, rules *Rules) int64 {
 	return max(0, readyAtMs(&u.row, rules, u.node)-nowMs)
 }
 
-func (u *User) join(nowMs int64, m PlaceTile) {
+func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
 	p := u.placing
 	switch {
-	case p.overdue:
+	case p.toldDelayed:
 		u.answer(m.ReplyTo, u.delayedOutcome(nowMs, m.Rules))
-	case p.unsure && !p.recorded:
+	case p.toldUnknown && !p.recorded:
 		u.answer(m.ReplyTo, p.unknown())
 	}
 	switch {
@@ -305,15 +305,15 @@ func (u *User) rowLoaded(nowMs int64, m UserRowLoaded) {
 	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
 		return
 	}
-	waiting, before := u.waiting, u.before
-	u.waiting, u.before = nil, 0
+	waiting, before := u.waiting, u.waitingBeforeRead
+	u.waiting, u.waitingBeforeRead = nil, 0
 	if m.Failed { // the shard reads the row again; sessions get their status later
 		for _, w := range waiting {
 			u.refuse(w, board.CodeStore, StoreRetryMs)
 		}
 		return
 	}
-	u.asked, u.loaded, u.row = false, true, m.Row
+	u.rowRequested, u.loaded, u.row = false, true, m.Row
 	switch p := m.Placing; {
 	case m.Open:
 		u.placing = placingOf(&u.row)
@@ -409,10 +409,10 @@ func (u *User) reload(generation uint64) {
 	for _, b := range u.bans {
 		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
 	}
-	waiting, asked := u.waiting, u.asked
-	*u = User{id: u.id, node: u.node, generation: generation, instance: u.instance, sessions: u.sessions, waiting: waiting, before: len(waiting), out: u.out}
+	waiting, asked := u.waiting, u.rowRequested
+	*u = User{id: u.id, node: u.node, generation: generation, instance: u.instance, sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out}
 	if asked || len(u.sessions) > 0 || len(waiting) > 0 {
-		u.asked = true
+		u.rowRequested = true
 		u.emit(AskRow{User: u.id, Generation: generation, Instance: u.instance})
 	}
 }

@@ -81,7 +81,7 @@ func lastRow() store.UserRow {
 }
 
 // A placement that is not allowed is refused before the shard is asked to record it.
-func TestUserRefusesBeforeTheCharge(t *testing.T) {
+func TestUserRefusesBeforeRecording(t *testing.T) {
 	p := board.Point{X: 5, Y: 6}
 	for _, c := range []struct {
 		name   string
@@ -290,7 +290,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 }
 
 // A restarted user actor must not request a second placement while the first is unfinished.
-func TestUserTakesOverAChargeOnItsWay(t *testing.T) {
+func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 	r := newUserRig(t)
 	r.place(1, 1, 11)
 	effects := r.send(UserRowLoaded{Generation: 7, Placing: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: r.rules})
@@ -301,7 +301,7 @@ func TestUserTakesOverAChargeOnItsWay(t *testing.T) {
 }
 
 // If the outcome of a commit stays unknown, clients get "unknown" first and the final answer later (I8).
-func TestUserSaysThatNobodyKnows(t *testing.T) {
+func TestUserAnswersUnknown(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	ask := one[RequestPlacement](t, r.place(1, 1, 11))
 	if o := wantAnswer(t, r.send(OutcomeUnknown{Turn: 1, Rules: r.rules}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != ask.At {
@@ -368,7 +368,7 @@ func TestUserBans(t *testing.T) {
 }
 
 // A restarted actor keeps its mailbox, which may hold an outdated row that the previous core requested.
-func TestUserIgnoresRowsOfEarlierLives(t *testing.T) {
+func TestUserIgnoresRowsOfEarlierInstances(t *testing.T) {
 	r := newUserRig(t)
 	r.user = NewUser(alice, nodeA, 7, 2)
 	if ask := one[AskRow](t, r.place(1, 2, 22)); ask.Instance != 2 {

@@ -50,15 +50,15 @@ const (
 	// RegisterAgainMs is when sessions are registered a second time after a membership change. The new owner may not have known about the
 	// change the first time.
 	RegisterAgainMs = 1500
-	// BlockPatienceMs is how long a node that starts waits for a block's owner before it reads the block itself.
-	BlockPatienceMs = 3000
+	// BlockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
+	BlockTimeoutMs = 3000
 	// NonMemberMs is how long /readyz names a node outside the cluster that writes to the board.
 	NonMemberMs = 30_000
 	// ClockReadingsMax is how many readings of a peer's clock are kept, one every NodeStatusMs.
 	ClockReadingsMax = 10
-	// JoinPatienceMs is how long a starting node waits for the other nodes' clocks. It checks every JoinLookMs.
-	JoinPatienceMs = 3000
-	JoinLookMs     = 50
+	// JoinTimeoutMs is how long a starting node waits for the other nodes' clocks. It checks every JoinPollMs.
+	JoinTimeoutMs = 3000
+	JoinPollMs    = 50
 	// AskTimeout is how long a request to another node waits for its answer.
 	AskTimeout = 5 * time.Second
 )
@@ -94,8 +94,8 @@ func (r *clusterOwnership) refresh() (before, now *owners) {
 	return r.known.Swap(now), now
 }
 
-// lacks reports whether a member of an earlier view is gone.
-func (o *owners) lacks(before *owners) bool {
+// lostMemberSince reports whether a member of an earlier view is gone.
+func (o *owners) lostMemberSince(before *owners) bool {
 	for address := range before.alive {
 		if !o.alive[address] {
 			return true
@@ -146,16 +146,16 @@ func (s *System) ViewChanged() {
 	if !ok {
 		return
 	}
-	s.viewing.Lock()
-	defer s.viewing.Unlock()
+	s.viewMu.Lock()
+	defer s.viewMu.Unlock()
 	s.storeIO.slots.resize(slotsOf(s.store.Capabilities().Slots, 1+s.othersServing()))
-	go s.takeOver(s.follow(ownership))
+	go s.takeOver(s.applyView(ownership))
 }
 
-// follow passes the newest view to the actors, and reports whether a member has left.
-func (s *System) follow(ownership *clusterOwnership) (gone bool) {
+// applyView passes the newest view to the actors, and reports whether a member has left.
+func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	before, now := ownership.refresh()
-	gone = now.lacks(before)
+	gone = now.lostMemberSince(before)
 	var moved []int
 	for i, owner := range now.shards {
 		s.router.root.Send(s.router.shards[i], ownerChanged{
@@ -175,12 +175,12 @@ func (s *System) follow(ownership *clusterOwnership) (gone bool) {
 		}
 	}
 	s.forgetPeers(now.alive)
-	if nonMember := s.nonMemberIs.Load(); nonMember != nil && now.alive[*nonMember] {
+	if nonMember := s.nonMemberAddress.Load(); nonMember != nil && now.alive[*nonMember] {
 		s.nonMemberMs.Store(0) // they have found each other
 	}
-	s.router.placeAgain(false)
+	s.router.resendOrphans(false)
 	s.router.later(RegisterAgainMs*time.Millisecond, func() {
-		s.router.placeAgain(true)
+		s.router.resendOrphans(true)
 		for _, shard := range moved {
 			s.router.toSubscribers(RegisterAgain{Shard: shard})
 		}
@@ -264,7 +264,7 @@ func (s *System) awaitBlocks() {
 			return
 		}
 		for _, b := range pending {
-			if waited >= BlockPatienceMs && !s.router.ownsBlock(b) {
+			if waited >= BlockTimeoutMs && !s.router.ownsBlock(b) {
 				s.readBlock(b)
 			} else {
 				s.router.toBlock(b, EnsureLoaded{Block: b})

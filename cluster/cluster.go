@@ -28,18 +28,18 @@ type Cluster struct {
 	list         *memberlist.Memberlist
 	keyring      *memberlist.Keyring
 
-	state       atomic.Uint32 // the State that SetState has set
-	cut         atomic.Bool   // this node reaches too few members to own anything
-	view        atomic.Pointer[View]
-	kick        chan struct{}              // capacity 1: triggers updateView
-	dropped     map[string]*rateLimitedLog // by reason; never changed
-	refused     map[string]*rateLimitedLog // by what was refused; never changed
-	unreachable rateLimitedLog             // of addresses to join
-	ctx         context.Context
-	stop        context.CancelFunc
-	running     sync.WaitGroup
+	state          atomic.Uint32 // the State that SetState has set
+	cut            atomic.Bool   // this node reaches too few members to own anything
+	view           atomic.Pointer[View]
+	membersChanged chan struct{}              // capacity 1: triggers updateView
+	dropped        map[string]*rateLimitedLog // by reason; never changed
+	refused        map[string]*rateLimitedLog // by what was refused; never changed
+	unreachable    rateLimitedLog             // of addresses to join
+	ctx            context.Context
+	stop           context.CancelFunc
+	running        sync.WaitGroup
 
-	looking sync.Mutex // held during updateView
+	viewMu sync.Mutex // held during updateView
 
 	gossip string // address of this node's gossip listener
 
@@ -47,10 +47,10 @@ type Cluster struct {
 	links   *links
 	routes  atomic.Pointer[map[string]string] // next hop for each member, by address
 
-	mu           sync.Mutex          // guards the fields below
-	others       map[string]Member   // copies of memberlist's live members, by name
-	seen         map[string]sighting // gossip addresses of members and of former ones
-	lookingAfter map[string]bool     // members that probeMember is checking
+	mu      sync.Mutex          // guards the fields below
+	others  map[string]Member   // copies of memberlist's live members, by name
+	seen    map[string]sighting // gossip addresses of members and of former ones
+	probing map[string]bool     // members that probeMember is checking
 }
 
 // Start opens the listeners and joins the other nodes. This node owns nothing yet (Joining). If no other node answers, Start succeeds and the
@@ -60,8 +60,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		return nil, fmt.Errorf("cluster: %w", err)
 	}
 	c := &Cluster{
-		config: config, metrics: newMetrics(config.Metrics), kick: make(chan struct{}, 1),
-		seen: map[string]sighting{}, others: map[string]Member{}, lookingAfter: map[string]bool{},
+		config: config, metrics: newMetrics(config.Metrics), membersChanged: make(chan struct{}, 1),
+		seen: map[string]sighting{}, others: map[string]Member{}, probing: map[string]bool{},
 	}
 	c.dropped, c.refused, c.unreachable.every = rateLimitedLogs(dropReasons), rateLimitedLogs(refusals), joinLogEvery
 	c.ctx, c.stop = context.WithCancel(context.Background())
@@ -76,15 +76,15 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		c.close()
 		return nil, err
 	}
-	if err := c.joinMissing(ctx); isOther(err) {
+	if err := c.joinMissing(ctx); isIncompatible(err) {
 		c.close()
 		return nil, err
 	}
-	c.look()
+	c.updateView()
 	c.running.Go(c.watch)
 	c.running.Go(c.rejoin)
 	c.running.Go(c.detectPauses)
-	c.running.Go(c.sendHeartbeat)
+	c.running.Go(c.sendHeartbeats)
 	return c, nil
 }
 
@@ -109,7 +109,7 @@ func (c *Cluster) startGossip() error {
 	}
 	m.ProbeInterval, m.ProbeTimeout, m.GossipInterval = c.config.ProbeInterval, c.config.ProbeTimeout, c.config.GossipInterval
 	m.SuspicionMult, m.SuspicionMaxTimeoutMult, m.TCPTimeout = c.config.SuspicionMult, 2, joinTimeout
-	m.GossipToTheDeadTime, m.DeadNodeReclaimTime, m.PushPullInterval = wakeTold, reclaimAfter, pushPullEvery
+	m.GossipToTheDeadTime, m.DeadNodeReclaimTime, m.PushPullInterval = gossipToDeadFor, reclaimAfter, pushPullEvery
 	if len(c.config.Keys) > 0 {
 		if c.keyring, err = memberlist.NewKeyring(c.config.Keys, c.config.Keys[0]); err != nil {
 			return fmt.Errorf("cluster: gossip keys: %w", err)
@@ -162,7 +162,7 @@ func (c *Cluster) SetState(ctx context.Context, s State) {
 	if State(c.state.Swap(uint32(s))) == s {
 		return
 	}
-	c.tellState(ctx)
+	c.announceState(ctx)
 }
 
 // ownState returns the state that this node announces.
@@ -177,9 +177,9 @@ func (c *Cluster) ownState() State {
 	return s
 }
 
-// tellState updates the state in this node's view and announces it to the others.
-func (c *Cluster) tellState(ctx context.Context) {
-	c.look()
+// announceState updates the state in this node's view and announces it to the others.
+func (c *Cluster) announceState(ctx context.Context) {
+	c.updateView()
 	timeout := leaveTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		timeout = min(timeout, max(time.Millisecond, time.Until(deadline)))
@@ -244,23 +244,23 @@ func (c *Cluster) close() {
 
 // watch updates the view after every event, and every viewEvery.
 func (c *Cluster) watch() {
-	again := time.NewTicker(viewEvery)
-	defer again.Stop()
+	ticker := time.NewTicker(viewEvery)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-c.ctx.Done():
 			return
-		case <-c.kick:
-		case <-again.C:
+		case <-c.membersChanged:
+		case <-ticker.C:
 		}
-		c.look()
+		c.updateView()
 	}
 }
 
 // updateView builds a new view if anything has changed, and passes it to Config.Changed.
-func (c *Cluster) look() {
-	c.looking.Lock()
-	defer c.looking.Unlock()
+func (c *Cluster) updateView() {
+	c.viewMu.Lock()
+	defer c.viewMu.Unlock()
 	own := c.ownMeta()
 	members := []Member{{Address: c.address, Gossip: c.gossip, Incarnation: own.Incarnation, State: own.State}}
 	c.mu.Lock()

@@ -16,7 +16,7 @@ func TestNodesFindEachOther(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
 	c := startNode(t, b.GossipAddress())
-	see(t, a, b, c)
+	awaitView(t, a, b, c)
 	exchange(t, a, b, c)
 	for i := range 200 {
 		key := fmt.Sprint(i)
@@ -35,13 +35,13 @@ func TestNodesFindEachOther(t *testing.T) {
 		return a.View().Member(b.Address()) != nil
 	})
 	b.Leave()
-	see(t, a, c)
+	awaitView(t, a, c)
 	if a.Send(b.Address(), []byte("x")) || a.counted(t, "placed_cluster_dropped_total", dropUnknown) != 1 {
 		t.Error("a message for a node that has left was not dropped and counted")
 	}
 
 	c.close() // without announcing it
-	see(t, a)
+	awaitView(t, a)
 }
 
 // TestRejoinAfterFullStop starts nodes before those that they should join, and restarts one at its old address.
@@ -54,7 +54,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 		t.Fatalf("%d members", n)
 	}
 	again := startWith(t, func(c *Config) { c.GossipListen, c.RemoteListen = gossip, remote })
-	see(t, again, second)
+	awaitView(t, again, second)
 	exchange(t, again, second)
 
 	// A killed process restarts before anybody has noticed. The others see its new incarnation.
@@ -67,12 +67,12 @@ func TestRejoinAfterFullStop(t *testing.T) {
 		m := second.View().Member(remote)
 		return m != nil && m.Incarnation != run
 	})
-	see(t, third, second)
+	awaitView(t, third, second)
 	exchange(t, third, second)
 }
 
-// TestWhoIsMissed: nodes retry a dead member for a day. They do not report one that has left on purpose, even if Config.Join names it.
-func TestWhoIsMissed(t *testing.T) {
+// TestDeadMembersAreRetried: nodes retry a dead member for a day. They do not report one that has left on purpose, even if Config.Join names it.
+func TestDeadMembersAreRetried(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()
 	first.close()
@@ -80,31 +80,31 @@ func TestWhoIsMissed(t *testing.T) {
 	b := startNode(t, a.GossipAddress())
 	leaves := startWith(t, func(c *Config) { c.GossipListen, c.Join = gossip, []string{a.GossipAddress()} })
 	dies := startNode(t, a.GossipAddress())
-	see(t, a, b, leaves, dies)
+	awaitView(t, a, b, leaves, dies)
 	leaves.Leave()
-	see(t, a, b, dies)
+	awaitView(t, a, b, dies)
 	for what, n := range map[string]*testNode{"that joins it": a, "that does not": b} {
 		if err := n.joinMissing(t.Context()); err != nil {
 			t.Errorf("a node %s misses the one that has left: %v", what, err)
 		}
-		if missed := n.missed(time.Now()); slices.Contains(missed, gossip) {
+		if missed := n.addressesToRetry(time.Now()); slices.Contains(missed, gossip) {
 			t.Errorf("a node %s goes on trying where one has left", what)
 		}
 	}
 	again := startWith(t, func(c *Config) { c.GossipListen = gossip }) // it joins nobody, but the node that remembers its address finds it
-	see(t, a, b, dies, again)
+	awaitView(t, a, b, dies, again)
 
 	address := dies.GossipAddress()
 	dies.close()
-	see(t, a, b, again)
-	eventually(t, "gossip to notice the death", func() bool { return !b.seenAt(address).gone.IsZero() })
+	awaitView(t, a, b, again)
+	eventually(t, "gossip to notice the death", func() bool { return !b.seenAt(address).goneAt.IsZero() })
 	if err := b.joinMissing(t.Context()); err == nil || b.counted(t, "placed_cluster_unreachable", "") != 1 {
 		t.Errorf("the one that died is not missed: %v", err)
 	}
-	if !slices.Contains(b.missed(time.Now().Add(missedFor-time.Minute)), address) {
+	if !slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor-time.Minute)), address) {
 		t.Error("the one that died is given up too soon")
 	}
-	if slices.Contains(b.missed(time.Now().Add(missedFor+time.Minute)), address) || b.seenAt(address) != (sighting{}) {
+	if slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor+time.Minute)), address) || b.seenAt(address) != (sighting{}) {
 		t.Error("the one that died is tried for ever")
 	}
 }
@@ -123,11 +123,11 @@ func TestAddressesAreBounded(t *testing.T) {
 	now := time.Now()
 	for i := range 3 * seenMax {
 		address := fmt.Sprint("node", i)
-		a.sight(address)
+		a.recordSighting(address)
 		if _, known := a.seen[address]; !known || len(a.seen) > seenMax {
 			t.Fatalf("address %d: known %t, %d in all", i, known, len(a.seen))
 		}
-		a.seen[address] = sighting{gone: now.Add(time.Duration(i)), goodbye: i%2 == 0}
+		a.seen[address] = sighting{goneAt: now.Add(time.Duration(i)), left: i%2 == 0}
 	}
 }
 
@@ -136,7 +136,7 @@ func TestJoinByName(t *testing.T) {
 	a := startNode(t)
 	port := a.GossipAddress()[strings.LastIndex(a.GossipAddress(), ":"):]
 	b := startNode(t, "localhost"+port)
-	see(t, a, b)
+	awaitView(t, a, b)
 }
 
 // names is a Resolver of one name, whose addresses change.
@@ -172,7 +172,7 @@ func TestJoinByNameOfSeveral(t *testing.T) {
 	resolver.mu.Lock()
 	resolver.addresses = []string{"127.0.0.11", "127.0.0.12", "127.0.0.13", "127.0.0.14"}
 	resolver.mu.Unlock()
-	see(t, nodes...)
+	awaitView(t, nodes...)
 	exchange(t, nodes...)
 }
 
@@ -200,13 +200,13 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 func TestPacketsOfOthersAreDropped(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	for reason, change := range map[string]func(*packet){
 		dropBoard:       func(p *packet) { p.board = "board-2" },
 		dropProtocol:    func(p *packet) { p.protocol = 9 },
-		dropIncarnation: func(p *packet) { p.toRun++ },
+		dropIncarnation: func(p *packet) { p.toIncarnation++ },
 	} {
-		head := packet{board: "board-1", protocol: 1, from: b.Address(), fromRun: b.config.Incarnation, toRun: a.config.Incarnation}
+		head := packet{board: "board-1", protocol: 1, from: b.Address(), fromIncarnation: b.config.Incarnation, toIncarnation: a.config.Incarnation}
 		change(&head)
 		sendRaw(t, a.Address(), appendBytes(head.appendHead(nil), "x"))
 		eventually(t, reason, func() bool { return a.counted(t, "placed_cluster_dropped_total", reason) == 1 })
@@ -219,15 +219,15 @@ func TestPacketsOfOthersAreDropped(t *testing.T) {
 	}
 }
 
-// TestPeersAreBounded fills the send queue for one node.
-func TestPeersAreBounded(t *testing.T) {
+// TestSendQueueIsBounded fills the send queue for one node.
+func TestSendQueueIsBounded(t *testing.T) {
 	change := func(c *Config) { c.Linger, c.PeerBytesMax = time.Hour, 1<<16 }
 	a := startWith(t, change)
 	b := startWith(t, func(c *Config) {
 		change(c)
 		c.Join = []string{a.GossipAddress()}
 	})
-	see(t, a, b)
+	awaitView(t, a, b)
 	sent := 0
 	for a.Send(b.Address(), make([]byte, 1000)) {
 		sent++
@@ -240,11 +240,11 @@ func TestPeersAreBounded(t *testing.T) {
 	}
 }
 
-// TestPacketsLeaveApart checks that a stream of messages is batched into few packets.
-func TestPacketsLeaveApart(t *testing.T) {
+// TestMessagesAreBatched checks that a stream of messages is batched into few packets.
+func TestMessagesAreBatched(t *testing.T) {
 	a := startWith(t, func(c *Config) { c.PacketEvery = 20 * time.Millisecond })
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 	before, begin := a.counted(t, "placed_cluster_sent_packets_total", ""), time.Now()
 	const messages = 150

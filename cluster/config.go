@@ -77,7 +77,7 @@ const (
 	pauseTick       = 100 * time.Millisecond // how often the process checks whether it was paused
 	viewEvery       = 2 * time.Second        // how often the view is rebuilt without an event
 	seenMax         = 64                     // gossip addresses of members and former ones that are remembered
-	missedFor       = 24 * time.Hour         // how long a member that died is tried again
+	retryDeadFor    = 24 * time.Hour         // how long a member that died is tried again
 	gossipLogEvery  = time.Second            // between log lines about gossip errors
 	joinLogEvery    = 30 * time.Second       // between log lines about failed joins
 	messageBytesMax = 64 << 20               // of one gRPC message
@@ -85,7 +85,7 @@ const (
 	writerQueue     = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
 	keepaliveEvery  = 5 * time.Second        // between pings on an idle connection
 	keepaliveWait   = 3 * time.Second        // for the answer to one, before the connection is closed
-	wakeTold        = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
+	gossipToDeadFor = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
 	reclaimAfter    = time.Millisecond       // after this, a node that restarts at another address can use its old name
 	pushPullEvery   = 10 * time.Second       // between full state exchanges with a random member
 	redialMin       = 50 * time.Millisecond  // between tries to connect to a node, doubling

@@ -114,8 +114,8 @@ func eventually(t testing.TB, what string, holds func() bool) {
 	}
 }
 
-// see waits until every node's view has exactly these nodes, all serving.
-func see(t testing.TB, nodes ...*testNode) {
+// awaitView waits until every node's view has exactly these nodes, all serving.
+func awaitView(t testing.TB, nodes ...*testNode) {
 	t.Helper()
 	eventually(t, "everybody to see everybody", func() bool {
 		for _, n := range nodes {

@@ -26,10 +26,10 @@ func (c *Cluster) disconnected(address string) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.lookingAfter[address] || c.ctx.Err() != nil {
+	if c.probing[address] || c.ctx.Err() != nil {
 		return
 	}
-	c.lookingAfter[address] = true
+	c.probing[address] = true
 	c.running.Go(func() { c.probeMember(*m) })
 }
 
@@ -38,10 +38,10 @@ func (c *Cluster) probeMember(m Member) {
 	defer func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		delete(c.lookingAfter, m.Address)
+		delete(c.probing, m.Address)
 	}()
 	for range goneTries {
-		if !c.refuses(m.Address) || !c.pause(gonePause) {
+		if !c.refuses(m.Address) || !c.sleep(gonePause) {
 			return
 		}
 	}
@@ -51,7 +51,7 @@ func (c *Cluster) probeMember(m Member) {
 	c.metrics.gone.Inc()
 	c.config.Logger.Info("connections to a member are refused: its process is gone", "node", m.Address)
 	for back := 0; back < backAfter; back++ {
-		if !c.pause(c.config.ProbeInterval) || !c.isGone(m) {
+		if !c.sleep(c.config.ProbeInterval) || !c.isGone(m) {
 			return
 		}
 		if c.refuses(m.Address) {
@@ -74,8 +74,8 @@ func (c *Cluster) refuses(address string) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// pause waits, and reports whether this node is still a member.
-func (c *Cluster) pause(d time.Duration) bool {
+// sleep waits, and reports whether this node is still a member.
+func (c *Cluster) sleep(d time.Duration) bool {
 	select {
 	case <-c.ctx.Done():
 		return false

@@ -13,11 +13,11 @@ func TestGoneProcess(t *testing.T) {
 	}
 	a := slow()
 	b, c := slow(a.GossipAddress()), slow(a.GossipAddress())
-	see(t, a, b, c)
+	awaitView(t, a, b, c)
 	exchange(t, a, b, c)
 	gossip, address := c.GossipAddress(), c.Address()
 	c.close()
-	see(t, a, b)
+	awaitView(t, a, b)
 	for _, n := range []*testNode{a, b} {
 		if gone := n.counted(t, "placed_cluster_gone_total", ""); gone != 1 {
 			t.Errorf("%v members were found gone", gone)
@@ -26,7 +26,7 @@ func TestGoneProcess(t *testing.T) {
 	again := startWith(t, func(c *Config) {
 		c.GossipListen, c.RemoteListen, c.Join = gossip, address, []string{a.GossipAddress()}
 	})
-	see(t, a, b, again)
+	awaitView(t, a, b, again)
 	exchange(t, a, b, again)
 }
 
@@ -34,7 +34,7 @@ func TestGoneProcess(t *testing.T) {
 func TestListenerComesBack(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 	b.remote.Shutdown(false)
 	eventually(t, "the refusals to be noticed", func() bool { return a.View().Member(b.Address()) == nil })
@@ -50,14 +50,14 @@ func TestListenerComesBack(t *testing.T) {
 func TestSuspicionsAreCounted(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	if n := a.counted(t, "placed_cluster_suspicions_total", ""); n != 0 {
 		t.Errorf("%v suspicions of members that are well", n)
 	}
 	if err := b.list.Shutdown(); err != nil { // stops gossiping, but still accepts connections
 		t.Fatal(err)
 	}
-	see(t, a)
+	awaitView(t, a)
 	for _, step := range []string{"suspected", "dead"} {
 		if n := a.counted(t, "placed_cluster_suspicions_total", step); n < 1 {
 			t.Errorf("%v times %s", n, step)

@@ -2,15 +2,15 @@ package cluster
 
 import "time"
 
-// sendHeartbeat sends heartbeats to every member over the message connections, and evaluates those that arrive.
-func (c *Cluster) sendHeartbeat() {
-	again := time.NewTicker(heartbeatEvery)
-	defer again.Stop()
+// sendHeartbeats sends heartbeats to every member over the message connections, and evaluates those that arrive.
+func (c *Cluster) sendHeartbeats() {
+	ticker := time.NewTicker(heartbeatEvery)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-c.ctx.Done():
 			return
-		case <-again.C:
+		case <-ticker.C:
 		}
 		v := c.View()
 		c.linksMu.Lock()
@@ -27,12 +27,12 @@ func (c *Cluster) sendHeartbeat() {
 		}
 		if c.cut.Swap(cut) != cut {
 			c.config.Logger.Warn("connectivity to the other nodes changed", "sufficient", !cut, "faulty_links", len(faults))
-			c.tellState(c.ctx)
+			c.announceState(c.ctx)
 		}
 	}
 }
 
-// sendHeartbeat sends a heartbeat directly to the peer, unless many bytes are already waiting.
+// sendHeartbeats sends a heartbeat directly to the peer, unless many bytes are already waiting.
 func (p *peer) sendHeartbeat(heartbeat []byte) {
 	if p.queued.Load().Load() <= heartbeatBacklogMax {
 		p.send(p.packet(packetHeartbeat, heartbeat))
@@ -53,8 +53,8 @@ func (c *Cluster) reroute() {
 // route returns the member to which messages for a member are sent, or "".
 func (c *Cluster) route(member string) string { return (*c.routes.Load())[member] }
 
-// passOn sends a packet from another node directly to its receiver.
-func (c *Cluster) passOn(b []byte) error {
+// relay sends a packet from another node directly to its receiver.
+func (c *Cluster) relay(b []byte) error {
 	to, inner, ok := cutBytes(b, addressBytesMax)
 	if !ok {
 		return errPacket

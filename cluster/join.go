@@ -23,15 +23,15 @@ func (c *Cluster) Join(address string) error {
 
 // rejoin keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
 func (c *Cluster) rejoin() {
-	again := time.NewTicker(c.config.RejoinEvery)
-	defer again.Stop()
+	ticker := time.NewTicker(c.config.RejoinEvery)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-c.ctx.Done():
 			return
-		case <-again.C:
+		case <-ticker.C:
 		}
-		if err := c.joinMissing(c.ctx); isOther(err) {
+		if err := c.joinMissing(c.ctx); isIncompatible(err) {
 			c.reportOutsider("gossip", err)
 		}
 	}
@@ -49,7 +49,7 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	}
 	for i, address := range addresses {
 		all.Go(func() {
-			if err := c.Join(address); isOther(err) || !c.saidGoodbye(address) {
+			if err := c.Join(address); isIncompatible(err) || !c.leftOnPurpose(address) {
 				failed[i] = err
 			}
 		})
@@ -59,7 +59,7 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	c.metrics.unreachable.Set(float64(len(errs)))
 	switch {
 	case len(errs) == 0:
-		c.unreachable.saidAt.Store(0) // log the next failure at once
+		c.unreachable.loggedAt.Store(0) // log the next failure at once
 	case c.unreachable.due():
 		c.config.Logger.Warn("some nodes to join did not answer; will keep trying",
 			"members", len(c.View().Members), "error", errors.Join(errs...))
@@ -90,7 +90,7 @@ func (c *Cluster) missing(ctx context.Context) (addresses []string, errs []error
 			add(address)
 		}
 	}
-	for _, address := range c.missed(time.Now()) {
+	for _, address := range c.addressesToRetry(time.Now()) {
 		add(address)
 	}
 	return addresses, errs
@@ -98,19 +98,19 @@ func (c *Cluster) missing(ctx context.Context) (addresses []string, errs []error
 
 // sighting records when a member was last seen at a gossip address.
 type sighting struct {
-	gone    time.Time // when the member died or left; zero while it is alive
-	goodbye bool      // it announced that it leaves
+	goneAt time.Time // when the member died or left; zero while it is alive
+	left   bool      // it announced that it leaves
 }
 
-// missed returns the addresses of members, and of those that died within missedFor. A dead member may only be disconnected, and may have
+// addressesToRetry returns the addresses of members, and of those that died within retryDeadFor. A dead member may only be disconnected, and may have
 // forgotten this node's address.
-func (c *Cluster) missed(now time.Time) (addresses []string) {
+func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for address, s := range c.seen {
 		switch {
-		case s.goodbye:
-		case !s.gone.IsZero() && now.Sub(s.gone) > missedFor:
+		case s.left:
+		case !s.goneAt.IsZero() && now.Sub(s.goneAt) > retryDeadFor:
 			delete(c.seen, address)
 		default:
 			addresses = append(addresses, address)
@@ -119,19 +119,19 @@ func (c *Cluster) missed(now time.Time) (addresses []string) {
 	return addresses
 }
 
-// saidGoodbye reports whether the last member at a gossip address announced that it leaves.
-func (c *Cluster) saidGoodbye(address string) bool {
+// leftOnPurpose reports whether the last member at a gossip address announced that it leaves.
+func (c *Cluster) leftOnPurpose(address string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.seen[address].goodbye
+	return c.seen[address].left
 }
 
-// sight records a member at a gossip address. If there are too many, it forgets the one that has been gone longest. The caller holds mu.
-func (c *Cluster) sight(address string) {
+// recordSighting records a member at a gossip address. If there are too many, it forgets the one that has been gone longest. The caller holds mu.
+func (c *Cluster) recordSighting(address string) {
 	if _, known := c.seen[address]; !known && len(c.seen) >= seenMax {
 		oldest := ""
 		for a, s := range c.seen {
-			if !s.gone.IsZero() && (oldest == "" || s.gone.Before(c.seen[oldest].gone)) {
+			if !s.goneAt.IsZero() && (oldest == "" || s.goneAt.Before(c.seen[oldest].goneAt)) {
 				oldest = a
 			}
 		}
@@ -166,8 +166,8 @@ func (c *Cluster) lookUp(ctx context.Context, name string) ([]string, error) {
 	return addresses, nil
 }
 
-// alive records a member and its gossip address.
-func (c *Cluster) alive(n *memberlist.Node) {
+// addMember records a member and its gossip address.
+func (c *Cluster) addMember(n *memberlist.Node) {
 	m, err := decodeMeta(n.Meta)
 	if err != nil || n.Name == c.address {
 		return
@@ -183,23 +183,23 @@ func (c *Cluster) alive(n *memberlist.Node) {
 		delete(c.seen, before.Gossip)
 	}
 	if c.soleOwner() == "" { // edges come and go, and find their owner themselves
-		c.sight(address)
+		c.recordSighting(address)
 	}
 }
 
-// dead removes a member. memberlist reports members that left and members that died in the same way, but a leaving member announces it
+// removeMember removes a member. memberlist reports members that left and members that died in the same way, but a leaving member announces it
 // before.
-func (c *Cluster) dead(n *memberlist.Node) {
+func (c *Cluster) removeMember(n *memberlist.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, known := c.seen[n.Address()]; known {
-		c.seen[n.Address()] = sighting{gone: time.Now(), goodbye: c.others[n.Name].State == Draining}
+		c.seen[n.Address()] = sighting{goneAt: time.Now(), left: c.others[n.Name].State == Draining}
 	}
 	delete(c.others, n.Name)
 }
 
 // isIncompatible reports whether a join failed because a node of another board or protocol answered.
-func isOther(err error) bool {
+func isIncompatible(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }
 
@@ -233,25 +233,25 @@ func (delegate) MergeRemoteState([]byte, bool) {}
 
 // NotifyJoin implements memberlist.EventDelegate. It runs under memberlist's lock.
 func (d delegate) NotifyJoin(n *memberlist.Node) {
-	d.c.alive(n)
+	d.c.addMember(n)
 	d.changed()
 }
 
 // NotifyLeave implements memberlist.EventDelegate.
 func (d delegate) NotifyLeave(n *memberlist.Node) {
-	d.c.dead(n)
+	d.c.removeMember(n)
 	d.changed()
 }
 
 // NotifyUpdate implements memberlist.EventDelegate.
 func (d delegate) NotifyUpdate(n *memberlist.Node) {
-	d.c.alive(n)
+	d.c.addMember(n)
 	d.changed()
 }
 
 func (d delegate) changed() {
 	select {
-	case d.c.kick <- struct{}{}:
+	case d.c.membersChanged <- struct{}{}:
 	default:
 	}
 }
@@ -281,7 +281,7 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 func (c *Cluster) check(n *memberlist.Node) error {
 	m, err := decodeMeta(n.Meta)
 	if err == nil {
-		err = m.fits(c.ownMeta())
+		err = m.checkCompatible(c.ownMeta())
 	}
 	if err != nil {
 		err = fmt.Errorf("%s: %w", n.Address(), err)

@@ -10,7 +10,7 @@ import (
 // node also sends heartbeats over the message connections. Each heartbeat lists the members to which the sender has no link.
 const (
 	heartbeatEvery = 500 * time.Millisecond
-	linkPatience   = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
+	linkTimeout    = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
 	// heartbeatBacklogMax is how many bytes may wait for a member that gets heartbeats. Behind more, a heartbeat would arrive too late to be
 	// useful.
 	heartbeatBacklogMax = 1 << 16
@@ -21,7 +21,7 @@ type fault uint8
 
 const (
 	faultNone   fault = iota
-	faultDeaf         // no heartbeats arrive from it
+	faultSilent       // no heartbeats arrive from it
 	faultOneWay       // this node gets its heartbeats, but not the other way round
 )
 
@@ -40,7 +40,7 @@ type linkTo struct {
 
 func newLinks(self string) *links { return &links{self: self, of: map[string]*linkTo{}} }
 
-// setMembers takes over the members of a new view. A new member gets linkPatience for its first heartbeat.
+// setMembers takes over the members of a new view. A new member gets linkTimeout for its first heartbeat.
 func (l *links) setMembers(now time.Time, v *View) {
 	l.members = l.members[:0]
 	old := l.of
@@ -67,9 +67,9 @@ func (l *links) heartbeatReceived(now time.Time, from string, faults map[string]
 // fault returns the problem with this node's link to a member.
 func (l *links) fault(now time.Time, member string) fault {
 	switch to := l.of[member]; {
-	case to == nil || now.Sub(to.since) > linkPatience:
-		return faultDeaf
-	case to.faults[l.self] == faultDeaf:
+	case to == nil || now.Sub(to.since) > linkTimeout:
+		return faultSilent
+	case to.faults[l.self] == faultSilent:
 		return faultOneWay
 	}
 	return faultNone

@@ -29,8 +29,8 @@ func newMesh(addresses ...string) *mesh {
 	return m
 }
 
-// pass advances time. The nodes exchange heartbeats and update their states.
-func (m *mesh) pass(d time.Duration) {
+// advance advances time. The nodes exchange heartbeats and update their states.
+func (m *mesh) advance(d time.Duration) {
 	for end := m.now.Add(d); m.now.Before(end); m.now = m.now.Add(heartbeatEvery) {
 		for from, l := range m.nodes {
 			faults, err := decodeFaults(appendFaults(nil, l.faults(m.now)))
@@ -73,13 +73,13 @@ func TestLinks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newMesh("a", "b", "c")
-			m.pass(time.Second)
+			m.advance(time.Second)
 			c.cut(m)
-			m.pass(linkPatience - time.Second)
+			m.advance(linkTimeout - time.Second)
 			if serves := m.serves(); serves != "abc" {
 				t.Errorf("%s serve before anybody can know", serves)
 			}
-			m.pass(4 * time.Second)
+			m.advance(4 * time.Second)
 			if serves := m.serves(); serves != c.serves {
 				t.Errorf("%s serve, want %s", serves, c.serves)
 			}
@@ -89,7 +89,7 @@ func TestLinks(t *testing.T) {
 				}
 			}
 			clear(m.cut)
-			m.pass(2 * time.Second)
+			m.advance(2 * time.Second)
 			if serves := m.serves(); serves != "abc" {
 				t.Errorf("%s serve after all was mended", serves)
 			}
@@ -111,20 +111,20 @@ func (m *mesh) serves() string {
 func TestTwoNodesApart(t *testing.T) {
 	m := newMesh("a", "b")
 	m.both("a", "b")
-	m.pass(linkPatience + 2*time.Second)
+	m.advance(linkTimeout + 2*time.Second)
 	if serves := m.serves(); serves != "a" {
 		t.Errorf("%q serve", serves)
 	}
 }
 
-// TestPacketsArePassedOn has a node pass a packet on, and drop one for a node outside the cluster.
-func TestPacketsArePassedOn(t *testing.T) {
+// TestPacketsAreRelayed has a node pass a packet on, and drop one for a node outside the cluster.
+func TestPacketsAreRelayed(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
 	c := startNode(t, a.GossipAddress())
-	see(t, a, b, c)
-	inner := packet{kind: packetPassed, board: "board-1", protocol: 1, from: a.Address(), fromRun: a.config.Incarnation, toRun: b.config.Incarnation}
-	outer := packet{kind: packetPassOn, board: "board-1", protocol: 1, from: a.Address(), fromRun: a.config.Incarnation, toRun: c.config.Incarnation}
+	awaitView(t, a, b, c)
+	inner := packet{kind: packetRelayed, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: b.config.Incarnation}
+	outer := packet{kind: packetToRelay, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: c.config.Incarnation}
 	send := func(to string) {
 		sendRaw(t, c.Address(), append(appendBytes(outer.appendHead(nil), to), appendBytes(inner.appendHead(nil), "round")...))
 	}

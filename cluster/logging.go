@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// quiet passes on only warnings and errors of protoactor, which logs every connection at level info.
-type quiet struct{ slog.Handler }
+// warningsOnly passes on only warnings and errors of protoactor, which logs every connection at level info.
+type warningsOnly struct{ slog.Handler }
 
 // Enabled implements slog.Handler.
-func (q quiet) Enabled(ctx context.Context, level slog.Level) bool {
+func (q warningsOnly) Enabled(ctx context.Context, level slog.Level) bool {
 	return level >= slog.LevelWarn && q.Handler.Enabled(ctx, level)
 }
 
@@ -37,9 +37,9 @@ var nonMemberLines = []string{
 // gossipLog handles memberlist's log lines. It counts errors, warnings, suspicions and nodes outside the cluster, and logs at most one every
 // gossipLogEvery.
 type gossipLog struct {
-	cluster *Cluster
-	saidAt  atomic.Int64 // monotonic, since the start
-	start   time.Time
+	cluster  *Cluster
+	loggedAt atomic.Int64 // monotonic, since the start
+	start    time.Time
 }
 
 func newGossipLog(c *Cluster) *log.Logger {
@@ -66,8 +66,8 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 	switch {
 	case bytes.HasPrefix(line, []byte("[ERR]")), bytes.HasPrefix(line, []byte("[WARN]")):
 		c.metrics.gossipErrors.Inc()
-		now, said := int64(time.Since(g.start)), g.saidAt.Load()
-		if (said == 0 || now-said >= int64(gossipLogEvery)) && g.saidAt.CompareAndSwap(said, max(now, 1)) {
+		now, logged := int64(time.Since(g.start)), g.loggedAt.Load()
+		if (logged == 0 || now-logged >= int64(gossipLogEvery)) && g.loggedAt.CompareAndSwap(logged, max(now, 1)) {
 			level = slog.LevelWarn
 		}
 	}
@@ -85,8 +85,8 @@ func (c *Cluster) drop(reason string, err error) {
 
 // rateLimitedLog limits how often a log line is written.
 type rateLimitedLog struct {
-	every  time.Duration
-	saidAt atomic.Int64 // Unix nanoseconds
+	every    time.Duration
+	loggedAt atomic.Int64 // Unix nanoseconds
 }
 
 func rateLimitedLogs(names []string) map[string]*rateLimitedLog {
@@ -98,8 +98,8 @@ func rateLimitedLogs(names []string) map[string]*rateLimitedLog {
 }
 
 func (s *rateLimitedLog) due() bool {
-	now, said := time.Now().UnixNano(), s.saidAt.Load()
-	return (now-said >= int64(s.every) || now < said) && s.saidAt.CompareAndSwap(said, now)
+	now, logged := time.Now().UnixNano(), s.loggedAt.Load()
+	return (now-logged >= int64(s.every) || now < logged) && s.loggedAt.CompareAndSwap(logged, now)
 }
 
 // reportOutsider counts a refused contact from outside the cluster, and logs one now and then.

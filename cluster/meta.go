@@ -74,8 +74,8 @@ var (
 	ErrOtherOwner    = errors.New("it serves another copy of this board")
 )
 
-// fits returns an error if a node with this metadata cannot be in the same cluster as one with own.
-func (m meta) fits(own meta) error {
+// checkCompatible returns an error if a node with this metadata cannot be in the same cluster as one with own.
+func (m meta) checkCompatible(own meta) error {
 	switch {
 	case m.Board != own.Board:
 		return fmt.Errorf("%w: %s, this node serves %s", ErrOtherBoard, m.Board, own.Board)

@@ -65,7 +65,7 @@ func TestMessagesFromOutside(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	packetWriter := actor.NewPID(a.Address(), receiverName)
 	for what, message := range map[string]*remote.RemoteMessage{
 		"a type that nobody knows": batch(packetWriter, "evil.Message", nil, nil),
@@ -122,7 +122,7 @@ func TestGossipFromOutside(t *testing.T) {
 		_ = conn.Close()
 	}
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 }
 
@@ -139,7 +139,7 @@ func TestGossipKeys(t *testing.T) {
 	}
 	a := startWith(t, keyed("", old))
 	b := startWith(t, keyed(a.GossipAddress(), old))
-	see(t, a, b)
+	awaitView(t, a, b)
 	c := startWith(t, keyed(a.GossipAddress(), next))
 	d := startWith(t, keyed(a.GossipAddress()))
 	eventually(t, "the contacts to be noticed", func() bool { return a.counted(t, "placed_cluster_gossip_errors_total", "") > 0 })
@@ -153,7 +153,7 @@ func TestGossipKeys(t *testing.T) {
 			}
 		}
 	}
-	see(t, a, b, c) // it has had the new key from the start, and keeps trying
+	awaitView(t, a, b, c) // it has had the new key from the start, and keeps trying
 	if d.SetKeys([][]byte{next}) == nil {
 		t.Error("a node without keys got some")
 	}
@@ -195,7 +195,7 @@ func TestMutualTLS(t *testing.T) {
 	}
 	a := startWith(t, secured(good))
 	b := startWith(t, secured(good, a.GossipAddress()))
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 
 	if _, err := ours.load("elsewhere"); err == nil || !strings.Contains(err.Error(), "own certificate would be refused") {
@@ -234,7 +234,7 @@ func TestIntermediateCertificates(t *testing.T) {
 	}
 	a := startWith(t, func(c *Config) { c.TLS = chained })
 	b := startWith(t, func(c *Config) { c.TLS, c.Join = chained, []string{a.GossipAddress()} })
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 }
 
@@ -280,8 +280,8 @@ func (l *logged) count(what string) int {
 // into makes a node log into l.
 func (l *logged) into(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestDropsAreSaid floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
-func TestDropsAreSaid(t *testing.T) {
+// TestDropsAreLogged floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
+func TestDropsAreLogged(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
 	own := a.identity()
@@ -345,7 +345,7 @@ func TestNobodyToJoin(t *testing.T) {
 		t.Errorf("said %d times at once", n)
 	}
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
-	see(t, a, b)
+	awaitView(t, a, b)
 	eventually(t, "one to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 1 })
 }
 
@@ -354,7 +354,7 @@ func TestSameNameTwice(t *testing.T) {
 	log := &logged{}
 	a := startWith(t, log.into)
 	b := startNode(t, a.GossipAddress())
-	see(t, a, b)
+	awaitView(t, a, b)
 	_, port, err := net.SplitHostPort(a.Address())
 	if err != nil {
 		t.Fatal(err)
@@ -370,6 +370,6 @@ func TestSameNameTwice(t *testing.T) {
 	}
 	eventually(t, "the double to be noticed", func() bool { return b.counted(t, "placed_cluster_refused_total", "gossip") > 0 })
 	double.close()
-	see(t, a, b)
+	awaitView(t, a, b)
 	exchange(t, a, b)
 }

@@ -18,13 +18,13 @@ import (
 //	messages  each: uvarint length, bytes; of a heartbeat: the faults of the sender's links; of a packet to pass on: uvarint length and
 //	          address of the node that it is for, and the packet for that node
 type packet struct {
-	kind     packetKind
-	board    string
-	protocol uint16
-	from     string
-	fromRun  uint64
-	toRun    uint64
-	messages []byte // encoded
+	kind            packetKind
+	board           string
+	protocol        uint16
+	from            string
+	fromIncarnation uint64
+	toIncarnation   uint64
+	messages        []byte // encoded
 }
 
 var packetMagic = []byte{'P', 'C', 2}
@@ -34,9 +34,9 @@ type packetKind byte
 
 const (
 	packetMessages packetKind = iota // messages, from the sender itself
-	packetPassed                     // messages that another node has passed on
+	packetRelayed                    // messages that another node has passed on
 	packetHeartbeat
-	packetPassOn // a packet for another node
+	packetToRelay // a packet for another node
 	packetKinds
 )
 
@@ -49,8 +49,8 @@ func (p *packet) appendHead(dst []byte) []byte {
 	dst = appendBytes(dst, p.board)
 	dst = binary.AppendUvarint(dst, uint64(p.protocol))
 	dst = appendBytes(dst, p.from)
-	dst = binary.LittleEndian.AppendUint64(dst, p.fromRun)
-	return binary.LittleEndian.AppendUint64(dst, p.toRun)
+	dst = binary.LittleEndian.AppendUint64(dst, p.fromIncarnation)
+	return binary.LittleEndian.AppendUint64(dst, p.toIncarnation)
 }
 
 func appendBytes[B ~string | ~[]byte](dst []byte, b B) []byte {
@@ -75,7 +75,7 @@ func decodePacket(b []byte) (packet, error) {
 		return p, errPacket
 	}
 	p.board, p.protocol, p.from = string(board), uint16(protocol), string(from)
-	p.fromRun, p.toRun = binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
+	p.fromIncarnation, p.toIncarnation = binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
 	p.messages = b[16:]
 	return p, nil
 }
@@ -99,7 +99,7 @@ func (i *Identity) Pack(to *Member, messages ...[]byte) []byte {
 
 // head returns the head of a packet to a member, with room for so many bytes of messages.
 func (i *Identity) head(kind packetKind, to *Member, room int) []byte {
-	p := packet{kind: kind, board: i.Board, protocol: i.Protocol, from: i.Address, fromRun: i.Incarnation, toRun: to.Incarnation}
+	p := packet{kind: kind, board: i.Board, protocol: i.Protocol, from: i.Address, fromIncarnation: i.Incarnation, toIncarnation: to.Incarnation}
 	return p.appendHead(make([]byte, 0, room+256))
 }
 
@@ -127,9 +127,9 @@ func (i *Identity) open(b []byte, v *View) (p packet, reason string, err error) 
 		return p, dropBoard, fmt.Errorf("a packet of %q is of another board: %q, this node serves %q", p.from, p.board, i.Board)
 	case p.protocol != i.Protocol:
 		return p, dropProtocol, fmt.Errorf("a packet of %q is of another version of the protocol between nodes: %d, this node speaks %d", p.from, p.protocol, i.Protocol)
-	case p.toRun != i.Incarnation:
+	case p.toIncarnation != i.Incarnation:
 		return p, dropIncarnation, fmt.Errorf("a packet of %q is for another run of the process at this address", p.from)
-	case from != nil && from.Incarnation != p.fromRun:
+	case from != nil && from.Incarnation != p.fromIncarnation:
 		return p, dropIncarnation, fmt.Errorf("a packet of %q is of another run of that process than the one that gossips", p.from)
 	}
 	return p, "", nil

@@ -8,14 +8,14 @@ import (
 
 // TestPacketGolden pins the bytes of version 2, which older builds must still understand.
 func TestPacketGolden(t *testing.T) {
-	p := packet{kind: packetMessages, board: "b1", protocol: 300, from: "h:1", fromRun: 1, toRun: 0xff}
+	p := packet{kind: packetMessages, board: "b1", protocol: 300, from: "h:1", fromIncarnation: 1, toIncarnation: 0xff}
 	b := appendBytes(appendBytes(p.appendHead(nil), "one"), "")
 	const golden = "50430200026231ac0203683a310100000000000000ff00000000000000036f6e6500"
 	if got := hex.EncodeToString(b); got != golden {
 		t.Fatalf("packet\n %s, golden\n %s", got, golden)
 	}
 	back, err := decodePacket(b)
-	if err != nil || back.kind != p.kind || back.board != p.board || back.protocol != p.protocol || back.from != p.from || back.fromRun != 1 || back.toRun != 0xff {
+	if err != nil || back.kind != p.kind || back.board != p.board || back.protocol != p.protocol || back.from != p.from || back.fromIncarnation != 1 || back.toIncarnation != 0xff {
 		t.Fatalf("decoded %+v, %v", back, err)
 	}
 	var messages []string
@@ -25,7 +25,7 @@ func TestPacketGolden(t *testing.T) {
 }
 
 func FuzzPacket(f *testing.F) {
-	f.Add(appendBytes((&packet{board: "b", protocol: 1, from: "a:1", fromRun: 1, toRun: 2}).appendHead(nil), "message"))
+	f.Add(appendBytes((&packet{board: "b", protocol: 1, from: "a:1", fromIncarnation: 1, toIncarnation: 2}).appendHead(nil), "message"))
 	f.Add([]byte("PC\x02"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		p, err := decodePacket(b)

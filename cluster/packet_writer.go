@@ -40,20 +40,20 @@ func newPacketWriter(c *Cluster) *packetWriter {
 }
 
 // send adds a message to the next packet for a node. It never blocks. It drops and counts messages that cannot be sent.
-func (g *packetWriter) send(to string, message []byte) bool {
-	p := g.peer(to)
+func (w *packetWriter) send(to string, message []byte) bool {
+	p := w.peer(to)
 	if p == nil {
-		g.cluster.metrics.dropped.WithLabelValues(dropUnknown).Inc()
+		w.cluster.metrics.dropped.WithLabelValues(dropUnknown).Inc()
 		return false
 	}
-	if g.cluster.route(to) == "" {
-		g.cluster.metrics.dropped.WithLabelValues(dropUnreachable).Inc()
+	if w.cluster.route(to) == "" {
+		w.cluster.metrics.dropped.WithLabelValues(dropUnreachable).Inc()
 		return false
 	}
 	p.mu.Lock()
-	if int64(len(p.buf)+len(message))+p.queued.Load().Load() > int64(g.cluster.config.PeerBytesMax) {
+	if int64(len(p.buf)+len(message))+p.queued.Load().Load() > int64(w.cluster.config.PeerBytesMax) {
 		p.mu.Unlock()
-		g.cluster.metrics.dropped.WithLabelValues(dropFull).Inc()
+		w.cluster.metrics.dropped.WithLabelValues(dropFull).Inc()
 		return false
 	}
 	p.buf = appendBytes(p.buf, message)
@@ -70,58 +70,58 @@ func (g *packetWriter) send(to string, message []byte) bool {
 }
 
 // peer returns the peer at an address, or nil if there is no such member.
-func (g *packetWriter) peer(address string) *peer {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if p := g.peers[address]; p != nil || g.closed {
+func (w *packetWriter) peer(address string) *peer {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p := w.peers[address]; p != nil || w.closed {
 		return p
 	}
-	member := g.cluster.View().Member(address)
-	if member == nil || address == g.cluster.address {
+	member := w.cluster.View().Member(address)
+	if member == nil || address == w.cluster.address {
 		return nil
 	}
 	p := &peer{
-		packetWriter: g, member: *member, pid: actor.NewPID(address, receiverName), signal: make(chan struct{}, 1), gone: make(chan struct{}),
+		packetWriter: w, member: *member, pid: actor.NewPID(address, receiverName), signal: make(chan struct{}, 1), gone: make(chan struct{}),
 	}
 	p.queued.Store(new(atomic.Int64))
-	g.peers[address] = p
-	g.cluster.running.Go(p.run)
+	w.peers[address] = p
+	w.cluster.running.Go(p.run)
 	return p
 }
 
 // viewChanged removes peers whose process has left or restarted.
-func (g *packetWriter) viewChanged(v *View) {
+func (w *packetWriter) viewChanged(v *View) {
 	var left []string
-	g.mu.Lock()
-	for address, p := range g.peers {
+	w.mu.Lock()
+	for address, p := range w.peers {
 		if m := v.Member(address); m == nil || m.Incarnation != p.member.Incarnation {
-			delete(g.peers, address)
+			delete(w.peers, address)
 			close(p.gone)
 			left = append(left, address)
 		}
 	}
-	g.mu.Unlock()
+	w.mu.Unlock()
 	for _, address := range left { // closes the connection and drops its queue; disconnected is called
-		g.cluster.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: address})
+		w.cluster.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: address})
 	}
 }
 
 // disconnected handles the end of a connection. Everything that waited in it is lost.
-func (g *packetWriter) disconnected(address string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if p := g.peers[address]; p != nil {
+func (w *packetWriter) disconnected(address string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p := w.peers[address]; p != nil {
 		p.queued.Store(new(atomic.Int64))
 	}
 }
 
 // close stops sending.
-func (g *packetWriter) close() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.closed = true
-	for address, p := range g.peers {
-		delete(g.peers, address)
+func (w *packetWriter) close() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.closed = true
+	for address, p := range w.peers {
+		delete(w.peers, address)
 		close(p.gone)
 	}
 }
@@ -169,7 +169,7 @@ func (p *peer) flush() {
 		p.send(p.packet(packetMessages, messages))
 	default:
 		passed := appendBytes(nil, p.member.Address)
-		if other := p.packetWriter.peer(via); other == nil || !other.pass(append(passed, p.packet(packetPassed, messages)...)) {
+		if other := p.packetWriter.peer(via); other == nil || !other.sendForRelay(append(passed, p.packet(packetRelayed, messages)...)) {
 			c.metrics.dropped.WithLabelValues(dropUnreachable).Add(float64(count))
 		}
 	}
@@ -190,12 +190,12 @@ func (p *peer) send(b []byte) {
 	c.system.Root.Send(p.pid, &outgoing{bytes: b, queued: queued})
 }
 
-// pass asks the peer to pass on a packet, unless too many bytes are waiting for it.
-func (p *peer) pass(passed []byte) bool {
+// sendForRelay asks the peer to pass on a packet, unless too many bytes are waiting for it.
+func (p *peer) sendForRelay(passed []byte) bool {
 	if p.queued.Load().Load()+int64(len(passed)) > int64(p.packetWriter.cluster.config.PeerBytesMax) {
 		return false
 	}
-	p.send(p.packet(packetPassOn, passed))
+	p.send(p.packet(packetToRelay, passed))
 	return true
 }
 

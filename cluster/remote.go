@@ -57,7 +57,7 @@ func (c *Cluster) startRemote() (err error) {
 	}
 	c.address, c.links = address, newLinks(address)
 	// This actor system has a single receiver, so that other nodes can reach nothing else.
-	log := slog.New(quiet{c.config.Logger.Handler()})
+	log := slog.New(warningsOnly{c.config.Logger.Handler()})
 	c.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return log }))
 	if _, err := c.system.Root.SpawnNamed(actor.PropsFromFunc(c.receive), receiverName); err != nil {
 		return fmt.Errorf("cluster: %w", err)
@@ -201,7 +201,7 @@ func (c *Cluster) receive(ctx actor.Context) {
 		c.drop(reason, err)
 		return
 	}
-	if err := c.take(&p); err != nil {
+	if err := c.handlePacket(&p); err != nil {
 		c.drop(dropMalformed, fmt.Errorf("a packet of %q is cut short: %w", p.from, err))
 	}
 }
@@ -211,8 +211,8 @@ func (c *Cluster) identity() *Identity {
 	return &Identity{Board: c.config.Board, Protocol: c.config.Protocol, Address: c.address, Incarnation: c.config.Incarnation}
 }
 
-// take handles a packet for this process.
-func (c *Cluster) take(p *packet) error {
+// handlePacket handles a packet for this process.
+func (c *Cluster) handlePacket(p *packet) error {
 	switch p.kind {
 	case packetHeartbeat:
 		faults, err := decodeFaults(p.messages)
@@ -223,8 +223,8 @@ func (c *Cluster) take(p *packet) error {
 		defer c.linksMu.Unlock()
 		c.links.heartbeatReceived(time.Now(), p.from, faults)
 		return nil
-	case packetPassOn:
-		return c.passOn(p.messages)
+	case packetToRelay:
+		return c.relay(p.messages)
 	default:
 		return p.each(func(message []byte) {
 			c.metrics.received.Inc()

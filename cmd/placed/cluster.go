@@ -154,18 +154,18 @@ func (c *clusterFlags) clusterConfig(n *node) (config cluster.Config, err error)
 }
 
 // attach passes messages and view changes of the cluster to the actors, and lets this node own partitions.
-func (n *node) serveWith(s *actors.System) {
+func (n *node) attach(s *actors.System) {
 	if n == nil {
 		return
 	}
 	n.system.Store(s)
 	s.ViewChanged() // as it was before the actors listened
 	s.Join()
-	n.heedHangups()
+	n.reloadOnHangup()
 }
 
 // reloadOnHangup reloads the gossip keys at every SIGHUP until the node leaves.
-func (n *node) heedHangups() {
+func (n *node) reloadOnHangup() {
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
 	hangup := make(chan os.Signal, 1)

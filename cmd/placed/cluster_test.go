@@ -41,7 +41,7 @@ func TestGossipKeysAtHangup(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.heedHangups()
+		n.reloadOnHangup()
 		t.Cleanup(n.leave)
 		return n
 	}

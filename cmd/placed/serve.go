@@ -122,7 +122,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	if err != nil {
 		return false, errors.Join(err, st.Close())
 	}
-	net.serveWith(system)
+	net.attach(system)
 	maintenance := &maintenance{dir: c.DataDir, store: st, system: system, log: log, restart: make(chan struct{}, 1)}
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()

@@ -162,7 +162,7 @@ func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *membe
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.serveWith(system)
+	n.attach(system)
 	t.Cleanup(func() {
 		system.Stop(context.Background())
 		n.leave()
