@@ -16,8 +16,8 @@ var layers = []struct {
 }{
 	{"partitions: commits, conflicts, clocks, rules", "commit conflict head_check rules clock slots"},
 	{"settings", "settings settings_messages settings_plan"},
-	{"users and shards", "user user_messages shard shard_messages shard_load shard_owned shard_seal shard_outbox ops ops_walk"},
-	{"regions and blocks", "region region_messages region_owned"},
+	{"users and shards", "user user_answers user_ban user_messages shard shard_deliver shard_messages shard_load shard_owned shard_seal shard_outbox ops ops_walk"},
+	{"regions and blocks", "region region_messages region_owned region_snapshot"},
 	{"feed and subscribers", "feed feed_messages feed_chunk feed_digest fanout fanout_pace subscriber subscriber_messages subscriber_register subscriber_session"},
 	{"messages between nodes", "envelope envelope_decode remote_messages"},
 	{"actors and the system", ""}, // all other files

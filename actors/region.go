@@ -149,11 +149,6 @@ func (b *Block) SetRules(rules *Rules) {
 	}
 }
 
-// Settled reports whether the newest snapshot contains everything, and no commit is in flight.
-func (b *Block) Settled() bool {
-	return !b.loaded || len(b.queue) == 0 && b.commits.inFlight == nil && b.snapshotVersion == b.state.Version
-}
-
 // Dropped returns how many placements the block has dropped because its queues were full. Their shards retry them.
 func (b *Block) Dropped() int { return b.dropped }
 
@@ -321,28 +316,6 @@ func appliedTiles(placements []board.Placement) []PublishedTile {
 		tiles[i] = PublishedTile{Chunk: p.Chunk, Tile: p.Tile, Colour: p.Colour, Kind: p.Kind, Sequence: p.Sequence, User: p.User}
 	}
 	return tiles
-}
-
-// snapshot writes the committed state, unless a snapshot is being written or nothing has changed.
-func (b *Block) snapshot() {
-	if !b.loaded || b.snapshotBusy || b.state.Version == b.snapshotVersion || b.state.Version == 0 {
-		return
-	}
-	b.snapshotBusy, b.sinceSnapshot, b.changedAtMs = true, 0, 0
-	b.emit(WriteSnapshot{Block: b.id, Snapshot: store.Snapshot{Version: b.state.Version, Data: b.state.AppendTo(nil)}})
-}
-
-// snapshotDone handles the outcome of a snapshot. A failed one is repeated after SnapshotMs.
-func (b *Block) snapshotDone(wallMs int64, m SnapshotDone) {
-	b.snapshotBusy = false
-	if !m.Failed {
-		b.snapshotVersion = max(b.snapshotVersion, m.Version)
-		if b.flushing {
-			b.snapshot()
-		}
-	} else if b.changedAtMs == 0 {
-		b.changedAtMs = max(wallMs, 1)
-	}
 }
 
 func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {

@@ -311,59 +311,6 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 	k.newest[p.User] = p
 }
 
-// answer checks an answer at the moment a user core gives it (I3, I8).
-func (k *checker) answer(u *simUser, a Answer) {
-	w, o := k.w, &a.Outcome
-	if ofBan(a.To.Session) {
-		return // checked when it arrives
-	}
-	key := placementKey{a.User, o.Turn, o.Nonce}
-	p, placed := k.placed[key]
-	switch o.Verdict {
-	case board.VerdictAccepted:
-		if !placed || p.Chunk != o.Chunk || p.Sequence != o.Sequence || p.Point() != o.At || p.Colour != o.Colour {
-			w.fail("I8", "accepted %+v, journal has %v %+v", o, placed, p)
-		}
-	case board.VerdictCharged:
-		if _, ok := k.charged[key]; !ok {
-			w.fail("I8", "charged %+v, which is not durable", o)
-		}
-	case board.VerdictRefused:
-		if r := k.requests[o.Nonce]; r != nil && r.accepted && r.turn != 0 && len(w.nodes) == 1 {
-			switch o.Code {
-			case board.CodeSuperseded, board.CodeBusy, board.CodeStore, board.CodeClock, board.CodeDraining:
-			default:
-				w.fail("I3", "%s had turn %d nonce %x accepted; a retry is refused: %v", a.User, r.turn, r.nonce, o.Code)
-			}
-		}
-	case board.VerdictUnknown:
-	}
-}
-
-// answered checks that a session gets only answers for its own user, and none for a session of an earlier process (I8).
-func (k *checker) answered(s *simSession, o *board.PlaceOutcome) {
-	if r := k.requests[o.Nonce]; r == nil || r.user != s.c.id {
-		k.w.fail("I8", "session %d of %s gets another's answer: %+v", s.id, s.c.id, *o)
-	}
-}
-
-// arrived checks that a message from another node was meant for this process, and is not forwarded in circles (I7).
-func (k *checker) arrived(p *simPacket, n *simNode) {
-	if p.meant != n.node.Incarnation {
-		k.w.fail("incarnation", "%s, run %x, takes a packet for run %x", n.node.Address, n.node.Incarnation, p.meant)
-	}
-	if p.hops > simForwardsMax {
-		k.w.fail("I7", "%s gets a message of kind %d that was sent on %d times", n.node.Address, p.envelope[1], p.hops-1)
-	}
-}
-
-// status checks that a session is not told of a turn that is not durable (I8).
-func (k *checker) status(shard int, s board.UserStatus) {
-	if durable := k.shard(shard).rows[s.User].Turn; s.Turn > durable+1 {
-		k.w.fail("I8", "%s hears of turn %d, durable is %d", s.User, s.Turn, durable)
-	}
-}
-
 func (k *checker) settingsMade(base uint64, r board.SettingsRecord) {
 	if r.Version != base+1 {
 		k.w.fail("I9", "settings %d made on top of %d", r.Version, base)

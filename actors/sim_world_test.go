@@ -6,18 +6,20 @@ package actors
 //
 //	go test ./actors -run TestSimSeed -sim.seed=N
 //
-// sim_world_test.go   scheduler, time, network
-// sim_net_test.go     between the nodes: views, packets, and the router of each node
-// sim_node_test.go    a node: its feed, subscriber and settings, and what the shells do with their effects
-// sim_region_test.go  its regions and their blocks
-// sim_shard_test.go   its shards and their users
-// sim_store_test.go   the store, and how it answers
-// sim_client_test.go  users and their sessions
-// sim_mirror_test.go  what a session knows of the board
-// sim_faults_test.go  crashes, doubled owners, clocks, settings, bans, jobs
-// sim_check_test.go   what must hold at every commit and every answer
-// sim_settle_test.go  what must hold once the faults have stopped
-// sim_mutants_test.go cores broken on purpose
+// sim_world_test.go    scheduler, time, network
+// sim_net_test.go      between the nodes: views, packets, and the router of each node
+// sim_node_test.go     a node: its feed, subscriber and settings, and what the shells do with their effects
+// sim_region_test.go   its regions and their blocks
+// sim_shard_test.go    its shards and their users
+// sim_store_test.go    the store, and how it answers
+// sim_client_test.go   users and their sessions
+// sim_mirror_test.go   what a session knows of the board
+// sim_faults_test.go   crashes, two owners, wrong clocks
+// sim_operator_test.go settings, bans, jobs
+// sim_check_test.go    what must hold at every commit
+// sim_answers_test.go  what must hold at every answer
+// sim_settle_test.go   what must hold once the faults have stopped
+// sim_mutants_test.go  cores broken on purpose
 
 import (
 	"fmt"

@@ -182,66 +182,6 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	return s, nil
 }
 
-// OpenMeta returns the identity of the board in a store, and creates it in an empty store. Nodes of a cluster need the epoch before they
-// start. wallMs is the time in Unix milliseconds.
-func OpenMeta(ctx context.Context, st store.Store, wallMs int64) (store.Meta, error) {
-	meta, err := st.Meta(ctx)
-	if !errors.Is(err, store.ErrNotFound) {
-		return meta, err
-	}
-	meta = store.Meta{Format: store.FormatVersion, Epoch: rand.Uint64(), Shards: board.UserShards, CreatedAtMs: wallMs}
-	if err = st.Create(ctx, meta); err != nil && !errors.Is(err, store.ErrExists) {
-		return meta, err
-	}
-	return st.Meta(ctx)
-}
-
-// openBoard returns the settings of the board, and creates them in an empty store.
-func (s *System) openBoard(ctx context.Context) (*Rules, error) {
-	wallMs, _ := s.guard.now()
-	meta, err := OpenMeta(ctx, s.store, wallMs)
-	if err != nil {
-		return nil, err
-	}
-	s.meta = meta
-	records, err := readSettings(ctx, s.store, 1)
-	if err != nil {
-		return nil, err
-	}
-	if len(records) == 0 {
-		if records, err = s.firstSettings(ctx); err != nil {
-			return nil, err
-		}
-	}
-	var rules *Rules
-	for _, r := range records {
-		rules = rules.Next(r)
-	}
-	if rules.Settings().State == board.StateLoading {
-		return nil, ErrLoading
-	}
-	return rules, nil
-}
-
-// ErrLoading says that an import or a restore is not finished, so the board cannot start.
-var ErrLoading = errors.New("the board is being filled by an import or a restore that has not ended: run the same command again, or discard what it has left")
-
-// firstSettings makes version 1 of the settings.
-func (s *System) firstSettings(ctx context.Context) ([]board.SettingsRecord, error) {
-	wallMs, _ := s.guard.now()
-	first := board.SettingsRecord{Settings: s.config.Board, By: "placed", Why: "created", AtMs: wallMs}
-	first.Version = 1
-	value, err := store.EncodeSettings(first)
-	if err != nil {
-		return nil, err
-	}
-	c := committer{partition: store.Settings(), random: s.random, owner: store.Owner{Address: s.node.Address, Incarnation: s.node.Incarnation}}
-	if _, err := s.store.Commit(ctx, c.seal(1, nil, []store.Row{{Value: value}})); err != nil {
-		return nil, err
-	}
-	return readSettings(ctx, s.store, 1)
-}
-
 func (s *System) random() uint64 { return rand.Uint64() }
 
 // spawn starts the actors: subscribers, feed, settings, shards. Regions are spawned at first use.
@@ -421,48 +361,4 @@ func (s *System) recordShardActive(e ShardActive) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	s.state.shards[e.Shard], s.state.older[e.Shard] = e.Version, e.OpenOlder
-}
-
-// Drain prepares the node for stopping. It hands its shards and regions to other nodes or, without others, refuses new placements. It returns
-// when no placement is pending, or when ctx ends. transport asks the sessions to move.
-func (s *System) Drain(ctx context.Context) {
-	s.draining.Store(true)
-	if s.config.Network != nil {
-		s.announceServing()
-	}
-	s.checkHealth()
-	for ctx.Err() == nil && s.pendingPlacements() > 0 {
-		select {
-		case <-ctx.Done():
-		case <-time.After(DrainPollMs * time.Millisecond):
-		}
-	}
-}
-
-// Stop writes snapshots and stops the actors. Clients retry placements that have no answer yet.
-func (s *System) Stop(ctx context.Context) {
-	regions := s.router.allRegions()
-	left := make(chan struct{}, len(regions))
-	for _, pid := range regions {
-		s.root.Send(pid, SnapshotBlocks{Reply: func() { left <- struct{}{} }})
-	}
-	for range regions {
-		select {
-		case <-left:
-		case <-ctx.Done():
-		}
-	}
-	s.stop()
-	s.timers.Wait()
-	for _, pid := range s.router.allRegions() {
-		s.root.Stop(pid)
-	}
-	for _, pid := range s.router.shards {
-		s.root.Stop(pid)
-	}
-	for _, pid := range append(s.router.subscribers, s.router.feed, s.router.settings) {
-		s.root.Stop(pid)
-	}
-	s.actors.Shutdown()
-	s.workers.close()
 }

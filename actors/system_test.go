@@ -1,125 +1,16 @@
 package actors
 
 import (
-	"context"
 	"fmt"
-	"log/slog"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
 )
-
-// node is a System on a memory store, in a bubble of virtual time.
-type node struct {
-	*System
-	t        *testing.T
-	registry *prometheus.Registry
-}
-
-// bubble runs a test in virtual time, on a node that is ready.
-func bubble(t *testing.T, st *mem.Store, change func(*Config), do func(n *node)) {
-	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		n := start(t, st, change)
-		do(n)
-		n.stopClean()
-	})
-}
-
-func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
-	t.Helper()
-	registry := prometheus.NewRegistry()
-	c := DefaultConfig()
-	c.Node = Node{ID: 1, Address: "alone", Incarnation: 7}
-	c.Store, c.Metrics, c.Logger = st, registry, slog.New(slog.DiscardHandler)
-	c.Board.Width, c.Board.Height, c.Board.CooldownMs = 300, 300, 60_000
-	if change != nil {
-		change(&c)
-	}
-	s, err := Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := &node{System: s, t: t, registry: registry}
-	n.until("ready", func() bool { return s.Readiness().Ready })
-	return n
-}
-
-// stopClean verifies the board, stops the node and lets protoactor's dead-letter throttle end before the bubble does.
-func (n *node) stopClean() {
-	n.t.Helper()
-	n.verify()
-	n.Stop(context.Background())
-	<-time.After(5 * time.Second)
-}
-
-// until waits in virtual time for a condition, a minute at most.
-func (n *node) until(what string, ok func() bool) {
-	n.t.Helper()
-	for range 6000 {
-		if ok() {
-			return
-		}
-		<-time.After(10 * time.Millisecond)
-	}
-	n.t.Fatalf("waited a minute for: %s", what)
-}
-
-// counter returns a counter of the registry whose first label has the value.
-func (n *node) counter(name, label string) float64 {
-	n.t.Helper()
-	families, err := n.registry.Gather()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			if f.GetName() == name && len(m.GetLabel()) > 0 && m.GetLabel()[0].GetValue() == label {
-				return m.GetCounter().GetValue()
-			}
-		}
-	}
-	n.t.Fatalf("no counter %s{%s}", name, label)
-	return 0
-}
-
-func (n *node) verify() {
-	n.t.Helper()
-	n.until("no pending placement", func() bool { return n.pendingPlacements() == 0 })
-	<-time.After(300 * time.Millisecond) // the feed's next frame
-	report, err := n.Verify(n.t.Context(), nil)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, v := range report.Violations {
-		n.t.Errorf("%s: %s", v.Invariant, v.What)
-	}
-}
-
-func (n *node) place(user string, turn, nonce uint64, x, y int) board.PlaceOutcome {
-	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), time.Minute)
-	defer cancel()
-	return n.Place(ctx, board.PlaceRequest{User: board.UserID(user), Turn: turn, Nonce: nonce, At: board.Point{X: x, Y: y}, Colour: 5})
-}
-
-func (n *node) want(o board.PlaceOutcome, v board.Verdict, c board.Code) board.PlaceOutcome {
-	n.t.Helper()
-	if o.Verdict != v || o.Code != c {
-		n.t.Fatalf("got %v %v (%+v), want %v %v", o.Verdict, o.Code, o, v, c)
-	}
-	return o
-}
 
 func TestThrottleIsExactForHours(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
@@ -217,34 +108,6 @@ func TestIdleUsersAreStopped(t *testing.T) {
 	})
 }
 
-// recordingConn records the messages to a session, except frames.
-type recordingConn struct {
-	mu    sync.Mutex // guards heard
-	heard []wire.ServerMessage
-}
-
-func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
-	body := m[2:]
-	if m[1] == 126 {
-		body = m[4:]
-	}
-	if decoded, err := wire.DecodeServer(body); err == nil {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.heard = append(c.heard, decoded)
-	}
-	return wire.WriteDone
-}
-func (c *recordingConn) Flush() wire.WriteStatus { return wire.WriteDone }
-func (c *recordingConn) Close(int, string)       {}
-
-// has reports whether a matching message has arrived.
-func (c *recordingConn) has(fits func(wire.ServerMessage) bool) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.heard, fits)
-}
-
 func TestIdleUsersKeepTheirSessions(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
 		conn := &recordingConn{}
@@ -271,85 +134,9 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 	})
 }
 
-// brokenConn panics at the first message.
-type brokenConn struct{}
-
 func (brokenConn) Send(wire.Sealed) wire.WriteStatus { panic("broken connection") }
 func (brokenConn) Flush() wire.WriteStatus           { return wire.WriteClosed }
 func (brokenConn) Close(int, string)                 {}
-
-func TestActorsReloadAfterAPanic(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
-		shard := board.UserID("alice").Shard()
-		block := board.Point{X: 3, Y: 4}.Block()
-		for _, crash := range []struct {
-			kind string
-			do   func()
-		}{
-			{"user", func() { n.router.toUser("alice", GetIdle{}) }},
-			{"shard", func() { n.router.toShard(shard, GetJobs{}) }},
-			{"region", func() { n.router.toBlock(block, GetTile{}) }},
-			{"feed", func() { n.router.toFeed(GetBody{}) }},
-			{"subscriber", func() { n.router.toSubscriber(0, SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
-		} {
-			before := n.counter("placed_actor_restarts_total", crash.kind)
-			crash.do()
-			n.until(crash.kind+" restarts", func() bool {
-				return n.counter("placed_actor_restarts_total", crash.kind) == before+1
-			})
-			// After the panics, cooldowns still hold and accepted placements are still known.
-			var o board.PlaceOutcome
-			n.until("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
-				o = n.place("alice", 0, 2, 5, 5)
-				return o.Code != board.CodeBusy
-			})
-			n.want(o, board.VerdictRefused, board.CodeCooldown)
-			n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
-			n.want(n.place("bob-"+crash.kind, 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)
-		}
-	})
-}
-
-func TestUnknownOutcomesAreSentAgain(t *testing.T) {
-	for name, outcome := range map[string]mem.Outcome{
-		"applied": mem.UnknownApplied(), "not applied": mem.UnknownNot(), "late": mem.AppliedLate(2), "conflict": mem.Conflict(nil),
-	} {
-		t.Run(name, func(t *testing.T) {
-			st := mem.New()
-			calls := 0
-			bubble(t, st, nil, func(n *node) {
-				st.SetScript(func(c mem.Call) mem.Outcome {
-					if c.Op == mem.OpCommit {
-						if calls++; calls%3 == 0 {
-							return outcome
-						}
-					}
-					return mem.Normal()
-				})
-				for i := range 30 {
-					user := fmt.Sprintf("user-%d", i)
-					o := n.place(user, 1, 7, i, i)
-					for range 20 {
-						if o.Verdict == board.VerdictAccepted {
-							break
-						}
-						if o.Verdict == board.VerdictRefused && o.Code != board.CodeBusy && o.Code != board.CodeStore {
-							t.Fatalf("user %d: %+v", i, o)
-						}
-						<-time.After(500 * time.Millisecond)
-						o = n.place(user, 1, 7, i, i)
-					}
-					n.want(o, board.VerdictAccepted, board.CodeOK)
-				}
-				st.SetScript(nil)
-				if calls < 60 {
-					t.Errorf("only %d commits", calls)
-				}
-			})
-		})
-	}
-}
 
 func TestRegionSizeChangesUnderLoad(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
@@ -494,89 +281,6 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 				t.Errorf("tile (%d,%d): %+v, %v; want colour %d", p.x, p.x, d, err, p.want)
 			}
 		}
-	})
-}
-
-func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
-	core := mem.NewCore()
-	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
-		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
-		n.until("not ready", func() bool { return !n.Readiness().Ready })
-		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
-		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
-			t.Errorf("reasons: %s", reasons)
-		}
-		core.SetHealth(store.Health{FreeBytes: 1 << 40})
-		n.until("ready", func() bool { return n.Readiness().Ready })
-		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
-	})
-}
-
-// jumpingClock can be shifted against the monotonic clock.
-type jumpingClock struct {
-	SystemClock
-	mu      sync.Mutex // guards shiftMs
-	shiftMs int64
-}
-
-func (c *jumpingClock) Read() (int64, int64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	wall, mono := c.SystemClock.Read()
-	return wall + c.shiftMs, mono
-}
-
-func (c *jumpingClock) shift(ms int64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.shiftMs += ms
-}
-
-func TestClockJumps(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clock := &jumpingClock{SystemClock: *NewSystemClock()}
-		n := start(t, mem.New(), func(c *Config) { c.Clock = clock })
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
-		clock.shift(10 * 60_000) // ahead: nothing is sealed until it has stayed there
-		n.want(n.place("bob", 1, 1, 1, 1), board.VerdictRefused, board.CodeClock)
-		if n.Readiness().Ready {
-			t.Error("ready with a clock that is not trusted")
-		}
-		<-time.After(ClockStayMs * time.Millisecond)
-		n.until("trusted again", func() bool { return n.Readiness().Ready })
-		n.want(n.place("bob", 1, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
-		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink
-		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
-		<-time.After(2 * time.Minute)
-		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
-		n.stopClean()
-	})
-}
-
-func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
-	st := mem.New()
-	synctest.Test(t, func(t *testing.T) {
-		n := start(t, st, func(c *Config) { c.Board.CooldownMs = 0 })
-		for i := range 300 {
-			n.want(n.place(fmt.Sprintf("user-%d", i%7), uint64(i/7+1), uint64(i), i, 299-i), board.VerdictAccepted, board.CodeOK)
-		}
-		<-time.After(time.Second)
-		before, _ := n.BoardBody()
-		n.stopClean()
-		again := start(t, st, nil)
-		after, _ := again.BoardBody()
-		x, errX := wire.DecodeBoard(before)
-		y, errY := wire.DecodeBoard(after)
-		if errX != nil || errY != nil || len(x.Chunks) == 0 || len(x.Chunks) != len(y.Chunks) {
-			t.Fatalf("bodies: %v %v, %d and %d chunks", errX, errY, len(x.Chunks), len(y.Chunks))
-		}
-		for i := range x.Chunks {
-			if x.Chunks[i].Sequence != y.Chunks[i].Sequence || string(x.Chunks[i].Image) != string(y.Chunks[i].Image) {
-				t.Errorf("chunk %d differs after a restart", x.Chunks[i].Chunk)
-			}
-		}
-		again.stopClean()
 	})
 }
 

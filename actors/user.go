@@ -57,14 +57,6 @@ type placing struct {
 	replies     []SessionRef
 }
 
-// banWaiter is a ban that is not recorded yet. The user asks the shard for it when no placement is unfinished, and starts none before the
-// answer, so the ban always changes the newest row.
-type banWaiter struct {
-	to    SessionRef
-	ban   store.Ban
-	asked bool
-}
-
 // NewUser returns the core of a user that still has to load its row. instance is different for every core of the node.
 func NewUser(id board.UserID, node Node, generation, instance uint64) *User {
 	return &User{id: id, node: node, generation: generation, instance: instance}
@@ -151,19 +143,6 @@ func (u *User) serve(nowMs int64, m UserMessage) {
 		u.bans = append(u.bans, banWaiter{to: m.ReplyTo, ban: store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}})
 		u.askBans()
 	default: // everything else is handled whether the row is loaded or not
-	}
-}
-
-// askBans asks the shard to record the waiting bans, unless a placement is unfinished. endPlacing calls it again.
-func (u *User) askBans() {
-	if u.placing != nil {
-		return
-	}
-	for i := range u.bans {
-		if b := &u.bans[i]; !b.asked {
-			b.asked = true
-			u.emit(AskBan{User: u.id, Generation: u.generation, UntilMs: b.ban.BannedUntilMs, Note: b.ban.BanNote, To: b.to, Before: u.row})
-		}
 	}
 }
 
@@ -337,11 +316,6 @@ func placingOf(row *store.UserRow) *placing {
 	return &placing{turn: row.Turn, nonce: row.Nonce, at: row.At, colour: row.Colour, recorded: true}
 }
 
-// unknown returns the answer for a placement whose outcome is not known. The client retries it with the same turn and nonce.
-func (p *placing) unknown() board.PlaceOutcome {
-	return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: p.turn, Nonce: p.nonce, At: p.at, Colour: p.colour, WaitMs: BusyRetryMs}
-}
-
 func (u *User) placementRejected(nowMs int64, m PlacementRejected) {
 	p := u.placing
 	if p == nil || p.recorded || p.turn != m.Turn {
@@ -384,23 +358,6 @@ func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
 	u.endPlacing()
 }
 
-func (u *User) banWritten(nowMs int64, m BanWritten) {
-	if !u.loaded {
-		return // the row that is being read will include it
-	}
-	u.row.Ban = store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}
-	u.banSettled(m.To, board.PlaceOutcome{Verdict: board.VerdictAccepted})
-	u.tellSessions(nowMs, m.Rules)
-}
-
-// banSettled answers the request for a ban. Answers arrive in the order of the requests; some may belong to an earlier actor of this user.
-func (u *User) banSettled(to SessionRef, o board.PlaceOutcome) {
-	if len(u.bans) > 0 && u.bans[0].asked && u.bans[0].to == to {
-		u.answer(to, o)
-		u.bans = slices.Delete(u.bans, 0, 1)
-	}
-}
-
 // reload forgets everything that may be wrong. Requests that wait are answered "unknown" (I8).
 func (u *User) reload(generation uint64) {
 	if p := u.placing; p != nil {
@@ -430,65 +387,4 @@ func (u *User) Leave() (onward []UserMessage, effects []UserEffect) {
 	}
 	u.waiting = nil
 	return onward, u.out
-}
-
-func (u *User) answer(to SessionRef, o board.PlaceOutcome) {
-	u.emit(Answer{To: to, User: u.id, Outcome: o})
-}
-
-func (u *User) answerAll(o board.PlaceOutcome) {
-	for _, to := range u.placing.replies {
-		u.answer(to, o)
-	}
-}
-
-// refuse refuses a request that cannot be handled now.
-func (u *User) refuse(m UserMessage, code board.Code, waitMs int64) {
-	switch m := m.(type) {
-	case PlaceTile:
-		u.answer(m.ReplyTo, u.refusal(m.Request, code, waitMs))
-	case SetBan:
-		u.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: waitMs})
-	default: // nobody waits for an answer
-	}
-}
-
-func (u *User) refusal(r board.PlaceRequest, code board.Code, waitMs int64) board.PlaceOutcome {
-	turn := r.Turn
-	if turn == 0 {
-		turn = u.row.Turn + 1
-	}
-	o := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: waitMs}
-	if u.loaded {
-		o.NextTurn = u.row.Turn + 1
-	}
-	return o
-}
-
-func (u *User) acceptedOutcome(nowMs int64, rules *Rules) board.PlaceOutcome {
-	return board.PlaceOutcome{
-		Verdict: board.VerdictAccepted, Turn: u.row.Turn, Nonce: u.row.Nonce, At: u.row.At, Colour: u.row.Colour,
-		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(nowMs, rules), NextTurn: u.row.Turn + 1,
-	}
-}
-
-func (u *User) delayedOutcome(nowMs int64, rules *Rules) board.PlaceOutcome {
-	o := u.acceptedOutcome(nowMs, rules)
-	o.Verdict, o.Chunk, o.Sequence = board.VerdictCharged, 0, 0
-	return o
-}
-
-func (u *User) status(nowMs int64, rules *Rules) board.UserStatus {
-	s := board.UserStatus{User: u.id, Turn: u.row.Turn + 1, WaitMs: u.waitMs(nowMs, rules)}
-	if u.row.BannedUntilMs > nowMs {
-		s.BannedUntil = u.row.BannedUntilMs
-	}
-	return s
-}
-
-func (u *User) tellSessions(nowMs int64, rules *Rules) {
-	status := u.status(nowMs, rules)
-	for _, s := range u.sessions {
-		u.emit(TellStatus{To: s, Status: status})
-	}
 }

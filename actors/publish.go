@@ -1,0 +1,80 @@
+package actors
+
+import "sync"
+
+// How committed placements reach the feed of every node.
+
+// deltas are committed placements that wait for the next message to the other nodes.
+type deltas struct {
+	mu      sync.Mutex // guards the fields below
+	batches []PlacementsPublished
+	counts  []blockCount
+	tiles   int
+}
+
+// publish sends committed placements to the feed of every node. The other nodes come first, so that no status of this node mentions
+// placements that they were not sent.
+func (r *router) publish(m PlacementsPublished) {
+	if r.network != nil {
+		r.deltas.mu.Lock()
+		if r.deltas.tiles+len(m.Tiles) <= DeltaTilesMax {
+			r.deltas.batches = append(r.deltas.batches, m)
+			r.deltas.tiles += len(m.Tiles)
+		} else {
+			r.metrics.envelopes.WithLabelValues("deltas_full").Inc()
+		}
+		r.deltas.mu.Unlock()
+	}
+	r.toFeed(m)
+}
+
+// publishImages sends the chunks of a block to the feed that asked, or to this node's. The other nodes learn from the next status how many
+// placements there are, and fetch what they lack.
+func (r *router) publishImages(e PublishImages) {
+	if e.To != "" && e.To != r.node.Address {
+		r.send(e.To, "feed", e.Message)
+		return
+	}
+	if r.network != nil {
+		count := blockCount{Block: e.Message.Block}
+		for _, c := range e.Message.Chunks {
+			count.Placements += c.Sequence
+		}
+		r.deltas.mu.Lock()
+		if len(r.deltas.counts) < NodeStatusBlocksMax {
+			r.deltas.counts = append(r.deltas.counts, count)
+		}
+		r.deltas.mu.Unlock()
+	}
+	r.toFeed(e.Message)
+}
+
+// flushDeltas sends the waiting placements, in one message to each node.
+func (r *router) flushDeltas() {
+	r.deltas.mu.Lock()
+	batches, counts := r.deltas.batches, r.deltas.counts
+	r.deltas.batches, r.deltas.counts, r.deltas.tiles = nil, nil, 0
+	r.deltas.mu.Unlock()
+	if len(batches) > 0 {
+		r.toPeers(publishedBatches{batches})
+	}
+	if len(counts) > 0 {
+		r.toPeers(nodeStatus{SettingsVersion: r.rules.Load().Version(), Blocks: counts})
+	}
+}
+
+// toPeers sends a message to every other member.
+func (r *router) toPeers(message any) {
+	var b []byte
+	for _, peer := range r.network.Peers() {
+		if peer.Address == r.node.Address {
+			continue
+		}
+		if b == nil {
+			b = encodeEnvelope(message)
+		}
+		if !r.network.Send(peer.Address, b) {
+			r.metrics.undeliverable.WithLabelValues("feed").Inc()
+		}
+	}
+}

@@ -1,0 +1,155 @@
+package actors
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Each node sends its status to all others once a second: its clock, its settings version, and how many placements its blocks have.
+
+// peers holds the newest status of each other node.
+type peers struct {
+	mu       sync.Mutex // guards statuses
+	statuses map[string]peerStatus
+	loggedMs atomic.Int64 // when a malformed envelope was logged last, Unix milliseconds
+}
+
+type peerStatus struct {
+	nodeStatus
+	atMs int64 // monotonic
+	// clocks are the newest readings of the peer's clock minus this node's monotonic clock. A delay makes a reading too small, so the largest
+	// one is the best.
+	clocks []int64
+}
+
+// readClock returns the readings with a new one. If it is far below the others, the peer's clock was set back, and the older readings are
+// dropped.
+func (t *peerStatus) readClock(reading int64) []int64 {
+	clocks := t.clocks
+	if len(clocks) > 0 && slices.Max(clocks)-reading > PeerStaleMs {
+		clocks = nil
+	}
+	return append(slices.Clone(clocks[max(0, len(clocks)-ClockReadingsMax+1):]), reading)
+}
+
+// skewMs returns how far the peer's clock is ahead of this node's.
+func (t *peerStatus) skewMs(wallMs, monoMs int64) int64 {
+	return slices.Max(t.clocks) + monoMs - wallMs
+}
+
+// receiveStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
+func (s *System) receiveStatus(from string, m nodeStatus) {
+	if m.SettingsVersion > s.router.rules.Load().Version() {
+		s.needSettings(m.SettingsVersion)
+	}
+	if len(m.Blocks) > 0 {
+		s.router.toFeed(blocksCounted{m.Blocks})
+	}
+	if !m.Whole {
+		return
+	}
+	_, mono := s.guard.clock.Read()
+	m.Blocks = nil
+	s.peers.mu.Lock()
+	if s.peers.statuses == nil {
+		s.peers.statuses = map[string]peerStatus{}
+	}
+	before, known := s.peers.statuses[from]
+	s.peers.statuses[from] = peerStatus{nodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
+	s.peers.mu.Unlock()
+	if !known {
+		offer(s.statusDue, struct{}{}) // a new node waits for our clock before it serves
+	}
+	s.state.mu.Lock()
+	defer s.state.mu.Unlock()
+	for _, t := range m.Shards {
+		if s.router.ownership.ShardOwner(t.Shard) == s.node.Address {
+			continue // the status is older than this node's view
+		}
+		s.state.shards[t.Shard], s.state.older[t.Shard] = t.Version, t.OpenOlder
+	}
+}
+
+// forgetPeers removes nodes that have left the cluster.
+func (s *System) forgetPeers(alive map[string]bool) {
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	for address := range s.peers.statuses {
+		if !alive[address] {
+			delete(s.peers.statuses, address)
+		}
+	}
+}
+
+// eachPeerStatus calls visit with each status that is recent enough.
+func (s *System) eachPeerStatus(visit func(address string, status *peerStatus)) {
+	_, mono := s.guard.clock.Read()
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	for address, status := range s.peers.statuses {
+		if mono-status.atMs <= PeerStaleMs {
+			visit(address, &status)
+		}
+	}
+}
+
+// sendStatusLoop sends this node's status to the others every NodeStatusMs, and at once to a new node.
+func (s *System) sendStatusLoop() {
+	ticker := time.NewTicker(NodeStatusMs * time.Millisecond)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-ticker.C:
+		case <-s.statusDue:
+		}
+		s.gatherAndSendStatus()
+	}
+}
+
+// gatherAndSendStatus asks the feed for its counts and sends the status to the other nodes.
+func (s *System) gatherAndSendStatus() {
+	answer := make(chan []blockCount, 1)
+	s.router.toFeed(countBlocks{func(c []blockCount) { offer(answer, c) }})
+	var counts []blockCount
+	select {
+	case counts = <-answer:
+	case <-time.After(NodeStatusMs * time.Millisecond):
+	case <-s.ctx.Done():
+		return
+	}
+	s.sendStatus(counts)
+}
+
+// sendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
+func (s *System) sendStatus(counts []blockCount) {
+	wall, _ := s.guard.now()
+	status := nodeStatus{
+		SettingsVersion: s.router.rules.Load().Version(), WallMs: wall, Whole: true, Online: s.people.count(), Sessions: s.people.connections(),
+		Regions: len(s.router.allRegions()), BlocksLoaded: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())),
+		Ready: s.Readiness().Ready, Blocks: s.ownedCounts(counts),
+	}
+	s.state.mu.Lock()
+	for i, version := range s.state.shards {
+		if s.router.ownership.ShardOwner(i) == s.node.Address {
+			status.Shards = append(status.Shards, shardStatus{Shard: i, Version: version, OpenOlder: s.state.older[i]})
+		}
+	}
+	s.state.mu.Unlock()
+	s.router.flushDeltas()
+	s.router.toPeers(status)
+	s.updateServing()
+}
+
+// ownedCounts reduces counts to blocks that this node owns. If there are many, it takes a part of them each time, in turn.
+func (s *System) ownedCounts(counts []blockCount) []blockCount {
+	counts = slices.DeleteFunc(counts, func(c blockCount) bool { return !s.router.ownsBlock(c.Block) })
+	if len(counts) <= NodeStatusBlocksMax {
+		return counts
+	}
+	from := int(s.nextCount.Add(NodeStatusBlocksMax)) % len(counts)
+	return slices.Concat(counts[from:], counts[:from])[:NodeStatusBlocksMax]
+}

@@ -1,0 +1,102 @@
+package actors
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Whether this node may own shards and regions. A node with a wrong clock or without the store leaves them to the others.
+
+// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most JoinTimeoutMs.
+// With a fast clock it would end cooldowns too early.
+func (s *System) Join() {
+	s.timers.Go(func() {
+		offer(s.statusDue, struct{}{}) // the others answer with their status
+		for waited := 0; waited < JoinTimeoutMs && !s.knowsPeerClocks(); waited += JoinPollMs {
+			select {
+			case <-s.ctx.Done():
+				return
+			case <-time.After(JoinPollMs * time.Millisecond):
+			}
+		}
+		s.updateServing()
+		s.joined.Store(true)
+		s.announceServing()
+	})
+}
+
+// knowsPeerClocks reports whether enough members have sent their status to tell whose clock is wrong. It is also true if the cluster is too small
+// to tell.
+func (s *System) knowsPeerClocks() bool {
+	heard := 0
+	s.eachPeerStatus(func(string, *peerStatus) { heard++ })
+	return s.config.Role != RolePeer || heard > 1 || len(s.config.Network.Peers()) < 3
+}
+
+// announceServing announces whether this node may own shards and regions.
+func (s *System) announceServing() {
+	s.servingMu.Lock()
+	defer s.servingMu.Unlock()
+	switch {
+	case s.draining.Load():
+		s.config.Network.Serve(false)
+	case s.joined.Load():
+		s.config.Network.Serve(!s.clockOff.Load() && !s.storeOff.Load())
+	}
+}
+
+// updateServing makes the node give up what it owns while its clock is wrong (more than MaxClockSkewMs from the median of the members), or while
+// the other nodes reach the store and this one does not.
+func (s *System) updateServing() {
+	clockOff, storeOff := s.checkClock(), s.checkStore()
+	if s.config.Role != RolePeer {
+		return // edges cannot take over, so they must not outvote the owner
+	}
+	clockWas, storeWas := s.clockOff.Swap(clockOff), s.storeOff.Swap(storeOff)
+	if clockWas == clockOff && storeWas == storeOff {
+		return
+	}
+	s.log.Warn("this node starts or stops owning shards and regions", "may_own", !clockOff && !storeOff, "clock_off", clockOff, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeOff)
+	s.announceServing()
+}
+
+// checkClock reports whether the node's clock is off.
+func (s *System) checkClock() bool {
+	skews := []int64{0}
+	wall, mono := s.guard.clock.Read()
+	s.eachPeerStatus(func(_ string, status *peerStatus) { skews = append(skews, status.skewMs(wall, mono)) })
+	slices.SortFunc(skews, cmp.Compare[int64])
+	median := skews[len(skews)/2]
+	if len(skews)%2 == 0 {
+		median = (median + skews[len(skews)/2-1]) / 2
+	}
+	s.aheadMs.Store(-median)
+	_, trusted := s.guard.now()
+	return !trusted && s.OthersServe() || len(skews) > 2 && (median > MaxClockSkewMs || median < -MaxClockSkewMs)
+}
+
+// checkStore reports whether the store has failed for this node for StoreOffMs, but works for another one. If it fails for all, giving up the
+// share would not help.
+func (s *System) checkStore() bool {
+	s.state.mu.Lock()
+	failing := s.state.health.Err != nil
+	s.state.mu.Unlock()
+	_, mono := s.guard.clock.Read()
+	if !failing {
+		s.failingMs.Store(0)
+		return false
+	}
+	s.failingMs.CompareAndSwap(0, max(mono, 1))
+	if mono-s.failingMs.Load() < StoreOffMs {
+		return false
+	}
+	others := false
+	s.eachPeerStatus(func(_ string, status *peerStatus) { others = others || status.Ready })
+	return others
+}
+
+// isCutOff reports whether this node can reach too few of the other nodes.
+func (s *System) isCutOff() bool {
+	return s.config.Network != nil && slices.ContainsFunc(s.config.Network.Peers(), func(p Peer) bool { return p.Address == s.node.Address && p.Cut })
+}

@@ -1,0 +1,119 @@
+package actors
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/wire"
+)
+
+// simBanSession is the first of the sessions that stand for a waiting ban.
+const simBanSession wire.SessionID = 1 << 41
+
+// ofBan reports whether a session stands for a waiting ban.
+func ofBan(id wire.SessionID) bool { return id >= simBanSession && id < simBanSession+1<<20 }
+
+// simBan is an operator's ban of a user.
+type simBan struct {
+	user    board.UserID
+	untilMs int64
+	applied bool // durable
+	earlier int  // rows of the user in commits when it was asked for
+}
+
+// simJob is an operator's job.
+type simJob struct {
+	rect    board.Rect
+	id      string
+	durable bool
+}
+
+// changeSettings asks for a change, sometimes on top of an old version.
+func (w *world) changeSettings(n *simNode) {
+	base := n.rules()
+	next := *base.Settings()
+	switch w.rand.IntN(8) {
+	case 0, 1, 2:
+		next.CooldownMs = []int64{0, 20, 100, 400, 1500, 4000}[w.rand.IntN(6)]
+	case 3:
+		next.Width, next.Height = 30+w.rand.IntN(150), 30+w.rand.IntN(150)
+	case 4, 5:
+		next.Frozen = !next.Frozen
+	case 6:
+		next.RegionSize = 100 * (1 + w.rand.IntN(3))
+	case 7:
+		next.Protected = nil
+		if w.chance(0.6) {
+			next.Protected = []board.Rect{{X: w.rand.IntN(100), Y: w.rand.IntN(100), Width: 40, Height: 40}}
+		}
+	}
+	w.ask(n, base.Version(), next)
+}
+
+func (w *world) ask(n *simNode, base uint64, next board.Settings) {
+	n.settingsWriter.box.put(ChangeSettings{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
+		if err == nil {
+			w.check.settingsMade(base, r)
+		}
+	}})
+}
+
+// pollSettings makes a node read settings that other nodes have committed.
+func (w *world) pollSettings(n *simNode) { n.adopt(w.rulesOf()) }
+
+func (w *world) ban() {
+	c := w.clients[w.rand.IntN(len(w.clients))]
+	b := &simBan{user: c.id, earlier: w.check.written[c.id]}
+	if w.chance(0.5) {
+		b.untilMs = w.nowMs + w.between(50, 6000)
+	}
+	w.bans = append(w.bans, b)
+	n := w.someNode()
+	note := &store.BanNote{By: "op", AtMs: int64(len(w.bans))}
+	n.sys.router.toUser(c.id, SetBan{
+		User: b.user, UntilMs: b.untilMs, Note: note, ReplyTo: SessionRef{n.node.Address, simBanSession + wire.SessionID(len(w.bans)-1)},
+	})
+}
+
+// banAnswered checks that an accepted ban was durable.
+func (w *world) banAnswered(a Answered) {
+	b := w.bans[a.Session-simBanSession]
+	if a.Outcome.Verdict == board.VerdictAccepted && !b.applied && !w.check.hadBan(b) {
+		w.fail("I8", "ban of %s until %d answered, but not durable", b.user, b.untilMs)
+	}
+}
+
+func (w *world) startJob() {
+	j := &simJob{rect: board.Rect{X: w.rand.IntN(110), Y: w.rand.IntN(110), Width: 1 + w.rand.IntN(60), Height: 1 + w.rand.IntN(60)}}
+	job := board.Job{Kind: "clear", By: "op", Why: "sim", Rect: j.rect, AtMs: w.nowMs}
+	if w.chance(0.5) {
+		job.Kind, job.SinceMs = "rollback", w.nowMs-w.rand.Int64N(5000)
+		if w.chance(0.5) {
+			job.User = w.clients[w.rand.IntN(len(w.clients))].id
+		}
+		if n := len(w.jobs); n > 0 && w.chance(0.4) && w.jobs[n-1].durable {
+			job.Undoes = w.jobs[n-1].id
+		}
+	}
+	w.jobs = append(w.jobs, j)
+	w.someNode().sys.router.toShard(board.OpsShard, StartJob{
+		Job: job,
+		Reply: func(job board.Job, err error) {
+			if err == nil {
+				j.id, j.durable = job.ID, true
+				w.check.jobDurable(j)
+			}
+		},
+	})
+}
+
+// plan reads the journals for a roll-back, as a node would.
+func (w *world) plan(e NeedPlan) ChunkPlanned {
+	changes, err := store.NewRollback(e.Jobs, e.Number).Plan(context.Background(), mem.Open(w.core), e.Jobs, e.Chunk.Rect())
+	if err != nil {
+		w.fail("I6", "plan of job %x: %v", e.Number, err)
+	}
+	return ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: plannedTiles(changes)}
+}

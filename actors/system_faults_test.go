@@ -1,0 +1,150 @@
+package actors
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/wire"
+)
+
+func TestActorsReloadAfterAPanic(t *testing.T) {
+	bubble(t, mem.New(), nil, func(n *node) {
+		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+		shard := board.UserID("alice").Shard()
+		block := board.Point{X: 3, Y: 4}.Block()
+		for _, crash := range []struct {
+			kind string
+			do   func()
+		}{
+			{"user", func() { n.router.toUser("alice", GetIdle{}) }},
+			{"shard", func() { n.router.toShard(shard, GetJobs{}) }},
+			{"region", func() { n.router.toBlock(block, GetTile{}) }},
+			{"feed", func() { n.router.toFeed(GetBody{}) }},
+			{"subscriber", func() { n.router.toSubscriber(0, SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
+		} {
+			before := n.counter("placed_actor_restarts_total", crash.kind)
+			crash.do()
+			n.until(crash.kind+" restarts", func() bool {
+				return n.counter("placed_actor_restarts_total", crash.kind) == before+1
+			})
+			// After the panics, cooldowns still hold and accepted placements are still known.
+			var o board.PlaceOutcome
+			n.until("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
+				o = n.place("alice", 0, 2, 5, 5)
+				return o.Code != board.CodeBusy
+			})
+			n.want(o, board.VerdictRefused, board.CodeCooldown)
+			n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+			n.want(n.place("bob-"+crash.kind, 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)
+		}
+	})
+}
+
+func TestUnknownOutcomesAreSentAgain(t *testing.T) {
+	for name, outcome := range map[string]mem.Outcome{
+		"applied": mem.UnknownApplied(), "not applied": mem.UnknownNot(), "late": mem.AppliedLate(2), "conflict": mem.Conflict(nil),
+	} {
+		t.Run(name, func(t *testing.T) {
+			st := mem.New()
+			calls := 0
+			bubble(t, st, nil, func(n *node) {
+				st.SetScript(func(c mem.Call) mem.Outcome {
+					if c.Op == mem.OpCommit {
+						if calls++; calls%3 == 0 {
+							return outcome
+						}
+					}
+					return mem.Normal()
+				})
+				for i := range 30 {
+					user := fmt.Sprintf("user-%d", i)
+					o := n.place(user, 1, 7, i, i)
+					for range 20 {
+						if o.Verdict == board.VerdictAccepted {
+							break
+						}
+						if o.Verdict == board.VerdictRefused && o.Code != board.CodeBusy && o.Code != board.CodeStore {
+							t.Fatalf("user %d: %+v", i, o)
+						}
+						<-time.After(500 * time.Millisecond)
+						o = n.place(user, 1, 7, i, i)
+					}
+					n.want(o, board.VerdictAccepted, board.CodeOK)
+				}
+				st.SetScript(nil)
+				if calls < 60 {
+					t.Errorf("only %d commits", calls)
+				}
+			})
+		})
+	}
+}
+
+func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
+	core := mem.NewCore()
+	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
+		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
+		n.until("not ready", func() bool { return !n.Readiness().Ready })
+		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
+		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
+			t.Errorf("reasons: %s", reasons)
+		}
+		core.SetHealth(store.Health{FreeBytes: 1 << 40})
+		n.until("ready", func() bool { return n.Readiness().Ready })
+		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
+	})
+}
+
+func TestClockJumps(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clock := &jumpingClock{SystemClock: *NewSystemClock()}
+		n := start(t, mem.New(), func(c *Config) { c.Clock = clock })
+		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		clock.shift(10 * 60_000) // ahead: nothing is sealed until it has stayed there
+		n.want(n.place("bob", 1, 1, 1, 1), board.VerdictRefused, board.CodeClock)
+		if n.Readiness().Ready {
+			t.Error("ready with a clock that is not trusted")
+		}
+		<-time.After(ClockStayMs * time.Millisecond)
+		n.until("trusted again", func() bool { return n.Readiness().Ready })
+		n.want(n.place("bob", 1, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
+		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink
+		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
+		<-time.After(2 * time.Minute)
+		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
+		n.stopClean()
+	})
+}
+
+func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
+	st := mem.New()
+	synctest.Test(t, func(t *testing.T) {
+		n := start(t, st, func(c *Config) { c.Board.CooldownMs = 0 })
+		for i := range 300 {
+			n.want(n.place(fmt.Sprintf("user-%d", i%7), uint64(i/7+1), uint64(i), i, 299-i), board.VerdictAccepted, board.CodeOK)
+		}
+		<-time.After(time.Second)
+		before, _ := n.BoardBody()
+		n.stopClean()
+		again := start(t, st, nil)
+		after, _ := again.BoardBody()
+		x, errX := wire.DecodeBoard(before)
+		y, errY := wire.DecodeBoard(after)
+		if errX != nil || errY != nil || len(x.Chunks) == 0 || len(x.Chunks) != len(y.Chunks) {
+			t.Fatalf("bodies: %v %v, %d and %d chunks", errX, errY, len(x.Chunks), len(y.Chunks))
+		}
+		for i := range x.Chunks {
+			if x.Chunks[i].Sequence != y.Chunks[i].Sequence || string(x.Chunks[i].Image) != string(y.Chunks[i].Image) {
+				t.Errorf("chunk %d differs after a restart", x.Chunks[i].Chunk)
+			}
+		}
+		again.stopClean()
+	})
+}

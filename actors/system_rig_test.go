@@ -1,0 +1,170 @@
+package actors
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/wire"
+)
+
+// node is a System on a memory store, in a bubble of virtual time.
+type node struct {
+	*System
+	t        *testing.T
+	registry *prometheus.Registry
+}
+
+// bubble runs a test in virtual time, on a node that is ready.
+func bubble(t *testing.T, st *mem.Store, change func(*Config), do func(n *node)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		n := start(t, st, change)
+		do(n)
+		n.stopClean()
+	})
+}
+
+func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
+	t.Helper()
+	registry := prometheus.NewRegistry()
+	c := DefaultConfig()
+	c.Node = Node{ID: 1, Address: "alone", Incarnation: 7}
+	c.Store, c.Metrics, c.Logger = st, registry, slog.New(slog.DiscardHandler)
+	c.Board.Width, c.Board.Height, c.Board.CooldownMs = 300, 300, 60_000
+	if change != nil {
+		change(&c)
+	}
+	s, err := Start(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := &node{System: s, t: t, registry: registry}
+	n.until("ready", func() bool { return s.Readiness().Ready })
+	return n
+}
+
+// stopClean verifies the board, stops the node and lets protoactor's dead-letter throttle end before the bubble does.
+func (n *node) stopClean() {
+	n.t.Helper()
+	n.verify()
+	n.Stop(context.Background())
+	<-time.After(5 * time.Second)
+}
+
+// until waits in virtual time for a condition, a minute at most.
+func (n *node) until(what string, ok func() bool) {
+	n.t.Helper()
+	for range 6000 {
+		if ok() {
+			return
+		}
+		<-time.After(10 * time.Millisecond)
+	}
+	n.t.Fatalf("waited a minute for: %s", what)
+}
+
+// counter returns a counter of the registry whose first label has the value.
+func (n *node) counter(name, label string) float64 {
+	n.t.Helper()
+	families, err := n.registry.Gather()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			if f.GetName() == name && len(m.GetLabel()) > 0 && m.GetLabel()[0].GetValue() == label {
+				return m.GetCounter().GetValue()
+			}
+		}
+	}
+	n.t.Fatalf("no counter %s{%s}", name, label)
+	return 0
+}
+
+func (n *node) verify() {
+	n.t.Helper()
+	n.until("no pending placement", func() bool { return n.pendingPlacements() == 0 })
+	<-time.After(300 * time.Millisecond) // the feed's next frame
+	report, err := n.Verify(n.t.Context(), nil)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	for _, v := range report.Violations {
+		n.t.Errorf("%s: %s", v.Invariant, v.What)
+	}
+}
+
+func (n *node) place(user string, turn, nonce uint64, x, y int) board.PlaceOutcome {
+	n.t.Helper()
+	ctx, cancel := context.WithTimeout(n.t.Context(), time.Minute)
+	defer cancel()
+	return n.Place(ctx, board.PlaceRequest{User: board.UserID(user), Turn: turn, Nonce: nonce, At: board.Point{X: x, Y: y}, Colour: 5})
+}
+
+func (n *node) want(o board.PlaceOutcome, v board.Verdict, c board.Code) board.PlaceOutcome {
+	n.t.Helper()
+	if o.Verdict != v || o.Code != c {
+		n.t.Fatalf("got %v %v (%+v), want %v %v", o.Verdict, o.Code, o, v, c)
+	}
+	return o
+}
+
+// recordingConn records the messages to a session, except frames.
+type recordingConn struct {
+	mu    sync.Mutex // guards heard
+	heard []wire.ServerMessage
+}
+
+func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
+	body := m[2:]
+	if m[1] == 126 {
+		body = m[4:]
+	}
+	if decoded, err := wire.DecodeServer(body); err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.heard = append(c.heard, decoded)
+	}
+	return wire.WriteDone
+}
+func (c *recordingConn) Flush() wire.WriteStatus { return wire.WriteDone }
+func (c *recordingConn) Close(int, string)       {}
+
+// has reports whether a matching message has arrived.
+func (c *recordingConn) has(fits func(wire.ServerMessage) bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.heard, fits)
+}
+
+// brokenConn panics at the first message.
+type brokenConn struct{}
+
+// jumpingClock can be shifted against the monotonic clock.
+type jumpingClock struct {
+	SystemClock
+	mu      sync.Mutex // guards shiftMs
+	shiftMs int64
+}
+
+func (c *jumpingClock) Read() (int64, int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	wall, mono := c.SystemClock.Read()
+	return wall + c.shiftMs, mono
+}
+
+func (c *jumpingClock) shift(ms int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.shiftMs += ms
+}
