@@ -103,7 +103,7 @@ func TestDocumentedTypes(t *testing.T) {
 		for _, c := range constants(t, file, "type") {
 			name := strings.TrimPrefix(c[0], "type")
 			if name == "RepairFrame" {
-				name = "Frame that repairs"
+				name = "Repair frame"
 			}
 			want[c[1]] = name + " from " + from
 		}
