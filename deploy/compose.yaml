@@ -1,26 +1,26 @@
 # Three nodes that share one board on Cassandra, nginx as a cache in front, Prometheus and Grafana. In this folder:
 #   ./secrets > .env && docker compose up --build
 # Board http://localhost:8080, Prometheus http://localhost:9090, Grafana http://localhost:3000 (admin, the password is in .env).
-# All of it is on one machine, with one copy of the data: to try it out and to learn from. What differs on several machines is
-# in docs/cluster.md: Several nodes (keys and certificates instead of --insecure), Cassandra (three copies).
+# This runs on one machine with one copy of the data, so it is only for trying things out. For several machines, see
+# docs/cluster.md: use keys and certificates instead of --insecure, and three replicas in Cassandra.
 name: placed
 
 x-node: &node
   image: placed
   build: ..
-  restart: on-failure # a drained node ends with code 0 and stays away until it is started again
+  restart: on-failure # a drained node exits with code 0 and must not restart by itself
   stop_grace_period: 90s
   environment:
-    PLACED_SESSION_KEY: ${PLACED_SESSION_KEY:?first ./secrets > .env}
-    PLACED_ADMIN_TOKEN: ${PLACED_ADMIN_TOKEN:?first ./secrets > .env}
-    PLACED_METRICS_TOKEN: ${PLACED_METRICS_TOKEN:?first ./secrets > .env}
+    PLACED_SESSION_KEY: ${PLACED_SESSION_KEY:?run ./secrets > .env first}
+    PLACED_ADMIN_TOKEN: ${PLACED_ADMIN_TOKEN:?run ./secrets > .env first}
+    PLACED_METRICS_TOKEN: ${PLACED_METRICS_TOKEN:?run ./secrets > .env first}
     PLACED_ADMIN_LISTEN: ":8081"
     PLACED_STORE: cassandra
     PLACED_CASSANDRA_HOSTS: cassandra
     PLACED_JOIN: 172.30.9.11:7946,172.30.9.12:7946,172.30.9.13:7946
-    # Nodes talk on the network "nodes" alone, which is theirs and Cassandra's: nobody else reaches the ports.
+    # Cluster traffic uses only the internal network "nodes", which just the nodes and Cassandra join.
     PLACED_INSECURE: "true"
-    # nginx, and nobody else, tells the addresses of clients.
+    # Trust client addresses only from nginx.
     PLACED_TRUSTED_PROXIES: 172.30.8.10/32
   ulimits:
     nofile: 1048576
@@ -70,7 +70,7 @@ services:
       start_period: 120s
       retries: 5
 
-  # docs/cache/nginx.conf as it is, with the three nodes in the place of the one.
+  # docs/cache/nginx.conf with its one upstream replaced by the three nodes.
   cache:
     image: nginx:1.28-alpine
     command:
@@ -99,7 +99,7 @@ services:
   grafana:
     image: grafana/grafana:12.1.0
     environment:
-      GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?first ./secrets > .env}
+      GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?run ./secrets > .env first}
     volumes:
       - ./grafana/provisioning:/etc/grafana/provisioning:ro
       - ./grafana/placed.json:/var/lib/grafana/dashboards/placed.json:ro

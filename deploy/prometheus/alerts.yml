@@ -1,4 +1,4 @@
-# Alerts of placed. Each has a page of its own name in docs/alerts.md: what it means, what to look at, what to do.
+# Alerts of placed. Each has a section in docs/alerts.md: what it means, what to look at, what to do.
 # severity: page wakes somebody, ticket waits for the morning. Everything assumes that the job is called placed.
 groups:
   - name: placed
@@ -19,13 +19,13 @@ groups:
             > 0.01 * sum(rate(placed_placements_total[2m]))
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $value | humanize }} placements a second fail that are nobody's fault"}
+        annotations: {summary: "{{ $value | humanize }} placements a second fail on the server side"}
       - alert: PlacedStoreSlow
         expr: |
           histogram_quantile(0.99, sum by (instance, op, le) (rate(placed_store_operation_duration_seconds_bucket[5m]))) > 0.5
         for: 5m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.op }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (99 of 100)"}
+        annotations: {summary: "{{ $labels.op }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99)"}
       - alert: PlacedStoreErrors
         expr: |
           sum by (instance) (increase(placed_store_errors_total[5m]))
@@ -56,7 +56,7 @@ groups:
         expr: placed_ws_lagging_sessions > 10 and placed_ws_lagging_sessions > 0.1 * placed_ws_connections
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $value | humanize }} sessions of {{ $labels.instance }} wait for their sockets"}
+        annotations: {summary: "{{ $value | humanize }} sessions of {{ $labels.instance }} read too slowly"}
       - alert: PlacedViewsDiffer
         expr: |
           max by (job) (sum by (job, instance) (placed_cluster_members)) != min by (job) (sum by (job, instance) (placed_cluster_members))
@@ -71,7 +71,7 @@ groups:
       - alert: PlacedNodePauses
         expr: increase(placed_cluster_pauses_total[15m]) > 2
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.instance }} stands still again and again"}
+        annotations: {summary: "{{ $labels.instance }} keeps pausing"}
       - alert: PlacedMessagesDropped
         expr: sum by (instance) (rate(placed_cluster_dropped_total{reason="full"}[5m])) > 0
         for: 2m
@@ -91,7 +91,7 @@ groups:
         expr: placed_tls_certificate_end_seconds > 0 and placed_tls_certificate_end_seconds - time() < 7 * 86400
         for: 10m
         labels: {severity: ticket}
-        annotations: {summary: "the certificate of {{ $labels.instance }} ends within a week"}
+        annotations: {summary: "the certificate of {{ $labels.instance }} expires within a week"}
       - alert: PlacedReloadFailed
         expr: sum by (instance, what) (increase(placed_reloads_failed_total[15m])) > 0
         labels: {severity: ticket}
@@ -100,7 +100,7 @@ groups:
         expr: process_open_fds{job="placed"} > 0.8 * process_max_fds{job="placed"}
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} has {{ $value | humanize }} files and sockets open, 80 % of what it may"}
+        annotations: {summary: "{{ $labels.instance }} has {{ $value | humanize }} files and sockets open, over 80 % of its limit"}
       - alert: PlacedTurnedAway
         expr: sum by (instance, limit) (increase(placed_turned_away_total{limit!="messages_per_second"}[5m])) > 20
         labels: {severity: ticket}
@@ -110,4 +110,4 @@ groups:
           sum by (instance) (rate(placed_ws_bad_messages_total{reason=~"flood|malformed|websocket|too_big|text"}[5m])) > 20
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $value | humanize }} faulty messages a second reach {{ $labels.instance }}"}
+        annotations: {summary: "{{ $value | humanize }} invalid messages a second reach {{ $labels.instance }}"}

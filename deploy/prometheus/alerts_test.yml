@@ -30,7 +30,7 @@ tests:
           - exp_labels: {severity: page, job: placed, instance: c, reason: clock}
             exp_annotations: {summary: c does not serve placements (clock)}
 
-  - name: refusals that are somebody's own fault are none of ours
+  - name: refusals caused by the user do not count as failures
     interval: 15s
     input_series:
       - {series: 'placed_placements_total{instance="a",result="accepted"}', values: "0+1500x40"}
@@ -42,7 +42,7 @@ tests:
         alertname: PlacedPlacementsFail
         exp_alerts:
           - exp_labels: {severity: page}
-            exp_annotations: {summary: 20 placements a second fail that are nobody's fault}
+            exp_annotations: {summary: 20 placements a second fail on the server side}
 
   - name: nodes that see different members
     interval: 15s
@@ -69,7 +69,7 @@ tests:
         alertname: PlacedCertificateEnds
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
-            exp_annotations: {summary: the certificate of a ends within a week}
+            exp_annotations: {summary: the certificate of a expires within a week}
 
   - name: a slow store
     interval: 15s
@@ -84,7 +84,7 @@ tests:
         alertname: PlacedStoreSlow
         exp_alerts:
           - exp_labels: {severity: page, instance: a, op: commit_block}
-            exp_annotations: {summary: "commit_block of a takes 1.018s (99 of 100)"}
+            exp_annotations: {summary: "commit_block of a takes 1.018s (p99)"}
 
   - name: an actor that panics once
     interval: 15s

@@ -1,4 +1,4 @@
-# Prometheus for the nodes of compose.yaml. It reads /metrics on the operators' listener with the metrics token, which opens nothing
+# Prometheus for the nodes of compose.yaml. It reads /metrics on the operators' listener with the metrics token, which grants nothing
 # else. Without compose, copy the token from the file metrics-token in the node's data directory.
 global:
   scrape_interval: 5s
