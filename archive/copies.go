@@ -7,12 +7,12 @@ import (
 	"os"
 )
 
-// Copy is a file that an import leaves out, because another file begins with all of its rows.
+// Copy is a duplicate file that an import skips, because the file Of starts with all of its rows.
 type Copy struct{ Path, Of string }
 
-// leaveOutCopies finds histories that were named twice, for example next to their compressed copies. Their placements would be
-// on the board twice. It compares rows, so it finds a copy whatever its name and form.
-func (im *importer) leaveOutCopies(ctx context.Context) error {
+// skipCopies drops files that were given twice, such as a file and its compressed copy. Otherwise their placements
+// would be imported twice. It compares rows, so names and encodings do not matter.
+func (im *importer) skipCopies(ctx context.Context) error {
 	paths := im.config.Paths
 	leftOut := make([]bool, len(paths))
 	alike := map[Row][]int{} // files by their first row
@@ -62,7 +62,7 @@ func (im *importer) firstRow(path string) (Row, error) {
 	return row, errors.Join(err, r.Close())
 }
 
-// compare reports whether all rows of a file stand at the beginning of another one, or the other way round.
+// compare reports whether the rows of path are a prefix of those of other (within), or the reverse (holds).
 func (im *importer) compare(ctx context.Context, path, other string) (within, holds bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package archive reads a board's history from the journals, and imports and exports histories: placements of a period merged by time, the
-// board at a time, the readers and writers of the public CSV shapes of r/place, import and export.
+// Package archive reads a board's history from the journals: placements merged by time, past boards and heat maps. It
+// also imports the public CSV files of r/place, and exports histories. Begin with Placements, Past or Import.
 //
-// It knows a store and no actor: an import fills a board that nobody serves yet (board.StateLoading), an export reads journals
-// that may grow meanwhile. Times are Unix milliseconds.
+// It works directly on a store, without actors. An import fills a board that is not served yet (board.StateLoading). An
+// export can read journals that are still growing. Times are Unix milliseconds.
 package archive

@@ -19,34 +19,35 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Format is a form of export.
+// Format is an export format.
 type Format string
 
-// The forms of an export of one stream.
+// The formats that Export writes.
 const (
 	FormatCSV    Format = "csv"    // Shape2017
 	FormatNDJSON Format = "ndjson" // one JSON object a placement
 	FormatPNG    Format = "png"    // the board at the end of the span, one pixel a tile
 )
 
-// exportBuffer is what is written at once.
+// exportBuffer is the size of the write buffer, in bytes.
 const exportBuffer = 64 << 10
 
-// PseudonymKeyBytesMin is the least size of a key.
+// PseudonymKeyBytesMin is the minimum size of ExportConfig.PseudonymKey.
 const PseudonymKeyBytesMin = 16
 
 // ExportConfig says what is exported.
 type ExportConfig struct {
 	Format Format
 	Span   Span
-	Names  bool // users keep their names; otherwise keyed hashes stand for them, in the shape of 2017
-	// PseudonymKey makes two exports name the same users alike. Empty: a random one, which nobody gets to know.
+	Names  bool // export real names instead of pseudonyms
+	// PseudonymKey keys the pseudonyms: exports with the same key give a user the same one. If it is empty, a random key is
+	// used and discarded.
 	PseudonymKey []byte
 	Palette      []board.PaletteEntry // of FormatPNG
-	Progress     func(Progress)       // told of the placements so far; the total is not known. Nil: nobody listens
+	Progress     func(Progress)       // called with the placements written so far, without a total; may be nil
 }
 
-// Validate returns what is impossible.
+// Validate reports all invalid settings.
 func (c *ExportConfig) Validate() error {
 	var errs []error
 	switch c.Format {
@@ -56,7 +57,7 @@ func (c *ExportConfig) Validate() error {
 			errs = append(errs, errors.New("a png needs a rectangle and a palette"))
 		}
 	default:
-		errs = append(errs, fmt.Errorf("format %q is none of csv, ndjson and png", c.Format))
+		errs = append(errs, fmt.Errorf("format %q is not csv, ndjson or png", c.Format))
 	}
 	if (c.Span.Rect != board.Rect{}) && !c.Span.Rect.Valid() {
 		errs = append(errs, fmt.Errorf("the rectangle does not lie within 0..%d", board.SideMax-1))
@@ -70,7 +71,7 @@ func (c *ExportConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// ExportReport tells what an export wrote.
+// ExportReport describes what an export wrote.
 type ExportReport struct {
 	Placements int64
 	// Raised is how many timestamps were moved up to that of the tile's previous placement, so that the rows of a tile keep their order when
@@ -78,8 +79,8 @@ type ExportReport struct {
 	Raised int64
 }
 
-// Export writes a part of the history, or the board at its end. It reads the journals as they are at the call, so it may run
-// beside a server.
+// Export writes a part of the history, or an image of the board at the end of the span. It reads the journals as they
+// are at the call, so it may run beside a server.
 func Export(ctx context.Context, j Journals, w io.Writer, c ExportConfig) (ExportReport, error) {
 	if err := c.Validate(); err != nil {
 		return ExportReport{}, fmt.Errorf("archive: export: %w", err)
@@ -90,7 +91,7 @@ func Export(ctx context.Context, j Journals, w io.Writer, c ExportConfig) (Expor
 	}
 	e := exporter{config: &c, out: out, last: map[board.ChunkID]*[board.ChunkTiles]int64{}, names: newPseudonyms(c.PseudonymKey)}
 	if c.Format == FormatCSV {
-		_, _ = out.WriteString(Header2017 + "\n") // an error stays in the writer and comes out of Flush
+		_, _ = out.WriteString(Header2017 + "\n") // Flush reports any error
 	}
 	for p, err := range Placements(ctx, j, c.Span) {
 		if err != nil {
@@ -138,7 +139,7 @@ func exportPNG(ctx context.Context, j Journals, out *bufio.Writer, c *ExportConf
 type exporter struct {
 	config *ExportConfig
 	out    *bufio.Writer
-	last   map[board.ChunkID]*[board.ChunkTiles]int64 // the time of each tile's placement before
+	last   map[board.ChunkID]*[board.ChunkTiles]int64 // the time of each tile's previous placement
 	names  *pseudonyms
 	line   []byte
 	report ExportReport
@@ -194,7 +195,7 @@ func appendJSON(b []byte, p *board.Placement, user string) []byte {
 	return append(b, '}', '\n')
 }
 
-// pseudonyms stand for users: 28 characters of base64, from a keyed hash.
+// pseudonyms replaces user names with a keyed hash, as 28 characters of base64.
 type pseudonyms struct {
 	hash hash.Hash
 	sum  []byte

@@ -12,14 +12,14 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// FilmPixelsMax bounds what a GIF holds: its pixels are in memory until it is written.
+// FilmPixelsMax limits the pixels of all frames of a GIF, which stay in memory until it is written.
 const FilmPixelsMax = 256 << 20
 
-// FramesMax bounds the pictures of a film.
+// FramesMax limits the frames of a film.
 const FramesMax = 100_000
 
-// ErrFilmLarge says that a GIF would be too large: take fewer frames, a part of the board, or single frames.
-var ErrFilmLarge = errors.New("too large for a gif: take fewer frames, a rectangle, or frames as files")
+// ErrFilmLarge means that a GIF would exceed FilmPixelsMax.
+var ErrFilmLarge = errors.New("too large for a gif: use fewer frames, a rectangle, or frames as files")
 
 // Dot is one tile that was coloured.
 type Dot struct {
@@ -39,14 +39,14 @@ func Dots(ctx context.Context, j Journals, r board.Rect, toMs int64) iter.Seq2[D
 	}
 }
 
-// Film says what pictures a film has: one at FromMs, then one every StepMs up to ToMs.
+// Film describes a time-lapse: one frame at FromMs, then one every StepMs up to ToMs.
 type Film struct {
 	Rect         board.Rect
 	FromMs, ToMs int64
 	StepMs       int64
 }
 
-// Validate returns what is impossible.
+// Validate reports the first invalid field.
 func (f *Film) Validate() error {
 	switch {
 	case !f.Rect.Valid():
@@ -64,8 +64,8 @@ func (f *Film) frames() int64 { return (f.ToMs-f.FromMs)/f.StepMs + 1 }
 // Changed is the part of a picture that differs from the one before, in the picture's own coordinates.
 type Changed = image.Rectangle
 
-// Frames calls show with the picture at each time and the rectangle that has changed since the previous one; for the first it is all. The
-// picture is the same one, changed, each time. The dots must be nearly in the order of time.
+// Frames calls show for each frame, with the rectangle that changed since the previous one (everything, for the first).
+// All calls get the same Picture, updated in place. The dots must be roughly in time order.
 func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *Picture, changed Changed) error) error {
 	if err := f.Validate(); err != nil {
 		return fmt.Errorf("archive: film: %w", err)
@@ -101,15 +101,15 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *Pictu
 	return nil
 }
 
-// WriteGIF writes the film as an animation that runs for ever, each picture for delay hundredths of a second. A picture holds
-// only what has changed. The error wraps ErrFilmLarge when they have more than FilmPixelsMax pixels.
+// WriteGIF writes the film as a looping animation that shows each frame for delay hundredths of a second. A frame holds
+// only what has changed. The error wraps ErrFilmLarge if the frames exceed FilmPixelsMax.
 func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board.PaletteEntry, delay int) error {
 	g := gif.GIF{Config: image.Config{Width: f.Rect.Width, Height: f.Rect.Height, ColorModel: Palette(palette)}}
 	pixels := 0
 	err := f.Frames(dots, func(_ int64, p *Picture, changed Changed) error {
 		if changed.Empty() {
 			if n := len(g.Delay); n > 0 && g.Delay[n-1] <= gifDelayMax-delay {
-				g.Delay[n-1] += delay // nothing is new: the picture before stays longer
+				g.Delay[n-1] += delay // nothing changed: show the previous frame longer
 				return nil
 			}
 			changed = image.Rect(0, 0, 1, 1)
@@ -131,7 +131,7 @@ func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board
 	return nil
 }
 
-// gifDelayMax is the longest that a picture of a GIF stays, in hundredths of a second.
+// gifDelayMax is the longest delay of a GIF frame, in hundredths of a second.
 const gifDelayMax = 1<<16 - 1
 
 // part draws a rectangle of the picture.
@@ -148,7 +148,7 @@ func (p *Picture) part(r image.Rectangle, palette []board.PaletteEntry) *image.P
 	return img
 }
 
-// RowDots yields the tiles of a reader's rows. A row that cannot be used is an error like any other.
+// RowDots yields the tiles of a reader's rows. It stops at the first error, including a bad row.
 func RowDots(r *Reader) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {
 		for {
@@ -176,4 +176,4 @@ func RowDots(r *Reader) iter.Seq2[Dot, error] {
 	}
 }
 
-var errStop = errors.New("nobody wants more")
+var errStop = errors.New("iteration stopped")

@@ -86,7 +86,7 @@ func TestTimesOfHistories(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"1.49108E+12": "rounded", "11:02.3": "has no date", "2017-04-01": "neither", "2017-13-01 20:11": "neither", "2017-04-01 20:11 CET": "neither",
-		"4/1/17 20:11": "year first", "1-4-2017 20:11": "year first", "42826.8410": "no Unix time", "": "neither",
+		"4/1/17 20:11": "year first", "1-4-2017 20:11": "year first", "42826.8410": "not a Unix time", "": "neither",
 	} {
 		if got, err := parseTime(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %d, %v; want an error with %q", text, got, err, want)

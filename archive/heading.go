@@ -9,7 +9,7 @@ import (
 // headBytes is how much of a file is searched for the names of its columns.
 const headBytes = 64 << 10
 
-// headingLinesMax is how many lines, with a title for example, may stand above the names of the columns.
+// headingLinesMax is how many lines are searched for the header, which may follow a title.
 const headingLinesMax = 20
 
 // columnsMax is the most columns that a file may have.
@@ -25,14 +25,14 @@ type columns struct {
 	circles                      bool
 }
 
-// heading is what the first lines of a file tell of it.
+// heading is the layout of a file, detected from its first lines.
 type heading struct {
 	columns   columns
 	separator byte
 	lines     int // above the first row
 }
 
-// The columns of the public files, which some releases have without a line of names.
+// The columns of the public files. Some copies of them have no header line.
 var (
 	columns2017 = columns{shape: Shape2017, count: 5, time: 0, user: 1, place: 2, y: 3, colour: 4, separate: true, indexed: true}
 	columns2022 = columns{shape: Shape2022, count: 4, time: 0, user: 1, colour: 2, place: 3}
@@ -53,8 +53,8 @@ var (
 	valueNames      = []string{"pixel_color", "pixel_colour"}
 )
 
-// headingOf finds the names of the columns in the first lines of a file. A file without them is known by its first row. The error
-// wraps ErrHeader.
+// headingOf finds the names of the columns in the first lines of a file. Without a header, it infers the columns from
+// the first row. The error wraps ErrHeader.
 func headingOf(head string) (heading, error) {
 	fault, seen := ErrEmpty, 0
 	for line := range strings.Lines(head) {
@@ -74,7 +74,7 @@ func headingOf(head string) (heading, error) {
 				return heading{c, separator, seen}, nil
 			}
 			if c, ok := columnsOfRow(fields); ok {
-				if !first { // the lines above may say that its columns have another order
+				if !first { // the lines above may be an unknown header with another column order
 					return heading{}, fault
 				}
 				return heading{c, separator, 0}, nil
@@ -132,7 +132,8 @@ func namedColumns(names []string) (c columns, missing []string) {
 	return c, missing
 }
 
-// columnsOfRow returns the columns of a row that looks like one of the public files. A number of the row may stand before it.
+// columnsOfRow returns the columns of a row that looks like one of the public files. The row may start with a row
+// number.
 func columnsOfRow(fields []string) (columns, bool) {
 	for _, c := range []columns{columns2017, columns2022, columns2023} {
 		before := len(fields) - c.count
@@ -148,7 +149,7 @@ func columnsOfRow(fields []string) (columns, bool) {
 	return columns{}, false
 }
 
-// fits reports whether the fields look like what the columns hold, on whatever board.
+// fits reports whether the fields have the types that the columns expect. It ignores the board's size and palette.
 func (c *columns) fits(fields []string) bool {
 	if _, err := parseTime(fields[c.time]); err != nil && !errors.Is(err, ErrAmbiguous) {
 		return false

@@ -13,28 +13,28 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// ImportConfig says what is imported and what the board becomes.
+// ImportConfig says what is imported and with which settings.
 type ImportConfig struct {
 	Paths      []string
-	Layout     *Layout        // nil: that of the files' shape
+	Layout     *Layout        // nil: the default for the files' shape
 	Settings   board.Settings // of the board when it opens; width, height and palette come from the layout
-	By         string         // for the audit
+	By         string         // the author in the settings' history
 	NowMs      int64          // of the settings and the board's creation
 	TempDir    string         // for sorting; "" for the system's. It takes 24 bytes a placement
-	BadRowsMax int64          // with more the import ends before anything is written; negative: 1,000, or one row in a hundred
-	// Progress is told how far it is, many times a second. Nil: nobody listens.
+	BadRowsMax int64          // more bad rows abort the import before it writes; negative: 1,000 or 1% of the good rows, whichever is more
+	// Progress is called many times a second. It may be nil.
 	Progress func(Progress)
-	// BadRow is told of every row that is left out. Nil: nobody listens.
+	// BadRow is called for every skipped row. It may be nil.
 	BadRow func(*RowError)
 }
 
 // Bad rows that an import tolerates by default.
 const (
-	badRowsFree    = 1000 // of any input
-	badRowsPortion = 100  // one in so many
+	badRowsFree    = 1000 // always tolerated
+	badRowsPortion = 100  // one per this many good rows
 )
 
-// Validate returns what is missing or impossible.
+// Validate reports all missing or invalid settings.
 func (c *ImportConfig) Validate() error {
 	var errs []error
 	if len(c.Paths) == 0 {
@@ -60,45 +60,45 @@ const (
 	PhaseUsers   Phase = "users"
 )
 
-// Progress tells how far a phase is: bytes of files, placements, or users.
+// Progress is how much of a phase is done, in bytes, placements or users.
 type Progress struct {
 	Phase       Phase
 	Done, Total int64
 }
 
-// ImportReport tells what an import did.
+// ImportReport describes what an import did.
 type ImportReport struct {
 	Shape      Shape
-	Rows       int64 // of the files, good ones
+	Rows       int64 // good rows in the files
 	BadRows    int64
 	Placements int64 // of the good rows: an area has several
 	Users      int64
 	Blocks     int
 	FirstMs    int64 // of the placements
 	LastMs     int64
-	Resumed    bool // an interrupted import of the same files went on
+	Resumed    bool // an interrupted import of the same files was continued
 	Epoch      uint64
 	Copies     []Copy // files that were left out
 }
 
 // Errors of Import.
 var (
-	// ErrBoardExists says that the store holds a board that is not waiting for this import.
+	// ErrBoardExists means that the store holds a board that is not waiting for this import.
 	ErrBoardExists = errors.New("the store holds a board already")
-	// ErrOtherImport says that another import was interrupted and has to be finished first.
+	// ErrOtherImport means that another import was interrupted and has to be finished first.
 	ErrOtherImport = errors.New("an import of other files, or onto another board, was interrupted")
-	// ErrBadRows says that too many rows cannot be used.
+	// ErrBadRows means that too many rows cannot be used.
 	ErrBadRows = errors.New("too many rows cannot be used")
-	// ErrNoRows says that no row can be used.
+	// ErrNoRows means that no row can be used.
 	ErrNoRows = errors.New("no row can be used")
 )
 
-// Import reads histories and makes a board of them. The store must hold no board, or one whose import was interrupted: with the
-// same files that one goes on where it ended. All files are read and sorted before anything is written, so bad files leave the
-// store as it was; then the board is created in board.StateLoading with a new epoch, filled, and opened by its last commit.
+// Import builds a board from history files. The store must be empty, or hold an interrupted import of the same files,
+// which then resumes. All files are read and sorted before the first write, so bad files leave the store unchanged. The
+// board is then created in board.StateLoading with a new epoch, filled, and opened by the last commit.
 //
-// Placements of one time keep the order of the files; the order of times rules otherwise. Memory is bounded by SortRowsMax,
-// and by about 100 bytes a user.
+// Placements are sorted by time; ties keep the order of the files. Memory is bounded by SortRowsMax, and by about 100
+// bytes a user.
 func Import(ctx context.Context, st store.Store, c ImportConfig) (ImportReport, error) {
 	if err := c.Validate(); err != nil {
 		return ImportReport{}, fmt.Errorf("archive: import: %w", err)
@@ -134,7 +134,7 @@ func (im *importer) run(ctx context.Context) (err error) {
 	if err := im.checkFiles(); err != nil {
 		return err
 	}
-	if err := im.leaveOutCopies(ctx); err != nil {
+	if err := im.skipCopies(ctx); err != nil {
 		return err
 	}
 	if im.sorter, err = newSorter(im.config.TempDir); err != nil {
@@ -173,7 +173,7 @@ func (im *importer) checkFiles() error {
 			return err
 		}
 		if im.report.Shape != "" && shape != im.report.Shape {
-			return fmt.Errorf("%s has the shape of %s, %s that of %s: import them apart", path, shape, im.config.Paths[0], im.report.Shape)
+			return fmt.Errorf("%s has the shape of %s, %s that of %s: import them separately", path, shape, im.config.Paths[0], im.report.Shape)
 		}
 		im.report.Shape = shape
 	}
@@ -223,7 +223,7 @@ func (im *importer) read(ctx context.Context) error {
 	return im.tooManyBad(im.report.Rows)
 }
 
-// progressRows is after how many rows or placements the progress is told.
+// progressRows is the number of rows or placements between two progress reports.
 const progressRows = 1 << 14
 
 func (im *importer) readFile(ctx context.Context, r *Reader, progress func()) error {
@@ -287,7 +287,7 @@ func (im *importer) addRow(row *Row) error {
 			return fmt.Errorf("more than %d users", UsersMax)
 		}
 		number = uint32(len(im.users))
-		name := board.UserID(append([]byte(nil), row.User...)) // the row's holds its whole line
+		name := board.UserID(append([]byte(nil), row.User...)) // copy: row.User would keep its whole line alive
 		im.users = append(im.users, name)
 		im.userNumbers[name] = number
 	}
@@ -308,7 +308,7 @@ func (im *importer) addRow(row *Row) error {
 	})
 }
 
-// PlacementsMax bounds an import: areas make many placements of a row.
+// PlacementsMax limits an import. A row with an area counts once for each tile.
 const PlacementsMax = 1_000_000_000
 
 func (im *importer) progress(phase Phase, done, total int64) {
@@ -317,7 +317,7 @@ func (im *importer) progress(phase Phase, done, total int64) {
 	}
 }
 
-// begin creates the board in state loading, or finds that it was created for this very import.
+// begin creates the board in state loading, or checks that the existing one belongs to this import.
 func (im *importer) begin(ctx context.Context, existing []board.SettingsRecord) (board.SettingsRecord, error) {
 	record := board.SettingsRecord{
 		Settings: im.settings(board.StateLoading), By: im.config.By, AtMs: im.config.NowMs,
@@ -338,13 +338,13 @@ func (im *importer) begin(ctx context.Context, existing []board.SettingsRecord) 
 	}
 	found := existing[len(existing)-1]
 	if found.Why != record.Why || found.Width != record.Width || found.Height != record.Height || !slices.Equal(found.Palette, record.Palette) {
-		return record, fmt.Errorf("%w: %q is not ended, this is %q", ErrOtherImport, found.Why, record.Why)
+		return record, fmt.Errorf("%w: %q is unfinished, this is %q", ErrOtherImport, found.Why, record.Why)
 	}
 	im.report.Resumed = true
 	return found, nil
 }
 
-// open makes the settings under which the board opens: the last commit of an import.
+// open commits the settings that open the board. This is the last commit of an import.
 func (im *importer) open(ctx context.Context, loading board.SettingsRecord) error {
 	next := loading
 	next.Settings = im.settings(board.StateOpen)

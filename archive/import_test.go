@@ -277,7 +277,7 @@ func TestBadFilesImportNothing(t *testing.T) {
 		})
 	}
 	shapes := importConfig(fine, write(t, "c.csv", header2022+"2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2\"\n"))
-	if _, err := Import(t.Context(), mem.New(), shapes); err == nil || !strings.Contains(err.Error(), "import them apart") {
+	if _, err := Import(t.Context(), mem.New(), shapes); err == nil || !strings.Contains(err.Error(), "import them separately") {
 		t.Errorf("two shapes at once: %v", err)
 	}
 }

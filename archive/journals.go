@@ -22,9 +22,9 @@ type Span struct {
 	FromMs int64      // at this time or later
 	ToMs   int64      // before this time; 0: without end
 	Rect   board.Rect // the zero Rect: everywhere
-	// LateMs is how long after its time a placement may have reached its journal. If it is set, reading begins and ends near the span instead of
-	// reading whole journals, and misses placements that came later. 0 reads everything: a placement that was open while its node was down for
-	// hours came hours late. An hour is wrong for those alone.
+	// LateMs is the longest delay assumed between a placement's timestamp and its journal commit. If it is set, only
+	// commits near the span are read, and placements with a longer delay may be missed. 0 reads whole journals. Long delays
+	// occur when a node goes down with placements in an outbox.
 	LateMs int64
 }
 
@@ -33,8 +33,8 @@ func (s *Span) Contains(p *board.Placement) bool {
 	return p.AtMs >= s.FromMs && (s.ToMs == 0 || p.AtMs < s.ToMs) && (s.Rect == board.Rect{} || s.Rect.Contains(p.Point()))
 }
 
-// Placements yields the placements of a span by time, and in the order of their journal wherever that is another one: a chunk's
-// sequences always ascend. It reads the journals as they are at the call; what comes later is left out.
+// Placements yields the placements of a span in time order. Within a block it keeps the journal's order, so a chunk's
+// sequences always ascend. It ignores commits made after it opens a journal.
 //
 // Cost: about a microsecond a placement of the journals read, whether it is in the span or not (see Span.LateMs), and 100 KiB
 // of memory a block that has placements in the rectangle. Only blocks that meet the rectangle are read.
@@ -102,7 +102,7 @@ func openCursors(ctx context.Context, j Journals, s *Span) ([]*cursor, error) {
 	return cursors, nil
 }
 
-// endMs returns the time in a journal after which nothing of the span can come, 0 for none.
+// endMs returns the timestamp at which reading a journal can stop, or 0 to read to the end.
 func (s *Span) endMs() int64 {
 	if s.ToMs == 0 || s.LateMs == 0 {
 		return 0
@@ -110,7 +110,7 @@ func (s *Span) endMs() int64 {
 	return s.ToMs + s.LateMs
 }
 
-// firstCommit returns the first version of the block's journal that may hold placements of the span, by halving.
+// firstCommit returns the first version of the block's journal that may hold placements of the span, by binary search.
 func firstCommit(ctx context.Context, j Journals, b board.BlockID, s *Span) (uint64, error) {
 	if s.LateMs == 0 || s.FromMs <= 0 {
 		return 1, nil
@@ -149,11 +149,11 @@ type cursor struct {
 	endMs  int64 // the walk ends at the first placement of this time or later; 0: at the end of the journal
 	begun  bool
 	commit store.JournalCommit
-	index  int   // of the placement that the cursor stands at
-	keyMs  int64 // the latest time of the journal so far: the place among the other blocks
+	index  int   // of the current placement in commit
+	keyMs  int64 // the latest timestamp seen so far, by which cursors are merged
 }
 
-// next goes on to the next placement; false at the end.
+// next advances to the next placement, and returns false at the end.
 func (c *cursor) next() (bool, error) {
 	c.index++
 	for !c.begun || c.index >= len(c.commit.Placements) {
@@ -172,7 +172,7 @@ func (c *cursor) next() (bool, error) {
 	return c.endMs == 0 || atMs < c.endMs, nil
 }
 
-// cursorHeap has the cursor that comes first at index 0.
+// cursorHeap is a min-heap of cursors, by keyMs and block.
 type cursorHeap []*cursor
 
 func newCursorHeap(cursors []*cursor) cursorHeap {
@@ -187,7 +187,7 @@ func (h cursorHeap) before(i, j int) bool {
 	return cmp.Or(cmp.Compare(h[i].keyMs, h[j].keyMs), cmp.Compare(h[i].block, h[j].block)) < 0
 }
 
-// sink puts the cursor at index i, which may come later than those below it, where it belongs.
+// sink moves the cursor at index i down to restore the heap order.
 func (h cursorHeap) sink(i int) {
 	for {
 		least := i
@@ -204,8 +204,8 @@ func (h cursorHeap) sink(i int) {
 	}
 }
 
-// Times returns the time of the first and of the last placement, about: those of each journal's first and last commits. ok is
-// false when there are none. It reads two commits a block.
+// Times returns the approximate times of the first and last placement. It reads only each journal's first and last
+// commit. ok is false if there are no placements.
 func Times(ctx context.Context, j Journals) (firstMs, lastMs int64, ok bool, err error) {
 	blocks, err := j.Blocks(ctx)
 	if err != nil {

@@ -17,20 +17,20 @@ import (
 
 // Bounds of writing.
 const (
-	commitPlacements = (store.CommitRowBytesMax - 32) / store.PlacementBytesMax // of an import's commit, whatever their size
+	commitPlacements = (store.CommitRowBytesMax - 32) / store.PlacementBytesMax // placements that always fit into a commit
 	loadersMax       = 8                                                        // goroutines that commit, each for its share of the blocks
 	loaderQueue      = 16                                                       // sealed commits that wait for each; then the merge waits
-	commitTries      = 20                                                       // of a commit of unknown outcome, then the import ends and can go on later
+	commitTries      = 20                                                       // attempts while a commit's outcome is unknown; then the import fails and can be resumed
 	commitPause      = 500 * time.Millisecond                                   // between them
 )
 
 // importOwner is the owner in the heads that an import makes.
 const importOwner = "import"
 
-// loader makes commits of sorted placements. The merge runs in one goroutine, which knows every block and every user's newest
-// placement; committers write what it has sealed, each block's commits in their order.
+// loader turns sorted placements into commits. One goroutine builds them, and tracks every block and each user's newest
+// placement. Worker goroutines write the finished (sealed) commits, in order for each block.
 //
-// Everything that it writes follows from the input alone, attempt ids aside: after an interruption it makes the same commits again, skips
+// Its output is deterministic, apart from attempt IDs. After an interruption it builds the same commits again, skips
 // those that a block's journal already has, and compares the last of them byte by byte.
 type loader struct {
 	ctx    context.Context
@@ -48,18 +48,18 @@ type loading struct {
 	state   *store.BlockState
 	written uint64 // version of the journal when the import began
 	pending []board.Placement
-	maybe   [64]uint64 // Bloom filter of the users in pending
+	bloom   [64]uint64 // Bloom filter of the users in pending
 }
 
-// holds reports whether the commit that the block is at has a placement of the user.
+// holds reports whether the block's pending commit has a placement of the user.
 func (b *loading) holds(user uint32, name board.UserID) bool {
-	if b.maybe[user/64%64]&(1<<(user%64)) == 0 {
+	if b.bloom[user/64%64]&(1<<(user%64)) == 0 {
 		return false
 	}
 	return slices.ContainsFunc(b.pending, func(p board.Placement) bool { return p.User == name })
 }
 
-// sealed is a commit on its way.
+// sealed is a finished commit that waits to be written.
 type sealed struct {
 	block   board.BlockID
 	version uint64
@@ -72,7 +72,7 @@ func newLoader(ctx context.Context, im *importer) *loader {
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
 	for i := range l.queues {
 		l.queues[i] = make(chan sealed, loaderQueue)
-		l.wait.Go(func() { l.commits(l.queues[i]) })
+		l.wait.Go(func() { l.writeLoop(l.queues[i]) })
 	}
 	return l
 }
@@ -121,8 +121,8 @@ func (l *loader) merge(records *merge) error {
 			return err
 		}
 		if l.newest[r.user()].Block != b.id && b.holds(r.user(), l.im.users[r.user()]) {
-			// The user has placed here, elsewhere and here again. A walk backwards comes to a commit, not to a placement in it
-			// (ADR 0010): both in one commit, it would go round in a circle.
+			// The user has placed here, elsewhere and here again. History links point to commits, not to placements (ADR 0010).
+			// With both placements in one commit, the links would form a cycle.
 			if err := l.seal(b); err != nil {
 				return err
 			}
@@ -158,7 +158,7 @@ func (l *loader) block(id board.BlockID) (*loading, error) {
 	return b, nil
 }
 
-// place adds a placement to the commit that the block is at, and to the block's state.
+// place adds a placement to the block's pending commit and to its state.
 func (l *loader) place(b *loading, r *record) {
 	at, version := r.at(), b.state.Version+1
 	p := board.Placement{
@@ -166,7 +166,7 @@ func (l *loader) place(b *loading, r *record) {
 		Nonce: r.position(), AtMs: r.atMs(), SettingsVersion: 1, UserPrevious: l.newest[r.user()],
 	}
 	l.newest[r.user()] = board.Entry{Block: b.id, Version: version}
-	b.maybe[r.user()/64%64] |= 1 << (r.user() % 64)
+	b.bloom[r.user()/64%64] |= 1 << (r.user() % 64)
 	chunk := b.state.Chunks[p.Chunk.Slot()]
 	if chunk == nil {
 		chunk = new(store.ChunkState)
@@ -185,7 +185,7 @@ func (l *loader) place(b *loading, r *record) {
 // seal hands the block's commit to its committer.
 func (l *loader) seal(b *loading) error {
 	b.state.Version++
-	clear(b.maybe[:])
+	clear(b.bloom[:])
 	s := sealed{block: b.id, version: b.state.Version, commit: store.BlockCommit{Placements: b.pending}, written: b.state.Version == b.written}
 	if b.state.Version < b.written {
 		b.pending = b.pending[:0]
@@ -200,8 +200,8 @@ func (l *loader) seal(b *loading) error {
 	}
 }
 
-// commits writes what was sealed until the queue is closed; after a failure it only empties it.
-func (l *loader) commits(queue <-chan sealed) {
+// writeLoop writes sealed commits until the queue is closed. After a failure it discards them.
+func (l *loader) writeLoop(queue <-chan sealed) {
 	var value []byte
 	for s := range queue {
 		if l.ctx.Err() != nil {
@@ -233,7 +233,7 @@ func (l *loader) write(s *sealed, value []byte) error {
 	})
 }
 
-// userRows writes each user's row, so that a walk through the user's placements begins at the newest. Nobody has a turn yet.
+// userRows writes each user's row, with turn 0 and a link to the newest placement.
 func (l *loader) userRows() error {
 	byShard := make([][]uint32, board.UserShards)
 	for number, user := range l.im.users {

@@ -64,13 +64,13 @@ func (p *Past) Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err er
 	return Times(ctx, p.store)
 }
 
-// BoardAt returns the board at a time in Unix milliseconds: of each tile the last placement in the order of the journal among
-// those of that time or earlier. In each block it reads the new commits, one checkpoint, and about a thousand placements.
-// For a board that is too large to be sent whole, it returns only the settings. One call runs at a time.
+// BoardAt returns the board at a time in Unix milliseconds. Each tile shows its last placement, in journal order, with
+// that timestamp or an earlier one. In each block it reads the new commits, one checkpoint, and about a thousand
+// placements. For a board that is too large to be sent whole, it returns only the settings. One call runs at a time.
 func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	settled, err := p.settled(ctx, atMs) // first: what is placed by now is in the journals
+	settled, err := p.settled(ctx, atMs) // before reading the journals, so that they contain all that is settled
 	if err != nil {
 		return nil, fmt.Errorf("archive: board at %d: %w", atMs, err)
 	}
@@ -115,7 +115,7 @@ func (p *Past) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error
 	return out, nil
 }
 
-// settingsAt returns the settings in force at a time.
+// settingsAt returns the settings that were active at a time.
 func (p *Past) settingsAt(ctx context.Context, atMs int64) (board.Settings, error) {
 	records, err := p.settings(ctx)
 	if err != nil {
@@ -127,8 +127,8 @@ func (p *Past) settingsAt(ctx context.Context, atMs int64) (board.Settings, erro
 	return SettingsAt(records, atMs), nil
 }
 
-// SettingsAt returns the settings that were made last by a time in Unix milliseconds, or the first ones; records are all versions,
-// ascending, and at least one.
+// SettingsAt returns the settings that were active at a time in Unix milliseconds, or the first ones for an earlier
+// time. records must hold all versions in order, and at least one.
 func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 	found := &records[0]
 	for i := range records {
@@ -139,8 +139,8 @@ func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 	return found.Settings
 }
 
-// settled reports whether every placement of a time is on the board: no shard has a pending placement of that time, and each has
-// given out a later time since, below which it never falls, or has been idle for settledAfterMs.
+// settled reports whether every placement up to atMs is on the board. No outbox may hold one. Also, each shard's clock
+// must have passed atMs, unless atMs is more than settledAfterMs ago.
 func (p *Past) settled(ctx context.Context, atMs int64) (bool, error) {
 	idle := atMs < p.now().UnixMilli()-settledAfterMs
 	for shard := range board.Shards {

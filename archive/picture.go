@@ -22,14 +22,14 @@ func NewPicture(r board.Rect) *Picture {
 	return &Picture{Rect: r, Colours: make([]board.Colour, r.Width*r.Height)}
 }
 
-// Set colours a tile; one outside of the picture is passed over.
+// Set colours a tile. It ignores tiles outside the picture.
 func (p *Picture) Set(at board.Point, c board.Colour) {
 	if p.Rect.Contains(at) {
 		p.Colours[(at.Y-p.Rect.Y)*p.Rect.Width+at.X-p.Rect.X] = c
 	}
 }
 
-// At returns the colour of a tile; outside of the picture colour 0.
+// At returns the colour of a tile, or 0 outside the picture.
 func (p *Picture) At(at board.Point) board.Colour {
 	if !p.Rect.Contains(at) {
 		return 0
@@ -51,11 +51,11 @@ func Palette(entries []board.PaletteEntry) color.Palette {
 	return palette
 }
 
-// BoardAt returns the board as its placements up to and including a time left it: of each tile the last one in the order of the
-// journal. The rectangle must be valid.
+// BoardAt returns the board at a time. Each tile shows its last placement, in journal order, with that timestamp or an
+// earlier one. The rectangle must be valid.
 //
-// Cost: it reads the whole journal of each block that meets the rectangle, about half a microsecond a placement, one block
-// after the other: 2 MiB of memory beside the picture. A board at a past time never changes: keep it.
+// Cost: it reads the whole journal of each block that meets the rectangle, about half a microsecond a placement, one
+// block after the other: 2 MiB of memory beside the picture. Callers should cache the result.
 func BoardAt(ctx context.Context, j Journals, r board.Rect, atMs int64) (*Picture, error) {
 	blocks, err := blocksOf(ctx, j, r)
 	if err != nil {

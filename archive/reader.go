@@ -20,10 +20,10 @@ import (
 const (
 	LineBytesMax = 1024      // of a row
 	AreaTilesMax = 1_000_000 // of a rectangle or circle
-	readBytes    = 256 << 10 // of the buffers before and behind an unpacker
+	readBytes    = 256 << 10 // size of the buffers on both sides of a decompressor
 )
 
-// Errors of history files; they end the reading.
+// Errors that make a whole file unreadable.
 var (
 	ErrHeader = errors.New("unknown column names")
 	ErrEmpty  = errors.New("the file is empty")
@@ -36,7 +36,7 @@ type Reader struct {
 	packed   countingReader
 	unpacker io.ReadCloser // nil if there is nothing to close
 	lines    *bufio.Reader
-	encoding textfile.Encoding // of the letters beyond ASCII so far; "" before the first
+	encoding textfile.Encoding // detected at the first non-ASCII character; "" until then
 	parser   *parser
 	heading  heading
 	number   int
@@ -70,7 +70,7 @@ func OpenReader(path string, number int, layout *Layout) (*Reader, error) {
 	return r, nil
 }
 
-// NewReader reads a stream as OpenReader reads a file. The name stands in errors.
+// NewReader reads a stream as OpenReader reads a file. The name appears in errors.
 func NewReader(name string, in io.Reader, number int, layout *Layout) (*Reader, error) {
 	r := &Reader{path: name, number: number}
 	r.packed.r = in
@@ -101,7 +101,7 @@ func (r *Reader) open(layout *Layout) error {
 	}
 	heading, err := headingOf(string(head))
 	if err != nil {
-		return cmp.Or(foreign(head), err)
+		return cmp.Or(unsupported(head), err)
 	}
 	for range heading.lines {
 		if _, err := r.nextLine(); err != nil && !errors.Is(err, errLong) {
@@ -132,10 +132,10 @@ func needsDecoding(head []byte) bool {
 // Shape returns the file's shape.
 func (r *Reader) Shape() Shape { return r.heading.columns.shape }
 
-// ReadBytes returns how many bytes of the file, as it lies on the disk, have been read.
+// ReadBytes returns how many bytes of the file have been read, before decompression.
 func (r *Reader) ReadBytes() int64 { return r.packed.n }
 
-// Close closes the file; a stream is its owner's to close.
+// Close closes the file. It does not close a stream passed to NewReader.
 func (r *Reader) Close() error {
 	var err error
 	if r.unpacker != nil {
@@ -147,7 +147,7 @@ func (r *Reader) Close() error {
 	return err
 }
 
-// Next reads the next row; io.EOF at the end. After a *RowError the rows that follow can be read; any other error is the end.
+// Next reads the next row, or returns io.EOF. Reading can continue after a *RowError, but not after other errors.
 func (r *Reader) Next(row *Row) error {
 	var fields []string
 	for len(fields) == 0 { // empty lines do not count
@@ -172,7 +172,7 @@ func (r *Reader) Next(row *Row) error {
 	if err := r.parser.row(fields, row); err != nil {
 		bad := &RowError{File: r.path, Line: r.line, Err: err}
 		if errors.Is(err, ErrAmbiguous) {
-			return fmt.Errorf("archive: %s", bad) // not wrapped: the rows that follow are no better
+			return fmt.Errorf("archive: %s", bad) // not wrapped, so that it is fatal: later rows have the same date format
 		}
 		return bad
 	}
@@ -180,7 +180,8 @@ func (r *Reader) Next(row *Row) error {
 	return nil
 }
 
-// decode returns a line in UTF-8. All lines of a file have one encoding: the first letter beyond ASCII tells which.
+// decode returns a line in UTF-8. All lines of a file have one encoding, which the first non-ASCII character
+// determines.
 func (r *Reader) decode(line []byte) (string, error) {
 	text := string(line)
 	if isASCII(line) {
@@ -219,7 +220,8 @@ func isASCII(line []byte) bool {
 
 var errLong = fmt.Errorf("longer than %d bytes", LineBytesMax)
 
-// nextLine returns the next line without its end, valid until the next call. A line that is too long is passed over.
+// nextLine returns the next line without its line ending, valid until the next call. A line that is too long is skipped
+// with errLong.
 func (r *Reader) nextLine() ([]byte, error) {
 	line, err := r.lines.ReadSlice('\n')
 	if err != nil && (!errors.Is(err, io.EOF) || len(line) == 0) && !errors.Is(err, bufio.ErrBufferFull) {
@@ -243,7 +245,7 @@ func (r *Reader) nextLine() ([]byte, error) {
 	return line, nil
 }
 
-// splitRow splits a line into fields; none if all are empty. A field in quotes may hold separators, and quotes twice.
+// splitRow splits a line into fields; none if all are empty. A field in quotes may hold separators and doubled quotes.
 func splitRow(line string, separator byte, fields []string) ([]string, error) {
 	if (line == "" || line[0] == separator || line[0] == ' ') && strings.Trim(line, string(separator)+" ") == "" {
 		return nil, nil
@@ -301,8 +303,8 @@ func cutQuoted(text string, separator byte) (field, rest string, err error) {
 	}
 }
 
-// Rows yields the rows of files in their order. With a *RowError reading goes on; any other error is the last. A nil layout
-// means that of each file's shape.
+// Rows yields the rows of files in their order. It continues after a *RowError and stops after any other error. A nil
+// layout means that of each file's shape.
 func Rows(paths []string, layout *Layout) iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
 		for i, path := range paths {

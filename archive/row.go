@@ -14,10 +14,10 @@ type Row struct {
 	User     board.UserID
 	Colour   board.Colour
 	Area     Area
-	Position uint64 // where the row stands: the file's number from 1 in the high 24 bits, its line in the low 40
+	Position uint64 // the file's number from 1 in the high 24 bits, its line in the low 40
 }
 
-// positionLineBits is how many bits of a position are the line's.
+// positionLineBits is the width of the line number in Row.Position.
 const positionLineBits = 40
 
 // Area is what a row colours, in tiles of the board: a rectangle, mostly of one tile, or a circle in it.
@@ -42,7 +42,7 @@ func (a *Area) Tiles(visit func(board.Point) error) error {
 	return nil
 }
 
-// RowError is one row that cannot be used; those after it may be.
+// RowError describes a bad row. Later rows can still be read.
 type RowError struct {
 	File string
 	Line int64
@@ -58,8 +58,8 @@ func (e *RowError) Unwrap() error { return e.Err }
 // pseudonymBytes is the size of the hashes that stand for users in the public data of 2017: 28 characters of base64.
 const pseudonymBytes = 20
 
-// userOf returns the user of a history. A name that is longer than a board's names may be, as the hashes of 2022 and 2023 are,
-// becomes the first 20 bytes of its SHA-256 in base64, which has the shape of those of 2017.
+// userOf converts a name in a file to a user ID. Names that are too long, like the hashes of 2022 and 2023, become the
+// first 20 bytes of their SHA-256 in base64.
 func userOf(name string) (board.UserID, error) {
 	if len(name) > board.UserBytesMax {
 		sum := sha256.Sum256([]byte(name))

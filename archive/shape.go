@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Shape is the form of a history file. The names of its columns tell it.
+// Shape is the CSV schema of a history file, detected from its columns.
 type Shape string
 
 // The shapes of the public r/place histories.
@@ -35,8 +35,8 @@ type Layout struct {
 	Palette []board.PaletteEntry // colours are looked up by index or by RGB value; the first match wins
 }
 
-// Layout returns what fits the public files of the shape: 1000x1000 tiles in 16 colours; 2000x2000 in 32; 3000x2000 around
-// (0,0) in 32.
+// Layout returns the layout of the public files of the shape: 1000x1000 tiles in 16 colours; 2000x2000 in 32; 3000x2000
+// around (0,0) in 32.
 func (s Shape) Layout() Layout {
 	switch s {
 	case Shape2022:
@@ -48,7 +48,7 @@ func (s Shape) Layout() Layout {
 	return Layout{Width: 1000, Height: 1000, Palette: board.DefaultPalette()}
 }
 
-// Palette2022 returns the 32 colours of 2022 and 2023, white first: what nobody has placed on is of the first colour.
+// Palette2022 returns the 32 colours of 2022 and 2023. White comes first, because empty tiles have colour 0.
 func Palette2022() []board.PaletteEntry {
 	return []board.PaletteEntry{
 		{Name: "white", RGB: 0xffffff},
@@ -170,10 +170,10 @@ func (p *parser) colour(text string) (board.Colour, error) {
 	return c, nil
 }
 
-// place takes "x,y", "x1,y1,x2,y2" and, where the shape has circles, "x,y,r" and "{X: x, Y: y, R: r}".
+// place parses "x,y", "x1,y1,x2,y2" and, where the shape has circles, "x,y,r" and "{X: x, Y: y, R: r}".
 func (p *parser) place(text string) (Area, error) {
 	fault := func() (Area, error) {
-		return Area{}, fmt.Errorf("coordinate %q is none of the forms of a file of %s", text, p.columns.shape)
+		return Area{}, fmt.Errorf("coordinate %q is not valid in a file of %s", text, p.columns.shape)
 	}
 	inner, circle := text, false
 	if strings.HasPrefix(text, "{") && strings.HasSuffix(text, "}") {
@@ -212,10 +212,10 @@ func (p *parser) place(text string) (Area, error) {
 	return fault()
 }
 
-// coordinateMax bounds coordinates, so that no sum of some can overflow.
+// coordinateMax bounds coordinates, so that sums of them cannot overflow.
 const coordinateMax = 1 << 20
 
-// area returns the rectangle between two corners of the file, both of them in it.
+// area returns the rectangle between two corners in file coordinates, both inclusive.
 func (p *parser) area(x1, y1, x2, y2 int) (Area, error) {
 	for _, v := range [...]int{x1, y1, x2, y2} {
 		if v > coordinateMax || v < -coordinateMax {
@@ -237,7 +237,7 @@ func (p *parser) area(x1, y1, x2, y2 int) (Area, error) {
 	return Area{Rect: r}, nil
 }
 
-// circle returns the tiles within a radius; the whole of it lies on the board.
+// circle returns the tiles within a radius. The whole circle must lie on the board.
 func (p *parser) circle(x, y, radius int) (Area, error) {
 	if radius < 0 || radius > coordinateMax || x > coordinateMax || x < -coordinateMax || y > coordinateMax || y < -coordinateMax {
 		return Area{}, fmt.Errorf("circle around (%d,%d) with radius %d is outside of every board", x, y, radius)

@@ -22,7 +22,7 @@ const (
 	mergeReadBytes = 1 << 20    // read ahead of each sorted run
 )
 
-// record is one placement on its way through the sorter, 24 bytes. Records are ordered by their words.
+// record is one placement, packed into 24 bytes for sorting.
 type record [3]uint64
 
 func newRecord(atMs int64, position uint64, at board.Point, colour board.Colour, user uint32) record {
@@ -37,21 +37,20 @@ func (r *record) at() board.Point {
 }
 func (r *record) user() uint32 { return uint32(r[2]) }
 
-// compare orders by time; at the same time by the place in the files, whatever the colour; then by tile.
+// compare orders by time, then by position in the files, then by tile.
 func (r *record) compare(o *record) int {
 	return cmp.Or(cmp.Compare(r[0]>>16, o[0]>>16), cmp.Compare(r[1], o[1]), cmp.Compare(r[2], o[2]))
 }
 
 const recordBytes = 24
 
-// sorter sorts placements by time, those of a time in the order of the files, in bounded memory: sorted runs lie in a temporary
-// file and are merged.
+// sorter is an external merge sort for records. It writes sorted runs to a temporary file, which bounds its memory.
 type sorter struct {
 	file   *os.File
 	rows   []record
 	runs   []run
 	bytes  int64          // written to the file
-	digest *xxhash.Digest // of every record in the order of their coming
+	digest *xxhash.Digest // of all records, in input order
 	count  int64
 }
 
@@ -64,7 +63,7 @@ func newSorter(dir string) (*sorter, error) {
 	if err != nil {
 		return nil, fmt.Errorf("archive: temporary file: %w", err)
 	}
-	// Without a name it goes away with the process, however that ends. Where a file in use keeps its name, close removes it.
+	// Unlink the file, so that even a crash leaves nothing behind. Where open files cannot be removed, close does it.
 	_ = os.Remove(file.Name())
 	return &sorter{file: file, digest: xxhash.New()}, nil
 }
@@ -155,7 +154,7 @@ func (m *merge) next() (record, error) {
 	return out, least.advance()
 }
 
-// runReader stands at a record of a run.
+// runReader reads a run and holds its current record.
 type runReader struct {
 	in     *bufio.Reader
 	buffer [recordBytes]byte

@@ -13,15 +13,16 @@ import (
 // Times of a history, Unix milliseconds.
 const (
 	timeMsMin = 0             // 1970-01-01
-	timeMsMax = 4102444800000 // 2100-01-01: the first time that is too late
+	timeMsMax = 4102444800000 // 2100-01-01, exclusive
 	timeForm  = "2006-01-02 15:04:05"
 
-	// Unix seconds from 2001-09-09 to 2099 have a range of their own, and so have smaller units.
+	// Unix seconds from 2001-09-09 to 2099. The same dates in smaller units do not overlap this range.
 	secondsMin = 1_000_000_000
 	secondsMax = timeMsMax / 1000
 )
 
-// ErrAmbiguous says that a date may mean two days. It ends the reading, because a guess could move a whole history.
+// ErrAmbiguous means that a date could be day-first or month-first. It is fatal, because a wrong guess would misdate
+// the whole history.
 var ErrAmbiguous = errors.New("may begin with the day or with the month")
 
 // parseTime reads a time of a row: Unix time, or a date with a time of day. One without a zone is in UTC.
@@ -65,7 +66,7 @@ var (
 	onlyClock    = regexp.MustCompile(`^\d+:\d\d([:.,]\d+)*$`)
 )
 
-// parseOtherTime reads the forms in which spreadsheets and other programs save times again.
+// parseOtherTime parses the formats that spreadsheets and other programs use when they re-save a file.
 func parseOtherTime(text string) (int64, error) {
 	upper := strings.Join(strings.Fields(strings.ToUpper(text)), " ") // some programs write no-break spaces
 	if number := numberLike.FindStringSubmatch(upper); number != nil {
@@ -108,7 +109,7 @@ func parseFloatTime(text, number string, decimals int, exponent string) (int64, 
 	}
 	f, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
 	if err != nil || f >= math.MaxInt64 || f < secondsMin && f != math.Trunc(f) {
-		return 0, fmt.Errorf("time %q is no Unix time", text)
+		return 0, fmt.Errorf("time %q is not a Unix time", text)
 	}
 	if secondsMin <= f && f < secondsMax {
 		return int64(math.Round(f * 1000)), nil

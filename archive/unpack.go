@@ -22,13 +22,13 @@ import (
 // Limits of compressed files. A small file must not fill the disk or the memory.
 const (
 	FileBytesMax   = 64 << 30 // of a file, unpacked
-	UnpackRatioMax = 200      // unpacked to compressed bytes, above UnpackFreeBytes
+	UnpackRatioMax = 200      // maximum compression ratio, once UnpackFreeBytes is exceeded
 	// UnpackFreeBytes is what a compressed file may unpack to, however small it is.
 	UnpackFreeBytes = 16 << 20
 	zstdWindowMax   = 128 << 20 // bytes of memory; the zstd command has the same limit
 )
 
-// Errors of compressed files; they end the reading.
+// Errors that make a compressed file unreadable.
 var (
 	ErrCut  = errors.New("the compressed data ends too early: the file is cut short")
 	ErrBomb = errors.New("the file unpacks to far more than its size allows")
@@ -110,8 +110,8 @@ func (r *Reader) unzip() (io.ReadCloser, error) {
 
 var errSpreadsheet = errors.New("this is a spreadsheet: save it as CSV")
 
-// foreignFiles tells by its first bytes what a file is that placed does not read.
-var foreignFiles = []struct {
+// unsupportedFiles lists the magic bytes of file types that placed cannot read.
+var unsupportedFiles = []struct {
 	offset int
 	magic  string
 	err    error
@@ -125,9 +125,9 @@ var foreignFiles = []struct {
 	{0, "\xd0\xcf\x11\xe0", errSpreadsheet}, // of Excel before 2007
 }
 
-// foreign returns what to do with a file that placed does not read; nil for text.
-func foreign(head []byte) error {
-	for _, f := range foreignFiles {
+// unsupported returns an error with advice for such a file, or nil for text.
+func unsupported(head []byte) error {
+	for _, f := range unsupportedFiles {
 		if len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
 			return f.err
 		}
@@ -138,7 +138,7 @@ func foreign(head []byte) error {
 	return nil
 }
 
-// unpackFault says what an error of an unpacker means.
+// unpackFault maps a decompressor's error to ErrCut or errDamaged. It leaves io.EOF and file errors unchanged.
 func unpackFault(err error) error {
 	if _, disk := errors.AsType[*fs.PathError](err); disk || errors.Is(err, io.EOF) {
 		return err
@@ -169,7 +169,7 @@ func (c *countingReader) ReadAt(b []byte, offset int64) (int, error) {
 	return n, err
 }
 
-// unpackLimit ends the reading of a file that unpacks to too much. It repeats its first error.
+// unpackLimit fails when a file exceeds the limits on decompressed size. It repeats its first error.
 type unpackLimit struct {
 	r      io.Reader
 	packed *countingReader // nil: the file is not compressed

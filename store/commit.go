@@ -24,7 +24,7 @@ func (p Partition) Journal() bool {
 	return p.Class >= ClassBlock && p.Class <= ClassBanIndex
 }
 
-// Validate checks the rules that every commit obeys before it is sent. An error wraps ErrInvalid: the caller is at fault.
+// Validate checks a commit's shape and limits. An error wraps ErrInvalid and means a bug in the caller.
 func (c *Commit) Validate() error {
 	if fault := c.fault(); fault != "" {
 		return fmt.Errorf("store: commit %d of %s: %s: %w", c.Head.Version, c.Partition, fault, ErrInvalid)
@@ -64,7 +64,8 @@ func (c *Commit) fault() string {
 	return keysFault(c.Rows)
 }
 
-// keysFault finds a key that is empty, too long or there twice (one conditional batch cannot order two writes of a row).
+// keysFault describes a key that is empty, too long or duplicated. A conditional batch cannot order two writes to one
+// row.
 func keysFault(rows []Row) string {
 	seen := make(map[string]struct{}, len(rows))
 	for i := range rows {

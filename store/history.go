@@ -8,8 +8,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TileHistory returns placements of a tile, the newest first: at most limit of them from a cursor on, and the cursor of the next page. A page
-// that is read from a cursor never changes. An error wraps board.ErrCursor when the cursor is not a place of this history.
+// TileHistory returns up to limit placements of a tile, newest first, and the cursor of the next page. The page at a
+// given cursor never changes. An error wraps board.ErrCursor if the cursor does not belong to this history.
 //
 // It costs a read of the journal for each placement.
 func TileHistory(ctx context.Context, st Journals, p board.Point, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
@@ -19,7 +19,7 @@ func TileHistory(ctx context.Context, st Journals, p board.Point, from board.His
 	})
 }
 
-// UserHistory does the same for a user's own placements and imports.
+// UserHistory is like TileHistory, for a user's own and imported placements.
 func UserHistory(ctx context.Context, st Journals, user board.UserID, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
 	return walk(ctx, st, from, limit, chain{
 		has: func(q *board.Placement) bool {
@@ -29,13 +29,13 @@ func UserHistory(ctx context.Context, st Journals, user board.UserID, from board
 	})
 }
 
-// chain tells which records belong to a history, and which entry comes before one of them.
+// chain defines a history: which placements belong to it, and where each one's predecessor is.
 type chain struct {
 	has    func(*board.Placement) bool
 	before func(*board.Placement) board.Entry
 }
 
-// last returns the newest record of the history in a commit at an index or before it, or -1.
+// last returns the index of the history's newest placement at or before index, or -1.
 func (c *chain) last(commit *BlockCommit, index int) int {
 	for i := min(index, len(commit.Placements)-1); i >= 0; i-- {
 		if c.has(&commit.Placements[i]) {
@@ -64,14 +64,14 @@ func walk(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c
 		case i < 0 && first:
 			return nil, at, fmt.Errorf("store: %v commit %d, index %d: %w", Block(at.Block), at.Version, at.Index, board.ErrCursor)
 		case i < 0:
-			return nil, at, fmt.Errorf("store: history: %v commit %d lacks the placement that a newer one names: %w", Block(at.Block), at.Version, ErrCorrupt)
+			return nil, at, fmt.Errorf("store: history: %v commit %d lacks the placement that a newer one links to: %w", Block(at.Block), at.Version, ErrCorrupt)
 		}
 		p := &commit.Placements[i]
 		found = append(found, *p)
 		next := board.NewestIn(c.before(p))
-		if next.Entry == at.Entry { // an earlier record of this very commit
+		if next.Entry == at.Entry { // an earlier record of the same commit
 			if i == 0 {
-				return nil, at, fmt.Errorf("store: history: %v commit %d names itself: %w", Block(at.Block), at.Version, ErrCorrupt)
+				return nil, at, fmt.Errorf("store: history: %v commit %d links to itself: %w", Block(at.Block), at.Version, ErrCorrupt)
 			}
 			next.Index = uint16(i - 1)
 		}
@@ -80,7 +80,7 @@ func walk(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c
 	return found, at, nil
 }
 
-// readCommit reads one commit of a journal; ErrNotFound when the journal does not have it.
+// readCommit reads one commit of a journal, or returns ErrNotFound.
 func readCommit(ctx context.Context, st Journals, e board.Entry) (BlockCommit, error) {
 	for commit, err := range Commits(ctx, st, e.Block, e.Version) {
 		if err != nil || commit.Version == e.Version {

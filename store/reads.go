@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Journals is what a walk through journals needs of a Store.
+// Journals is the part of a Store that reads journals.
 type Journals interface {
 	Journal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error]
 }
@@ -20,7 +20,7 @@ type JournalCommit struct {
 	BlockCommit
 }
 
-// Commits yields the commits of a block's journal from a version on. An error is the last that it yields.
+// Commits yields the commits of a block's journal from a version on. It stops after the first error.
 func Commits(ctx context.Context, st Journals, b board.BlockID, from uint64) iter.Seq2[JournalCommit, error] {
 	return func(yield func(JournalCommit, error) bool) {
 		for entry, err := range st.Journal(ctx, Block(b), from) {
@@ -37,7 +37,7 @@ func Commits(ctx context.Context, st Journals, b board.BlockID, from uint64) ite
 	}
 }
 
-// RowReader is what reading a user's row needs of a Store.
+// RowReader is the part of a Store that reads a row.
 type RowReader interface {
 	Row(ctx context.Context, p Partition, key string) ([]byte, error)
 }

@@ -25,10 +25,10 @@ type UserRow struct {
 // Ban is the newest ban of a user. It is kept after it has ended or was lifted.
 type Ban struct {
 	BannedUntilMs int64    // Unix milliseconds; 0: not banned, or the ban was lifted
-	BanNote       *BanNote // nil: nobody ever banned the user, or before notes were kept. Not changed once it is made
+	BanNote       *BanNote // nil if never banned, or banned by a version without notes. Immutable
 }
 
-// BanNote is the audit of a ban, or of its lifting.
+// BanNote records who imposed or lifted a ban, and why.
 type BanNote struct {
 	By     board.UserID
 	Why    string // the moderators' own note
@@ -63,12 +63,12 @@ type Pending struct {
 	AtMs            int64
 	SettingsVersion uint64
 	Node            uint64
-	UserPrevious    board.Entry // with the user's placement before
+	UserPrevious    board.Entry // the commit with the user's previous placement
 }
 
 // ShardState is what a shard keeps in its head: its clock and its outbox.
 type ShardState struct {
-	LastAtMs int64     // the latest time the shard has given out
+	LastAtMs int64     // the latest timestamp that the shard has assigned
 	Open     []Pending // in the order of their tickets
 }
 
@@ -78,7 +78,7 @@ type BlockCommit struct {
 	Placements []board.Placement
 }
 
-// LowWater is a commit number of a shard below which all its tickets for the block are placed.
+// LowWater is a shard's low-water mark: the block has applied all its tickets from earlier commits of that shard.
 type LowWater struct {
 	Shard  uint8
 	Commit uint64
@@ -172,7 +172,7 @@ func (d *decoder) fixed64() uint64 {
 
 func (d *decoder) user() board.UserID { return board.UserID(d.text(board.UserBytesMax)) }
 
-// text reads a length of at most most bytes and as many bytes.
+// text reads a length-prefixed string and fails if the length exceeds most.
 func (d *decoder) text(most uint64) string {
 	n := int(d.upTo(most))
 	if len(d.b) < n {
@@ -205,7 +205,7 @@ func (d *decoder) point() board.Point {
 	return board.Point{X: int(d.upTo(board.SideMax - 1)), Y: int(d.upTo(board.SideMax - 1))}
 }
 
-// appendEntry takes one byte for no entry.
+// appendEntry encodes an entry. The zero entry takes one byte.
 func appendEntry(b []byte, e board.Entry) []byte {
 	b = binary.AppendUvarint(b, e.Version)
 	if e.Version == 0 {

@@ -11,26 +11,28 @@ import (
 
 // Bounds of planning a roll-back.
 const (
-	// rollbackLateMs is how long after its time a placement may be written to its journal. A roll-back of everybody's placements may overlook
-	// one that came more than an hour after its time.
+	// rollbackLateMs is the longest delay assumed between a placement's timestamp and its journal commit. A roll-back of
+	// all users may miss a placement that was delayed longer.
 	rollbackLateMs = 3600 * 1000
 	// rollbackPageMax is how many commits of a journal are read and held in memory together.
 	rollbackPageMax = 64
-	// rollbackUserPage is how many placements of a user's history are read at once. After a failure, the next plan reads on
-	// behind the last complete page.
+	// rollbackUserPage is how many placements of a user's history are read at once. After a failure, the next plan resumes
+	// after the last complete page.
 	rollbackUserPage = 64
 )
 
-// Rollback computes which tiles a roll-back or an undo has to write: those that the job affects and whose colour is not the one that type
-// rule demands. A roll-back concerns the tiles on which it selects something; an undo concerns those of the job that it undoes.
+// Rollback computes which tiles a roll-back or an undo has to write: those that the job affects and that show the wrong
+// colour (see rule). A roll-back affects the tiles where it selects a placement. An undo affects the tiles of the job
+// that it undoes.
 //
-// Cost: a roll-back of users reads each of their placements since its time. One of everybody's reads the commits that placed
-// something in the rectangle since then. For each tile both read back to the placement that it will show.
+// Cost: a roll-back of given users reads each of their placements since SinceMs. A roll-back of all users reads the
+// commits that touched the rectangle since then. Both follow each tile's history back to the placement that it will
+// show.
 type Rollback struct {
 	job    *Job                       // the roll-back or clear whose tiles are affected. An undo of an undo leads to the original job. nil: there is no such job
-	writes uint64                     // an undo: the number of the job whose writes it takes back
-	unread []userWalk                 // whose placements have still to be read
-	tiles  map[board.ChunkID]*tileSet // where the job's users have placed something; nil: it has none
+	writes uint64                     // for an undo, the number of the job whose writes it reverts
+	unread []userWalk                 // users whose placements are not read yet
+	tiles  map[board.ChunkID]*tileSet // where the job's users have placed; nil if the job lists no users
 }
 
 // tileSet is a set of tiles of a chunk, a bit for each.
@@ -53,7 +55,7 @@ type Past interface {
 	RowReader
 }
 
-// NewRollback returns the plan of a job, which is one of jobs.
+// NewRollback returns a planner for the job with the given number.
 func NewRollback(jobs []Job, number uint64) *Rollback {
 	find := func(number uint64) *Job {
 		i := slices.IndexFunc(jobs, func(j Job) bool { return j.Number == number })
@@ -78,8 +80,8 @@ func NewRollback(jobs []Job, number uint64) *Rollback {
 	return r
 }
 
-// Plan returns what the job has to write now within a rectangle, by chunk and tile. It takes all jobs of the board, those that
-// have begun since included. After an error it can be called again.
+// Plan returns the changes that the job still has to write in rect, sorted by chunk and tile. It needs all jobs of the
+// board, including later ones. It can be retried after an error.
 func (r *Rollback) Plan(ctx context.Context, st Past, jobs []Job, rect board.Rect) ([]Change, error) {
 	if r.job == nil || !r.job.Rect.Meets(rect) {
 		return nil, nil
@@ -98,9 +100,9 @@ func (r *Rollback) Plan(ctx context.Context, st Past, jobs []Job, rect board.Rec
 	rule := newRule(jobs, rect)
 	var changes []Change
 	for _, b := range blocks {
-		tiles, err := r.concerned(ctx, st, b, rect, rule)
+		tiles, err := r.affected(ctx, st, b, rect, rule)
 		if err == nil {
-			w := tileWalk{tiles: tiles, rule: rule, takes: r.takes, changes: changes}
+			w := tileWalk{tiles: tiles, rule: rule, reverts: r.reverts, changes: changes}
 			err = w.read(ctx, st, b)
 			changes = w.changes
 		}
@@ -114,8 +116,8 @@ func (r *Rollback) Plan(ctx context.Context, st Past, jobs []Job, rect board.Rec
 	return changes, nil
 }
 
-// readUsers finds the tiles on which the job's users have placed something in its time. The last placement of a user may still be
-// on its way to the board; then the user's row alone tells of it.
+// readUsers finds the tiles that the job's users placed in its time range. A user's last placement may not be in a
+// journal yet, so it also reads the user's row.
 func (r *Rollback) readUsers(ctx context.Context, st Past) error {
 	for len(r.unread) > 0 {
 		w := &r.unread[0]
@@ -137,7 +139,7 @@ func (r *Rollback) readUsers(ctx context.Context, st Past) error {
 		for i := range found {
 			r.add(found[i].Point(), found[i].AtMs)
 		}
-		if next.End() || found[len(found)-1].AtMs < r.job.SinceMs { // a user's times never go back
+		if next.End() || found[len(found)-1].AtMs < r.job.SinceMs { // a user's timestamps never decrease
 			r.unread = r.unread[1:]
 		}
 	}
@@ -177,8 +179,8 @@ func (r *Rollback) blocks(ctx context.Context, st Past, rect board.Rect) ([]boar
 	return slices.Compact(blocks), err
 }
 
-// concerned returns the tiles of a block within a rectangle that the job may have to change.
-func (r *Rollback) concerned(ctx context.Context, st Past, b board.BlockID, rect board.Rect, rule *rule) (map[board.Point]*tile, error) {
+// affected returns the tiles of a block within a rectangle that the job may have to change.
+func (r *Rollback) affected(ctx context.Context, st Past, b board.BlockID, rect board.Rect, rule *rule) (map[board.Point]*tile, error) {
 	state, _, err := ReplayBlock(ctx, st, b)
 	if err != nil {
 		return nil, err
@@ -215,8 +217,8 @@ func (r *Rollback) concerned(ctx context.Context, st Past, b board.BlockID, rect
 	return tiles, nil
 }
 
-// takes reports whether the job takes a placement back: one that it selects, or a write of the job that it undoes.
-func (r *Rollback) takes(p *board.Placement) bool {
+// reverts reports whether the job selects a placement, or undoes the job that wrote it.
+func (r *Rollback) reverts(p *board.Placement) bool {
 	switch {
 	case r.writes != 0:
 		return p.Nonce == r.writes && p.Kind != board.KindUser && p.Kind != board.KindImport

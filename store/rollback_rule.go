@@ -6,18 +6,18 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Job is an operator's job as rule needs it.
+// Job describes an operator's clear, roll-back or undo.
 type Job struct {
 	Number  uint64 // the nonce of its writes
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
 	Clears  bool   // it is a clear; else a roll-back or an undo
 	Rect    board.Rect
-	Users   []board.UserID // whose placements a roll-back takes back; none: everybody's, and clears
-	SinceMs int64          // a roll-back takes back what was placed from this time until AtMs, both included
+	Users   []board.UserID // whose placements a roll-back reverts; empty means all placements and clears
+	SinceMs int64          // a roll-back reverts placements from SinceMs to AtMs, inclusive
 	AtMs    int64          // when the job began, in Unix milliseconds; later than all jobs before it
 }
 
-// covers reports whether a time and a tile lie within a roll-back's.
+// covers reports whether a tile and a time lie in the job's rectangle and time range.
 func (j *Job) covers(at board.Point, atMs int64) bool {
 	return atMs >= j.SinceMs && atMs <= j.AtMs && j.Rect.Contains(at)
 }
@@ -37,7 +37,7 @@ func (j *Job) covers(at board.Point, atMs int64) bool {
 type rule struct {
 	known     map[uint64]bool         // numbers of all jobs
 	clears    map[uint64]*Job         // the active ones, by number
-	rollbacks map[board.UserID][]*Job // the active ones, by whose placements they take back; "": everybody's
+	rollbacks map[board.UserID][]*Job // the active ones, by the user they revert; "" for all users
 }
 
 // newRule returns the rule for the tiles of a rectangle.
@@ -76,16 +76,17 @@ func newRule(jobs []Job, rect board.Rect) *rule {
 func (r *rule) counts(p *board.Placement) bool {
 	switch {
 	case p.Kind == board.KindUser || p.Kind == board.KindImport:
-		return !r.takenBack(p.User, p.Point(), p.AtMs)
+		return !r.reverted(p.User, p.Point(), p.AtMs)
 	case !r.known[p.Nonce]:
-		return !r.takenBack("", p.Point(), p.AtMs)
+		return !r.reverted("", p.Point(), p.AtMs)
 	}
 	clear := r.clears[p.Nonce]
-	return clear != nil && !r.takenBack("", p.Point(), clear.AtMs)
+	return clear != nil && !r.reverted("", p.Point(), clear.AtMs)
 }
 
-// takenBack reports whether an active roll-back selects what a user placed on a tile; the user is "" for operators' writes.
-func (r *rule) takenBack(user board.UserID, at board.Point, atMs int64) bool {
+// reverted reports whether an active roll-back selects what a user placed on a tile; the user is "" for operators'
+// writes.
+func (r *rule) reverted(user board.UserID, at board.Point, atMs int64) bool {
 	covers := func(j *Job) bool { return j.covers(at, atMs) }
 	return slices.ContainsFunc(r.rollbacks[""], covers) || user != "" && slices.ContainsFunc(r.rollbacks[user], covers)
 }
@@ -93,7 +94,7 @@ func (r *rule) takenBack(user board.UserID, at board.Point, atMs int64) bool {
 // cleared reports whether a clear that counts began after something was placed on a tile.
 func (r *rule) cleared(at board.Point, atMs int64) bool {
 	for _, c := range r.clears {
-		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.takenBack("", at, c.AtMs) {
+		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.reverted("", at, c.AtMs) {
 			return true
 		}
 	}

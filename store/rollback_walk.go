@@ -12,26 +12,26 @@ import (
 // Change is a tile that a roll-back writes.
 type Change struct {
 	At         board.Point
-	Colour     board.Colour // that it gets
-	Placements int          // that the job takes back there, above the one that will show
+	Colour     board.Colour // the new colour
+	Placements int          // how many placements the job reverts above the one that will show
 }
 
 // tileWalk reads the histories of a block's tiles, each from its newest placement back to the one that shows by the rule. It reads
 // each commit once for all tiles.
 type tileWalk struct {
-	tiles   map[board.Point]*tile // whose colour by the rule is not known yet
+	tiles   map[board.Point]*tile // tiles whose final colour is not known yet
 	rule    *rule
-	takes   func(*board.Placement) bool // whether the job takes a placement back
+	reverts func(*board.Placement) bool // reports whether the job reverts a placement
 	due     versions                    // commits to read
 	changes []Change                    // found so far
 }
 
 // tile is a tile whose history is being read.
 type tile struct {
-	shown   board.Colour
-	version uint64 // of the commit with its newest placement that has not been read yet
-	above   bool   // a newer placement has been read, which does not count
-	taken   int    // placements read that the job takes back
+	shown    board.Colour
+	version  uint64 // of the commit with its newest placement that has not been read yet
+	above    bool   // a newer placement has been read, which does not count
+	reverted int    // reverted placements found so far
 }
 
 // versions is a heap of versions, the highest first.
@@ -60,7 +60,7 @@ func (w *tileWalk) read(ctx context.Context, st Journals, b board.BlockID) error
 			heap.Pop(&w.due)
 		}
 		if len(w.due) == 0 {
-			return fmt.Errorf("commit %d or a later one lacks a placement that a newer one names: %w", low, ErrCorrupt)
+			return fmt.Errorf("commit %d or a later one lacks a placement that a newer one links to: %w", low, ErrCorrupt)
 		}
 		high := w.due[0]
 		if low-high <= size { // histories are dense here: read more commits at once
@@ -80,7 +80,7 @@ func (w *tileWalk) read(ctx context.Context, st Journals, b board.BlockID) error
 	return nil
 }
 
-// readBack reads a commit for the tiles whose histories have come to it.
+// readBack advances the tiles whose next unread placement is in this commit.
 func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 	for i := range slices.Backward(commit.Placements) {
 		p := &commit.Placements[i]
@@ -91,8 +91,8 @@ func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 		}
 		colour := p.Colour
 		if !w.rule.counts(p) {
-			if w.takes(p) {
-				t.taken++
+			if w.reverts(p) {
+				t.reverted++
 			}
 			if t.version, t.above = p.PreviousVersion, true; t.version != 0 {
 				heap.Push(&w.due, t.version)
@@ -104,7 +104,7 @@ func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 		}
 		delete(w.tiles, at)
 		if colour != t.shown {
-			w.changes = append(w.changes, Change{At: at, Colour: colour, Placements: t.taken})
+			w.changes = append(w.changes, Change{At: at, Colour: colour, Placements: t.reverted})
 		}
 	}
 }

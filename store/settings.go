@@ -6,8 +6,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// EncodeSettings encodes one version for the settings journal, as JSON, with the settings that only newer nodes know. An error says that it
-// is too large.
+// EncodeSettings encodes one version for the settings journal, as JSON, including fields that only newer nodes know. It
+// fails if the result exceeds CommitRowBytesMax.
 func EncodeSettings(r board.SettingsRecord) ([]byte, error) {
 	b, err := r.Stored()
 	if err != nil {

@@ -77,7 +77,7 @@ func (p Partition) String() string {
 type Owner struct {
 	Address         string // where the owner's node is reached; at most 128 bytes
 	Incarnation     uint64 // of the owner's process
-	SettingsVersion uint64 // in force in the commit
+	SettingsVersion uint64 // active when the commit was made
 }
 
 // Head is the newest state of a partition, which every commit replaces. A partition without commits has the zero Head.
@@ -129,27 +129,27 @@ func NewerFormat(what string, found, known int) error {
 var (
 	// ErrUnknown wraps every failure after which a commit may or may not have been applied, now or later.
 	ErrUnknown = errors.New("outcome unknown")
-	// ErrNotFound says that there is no such row, snapshot or board.
+	// ErrNotFound means that there is no such row, snapshot or board.
 	ErrNotFound = errors.New("not found")
-	// ErrCorrupt says that stored bytes fail their checksum or do not decode.
+	// ErrCorrupt means that stored bytes fail their checksum or do not decode.
 	ErrCorrupt = errors.New("corrupt data")
-	// ErrFormat says that another version of placed wrote the data, in a format that this one does not know.
+	// ErrFormat means that another version of placed wrote the data, in a format that this one does not know.
 	ErrFormat = errors.New("data format is not that of this placed")
-	// ErrLocked says that another process uses the data.
+	// ErrLocked means that another process uses the data.
 	ErrLocked = errors.New("data is in use by another process")
-	// ErrExists says that the board exists already.
+	// ErrExists means that the board exists already.
 	ErrExists = errors.New("board exists")
-	// ErrInvalid says that the caller broke the rules of Commit or Snapshot. Nothing was sent.
+	// ErrInvalid means that the caller broke the rules of Commit or Snapshot. Nothing was sent.
 	ErrInvalid = errors.New("invalid call")
-	// ErrFull says that there is no space left for data. Nothing was sent: try again later.
+	// ErrFull means that there is no space left for data. Nothing was sent: try again later.
 	ErrFull = errors.New("no space left for data")
-	// ErrBusy says that the same operation is already running.
+	// ErrBusy means that the same operation is already running.
 	ErrBusy = errors.New("busy")
-	// ErrClosed says that the store was closed before the call. Nothing was sent.
+	// ErrClosed means that the store was closed before the call. Nothing was sent.
 	ErrClosed = errors.New("store is closed")
 )
 
-// Meta describes the board for its whole life.
+// Meta identifies a board and its storage format.
 type Meta struct {
 	Format      int    `json:"format"`
 	Epoch       uint64 `json:"epoch"` // random, new at creation, restore and import
@@ -167,7 +167,7 @@ type Snapshot struct {
 // Health describes whether a store accepts writes.
 type Health struct {
 	FreeBytes uint64 // left for the store's data; 0 when not known
-	Tight     bool   // so little is left that new placements are refused and only open ones land
+	Tight     bool   // space is low: new placements are refused, but those in an outbox are still written
 	Err       error  // why writes cannot succeed at the moment, or nil
 }
 
@@ -175,12 +175,12 @@ type Health struct {
 type Store interface {
 	// Meta returns the board's description, or ErrNotFound before Create.
 	Meta(ctx context.Context) (Meta, error)
-	// Create writes the description of a board that does not exist yet, conditionally: ErrExists when another one won.
+	// Create writes the description of a new board. It returns ErrExists if there already is one.
 	Create(ctx context.Context, m Meta) error
 
-	// Commit makes one conditional write. A nil error gives a known result. An error that wraps ErrUnknown means that the
-	// commit may have been applied, or may yet be: send the same commit again. With any other error this call has sent
-	// nothing and never will: ErrInvalid (a fault in the caller), ErrFull, ErrClosed, or ctx was done before the start.
+	// Commit makes one conditional write. With a nil error, the outcome is known. An error that wraps ErrUnknown means that
+	// the commit may have been applied, or may yet be: send the same commit again. With any other error this call has sent
+	// nothing and never will: ErrInvalid (a bug in the caller), ErrFull, ErrClosed, or ctx was done before the start.
 	// Earlier sends of the same commit may still be applied. The store keeps no reference to c after it returns.
 	Commit(ctx context.Context, c *Commit) (Result, error)
 	// Head returns the newest head of a partition, linearizable with commits; the zero Head when there is none.
@@ -199,9 +199,9 @@ type Store interface {
 	// Snapshot returns the block's newest valid snapshot with a version <= most, or ErrNotFound. Corrupt ones are skipped.
 	Snapshot(ctx context.Context, b board.BlockID, most uint64) (Snapshot, error)
 
-	// Health tells whether writes can succeed. It is cheap: called once a second.
+	// Health reports whether writes can succeed. It must be cheap, since it is called every second.
 	Health(ctx context.Context) Health
-	// Capabilities tells what this store can and cannot do.
+	// Capabilities reports what this store can and cannot do.
 	Capabilities() Capabilities
 	// Close waits for running calls and releases everything.
 	Close() error
@@ -222,7 +222,7 @@ type JournalEntry struct {
 // Capabilities describes what a store can do.
 type Capabilities struct {
 	Name  string // "pebble", "cassandra", "mem"
-	Slots int    // commits in flight that serve it best, of all its nodes together
+	Slots int    // the best number of commits in flight, summed over all nodes
 	// Shared is true when several nodes may use the store at once.
 	Shared bool
 }

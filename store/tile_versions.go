@@ -7,11 +7,13 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// sparseTilesMax is up to how many tiles of a chunk TileVersions lists, in 5 KB. For more tiles it takes 20 KB.
+// sparseTilesMax is the most tiles that TileVersions keeps in a sparse list (5 KB). Above that it uses a full array (20
+// KB).
 const sparseTilesMax = 512
 
-// TileVersions has the block's commit that placed each tile of a chunk last. On a large board most chunks have a few placed tiles, and only
-// those take memory. The zero value is a chunk without placements. Equal TileVersions are deeply equal.
+// TileVersions maps each tile of a chunk to the commit that last placed it. On a large board most chunks have a few
+// placed tiles, and only those take memory. The zero value is a chunk without placements. Equal TileVersions are deeply
+// equal.
 type TileVersions struct {
 	tiles    []uint16 // ascending; nil if versions has all tiles of the chunk
 	versions []uint64
@@ -28,7 +30,7 @@ func (v *TileVersions) At(tile int) uint64 {
 	return 0
 }
 
-// Set sets the commit that placed a tile last, at least 1.
+// Set records the commit that last placed a tile. The version must be at least 1.
 func (v *TileVersions) Set(tile int, version uint64) {
 	if len(v.versions) == board.ChunkTiles {
 		v.versions[tile] = version

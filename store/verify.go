@@ -16,11 +16,11 @@ const ViolationsMax = 100
 type VerifyOptions struct {
 	// Settings returns every version of the settings. It is called again for a placement under a version that is not known yet.
 	Settings func(context.Context) ([]board.SettingsRecord, error)
-	// Served returns a chunk as it is served to clients: its sequence and tiles (nil for none). Nil: nothing is served.
+	// Served returns a chunk as it is served to clients: its sequence and tiles (nil for none). It may be nil.
 	Served func(board.ChunkID) (sequence uint64, tiles *board.Tiles, ok bool)
 	// Progress is called with the part of the work that is done, as a number of blocks. It may be nil.
 	Progress func(done, total int)
-	// UsersMax is how many users are followed in one reading of the journals; 0 stands for VerifyUsersMax.
+	// UsersMax is how many users one pass over the journals tracks. 0 means VerifyUsersMax.
 	UsersMax int
 }
 
@@ -31,8 +31,8 @@ const VerifyUsersMax = 1_000_000
 // Verify replays the journals of a board and checks the invariants I1 to I6 without the code of the actors: cooldowns, that each turn is on
 // the board exactly once, the chunks' sequences, the served board, snapshots, tile histories and user rows.
 //
-// It may run while placements flow: journals only grow, and whatever it compares is compared at a sequence or version that
-// both sides have reached. An error means that the store could not be read, not that an invariant is broken.
+// It can run on a live board: journals only grow, and it compares at versions that both sides have reached. An error
+// means that the store could not be read, not that an invariant is broken.
 //
 // It reads the journals at least twice: block by block, and in the order in which users placed. Its memory does not grow with the history.
 func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport, error) {
@@ -65,7 +65,7 @@ type verifier struct {
 	options VerifyOptions
 	report  board.VerifyReport
 	violations
-	here map[board.UserID]bool // users of the commit that is looked at
+	here map[board.UserID]bool // users seen in the current commit
 }
 
 // progress reports that a part of the work is done.
@@ -120,13 +120,13 @@ func (v *verifier) block(ctx context.Context, b board.BlockID) error {
 	}
 	for slot, s := range served {
 		if s.waiting {
-			v.violate("I5", "chunk %d: served at sequence %d, the journal does not come to it", b.Chunk(slot), s.sequence)
+			v.violate("I5", "chunk %d: served at sequence %d, which the journal does not reach", b.Chunk(slot), s.sequence)
 		}
 	}
 	return nil
 }
 
-// apply checks and replays one commit; false when its sequences do not follow.
+// apply checks and replays one commit. It returns false if a sequence number is out of order.
 func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, commit *BlockCommit, served *servedChunks) bool {
 	type place struct {
 		chunk board.ChunkID
@@ -156,7 +156,7 @@ func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, com
 			v.violate("I6", "chunk %d sequence %d: a placement of kind %v is in a user's history", p.Chunk, p.Sequence, p.Kind)
 		}
 	}
-	v.circles(b, version, commit)
+	v.checkCycles(b, version, commit)
 	// One placement at a time, so that the board can be compared at every sequence.
 	for i := range commit.Placements {
 		v.ticket(state, &commit.Placements[i])
@@ -189,7 +189,7 @@ func (v *verifier) ticket(state *BlockState, p *board.Placement) {
 
 // servedChunk is a chunk as it was served before its block's journal was read.
 type servedChunk struct {
-	waiting  bool // for the replay to come to the sequence
+	waiting  bool // the replay has not reached this sequence yet
 	sequence uint64
 	tiles    *board.Tiles
 }
@@ -208,7 +208,7 @@ func (v *verifier) served(b board.BlockID) *servedChunks {
 	return &out
 }
 
-// compareServed compares a chunk with what was served once the replay has come to that sequence.
+// compareServed compares a chunk with what was served once the replay reaches that sequence.
 func (v *verifier) compareServed(served *servedChunks, p *board.Placement, state *BlockState) {
 	s := &served[p.Chunk.Slot()]
 	if !s.waiting || s.sequence != p.Sequence {

@@ -30,7 +30,7 @@ func (k entryKey) String() string {
 	return fmt.Sprintf("%v commit %d", Block(k.block()), k.version())
 }
 
-// mix spreads a key over 64 bits, 0 for no commit: sums of mixed keys are equal, in practice, only for equal sets.
+// mix hashes a key to 64 bits, and 0 to 0. In practice, sums of hashes are equal only for equal sets of keys.
 func (k entryKey) mix() uint64 {
 	x := uint64(k)
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
@@ -44,7 +44,7 @@ func (k entryKey) mix() uint64 {
 type userChain struct {
 	turned, imported uint64 // sums over the kinds user and import
 	turns            uint64 // placements of kind user
-	linked           bool   // an import names a placement before
+	linked           bool   // an imported placement links to an earlier one
 }
 
 func (c *userChain) add(kind board.Kind, entry, previous entryKey) {
@@ -57,15 +57,15 @@ func (c *userChain) add(kind board.Kind, entry, previous entryKey) {
 	c.turns++
 }
 
-// compareChain checks that a walk from the user's row finds every placement of the user. Imports that were made without a
-// chain, none of them, are in no history.
+// compareChain checks that a walk from the user's row finds every placement of the user. If none of the user's imported
+// placements is linked, the walk need not find them.
 func (s *userShard) compareChain(user board.UserID, r *UserRow, u *userState) {
 	c, newest := &u.chain, &u.newest
 	if r.Turn != newest.turn || c.turns != newest.turn {
-		return // placements flow meanwhile, or turns are missing, which is said elsewhere
+		return // the user has placed since, or check has reported missing turns
 	}
 	key := keyOf(r.Newest)
-	if r.Turn > 0 && r.Sequence == 0 { // on the board, not closed yet: the row names the placement before
+	if r.Turn > 0 && r.Sequence == 0 { // on the board but still in the outbox: the row links to the previous placement
 		if key != newest.previous {
 			s.violate("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
 		}
@@ -77,10 +77,9 @@ func (s *userShard) compareChain(user board.UserID, r *UserRow, u *userState) {
 	s.violate("I6", "user %q: a walk back from %v does not find exactly the user's placements", user, key)
 }
 
-// circles checks the placements of a user that stand in one commit, as an import's may: each but the first names this very
-// commit. A walk comes to a commit and takes the newest of them; one that named another commit in between would lead it back
-// here for ever, which the sums of a chain do not show.
-func (v *verifier) circles(b board.BlockID, version uint64, commit *BlockCommit) {
+// checkCycles checks commits with several placements of one user, which imports create. Each but the first must link to
+// the same commit. A link to another commit could make the history loop, and the sums of userChain would not show that.
+func (v *verifier) checkCycles(b board.BlockID, version uint64, commit *BlockCommit) {
 	if len(commit.Placements) < 2 {
 		return
 	}

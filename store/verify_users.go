@@ -12,19 +12,19 @@ import (
 // which limits the memory.
 const turnsReadMin = 64
 
-// userCheck checks the placements of the users of some shards, in the order in which they were made. Each placement names the commit with
-// the user's placement before. So a userCheck reads all journals side by side, and goes on in one only after it has come to the commits
-// that this one names. Then it needs to keep only the newest placement of each user.
+// userCheck checks the placements of the users of some shards, in the order in which they were made. Each placement
+// links to the commit with the user's previous one. userCheck reads all journals side by side, and checks the linked
+// commit first. So it keeps only the newest placement of each user.
 type userCheck struct {
 	*verifier
-	first, end int // shards; the end falls when there are too many users
+	first, end int // range of shards; end shrinks when there are too many users
 	shards     [board.UserShards]userShard
 	count      int // users
 	journals   map[board.BlockID]*turnReader
 	cooldowns  cooldownRange
 }
 
-// userShard has the users of a shard, and what is wrong with their placements.
+// userShard holds the users of a shard and their violations.
 type userShard struct {
 	users map[board.UserID]*userState
 	violations
@@ -47,7 +47,7 @@ type turn struct {
 	chunk   board.ChunkID
 	tile    uint16
 	colour  board.Colour
-	// The commits of this placement and of the user's one before.
+	// The commits of this placement and of the user's previous one.
 	entry, previous entryKey
 }
 
@@ -96,7 +96,7 @@ func (c *userCheck) journal(b board.BlockID) *turnReader {
 	return r
 }
 
-// upTo checks the turns of a block up to a commit, and before each one those that it follows.
+// upTo checks the turns of a block up to a commit. It checks each turn's predecessors first.
 func (c *userCheck) upTo(ctx context.Context, r *turnReader, version uint64) error {
 	r.busy = true
 	defer func() { r.busy = false }()
@@ -168,7 +168,7 @@ func (c *userCheck) read(ctx context.Context, r *turnReader) error {
 	return nil
 }
 
-// user returns the state of a user, or nil if the user belongs to another reading of the journals.
+// user returns the state of a user, or nil if the user belongs to another pass over the journals.
 func (c *userCheck) user(id board.UserID) *userState {
 	shard := id.Shard()
 	if shard < c.first || shard >= c.end {
@@ -177,7 +177,7 @@ func (c *userCheck) user(id board.UserID) *userState {
 	if u := c.shards[shard].users[id]; u != nil {
 		return u
 	}
-	for c.count >= c.options.UsersMax && c.end > c.first+1 { // leave the last shard to the next reading
+	for c.count >= c.options.UsersMax && c.end > c.first+1 { // leave the last shard to the next pass
 		c.end--
 		c.count -= len(c.shards[c.end].users)
 		c.shards[c.end] = userShard{}
@@ -230,7 +230,7 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 	return nil
 }
 
-// rows compares each user's row with the journals: it stands at the newest turn, or beyond.
+// rows compares each user's row with the journals. The row must be at the newest turn or later.
 func (c *userCheck) rows(ctx context.Context) error {
 	for shard := c.first; shard < c.end; shard++ {
 		s := &c.shards[shard]
@@ -270,7 +270,7 @@ func (s *userShard) compareRow(user board.UserID, r *UserRow, t *turn) {
 	}
 }
 
-// cooldownRange returns the smallest cooldown of a range of settings versions.
+// cooldownRange computes and caches the smallest cooldown of a range of settings versions.
 type cooldownRange struct {
 	ms     []int64 // by version - 1
 	sought uint64  // the newest version that the settings were read for

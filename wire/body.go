@@ -38,9 +38,8 @@ type BodyChunk struct {
 	Image    []byte // ColourWidth.ImageBytes() bytes
 }
 
-// AppendBoard appends the encoded board to dst. Chunks without placements and chunks that do not meet the board are left
-// out; where the list does not ascend a sorted copy is written. It panics on a chunk named twice, an unknown width and an
-// image of the wrong size.
+// AppendBoard appends the encoded board to dst, with its chunks sorted. It omits chunks that have no placements or lie
+// outside the board. It panics on a duplicate chunk, an unknown width or an image of the wrong size.
 func AppendBoard(dst []byte, body *BoardBody) []byte {
 	if body.ColourWidth != board.Width4 && body.ColourWidth != board.Width8 {
 		panic("wire: board body of an unknown colour width")
@@ -72,7 +71,7 @@ func AppendBoard(dst []byte, body *BoardBody) []byte {
 	return dst
 }
 
-// BoardBytes returns the size of a board body with the given number of chunks, to allocate it at once.
+// BoardBytes returns the size of a board body with the given number of chunks, for preallocation.
 func BoardBytes(chunks int, w board.Width) int {
 	return bodyHeaderBytes + chunks*(bodyChunkBytes+w.ImageBytes())
 }

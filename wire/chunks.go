@@ -9,10 +9,10 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Lists of chunks ascend strictly: the decoders refuse others. The encoders sort a copy where the caller's list does not
-// ascend, and panic on a chunk that is named twice, for no order would make such a list right.
+// Lists of chunks are strictly ascending on the wire, and decoders reject any other order. Encoders sort a copy if
+// necessary, and panic on a duplicate chunk.
 
-// ascending returns list sorted by chunk; it is list itself, without allocation, when it ascends already.
+// ascending returns a copy of list sorted by chunk, or list itself if it is already sorted.
 func ascending[T any](list []T, chunk func(*T) board.ChunkID) []T {
 	sorted := true
 	for i := 1; i < len(list); i++ {
@@ -31,7 +31,7 @@ func ascending[T any](list []T, chunk func(*T) board.ChunkID) []T {
 	return list
 }
 
-// chunkDelta returns what is written for a chunk after the previous one of its list; the first is counted from chunk 0.
+// chunkDelta returns a chunk's distance from the previous one in its list. The first is relative to chunk 0.
 func chunkDelta(previous, chunk board.ChunkID) uint64 { return uint64(chunk - previous) }
 
 func appendChunksAt(dst []byte, list []ChunkAt) []byte {

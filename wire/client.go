@@ -24,8 +24,8 @@ const (
 // chunkSide is how many chunks lie along the side of the largest board.
 const chunkSide = board.SideMax / board.ChunkSize
 
-// AppendClient appends the encoded message to dst and returns the longer slice. Values beyond the limits of a message are
-// encoded as they are and refused by the decoder on the other side; it panics on a chunk named twice in a Repair.
+// AppendClient appends the encoded message to dst and returns the longer slice. Values beyond the limits of a message
+// are encoded as they are and refused by the decoder on the other side. It panics on a duplicate chunk in a Repair.
 func AppendClient(dst []byte, m ClientMessage) []byte {
 	switch m := m.(type) {
 	case *Subscribe:

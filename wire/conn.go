@@ -2,8 +2,8 @@ package wire
 
 import "encoding/binary"
 
-// Sealed is a message with its websocket header in front: the very bytes that go to a socket, encoded once and shared by
-// all sessions. Nobody changes them after sealing.
+// Sealed is a message with its websocket header, ready to write to a socket. It is encoded once and shared by all
+// sessions, so it must not be modified.
 type Sealed []byte
 
 // SealRoom is how many bytes Seal needs in front of a message.
@@ -28,14 +28,14 @@ func Seal(b []byte) Sealed {
 	}
 }
 
-// WriteStatus is what became of a write that does not block.
+// WriteStatus is the result of a non-blocking write.
 type WriteStatus uint8
 
 // The statuses.
 const (
-	WriteDone   WriteStatus = iota // every byte is with the kernel
-	WriteKept                      // the socket is full: the connection took the message and keeps its unsent tail; Flush before the next Send
-	WriteBusy                      // the socket is full and a tail is kept already: the message was not taken
+	WriteDone   WriteStatus = iota // the kernel accepted every byte
+	WriteKept                      // the socket is full: the connection buffers the unsent tail; Flush before the next Send
+	WriteBusy                      // the socket is full and a tail is still buffered: the message was not accepted
 	WriteClosed                    // the connection is gone
 )
 
@@ -44,9 +44,9 @@ type SessionID uint64
 
 // Conn is the write half of a session's socket. Only the session's subscriber calls it. No method blocks.
 type Conn interface {
-	// Send writes one message, after the kept tail if there is one.
+	// Send writes one message, after the buffered tail if there is one.
 	Send(m Sealed) WriteStatus
-	// Flush tries again to write the kept tail.
+	// Flush tries again to write the buffered tail.
 	Flush() WriteStatus
 	// Close ends the connection with a websocket close code and reason. It may be called more than once.
 	Close(code int, reason string)

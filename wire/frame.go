@@ -9,9 +9,10 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// A section begins with varint((chunk - previous chunk) << 1 | extended). Without the extended bit one tile of 16 bits follows:
-// a run of one at width 4, the common case of a busy board. With it a descriptor byte follows. In a repair frame every section
-// is extended, for its runs and patches say where they begin: repairs may then come twice or cross each other.
+// A section begins with varint((chunk - previous chunk) << 1 | extended). Without the extended bit one tile of 16 bits
+// follows: a run of one at width 4, the common case of a busy board. With it a descriptor byte follows. In a repair
+// frame every section is extended, because its runs and patches carry their start sequence. That makes duplicate or
+// overlapping repairs safe.
 const (
 	sectionExtended = 1
 
@@ -34,7 +35,7 @@ func IsFrame(b []byte) bool {
 	return len(b) > 0 && (b[0] == typeFrame || b[0] == typeRepairFrame)
 }
 
-// appendFrame panics on a section that cannot be said on the wire: such a feed has lost its board's state already.
+// appendFrame panics on a section that cannot be encoded, since the feed's state must be corrupt.
 func appendFrame(dst []byte, f *Frame) []byte {
 	if f.Repair {
 		dst = append(dst, typeRepairFrame)
@@ -129,7 +130,7 @@ func (s *Section) check() error {
 	return nil
 }
 
-// frameScratch is what one DecodeFrame needs beyond its input.
+// frameScratch holds the reusable buffers of DecodeFrame.
 type frameScratch struct {
 	r       reader
 	section Section
@@ -141,10 +142,10 @@ const scratchTilesMax = 16 * 1024
 
 var frameScratches = sync.Pool{New: func() any { return &frameScratch{tiles: make([]Tile, 0, 256)} }}
 
-// DecodeFrame decodes a Frame and calls visit for each section in turn, ascending by chunk. The section, its tiles and its
-// image are valid during the call only: the section and the tiles are used again, the image aliases b. Sections before a
-// malformed one have been visited when the error is found. An error of visit ends the decoding and is returned as it is;
-// every other error wraps ErrMalformed. DecodeFrame does not allocate in the long run.
+// DecodeFrame decodes a Frame and calls visit for each section in turn, ascending by chunk. The section, its tiles and
+// its image are valid during the call only: the section and the tiles are reused, the image aliases b. Sections before
+// a malformed one have been visited when the error is found. An error of visit ends the decoding and is returned as it
+// is; every other error wraps ErrMalformed. DecodeFrame does not allocate once its buffers have grown.
 func DecodeFrame(b []byte, visit func(*Section) error) (tick uint64, repair bool, err error) {
 	s := frameScratches.Get().(*frameScratch)
 	s.r = reader{b: b}
@@ -254,7 +255,7 @@ func (s *frameScratch) decodeTiles(r *reader, n uint64) {
 	s.tiles, s.section.Tiles = tiles, tiles
 }
 
-// decodeFrame decodes a Frame into memory of its own.
+// decodeFrame decodes a Frame without aliasing b.
 func decodeFrame(b []byte) (*Frame, error) {
 	f := &Frame{}
 	var err error

@@ -31,7 +31,7 @@ type ClientMessage interface{ clientMessage() }
 type ChunkRect struct{ Col, Row, Cols, Rows int }
 
 // Subscribe asks for frames of the whole board or of a rectangle of chunks. It replaces the session's subscription. The
-// answer is Base, or with a Resume that the node can serve the frames since then and a Base with Resumed set.
+// node replies with Base. If it can serve Resume, it first sends the missed frames, and sets Base.Resumed.
 type Subscribe struct {
 	Whole  bool
 	Chunks ChunkRect // when not Whole
@@ -47,7 +47,7 @@ type Resume struct {
 
 // Place asks for a placement. The user is the session's. X and Y are signed on the wire so that a client's -1 arrives as -1.
 type Place struct {
-	Turn   uint64 // 0: whatever the user's turn is
+	Turn   uint64 // 0: the user's current turn
 	Nonce  uint64
 	X, Y   int
 	Colour int // 0..255; larger values are refused as an unknown colour
@@ -92,7 +92,7 @@ type Hello struct {
 	WaitMs       int64
 }
 
-// Base answers Subscribe: frames after Tick follow, and the named chunks stand at these sequences at Tick. Chunks without
+// Base answers Subscribe: frames after Tick follow, and Chunks has each chunk's sequence at Tick. Chunks without
 // placements are left out.
 type Base struct {
 	Tick    uint64
@@ -107,7 +107,7 @@ type SectionKind uint8
 const (
 	SectionRun   SectionKind = 0 // every placement in order: the sequence advances by the number of tiles
 	SectionPatch SectionKind = 1 // only the last colour of each tile: the sequence advances by Advance
-	SectionSet   SectionKind = 2 // the whole chunk as it stands at Sequence
+	SectionSet   SectionKind = 2 // the whole chunk at Sequence
 )
 
 // Tile is one tile of a section: index in the chunk and colour.
@@ -123,7 +123,7 @@ type Section struct {
 	Width    board.Width // of the colours in this section
 	Tiles    []Tile      // run and patch
 	Advance  uint64      // patch
-	Sequence uint64      // set: of the image; run and patch of a repair frame: what the chunk stands at before them
+	Sequence uint64      // set: of the image; run and patch in a repair frame: the chunk's sequence before them
 	Image    []byte      // set: Width.ImageBytes() bytes
 }
 
@@ -134,7 +134,7 @@ type Frame struct {
 	Sections []Section // ascending by chunk, at most one each
 }
 
-// Heartbeat proves what was sent: the XOR over the session's chunks of the hashes at Tick.
+// Heartbeat lets a client verify its copy. Hashes is the XOR of the hashes of the session's chunks at Tick.
 type Heartbeat struct {
 	Tick         uint64
 	ServerTimeMs int64
@@ -149,10 +149,10 @@ type Me struct {
 	BannedUntilMs int64
 }
 
-// Placed answers a Place, and tells a user's other sessions of it. Turn, Nonce and At name the placement.
+// Placed answers a Place, and is also sent to the user's other sessions. Turn, Nonce and At identify the placement.
 type Placed struct{ board.PlaceOutcome }
 
-// SettingsChanged says that new settings are in force for frames after Tick.
+// SettingsChanged announces the settings that apply to frames after Tick.
 type SettingsChanged struct {
 	Tick     uint64
 	Settings board.Settings

@@ -9,14 +9,14 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// ErrMalformed is wrapped by every error of a decoder: the bytes are not a message of this protocol. What follows it says
-// which part is wrong and is meant for developers.
+// ErrMalformed is wrapped by every error of a decoder: the bytes are not a message of this protocol. The rest of the
+// message says which part is wrong and is meant for developers.
 var ErrMalformed = errors.New("wire: malformed")
 
 func malformed(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
-// reader takes a message apart. It keeps the first error and then answers zeros, so that decoders check it once at the end;
-// every count is checked against the bytes that are left before anything is allocated.
+// reader decodes the fields of a message. It keeps the first error and then returns zeros, so that decoders check it
+// once at the end. Every count is checked against the bytes that are left before anything is allocated.
 type reader struct {
 	b   []byte
 	err error
@@ -126,7 +126,7 @@ func (r *reader) take(n int) []byte {
 	return v
 }
 
-// bytes reads a length and as many bytes; they alias the message.
+// bytes reads length-prefixed bytes; they alias the message.
 func (r *reader) bytes() []byte { return r.take(r.count(1)) }
 
 // flags reads a byte of which only the known bits may be set.

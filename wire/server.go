@@ -36,10 +36,9 @@ const (
 // NoticeDetailBytesMax is the longest Notice.Detail; AppendServer cuts a longer one.
 const NoticeDetailBytesMax = 200
 
-// AppendServer appends the encoded message to dst and returns the longer slice. Negative durations are written as 0. Where a
-// list of chunks does not ascend a sorted copy is written. It panics on a frame that cannot be said on the wire: a chunk twice
-// in one list, an invalid chunk, a tile beyond its chunk, a colour beyond the section's width, a section without tiles, an
-// image of the wrong size.
+// AppendServer appends the encoded message to dst and returns the longer slice. Negative durations are written as 0.
+// Lists of chunks are written sorted. It panics on a frame that cannot be encoded: a duplicate chunk, an invalid chunk,
+// a tile beyond its chunk, a colour beyond the section's width, a section without tiles, an image of the wrong size.
 func AppendServer(dst []byte, m ServerMessage) []byte {
 	switch m := m.(type) {
 	case *Frame:
@@ -81,7 +80,7 @@ func SealServer(m ServerMessage) Sealed {
 }
 
 // DecodeServer decodes one message of a node; the message shares no memory with b. Every error wraps ErrMalformed.
-// Settings are decoded but not validated: a client takes what its node has in force.
+// Settings are decoded but not validated: a client trusts its node.
 func DecodeServer(b []byte) (ServerMessage, error) {
 	if IsFrame(b) {
 		f, err := decodeFrame(b)
@@ -146,7 +145,7 @@ func decodeString(r *reader, bytesMax int) string {
 	return string(b)
 }
 
-// cutDetail makes valid UTF-8 of at most NoticeDetailBytesMax bytes.
+// cutDetail truncates s to valid UTF-8 of at most NoticeDetailBytesMax bytes.
 func cutDetail(s string) string {
 	s = strings.ToValidUTF8(s, "?")
 	if len(s) <= NoticeDetailBytesMax {
@@ -214,7 +213,8 @@ func decodeSettings(r *reader) board.Settings {
 	return s
 }
 
-// The layout of Placed: verdict and flags, code of a refusal, turn, nonce, x, y, colour, place of an acceptance, wait, next turn.
+// The layout of Placed: verdict and flags, code of a refusal, turn, nonce, x, y, colour, chunk and sequence if
+// accepted, wait, next turn.
 func appendPlaced(dst []byte, m *Placed) []byte {
 	dst = append(dst, typePlaced, byte(m.Verdict)&placedVerdict|flagIf(m.TrueColour, placedTrueColour))
 	if m.Verdict == board.VerdictRefused {

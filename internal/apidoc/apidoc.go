@@ -15,13 +15,13 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 )
 
-// Document is a loaded document. Nobody changes it.
+// Document is a loaded OpenAPI document. It is shared and must not be modified.
 type Document struct{ *openapi3.T }
 
-// loaded keeps documents: tests ask for the same one again and again.
+// loaded caches documents, since many tests load the same one.
 var loaded sync.Map // path -> *Document
 
-// Load reads a document and checks that it is one.
+// Load reads and validates a document.
 func Load(path string) (*Document, error) {
 	if doc, ok := loaded.Load(path); ok {
 		return doc.(*Document), nil
@@ -39,7 +39,7 @@ func Load(path string) (*Document, error) {
 	return d, nil
 }
 
-// Operation returns the operation of a pattern of http.ServeMux with a method; nil when it is not described.
+// Operation returns the operation for an http.ServeMux pattern such as "GET /path", or nil if it is not documented.
 func (d *Document) Operation(pattern string) *openapi3.Operation {
 	method, path, _ := strings.Cut(pattern, " ")
 	item := d.Paths.Value(strings.TrimSuffix(path, "{$}"))
@@ -49,7 +49,7 @@ func (d *Document) Operation(pattern string) *openapi3.Operation {
 	return item.GetOperation(method)
 }
 
-// CheckAnswer holds one answer against its operation.
+// CheckAnswer validates a response against its operation.
 func CheckAnswer(operation *openapi3.Operation, res *http.Response, body []byte) error {
 	documented := operation.Responses.Status(res.StatusCode)
 	if documented == nil {
@@ -98,12 +98,12 @@ func CheckAnswer(operation *openapi3.Operation, res *http.Response, body []byte)
 	return nil
 }
 
-// CheckRequest holds a JSON body that was taken against its operation.
+// CheckRequest validates a JSON request body against its operation.
 func CheckRequest(operation *openapi3.Operation, body []byte) error {
 	return checkJSON(operation.RequestBody.Value.Content.Get("application/json").Schema, body)
 }
 
-// checkHeader takes a header for the JSON that it may be, else for a text.
+// checkHeader validates a header as an integer if its schema says so, and otherwise as a string.
 func checkHeader(schema *openapi3.SchemaRef, value string) error {
 	if schema.Value.Type != nil && schema.Value.Type.Is("integer") {
 		return checkJSON(schema, []byte(value))

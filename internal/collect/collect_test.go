@@ -32,13 +32,13 @@ func TestPercent(t *testing.T) {
 // TestLookIgnoresTrifles changes the percentage for a storm and after it, not for every wobble between.
 func TestLookIgnoresTrifles(t *testing.T) {
 	p := newPaced()
-	if p.look(looks-1, 30, 30) || !p.look(1, 30, 30) || p.percent != 500 {
+	if p.observe(windowSamples-1, 30, 30) || !p.observe(1, 30, 30) || p.percent != 500 {
 		t.Errorf("%d%% as the storm begins", p.percent)
 	}
-	if p.look(1, 30, 32) || p.look(1, 30, 28) || p.look(looks-1, 30, 0) || p.look(1, 30, 30) || p.percent != 500 {
+	if p.observe(1, 30, 32) || p.observe(1, 30, 28) || p.observe(windowSamples-1, 30, 0) || p.observe(1, 30, 30) || p.percent != 500 {
 		t.Errorf("%d%% in the storm and in a lull of some seconds", p.percent)
 	}
-	if p.look(looks-1, 30, 0) || !p.look(1, 30, 0) || p.percent != percentMin {
+	if p.observe(windowSamples-1, 30, 0) || !p.observe(1, 30, 0) || p.percent != percentMin {
 		t.Errorf("%d%% after the storm", p.percent)
 	}
 }
@@ -47,11 +47,11 @@ func TestLookIgnoresTrifles(t *testing.T) {
 func TestLookWaitsForWhatStays(t *testing.T) {
 	p := newPaced()
 	for live := uint64(30); live < 100; live += 5 {
-		if p.look(1, live, 60) {
+		if p.observe(1, live, 60) {
 			t.Fatalf("%d%% while %d MiB are alive and more to come", p.percent, live)
 		}
 	}
-	if !p.look(looks, 100, 60) || p.percent != 256 {
+	if !p.observe(windowSamples, 100, 60) || p.percent != 256 {
 		t.Errorf("%d%% when as much is alive for some seconds", p.percent)
 	}
 }
@@ -70,10 +70,10 @@ func newPaced() *paced {
 }
 
 // look looks some times, a second apart, with as many MiB alive and as many more allocated each time.
-func (p *paced) look(times int, live, more uint64) (changed bool) {
+func (p *paced) observe(times int, live, more uint64) (changed bool) {
 	for range times {
 		p.now, p.mib = p.now.Add(time.Second), p.mib+more
-		changed = p.pacer.look(live<<20, p.mib<<20, p.now) || changed
+		changed = p.pacer.observe(live<<20, p.mib<<20, p.now) || changed
 	}
 	return changed
 }

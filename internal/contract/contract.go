@@ -1,6 +1,7 @@
-// Package contract checks that the released interface of placed stays compatible: flags, environment variables, routes, metrics, JSON and the
-// exported names of the Go packages. The lists in testdata have one line for each promise. A later version may add lines, but every old one
-// must stay true. Only tests import this package. This adds what is new:
+// Package contract checks that the released interface of placed stays compatible: flags, environment variables, routes,
+// metrics, JSON and the exported names of the Go packages. The lists in testdata have one line for each promise. A
+// later version may add lines, but every old one must stay true. Only tests import this package. To add new entries,
+// run:
 //
 //	go test ./internal/contract ./cmd/placed -run 'TestPackages|TestReleased' -update
 package contract

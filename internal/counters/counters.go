@@ -1,4 +1,5 @@
-// Package counters registers Prometheus counters all of whose series exist from the start, so that zero shows.
+// Package counters registers Prometheus counters and creates all their series up front, so that they are
+// exported as 0.
 package counters
 
 import (
@@ -7,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Set registers collectors and keeps what goes wrong for the end. Its zero value with a registry is ready.
+// Set registers collectors and collects the errors for Err. Only Registry has to be set.
 type Set struct {
 	Registry prometheus.Registerer
 	errs     []error

@@ -1,8 +1,7 @@
-// Package names decides what people may be called: it gives a name that somebody enters one spelling, and finds names that look
-// alike. Begin with Choose.
+// Package names normalizes the user names that people enter, and finds names that look alike. Begin with Choose.
 //
-// Only new names come through here. The board knows a user by the bytes of a name, so spellings that records already hold stay as
-// they are (board.ParseUserID).
+// Only new names come through here. Users are identified by the exact bytes of their names, so stored names are never
+// normalized (board.ParseUserID).
 package names
 
 import (
@@ -22,10 +21,11 @@ import (
 // AnonymousPrefix begins the names of users who have not chosen one.
 const AnonymousPrefix = "anon-"
 
-// ErrReserved says that a name looks like one that placed itself gives.
+// ErrReserved means that a name looks like one that placed assigns itself.
 var ErrReserved = errors.New("only placed itself gives names like that")
 
-// Choose returns the user that somebody becomes by entering a name. The error is ErrReserved or one of board.ParseUserID.
+// Choose normalizes a name that somebody enters, and rejects reserved ones. The error is ErrReserved or one of
+// board.ParseUserID.
 func Choose(text string) (board.UserID, error) {
 	name, err := Parse(text)
 	if err == nil && reserved(name) {
@@ -34,11 +34,11 @@ func Choose(text string) (board.UserID, error) {
 	return name, err
 }
 
-// Parse returns the one spelling of a name: composed (Unicode NFC), without characters that nobody can see, and with plain spaces in
-// place of other narrow ones. Wide spaces stay, as do joiners where they change how a name looks. Errors are those of
-// board.ParseUserID.
+// Parse returns the canonical form of a name: composed (Unicode NFC), without invisible characters, and with plain
+// spaces in place of other narrow ones. Wide spaces stay, as do joiners where they change how a name looks. Errors are
+// those of board.ParseUserID.
 func Parse(text string) (board.UserID, error) {
-	if !utf8.ValidString(text) || strings.ContainsRune(text, utf8.RuneError) { // text in another encoding, or what a program made of it
+	if !utf8.ValidString(text) || strings.ContainsRune(text, utf8.RuneError) { // another encoding, or a failed conversion from one
 		return "", board.ErrUserChars
 	}
 	for { // composing can move characters, so that others no longer change how the name looks
@@ -62,7 +62,7 @@ func visible(text string) string {
 			if i+1 < len(runes) {
 				after = runes[i+1]
 			}
-			if !shapes(before, r, after) {
+			if !affectsShape(before, r, after) {
 				continue
 			}
 		case unicode.Is(unicode.Zs, r) && r != wideSpace:
@@ -76,8 +76,8 @@ func visible(text string) string {
 	return seen.String()
 }
 
-// Existing returns the user whom somebody names: as typed if a record can hold that, because older boards have users with other
-// spellings, else as Parse does.
+// Existing parses the name of an existing user. It keeps a valid name as typed, because older boards have names that
+// are not normalized. Otherwise it calls Parse.
 func Existing(text string) (board.UserID, error) {
 	if user, err := board.ParseUserID(text); err == nil {
 		return user, nil
@@ -99,13 +99,14 @@ func invisible(r rune) bool {
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, r)
 }
 
-// cursive are the scripts in which a non-joiner parts letters that would flow into each other, as in Persian compounds.
+// cursive are the scripts in which a non-joiner separates letters that would otherwise connect, as in Persian
+// compounds.
 var cursive = []*unicode.RangeTable{
 	unicode.Arabic, unicode.Syriac, unicode.Mongolian, unicode.Nko, unicode.Adlam, unicode.Mandaic, unicode.Hanifi_Rohingya,
 }
 
-// shapes reports whether the invisible r changes how the characters around it look.
-func shapes(before, r, after rune) bool {
+// affectsShape reports whether the invisible r changes how the characters around it look.
+func affectsShape(before, r, after rune) bool {
 	switch r {
 	case emojiStyle:
 		return unicode.IsSymbol(before)
@@ -122,47 +123,48 @@ func virama(r rune) bool {
 	return r > unicode.MaxLatin1 && norm.NFC.PropertiesString(string(r)).CCC() == class
 }
 
-// anonymous matches how the page shows users without a name, as "anon 4fpc", in each of its languages; in the form of looks.
+// anonymous matches how the page shows users without a name, as "anon 4fpc", in each of its languages. It is matched
+// against skeletons.
 var anonymous = regexp.MustCompile(`^anon[a-z]{0,3}\.? [a-z2-7]{4}$`)
 
 // reservedNames are names that placed itself writes into journals.
-var given = NewIndex("operator", "placed")
+var reservedNames = NewIndex("operator", "placed")
 
-// reserved reports whether a name looks like one that placed itself gives.
+// reserved reports whether a name looks like one that placed assigns itself.
 func reserved(name board.UserID) bool {
-	return len(given.Like(name)) > 0 || slices.ContainsFunc(looks(name), func(look string) bool {
-		bare := strings.ReplaceAll(strings.ReplaceAll(look, "rn", "m"), "\u0301", "") // "anón. 4fpm"
+	return len(reservedNames.Like(name)) > 0 || slices.ContainsFunc(skeletons(name), func(key string) bool {
+		bare := strings.ReplaceAll(strings.ReplaceAll(key, "rn", "m"), "\u0301", "") // "anón. 4fpm"
 		return strings.HasPrefix(bare, AnonymousPrefix) || anonymous.MatchString(bare)
 	})
 }
 
 // Index holds names and finds those that look alike.
 type Index struct {
-	byLook map[string][]board.UserID
+	bySkeleton map[string][]board.UserID
 }
 
 // NewIndex returns an index of the names.
 func NewIndex(names ...board.UserID) *Index {
-	x := &Index{byLook: map[string][]board.UserID{}}
+	x := &Index{bySkeleton: map[string][]board.UserID{}}
 	for _, name := range names {
 		x.Add(name)
 	}
 	return x
 }
 
-// Add takes a name in.
+// Add adds a name.
 func (x *Index) Add(name board.UserID) {
-	for _, look := range looks(name) {
-		x.byLook[look] = append(x.byLook[look], name)
+	for _, key := range skeletons(name) {
+		x.bySkeleton[key] = append(x.bySkeleton[key], name)
 	}
 }
 
-// Like returns the names that people could take for this one, the same name included: they differ in case, in spaces or invisible
-// characters, or by letters that look alike (the skeletons of Unicode Technical Standard 39).
+// Like returns the names that people could mistake for this one, the same name included: they differ in case, in spaces
+// or invisible characters, or by letters that look alike (the skeletons of Unicode Technical Standard 39).
 func (x *Index) Like(name board.UserID) []board.UserID {
 	var found []board.UserID
-	for _, look := range looks(name) {
-		for _, other := range x.byLook[look] {
+	for _, key := range skeletons(name) {
+		for _, other := range x.bySkeleton[key] {
 			if !slices.Contains(found, other) {
 				found = append(found, other)
 			}
@@ -173,7 +175,7 @@ func (x *Index) Like(name board.UserID) []board.UserID {
 
 // skeletons returns one or two keys. Names that look alike share a key (Unicode calls it a skeleton, UTS 39). The first ignores case before
 // letters are compared, so that ALICE is Alice; the second compares them first, so that AIice with a capital i is Alice, too.
-func looks(name board.UserID) []string {
+func skeletons(name board.UserID) []string {
 	shown := strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		if invisible(r) {
 			return -1
@@ -189,5 +191,5 @@ func looks(name board.UserID) []string {
 
 func skeleton(text string) string { return fold(confusable.Skeleton(text)) }
 
-// fold takes the case away; by way of capitals, because some small letters have two forms.
+// fold lower-cases text. It upper-cases first, because some letters have two lower-case forms.
 func fold(text string) string { return strings.ToLower(strings.ToUpper(text)) }

@@ -1,6 +1,6 @@
-// Package reload caches a value that was loaded from files, and reloads it when one of them changes. It needs no signal and no watcher:
-// whoever asks looks at the files, at most once in a while. A file that is half written or wrong changes nothing: what was made before stays,
-// and every later look tries again.
+// Package reload caches a value that was loaded from files, and reloads it when one of them changes. It needs no signal
+// and no watcher: Get checks the files at most once a second. If a file is half written or invalid, the old value stays
+// and later checks retry.
 package reload
 
 import (
@@ -12,26 +12,26 @@ import (
 	"time"
 )
 
-// Every is the least time between two looks at the files.
+// Every is the minimum time between two checks of the files.
 const Every = time.Second
 
-// Kept is a value made of files. Its methods may be called from many goroutines.
+// Kept caches a value that was loaded from files. Its methods may be called from many goroutines.
 type Kept[T any] struct {
 	value atomic.Pointer[T]
-	next  atomic.Int64 // Unix ns of the next look
+	next  atomic.Int64 // Unix ns of the next check
 
-	looking sync.Mutex // guards the fields below
-	paths   []string
-	load    func() (T, error)
-	told    func(error)
-	seen    []fs.FileInfo // when value was made
-	failed  []fs.FileInfo // when making another one last failed; nil when it did not
+	mu       sync.Mutex // guards the fields below
+	paths    []string
+	load     func() (T, error)
+	onReload func(error)
+	seen     []fs.FileInfo // the files when value was loaded
+	failed   []fs.FileInfo // the files at the last failed load; nil after a success
 }
 
-// Open makes the first value; its error is Open's. told hears of every later one, with nil, and of every failure to make one,
-// once for each state of the files.
-func Open[T any](load func() (T, error), told func(error), paths ...string) (*Kept[T], error) {
-	k := &Kept[T]{paths: paths, load: load, told: told}
+// Open loads the first value, or returns the error. onReload is called with nil after each reload. After a failed one
+// it is called with the error, once for each state of the files.
+func Open[T any](load func() (T, error), onReload func(error), paths ...string) (*Kept[T], error) {
+	k := &Kept[T]{paths: paths, load: load, onReload: onReload}
 	seen, err := k.stat()
 	if err != nil {
 		return nil, err
@@ -46,19 +46,19 @@ func Open[T any](load func() (T, error), told func(error), paths ...string) (*Ke
 	return k, nil
 }
 
-// Get returns the newest value that could be made, after a look at the files when the last one is Every ago.
+// Get returns the latest good value. It first checks the files if a check is due.
 func (k *Kept[T]) Get() T {
-	if time.Now().UnixNano() >= k.next.Load() && k.looking.TryLock() {
-		k.look()
+	if time.Now().UnixNano() >= k.next.Load() && k.mu.TryLock() {
+		k.check()
 		k.next.Store(time.Now().Add(Every).UnixNano())
-		k.looking.Unlock()
+		k.mu.Unlock()
 	}
 	return *k.value.Load()
 }
 
-// look makes a new value when the files are others than those that the newest one was made of. The caller holds looking.
-func (k *Kept[T]) look() {
-	now, err := k.stat() // before the load: what changes meanwhile is seen the next time
+// check reloads the value if the files have changed. The caller holds k.mu.
+func (k *Kept[T]) check() {
+	now, err := k.stat() // before loading, so that the next check notices concurrent changes
 	if err == nil && same(now, k.seen) {
 		k.failed = nil
 		return
@@ -69,14 +69,14 @@ func (k *Kept[T]) look() {
 	}
 	if err != nil {
 		if k.failed == nil || !same(now, k.failed) {
-			k.told(err)
+			k.onReload(err)
 		}
 		k.failed = append([]fs.FileInfo{}, now...)
 		return
 	}
 	k.value.Store(&value)
 	k.seen, k.failed = now, nil
-	k.told(nil)
+	k.onReload(nil)
 }
 
 func (k *Kept[T]) stat() ([]fs.FileInfo, error) {

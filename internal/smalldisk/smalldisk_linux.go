@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Mount returns a directory of its own with room for so many bytes, gone at the end of the test; ok is false where this process
-// has no right to mount (CAP_SYS_ADMIN). With that right a mount that fails, fails the test.
+// Mount mounts a tmpfs of the given size until the test ends. ok is false if the process lacks CAP_SYS_ADMIN. Any other
+// failure fails the test.
 func Mount(t testing.TB, bytes int) (dir string, ok bool) {
 	t.Helper()
 	if !mayMount(t) {
@@ -18,7 +18,7 @@ func Mount(t testing.TB, bytes int) (dir string, ok bool) {
 	}
 	dir = t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+strconv.Itoa(bytes)); err != nil {
-		t.Fatalf("mount with the right to: %v", err)
+		t.Fatalf("mount failed despite CAP_SYS_ADMIN: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, unix.MNT_DETACH); err != nil {
@@ -43,6 +43,6 @@ func mayMount(t testing.TB) bool {
 			return caps&(1<<unix.CAP_SYS_ADMIN) != 0
 		}
 	}
-	t.Fatal("/proc/self/status tells no capabilities")
+	t.Fatal("/proc/self/status lists no capabilities")
 	return false
 }

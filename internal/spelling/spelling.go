@@ -1,4 +1,4 @@
-// Package spelling finds the name that somebody has meant by one that does not exist. Begin with Closest.
+// Package spelling suggests corrections for a misspelled name. Begin with Closest.
 package spelling
 
 import (
@@ -23,17 +23,17 @@ func Closest(word string, names []string) []string {
 	return found
 }
 
-// Differences of names that are cut short. Smaller ones count letters that differ.
+// Scores that Difference gives to partial matches. Lower scores are edit distances.
 const (
 	Begin  = 10 // one begins with the other
 	Within = 20 // the word is somewhere else in the name
 )
 
-// fillers make no difference.
+// fillers removes the characters that comparisons ignore.
 var fillers = strings.NewReplacer("-", "", "_", "", " ", "")
 
-// Difference tells how differently a word and a name are spelled, from 0 on; -1: too differently for the word to mean the name. Case,
-// hyphens, underscores and spaces make no difference.
+// Difference scores how much a word differs from a name: 0 if they are equal, -1 if they are unrelated. It ignores
+// case, hyphens, underscores and spaces.
 func Difference(word, name string) int {
 	word, name = fillers.Replace(strings.ToLower(word)), fillers.Replace(strings.ToLower(name))
 	letters, more := utf8.RuneCountInString(word), utf8.RuneCountInString(name)

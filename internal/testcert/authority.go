@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// Authority signs certificates that are good for an hour.
+// Authority signs certificates that are valid for an hour.
 type Authority struct {
 	Dir  string // where all its files are
 	File string // its own certificate, PEM
@@ -25,7 +25,7 @@ type Authority struct {
 	chain []byte // PEM: its own certificate and so on, up to the root; empty for a root
 }
 
-// NewAuthority makes an authority whose files belong into dir: ca.pem, ca.key and those that it signs.
+// NewAuthority creates a root CA. It writes ca.pem, ca.key and all that it signs to dir.
 func NewAuthority(t testing.TB, dir string) *Authority {
 	t.Helper()
 	a := &Authority{Dir: dir, File: filepath.Join(dir, "ca.pem"), t: t}
@@ -37,8 +37,8 @@ func NewAuthority(t testing.TB, dir string) *Authority {
 	return a
 }
 
-// Below makes an authority that this one has signed: between.pem and between.key. Who knows this one's certificate alone can check
-// what that one signs, since its own certificate comes with it.
+// Below creates an intermediate CA, in between.pem and between.key. Its certificates include the chain, so trusting the
+// root is enough.
 func (a *Authority) Below() *Authority {
 	a.t.Helper()
 	b := &Authority{Dir: a.Dir, File: filepath.Join(a.Dir, "between.pem"), t: a.t}
@@ -50,8 +50,8 @@ func (a *Authority) Below() *Authority {
 	return b
 }
 
-// Sign writes a certificate for a DNS name, for both ends of a connection, and its key, and returns the two paths: file.pem,
-// which ends with the authorities below the root, and file.key.
+// Sign issues a client and server certificate for a DNS name. It returns the paths of file.pem, which includes any
+// intermediates, and file.key.
 func (a *Authority) Sign(file, name string) (cert, key string) {
 	a.t.Helper()
 	a.sign(file, &x509.Certificate{

@@ -17,13 +17,13 @@ import (
 	"time"
 )
 
-// Pair is a self-signed certificate of 127.0.0.1 and localhost, good from an hour ago for a day to come, with its private key.
+// Pair is a self-signed certificate for 127.0.0.1 and localhost, with its private key. It is valid for a day.
 type Pair struct {
-	CertFile, KeyFile string // paths of cert.pem and key.pem, see Write
+	CertFile, KeyFile string // paths of cert.pem and key.pem, see Written
 	CertPEM, KeyPEM   []byte
 }
 
-// New makes a pair whose files belong into dir. Nothing is written.
+// New creates a pair with paths in dir, but does not write the files.
 func New(t testing.TB, dir string, serial int64) Pair {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -1,5 +1,4 @@
-// Package testproxy stands between a program and what it connects to, for tests: it holds back what either side says, delays
-// it, and breaks connections, as networks and overloaded servers do.
+// Package testproxy is a TCP proxy for tests. It can hold or delay traffic in either direction, and cut connections.
 package testproxy
 
 import (
@@ -19,8 +18,8 @@ const (
 )
 
 const (
-	chunkBytes = 64 << 10
-	lineChunks = 256 // of one connection under way in one direction; then its sender has to wait
+	chunkBytes  = 64 << 10
+	queueChunks = 256 // chunks queued per connection and direction; then the sender blocks
 )
 
 // Proxy passes TCP connections on to one server.
@@ -57,7 +56,7 @@ func New(t testing.TB, target string) *Proxy {
 // Addr is where the proxy listens, as "host:port".
 func (p *Proxy) Addr() string { return p.listener.Addr().String() }
 
-// Hold keeps back everything that goes in that direction from now on.
+// Hold stops forwarding in one direction until Release.
 func (p *Proxy) Hold(d Direction) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +65,7 @@ func (p *Proxy) Hold(d Direction) {
 	}
 }
 
-// Release lets what was held go on, in its order.
+// Release forwards what was held, in order.
 func (p *Proxy) Release(d Direction) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -76,7 +75,7 @@ func (p *Proxy) Release(d Direction) {
 	}
 }
 
-// Delay lets everything that goes in that direction arrive so much later; 0 ends it.
+// Delay adds latency in one direction. 0 removes it.
 func (p *Proxy) Delay(d Direction, by time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -118,20 +117,20 @@ type chunk struct {
 	due   time.Time
 }
 
-// pump reads and has the chunks written when they are due, so that a delay costs time and not throughput.
+// pump copies one direction through a queue, so that a delay adds latency without limiting throughput.
 func (p *Proxy) pump(to, from net.Conn, d Direction) {
-	line := make(chan chunk, lineChunks)
+	queue := make(chan chunk, queueChunks)
 	go func() {
 		defer to.Close()
-		for c := range line {
+		for c := range queue {
 			<-time.After(time.Until(c.due))
 			p.wait(d)
 			if _, err := to.Write(c.bytes); err != nil {
-				from.Close() // ends the reads; what is in the line fails alike
+				from.Close() // ends the reads; the queued chunks fail too
 			}
 		}
 	}()
-	defer close(line)
+	defer close(queue)
 	defer from.Close()
 	for {
 		b := make([]byte, chunkBytes)
@@ -140,7 +139,7 @@ func (p *Proxy) pump(to, from net.Conn, d Direction) {
 			p.mu.Lock()
 			due := time.Now().Add(p.delays[d])
 			p.mu.Unlock()
-			line <- chunk{b[:n], due}
+			queue <- chunk{b[:n], due}
 		}
 		if err != nil {
 			return

@@ -15,7 +15,7 @@ type decoder struct {
 	utf8, western bool // what the bytes so far have shown
 	lines         int  // complete lines so far
 	before        byte // the last byte of Windows-1252
-	run           int  // accented letters in a row up to there
+	run           int  // consecutive accented letters up to that byte
 }
 
 // Reset implements transform.Transformer.
@@ -89,8 +89,9 @@ func (d *decoder) next(src []byte, atEOF bool) (r rune, size int, err error) {
 	return charmap.Windows1252.DecodeByte(src[0]), 1, nil
 }
 
-// likely reports whether a byte makes sense as Windows-1252 behind the ones before it. It finds most texts in Cyrillic, Greek
-// or Chinese encodings, which have words of accented letters alone, and those of old Macs, where "é" is Windows' "Ž".
+// likely reports whether a byte makes sense as Windows-1252 after the ones before it. It rejects most texts in
+// Cyrillic, Greek or Chinese encodings, which have words of accented letters alone, and those of old Macs, where "é" is
+// Windows' "Ž".
 func (d *decoder) likely(b byte) bool {
 	if b >= 0xc0 {
 		d.run++

@@ -37,7 +37,7 @@ var (
 type Reader struct {
 	source  *bufio.Reader
 	text    io.Reader // nil before the first Read
-	marked  Encoding  // what the first bytes say; "" if they say nothing
+	marked  Encoding  // the encoding detected from the first bytes, or ""
 	decoder decoder
 }
 

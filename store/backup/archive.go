@@ -1,8 +1,8 @@
-// Package backup writes a board of the embedded store into one archive and puts it back.
+// Package backup writes a board of the embedded store into one archive, and restores it.
 //
-// An archive is a tar file: manifest.json first (Manifest: what is inside, with sizes), then the store's files, last SHA256SUMS
-// over all of them, in the form that sha256sum -c reads. An archive without its last file was cut short. It holds no secrets:
-// the admin token and the session key are no part of the board.
+// An archive is a tar file. It starts with manifest.json (see Manifest), followed by the store's files. It ends with
+// SHA256SUMS, in the format that sha256sum -c reads; without that file it is truncated. It contains neither the admin
+// token nor the session key.
 package backup
 
 import (
@@ -44,7 +44,7 @@ const (
 	filesMax         = 100_000
 )
 
-// Manifest tells what an archive holds.
+// Manifest lists the contents of an archive.
 type Manifest struct {
 	Format      int    `json:"format"`
 	Version     string `json:"version"` // of the program that wrote it
@@ -66,23 +66,23 @@ func (m *Manifest) Bytes() int64 {
 	n := int64(0)
 	for _, f := range m.Files {
 		if n += f.Size; n < 0 {
-			return math.MaxInt64 // a forged one
+			return math.MaxInt64 // overflow: the manifest is forged
 		}
 	}
 	return n
 }
 
-// At returns when the archive was begun.
+// At returns when the backup started.
 func (m *Manifest) At() time.Time { return time.UnixMilli(m.AtMs).UTC() }
 
-// ErrDamaged says that an archive is cut short, changed, or none.
+// ErrDamaged means that a file is truncated, modified, or not an archive at all.
 var ErrDamaged = errors.New("damaged archive")
 
-// ErrUnable says that a store cannot be backed up by placed.
+// ErrUnable means that placed cannot back up this kind of store.
 var ErrUnable = errors.New("placed can back up only its built-in database; for Cassandra use its own tools (docs/cluster.md)")
 
-// Write writes the board as it is now into an archive. Placements go on meanwhile. Nothing is written when err is returned before
-// the first byte, as for ErrUnable.
+// Write writes the current board into an archive while placements continue. If the store has no checkpoints, it writes
+// nothing and returns an error that wraps ErrUnable.
 func Write(ctx context.Context, w io.Writer, st store.Store, version string) (err error) {
 	c, ok := st.(store.Checkpointer)
 	if !ok {
@@ -136,7 +136,7 @@ type writer struct {
 	sums bytes.Buffer
 }
 
-// entry begins a file and returns where its bytes go.
+// entry starts a file in the archive. It returns a writer for the contents, and their running hash.
 func (a *writer) entry(name string, size int64) (io.Writer, hash.Hash, error) {
 	sum := sha256.New()
 	err := a.tar.WriteHeader(&tar.Header{Name: name, Size: size, Mode: 0o600, ModTime: a.at, Format: tar.FormatPAX})
@@ -196,12 +196,12 @@ func Check(r io.Reader) (Manifest, error) {
 	return read(r, nil, func(string) (io.WriteCloser, error) { return discard{}, nil })
 }
 
-// extract does the same and keeps the files in dir, each synced. first (nil: nothing) hears of the manifest before any file is
-// written, and may refuse.
+// extract is like Check, but also writes the files to dir and syncs them. If first is not nil, it gets the manifest
+// before any file is written, and can abort with an error.
 func extract(r io.Reader, dir string, first func(*Manifest) error) (Manifest, error) {
 	return read(r, first, func(name string) (io.WriteCloser, error) {
 		f, err := os.OpenFile(filepath.Join(dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-		return syncing{f}, err
+		return syncedFile{f}, err
 	})
 }
 
@@ -213,11 +213,11 @@ func (discard) Write(p []byte) (int, error) { return len(p), nil }
 // Close implements io.Closer.
 func (discard) Close() error { return nil }
 
-// syncing is a file that is on the disk when it is closed.
-type syncing struct{ *os.File }
+// syncedFile is a file whose Close syncs it first.
+type syncedFile struct{ *os.File }
 
 // Close implements io.Closer.
-func (s syncing) Close() error { return errors.Join(s.Sync(), s.File.Close()) }
+func (s syncedFile) Close() error { return errors.Join(s.Sync(), s.File.Close()) }
 
 // plainName keeps an archive from writing anywhere but into its directory.
 var plainName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
@@ -225,7 +225,7 @@ var plainName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
 func read(r io.Reader, first func(*Manifest) error, create func(name string) (io.WriteCloser, error)) (Manifest, error) {
 	var m Manifest
 	source := bufio.NewReaderSize(r, 1<<20)
-	if err := unpacked(source); err != nil {
+	if err := rejectCompressed(source); err != nil {
 		return m, err
 	}
 	t := tar.NewReader(source)
@@ -246,7 +246,7 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 	if err != nil {
 		return m, err
 	}
-	b, err := small(t, h)
+	b, err := readSmall(t, h)
 	if err != nil {
 		return m, err
 	}
@@ -279,7 +279,7 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 	if h, err = next(sumsName); err != nil {
 		return m, err
 	}
-	if b, err = small(t, h); err != nil {
+	if b, err = readSmall(t, h); err != nil {
 		return m, err
 	}
 	return m, compare(b, sums)
@@ -295,12 +295,12 @@ func sparse(h *tar.Header) bool {
 	return h.Typeflag == tar.TypeGNUSparse
 }
 
-// packings are programs that compress files, by the first bytes of what they write.
-var packings = map[string]string{"\x1f\x8b": "gzip", "\x28\xb5\x2f\xfd": "zstd", "\xfd7zXZ": "xz", "BZh": "bzip2", "PK\x03\x04": "zip"}
+// compressors maps magic bytes to the compression program that writes them.
+var compressors = map[string]string{"\x1f\x8b": "gzip", "\x28\xb5\x2f\xfd": "zstd", "\xfd7zXZ": "xz", "BZh": "bzip2", "PK\x03\x04": "zip"}
 
-// unpacked refuses an archive that somebody has compressed since.
-func unpacked(r *bufio.Reader) error {
-	for magic, program := range packings {
+// rejectCompressed returns an error if the archive was compressed after the backup.
+func rejectCompressed(r *bufio.Reader) error {
+	for magic, program := range compressors {
 		if head, _ := r.Peek(len(magic)); string(head) == magic {
 			return fmt.Errorf("the archive is compressed: unpack it with %s first", program)
 		}
@@ -308,7 +308,7 @@ func unpacked(r *bufio.Reader) error {
 	return nil
 }
 
-// size returns how many bytes a file has, or -1 if nobody knows before it is read.
+// size returns the size of r in bytes if it is a regular file, otherwise -1.
 func size(r io.Reader) int64 {
 	if f, ok := r.(interface{ Stat() (fs.FileInfo, error) }); ok {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
@@ -318,13 +318,13 @@ func size(r io.Reader) int64 {
 	return -1
 }
 
-// validate refuses a manifest of a newer program, or one that no program of ours wrote.
+// validate rejects a manifest that is malformed or comes from a newer version.
 func (m *Manifest) validate() error {
 	switch {
 	case m.Format < 1 || m.Store == "":
 		return fmt.Errorf("%w: its manifest contains no format", ErrDamaged)
 	case m.Format > Format || m.StoreFormat > store.FormatVersion:
-		return fmt.Errorf("the archive is of placed %s: %w; take that one or a newer one", m.Version, store.ErrFormat)
+		return fmt.Errorf("the archive was written by placed %s: %w; use that version or a newer one", m.Version, store.ErrFormat)
 	case m.Store != "pebble":
 		return fmt.Errorf("%w: a board of %s", ErrDamaged, m.Store)
 	case len(m.Files) > filesMax:
@@ -340,8 +340,8 @@ func (m *Manifest) validate() error {
 	return nil
 }
 
-// small reads a file that is held in memory.
-func small(t *tar.Reader, h *tar.Header) ([]byte, error) {
+// readSmall reads a whole file into memory, up to manifestBytesMax.
+func readSmall(t *tar.Reader, h *tar.Header) ([]byte, error) {
 	if h.Size > manifestBytesMax {
 		return nil, fmt.Errorf("%w: %s has %d bytes", ErrDamaged, h.Name, h.Size)
 	}
@@ -366,7 +366,7 @@ func copyFile(r io.Reader, name string, create func(string) (io.WriteCloser, err
 	return hex.EncodeToString(h.Sum(nil)), errors.Join(err, out.Close())
 }
 
-// reader tells errors of reading from those of writing.
+// reader records read errors, so that copyFile can distinguish them from write errors.
 type reader struct {
 	io.Reader
 	err error
@@ -386,7 +386,7 @@ func hexSum(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// compare holds the sums of the files against the archive's own.
+// compare checks the computed sums against the archive's SHA256SUMS.
 func compare(list []byte, sums map[string]string) error {
 	var wrong []string
 	left := len(sums)

@@ -19,9 +19,9 @@ type Carried struct {
 	Invites int // events of the invites' journal
 }
 
-// carryOver takes over the newer bans, pardons and invites of the board that is about to be replaced. Otherwise a restore would
-// bring back everybody who was banned since the backup. It may be cut short and called again. Whatever cannot be read of the old
-// board is logged and left out, since a damaged board may be the reason for a restore.
+// carryOver copies the newer bans, pardons and invites of the board that is about to be replaced. Otherwise a restore
+// would bring back everybody who was banned since the backup. It can be interrupted and called again. Unreadable parts
+// of the old board are logged and skipped, since damage may be the reason for the restore.
 func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
 	unreadable := func(err error) {
 		log.Warn("cannot read all bans and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
@@ -64,10 +64,10 @@ func bannedAtMs(b store.Ban) int64 {
 	return b.BanNote.AtMs
 }
 
-// bansOfCommit is how many users' rows fit into a commit.
-const bansOfCommit = 64
+// bansPerCommit is how many user rows fit into a commit.
+const bansPerCommit = 64
 
-// carryBans writes the bans and pardons that are newer than those in the store, and returns how many are.
+// carryBans writes the bans and pardons that are newer than those in the store, and returns their number.
 func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans map[board.UserID]store.Ban) (int, error) {
 	var rows []store.Row
 	var users []board.UserID
@@ -86,7 +86,7 @@ func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans 
 	if err := store.IndexBans(ctx, st, users...); err != nil {
 		return 0, err
 	}
-	for some := range slices.Chunk(rows, bansOfCommit) {
+	for some := range slices.Chunk(rows, bansPerCommit) {
 		head, err := st.Head(ctx, shard)
 		if err != nil {
 			return 0, fmt.Errorf("%v: %w", shard, err)
@@ -102,7 +102,7 @@ func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans 
 	return len(rows), nil
 }
 
-// eventsOf returns the journal of the invites. With an error come the events read before it.
+// eventsOf returns the journal of the invites. After an error it returns the events read so far.
 func eventsOf(ctx context.Context, st store.Store) ([][]byte, error) {
 	var events [][]byte
 	for entry, err := range st.Journal(ctx, store.Invites(), 1) {
@@ -114,8 +114,8 @@ func eventsOf(ctx context.Context, st store.Store) ([][]byte, error) {
 	return events, nil
 }
 
-// carryInvites appends the events that the store does not have, and returns how many. No two events have the same bytes. Each
-// follows the events that it refers to, so the longer journal wins, and journals that have grown apart add up.
+// carryInvites appends the events that the store does not have, and returns how many. No two events have the same
+// bytes. Each follows the events that it refers to, so appending them in order also merges journals that have diverged.
 func carryInvites(ctx context.Context, st store.Store, events [][]byte) (int, error) {
 	there, err := eventsOf(ctx, st)
 	if err != nil {

@@ -154,7 +154,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 			crowd++
 		}
 	}
-	if crowd <= bansOfCommit || settled.Bans != crowd+4 {
+	if crowd <= bansPerCommit || settled.Bans != crowd+4 {
 		t.Errorf("%d of one shard are banned, and %d users are told of", crowd, settled.Bans)
 	}
 }

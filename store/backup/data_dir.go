@@ -18,16 +18,16 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-// DataDir is a data directory: the board of the embedded store, beside what is to replace it and what it has replaced.
+// DataDir is a data directory. It holds the embedded store's board, a pending replacement, and replaced boards.
 //
 //	board            the board
-//	board.restoring  being filled; worthless
+//	board.restoring  incomplete: the next Settle deletes it
 //	board.restored   complete and on the disk: the next Settle puts it in the place of board
 //	board.replaced-* boards that were replaced, for the operator to delete
 //	LOCK             held by the process that works here
 //
-// Giving board.restoring its second name decides a restore: before it the old board is the board, after it the new one,
-// whatever is cut short where.
+// Renaming board.restoring to board.restored commits a restore. A crash before the rename keeps the old board; after
+// it, the new one is used.
 type DataDir struct{ Dir string }
 
 const lockName = "LOCK"
@@ -38,8 +38,8 @@ func (h DataDir) Board() string { return filepath.Join(h.Dir, "board") }
 func (h DataDir) restoring() string { return h.Board() + ".restoring" }
 func (h DataDir) restored() string  { return h.Board() + ".restored" }
 
-// Lock takes the data directory for this process until it is closed; store.ErrLocked when another one has it. The directory
-// is made when it is missing.
+// Lock creates the data directory if necessary and locks it until the result is closed. It returns store.ErrLocked if
+// another process holds the lock.
 func (h DataDir) Lock() (io.Closer, error) {
 	if err := os.MkdirAll(h.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data directory: %w", err)
@@ -47,15 +47,15 @@ func (h DataDir) Lock() (io.Closer, error) {
 	return pebble.Lock(h.Dir)
 }
 
-// Settled tells what Settle has done.
+// Settled is the result of Settle.
 type Settled struct {
 	Replaced string // where the board that was replaced is kept; "" if none was
 	Carried
 }
 
-// Settle finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored) replaces the current one;
-// an incomplete one is deleted. The newest ban or pardon of each user stays in force, and so do newer invites, whichever of the two boards
-// knows them.
+// Settle finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
+// replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or pardon, and the
+// invites of both boards.
 func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
 	if err := os.RemoveAll(h.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
@@ -64,7 +64,7 @@ func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
 		return s, nil
 	}
 	if exists(h.Board()) {
-		if err := h.idle(); err != nil {
+		if err := h.checkUnused(); err != nil {
 			return s, err
 		}
 		if s.Carried, err = h.carryOver(context.Background(), log); err != nil {
@@ -82,9 +82,9 @@ func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
 	return s, h.sync()
 }
 
-// idle answers store.ErrLocked when a process has the board open: a placed from before data directories were locked does not
-// hold that lock.
-func (h DataDir) idle() error {
+// checkUnused returns store.ErrLocked if a process has the board open. Older versions of placed lock only the board,
+// not the data directory.
+func (h DataDir) checkUnused() error {
 	if !exists(h.Board()) {
 		return nil
 	}
@@ -112,7 +112,8 @@ func (h DataDir) sync() error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// stage fills a directory with a whole store and decides that it replaces the board. An error means that nothing has changed.
+// stage has fill build a store in board.restoring, then renames it to board.restored for Settle. It leaves the current
+// board untouched.
 func (h DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 	dir := h.restoring()
 	if exists(h.restored()) {
@@ -137,11 +138,12 @@ func (h DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 // Audit says who replaces a board and why; it becomes a version of the settings.
 type Audit struct{ By, Why string }
 
-// Restore checks an archive and decides that its board, under a new epoch, replaces the one here; Settle carries it out. It needs
-// the lock. confirm (nil: yes) hears of the manifest before anything is written. An error means that nothing has changed.
+// Restore checks an archive and stages its board under a new epoch; Settle then swaps it in. The caller must hold the
+// lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
+// leaves the current board untouched.
 func (h DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
 	var m Manifest
-	if err := h.idle(); err != nil {
+	if err := h.checkUnused(); err != nil {
 		return m, fmt.Errorf("restore: %w", err)
 	}
 	err := h.stage(log, func(dir string) (err error) {
@@ -151,7 +153,7 @@ func (h DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slo
 					return err
 				}
 			}
-			return h.room(m.Bytes())
+			return h.checkSpace(m.Bytes())
 		})
 		if err != nil {
 			return err
@@ -164,13 +166,13 @@ func (h DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slo
 	return m, nil
 }
 
-// room refuses an archive that the disk has no space for.
-func (h DataDir) room(bytes int64) error {
+// checkSpace returns store.ErrFull if the disk has no space for an archive.
+func (h DataDir) checkSpace(bytes int64) error {
 	free, err := pebble.Free(h.Dir)
 	if err == nil && free < uint64(bytes) {
 		return fmt.Errorf("%w: %d MiB are needed, %d MiB are free", store.ErrFull, bytes>>20, free>>20)
 	}
-	return nil // where the system does not tell, writing will
+	return nil // if free space is unknown, a full disk shows up as a write error
 }
 
 func openIn(dir string, log *slog.Logger) (*pebble.Store, error) {
@@ -216,7 +218,7 @@ func commitSettings(ctx context.Context, st store.Store, r board.SettingsRecord)
 	return commit(ctx, st, store.Settings(), store.Head{Version: r.Version, Owner: owner}, []store.Row{{Value: value}})
 }
 
-// commit makes one commit of a board that nobody else writes; a version that is there already is store.ErrCorrupt.
+// commit writes to a board that has no other writer, so a conflict is store.ErrCorrupt.
 func commit(ctx context.Context, st store.Store, p store.Partition, head store.Head, rows []store.Row) error {
 	head.Attempt = rand.Uint64() | 1
 	result, err := st.Commit(ctx, &store.Commit{Partition: p, Head: head, Rows: rows})
@@ -229,8 +231,8 @@ func commit(ctx context.Context, st store.Store, p store.Partition, head store.H
 	return nil
 }
 
-// Reset decides that an empty board under a new epoch, with these settings, replaces the one here. It needs the lock, under which a
-// node may still run on the board that is there. Settle carries it out once that has ended, and takes over bans and invites.
+// Reset stages an empty board with a new epoch and these settings. The caller must hold the lock, and may still be
+// serving the current board. Once that is closed, Settle swaps the boards and copies bans and invites.
 func (h DataDir) Reset(ctx context.Context, settings board.SettingsRecord, audit Audit, log *slog.Logger) error {
 	err := h.stage(log, func(dir string) (err error) {
 		st, err := openIn(dir, log)

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// KeepPrivate sets mode 0700 on the boards if other users of the machine can enter the data directory, as one that was made by hand is. Where
-// it is open to a group alone, that group was let in on purpose and goes on reading the boards. So does one that is let into the directory of
-// a board itself.
+// KeepPrivate sets mode 0700 on world-accessible boards if the data directory is world-accessible too, as is usual
+// after mkdir. Access for a group alone is assumed to be deliberate and is left unchanged.
 func (h DataDir) KeepPrivate(log *slog.Logger) {
 	const others = 0o007
 	info, err := os.Stat(h.Dir)
@@ -19,7 +18,7 @@ func (h DataDir) KeepPrivate(log *slog.Logger) {
 	}
 	entries, err := os.ReadDir(h.Dir)
 	if err != nil {
-		return // nobody can read it
+		return // the boards cannot be listed
 	}
 	for _, e := range entries {
 		path := filepath.Join(h.Dir, e.Name())
@@ -28,7 +27,7 @@ func (h DataDir) KeepPrivate(log *slog.Logger) {
 			continue
 		}
 		if err := os.Chmod(path, 0o700); err != nil {
-			log.Warn("other users of this machine can read the board: close its directory to them", "dir", path, "error", err)
+			log.Warn("other users of this machine can read the board: run chmod 700 on its directory", "dir", path, "error", err)
 			continue
 		}
 		log.Info("everybody may enter the data directory, so this board is now closed to other users of the machine", "dir", path)

@@ -11,22 +11,23 @@ import (
 // avoidFor is how long a host is tried last after it did not answer in time.
 const avoidFor = 10 * time.Second
 
-// avoiding asks hosts that did not answer in time last. A Cassandra node that stands still, or whose machine is gone, keeps its connections
-// for about 20 s before it is declared dead, and the driver sends all requests for a partition to the same replica: without this a third of
-// the board would wait that long, request after request.
-type avoiding struct {
+// avoidPolicy tries hosts that recently timed out last. A frozen or unreachable Cassandra node keeps its connections
+// for about 20 s, and the driver sends all requests for a partition to one replica. Without this policy, requests for a
+// third of the board would keep timing out for that long.
+type avoidPolicy struct {
 	gocql.HostSelectionPolicy
 
 	mu    sync.Mutex // guards until
 	until map[string]time.Time
 }
 
-func avoid(p gocql.HostSelectionPolicy) *avoiding {
-	return &avoiding{HostSelectionPolicy: p, until: map[string]time.Time{}}
+func avoid(p gocql.HostSelectionPolicy) *avoidPolicy {
+	return &avoidPolicy{HostSelectionPolicy: p, until: map[string]time.Time{}}
 }
 
-// Pick implements gocql.HostSelectionPolicy: the hosts in the order of the policy below, those to avoid after all others.
-func (a *avoiding) Pick(q gocql.ExecutableQuery) gocql.NextHost {
+// Pick implements gocql.HostSelectionPolicy. It keeps the order of the wrapped policy, but moves avoided hosts to the
+// end.
+func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	next := a.HostSelectionPolicy.Pick(q)
 	var last []gocql.SelectedHost
 	return func() gocql.SelectedHost {
@@ -45,7 +46,7 @@ func (a *avoiding) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	}
 }
 
-func (a *avoiding) avoided(host *gocql.HostInfo) bool {
+func (a *avoidPolicy) avoided(host *gocql.HostInfo) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	until, found := a.until[host.HostID()]
@@ -56,10 +57,10 @@ func (a *avoiding) avoided(host *gocql.HostInfo) bool {
 	return found
 }
 
-// markedHost tells its policy how the request to the host has ended.
+// markedHost reports timeouts to its policy.
 type markedHost struct {
 	gocql.SelectedHost
-	policy *avoiding
+	policy *avoidPolicy
 }
 
 // Mark implements gocql.SelectedHost.

@@ -8,25 +8,24 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A journal's commits 1..4096 lie in bucket 0, the next 4096 in bucket 1, and so on. Each bucket is a Cassandra partition of
-// its own, with its own head columns, and Paxos orders what happens within one bucket only. What orders the buckets is one
-// rule: the first commit of a bucket is sent only by a process that KNOWS that the bucket before is full, its head_version
-// being the last of that bucket. A full bucket stays full, so the knowledge does not age: it may come from a commit of ours
-// that was applied or from a serial read, and be kept for ever. Hence the buckets with a head are always 0..k without a hole,
-// all but the last of them full, and the head of the last is the journal's.
+// A journal's commits 1..4096 lie in bucket 0, the next 4096 in bucket 1, and so on. Each bucket is a Cassandra
+// partition of its own, with its own head columns, and Paxos orders what happens within one bucket only. One rule
+// orders the buckets: a process sends the first commit of a bucket only if it knows that the previous bucket is full.
+// It knows that from an applied commit of its own, or from a serial read. A full bucket stays full, so this can be
+// cached forever. As a result, buckets 0..k exist without gaps, all but the last are full, and the last has the
+// journal's head.
 //
-// An owner that lags, whatever it believes, sends a commit to a bucket where either head_version is not what it expects
-// (refused by the condition) or that is already open (refused by head_version = null), or, if it runs ahead of the truth,
-// finds the bucket before not full (refused here, without sending anything).
+// A stale owner fails the batch's condition: either head_version differs, or the bucket that it wants to open already
+// exists. If a commit would open a bucket too early, mayOpen rejects it without sending it.
 
-// progress is what this process has learnt of a journal.
+// progress is what this process knows about a journal's newest version.
 type progress struct {
 	proved uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
 	hint   uint64 // the highest version reported by a snapshot; may be wrong, only the start of the search
 }
 
-// learn notes that the journal has reached a version for certain.
-func (s *Store) learn(p store.Partition, version uint64) {
+// recordProved records a version that the journal has certainly reached.
+func (s *Store) recordProved(p store.Partition, version uint64) {
 	if !p.Journal() || version == 0 {
 		return
 	}
@@ -36,8 +35,8 @@ func (s *Store) learn(p store.Partition, version uint64) {
 	s.journals[p] = progress{max(was.proved, version), max(was.hint, version)}
 }
 
-// hear notes that the journal is said to have reached a version.
-func (s *Store) hear(p store.Partition, version uint64) {
+// recordHint records an unconfirmed version, at which searchHead starts.
+func (s *Store) recordHint(p store.Partition, version uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	was := s.journals[p]
@@ -74,7 +73,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 	}
 	h, err := s.searchHead(ctx, p)
 	if err == nil {
-		s.learn(p, h.Version)
+		s.recordProved(p, h.Version)
 	}
 	return h, err
 }
@@ -82,7 +81,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, key ...any) (h store.Head, err error) {
 	var version int64
 	var rest []byte
-	err = s.read(ctx, opHead, "head of "+p.String(), func() error { return s.guarded(ctx, stmt, key...).Scan(&version, &rest) })
+	err = s.request(ctx, opHead, "head of "+p.String(), func() error { return s.readSerial(ctx, stmt, key...).Scan(&version, &rest) })
 	if errors.Is(err, store.ErrNotFound) {
 		return store.Head{}, nil
 	}
@@ -95,14 +94,14 @@ func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, ke
 	return h, nil
 }
 
-// searchHead finds the last bucket that has a head: from the hint forward in growing steps, and by halves once an empty
-// bucket is known.
+// searchHead finds the last bucket that has a head. It searches forward from the hint in doubling steps, and bisects
+// once it finds an empty bucket.
 //
 // It is linearizable although it reads several partitions. A head that does not fill its bucket is the journal's head at the
 // moment of the read, because the next bucket cannot have been open. A full bucket before an empty one is the journal's head
 // at some moment between the two reads, because versions move in steps of one.
 func (s *Store) searchHead(ctx context.Context, p store.Partition) (store.Head, error) {
-	var newest store.Head // of the bucket last
+	var newest store.Head // the head of bucket number last
 	last, empty := -1, -1 // the highest bucket seen with a head, the lowest seen without one (-1: none yet)
 	step := 1             // forward
 	probe := 0

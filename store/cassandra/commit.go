@@ -30,10 +30,10 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, err
 	}
 	defer s.end()
-	if err := s.writes.take(ctx); err != nil {
+	if err := s.writes.acquire(ctx); err != nil {
 		return store.Result{}, fmt.Errorf("cassandra: commit %d of %s not sent: %w", c.Head.Version, c.Partition, err)
 	}
-	defer s.writes.give()
+	defer s.writes.release()
 	r, err := s.commit(ctx, c)
 	if err != nil {
 		return store.Result{}, fmt.Errorf("cassandra: commit %d of %s: %w: %w", c.Head.Version, c.Partition, store.ErrUnknown, err)
@@ -59,13 +59,13 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, err
 	}
 	if applied {
-		s.learn(p, version)
+		s.recordProved(p, version)
 		if p.Class == store.ClassBlock && version == 1 {
 			s.markSeen(ctx, board.BlockID(p.Index))
 		}
 		return store.Result{Applied: true}, nil
 	}
-	// The refusal names the version alone. The head read now may be a later one, which serves the caller as well.
+	// A rejected batch returns only the version, so read the head. It may be newer by now, which is fine for the caller.
 	head, err := s.Head(ctx, p)
 	return store.Result{Head: head}, err
 }
@@ -123,7 +123,8 @@ func notNull(b []byte) []byte {
 	return b
 }
 
-// refusalColumns is the width of the answer to a refused batch, without the flag: the primary key and head_version.
+// refusalColumns is the number of columns after [applied] in the result of a rejected batch: the primary key and
+// head_version.
 func refusalColumns(p store.Partition) int {
 	if p.Journal() {
 		return 4
@@ -132,7 +133,7 @@ func refusalColumns(p store.Partition) int {
 }
 
 // send executes a conditional batch; an error leaves its outcome unknown. The driver has traps here: MapExecuteBatchCAS
-// panics when the answer has other columns than it expects, and ExecuteBatchCAS keeps a failed scan for Close to tell.
+// panics when the answer has other columns than it expects, and ExecuteBatchCAS reports a scan error only from Close.
 func (s *Store) send(b *gocql.Batch, found ...any) (applied bool, err error) {
 	applied, it, err := s.session.ExecuteBatchCAS(b, found...)
 	if err != nil {

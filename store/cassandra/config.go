@@ -12,35 +12,35 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Bounds of a Config, and the driver's settings that nobody has to choose.
+// Limits of a Config, and fixed settings of the driver.
 const (
 	slotsMax   = 256
 	timeoutMin = 100 * time.Millisecond
 	timeoutMax = time.Minute
 
-	protoVersion      = 4                      // the newest that the driver speaks
-	connectionsOfHost = 2                      // for each Cassandra node
-	reconnectEvery    = 500 * time.Millisecond // between two tries to reach a host that is down
-	connectTries      = 2                      // for one connection, connectPause apart
-	connectPause      = 200 * time.Millisecond
-	schemaAgreeMax    = 30 * time.Second // until all Cassandra nodes know the same tables
-	schemaTimeout     = 30 * time.Second // of one statement that changes the schema, at least
+	protoVersion       = 4                      // the newest that the driver speaks
+	connectionsPerHost = 2                      // for each Cassandra node
+	reconnectEvery     = 500 * time.Millisecond // between two tries to reach a host that is down
+	connectTries       = 2                      // for one connection, connectPause apart
+	connectPause       = 200 * time.Millisecond
+	schemaAgreeMax     = 30 * time.Second // until all Cassandra nodes know the same tables
+	schemaTimeout      = 30 * time.Second // minimum timeout of a schema change
 )
 
-// TimeoutDefault is longer than Cassandra takes with its own defaults before it gives up: 5 s for a read, and 3.8 s for a conditional write
-// (1.8 s to win against others, then 2 s to write). With a shorter timeout, placed repeats requests that Cassandra still works on, and a
+// TimeoutDefault exceeds Cassandra's own default timeouts: 5 s for a read, and 3.8 s for a conditional write (1.8 s for
+// contention, then 2 s to write). With a shorter timeout, placed repeats requests that Cassandra still works on, and a
 // busy cluster gets busier. Raise it with the server's read_request_timeout.
 const TimeoutDefault = 6 * time.Second
 
 // Config says where a board is kept and how. Get one from DefaultConfig.
 type Config struct {
 	Hosts    []string // contact points, as "host" or "host:port" (9042); the others are found through them
-	Keyspace string   // one board's; lower-case letters, digits and _, at most 48
+	Keyspace string   // holds one board; lower-case letters, digits and _, at most 48
 
 	// DataCentre is the local data centre: only its hosts are used. It may be empty when the cluster has only one.
 	DataCentre string
-	// Replication is how many copies are kept, used by CreateSchema alone: a number for the local data centre ("3"), or one for
-	// each ("east:3,west:2"). Empty means 3 in the local one, or the number of its nodes if there are fewer.
+	// Replication is the replication factor, used only by CreateSchema: a number for the local data centre ("3"), or one
+	// for each ("east:3,west:2"). Empty means 3 in the local one, or the number of its nodes if there are fewer.
 	Replication string
 
 	Consistency       string        // of plain statements and of the last step of conditional ones: LOCAL_QUORUM, QUORUM, EACH_QUORUM, ALL
@@ -48,16 +48,16 @@ type Config struct {
 	Timeout           time.Duration // of one request; see TimeoutDefault
 	Slots             int           // conditional writes in flight, 1 to 256; nodes share them
 
-	Username string // empty: no sign-in
+	Username string // empty: no authentication
 	Password string
 
-	TLS           bool   // speak TLS
-	TLSCAFile     string // PEM: whom to trust; empty: the system's authorities
+	TLS           bool   // connect with TLS
+	TLSCAFile     string // PEM: trusted authorities; empty: those of the system
 	TLSCertFile   string // PEM, with TLSKeyFile: our own certificate, when the server asks for one; read at every handshake
 	TLSKeyFile    string
-	TLSServerName string // for which the servers' certificates are; empty: the host's name or address
+	TLSServerName string // the name expected in server certificates; empty: the host's name or address
 
-	Log     *slog.Logger          // nil: silence
+	Log     *slog.Logger          // nil: no logging
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
 	requestTimeout time.Duration // of requests other than connecting, if longer than Timeout
@@ -86,7 +86,7 @@ var (
 	serialConsistencies = map[string]gocql.SerialConsistency{"LOCAL_SERIAL": gocql.LocalSerial, "SERIAL": gocql.Serial}
 )
 
-// Validate returns one line that names the first impossible setting. It looks at no file and no host.
+// Validate returns one line that names the first impossible setting. It does no I/O.
 func (c *Config) Validate() error {
 	if fault := c.fault(); fault != "" {
 		return errors.New("cassandra: " + fault)
@@ -137,7 +137,7 @@ func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, err
 	cl.Timeout = max(c.Timeout, c.requestTimeout)
 	cl.ConnectTimeout = c.Timeout
 	cl.WriteTimeout = c.Timeout
-	cl.NumConns = connectionsOfHost
+	cl.NumConns = connectionsPerHost
 	cl.DefaultTimestamp = false
 	cl.ReconnectInterval = reconnectEvery
 	cl.ReconnectionPolicy = &gocql.ConstantReconnectionPolicy{MaxRetries: connectTries, Interval: connectPause}
@@ -163,8 +163,8 @@ func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, err
 	return cl, nil
 }
 
-// driverLog passes on what the driver has to say. It is all about connections, and what matters of it shows as errors and
-// in Health, so it is for those who debug.
+// driverLog logs the driver's messages at debug level. They concern connections, and serious problems also appear as
+// errors and in Health.
 type driverLog struct{ to *slog.Logger }
 
 func (l driverLog) Print(v ...any)                 { l.say(fmt.Sprint(v...)) }

@@ -14,11 +14,11 @@ import (
 // localDC is the data centre in use.
 type localDC struct {
 	name    string
-	nodes   int      // in it
-	centres []string // all there are, this one too
+	nodes   int      // number of nodes in it
+	centres []string // all data centres, including this one
 }
 
-// firstSession connects without a keyspace, by the contact points alone, and settles the local data centre.
+// firstSession connects without a keyspace, using only the contact points, and chooses the local data centre.
 func firstSession(ctx context.Context, cfg *Config) (*gocql.Session, localDC, error) {
 	first, hosts := *cfg, &hostList{HostSelectionPolicy: gocql.RoundRobinHostPolicy(), centres: map[string]string{}}
 	first.hosts = hosts
@@ -34,8 +34,8 @@ func firstSession(ctx context.Context, cfg *Config) (*gocql.Session, localDC, er
 	return session, dc, nil
 }
 
-// hostList collects the hosts that the driver finds. The driver asks one host for all of them. Queries of our own may go to different hosts:
-// each leaves itself out of its list of the others, so that a host could be missing and another one be there twice.
+// hostList collects the hosts that the driver finds. The driver asks one host for all of them. Our own queries could
+// reach different hosts, and each omits itself from its peers. One host could then be missed and another counted twice.
 type hostList struct {
 	gocql.HostSelectionPolicy
 
@@ -74,13 +74,13 @@ func (l *hostList) count() map[string]int {
 	return nodes
 }
 
-// chooseDC picks the local data centre out of all, by their numbers of nodes.
+// chooseDC returns the data centre named want, or the only one if want is empty. nodes has the size of each.
 func chooseDC(nodes map[string]int, want string) (localDC, error) {
 	names := slices.Sorted(maps.Keys(nodes))
 	dc := localDC{name: want, nodes: nodes[want], centres: names}
 	switch {
 	case want != "" && nodes[want] == 0:
-		return localDC{}, fmt.Errorf("cassandra: no host in data centre %s, there is %s: look at --cassandra-data-centre", want, strings.Join(names, ", "))
+		return localDC{}, fmt.Errorf("cassandra: no host in data centre %s, there is %s: check --cassandra-data-centre", want, strings.Join(names, ", "))
 	case want != "":
 		return dc, nil
 	case len(names) != 1:
@@ -90,8 +90,8 @@ func chooseDC(nodes map[string]int, want string) (localDC, error) {
 	return dc, nil
 }
 
-// connect opens a session. The driver's own call cannot be cancelled, so that when ctx ends first the session is closed
-// as soon as it is there.
+// connect opens a session. The driver's own call cannot be cancelled. If ctx ends first, the session is closed in the
+// background once it opens.
 func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*gocql.Session, error) {
 	cl, err := cfg.cluster(keyspace, dataCentre)
 	if err != nil {
@@ -122,22 +122,22 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*go
 	}
 }
 
-// connectHints say what to change, by what the driver's error says. It has no types for these.
+// connectHints maps parts of the driver's error messages to advice. The driver has no typed errors for these.
 var connectHints = []struct{ says, hint string }{
 	{"authentication required", "give --cassandra-user and its password"},
-	{"password are incorrect", "look at --cassandra-user and its password"},
-	{"does not look like a TLS handshake", "the host speaks no TLS: leave --cassandra-tls and --cassandra-ca away, or turn it on there"},
-	{"unknown authority", "the host's certificate is of another authority than that of --cassandra-ca"},
-	{"x509: certificate is valid for", "say with --cassandra-server-name what the host's certificate is for"},
-	{"cannot validate certificate for", "say with --cassandra-server-name what the host's certificate is for"},
+	{"password are incorrect", "check --cassandra-user and its password"},
+	{"does not look like a TLS handshake", "the host does not use TLS: omit --cassandra-tls and --cassandra-ca, or enable TLS there"},
+	{"unknown authority", "the host's certificate is not signed by the authority in --cassandra-ca"},
+	{"x509: certificate is valid for", "set --cassandra-server-name to the name in the host's certificate"},
+	{"cannot validate certificate for", "set --cassandra-server-name to the name in the host's certificate"},
 	{"certificate required", "the host asks for a certificate: give --cassandra-cert and --cassandra-key"},
-	{"remote error: tls", "the host ends the handshake: look at --cassandra-cert, and at its log"},
+	{"remote error: tls", "the host aborted the handshake: check --cassandra-cert and the host's log"},
 }
 
-// resetHint is for hosts that part at once from somebody who speaks no TLS.
+// resetHint is the advice when a host closes a plaintext connection immediately.
 const resetHint = "if the host speaks TLS, give --cassandra-tls or --cassandra-ca"
 
-// connectFault takes the driver's wrappings off, and adds what to do where that can be told.
+// connectFault strips the driver's prefixes from an error, and adds advice if it has any.
 func (c *Config) connectFault(err error) string {
 	text := oneLine(err.Error())
 	for _, wrapping := range []string{"gocql: ", "unable to create session: ", "unable to connect to initial hosts: ", "gocql: "} {

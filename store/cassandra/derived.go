@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// snapshotSlots is how many snapshots of a block are kept. With more than the two that are promised, an old owner that
-// writes its last one at the same time as the new owner its first does no harm.
+// snapshotSlots is how many snapshots of a block are kept. store.Store promises two. The spare slots make it safe for
+// an old and a new owner to write at the same time.
 const snapshotSlots = 4
 
 // Plain statements leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
@@ -41,25 +41,25 @@ func (s *Store) touch(ctx context.Context, b board.BlockID) error {
 	return err
 }
 
-// markSeen notes that a listed block has a commit. A failure does no harm: Blocks looks for itself then.
+// markSeen notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
 func (s *Store) markSeen(ctx context.Context, b board.BlockID) {
 	began := time.Now()
 	err := s.plain(ctx, blockSeen, boardID, int(b)).Exec()
 	s.metrics.read(ctx, opTouchBlock, began, err)
 }
 
-// Blocks implements store.Store. A block that is listed without the note that it has a commit is looked at: its first
-// commit may have failed for good.
+// Blocks implements store.Store. It reads the head of each listed block that is not marked as seen, because its first
+// commit may have failed.
 func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
-	var blocks, doubtful []board.BlockID
-	err := s.read(ctx, opBlocks, "list the blocks", func() error {
+	var blocks, unconfirmed []board.BlockID
+	err := s.request(ctx, opBlocks, "list the blocks", func() error {
 		it := s.plain(ctx, blockList, boardID).Iter()
 		block, seen := 0, false
 		for ; it.Scan(&block, &seen); seen = false {
 			if seen {
 				blocks = append(blocks, board.BlockID(block))
 			} else {
-				doubtful = append(doubtful, board.BlockID(block))
+				unconfirmed = append(unconfirmed, board.BlockID(block))
 			}
 		}
 		return it.Close()
@@ -67,7 +67,7 @@ func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, b := range doubtful {
+	for _, b := range unconfirmed {
 		h, err := s.Head(ctx, store.Block(b))
 		if err != nil {
 			return nil, err
@@ -81,7 +81,7 @@ func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	return blocks, nil
 }
 
-// slot is one of a block's places for a snapshot; version 0 says that it is empty.
+// slot holds one snapshot of a block. Version 0 means empty.
 type slot struct {
 	index   int
 	version uint64
@@ -93,7 +93,7 @@ func (s *Store) slots(ctx context.Context, b board.BlockID) ([]slot, error) {
 	for i := range slots {
 		slots[i].index = i
 	}
-	err := s.read(ctx, opSnapshots, "list the snapshots of "+store.Block(b).String(), func() error {
+	err := s.request(ctx, opSnapshots, "list the snapshots of "+store.Block(b).String(), func() error {
 		it := s.plain(ctx, snapshotSlotList, int(b)).Iter()
 		index, version := 0, int64(0)
 		for it.Scan(&index, &version) {
@@ -126,7 +126,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if snap.Version < into.version {
 		return nil
 	}
-	return s.read(ctx, opPutSnapshot, "write a snapshot of "+store.Block(b).String(), func() error {
+	return s.request(ctx, opPutSnapshot, "write a snapshot of "+store.Block(b).String(), func() error {
 		return s.plain(ctx, snapshotWrite, int(b), into.index, int64(snap.Version), sealSnapshot(&snap)).Exec()
 	})
 }
@@ -137,14 +137,14 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (sto
 	if err != nil {
 		return store.Snapshot{}, err
 	}
-	s.hear(store.Block(b), slots[0].version)
+	s.recordHint(store.Block(b), slots[0].version)
 	for _, sl := range slots {
 		if sl.version == 0 || sl.version > most {
 			continue
 		}
 		var v int64
 		var data []byte
-		err := s.read(ctx, opSnapshot, "snapshot of "+store.Block(b).String(), func() error {
+		err := s.request(ctx, opSnapshot, "snapshot of "+store.Block(b).String(), func() error {
 			return s.plain(ctx, snapshotRead, int(b), sl.index).Scan(&v, &data)
 		})
 		if err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// probeEvery is how old the last news of the cluster may be before Health asks for fresh ones.
+	// probeEvery is how old the last write's result may be before Health starts a probe.
 	probeEvery = time.Second
-	// failingFor is how old a failure is at least when Health tells of it.
+	// failingFor is how long writes must keep failing before Health reports an error.
 	failingFor = time.Second
 	// failureLogEvery is the least time between two log lines about failed commits. Failures in between are counted by the metrics alone.
 	failureLogEvery = time.Second
@@ -23,29 +23,30 @@ const (
 // health remembers how the last commits ended. Reads do not count, because Cassandra may serve reads and refuse writes: when a disk is too
 // full, when its commit log failed, or when a grant was revoked.
 //
-// One Cassandra node of several that dies or stands still can take all requests with it that are under way, which may be all there are,
-// and for some seconds the others answer late. So a failure alone says little: Health asks again, and only when that fails too, and
-// nothing has succeeded since, is the store away.
+// When one Cassandra node dies or freezes, all requests in flight may fail, and the other nodes are slow for some
+// seconds. So one failure proves little. Health reports an error only if a later probe also fails, with no success in
+// between.
 type health struct {
 	probing atomic.Bool
 
-	mu      sync.Mutex // guards what follows
-	newsMs  int64      // when the last commit ended, by the wall clock
-	failure error      // of the last commit; nil: it was applied or refused
-	sinceMs int64      // when the first commit failed after the last success
-	streak  uint64     // numbers the runs of failures without a success between them
-	asked   bool       // Health has asked again
-	sure    bool       // and that failed
+	mu         sync.Mutex // guards what follows
+	lastMs     int64      // when the last commit ended, by the wall clock
+	failure    error      // of the last commit; nil: it was applied or refused
+	sinceMs    int64      // when the first commit failed after the last success
+	streak     uint64     // identifies the current run of consecutive failures
+	confirming bool       // a probe was started to confirm the failure
+	confirmed  bool       // that probe failed too
 }
 
-// noteCommit records the outcome of a conditional write, and logs why it failed. One that its caller gave up says nothing.
+// noteCommit records the outcome of a conditional write, and logs why it failed. It ignores writes that the caller
+// cancelled.
 func (s *Store) noteCommit(ctx context.Context, err error) {
 	now := time.Now().UnixMilli()
 	s.health.noteAt(ctx, now, err)
 	if err == nil || ctx.Err() != nil {
 		return
 	}
-	if said := s.failureLoggedMs.Load(); (now-said >= failureLogEvery.Milliseconds() || now < said) && s.failureLoggedMs.CompareAndSwap(said, now) {
+	if logged := s.failureLoggedMs.Load(); (now-logged >= failureLogEvery.Milliseconds() || now < logged) && s.failureLoggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("a write to Cassandra failed; retrying", "keyspace", s.keyspace, "error", oneLine(err.Error()))
 	}
 }
@@ -57,53 +58,55 @@ func (h *health) noteAt(ctx context.Context, nowMs int64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err == nil || h.failure == nil {
-		h.sinceMs, h.asked, h.sure = nowMs, false, false
+		h.sinceMs, h.confirming, h.confirmed = nowMs, false, false
 		h.streak++
 	}
-	h.newsMs, h.failure = nowMs, err
+	h.lastMs, h.failure = nowMs, err
 }
 
-// at returns the store's error at a time, and whether to probe it: because the last outcome is old (idle), or because the first failure may
-// be one node's. The outcome of that goes to answered.
-func (h *health) at(nowMs int64) (idle bool, doubt uint64, err error) {
+// at returns the confirmed error, if any, and which probe is due. idle means that the last result is old. A non-zero
+// streak identifies an unconfirmed failure; pass it to confirm with the probe's result.
+func (h *health) at(nowMs int64) (idle bool, streak uint64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.sure {
+	if h.confirmed {
 		err = h.failure
 	}
-	if h.failure != nil && !h.asked {
-		h.asked, doubt = true, h.streak
+	if h.failure != nil && !h.confirming {
+		h.confirming, streak = true, h.streak
 	}
-	age := nowMs - h.newsMs
-	return age < 0 || age >= probeEvery.Milliseconds(), doubt, err
+	age := nowMs - h.lastMs
+	return age < 0 || age >= probeEvery.Milliseconds(), streak, err
 }
 
-// answered takes the outcome of what was asked for a doubt. A failure right after the first may have the same cause: it is asked again.
-func (h *health) answered(nowMs int64, doubt uint64, err error) {
+// confirm records the result of the probe for a streak. A failure within failingFor of the first may have the same
+// cause, so it leads to another probe.
+func (h *health) confirm(nowMs int64, streak uint64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if err == nil || h.streak != doubt {
+	if err == nil || h.streak != streak {
 		return
 	}
 	age := nowMs - h.sinceMs
-	h.sure = age < 0 || age >= failingFor.Milliseconds()
-	h.asked = h.sure
+	h.confirmed = age < 0 || age >= failingFor.Milliseconds()
+	h.confirming = h.confirmed
 }
 
-// unusable notes that the store answers, but with a board that this placed does not know.
+// unusable records that Cassandra is reachable, but the board has an unknown format.
 func (h *health) unusable(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.failure, h.asked, h.sure = err, true, true
+	h.failure, h.confirming, h.confirmed = err, true, true
 }
 
-// Health implements store.Store: it answers at once from how the last commits ended. When those are over a second ago, or have begun
-// to fail, it also starts a probe in the background; a later call knows its outcome. The space left on the servers' disks is not known.
+// Health implements store.Store. It returns immediately, based on the latest commits. If those are older than
+// probeEvery or have begun to fail, it starts a background probe, whose result a later call reports. Free disk space is
+// not known.
 func (s *Store) Health(context.Context) store.Health {
-	idle, doubt, err := s.health.at(time.Now().UnixMilli())
+	idle, streak, err := s.health.at(time.Now().UnixMilli())
 	switch {
-	case doubt != 0: // beside a probe from before, which may wait for the node that is gone
-		s.startProbe(func(err error) { s.health.answered(time.Now().UnixMilli(), doubt, err) })
+	case streak != 0: // even if an earlier probe is running: it may be stuck on the failed node
+		s.startProbe(func(err error) { s.health.confirm(time.Now().UnixMilli(), streak, err) })
 	case idle && s.health.probing.CompareAndSwap(false, true):
 		s.startProbe(func(error) { s.health.probing.Store(false) })
 	}
@@ -126,7 +129,7 @@ func (s *Store) startProbe(done func(error)) {
 // permission to write, and disks with space. Cassandra checks the space for conditional writes only if they are batches.
 const boardProbe = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
 
-// probe asks whether Cassandra takes commits, and whether the board still has the format of this placed.
+// probe checks that Cassandra accepts commits, and that the board still has the expected format.
 func (s *Store) probe(ctx context.Context) error {
 	const never = -1
 	b := s.session.NewBatch(gocql.LoggedBatch).WithContext(ctx).SerialConsistency(s.serial).DefaultTimestamp(false)

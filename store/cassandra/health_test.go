@@ -16,7 +16,7 @@ func TestHealthAsksAgain(t *testing.T) {
 	lost := errors.New("a node is down")
 	for _, c := range []struct {
 		name string
-		does func(h *health, look func(nowMs int64, healthy, asks bool) (doubt uint64))
+		does func(h *health, look func(nowMs int64, healthy, asks bool) (streak uint64))
 	}{
 		{"nothing happened yet", func(_ *health, look func(int64, bool, bool) uint64) { look(start, true, false) }},
 		{"all requests hung and failed at once, the next one succeeds late", func(h *health, look func(int64, bool, bool) uint64) {
@@ -32,18 +32,18 @@ func TestHealthAsksAgain(t *testing.T) {
 		{"nothing succeeds any more", func(h *health, look func(int64, bool, bool) uint64) {
 			h.noteAt(t.Context(), start, nil)
 			h.noteAt(t.Context(), start+10, lost)
-			doubt := look(start+10, true, true)
+			streak := look(start+10, true, true)
 			h.noteAt(t.Context(), start+20, lost)
-			h.answered(start+20, doubt, lost) // too soon to count
-			doubt = look(start+patience, true, true)
+			h.confirm(start+20, streak, lost) // too soon to count
+			streak = look(start+patience, true, true)
 			h.noteAt(t.Context(), start+10+patience, lost)
-			h.answered(start+10+patience, doubt, lost)
+			h.confirm(start+10+patience, streak, lost)
 			look(start+10+patience, false, false)
 			look(start+5*patience, false, false)
 			h.noteAt(t.Context(), start+6*patience, nil)
 			look(start+6*patience, true, false)
 			h.noteAt(t.Context(), start+7*patience, lost)
-			h.answered(start+9*patience, doubt, lost) // of the failures before
+			h.confirm(start+9*patience, streak, lost) // of the failures before
 			look(start+9*patience, true, true)
 		}},
 		{"a caller gives up", func(h *health, look func(int64, bool, bool) uint64) {
@@ -57,11 +57,11 @@ func TestHealthAsksAgain(t *testing.T) {
 			var h health
 			c.does(&h, func(nowMs int64, healthy, asks bool) uint64 {
 				t.Helper()
-				_, doubt, err := h.at(nowMs)
-				if (err == nil) != healthy || (doubt != 0) != asks {
-					t.Fatalf("after %d ms: %v, asks again: %t; want healthy: %t, asks: %t", nowMs-start, err, doubt != 0, healthy, asks)
+				_, streak, err := h.at(nowMs)
+				if (err == nil) != healthy || (streak != 0) != asks {
+					t.Fatalf("after %d ms: %v, asks again: %t; want healthy: %t, asks: %t", nowMs-start, err, streak != 0, healthy, asks)
 				}
-				return doubt
+				return streak
 			})
 		})
 	}

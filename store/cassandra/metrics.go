@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// What is asked of Cassandra, as the label op.
+// Values of the label op.
 const (
 	opCommit      = "commit"
 	opCreate      = "create"
@@ -25,8 +25,7 @@ const (
 	opPutSnapshot = "put_snapshot"
 )
 
-// What became of a request, as the label outcome. Of commit and create everything but applied and refused is unknown: the same
-// bytes are sent again.
+// Values of the label outcome. For commit and create, all but applied and refused mean that the result is unknown.
 const (
 	outcomeOK          = "ok"
 	outcomeApplied     = "applied"     // the condition held
@@ -34,7 +33,7 @@ const (
 	outcomeTimeout     = "timeout"     // no answer in time, from the coordinator or from the replicas
 	outcomeUnavailable = "unavailable" // the coordinator knows that too few replicas are up
 	outcomeConnection  = "connection"  // no connection, or one that broke
-	outcomeGivenUp     = "given_up"    // by its caller
+	outcomeGivenUp     = "given_up"    // cancelled by the caller
 	outcomeFailed      = "failed"
 )
 
@@ -51,14 +50,14 @@ type metrics struct {
 	seconds  *prometheus.HistogramVec
 }
 
-// newMetrics makes every series at once, so that a zero shows. r may be nil.
+// newMetrics creates all series up front, so that they are exported as 0. r may be nil.
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cassandra_requests_total", Help: "Requests to Cassandra, by operation and outcome.",
 		}, []string{"op", "outcome"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "placed_cassandra_request_duration_seconds", Help: "Duration of requests to Cassandra, whatever became of them.",
+			Name: "placed_cassandra_request_duration_seconds", Help: "Duration of requests to Cassandra, including failed ones.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14),
 		}, []string{"op"}),
 	}
@@ -80,7 +79,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 
 func conditional(op string) bool { return op == opCommit || op == opCreate }
 
-// RegisterMetrics registers what a Store counts, for those who look at the names alone.
+// RegisterMetrics registers a Store's metrics without opening one, for callers that need only the names.
 func RegisterMetrics(r prometheus.Registerer) { newMetrics(r) }
 
 // read notes a request that reads, or that writes without a condition.
@@ -102,7 +101,7 @@ func (m *metrics) note(op string, began time.Time, outcome string) {
 	m.seconds.WithLabelValues(op).Observe(time.Since(began).Seconds())
 }
 
-// outcomeOf names the end of a request.
+// outcomeOf returns the outcome label of a request.
 func outcomeOf(ctx context.Context, err error, success string) string {
 	_, unavailable := errors.AsType[*gocql.RequestErrUnavailable](err)
 	_, write := errors.AsType[*gocql.RequestErrWriteTimeout](err)

@@ -11,9 +11,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Open connects to the cluster and checks that everything is there: hosts, data centre, keyspace, tables, enough copies, and, if
-// the board exists, its format (an error wraps store.ErrFormat) and its data centre. It creates nothing. Each error is one line;
-// what works but keeps less than is promised is a warning in the log.
+// Open connects to the cluster and checks hosts, data centre, keyspace, tables and replication. If the board exists, it
+// also checks its format (store.ErrFormat) and data centre. It creates nothing. Each error is one line. Settings that
+// work but weaken durability are logged as warnings.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -42,9 +42,9 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// prepare has the statements of guarded data prepared, so that a commit is one request from the first on, and lets the
-// driver learn where their partition keys are. It would do so at first use too, but when no connection is up at that moment
-// it remembers the failure for ever and no longer finds the replicas.
+// prepare prepares the statements on shards and journals, so that even the first commit takes one request. It also
+// makes the driver look up their partition keys. The driver would do that on first use, but caches a failure forever
+// and then cannot route to replicas.
 func (s *Store) prepare(ctx context.Context) error {
 	for _, stmt := range []string{
 		shardHead, shardFirst, shardUpdate, shardRowWrite, shardRow,
@@ -59,8 +59,7 @@ func (s *Store) prepare(ctx context.Context) error {
 	return nil
 }
 
-// checkBoard refuses a board that this placed cannot read, that lives in another data centre, or whose conditional writes others
-// decide in another way.
+// checkBoard rejects a board with an unknown format, another data centre or another serial consistency.
 func (s *Store) checkBoard(ctx context.Context) error {
 	m, err := s.Meta(ctx)
 	switch {
@@ -76,16 +75,16 @@ func (s *Store) checkBoard(ctx context.Context) error {
 	return s.checkSerial(ctx)
 }
 
-// checkSerial compares the board's serial consistency with this node's. LOCAL_SERIAL asks a majority of the local copies and SERIAL one of
-// all copies: two such majorities may have no copy in common, and would be two referees. On a board of an older version of placed, which did not store
-// it, the first node to connect sets it.
+// checkSerial compares the board's serial consistency with this node's. LOCAL_SERIAL needs a majority of the local
+// replicas, SERIAL a majority of all. These may not overlap, so two conflicting commits could both win. On a board of
+// an older version of placed, which did not store it, the first node to connect sets it.
 func (s *Store) checkSerial(ctx context.Context) error {
 	var found *string
-	err := s.read(ctx, opMeta, "read the board's serial consistency", func() error {
-		return s.guarded(ctx, serialRead, boardID).Scan(&found)
+	err := s.request(ctx, opMeta, "read the board's serial consistency", func() error {
+		return s.readSerial(ctx, serialRead, boardID).Scan(&found)
 	})
 	if err == nil && found == nil {
-		err = s.read(ctx, opMeta, "note the board's serial consistency", func() error {
+		err = s.request(ctx, opMeta, "note the board's serial consistency", func() error {
 			var format int
 			_, err := s.plain(ctx, serialWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
 			return err
@@ -94,6 +93,6 @@ func (s *Store) checkSerial(ctx context.Context) error {
 	if err != nil || found == nil || *found == s.serial.String() {
 		return err
 	}
-	return fmt.Errorf("cassandra: the nodes of this board use the serial consistency %s, this one %s: all need the same, look at --cassandra-serial-consistency",
+	return fmt.Errorf("cassandra: the nodes of this board use the serial consistency %s, this one %s: give all nodes the same --cassandra-serial-consistency",
 		*found, s.serial)
 }

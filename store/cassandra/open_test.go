@@ -46,7 +46,7 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	wrong.TLS, wrong.TLSCAFile = true, filepath.Join(t.TempDir(), "ca.pem")
 	fails(wrong, "TLS", "ca.pem")
 	wrong.TLSCAFile = ""
-	fails(wrong, "--cassandra-tls", "speaks no TLS")
+	fails(wrong, "--cassandra-tls", "does not use TLS")
 
 	mustExec(t, session, "DROP TABLE snapshots")
 	fails(cfg, "table "+cfg.Keyspace+".snapshots does not exist", "--create-schema")
@@ -381,7 +381,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 	p.Hold(testproxy.ToServer)
 	until(t, "health tells of the silence", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
 	for range cap(s.reads) {
-		s.reads.give()
+		s.reads.release()
 	}
 	p.Release(testproxy.ToServer)
 	until(t, "health tells of the return", settleMax, func() bool { return s.Health(t.Context()).Err == nil })

@@ -8,12 +8,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Rows of one answer. The driver's own paging is not used: a page is a query of its own, so that nothing is held while the
-// caller works on it.
+// Page sizes, in rows. The driver's own paging is not used: a page is a query of its own, so that nothing is held while
+// the caller works on it.
 const (
 	journalPageRows   = 256 // at most 8 MiB, by store.CommitRowBytesMax
-	journalPageGrowth = 16  // from a page of one entry on
-	shardPageRows     = 256 // as many; at most 8 MiB of the largest jobs
+	journalPageGrowth = 16  // growth factor; the first page has one entry
+	shardPageRows     = 256 // at most 8 MiB, with the largest jobs
 )
 
 const (
@@ -28,7 +28,7 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 		return nil, fmt.Errorf("cassandra: row of %s: %w", p, store.ErrInvalid)
 	}
 	var value []byte
-	err := s.read(ctx, opRow, "row of "+p.String(), func() error { return s.guarded(ctx, shardRow, int(p.Index), key).Scan(&value) })
+	err := s.request(ctx, opRow, "row of "+p.String(), func() error { return s.readSerial(ctx, shardRow, int(p.Index), key).Scan(&value) })
 	return value, err
 }
 
@@ -59,8 +59,8 @@ func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row
 }
 
 func (s *Store) shardPage(ctx context.Context, p store.Partition, after string) (page []store.Row, err error) {
-	err = s.read(ctx, opRows, "rows of "+p.String(), func() error {
-		it := s.guarded(ctx, shardPage, int(p.Index), after, shardPageRows).Iter()
+	err = s.request(ctx, opRows, "rows of "+p.String(), func() error {
+		it := s.readSerial(ctx, shardPage, int(p.Index), after, shardPageRows).Iter()
 		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
 			page = append(page, r)
 		}
@@ -81,7 +81,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 			yield(store.JournalEntry{}, err)
 			return
 		}
-		entries := uint64(1) // most readers want no more
+		entries := uint64(1) // most callers need only one
 		for next := max(from, 1); next <= head.Version; entries = min(entries*journalPageGrowth, journalPageRows) {
 			last := min(head.Version, s.bucketEnd(s.bucket(next)), next+entries-1)
 			page, err := s.journalPage(ctx, p, next, last)
@@ -101,8 +101,8 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 
 // journalPage reads the entries first to last of one bucket, all of which are known to exist.
 func (s *Store) journalPage(ctx context.Context, p store.Partition, first, last uint64) (page []store.JournalEntry, err error) {
-	err = s.read(ctx, opJournal, "journal of "+p.String(), func() error {
-		it := s.guarded(ctx, journalPage, p.String(), s.bucket(first), int64(first), int64(last)).PageSize(journalPageRows).Iter()
+	err = s.request(ctx, opJournal, "journal of "+p.String(), func() error {
+		it := s.readSerial(ctx, journalPage, p.String(), s.bucket(first), int64(first), int64(last)).PageSize(journalPageRows).Iter()
 		version := int64(0)
 		for e := (store.JournalEntry{}); it.Scan(&version, &e.Value); e = (store.JournalEntry{}) {
 			e.Version = uint64(version)

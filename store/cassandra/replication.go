@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// replicationDefault is the number of copies when the data centre has as many nodes, and the one that the promise of
-	// durability is made for: any disk may be lost.
+	// replicationDefault is the replication factor if the data centre has enough nodes. With it, the board survives the
+	// loss of any one disk.
 	replicationDefault = 3
 	replicationMax     = 9
 )
 
-// parseReplication reads a number of copies, for the local data centre, under "", or "name:copies,..." for several.
+// parseReplication parses "3" or "east:3,west:2". A bare number is for the local data centre and gets the key "".
 func parseReplication(text string) (copies map[string]int, err error) {
 	if text == "" {
 		return nil, nil
@@ -43,8 +43,8 @@ func parseReplication(text string) (copies map[string]int, err error) {
 	return copies, nil
 }
 
-// replicationClause is what CREATE KEYSPACE gets. It is always by data centre: for one data centre that places copies as the
-// simple strategy does, and more can be added later.
+// replicationClause returns the replication map for CREATE KEYSPACE. It always uses NetworkTopologyStrategy, so that
+// data centres can be added later.
 func replicationClause(text string, dc localDC) (string, error) {
 	copies, err := parseReplication(text)
 	if err != nil {
@@ -67,14 +67,14 @@ func replicationClause(text string, dc localDC) (string, error) {
 	return clause.String() + "}", nil
 }
 
-// checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered, and warns of one that keeps
-// less than the promise needs (I2).
+// checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered. It warns if the
+// keyspace could lose accepted placements (I2).
 func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, dc localDC) error {
 	var replication map[string]string
 	err := session.Query("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", cfg.Keyspace).
 		WithContext(ctx).Consistency(gocql.One).Scan(&replication)
 	if err != nil {
-		return fmt.Errorf("cassandra: look for the copies of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
+		return fmt.Errorf("cassandra: read the replication of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
 	}
 	copies, err := copiesIn(replication, dc)
 	if err != nil {
@@ -113,7 +113,7 @@ func copiesIn(replication map[string]string, dc localDC) (int, error) {
 	number, _, _ = strings.Cut(number, "/") // transient copies
 	copies, err := strconv.Atoi(number)
 	if number == "" || err == nil && copies == 0 {
-		return 0, fmt.Errorf("keeps no copy in data centre %s: look at --cassandra-data-centre, or change its replication", dc.name)
+		return 0, fmt.Errorf("keeps no copy in data centre %s: check --cassandra-data-centre, or change its replication", dc.name)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("has the replication %q in data centre %s: %w", number, dc.name, err)
@@ -125,8 +125,9 @@ func copiesIn(replication map[string]string, dc localDC) (int, error) {
 	return copies, nil
 }
 
-// warnOfSync warns if the asked node answers before its disk has the data. More copies do not help: the promises and proposals of conditional
-// writes go through the same log, so replicas that lose power together can forget a commit that they agreed on.
+// warnOfSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
+// and proposals of conditional writes go through the same log, so replicas that lose power together can forget a commit
+// that they agreed on.
 func warnOfSync(ctx context.Context, session *gocql.Session, log *slog.Logger) {
 	var sync string
 	err := session.Query("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'").WithContext(ctx).Consistency(gocql.One).Scan(&sync)

@@ -11,11 +11,11 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// createHint ends the errors that creating the schema would cure.
+// createHint is appended to errors that CreateSchema would fix.
 const createHint = "create it by starting placed once with --create-schema"
 
-// schemaVersion is that of the tables, kept in the comment of the table board. Raise it when what older programs do with the
-// tables is no longer right; a new column alone does not need it.
+// schemaVersion is stored in the comment of the table board. Raise it when older programs would use the tables
+// incorrectly. Adding a column does not require that.
 const schemaVersion = 1
 
 // schemaComment is the comment of the table board.
@@ -29,9 +29,9 @@ type table struct {
 	added   []string // columns that tables of older programs lack: CreateSchema adds them
 }
 
-// The guarded tables (shards, journals, board) see nothing but conditional writes: a plain write, a delete or a TTL there
-// takes its timestamp from a clock and not from the ballot, and could undo or shadow a commit. Their partitions carry the
-// head in static columns, so that one batch in one partition moves the head and writes the rows, or does nothing.
+// The guarded tables (shards, journals, board) get only conditional writes. A plain write, a delete or a TTL there
+// takes its timestamp from a clock and not from the ballot, and could undo or shadow a commit. Their partitions carry
+// the head in static columns, so that one batch in one partition moves the head and writes the rows, or does nothing.
 //
 // The other tables are derived or idempotent and see plain writes only.
 var tables = []table{
@@ -107,7 +107,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	return changeSchema(ctx, session, cfg.Keyspace, statements)
 }
 
-// changeSchema runs statements one after the other, each when all nodes know what the one before has made.
+// changeSchema runs statements in order, and waits for schema agreement after each.
 func changeSchema(ctx context.Context, session *gocql.Session, keyspace string, statements []string) error {
 	for _, s := range statements {
 		if err := session.Query(s).WithContext(ctx).Exec(); err != nil {
@@ -173,7 +173,7 @@ func checkSchema(ctx context.Context, session *gocql.Session, keyspace string) e
 	return nil
 }
 
-// checkSchemaVersion refuses tables of another version. Tables without one are judged by their columns.
+// checkSchemaVersion refuses tables of another version. If they have no version, only their columns are checked.
 func checkSchemaVersion(ctx context.Context, session *gocql.Session, keyspace string) error {
 	var comment string
 	err := session.Query("SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?", keyspace, boardID).

@@ -1,13 +1,14 @@
 // Package cassandra keeps a board in Apache Cassandra (5.0 or later), for several placed nodes at once.
 //
-// A partition of package store is one Cassandra partition with the head in static columns, and a commit is one conditional
-// batch in it: it moves head_version from n-1 to n and writes the rows, or does nothing, and Paxos orders it among all
-// others. A journal goes on in a new Cassandra partition, its next bucket, every store.BucketCommits commits, so that none
-// grows without bound; see bucket.go for why two owners cannot slip past each other there. Reads of guarded data are
-// serial reads, linearizable with the commits. Nothing is ever deleted.
+// A partition of package store is one Cassandra partition with the head in static columns, and a commit is one
+// conditional batch in it: it moves head_version from n-1 to n and writes the rows, or does nothing, and Paxos orders
+// it among all others. A journal continues in a new Cassandra partition, its next bucket, every store.BucketCommits
+// commits, so that none grows without bound. bucket.go explains why that is safe with two owners. Reads of guarded data
+// are serial reads, linearizable with the commits. Nothing is ever deleted.
 //
-// When a request times out or its connection breaks, the commit may have been applied, or may be later: Commit answers
-// store.ErrUnknown, and the caller sends the same commit again until the answer is known. The store itself never repeats one.
+// When a request times out or its connection breaks, the commit may have been applied, or may be later: Commit returns
+// store.ErrUnknown, and the caller sends the same commit again until the outcome is known. The store itself never
+// repeats one.
 package cassandra
 
 import (
@@ -72,10 +73,10 @@ func newStore(session *gocql.Session, cfg *Config, dataCentre string) *Store {
 	}
 }
 
-// semaphore has a place for each permitted holder.
+// semaphore limits concurrency to its capacity.
 type semaphore chan struct{}
 
-func (s semaphore) take(ctx context.Context) error {
+func (s semaphore) acquire(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (s semaphore) take(ctx context.Context) error {
 	}
 }
 
-func (s semaphore) give() { <-s }
+func (s semaphore) release() { <-s }
 
 // begin registers a call that Close has to wait for; end must follow when there is no error.
 func (s *Store) begin() error {
@@ -121,15 +122,15 @@ func (s *Store) Capabilities() store.Capabilities {
 }
 
 // request runs one read or unconditional write, with a limit on concurrency and a metric. Close waits for it.
-func (s *Store) read(ctx context.Context, op, what string, f func() error) error {
+func (s *Store) request(ctx context.Context, op, what string, f func() error) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
 	defer s.end()
-	if err := s.reads.take(ctx); err != nil {
+	if err := s.reads.acquire(ctx); err != nil {
 		return fmt.Errorf("cassandra: %s: %w", what, err)
 	}
-	defer s.reads.give()
+	defer s.reads.release()
 	began := time.Now()
 	err := f()
 	s.metrics.read(ctx, op, began, err)
@@ -148,7 +149,7 @@ func (s *Store) cql(stmt string) string { return strings.Replace(stmt, "KEYSPACE
 
 // readSerial prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
 // wire.
-func (s *Store) guarded(ctx context.Context, stmt string, args ...any) *gocql.Query {
+func (s *Store) readSerial(ctx context.Context, stmt string, args ...any) *gocql.Query {
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
 }
 
@@ -167,8 +168,8 @@ const (
 func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 	var m store.Meta
 	var epoch int64
-	err := s.read(ctx, opMeta, "read the board's description", func() error {
-		return s.guarded(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
+	err := s.request(ctx, opMeta, "read the board's description", func() error {
+		return s.readSerial(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
 	})
 	if err != nil {
 		return store.Meta{}, err
@@ -197,10 +198,10 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 		return err
 	}
 	defer s.end()
-	if err := s.writes.take(ctx); err != nil {
+	if err := s.writes.acquire(ctx); err != nil {
 		return fmt.Errorf("cassandra: create the board: %w", err)
 	}
-	defer s.writes.give()
+	defer s.writes.release()
 	began := time.Now()
 	applied, err := s.insertBoard(ctx, m)
 	s.metrics.cas(ctx, opCreate, began, applied, err)
@@ -217,13 +218,13 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 			return nil
 		}
 	}
-	if err := s.checkSerial(ctx); err != nil { // somebody was faster, after this node had looked for a board
+	if err := s.checkSerial(ctx); err != nil { // another node created the board after Open had checked
 		return err
 	}
 	return fmt.Errorf("cassandra: create the board: %w", store.ErrExists)
 }
 
 func (s *Store) insertBoard(ctx context.Context, m store.Meta) (applied bool, err error) {
-	found := map[string]any{} // when refused: nobody knows which columns a newer placed has added
+	found := map[string]any{} // a map, because a newer placed may have added columns
 	return s.plain(ctx, boardInsert, boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String()).MapScanCAS(found)
 }

@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// tlsConfig makes the settings of TLS. The authority is read once; our own certificate at every handshake, so that a renewed one
-// is used from the next connection on.
+// tlsConfig builds the TLS configuration. The CA file is read once. The client certificate is read at every handshake,
+// so that a renewed one is used from the next connection on.
 func (c *Config) tlsConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: c.TLSServerName}
 	if c.TLSCAFile != "" {

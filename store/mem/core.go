@@ -1,9 +1,9 @@
 // Package mem keeps a board in memory, for tests and for trying things out.
 //
-// Core is the data alone: synchronous methods that never wait, no goroutines, no clock, no randomness. A single-threaded
-// simulation calls it directly and decides itself when a commit arrives; the iteration methods show everything for checks
-// of the invariants. Store is a store.Store over a Core whose Script decides call by call what happens: unknown outcomes,
-// late arrivals, conflicts, slowness. Several Stores over one Core behave like the nodes of a cluster on a shared store.
+// Core holds the data. It is synchronous and uses no goroutines, clock or randomness, so a simulation can call it
+// directly and decide when each commit arrives. Store implements store.Store on a Core. Its Script injects faults per
+// call: unknown outcomes, late commits, conflicts and delays. Several Stores on one Core behave like cluster nodes that
+// share a store.
 package mem
 
 import (
@@ -51,8 +51,7 @@ func NewCore() *Core {
 	return &Core{partitions: map[store.Partition]*partition{}, snapshots: map[board.BlockID][]snapshot{}}
 }
 
-// Commit makes the conditional write if the partition's version is the one before c's. The commit is copied. A commit that
-// fails store.Commit.Validate panics: here the caller is always our own code.
+// Commit applies a copy of the commit if the partition is at the preceding version. It panics if the commit is invalid.
 func (c *Core) Commit(commit *store.Commit) store.Result {
 	if err := commit.Validate(); err != nil {
 		panic(err)
@@ -163,7 +162,8 @@ func (c *Core) Blocks() []board.BlockID {
 	return out
 }
 
-// PutSnapshot stores a block's snapshot and keeps the two newest that are not corrupt; one that fails Validate panics.
+// PutSnapshot stores a block's snapshot and keeps the two newest that are not corrupt. It panics if the snapshot is
+// invalid.
 func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
 	if err := s.Validate(); err != nil {
 		panic(err)
@@ -197,7 +197,7 @@ func (c *Core) Snapshot(b board.BlockID, most uint64) (s store.Snapshot, ok bool
 	return store.Snapshot{}, false
 }
 
-// CorruptSnapshot flips a bit of the block's snapshot of that version, which its checksum then tells. It reports whether
+// CorruptSnapshot flips a bit of the block's snapshot of that version, so that its checksum fails. It reports whether
 // there is such a snapshot.
 func (c *Core) CorruptSnapshot(b board.BlockID, version uint64) bool {
 	c.mu.Lock()
@@ -239,7 +239,7 @@ func (c *Core) Create(m store.Meta) bool {
 	return true
 }
 
-// SetHealth sets what Health answers from now on.
+// SetHealth sets what Health returns from now on.
 func (c *Core) SetHealth(h store.Health) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -253,7 +253,7 @@ func (c *Core) Health() store.Health {
 	return c.health
 }
 
-// Clone returns a copy that shares nothing that can change: the state of this moment, to compare or to go on from.
+// Clone returns a copy that shares no mutable data with c.
 func (c *Core) Clone() *Core {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -272,8 +272,8 @@ func (c *Core) Clone() *Core {
 	return out
 }
 
-// Rival returns a commit by another owner that makes the partition's next version and changes nothing else: the state
-// stays, a block's journal gets an entry without placements, the settings' and the invites' journal its newest document again.
+// Rival returns a commit by another owner that only advances the partition's version. A shard keeps its state, and a
+// block gets an entry without placements. Settings and invites repeat their newest entry.
 func (c *Core) Rival(p store.Partition, owner store.Owner, attempt uint64) *store.Commit {
 	head := c.Head(p)
 	out := &store.Commit{Partition: p, Head: store.Head{Version: head.Version + 1, Attempt: attempt, Owner: owner, State: head.State}}

@@ -32,8 +32,8 @@ type Call struct {
 	Commit    *store.Commit   // of OpCommit; not to be changed or kept
 }
 
-// Script decides what happens to a call. It runs in the caller's goroutine, without locks, so many at once; a Script with
-// state guards it. A nil Script means Normal for every call.
+// Script decides what happens to a call. It runs concurrently in the callers' goroutines, so it must guard any state it
+// has. A nil Script means Normal for every call.
 type Script func(Call) Outcome
 
 // Outcome is what happens to a call: made by Normal, UnknownApplied, UnknownNot, AppliedLate, Conflict, Slow, Fail
@@ -59,35 +59,35 @@ const (
 	refuse
 )
 
-// Normal lets the call do what it should.
+// Normal runs the call without a fault.
 func Normal() Outcome { return Outcome{} }
 
-// UnknownApplied makes a commit, then answers store.ErrUnknown. (On a conflict it makes nothing and answers the same.)
+// UnknownApplied attempts the commit, then returns store.ErrUnknown whatever the result.
 func UnknownApplied() Outcome { return Outcome{kind: unknownApplied} }
 
-// UnknownNot answers store.ErrUnknown and never makes the commit.
+// UnknownNot drops the commit and returns store.ErrUnknown.
 func UnknownNot() Outcome { return Outcome{kind: unknownNot} }
 
-// AppliedLate answers store.ErrUnknown at once and attempts the commit later: It arrives after n more commits of the same Store, right before
-// the next one, or at Release if that comes first. A negative n waits for Release alone.
+// AppliedLate returns store.ErrUnknown at once and attempts the commit later. It arrives after n more commits of the
+// same Store, right before the next one, or at Release if that comes first. A negative n waits for Release alone.
 func AppliedLate(n int) Outcome { return Outcome{kind: appliedLate, after: n} }
 
-// Conflict first makes another owner's commit, so that the call finds the version moved. With a nil rival it is
+// Conflict first applies another owner's commit, so that the call conflicts. With a nil rival it is
 // Core.Rival(partition, RivalOwner, call number | RivalAttempt).
 func Conflict(rival *store.Commit) Outcome { return Outcome{kind: conflict, rival: rival} }
 
-// Slow blocks the call until Release or until its context is done. A commit whose context ended first answers
+// Slow blocks the call until Release or until its context is done. A commit whose context ended first returns
 // store.ErrUnknown, and is attempted at the next Release.
 func Slow() Outcome { return Outcome{kind: slow} }
 
-// Fail answers err. A commit answers store.ErrUnknown wrapping err and is not made.
+// Fail returns err. A commit is dropped, and its error also wraps store.ErrUnknown.
 func Fail(err error) Outcome { return Outcome{kind: fail, err: err} }
 
-// Refuse answers err alone, before anything is sent, as a full disk does with store.ErrFull.
+// Refuse returns err without store.ErrUnknown, as a full disk does with store.ErrFull.
 func Refuse(err error) Outcome { return Outcome{kind: refuse, err: err} }
 
-// After makes the outcome happen d later by the runtime's clock (virtual in a synctest bubble), or not at all when the
-// context is done before; a commit then answers store.ErrUnknown although it was not made.
+// After delays the outcome by d (virtual time in a synctest bubble). If the context ends first, the call fails; a
+// commit then returns store.ErrUnknown.
 func (o Outcome) After(d time.Duration) Outcome {
 	o.delay = d
 	return o

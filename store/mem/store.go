@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// slots is what Capabilities answers: as many as the embedded store likes.
+// slots is the number of concurrent commits that Capabilities reports, the same as for Pebble.
 const slots = 32
 
 // Store is a store.Store over a Core.
@@ -37,7 +37,7 @@ type lateCommit struct {
 
 var _ store.Store = (*Store)(nil)
 
-// New returns a Store of its own, which is not shared with other nodes.
+// New returns an empty Store for a single node.
 func New() *Store { return open(NewCore(), false) }
 
 // Open returns a Store over data that other Stores may use too, like the nodes of a cluster.
@@ -50,10 +50,10 @@ func open(core *Core, shared bool) *Store {
 // Core returns the Store's data.
 func (s *Store) Core() *Core { return s.core }
 
-// SetScript replaces the script; nil lets everything do what it should.
+// SetScript replaces the script; nil injects no faults.
 func (s *Store) SetScript(script Script) { s.script.Store(&script) }
 
-// Release lets all slow calls go on and attempts all late commits, in the order of their calls.
+// Release unblocks all slow calls and attempts all late commits, in the order of their calls.
 func (s *Store) Release() {
 	s.mu.Lock()
 	late := s.late
@@ -80,7 +80,7 @@ func (s *Store) Drop() {
 	s.late = nil
 }
 
-// begin asks the script, after the checks that every call makes first.
+// begin checks that the store is open and ctx is not done, then runs the script.
 func (s *Store) begin(ctx context.Context, c Call) (Outcome, error) {
 	s.mu.Lock()
 	closed := s.closed
@@ -103,7 +103,7 @@ func (s *Store) begin(ctx context.Context, c Call) (Outcome, error) {
 	return o, nil
 }
 
-// wait does the outcome's delay and slowness.
+// wait blocks as the outcome's After and Slow require.
 func (s *Store) wait(ctx context.Context, o Outcome) error {
 	if o.delay > 0 {
 		t := time.NewTimer(o.delay)
@@ -134,7 +134,7 @@ func (s *Store) wait(ctx context.Context, o Outcome) error {
 	}
 }
 
-// read is begin and wait for the calls that change no guarded data.
+// read runs begin and wait for every scripted call except Commit.
 func (s *Store) read(ctx context.Context, c Call) error {
 	o, err := s.begin(ctx, c)
 	if err != nil {
@@ -155,7 +155,7 @@ func (s *Store) read(ctx context.Context, c Call) error {
 	return nil
 }
 
-// Commit makes one conditional write, or what the script says.
+// Commit makes one conditional write, subject to the script.
 func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	if err := c.Validate(); err != nil {
 		return store.Result{}, err
@@ -232,7 +232,7 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 	return m, nil
 }
 
-// Create writes the board's description, or answers store.ErrExists.
+// Create writes the board's description, or returns store.ErrExists.
 func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if err := s.read(ctx, Call{Op: OpCreate}); err != nil {
 		return err
@@ -328,15 +328,15 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (sto
 	return snap, nil
 }
 
-// Health answers what Core.SetHealth set.
+// Health returns what Core.SetHealth set.
 func (s *Store) Health(context.Context) store.Health { return s.core.Health() }
 
-// Capabilities says that a Store made by New serves one node, one made by Open many.
+// Capabilities reports a Store made by Open as shared, and one made by New as not.
 func (s *Store) Capabilities() store.Capabilities {
 	return store.Capabilities{Name: "mem", Slots: slots, Shared: s.shared}
 }
 
-// Close makes later calls answer store.ErrClosed and lets slow ones go on. The Core keeps its content.
+// Close makes later calls return store.ErrClosed and unblocks slow ones. The Core keeps its content.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,12 +12,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// checkpointSuffix makes the name of the directory of a checkpoint, beside the store's own: on the same disk, so that tables are
-// linked and not copied.
+// checkpointSuffix is appended to the store's directory to name that of a checkpoint. On the same disk, tables can be
+// hard-linked instead of copied.
 const checkpointSuffix = ".checkpoint"
 
-// Checkpoint implements store.Checkpointer. Whatever was answered before the call is in it. Commits go on meanwhile; tables that
-// the engine replaces keep their space until release. One checkpoint at a time.
+// Checkpoint implements store.Checkpointer. It includes every commit acknowledged before the call. Commits continue
+// meanwhile; tables that the engine replaces keep their space until release. Only one checkpoint can exist at a time.
 func (s *Store) Checkpoint(ctx context.Context) (dir string, release func() error, err error) {
 	if err := s.begin(ctx); err != nil {
 		return "", nil, err
@@ -33,7 +33,7 @@ func (s *Store) Checkpoint(ctx context.Context) (dir string, release func() erro
 	if !s.checkpoint.TryLock() {
 		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w: another one is under way", store.ErrBusy)
 	}
-	private := s.config.Dir + checkpointSuffix // the engine's own directory would be open to everybody
+	private := s.config.Dir + checkpointSuffix // the engine would create a world-readable directory
 	dir = s.config.FS.PathJoin(private, "board")
 	release = func() error {
 		defer s.checkpoint.Unlock()
@@ -95,10 +95,10 @@ func (s *Store) Renew(ctx context.Context, epoch uint64) error {
 	return nil
 }
 
-// Lock takes a directory for this process until it is closed, or answers store.ErrLocked.
+// Lock locks a directory until the result is closed, or returns store.ErrLocked.
 func Lock(dir string) (*engine.Lock, error) { return lockDir(vfs.Default, dir) }
 
-// Free returns the bytes that are left on the disk of a directory; an error where the system does not tell.
+// Free returns the free bytes on a directory's disk, or an error if the system does not report them.
 func Free(dir string) (uint64, error) {
 	usage, err := vfs.Default.GetDiskUsage(dir)
 	return usage.AvailBytes, err

@@ -16,8 +16,8 @@ type Config struct {
 	CacheBytes    int64        // of the engine's block cache
 	MemTableBytes int64        // written data held in memory before it goes to a table; up to memTables of them
 	LowWaterBytes int64        // below this much free space, Health reports Tight and the engine stops compacting
-	Logger        *slog.Logger // gets the engine's events at level debug, and its troubles
-	Exit          func(int)    // called with 1 when the store cannot go on; os.Exit outside of tests
+	Logger        *slog.Logger // gets the engine's events at level debug, and its warnings and errors
+	Exit          func(int)    // called with 1 when the store cannot continue; os.Exit outside of tests
 }
 
 // DefaultConfig returns the settings for a store in the directory.

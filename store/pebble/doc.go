@@ -2,11 +2,11 @@
 //
 // # Promises
 //
-// A commit is answered after its bytes are synced to the disk (pebble.Sync; the engine syncs the commits that wait at the same time
-// together). Nothing is shown by a read that a power cut could still take back: reads of a partition wait for its commit under way. A failed
-// sync ends the process with one clear line and nothing more is acknowledged, because what the disk holds is unknown then. If the disk or the
-// quota is full, or too many files are open, commits wait and continue by themselves when that ends; see guard.go. Block snapshots are
-// derived data: they are written without a sync and reach the disk with the next commit, or at Close.
+// Commit returns after its bytes are synced to disk; the engine syncs concurrent commits together. Reads of a partition
+// never return data that a power cut could still lose. A failed sync ends the process with one clear line and nothing
+// more is acknowledged, because what the disk holds is unknown then. If the disk or the quota is full, or too many
+// files are open, commits wait and continue by themselves when that ends; see guard.go. Block snapshots are derived
+// data: they are written without a sync and reach the disk with the next commit, or at Close.
 //
 // # Directory
 //
@@ -17,7 +17,7 @@
 //
 // # Keys
 //
-// Numbers in keys are big endian, so that keys sort by number. An index is that of store.Partition.
+// Numbers in keys are big endian, so that keys sort by number. An index is a store.Partition.Index.
 //
 //	'm'                                   the board: store.Meta as JSON
 //	'h' class(1) index(2)                 a partition's head, see encodeHead

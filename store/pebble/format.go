@@ -16,18 +16,19 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// formatFile is the name of the file that tells the format of everything in the directory.
+// formatFile is the name of the file that records the format of everything in the directory.
 const formatFile = "FORMAT"
 
 // formatFileFirst is its name until the first start has made the engine's files.
 const formatFileFirst = "FORMAT.first"
 
-// formatFileNext is its name while it is written anew, before the engine's format is raised.
+// formatFileNext is its name while it is rewritten, before the engine's format is raised.
 const formatFileNext = "FORMAT.next"
 
 // engineFormat is the engine's format of fresh stores. Open raises older stores to it, since a later engine will drop the oldest formats.
 //
-// Raise it one release after the engine that introduced a format, so that the release before still opens the board if an upgrade is taken back.
+// Raise it one release after the engine gains a new format, so that a downgrade by one release can still open the
+// board.
 const engineFormat = engine.FormatValueSeparation
 
 // format is the content of the format file.
@@ -61,7 +62,7 @@ func syncDir(f vfs.FS, dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// lockDir takes the directory for this process, or answers store.ErrLocked.
+// lockDir locks the directory, or returns store.ErrLocked.
 func lockDir(f vfs.FS, dir string) (*engine.Lock, error) {
 	lock, err := engine.LockDirectory(dir, f)
 	if err == nil {
@@ -73,10 +74,11 @@ func lockDir(f vfs.FS, dir string) (*engine.Lock, error) {
 	return nil, fmt.Errorf("lock directory %s: %w", dir, err)
 }
 
-// windowsSharing is Windows' answer when another process has the file open. No other system's lock answers this number.
+// windowsSharing is ERROR_SHARING_VIOLATION: another process has the file open. Locking never returns this number on
+// other systems.
 const windowsSharing = syscall.Errno(32)
 
-// heldElsewhere tells a lock that somebody holds from a lock that cannot be made.
+// heldElsewhere reports whether locking failed because the lock is already held.
 func heldElsewhere(err error) bool {
 	var path *fs.PathError
 	if errors.As(err, &path) {
@@ -86,9 +88,9 @@ func heldElsewhere(err error) bool {
 		strings.Contains(err.Error(), "held by current process")
 }
 
-// checkFormat reads the format file and returns the engine's format to open with. If that is newer than the store's, the file tells it
-// already, and the engine raises its own files. In a directory without a store it writes the file under its first name, and fresh is true:
-// finishFormat must follow when the engine has made its files.
+// checkFormat reads the format file and returns the engine's format to open with. If the store needs an upgrade, it
+// updates the file first. In a directory without a store it writes formatFileFirst and sets fresh. The caller must then
+// call finishFormat after the engine has created its files.
 func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh bool, err error) {
 	path := f.PathJoin(dir, formatFile)
 	file, err := f.Open(path)
@@ -126,8 +128,8 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 	return engine.FormatMajorVersion(found.Pebble), false, nil
 }
 
-// raiseFormat replaces the format file in one step, before the engine raises its files. If the start is cut short in between, the next one
-// goes on: the engine opens every format up to the one that the file tells.
+// raiseFormat replaces the format file atomically, before the engine upgrades its files. After a crash in between, the
+// next start finishes the upgrade.
 func raiseFormat(f vfs.FS, dir string) error {
 	next := f.PathJoin(dir, formatFileNext)
 	if err := writeFormat(f, next); err != nil {
@@ -156,9 +158,8 @@ func writeFormat(f vfs.FS, path string) error {
 	return nil
 }
 
-// newFormat writes the format file of a fresh store under its first name, before the engine writes anything. If that name is
-// there already, a first start was cut short: nothing was ever acknowledged, and what the engine left then (a power cut may
-// have taken any part of it) goes away.
+// newFormat writes formatFileFirst before the engine writes anything. If that file exists, an earlier first start was
+// interrupted and acknowledged nothing. Its engine files may be incomplete, so they are deleted.
 func newFormat(f vfs.FS, dir string) error {
 	names, err := f.List(dir)
 	if err != nil {
@@ -166,7 +167,7 @@ func newFormat(f vfs.FS, dir string) error {
 	}
 	again := slices.Contains(names, formatFileFirst)
 	for _, name := range names {
-		if !enginesFile(name) {
+		if !isEngineFile(name) {
 			continue
 		}
 		if !again {
@@ -182,7 +183,7 @@ func newFormat(f vfs.FS, dir string) error {
 	return syncDir(f, dir)
 }
 
-// finishFormat gives the format file of a fresh store its name: from now on the store may not be made anew.
+// finishFormat renames formatFileFirst to formatFile. After that, newFormat can no longer wipe the store.
 func finishFormat(f vfs.FS, dir string) error {
 	if err := f.Rename(f.PathJoin(dir, formatFileFirst), f.PathJoin(dir, formatFile)); err != nil {
 		return err
@@ -191,7 +192,7 @@ func finishFormat(f vfs.FS, dir string) error {
 }
 
 // isEngineFile reports whether the name is that of a file of the engine, except for its lock.
-func enginesFile(name string) bool {
+func isEngineFile(name string) bool {
 	for _, prefix := range []string{"MANIFEST-", "marker.", "OPTIONS-", "CURRENT", "temporary."} {
 		if strings.HasPrefix(name, prefix) {
 			return true

@@ -14,15 +14,16 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// guard wraps the file system that the engine uses. The engine ends the process if a write to its log or manifest finds no space, manifest as
-// the end, and a compaction may eat the last space that pending placements need. So:
+// guard wraps the file system that the engine uses. The engine ends the process if a write to its log or manifest finds
+// no space, and a compaction may use up the last space that pending placements need. So:
 //
 //   - once the store is open, a write or a creation that lacks space, quota or a file descriptor waits and is tried again, until it
 //     succeeds or the store closes. Commits wait with it. A sync that fails is never tried again: nothing is known then about what
 //     the disk holds.
 //   - a compaction starts no new file while less than lowWater is free. While the store opens it fails instead.
 //
-// Deletions pass, so that space comes back. While the store opens no write waits: Open fails with the reason instead.
+// Deletions never wait, since they free space. While the store opens no write waits: Open fails with the reason
+// instead.
 type guard struct {
 	vfs.FS
 	dir      string
@@ -30,16 +31,16 @@ type guard struct {
 	logger   *slog.Logger
 	fail     func(cause string) // ends the process
 	active   atomic.Bool        // set once the store is open
-	waiting  atomic.Int32       // writes that lack something and wait
+	waiting  atomic.Int32       // writes that wait for a shortage to end
 	lack     atomic.Pointer[shortage]
-	held     atomic.Int32  // compactions that wait for low water to end
+	held     atomic.Int32  // compactions that wait for free space
 	stopped  chan struct{} // closed when the store closes
 }
 
-// shortage is a reason for which writes wait, because it can end while the process runs.
+// shortage is a temporary lack of a resource. Writes wait for it to end.
 type shortage struct {
-	cause error  // a number of the operating system
-	says  string // what happened, and what to do
+	cause   error  // an errno, or store.ErrFull
+	message string // what happened, and what to do
 }
 
 var shortages = []shortage{
@@ -63,7 +64,7 @@ func shortageOf(err error) *shortage {
 	return nil
 }
 
-// fullRetry is the time between two tries of a write that lacks something.
+// fullRetry is the interval between retries of a write during a shortage.
 const fullRetry = 200 * time.Millisecond
 
 // compactionCategory is how the engine marks the files that a compaction writes.
@@ -76,7 +77,7 @@ func newGuard(c Config, fs vfs.FS, fail func(cause string)) *guard {
 	return &guard{FS: fs, dir: c.Dir, lowWater: uint64(c.LowWaterBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
 }
 
-// stop ends all waiting: what waits fails. Called once.
+// stop makes all waiting operations fail. It must be called only once.
 func (g *guard) stop() { close(g.stopped) }
 
 // full reports whether a write waits.
@@ -94,7 +95,7 @@ func (g *guard) refusal() error {
 	return fmt.Errorf("directory %s: %w", g.dir, lack.cause)
 }
 
-// free returns the bytes left; known is false where the file system does not tell.
+// free returns the bytes left; known is false where the file system does not report them.
 func (g *guard) free() (bytes uint64, known bool) {
 	usage, err := g.FS.GetDiskUsage(g.dir)
 	return usage.AvailBytes, err == nil
@@ -105,7 +106,7 @@ func (g *guard) tight() bool {
 	return known && free < g.lowWater
 }
 
-// retry does op again and again while it lacks something that may come back.
+// retry repeats op while it fails because of a shortage.
 func (g *guard) retry(name string, op func() error) error {
 	err := op()
 	lack := shortageOf(err)
@@ -114,11 +115,11 @@ func (g *guard) retry(name string, op func() error) error {
 	}
 	g.lack.Store(lack)
 	if g.waiting.Add(1) == 1 {
-		g.logger.Error(lack.says, "dir", g.dir, "file", name, "error", err)
+		g.logger.Error(lack.message, "dir", g.dir, "file", name, "error", err)
 	}
 	defer func() {
 		if g.waiting.Add(-1) == 0 && err == nil {
-			g.logger.Info("the disk takes writes again: commits go on", "dir", g.dir)
+			g.logger.Info("the disk accepts writes again: commits continue", "dir", g.dir)
 		}
 	}()
 	for lack != nil && g.pause() {
@@ -142,7 +143,7 @@ func (g *guard) pause() bool {
 }
 
 // delayCompaction blocks the creation of a compaction's file while space is low.
-func (g *guard) hold(category vfs.DiskWriteCategory) error {
+func (g *guard) delayCompaction(category vfs.DiskWriteCategory) error {
 	if category != compactionCategory || !g.tight() {
 		return nil
 	}
@@ -163,7 +164,7 @@ func (g *guard) hold(category vfs.DiskWriteCategory) error {
 
 // Create implements vfs.FS.
 func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	if err := g.hold(category); err != nil {
+	if err := g.delayCompaction(category); err != nil {
 		return nil, fmt.Errorf("create %s: %w", name, err)
 	}
 	if !strings.HasPrefix(g.FS.PathBase(name), markerPrefix) {
@@ -182,12 +183,13 @@ func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 	return f, nil
 }
 
-// markerPrefix begins the names of the engine's markers, empty files whose names tell which manifest and which format hold. The engine makes a
-// manifest, then its marker, then removes the old marker, and syncs the directory once at the end. A power cut in between could keep any part
-// of that, and the store would not open. So Create syncs the directory before and after each marker.
+// markerPrefix begins the names of the engine's markers, empty files whose names identify the current manifest and
+// format. The engine makes a manifest, then its marker, then removes the old marker, and syncs the directory once at
+// the end. A power cut in between could keep any part of that, and the store would not open. So Create syncs the
+// directory before and after each marker.
 const markerPrefix = "marker."
 
-// syncParent makes the names beside a file durable.
+// syncParent syncs the directory that contains a file.
 func (g *guard) syncParent(name string) error {
 	var dir vfs.File
 	err := g.retry(name, func() (err error) {
@@ -197,7 +199,7 @@ func (g *guard) syncParent(name string) error {
 	if err == nil {
 		err = errors.Join(dir.Sync(), dir.Close())
 	}
-	return g.vital(name, err)
+	return g.exitOnError(name, err)
 }
 
 // OpenReadWrite implements vfs.FS.
@@ -212,7 +214,7 @@ func (g *guard) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCat
 
 // Rename implements vfs.FS.
 func (g *guard) Rename(oldname, newname string) error {
-	return g.vital(newname, g.retry(newname, func() error { return g.FS.Rename(oldname, newname) }))
+	return g.exitOnError(newname, g.retry(newname, func() error { return g.FS.Rename(oldname, newname) }))
 }
 
 // Unwrap implements vfs.FS.
@@ -224,7 +226,7 @@ func (g *guard) make(name string, create func() (vfs.File, error)) (f vfs.File, 
 		return err
 	})
 	if err != nil {
-		return nil, g.vital(name, err)
+		return nil, g.exitOnError(name, err)
 	}
 	return &guardedFile{File: f, guard: g, name: name}, nil
 }
@@ -246,12 +248,12 @@ type guardedDir struct {
 }
 
 // Sync implements vfs.File.
-func (d *guardedDir) Sync() error { return d.guard.vital(d.name, d.File.Sync()) }
+func (d *guardedDir) Sync() error { return d.guard.exitOnError(d.name, d.File.Sync()) }
 
 // exitOnError ends the process if err concerns a file that the engine cannot lose: its log, its manifest, its markers and the directory
 // itself. The engine would end it too, but by panics in its own goroutines that no operator can read. Tables are not vital: the engine writes
 // them again from what it has.
-func (g *guard) vital(name string, err error) error {
+func (g *guard) exitOnError(name string, err error) error {
 	if err != nil && g.active.Load() && !strings.HasSuffix(name, ".sst") {
 		g.fail(fmt.Sprintf("%s: %v", name, err))
 	}
@@ -272,17 +274,17 @@ func (f *guardedFile) Write(p []byte) (n int, err error) {
 		n += m
 		return err
 	})
-	return n, f.guard.vital(f.name, err)
+	return n, f.guard.exitOnError(f.name, err)
 }
 
 // Sync implements vfs.File.
-func (f *guardedFile) Sync() error { return f.guard.vital(f.name, f.File.Sync()) }
+func (f *guardedFile) Sync() error { return f.guard.exitOnError(f.name, f.File.Sync()) }
 
 // SyncData implements vfs.File.
-func (f *guardedFile) SyncData() error { return f.guard.vital(f.name, f.File.SyncData()) }
+func (f *guardedFile) SyncData() error { return f.guard.exitOnError(f.name, f.File.SyncData()) }
 
 // SyncTo implements vfs.File.
 func (f *guardedFile) SyncTo(length int64) (fullSync bool, err error) {
 	fullSync, err = f.File.SyncTo(length)
-	return fullSync, f.guard.vital(f.name, err)
+	return fullSync, f.guard.exitOnError(f.name, err)
 }

@@ -71,7 +71,7 @@ func encodeHead(b []byte, h *store.Head) []byte {
 	return append(b, h.State...)
 }
 
-// decodeHead decodes a head into memory of its own; an error wraps store.ErrCorrupt or store.ErrFormat.
+// decodeHead decodes a head without aliasing b; an error wraps store.ErrCorrupt or store.ErrFormat.
 func decodeHead(b []byte) (h store.Head, err error) {
 	bad := fmt.Errorf("head: %w", store.ErrCorrupt)
 	switch {
@@ -121,7 +121,7 @@ func encodeSnapshot(key []byte, s *store.Snapshot) []byte {
 	return b
 }
 
-// decodeSnapshot decodes a snapshot into memory of its own; ok is false when the checksum says no.
+// decodeSnapshot decodes a snapshot without aliasing b; ok is false when the checksum is wrong.
 func decodeSnapshot(key, b []byte) (s store.Snapshot, ok bool) {
 	if len(b) < 12 || binary.LittleEndian.Uint32(b) != crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, b[4:]) {
 		return store.Snapshot{}, false

@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Commit makes one conditional write. When ctx ends before the disk has answered, the write goes on by itself and the answer
-// is store.ErrUnknown.
+// Commit makes one conditional write. If ctx ends before the sync, the write continues in the background and Commit
+// returns store.ErrUnknown.
 func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	if err := c.Validate(); err != nil {
 		return store.Result{}, err
@@ -45,7 +45,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	return s.write(ctx, c, p, batch)
 }
 
-// write applies the batch and gives p back, in a goroutine of its own if ctx can end before that.
+// write applies the batch and releases p. If ctx can be cancelled, it does so in a separate goroutine.
 func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch *engine.Batch) (store.Result, error) {
 	version, name := c.Head.Version, c.Partition
 	run := func() error {
@@ -96,8 +96,9 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 	return b, nil
 }
 
-// apply writes the batch, and with engine.Sync returns after its sync. An error wraps store.ErrUnknown. The engine reports a
-// failed sync to its logger and by panics alone: both end in fail, and nothing after that counts as written.
+// apply writes the batch, and with engine.Sync returns after its sync. An error wraps store.ErrUnknown. The engine
+// reports a failed sync only through its logger or by panicking. Both lead to s.fail, and nothing after that counts as
+// written.
 func (s *Store) apply(b *engine.Batch, how *engine.WriteOptions) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -110,11 +111,11 @@ func (s *Store) apply(b *engine.Batch, how *engine.WriteOptions) (err error) {
 	if err := s.db.Apply(b, how); err != nil {
 		return fmt.Errorf("%w: %w", err, store.ErrUnknown)
 	}
-	_ = b.Close() // gives its memory back; the batch is written whatever it says
+	_ = b.Close() // only frees memory; the batch is already written
 	return nil
 }
 
-// Head returns the newest head of a partition, after waiting for its commit under way.
+// Head returns the newest head of a partition, after waiting for its commit in flight.
 func (s *Store) Head(ctx context.Context, id store.Partition) (store.Head, error) {
 	if err := s.begin(ctx); err != nil {
 		return store.Head{}, err
@@ -128,7 +129,7 @@ func (s *Store) Head(ctx context.Context, id store.Partition) (store.Head, error
 	return s.readHead(id)
 }
 
-// Row returns a shard's row, after waiting for the shard's commit under way.
+// Row returns a shard's row, after waiting for the shard's commit in flight.
 func (s *Store) Row(ctx context.Context, id store.Partition, key string) ([]byte, error) {
 	if err := s.begin(ctx); err != nil {
 		return nil, err
@@ -182,7 +183,7 @@ func (s *Store) rowsPage(ctx context.Context, id store.Partition, from []byte) (
 		return nil, err
 	}
 	it, err := s.db.NewIter(&engine.IterOptions{LowerBound: from, UpperBound: rowsEnd(id)})
-	p.release() // the iterator shows this moment
+	p.release() // the iterator has a consistent view
 	if err != nil {
 		return nil, readError(err)
 	}
@@ -196,9 +197,9 @@ func (s *Store) rowsPage(ctx context.Context, id store.Partition, from []byte) (
 	return page, nil
 }
 
-// Journal yields a journal's entries page by page, up to the version that was the newest on the disk when it began; it waits for
-// no commit under way, so that on a full disk histories can be read. The first page is one entry: tile details and histories want
-// no more. The following ones grow up to journalPage.
+// Journal yields a journal's entries up to the newest version that was synced when it began. It does not wait for a
+// commit in flight, so histories stay readable on a full disk. The first page has one entry, which is all that tile
+// details and histories need. Later pages grow up to journalPage.
 func (s *Store) Journal(ctx context.Context, id store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		newest, err := s.journalEnd(ctx, id)
@@ -223,7 +224,7 @@ func (s *Store) Journal(ctx context.Context, id store.Partition, from uint64) it
 	}
 }
 
-// journalEnd returns the version at which a reading that begins now ends.
+// journalEnd returns the journal's newest synced version.
 func (s *Store) journalEnd(ctx context.Context, id store.Partition) (uint64, error) {
 	if err := s.begin(ctx); err != nil {
 		return 0, err

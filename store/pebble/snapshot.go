@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// PutSnapshot writes a snapshot over the older of the block's two, or over a corrupt one. It is not synced: lost with the
-// power it costs a longer replay, nothing else.
+// PutSnapshot writes a snapshot over the older of the block's two, or over a corrupt one. It is not synced, because
+// losing it only makes the next replay longer.
 func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Snapshot) error {
 	if err := snap.Validate(); err != nil {
 		return err

@@ -19,15 +19,15 @@ import (
 )
 
 const (
-	slowOperation     = 5 * time.Second // of the disk, worth a line in the log
+	slowOperation     = 5 * time.Second // slower disk operations are logged
 	slots             = 32              // commits in flight that keep the disk busy without waiting on each other
 	memTables         = 4               // written memtables that may wait for their flush before writes wait too
 	maxOpenFiles      = 500
-	bloomBits         = 10 // a key: about 1% of the lookups of absent rows read a table in vain
+	bloomBits         = 10 // per key: about 1% false positives
 	compactionsMax    = 2
 	journalPage       = 1000     // entries read at once
-	journalPageGrowth = 16       // from a page of one entry on
-	journalPageSize   = 64 << 10 // bytes after which a page ends: a merge of all journals holds one of each
+	journalPageGrowth = 16       // growth factor; the first page has one entry
+	journalPageSize   = 64 << 10 // bytes after which a page ends: a merge of all journals holds one page of each
 	rowsPage          = 1000     // rows read at once
 )
 
@@ -37,12 +37,12 @@ type Store struct {
 	db      *engine.DB
 	lock    *engine.Lock
 	guard   *guard
-	slowFS  io.Closer // the watch over slow disk operations
+	slowFS  io.Closer // stops the detector of slow disk operations
 	failed  atomic.Bool
 	ended   chan struct{} // closed when Exit has returned, which it does in tests alone
 	closing sync.RWMutex  // write-locked to set closed
 	closed  bool
-	calls   sync.WaitGroup // running calls, and commits that go on after their call
+	calls   sync.WaitGroup // running calls, and commits that outlive their call
 
 	create     sync.Mutex // held by Meta, Create and Renew
 	checkpoint sync.Mutex // held from Checkpoint to its release
@@ -50,14 +50,14 @@ type Store struct {
 	snapshots  [64]sync.Mutex
 }
 
-// partition is what the process knows of a partition. Holding the lock means having a place in the channel: unlike a mutex
-// it can be waited for under a context. A commit holds it until its outcome is on the disk.
+// partition is what the process knows of a partition. Its lock is a channel, so that waiting for it can be cancelled. A
+// commit holds it until its outcome is on the disk.
 type partition struct {
 	lock    chan struct{}
-	loaded  bool   // version is that of the store
+	loaded  bool   // version matches what is stored
 	version uint64 // of the newest commit
 
-	synced atomic.Pointer[uint64] // newest version known to be on the disk, for those who read without the lock; nil: not looked yet
+	synced atomic.Pointer[uint64] // newest synced version, readable without the lock; nil until loaded
 }
 
 var (
@@ -95,7 +95,7 @@ func (s *Store) open() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := c.FS.RemoveAll(c.Dir + checkpointSuffix); err != nil { // of a backup that was cut short
+	if err := c.FS.RemoveAll(c.Dir + checkpointSuffix); err != nil { // left by an interrupted backup
 		return err
 	}
 	if s.db, err = openEngine(c.Dir, s.options(version)); err == nil && s.hasFailed() {
@@ -130,7 +130,7 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 	listener := &engine.EventListener{
 		FlushEnd: func(i engine.FlushInfo) { flushError = i.Err },
 		BackgroundError: func(err error) {
-			if err == flushError { // written memory that cannot be put into a table would pile up
+			if err == flushError { // unflushed memtables would pile up
 				s.fail(fmt.Sprintf("flush failed: %v", err))
 				return
 			}
@@ -154,18 +154,18 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 		CacheSize: c.CacheBytes, MemTableSize: uint64(c.MemTableBytes), MemTableStopWritesThreshold: memTables,
 		MaxOpenFiles:               maxOpenFiles,
 		CompactionConcurrencyRange: func() (int, int) { return 1, compactionsMax },
-		// A storm outruns compactions for a while: reads suffer a little before commits wait.
+		// A burst of writes can outrun compactions. Accept slower reads before stalling commits.
 		L0StopWritesThreshold: 24,
 	}
-	// Filters answer for users that have no row yet, and skip tables of other partitions for point reads.
+	// Bloom filters speed up lookups of users that have no row yet, and skip tables of other partitions for point reads.
 	for i := range o.Levels {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBits)
 	}
 	return o
 }
 
-// fail ends the process: what the disk holds is not known any more. No call returns after that, so that nobody else ends the
-// process without the reason; where Exit returns (in tests) every call answers an error.
+// fail exits the process, because the state of the disk is unknown. Other calls block meanwhile, so that no caller
+// exits before the cause is logged. In tests Exit returns, and calls then fail.
 func (s *Store) fail(cause string) {
 	if s.failed.Swap(true) {
 		return
@@ -176,7 +176,7 @@ func (s *Store) fail(cause string) {
 	close(s.ended)
 }
 
-// hasFailed reports whether fail was called, once Exit has returned.
+// hasFailed reports whether fail was called. If so, it blocks until Exit returns.
 func (s *Store) hasFailed() bool {
 	if !s.failed.Load() {
 		return false
@@ -185,7 +185,7 @@ func (s *Store) hasFailed() bool {
 	return true
 }
 
-// logger takes the engine's lines.
+// logger forwards the engine's log messages.
 type logger struct{ s *Store }
 
 // Infof implements engine.Logger.
@@ -200,7 +200,7 @@ func (l logger) Errorf(f string, args ...any) {
 	l.s.config.Logger.Warn("store engine: " + fmt.Sprintf(f, args...))
 }
 
-// Fatalf implements engine.Logger: the engine cannot go on, as after a failed sync.
+// Fatalf implements engine.Logger: the engine cannot continue, as after a failed sync.
 func (l logger) Fatalf(f string, args ...any) { l.s.fail(fmt.Sprintf(f, args...)) }
 
 // begin registers a call, so that Close waits for it. Every successful begin needs s.calls.Done.
@@ -251,7 +251,7 @@ func (s *Store) acquire(ctx context.Context, id store.Partition) (*partition, er
 
 func (p *partition) release() { <-p.lock }
 
-// syncedVersion returns the newest version of a partition that is on the disk, without waiting for a commit under way.
+// syncedVersion returns the newest version of a partition that is on the disk, without waiting for a commit in flight.
 func (s *Store) syncedVersion(ctx context.Context, id store.Partition) (uint64, error) {
 	if v, ok := s.partitions.Load(id); ok {
 		if version := v.(*partition).synced.Load(); version != nil {
@@ -279,7 +279,7 @@ func (s *Store) get(key []byte) ([]byte, error) {
 	return out, closer.Close()
 }
 
-// readError marks an error of the engine's reads.
+// readError wraps a read error of the engine, and maps corruption to store.ErrCorrupt.
 func readError(err error) error {
 	if engine.IsCorruptionError(err) {
 		return fmt.Errorf("store/pebble: %w: %w", store.ErrCorrupt, err)
@@ -351,7 +351,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	return nil
 }
 
-// Health tells how much space is left, and why commits wait.
+// Health reports how much space is left, and why commits wait.
 func (s *Store) Health(context.Context) store.Health {
 	free, known := s.guard.free()
 	h := store.Health{FreeBytes: free, Tight: known && free < uint64(s.config.LowWaterBytes), Err: s.guard.refusal()}
@@ -381,10 +381,10 @@ func (s *Store) Close() error {
 	s.calls.Wait()
 	var err error
 	if s.hasFailed() {
-		return errors.Join(s.slowFS.Close(), s.lock.Close()) // the engine's state is not to be trusted, not even to close
+		return errors.Join(s.slowFS.Close(), s.lock.Close()) // even closing a failed engine is unsafe
 	}
-	// Flushed data makes the next start quicker; the log has it all anyway. Where space is low the engine would make a new log
-	// in vain, and panic.
+	// Flushed data makes the next start quicker; the log has it all anyway. With little space, the engine could fail to
+	// create a new log and panic.
 	if !s.guard.tight() {
 		if err = s.db.Flush(); err != nil {
 			err = fmt.Errorf("flush: %w", err)

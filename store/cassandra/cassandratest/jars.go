@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	fetchWaitMax  = 10 * time.Minute // for all jars; about 35 s on a good line
+	fetchWaitMax  = 10 * time.Minute // for all jars; about 35 s on a fast connection
 	lockPoll      = 200 * time.Millisecond
 	progressEvery = 2 * time.Second
 	mavenTail     = 20 // lines of Maven's output in an error
 )
 
-// Fetch makes sure that Cassandra's jars are on this machine and returns their folder, below the user's cache folder
-// and named after the hash of the pom, so that another version gets another folder. Only the first call downloads;
-// of several processes at once one does, and the others wait for it. Progress goes to log as it comes.
+// Fetch downloads Cassandra's jars if necessary and returns their folder. The folder is in the user's cache and
+// named after the hash of the pom, so each version has its own. If several processes call Fetch at once, one
+// downloads and the others wait. Progress is logged.
 func Fetch(ctx context.Context, log *slog.Logger) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -108,7 +108,7 @@ func runMaven(ctx context.Context, mvn, work string, log *slog.Logger) error {
 	return nil
 }
 
-// watchMaven reads Maven's output to its end, tells how far it is, and returns the last lines.
+// watchMaven reads Maven's output to its end, logs progress, and returns the last lines.
 func watchMaven(out io.Reader, log *slog.Logger) (tail []string) {
 	jars, told := 0, time.Now()
 	for lines := bufio.NewScanner(out); lines.Scan(); {

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// The few words of the CQL binary protocol, version 4, that ask a node whether it serves queries. They are spoken here
-// without a driver, so that a driver's reconnects, pools and logs have no part in what "ready" means.
+// The subset of the CQL binary protocol, version 4, that checks whether a node serves queries. Probes use no driver,
+// so that reconnects and connection pools cannot affect the result.
 const (
 	cqlRequest  = 0x04
 	cqlResponse = 0x84
@@ -36,7 +36,7 @@ const (
 
 const (
 	readyQuery = "SELECT release_version FROM system.local"
-	// aliveQuery reads a partition that every ring of at least three nodes keeps three times. It need not hold anything.
+	// aliveQuery reads a partition that every ring of at least three nodes replicates three times. It may be empty.
 	aliveQuery = "SELECT id FROM system_distributed.repair_history WHERE keyspace_name = 'a' AND columnfamily_name = 'b'"
 )
 
@@ -66,8 +66,8 @@ func (p probe) ready(ctx context.Context) error {
 	})
 }
 
-// alive tells how many nodes of a ring of three the asked one takes for alive: it refuses to read all three copies of
-// something when it knows that it could not.
+// alive returns how many nodes of a three-node ring this node considers alive. It reads with consistency ALL; an
+// Unavailable error contains the count.
 func (p probe) alive(ctx context.Context) (nodes int, err error) {
 	err = p.ask(ctx, func(conn net.Conn) error {
 		a, err := query(conn, aliveQuery, consistencyAll)
@@ -77,7 +77,7 @@ func (p probe) alive(ctx context.Context) (nodes int, err error) {
 		if nodes = RingNodes; a.op == opResult {
 			return nil
 		}
-		// An error: a number, a text, and with this number the consistency, the replicas required and those alive.
+		// An error has a code and a message. Unavailable adds the consistency, the replicas required and those alive.
 		if len(a.body) < 6 || a.op != opError || binary.BigEndian.Uint32(a.body) != unavailable {
 			return a.want(opResult)
 		}
@@ -163,7 +163,7 @@ func exchange(conn net.Conn, op byte, body []byte) (cqlAnswer, error) {
 	if _, err := conn.Write(append(frame, body...)); err != nil {
 		return cqlAnswer{}, err
 	}
-	from := bufio.NewReader(conn) // nothing comes without being asked for
+	from := bufio.NewReader(conn) // the node sends only replies, so no buffered bytes are lost
 	var header [frameHeader]byte
 	if _, err := io.ReadFull(from, header[:]); err != nil {
 		return cqlAnswer{}, err

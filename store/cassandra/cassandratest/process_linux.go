@@ -10,24 +10,24 @@ import (
 )
 
 const (
-	stopPoll  = time.Millisecond
-	standMax  = 5 * time.Second // from SIGSTOP to a process that stands still
-	stateStop = 'T'
+	stopPoll     = time.Millisecond
+	pauseWaitMax = 5 * time.Second // how long SIGSTOP may take
+	stateStop    = 'T'
 )
 
-// childAttr lets the JVM die with this process, and keeps a Ctrl-C at the terminal away from it: its end is for Stop.
+// childAttr makes the JVM die with this process. It also shields the JVM from Ctrl-C, so that Stop can shut it down.
 func childAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 }
 
-// pauseProcess sends SIGSTOP and waits until the process stands still: the signal alone only asks for it.
+// pauseProcess sends SIGSTOP and waits until the process has stopped, since signals are asynchronous.
 func pauseProcess(p *os.Process) error {
 	if err := p.Signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
 	tick := time.NewTicker(stopPoll)
 	defer tick.Stop()
-	for deadline := time.Now().Add(standMax); time.Now().Before(deadline); <-tick.C {
+	for deadline := time.Now().Add(pauseWaitMax); time.Now().Before(deadline); <-tick.C {
 		state, err := processState(p.Pid)
 		if err != nil {
 			return err
@@ -36,7 +36,7 @@ func pauseProcess(p *os.Process) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("process %d still runs %v after SIGSTOP", p.Pid, standMax)
+	return fmt.Errorf("process %d still runs %v after SIGSTOP", p.Pid, pauseWaitMax)
 }
 
 func resumeProcess(p *os.Process) error { return p.Signal(syscall.SIGCONT) }

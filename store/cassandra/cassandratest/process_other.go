@@ -16,5 +16,6 @@ func pauseProcess(*os.Process) error { return errPause }
 
 func resumeProcess(*os.Process) error { return errPause }
 
-// tryLock does not guard anything here: one node in a folder, and one download at a time, are up to the caller.
+// tryLock does not lock on this platform. The caller must avoid concurrent downloads, and two nodes in one
+// folder.
 func tryLock(string) (unlock func(), ok bool, err error) { return func() {}, true, nil }

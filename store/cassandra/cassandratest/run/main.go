@@ -1,5 +1,6 @@
-// Command run keeps a real Cassandra, one node or a ring of three, in the foreground until Ctrl-C, SIGTERM or a lost terminal
-// ends it in good order. It is behind `make cassandra` and `make cassandra-3`; with -fetch it only downloads the jars.
+// Command run keeps a real Cassandra, one node or a ring of three, in the foreground until Ctrl-C, SIGTERM or a lost
+// terminal shuts it down. It implements `make cassandra` and `make cassandra-3`; with -fetch it only downloads the
+// jars.
 package main
 
 import (
@@ -60,7 +61,7 @@ func run(ctx context.Context, opts cassandratest.Options) error {
 	}
 }
 
-// runRing holds three nodes up until ctx ends; one that ends by itself ends all.
+// runRing keeps three nodes running until ctx ends. If one exits, it stops the others.
 func runRing(ctx context.Context, opts cassandratest.Options) error {
 	ring, err := cassandratest.StartRing(ctx, opts)
 	if err != nil {
