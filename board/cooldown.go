@@ -2,7 +2,8 @@ package board
 
 import "sort"
 
-// Cooldowns keeps the cooldowns of all settings versions. A placement's cooldown is the shortest one in force since it was recorded (I1).
+// Cooldowns keeps the cooldowns of all settings versions. A placement's cooldown is the shortest one that was active
+// since it was recorded (I1).
 //
 // A version is dropped when a later one has the same or a shorter cooldown, so a thousand changes need only a few entries.
 type Cooldowns struct {
@@ -47,5 +48,5 @@ func (c *Cooldowns) MinSince(version uint64) int64 {
 	return c.steps[i].ms
 }
 
-// ReadyAtMs returns when a user who was charged at atMs under the given settings version may place again.
+// ReadyAtMs returns when a user may place again after a placement recorded at atMs under the given settings version.
 func (c *Cooldowns) ReadyAtMs(atMs int64, version uint64) int64 { return atMs + c.MinSince(version) }

@@ -18,7 +18,7 @@ const (
 	chunksPerBlockSide = BlockSize / ChunkSize
 )
 
-// Point is the place of a tile: X grows to the right, Y downwards, from (0,0).
+// Point is the position of a tile: X grows to the right, Y downwards, from (0,0).
 type Point struct{ X, Y int }
 
 // String returns "(x,y)".
@@ -53,7 +53,7 @@ func (c ChunkID) Block() BlockID {
 	return NewBlockID(c.Col()/chunksPerBlockSide, c.Row()/chunksPerBlockSide)
 }
 
-// Slot returns the chunk's place in its block, 0..3, row by row.
+// Slot returns the chunk's index in its block, 0..3, row by row.
 func (c ChunkID) Slot() int {
 	return (c.Row()%chunksPerBlockSide)*chunksPerBlockSide + c.Col()%chunksPerBlockSide
 }
@@ -135,7 +135,7 @@ func (r Rect) Meets(o Rect) bool {
 	return max(r.X, o.X) < min(r.X+r.Width, o.X+o.Width) && max(r.Y, o.Y) < min(r.Y+r.Height, o.Y+o.Height)
 }
 
-// Meet returns the tiles that two rectangles which meet share.
+// Meet returns the intersection of two rectangles, which must overlap.
 func (r Rect) Meet(o Rect) Rect {
 	x, y := max(r.X, o.X), max(r.Y, o.Y)
 	return Rect{x, y, min(r.X+r.Width, o.X+o.Width) - x, min(r.Y+r.Height, o.Y+o.Height) - y}
@@ -153,7 +153,7 @@ func (b BlockID) Rect() Rect {
 	return Rect{o.X, o.Y, BlockSize, BlockSize}
 }
 
-// ChunkGrid returns how many columns and rows of chunks meet a board of the given width and height in tiles.
+// ChunkGrid returns how many columns and rows of chunks cover a board of the given width and height in tiles.
 func ChunkGrid(width, height int) (cols, rows int) {
 	return (width + ChunkSize - 1) / ChunkSize, (height + ChunkSize - 1) / ChunkSize
 }

@@ -1,6 +1,7 @@
 package board
 
-// mix32 spreads every bit of h over the result. Only 32-bit operations, so that a browser computes the same without big integers.
+// mix32 spreads every bit of h over the result. It uses only 32-bit operations, so that a browser computes the same
+// without big integers.
 func mix32(h uint32) uint32 {
 	h ^= h >> 16
 	h *= 0x85ebca6b
@@ -34,7 +35,7 @@ func TileHash(p Point, c Colour) uint64 {
 	return hashPair(uint32(p.Y)<<16|uint32(p.X), uint32(c))
 }
 
-// SequenceHash returns the 64-bit hash of a chunk standing at a sequence number; 0 for sequence 0.
+// SequenceHash returns the 64-bit hash of a chunk at a sequence number; 0 for sequence 0.
 func SequenceHash(c ChunkID, sequence uint64) uint64 {
 	if sequence == 0 {
 		return 0

@@ -2,7 +2,7 @@ package board
 
 import "errors"
 
-// ErrCursor says that a history has no such place.
+// ErrCursor means that a cursor does not belong to the history.
 var ErrCursor = errors.New("no such place in this history")
 
 // HistoryItem is one placement in the history of a tile or of a user.
@@ -31,10 +31,10 @@ func NewestIn(e Entry) HistoryCursor {
 	return HistoryCursor{Entry: e, Index: 1<<16 - 1}
 }
 
-// End reports whether there is nothing at or behind the cursor.
+// End reports whether the cursor is past the oldest placement.
 func (c HistoryCursor) End() bool { return c.Version == 0 }
 
-// HistoryItem returns the placement as histories tell it.
+// HistoryItem converts the placement to an item of a history.
 func (p *Placement) HistoryItem() HistoryItem {
 	at := p.Point()
 	return HistoryItem{X: at.X, Y: at.Y, Colour: p.Colour, User: p.User, AtMs: p.AtMs, Kind: p.Kind.String(), Sequence: p.Sequence}

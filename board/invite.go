@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// Invite is one person's entry in the book of names. The person's link is a secret derived from the ID, and is stored nowhere.
+// Invite reserves a name for one person. The person's link is a secret derived from the ID, and is stored nowhere.
 type Invite struct {
-	ID        string `json:"id"`                   // 16 hexadecimal digits
-	Name      UserID `json:"name,omitempty"`       // who it is: given with the invite, else chosen at its first use
-	AtMs      int64  `json:"at_ms"`                // when it was made; all times are Unix milliseconds
-	By        string `json:"by"`                   // who made it
-	Why       string `json:"why,omitempty"`        //
+	ID        string `json:"id"`             // 16 hexadecimal digits
+	Name      UserID `json:"name,omitempty"` // set when the invite is created, or chosen at its first use
+	AtMs      int64  `json:"at_ms"`          // when it was made; all times are Unix milliseconds
+	By        string `json:"by"`             // who made it
+	Why       string `json:"why,omitempty"`
 	ExpiresMs int64  `json:"expires_ms,omitempty"` // 0: never
 	UsedMs    int64  `json:"used_ms,omitempty"`    // its first use; 0: not used
 	RevokedMs int64  `json:"revoked_ms,omitempty"` // 0: not revoked
@@ -21,7 +21,7 @@ type Invite struct {
 	SignIn string `json:"sign_in,omitempty"`
 }
 
-// State says in a word where an invite stands at a time: "revoked", "expired", "used" or "open".
+// State returns the invite's state at a time: "revoked", "expired", "used" or "open".
 func (i *Invite) State(nowMs int64) string {
 	switch {
 	case i.RevokedMs != 0:
@@ -34,7 +34,7 @@ func (i *Invite) State(nowMs int64) string {
 	return "open"
 }
 
-// Expired reports whether the invite is over by its time.
+// Expired reports whether the invite has expired at nowMs.
 func (i *Invite) Expired(nowMs int64) bool { return i.ExpiresMs != 0 && nowMs >= i.ExpiresMs }
 
 // InviteRequest asks for new invites: one for each name, or Count without names.
@@ -48,18 +48,18 @@ type InviteRequest struct {
 // FoldName returns the name in lower case. Names that differ only in case fold to the same string.
 func (u UserID) FoldName() string { return strings.ToLower(string(u)) }
 
-// Errors of invites. Nothing has changed.
+// Errors of invite operations. After any of them, nothing has changed.
 var (
-	// ErrInviteUnknown says that there is no such invite.
+	// ErrInviteUnknown means that there is no such invite.
 	ErrInviteUnknown = errors.New("there is no such invite")
-	// ErrInviteRevoked says that the invite was taken back.
+	// ErrInviteRevoked means that the invite was revoked.
 	ErrInviteRevoked = errors.New("the invite was taken back")
-	// ErrInviteExpired says that the invite's time is over.
+	// ErrInviteExpired means that the invite has expired.
 	ErrInviteExpired = errors.New("the invite's time is over")
-	// ErrNameNeeded says that the invite has no name yet and none was chosen.
+	// ErrNameNeeded means that the invite has no name yet and none was chosen.
 	ErrNameNeeded = errors.New("the invite has no name yet: choose one")
-	// ErrNameTaken says that another invite has that name.
+	// ErrNameTaken means that another invite has that name.
 	ErrNameTaken = errors.New("somebody else has that name")
-	// ErrInvitesFull says that no more invites can be kept.
+	// ErrInvitesFull means that no more invites can be kept.
 	ErrInvitesFull = errors.New("there are too many invites")
 )

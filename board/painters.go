@@ -3,7 +3,7 @@ package board
 // PaintersMax is how many people a Painters lists. Beyond it, More is set.
 const PaintersMax = 500
 
-// Painters tells who has painted in a rectangle since some time.
+// Painters lists who has painted in a rectangle since some time.
 type Painters struct {
 	Placements int       `json:"placements"` // by all people, listed or not
 	People     []Painter `json:"people"`     // sorted by most tiles, then most placements, then name

@@ -1,8 +1,8 @@
 package board
 
-// PastBoard is a board as its placements up to and including a time left it.
+// PastBoard is a board with all placements up to and including some time.
 type PastBoard struct {
-	Settings Settings    // that were made last by then, or the first ones
+	Settings Settings    // active at that time, or else the first version
 	Chunks   []PastChunk // those with placements by then, ascending
 	// Settled is true if the board is final: no placement of that time can still arrive.
 	Settled bool
@@ -15,7 +15,7 @@ type PastChunk struct {
 	Tiles    *Tiles
 }
 
-// Heat counts people's placements of a span of time by tile.
+// Heat counts users' placements per tile over a period.
 type Heat struct {
 	Width, Height int
 	Counts        []uint32 // row by row

@@ -20,8 +20,8 @@ const OpsShard = UserShards
 // Shards counts all shards: the users' and ops.
 const Shards = UserShards + 1
 
-// UserID is a user's name as records hold it: 1 to 48 bytes of UTF-8. The bytes are the user; another spelling of the same name is
-// another user.
+// UserID is a user's name as it is stored: 1 to 48 bytes of UTF-8. Names are compared byte by byte, so another spelling
+// of the same name is another user.
 type UserID string
 
 // Errors of ParseUserID.
@@ -31,8 +31,8 @@ var (
 	ErrUserChars = errors.New("user name has invisible characters, invalid UTF-8 or outer spaces")
 )
 
-// ParseUserID checks whether a record can hold a user name. Control characters are not allowed, nor are format characters other than
-// the joiners that some scripts need between letters, nor spaces other than the plain and the wide one. An ErrUserLong says by how much.
+// ParseUserID validates a user name. It rejects control and format characters, except the joiners that some scripts
+// need. It allows only plain and wide spaces, and not at either end. An error that wraps ErrUserLong states the excess.
 func ParseUserID(name string) (UserID, error) {
 	switch {
 	case name == "":
@@ -62,7 +62,7 @@ func ParseUserID(name string) (UserID, error) {
 	return UserID(name), nil
 }
 
-// tooLong returns an ErrUserLong that says how much has to go, in bytes and in characters at the end.
+// tooLong returns an ErrUserLong that says how many bytes and trailing characters to remove.
 func tooLong(name string) error {
 	over, characters := len(name)-UserBytesMax, 0
 	for kept := name; len(kept) > UserBytesMax; characters++ {
@@ -74,7 +74,7 @@ func tooLong(name string) error {
 
 // Shard returns the user's shard, 0..63.
 func (u UserID) Shard() int {
-	// CRC-32C is stored nowhere but fixed for ever: a user's shard must never change during a board's life.
+	// This hash must never change: stored boards depend on each user's shard.
 	return int(mix32(crc32.Checksum([]byte(u), castagnoli)) % UserShards)
 }
 
@@ -83,7 +83,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // Colour is an index into the palette, 0..255.
 type Colour uint8
 
-// Kind tells what made a placement.
+// Kind is the origin of a placement.
 type Kind uint8
 
 // The kinds of a placement.
@@ -112,7 +112,7 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
 
-// Ticket identifies a recorded placement: its shard, the shard's commit that recorded it, and the index in that commit.
+// Ticket identifies an outbox entry: its shard, the shard's commit that recorded it, and the index in that commit.
 type Ticket struct {
 	Shard  uint8
 	Commit uint64

@@ -23,7 +23,7 @@ type SettingsPatch struct {
 	RegionSize   *int           `json:"region_size,omitempty"`
 	Frozen       *bool          `json:"frozen,omitempty"`
 	Protected    *[]Rect        `json:"protected,omitempty"`
-	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is taken away
+	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is removed
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
 	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
 
@@ -35,7 +35,7 @@ type SettingsPatch struct {
 	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`
 	SignInsPerHour        *int `json:"sign_ins_per_hour,omitempty"`
 
-	unknown document // what the patch does to settings that only newer versions know
+	unknown document // changes to settings that only newer versions know
 }
 
 // Empty reports whether the patch changes nothing.
@@ -45,7 +45,7 @@ func (p *SettingsPatch) Empty() bool {
 		p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
 }
 
-// Apply returns what the patch makes of s, which it does not touch.
+// Apply returns a copy of s with the patch applied.
 func (p *SettingsPatch) Apply(s Settings) Settings {
 	set(&s.Width, p.Width)
 	set(&s.Height, p.Height)
@@ -75,7 +75,7 @@ func set[T any](field, value *T) {
 	}
 }
 
-// PlannedChange is a change of settings that waits for its time. It is carried out once, by the commit that takes it off the plan.
+// PlannedChange is a scheduled change of settings. It is applied once, by the commit that removes it from the plan.
 type PlannedChange struct {
 	ID     string        `json:"id"`
 	AtMs   int64         `json:"at_ms"` // Unix milliseconds
@@ -101,11 +101,11 @@ func (s *Settings) RemovePlan(id string) bool {
 	return true
 }
 
-// PlanStep is one change of settings that is due: a planned change, made or dropped, or the end of an announcement.
+// PlanStep is one change of settings that is due: a planned change, applied or dropped, or the end of an announcement.
 type PlanStep struct {
 	Next    Settings
 	Change  PlannedChange // zero: the announcement has ended
-	Dropped error         // why the change could not be carried out any more; Next lacks it then
+	Dropped error         // why the change is no longer valid; Next then omits it
 }
 
 // Step returns the earliest step that is due at nowMs (Unix milliseconds); false when none is.
@@ -136,7 +136,7 @@ func (s *Settings) Public() Settings {
 	out := *s
 	out.Plan, out.SignIn, out.KeepNames, out.NewcomerWaitMs = nil, "", false, 0
 	out.ConnectionsPerAddress, out.RequestsPerSecond, out.SignInsPerHour = 0, 0, 0
-	turn, _ := s.NextTurn() // none: at 0
+	turn, _ := s.NextTurn() // AtMs is 0 if there is none
 	if s.Frozen {
 		out.OpensMs = turn.AtMs
 	} else {
@@ -159,7 +159,7 @@ func (s *Settings) NextTurn() (PlannedChange, bool) {
 	return PlannedChange{}, false
 }
 
-// validatePlan returns what is impossible about the plan itself.
+// validatePlan checks the plan's size, order and entries, without applying them.
 func (s *Settings) validatePlan() error {
 	var errs []error
 	if len(s.Plan) > PlanMax {
@@ -169,11 +169,11 @@ func (s *Settings) validatePlan() error {
 	for i := range s.Plan {
 		switch c := &s.Plan[i]; {
 		case c.ID == "" || len(c.ID) > PlanIDBytesMax || seen[c.ID]:
-			errs = append(errs, fmt.Errorf("planned change %q: its name is taken, or has not 1..%d bytes", c.ID, PlanIDBytesMax))
+			errs = append(errs, fmt.Errorf("planned change %q: its ID must be unique and have 1..%d bytes", c.ID, PlanIDBytesMax))
 		case c.Patch.Empty():
 			errs = append(errs, fmt.Errorf("planned change %q changes nothing", c.ID))
 		case i > 0 && c.AtMs < s.Plan[i-1].AtMs:
-			errs = append(errs, fmt.Errorf("planned change %q stands behind a later one", c.ID))
+			errs = append(errs, fmt.Errorf("planned change %q is listed after a later one", c.ID))
 		case len(c.By) > UserBytesMax || len(c.Why) > WhyBytesMax:
 			errs = append(errs, fmt.Errorf("planned change %q: who or why is too long", c.ID))
 		}
@@ -201,7 +201,7 @@ func (s *Settings) planFaults() map[string]error {
 func (s *Settings) validatePlanOf(next *Settings) error {
 	added := slices.ContainsFunc(next.Plan, func(c PlannedChange) bool { return !s.plans(c.ID) })
 	if !added || next.validatePlan() != nil {
-		return nil // nothing new, or said elsewhere
+		return nil // nothing new, or Validate reports the error
 	}
 	before := s.planFaults()
 	var errs []error
@@ -219,7 +219,8 @@ func (s *Settings) plans(id string) bool {
 	return slices.ContainsFunc(s.Plan, func(c PlannedChange) bool { return c.ID == id })
 }
 
-// CheckTimes returns which times that next adds to s are past, or too far ahead, at nowMs (Unix milliseconds).
+// CheckTimes returns an error if next adds times to s that are in the past or too far ahead of nowMs (Unix
+// milliseconds).
 func (s *Settings) CheckTimes(next *Settings, nowMs int64) error {
 	var errs []error
 	check := func(what string, atMs int64) {

@@ -147,8 +147,8 @@ func TestPlanFaults(t *testing.T) {
 	}
 	refused("width 0", planned("a", 5, width(0)))
 	refused("nothing", planned("a", 5, func(*SettingsPatch) {}))
-	refused("its name", planned("a", 5, width(5)), planned("a", 6, width(6)))
-	refused("its name", planned("", 5, width(5)))
+	refused("its ID", planned("a", 5, width(5)), planned("a", 6, width(6)))
+	refused("its ID", planned("", 5, width(5)))
 	refused("shrinks", planned("b", 6, palette(16)), planned("a", 5, palette(17)))
 	var many []PlannedChange
 	for i := range PlanMax + 1 {

@@ -2,7 +2,7 @@ package board
 
 import "net/http"
 
-// Code is the reason of a refusal: a closed list. The numbers are part of the wire protocol and never change.
+// Code is the reason for a refusal. The numbers are part of the wire protocol and never change.
 type Code uint8
 
 // The codes.
@@ -55,7 +55,7 @@ var Refusals = [...]Refusal{
 	{CodeClock, "clock", http.StatusServiceUnavailable, "The server's clock is not trusted at the moment."},
 }
 
-// Refusal returns the code's row of the table; an unknown code, of a newer node, gets the row of CodeBusy.
+// Refusal returns the code's row of the table. An unknown code, from a newer node, gets the row of CodeBusy.
 func (c Code) Refusal() Refusal {
 	if int(c) < len(Refusals) {
 		return Refusals[c]
@@ -64,6 +64,7 @@ func (c Code) Refusal() Refusal {
 }
 
 // Passing reports whether a refusal is temporary: the same placement may be accepted later, or by another node.
+// It is false for CodeCooldown.
 func (c Code) Passing() bool {
 	switch c {
 	case CodeBusy, CodeStore, CodeRate, CodeLoading, CodeDraining, CodeClock:

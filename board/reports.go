@@ -2,7 +2,7 @@ package board
 
 import "fmt"
 
-// TileDetails tells who placed a tile and when.
+// TileDetails describes who placed a tile and when.
 type TileDetails struct {
 	X        int    `json:"x"`
 	Y        int    `json:"y"`
@@ -14,7 +14,7 @@ type TileDetails struct {
 	Sequence uint64 `json:"sequence,omitempty"` // of the placement in its chunk
 }
 
-// Readiness tells whether a node serves, and if not why.
+// Readiness says whether a node is serving, and if not, why.
 type Readiness struct {
 	Ready   bool     `json:"ready"`
 	Reasons []string `json:"reasons"`
@@ -30,10 +30,10 @@ type Status struct {
 	Sessions        int              `json:"sessions"`
 	Online          int              `json:"online"` // people
 	SettingsVersion uint64           `json:"settings_version"`
-	InForce         bool             `json:"in_force"` // every shard has committed the newest settings
-	FrozenFully     bool             `json:"frozen_fully"`
+	InForce         bool             `json:"in_force"`        // every shard has committed the newest settings
+	FrozenFully     bool             `json:"frozen_fully"`    // every shard is frozen, and no earlier placement is pending
 	ShardsInForce   []uint64         `json:"shards_in_force"` // settings version per shard, ops last
-	OpenCharges     int              `json:"open_charges"`
+	OpenCharges     int              `json:"open_charges"`    // placements in the outboxes
 	Regions         int              `json:"regions"`
 	Blocks          int              `json:"blocks"` // loaded
 	Users           int              `json:"users"`  // user actors alive
@@ -41,22 +41,22 @@ type Status struct {
 	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
 }
 
-// Job is an operator's write under way: clear a rectangle, roll back.
+// Job is an operator's bulk write: a clear, a roll-back or an undo.
 type Job struct {
 	ID      string `json:"id"`
 	Kind    string `json:"kind"`
 	By      string `json:"by"`
 	Why     string `json:"why"`
 	Rect    Rect   `json:"rect"`
-	User    UserID `json:"user,omitempty"`     // of a roll-back: the first of Users; "": everybody's placements are taken back
-	SinceMs int64  `json:"since_ms,omitempty"` // of a roll-back: placements of this time or later are taken back, up to AtMs
-	Undoes  string `json:"undoes,omitempty"`   // of a roll-back: the job whose writes are taken back
+	User    UserID `json:"user,omitempty"`     // roll-back: the first of Users; "" reverts everybody's placements
+	SinceMs int64  `json:"since_ms,omitempty"` // roll-back: placements from this time to AtMs are reverted
+	Undoes  string `json:"undoes,omitempty"`   // undo: the ID of the job that it reverts
 	AtMs    int64  `json:"at_ms"`
 	Charged int    `json:"charged"` // placements recorded so far
 	Placed  int    `json:"placed"`  // tiles on the board so far
 	Done    bool   `json:"done"`
-	// Users are those whose placements a roll-back takes back, at most JobUsersMax. A program that does not know this field
-	// takes back only what User placed.
+	// Users are those whose placements a roll-back reverts, at most JobUsersMax. A program that does not know this field
+	// reverts only what User placed.
 	Users UserList `json:"users,omitempty"`
 }
 
@@ -66,8 +66,8 @@ const JobUsersMax = 50
 // Ban is the newest ban of a user, or its lifting.
 type Ban struct {
 	User    UserID `json:"user"`
-	UntilMs int64  `json:"until_ms"`         // Unix milliseconds; 0: lifted; BannedForever: without end
-	By      UserID `json:"by"`               // "" for bans from before this was kept
+	UntilMs int64  `json:"until_ms"`         // Unix milliseconds; 0: lifted; BannedForever: permanent
+	By      UserID `json:"by"`               // "" for bans made by older versions
 	Why     string `json:"why"`              // the moderators' own note
 	Reason  string `json:"reason,omitempty"` // what the banned user reads
 	AtMs    int64  `json:"at_ms"`
@@ -90,8 +90,8 @@ func (b *Ban) CheckTexts() error {
 type RollbackPlan struct {
 	Job        Job      `json:"job"` // as it would start
 	Tiles      int      `json:"tiles"`
-	Placements int      `json:"placements"` // that are taken back
-	Picture    Rect     `json:"picture"`    // of Colours; empty when the rectangle is too large for a picture
+	Placements int      `json:"placements"` // how many are reverted
+	Picture    Rect     `json:"picture"`    // the area of Colours; empty if it is too large for a picture
 	Colours    []Colour `json:"-"`          // the result, row by row
 }
 

@@ -5,7 +5,7 @@ import "fmt"
 // PlaceRequest asks for a placement. It crosses from transport to the user's shard.
 type PlaceRequest struct {
 	User   UserID
-	Turn   uint64 // 0: the shard reads the user's turn when it checks
+	Turn   uint64 // 0: the user's current turn
 	Nonce  uint64 // chosen by the client, kept across retries
 	At     Point
 	Colour Colour
@@ -18,7 +18,7 @@ type Verdict uint8
 const (
 	VerdictAccepted Verdict = iota // on the board, final
 	VerdictCharged                 // recorded and final, but not on the board yet; VerdictAccepted follows
-	VerdictUnknown                 // nobody knows yet: send the same turn and nonce again
+	VerdictUnknown                 // the outcome is not known yet: retry with the same turn and nonce
 	VerdictRefused                 // changed nothing
 )
 
@@ -52,16 +52,16 @@ type PlaceOutcome struct {
 	NextTurn   uint64  // the user's next turn; 0 when not known
 }
 
-// UserStatus tells a user's sessions where the user stands.
+// UserStatus is a user's next turn, remaining cooldown and ban.
 type UserStatus struct {
 	User        UserID
 	Turn        uint64 // of the next placement
 	WaitMs      int64  // until it may be accepted
-	BannedUntil int64  // Unix milliseconds; 0: not banned; BannedForever: without end
-	BanReason   string // what the user may read about it; only where somebody asks for the status, not for sessions
+	BannedUntil int64  // Unix milliseconds; 0: not banned; BannedForever: permanent
+	BanReason   string // shown to the user; set in replies to status queries, not in updates to sessions
 }
 
-// BannedForever is a ban without end.
+// BannedForever is the end time of a permanent ban.
 const BannedForever int64 = 1<<53 - 1
 
 // Hashes lets a client check its copy of the board: one hash of all tiles, one of all chunk sequences.

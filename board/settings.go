@@ -23,7 +23,7 @@ const (
 	WholeBoardTilesMax = 4_000_000
 )
 
-// State tells whether the board takes placements at all.
+// State says whether the board is open or still loading.
 type State string
 
 // The states of a board.
@@ -50,14 +50,14 @@ type Settings struct {
 	Frozen       bool           `json:"frozen"`
 	Protected    []Rect         `json:"protected"`
 	Announcement string         `json:"announcement"`
-	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds; 0: when it is taken away.
+	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds; 0: when it is removed.
 	AnnouncementUntilMs int64 `json:"announcement_until_ms,omitempty"`
-	// Plan is what changes when its time comes, in the order of times.
+	// Plan lists the scheduled changes, earliest first.
 	Plan  []PlannedChange `json:"plan,omitempty"`
 	State State           `json:"state"`
 	// OpensMs is when a frozen board opens by its plan, in Unix milliseconds; 0: no opening is planned. Only Public sets it, from the plan.
 	OpensMs int64 `json:"opens_ms,omitempty"`
-	// ClosesMs is when an open board closes by its plan, told as OpensMs is.
+	// ClosesMs is when an open board closes by its plan. It works like OpensMs.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it when it starts; "": the board is older than this field.
@@ -74,7 +74,7 @@ type Settings struct {
 	stored document // the stored JSON, if it has fields that this version does not know; otherwise nil
 }
 
-// SettingsRecord is one version of the settings with who made it, when and why: the audit.
+// SettingsRecord is one version of the settings, with who made it, when and why.
 type SettingsRecord struct {
 	Settings
 	By   string `json:"by"`
@@ -121,13 +121,13 @@ func (s *Settings) ColourWidth() Width { return WidthFor(len(s.Palette)) }
 // Whole reports whether the board is small enough to be sent whole.
 func (s *Settings) Whole() bool { return s.Width*s.Height <= WholeBoardTilesMax }
 
-// HasChunk reports whether the chunk meets the board.
+// HasChunk reports whether the chunk overlaps the board.
 func (s *Settings) HasChunk(c ChunkID) bool { return c.Rect().Meets(s.Bounds()) }
 
-// HasBlock reports whether the block meets the board.
+// HasBlock reports whether the block overlaps the board.
 func (s *Settings) HasBlock(b BlockID) bool { return b.Rect().Meets(s.Bounds()) }
 
-// Validate returns every impossible value, joined into one error.
+// Validate returns every invalid value, joined into one error.
 func (s *Settings) Validate() error {
 	var errs []error
 	fail := func(format string, a ...any) { errs = append(errs, fmt.Errorf(format, a...)) }
@@ -138,10 +138,10 @@ func (s *Settings) Validate() error {
 		fail("height %d is not possible: a board has 1 to %d tiles a side", s.Height, SideMax)
 	}
 	if s.CooldownMs < 0 || s.CooldownMs > CooldownMsMax {
-		fail("a cooldown of %g hours is not possible: 0 to 24 are", float64(s.CooldownMs)/(60*60*1000))
+		fail("a cooldown of %g hours is not possible: use 0 to 24", float64(s.CooldownMs)/(60*60*1000))
 	}
 	if s.RegionSize < BlockSize || s.RegionSize > SideMax || s.RegionSize%BlockSize != 0 {
-		fail("region size %d is not possible: it is a multiple of %d, up to %d", s.RegionSize, BlockSize, SideMax)
+		fail("region size %d is not possible: use a multiple of %d, up to %d", s.RegionSize, BlockSize, SideMax)
 	}
 	if n := len(s.Palette); n < PaletteMin || n > PaletteMax {
 		fail("palette of %d colours is not within %d..%d", n, PaletteMin, PaletteMax)
@@ -162,7 +162,7 @@ func (s *Settings) Validate() error {
 	}
 	for _, r := range s.Protected {
 		if !r.Valid() {
-			fail("the protected area %d,%d,%d,%d is empty, or reaches beyond the %d tiles that a board can have a side", r.X, r.Y, r.Width, r.Height, SideMax)
+			fail("the protected area %d,%d,%d,%d is empty, or reaches beyond the %d tiles of the largest board's side", r.X, r.Y, r.Width, r.Height, SideMax)
 		}
 	}
 	if n := len(s.Announcement) - AnnouncementBytesMax; n > 0 {
@@ -217,7 +217,7 @@ func (s *Settings) ValidateChange(next *Settings) error {
 	return err
 }
 
-// CheckPlacement returns the refusal that the settings alone give to a user's placement, or OK.
+// CheckPlacement checks a user's placement against the settings, and returns a refusal or CodeOK.
 func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	switch {
 	case s.State != StateOpen:
@@ -234,12 +234,12 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	return CodeOK
 }
 
-// Errors of what operators ask for, on every layer.
+// Errors of operators' requests, shared by all layers.
 var (
-	// ErrConflict says that settings were changed by somebody else since the version that a change was based on.
+	// ErrConflict means that settings were changed by somebody else since the version that a change was based on.
 	ErrConflict = errors.New("settings were changed since: read them again")
-	// ErrRefused is wrapped by refusals: nothing has changed, and what follows says why.
+	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
 	ErrRefused = errors.New("refused")
-	// ErrUnknown is wrapped where nobody knows yet what became of a write: look first, then ask again.
+	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
 	ErrUnknown = errors.New("outcome unknown: look at the status and ask again")
 )

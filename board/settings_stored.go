@@ -12,10 +12,10 @@ import (
 // Nodes of two versions may share a board, and a newer version may know settings that this one does not. They must survive when this version
 // stores the settings again. So Settings keeps the JSON that it was decoded from, if that has unknown fields.
 
-// document is a JSON object. Nobody changes one that others may hold.
+// document is a JSON object. It must not be modified once it is shared.
 type document = map[string]any
 
-// DecodeStored reads what Stored of this or another version of placed returned.
+// DecodeStored decodes the output of Stored, from any version of placed.
 func DecodeStored(b []byte) (SettingsRecord, error) {
 	var r SettingsRecord
 	strict := json.NewDecoder(bytes.NewReader(b))
@@ -39,7 +39,7 @@ func DecodeStored(b []byte) (SettingsRecord, error) {
 	return r, err
 }
 
-// Stored returns the settings as JSON for the store. It keeps what a newer version of placed has stored and nobody has changed since.
+// Stored returns the settings as JSON for the store. It preserves fields that only a newer version of placed knows.
 func (r SettingsRecord) Stored() ([]byte, error) {
 	if r.stored == nil {
 		return json.Marshal(r)
@@ -60,7 +60,7 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if next := changed(r.stored, was, now); !reflect.DeepEqual(next, any(now)) {
+	if next := merge(r.stored, was, now); !reflect.DeepEqual(next, any(now)) {
 		return json.Marshal(next)
 	}
 	return json.Marshal(r)
@@ -69,7 +69,7 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 // KeepUnknown copies the fields that this version does not know from before to s.
 func (s *Settings) KeepUnknown(before *Settings) { s.stored = before.stored }
 
-// documentOf returns a value as JSON has it.
+// documentOf converts a value to a generic JSON object.
 func documentOf(v any) (document, error) {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -81,9 +81,9 @@ func documentOf(v any) (document, error) {
 	return d, decoder.Decode(&d)
 }
 
-// changed is a three-way merge. It applies the difference between was and now to stored, and so keeps fields that this version does not know.
-// An element of a list that is not as before counts as new.
-func changed(stored, was, now any) any {
+// merge is a three-way merge. It applies the difference between was and now to stored, and so keeps fields that this
+// version does not know. A modified list element counts as new.
+func merge(stored, was, now any) any {
 	if reflect.DeepEqual(was, now) {
 		return stored
 	}
@@ -99,7 +99,7 @@ func changed(stored, was, now any) any {
 			delete(next, name)
 		}
 		for name, value := range now {
-			next[name] = changed(stored[name], was[name], value)
+			next[name] = merge(stored[name], was[name], value)
 		}
 		return next
 	case []any:
@@ -135,7 +135,7 @@ func (s *Settings) findUnknown() {
 	}
 }
 
-// patchNames has the members of SettingsPatch in JSON.
+// patchNames is the set of JSON field names of SettingsPatch.
 var patchNames = func() map[string]bool {
 	names := map[string]bool{}
 	for field := range reflect.TypeFor[SettingsPatch]().Fields() {

@@ -42,7 +42,7 @@ func TestValidateSettings(t *testing.T) {
 		{"negative cooldown", func(s *Settings) { s.CooldownMs = -1 }, "a cooldown of -"},
 		{"region of a block", func(s *Settings) { s.RegionSize = 100 }, ""},
 		{"region of everything", func(s *Settings) { s.RegionSize = SideMax }, ""},
-		{"region size 0", func(s *Settings) { s.RegionSize = 0 }, "region size 0 is not possible: it is a multiple of 100"},
+		{"region size 0", func(s *Settings) { s.RegionSize = 0 }, "region size 0 is not possible: use a multiple of 100"},
 		{"region size 50", func(s *Settings) { s.RegionSize = 50 }, "region size 50 "},
 		{"region size 150", func(s *Settings) { s.RegionSize = 150 }, "region size 150 "},
 		{"region size -100", func(s *Settings) { s.RegionSize = -100 }, "region size -100 "},

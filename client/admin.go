@@ -13,27 +13,27 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Admin is a node's operators' API, on its admin listener. Errors of the node are *Problem, wrapped.
+// Admin is a client of a node's admin API. Error responses are returned as a wrapped *Problem.
 type Admin struct {
 	URL        string // of the admin listener, as "http://localhost:8081"
 	Token      string // sent as a bearer token
-	By         string // who asks, for the audit
+	By         string // the operator's name, for the audit trail
 	HTTPClient *http.Client
 }
 
 // SettingsPatch names the settings to change; nil fields stay as they are. Lists are replaced as a whole.
 type SettingsPatch = board.SettingsPatch
 
-// PlannedChange is a change of settings for a time to come.
+// PlannedChange is a scheduled change of settings.
 type PlannedChange struct {
 	AtMs  int64         `json:"at_ms"` // Unix milliseconds
 	Patch SettingsPatch `json:"patch"`
 }
 
-// SettingsChange is what makes the next version of the settings.
+// SettingsChange is a request for the next version of the settings.
 type SettingsChange struct {
-	Base       uint64          `json:"base"`            // the version that it is made from
-	Patch      *SettingsPatch  `json:"patch,omitempty"` // at once; nil: nothing
+	Base       uint64          `json:"base"`            // the version that the change is based on
+	Patch      *SettingsPatch  `json:"patch,omitempty"` // applied immediately; may be nil
 	PlanAdd    []PlannedChange `json:"plan_add,omitempty"`
 	PlanRemove []string        `json:"plan_remove,omitempty"` // by board.PlannedChange.ID
 	By         string          `json:"by,omitempty"`          // set by Change
@@ -54,14 +54,14 @@ func (a *Admin) SettingsHistory(ctx context.Context) ([]board.SettingsRecord, er
 	return out, err
 }
 
-// ChangeSettings makes the next version out of version base and the patch. It returns board.ErrConflict, wrapped, when base is
-// not the newest any more: read the settings again. Impossible values are a *Problem whose Detail names them all.
+// ChangeSettings applies a patch to version base. The error wraps board.ErrConflict if base is outdated: read the
+// settings again. Invalid values return a *Problem whose Detail lists them all.
 func (a *Admin) ChangeSettings(ctx context.Context, base uint64, patch SettingsPatch, why string) (board.SettingsRecord, error) {
 	return a.Change(ctx, SettingsChange{Base: base, Patch: &patch, Why: why})
 }
 
-// Change does the same with changes of the plan. What is planned and would be impossible by then is refused like impossible
-// values.
+// Change is like ChangeSettings, and can also edit the plan. It refuses planned changes that would be invalid when they
+// are due.
 func (a *Admin) Change(ctx context.Context, change SettingsChange) (board.SettingsRecord, error) {
 	var out board.SettingsRecord
 	change.By = a.By
@@ -78,8 +78,8 @@ type BanRequest struct {
 	Unseen  bool         `json:"unseen,omitempty"` // allow a user that the board has never seen; without it, that is refused
 }
 
-// BanUser keeps a user from placing. Placements that are pending already still land. The short name of an anonymous user, "anon xk67", is
-// taken for the one user whose name begins so. The one who is banned is returned.
+// BanUser stops a user from placing, and returns the user's full name. Pending placements still reach the board. An
+// anonymous user's short name, such as "anon xk67", works if it matches exactly one user.
 func (a *Admin) BanUser(ctx context.Context, r BanRequest) (board.UserID, error) {
 	var out banSet
 	err := a.json(ctx, http.MethodPost, "/admin/v1/bans", struct {
@@ -94,7 +94,7 @@ func (a *Admin) Ban(ctx context.Context, user board.UserID, untilMs int64, why s
 	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why})
 }
 
-// BanUnseen does the same in advance, with a user that the board may never have seen.
+// BanUnseen is like Ban, but also accepts a user that the board has never seen.
 func (a *Admin) BanUnseen(ctx context.Context, user board.UserID, untilMs int64, why string) (board.UserID, error) {
 	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why, Unseen: true})
 }
@@ -104,7 +104,7 @@ type banSet struct {
 	User board.UserID `json:"user"`
 }
 
-// Unban lifts a ban, of a user that is named as for Ban.
+// Unban lifts a ban. It accepts the same names as Ban.
 func (a *Admin) Unban(ctx context.Context, user board.UserID, why string) (board.UserID, error) {
 	query := url.Values{"why": {why}}
 	if a.By != "" {
@@ -122,7 +122,7 @@ func (a *Admin) Bans(ctx context.Context) ([]board.Ban, error) {
 	return out, err
 }
 
-// Clear starts a job that gives every tile of a rectangle colour 0; Jobs tells how far it is.
+// Clear starts a job that sets every tile of a rectangle to colour 0. Jobs reports its progress.
 func (a *Admin) Clear(ctx context.Context, rect board.Rect, why string) (board.Job, error) {
 	var out board.Job
 	err := a.json(ctx, http.MethodPost, "/admin/v1/clear", struct {
@@ -133,7 +133,7 @@ func (a *Admin) Clear(ctx context.Context, rect board.Rect, why string) (board.J
 	return out, err
 }
 
-// PlanClear tells what Clear would do, and does nothing.
+// PlanClear is a dry run of Clear.
 func (a *Admin) PlanClear(ctx context.Context, rect board.Rect) (board.RollbackPlan, error) {
 	var out board.RollbackPlan
 	err := a.json(ctx, http.MethodPost, "/admin/v1/clear", struct {
@@ -144,7 +144,7 @@ func (a *Admin) PlanClear(ctx context.Context, rect board.Rect) (board.RollbackP
 	return out, err
 }
 
-// Cluster returns the nodes of the board as the asked one sees them.
+// Cluster returns the nodes of the board as this node sees them.
 func (a *Admin) Cluster(ctx context.Context) (board.ClusterReport, error) {
 	var out board.ClusterReport
 	err := a.json(ctx, http.MethodGet, "/admin/v1/cluster", nil, &out)
@@ -163,22 +163,22 @@ func (a *Admin) Regions(ctx context.Context) ([]board.RegionReport, error) {
 	return out, err
 }
 
-// Backup returns an archive of the board as it is now; the caller closes it. One that ends without its checksums was cut short.
-// It takes as long as it takes: the context bounds it.
+// Backup returns an archive of the board as it is now; the caller closes it. An archive without its checksums is
+// truncated. There is no timeout other than ctx.
 func (a *Admin) Backup(ctx context.Context) (io.ReadCloser, error) {
 	query := url.Values{}
 	if a.By != "" {
 		query.Set("by", a.By)
 	}
-	resp, err := a.patient().do(ctx, http.MethodPost, "/admin/v1/backup?"+query.Encode(), a.header(), nil)
+	resp, err := a.withoutTimeout().do(ctx, http.MethodPost, "/admin/v1/backup?"+query.Encode(), a.header(), nil)
 	if err != nil {
 		return nil, err
 	}
 	return resp.Body, nil
 }
 
-// Reset replaces the board of an epoch (16 hexadecimal digits, as Status tells it) by an empty one under a new epoch, with the
-// same settings. The node starts anew.
+// Reset replaces the board with an empty one that has a new epoch and the same settings, and restarts the node. epoch
+// must be the current one, as Status returns it.
 func (a *Admin) Reset(ctx context.Context, epoch, why string) error {
 	return a.json(ctx, http.MethodPost, "/admin/v1/reset", struct {
 		Epoch string `json:"epoch"`
@@ -187,18 +187,17 @@ func (a *Admin) Reset(ctx context.Context, epoch, why string) error {
 	}{epoch, a.By, why}, nil)
 }
 
-// RollbackRequest says what is taken back: what users placed, what was placed in a rectangle, or both, since a time; or what a
-// job wrote.
+// RollbackRequest selects what to revert: placements since a time, by user, rectangle or both, or the writes of a job.
 type RollbackRequest struct {
 	User    board.UserID   `json:"user,omitempty"`
 	Rect    *board.Rect    `json:"rect,omitempty"`
 	SinceMs int64          `json:"since_ms,omitempty"` // Unix milliseconds
-	Undo    string         `json:"undo,omitempty"`     // a job; then nothing else
+	Undo    string         `json:"undo,omitempty"`     // the ID of a job to revert; excludes the other selectors
 	Why     string         `json:"why"`
-	Users   board.UserList `json:"users,omitempty"` // with User if that is set, at most board.JobUsersMax
+	Users   board.UserList `json:"users,omitempty"` // in addition to User; at most board.JobUsersMax
 }
 
-// RollbackPlan is what a roll-back would do, with a picture of the result; none of a rectangle that is too large.
+// RollbackPlan is what a roll-back would do, with a picture of the result. PNG is empty if the rectangle is too large.
 type RollbackPlan struct {
 	board.RollbackPlan
 	PNG []byte `json:"png"`
@@ -210,28 +209,29 @@ type rollbackBody struct {
 	By     string `json:"by,omitempty"`
 }
 
-// PlanRollback tells what a roll-back would do, and does nothing.
+// PlanRollback is a dry run of Rollback.
 func (a *Admin) PlanRollback(ctx context.Context, r RollbackRequest) (RollbackPlan, error) {
 	var out RollbackPlan
 	err := a.json(ctx, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, true, a.By}, &out)
 	return out, err
 }
 
-// Rollback starts a job that gives tiles the colours back that they had; tiles that somebody else has painted since stay.
+// Rollback starts a job that restores tiles to their earlier colours. It keeps tiles that somebody else has painted
+// since.
 func (a *Admin) Rollback(ctx context.Context, r RollbackRequest) (board.Job, error) {
 	var out board.Job
 	err := a.json(ctx, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, false, a.By}, &out)
 	return out, err
 }
 
-// Jobs returns the operators' writes under way and lately done.
+// Jobs returns running and recently finished jobs.
 func (a *Admin) Jobs(ctx context.Context) ([]board.Job, error) {
 	var out []board.Job
 	err := a.json(ctx, http.MethodGet, "/admin/v1/jobs", nil, &out)
 	return out, err
 }
 
-// Status returns where the node stands.
+// Status returns the node's status.
 func (a *Admin) Status(ctx context.Context) (board.Status, error) {
 	var out board.Status
 	err := a.json(ctx, http.MethodGet, "/admin/v1/status", nil, &out)
@@ -241,10 +241,10 @@ func (a *Admin) Status(ctx context.Context) (board.Status, error) {
 // verifyLineBytesMax bounds a line of verify's answer: a report keeps at most 100 violations.
 const verifyLineBytesMax = 1 << 20
 
-// Verify has the node replay its journals and check the invariants I1-I6. progress (may be nil) hears of the blocks done. It
-// takes as long as it takes: the context bounds it.
+// Verify has the node replay its journals and check the invariants I1-I6. If progress is not nil, it is called with the
+// blocks done. There is no timeout other than ctx.
 func (a *Admin) Verify(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
-	resp, err := a.patient().do(ctx, http.MethodPost, "/admin/v1/verify", a.header(), nil)
+	resp, err := a.withoutTimeout().do(ctx, http.MethodPost, "/admin/v1/verify", a.header(), nil)
 	if err != nil {
 		return board.VerifyReport{}, err
 	}
@@ -268,7 +268,7 @@ func (a *Admin) Verify(ctx context.Context, progress func(done, total int)) (boa
 		case line.Error != "":
 			return board.VerifyReport{}, errors.New("client: verify: " + line.Error)
 		case line.Report != nil:
-			// To the answer's end: only then may the next verify begin.
+			// Read to the end: the node allows the next verify only after this response is complete.
 			_, err := io.Copy(io.Discard, resp.Body)
 			return *line.Report, err
 		case progress != nil:
@@ -291,8 +291,8 @@ func (a *Admin) api() *API {
 	return &API{URL: a.URL, HTTPClient: hc}
 }
 
-// patient returns an API without a timeout of its own.
-func (a *Admin) patient() *API {
+// withoutTimeout returns an API whose HTTP client has no timeout.
+func (a *Admin) withoutTimeout() *API {
 	api := a.api()
 	hc := *api.HTTPClient
 	hc.Timeout = 0

@@ -19,12 +19,12 @@ type ExportQuery struct {
 	FromMs int64       // placements at this time or later, Unix milliseconds
 	ToMs   int64       // before this time; 0: all
 	Rect   *board.Rect // nil: everywhere
-	Names  bool        // users keep their names; otherwise keyed hashes stand for them
-	Key    []byte      // of the hashes; empty: a random one of the node
+	Names  bool        // export real names instead of pseudonyms
+	Key    []byte      // key for the pseudonyms; empty: the node picks a random one
 }
 
-// Export writes what the node exports to w, as it comes, and returns how many placements there were (0 for a picture). An error
-// means that w got a part of it, or nothing.
+// Export streams an export to w and returns the number of placements (0 for a picture). After an error, the output may
+// be incomplete.
 func (a *Admin) Export(ctx context.Context, ask ExportQuery, w io.Writer) (int64, error) {
 	query := url.Values{"format": {ask.Format}, "from": {strconv.FormatInt(ask.FromMs, 10)}, "to": {strconv.FormatInt(ask.ToMs, 10)}}
 	if r := ask.Rect; r != nil {

@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// API is a node's public HTTP API. Use it by pointer; its methods may be called from any goroutine. Errors of the node are
-// *Problem, wrapped.
+// API is a client of a node's public HTTP API. Use it by pointer; its methods may be called from any goroutine. Error
+// responses are returned as a wrapped *Problem.
 type API struct {
 	URL        string       // of the node, as "http://localhost:8080"
 	HTTPClient *http.Client // nil: one shared by the process
@@ -32,7 +32,7 @@ var sharedHTTP = func() *http.Client {
 	return &http.Client{Transport: t, Timeout: 2 * time.Minute}
 }()
 
-// Config is what is the same for everybody (GET /api/v1/config).
+// Config is the board's public configuration (GET /api/v1/config).
 type Config struct {
 	Epoch        string         `json:"epoch"`   // 16 hexadecimal digits
 	Version      string         `json:"version"` // of the node
@@ -48,13 +48,13 @@ type Config struct {
 	DeadAfterMs       int64 `json:"dead_after_ms"`
 }
 
-// User is where a user stands (GET /api/v1/me).
+// User is the signed-in user's status (GET /api/v1/me).
 type User struct {
 	User          board.UserID `json:"user"`
 	Anonymous     bool         `json:"anonymous"`
 	Turn          uint64       `json:"turn"`
 	WaitMs        int64        `json:"wait_ms"`
-	BannedUntilMs int64        `json:"banned_until_ms"` // Unix milliseconds; board.BannedForever: without end
+	BannedUntilMs int64        `json:"banned_until_ms"` // Unix milliseconds; board.BannedForever: permanent
 	Reason        string       `json:"reason"`          // of the ban, if the moderators gave one
 }
 
@@ -63,7 +63,7 @@ type PostRequest struct {
 	X      int    `json:"x"`
 	Y      int    `json:"y"`
 	Colour int    `json:"colour"`
-	Turn   uint64 `json:"turn,omitempty"` // 0: whatever the user's turn is
+	Turn   uint64 `json:"turn,omitempty"` // 0: the user's current turn
 }
 
 // PostOutcome answers a placement over HTTP that was not refused.
@@ -87,8 +87,8 @@ type SignedIn struct {
 	ExpiresMs int64        `json:"expires_ms"` // Unix milliseconds
 }
 
-// pathName returns a name as one segment of a path. Servers and proxies take "." and ".." for folders and "/" for an empty name, so these
-// get a space behind them, which nodes ignore.
+// pathName returns a name as one segment of a path. Servers and proxies normalize ".", ".." and "/" away, so these get
+// a trailing space, which nodes ignore.
 func pathName(name string) string {
 	if name == "." || name == ".." || name == "/" {
 		name += " "
@@ -101,24 +101,24 @@ func (a *API) Login(ctx context.Context, name string) (SignedIn, error) {
 	return a.signIn(ctx, "/api/login/"+pathName(name), nil)
 }
 
-// Anonymous gets an identity with a random name. The token is kept and sent with later requests. There is no other proof is of the user:
-// whoever loses it is somebody else.
+// Anonymous gets an identity with a random name. The token is kept and sent with later requests. It is the only
+// credential: a lost token means a lost identity.
 func (a *API) Anonymous(ctx context.Context) (SignedIn, error) {
 	return a.signIn(ctx, "/api/v1/anonymous", nil)
 }
 
-// signIn asks for a new identity, without the one that there is. That stays until the new one has come.
+// signIn requests a new identity without sending the current token. It replaces that token only on success.
 func (a *API) signIn(ctx context.Context, path string, in any) (SignedIn, error) {
-	nobody := &API{URL: a.URL, HTTPClient: a.HTTPClient}
+	signedOut := &API{URL: a.URL, HTTPClient: a.HTTPClient}
 	var out SignedIn
-	err := nobody.json(ctx, http.MethodPost, path, nil, in, &out)
+	err := signedOut.json(ctx, http.MethodPost, path, nil, in, &out)
 	if err == nil {
 		a.SetToken(out.Token)
 	}
 	return out, err
 }
 
-// SetToken makes later requests those of a token's user; "": of nobody.
+// SetToken sets the bearer token for later requests. With "" they are unauthenticated.
 func (a *API) SetToken(token string) { a.token.Store(&token) }
 
 // Token returns the token in use; "" when there is none.
@@ -136,14 +136,14 @@ func (a *API) authorise(header http.Header) {
 	}
 }
 
-// Me returns where the user stands; the zero User when nobody is signed in.
+// Me returns the user's status, or the zero User if nobody is signed in.
 func (a *API) Me(ctx context.Context) (User, error) {
 	var out User
 	err := a.json(ctx, http.MethodGet, "/api/v1/me", nil, nil, &out)
 	return out, err
 }
 
-// Config returns what is the same for everybody: epoch, settings, limits.
+// Config returns the board's epoch, settings and limits.
 func (a *API) Config(ctx context.Context) (Config, error) {
 	var out Config
 	err := a.json(ctx, http.MethodGet, "/api/v1/config", nil, nil, &out)
@@ -157,9 +157,10 @@ func (a *API) Tile(ctx context.Context, x, y int) (board.TileDetails, error) {
 	return out, err
 }
 
-// PostPlacement places a tile over HTTP. Requests with the same key (1 to 128 printable ASCII characters; 16 hexadecimal
-// digits are the nonce itself) are one placement until the user's next; with a turn, for ever. A refusal is a *Problem; so
-// is "unknown", after which the same request should be sent again.
+// PostPlacement places a tile over HTTP. The idempotency key has 1 to 128 printable ASCII characters; 16 hexadecimal
+// digits are used directly as the nonce. Retries with the same key take effect once. Without a turn, that holds only
+// until the user's next placement. A refusal is a *Problem. So is the outcome "unknown", after which the caller should
+// retry.
 func (a *API) PostPlacement(ctx context.Context, key string, r PostRequest) (PostOutcome, error) {
 	var out PostOutcome
 	err := a.json(ctx, http.MethodPost, "/api/v1/placements", http.Header{"Idempotency-Key": {key}}, r, &out)
@@ -172,26 +173,26 @@ func (a *API) Board(ctx context.Context) (*wire.BoardBody, error) {
 	return body, err
 }
 
-// board reads the board into room and returns the memory that body aliases.
-func (a *API) board(ctx context.Context, room []byte, fresh bool) ([]byte, *wire.BoardBody, error) {
+// board reads the board into buf and returns the possibly grown buffer, which body aliases. fresh bypasses caches.
+func (a *API) board(ctx context.Context, buf []byte, fresh bool) ([]byte, *wire.BoardBody, error) {
 	header := http.Header{}
 	if fresh {
 		header.Set("Cache-Control", "no-cache")
 	}
-	resp, err := a.do(ctx, http.MethodGet, "/api/v1/board", header, nil) // without the token: the answer is everybody's
+	resp, err := a.do(ctx, http.MethodGet, "/api/v1/board", header, nil) // no token: the response is public
 	if err != nil {
-		return room, nil, err
+		return buf, nil, err
 	}
 	defer resp.Body.Close()
-	room, err = readAll(io.LimitReader(resp.Body, boardBytesMax), room)
+	buf, err = readAll(io.LimitReader(resp.Body, boardBytesMax), buf)
 	if err != nil {
-		return room, nil, fmt.Errorf("client: read the board: %w", err)
+		return buf, nil, fmt.Errorf("client: read the board: %w", err)
 	}
-	body, err := wire.DecodeBoard(room)
+	body, err := wire.DecodeBoard(buf)
 	if err != nil {
-		return room, nil, fmt.Errorf("client: %w", err)
+		return buf, nil, fmt.Errorf("client: %w", err)
 	}
-	return room, body, nil
+	return buf, body, nil
 }
 
 // json makes a request with a JSON body (nil: none) and decodes the answer into out (nil: it is dropped).

@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// A session's one goroutine: read until the connection ends, back off, connect again. What arrives goes to the mirror
-// (sync.go), to the waiting Place (place.go) and to the hooks.
+// Each session has one goroutine, which reads until the connection ends, backs off and reconnects. It passes messages
+// to the mirror (sync.go), to the waiting Place (place.go) and to the hooks.
 
 // refusedError is a handshake that the node answered with an HTTP status.
 type refusedError struct {
@@ -30,12 +30,12 @@ type refusedError struct {
 func (e *refusedError) Error() string { return e.err.Error() }
 func (e *refusedError) Unwrap() error { return e.err }
 
-// final reports whether trying again makes no sense after an answer with this status.
+// final reports whether an HTTP status means that retrying cannot help.
 func final(status int) bool {
 	return status >= 400 && status < 500 && status != http.StatusTooManyRequests && status != http.StatusRequestTimeout
 }
 
-// identify gets the session's identity.
+// identify signs in as the options require.
 func (s *Session) identify(ctx context.Context) error {
 	var err error
 	switch {
@@ -50,9 +50,10 @@ func (s *Session) identify(ctx context.Context) error {
 	return err
 }
 
-// identifiesAgain gets the same user's identity anew, if the session was begun with a name or an invite. It returns false if that cannot
-// help: nobody else may have the name of an anonymous user. After a passing failure the old identity is tried again first.
-func (s *Session) identifiesAgain() bool {
+// signInAgain renews the token of a session that began with a name or an invite, and reports whether to keep
+// reconnecting. Other identities cannot be renewed. After a temporary failure it returns true, and the next attempt
+// uses the old token.
+func (s *Session) signInAgain() bool {
 	if s.o.Token != "" || s.o.Name == "" && s.o.Invite == "" {
 		return false
 	}
@@ -90,7 +91,7 @@ func (s *Session) connect(ctx context.Context) (*websocket.Conn, *wire.Hello, er
 	hello, ok := m.(*wire.Hello)
 	if err != nil || !ok {
 		_ = conn.Close()
-		return nil, nil, fmt.Errorf("the first message is no hello (%T, %v)", m, err)
+		return nil, nil, fmt.Errorf("the first message is not a hello (%T, %v)", m, err)
 	}
 	return conn, hello, nil
 }
@@ -107,9 +108,9 @@ func (s *Session) begin(conn *websocket.Conn, hello *wire.Hello) {
 		return err
 	})
 	s.mu.Lock()
-	replaced := s.helloed && s.hello.Epoch != hello.Epoch
+	replaced := s.gotHello && s.hello.Epoch != hello.Epoch
 	s.conn, s.connID, s.moveAt = conn, s.connID+1, time.Time{}
-	s.hello, s.helloed, s.current = *hello, true, hello.Settings
+	s.hello, s.gotHello, s.current = *hello, true, hello.Settings
 	s.stats.Connects++
 	s.turn.hello(hello, now)
 	if s.pending != nil {
@@ -139,7 +140,7 @@ func (s *Session) begin(conn *websocket.Conn, hello *wire.Hello) {
 // subscribes reports whether a subscription is to any tiles at all.
 func subscribes(whole bool, chunks wire.ChunkRect) bool { return whole || chunks.Cols*chunks.Rows > 0 }
 
-// tooLarge reports whether a node refuses a subscription to a board, because it is to too much.
+// tooLarge reports whether a subscription exceeds what a node sends.
 func tooLarge(whole bool, chunks wire.ChunkRect, s *board.Settings) bool {
 	if whole {
 		return !s.Whole()
@@ -148,7 +149,7 @@ func tooLarge(whole bool, chunks wire.ChunkRect, s *board.Settings) bool {
 }
 
 // tooLarge reports whether the node refuses this session's subscription; mu is held.
-func (s *Session) tooLarge() bool { return s.helloed && tooLarge(s.o.Whole, s.o.Chunks, &s.current) }
+func (s *Session) tooLarge() bool { return s.gotHello && tooLarge(s.o.Whole, s.o.Chunks, &s.current) }
 
 // run is the session's goroutine.
 func (s *Session) run(conn *websocket.Conn) {
@@ -193,7 +194,7 @@ func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
 		if err == nil {
 			s.begin(conn, hello)
 			if s.ctx.Err() != nil {
-				_ = conn.Close() // Close came between, and saw no connection
+				_ = conn.Close() // Close ran meanwhile and saw no connection
 			}
 			return conn, nil
 		}
@@ -203,7 +204,7 @@ func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
 		s.log.Debug("cannot connect", "err", err)
 		if refused, ok := errors.AsType[*refusedError](err); ok {
 			after = refused.after
-			if refused.status == http.StatusUnauthorized && s.identifiesAgain() {
+			if refused.status == http.StatusUnauthorized && s.signInAgain() {
 				continue // the token had expired
 			}
 			if final(refused.status) {
@@ -233,7 +234,7 @@ func wait(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// end leaves a connection and reports whether the node asked for it.
+// end closes a connection and reports whether a Move caused that.
 func (s *Session) end(conn *websocket.Conn) (moved bool) {
 	_ = conn.Close()
 	s.mu.Lock()
@@ -260,7 +261,7 @@ func (s *Session) finish(err error) {
 	s.setState(StateClosed)
 }
 
-// setState changes the state and tells those who wait for it.
+// setState changes the state and notifies waiters and OnState.
 func (s *Session) setState(state State) {
 	s.mu.Lock()
 	was := s.state
@@ -272,29 +273,29 @@ func (s *Session) setState(state State) {
 	}
 }
 
-// deadline returns until when the connection may be silent: two and a half heartbeats, or until the node wants it gone. A
-// session that subscribes to nothing gets no heartbeats, only pings.
+// deadline returns the read deadline: 2.5 heartbeat intervals from now, or the time chosen for a Move if that is
+// earlier. A session without a subscription gets only pings, so it uses watchdogDefault.
 func (s *Session) deadline(now time.Time) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	patience := watchdogDefault
+	timeout := watchdogDefault
 	if ms := s.hello.HeartbeatMs; ms > 0 && subscribes(s.o.Whole, s.o.Chunks) && !s.tooLarge() {
-		patience = max(time.Duration(ms)*time.Millisecond*5/2, watchdogMin)
+		timeout = max(time.Duration(ms)*time.Millisecond*5/2, watchdogMin)
 	}
-	at := now.Add(patience)
+	at := now.Add(timeout)
 	if !s.moveAt.IsZero() && s.moveAt.Before(at) {
 		return s.moveAt
 	}
 	return at
 }
 
-// buffers lends memory for one message while it is taken in.
+// buffers pools read buffers. A session holds one only while it handles a message.
 var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 4096); return &b }}
 
 // bufferKeptBytesMax is the largest buffer that goes back into the pool.
 const bufferKeptBytesMax = 1 << 20
 
-// read takes in messages until the connection ends.
+// read handles messages until the connection ends.
 func (s *Session) read(conn *websocket.Conn) error {
 	for {
 		now := time.Now()
@@ -306,7 +307,7 @@ func (s *Session) read(conn *websocket.Conn) error {
 			return err
 		}
 		if kind != websocket.BinaryMessage {
-			return errors.New("client: a text message")
+			return errors.New("client: unexpected text message")
 		}
 		buffer := buffers.Get().(*[]byte)
 		b, err := readAll(r, (*buffer)[:0])
@@ -322,7 +323,7 @@ func (s *Session) read(conn *websocket.Conn) error {
 	}
 }
 
-// readAll reads r to its end, behind b.
+// readAll appends all of r to b.
 func readAll(r io.Reader, b []byte) ([]byte, error) {
 	for {
 		if len(b) == cap(b) {
@@ -347,8 +348,8 @@ func (s *Session) send(m wire.ClientMessage) error {
 	if conn == nil {
 		return ErrNotConnected
 	}
-	var room [256]byte
-	b := wire.AppendClient(room[:0], m)
+	var buf [256]byte
+	b := wire.AppendClient(buf[:0], m)
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	_ = conn.SetWriteDeadline(time.Now().Add(writeTimeout))

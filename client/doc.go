@@ -1,16 +1,15 @@
-// Package client speaks to a placed node from Go: sessions over the binary websocket protocol with a mirror of the board that stays correct
-// when connections are lost, placements that take effect once despite retries, the public HTTP API and the operators' API. Bots, ctl, bench
-// and the system tests are built on it.
+// Package client is the Go client of placed. A Session follows the board over the websocket protocol and reconnects by
+// itself. Its placements take effect once despite retries. API and Admin wrap the public and the admin HTTP API. Bots,
+// ctl, bench and the system tests use this package.
 //
 //	s, err := client.Dial(ctx, "http://localhost:8080", client.Options{Name: "ada", Whole: true, Mirror: true})
 //	...
 //	outcome, err := s.Place(ctx, board.Point{X: 3, Y: 4}, 5)
 //
-// A process may hold thousands of sessions: each costs one goroutine, no timers, and read buffers that are shared while
-// nothing arrives. A session keeps a copy of the board only when Options.Mirror asks for one.
+// A process may hold thousands of sessions: each costs one goroutine, no timers, and read buffers from a shared pool. A
+// session keeps a copy of the board only when Options.Mirror asks for one.
 //
-// The parts, from the wire inwards: connection.go (dial, read, watch, back off), receive.go (take a message in), sync.go
-// (which messages bring a mirror to date; a pure core without I/O), mirror.go (tiles, sequences, hashes), place.go (turns and
-// retries), api.go and admin.go (HTTP). Sockets are those of gorilla/websocket, as in package transport; no name of it is part
-// of this package's API.
+// Begin with session.go. connection.go dials and reconnects, and receive.go dispatches messages. sync.go decides,
+// without I/O, how to update the copy of the board in mirror.go. place.go handles turns and retries. The package uses
+// gorilla/websocket, but does not expose its types.
 package client

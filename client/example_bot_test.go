@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// A bot that draws a picture, one tile a turn. What is there already it leaves alone.
+// A bot that draws a picture, one tile a turn. It skips tiles that already have the right colour.
 func Example_bot() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -20,7 +20,7 @@ func Example_bot() {
 		log.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Live(ctx); err != nil { // until the mirror is the board
+	if err := s.Live(ctx); err != nil { // wait until the mirror is up to date
 		log.Fatal(err)
 	}
 	const red = 5
@@ -35,7 +35,7 @@ func Example_bot() {
 			if err := s.WaitReady(ctx); err != nil { // the cooldown
 				log.Fatal(err)
 			}
-			outcome, err := s.Place(ctx, at, red) // with retries; a lost connection costs nothing
+			outcome, err := s.Place(ctx, at, red) // retries after a lost connection
 			if err != nil {
 				log.Fatal(err)
 			}

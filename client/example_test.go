@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// A listener that hears of every placement and keeps no board.
+// A listener that receives every placement and keeps no board.
 func ExampleDial_listener() {
 	ctx := context.Background()
 	seen := make(chan string, 100) // a hook must return at once
@@ -53,7 +53,7 @@ func ExampleAPI_Board() {
 		log.Fatal(err)
 	}
 	coloured := 0
-	for _, c := range b.Chunks { // those without placements are not there
+	for _, c := range b.Chunks { // chunks without placements are omitted
 		var tiles board.Tiles
 		if err := tiles.SetImage(c.Image, b.ColourWidth); err != nil {
 			log.Fatal(err)
@@ -69,7 +69,7 @@ func ExampleAPI_Board() {
 	// 0 of 1000x1000 tiles are coloured
 }
 
-// Settings are changed from the version that was read, so that nobody undoes another's change unseen.
+// A change names the version that it is based on, so it cannot silently overwrite somebody else's.
 func ExampleAdmin_ChangeSettings() {
 	ctx := context.Background()
 

@@ -15,16 +15,17 @@ import (
 // HistoryPage is a part of a history, the newest placement first.
 type HistoryPage struct {
 	Items []board.HistoryItem `json:"items"`
-	Next  string              `json:"next"` // names the next older page; "" when these were the last
+	Next  string              `json:"next"` // token of the next older page; "" on the last page
 }
 
-// TileHistory returns a page of a tile's placements: the newest one for page "", else the one that Next named. limit is 1 to
-// 100, or 0 for the node's default. A page that is not one of this history is a *Problem with code "page".
+// TileHistory returns a page of a tile's placements. page is "" for the newest, or the Next of an earlier result. limit
+// is 1 to 100, or 0 for the node's default. A token from another history returns a *Problem with code "page".
 func (a *API) TileHistory(ctx context.Context, x, y int, page string, limit int) (HistoryPage, error) {
 	return a.history(ctx, fmt.Sprintf("/api/v1/tiles/%d/%d/history", x, y), page, limit)
 }
 
-// UserHistory does the same for a user's own placements. A placement of a moment ago may be missing for a second.
+// UserHistory is like TileHistory, for a user's own placements. A placement of a moment ago may be missing for a
+// second.
 func (a *API) UserHistory(ctx context.Context, user board.UserID, page string, limit int) (HistoryPage, error) {
 	return a.history(ctx, "/api/v1/users/"+pathName(string(user))+"/history", page, limit)
 }
@@ -45,8 +46,8 @@ func (a *API) history(ctx context.Context, path, page string, limit int) (Histor
 	return out, err
 }
 
-// BoardAt returns the board of an epoch (Config.Epoch) as it was at a time in Unix milliseconds, a multiple of 1,000. While
-// the node makes another one it answers with a *Problem of code "busy" that says when to try again.
+// BoardAt returns the board of an epoch (Config.Epoch) as it was at a time in Unix milliseconds, a multiple of 1,000.
+// While the node computes another past board, the error is a *Problem with code "busy" that says when to try again.
 func (a *API) BoardAt(ctx context.Context, epoch string, atMs int64) (*wire.BoardBody, error) {
 	b, err := a.bytes(ctx, fmt.Sprintf("/api/v1/past/%s/board?at_ms=%d", epoch, atMs))
 	if err != nil {
@@ -59,7 +60,7 @@ func (a *API) BoardAt(ctx context.Context, epoch string, atMs int64) (*wire.Boar
 	return body, nil
 }
 
-// BoardPNGAt returns the same as a picture.
+// BoardPNGAt is like BoardAt, but returns a PNG.
 func (a *API) BoardPNGAt(ctx context.Context, epoch string, atMs int64) ([]byte, error) {
 	return a.bytes(ctx, fmt.Sprintf("/api/v1/past/%s/board.png?at_ms=%d", epoch, atMs))
 }
@@ -70,7 +71,7 @@ func (a *API) HeatPNG(ctx context.Context, minutes int) ([]byte, error) {
 }
 
 func (a *API) bytes(ctx context.Context, path string) ([]byte, error) {
-	resp, err := a.do(ctx, http.MethodGet, path, http.Header{}, nil) // without the token: the answer is everybody's
+	resp, err := a.do(ctx, http.MethodGet, path, http.Header{}, nil) // no token: the response is public
 	if err != nil {
 		return nil, err
 	}

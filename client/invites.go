@@ -12,13 +12,13 @@ import (
 type Invitation struct {
 	board.Invite
 	State string `json:"state"`          // open, used, expired or revoked
-	Link  string `json:"link,omitempty"` // of one that is good: a secret, whoever has it is that person
+	Link  string `json:"link,omitempty"` // set for valid invites. Secret: it signs in as that person
 }
 
-// InvitesAskedMax is how many invites a node makes or takes back at once.
+// InvitesAskedMax is how many invites a node creates or revokes in one request.
 const InvitesAskedMax = 250
 
-// CreateInvites makes invites: one for each name, or count without. All are made or none.
+// CreateInvites atomically creates one invite for each name, or count invites without names.
 func (a *Admin) CreateInvites(ctx context.Context, count int, names []string, expiresMs int64, why string) ([]Invitation, error) {
 	var out []Invitation
 	err := a.json(ctx, http.MethodPost, "/admin/v1/invites", struct {
@@ -38,7 +38,7 @@ func (a *Admin) Invites(ctx context.Context) ([]Invitation, error) {
 	return out, err
 }
 
-// RevokeInvites takes invites back, named by id, by user or by link; all of them or none. It returns those that were good.
+// RevokeInvites atomically revokes invites, given by ID, user or link. It returns those that were still valid.
 func (a *Admin) RevokeInvites(ctx context.Context, names []string, why string) ([]Invitation, error) {
 	var out []Invitation
 	err := a.json(ctx, http.MethodPost, "/admin/v1/invites/revoke", struct {
@@ -49,8 +49,8 @@ func (a *Admin) RevokeInvites(ctx context.Context, names []string, why string) (
 	return out, err
 }
 
-// UseInvite signs in by an invite's link, or by the code in it; the token is kept and sent with later requests. The first use
-// makes the invite name's for ever; later ones take no notice of name.
+// UseInvite signs in by an invite's link, or by the code in it; the token is kept and sent with later requests. The
+// first use binds name to the invite permanently; later uses ignore name.
 func (a *API) UseInvite(ctx context.Context, link, name string) (SignedIn, error) {
 	if _, code, ok := strings.Cut(link, "#invite="); ok {
 		link = code

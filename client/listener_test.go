@@ -72,7 +72,7 @@ func TestListenerHearsEveryPlacementOnce(t *testing.T) {
 		pick := rand.New(rand.NewPCG(seed, 1)).IntN
 		b := newModelBoard(7, 1, 250, 240)
 		l := &listener{run: &run{newLink(seeded{t, seed}, b, pick, pick(2) == 0, wire.ChunkRect{Col: 1, Row: 0, Cols: 2, Rows: 3}), pick}}
-		l.y.counting = true
+		l.y.sequencesOnly = true
 		for range pick(10) {
 			l.publish()
 		}
@@ -124,7 +124,7 @@ func (l *listener) receive() {
 		f := FrameInfo{}
 		f.Tick, f.Repair, _ = frameTick(b)
 		_, _, _ = wire.DecodeFrame(b, func(s *wire.Section) error {
-			if l.y.news(f, s) {
+			if l.y.trimToNew(f, s) {
 				l.hear(s)
 			}
 			return nil

@@ -8,34 +8,34 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// ErrEpoch says that a board body is of another epoch than the mirror.
+// ErrEpoch means that a board body and the mirror have different epochs.
 var ErrEpoch = errors.New("client: board of another epoch")
 
-// Mirror is a copy of a board, or of a rectangle of its chunks, kept from what a node sends. It does no I/O and is not safe
-// for concurrent use: a Session guards its own.
+// Mirror is a copy of a board, or of a rectangle of its chunks, updated from a node's messages. It does no I/O and is
+// not safe for concurrent use: a Session guards its own.
 //
-// For each chunk it keeps two sequence numbers: held, up to which its tiles are applied, and sent, up to which the node has told the session.
-// Frames do not say where a run begins: it begins at sent. A board body may be older or newer than the frames: held < sent is a chunk behind,
-// which Behind names for a repair; held > sent is a chunk ahead, which skips what it has. The mirror equals the node's board at Tick exactly
-// when all chunks have held == sent (Settled).
+// It keeps two sequence numbers per chunk: held is that of its tiles, and sent is how far the node's frames have got
+// (the "position" of docs/protocol.md). A run in an ordinary frame begins at sent. A fetched board may be older or
+// newer than the frames. If held < sent, the chunk is behind, and Behind lists it for repair. If held > sent, it skips
+// placements that it already has. The mirror is Settled when held == sent in all chunks.
 type Mirror struct {
-	epoch      uint64
-	settings   board.Settings
-	watched    wire.ChunkRect // what was subscribed to, unless everything was
-	everything bool
-	area       wire.ChunkRect // watched chunks that meet the board
-	chunks     []mirrorChunk  // of area, row by row
-	tick       uint64
-	complete   uint64 // every frame up to this tick has been applied; the newest may have come in part only
-	loaded     bool
-	counting   bool         // keeps sequences and no tiles: for a session that listens without a mirror
-	hashes     board.Hashes // of what is held
+	epoch         uint64
+	settings      board.Settings
+	watched       wire.ChunkRect // what was subscribed to, unless everything was
+	everything    bool
+	area          wire.ChunkRect // watched chunks that overlap the board
+	chunks        []mirrorChunk  // of area, row by row
+	tick          uint64
+	complete      uint64 // every frame up to this tick has been applied; the newest may be partial
+	loaded        bool
+	sequencesOnly bool         // tracks sequences but no tiles, for a session with OnSection and no Mirror
+	hashes        board.Hashes // of what is held
 
-	unsettled int // chunks with held != sent, of unknown position or dirty
-	wanting   int // chunks to be named by Behind
-	unknown   int // chunks of unknown position
-	asked     int // chunks named by Behind and not answered yet
-	repeats   uint64
+	unsettled   int // chunks with held != sent, of unknown position or dirty
+	needsRepair int // chunks that Behind would return
+	unknown     int // chunks of unknown position
+	asked       int // chunks returned by Behind whose repair is pending
+	repeats     uint64
 }
 
 type mirrorChunk struct {
@@ -43,21 +43,21 @@ type mirrorChunk struct {
 	held    uint64
 	sent    uint64
 	tick    uint64 // of the last section
-	askedAt uint64 // the sequence named by Behind
+	askedAt uint64 // the sequence that Behind returned
 	known   bool   // sent is known
-	begun   bool   // held has been set: a counting mirror begins where the node stands, not at 0
+	begun   bool   // held is set; with sequencesOnly it starts at the node's sequence, not at 0
 	asked   bool
 	dirty   bool // the tiles are wrong: only a repair from sequence 0 or an image helps
-	resting bool // a repair brought it nowhere: not asked again before Retry
+	stalled bool // a repair left it behind; Behind skips it until Retry
 }
 
 func (c *mirrorChunk) unsettled() bool { return !c.known || c.held != c.sent || c.dirty }
 
-func (c *mirrorChunk) wanting() bool {
-	return c.known && (c.held < c.sent || c.dirty) && !c.asked && !c.resting
+func (c *mirrorChunk) needsRepair() bool {
+	return c.known && (c.held < c.sent || c.dirty) && !c.asked && !c.stalled
 }
 
-// NewMirror returns a mirror of the whole board of an epoch under settings. Nothing is known of it yet.
+// NewMirror returns an empty mirror of a whole board.
 func NewMirror(epoch uint64, s *board.Settings) *Mirror {
 	m := &Mirror{everything: true}
 	m.Reset(epoch, s)
@@ -66,24 +66,25 @@ func NewMirror(epoch uint64, s *board.Settings) *Mirror {
 
 // Reset forgets everything and starts again with another epoch.
 func (m *Mirror) Reset(epoch uint64, s *board.Settings) {
-	*m = Mirror{epoch: epoch, settings: *s, watched: m.watched, everything: m.everything, counting: m.counting, repeats: m.repeats}
+	*m = Mirror{epoch: epoch, settings: *s, watched: m.watched, everything: m.everything, sequencesOnly: m.sequencesOnly, repeats: m.repeats}
 	m.regrid()
 }
 
-// Watch changes what is mirrored: the whole board, or a rectangle of chunks. What is held of chunks that stay is kept.
+// Watch changes what is mirrored: the whole board, or a rectangle of chunks. Chunks in both the old and the new area
+// keep their state.
 func (m *Mirror) Watch(whole bool, rect wire.ChunkRect) {
 	m.everything, m.watched = whole, rect
 	m.regrid()
 }
 
-// ApplySettings adopts new settings: chunks that no longer meet the board are dropped, new ones are added; where the frames
-// of the added ones stand is unknown until a base, an image or hashes say it (Unknown).
+// ApplySettings adopts new settings. It drops chunks outside the board and adds new ones. Their position is unknown
+// until a Base, an image or ChunkHashes gives it; see Unknown.
 func (m *Mirror) ApplySettings(s *board.Settings) {
 	m.settings = *s
 	m.regrid()
 }
 
-// Settings returns the settings in force at Tick.
+// Settings returns the settings that apply at Tick.
 func (m *Mirror) Settings() board.Settings { return m.settings }
 
 // Epoch returns the board's epoch.
@@ -92,8 +93,8 @@ func (m *Mirror) Epoch() uint64 { return m.epoch }
 // Tick returns the tick of the newest frame or base.
 func (m *Mirror) Tick() uint64 { return m.tick }
 
-// ResumeTick returns the tick to resume from: of frames up to it nothing is missing. The newest frame itself is asked for
-// again, for a node may send a tick in several frames; what has been applied is passed over.
+// ResumeTick returns the newest tick whose frames have all arrived. A node may split a tick over several frames, so the
+// newest frame's tick may be requested again. Sections that were already applied are then skipped.
 func (m *Mirror) ResumeTick() uint64 { return m.complete }
 
 func (m *Mirror) advance(tick uint64) {
@@ -102,13 +103,13 @@ func (m *Mirror) advance(tick uint64) {
 	}
 }
 
-// Reached notes that everything up to a tick has been sent: a heartbeat says so.
+// Reached records that all frames up to a tick have arrived, as a heartbeat confirms.
 func (m *Mirror) Reached(tick uint64) {
 	m.tick = max(m.tick, tick)
 	m.complete = m.tick
 }
 
-// Hashes returns the hashes of what is held. They are the board's at Tick when Settled.
+// Hashes returns the hashes of the mirror's content. They equal the board's at Tick when Settled.
 func (m *Mirror) Hashes() board.Hashes { return m.hashes }
 
 // Settled reports whether the mirror equals the node's board at Tick.
@@ -116,7 +117,7 @@ func (m *Mirror) Settled() bool { return m.unsettled == 0 }
 
 // Counts returns how many chunks are mirrored, how many are not settled, and how many are behind and not asked for yet.
 func (m *Mirror) Counts() (chunks, unsettled, behind int) {
-	return len(m.chunks), m.unsettled, m.wanting
+	return len(m.chunks), m.unsettled, m.needsRepair
 }
 
 // Tile returns the colour of a tile; false when the tile is not mirrored or not on the board.
@@ -148,7 +149,8 @@ func (m *Mirror) Chunk(id board.ChunkID, dst *board.Tiles) (sequence uint64, ok 
 	return c.held, true
 }
 
-// Apply applies an encoded frame. An error means that the bytes are no frame; whole sections before the fault are applied.
+// Apply applies an encoded frame. If the frame is malformed, it applies the sections before the fault and returns an
+// error.
 func (m *Mirror) Apply(frame []byte) error {
 	tick, repair, err := frameTick(frame)
 	if err != nil {
@@ -173,8 +175,8 @@ func (m *Mirror) ApplyFrame(f *wire.Frame) {
 	}
 }
 
-// ApplySection applies one section of a frame with the given tick; repair tells a frame that answers a repair. Chunks that
-// are not mirrored are passed over, and so is a section of a tick that its chunk has seen.
+// ApplySection applies one section of a frame with the given tick; repair is the frame's flag. It ignores chunks that
+// are not mirrored, and ordinary sections of a tick that the chunk has already seen.
 func (m *Mirror) ApplySection(tick uint64, repair bool, s *wire.Section) {
 	c := m.at(s.Chunk)
 	if c == nil {
@@ -195,16 +197,16 @@ func (m *Mirror) ApplySection(tick uint64, repair bool, s *wire.Section) {
 		c.sent += length(s)
 		m.extend(s.Chunk, c, start, s)
 	}
-	c.tick = max(c.tick, tick) // a repair's is that of the newest frame that it makes up for
+	c.tick = max(c.tick, tick) // a repair carries the tick of the newest frame that it replaces
 	m.count(c, +1)
 }
 
-// ApplyBase adopts where the node's frames stand. Of a resumed base only the listed chunks are news.
+// ApplyBase sets the chunks' positions from a Base. A resumed Base moves only the chunks that it lists.
 func (m *Mirror) ApplyBase(b *wire.Base) {
 	for i := range m.chunks {
 		c := &m.chunks[i]
 		m.count(c, -1)
-		c.tick, c.asked, c.resting = b.Tick, false, false
+		c.tick, c.asked, c.stalled = b.Tick, false, false
 		if !b.Resumed {
 			c.known, c.sent = true, 0
 		}
@@ -243,8 +245,8 @@ func (m *Mirror) ApplyBody(b *wire.BoardBody) error {
 	return nil
 }
 
-// ApplyHashes compares the chunks of rect with the answer to GetHashes for it: where the node's frames stand becomes known,
-// chunks with other tiles become dirty and are named by Behind. It returns how many differed in their tiles.
+// ApplyHashes compares the chunks of rect with the answer to GetHashes for it, and sets their positions. It marks
+// chunks that differ for repair (see Behind), and returns their number.
 func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (different int) {
 	m.each(rect, func(id board.ChunkID, c *mirrorChunk) {
 		var want wire.ChunkHash
@@ -252,7 +254,7 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 			want = h.Chunks[i]
 		}
 		m.count(c, -1)
-		if m.counting {
+		if m.sequencesOnly {
 			c.known, c.sent, c.tick = true, want.Sequence, max(c.tick, h.Tick)
 			if c.held > c.sent {
 				m.hold(id, c, c.sent)
@@ -261,7 +263,7 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 			return
 		}
 		if c.known && c.sent != want.Sequence {
-			c.dirty = true // a run was missed: what is held is not what its sequence says
+			c.dirty = true // a run was missed, so the tiles do not match their sequence
 		}
 		c.known, c.sent, c.tick = true, want.Sequence, max(c.tick, h.Tick)
 		switch {
@@ -283,16 +285,16 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 	return different
 }
 
-// Behind names up to most chunks that are behind, with the sequences held (0 for wrong tiles), and remembers that they were
-// asked for: the next repair of each is taken to begin there.
+// Behind returns chunks that need a repair, no more than most, with their held sequences (0 if the tiles are wrong). It
+// marks them as requested, so later calls skip them until the repair arrives.
 func (m *Mirror) Behind(most int) []wire.ChunkAt {
-	if m.wanting == 0 {
+	if m.needsRepair == 0 {
 		return nil
 	}
-	list := make([]wire.ChunkAt, 0, min(most, m.wanting))
+	list := make([]wire.ChunkAt, 0, min(most, m.needsRepair))
 	for i := 0; i < len(m.chunks) && len(list) < most; i++ {
 		c := &m.chunks[i]
-		if !c.wanting() {
+		if !c.needsRepair() {
 			continue
 		}
 		m.count(c, -1)
@@ -306,16 +308,17 @@ func (m *Mirror) Behind(most int) []wire.ChunkAt {
 	return list
 }
 
-// Retry lets Behind name chunks again that a repair did not help.
+// Retry lets Behind return chunks again that a repair left behind.
 func (m *Mirror) Retry() {
 	for i := range m.chunks {
 		m.count(&m.chunks[i], -1)
-		m.chunks[i].resting = false
+		m.chunks[i].stalled = false
 		m.count(&m.chunks[i], +1)
 	}
 }
 
-// Unknown returns rectangles of at most limit chunks that cover all chunks whose position in the frames is unknown. GetHashes for them tells.
+// Unknown returns rectangles that cover all chunks of unknown position, each with no more than most chunks. Send
+// GetHashes for each to learn the positions.
 func (m *Mirror) Unknown(most int) []wire.ChunkRect {
 	if m.unknown == 0 {
 		return nil
@@ -330,7 +333,7 @@ func (m *Mirror) Unknown(most int) []wire.ChunkRect {
 	return split(wire.ChunkRect{Col: first.Col, Row: first.Row, Cols: last.Col - first.Col + 1, Rows: last.Row - first.Row + 1}, most)
 }
 
-// Body returns what is held as a board body, for comparisons and dumps.
+// Body returns the mirror's content as a board body, for comparisons and dumps.
 func (m *Mirror) Body() *wire.BoardBody {
 	b := &wire.BoardBody{
 		Epoch: m.epoch, Tick: m.tick, Width: m.settings.Width, Height: m.settings.Height, ColourWidth: m.settings.ColourWidth(),

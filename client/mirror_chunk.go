@@ -7,16 +7,16 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// The mirror's inner half: one chunk at a time. Every function that changes held, sent or a flag runs between count(c, -1)
-// and count(c, +1).
+// This file updates single chunks of a Mirror. Every function that changes held, sent or a flag runs between count(c,
+// -1) and count(c, +1).
 
-// count adds or takes away a chunk's share of the mirror's counts.
+// count adds or subtracts a chunk's share of the mirror's counts.
 func (m *Mirror) count(c *mirrorChunk, by int) {
 	if c.unsettled() {
 		m.unsettled += by
 	}
-	if c.wanting() {
-		m.wanting += by
+	if c.needsRepair() {
+		m.needsRepair += by
 	}
 	if !c.known {
 		m.unknown += by
@@ -41,7 +41,7 @@ func (m *Mirror) id(i int) board.ChunkID {
 }
 
 func (m *Mirror) each(rect wire.ChunkRect, f func(board.ChunkID, *mirrorChunk)) {
-	rect = meet(rect, m.area)
+	rect = intersect(rect, m.area)
 	for row := rect.Row; row < rect.Row+rect.Rows; row++ {
 		for col := rect.Col; col < rect.Col+rect.Cols; col++ {
 			id := board.NewChunkID(col, row)
@@ -50,19 +50,19 @@ func (m *Mirror) each(rect wire.ChunkRect, f func(board.ChunkID, *mirrorChunk)) 
 	}
 }
 
-// regrid makes the chunks those that are watched and meet the board, and keeps what is held of those that stay.
+// regrid resizes m.chunks to the watched part of the board. Chunks that remain keep their state.
 func (m *Mirror) regrid() {
 	cols, rows := board.ChunkGrid(m.settings.Width, m.settings.Height)
 	area := wire.ChunkRect{Cols: cols, Rows: rows}
 	if !m.everything {
-		area = meet(m.watched, area)
+		area = intersect(m.watched, area)
 	}
 	if area == m.area && m.chunks != nil {
 		return
 	}
 	old := *m
 	m.area, m.chunks = area, make([]mirrorChunk, area.Cols*area.Rows)
-	m.hashes, m.unsettled, m.wanting, m.unknown, m.asked = board.Hashes{}, 0, 0, 0, 0
+	m.hashes, m.unsettled, m.needsRepair, m.unknown, m.asked = board.Hashes{}, 0, 0, 0, 0
 	for i := range m.chunks {
 		c, id := &m.chunks[i], m.id(i)
 		if was := old.at(id); was != nil {
@@ -74,7 +74,7 @@ func (m *Mirror) regrid() {
 	}
 }
 
-// rehash computes the hashes anew.
+// rehash recomputes the hashes from scratch.
 func (m *Mirror) rehash() {
 	m.hashes = board.Hashes{}
 	for i := range m.chunks {
@@ -99,14 +99,14 @@ func length(s *wire.Section) uint64 {
 	return uint64(len(s.Tiles))
 }
 
-// extend applies the tiles of a run or patch that begins after the sequence start, as far as they are news. A patch whose
-// first part is held already is applied whole: it has the last colour of every tile that it touches.
+// extend applies the tiles of a run or patch that begins after the sequence start, skipping those already held. A patch
+// whose first part is held already is applied whole: it has the last colour of every tile that it touches.
 func (m *Mirror) extend(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.Section) {
 	end := start + length(s)
 	if c.held < start || c.held >= end {
 		return
 	}
-	if m.counting {
+	if m.sequencesOnly {
 		m.hold(id, c, end)
 		return
 	}
@@ -127,8 +127,8 @@ func (m *Mirror) extend(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.
 	m.hold(id, c, end)
 }
 
-// set applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives later is not needed any
-// more. Repairs may cross, so one of them never moves a chunk back.
+// set applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives
+// later is not needed any more. Repairs may overlap, so a repair never moves a chunk back.
 func (m *Mirror) set(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair bool) {
 	if !repair || !c.known || s.Sequence > c.sent {
 		c.known, c.sent = true, s.Sequence
@@ -143,8 +143,8 @@ func (m *Mirror) set(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair b
 	}
 }
 
-// repair applies a run or patch of a repair, which says where it begins. It may be the answer to Behind, or a node's own way
-// to end a lag; both may cross, so a repair never moves a chunk back.
+// repair applies a run or patch of a repair frame. The node sends these on request, and on its own after a session has
+// lagged. The two may overlap, so a repair never moves a chunk back.
 func (m *Mirror) repair(id board.ChunkID, c *mirrorChunk, s *wire.Section) {
 	if c.asked && s.Sequence == c.askedAt {
 		c.asked = false
@@ -158,12 +158,12 @@ func (m *Mirror) repair(id board.ChunkID, c *mirrorChunk, s *wire.Section) {
 	if end := s.Sequence + length(s); end > c.sent || !c.known {
 		c.known, c.sent = true, end
 	}
-	c.resting = !c.asked && c.held < c.sent
+	c.stalled = !c.asked && c.held < c.sent
 }
 
-// begin lets a counting mirror hold what was placed before it knew where its chunks stand.
+// begin starts new chunks of a sequencesOnly mirror at the node's position, so that older placements are not repaired.
 func (m *Mirror) begin() {
-	if !m.counting {
+	if !m.sequencesOnly {
 		return
 	}
 	for i := range m.chunks {
@@ -176,9 +176,9 @@ func (m *Mirror) begin() {
 	}
 }
 
-// trimToNew removes from a section the placements that the mirror already has, and reports whether any are left. A patch or an image cannot
-// be cut: Advance then says for how many new ones it stands.
-func (m *Mirror) news(tick uint64, repair bool, s *wire.Section) bool {
+// trimToNew removes from a section the placements that the mirror already has, and reports whether any are left. A
+// patch or an image cannot be cut: Advance then says how many new placements it covers.
+func (m *Mirror) trimToNew(tick uint64, repair bool, s *wire.Section) bool {
 	c := m.at(s.Chunk)
 	if c == nil || !repair && tick <= c.tick {
 		return false
@@ -206,15 +206,15 @@ func (m *Mirror) news(tick uint64, repair bool, s *wire.Section) bool {
 	return true
 }
 
-// hold moves the sequence held.
+// hold sets a chunk's held sequence and updates the hash.
 func (m *Mirror) hold(id board.ChunkID, c *mirrorChunk, sequence uint64) {
 	m.hashes.Sequences ^= board.SequenceHash(id, c.held) ^ board.SequenceHash(id, sequence)
 	c.held, c.begun = sequence, true
 }
 
-// image puts a packed image in the place of the tiles; false when it is none.
+// image replaces a chunk's tiles with a packed image. It returns false if the image is invalid.
 func (m *Mirror) image(id board.ChunkID, c *mirrorChunk, image []byte, w board.Width) bool {
-	if m.counting {
+	if m.sequencesOnly {
 		return true
 	}
 	var tiles board.Tiles
@@ -239,8 +239,8 @@ func (m *Mirror) blank(id board.ChunkID, c *mirrorChunk) {
 	c.tiles = nil
 }
 
-// meet returns the chunks that lie in both rectangles.
-func meet(a, b wire.ChunkRect) wire.ChunkRect {
+// intersect returns the chunks that lie in both rectangles.
+func intersect(a, b wire.ChunkRect) wire.ChunkRect {
 	col, row := max(a.Col, b.Col), max(a.Row, b.Row)
 	cols := min(a.Col+a.Cols, b.Col+b.Cols) - col
 	rows := min(a.Row+a.Rows, b.Row+b.Rows) - row
@@ -250,7 +250,7 @@ func meet(a, b wire.ChunkRect) wire.ChunkRect {
 	return wire.ChunkRect{Col: col, Row: row, Cols: cols, Rows: rows}
 }
 
-// split cuts a rectangle into bands of whole rows with at most most chunks each; most is at least the longest row.
+// split cuts a rectangle into bands of whole rows. Each has no more than most chunks, but at least one row.
 func split(r wire.ChunkRect, most int) []wire.ChunkRect {
 	var out []wire.ChunkRect
 	for rows := max(1, most/max(1, r.Cols)); r.Rows > 0; {
@@ -264,7 +264,7 @@ func split(r wire.ChunkRect, most int) []wire.ChunkRect {
 
 var errStop = errors.New("stop")
 
-// frameTick reads the head of a frame.
+// frameTick reads the header of a frame.
 func frameTick(b []byte) (tick uint64, repair bool, err error) {
 	tick, repair, err = wire.DecodeFrame(b, func(*wire.Section) error { return errStop })
 	if err == errStop {

@@ -13,23 +13,23 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Options configure a Session. The zero value is a spectator who hears of settings and announcements and sees no tiles.
+// Options configure a Session. The zero value is a spectator who receives settings and announcements, but no tiles.
 type Options struct {
 	// Name signs in under a chosen name before the first connection (POST /api/login/{name}).
 	Name string
-	// Invite signs in by an invite's link (POST /api/v1/invite); Name is what its first use calls the user.
+	// Invite signs in by an invite's link (POST /api/v1/invite). Its first use takes Name as the user's name.
 	Invite string
 	// Anonymous asks for an anonymous identity first, so that a session without a name may place tiles.
 	Anonymous bool
-	// Token is the identity of an earlier session (Session.Token), or one of the board's identity provider (a JWT), instead of
-	// Name or Anonymous.
+	// Token signs in with the token of an earlier session (Session.Token), or a JWT from the board's identity provider. It
+	// overrides Name, Invite and Anonymous.
 	Token string
 
 	// Whole subscribes to the whole board. Boards above board.WholeBoardTilesMax are not sent whole.
 	Whole bool
 	// Chunks subscribes to a rectangle of chunks when Whole is not set. Empty: no tiles are sent.
 	Chunks wire.ChunkRect
-	// Mirror keeps a copy of the subscribed chunks and keeps it right.
+	// Mirror keeps an up-to-date copy of the subscribed chunks.
 	Mirror bool
 
 	// Hooks are called as messages arrive.
@@ -42,7 +42,7 @@ type Options struct {
 	// HTTPClient makes the requests of the session; nil: one shared by the process, or with TLS one of its own. It should have
 	// no cookie jar.
 	HTTPClient *http.Client
-	// Logger hears of lost connections and healed divergences (debug and warn); nil: silence.
+	// Logger logs lost connections (debug) and mirror mismatches (warn); nil: no logging.
 	Logger *slog.Logger
 	// Backoff spaces reconnects; the zero value is DefaultBackoff.
 	Backoff Backoff
@@ -52,32 +52,33 @@ type Options struct {
 	ReadBufferBytes int
 }
 
-// Hooks are called on the session's reading goroutine, one at a time, in the order of arrival: while one runs nothing else of
-// the session is read, so they must not block and must not wait for the session. They may call its methods that return at
-// once (PlaceAs, Turn, Tile ...). Nil hooks cost nothing.
+// Hooks are called on the session's reading goroutine, one at a time, in the order of arrival. The session reads
+// nothing while one runs, so hooks must not block and must not wait for the session. They may call its non-blocking
+// methods (PlaceAs, Turn, Tile ...). Nil hooks cost nothing.
 type Hooks struct {
-	// OnState hears of every change of state. It alone may be called on another goroutine than the reading one.
+	// OnState is called on every change of state. It is the only hook that may run on another goroutine.
 	OnState func(State)
-	// OnHello hears of every new connection.
+	// OnHello is called for every new connection.
 	OnHello func(*wire.Hello)
-	// OnFrame hears of every frame.
+	// OnFrame is called for every frame.
 	OnFrame func(FrameInfo)
-	// OnSection is called with what was placed. The section is valid only during the call. Without Mirror it gets every placement once, those
-	// during a reconnect included. A run has them one by one. A patch or an image shows the result of as many as Advance says: tiles that were
-	// placed several times at once, or chunks of which the node no longer knows each placement. With Mirror it sees every section at arrival,
-	// before the mirror, also one that a reconnect brings again.
+	// OnSection is called with the placements in one chunk. The section is valid only during the call. Without Mirror, it
+	// gets every placement once, even across reconnects. A run lists them one by one. A patch or an image has only the
+	// result, and Advance says how many placements it covers. Nodes send those when tiles were placed repeatedly, or the
+	// single placements are no longer known. With Mirror, it gets every section before the mirror does, including
+	// duplicates after a reconnect.
 	OnSection func(f FrameInfo, s *wire.Section)
-	// OnPlaced hears of every answer to a Place of this session, and of placements by the same user's other sessions.
+	// OnPlaced is called for every answer to a Place of this session, and for placements by the same user's other sessions.
 	OnPlaced func(board.PlaceOutcome)
-	// OnMe hears where the user stands.
+	// OnMe is called with updates of the user's turn, cooldown and ban.
 	OnMe func(wire.Me)
-	// OnHeartbeat hears of every heartbeat.
+	// OnHeartbeat is called for every heartbeat.
 	OnHeartbeat func(wire.Heartbeat)
-	// OnSettings hears of new settings.
+	// OnSettings is called with new settings.
 	OnSettings func(board.Settings)
-	// OnNotice hears that a message was not acted on.
+	// OnNotice is called when the node rejects a message.
 	OnNotice func(wire.Notice)
-	// OnDivergence hears that a heartbeat's hashes were not those of the mirror; the session heals it by itself.
+	// OnDivergence is called when a heartbeat's hashes differ from the mirror's. The session repairs the mirror by itself.
 	OnDivergence func(want, have board.Hashes)
 }
 
@@ -97,18 +98,18 @@ type Backoff struct {
 // DefaultBackoff is 0.5 s doubling up to 30 s.
 var DefaultBackoff = Backoff{Base: 500 * time.Millisecond, Max: 30 * time.Second}
 
-// State is where a session stands.
+// State is the connection state of a session.
 type State uint8
 
 // The states, in the order in which a session usually passes through them.
 const (
 	StateConnecting  State = iota // dialling, or waiting for the hello
 	StateSubscribing              // waiting for the base
-	StateLoading                  // the board is being fetched; frames are kept aside
+	StateLoading                  // the board is being fetched; frames are buffered
 	StateRepairing                // some chunks are behind
 	StateLive                     // everything subscribed is up to date
 	StateWaiting                  // waiting before the next attempt to connect
-	StateClosed                   // for good
+	StateClosed                   // permanently
 )
 
 // String returns the state's name.
@@ -132,42 +133,42 @@ func (s State) String() string {
 	return "unknown"
 }
 
-// Stats counts what a session has been through.
+// Stats holds a session's counters.
 type Stats struct {
 	Messages     uint64
 	Bytes        uint64 // of messages, without websocket and TCP headers
 	Frames       uint64
 	Connects     uint64 // hellos
 	Losses       uint64 // connections that ended other than by Close
-	Resumes      uint64 // connections that went on from the last frame
+	Resumes      uint64 // connections that resumed from the last frame
 	Fetches      uint64 // boards fetched over HTTP
 	Repairs      uint64 // chunks asked for
 	Repeats      uint64 // sections dropped because they had been applied
 	Divergences  uint64 // heartbeats whose hashes were not the mirror's
-	Undecodable  uint64 // messages that were not of this protocol
+	Undecodable  uint64 // messages that could not be decoded
 	PlacesResent uint64 // sent again by Place
 }
 
 // Errors of sessions.
 var (
-	// ErrClosed says that the session was closed.
+	// ErrClosed means that the session was closed.
 	ErrClosed = errors.New("client: session is closed")
-	// ErrNotConnected says that there is no connection at the moment; the session is getting one.
+	// ErrNotConnected means that there is no connection at the moment; the session is reconnecting.
 	ErrNotConnected = errors.New("client: not connected")
-	// ErrNotSignedIn says that a spectator cannot place tiles.
+	// ErrNotSignedIn means that a spectator cannot place tiles.
 	ErrNotSignedIn = errors.New("client: not signed in")
-	// ErrEpochChanged says that the board was replaced (restored, imported) while a placement was under way.
+	// ErrEpochChanged means that the board was replaced (restored, imported) while a placement was pending.
 	ErrEpochChanged = errors.New("client: the board was replaced")
-	// ErrTooLarge says that a node does not send so much of a board: subscribe to fewer chunks.
-	ErrTooLarge = errors.New("client: a node does not send so much of a board: subscribe to fewer chunks")
-	// ErrNotMirrored says that the session keeps no mirror.
+	// ErrTooLarge means that a subscription exceeds the node's limit.
+	ErrTooLarge = errors.New("client: the subscription is too large: subscribe to fewer chunks")
+	// ErrNotMirrored means that the session keeps no mirror.
 	ErrNotMirrored = errors.New("client: session without a mirror")
 )
 
 // Bounds of a session.
 const (
-	// loadBufferBytesMax bounds the frames kept aside while the board is fetched; beyond, frames are counted only and the
-	// chunks that they touch repaired.
+	// loadBufferBytesMax limits the frames buffered while the board is fetched. Beyond it, frames go straight to the
+	// mirror, and chunks that fall behind are repaired later.
 	loadBufferBytesMax = 4 << 20
 	// messageBytesMax is the largest message that a session reads.
 	messageBytesMax = 64 << 20
@@ -177,13 +178,13 @@ const (
 	fetchInsteadChunksMin = 16
 	// handshakeTimeout bounds dialling, upgrade and the wait for the hello.
 	handshakeTimeout = 20 * time.Second
-	// writeTimeout bounds one write; a socket that takes no bytes for so long is given up.
+	// writeTimeout bounds one write. When it expires, the connection is closed.
 	writeTimeout = 10 * time.Second
 	// watchdogDefault is how long a connection may be silent if the node sends no heartbeats.
 	watchdogDefault = 75 * time.Second
 	// watchdogMin keeps very short heartbeats from cutting connections.
 	watchdogMin = time.Second
-	// healthyAfter is how long a connection must last for the backoff to begin anew.
+	// healthyAfter is how long a connection must last to reset the backoff.
 	healthyAfter = 30 * time.Second
 	// retryAfterDefault is how long Place waits for a final answer before it sends again.
 	retryAfterDefault = 5 * time.Second

@@ -30,7 +30,7 @@ func (t *turnState) set(turn uint64, waitMs int64, now time.Time) {
 	t.known, t.turn, t.readyAt = true, turn, now.Add(time.Duration(waitMs)*time.Millisecond)
 }
 
-// placed learns from an answer.
+// placed updates the turn from a placement's outcome.
 func (t *turnState) placed(o *board.PlaceOutcome, now time.Time) {
 	if o.NextTurn == 0 {
 		return
@@ -53,8 +53,8 @@ func (t *turnState) placed(o *board.PlaceOutcome, now time.Time) {
 type pendingPlace struct {
 	turn, nonce uint64
 	outcomes    chan board.PlaceOutcome // buffered; the newest answers are kept
-	reconnects  chan bool               // buffered; true: to another epoch
-	notices     chan time.Duration      // buffered; the last message was not acted on, try again after
+	reconnects  chan bool               // buffered; true if the epoch has changed
+	notices     chan time.Duration      // buffered; the retry delay of a Notice
 }
 
 func (p *pendingPlace) connected(replaced bool) {
@@ -73,7 +73,7 @@ func (p *pendingPlace) answered(o board.PlaceOutcome) {
 		select {
 		case p.outcomes <- o:
 			return
-		default: // full of answers nobody has read: the oldest goes
+		default: // full: drop the oldest outcome
 			select {
 			case <-p.outcomes:
 			default:
@@ -82,14 +82,14 @@ func (p *pendingPlace) answered(o board.PlaceOutcome) {
 	}
 }
 
-// Turn returns the user's next turn; false while the node has not told it.
+// Turn returns the user's next turn; false until the node has sent it.
 func (s *Session) Turn() (turn uint64, known bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.turn.turn, s.turn.known
 }
 
-// ReadyIn returns how long until the user's next placement may be accepted; 0 when it may be now, or when nobody knows.
+// ReadyIn returns how long until the user's next placement may be accepted; 0 when it may be now, or is not known.
 func (s *Session) ReadyIn() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,8 +99,8 @@ func (s *Session) ReadyIn() time.Duration {
 	return max(0, time.Until(s.turn.readyAt))
 }
 
-// WaitReady waits until the user's cooldown is over. It returns ErrNotSignedIn for a spectator, and why the session ended when it has. It
-// does not wait for the end of a ban or for a frozen board to open: Place tells of these.
+// WaitReady waits until the user's cooldown is over. It returns ErrNotSignedIn for a spectator, and Err if the session
+// has ended. It does not wait for the end of a ban or for a frozen board to open: Place reports these as refusals.
 func (s *Session) WaitReady(ctx context.Context) error {
 	for {
 		spectator, left := false, time.Duration(0)
@@ -120,7 +120,7 @@ func (s *Session) WaitReady(ctx context.Context) error {
 		t := time.NewTimer(left)
 		select {
 		case <-t.C:
-		case <-changed: // the cooldown may have been cut
+		case <-changed: // the cooldown may have been shortened
 		case <-ctx.Done():
 		}
 		t.Stop()
@@ -130,17 +130,18 @@ func (s *Session) WaitReady(ctx context.Context) error {
 	}
 }
 
-// spectating reports whether the node takes the session for nobody's; mu is held.
+// spectating reports whether the session is connected without a user; mu is held.
 func (s *Session) spectating() bool { return s.conn != nil && s.hello.User == "" }
 
-// Place puts a colour on a tile with the user's next turn, and waits until that is on the board (accepted) or refused. It
-// sends the same turn and nonce again when no final answer comes, and on every new connection, so a lost answer neither
-// doubles nor loses the placement. It does not wait for the cooldown: a user who is not ready is refused. Calls on one
-// session queue up.
+// Place puts a colour on a tile with the user's next turn, and waits until that is on the board (accepted) or refused.
+// It sends the same turn and nonce again when no final answer comes, and on every new connection, so a lost answer
+// neither duplicates nor loses the placement. It does not wait for the cooldown: a user who is not ready is refused.
+// Calls on one session queue up.
 //
-// When the context ends first the outcome is the last one heard: charged (it will be on the board) or unknown, and the error wraps the
-// context's. A refused placement that was sent only once had no effect. After a retry, a temporary refusal (busy, store ...) is no verdict
-// over the first copy, and Place goes on asking. Other errors: ErrNotSignedIn, ErrClosed, ErrEpochChanged.
+// If ctx ends first, Place returns an error that wraps ctx's, and the last known verdict: charged (it will reach the
+// board) or unknown. A refused placement that was sent only once had no effect. After a retry, a temporary refusal such
+// as busy says nothing about the first attempt, so Place keeps retrying. Other errors are ErrNotSignedIn, ErrClosed and
+// ErrEpochChanged.
 func (s *Session) Place(ctx context.Context, at board.Point, colour board.Colour) (board.PlaceOutcome, error) {
 	p := &pendingPlace{
 		nonce: rand.Uint64(), outcomes: make(chan board.PlaceOutcome, 4), reconnects: make(chan bool, 1), notices: make(chan time.Duration, 1),
@@ -226,9 +227,9 @@ func (s *Session) settle(ctx context.Context, p *pendingPlace, last board.PlaceO
 	}
 }
 
-// PlaceAs sends one placement with any turn and nonce, once, and returns when it is written; answers come to Hooks.OnPlaced.
-// Turn 0 is whatever the user's turn is. It is for tests and storms, which need double submits and old nonces: bots use
-// Place. It returns ErrNotConnected while there is no connection.
+// PlaceAs sends one placement with any turn and nonce, once, and returns when it is written; answers come to
+// Hooks.OnPlaced. Turn 0 means the user's current turn. It is for tests and load generators, which need double submits
+// and old nonces: bots use Place. It returns ErrNotConnected while there is no connection.
 func (s *Session) PlaceAs(turn, nonce uint64, at board.Point, colour board.Colour) error {
 	return s.send(&wire.Place{Turn: turn, Nonce: nonce, X: at.X, Y: at.Y, Colour: int(colour)})
 }

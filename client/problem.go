@@ -13,23 +13,23 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Problem is an error answer of a node (application/problem+json). Every HTTP method of this package returns one, wrapped,
-// when the node answered with an error status: errors.AsType[*client.Problem](err).
+// Problem is an error response from a node (application/problem+json). Every HTTP method of this package returns one,
+// wrapped, when the node answered with an error status: errors.AsType[*client.Problem](err).
 type Problem struct {
 	Status       int    `json:"status"`
 	Code         string `json:"code"` // label of a refusal (board.Refusals) or of an error
 	Title        string `json:"title"`
 	Detail       string `json:"detail"`
 	RetryAfterMs int64  `json:"retry_after_ms"`
-	// Of a refused placement: the user's next turn and the tile's true colour, when the node knows them.
+	// For a refused placement: the user's next turn and the tile's true colour, when the node knows them.
 	NextTurn   uint64        `json:"next_turn"`
 	TrueColour *board.Colour `json:"true_colour"`
-	// Of a placement of somebody banned: until when (Unix milliseconds), and the reason if the moderators gave one.
+	// For a banned user's placement: the end of the ban (Unix milliseconds), and the reason if the moderators gave one.
 	BannedUntilMs int64  `json:"banned_until_ms"`
 	Reason        string `json:"reason"`
-	// Of impossible settings: every fault.
+	// For invalid settings: every error.
 	Faults []string `json:"faults"`
-	// Of a conflict of settings: the newest ones.
+	// For a settings conflict: the current settings.
 	Newest *board.SettingsRecord `json:"newest"`
 }
 
@@ -40,7 +40,7 @@ func (p *Problem) Error() string {
 	if p.Code != "" {
 		out.WriteString(" (" + p.Code + ")")
 	}
-	more := p.Faults // each of them; the detail says the same at a stretch
+	more := p.Faults // Detail repeats the faults as one string
 	if len(more) == 0 && p.Detail != p.Title {
 		more = []string{p.Detail}
 	}
@@ -81,13 +81,13 @@ func (p *Problem) Refusal() (board.Code, bool) {
 	return 0, false
 }
 
-// RetryAfter returns when it makes sense to try again; 0 when the node did not say.
+// RetryAfter returns how long to wait before retrying; 0 when the node did not say.
 func (p *Problem) RetryAfter() time.Duration { return time.Duration(p.RetryAfterMs) * time.Millisecond }
 
 // problemBytesMax is how much of an error answer is read.
 const problemBytesMax = 16 << 10
 
-// readProblem makes a Problem of an answer with an error status; one that is not problem+json keeps its first line as Detail.
+// readProblem parses an error response. If it is not problem+json, its first line becomes Detail.
 func readProblem(resp *http.Response) *Problem {
 	p := &Problem{}
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, problemBytesMax))

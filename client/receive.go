@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// receive takes in one message; b is used again afterwards. An error ends the connection.
+// receive handles one message and must not retain b. An error ends the connection.
 func (s *Session) receive(b []byte) error {
 	s.mu.Lock()
 	s.stats.Messages++
@@ -58,7 +58,7 @@ func (s *Session) receive(b []byte) error {
 		s.mu.Lock()
 		s.moveAt = time.Now().Add(time.Duration(rand.Int64N(max(m.WithinMs, 1))) * time.Millisecond)
 		s.mu.Unlock()
-	case *wire.Frame: // taken in above
+	case *wire.Frame: // handled above
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (s *Session) receiveFrame(b []byte) error {
 		}
 		if err == nil && h.OnSection != nil {
 			_, _, _ = wire.DecodeFrame(b, func(section *wire.Section) error {
-				if s.o.Mirror || s.isNews(f, section) {
+				if s.o.Mirror || s.trimToNew(f, section) {
 					h.OnSection(f, section)
 				}
 				return nil
@@ -86,11 +86,11 @@ func (s *Session) receiveFrame(b []byte) error {
 	return s.synchronise(func(y *syncer) { _ = y.frame(b) })
 }
 
-// isNews cuts a section down to what a session without a mirror has not heard yet, and reports whether anything is left.
-func (s *Session) isNews(f FrameInfo, section *wire.Section) bool {
+// trimToNew removes the placements that OnSection has already seen from a section, and reports whether any are left.
+func (s *Session) trimToNew(f FrameInfo, section *wire.Section) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.sync.news(f, section)
+	return s.sync.trimToNew(f, section)
 }
 
 func (s *Session) receiveHeartbeat(m *wire.Heartbeat) error {
@@ -130,7 +130,7 @@ func (s *Session) receiveSettings(m *wire.SettingsChanged) error {
 	return err
 }
 
-// synchronise tells the mirror's core of an event and does what it asks for. An error ends the connection.
+// synchronise passes an event to the syncer and performs the resulting actions. An error ends the connection.
 func (s *Session) synchronise(event func(*syncer)) error {
 	s.mu.Lock()
 	event(s.sync)
@@ -200,5 +200,5 @@ func (s *Session) fetch(ctx context.Context, id uint64) {
 	})
 }
 
-// boards lends memory for board bodies.
+// boards pools buffers for board bodies.
 var boards = sync.Pool{New: func() any { return new([]byte) }}

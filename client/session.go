@@ -31,22 +31,22 @@ type Session struct {
 
 	writing sync.Mutex // held while a message is written to conn
 
-	mu      sync.Mutex      // guards what follows
-	conn    *websocket.Conn // nil while not connected
-	connID  uint64
-	connEnd context.CancelFunc // ends what was begun for this connection
-	state   State
-	changed chan struct{} // closed when state, conn or turn change; nil while nobody waits for it
-	err     error
-	hello   wire.Hello
-	helloed bool
-	current board.Settings
-	online  uint64
-	turn    turnState
-	pending *pendingPlace
-	sync    *syncer // nil without a mirror and without Hooks.OnSection
-	moveAt  time.Time
-	stats   Stats
+	mu       sync.Mutex      // guards what follows
+	conn     *websocket.Conn // nil while not connected
+	connID   uint64
+	connEnd  context.CancelFunc // cancels this connection's board fetch
+	state    State
+	changed  chan struct{} // closed when state, conn or turn change; nil while nobody waits for it
+	err      error
+	hello    wire.Hello
+	gotHello bool
+	current  board.Settings
+	online   uint64
+	turn     turnState
+	pending  *pendingPlace
+	sync     *syncer // nil without a mirror and without Hooks.OnSection
+	moveAt   time.Time
+	stats    Stats
 }
 
 // Dial signs in when asked to, connects, and returns once the node has said hello; it tries once. From then on the session
@@ -83,7 +83,7 @@ func newSession(base string, o Options) (*Session, error) {
 	case "https", "wss":
 		u.Scheme, ws.Scheme = "https", "wss"
 	default:
-		return nil, fmt.Errorf("client: %q is no http, https, ws or wss URL", base)
+		return nil, fmt.Errorf("client: %q is not an http, https, ws or wss URL", base)
 	}
 	if o.Backoff == (Backoff{}) {
 		o.Backoff = DefaultBackoff
@@ -112,12 +112,12 @@ func newSession(base string, o Options) (*Session, error) {
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if o.Mirror || o.Hooks.OnSection != nil {
-		s.sync = &syncer{whole: o.Whole, rect: o.Chunks, counting: !o.Mirror}
+		s.sync = &syncer{whole: o.Whole, rect: o.Chunks, sequencesOnly: !o.Mirror}
 	}
 	return s, nil
 }
 
-// httpOver returns a client for the session's few requests that trusts whom its websocket trusts.
+// httpOver returns an HTTP client with the same TLS configuration as the websocket.
 func httpOver(config *tls.Config) *http.Client {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.TLSClientConfig, t.MaxIdleConnsPerHost, t.IdleConnTimeout = config.Clone(), 1, requestIdle
@@ -127,7 +127,7 @@ func httpOver(config *tls.Config) *http.Client {
 // requestIdle is how long such a client keeps a connection for the next request.
 const requestIdle = 5 * time.Second
 
-// writeBuffers lends write buffers: an idle session holds none.
+// writeBuffers pools write buffers: an idle session holds none.
 var writeBuffers sync.Pool
 
 // Subprotocol is the websocket subprotocol of this package.
@@ -148,7 +148,7 @@ func (s *Session) Close() error {
 	return nil
 }
 
-// Done is closed when the session has ended: by Close, or because the node refuses it for good (Err).
+// Done is closed when the session has ended: by Close, or because the node refuses it permanently (Err).
 func (s *Session) Done() <-chan struct{} { return s.done }
 
 // Err returns why the session ended; nil while it lasts.
@@ -164,7 +164,7 @@ func (s *Session) HTTP() *API { return &s.api }
 // Token returns the session's identity, for Options.Token of a later one.
 func (s *Session) Token() string { return s.api.Token() }
 
-// State returns where the session stands.
+// State returns the session's current state.
 func (s *Session) State() State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -178,14 +178,14 @@ func (s *Session) Hello() wire.Hello {
 	return s.hello
 }
 
-// User returns who the session is; "" for a spectator.
+// User returns the session's user; "" for a spectator.
 func (s *Session) User() board.UserID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.hello.User
 }
 
-// Settings returns the newest settings that the node has told. Its lists must not be changed.
+// Settings returns the newest settings that the node has sent. Its lists must not be changed.
 func (s *Session) Settings() board.Settings {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,7 +199,7 @@ func (s *Session) Online() uint64 {
 	return s.online
 }
 
-// Stats returns what the session has been through.
+// Stats returns the session's counters.
 func (s *Session) Stats() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -214,7 +214,7 @@ func (s *Session) Stats() Stats {
 }
 
 // Live waits until everything subscribed is up to date. A session without a subscription is live after the hello, one
-// without a mirror after the base. It returns ErrTooLarge when the subscription is to more than a node sends.
+// without a mirror after the base. It returns ErrTooLarge when the subscription exceeds the node's limit.
 func (s *Session) Live(ctx context.Context) error {
 	refused := false
 	err := s.await(ctx, func() bool {
@@ -227,7 +227,8 @@ func (s *Session) Live(ctx context.Context) error {
 	return err
 }
 
-// await waits until ok, which is called with mu held, or the context or session ends. A session that has ended never is ok.
+// await waits until ok returns true, or the context or session ends. It calls ok with mu held. After the session has
+// ended, it always returns an error.
 func (s *Session) await(ctx context.Context, ok func() bool) error {
 	for {
 		s.mu.Lock()
@@ -254,7 +255,7 @@ func (s *Session) changing() <-chan struct{} {
 	return s.changed
 }
 
-// announce wakes who awaits a change; mu is held.
+// announce wakes all waiters; mu is held.
 func (s *Session) announce() {
 	if s.changed != nil {
 		close(s.changed)
@@ -291,8 +292,8 @@ func (s *Session) Subscribe(whole bool, chunks wire.ChunkRect) error {
 	return nil
 }
 
-// View calls f with the session's mirror, guarded: f must neither keep it nor call methods of the session. It returns
-// ErrNotMirrored when there is none (yet).
+// View calls f with the session's mirror, under the session's lock: f must neither keep it nor call methods of the
+// session. It returns ErrNotMirrored when there is none (yet).
 func (s *Session) View(f func(*Mirror)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -303,19 +304,20 @@ func (s *Session) View(f func(*Mirror)) error {
 	return nil
 }
 
-// Tile returns the colour of a tile as mirrored; false when it is not.
+// Tile returns the colour of a tile as mirrored; false if the tile is not mirrored.
 func (s *Session) Tile(p board.Point) (c board.Colour, ok bool) {
 	_ = s.View(func(m *Mirror) { c, ok = m.Tile(p) })
 	return c, ok
 }
 
-// Hashes returns the mirror's hashes and tick, and whether they are the board's.
+// Hashes returns the mirror's hashes and tick, and whether it is settled.
 func (s *Session) Hashes() (h board.Hashes, tick uint64, settled bool) {
 	_ = s.View(func(m *Mirror) { h, tick, settled = m.Hashes(), m.Tick(), m.Settled() })
 	return h, tick, settled
 }
 
-// Drop closes the connection as if it had been lost, so that the session connects anew; for tests and storms.
+// Drop closes the connection as if it had been lost, so that the session reconnects. It is for tests and load
+// generators.
 func (s *Session) Drop() {
 	s.mu.Lock()
 	conn := s.conn

@@ -5,43 +5,44 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// syncer decides what brings a mirror to date: subscribe first, keep frames aside while the board is fetched, drop what is
-// older, apply the rest, ask for what is missing, compare hashes. It does no I/O and knows no clock; the Session calls it
-// under its mutex and then acts on take().
+// syncer keeps a mirror up to date. It subscribes, buffers frames while the board is fetched, applies them, requests
+// what is missing and compares hashes. It does no I/O and reads no clock. The Session calls it under its mutex and then
+// acts on take().
 type syncer struct {
-	mirror      *Mirror // nil before the first hello
-	counting    bool    // the mirror keeps no tiles
-	whole       bool
-	rect        wire.ChunkRect
-	incarnation uint64
-	connected   bool
+	mirror        *Mirror // nil before the first hello
+	sequencesOnly bool    // the mirror keeps no tiles
+	whole         bool
+	rect          wire.ChunkRect
+	incarnation   uint64
+	connected     bool
 
 	basesDue   int // Subscribes without an answer
 	resuming   bool
-	positioned bool // the mirror's positions are those of incarnation at its tick: frames continue there
+	positioned bool // the mirror's positions are valid for this incarnation, so frames can be applied
 	loading    bool // the board is being fetched
 	direct     bool // while loading: the buffer was full, frames go straight to the mirror
 	buffer     []buffered
 	bufferSize int
-	hashesOf   []wire.ChunkRect // GetHashes to send; the first is under way when hashesSent
+	hashesOf   []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
 	hashesSent bool
 	silent     int // heartbeats since the oldest unanswered Subscribe, Repair or GetHashes
 	ahead      int // heartbeats in a row with chunks ahead and nothing else amiss
 
 	out   []wire.ClientMessage
 	fetch bool
-	fault string // why the connection should be given up
+	fault string // why the connection should be closed
 
 	fetches, repairs, divergences, resumes uint64
 }
 
-// buffered is a message kept aside while the board is fetched: a frame, or new settings.
+// buffered is a message held back while the board is fetched: a frame, or new settings.
 type buffered struct {
 	frame    []byte
 	settings *wire.SettingsChanged
 }
 
-// Heartbeats without an answer after which the connection is given up, and with chunks ahead after which they are compared.
+// Limits in heartbeats. An unanswered request closes the connection after silentHeartbeatsMax. Chunks that stay ahead
+// of the frames cause a comparison of hashes after aheadHeartbeatsMax.
 const (
 	silentHeartbeatsMax = 2
 	aheadHeartbeatsMax  = 3
@@ -51,7 +52,7 @@ const (
 type actions struct {
 	send  []wire.ClientMessage
 	fetch bool   // GET the board and call body
-	fault string // give up the connection
+	fault string // if set, the reason to close the connection
 }
 
 func (y *syncer) take() actions {
@@ -60,7 +61,7 @@ func (y *syncer) take() actions {
 	return a
 }
 
-// state tells where the mirror stands.
+// state derives the session's state from the mirror's.
 func (y *syncer) state() State {
 	switch {
 	case !y.connected:
@@ -69,7 +70,7 @@ func (y *syncer) state() State {
 		return StateSubscribing
 	case y.loading:
 		return StateLoading
-	case y.mirror.wanting > 0 || y.mirror.asked > 0 || y.mirror.unknown > 0 || y.hashesSent:
+	case y.mirror.needsRepair > 0 || y.mirror.asked > 0 || y.mirror.unknown > 0 || y.hashesSent:
 		return StateRepairing
 	}
 	return StateLive
@@ -78,10 +79,11 @@ func (y *syncer) state() State {
 // hello begins a connection.
 func (y *syncer) hello(h *wire.Hello) {
 	same := y.mirror != nil && y.mirror.Epoch() == h.Epoch
-	// Changes of settings that were missed may have hidden chunks and shown them again: frames alone do not tell.
+	// Missed settings may have shrunk and regrown the board, which frames do not show. So resume only under the same
+	// version.
 	y.positioned = y.positioned && same && y.incarnation == h.Incarnation && h.Settings.Version == y.mirror.settings.Version
 	if !same {
-		y.mirror = &Mirror{everything: y.whole, watched: y.rect, counting: y.counting}
+		y.mirror = &Mirror{everything: y.whole, watched: y.rect, sequencesOnly: y.sequencesOnly}
 		y.mirror.Reset(h.Epoch, &h.Settings)
 	} else if h.Settings.Version > y.mirror.settings.Version {
 		y.mirror.ApplySettings(&h.Settings)
@@ -118,7 +120,7 @@ func (y *syncer) subscribe(resume *wire.Resume) {
 	y.out = append(y.out, &wire.Subscribe{Whole: y.whole, Chunks: y.rect, Resume: resume})
 }
 
-// lost ends a connection. What the mirror holds stays true.
+// lost handles the end of a connection. The mirror keeps its content.
 func (y *syncer) lost() {
 	if y.basesDue > 0 && !y.resuming {
 		y.positioned = false // a base in between may have been of another rectangle
@@ -130,7 +132,7 @@ func (y *syncer) lost() {
 	y.out, y.fetch, y.fault = nil, false, ""
 }
 
-// base answers a subscription. Frames go on from each base, also while the answer to a newer subscription is due.
+// base handles the reply to a Subscribe. Frames continue from each Base, even while a newer Subscribe is unanswered.
 func (y *syncer) base(b *wire.Base) {
 	if y.basesDue == 0 {
 		return
@@ -148,7 +150,7 @@ func (y *syncer) base(b *wire.Base) {
 	y.mirror.ApplyBase(b)
 	chunks, _, behind := y.mirror.Counts()
 	if y.loading {
-		return // subscribed anew while the board is under way
+		return // resubscribed during the fetch
 	}
 	if !y.mirror.loaded && y.mirror.settings.Whole() && behind >= fetchInsteadChunksMin && 4*behind >= chunks {
 		y.loading, y.fetch = true, true
@@ -159,11 +161,11 @@ func (y *syncer) base(b *wire.Base) {
 	y.ask()
 }
 
-// frame takes a frame; b is used again by the caller.
+// frame handles a frame, and does not retain b.
 func (y *syncer) frame(b []byte) error {
 	switch {
 	case !y.positioned:
-		return nil // nobody knows where it begins
+		return nil // its start sequences are unknown
 	case y.loading && !y.direct:
 		y.keep(buffered{frame: append(make([]byte, 0, len(b)), b...)}, len(b))
 		return nil
@@ -173,9 +175,9 @@ func (y *syncer) frame(b []byte) error {
 	return err
 }
 
-// news cuts a section down to what the mirror does not hold yet, and reports whether anything is left.
-func (y *syncer) news(f FrameInfo, s *wire.Section) bool {
-	return y.positioned && y.mirror.news(f.Tick, f.Repair, s)
+// trimToNew is Mirror.trimToNew, but drops the section while positions are unknown.
+func (y *syncer) trimToNew(f FrameInfo, s *wire.Section) bool {
+	return y.positioned && y.mirror.trimToNew(f.Tick, f.Repair, s)
 }
 
 func (y *syncer) applyFrame(b []byte) error {
@@ -187,8 +189,8 @@ func (y *syncer) applyFrame(b []byte) error {
 	return err
 }
 
-// keep puts a message aside. When the buffer is full everything goes to the mirror, which then only counts: the chunks
-// touched are behind, and repaired once the board is there.
+// keep buffers a message. When the buffer is full, all messages go straight to the mirror. Chunks that fall behind as a
+// result are repaired after the fetch.
 func (y *syncer) keep(m buffered, size int) {
 	y.buffer = append(y.buffer, m)
 	y.bufferSize += size
@@ -212,7 +214,7 @@ func (y *syncer) replay() {
 
 func (y *syncer) dropBuffer() { y.buffer, y.bufferSize = nil, 0 }
 
-// body takes the fetched board. An error says that it is of no use and should be fetched again.
+// body applies the fetched board. After an error, it should be fetched again.
 func (y *syncer) body(b *wire.BoardBody) error {
 	if !y.loading {
 		return nil
@@ -238,8 +240,8 @@ func (y *syncer) loaded() {
 	y.ask()
 }
 
-// settingsChanged takes new settings. A node sends them between the frames up to their tick and those after it, so they are
-// in force as they arrive.
+// settingsChanged handles new settings. A node sends them between the frames up to their tick and those after it, so
+// they apply on arrival.
 func (y *syncer) settingsChanged(s *wire.SettingsChanged) {
 	if y.mirror == nil {
 		return
@@ -252,8 +254,8 @@ func (y *syncer) settingsChanged(s *wire.SettingsChanged) {
 	y.ask()
 }
 
-// newSettings adopts settings. When versions were left out in between, chunks may have been hidden and shown again without
-// a word: a new base tells where everything stands.
+// newSettings adopts settings. If versions were skipped, the board may have shrunk and regrown unnoticed, so it
+// resubscribes to get a new Base.
 func (y *syncer) newSettings(s *wire.SettingsChanged) {
 	was := y.mirror.settings.Version
 	if s.Settings.Version <= was {
@@ -265,14 +267,14 @@ func (y *syncer) newSettings(s *wire.SettingsChanged) {
 	}
 }
 
-// heartbeat compares hashes, and notices answers that do not come. It returns the mirror's hashes and whether they differ.
+// heartbeat compares hashes, and detects unanswered requests. It returns the mirror's hashes and whether they differ.
 func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool) {
 	if y.mirror == nil {
 		return have, false
 	}
 	if y.basesDue > 0 || y.mirror.asked > 0 || y.hashesSent {
 		if y.silent++; y.silent > silentHeartbeatsMax {
-			y.fault = "a request without an answer"
+			y.fault = "the node did not answer a request"
 		}
 		return have, false
 	}
@@ -283,7 +285,7 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	y.mirror.Reached(h.Tick)
 	y.mirror.Retry()
 	if !y.mirror.Settled() {
-		if y.ahead++; y.ahead >= aheadHeartbeatsMax && y.mirror.wanting == 0 {
+		if y.ahead++; y.ahead >= aheadHeartbeatsMax && y.mirror.needsRepair == 0 {
 			y.heal()
 		}
 		y.ask()
@@ -291,7 +293,7 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	}
 	y.ahead = 0
 	have = y.mirror.Hashes()
-	if have == h.Hashes || y.counting && have.Sequences == h.Hashes.Sequences {
+	if have == h.Hashes || y.sequencesOnly && have.Sequences == h.Hashes.Sequences {
 		return have, false
 	}
 	y.heal()
@@ -307,14 +309,14 @@ func (y *syncer) heal() {
 	y.hashesOf = append(y.hashesOf, split(y.mirror.area, wire.HashesChunksMax)...)
 }
 
-// hashes takes the answer to GetHashes.
+// hashes handles the answer to GetHashes.
 func (y *syncer) hashes(h *wire.ChunkHashes) {
 	if !y.hashesSent {
 		return
 	}
 	y.hashesSent, y.silent = false, 0
 	if len(y.hashesOf) == 0 {
-		return // subscribed anew since
+		return // resubscribed meanwhile
 	}
 	rect := y.hashesOf[0]
 	y.hashesOf = y.hashesOf[1:]
@@ -322,7 +324,7 @@ func (y *syncer) hashes(h *wire.ChunkHashes) {
 	y.ask()
 }
 
-// ask sends the next Repair and GetHashes; one of each may be under way.
+// ask sends the next Repair and GetHashes; one of each may be in flight.
 func (y *syncer) ask() {
 	if !y.connected || y.basesDue > 0 || y.loading {
 		return
@@ -334,7 +336,7 @@ func (y *syncer) ask() {
 		y.hashesSent, y.silent = true, 0
 		y.out = append(y.out, &wire.GetHashes{Chunks: y.hashesOf[0]})
 	}
-	if y.mirror.asked == 0 && y.mirror.wanting > 0 && !y.hashesSent {
+	if y.mirror.asked == 0 && y.mirror.needsRepair > 0 && !y.hashesSent {
 		list := y.mirror.Behind(wire.RepairChunksMax)
 		y.repairs += uint64(len(list))
 		y.silent = 0

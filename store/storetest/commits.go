@@ -42,7 +42,7 @@ func testCreate(t *testing.T, o Opener) {
 	if m, err := s.Meta(t.Context()); err != nil || m != metas[winner] {
 		t.Fatalf("meta %+v (%v), want %+v", m, err, metas[winner])
 	}
-	// Another one: of its own description, found after an answer was lost, a store may say that it was created.
+	// Use a loser's description: a store may treat the winner's as a successful retry.
 	if err := s.Create(t.Context(), metas[(winner+1)%writers]); !errors.Is(err, store.ErrExists) {
 		t.Fatalf("creation of what exists: %v, want ErrExists", err)
 	}

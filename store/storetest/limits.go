@@ -162,7 +162,7 @@ func testModel(t *testing.T, o Opener, model Model) {
 			c := randomCommit(r, p, model.Head(p).Version)
 			want := model.Commit(c)
 			got, err := s.Commit(t.Context(), c)
-			if errors.Is(err, store.ErrUnknown) { // known in the end, if perhaps as "the head is yours"
+			if errors.Is(err, store.ErrUnknown) { // retry until the outcome is known
 				got.Applied, got.Head, err = settle(t.Context(), s, c)
 			}
 			if err != nil || got.Applied != want.Applied || (!want.Applied && !equalHead(got.Head, want.Head)) {
@@ -184,7 +184,7 @@ func testModel(t *testing.T, o Opener, model Model) {
 			if err := s.PutSnapshot(t.Context(), b, snap); err != nil {
 				t.Fatalf("step %d: %v", step, err)
 			}
-			// Two snapshots are promised, a store may keep more: only the newest compares.
+			// A store may keep more than two snapshots, so compare only the newest.
 			want, _ := model.Snapshot(b, math.MaxInt64)
 			if got, err := s.Snapshot(t.Context(), b, math.MaxInt64); err != nil || got.Version != want.Version || !bytes.Equal(got.Data, want.Data) {
 				t.Fatalf("step %d: snapshot %d %q, %v, want %d %q", step, got.Version, got.Data, err, want.Version, want.Data)

@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// CommitPlacements puts placements into the journals of their blocks, which have to be empty, in the order given: one to three
-// a commit.
+// CommitPlacements writes placements in order to their blocks' journals, one to three per commit. The journals must be
+// empty.
 func CommitPlacements(t testing.TB, st store.Store, placements []board.Placement) {
 	t.Helper()
 	byBlock := map[board.BlockID][]board.Placement{}

@@ -31,7 +31,7 @@ func testRows(t *testing.T, o Opener) {
 	put(store.Row{Key: "b", Value: []byte("1")}, store.Row{Key: "a", Value: []byte("2")}, store.Row{Key: "ab", Value: []byte{}},
 		store.Row{Key: "a b", Value: []byte{0, 1, 255}}, store.Row{Key: "Ä", Value: []byte("umlaut")}, store.Row{Key: "日本", Value: []byte("kanji")},
 		store.Row{Key: "\U0001F3A8", Value: []byte("beyond the basic plane")}, store.Row{Key: strings.Repeat("z", board.UserBytesMax), Value: []byte("long")})
-	const pages = 5 // of 256 rows: more than any page a store reads at once needs to be right
+	const pages = 5 // of 256 rows: more than any store reads at once, to test paging
 	for page := range pages {
 		rows := make([]store.Row, store.CommitRowsMax)
 		for i := range rows {
@@ -105,7 +105,8 @@ func testJournal(t *testing.T, o Opener) {
 		if v+2 >= store.BucketCommits && v <= store.BucketCommits+2 {
 			wantHead(t, s, p, blockCommit(b, v, attempt(3, v)).Head)
 			check(v-1, v)
-			// A rival of the newest version, and of the next bucket's first, loses on both sides of the border.
+			// On both sides of the bucket boundary, a rival for the newest version loses, and so does a commit
+			// that skips one.
 			rival := blockCommit(b, v, attempt(4, v))
 			if r, err := s.Commit(t.Context(), rival); err != nil || r.Applied || r.Head.Attempt != attempt(3, v) {
 				t.Fatalf("rival of version %d: %+v, %v", v, r, err)
@@ -227,7 +228,7 @@ func testSnapshots(t *testing.T, o Opener) {
 	wantSnapshot(t, s, b, 1<<62, 0)
 	for v := uint64(20); v <= 70; v += 10 {
 		mustPutSnapshot(t, s, a, v)
-		mustPutSnapshot(t, s, a, v) // again: it must not push the one before out
+		mustPutSnapshot(t, s, a, v) // a duplicate must not evict the previous one
 	}
 	mustPutSnapshot(t, s, b, 65)
 	for range 2 {
@@ -237,7 +238,7 @@ func testSnapshots(t *testing.T, o Opener) {
 		wantSnapshot(t, s, b, 70, 65)
 		s = reopen(t, o, s)
 	}
-	mustPutSnapshot(t, s, a, 1) // one that comes late must not push the newest out
+	mustPutSnapshot(t, s, a, 1) // a late one must not evict the newest
 	wantSnapshot(t, s, a, 1<<62, 70)
 	wantSnapshot(t, s, a, 69, 60)
 	if err := s.PutSnapshot(t.Context(), a, store.Snapshot{Data: []byte("x")}); !errors.Is(err, store.ErrInvalid) {

@@ -1,5 +1,5 @@
-// Package storetest is the conformance suite that every store.Store passes: it checks the guarantees of the interface. An implementation's
-// test calls Run with a function that makes a fresh, empty place for data.
+// Package storetest is the conformance suite that every store.Store passes: it checks the guarantees of the interface.
+// An implementation's test calls Run with a function that creates empty storage.
 package storetest
 
 import (
@@ -14,10 +14,10 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Opener is one place for data, empty at first.
+// Opener opens stores on one location, such as a directory or keyspace, which starts empty.
 type Opener interface {
-	// Open opens the data as it is; t.Fatal when it cannot. The suite closes what it opened, and opens again afterwards;
-	// when the store's Capabilities say Shared it also opens several at a time.
+	// Open opens the data, or calls t.Fatal. The suite closes and reopens it. If the store is Shared, the suite also opens
+	// several at a time.
 	Open(t testing.TB) store.Store
 	// CorruptSnapshot changes stored bytes of the block's snapshot of that version. No store is open meanwhile.
 	CorruptSnapshot(t testing.TB, b board.BlockID, version uint64)
@@ -113,7 +113,7 @@ func journalValue(version, attemptID uint64) []byte {
 // sendsMax bounds how often a commit of unknown outcome is sent again.
 const sendsMax = 50
 
-// settle sends a commit until its outcome is known. A store under contention may answer ErrUnknown.
+// settle sends a commit until its outcome is known. A store under contention may return ErrUnknown.
 func settle(ctx context.Context, s store.Store, c *store.Commit) (won bool, found store.Head, err error) {
 	for range sendsMax {
 		var r store.Result
