@@ -23,7 +23,7 @@ die() {
 	exit 1
 }
 
-# begin NAME COMMAND... starts a process apart from this terminal's Ctrl-C, with a log of its own.
+# begin NAME COMMAND... starts a process with its own log, shielded from this terminal's Ctrl-C.
 begin() {
 	local log=$logs/$1.log
 	shift
@@ -31,7 +31,7 @@ begin() {
 	pids+=($!)
 }
 
-# await NAME PATTERN waits until the log of the process that began last has a line.
+# await NAME PATTERN waits until the log of the last started process matches PATTERN.
 await() {
 	local log=$logs/$1.log
 	until grep -q "$2" "$log" 2>/dev/null; do

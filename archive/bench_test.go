@@ -14,8 +14,7 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-// BenchmarkBoardAt tells what a question for a board of the past costs on a board of 1,000,000 placements in Pebble: the first
-// one, and those that follow it.
+// BenchmarkBoardAt measures the first and later requests for a past board, with 1,000,000 placements in Pebble.
 //
 //	go test -run '^$' -bench BoardAt -benchtime 20x ./archive
 func BenchmarkBoardAt(b *testing.B) {
@@ -73,7 +72,7 @@ func BenchmarkBoardAt(b *testing.B) {
 	})
 }
 
-// BenchmarkReader tells what a row of an ordinary file of 2017 costs to read.
+// BenchmarkReader measures reading one row of a file in the 2017 shape.
 //
 //	go test -run '^$' -bench Reader -count 5 ./archive
 func BenchmarkReader(b *testing.B) {

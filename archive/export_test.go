@@ -20,8 +20,9 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// lived is a board as a server leaves it: placements of several kinds, whose times do not always ascend in their journals.
-func lived(t *testing.T) (*mem.Store, []board.Placement) {
+// playedBoard returns a board as a server leaves it: placements of several kinds, whose times do not always ascend in
+// their journals.
+func playedBoard(t *testing.T) (*mem.Store, []board.Placement) {
 	t.Helper()
 	r := rand.New(rand.NewPCG(5, 6))
 	sequences := map[board.ChunkID]uint64{}
@@ -63,9 +64,9 @@ func export(t *testing.T, st Journals, c ExportConfig) (string, ExportReport) {
 	return out.String(), report
 }
 
-// What was exported and imported again has the same board and the same history of every tile, and exports the same again.
+// Importing an export gives the same board and tile histories, and exporting that gives the same rows.
 func TestExportThenImport(t *testing.T) {
-	st, list := lived(t)
+	st, list := playedBoard(t)
 	key := []byte("sixteen bytes ok")
 	for name, c := range map[string]ExportConfig{
 		"names": {Format: FormatCSV, Names: true}, "pseudonyms": {Format: FormatCSV, PseudonymKey: key},
@@ -110,10 +111,10 @@ func TestExportThenImport(t *testing.T) {
 func sortedLines(text string) []string { return slices.Sorted(strings.Lines(text)) }
 
 func TestExportHidesNames(t *testing.T) {
-	st, _ := lived(t)
+	st, _ := playedBoard(t)
 	one, _ := export(t, st, ExportConfig{Format: FormatCSV})
 	two, _ := export(t, st, ExportConfig{Format: FormatCSV})
-	if strings.Contains(one, ",ada,") || strings.Contains(one, ",Zo") { // a pseudonym may have the letters somewhere
+	if strings.Contains(one, ",ada,") || strings.Contains(one, ",Zo") { // with commas, since a pseudonym may contain these letters
 		t.Error("names are in a pseudonymous export")
 	}
 	if one == two {
@@ -124,7 +125,7 @@ func TestExportHidesNames(t *testing.T) {
 		if f := strings.Split(line, ","); f[0] != "ts" {
 			users[f[1]] = true
 			if len(f[1]) != 28 {
-				t.Fatalf("user %q has not the shape of 2017", f[1])
+				t.Fatalf("user %q does not have the shape of 2017", f[1])
 			}
 		}
 	}
@@ -134,7 +135,7 @@ func TestExportHidesNames(t *testing.T) {
 }
 
 func TestExportNDJSON(t *testing.T) {
-	st, list := lived(t)
+	st, list := playedBoard(t)
 	out, _ := export(t, st, ExportConfig{Format: FormatNDJSON, Names: true, Span: Span{Rect: board.Rect{X: 100, Y: 100, Width: 100, Height: 100}}})
 	want := map[string]board.Placement{}
 	for _, p := range list {
@@ -166,7 +167,7 @@ func TestExportNDJSON(t *testing.T) {
 }
 
 func TestExportPNGAtATime(t *testing.T) {
-	st, _ := lived(t)
+	st, _ := playedBoard(t)
 	rect := board.Rect{X: 90, Y: 90, Width: 20, Height: 20}
 	for _, toMs := range []int64{0, 1_600_000_010_000} {
 		out, _ := export(t, st, ExportConfig{Format: FormatPNG, Span: Span{Rect: rect, ToMs: toMs}, Palette: board.DefaultPalette()})
@@ -199,7 +200,7 @@ func samePicture(t *testing.T, img image.Image, want *Picture) {
 	}
 }
 
-// A gif that is drawn picture over picture ends in the newest board, and shows that of every time on its way.
+// Playing the GIF shows the right board at each time, and ends with the newest.
 func TestFilm(t *testing.T) {
 	st := mem.New()
 	path := write(t, "a.csv", history(3000, 9)) // times ascend in its journals

@@ -17,7 +17,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// Programs save a history again in forms of their own. Each of these files holds the same placement.
+// Spreadsheets and scripts re-save a history in many formats. Each of these files holds the same
+// placement.
 func TestResavedHistories(t *testing.T) {
 	want := func(r Row) string { return fmt.Sprint(r.AtMs, r.User, r.Colour, r.Area.Rect) }
 	rows2017 := "1491077462000,AAA,9,2,11\n"
@@ -102,7 +103,7 @@ func TestRoundedNumbersAreRefused(t *testing.T) {
 	}
 }
 
-// A history whose columns nobody can tell is refused, and the message names what is missing.
+// A history with unrecognized columns is refused, and the message names what is missing.
 func TestUnknownColumns(t *testing.T) {
 	for content, want := range map[string]string{
 		"ts,x,y,color\n1,2,3,4\n":                                 `line 1: ` + ErrHeader.Error() + `: "ts,x,y,color" has no column for the user`,
@@ -122,8 +123,8 @@ func TestPipesAreRefused(t *testing.T) {
 	}
 }
 
-// Rows of a file without names may look like names of columns.
-func TestNumbersAreNoNames(t *testing.T) {
+// The first row of a file without a header must not be mistaken for one.
+func TestFirstRowIsNotAHeader(t *testing.T) {
 	for _, content := range []string{"1491077462000,1,2,3,4\n", "0,1491077462000,1,2,3,4\n", "1491077462000,user,2,3,4\n"} {
 		if good, bad, err := rows(t, write(t, "history.csv", content+content)); len(good) != 2 || len(bad) > 0 || err != nil || good[0].AtMs != 1491077462000 || good[0].Colour != 4 {
 			t.Errorf("%q: %+v, %q, %v", content, good, bad, err)
@@ -131,8 +132,8 @@ func TestNumbersAreNoNames(t *testing.T) {
 	}
 }
 
-// A date that may mean two days ends the import: to leave out its row would lose a part of the history.
-func TestAmbiguousDatesEndTheReading(t *testing.T) {
+// An ambiguous date aborts the import, because skipping such rows would lose part of the history.
+func TestAmbiguousDatesAreFatal(t *testing.T) {
 	path := write(t, "history.csv", Header2017+"\n13/02/2017 20:11,AAA,9,2,11\n01/02/2017 20:11,AAA,9,2,11\n")
 	good, _, err := rows(t, path)
 	if want := path + `:3: time "01/02/2017 20:11"`; len(good) != 1 || err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "2017-04-01") {

@@ -111,7 +111,7 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 			t.Fatalf("placement %+v", p)
 		}
 	}
-	for _, line := range want { // placements of one time may stand in another order when their tiles lie in other blocks
+	for _, line := range want { // placements with equal times may be reordered across blocks
 		f := strings.Split(line, ",")
 		tile := "(" + f[2] + "," + f[3] + ")"
 		if !strings.HasPrefix(byTile[tile], line+"\n") {
@@ -129,7 +129,7 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 	}
 }
 
-// walkHistories walks each user's history backwards, page by page: it is that of the sorted rows.
+// walkHistories walks each user's history backwards, page by page, and compares it with the sorted rows.
 func walkHistories(t *testing.T, st store.Store, rows []string) {
 	t.Helper()
 	byUser := map[board.UserID][]string{}
@@ -163,8 +163,8 @@ func walkHistories(t *testing.T, st store.Store, rows []string) {
 	}
 }
 
-// An import that is cut off at any commit goes on where it was, and makes exactly what an undisturbed one makes.
-func TestInterruptedImportGoesOn(t *testing.T) {
+// An import that is interrupted at any commit resumes, and writes exactly what an uninterrupted one writes.
+func TestInterruptedImportResumes(t *testing.T) {
 	path := write(t, "a.csv", history(4000, 3))
 	whole := mem.New()
 	if _, err := Import(t.Context(), whole, importConfig(path)); err != nil {
@@ -298,7 +298,7 @@ func TestImportCountsBadRows(t *testing.T) {
 	}
 }
 
-func TestImportTakesNoBoardThatExists(t *testing.T) {
+func TestImportRefusesAnExistingBoard(t *testing.T) {
 	path := write(t, "a.csv", history(50, 1))
 	st := mem.New()
 	if _, err := Import(t.Context(), st, importConfig(path)); err != nil {

@@ -75,7 +75,7 @@ func TestPlacementsOfASpanInOrder(t *testing.T) {
 	}
 }
 
-// A placement that came into its journal hours late is found by an exact reading, and leaves the order of its block alone.
+// Without LateMs, a placement that reached its journal hours late is found, and its block keeps journal order.
 func TestLatePlacementIsFound(t *testing.T) {
 	st := mem.New()
 	late := randomPlacements(300)

@@ -71,7 +71,7 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for i := range all {
 		if r.IntN(50) == 0 {
-			all[i].AtMs = max(0, all[i].AtMs-int64(r.IntN(30_000))) // it was open while its node was down
+			all[i].AtMs = max(0, all[i].AtMs-int64(r.IntN(30_000))) // it was pending while its node was down
 		}
 	}
 	nodes := []*Past{pastWithStep(readOnlyStore{st}, 16), pastWithStep(st, 16), nil}
@@ -108,7 +108,7 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 				if w := want[c.Chunk]; w == nil || w.Sequence != c.Sequence || *w.Tiles != *c.Tiles {
 					t.Fatalf("at %d of %d placements: chunk %d differs", atMs, done+1500, c.Chunk)
 				}
-				c.Tiles[0]++ // what was handed out is nobody else's
+				c.Tiles[0]++ // the caller owns the result and may modify it
 			}
 			if len(got.Chunks) != len(want) {
 				t.Fatalf("at %d: %d chunks, want %d", atMs, len(got.Chunks), len(want))
@@ -156,7 +156,7 @@ func TestPastBoardsOfALongHistory(t *testing.T) {
 	}
 }
 
-// TestPastOfALargeBoard: nobody may ask for it whole, so its journals are not read.
+// TestPastOfALargeBoard: it is too large to be sent whole, so its journals are not read.
 func TestPastOfALargeBoard(t *testing.T) {
 	st := mem.New()
 	storetest.CommitPlacements(t, st, randomPlacements(10))
@@ -179,7 +179,7 @@ func bytesOf(p *Picture) []byte {
 	return b
 }
 
-// TestSettledBoards: a board of the past can only be kept for ever when nothing of its time is on its way.
+// TestSettledBoards: a past board may be cached forever only when no placement of its time is pending.
 func TestSettledBoards(t *testing.T) {
 	const nowMs = 10_000_000
 	for name, c := range map[string]struct {

@@ -48,7 +48,7 @@ func TestPictureOfALongHistory(t *testing.T) {
 			}
 			st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 		}
-		for _, p := range list[placements:] { // what came since
+		for _, p := range list[placements:] { // placements after the snapshots
 			b := store.Block(p.Chunk.Block())
 			version := st.Core().Head(b).Version + 1
 			value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)

@@ -96,7 +96,7 @@ func TestRowsOfEveryShape(t *testing.T) {
 	}
 }
 
-func TestBadRowsAreNamedAndPassedOver(t *testing.T) {
+func TestBadRowsAreReportedAndSkipped(t *testing.T) {
 	for name, c := range map[string]struct{ header, row, want string }{
 		"few columns":       {Header2017 + "\n", "1,a,1,2", "4 columns instead of 5"},
 		"many columns":      {Header2017 + "\n", "1,a,1,2,3,4,5,6,7", "columns instead of 5"},

@@ -73,15 +73,15 @@ func TestCutsShortenAndRaisesDoNotLengthen(t *testing.T) {
 	c.Add(1, 300_000)
 	c.Add(2, 600_000)
 	if got := c.MinSince(1); got != 300_000 {
-		t.Errorf("a raise made %d ms of a running charge", got)
+		t.Errorf("a raise changed a running cooldown to %d ms", got)
 	}
 	if got := c.MinSince(2); got != 600_000 {
-		t.Errorf("a new charge waits %d ms", got)
+		t.Errorf("a new placement waits %d ms", got)
 	}
 	c.Add(3, 60_000)
 	for v := range uint64(4) {
 		if got := c.MinSince(v); got != 60_000 {
-			t.Errorf("after a cut a charge of version %d waits %d ms", v, got)
+			t.Errorf("after a cut a placement of version %d waits %d ms", v, got)
 		}
 	}
 }

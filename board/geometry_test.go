@@ -101,7 +101,7 @@ func TestOnlyIDsOfTheLargestBoardAreValid(t *testing.T) {
 	}
 }
 
-func TestChunkGridIsWhatMeetsTheBoard(t *testing.T) {
+func TestChunkGridCoversTheBoard(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := Settings{Width: rapid.IntRange(1, SideMax).Draw(t, "width"), Height: rapid.IntRange(1, SideMax).Draw(t, "height")}
 		cols, rows := ChunkGrid(s.Width, s.Height)

@@ -25,7 +25,7 @@ func TestHashFollowsEveryChange(t *testing.T) {
 	})
 }
 
-func TestNothingHashesToZero(t *testing.T) {
+func TestBlankTilesHashToZero(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := drawPoint(t)
 		if TileHash(p, 0) != 0 || SequenceHash(p.Chunk(), 0) != 0 {
@@ -40,7 +40,7 @@ func TestNothingHashesToZero(t *testing.T) {
 	}
 }
 
-// distinct reports whether no value comes twice.
+// distinct fails the test if a hash occurs twice.
 func distinct(t *testing.T, what string, hashes []uint64) {
 	t.Helper()
 	slices.Sort(hashes)
@@ -62,7 +62,7 @@ func TestHashesDiffer(t *testing.T) {
 			for _, c := range []Colour{1, 2, 15, 255} {
 				tiles = append(tiles, TileHash(p, c))
 			}
-			// Two neighbours that change colours: a board's hash must notice.
+			// Two neighbours that swap colours: a board's hash must notice.
 			q := Point{p.X + 1, p.Y}
 			swaps = append(swaps, TileHash(p, 1)^TileHash(q, 2), TileHash(p, 2)^TileHash(q, 1))
 		}
@@ -78,7 +78,8 @@ func TestHashesDiffer(t *testing.T) {
 	distinct(t, "sequences and tiles", sequences)
 }
 
-// TestHashBitsSpread changes a tile and a sequence by as little as possible: about half of all bits of the hash must turn.
+// TestHashBitsSpread changes a tile and a sequence by as little as possible: about half of all bits of the hash must
+// flip.
 func TestHashBitsSpread(t *testing.T) {
 	const runs = 5000
 	for name, change := range map[string]func(i int) uint64{

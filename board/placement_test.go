@@ -23,7 +23,7 @@ func TestParseUserID(t *testing.T) {
 		{"山田\u3000太郎", nil},      // a wide space
 		{"می\u200cخواهم", nil},   // Persian
 		{"ශ්\u200dරී", nil},      // Sinhala
-		{"Ada\u034f\u3164", nil}, // an older board took it
+		{"Ada\u034f\u3164", nil}, // older boards accepted it
 		{"Rene\u0301", nil},      // as some programs write René
 		{strings.Repeat("x", UserBytesMax), nil},
 		{strings.Repeat("é", UserBytesMax/2), nil},
@@ -37,10 +37,10 @@ func TestParseUserID(t *testing.T) {
 		{"a\nb", ErrUserChars},
 		{"a\x00b", ErrUserChars},
 		{"a\x7fb", ErrUserChars},
-		{"a\u00a0b", ErrUserChars}, // a space that looks like one and is another
+		{"a\u00a0b", ErrUserChars}, // a no-break space
 		{"a\u2028b", ErrUserChars},
-		{"a\u202eb", ErrUserChars}, // turns the direction of what follows
-		{"a\u200bb", ErrUserChars}, // shows nothing
+		{"a\u202eb", ErrUserChars}, // right-to-left override
+		{"a\u200bb", ErrUserChars}, // a zero-width space
 		{"\u3000a", ErrUserChars},
 		{"a\u3000", ErrUserChars},
 		{"\u200da", ErrUserChars},
@@ -105,7 +105,7 @@ func TestUsersSpreadOverTheShards(t *testing.T) {
 	}
 }
 
-// TestShardsNeverMove holds the shards of some names fast: charges are stored by shard, so another hash would lose them.
+// TestShardsNeverMove pins the shards of some names. Users' rows are stored by shard, so another hash would lose them.
 func TestShardsNeverMove(t *testing.T) {
 	for name, want := range map[UserID]int{"alice": 15, "bob": 37, "zoë": 1, "anon-000001": 15, "x": 13} {
 		if got := name.Shard(); got != want {

@@ -17,7 +17,7 @@ func cooldown(ms int64) func(*SettingsPatch) { return func(p *SettingsPatch) { p
 
 func frozen(yes bool) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Frozen = &yes } }
 
-// steps lets time pass up to nowMs and returns the names of what was carried out, "-" before those that were dropped.
+// steps applies the plan up to nowMs and returns the IDs of the changes. Dropped ones start with "-".
 func steps(s Settings, nowMs int64) (Settings, string) {
 	var out []string
 	for {
@@ -122,8 +122,8 @@ func TestPlanIsCarriedOutInOrder(t *testing.T) {
 	}
 }
 
-// TestPlanFaults: what would be impossible by then is refused when it is planned; what has become impossible otherwise is
-// dropped when its time comes.
+// TestPlanFaults: a change that would be invalid when due is refused. One that becomes invalid later is dropped when
+// due.
 func TestPlanFaults(t *testing.T) {
 	palette := func(n int) func(*SettingsPatch) {
 		return func(p *SettingsPatch) {
@@ -193,7 +193,7 @@ func TestPlanTimes(t *testing.T) {
 		"the announcement: i": func(s *Settings) { s.Announcement, s.AnnouncementUntilMs = "x", now-1 },
 	} {
 		s := DefaultSettings()
-		s.AddPlan(planned("old", 1, cooldown(1))) // is due, and no business of the change
+		s.AddPlan(planned("old", 1, cooldown(1))) // overdue, but not added by this change
 		next := s
 		change(&next)
 		if err := s.CheckTimes(&next, now); (err == nil) != (why == "") || err != nil && !strings.Contains(err.Error(), why) {

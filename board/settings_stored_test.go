@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// newer is a document of a version that knows more settings than this one: at the top, of a colour, of an area, and in a planned change.
+// newer has unknown fields from a later version: at the top level, in a colour, in an area and in a planned change.
 const newer = `{"version":7,"width":300,"height":200,"cooldown_ms":1000,"region_size":100,"frozen":false,"announcement":"","state":"open",
 	"palette":[{"name":"white","rgb":16777215,"glow":1},{"name":"red","rgb":15007744,"glow":2}],
 	"protected":[{"x":0,"y":0,"width":5,"height":5,"label":"logo"},{"x":9,"y":9,"width":5,"height":5,"label":"flag"}],
@@ -102,7 +102,7 @@ func plain(t *testing.T, b []byte) document {
 	return d
 }
 
-// TestKnownSettingsAreStoredPlainly: without a newer version, settings are what encoding/json makes of them.
+// TestKnownSettingsAreStoredPlainly: without unknown fields, Stored equals json.Marshal.
 func TestKnownSettingsAreStoredPlainly(t *testing.T) {
 	r := SettingsRecord{Settings: DefaultSettings(), By: "ada", Why: "a <b> & ü", AtMs: 1 << 52}
 	want, err := json.Marshal(r)

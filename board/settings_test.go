@@ -188,7 +188,7 @@ func TestSettingsRecordIsFlatInJSON(t *testing.T) {
 	}
 }
 
-// FuzzSettings takes any JSON for settings: what Validate lets pass must be safe to use.
+// FuzzSettings checks that all settings that pass Validate are safe to use.
 func FuzzSettings(f *testing.F) {
 	good, err := json.Marshal(DefaultSettings())
 	if err != nil {

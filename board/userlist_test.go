@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A job with several users can be compared with ==, comes back from JSON, and means less, not more, to a program that does not know
-// the field users.
+// A job with several users can be compared with == and survives a JSON round trip. A program that ignores the field
+// users reverts less, not more.
 func TestJobOfSeveralUsers(t *testing.T) {
 	users := []UserID{"ann", "bob, the second", `"cyd"\`, "дан"}
 	job := Job{ID: "1", User: users[0], Users: NewUserList(users...)}

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestListenerMissesNothing: a session that keeps no board hears of every placement once, also of those during a reconnect.
+// TestListenerMissesNothing: a session without a mirror receives every placement once, even across a reconnect.
 func TestListenerMissesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		options Options
@@ -24,7 +24,7 @@ func TestListenerMissesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withNode(t, func(t *testing.T, n *fakeNode) {
-				n.tick(3, n.everywhere()...) // before its time
+				n.tick(3, n.everywhere()...) // before the session starts
 				var heard []board.Colour
 				o := c.options
 				o.Hooks.OnSection = func(_ FrameInfo, s *wire.Section) {
@@ -61,7 +61,7 @@ func TestListenerMissesNothing(t *testing.T) {
 	}
 }
 
-// listener is a session without a mirror in a random life. It checks that what it hears are the placements behind those heard before.
+// listener is a session without a mirror in a random run. It checks that placements arrive without gaps or duplicates.
 type listener struct {
 	*run
 	heard map[board.ChunkID]uint64 // sequences; none before the first base
@@ -108,7 +108,7 @@ func (l *listener) settle() {
 	}
 }
 
-// heartbeat comes when nothing else is on its way.
+// heartbeat delivers all pending messages, then sends a heartbeat.
 func (l *listener) heartbeat() {
 	l.settle()
 	l.s.heartbeat()

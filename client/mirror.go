@@ -285,14 +285,14 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 	return different
 }
 
-// Behind returns chunks that need a repair, no more than most, with their held sequences (0 if the tiles are wrong). It
+// Behind returns up to limit chunks that need a repair, with their held sequences (0 if the tiles are wrong). It
 // marks them as requested, so later calls skip them until the repair arrives.
-func (m *Mirror) Behind(most int) []wire.ChunkAt {
+func (m *Mirror) Behind(limit int) []wire.ChunkAt {
 	if m.needsRepair == 0 {
 		return nil
 	}
-	list := make([]wire.ChunkAt, 0, min(most, m.needsRepair))
-	for i := 0; i < len(m.chunks) && len(list) < most; i++ {
+	list := make([]wire.ChunkAt, 0, min(limit, m.needsRepair))
+	for i := 0; i < len(m.chunks) && len(list) < limit; i++ {
 		c := &m.chunks[i]
 		if !c.needsRepair() {
 			continue
@@ -308,7 +308,7 @@ func (m *Mirror) Behind(most int) []wire.ChunkAt {
 	return list
 }
 
-// Retry lets Behind return chunks again that a repair left behind.
+// Retry makes Behind return the chunks that are still behind after a repair.
 func (m *Mirror) Retry() {
 	for i := range m.chunks {
 		m.count(&m.chunks[i], -1)
@@ -317,9 +317,9 @@ func (m *Mirror) Retry() {
 	}
 }
 
-// Unknown returns rectangles that cover all chunks of unknown position, each with no more than most chunks. Send
+// Unknown returns rectangles that cover all chunks of unknown position, each with at most limit chunks. Send
 // GetHashes for each to learn the positions.
-func (m *Mirror) Unknown(most int) []wire.ChunkRect {
+func (m *Mirror) Unknown(limit int) []wire.ChunkRect {
 	if m.unknown == 0 {
 		return nil
 	}
@@ -330,7 +330,7 @@ func (m *Mirror) Unknown(most int) []wire.ChunkRect {
 			last.Col, last.Row = max(last.Col, id.Col()), max(last.Row, id.Row())
 		}
 	}
-	return split(wire.ChunkRect{Col: first.Col, Row: first.Row, Cols: last.Col - first.Col + 1, Rows: last.Row - first.Row + 1}, most)
+	return split(wire.ChunkRect{Col: first.Col, Row: first.Row, Cols: last.Col - first.Col + 1, Rows: last.Row - first.Row + 1}, limit)
 }
 
 // Body returns the mirror's content as a board body, for comparisons and dumps.

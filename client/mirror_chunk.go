@@ -250,10 +250,10 @@ func intersect(a, b wire.ChunkRect) wire.ChunkRect {
 	return wire.ChunkRect{Col: col, Row: row, Cols: cols, Rows: rows}
 }
 
-// split cuts a rectangle into bands of whole rows. Each has no more than most chunks, but at least one row.
-func split(r wire.ChunkRect, most int) []wire.ChunkRect {
+// split cuts a rectangle into bands of whole rows. Each has at most limit chunks, but at least one row.
+func split(r wire.ChunkRect, limit int) []wire.ChunkRect {
 	var out []wire.ChunkRect
-	for rows := max(1, most/max(1, r.Cols)); r.Rows > 0; {
+	for rows := max(1, limit/max(1, r.Cols)); r.Rows > 0; {
 		band := r
 		band.Rows = min(rows, r.Rows)
 		out = append(out, band)

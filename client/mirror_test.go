@@ -14,7 +14,7 @@ var tinySettings = func() board.Settings {
 	return s
 }()
 
-// tinyMirror is a mirror whose frames stand at base.
+// tinyMirror returns a small mirror with the given positions.
 func tinyMirror(base ...wire.ChunkAt) *Mirror {
 	m := NewMirror(1, &tinySettings)
 	m.ApplyBase(&wire.Base{Tick: 10, Chunks: base})
@@ -51,7 +51,7 @@ func bodyOf(epoch uint64, sections ...wire.Section) *wire.BoardBody {
 	return b
 }
 
-// TestMirrorSections holds what each kind of section does to a chunk at held 0 or more.
+// TestMirrorSections checks what each kind of section does to a chunk at held 0 or more.
 func TestMirrorSections(t *testing.T) {
 	type step struct {
 		tick    uint64 // 0: a repair of tick 10
@@ -122,7 +122,7 @@ func TestMirrorSections(t *testing.T) {
 	}
 }
 
-// checkHashes compares the hashes kept with ones computed anew.
+// checkHashes compares the incremental hashes with recomputed ones.
 func checkHashes(t *testing.T, m *Mirror) {
 	t.Helper()
 	have := m.Hashes()
@@ -166,7 +166,7 @@ func TestMirrorHashesShowLostRuns(t *testing.T) {
 	}
 }
 
-// TestMirrorHashesOfNewChunks: what hashes say of a chunk's position holds from their tick on.
+// TestMirrorHashesOfNewChunks: a position from ChunkHashes applies from that message's tick on.
 func TestMirrorHashesOfNewChunks(t *testing.T) {
 	m := NewMirror(1, &tinySettings)
 	if len(m.Unknown(wire.HashesChunksMax)) != 1 {
@@ -200,7 +200,7 @@ func TestMirrorResumeTick(t *testing.T) {
 	want(15)
 }
 
-// TestMirrorResize: chunks that leave take their hashes along, chunks that come are blank and of unknown position.
+// TestMirrorResize: removed chunks drop out of the hashes; added ones are blank and of unknown position.
 func TestMirrorResize(t *testing.T) {
 	m := tinyMirror()
 	m.ApplyFrame(&wire.Frame{Tick: 11, Sections: []wire.Section{runOf(0, 1, 2), runOf(1, 3), runOf(board.NewChunkID(2, 1), 4)}})
@@ -225,7 +225,7 @@ func TestMirrorResize(t *testing.T) {
 		t.Errorf("unknown %v", got)
 	}
 	id := board.NewChunkID(2, 1)
-	m.ApplyFrame(&wire.Frame{Tick: 12, Sections: []wire.Section{runOf(id, 5)}}) // begins nobody knows where
+	m.ApplyFrame(&wire.Frame{Tick: 12, Sections: []wire.Section{runOf(id, 5)}}) // its start sequence is unknown
 	if c, _ := m.Tile(id.Point(0)); c != 0 {
 		t.Errorf("a run of unknown position was applied: %d", c)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// modelBoard is a board as a node knows it: per chunk every placement that ever was, and the frames made of them.
+// modelBoard models a node's board: all placements of each chunk, and the frames made from them.
 type modelBoard struct {
 	epoch, incarnation, tick uint64
 	settings                 board.Settings
@@ -17,7 +17,7 @@ type modelBoard struct {
 	ring                     []modelTick                   // every tick of this incarnation since the last change of settings
 }
 
-// modelTick is which placements a tick published: of each chunk those after from.
+// modelTick records the range of sequences that a tick published for each chunk.
 type modelTick struct {
 	tick     uint64
 	from, to map[board.ChunkID]uint64
@@ -173,7 +173,7 @@ func (s *modelSession) frame(t modelTick) *wire.Frame {
 func (s *modelSession) published(t modelTick) {
 	switch {
 	case !s.subscribed:
-	case s.lagging: // what the settings do not show is missed too: it may be shown before the lag ends
+	case s.lagging: // track chunks outside the board too: it may grow before the lag ends
 		for id, from := range t.from {
 			if _, ok := s.missed[id]; !ok {
 				s.missed[id] = from
@@ -192,8 +192,8 @@ func (s *modelSession) lag() {
 	}
 }
 
-// recover ends a lag: by frames of the newest tick, each with some of the chunks missed, or by repairs that nobody asked
-// for. A repair that was asked for meanwhile may have crossed: then frames, which do not say where they begin, will not do.
+// recover ends a lag, with partial frames of the newest tick or with unrequested repairs. If a request was answered
+// during the lag, only repairs work, because they carry their start sequence.
 func (s *modelSession) recover() {
 	if !s.lagging {
 		return
@@ -227,8 +227,8 @@ func (s *modelSession) heartbeat() {
 	}
 }
 
-// resize tells of new settings. Chunks that a grown board shows again may be brought by a repair at once; a client that is
-// left to itself asks for them.
+// resize sends new settings. It may also repair the chunks that a grown board shows again; otherwise the client must
+// request them.
 func (s *modelSession) resize(c wire.SettingsChanged, before board.Settings) {
 	if !s.lagging {
 		s.send(&c)

@@ -42,9 +42,9 @@ type fakeNode struct {
 	quiet        bool          // no heartbeats
 	dials        int
 	hold         bool // placements are carried out and not answered
-	lose         bool // the next placement is lost on its way inside the node, and carried out 10 s later
+	lose         bool // the next placement is delayed inside the node by 10 s
 	drop         int  // placements answered by a notice only
-	unknownTurns bool // hellos do not tell the turn
+	unknownTurns bool // hellos omit the turn
 	shaky        bool // a placement is carried out, and then the connection breaks in the middle of the answer
 	placed       int  // placements carried out
 	places       int  // messages
@@ -168,7 +168,7 @@ func (n *fakeNode) login(w http.ResponseWriter, r *http.Request) {
 
 func (n *fakeNode) board(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Authorization") != "" {
-		n.t.Error("a token was sent for what is everybody's")
+		n.t.Error("a token was sent for the public board")
 	}
 	n.mu.Lock()
 	slow := n.slowBody
@@ -364,7 +364,7 @@ func (s *fakeSession) place(m *wire.Place) {
 	s.send(&wire.Placed{PlaceOutcome: o})
 }
 
-// do runs f with the node's lock, then sends what the sessions have to say.
+// do runs f with the node's lock, then sends the sessions' queued messages.
 func (n *fakeNode) do(f func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -407,7 +407,7 @@ func (n *fakeNode) kick() {
 	})
 }
 
-// pass lets virtual time pass until d is over and nothing moves any more.
+// pass advances virtual time by d and waits until all goroutines are blocked.
 func pass(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()

@@ -126,7 +126,7 @@ func TestPlaceRefused(t *testing.T) {
 		if s.ReadyIn() != 0 {
 			t.Errorf("busy is no cooldown: ready in %s", s.ReadyIn())
 		}
-		// A retry's passing refusal says nothing about the copy before it, which is still under way.
+		// A temporary refusal of a retry says nothing about the first attempt, which is still in flight.
 		n.lose = true
 		o, err = s.Place(context.Background(), somewhere, 5)
 		if err != nil || o.Verdict != board.VerdictAccepted || n.placed != 1 {
@@ -142,15 +142,15 @@ func TestPlaceUnknown(t *testing.T) {
 			return board.PlaceOutcome{Verdict: board.VerdictUnknown, WaitMs: 1000}, n.places < 4
 		}
 		began := time.Now()
-		o, err := s.Place(context.Background(), somewhere, 5) // the answers that say nothing do not name the colour either
+		o, err := s.Place(context.Background(), somewhere, 5) // the unknown outcomes do not repeat the colour
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Colour != 5 || n.places != 4 || time.Since(began) != 3*time.Second {
 			t.Fatalf("%+v, %v, after %s and %d messages", o, err, time.Since(began), n.places)
 		}
 	})
 }
 
-// TestPlacePromised: once charged it stays charged, whatever later copies hear.
-func TestPlacePromised(t *testing.T) {
+// TestPlaceStaysCharged: once charged it stays charged, whatever the answers to later retries.
+func TestPlaceStaysCharged(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
 		n.script = func(*wire.Place) (board.PlaceOutcome, bool) {
@@ -169,8 +169,8 @@ func TestPlacePromised(t *testing.T) {
 	})
 }
 
-// TestPlaceNotActedOn: a notice instead of an answer has the message sent again as soon as it says.
-func TestPlaceNotActedOn(t *testing.T) {
+// TestPlaceRetriesAfterNotice: after a Notice, Place retries with the Notice's delay.
+func TestPlaceRetriesAfterNotice(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		var heard []wire.Notice
 		s := n.session(Options{Name: "ada", Hooks: Hooks{OnNotice: func(m wire.Notice) { heard = append(heard, m) }}})
@@ -183,8 +183,8 @@ func TestPlaceNotActedOn(t *testing.T) {
 	})
 }
 
-// TestPlaceOfAnother: what the user's other sessions place is no answer.
-func TestPlaceOfAnother(t *testing.T) {
+// TestPlaceIgnoresOtherSessions: Place ignores the outcomes of the user's other sessions.
+func TestPlaceIgnoresOtherSessions(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
 		n.hold = true
@@ -207,7 +207,7 @@ func TestPlaceOfAnother(t *testing.T) {
 	})
 }
 
-func TestPlaceTellsWhyNot(t *testing.T) {
+func TestPlaceErrors(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		spectator := n.session(Options{Whole: true, Mirror: true})
 		if _, err := spectator.Place(context.Background(), somewhere, 5); !errors.Is(err, ErrNotSignedIn) {
@@ -292,7 +292,7 @@ func TestPlaceAs(t *testing.T) {
 	})
 }
 
-// TestTurnComesLater: a node that must look up the user says so in the hello and tells the turn when it knows it.
+// TestTurnComesLater: a node that must look up the user says so in the hello and sends the turn when it knows it.
 func TestTurnComesLater(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.unknownTurns = true

@@ -48,7 +48,7 @@ func TestSessionStaleBody(t *testing.T) {
 	})
 }
 
-// TestSessionBodyOfAnotherEpoch: one from before a restore is of no use, and asked for again past the cache.
+// TestSessionBodyOfAnotherEpoch: a board from before a restore is discarded and fetched again, bypassing the cache.
 func TestSessionBodyOfAnotherEpoch(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -63,7 +63,7 @@ func TestSessionBodyOfAnotherEpoch(t *testing.T) {
 	})
 }
 
-func TestSessionBoardNotToBeHad(t *testing.T) {
+func TestSessionBoardFetchFails(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
 		n.badBody = 100
@@ -78,7 +78,7 @@ func TestSessionBoardNotToBeHad(t *testing.T) {
 	})
 }
 
-// TestSessionLostWhileLoading: the next connection begins with a board of its own.
+// TestSessionLostWhileLoading: the next connection fetches the board again.
 func TestSessionLostWhileLoading(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -104,7 +104,7 @@ func TestSessionLostWhileLoading(t *testing.T) {
 	})
 }
 
-// TestSessionResumes: a connection that breaks in the middle of a frame is taken up where it ended.
+// TestSessionResumes: a connection that breaks in the middle of a frame resumes where it ended.
 func TestSessionResumes(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -126,7 +126,7 @@ func TestSessionResumes(t *testing.T) {
 	})
 }
 
-// TestSessionRestart: another process knows nothing of this client's ticks, but the board that it holds is still good.
+// TestSessionRestart: a restarted node cannot resume, but the client's copy of the board is still valid.
 func TestSessionRestart(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -162,7 +162,7 @@ func TestSessionNewEpoch(t *testing.T) {
 	})
 }
 
-// TestSessionHeals: the node loses a frame without knowing; the next heartbeat tells.
+// TestSessionHeals: the node loses a frame without knowing; the next heartbeat reveals it.
 func TestSessionHeals(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -173,7 +173,7 @@ func TestSessionHeals(t *testing.T) {
 		n.settle(s)
 		n.do(func() {
 			n.b.place(board.Point{X: 5, Y: 5}, 9)
-			n.b.publish() // and told to nobody
+			n.b.publish() // without sending the frame
 		})
 		pass(3 * fakeHeartbeat)
 		n.settle(s)
@@ -183,7 +183,7 @@ func TestSessionHeals(t *testing.T) {
 	})
 }
 
-// TestSessionWrongHashes: a node that is wrong about its own hashes costs questions, not the picture or the connection.
+// TestSessionWrongHashes: wrong heartbeat hashes cause extra requests, but harm neither the mirror nor the connection.
 func TestSessionWrongHashes(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.tick(3, n.everywhere()...)
@@ -274,7 +274,7 @@ func (n *fakeNode) settleChunks(s *Session, chunks int) {
 	})
 }
 
-// TestSessionWatchdog: a connection that says nothing for two and a half heartbeats is given up.
+// TestSessionWatchdog: a connection that is silent for two and a half heartbeats is closed.
 func TestSessionWatchdog(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.quiet = true

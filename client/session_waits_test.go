@@ -13,7 +13,8 @@ import (
 
 // Calls that wait for a session return an error as soon as the wait is pointless.
 
-// TestSessionThatHasEnded: whatever waits for a session learns why it ended, also when the user's cooldown is long over.
+// TestSessionThatHasEnded: every waiting call returns why the session ended, even when the user's cooldown is long
+// over.
 func TestSessionThatHasEnded(t *testing.T) {
 	for name, c := range map[string]struct {
 		end  func(*fakeNode, *Session)
@@ -54,7 +55,8 @@ func TestSessionThatHasEnded(t *testing.T) {
 	}
 }
 
-// TestSessionSignsInAgain: when its token has expired, a user comes back as the same one, also if the node cannot sign anybody in at first.
+// TestSessionSignsInAgain: when its token has expired, a user comes back as the same one, even if the node cannot sign
+// anybody in at first.
 func TestSessionSignsInAgain(t *testing.T) {
 	for name, o := range map[string]Options{"by name": {Name: "ada"}, "by invite": {Invite: "http://node/#invite=code"}} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +85,7 @@ func TestWaitReadyOfASpectator(t *testing.T) {
 	})
 }
 
-// TestSessionTooLarge: a node does not send all of a large board. Whoever waits for it is told; placing works all the same.
+// TestSessionTooLarge: a node does not send all of a large board. Live reports that, and placing still works.
 func TestSessionTooLarge(t *testing.T) {
 	for name, o := range map[string]Options{
 		"whole":                {Name: "ada", Whole: true, Mirror: true},
@@ -102,7 +104,7 @@ func TestSessionTooLarge(t *testing.T) {
 				if outcome, err := s.Place(ctx, somewhere, 5); err != nil || outcome.Verdict != board.VerdictAccepted {
 					t.Errorf("%+v, %v", outcome, err)
 				}
-				pass(time.Minute) // after 25 s without heartbeats, one who had subscribed would connect anew
+				pass(time.Minute) // a subscribed session would reconnect after 25 s without heartbeats
 				if st := s.Stats(); st.Losses != 0 {
 					t.Errorf("%+v", st)
 				}

@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Single steps of the syncer that random lives seldom show.
+// These tests cover steps of the syncer that random runs rarely reach.
 
 func helloOf(epoch, incarnation uint64, s board.Settings) *wire.Hello {
 	return &wire.Hello{Protocol: wire.Protocol, Epoch: epoch, Incarnation: incarnation, Settings: s, HeartbeatMs: 1000}
@@ -86,7 +86,7 @@ func TestSyncResume(t *testing.T) {
 			if c.resume && *m.Resume != (wire.Resume{Epoch: 1, Incarnation: 1, Tick: 10}) {
 				t.Fatalf("resume %+v", m.Resume)
 			}
-			// Before the base only frames of a resumed connection say anything.
+			// Before the Base, frames are applied only on a resumed connection.
 			if err := y.frame(frameOf(12, runOf(0, 2))); err != nil {
 				t.Fatal(err)
 			}
@@ -97,8 +97,8 @@ func TestSyncResume(t *testing.T) {
 	}
 }
 
-// TestSyncBaseBetween: frames go on from every base, also from one whose subscription has been replaced. A node that had to leave frames out
-// says by its bases where it goes on.
+// TestSyncBaseBetween: frames continue from every Base, even one for a replaced subscription. That is how a node
+// reports skipped frames.
 func TestSyncBaseBetween(t *testing.T) {
 	y := liveSyncer(t)
 	_ = y.frame(frameOf(11, runOf(0, 1)))
@@ -151,7 +151,7 @@ func TestSyncBuffer(t *testing.T) {
 	}
 }
 
-// TestSyncBufferEnds: what was kept aside for one connection is nothing to the next.
+// TestSyncBufferEnds: frames buffered on one connection are dropped with it.
 func TestSyncBufferEnds(t *testing.T) {
 	y := &syncer{whole: true}
 	s := tinySettings
@@ -211,7 +211,7 @@ func TestSyncRepairs(t *testing.T) {
 	}
 }
 
-// TestSyncSilence: a request that stays without an answer for more than two heartbeats costs the connection.
+// TestSyncSilence: a request that is unanswered for more than two heartbeats closes the connection.
 func TestSyncSilence(t *testing.T) {
 	y := &syncer{whole: true}
 	y.hello(helloOf(1, 1, tinySettings))
@@ -227,7 +227,7 @@ func TestSyncSilence(t *testing.T) {
 	}
 }
 
-// TestSyncMissedSettings: after settings that were never told a base tells where everything stands.
+// TestSyncMissedSettings: after a skipped settings version, the client resubscribes.
 func TestSyncMissedSettings(t *testing.T) {
 	y := liveSyncer(t)
 	next := tinySettings
@@ -246,7 +246,7 @@ func TestSyncMissedSettings(t *testing.T) {
 	}
 }
 
-// TestSyncHashesOfAnEarlierSubscription are no news.
+// TestSyncHashesOfAnEarlierSubscription: such hashes are ignored.
 func TestSyncHashesOfAnEarlierSubscription(t *testing.T) {
 	y := liveSyncer(t)
 	_ = y.frame(frameOf(11, runOf(0, 1)))
@@ -261,7 +261,7 @@ func TestSyncHashesOfAnEarlierSubscription(t *testing.T) {
 	}
 }
 
-// TestSyncHealsItsOwnHash: when only the hash kept along the way is wrong, computing it anew is enough.
+// TestSyncHealsItsOwnHash: when only the incremental hash is wrong, recomputing it is enough.
 func TestSyncHealsItsOwnHash(t *testing.T) {
 	y := liveSyncer(t)
 	_ = y.frame(frameOf(11, runOf(0, 1)))

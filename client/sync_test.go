@@ -16,7 +16,7 @@ import (
 
 type failer interface{ Fatalf(string, ...any) }
 
-// link is a syncer and a model session with what is on its way between them.
+// link is a syncer and a model session with the messages in flight between them.
 type link struct {
 	t        failer
 	b        *modelBoard
@@ -58,7 +58,7 @@ func (l *link) connect() {
 	l.act()
 }
 
-// lose ends the connection with everything that is on its way.
+// lose ends the connection and drops the messages in flight.
 func (l *link) lose() {
 	l.y.lost()
 	l.up, l.fetching = nil, false
@@ -130,7 +130,7 @@ func (l *link) fetched(b []byte) bool {
 	return true
 }
 
-// quiet delivers everything until nothing is on its way.
+// quiet delivers everything until nothing is in flight.
 func (l *link) quiet() {
 	for l.down() || l.upward() || l.fetched(wire.AppendBoard(nil, l.b.body())) {
 	}
@@ -172,8 +172,8 @@ func (l *link) check() {
 	}
 }
 
-// TestConverge: any interleaving of frames, lags, repeats, losses, bodies of any age, repairs, subscriptions, changes of
-// settings and restarts ends in the node's board (I5), and on the way no heartbeat ever finds another one.
+// TestConverge: any interleaving of frames, lags, repeats, losses, bodies of any age, repairs, subscriptions, changes
+// of settings and restarts ends in the node's board (I5), and no heartbeat finds a mismatch meanwhile.
 func TestConverge(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		pick := func(n int) int { return rapid.IntRange(0, n-1).Draw(rt, "pick") }
@@ -198,7 +198,7 @@ func simulate(t *testing.T, faults bool) {
 	}
 }
 
-// seeded names the seed in what fails.
+// seeded adds the seed to failure messages.
 type seeded struct {
 	*testing.T
 	seed uint64
@@ -209,7 +209,7 @@ func (s seeded) Fatalf(format string, a ...any) {
 	s.T.Fatalf("seed %d: "+format, append([]any{s.seed}, a...)...)
 }
 
-// run is one random life of a session.
+// run is one random sequence of events for a session.
 type run struct {
 	*link
 	pick func(n int) int
@@ -254,7 +254,7 @@ func (r *run) publish() {
 	}
 }
 
-// heartbeat: they are far apart, nothing is on its way for so long.
+// heartbeat first delivers all messages in flight, since real heartbeats are far apart.
 func (r *run) heartbeat() {
 	for r.down() || r.upward() {
 	}
@@ -288,7 +288,7 @@ func (r *run) fullBuffer() {
 	}
 }
 
-// repeat sends the newest frame on its way twice.
+// repeat duplicates the newest frame in flight.
 func (r *run) repeat() {
 	if n := len(r.s.out); n > 0 && wire.IsFrame(r.s.out[n-1]) {
 		r.s.out = append(r.s.out, r.s.out[n-1])

@@ -1,5 +1,5 @@
-// Package deploy holds what placed is run with: container, compose and unit files, alert rules and a dashboard. Its tests hold
-// them against the program: every metric, flag and variable that they name exists, every alert has a page.
+// Package deploy holds the deployment files: compose and unit files, alert rules and a dashboard. Its tests check that
+// every metric, flag and variable in them exists, and that every alert is documented.
 package deploy
 
 import (
@@ -23,7 +23,7 @@ import (
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// Bounds of the process that is asked.
+// Settings of the placed process under test.
 const (
 	programWithin = 2 * time.Minute // to build it, on a busy machine
 	readyWithin   = 30 * time.Second
@@ -123,7 +123,7 @@ func metricsOfANode(t *testing.T) map[string]bool {
 	return names
 }
 
-// clusterMetrics adds the metrics of a member: a board in memory joins nobody, so its node has none of them.
+// clusterMetrics adds the metrics of a cluster member, which a node on the memory store does not export.
 func clusterMetrics(t *testing.T, names map[string]bool) {
 	t.Helper()
 	registry := prometheus.NewRegistry()
@@ -178,7 +178,7 @@ func TestMetricsExist(t *testing.T) {
 	}
 }
 
-// help is what placed serve says of its flags and variables.
+// help returns the output of placed serve --help.
 func help(t *testing.T) string {
 	t.Helper()
 	text, err := exec.CommandContext(t.Context(), built(t), "serve", "--help").CombinedOutput()
@@ -188,7 +188,7 @@ func help(t *testing.T) string {
 	return string(text)
 }
 
-// fromEnvironment are the secrets, which no flag gives.
+// fromEnvironment lists the secrets, which have no flags.
 var fromEnvironment = []string{"PLACED_SESSION_KEY", "PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_JWT_SECRET", "PLACED_CASSANDRA_PASSWORD"}
 
 // TestFlagsExist: placed serve knows every flag and variable of the container, compose and unit files.
@@ -221,7 +221,7 @@ func TestFlagsExist(t *testing.T) {
 	}
 }
 
-// TestContainer: the binary is static, runs under another user than root, and is asked at /livez.
+// TestContainer: the binary is static, does not run as root, and has a health check on /livez.
 func TestContainer(t *testing.T) {
 	file := read(t, "../Dockerfile")
 	for _, words := range []string{"CGO_ENABLED=0", "\nUSER 10001", "HEALTHCHECK", "/livez", "./cmd/placed"} {

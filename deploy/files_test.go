@@ -78,7 +78,8 @@ func dashboardExpressions(t *testing.T) []string {
 	return list
 }
 
-// TestEveryAlertHasAPage, and every page an alert: what it means, what to look at, what to do.
+// TestEveryAlertHasAPage checks that the alerts and the sections of docs/alerts.md match, and that each section is
+// complete.
 func TestEveryAlertHasAPage(t *testing.T) {
 	pages := map[string]string{}
 	for _, page := range strings.Split(read(t, "../docs/alerts.md"), "\n### ")[1:] {
@@ -153,8 +154,8 @@ func (s service) listensAt(command string) bool {
 		strings.Contains(s.Environment["PLACED_JOIN"], address+":7946")
 }
 
-// TestCompose: what the compose file mounts exists, images have plain names and versions, and Prometheus asks the nodes that
-// there are.
+// TestCompose: what the compose file mounts exists, images have plain names and versions, and Prometheus scrapes every
+// node.
 func TestCompose(t *testing.T) {
 	var file struct {
 		Services map[string]service
@@ -196,7 +197,7 @@ func TestCompose(t *testing.T) {
 	}
 }
 
-// TestUnitRestarts: the service too comes back after a failure, and stays away when it was drained.
+// TestUnitRestarts: systemd restarts the service after a failure, but not after a drain.
 func TestUnitRestarts(t *testing.T) {
 	if !strings.Contains(read(t, "systemd/placed.service"), "\nRestart=on-failure\n") {
 		t.Error("the unit does not restart on failure alone")
@@ -239,7 +240,7 @@ func TestSecrets(t *testing.T) {
 	}
 }
 
-// TestDurable changes a configuration as Cassandra ships it, twice, and refuses what is none.
+// TestDurable runs the script twice on Cassandra's default configuration, and checks that it rejects other files.
 func TestDurable(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cassandra.yaml")
 	const shipped = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\ncommitlog_sync: periodic\ncommitlog_sync_period: 10000ms\n" +
@@ -262,7 +263,7 @@ func TestDurable(t *testing.T) {
 	}
 }
 
-// TestUnit lets systemd check the unit, where it is, and reads the limits that placed needs.
+// TestUnit checks the unit's limits, and runs systemd-analyze on it if that is installed.
 func TestUnit(t *testing.T) {
 	unit := read(t, "systemd/placed.service")
 	for _, words := range []string{"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n"} {

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// standIn is a program that notes how it was called, says that it is ready, and waits for its end. Its child must not keep the pipes
-// of whoever called it.
+// standIn is a stub that records its arguments, reports that it is ready, and waits to be stopped. Its child must not
+// hold the caller's pipes open.
 const standIn = `#!/usr/bin/env bash
 printf '%s\n' "$$" "$PLACED_SESSION_KEY" "$@" >>"$(basename "$0").calls"
 echo 'Cassandra answers'
@@ -23,9 +23,9 @@ sleep 600 >/dev/null 2>&1 &
 wait
 `
 
-// TestNodesOfATrialStartAgain runs the scripts of make cluster and make edges with stand-ins for the programs. The commands that they
+// TestClusterScriptRestartsNodes runs the scripts of make cluster and make edges with stand-ins for the programs. The commands that they
 // print must kill a node, and start it again as it was started.
-func TestNodesOfATrialStartAgain(t *testing.T) {
+func TestClusterScriptRestartsNodes(t *testing.T) {
 	for _, script := range []string{".ci/cluster", ".ci/edges"} {
 		t.Run(filepath.Base(script), func(t *testing.T) { testTrial(t, script) })
 	}

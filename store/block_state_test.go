@@ -68,7 +68,7 @@ func TestSnapshotAndTail(t *testing.T) {
 	})
 }
 
-// checkState compares a state with the journal by formulas that know nothing of Apply.
+// checkState compares a state with the journal without using Apply.
 func checkState(t *rapid.T, s *store.BlockState, journal []store.BlockCommit) {
 	lowWaters := map[uint8]uint64{}
 	last := map[board.ChunkID]map[uint16]board.Placement{}

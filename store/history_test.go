@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestHistoryOfBrokenChains meets links that a right journal never has: an error each time, and an end.
+// TestHistoryOfBrokenChains: corrupt links cause an error, never an endless walk.
 func TestHistoryOfBrokenChains(t *testing.T) {
 	at := board.Point{X: 3, Y: 4}
 	placement := func(sequence, previous uint64, before board.Entry) board.Placement {

@@ -186,7 +186,7 @@ func TestDamagedRecords(t *testing.T) {
 		}
 		from := 0
 		if name == "ShardState" {
-			from = 1 // no bytes are the state of a shard without commits
+			from = 1 // a shard without commits has an empty state
 		}
 		for n := from; n < len(r.encoded); n++ {
 			if err := r.decode(r.encoded[:n]); !errors.Is(err, store.ErrCorrupt) {
@@ -203,7 +203,7 @@ func TestDamagedRecords(t *testing.T) {
 	}
 }
 
-// TestNewerRecords: whoever starts an old placed on a newer board is told to start the newer placed, not that the board is damaged.
+// TestNewerRecords: an old placed on a newer board asks for the newer placed, and does not report corruption.
 func TestNewerRecords(t *testing.T) {
 	for name, r := range records() {
 		newer := append([]byte{r.encoded[0] + 1}, "whatever it holds"...)

@@ -87,7 +87,7 @@ var everywhere = board.Rect{Width: 1000, Height: 1000}
 
 const hourMs = 3600 * 1000
 
-// Plans look before the time that a roll-back is about, and take stored jobs and their writes for what they are.
+// Plans read back past a roll-back's start time, and account for earlier jobs and their writes.
 func TestRollbackPlans(t *testing.T) {
 	j := newJournals(t)
 	put := func(x int, user board.UserID, colour board.Colour, hour int64) {
@@ -105,7 +105,7 @@ func TestRollbackPlans(t *testing.T) {
 	put(3, "eve", 6, 20)
 	put(3, "mallory", 5, 21)
 	write(3, board.KindRollback, 7, 6, 22)
-	// Nobody knows the job that wrote this.
+	// A write by an unknown job.
 	put(4, "eve", 6, 20)
 	write(4, board.KindRollback, 99, 3, 21)
 	put(4, "mallory", 5, 22)
@@ -186,7 +186,7 @@ func (c *counted) Snapshot(ctx context.Context, b board.BlockID, most uint64) (s
 
 // A roll-back of a user costs in proportion to what the user has placed, however much others have. One of everybody's placements costs in
 // proportion to those since its time.
-func TestRollbackReadsWhatItConcerns(t *testing.T) {
+func TestRollbackReadsOnlyAffectedHistory(t *testing.T) {
 	reads := func(others, own int, job store.Job) int {
 		j := newJournals(t)
 		for i := range others {

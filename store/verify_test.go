@@ -11,7 +11,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// verifyBoard is a small right board: two users, three placements in two blocks, cooldown 1000 ms cut to 500 in version 2.
+// verifyBoard is a small valid board: two users, three placements in two blocks, cooldown 1000 ms cut to 500 in version
+// 2.
 type verifyBoard struct {
 	placements []board.Placement
 	rows       map[board.UserID]store.UserRow
@@ -107,7 +108,7 @@ func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyRe
 	return report
 }
 
-func TestVerifyPassesARightBoard(t *testing.T) {
+func TestVerifyPassesAValidBoard(t *testing.T) {
 	report := newVerifyBoard().run(t, nil)
 	if report.Count != 0 || report.Placements != 3 || report.Users != 2 || report.Blocks != 2 || report.Commits != 3 {
 		t.Errorf("report %+v", report)
@@ -218,7 +219,7 @@ func alicesRow(b *verifyBoard) store.UserRow {
 
 func wrongSnapshot() *store.Snapshot { return aheadSnapshot(1) }
 
-// aheadSnapshot is a snapshot of an empty block that says that it stands at a version.
+// aheadSnapshot is a snapshot of an empty block that claims to be at a version.
 func aheadSnapshot(version uint64) *store.Snapshot {
 	state := store.NewBlockState()
 	state.Version = version
@@ -236,9 +237,9 @@ func TestVerifyKeepsItsReportShort(t *testing.T) {
 	}
 }
 
-// TestVerifyFindsCircles: a user's placements here, elsewhere and here again must not stand in one commit: a walk backwards would
-// come to that commit for ever, while the sums of the chain are right.
-func TestVerifyFindsCircles(t *testing.T) {
+// TestVerifyFindsCycles: a user's placements here, elsewhere and here again must not share a commit. The history would
+// loop, although the sums of userChain match.
+func TestVerifyFindsCycles(t *testing.T) {
 	here, there := board.Point{X: 1, Y: 1}, board.Point{X: 501, Y: 1}
 	place := func(at board.Point, sequence uint64, previous board.Entry) board.Placement {
 		return board.Placement{

@@ -59,7 +59,7 @@ func TestEncoderSortsACopy(t *testing.T) {
 	})
 }
 
-func TestEncoderPanicsOnWhatCannotBeSaid(t *testing.T) {
+func TestEncoderPanicsOnInvalidMessages(t *testing.T) {
 	tile := []Tile{{1, 1}}
 	one := func(s Section) *Frame { return &Frame{Sections: []Section{s}} }
 	for name, encode := range map[string]func(){
@@ -171,7 +171,7 @@ func TestListsInSettingsAreNeverNull(t *testing.T) {
 	}
 }
 
-func TestBodyLeavesOutWhatIsNotThere(t *testing.T) {
+func TestBodyOmitsEmptyAndOutsideChunks(t *testing.T) {
 	image := make([]byte, board.Width4.ImageBytes())
 	b, err := DecodeBoard(AppendBoard(nil, &BoardBody{Width: 100, Height: 50, ColourWidth: board.Width4, Chunks: []BodyChunk{
 		{2, 9, image}, {1, 5, image}, {0, 0, nil}, {board.NewChunkID(0, 1), 3, image},

@@ -139,7 +139,7 @@ func drawMessage(t *rapid.T, direction string) any {
 	return genBody(t)
 }
 
-// TestDecodersAllocateWhatTheInputJustifies sends short messages that promise much.
+// TestDecodersAllocateWhatTheInputJustifies sends short messages that claim huge counts.
 func TestDecodersAllocateWhatTheInputJustifies(t *testing.T) {
 	huge := "ffffffffffffffff7f"
 	for _, b := range [][]byte{

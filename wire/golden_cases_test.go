@@ -22,7 +22,7 @@ type goldenCase struct {
 // counterMax is the largest counter of the golden messages, and the largest that a browser's number holds exactly.
 const counterMax = 1<<53 - 1
 
-// goldenImage returns an image in which every tile has a colour of its own place.
+// goldenImage returns an image in which each tile's colour depends on its index.
 func goldenImage(w board.Width) []byte {
 	var t board.Tiles
 	for i := range t {

@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Vectors of hashes.json, each with all that its hash is made of. Hi and Lo are the halves of the hash.
+// Vectors of hashes.json, each with its inputs. Hi and Lo are the halves of the hash.
 type (
 	tileVector struct {
 		Of     string       `json:"of"`
@@ -62,7 +62,7 @@ func hashVectors() (list []any) {
 
 func TestGoldenHashes(t *testing.T) { golden(t, "hashes.json", hashVectors()) }
 
-// cooldownVector is one history of cooldowns and what it says of charges.
+// cooldownVector is one history of cooldowns with the waits that it gives to placements.
 type cooldownVector struct {
 	CooldownsMs []string     `json:"cooldownsMs"` // of the settings versions 1, 2, ...
 	Charges     []chargeCase `json:"charges"`
@@ -80,10 +80,10 @@ func TestGoldenCooldowns(t *testing.T) {
 	var list []cooldownVector
 	for _, cooldowns := range [][]int64{
 		{300_000},
-		{300_000, 60_000, 600_000},       // a cut shortens running charges, a raise lengthens none
+		{300_000, 60_000, 600_000},       // a cut shortens running cooldowns, a raise lengthens none
 		{300_000, 600_000, 60_000},       // a raise followed by a cut
 		{0, 300_000},                     // none at first
-		{300_000, 0},                     // given up
+		{300_000, 0},                     // turned off
 		{50, 50, 50},                     // unchanged
 		{1, 2, 3, 4, 3, 2, 1, 2},         // up and down
 		{board.CooldownMsMax, 1, 86_399}, // the largest

@@ -29,8 +29,8 @@ func TestPercent(t *testing.T) {
 	}
 }
 
-// TestLookIgnoresTrifles changes the percentage for a storm and after it, not for every wobble between.
-func TestLookIgnoresTrifles(t *testing.T) {
+// TestPacerIgnoresFluctuations: GOGC changes when load starts and ends, not with every fluctuation.
+func TestPacerIgnoresFluctuations(t *testing.T) {
 	p := newPaced()
 	if p.observe(windowSamples-1, 30, 30) || !p.observe(1, 30, 30) || p.percent != 500 {
 		t.Errorf("%d%% as the storm begins", p.percent)
@@ -43,8 +43,8 @@ func TestLookIgnoresTrifles(t *testing.T) {
 	}
 }
 
-// TestLookWaitsForWhatStays keeps collections frequent while what is alive grows, however much is allocated.
-func TestLookWaitsForWhatStays(t *testing.T) {
+// TestPacerWaitsWhileHeapGrows: GOGC stays low while the live heap grows, however much is allocated.
+func TestPacerWaitsWhileHeapGrows(t *testing.T) {
 	p := newPaced()
 	for live := uint64(30); live < 100; live += 5 {
 		if p.observe(1, live, 60) {
@@ -69,7 +69,8 @@ func newPaced() *paced {
 	return &paced{pacer: pacer{cfg: DefaultConfig(), percent: percentMin, at: now}, now: now}
 }
 
-// look looks some times, a second apart, with as many MiB alive and as many more allocated each time.
+// observe takes samples a second apart, each with live MiB of live heap and more MiB of new
+// allocations.
 func (p *paced) observe(times int, live, more uint64) (changed bool) {
 	for range times {
 		p.now, p.mib = p.now.Add(time.Second), p.mib+more
@@ -78,7 +79,7 @@ func (p *paced) observe(times int, live, more uint64) (changed bool) {
 	return changed
 }
 
-// kept keeps the compiler from doing without the garbage.
+// kept stops the compiler from optimizing the allocations away.
 var kept []byte
 
 // TestPace sees the runtime's own percentage follow real allocation, and go back.

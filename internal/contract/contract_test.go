@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestListsOnlyGrow: a promise that is gone is noticed, a new one is welcome, and -update adds without removing.
+// TestListsOnlyGrow: a missing entry is reported, a new one is allowed, and -update adds without removing.
 func TestListsOnlyGrow(t *testing.T) {
 	const list = "# What is promised.\n--a\n--c\n"
 	now := []string{"--d", "--c", "--b"}

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// module is the path before those of the packages that others import.
+// module is the prefix of this module's import paths.
 const module = "github.com/placed-board/placed/"
 
 // TestPackages: programs that import board, wire or client still compile, and find the same fields in JSON.

@@ -55,7 +55,7 @@ func TestOneSpelling(t *testing.T) {
 	}
 }
 
-// FuzzParse: a name that was taken is taken again as it is.
+// FuzzParse: Parse is idempotent.
 func FuzzParse(f *testing.F) {
 	for _, text := range []string{"Rene\u0301", "می\u200cخواهم", "❤\ufe0f\u200d🔥", "a\u200d\u200cb", "\u0301\u200d\u3000x", "്\u200d\u034f\u0301", "\u0301\u0d4d\u200d"} {
 		f.Add(text)
@@ -111,8 +111,8 @@ func join(names []board.UserID) string {
 	return "[" + strings.Join(text, ", ") + "]"
 }
 
-// TestNamesThatPlacedGives: nobody passes for a user without a name, in any language of the page, nor for an operator.
-func TestNamesThatPlacedGives(t *testing.T) {
+// TestReservedNames: nobody can pose as a user without a name, in any language of the page, or as an operator.
+func TestReservedNames(t *testing.T) {
 	refused := []string{"anon-", "anon-abc", "ANON-abc", "аnоn-abc", "anon\u2011abc", "anon 4fpc", "Anon  4FPM", "Аnon 4fpc", "operator", "Operator", "0perat0r", "placed", "Рlaced", "placed\u200b"}
 	files, err := filepath.Glob("../../client/web/lang/*.json")
 	if err != nil || len(files) < 5 {

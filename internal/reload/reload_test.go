@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// due has the next Get look at the files.
+// due makes the next Get check the files.
 func due[T any](k *Kept[T]) { k.next.Store(0) }
 
 func write(t *testing.T, path, content string) {
@@ -23,7 +23,7 @@ func write(t *testing.T, path, content string) {
 	}
 }
 
-// TestReload changes, breaks, removes and mends files; a value that cannot be made leaves the one before, and is told once.
+// TestReload changes, breaks, removes and repairs files. A failed load keeps the old value and is reported once.
 func TestReload(t *testing.T) {
 	a, b := filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")
 	write(t, a, "one")

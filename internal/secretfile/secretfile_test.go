@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestCheck: a secret that others can read is refused with the way to close it.
+// TestCheck: a secret that others can read is refused with the chmod command that fixes it.
 func TestCheck(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(path, []byte("secret"), 0o600); err != nil {

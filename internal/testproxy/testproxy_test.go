@@ -9,7 +9,7 @@ import (
 
 const settleMax = 10 * time.Second
 
-// echo is a server that says every line again.
+// echo starts an echo server.
 func echo(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -36,7 +36,7 @@ func echo(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// speaker is one connection through the proxy; what it hears arrives in heard, which is closed with the connection.
+// speaker is one connection through the proxy. Received lines arrive in heard, which is closed with the connection.
 type speaker struct {
 	t     *testing.T
 	conn  net.Conn
@@ -79,7 +79,7 @@ func (s *speaker) hears(want string) {
 	}
 }
 
-// TestProxy: what is held arrives later and in order, what is delayed not sooner than said, what is cut not at all.
+// TestProxy: held data arrives later and in order, delayed data no sooner than the delay, and nothing after a cut.
 func TestProxy(t *testing.T) {
 	p := New(t, echo(t))
 	a := dial(t, p)

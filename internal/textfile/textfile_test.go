@@ -54,8 +54,8 @@ func TestTextsAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
-// TestTextsThatNobodyCanTell: a guess would make wrong names, so the line is named instead.
-func TestTextsThatNobodyCanTell(t *testing.T) {
+// TestAmbiguousEncodings: guessing could corrupt names, so the reader fails with the line number.
+func TestAmbiguousEncodings(t *testing.T) {
 	for name, c := range map[string]struct {
 		saved string
 		want  error
@@ -77,7 +77,7 @@ func TestTextsThatNobodyCanTell(t *testing.T) {
 	}
 }
 
-// TestReadFileIsBounded: a name of a wrong file does not fill the memory.
+// TestReadFileIsBounded: a huge file passed by mistake does not fill the memory.
 func TestReadFileIsBounded(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "names.txt")
 	for size, good := range map[int]bool{0: true, 1: true, BytesMax: true, BytesMax + 1: false} {

@@ -90,9 +90,9 @@ func whole(t testing.TB, st store.Store) uint64 {
 	return version
 }
 
-// TestBackupOfABusyStoreComesBack writes an archive while commits flow: everything that was answered before is in it, nothing
-// is torn, and the board that comes back is another one that says why.
-func TestBackupOfABusyStoreComesBack(t *testing.T) {
+// TestBackupAndRestoreOfABusyStore writes an archive during commits. The restored board has every commit acknowledged
+// before, no torn ones, a new epoch and the reason for the restore.
+func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	home := DataDir{t.TempDir()}
 	st := newBoard(t, home.Board())
 	const before, most = 300, 3000
@@ -157,7 +157,7 @@ func TestBackupOfABusyStoreComesBack(t *testing.T) {
 	shut(t, back)
 }
 
-// smallArchive returns an archive and a home with another board.
+// smallArchive returns an archive and a data directory with another board.
 func smallArchive(t *testing.T) ([]byte, DataDir) {
 	t.Helper()
 	st := newBoard(t, filepath.Join(t.TempDir(), "board"))
@@ -202,7 +202,7 @@ func TestDamagedArchivesChangeNothing(t *testing.T) {
 	}
 	damaged := map[string][]byte{"nothing": nil, "text": []byte("no archive"), "a manifest alone": archive[:2048]}
 	end := bytes.LastIndex(archive, contents(t, archive)[sumsName]) + len(contents(t, archive)[sumsName]) - 1
-	for i := range 41 { // the zeros behind the sums say nothing
+	for i := range 41 { // the padding after the sums does not matter
 		damaged[fmt.Sprintf("cut after %d/40", i)] = archive[:end*i/40]
 	}
 	for name, content := range contents(t, archive) {
@@ -255,7 +255,7 @@ func contents(t *testing.T, archive []byte) map[string][]byte {
 	}
 }
 
-// TestForgedArchives: an archive writes nowhere but into its own directory, and promises nothing that it does not hold.
+// TestForgedArchives: an archive cannot write outside its directory, and must contain what its manifest lists.
 func TestForgedArchives(t *testing.T) {
 	home := DataDir{t.TempDir()}
 	forge := func(m Manifest, content string) []byte {
@@ -333,11 +333,12 @@ func sparseArchive(t *testing.T, size int) []byte {
 	if err := a.close(); err != nil {
 		t.Fatal(err)
 	}
-	return bytes.ReplaceAll(b.Bytes(), []byte("GNX.sparse"), []byte("GNU.sparse")) // which the package writes for nobody
+	return bytes.ReplaceAll(b.Bytes(), []byte("GNX.sparse"), []byte("GNU.sparse")) // archive/tar does not write these records
 }
 
-// TestArchivesUnpackToWhatTheyHold: a small file that promises a large board is refused before anything is written or asked.
-func TestArchivesUnpackToWhatTheyHold(t *testing.T) {
+// TestArchivesCannotExpand: a small file that claims to hold a large board is refused before anything is
+// written or confirmed.
+func TestArchivesCannotExpand(t *testing.T) {
 	const promised = 64 << 20
 	home := DataDir{t.TempDir()}
 	path := filepath.Join(t.TempDir(), "archive")
@@ -411,8 +412,8 @@ func TestInterruptedRestores(t *testing.T) {
 	}
 }
 
-// TestBackupThatCannotBe: refused before the first byte, and a board in use is locked.
-func TestBackupThatCannotBe(t *testing.T) {
+// TestBackupErrors: an impossible backup fails before it writes anything, and a board in use is locked.
+func TestBackupErrors(t *testing.T) {
 	st := mem.New()
 	if err := st.Create(t.Context(), store.Meta{Format: 1, Epoch: 1}); err != nil {
 		t.Fatal(err)
@@ -453,7 +454,7 @@ func TestBackupThatCannotBe(t *testing.T) {
 	}
 }
 
-// TestBoardInUseIsNotReplaced: not even when whoever uses it does not know of the lock of the data directory.
+// TestBoardInUseIsNotReplaced: even if the process that uses it has not locked the data directory.
 func TestBoardInUseIsNotReplaced(t *testing.T) {
 	archive, home := smallArchive(t)
 	st := open(t, home.Board())

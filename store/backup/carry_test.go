@@ -43,7 +43,7 @@ func readRow(t testing.TB, st store.Store, user string) store.UserRow {
 	return row
 }
 
-// banned and pardoned are what an operator said at a time.
+// banned and pardoned return a ban and a pardon made at atMs.
 func banned(atMs int64) store.Ban {
 	return store.Ban{BannedUntilMs: board.BannedForever, BanNote: &store.BanNote{By: "op", Why: "spam", Reason: "be kind", AtMs: atMs}}
 }
@@ -99,7 +99,7 @@ func replaced(t *testing.T, archived, there func(st *pebble.Store), log *slog.Lo
 	return open(t, home.Board()), settled
 }
 
-// TestRestoreKeepsTheNewestBans: a restore brings nobody back who was banned since the backup, and bans nobody again who was pardoned.
+// TestRestoreKeepsTheNewestBans: bans and pardons made since the backup survive a restore.
 func TestRestoreKeepsTheNewestBans(t *testing.T) {
 	type pair struct{ archived, there, want store.Ban }
 	noNote := store.Ban{BannedUntilMs: board.BannedForever}
@@ -155,11 +155,11 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		}
 	}
 	if crowd <= bansPerCommit || settled.Bans != crowd+4 {
-		t.Errorf("%d of one shard are banned, and %d users are told of", crowd, settled.Bans)
+		t.Errorf("%d of one shard are banned, and %d users are reported", crowd, settled.Bans)
 	}
 }
 
-// TestRestoreKeepsTheNewerInvites: a link that was taken back stays so, and links that were made since the backup work.
+// TestRestoreKeepsTheNewerInvites: a revoked link stays revoked, and links that were made since the backup work.
 func TestRestoreKeepsTheNewerInvites(t *testing.T) {
 	for name, c := range map[string]struct{ archived, there, want string }{
 		"more since the backup":  {"made used", "made used revoked made2", "made used revoked made2"},
@@ -171,13 +171,13 @@ func TestRestoreKeepsTheNewerInvites(t *testing.T) {
 		st, settled := replaced(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
 			func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.there)...) }, quiet, func(DataDir) {})
 		if got := readEvents(t, st); got != c.want || settled.Invites != len(strings.Fields(c.want))-len(strings.Fields(c.archived)) {
-			t.Errorf("%s: %q, want %q; %d are told of", name, got, c.want, settled.Invites)
+			t.Errorf("%s: %q, want %q; %d are reported", name, got, c.want, settled.Invites)
 		}
 		shut(t, st)
 	}
 }
 
-// TestRestoreOverADamagedBoard: that it cannot be read may be the reason for the restore, so it goes on, and says what is missing.
+// TestRestoreOverADamagedBoard: the damage may be the reason for the restore, so it continues and logs what is missing.
 func TestRestoreOverADamagedBoard(t *testing.T) {
 	var log bytes.Buffer
 	st, _ := replaced(t, func(st *pebble.Store) { writeRow(t, st, "eve", store.UserRow{Ban: banned(3)}) }, func(*pebble.Store) {},
@@ -195,8 +195,9 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 	}
 }
 
-// TestCutShortCarrying: a node that is killed while it takes over bans and invites does so again at the next start, once.
-func TestCutShortCarrying(t *testing.T) {
+// TestInterruptedCarryOver: a node that is killed while it copies bans and invites finishes at the next start, without
+// duplicates.
+func TestInterruptedCarryOver(t *testing.T) {
 	home := DataDir{t.TempDir()}
 	st := newBoard(t, home.Board())
 	writeRow(t, st, "eve", store.UserRow{Ban: banned(5)})
@@ -204,7 +205,7 @@ func TestCutShortCarrying(t *testing.T) {
 	if err := home.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{"op", "again"}, quiet); err != nil {
 		t.Fatal(err)
 	}
-	writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)}) // the node goes on until it has drained
+	writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)}) // the node keeps running until it has drained
 	shut(t, st)
 	next := open(t, home.restored())
 	writeEvents(t, next, "made", "used") // as far as it got

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// TestOldArchivesComeBack restores testdata/engine-format-13.tar.gz, an archive with five commits in the oldest format of the engine that this
-// version opens. The board that comes back has today's format.
-func TestOldArchivesComeBack(t *testing.T) {
+// TestRestoreOfAnOldArchive restores testdata/engine-format-13.tar.gz, an archive with five commits in the oldest format
+// of the engine that this version opens. The restored board has the current format.
+func TestRestoreOfAnOldArchive(t *testing.T) {
 	file, err := os.Open(filepath.Join("testdata", "engine-format-13.tar.gz"))
 	if err != nil {
 		t.Fatal(err)

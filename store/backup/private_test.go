@@ -27,8 +27,7 @@ func modeOf(t *testing.T, path string) fs.FileMode {
 	return info.Mode().Perm()
 }
 
-// TestOthersCannotReadTheBoard: a data directory that was made by hand is open to everybody, and its boards are not. A group that
-// was let in stays so.
+// TestOthersCannotReadTheBoard: boards in a world-readable data directory become private. Group access is kept.
 func TestOthersCannotReadTheBoard(t *testing.T) {
 	for name, c := range map[string]struct{ home, board, want fs.FileMode }{
 		"made by hand":               {0o755, 0o755, 0o700},
@@ -59,8 +58,8 @@ func TestOthersCannotReadTheBoard(t *testing.T) {
 	}
 }
 
-// TestOthersCannotReadWhatIsOnItsWay: neither the copy for a backup, nor a board that is being restored.
-func TestOthersCannotReadWhatIsOnItsWay(t *testing.T) {
+// TestOthersCannotReadTemporaryBoards: a backup's checkpoint and a board that is being restored are private too.
+func TestOthersCannotReadTemporaryBoards(t *testing.T) {
 	home := DataDir{t.TempDir()}
 	chmod(t, home.Dir, 0o755)
 	st := newBoard(t, home.Board())

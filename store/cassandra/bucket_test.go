@@ -17,8 +17,8 @@ func smallBuckets(t *testing.T, cfg Config) *Store {
 	return s
 }
 
-// An owner that believes the bucket before to be full, and is wrong, must not open the next one: two lines of versions
-// would begin. It learns the true head instead.
+// An owner must not open a bucket before the previous one is full, or the journal would fork. It gets the true head
+// instead.
 func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	cfg := freshSchema(t)
 	s, other := smallBuckets(t, cfg), smallBuckets(t, cfg)
@@ -38,7 +38,7 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	mustApply(t, s, blockCommit(b, 3, 3))
 	mustApply(t, other, blockCommit(b, 4, 4)) // this process learns of the full bucket by a read
 	mustRefuse(t, s, blockCommit(b, 4, 95), 4, 4)
-	mustRefuse(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket hears of the newest head
+	mustRefuse(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket gets the newest head
 	mustRefuse(t, s, blockCommit(b, 1, 97), 4, 4)
 	mustRefuse(t, s, blockCommit(b, 7, 98), 4, 4)
 	for v := uint64(5); v <= 13; v++ {
@@ -48,7 +48,7 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	wantEntries(t, other, b, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13)
 }
 
-// The head is found whatever a process knows or believes to know, at every fill of the last bucket.
+// The search finds the head from any hint, however full the last bucket is.
 func TestHeadIsFoundFromAnyHint(t *testing.T) {
 	cfg := freshSchema(t)
 	writer, reader := smallBuckets(t, cfg), smallBuckets(t, cfg)
@@ -90,7 +90,7 @@ func TestSnapshotIsOnlyAHint(t *testing.T) {
 	mustApply(t, other, blockCommit(b, 2, 2))
 }
 
-// A block is in the list from before its first commit on, and out of what Blocks answers until it has one.
+// A block is listed in the table before its first commit, but Blocks omits it until it has one.
 func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	cfg := freshSchema(t)
 	s := mustOpen(t, cfg)
@@ -104,10 +104,10 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 		t.Fatal(applied, err)
 	}
 	mustRefuse(t, s, blockCommit(b, 1, 6), 1, 5)
-	if err := s.touch(t.Context(), only); err != nil { // as far as a process came that died between the two steps
+	if err := s.touch(t.Context(), only); err != nil { // as if a process had died between the two steps
 		t.Fatal(err)
 	}
-	for range 2 { // the second time the note that the block has a commit is there
+	for range 2 { // the second time, the block is marked as seen
 		blocks, err := s.Blocks(t.Context())
 		if err != nil || len(blocks) != 1 || blocks[0] != b {
 			t.Fatalf("blocks %v, %v, want %v", blocks, err, b)

@@ -18,12 +18,12 @@ const (
 	faultTimeout     = time.Second           // a request's; pauses last longer
 	faultProgressMax = 60 * time.Second      // until all partitions move, a restart of the node included
 	faultRound       = 6                     // commits of each partition between two faults
-	faultUnknown     = 2                     // answers that a fault has to swallow
+	faultUnknown     = 2                     // unknown outcomes that each fault must cause
 	faultBucket      = 4                     // commits in a bucket, so that every round opens some
 	rivalPause       = 15 * time.Millisecond // between two commits of one rival
 )
 
-// fate is what an owner knows about an attempt in the end.
+// outcome is what an owner knows about an attempt in the end.
 type outcome int
 
 const (
@@ -32,8 +32,8 @@ const (
 	overtaken                       // the head moved on past this version: it was made by this attempt or by another
 )
 
-// rivalOwners are two owners that write one partition, each through a Store of its own. Both follow the rule: seal the commit after the
-// head, send the same bytes until the outcome is known, then go on from the head.
+// rivalOwners are two owners that write one partition, each through a Store of its own. Both follow the rule: build the
+// next commit, send the same bytes until the outcome is known, then continue from the head.
 type rivalOwners struct {
 	p       store.Partition
 	acked   atomic.Int64

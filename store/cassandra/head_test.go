@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-func TestHeadComesBack(t *testing.T) {
+func TestHeadRoundTrip(t *testing.T) {
 	for _, h := range []store.Head{
 		{Version: 1, Attempt: 1},
 		{Version: math.MaxInt64, Attempt: math.MaxUint64, Owner: store.Owner{

@@ -9,9 +9,9 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// TestHealthAsksAgain: one Cassandra node of three that dies or stands still may take everything with it that is under way, for as long as
-// a request may take. Placements go on through the others, so that is no reason to refuse any.
-func TestHealthAsksAgain(t *testing.T) {
+// TestHealthConfirmsFailures: when one of three Cassandra nodes dies or freezes, all requests in flight may fail. The other
+// two still work, so the store must stay healthy.
+func TestHealthConfirmsFailures(t *testing.T) {
 	const start, patience = int64(1_000_000), int64(failingFor / time.Millisecond)
 	lost := errors.New("a node is down")
 	for _, c := range []struct {
@@ -43,7 +43,7 @@ func TestHealthAsksAgain(t *testing.T) {
 			h.noteAt(t.Context(), start+6*patience, nil)
 			look(start+6*patience, true, false)
 			h.noteAt(t.Context(), start+7*patience, lost)
-			h.confirm(start+9*patience, streak, lost) // of the failures before
+			h.confirm(start+9*patience, streak, lost) // a late result for the previous streak
 			look(start+9*patience, true, true)
 		}},
 		{"a caller gives up", func(h *health, look func(int64, bool, bool) uint64) {
@@ -69,7 +69,7 @@ func TestHealthAsksAgain(t *testing.T) {
 	h.noteAt(t.Context(), start, nil)
 	for age, want := range map[int64]bool{-1: true, 0: false, probeEvery.Milliseconds() - 1: false, probeEvery.Milliseconds(): true} {
 		if idle, _, _ := h.at(start + age); idle != want {
-			t.Errorf("news of %d ms ago: idle is %t", age, idle)
+			t.Errorf("last result %d ms ago: idle is %t", age, idle)
 		}
 	}
 }

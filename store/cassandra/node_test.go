@@ -110,7 +110,7 @@ func mustOpen(t testing.TB, cfg Config) *Store {
 	return s
 }
 
-// rawSession is a way around the Store.
+// rawSession returns a driver session that bypasses the Store.
 func rawSession(t testing.TB, cfg Config) *gocql.Session {
 	t.Helper()
 	session, err := connect(t.Context(), &cfg, cfg.Keyspace, "")
@@ -128,7 +128,7 @@ func mustExec(t testing.TB, session *gocql.Session, stmt string, args ...any) {
 	}
 }
 
-// until waits for a condition that others bring about.
+// until polls a condition, and fails the test after atMost.
 func until(t testing.TB, what string, atMost time.Duration, ok func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(atMost)

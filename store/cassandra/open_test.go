@@ -70,8 +70,8 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	fails(cfg, "column data", "type text and not blob")
 }
 
-// TestReplicationIsLookedAt: what could never be written is refused, what keeps too little is said.
-func TestReplicationIsLookedAt(t *testing.T) {
+// TestOpenChecksReplication: Open refuses a keyspace that cannot reach a quorum, and warns of too few replicas.
+func TestOpenChecksReplication(t *testing.T) {
 	cfg := freshSchema(t)
 	session := rawSession(t, cfg)
 	var said strings.Builder
@@ -202,8 +202,8 @@ func TestOpenRefusesTheBoard(t *testing.T) {
 	}
 }
 
-// TestSerialConsistencyIsTheBoards: nodes whose conditional writes would not see each other do not share a board.
-func TestSerialConsistencyIsTheBoards(t *testing.T) {
+// TestSerialConsistencyMustMatch: nodes whose conditional writes would not see each other do not share a board.
+func TestSerialConsistencyMustMatch(t *testing.T) {
 	local := freshSchema(t)
 	all := local
 	all.SerialConsistency = "SERIAL"
@@ -231,7 +231,7 @@ func TestSerialConsistencyIsTheBoards(t *testing.T) {
 	if err := CreateSchema(t.Context(), local); err != nil {
 		t.Fatal(err)
 	}
-	mustOpen(t, local) // the first who comes decides
+	mustOpen(t, local) // the first node to connect decides
 	refused(all, "LOCAL_SERIAL")
 	q := session.Query("UPDATE board SET serial_consistency = 'SERIAL' WHERE id = 'board' IF EXISTS").WithContext(t.Context()) // as docs/cluster.md says
 	if applied, err := q.MapScanCAS(map[string]any{}); err != nil || !applied {
@@ -278,7 +278,7 @@ func TestNobodyAnswers(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Hosts = []string{l.Addr().String()}
 	cfg.Timeout = time.Second
-	_, err = Open(t.Context(), cfg) // it is accepted and nobody speaks
+	_, err = Open(t.Context(), cfg) // the host accepts the connection but never replies
 	wantOneLine(t, err, cfg.Hosts[0])
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
@@ -367,7 +367,7 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 	}
 }
 
-// Health tells of a node that stopped answering although nobody commits, and of its return.
+// Health reports an outage and the recovery even when there are no commits.
 func TestHealthFollowsTheNode(t *testing.T) {
 	cfg := freshSchema(t)
 	s, p := behindProxy(t, cfg)
@@ -379,12 +379,12 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		s.reads <- struct{}{}
 	}
 	p.Hold(testproxy.ToServer)
-	until(t, "health tells of the silence", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
+	until(t, "health reports the silence", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
 	for range cap(s.reads) {
 		s.reads.release()
 	}
 	p.Release(testproxy.ToServer)
-	until(t, "health tells of the return", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
+	until(t, "health reports the return", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
 	ctx, cancel := context.WithCancel(t.Context())
 	p.Hold(testproxy.ToServer)
 	ended := make(chan error, 1)

@@ -38,10 +38,11 @@ func (l *lines) String() string {
 	return l.text.String()
 }
 
-// dataMiB is the size of the data folder from which on the strict node refuses writes.
+// dataMiB is the size of the data folder at which the strict node refuses writes.
 const dataMiB = 1 << 10
 
-// theStrictNode serves the tests of what operators configure. Cassandra's guardrails hold for users who sign in and are no superusers.
+// theStrictNode serves the tests of what operators configure. Cassandra's guardrails apply only to authenticated users
+// who are not superusers.
 var theStrictNode testNode
 
 // strictSchema returns the settings of the administrator and those of a user with the grants of docs/cluster.md, for a keyspace with all tables.
@@ -118,7 +119,7 @@ func TestRefusedWrites(t *testing.T) {
 				}
 				return err != nil
 			})
-			until(t, "health tells of it", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
+			until(t, "health reports it", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
 			for range 3 { // reads succeed, and change nothing
 				if head, err := s.Head(t.Context(), store.Shard(1)); err != nil || head.Version != version-1 {
 					t.Fatalf("head %+v, %v", head, err)
@@ -131,7 +132,7 @@ func TestRefusedWrites(t *testing.T) {
 				t.Errorf("the log does not say %q:\n%s", c.says, log.String())
 			}
 			c.allow()
-			until(t, "health tells of the recovery", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
+			until(t, "health reports the recovery", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
 			mustApply(t, s, shardCommit(1, version, 1))
 		})
 	}
@@ -149,8 +150,8 @@ func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
 	}
 }
 
-// TestTimestampsAreCassandras commits to a new block and writes snapshots where clients may not choose timestamps.
-func TestTimestampsAreCassandras(t *testing.T) {
+// TestNoClientTimestamps commits to a new block and writes snapshots where clients may not choose timestamps.
+func TestNoClientTimestamps(t *testing.T) {
 	_, cfg := strictSchema(t)
 	s := mustOpen(t, cfg)
 	b := board.NewBlockID(1, 1)
@@ -169,8 +170,8 @@ func TestTimestampsAreCassandras(t *testing.T) {
 	}
 }
 
-// TestPeriodicSyncIsTold: three copies that lose power together lose what none of them has written.
-func TestPeriodicSyncIsTold(t *testing.T) {
+// TestPeriodicSyncWarning: replicas that lose power together lose unsynced writes, so placed warns.
+func TestPeriodicSyncWarning(t *testing.T) {
 	cfg, _ := strictSchema(t)
 	session := rawSession(t, cfg)
 	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'NetworkTopologyStrategy', '"+testDC+"': 3}")

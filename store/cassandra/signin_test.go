@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// guardedNode is a node of its own that asks for a password and a certificate, and the settings that it lets in.
+// guardedNode starts a separate node that requires a password and a client certificate, and returns a matching Config.
 func guardedNode(t *testing.T) Config {
 	t.Helper()
 	server, client := testcert.Written(t, t.TempDir()), testcert.Written(t, t.TempDir())
@@ -41,8 +41,8 @@ func guardedNode(t *testing.T) Config {
 	return cfg
 }
 
-// TestPasswordAndTLS lets a Store into a Cassandra that asks for a password and a certificate, and has every wrong way in told
-// by a sentence that says what to do.
+// TestPasswordAndTLS connects to a Cassandra that asks for a password and a certificate. Each misconfiguration must
+// give an error that says what to do.
 func TestPasswordAndTLS(t *testing.T) {
 	cfg := guardedNode(t)
 	if err := CreateSchema(t.Context(), cfg); err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// slowTimeout is a request's, of a Store behind a proxy that holds its words back.
+// slowTimeout is the request timeout of a Store behind a stalling proxy.
 const slowTimeout = time.Second
 
 // behindProxy opens the data of cfg through a proxy, with a short timeout.
@@ -23,7 +23,7 @@ func behindProxy(t *testing.T, cfg Config) (*Store, *testproxy.Proxy) {
 	return mustOpen(t, cfg), p
 }
 
-// A commit that arrives long after its sender gave up waiting is made, if nobody was faster, and its sender finds it.
+// A commit that arrives after its sender timed out is still applied if there is no rival, and a retry finds it.
 func TestLateCommitIsFound(t *testing.T) {
 	cfg := freshSchema(t)
 	direct := mustOpen(t, cfg)
@@ -66,7 +66,7 @@ func TestLateCommitIsFenced(t *testing.T) {
 	}
 }
 
-// When the answer is lost, with the time or with the connection, the commit is unknown to its sender and made.
+// When the reply is lost to a timeout or a broken connection, the commit is applied but its sender gets ErrUnknown.
 func TestLostAnswer(t *testing.T) {
 	cfg := freshSchema(t)
 	for _, cut := range []bool{false, true} {
@@ -101,7 +101,7 @@ func TestLostAnswer(t *testing.T) {
 	}
 }
 
-// No more than Slots commits are in flight; one that its caller gives up while it waits for a slot has not been sent.
+// No more than Slots commits are in flight; one that is cancelled while it waits for a slot has not been sent.
 func TestSlotsBoundCommits(t *testing.T) {
 	const slots, commits = 3, 9
 	cfg := freshSchema(t)

@@ -41,7 +41,7 @@ func (l *ledger) commit(s store.Store, p store.Partition) error {
 	l.sent[p]++
 	v := l.sent[p]
 	l.mu.Unlock()
-	r, err := s.Commit(nobodyWaits, ledgerCommit(p, v))
+	r, err := s.Commit(background, ledgerCommit(p, v))
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (l *ledger) commit(s store.Store, p store.Partition) error {
 
 // work makes rounds of commits, and snapshots of the block between.
 func (l *ledger) work(s store.Store, rounds int) error {
-	if err := s.Create(nobodyWaits, store.Meta{Format: 1, Epoch: 77}); err != nil {
+	if err := s.Create(background, store.Meta{Format: 1, Epoch: 77}); err != nil {
 		return err
 	}
 	l.mu.Lock()
@@ -72,7 +72,7 @@ func (l *ledger) work(s store.Store, rounds int) error {
 			return err
 		}
 		if round%4 == 3 {
-			if err := s.PutSnapshot(nobodyWaits, board.BlockID(crashPartitions[2].Index), ledgerSnapshot(uint64(round+1))); err != nil {
+			if err := s.PutSnapshot(background, board.BlockID(crashPartitions[2].Index), ledgerSnapshot(uint64(round+1))); err != nil {
 				return err
 			}
 		}
@@ -111,12 +111,12 @@ func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool)
 	l.mu.Lock()
 	sent := maps.Clone(l.sent)
 	l.mu.Unlock()
-	if m, err := s.Meta(nobodyWaits); (err == nil && m.Epoch != 77) || (err != nil && created) {
+	if m, err := s.Meta(background); (err == nil && m.Epoch != 77) || (err != nil && created) {
 		return nil, fmt.Errorf("meta %+v, %w", m, err)
 	}
 	found := map[store.Partition]uint64{}
 	for _, p := range crashPartitions {
-		h, err := s.Head(nobodyWaits, p)
+		h, err := s.Head(background, p)
 		if err != nil {
 			return nil, err
 		}
@@ -138,7 +138,7 @@ func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool)
 			return nil, fmt.Errorf("%s at version %d: %w", p, h.Version, err)
 		}
 	}
-	snap, err := s.Snapshot(nobodyWaits, board.BlockID(crashPartitions[2].Index), 1<<62)
+	snap, err := s.Snapshot(background, board.BlockID(crashPartitions[2].Index), 1<<62)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 	case err != nil:
@@ -151,7 +151,7 @@ func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool)
 
 func checkJournal(s *Store, p store.Partition, version uint64) error {
 	next := uint64(1)
-	for e, err := range s.Journal(nobodyWaits, p, 1) {
+	for e, err := range s.Journal(background, p, 1) {
 		if err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func checkJournal(s *Store, p store.Partition, version uint64) error {
 
 func checkRows(s *Store, p store.Partition, version uint64) error {
 	n := uint64(0)
-	for r, err := range s.Rows(nobodyWaits, p) {
+	for r, err := range s.Rows(background, p) {
 		if err != nil {
 			return err
 		}
@@ -255,10 +255,10 @@ func openAfterCrash(t testing.TB, l *ledger, left *vfs.MemFS, acked map[store.Pa
 			err = errors.Join(err, second.Close())
 		}
 	}
-	if err == nil { // and it goes on
+	if err == nil { // the store must still accept commits
 		p := crashPartitions[0]
 		var r store.Result
-		if r, err = s.Commit(nobodyWaits, ledgerCommit(p, found[p]+1)); err == nil && !r.Applied {
+		if r, err = s.Commit(background, ledgerCommit(p, found[p]+1)); err == nil && !r.Applied {
 			err = fmt.Errorf("the next commit finds head %+v", r.Head)
 		}
 	}
@@ -277,9 +277,9 @@ func TestSeenAfterRestart(t *testing.T) {
 	gate.shut()
 	defer gate.open()
 	p := store.Shard(0)
-	go func() { _, _ = killed.Commit(nobodyWaits, ledgerCommit(p, 1)) }()
+	go func() { _, _ = killed.Commit(background, ledgerCommit(p, 1)) }()
 	gate.waitForSyncs(t, 1)
-	for range 2 { // ours and the engine's hold of the lock end with the process; its goroutines stay behind the gate
+	for range 2 { // release our reference to the lock and the engine's, as an exit would; the goroutines stay blocked
 		if err := killed.lock.Close(); err != nil {
 			t.Fatal(err)
 		}

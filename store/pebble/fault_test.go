@@ -224,7 +224,7 @@ func TestFormat(t *testing.T) {
 	})
 }
 
-// fullDisk is a file system that can be made full, and that tells how much is free.
+// fullDisk is a file system that can be made full, and that reports how much is free.
 type fullDisk struct {
 	vfs.FS
 	mem    *vfs.MemFS
@@ -251,7 +251,7 @@ func (d *fullDisk) setFree(bytes uint64) {
 	d.mem.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: bytes, TotalBytes: 1 << 41})
 }
 
-func TestLowSpaceIsTold(t *testing.T) {
+func TestLowSpaceIsReported(t *testing.T) {
 	disk := newFullDisk()
 	c := testConfig(t, disk, "data")
 	s := mustOpen(t, c)
@@ -269,7 +269,7 @@ func TestLowSpaceIsTold(t *testing.T) {
 	}
 }
 
-// TestShortagesHeal lets writes lack something that comes back: commits wait meanwhile, and nobody has to restart anything.
+// TestShortagesHeal: commits wait during a temporary shortage, and continue without a restart.
 func TestShortagesHeal(t *testing.T) {
 	for _, c := range []struct {
 		cause      syscall.Errno
@@ -315,7 +315,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 		t.Fatalf("snapshot while commits wait: %v, want a refusal", err)
 	}
 	disk.isFull.Store(false)
-	await(t, "the store to go on", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.full() })
 	if h := mustHead(t, s, p); h.Version != 2 || h.Attempt != 2 { // the one whose outcome was unknown has landed
 		t.Fatalf("head %+v", h)
 	}
@@ -324,7 +324,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
 		t.Fatalf("health %+v", h)
 	}
-	if got := lines.String(); strings.Count(got, `msg="`+logs+":") != 1 || strings.Count(got, "takes writes again") != 1 {
+	if got := lines.String(); strings.Count(got, `msg="`+logs+":") != 1 || strings.Count(got, "accepts writes again") != 1 {
 		t.Fatalf("log:\n%s", got)
 	}
 	mustClose(t, s)
@@ -335,9 +335,9 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	}
 }
 
-// TestEveryWriteLacksSomethingOnce lets the first write to each file fail, and its creation, while the store commits, flushes and compacts.
+// TestShortageAtEveryFile lets the first write to each file fail, and its creation, while the store commits, flushes and compacts.
 // A process that ended at one of them would take everybody down for a moment of too many open files.
-func TestEveryWriteLacksSomethingOnce(t *testing.T) {
+func TestShortageAtEveryFile(t *testing.T) {
 	for _, cause := range []syscall.Errno{syscall.EDQUOT, syscall.EMFILE} {
 		t.Run(cause.Error(), func(t *testing.T) {
 			var on atomic.Bool
@@ -396,7 +396,7 @@ func TestFullDiskAtClose(t *testing.T) {
 	disk.isFull.Store(true)
 	answer := make(chan error)
 	go func() {
-		_, err := s.Commit(nobodyWaits, testCommit(store.Shard(0), 2, 2, 0))
+		_, err := s.Commit(background, testCommit(store.Shard(0), 2, 2, 0))
 		answer <- err
 	}()
 	await(t, "the disk to be full", s.guard.full)
@@ -444,7 +444,7 @@ func TestCompactionsLeaveSpace(t *testing.T) {
 		t.Fatalf("%d compactions ran with little space", n)
 	}
 	disk.setFree(1 << 40)
-	await(t, "the compaction to go on", func() bool { return s.db.Metrics().Compact.Count > 0 && s.guard.held.Load() == 0 })
+	await(t, "the compaction to resume", func() bool { return s.db.Metrics().Compact.Count > 0 && s.guard.held.Load() == 0 })
 	disk.setFree(1)
 	for s.guard.held.Load() == 0 {
 		if commit(); v > 200 {

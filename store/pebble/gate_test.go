@@ -115,5 +115,5 @@ func (f gatedFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// nobodyWaits is the context of calls that run to their end.
-var nobodyWaits = context.Background()
+// background is the context of calls that are never cancelled.
+var background = context.Background()

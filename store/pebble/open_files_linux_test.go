@@ -35,7 +35,7 @@ func TestRealFileLimit(t *testing.T) {
 	go func() { // until a commit was refused, because another write waits
 		v := uint64(0)
 		for {
-			if _, err := s.Commit(nobodyWaits, testCommit(p, v+1, v+1, 10_000)); err != nil {
+			if _, err := s.Commit(background, testCommit(p, v+1, v+1, 10_000)); err != nil {
 				landed <- v
 				return
 			}
@@ -51,7 +51,7 @@ func TestRealFileLimit(t *testing.T) {
 		t.Fatal("a commit was accepted while others wait")
 	}
 	restore()
-	await(t, "the store to go on", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.full() })
 	mustCommit(t, s, testCommit(store.Shard(1), 1, 1, 0))
 	if ended.codes.Load() != 0 {
 		t.Fatal("the process ended")

@@ -21,7 +21,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// childMode names what the test binary does instead of tests, childDir where.
+// Environment variables that make the test binary run as a child process, in a mode and a directory.
 const (
 	childMode = "PLACED_PEBBLE_CHILD"
 	childDir  = "PLACED_PEBBLE_DIR"
@@ -87,13 +87,13 @@ func childWrite(c Config) error {
 	var wg sync.WaitGroup
 	errs := make(chan error, len(childPartitions))
 	for i, p := range childPartitions {
-		h, err := s.Head(nobodyWaits, p)
+		h, err := s.Head(background, p)
 		if err != nil {
 			return err
 		}
 		wg.Go(func() {
 			for v := h.Version + 1; ; v++ {
-				r, err := s.Commit(nobodyWaits, ledgerCommit(p, v))
+				r, err := s.Commit(background, ledgerCommit(p, v))
 				if err != nil || !r.Applied {
 					errs <- fmt.Errorf("commit %d of %s: %+v, %w", v, p, r, err)
 					return

@@ -128,7 +128,7 @@ func TestConformance(t *testing.T) {
 	})
 }
 
-// testCommit is a commit whose rows and head tell its version and attempt.
+// testCommit is a commit whose rows and head contain its version and attempt.
 func testCommit(p store.Partition, version, attempt uint64, bytesMore int) *store.Commit {
 	value := fmt.Appendf(nil, "%d of %d", version, attempt)
 	for x := version; bytesMore > 0; bytesMore-- { // does not compress
@@ -203,7 +203,7 @@ func TestHeadCodec(t *testing.T) {
 	}
 }
 
-// TestNewerHead: a head of a newer placed is no damage.
+// TestNewerHead: a head of a newer placed is ErrFormat, not ErrCorrupt.
 func TestNewerHead(t *testing.T) {
 	b := encodeHead(nil, &store.Head{Version: 7, Attempt: 9})
 	b[0]++
@@ -242,7 +242,7 @@ func TestRowsSeeOneMomentPerPage(t *testing.T) {
 	}
 }
 
-func TestCancelledCommitGoesOn(t *testing.T) {
+func TestCancelledCommitCompletes(t *testing.T) {
 	gate := newSyncGate(vfs.NewMem())
 	s := mustOpen(t, testConfig(t, gate, "data"))
 	p := store.Shard(1)
@@ -256,7 +256,7 @@ func TestCancelledCommitGoesOn(t *testing.T) {
 	gate.waitForSyncs(t, 1)
 	cancel()
 	wantUnknown(t, <-answer)
-	// Its outcome is open, so nobody may see it: a read waits.
+	// The commit is not synced yet, so a read must wait.
 	short, stop := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer stop()
 	if h, err := s.Head(short, p); !errors.Is(err, context.DeadlineExceeded) {
@@ -361,21 +361,21 @@ func visibleHeads(t testing.TB, s *Store) int {
 	return n
 }
 
-// TestVirtualTime runs the store in a bubble of virtual time, where tests of others put it on a memory file system.
+// TestVirtualTime runs the store in a synctest bubble on a memory file system, as other packages' tests do.
 func TestVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := testConfig(t, vfs.NewMem(), "data")
 		for v := uint64(1); v <= 3; v++ {
 			s := mustOpen(t, c)
 			mustCommit(t, s, testCommit(store.Shard(0), v, v, 0))
-			<-time.After(time.Hour) // costs nothing here: the bubble's clock leaps
+			<-time.After(time.Hour) // instant in virtual time
 			mustCommit(t, s, testCommit(store.Block(0), v, v, 0))
 			mustClose(t, s)
 		}
 	})
 }
 
-// TestMissingEntry takes an entry out of a journal: a reader is told instead of being led over the gap.
+// TestMissingEntry deletes a journal entry. A reader must get an error, not skip the gap.
 func TestMissingEntry(t *testing.T) {
 	s := mustOpen(t, testConfig(t, vfs.NewMem(), "data"))
 	defer mustClose(t, s)

@@ -18,7 +18,7 @@ import (
 )
 
 // TestRealFullDisk fills a small file system of the kernel to the last byte and makes room again.
-// Where mounting is not allowed TestLowSpaceIsTold and TestShortagesHeal alone stand for it.
+// Where mounting is not allowed TestLowSpaceIsReported and TestShortagesHeal cover this.
 func TestRealFullDisk(t *testing.T) {
 	const diskBytes, lowWater = 24 << 20, 8 << 20
 	mount, ok := smalldisk.Mount(t, diskBytes)
@@ -83,7 +83,7 @@ func TestRealFullDisk(t *testing.T) {
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "the store to go on", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.full() })
 	r, err := s.Commit(t.Context(), testCommit(p, v+1, v+1, 20_000)) // the same again
 	if err != nil || (!r.Applied && r.Head.Attempt != v+1) {
 		t.Fatalf("the commit of unknown outcome, sent again: %+v, %v", r, err)

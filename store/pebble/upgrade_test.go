@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// TestOldEngineFormatIsRaised opens a board in the oldest format that the engine knows, and one of today. Every board that is started now and then
-// follows the engine, or it could not be opened any more once the engine drops its format. The power fails before each write of the start.
+// TestOldEngineFormatIsRaised opens a board in the oldest format that the engine knows, and in the current one, with a
+// power cut before each write. Open must upgrade boards before the engine drops their format.
 func TestOldEngineFormatIsRaised(t *testing.T) {
 	for _, dir := range []string{"old", "young"} {
 		t.Run(dir, func(t *testing.T) { powerCutsAtStart(t, dir) })

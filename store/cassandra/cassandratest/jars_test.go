@@ -29,10 +29,10 @@ func TestFetchWithoutMaven(t *testing.T) {
 
 // A download that fails shows why and leaves nothing that the next one could take for a whole one.
 func TestFetchFails(t *testing.T) {
-	fakeMaven(t, "/bin/mkdir lib; echo half > lib/half.jar; echo 'the registry is away'; exit 3\n")
+	fakeMaven(t, "/bin/mkdir lib; echo half > lib/half.jar; echo 'the registry is down'; exit 3\n")
 	cache := t.TempDir()
 	_, err := fetchInto(t.Context(), cache, slog.New(slog.DiscardHandler))
-	if err == nil || !strings.Contains(err.Error(), "the registry is away") || !strings.Contains(err.Error(), "exit status 3") {
+	if err == nil || !strings.Contains(err.Error(), "the registry is down") || !strings.Contains(err.Error(), "exit status 3") {
 		t.Fatalf("error %v, want Maven's words and exit status", err)
 	}
 	left, err := filepath.Glob(filepath.Join(cache, "*", "*"))

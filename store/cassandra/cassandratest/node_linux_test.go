@@ -149,7 +149,7 @@ func mustBeGone(t *testing.T, pid int) {
 	}
 }
 
-// What is missing or wrong on a machine has to be said in words that help.
+// Start explains what is missing or wrong on the machine.
 func TestStartSaysWhatIsWrong(t *testing.T) {
 	busy, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
@@ -190,8 +190,8 @@ func TestStartShowsTheLog(t *testing.T) {
 	}
 }
 
-// A start that is given up leaves no process and frees the folder.
-func TestStartGivenUp(t *testing.T) {
+// A cancelled start leaves no process and frees the folder.
+func TestStartCancelled(t *testing.T) {
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	go func() {

@@ -82,7 +82,7 @@ func processesIn(t *testing.T, dir string) (pids []string) {
 	return pids
 }
 
-// Ctrl-C ends the node in good order and the command with success.
+// Ctrl-C stops the node gracefully, and the command exits with 0.
 func TestInterruptStopsTheNode(t *testing.T) {
 	cmd, dir, addr := start(t, `answers on (127\.0\.0\.1:\d+)`)
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
@@ -96,7 +96,7 @@ func TestInterruptStopsTheNode(t *testing.T) {
 	}
 	log, err := os.ReadFile(filepath.Join(dir, "cassandra.log"))
 	if err != nil || !strings.Contains(string(log), "Drain") && !strings.Contains(string(log), "DRAIN") {
-		t.Fatalf("the node's log does not tell of an orderly end (%v)", err)
+		t.Fatalf("the node's log shows no clean shutdown (%v)", err)
 	}
 }
 
