@@ -358,7 +358,7 @@ func TestArchivesCannotExpand(t *testing.T) {
 	if _, err := home.Restore(t.Context(), file, Audit{}, quiet, asked); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(promised)) {
 		t.Errorf("a file: %v", err)
 	}
-	if _, err := home.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, quiet, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "holes") {
+	if _, err := home.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, quiet, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
 		t.Errorf("a stream: %v", err)
 	}
 	var packed bytes.Buffer
