@@ -20,6 +20,7 @@ type Fanout struct {
 	startMs    int64                 // when the newest frame was due
 	intervalMs int64                 // from startMs to the next frame
 	pace       pace
+	random     func() uint64
 }
 
 // Batch is one subscriber's part of a round. The shell sends the messages, and calls Fanout.Done when the subscriber has handled them.
@@ -29,8 +30,8 @@ type Batch struct {
 }
 
 // NewFanout returns a Fanout that lets a crowd use half of the processors. All its times are monotonic milliseconds.
-func NewFanout(subscribers, processors int) *Fanout {
-	return &Fanout{writersMax: max(1, processors/2), held: make([][]SubscriberMessage, subscribers), intervalMs: FeedTickMs, pace: newPace()}
+func NewFanout(subscribers, processors int, random func() uint64) *Fanout {
+	return &Fanout{writersMax: max(1, processors/2), held: make([][]SubscriberMessage, subscribers), intervalMs: FeedTickMs, pace: newPace(), random: random}
 }
 
 // Poll reports whether a frame is due. Call it every FeedPollMs. An urgent frame waits for the running round, but not for the longer
@@ -95,7 +96,7 @@ func (f *Fanout) Done(nowMs int64, sessions int) (roundMs int64, ended bool) {
 	roundMs = nowMs - f.startMs
 	f.crowded, f.sessions = f.sessions > CrowdSessions, 0
 	if f.crowded {
-		f.intervalMs = f.pace.intervalAfter(roundMs)
+		f.intervalMs = max(FeedTickMs, roundMs+f.pace.pauseAfter(roundMs, f.random()))
 	} else {
 		f.pace = newPace()
 	}

@@ -20,7 +20,7 @@ type fanoutRig struct {
 }
 
 func newFanoutRig() *fanoutRig {
-	r := &fanoutRig{Fanout: NewFanout(10, 4)}
+	r := &fanoutRig{Fanout: NewFanout(10, 4, func() uint64 { return 0 })}
 	r.nextFrame(FeedPollMs, false)
 	return r
 }
@@ -57,9 +57,9 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 		intervalMs      int64
 	}{
 		{"a crowd with quick rounds", 2000, 20, onTime, 2, FeedTickMs},
-		{"a crowd on a busy machine", 16_000, 200, late, 2, 200 * paceFactorMax},
-		{"a crowd on an idle machine", 16_000, 200, onTime, 2, 200 * paceFactorMin},
-		{"very slow rounds", 16_000, 3000, late, 2, FeedTickMsMax},
+		{"a crowd on a busy machine", 16_000, 200, late, 2, 200 + 200*paceFactorMax},
+		{"a crowd on an idle machine", 16_000, 200, onTime, 2, 200 + 200*paceFactorMin},
+		{"very slow rounds", 16_000, 3000, late, 2, 3000 + FeedPauseMsMax},
 		{"few sessions on a busy machine", CrowdSessions, 50, late, 10, FeedTickMs},
 	} {
 		var writers int
@@ -70,6 +70,15 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 		}
 		if writers != c.writers || intervalMs != c.intervalMs {
 			t.Errorf("%s: %d writers and a frame every %d ms, want %d and %d", c.name, writers, intervalMs, c.writers, c.intervalMs)
+		}
+	}
+}
+
+func TestFanoutJittersThePause(t *testing.T) {
+	for random, want := range map[uint64]int64{0: 1000, 200: 800, 500: 500, 501: 1000} {
+		p := newPace()
+		if got := p.pauseAfter(1000, random); got != want {
+			t.Errorf("random number %d gives a pause of %d ms, want %d", random, got, want)
 		}
 	}
 }
@@ -108,7 +117,7 @@ func TestFanoutKeepsTheFeedsOrder(t *testing.T) {
 			}
 		}
 		for step := range uint64(100) {
-			r.nowMs += FeedTickMsMax
+			r.nowMs += FeedPauseMsMax
 			due := r.Poll(r.nowMs, rapid.Bool().Draw(t, "urgent"))
 			switch {
 			case due != (writing == 0):

@@ -10,9 +10,8 @@ import (
 
 // Bounds of a feed.
 const (
-	// FeedTickMs is the time between frames. In a crowd it grows up to FeedTickMsMax (see Fanout).
-	FeedTickMs    = 100
-	FeedTickMsMax = 5000
+	// FeedTickMs is the time between frames. In a crowd it grows to some seconds (see Fanout).
+	FeedTickMs = 100
 	// FeedRingMs and FeedRingBytesMax limit the recent frames that are kept for clients that reconnect.
 	FeedRingMs       = 60_000
 	FeedRingBytesMax = 4 << 20

@@ -211,7 +211,7 @@ func (s *System) spawn(rules *Rules) {
 		s.router.subscribers = append(s.router.subscribers, s.actors.NewLocalPID(subscriberName(i)))
 	}
 	s.spawnNamed("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0))
+	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0), s.random)
 	s.spawnNamed("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers { // after the feed, which tells them where every chunk stands
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
