@@ -34,6 +34,7 @@ export class AreaTab implements Part {
   area: Rect | undefined;
   readonly #desk: Desk;
   readonly #period = periodSelect();
+  readonly #ticked = new Set<string>(); // survives reloads of the list, so that a ban can be followed by a roll-back
   readonly #parts: Part[];
 
   constructor(desk: Desk) {
@@ -50,6 +51,7 @@ export class AreaTab implements Part {
 
   #choose(area: Rect | undefined): void {
     this.area = area;
+    this.#ticked.clear();
     this.#desk.closeStep();
     this.#desk.changed();
     if (area) this.#desk.overlay.frame(area);
@@ -63,7 +65,7 @@ export class AreaTab implements Part {
       return [h("div", { class: "desk-area" }, desk.button(rectText(this.area), pick), this.#period, clear)];
     }
     const whole = () => this.#choose({ x: 0, y: 0, width: desk.settings.width, height: desk.settings.height });
-    return [h("h3", {}, t("desk.whoPainted")), hint(t("desk.areaIntro")), row(desk.button(t("desk.choose"), pick, "main"), desk.button(t("desk.wholeBoard"), whole))];
+    return [h("h2", {}, t("desk.whoPainted")), hint(t("desk.areaIntro")), row(desk.button(t("desk.choose"), pick, "main"), desk.button(t("desk.wholeBoard"), whole))];
   }
 
   #results(): Child[] {
@@ -73,18 +75,20 @@ export class AreaTab implements Part {
     const path = `painters?rect=${[rect.x, rect.y, rect.width, rect.height].join()}&since=${sinceMs}`;
     return [this.#desk.load<{ people: Painter[]; more: boolean }>(path, ({ people, more }) => {
       if (people.length === 0) return [hint(t("desk.nobody"))];
-      return [more ? hint(t("desk.morePainters", { n: people.length })) : "", ...painterList(this.#desk, people, rect, sinceMs)];
+      return [more ? hint(t("desk.morePainters", { n: people.length })) : "", ...painterList(this.#desk, people, this.#ticked, rect, sinceMs)];
     })];
   }
 }
 
 /** The painters with their tick boxes, and the buttons for those who are ticked. */
-function painterList(desk: Desk, people: readonly Painter[], rect: Rect, sinceMs: number): Child[] {
-  const boxes = people.map((p) => h("input", { type: "checkbox", value: p.user, change: () => actions.update() }));
+function painterList(desk: Desk, people: readonly Painter[], remembered: Set<string>, rect: Rect, sinceMs: number): Child[] {
+  const boxes = people.map((p) => h("input", { type: "checkbox", value: p.user, checked: p.tiles > 0 && remembered.has(p.user), change: () => actions.update() }));
   const ticked = () => boxes.filter((box) => box.checked).map((box) => box.value);
   const everywhere = h("input", { type: "checkbox" });
   const actions: Part = keyed(h("div", { class: "desk-sticky" }), ticked, () => {
     const users = ticked();
+    remembered.clear();
+    for (const user of users) remembered.add(user);
     if (users.length > USERS_MAX) return [h("p", { class: "desk-warning", role: "alert" }, t("desk.tooMany", { n: USERS_MAX }))];
     if (users.length === 0) return [row(desk.button(`${t("desk.rollbackAll")}…`, () => askRollback(desk, { users, rect, since_ms: sinceMs })))];
     const rollback = () => askRollback(desk, { users, rect: everywhere.checked ? undefined : rect, since_ms: sinceMs });

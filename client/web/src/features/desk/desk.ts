@@ -121,7 +121,7 @@ export class Desk {
         this.changed();
       }
     };
-    const title = h("h3", { tabindex: -1 }, step.title);
+    const title = h("h2", { tabindex: -1 }, step.title);
     this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },
       h("div", { class: "desk-scroll desk-stack", tabindex: 0 }, title, ...step.body),
       h("div", { class: "desk-row desk-foot" }, cancel, action ? this.submit(action.label, run, action.look) : ""),

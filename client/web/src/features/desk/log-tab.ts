@@ -35,7 +35,7 @@ function title(e: LogEntry): string {
   const target = userWords(e.target ?? "");
   switch (e.what) {
     case "settings":
-      return Object.keys(e.changes ?? {}).map((key) => settingText(key, e.changes!, e.planned || e.why === WHY_CLOSED)).filter(Boolean).join(" · ") || t("desk.did.settings");
+      return changesText(e) || t("desk.did.settings");
     case "rollback":
       return e.job?.users?.length ? t("desk.did.rollback", { target: names(e.job.users) }) : t("desk.did.rollbackAll");
     case "role":
@@ -43,6 +43,12 @@ function title(e: LogEntry): string {
     default:
       return t(`desk.did.${e.what}`, { target: target || (e.count ?? "") });
   }
+}
+
+function changesText(e: LogEntry): string {
+  const closed = e.why === WHY_CLOSED;
+  const changes = { ...(closed && { frozen: true }), ...e.changes }; // closing a paused board changes no setting
+  return Object.keys(changes).map((key) => settingText(key, changes, e.planned || closed)).filter(Boolean).join(" · ");
 }
 
 export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${moment(p.at_ms)}`;

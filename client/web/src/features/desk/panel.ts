@@ -22,7 +22,7 @@ export class Panel {
   readonly #opener: HTMLElement;
   readonly #cardButtons: HTMLElement[];
   readonly #badges = [h("span", { class: "desk-badge" }), h("span", { class: "desk-badge" })] as const;
-  readonly #content = h("div", { class: "desk-scroll", role: "tabpanel", tabindex: 0 });
+  readonly #content = h("div", { class: "desk-scroll", role: "tabpanel", tabindex: 0, input: () => this.#dismissSuccess() });
   readonly #strip: Part;
   readonly #area: AreaTab;
   readonly #tabs: Tab[];
@@ -39,7 +39,7 @@ export class Panel {
     }));
     this.#tab = this.#tabs[0]!;
     this.#element = h("aside", { id: "desk", "aria-labelledby": "desk-title", hidden: true, keydown: (e) => this.#key(e as KeyboardEvent) },
-      h("h2", { id: "desk-title", class: "unseen" }, t("desk.title")),
+      h("h1", { id: "desk-title", class: "unseen" }, t("desk.title")),
       this.#strip.element,
       h("button", { type: "button", class: "close", "aria-label": t("desk.hide"), title: t("desk.hide"), click: () => this.setOpen(false) }, "×"),
       desk.notice,
@@ -102,8 +102,13 @@ export class Panel {
     this.#content.setAttribute("aria-labelledby", this.#tab.button.id);
     this.#content.replaceChildren(this.#tab.part.element);
     this.#content.scrollTop = 0;
-    if (this.#desk.notice.dataset["tone"] === "good") this.#desk.notice.replaceChildren();
+    this.#dismissSuccess();
     this.#desk.changed();
+  }
+
+  /** An old "Saved" must not seem to apply to the next edit. */
+  #dismissSuccess(): void {
+    if (this.#desk.notice.dataset["tone"] === "good") this.#desk.notice.replaceChildren();
   }
 
   /** A button on a tile's card that acts on the tile's painter. */

@@ -1,6 +1,8 @@
 // The tab "Reports": what players have reported, newest first.
 
 import { agoWords, t, userWords } from "../../app.js";
+import { askUserRollback } from "./area-tab.ts";
+import { askBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import type { Report } from "./types.ts";
 import { hint, item, keyed, list, row, stack, type Part } from "./widgets.ts";
@@ -32,7 +34,9 @@ function reportItem(desk: Desk, r: Report): HTMLElement {
   const at = `(${x}, ${y})`;
   return item(
     r.reason === "other" ? t("desk.report.else") : t(`desk.report.${r.reason}`),
-    [r.user ? t("desk.paintedBy", { at, user: userWords(r.user) }) : at, `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`, r.text ? `“${r.text}”` : ""],
-    row(desk.button(t("desk.show"), show, "main"), desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed"))),
+    [t("desk.paintedBy", { at, user: userWords(r.user) }), `${t("desk.reported", { n: r.count })} · ${agoWords(desk.nowMs - r.at_ms)}`, r.text ? `“${r.text}”` : ""],
+    // The tile may have another painter by now, so these buttons act on the reported one.
+    row(desk.button(t("desk.show"), show, "main"), desk.button(`${t("desk.rollback")}…`, () => askUserRollback(desk, r.user)), desk.button(`${t("desk.ban")}…`, () => askBan(desk, [r.user]))),
+    row(desk.button(t("desk.settle"), () => settle("settled")), desk.button(t("desk.nothingWrong"), () => settle("dismissed"))),
   );
 }

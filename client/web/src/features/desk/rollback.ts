@@ -22,9 +22,9 @@ export interface Selection {
 type Request = Selection | { readonly undo: string };
 
 /** Says where and since when a job applies. */
-export function scopeText(desk: Desk, { rect, since_ms }: Job): string {
+export function scopeText(desk: Desk, { rect, since_ms, undoes }: Job): string {
   const where = rect.width === desk.settings.width && rect.height === desk.settings.height ? t("desk.wholeBoard") : rectText(rect);
-  if (!since_ms) return where;
+  if (!since_ms || undoes) return where;
   return `${where} · ${since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: moment(since_ms) })}`;
 }
 

@@ -2,7 +2,7 @@
 
 import { h, leftWords, Refused, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
-import { closeNow, MINUTE_MS, nextClosing, nextOpening, openNow, planAt, WHY_CLOSED } from "./schedule.ts";
+import { closeNow, MINUTE_MS, nextClosing, openNow, planAt, WHY_CLOSED } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import { hint, keyed, moment, row, type Child, type Part } from "./widgets.ts";
 
@@ -15,6 +15,8 @@ export function strip(desk: Desk): Part {
   const element = h("div", { class: "desk-strip" }, state.element, controls.element);
   const update = () => {
     element.dataset["board"] = desk.server.reachable && desk.server.summary.ready ? stateOf(desk) : "failing";
+    // A pause may take effect late, or somebody else may resume. Then the notice about it is wrong.
+    if (desk.notice.textContent.startsWith(desk.settings.frozen ? t("desk.pauseFailed") : t("desk.pauseDone"))) desk.notice.replaceChildren();
     state.update();
     controls.update();
   };
@@ -43,8 +45,8 @@ function buttons(desk: Desk): Child[] {
   const state = stateOf(desk);
   const label = state === "closed" ? t("desk.openNow") : t("desk.resume");
   const resume = () => desk.confirm(label, t("desk.resumeEffect"), desk.isHost ? openNow(desk.settings) : { patch: { frozen: false } });
-  const first = state === "open" ? desk.button(t("desk.pause"), () => pause(desk), "main") : desk.button(label, resume, "main");
-  if (!desk.isHost) return [first];
+  const first = state === "open" ? desk.button(t("desk.pause"), () => pause(desk)) : desk.button(label, resume, "main");
+  if (!desk.isHost || state === "closed") return [first];
   const closing = nextClosing(desk.settings);
   const extend = (fromMs: number) => {
     const toMs = fromMs + EXTENSION_MS;
@@ -53,11 +55,7 @@ function buttons(desk: Desk): Child[] {
     desk.confirm(t("desk.extend"), t("desk.extendEffect", { from: moment(fromMs), to: moment(toMs) }), planAt(desk.settings, true, toMs));
   };
   const close = () => desk.confirm(t("desk.closeBoard"), t("desk.closeEffect"), closeNow(desk.settings));
-  return [
-    first,
-    closing ? desk.button(t("desk.extend"), () => extend(closing.at_ms)) : "",
-    state !== "closed" || nextOpening(desk.settings) ? desk.button(t("desk.closeBoard"), close) : "",
-  ];
+  return [first, closing ? desk.button(t("desk.extend"), () => extend(closing.at_ms)) : "", desk.button(t("desk.closeBoard"), close)];
 }
 
 /** Pauses without asking: it is urgent, and Resume takes it back. */

@@ -95,7 +95,7 @@ export interface Report {
   readonly id: string;
   readonly x: number;
   readonly y: number;
-  readonly user?: string;
+  readonly user: string;
   readonly count: number;
   readonly reason: string;
   readonly text?: string;
