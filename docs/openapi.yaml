@@ -1741,7 +1741,7 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        user: {type: string, description: Empty for a clear or a rollback.}
+        user: {type: string, description: Always "moderator" for a clear or a rollback.}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
         sequence: {type: integer, description: Of the placement in its chunk.}

@@ -185,7 +185,7 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 		s.problems.WriteStoreError(w, r, err)
 		return
 	}
-	details.User = desk.Painter(details.Kind, details.User)
+	details.User = desk.PublicName(details.Kind, details.User)
 	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
 }
 

@@ -106,7 +106,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 		s.problems.WriteStoreError(w, r, err)
 	default:
 		for i, item := range items {
-			items[i].User = desk.Painter(item.Kind, item.User)
+			items[i].User = desk.PublicName(item.Kind, item.User)
 		}
 		page := historyPage{Items: items}
 		if !next.End() {

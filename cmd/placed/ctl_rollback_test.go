@@ -70,7 +70,7 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	if decode(t, s.ctl("-o", "json", "jobs"), &jobs); len(jobs) != 1 || jobs[0] != job {
 		t.Errorf("the list of jobs: %+v", jobs)
 	}
-	s.publicHistory(1, job)
+	s.publicHistory(1)
 	many := []string{"rollback", "--since", "1h"}
 	for i := range board.JobUsersMax + 1 {
 		many = append(many, "--user", fmt.Sprint("user ", i))
@@ -80,12 +80,12 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	}
 }
 
-// publicHistory: guests are told of a tile that was put back what the released interface promises, the operator's name included.
-func (s *serving) publicHistory(x int, job board.Job) {
+// publicHistory checks that a tile that was put back has all released fields, with "moderator" in place of the operator's name.
+func (s *serving) publicHistory(x int) {
 	s.t.Helper()
 	api := client.API{URL: s.board}
 	tile, err := api.Tile(s.t.Context(), x, 0)
-	if want := (board.TileDetails{X: x, Colour: 2, Placed: true, User: board.UserID(job.By), AtMs: tile.AtMs, Kind: "rollback", Sequence: tile.Sequence}); err != nil || tile != want || tile.AtMs == 0 {
+	if want := (board.TileDetails{X: x, Colour: 2, Placed: true, User: "moderator", AtMs: tile.AtMs, Kind: "rollback", Sequence: tile.Sequence}); err != nil || tile != want || tile.AtMs == 0 {
 		s.t.Errorf("the tile is %+v, %v; want %+v", tile, err, want)
 	}
 	page, err := api.TileHistory(s.t.Context(), x, 0, "", 0)
@@ -93,7 +93,7 @@ func (s *serving) publicHistory(x int, job board.Job) {
 	for _, p := range page.Items {
 		told = append(told, fmt.Sprintf("%s %s %d", p.Kind, p.User, p.Colour))
 	}
-	if want := []string{"rollback " + job.By + " 2", "user eve 6", "user mallory, esq. 5", "user ann 2"}; err != nil || !slices.Equal(told, want) {
+	if want := []string{"rollback moderator 2", "user eve 6", "user mallory, esq. 5", "user ann 2"}; err != nil || !slices.Equal(told, want) {
 		s.t.Errorf("the tile's history is %q, %v; want %q", told, err, want)
 	}
 }

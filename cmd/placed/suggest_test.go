@@ -58,7 +58,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 
 // TestNoSuggestionAtRandom: what is like nothing is not taken for anything.
 func TestNoSuggestionAtRandom(t *testing.T) {
-	for _, line := range []string{"paint", "ctl dance", "--unknown", "ctl status --purple", "version 2"} {
+	for _, line := range []string{"juggle", "ctl dance", "--unknown", "ctl status --purple", "version 2"} {
 		if r := callLine(canceled(t), strings.Fields(line)...); r.code != 2 || strings.Contains(r.stderr, "mean") {
 			t.Errorf("%s: %+v", line, r)
 		}

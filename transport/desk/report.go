@@ -87,17 +87,9 @@ func (d *Desk) addReport(ctx context.Context, report board.Report) error {
 	if err != nil {
 		return err
 	}
-	if report.User = Painter(tile.Kind, tile.User); report.User == "" {
+	if tile.User == "" || !byPlayer(tile.Kind) {
 		return fmt.Errorf("%w: no player painted this tile. Choose another tile of the drawing", board.ErrRefused)
 	}
+	report.User = tile.User
 	return d.deps.Invites.AddReport(ctx, report)
-}
-
-// Painter returns the name that everybody may see on a placement. It is "" for clears and rollbacks, so that trolls cannot single out a
-// moderator.
-func Painter(kind string, user board.UserID) board.UserID {
-	if kind == board.KindUser.String() || kind == board.KindImport.String() {
-		return user
-	}
-	return ""
 }
