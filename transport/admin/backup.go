@@ -21,7 +21,7 @@ type Maintenance interface {
 	Reset(ctx context.Context, by, why string) error
 }
 
-// archiveBufferBytes is what is gathered of an archive before it is sent.
+// archiveBufferBytes is the size of the buffer in front of the response.
 const archiveBufferBytes = 256 << 10
 
 // postBackup streams the archive. If it fails halfway, it aborts the connection, so that nobody takes the rest for a complete archive.

@@ -28,8 +28,7 @@ func (a *API) getSettingsHistory(w http.ResponseWriter, r *http.Request) {
 	problem.WriteJSON(w, http.StatusOK, append([]board.SettingsRecord{}, history...))
 }
 
-// settingsChange is the body of PUT /admin/v1/settings: all settings, or only the fields that change, and what comes to the plan
-// and leaves it.
+// settingsChange is the body of PUT /admin/v1/settings: all settings or a patch, and additions to and removals from the plan.
 type settingsChange struct {
 	Base       *uint64         `json:"base"` // the version that the change was made from
 	Settings   json.RawMessage `json:"settings"`
@@ -40,7 +39,7 @@ type settingsChange struct {
 	Why        string          `json:"why"`
 }
 
-// planAdd is a change for a time to come; its id is the version that plans it, and a number where that plans several.
+// planAdd schedules a change. Its ID is the version that adds it, with a suffix if that version adds several.
 type planAdd struct {
 	AtMs  int64           `json:"at_ms"` // Unix milliseconds
 	Patch json.RawMessage `json:"patch"`
@@ -111,7 +110,7 @@ func (a *API) changeFailed(w http.ResponseWriter, r *http.Request, next *board.S
 	a.problems.WriteError(w, r, err)
 }
 
-// nextSettings returns the settings that the change makes at nowMs of the current ones, which it does not touch.
+// nextSettings applies a change to a copy of the current settings, and validates the result.
 func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) (board.Settings, *problem.Problem) {
 	next := *current
 	var p *problem.Problem

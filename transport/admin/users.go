@@ -23,7 +23,7 @@ const suggestionsMax = 5
 // shortPartChars is how much pages show of the random part of an anonymous user's name.
 const shortPartChars = 4
 
-// spelled returns the user whom somebody names, and whether the board knows them. A spelling that no user has stands for the usual one.
+// spelled returns the user for a name, and whether the board knows them. It tries the exact spelling first, then the normalised one.
 func (a *API) spelled(ctx context.Context, user board.UserID) (board.UserID, bool, error) {
 	known, err := a.deps.Operations.KnownUser(ctx, user)
 	usual, invalid := names.Parse(string(user))
@@ -34,9 +34,8 @@ func (a *API) spelled(ctx context.Context, user board.UserID) (board.UserID, boo
 	return usual, known, err
 }
 
-// knownUser returns the user that an operator names. A user that the board has never seen is refused, since that is likely a slip. The short
-// name of an anonymous user, as pages show it, stands for the only one whose name begins so. An error that wraps board.ErrRefused names
-// those who may be meant.
+// knownUser resolves a name that an operator typed. It expands the short name of an anonymous user if that is unique. An unknown name is
+// probably a typo: the error then wraps board.ErrRefused and suggests similar names.
 func (a *API) knownUser(ctx context.Context, user board.UserID) (board.UserID, error) {
 	user, known, err := a.spelled(ctx, user)
 	if err != nil || known {

@@ -17,7 +17,7 @@ func (b *Bucket) Take(now time.Time, cost int, interval time.Duration, burst int
 	return 0, true
 }
 
-// stretch multiplies the time until the bucket is full again; the result is at most most.
+// stretch multiplies the time until the bucket is full again, up to a maximum.
 func (b *Bucket) stretch(now time.Time, by float64, most time.Duration) {
 	if left := int64(*b) - now.UnixNano(); left > 0 {
 		*b = Bucket(now.UnixNano() + int64(min(float64(left)*by, float64(most))))

@@ -34,8 +34,8 @@ func (ln *peerListener) Accept() (net.Conn, error) {
 		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
 			return c, nil // a proxy's connections are many people's: see forwarded.go
 		}
-		place, above := l.connect(c.Addr, time.Now())
-		c.place.Store(place)
+		entry, above := l.connect(c.Addr, time.Now())
+		c.entry.Store(entry)
 		if c.over = above > 0; above < 2 {
 			return c, nil
 		}
@@ -44,6 +44,7 @@ func (ln *peerListener) Accept() (net.Conn, error) {
 	}
 }
 
+// AddressOf returns the IP address of a TCP endpoint, or the zero Addr.
 func AddressOf(a net.Addr) netip.Addr {
 	if tcp, ok := a.(*net.TCPAddr); ok {
 		return tcp.AddrPort().Addr().Unmap()
@@ -56,31 +57,31 @@ func AddressOf(a net.Addr) netip.Addr {
 type Conn struct {
 	net.Conn
 	peers     *Peers
-	place     atomic.Pointer[peer] // nil when it is not counted
+	entry     atomic.Pointer[peer] // nil when it is not counted
 	Addr      netip.Addr
 	Unlimited bool
 	over      bool // above ConnectionsPerAddress when it came
 	closed    atomic.Bool
 
 	// Of a request that a trusted proxy passed on (forwarded.go): a stand-in for the connection, with the client's address.
-	carrier *Conn // the proxy's connection; nil for all others
-	HTTPS   bool  // the proxy was asked over TLS
+	proxy *Conn // the proxy's connection; nil for all others
+	HTTPS bool  // the proxy was asked over TLS
 }
 
-// Close closes the connection and returns its place once.
+// Close closes the connection and stops counting it. It may be called more than once.
 func (c *Conn) Close() error {
 	c.closed.Store(true)
-	c.giveBack()
+	c.release()
 	return c.Conn.Close()
 }
 
-func (c *Conn) giveBack() {
-	if place := c.place.Swap(nil); place != nil {
-		c.peers.addresses.release(place, time.Now())
+func (c *Conn) release() {
+	if entry := c.entry.Swap(nil); entry != nil {
+		c.peers.addresses.release(entry, time.Now())
 	}
 }
 
-// CloseWrite ends the sending half, or all of a connection that has no halves.
+// CloseWrite shuts down the sending side. If the connection cannot do that, it closes.
 func (c *Conn) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
@@ -118,4 +119,4 @@ func (l *Peers) Of(r *http.Request) *Conn {
 }
 
 // Proxied reports whether the request came through a trusted proxy.
-func (c *Conn) Proxied() bool { return c.carrier != nil }
+func (c *Conn) Proxied() bool { return c.proxy != nil }

@@ -46,19 +46,18 @@ func (l *Peers) Resolve(r *http.Request) *http.Request {
 	addr, result := clientOf(peer.Addr, values, l.cfg.TrustedProxies)
 	l.forwarded[result].Inc()
 	behind := &Conn{
-		Conn: peer.Conn, peers: l, Addr: addr, Unlimited: l.exempt(addr), carrier: peer,
+		Conn: peer.Conn, peers: l, Addr: addr, Unlimited: l.exempt(addr), proxy: peer,
 		HTTPS: strings.EqualFold(r.Header.Get(forwardedProto), "https"),
 	}
 	l.lookForProxy(r, behind)
 	return r.WithContext(context.WithValue(r.Context(), peerConnKey{}, behind))
 }
 
-// lookForProxy notices a proxy that hides whom it speaks for. If the address that stands for its visitors has no limits, as those of
-// this machine, nobody has any. Else all of them share the limits of that address.
+// lookForProxy warns about a proxy that hides its clients' addresses. They all share its limits, or have none if it is unlimited.
 func (l *Peers) lookForProxy(r *http.Request, client *Conn) {
 	switch {
 	case client.Unlimited:
-		if !l.hidesVisitors.Load() && (client.carrier == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && asksElsewhere(r, client)) {
+		if !l.hidesVisitors.Load() && (client.proxy == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && asksElsewhere(r, client)) {
 			l.noLimitsFor(client.Addr)
 		}
 	case r.Header[forwardedFor] != nil && len(l.cfg.TrustedProxies) == 0:
@@ -87,8 +86,7 @@ func hasProxyHeader(r *http.Request) bool {
 	return slices.ContainsFunc(proxyHeaders, func(name string) bool { return r.Header[name] != nil })
 }
 
-// asksElsewhere reports whether a request of this very machine was meant for another address than the one at which it arrived. Then
-// something on this machine has passed it on.
+// asksElsewhere reports whether a local request names another host or port than the listener's, which reveals a local proxy.
 func asksElsewhere(r *http.Request, client *Conn) bool {
 	host, port, err := net.SplitHostPort(r.Host)
 	if err != nil {
@@ -97,7 +95,7 @@ func asksElsewhere(r *http.Request, client *Conn) bool {
 	if addr, err := netip.ParseAddr(host); err == nil && !addr.IsLoopback() || err != nil && !strings.EqualFold(host, "localhost") {
 		return true
 	}
-	if client.carrier != nil || client.Conn == nil {
+	if client.proxy != nil || client.Conn == nil {
 		return false // a trusted proxy has another port, and may well speak for somebody who sits here
 	}
 	own, ok := client.Conn.LocalAddr().(*net.TCPAddr)
@@ -170,19 +168,19 @@ func contains(prefixes []netip.Prefix, addr netip.Addr) bool {
 // Admit counts a websocket behind a proxy as a connection of its client's address. It returns false if that address has too many.
 // The count lasts until the proxy's connection closes, which it also does after a failed upgrade.
 func (l *Peers) Admit(from *Conn) bool {
-	if from.carrier == nil || from.Unlimited {
+	if from.proxy == nil || from.Unlimited {
 		return true
 	}
 	now := time.Now()
-	place, above := l.connect(from.Addr, now)
+	entry, above := l.connect(from.Addr, now)
 	if above > 0 {
-		l.addresses.release(place, now)
+		l.addresses.release(entry, now)
 		return false
 	}
-	from.carrier.giveBack() // a connection counts once, however often it asks
-	from.carrier.place.Store(place)
-	if from.carrier.closed.Load() {
-		from.carrier.giveBack()
+	from.proxy.release() // a connection counts once, however often it asks
+	from.proxy.entry.Store(entry)
+	if from.proxy.closed.Load() {
+		from.proxy.release()
 	}
 	return true
 }

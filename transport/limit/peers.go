@@ -99,19 +99,18 @@ func (l *Peers) exempt(addr netip.Addr) bool {
 	return contains(l.cfg.Unlimited, addr)
 }
 
-// connect counts a connection of the address. It returns the place that the connection takes, and by how much the address is
-// above its limit: 0 is within it, 1 above it, 2 above twice the limit.
-func (l *Peers) connect(addr netip.Addr, now time.Time) (place *peer, above int) {
-	place, open := l.addresses.connect(prefixOf(addr, addressBits4, addressBits6), now)
+// connect counts a connection and returns the entry to release later. above is 0 within the limit, 1 above it, and 2 above twice the limit.
+func (l *Peers) connect(addr netip.Addr, now time.Time) (entry *peer, above int) {
+	entry, open := l.addresses.connect(prefixOf(addr, addressBits4, addressBits6), now)
 	limit := l.connectionsPerAddress()
 	if open <= limit {
-		return place, 0
+		return entry, 0
 	}
 	l.turnedAway.by(Connections, limit, addr)
 	if open <= 2*limit {
-		return place, 1
+		return entry, 1
 	}
-	return place, 2
+	return entry, 2
 }
 
 // TakeRequest counts a request against the limit of its address.
@@ -187,10 +186,10 @@ func (l *Peers) signIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return wait, ok
 }
 
-// AdminFailuresPerMinute bounds the answers to wrong admin tokens that are worth a log line.
+// AdminFailuresPerMinute is how many wrong admin tokens from one address are logged. Further ones get 429.
 const AdminFailuresPerMinute = 10
 
-// TakeAdminFailure takes one wrong admin token of the address. Exempt addresses are not exempt from this one.
+// TakeAdminFailure counts a wrong admin token, even from an unlimited address. Above the limit it returns the wait and false.
 func (l *Peers) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
 }

@@ -66,8 +66,7 @@ func (t *peerTable) take(key netip.Prefix, now time.Time, cost, limit int) (time
 	return t.get(key, now).tokens.Take(now, cost, t.window/time.Duration(limit), limit)
 }
 
-// setLimit changes the size of all buckets. A peer may use the difference at once: the tokens that it has taken stay as many,
-// and each now takes another time to come back. The caller holds mu.
+// setLimit resizes all buckets. Each peer keeps its count of used tokens, so a higher limit helps at once. The caller holds mu.
 func (t *peerTable) setLimit(limit int, now time.Time) {
 	scale := float64(t.limit) / float64(limit)
 	for _, p := range t.peers {

@@ -37,7 +37,7 @@ var limitAdvice = map[string]string{
 // turnedAwayEvery is the shortest time between two log lines about one limit.
 const turnedAwayEvery = time.Minute
 
-// turnedAway counts whom the limits turn away, and logs it now and then.
+// turnedAway counts refusals by limit, and logs each limit at most once per turnedAwayEvery.
 type turnedAway struct {
 	log     *slog.Logger
 	counter map[string]prometheus.Counter // by limit
@@ -84,10 +84,10 @@ func (t *turnedAway) by(limit string, allowed int, who any) {
 	t.said[limit], t.times[limit] = time.Now(), 0
 }
 
-// latelyMax is how long an operator who asks hears of a limit that has turned people away.
+// latelyMax is how long a refusal stays in the operators' status.
 const latelyMax = 10 * time.Minute
 
-// lately returns what the log has said within latelyMax.
+// lately returns the warnings logged within latelyMax.
 func (t *turnedAway) lately() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

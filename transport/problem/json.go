@@ -52,8 +52,7 @@ func ReadJSON(w http.ResponseWriter, r *http.Request, bytesMax int64, v any) *Pr
 	return StrictJSON(body, v)
 }
 
-// StrictJSON decodes all of body into v. Names that are there twice, and names in another case than ours, would pass the
-// decoder: it takes the last one, and does not look at the case.
+// StrictJSON decodes all of body into v. It also refuses duplicate and upper-case field names, which encoding/json accepts.
 func StrictJSON(body []byte, v any) *Problem {
 	if name, why := faultyName(json.NewDecoder(bytes.NewReader(body))); why != "" {
 		return New(BadRequest, fmt.Sprintf("field %q %s", name, why))
@@ -69,8 +68,7 @@ func StrictJSON(body []byte, v any) *Problem {
 	return nil
 }
 
-// faultyName looks for a field's name that is there twice in its object or is not in lower case, as all of ours are. It leaves
-// whatever is no JSON to the decoder.
+// faultyName finds a field name that is duplicated or not in lower case. It leaves syntax errors to the decoder.
 func faultyName(dec *json.Decoder) (name, why string) {
 	type level struct {
 		names map[string]bool // nil in an array

@@ -65,7 +65,7 @@ const (
 	Internal    = "internal"
 )
 
-// ownProblems is the one table of them: HTTP status and the sentence for people.
+// ownProblems holds the HTTP status and the title of each code.
 var ownProblems = map[string]struct {
 	status int
 	title  string
@@ -113,7 +113,7 @@ func New(code, detail string) *Problem {
 	return &Problem{Type: "urn:placed:problem:" + code, Title: own.title, Status: own.status, Code: code, Detail: detail}
 }
 
-// Refusal returns the problem of a board refusal. Refusals that pass by themselves always say when to try again.
+// Refusal returns the problem for a refusal of the board. A temporary refusal always says when to retry.
 func Refusal(code board.Code, waitMs int64) *Problem {
 	r := code.Refusal()
 	if waitMs <= 0 && r.Status == http.StatusServiceUnavailable {

@@ -55,7 +55,7 @@ func (pw *Writer) Write(w http.ResponseWriter, p *Problem) {
 	w.Write(append(body, '\n'))
 }
 
-// WriteError answers a failed request of an operator: it was refused, its outcome is unknown, or the store does not answer.
+// WriteError answers a failed change: it was refused, its outcome is unknown, or the store does not answer.
 func (pw *Writer) WriteError(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case errors.Is(err, board.ErrRefused):
@@ -89,7 +89,7 @@ func (pw *Writer) WriteInternal(w http.ResponseWriter, r *http.Request, err erro
 	pw.Write(w, New(Internal, ""))
 }
 
-// NameUpgrade tells in an answer which protocol, and which version of it, the client has to change to (RFC 9110, 15.5.22; RFC 6455, 4.4).
+// NameUpgrade adds the headers that name the required protocol and version (RFC 9110, 15.5.22; RFC 6455, 4.4).
 func NameUpgrade(h http.Header) {
 	h.Set("Upgrade", "websocket")
 	h.Add("Connection", "Upgrade") // behind "close", if that is there: net/http looks at the first

@@ -192,7 +192,7 @@ func closeFrame(code int, reason string) []byte {
 	return append(frame, reason...)
 }
 
-// shut closes the socket, at once and for good.
+// shut closes the socket immediately.
 func (c *conn) shut() {
 	c.mu.Lock()
 	c.state, c.tail = connShut, nil
@@ -233,9 +233,8 @@ var (
 // readHalf is conn as the net.Conn that gorilla holds.
 type readHalf conn
 
-// Read reads from the socket. After the upgrade it also keeps watch: a silent peer is pinged, and one that stays silent is
-// taken for dead. The deadline is moved when it has passed and not with each message, because moving it costs more than
-// looking at the clock. Every idle session waits in here, so its frame is kept small.
+// Read reads from the socket. After the upgrade it also pings a silent peer, and times out if the silence lasts. It moves the deadline only
+// when that has passed, which is cheaper than on each message. Idle sessions wait here, so its stack frame must stay small.
 func (h *readHalf) Read(p []byte) (int, error) {
 	for {
 		n, err := h.in.Read(p)
@@ -248,9 +247,7 @@ func (h *readHalf) Read(p []byte) (int, error) {
 	}
 }
 
-// heard judges the result of a read. again says to read once more.
-//
-//go:noinline
+// heard applies the byte rate and the idle timeout to the result of a read. again asks for another read.
 func (c *conn) heard(n int, err error) (_ int, _ error, again bool) {
 	if n > 0 {
 		c.heardAt = time.Now()
@@ -303,7 +300,7 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// startReading begins the session's watch. Only the reading goroutine's reads follow.
+// startReading starts the idle timeout. From then on, only the session's goroutine reads.
 func (c *conn) startReading() {
 	c.upgraded = true
 	c.heardAt = time.Now()

@@ -8,9 +8,8 @@ import (
 	"unsafe"
 )
 
-// socketSender sends on the bare descriptor with one raw system call. An ordinary call would let the scheduler take the
-// processor away from a loop that sends to thousands of sockets, over and over; a raw one costs a quarter less. It cannot
-// block: MSG_DONTWAIT. The owner sees to it that the descriptor is open (see conn).
+// socketSender writes to the file descriptor with a raw system call, which bypasses the scheduler and costs a quarter less.
+// MSG_DONTWAIT keeps it from blocking. conn guarantees that the descriptor is open.
 type socketSender struct {
 	tcp *net.TCPConn
 	fd  uintptr

@@ -7,9 +7,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// recheck has a session connect again within the time longest, so that the proxy in front says again who its user is. Otherwise
-// somebody whom the proxy has signed out could go on placing. The client is asked to at a random moment, so that sessions which began
-// together, as after a restart, do not come back together. A session that does not follow is closed.
+// recheck makes the client reconnect within longest, so that the proxy authenticates it again. Otherwise a user whom the proxy has
+// signed out could keep placing. The moment is random, to spread reconnects. A session that stays is closed.
 func (s *session) recheck(longest time.Duration) {
 	within := longest / 10
 	after := longest/2 + rand.N(longest/2-within)
@@ -19,7 +18,7 @@ func (s *session) recheck(longest time.Duration) {
 	}
 }
 
-// stopRecheck frees what recheck began, once the session has ended.
+// stopRecheck stops the timers of recheck.
 func (s *session) stopRecheck() {
 	for _, timer := range s.rechecks {
 		timer.Stop()

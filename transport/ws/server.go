@@ -103,7 +103,7 @@ func (s *Server) Close() {
 	}
 }
 
-// SignOut closes the sessions of the users, who are told to sign in anew, and returns how many there were.
+// SignOut closes the users' sessions with wire.CloseSignedOut, and returns how many there were.
 func (s *Server) SignOut(users []board.UserID) int {
 	gone := make(map[board.UserID]bool, len(users))
 	for _, user := range users {

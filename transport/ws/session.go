@@ -5,6 +5,7 @@ package ws
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -21,8 +22,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// session is one websocket connection. It has one goroutine, which reads, and no queue. An idle one has to stay within a few
-// KiB all told, so there is no buffer in here: messages are read into pooled ones.
+// session is one websocket connection, with one reading goroutine and no queue. It reads into pooled buffers, so an idle session
+// needs only a few KiB.
 type session struct {
 	conn
 	server *Server
@@ -87,9 +88,8 @@ func (s *session) start(ws *websocket.Conn) {
 	go s.read()
 }
 
-// read handles messages until the session ends. It waits for them here and not within gorilla, which takes more stack: an
-// idle session has to get along with the 2 KiB that a goroutine begins with. A stack that a message has grown never shrinks
-// back to that, so a fresh goroutine reads on when the session seems to rest.
+// read handles messages until the session ends. It waits outside gorilla, so that an idle session fits the initial 2 KiB stack.
+// Handling a message grows the stack for good, so a new goroutine takes over when the session goes quiet.
 func (s *session) read() {
 	for {
 		pong, err := s.wait()
@@ -107,8 +107,7 @@ func (s *session) read() {
 	}
 }
 
-// restAfter is how far apart messages have to be for a fresh goroutine after each. Closer ones are a busy session, which gets
-// it with the first pong after them.
+// restAfter is the gap between messages above which each one gets a new goroutine. A busier session gets one at its next pong.
 const restAfter = time.Second
 
 func (s *session) rests(pong bool) bool {
@@ -136,7 +135,7 @@ func (s *session) wait() (pong bool, err error) {
 	return true, err
 }
 
-// end closes what reading failed on, and says so to everybody.
+// end closes the session after a read error and unregisters it.
 func (s *session) end(err error) {
 	code := s.readFailed(err)
 	s.stopRecheck()
@@ -169,21 +168,14 @@ func (s *session) readMessage() error {
 	if err == nil {
 		// The buffer is full; at the read limit that must be all. Asking again ends a fragmented message properly.
 		if extra, err := r.Read(make([]byte, 1)); extra > 0 || (err != nil && err != io.EOF) {
-			return cmpErr(err, websocket.ErrReadLimit)
+			return cmp.Or(err, websocket.ErrReadLimit)
 		}
 	}
 	s.handle(buf[:n])
 	return nil
 }
 
-func cmpErr(err, otherwise error) error {
-	if err != nil {
-		return err
-	}
-	return otherwise
-}
-
-// handle answers one whole message, or has it answered. b is not kept.
+// handle refuses a message or passes it to Sessions. It does not keep b.
 func (s *session) handle(b []byte) {
 	now := time.Now()
 	within := s.withinRate(now)
@@ -260,7 +252,7 @@ func (s *session) heardMalformed(err error) {
 	}
 }
 
-// heardPing answers a ping, or leaves it: pings count as messages, and one above the rate gets nothing.
+// heardPing answers a ping. Pings count as messages, and those above the rate are dropped.
 func (s *session) heardPing(payload string) error {
 	if s.withinRate(time.Now()) {
 		s.pong(payload)
@@ -274,7 +266,7 @@ func (s *session) heardClose(code int, _ string) error {
 	return nil
 }
 
-// readFailed answers what ended the reading as far as the peer can still hear it, counts it, and returns the close code.
+// readFailed sends the close frame that fits a read error, counts it, and returns the close code.
 func (s *session) readFailed(err error) int {
 	if s.flooded && s.open() {
 		s.metrics.bad[badFlood].Inc()
@@ -309,7 +301,7 @@ func (s *session) readFailed(err error) int {
 	return wire.CloseProtocol
 }
 
-// isConnError reports whether the connection itself failed, as opposed to what came over it.
+// isConnError tells network errors from protocol errors.
 func isConnError(err error) bool {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) {
 		return true
@@ -321,7 +313,7 @@ func isConnError(err error) bool {
 // discardBytesMax is how much is read and thrown away so that a close frame arrives.
 const discardBytesMax = 256 * 1024
 
-// discard reads on after gorilla gave up, until the peer has closed, Linger has passed, or it was enough.
+// discard reads and drops input until the peer closes, Linger has passed, or discardBytesMax is reached.
 func (s *session) discard() {
 	buf := readBuffers.Get().(*[wire.ClientMessageBytesMax]byte)
 	defer readBuffers.Put(buf)

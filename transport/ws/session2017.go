@@ -23,7 +23,7 @@ type textSession struct {
 	leave func(conn wire.Conn)
 }
 
-// Of a text session's silence: programs of 2017 may never answer a ping, so none ends for it; a dead peer's socket fills up.
+// Programs of 2017 may never answer a ping, so text sessions have no idle timeout. A dead peer's socket fills up instead.
 const (
 	textPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
 	textDeadAfter = 100 * 365 * 24 * time.Hour
@@ -116,8 +116,7 @@ func (s *textSession) start(ws *websocket.Conn) {
 	go s.read()
 }
 
-// read waits for what is to be dropped until the session ends. As in session.read, a fresh goroutine goes on after anything that
-// has grown the stack.
+// read drops incoming messages until the session ends. As in session.read, a new goroutine takes over when the stack has grown.
 func (s *textSession) read() {
 	for {
 		pong, err := s.wait()
@@ -151,7 +150,7 @@ func (s *textSession) drop() error {
 	}
 }
 
-// end closes what reading failed on, and says so to everybody.
+// end closes the session after a read error and unregisters it.
 func (s *textSession) end(err error) {
 	code := s.readFailed(err)
 	s.shut()

@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Subprotocol is the websocket subprotocol that clients offer. One that offers none at all is taken for this one.
+// Subprotocol is the websocket subprotocol. It is also the default for clients that offer none.
 const Subprotocol = "placed.v1"
 
 // User is the person behind a session. The zero value is a spectator.
@@ -29,7 +29,7 @@ type User struct {
 	Recheck time.Duration
 }
 
-// CheckUpgrade refuses what cannot become a session whoever asks.
+// CheckUpgrade runs the checks that do not depend on the user: protocol, readiness and the session limit.
 func (s *Server) CheckUpgrade(r *http.Request) *problem.Problem {
 	if !websocket.IsWebSocketUpgrade(r) {
 		return problem.New(problem.Upgrade, "")
