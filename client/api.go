@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -22,6 +23,7 @@ import (
 type API struct {
 	URL        string       // of the node, as "http://localhost:8080"
 	HTTPClient *http.Client // nil: one shared by the process
+	Room       string       // the room code, if the board asks new players for one
 	token      atomic.Pointer[string]
 }
 
@@ -52,6 +54,7 @@ type Config struct {
 type User struct {
 	User          board.UserID `json:"user"`
 	Anonymous     bool         `json:"anonymous"`
+	Role          board.Role   `json:"role,omitempty"`
 	Turn          uint64       `json:"turn"`
 	WaitMs        int64        `json:"wait_ms"`
 	BannedUntilMs int64        `json:"banned_until_ms"` // Unix milliseconds; board.BannedForever: permanent
@@ -96,9 +99,14 @@ func pathName(name string) string {
 	return url.PathEscape(name)
 }
 
-// Login signs in under a name; the token is kept and sent with later requests.
+// Login signs in under a name; the token is kept and sent with later requests. If the name has an owner, the token in use has to be theirs.
 func (a *API) Login(ctx context.Context, name string) (SignedIn, error) {
-	return a.signIn(ctx, "/api/login/"+pathName(name), nil)
+	path := "/api/login/" + pathName(name)
+	in, err := a.signIn(ctx, path, nil) // with an anonymous token, the name would replace that identity
+	if p, ok := errors.AsType[*Problem](err); ok && p.Status == http.StatusConflict && a.Token() != "" {
+		return a.signInWith(ctx, a.Token(), path, nil)
+	}
+	return in, err
 }
 
 // Anonymous gets an identity with a random name. The token is kept and sent with later requests. It is the only
@@ -109,9 +117,18 @@ func (a *API) Anonymous(ctx context.Context) (SignedIn, error) {
 
 // signIn requests a new identity without sending the current token. It replaces that token only on success.
 func (a *API) signIn(ctx context.Context, path string, in any) (SignedIn, error) {
-	signedOut := &API{URL: a.URL, HTTPClient: a.HTTPClient}
+	return a.signInWith(ctx, "", path, in)
+}
+
+// signInWith is signIn for the holder of a token.
+func (a *API) signInWith(ctx context.Context, token, path string, in any) (SignedIn, error) {
+	caller, header := &API{URL: a.URL, HTTPClient: a.HTTPClient}, http.Header{}
+	caller.SetToken(token)
+	if a.Room != "" {
+		header.Set("Placed-Room", a.Room)
+	}
 	var out SignedIn
-	err := signedOut.json(ctx, http.MethodPost, path, nil, in, &out)
+	err := caller.json(ctx, http.MethodPost, path, header, in, &out)
 	if err == nil {
 		a.SetToken(out.Token)
 	}

@@ -37,6 +37,13 @@ func final(status int) bool {
 
 // identify signs in as the options require.
 func (s *Session) identify(ctx context.Context) error {
+	if s.o.TokenFile == "" || s.o.Token != "" {
+		return s.signIn(ctx)
+	}
+	return s.signInWithFile(ctx)
+}
+
+func (s *Session) signIn(ctx context.Context) error {
 	var err error
 	switch {
 	case s.o.Token != "":
@@ -45,7 +52,7 @@ func (s *Session) identify(ctx context.Context) error {
 	case s.o.Name != "":
 		_, err = s.api.Login(ctx, s.o.Name)
 	case s.o.Anonymous:
-		_, err = s.api.Anonymous(ctx)
+		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token stays who it is
 	}
 	return err
 }

@@ -24,6 +24,11 @@ type Options struct {
 	// Token signs in with the token of an earlier session (Session.Token), or a JWT from the board's identity provider. It
 	// overrides Name, Invite and Anonymous.
 	Token string
+	// TokenFile keeps the token of Name or Anonymous between runs. A program needs it to get its name back on a board where names have
+	// owners. Use one file for each name. A new file is readable by its owner only.
+	TokenFile string
+	// Room is the room code, if the board asks new players for one.
+	Room string
 
 	// Whole subscribes to the whole board. Boards above board.WholeBoardTilesMax are not sent whole.
 	Whole bool

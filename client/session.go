@@ -99,7 +99,7 @@ func newSession(base string, o Options) (*Session, error) {
 	}
 	s := &Session{
 		o: o, log: o.Logger, wsURL: ws.JoinPath("/api/v1/ws").String(),
-		api:  API{URL: u.String(), HTTPClient: o.HTTPClient},
+		api:  API{URL: u.String(), HTTPClient: o.HTTPClient, Room: o.Room},
 		done: make(chan struct{}), placer: make(chan struct{}, 1),
 	}
 	if o.TLS != nil && o.HTTPClient == nil {
