@@ -51,3 +51,14 @@ type Conn interface {
 	// Close ends the connection with a websocket close code and reason. It may be called more than once.
 	Close(code int, reason string)
 }
+
+// Me returns a copy of the message if it is a Me. It decodes no other message.
+func (s Sealed) Me() (*Me, bool) {
+	const header = 2 // bytes, for a message as short as Me
+	if len(s) <= header || s[1] >= 126 || s[header] != typeMe {
+		return nil, false
+	}
+	m, err := DecodeServer(s[header:])
+	me, ok := m.(*Me)
+	return me, ok && err == nil
+}

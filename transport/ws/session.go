@@ -78,7 +78,7 @@ func (s *session) start(ws *websocket.Conn) {
 		}()
 		return
 	}
-	s.id = s.server.deps.Sessions.Connect(&s.conn, s.user.ID)
+	s.id = s.server.deps.Sessions.Connect(s.user.wrap(&s.conn), s.user.ID)
 	if s.server.deps.Draining() { // since we looked: Drain may have missed us
 		s.Close(wire.CloseRestart, "this server is going down")
 	}
