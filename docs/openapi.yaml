@@ -345,9 +345,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [link]
+                required: [user, anonymous, link]
                 additionalProperties: false
                 properties:
+                  user: {type: string, description: Empty for nobody.}
+                  anonymous: {type: boolean}
                   link: {type: string}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/qr:

@@ -126,8 +126,10 @@ func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone boar
 		entry.RevokedMs = e.AtMs
 		return ""
 	case owner != nil:
-		owner.RevokedMs, gone = cmp.Or(owner.RevokedMs, e.AtMs), name
-		b.moved[name] = true
+		owner.RevokedMs, b.moved[name] = cmp.Or(owner.RevokedMs, e.AtMs), true
+		if owner.ID != e.Replaces { // the new host's page reconnects by itself, once it has the new cookie
+			gone = name
+		}
 	default:
 		b.names.Add(name)
 	}

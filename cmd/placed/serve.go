@@ -279,6 +279,7 @@ func (c *serveCommand) logger(s *streams) *slog.Logger {
 func (c *serveCommand) board() (board.Settings, error) {
 	b := board.DefaultSettings()
 	b.Width, b.Height, b.RegionSize = c.Width, c.Height, c.RegionSize
+	b.KeepNames = true
 	b.SignIn = cmp.Or(c.Auth, string(auth.Open))
 	var err error
 	if b.CooldownMs, err = wholeMs("cooldown", c.Cooldown); err != nil {

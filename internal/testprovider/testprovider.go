@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"html"
 	"io"
 	"maps"
 	"net/http"
@@ -98,14 +99,22 @@ func (p *Provider) Agree(t testing.TB, address, id, name string) *url.URL {
 	t.Helper()
 	query, ours := strings.CutPrefix(address, p.URL+"/authorize?")
 	request, _ := url.ParseQuery(query)
-	back, err := url.Parse(request.Get("redirect_uri"))
+	back, err := url.Parse(p.grant(request, id, name))
 	if !ours || err != nil || request.Get("client_id") != clientID || request.Get("code_challenge_method") != "S256" {
 		t.Fatalf("%q is no valid request to sign in", address)
 	}
+	return back
+}
+
+// grant makes a code, and returns the address that brings it to the board.
+func (p *Provider) grant(request url.Values, id, name string) string {
 	code := rand.Text()
 	p.codes.Store(code, grant{request, id, name})
-	back.RawQuery = url.Values{"code": {code}, "state": {request.Get("state")}}.Encode()
-	return back
+	return backTo(request, "code", code)
+}
+
+func backTo(request url.Values, key, value string) string {
+	return request.Get("redirect_uri") + "?" + url.Values{key: {value}, "state": {request.Get("state")}}.Encode()
 }
 
 func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
@@ -113,6 +122,10 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 	switch fault := p.fault.Load(); r.URL.Path {
 	case fault.Path:
 		fault.Answer(w, r)
+		return
+	case "/authorize":
+		yes, no := p.grant(r.URL.Query(), "1", "Ann Lee"), backTo(r.URL.Query(), "error", "access_denied")
+		fmt.Fprintf(w, `<!doctype html><link rel="icon" href="data:,"><a href="%s">Yes</a> <a href="%s">No</a>`, html.EscapeString(yes), html.EscapeString(no))
 		return
 	case Discovery:
 		answer = map[string]any{

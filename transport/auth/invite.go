@@ -131,7 +131,7 @@ func (a *Authenticator) postLink(w http.ResponseWriter, r *http.Request) {
 	if who.entry != "" {
 		link = a.Link(who.entry)
 	}
-	problem.WriteJSON(w, http.StatusOK, map[string]string{"link": link})
+	problem.WriteJSON(w, http.StatusOK, map[string]any{"user": who.User, "anonymous": who.Anonymous, "link": link})
 }
 
 // postQR answers POST /api/v1/qr, so that the page can show links as QR codes without an encoder of its own.

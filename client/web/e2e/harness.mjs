@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
 import { painted, pixel, see } from "./picture.mjs";
+import { tokens } from "./server.mjs";
 
 export { pixel };
 export * from "./server.mjs";
@@ -88,6 +89,7 @@ export async function signIn(page, name) {
   await page.fill("#name", name);
   await page.click("#sign-in-submit");
   await page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
+  tokens.set(name, (await page.context().cookies()).find((c) => c.name.startsWith("placed_session_")).value);
   await live(page);
   await ready(page);
 }

@@ -22,7 +22,7 @@ check("an invite's link asks for a name once, and greets on every other device",
   assert.ok(await second.locator("#account-dialog").isHidden(), "nobody asks for a name that does not count");
   await shot(second, "invite-second");
   const third = await open(DESKTOP, "", undefined, `${hash.slice(0, -4)}AAAA`);
-  await third.waitForFunction(() => document.getElementById("account-error").textContent !== "", null, WAIT);
+  await third.waitForSelector("#account-error", WAIT);
   assert.match(await text(third, "#account-error"), /^This invite is not good: ask the host for another one\. It was not made by this board/);
   for (const page of [first, second, third]) await page.context().close();
   const refused = faults.splice(0).filter((f) => !/status of (422|403)/.test(f)); // what the browser says of the two refusals

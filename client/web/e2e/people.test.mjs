@@ -60,6 +60,7 @@ check("axe finds nothing wrong, on a desktop and on a phone, in the dark too", a
   await page.click("#past summary");
   await accessible(page, "a tile's card");
   await page.click("#account");
+  await page.waitForSelector("#account-dialog[open]", WAIT);
   await accessible(page, "signing in");
   await page.keyboard.press("Escape");
   await page.click("#menu-open");

@@ -19,6 +19,7 @@ test("nobody may look and is shown the way to sign in; who comes through the des
   await page.waitForSelector('#status[data-state="live"]', WAIT);
   await page.waitForSelector('#timer[data-state="signedOut"]', WAIT);
   await page.click("#account");
+  await page.waitForSelector("#account-dialog[open]", WAIT);
   assert.ok(await page.locator("#name").isHidden());
   await page.waitForSelector("#sign-in-elsewhere", { state: "visible", ...WAIT });
   assert.equal(await page.getAttribute("#sign-in-elsewhere", "href"), "https://desk.example.org/in");

@@ -11,9 +11,12 @@ export async function api(path, init = {}) {
   return r.status === 204 ? null : r.json();
 }
 
+/** The tokens of names that browsers have taken. Nobody else can sign in under them. */
+export const tokens = new Map();
+
 /** Places a tile over HTTP as somebody. */
 export async function placeAs(name, x, y, colour) {
-  const { token } = await api(`/api/login/${name}`, { method: "POST" });
+  const token = tokens.get(name) ?? (await api(`/api/login/${name}`, { method: "POST" })).token;
   return api("/api/v1/placements", {
     method: "POST",
     headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json", "Idempotency-Key": randomBytes(8).toString("hex") },

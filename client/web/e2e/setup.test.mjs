@@ -38,6 +38,7 @@ test("below a path, by a provider's token, on a board of 10,000x10,000", async (
   assert.ok(asked.some((a) => a.endsWith("/api/v1/overview.png")), "a board of this size is shown in small");
   assert.ok(!asked.some((a) => a.endsWith("/api/v1/board")), "and never sent whole");
   await page.click("#account");
+  await page.waitForSelector("#account-dialog[open]", WAIT);
   assert.ok(await page.locator("#name").isHidden(), "names are the provider's");
   await page.keyboard.press("Escape");
   await page.click('label[title="red"]');

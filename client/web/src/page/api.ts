@@ -74,8 +74,8 @@ export function overviewURL(): string {
 
 /** What is the same for everybody and not in the settings. */
 export interface Config {
-  readonly auth: string; // how people sign in: open, invite, jwt, proxy
-  readonly signInURL: string; // where, when that is not here; "" otherwise
+  readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
+  readonly room: boolean; // newcomers need a room code
   readonly online: number;
 }
 
@@ -83,8 +83,7 @@ export async function fetchConfig(): Promise<Config> {
   const r = await fetch(url("config"), { cache: "no-cache" });
   if (!r.ok) throw await problem(r);
   const c = (await r.json()) as Record<string, unknown>;
-  const link = String(c["sign_in_url"] ?? "");
-  return { auth: String(c["auth"] ?? "open"), signInURL: /^https?:\/\//.test(link) || link.startsWith("/") ? link : "", online: Number(c["online"] ?? 0) };
+  return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, online: Number(c["online"] ?? 0) };
 }
 
 /** Why the signed-in user is banned, in the moderators' words; "" when they gave no reason. */
@@ -132,27 +131,8 @@ export async function fetchUserHistory(user: string, page: string): Promise<User
   return { items, next: typeof body.next === "string" ? body.next : "" };
 }
 
-/** Signs in by an invite (the link, or what stands in it) and returns who that is; the name counts at its first use. */
-export async function signInByInvite(invite: string, name: string): Promise<string> {
-  const body = JSON.stringify(name === "" ? { invite } : { invite, name });
-  const r = await fetch(url("invite"), { method: "POST", headers: { "Content-Type": "application/json" }, body });
-  if (!r.ok) throw await problem(r);
-  return String(((await r.json()) as { user?: unknown }).user ?? "");
-}
-
 /** Signs in without a name. Who is signed in already stays so. */
 export async function signInAnonymously(): Promise<void> {
   const r = await fetch(url("anonymous"), { method: "POST" });
-  if (!r.ok) throw await problem(r);
-}
-
-/** Signs in with a chosen name; the next connection is that user's. */
-export async function signIn(name: string): Promise<void> {
-  const r = await fetch(url(`../login/${encodeURIComponent(name)}`), { method: "POST" });
-  if (!r.ok) throw await problem(r);
-}
-
-export async function signOut(): Promise<void> {
-  const r = await fetch(url("../logout"), { method: "POST" });
   if (!r.ok) throw await problem(r);
 }

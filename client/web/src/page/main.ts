@@ -40,7 +40,13 @@ class Page {
   readonly #history: History;
   readonly #trail: Trail;
   readonly #moderation: Moderation;
-  readonly #account = new Account(() => this.#session.connect(), (user) => this.#ui.toast(t("account.welcome", { user })));
+  readonly #account = new Account({
+    changed: () => {
+      this.#moderation.show(""); // the role may change while the name stays
+      this.#session.connect();
+    },
+    toast: (text) => this.#ui.toast(text),
+  });
   readonly #held: HeldTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
@@ -189,7 +195,7 @@ class Page {
     const { state, user } = this.#session;
     this.#account.show(user);
     this.#moderation.show(user);
-    if (user === "" && isLinked(state)) void this.#account.join();
+    if (user === "" && isLinked(state)) this.#account.join();
     this.#countdowns.show();
   }
 

@@ -1,0 +1,32 @@
+// Signing in at a provider on loopback. Run by signin_test.go.
+
+import assert from "node:assert/strict";
+import { finish, inspect, signedInAs, told } from "./account.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, ready } from "./harness.mjs";
+
+async function visit(page, provider, answer) {
+  await page.getByRole("link", { name: `Sign in with ${provider}` }).click();
+  await page.getByRole("link", { name: answer, exact: true }).click();
+}
+
+check("an account keeps its name, and failures at the provider are put into words", async () => {
+  const room = await adminApi("room", "POST", { on: true });
+  const phone = await open(PHONE, "", undefined, new URL(room.link).hash);
+  await visit(phone, "oidc", "No");
+  await told(phone, "You can watch");
+  await visit(phone, "oauth2", "Yes");
+  await told(phone, "did not answer properly");
+  await inspect(phone, "providers");
+  await visit(phone, "oidc", "Yes");
+  assert.equal(await phone.inputValue("#name"), "Ann Lee");
+  await inspect(phone, "account-name");
+  await phone.click("#sign-in-submit");
+  await signedInAs(phone, "Ann Lee");
+  await ready(phone);
+
+  const desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
+  await desktop.click("#account");
+  await visit(desktop, "oidc", "Yes");
+  await signedInAs(desktop, "Ann Lee");
+  await finish(new RegExp(`^asked ${process.env.PLACED_PROVIDER_URL}/`), phone, desktop);
+});

@@ -1,0 +1,39 @@
+package e2e
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/placed-board/placed/internal/testprovider"
+)
+
+// TestNamesInChromium runs names.test.mjs against a new board with open sign-in.
+func TestNamesInChromium(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, cooldown)
+	runScript(t, s, "names.test.mjs", t.ArtifactDir(), "PLACED_HOST_LINK_FILE="+filepath.Join(s.data, "host-link"))
+}
+
+// TestAccountsInChromium runs accounts.test.mjs. The provider "oidc" works, and "oauth2" answers nonsense.
+func TestAccountsInChromium(t *testing.T) {
+	t.Parallel()
+	provider := testprovider.Start(t)
+	provider.SetFault(testprovider.Fault{Path: testprovider.User, Answer: testprovider.Nonsense})
+	file := filepath.Join(t.TempDir(), "accounts.json")
+	if err := os.WriteFile(file, provider.Accounts(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s := startServer(t, cooldown)
+	if err := s.stop(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	s.url = strings.Replace(s.url, "127.0.0.1", "localhost", 1) // another site than the provider, so that SameSite applies
+	s.args = append(s.args, "--auth", "accounts", "--accounts-file", file, "--public-url", s.url)
+	if err := s.start(t.Context()); err != nil {
+		t.Fatalf("%v\n%s", err, s.log)
+	}
+	runScript(t, s, "accounts.test.mjs", t.ArtifactDir(), "PLACED_PROVIDER_URL="+provider.URL)
+}

@@ -1,0 +1,106 @@
+// The frame and the parts that all steps of signing in share.
+
+import { h, Refused, t } from "../../app.js";
+import { post } from "./server.ts";
+
+/** A part of the dialog; false leaves it out. */
+export type Part = Node | false;
+
+const error = h("p", { id: "account-error", class: "error", role: "alert" });
+const dialog = h("dialog", { id: "account-dialog", "aria-labelledby": "account-title" });
+document.body.append(dialog);
+dialog.addEventListener("click", (e) => {
+  if (e.target === dialog) close(); // the backdrop
+});
+dialog.addEventListener("close", () => {
+  if (!dialog.open) dialog.replaceChildren(); // it may hold the personal link
+});
+
+let busy = false;
+
+export function close(): void {
+  dialog.close();
+}
+
+/** Shows a step. With submit, it gets a button that runs it. */
+export function show(step: { title?: string; text: string; parts: Part[]; actions?: Part[]; submit?: false | (() => Promise<void>) }): void {
+  const { title = t("account.signIn"), text, parts, actions = [], submit = false } = step;
+  const present = (list: Part[]) => list.filter((part) => part !== false);
+  const form = h("form", {},
+    h("h2", { id: "account-title" }, title),
+    h("p", { id: "account-text" }, text),
+    ...present(parts),
+    error,
+    h("div", { class: "actions" }, ...present([
+      h("button", { type: "button", id: "account-cancel", click: close }, t("account.close")),
+      ...actions,
+      submit && h("button", { id: "sign-in-submit", class: "primary" }, t("account.signIn")),
+    ])));
+  form.addEventListener("submit", (e) => {
+    e.preventDefault();
+    if (submit) void attempt(submit);
+  });
+  showError("");
+  dialog.replaceChildren(form);
+  if (!dialog.open) dialog.showModal();
+  form.querySelector<HTMLElement>("input, button, a")?.focus();
+}
+
+export function showError(text: string): void {
+  error.textContent = text;
+}
+
+/** Runs one action at a time, and shows its failure in the dialog. */
+async function attempt(action: () => Promise<void>): Promise<void> {
+  if (busy) return;
+  busy = true;
+  showError("");
+  try {
+    await action();
+  } catch (err) {
+    showError(errorWords(err));
+  } finally {
+    busy = false;
+  }
+}
+
+export function errorWords(err: unknown): string {
+  if (!(err instanceof Refused)) return t("error.unreachable");
+  if (err.code === "store" || err.code === "outcome_unknown") return t("account.unsaved");
+  return err.code === "name_taken" ? t("account.taken") : err.code === "room" ? t("account.wrongRoom") : err.message;
+}
+
+export function button(id: string, text: string, action: () => Promise<void>): HTMLButtonElement {
+  return h("button", { type: "button", id, click: () => void attempt(action) }, text);
+}
+
+/** A labelled text field. */
+export function field(id: string, label: string, attributes: Record<string, string | number | boolean> = {}) {
+  const input = h("input", { type: "text", id, autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...attributes });
+  return { input, row: h("label", {}, label, input), value: () => input.value.trim() };
+}
+
+/** The player's own link. It stays hidden until they ask, because their screen may be on a stream. */
+export function linkPanel(link: string): HTMLElement {
+  const shown = h("div", { role: "status" });
+  const text = field("my-link", t("account.myLink"), { value: link, readonly: true });
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(link);
+    } catch {
+      shown.replaceChildren(text.row); // plain HTTP has no clipboard API
+      text.input.select();
+      if (!document.execCommand("copy")) return;
+    }
+    shown.replaceChildren(t("account.copied"));
+  };
+  const showCode = async () => shown.replaceChildren(await qrCode(link), text.row);
+  return h("div", { class: "my-link" }, button("my-link-copy", t("account.copy"), copy), button("my-link-qr", t("account.qr"), showCode), shown);
+}
+
+async function qrCode(text: string): Promise<HTMLCanvasElement> {
+  const { size, path } = await post<{ size: number; path: string }>("qr", { text });
+  const canvas = h("canvas", { width: size, height: size, role: "img", "aria-label": t("account.qr") });
+  canvas.getContext("2d")!.fill(new Path2D(path));
+  return canvas;
+}

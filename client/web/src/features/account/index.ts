@@ -1,0 +1,176 @@
+// Signing in and out: by a chosen name, a personal link, a room code, or an account at a provider.
+
+import { addTexts, h, Refused, t, url } from "../../app.js";
+import type { AccountPage } from "../../page/account.ts";
+import { button, close, errorWords, field, linkPanel, show, showError } from "./dialog.ts";
+import { fetchState, post, roomCode, setRoomCode, type State } from "./server.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+/** Why signing in at a provider can fail (transport/auth/accounts.go). */
+const FAILURES = ["denied", "expired", "away", "busy", "revoked"];
+
+/** Opens the dialog, or acts on the fragment of a sign-in link. */
+export async function open(page: AccountPage, hash: string): Promise<void> {
+  const state = await fetchState();
+  const steps = new Steps(page, state);
+  const link = new URLSearchParams(hash.slice(1));
+  const [invite, room, name, failure] = ["invite", "room", "name", "sign-in"].map((key) => link.get(key) ?? undefined);
+  try {
+    if (invite !== undefined) await steps.followInvite(/^[\w-]*/.exec(invite)![0]); // chat programs add punctuation to links
+    else if (room !== undefined) await steps.enterRoom(room);
+    else if (name !== undefined && state.auth === "accounts") steps.nameAccount(name);
+    else steps.start();
+    if (failure !== undefined && FAILURES.includes(failure)) showError(t(`account.${failure}`));
+  } catch (err) {
+    steps.start();
+    showError(errorWords(err));
+  }
+}
+
+const nameField = (value = "", label = t("account.name")) => field("name", label, { value, maxlength: 48, autocomplete: "nickname" });
+
+function roomField(needed: boolean): HTMLElement {
+  const { input, row } = field("room-code", t("account.room"), { value: roomCode(), autocapitalize: "characters" });
+  input.addEventListener("input", () => setRoomCode(input.value));
+  row.hidden = !needed;
+  return row;
+}
+
+const refusedAs = (err: unknown, code: string) => err instanceof Refused && err.code === code;
+
+class Steps {
+  readonly #page: AccountPage;
+  readonly #state: State;
+
+  constructor(page: AccountPage, state: State) {
+    this.#page = page;
+    this.#state = state;
+  }
+
+  /** Shows the step that fits the board and the user. */
+  start(): void {
+    const { auth, user, anonymous } = this.#state;
+    if (user !== "" && !anonymous) this.#signedIn();
+    else if (auth === "open") this.#chooseName();
+    else if (auth === "invite") this.#pasteInvite();
+    else if (auth === "accounts") this.#chooseProvider();
+    else show({ text: t("account.elsewhere"), parts: [], actions: [this.#elsewhere()] });
+  }
+
+  #signedIn(): void {
+    const { auth, user, link, room = false, keep_names } = this.#state;
+    const name = nameField("", t("account.otherName"));
+    const unclaimed = auth === "open" && link === "";
+    const external = auth === "jwt" || auth === "proxy";
+    if (unclaimed && keep_names) return this.#chooseName(user);
+    show({
+      title: t("account.youAre", { user }),
+      text: link !== "" ? t(auth === "accounts" ? "account.linkOfAccount" : "account.link") : "",
+      parts: [link !== "" && linkPanel(link), unclaimed && name.row, unclaimed && roomField(room)],
+      actions: [external ? this.#elsewhere() : this.#signOut()],
+      submit: unclaimed && (() => this.#takeName(name.value())),
+    });
+  }
+
+  /** current is a name that the player uses without owning it yet. */
+  #chooseName(current = ""): void {
+    const { user, room = false, keep_names } = this.#state;
+    const outside = room && user === "";
+    const name = nameField(current, t(outside ? "account.nameOptional" : "account.name"));
+    show({
+      text: t(outside ? "account.byRoom" : keep_names ? "account.chooseOwn" : "account.choose"),
+      parts: outside ? [roomField(true), name.row] : [name.row, roomField(false)],
+      actions: [current !== "" && this.#signOut()],
+      submit: async () => void (await (outside && name.value() === "" ? this.#send("anonymous") : this.#takeName(name.value()))),
+    });
+  }
+
+  async #takeName(name: string): Promise<void> {
+    if (name === "") return showError(t("account.missing"));
+    await this.#send(`../login/${encodeURIComponent(name)}%20`); // the server drops the space, which keeps ".." a name
+  }
+
+  #pasteInvite(): void {
+    const invite = field("invite", t("account.invite"));
+    const submit = async () => (invite.value() === "" ? showError(t("account.inviteMissing")) : this.#useInvite(invite.value()));
+    show({ text: t("account.byInvite"), parts: [invite.row], submit });
+  }
+
+  /** On an open board, the cookie may be the only proof of a name. So a link replaces it only after the player agrees. */
+  async followInvite(invite: string): Promise<void> {
+    const { auth, user, link } = this.#state;
+    if (auth !== "open" || link === "" || link.endsWith(`=${invite}`)) return this.#useInvite(invite);
+    show({ text: t("account.switch", { user }), parts: [linkPanel(link)], submit: () => this.#useInvite(invite) });
+  }
+
+  async #useInvite(invite: string): Promise<void> {
+    try {
+      await this.#welcome("invite", { invite });
+    } catch (err) {
+      if (!refusedAs(err, "invite_name")) throw err;
+      this.#firstName("", false, (name) => this.#welcome("invite", { invite, name }));
+    }
+  }
+
+  async enterRoom(code: string): Promise<void> {
+    setRoomCode(code);
+    if (this.#state.user !== "") return;
+    if (this.#state.auth === "open") await this.#send("anonymous");
+    else this.start();
+  }
+
+  #chooseProvider(): void {
+    const target = window.top !== window && "_blank"; // providers refuse to appear in frames
+    const links = (this.#state.accounts ?? []).map(({ id, title }) =>
+      h("a", { class: "primary", href: url(`accounts/${id}`).href, target }, t("account.with", { provider: title })));
+    show({ text: t("account.byAccount"), parts: links });
+  }
+
+  nameAccount(proposal: string): void {
+    this.#firstName(proposal, this.#state.room === true && roomCode() === "", async (name) => {
+      try {
+        await this.#welcome("accounts/name", { name });
+      } catch (err) {
+        if (!refusedAs(err, "token")) throw err;
+        this.#chooseProvider();
+        showError(t("account.expired"));
+      }
+    });
+  }
+
+  /** Asks for the name of a new link or account. */
+  #firstName(proposal: string, needsRoom: boolean, claim: (name: string) => Promise<void>): void {
+    const name = nameField(proposal);
+    const submit = async () => (name.value() === "" ? showError(t("account.missing")) : claim(name.value()));
+    show({ text: t("account.first"), parts: [name.row, roomField(needsRoom)], submit });
+  }
+
+  #elsewhere(): HTMLElement | false {
+    const href = this.#state.sign_in_url ?? "";
+    return /^https?:\/\//.test(href) && h("a", { id: "sign-in-elsewhere", class: "primary", href }, t("account.signIn"));
+  }
+
+  #signOut(): HTMLElement {
+    return button("sign-out", t("account.signOut"), () => this.#send("../logout"));
+  }
+
+  async #welcome(path: string, body: object): Promise<void> {
+    const { user } = await this.#send<{ user: string }>(path, body);
+    this.#page.toast(t("account.welcome", { user }));
+  }
+
+  /** Sends a request that changes who is signed in. */
+  async #send<Answer = void>(path: string, body: object = {}): Promise<Answer> {
+    try {
+      const answer = await post<Answer>(path, body);
+      close();
+      this.#page.changed();
+      return answer;
+    } catch (err) {
+      if (refusedAs(err, "room")) document.getElementById("room-code")?.parentElement?.removeAttribute("hidden");
+      throw err;
+    }
+  }
+}

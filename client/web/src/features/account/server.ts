@@ -1,0 +1,59 @@
+// The requests of the account dialog.
+
+import { problem, url } from "../../app.js";
+
+/** A busy server is asked again this often before the player hears of it. */
+const BUSY_RETRIES = 5;
+const ROOM_KEY = "placed.room";
+
+/** How people sign in to this board, and who is signed in. */
+export interface State {
+  readonly auth: string;
+  readonly accounts?: readonly { readonly id: string; readonly title: string }[];
+  readonly sign_in_url?: string;
+  readonly room?: boolean;
+  readonly keep_names?: boolean;
+  readonly user: string; // "" for nobody
+  readonly anonymous: boolean;
+  readonly link: string; // the personal link; "" unless the user owns the name
+}
+
+let room = "";
+
+/** The room code that the player has given. It survives the visit to an account provider. */
+export function roomCode(): string {
+  try {
+    return room || (sessionStorage.getItem(ROOM_KEY) ?? "");
+  } catch {
+    return room;
+  }
+}
+
+export function setRoomCode(code: string): void {
+  room = code.replace(/[^a-z0-9]/gi, "");
+  try {
+    sessionStorage.setItem(ROOM_KEY, room);
+  } catch {
+    // storage is blocked: the code lasts until the page is left
+  }
+}
+
+export async function post<Answer>(path: string, body: object = {}): Promise<Answer> {
+  const init = { method: "POST", headers: { "Content-Type": "application/json", "Placed-Room": roomCode() }, body: JSON.stringify(body) };
+  for (let retries = 0; ; retries++) {
+    const r = await fetch(url(path), init);
+    if (r.ok) return (r.status === 204 ? undefined : await r.json()) as Answer;
+    const refused = await problem(r);
+    if (refused.code !== "busy" || retries === BUSY_RETRIES) throw refused;
+    await new Promise((resolve) => setTimeout(resolve, refused.retryMs * (1 + Math.random())));
+  }
+}
+
+/** Asks anew each time, because the host can change the rules while the page is open. */
+export async function fetchState(): Promise<State> {
+  const [config, who] = await Promise.all([fetch(url("config"), { cache: "no-cache" }), post<Pick<State, "user" | "anonymous" | "link">>("link")]);
+  if (!config.ok) throw await problem(config);
+  // The server may not know the address by which this browser reaches it.
+  const link = who.link === "" ? "" : new URL(`./${new URL(who.link).hash}`, document.baseURI).href;
+  return { ...((await config.json()) as State), ...who, link };
+}
