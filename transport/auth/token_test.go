@@ -108,3 +108,19 @@ func TestGivenUpBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestStepCookiesExpireAndCannotBeSwapped(t *testing.T) {
+	s, now := NewSigner(testKey, Accounts), time.Unix(2_000_000_000, 0)
+	sealed := s.sealStep(stepAttempt, "secret", now)
+	if got := s.openStep(stepAttempt, sealed, now.Add(stepLife-time.Second)); got != "secret" {
+		t.Errorf("in time: %q", got)
+	}
+	if s.openStep(stepAttempt, sealed, now.Add(stepLife)) != "" || s.openStep(stepAccount, sealed, now) != "" {
+		t.Error("a cookie was accepted too late, or for another step")
+	}
+	for n := range len(sealed) {
+		if got := s.openStep(stepAttempt, sealed[:n], now); got != "" {
+			t.Errorf("cut to %d characters: %q", n, got)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package main
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+// serveOpen starts an open board on which this machine counts as remote.
+func serveOpen(t *testing.T, dir string) *serving {
+	t.Helper()
+	t.Setenv("PLACED_DATA_DIR", dir)
+	return serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
+}
+
+// wantRole checks the role that a link brings. An unnamed link gets the name Zoe.
+func (s *serving) wantRole(link string, want board.Role) {
+	s.t.Helper()
+	api := &client.API{URL: s.board}
+	if _, err := api.UseInvite(s.t.Context(), strings.TrimSpace(link), "Zoe"); err != nil {
+		s.t.Fatal(err)
+	}
+	if me, err := api.Me(s.t.Context()); err != nil || me.Role != want {
+		s.t.Errorf("%+v, %v; want the role %q", me, err, want)
+	}
+}
+
+// Neither a restore nor a reset may bring a removed role back, or free a name.
+func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
+	dir, archive := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
+	offline := func(args ...string) {
+		t.Helper()
+		var out strings.Builder
+		if run(t.Context(), args, &out, &out) != 0 {
+			t.Fatal(out.String())
+		}
+	}
+	s := serveOpen(t, dir)
+	hostLink, err := os.ReadFile(filepath.Join(dir, hostLinkFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var ada client.Invitation
+	s.ask(&ada, "moderator", "add", "Ada")
+	s.wantRole(ada.Link, board.RoleModerator)
+	if link, list := s.ctl("moderator", "link", "Ada"), s.ctl("moderator", "list"); !strings.Contains(link.stdout, ada.Link) || !strings.Contains(list.stdout, "Ada") {
+		t.Errorf("%+v, %+v", link, list)
+	}
+	offline("backup", "--admin", s.admin, archive)
+	s.wantRole(string(hostLink), board.RoleHost)
+	s.ask(new(board.Invite), "moderator", "remove", "Ada")
+	failsWith(t, s.ctl("moderator", "add", "Ada"), "--existing")
+	if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); err != nil {
+		t.Fatal(err)
+	}
+	unchanged := func() {
+		t.Helper()
+		s.wantRole(string(hostLink), board.RoleHost)
+		s.wantRole(ada.Link, board.RoleNone)
+		if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusConflict {
+			t.Errorf("Ann's name is free: %v", err)
+		}
+		if _, err := os.Stat(filepath.Join(dir, hostLinkFile)); err == nil {
+			t.Error("the board offers a new host link")
+		}
+	}
+	s.stop()
+	offline("restore", "--yes", archive)
+	s = serveOpen(t, dir)
+	unchanged()
+	if r := s.ctl("board", "reset", "--yes", "--backup", archive+"2"); r.code != 0 {
+		t.Fatal(r.stderr)
+	}
+	s.stop()
+	s = serveOpen(t, dir)
+	unchanged()
+}
+
+func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
+	s := serveOpen(t, filepath.Join(t.TempDir(), "data"))
+	dial := func(o client.Options) error {
+		session, err := client.Dial(t.Context(), s.board, o)
+		if err == nil {
+			session.Close()
+		}
+		return err
+	}
+	for _, o := range []client.Options{{Name: "bot"}, {Anonymous: true}} {
+		var room client.Room
+		s.ask(&room, "room", "new")
+		o.Room, o.TokenFile = room.Code, filepath.Join(t.TempDir(), "missing", "token")
+		if dial(o) == nil {
+			t.Error("signed in without a place for the token")
+		}
+		o.TokenFile = filepath.Join(t.TempDir(), "token")
+		for range 2 {
+			if err := dial(o); err != nil {
+				t.Errorf("%+v: %v", o, err)
+			}
+			s.ask(&room, "room", "new")
+		}
+		if o.TokenFile = ""; dial(o) == nil {
+			t.Errorf("%+v came back without its token", o)
+		}
+	}
+}
+
+func TestAccountsFlagsSayWhatIsMissing(t *testing.T) {
+	for want, providers := range map[string]string{
+		"--accounts-file": "", "client_secret": `[{"provider":"oidc"}]`,
+		"--public-url": `[{"provider":"oidc","issuer":"https://id.invalid","client_id":"a","client_secret":"b"}]`,
+	} {
+		t.Setenv("PLACED_ACCOUNTS", providers)
+		var out strings.Builder
+		args := []string{"--auth", "accounts", "--data-dir", t.TempDir(), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
+		if code := run(t.Context(), args, &out, &out); code != 2 || !strings.Contains(out.String(), want) {
+			t.Errorf("exit code %d, %s; want %s", code, &out, want)
+		}
+	}
+}

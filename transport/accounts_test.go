@@ -1,0 +1,118 @@
+package transport
+
+import (
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/internal/testprovider"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// accountUser is a browser whose requests alternate between two nodes.
+type accountUser struct {
+	t        *testing.T
+	provider *testprovider.Provider
+	nodes    [2]*harness
+	jar      http.CookieJar
+}
+
+func startAccounts(t *testing.T) *accountUser {
+	u, core := &accountUser{t: t, provider: testprovider.Start(t)}, mem.NewCore()
+	for i := range u.nodes {
+		u.nodes[i] = startNamed(t, core, auth.Accounts, func(cfg *Config) {
+			cfg.Accounts.Text, cfg.PublicURL = string(u.provider.Accounts()), "https://board.example.org"
+		})
+	}
+	return u.another()
+}
+
+// another returns a browser without cookies.
+func (u *accountUser) another() *accountUser {
+	other := *u
+	other.jar, _ = cookiejar.New(nil)
+	return &other
+}
+
+func (u *accountUser) do(method, path, body string) response {
+	u.t.Helper()
+	site, header := &url.URL{Scheme: "https", Host: "board.example.org"}, []string{inJSON}
+	for _, c := range u.jar.Cookies(site) {
+		header = append(header, "Cookie: "+c.String())
+	}
+	u.nodes[0], u.nodes[1] = u.nodes[1], u.nodes[0]
+	res := u.nodes[0].do(method, path, body, header...)
+	u.jar.SetCookies(site, res.Cookies())
+	return res
+}
+
+// agree signs in at the provider, and returns the path of the way back.
+func (u *accountUser) agree(provider, id string) string {
+	u.t.Helper()
+	return u.provider.Agree(u.t, u.do("GET", "/api/v1/accounts/"+provider, "").Header.Get("Location"), id, "Ann Lee").RequestURI()
+}
+
+// follow checks where a path redirects to, and who is signed in afterwards.
+func (u *accountUser) follow(path, location, user string) {
+	u.t.Helper()
+	got := u.do("GET", path, "").Header.Get("Location")
+	if who := u.nodes[0].textIn(u.do("GET", "/api/v1/me", ""), "user"); got != location || who != user {
+		u.t.Errorf("at %q as %q, want %q as %q", got, who, location, user)
+	}
+}
+
+func (u *accountUser) choose(name string) response {
+	return u.do("POST", "/api/v1/accounts/name", `{"name":"`+name+`"}`)
+}
+
+func TestAccountKeepsItsName(t *testing.T) {
+	ann := startAccounts(t)
+	h := ann.nodes[0]
+	ann.follow(ann.agree("oidc", "1"), "/#name=Ann+Lee", "")
+	wantProblem(t, "a reserved name", ann.choose("operator"), 422, problem.Reserved)
+	h.wantMe(h.as(ann.choose("Ann")), "Ann/")
+	wantProblem(t, "a second name", ann.choose("Bob"), 401, problem.Token)
+	wantProblem(t, "no account", h.login("Bob"), 403, problem.Auth)
+
+	eve := ann.another()
+	eve.follow(eve.agree("oauth2", "1"), "/#name=Ann+Lee", "") // the same ID at another provider
+	wantProblem(t, "Ann's name", eve.choose("ann"), 409, problem.NameTaken)
+	for _, node := range ann.nodes {
+		node.admin("POST", "/admin/v1/room", `{"on":true}`)
+	}
+	wantProblem(t, "no room code", eve.choose("Eve"), 403, problem.Room)
+
+	phone := ann.another()
+	phone.follow(phone.agree("oidc", "1"), "/#", "Ann")
+	for _, node := range ann.nodes {
+		node.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Ann"]}`)
+	}
+	phone = ann.another()
+	phone.follow(phone.agree("oidc", "1"), "/#sign-in=revoked", "")
+}
+
+func TestFailedAccountSignIns(t *testing.T) {
+	ann := startAccounts(t)
+	ann.provider.SetFault(testprovider.Fault{Path: testprovider.Discovery, Answer: testprovider.Down})
+	ann.follow("/api/v1/accounts/oidc", "/#sign-in=away", "")
+	ann.provider.SetFault(testprovider.Fault{Claims: map[string]any{"aud": "another site"}})
+	ann.follow(ann.agree("oidc", "1"), "/#sign-in=away", "")
+	ann.provider.SetFault(testprovider.Fault{})
+	ann.follow(ann.agree("oidc", "1")+"&error=access_denied", "/#sign-in=denied", "")
+
+	back, eve := ann.agree("oidc", "1"), ann.another()
+	ann.follow(strings.Replace(back, "oidc", "oauth2", 1), "/#sign-in=expired", "")
+	eve.follow(back, "/#sign-in=expired", "")
+	_, ownState, _ := strings.Cut(eve.agree("oidc", "2"), "&")
+	eve.follow(back, "/#sign-in=expired", "")
+	annsCode, _, _ := strings.Cut(back, "&")
+	eve.follow(annsCode+"&"+ownState, "/#sign-in=away", "")
+	for _, u := range []*accountUser{ann, eve} {
+		wantProblem(t, "a name after a failure", u.choose("Ann"), 401, problem.Token)
+	}
+	wantProblem(t, "an unknown provider", ann.do("GET", "/api/v1/accounts/x", ""), 404, problem.NotFound)
+}
