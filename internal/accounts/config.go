@@ -14,22 +14,22 @@ import (
 
 // Config describes one provider. The accounts file is a JSON list of these.
 type Config struct {
-	Provider     string   `json:"provider"`        // discord, github, google, oidc or oauth2
-	ID           string   `json:"id,omitempty"`    // names it in URLs; default: Provider
-	Title        string   `json:"title,omitempty"` // shown on its button
+	Provider     string   `json:"provider"` // discord, github, google, oidc or oauth2
+	ID           string   `json:"id"`       // names it in URLs; default: Provider
+	Title        string   `json:"title"`    // shown on its button
 	ClientID     string   `json:"client_id"`
 	ClientSecret string   `json:"client_secret"`
-	Scopes       []string `json:"scopes,omitempty"`
+	Scopes       []string `json:"scopes"`
 
 	// For oidc.
-	Issuer string `json:"issuer,omitempty"`
+	Issuer string `json:"issuer"`
 
 	// For oauth2. UserURL answers with a JSON object about the person.
-	AuthURL    string   `json:"auth_url,omitempty"`
-	TokenURL   string   `json:"token_url,omitempty"`
-	UserURL    string   `json:"user_url,omitempty"`
-	IDField    string   `json:"id_field,omitempty"`    // holds an ID that never passes to another person; default: id
-	NameFields []string `json:"name_fields,omitempty"` // the first that is not empty proposes the name
+	AuthURL    string   `json:"auth_url"`
+	TokenURL   string   `json:"token_url"`
+	UserURL    string   `json:"user_url"`
+	IDField    string   `json:"id_field"`    // holds an ID that never passes to another person; default: id
+	NameFields []string `json:"name_fields"` // the first that is not empty proposes the name
 }
 
 // presets hold the defaults of each kind of provider. None asks for a mail address.
