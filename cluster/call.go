@@ -52,14 +52,9 @@ func (c *Cluster) handleCall(_ any, stream grpc.ServerStream) error {
 
 // Client calls the handlers (Config.Calls) of one node. It connects at the first call, and reconnects by itself.
 type Client struct {
-	conn   *grpc.ClientConn
-	dialed atomic.Pointer[dialed] // nil until a TCP connection has been opened
-}
-
-// dialed describes the newest TCP connection of a Client.
-type dialed struct {
-	localHost string
-	startedAt time.Time
+	conn      *grpc.ClientConn
+	localHost atomic.Pointer[string] // nil until a TCP connection has been opened
+	rejected  atomic.Bool            // the last attempt opened a TCP connection, which ended before its handshake could time out
 }
 
 // NewClient returns a client for the node whose Config.RemoteListen is address. tls may be nil.
@@ -73,19 +68,32 @@ func NewClient(address string, tls *TLS) (*Client, error) {
 	return c, nil
 }
 
+// dial opens a TCP connection and watches how it ends. gRPC reports an absent node, a slow node and a failed handshake all with one code.
 func (c *Client) dial(ctx context.Context, address string) (net.Conn, error) {
 	start := time.Now()
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-	if err == nil {
-		c.dialed.Store(&dialed{localHost: conn.LocalAddr().(*net.TCPAddr).IP.String(), startedAt: start})
+	if err != nil {
+		c.rejected.Store(false)
+		return nil, err
 	}
-	return conn, err
+	c.localHost.Store(new(conn.LocalAddr().(*net.TCPAddr).IP.String()))
+	return &watchedConn{conn, func() { c.rejected.Store(time.Since(start) < joinTimeout/2) }}, nil
+}
+
+type watchedConn struct {
+	net.Conn
+	onClose func()
+}
+
+func (w *watchedConn) Close() error {
+	w.onClose()
+	return w.Conn.Close()
 }
 
 // LocalHost returns the IP address from which this machine reaches the node, or "" before the first connection.
 func (c *Client) LocalHost() string {
-	if d := c.dialed.Load(); d != nil {
-		return d.localHost
+	if host := c.localHost.Load(); host != nil {
+		return *host
 	}
 	return ""
 }
@@ -94,8 +102,7 @@ func (c *Client) LocalHost() string {
 func (c *Client) Call(ctx context.Context, name string, request []byte) ([]byte, error) {
 	stream, err := c.conn.NewStream(ctx, &grpc.StreamDesc{}, callPrefix+name)
 	if err != nil {
-		// A handshake that times out does not count: the node may only be overloaded.
-		if d := c.dialed.Load(); d != nil && ctx.Err() == nil && time.Since(d.startedAt) < joinTimeout/2 {
+		if c.rejected.Load() {
 			return nil, fmt.Errorf("%w: %w: %s", ErrNoConnection, ErrHandshake, status.Convert(err).Message())
 		}
 		return nil, fmt.Errorf("%w: %s", ErrNoConnection, status.Convert(err).Message())

@@ -24,7 +24,7 @@ const (
 	// ownerLogEvery is how often an edge logs that the owner does not answer.
 	ownerLogEvery = 30 * time.Second
 	// rejectionsMax is how many handshakes or joins may fail in a row before a starting edge gives up.
-	rejectionsMax = 4
+	rejectionsMax = 6
 )
 
 // errOwnerAway says that the owner does not answer. If that interrupts the start of an edge, the edge starts again.
