@@ -58,7 +58,7 @@ func (s *Store) call(ctx context.Context, q request) (r reply, err error) {
 	case err != nil && q.Method == methodCommit && !errors.Is(err, store.ErrClosed):
 		return reply{}, fmt.Errorf("remote: %w: %w", store.ErrUnknown, err)
 	case err != nil && ctx.Err() != nil:
-		return reply{}, fmt.Errorf("remote: %w", ctx.Err())
+		return reply{}, fmt.Errorf("remote: %w: %w", ctx.Err(), err)
 	case err != nil:
 		return reply{}, fmt.Errorf("remote: %w", err)
 	case r.Err != nil:
