@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -255,4 +256,40 @@ func TestEdgeInvites(t *testing.T) {
 		_, err := edge.api().Anonymous(t.Context())
 		return err == nil
 	})
+}
+
+// TestEdgeNamesAndRoles: if people on all nodes claim one name at once, only one gets it. A moderator can use the desk through an edge.
+func TestEdgeNamesAndRoles(t *testing.T) {
+	t.Parallel()
+	const asGuests = "--unlimited=127.0.0.2" // programs at an unlimited address claim no names
+	o := startOwner(t, asGuests)
+	o.set("--keep-names")
+	edge := o.startEdge(asGuests)
+	tokens := make(chan string, 3)
+	var claims sync.WaitGroup
+	for _, n := range []*node{o.node, edge, o.startEdge(asGuests)} {
+		claims.Go(func() {
+			if who, err := n.api().Login(t.Context(), "ada"); err == nil {
+				tokens <- who.Token
+			}
+		})
+	}
+	claims.Wait()
+	if len(tokens) != 1 {
+		t.Fatalf("%d people got the same name", len(tokens))
+	}
+	token := <-tokens
+	placeUntil(t, edge.connect(client.Options{Token: token}), board.Point{}, 1, board.CodeOK)
+	awaitDesk := func(path string, status int) {
+		t.Helper()
+		eventually(t, moreWithin, fmt.Sprintf("status %d from the desk's /%s", status, path), func() bool {
+			return edge.fetch(http.MethodGet, "/api/v1/desk/"+path, token).status == status
+		})
+	}
+	o.ctl(nil, "moderator", "add", "ada", "--existing")
+	for _, path := range []string{"", "log", "bans", "jobs", "reports", "painters?rect=0,0,10,10"} {
+		awaitDesk(path, http.StatusOK)
+	}
+	o.ctl(nil, "moderator", "remove", "ada")
+	awaitDesk("", http.StatusForbidden)
 }

@@ -92,12 +92,18 @@ func startNode(t testing.TB, flags ...string) *node {
 	return n
 }
 
+// usedAddresses are those that freeAddress has tried. One of them may belong to a node that is not running.
+var usedAddresses sync.Map
+
 // freeAddress returns a loopback address below the ports that the kernel gives to clients, so that it stays free while
 // its node is down.
 func freeAddress(t testing.TB) string {
 	t.Helper()
 	for range 100 {
 		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(20_000+rand.IntN(12_000)))
+		if _, used := usedAddresses.LoadOrStore(address, true); used {
+			continue
+		}
 		l, err := net.Listen("tcp", address)
 		if err == nil {
 			_ = l.Close()
