@@ -33,16 +33,17 @@ export class HeldTile {
     pointAt(this.#callout, this.#page.stage, this.#page.stage.renderer.scene.armed);
   }
 
-  /** Selects the tile that was still waiting when the page closed, if there was one. */
-  offerUnsent(): void {
+  /** Selects the tile that was still waiting when the page closed. Returns false if there is none. */
+  offerUnsent(): boolean {
     const { session, palette, placing, ui } = this.#page;
     const { user, x, y, colour } = recall(KEY, { user: "", x: 0, y: 0, colour: 0 });
     const s = session.settings;
-    if (s === null || user === "" || user !== session.user) return;
+    if (s === null || user === "" || user !== session.user) return false;
     remember(KEY, {});
     ui.toast(t("place.unsent", { x: String(x), y: String(y) }));
-    if (x >= s.width || y >= s.height) return;
+    if (x >= s.width || y >= s.height) return false;
     if (palette.colour !== colour) palette.pick(colour);
     placing.offer({ x, y });
+    return true;
   }
 }

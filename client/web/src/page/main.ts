@@ -7,6 +7,7 @@ import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
 import { Extras } from "./extras.ts";
 import type { Point } from "../protocol/grid.ts";
+import { FirstView } from "./first-view.ts";
 import { HeldTile } from "./held-tile.ts";
 import { History } from "./history.ts";
 import { t } from "./i18n.ts";
@@ -16,6 +17,7 @@ import { Moderation } from "./moderation.ts";
 import { Palette } from "./palette.ts";
 import { Placing } from "./placing.ts";
 import { learnChosen } from "./language.ts";
+import { NextStep } from "./next-step.ts";
 import { OfflineBoard } from "./offline-board.ts";
 import { loadPrefs, type Prefs } from "./prefs.ts";
 import { Presence, watch } from "./presence.ts";
@@ -47,6 +49,8 @@ class Page {
     },
     toast: (text) => this.#ui.toast(text),
   });
+  readonly #nextStep: NextStep;
+  readonly #firstView: FirstView;
   readonly #held: HeldTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
@@ -78,6 +82,9 @@ class Page {
     this.#trail = new Trail(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
     this.#placing.onWhose = (user) => this.#trail.open(user);
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing };
+    this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
+    this.#placing.onSelect = () => this.#nextStep.show();
+    this.#firstView = new FirstView(parts);
     this.#held = new HeldTile(parts);
     this.#extras = new Extras(parts, prefs, {
       relabel: () => this.relabel(),
@@ -87,16 +94,24 @@ class Page {
     this.#stage.onFrame = () => {
       this.#extras.frame();
       this.#held.frame();
+      this.#firstView.frame();
     };
-    this.#session.onChange = (chunk, tiles) => this.#placing.changed(chunk, tiles);
+    this.#session.onChange = (chunk, tiles) => {
+      this.#placing.changed(chunk, tiles);
+      this.#firstView.changed(chunk);
+    };
     this.#palette.onChange = () => {
       this.#placing.aim();
       this.#placing.show();
+      this.#nextStep.show();
       this.#stage.draw();
     };
     this.#countdowns = new Countdowns(this.#session, this.#ui, {
       tick: () => this.#showState(this.#session.state),
-      timer: (words) => this.#placing.setTimer(words),
+      timer: (words) => {
+        this.#placing.setTimer(words);
+        this.#nextStep.show(words.state);
+      },
       ready: () => this.#extras.bell.ring(),
     });
     // Created before Presence, so that it saves the board before the connection closes.
@@ -130,6 +145,7 @@ class Page {
         return this.#showPending();
       case "accepted": {
         const { x, y, colour } = h.tile;
+        this.#nextStep.endHints();
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
       }
       case "refused":
@@ -147,7 +163,7 @@ class Page {
     const boardTime = old === undefined ? "" : momentWords(old, Date.now());
     this.#ui.setStatus(s.kind, stateWords(s, browserClock.now(), boardTime, navigator.onLine), s.kind === "waiting");
     const linked = isLinked(s) && s.kind !== "loading";
-    if (linked && !this.#linked) this.#held.offerUnsent();
+    if (linked && !this.#linked) this.#arrived();
     this.#askConfig(linked);
     const scene = this.#stage.renderer.scene;
     const ready = this.#session.hasBoard || this.#offline.shown !== null;
@@ -156,6 +172,11 @@ class Page {
       this.#stage.draw();
     }
     this.#showMe();
+  }
+
+  /** The page has connected and has the board. */
+  #arrived(): void {
+    if (!this.#held.offerUnsent()) this.#firstView.start();
   }
 
   /** Fetches the sign-in method and the number of people. It waits for the board, so that the browser reuses that connection. */

@@ -78,6 +78,8 @@ export class Placing {
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
 
+  /** Called when the selection has changed. */
+  onSelect: () => void = () => {};
   /** Called when somebody wants to see where a user has placed tiles. */
   onWhose: (user: string) => void = () => {};
 
@@ -236,6 +238,7 @@ export class Placing {
     this.#card.setTile(tile);
     this.aim();
     this.show();
+    this.onSelect();
     this.#stage.moved();
   }
 

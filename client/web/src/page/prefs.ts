@@ -11,6 +11,7 @@ export interface Prefs {
   colours: ColourMode;
   sound: boolean;
   notify: boolean;
+  hints: boolean; // false after the first tile
   holdS: number; // the time to undo, one of HOLD_CHOICES
 }
 
@@ -28,7 +29,7 @@ export function holdMs({ holdS }: Prefs, cooldownMs: number): number {
 
 export const DEFAULT_PREFS: Readonly<Prefs> = {
   language: "", grid: true, heat: false, symbols: false, minimap: true, colours: "painted", sound: false, notify: false,
-  holdS: HOLD_AUTOMATIC,
+  hints: true, holdS: HOLD_AUTOMATIC,
 };
 
 const KEY = "placed.prefs";

@@ -1,0 +1,73 @@
+// A newcomer's way to the first tile. Run by player_test.go.
+
+import assert from "node:assert/strict";
+import { api, check, open, placeAs, ready, settings, WAIT, world } from "./harness.mjs";
+import { MOUSE, onEveryScreen, says, TOUCH } from "./screens.mjs";
+
+let phone;
+
+/** Opens the board without a link, and waits until the phone has flown close to a tile. */
+async function startsNear(x, y) {
+  await phone.goto(process.env.PLACED_URL, WAIT);
+  await says(phone, "#coords", " 12×");
+  const at = (await phone.textContent("#coords")).match(/\d+/g);
+  assert.ok(Math.hypot(at[0] - x, at[1] - y) < 12, `started at ${at}`);
+}
+
+check("an empty board shows where to begin, and three hints", async () => {
+  phone = world.pages.phone = await open(TOUCH, "");
+  await says(phone, "#begin", "start here");
+  await says(phone, "#coords", "(500, 500) 12×");
+  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Zoom in and tap a tile", "Place one tile every 5 min"]);
+  await onEveryScreen(phone, "first");
+});
+
+check("three taps on the pill place a tile, and the hints go away for good", async () => {
+  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "tap"], ["Place red", "every"]]) {
+    await says(phone, "#step", step);
+    await says(phone, '#hints [aria-current="step"]', hint);
+    await phone.tap("#step");
+  }
+  await says(phone, "#spoken", "Placed red at 500, 500");
+  await settings({ cooldown_ms: 0 });
+  await ready(phone);
+  await phone.waitForSelector("#begin", { state: "hidden", ...WAIT });
+  assert.ok(await phone.isHidden("#hints"));
+});
+
+check("on a quiet board a phone starts at the most detailed drawing", async () => {
+  await Promise.all(Array.from({ length: 16 }, (_, i) => placeAs(`artist${i}`, 810 + (i % 4), 110 + (i >> 2), 2 + (i % 13))));
+  await startsNear(812, 112);
+  await ready(phone);
+  assert.equal(await phone.locator("#hints:visible, #begin:visible").count(), 0);
+});
+
+check("a phone starts where people are painting now", async () => {
+  let painting = true;
+  const painter = (async () => {
+    while (painting) await placeAs("busy", 125, 875, 3);
+  })();
+  await startsNear(125, 875).finally(() => (painting = false));
+  await painter;
+});
+
+check("on a huge board a phone finds the drawing in the overview", async () => {
+  await settings({ width: 2100, height: 2100 });
+  await startsNear(812, 112);
+  await phone.context().close();
+  delete world.pages.phone;
+});
+
+check("the pill works by mouse and keyboard, and avoids protected tiles", async () => {
+  await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
+  const page = await open(MOUSE, "");
+  await page.click("#hints-close");
+  assert.ok(await page.isHidden("#hints"));
+  await page.click("#step");
+  for (const step of ["Click a tile", "Place red"]) {
+    await says(page, "#step:focus", step);
+    await page.keyboard.press("Enter");
+  }
+  await says(page, "#spoken", "Placed red at 510, 500");
+  assert.equal((await api("/api/v1/tiles/510/500")).colour, 5);
+});

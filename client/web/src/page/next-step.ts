@@ -1,0 +1,86 @@
+// Leads players to their next tile. The pill names the next step and performs it. Until the first tile, three hints explain the steps.
+
+import type { Point } from "../protocol/grid.ts";
+import { isProtected } from "../protocol/settings.ts";
+import { element, setText } from "./dom.ts";
+import type { PageParts } from "./extras.ts";
+import { t } from "./i18n.ts";
+import { usesTouch } from "./input.ts";
+import { savePrefs, type Prefs } from "./prefs.ts";
+import { nearestFreeTile, suggestedColour } from "./suggestions.ts";
+import { leftWords, type TimerWords } from "./words.ts";
+
+interface Step {
+  readonly hint: number; // index of the hint that explains it; -1 for none
+  readonly text: string;
+  perform(): void;
+}
+
+export class NextStep {
+  readonly #page: PageParts;
+  readonly #prefs: Prefs;
+  readonly #signIn: () => void;
+  readonly #button = element("step", HTMLButtonElement);
+  readonly #hints = element("hints", HTMLElement);
+  #state: TimerWords["state"] = "unknown";
+
+  constructor(page: PageParts, prefs: Prefs, signIn: () => void) {
+    this.#page = page;
+    this.#prefs = prefs;
+    this.#signIn = signIn;
+    this.#button.addEventListener("click", () => this.#step()?.perform());
+    element("hints-close", HTMLButtonElement).addEventListener("click", () => {
+      this.endHints();
+      this.#button.focus();
+    });
+  }
+
+  /** Removes the hints from this browser for good. */
+  endHints(): void {
+    if (!this.#prefs.hints) return;
+    this.#prefs.hints = false;
+    savePrefs(this.#prefs);
+    this.show();
+  }
+
+  /** Call this when the timer, the colour or the selected tile has changed. */
+  show(state = this.#state): void {
+    this.#state = state;
+    const step = this.#step();
+    if (step === null && document.activeElement === this.#button) this.#page.stage.canvas.focus();
+    this.#button.hidden = step === null;
+    this.#hints.hidden = !this.#prefs.hints || state !== "ready";
+    if (step === null) return;
+    setText(this.#button, step.text);
+    if (this.#hints.hidden) return;
+    const cooldownMs = this.#page.session.settings?.cooldownMs ?? 0;
+    const texts = [t("hint.colour"), usesTouch() ? t("hint.tap") : t("hint.click"), cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely")];
+    this.#hints.querySelectorAll("li").forEach((item, i) => {
+      setText(item, texts[i]!);
+      item.setAttribute("aria-current", i === step.hint ? "step" : "false");
+    });
+  }
+
+  #step(): Step | null {
+    const { session: { settings }, palette, placing } = this.#page;
+    if (this.#state === "signedOut") return { hint: -1, text: t("timer.signedOut"), perform: this.#signIn };
+    if (this.#state !== "ready" || settings === null) return null;
+    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => palette.pick(suggestedColour(settings.palette)) };
+    if (placing.selected === null || isProtected(settings, placing.selected)) {
+      return { hint: 1, text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offer(nearestFreeTile(settings, this.#middle())) };
+    }
+    return { hint: 2, text: t("place.place", { colour: palette.name(palette.colour) }), perform: () => placing.press() };
+  }
+
+  /** The tile in the middle of the view, or of the board while all of it is shown. */
+  #middle(): Point {
+    const { stage: { camera }, session: { settings } } = this.#page;
+    return camera.fitted && settings !== null ? { x: settings.width >> 1, y: settings.height >> 1 } : camera.spot;
+  }
+
+  #offer(tile: Point | null): void {
+    if (tile === null) return this.#page.ui.toast(t("refusal.protected"));
+    this.#page.placing.offer(tile);
+    if (this.#button.offsetParent === null) element("place", HTMLButtonElement).focus(); // on small screens the card replaces the pill
+  }
+}

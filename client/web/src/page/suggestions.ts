@@ -1,0 +1,54 @@
+// Suggests a colour, a tile and a place to look at, for players who have not chosen one.
+
+import type { Point } from "../protocol/grid.ts";
+import { isProtected, type PaletteEntry, type Settings } from "../protocol/settings.ts";
+
+/** The side of the squares that mostDetailed compares. One fits on a phone's screen. */
+const SQUARE = 25;
+
+/** Returns the index of the reddest colour that can be placed. */
+export function suggestedColour(palette: readonly PaletteEntry[]): number {
+  const redness = palette.map(({ rgb, closed }) => (closed ? -Infinity : (rgb >> 16) - ((rgb >> 8) & 255) - (rgb & 255)));
+  return redness.indexOf(Math.max(...redness));
+}
+
+/** Returns the unprotected tile nearest to `from`, or null if the whole board is protected. */
+export function nearestFreeTile(s: Settings, from: Point): Point | null {
+  // Each coordinate of the answer is either that of `from`, or lies just outside an area.
+  const xs = [from.x, ...s.protected.flatMap((a) => [a.x - 1, a.x + a.width])].filter((x) => x >= 0 && x < s.width);
+  const ys = [from.y, ...s.protected.flatMap((a) => [a.y - 1, a.y + a.height])].filter((y) => y >= 0 && y < s.height);
+  let [nearest, least]: [Point | null, number] = [null, Infinity];
+  for (const x of xs) {
+    for (const y of ys) {
+      const distance = Math.hypot(x - from.x, y - from.y);
+      if (distance < least && !isProtected(s, { x, y })) [nearest, least] = [{ x, y }, distance];
+    }
+  }
+  return nearest;
+}
+
+/** A part of a picture, and how many of its pixels differ from their left neighbour. */
+export interface Detail extends Point {
+  readonly edges: number;
+}
+
+/** Finds the square of a picture with the most colour changes, and returns their centre. */
+export function mostDetailed(pixels: ArrayLike<number>, width: number): Detail {
+  const height = pixels.length / width;
+  let best: Detail = { x: 0, y: 0, edges: 0 };
+  for (let top = 0; top < height; top += SQUARE) {
+    for (let left = 0; left < width; left += SQUARE) {
+      let [edges, sumX, sumY] = [0, 0, 0];
+      for (let y = top; y < Math.min(height, top + SQUARE); y++) {
+        for (let x = Math.max(1, left); x < Math.min(width, left + SQUARE); x++) {
+          if (pixels[y * width + x] === pixels[y * width + x - 1]) continue;
+          edges++;
+          sumX += x;
+          sumY += y;
+        }
+      }
+      if (edges > best.edges) best = { x: sumX / edges, y: sumY / edges, edges };
+    }
+  }
+  return best;
+}
