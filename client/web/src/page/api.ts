@@ -123,8 +123,8 @@ export interface UserPage {
   readonly next: string;
 }
 
-export async function fetchUserHistory(user: string, page: string): Promise<UserPage> {
-  const r = await fetch(url(`users/${encodeURIComponent(user)}/history${page === "" ? "" : `?page=${encodeURIComponent(page)}`}`));
+export async function fetchUserHistory(user: string, page: string, limit = 50): Promise<UserPage> {
+  const r = await fetch(url(`users/${encodeURIComponent(user)}/history?limit=${limit}${page === "" ? "" : `&page=${encodeURIComponent(page)}`}`));
   if (!r.ok) throw await problem(r);
   const body = (await r.json()) as { items?: Record<string, unknown>[]; next?: unknown };
   const items = (body.items ?? []).map((t) => ({ x: Number(t["x"]), y: Number(t["y"]), colour: Number(t["colour"] ?? 0), atMs: Number(t["at_ms"] ?? 0) }));

@@ -62,7 +62,9 @@ export class History {
     this.#speed.addEventListener("change", () => (this.#replay.stride = Number(this.#speed.value)));
     element("history-live", HTMLButtonElement).addEventListener("click", () => this.close());
     this.#bar.addEventListener("keydown", (e) => {
-      if (e.key === "Escape") this.close();
+      if (e.key !== "Escape") return;
+      e.preventDefault(); // or the page would close something else too
+      this.close();
     });
     this.#speed.replaceChildren(...SPEEDS.map((n) => new Option(`${n}×`, String(n))));
   }
@@ -72,8 +74,8 @@ export class History {
     return this.#on;
   }
 
-  /** Asks from when to when there is a past, and shows the end of it. */
-  async open(): Promise<void> {
+  /** Opens the past at its end. With fromMs, it plays from that time instead. */
+  async open(fromMs?: number): Promise<void> {
     const epoch = this.#session.epoch;
     if (epoch === null || this.#on) return;
     try {
@@ -84,7 +86,8 @@ export class History {
       this.#on = true;
       this.#bar.hidden = false;
       document.documentElement.dataset["past"] = "";
-      this.#replay.begin(span);
+      if (fromMs === undefined) this.#replay.begin(span);
+      else this.#replay.playShort({ firstMs: fromMs, lastMs: Math.max(fromMs, span.lastMs) });
       this.#slider.max = String(this.#replay.stops.length - 1);
       this.#show();
       this.#slider.focus();

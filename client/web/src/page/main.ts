@@ -5,7 +5,7 @@ import { fetchConfig } from "./api.ts";
 import { browserClock } from "../engine/clock.ts";
 import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
-import { Extras } from "./extras.ts";
+import { Extras, type PageParts } from "./extras.ts";
 import type { Point } from "../protocol/grid.ts";
 import { FirstView } from "./first-view.ts";
 import { HeldTile } from "./held-tile.ts";
@@ -29,6 +29,7 @@ import { Stage } from "./stage.ts";
 import { startEngine } from "../engine/start-engine.ts";
 import { Trail } from "./user-history.ts";
 import { UI } from "./ui.ts";
+import { Visits } from "./visits.ts";
 import { isLinked, momentWords, refusalWords, stateWords } from "./words.ts";
 import type { SessionState } from "../engine/session-deps.ts";
 
@@ -51,6 +52,7 @@ class Page {
   });
   readonly #nextStep: NextStep;
   readonly #firstView: FirstView;
+  readonly #visits: Visits;
   readonly #held: HeldTile;
   readonly #countdowns: Countdowns;
   readonly #offline: OfflineBoard;
@@ -85,6 +87,7 @@ class Page {
     this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
     this.#placing.onSelect = () => this.#nextStep.show();
     this.#firstView = new FirstView(parts);
+    this.#visits = this.#createVisits(parts);
     this.#held = new HeldTile(parts);
     this.#extras = new Extras(parts, prefs, {
       relabel: () => this.relabel(),
@@ -126,6 +129,19 @@ class Page {
     }
   }
 
+  #createVisits(parts: PageParts): Visits {
+    const host = {
+      ...parts,
+      goTo: (tile: Point) => this.#extras.goTo(tile),
+      replay: (fromMs: number) => void this.#history.open(fromMs),
+      templateProgress: () => this.#extras.templates.progress(),
+    };
+    return new Visits(host, () => {
+      this.#trail.close();
+      this.#history.close();
+    });
+  }
+
   // ---- the session's events ----
 
   #happened(h: Exclude<Happening, { kind: "answer" }>): void {
@@ -146,6 +162,7 @@ class Page {
       case "accepted": {
         const { x, y, colour } = h.tile;
         this.#nextStep.endHints();
+        this.#visits.placed();
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
       }
       case "refused":
@@ -165,6 +182,7 @@ class Page {
     const linked = isLinked(s) && s.kind !== "loading";
     if (linked && !this.#linked) this.#arrived();
     this.#askConfig(linked);
+    this.#visits.update();
     const scene = this.#stage.renderer.scene;
     const ready = this.#session.hasBoard || this.#offline.shown !== null;
     if (scene.ready !== ready) {
@@ -250,6 +268,7 @@ class Page {
     this.#palette.relabel();
     this.#extras.menu.relabel();
     this.#history.relabel();
+    this.#visits.card?.render();
     this.#showState(this.#session.state);
     this.#placing.show();
   }
@@ -266,6 +285,13 @@ class Page {
   #zoom(step: "in" | "out" | "fit"): void {
     this.#extras.follow(false);
     this.#stage.zoom(step);
+  }
+
+  /** Cancels or closes one thing, the most urgent first. */
+  #escape(): void {
+    const busy = this.#session.armed !== null || this.#placing.selected !== null;
+    if (!busy && this.#history.on) this.#history.close();
+    else if (busy || !(this.#trail.close() || this.#visits.card?.close())) this.#placing.unwind();
   }
 
   #key(key: Key): void {
@@ -285,8 +311,7 @@ class Page {
         return this.#placing.inspect();
       case "escape":
         this.#extras.follow(false);
-        if (!this.#placing.unwind() && !this.#trail.close()) this.#history.close();
-        return;
+        return this.#escape();
       case "menu":
         return this.#extras.menu.open();
       case "grid":

@@ -32,6 +32,8 @@ export interface ReplayEvents {
 
 /** A span is cut into at most so many stops. */
 const STOPS_MAX = 240;
+/** The same for a replay that starts by itself. Each stop costs the node a past board. */
+const SHORT_STOPS_MAX = 16;
 /** The slider rests for so long before its board is asked for. */
 export const SEEK_PAUSE_MS = 180;
 /** From one stop to the next while it plays. */
@@ -51,11 +53,11 @@ const DAY = 24 * HOUR;
 const STEPS = [1 * S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S, MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 7 * DAY, 28 * DAY];
 
 /** The times at which a span is looked at, ascending: round ones, the first of them empty, and the last placement. */
-export function stopsOf({ firstMs, lastMs }: PastSpan): number[] {
+export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number[] {
   const last = Math.ceil(lastMs / S) * S; // with the last placement; may be ahead of the server's clock for a moment
   const first = Math.ceil(firstMs / S) * S - S;
   const length = last - first;
-  const step = STEPS.find((s) => length / s < STOPS_MAX) ?? Math.ceil(length / STOPS_MAX / DAY) * DAY;
+  const step = STEPS.find((s) => length / s < most) ?? Math.ceil(length / most / DAY) * DAY;
   const stops = [];
   for (let at = Math.floor(first / step) * step; at < last; at += step) stops.push(Math.max(0, at));
   stops.push(last);
@@ -109,6 +111,16 @@ export class Replay {
     this.end();
     this.#stops = stopsOf(span);
     this.#at = this.#stops.length - 1;
+    this.#load();
+  }
+
+  /** Plays a span in a few steps. It starts with the board just after span.firstMs. */
+  playShort(span: PastSpan): void {
+    this.end();
+    const first = Math.ceil(span.firstMs / S) * S;
+    this.#stops = [first, ...stopsOf(span, SHORT_STOPS_MAX).filter((ms) => ms > first)];
+    this.#at = 0;
+    this.#playing = true;
     this.#load();
   }
 

@@ -224,7 +224,7 @@ export class Stage {
   measure(roughly = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (roughly) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));
-    const bottom = height - this.#dock.querySelector(".row")!.getBoundingClientRect().top;
+    const bottom = height - (this.#dock.querySelector(".row")!.getBoundingClientRect().top || height); // a hidden row covers nothing
     const top = Math.max(this.#top.getBoundingClientRect().bottom, this.#banners.getBoundingClientRect().bottom) + 4;
     this.camera.setViewport(width, height, this.renderer.scene.device.width / Math.max(1, width), top, bottom);
   }

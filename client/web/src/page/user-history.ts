@@ -31,9 +31,6 @@ export class Trail {
     this.#palette = palette;
     this.#goTo = goTo;
     element("trail-close", HTMLButtonElement).addEventListener("click", () => this.close());
-    this.#card.addEventListener("keydown", (e) => {
-      if (e.key === "Escape") this.close();
-    });
     this.#more.addEventListener("click", () => void this.#ask());
   }
 
@@ -95,12 +92,9 @@ export class Trail {
     const button = document.createElement("button");
     button.type = "button";
     button.title = timeWords(tile.atMs);
-    const chip = document.createElement("span");
-    chip.className = "chip";
-    chip.style.backgroundColor = this.#palette.css(tile.colour);
     const words = document.createElement("span");
     words.textContent = `(${tile.x}, ${tile.y}) ${this.#palette.name(tile.colour)}, ${agoWords(Date.now() - tile.atMs)}`;
-    button.append(chip, words);
+    button.append(this.#palette.chip(tile.colour), words);
     button.addEventListener("click", () => this.#goTo(tile));
     item.append(button);
     return item;

@@ -1,0 +1,108 @@
+// What a returning player sees, and what that costs the node. Run by player_test.go.
+
+import assert from "node:assert/strict";
+import { api, BLUE, check, faults, live, open, placeAs, RED, settings, WAIT, waitPixel, world } from "./harness.mjs";
+import { MOUSE, onEveryScreen, says } from "./screens.mjs";
+
+let page;
+const requests = [];
+const requested = (part) => requests.filter((url) => url.includes(part)).length;
+const counts = async () => (await page.locator("#mine dd").allInnerTexts()).map(Number);
+const at = (x, y) => says(page, "#spoken", `x ${x}, y ${y}`);
+
+async function openList() {
+  await page.click("#menu-open");
+  await page.click("#mine-open");
+}
+
+async function until(condition) {
+  for (const end = Date.now() + WAIT.timeout; !(await condition()); await page.evaluate(() => window.frame_())) assert.ok(Date.now() < end, String(condition));
+}
+
+/** Places ada's tiles, and waits until her history lists them. */
+async function paint(tiles) {
+  let last;
+  for (last of tiles) await placeAs("ada", ...last);
+  const newest = async () => (await api("/api/v1/users/ada/history?limit=1")).items[0];
+  await until(async () => [await newest()].some((p) => p?.x === last[0] && p.y === last[1]));
+  return newest();
+}
+
+check("a newcomer loads nothing of it, and has an empty list", async () => {
+  await settings({ cooldown_ms: 0 });
+  page = world.pages.back = await open({ ...MOUSE, hasTouch: true }, "ada", (p) => p.on("request", (r) => requests.push(r.url())), "#200,200,24");
+  await page.route("**/history?*", (route) => route.continue()); // turns the browser's cache off
+  assert.equal(requested("my-tiles") + requested("/history"), 0);
+  await openList();
+  await says(page, "#mine", "You have not placed a tile yet.");
+  await page.keyboard.press("Escape");
+  assert.ok(await page.isHidden("#mine"));
+});
+
+check("after an hour away, one request tells what was painted over", async () => {
+  await page.click('label[title="green"]');
+  await page.mouse.click(640, 320); // she repaints this tile herself, which is no loss
+  await says(page, "#spoken", "Placed green");
+  const tiles = Array.from({ length: 60 }, (_, i) => [200 + (i % 10), 200 + Math.floor(i / 10), i < 20 ? 8 : 5]);
+  const { at_ms } = await paint(tiles);
+  await until(() => Date.now() > at_ms + 1000); // the past has a board for each second
+  await Promise.all(tiles.slice(-14).map(([x, y], i) => placeAs(`rival${i}`, x, y, 13)));
+  const template = await page.evaluate(() => {
+    const pen = Object.assign(document.createElement("canvas"), { width: 10, height: 2 }).getContext("2d");
+    pen.fillStyle = "#e50000";
+    pen.fillRect(0, 0, 10, 2);
+    return encodeURIComponent(pen.canvas.toDataURL());
+  });
+  await page.addInitScript(() => (Date.now = ((now) => () => now() + 3_600_000)(Date.now)));
+  requests.length = 0;
+  await page.goto(`${process.env.PLACED_URL}/?later#205,204,24&template=${template}&tx=200&ty=203`, WAIT);
+  await says(page, "#mine-news", "14 of your 60 tiles were painted over");
+  await says(page, "#mine-template", /Your template is at 80\s%/);
+  assert.deepEqual(["/history", "/tiles/", "/chunks/", "/past/"].map(requested), [1, 0, 0, 0]);
+  await onEveryScreen(page, "welcome");
+});
+
+check("each line flies to its spot, and the replay shows the loss", async () => {
+  await page.tap("#mine-template");
+  await at(205, 204);
+  await page.click("#mine-news");
+  await at(209, 205);
+  await page.keyboard.press("Enter");
+  await at(208, 205);
+  await page.click("#mine-replay");
+  await page.waitForFunction(() => {
+    const [slider, bar] = [document.getElementById("history-at"), document.getElementById("history")];
+    return slider.value === slider.max && bar.dataset.shown;
+  }, null, WAIT);
+  await waitPixel(page, 640, 320, BLUE);
+  await page.keyboard.press("Home");
+  await waitPixel(page, 640, 320, RED);
+  await page.keyboard.press("Escape");
+});
+
+check("My tiles counts, lists and maps the tiles", async () => {
+  await page.click("#mine-list");
+  assert.deepEqual(await counts(), [60, 46, 14]);
+  await page.locator("#mine li button", { hasText: "Standing" }).first().click();
+  await at(205, 204);
+  await page.click("#mine-map");
+  await onEveryScreen(page, "mine");
+});
+
+check("a failed request can be retried, and a huge board costs at most 16 chunks for each page", async () => {
+  await settings({ width: 2100, height: 2100 });
+  await paint(Array.from({ length: 45 }, (_, i) => [1000 + 50 * (i % 20), 2000 + i, 3]));
+  await page.reload(WAIT);
+  await live(page);
+  requests.length = 0;
+  await page.route("**/history?*", (route) => route.abort(), { times: 1 });
+  await openList();
+  await says(page, "#mine", "The server cannot be reached.");
+  await page.click("#mine-more");
+  await says(page, "#mine dl", "Not checked");
+  assert.equal(requested("/chunks/"), 16);
+  await page.click("#mine-more");
+  await says(page, "#mine dl", "Placed");
+  assert.deepEqual(await counts(), [105, 91, 14]);
+  assert.match(faults.splice(0).join(), /^[^,]*ERR_FAILED$/);
+});

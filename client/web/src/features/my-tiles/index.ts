@@ -1,0 +1,209 @@
+// One card with two views. "Welcome back" sums up what became of the player's tiles. "My tiles" lists and maps them.
+
+import { addTexts, agoWords, element, h, Refused, t } from "../../app.js";
+import type { PageParts } from "../../page/extras.ts";
+import type { Point } from "../../protocol/grid.ts";
+import { sentWhole } from "../../protocol/settings.ts";
+import { Loader } from "./loader.ts";
+import { drawMap, extentOf } from "./map.ts";
+import type { Fate, OwnTile } from "./tally.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+/** The share of the free space that the tiles fill after a press on the map. */
+const FILL = 0.7;
+
+type TemplateProgress = Point & { readonly percent: number };
+
+export interface Host extends PageParts {
+  goTo(tile: Point): void;
+  /** Plays the board's past from this time on, in Unix milliseconds. */
+  replay(fromMs: number): void;
+  templateProgress(): Promise<TemplateProgress | null>;
+}
+
+export class MyTiles {
+  readonly #host: Host;
+  readonly #card = h("section", { class: "card", id: "mine", "aria-labelledby": "mine-title", tabindex: -1, hidden: true });
+  #view: "welcome" | "list" = "list";
+  #loader: Loader | null = null; // null while the card is closed
+  #tiles: readonly OwnTile[] = [];
+  #template: TemplateProgress | null = null;
+  #visited: OwnTile | undefined; // the tile that the view flew to last
+  #loading = false;
+  #error = "";
+
+  constructor(host: Host) {
+    this.#host = host;
+    element("tile", HTMLElement).before(this.#card);
+  }
+
+  /** Shows the summary if there is something to say. The player did not ask for it, so it reports no errors and leaves the focus alone. */
+  async welcome(): Promise<void> {
+    if (this.#loader !== null) return;
+    this.#reset("welcome");
+    const loader = this.#loader;
+    await this.#load();
+    const template = await this.#host.templateProgress();
+    if (loader !== this.#loader) return;
+    this.#template = template;
+    if (this.#tiles.length === 0 && template === null) return void this.close();
+    this.#show();
+    this.#host.ui.say(`${t("mine.welcome")}. ${this.#summaryLines().map((line) => line.textContent).join(". ")}`);
+  }
+
+  open(): void {
+    this.#reset("list");
+    void this.#load();
+    this.#showList();
+  }
+
+  /** Returns false if the card was not on screen. */
+  close(): boolean {
+    this.#loader = null;
+    if (this.#card.hidden) return false;
+    if (this.#card.contains(document.activeElement)) this.#host.stage.canvas.focus();
+    this.#card.hidden = true;
+    this.#ring([]);
+    return true;
+  }
+
+  /** Rebuilds the card in the current language. */
+  render(): void {
+    if (this.#card.hidden) return;
+    const focused = this.#card.contains(document.activeElement);
+    const scrolled = this.#card.querySelector("ol")?.scrollTop ?? 0;
+    const welcome = this.#view === "welcome";
+    this.#card.dataset["view"] = this.#view;
+    this.#card.replaceChildren(
+      h("h2", { id: "mine-title" }, welcome ? t("mine.welcome") : t("menu.mine")),
+      h("button", { type: "button", class: "close", "aria-label": t("tile.close"), click: () => this.close() }, "×"),
+      ...(welcome ? this.#summaryLines() : this.#list()),
+      h("div", { class: "actions" }, ...this.#actions()),
+    );
+    this.#card.querySelector("ol")?.scrollTo(0, scrolled);
+    if (focused) this.#card.focus();
+    this.#ring(this.#with("lost"));
+  }
+
+  #reset(view: "welcome" | "list"): void {
+    this.#view = view;
+    this.#loader = new Loader(this.#host.session);
+    this.#tiles = [];
+    this.#visited = undefined;
+  }
+
+  #show(): void {
+    this.#card.hidden = false;
+    this.render();
+  }
+
+  #showList(): void {
+    this.#view = "list";
+    this.#host.placing.select(null);
+    this.#show();
+    this.#card.focus();
+  }
+
+  async #load(): Promise<void> {
+    const loader = this.#loader!;
+    this.#loading = true;
+    this.#error = "";
+    this.render();
+    const result = await loader.load().catch((err: unknown) => (err instanceof Refused ? err.message : t("error.unreachable")));
+    if (loader !== this.#loader) return;
+    this.#loading = false;
+    if (typeof result === "string") this.#error = result;
+    else this.#tiles = result;
+    this.render();
+  }
+
+  #with(fate: Fate): OwnTile[] {
+    return this.#tiles.filter((tile) => tile.fate === fate);
+  }
+
+  #summaryLines(): HTMLElement[] {
+    const [lost, standing, template] = [this.#with("lost"), this.#with("standing"), this.#template];
+    const line = (id: string, text: string, click: () => void) => h("button", { type: "button", id, class: "news", click }, text);
+    const lines = [];
+    if (lost.length > 0) {
+      const counts = { n: lost.length, total: this.#tiles.length };
+      const text = counts.total === 1 ? t("mine.lostOnly") : this.#loader?.partial ? t("mine.lostOfLast", counts) : t("mine.lostOf", counts);
+      lines.push(line("mine-news", text, () => this.#visitNext(lost)));
+    } else if (standing.length > 0) {
+      lines.push(line("mine-news", t("mine.intact", { n: standing.length }), () => this.#visitNext(standing)));
+    }
+    if (template !== null) lines.push(line("mine-template", t("mine.template", { percent: template.percent }), () => this.#goTo(template)));
+    return lines;
+  }
+
+  #list(): HTMLElement[] {
+    const note = this.#error || (this.#tiles.length > 0 ? "" : this.#loading ? t("trail.loading") : t("mine.none"));
+    const status = h("p", { role: "status" }, note);
+    if (this.#tiles.length === 0) return [status];
+    const picture = drawMap(this.#tiles, (colour) => this.#host.palette.css(colour));
+    const map = h("button", { type: "button", id: "mine-map", "aria-label": t("mine.map"), title: t("mine.map"), click: () => this.#showAll() }, picture);
+    const counts = h("dl", {}, h("dt", {}, this.#loader?.partial ? t("mine.recent") : t("mine.placed")), h("dd", {}, String(this.#tiles.length)));
+    for (const fate of ["standing", "lost", "unchecked"] as const) {
+      const { length } = this.#with(fate);
+      if (length > 0 || fate !== "unchecked") counts.append(h("dt", {}, t(`mine.${fate}`)), h("dd", { class: fate }, String(length)));
+    }
+    return [h("div", { class: "overview" }, map, counts), h("ol", {}, ...this.#tiles.map((tile) => this.#item(tile))), status];
+  }
+
+  #item(tile: OwnTile): HTMLElement {
+    const { palette } = this.#host;
+    const what = h("span", { class: "what" }, `(${tile.x}, ${tile.y}) ${palette.name(tile.colour)}`, h("span", {}, agoWords(Date.now() - tile.atMs)));
+    const fate = h("small", { class: tile.fate }, t(`mine.${tile.fate}`));
+    return h("li", {}, h("button", { type: "button", click: () => this.#visit(tile) }, palette.chip(tile.colour), what, fate));
+  }
+
+  #actions(): HTMLElement[] {
+    const button = (id: string, text: string, click: () => void) => h("button", { type: "button", id, class: "link", disabled: this.#loading, click }, text);
+    const actions = [];
+    if (this.#tiles.length > 0 && sentWhole(this.#host.session.settings!)) actions.push(button("mine-replay", t("mine.replay"), () => this.#replay()));
+    if (this.#view === "welcome") actions.push(button("mine-list", t("menu.mine"), () => this.#showList()));
+    else if (this.#error !== "" || this.#loader?.hasMore) actions.push(button("mine-more", this.#error === "" ? t("trail.more") : t("status.retry"), () => void this.#load()));
+    return actions;
+  }
+
+  #visitNext(tiles: readonly OwnTile[]): void {
+    this.#visit(tiles[(tiles.findIndex((tile) => tile === this.#visited) + 1) % tiles.length]!);
+  }
+
+  #visit(tile: OwnTile): void {
+    this.#visited = tile;
+    this.#ring([tile]);
+    this.#goTo(tile);
+  }
+
+  #goTo(tile: Point): void {
+    this.#host.goTo(tile);
+    this.#host.stage.uncover(tile, this.#card);
+  }
+
+  /** Fits all tiles into the space above the card, or beside it if that is larger. */
+  #showAll(): void {
+    const { stage } = this.#host;
+    const { x, y, side } = extentOf(this.#tiles);
+    const { top, right } = this.#card.getBoundingClientRect();
+    const { width, height } = stage.camera;
+    const above = Math.min(width, top) >= Math.min(width - right, height);
+    const zoom = (FILL * (above ? Math.min(width, top) : Math.min(width - right, height))) / side;
+    stage.goTo(above ? { x, y: y + (height - top) / 2 / zoom, zoom } : { x: x - right / 2 / zoom, y, zoom });
+    this.#ring(this.#tiles);
+  }
+
+  /** Replays a spot from the moment the player painted it. */
+  #replay(): void {
+    const tile = this.#visited ?? this.#with("lost")[0] ?? this.#tiles[0]!;
+    this.#host.goTo(tile);
+    this.#host.replay(tile.atMs);
+  }
+
+  #ring(tiles: readonly Point[]): void {
+    this.#host.stage.renderer.scene.rings = tiles;
+    this.#host.stage.draw();
+  }
+}
