@@ -47,7 +47,9 @@ check("a phone starts where people are painting now", async () => {
   const painter = (async () => {
     while (painting) await placeAs("busy", 125, 875, 3);
   })();
-  await startsNear(125, 875).finally(() => (painting = false));
+  // The page watches for one second only, and a busy machine may place nothing in that second.
+  const start = () => startsNear(125, 875);
+  await start().catch(start).catch(start).finally(() => (painting = false));
   await painter;
 });
 

@@ -26,7 +26,8 @@ async function speak(page, language) {
 async function fits(page, what) {
   await apart(page, what);
   const faults = await page.evaluate(() => {
-    const shown = [...document.querySelectorAll("#timer, .dock > :not(#toasts), .dock button:not(.whose), .callout > *")].filter((e) => e.checkVisibility());
+    document.getElementById("online-text").textContent = "10.0k";
+    const shown = [...document.querySelectorAll(".top, #status, #online, #timer, .dock > :not(#toasts), .dock button:not(.whose), .callout > *")].filter((e) => e.checkVisibility());
     const faults = shown.filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => `${e.id || e.className} is cut off`);
     const [palette, coords, timer] = ["palette", "coords", "timer"].map((id) => document.getElementById(id));
     if (palette.scrollHeight > palette.clientHeight + 1) faults.push("some colours are out of sight");

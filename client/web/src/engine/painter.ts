@@ -169,7 +169,7 @@ export class Painter {
     const by = reductionFor(sight.view.zoom * sight.ratio);
     if (!ready) return shown.pages.prepare(this.#view, by);
     if (this.#drawPages(board, shown.pages, by, nowMs)) this.#due();
-    if (this.#scene.heat) this.#drawHeat(board);
+    if (this.#warm) this.#drawHeat(board);
     this.#template.draw(pen, this.#scene);
     if (symbols) drawSymbols(pen, sight, board, shown.board, colours.light);
     if (grid && sight.view.zoom >= ZOOM_AIM) drawGrid(pen, sight, board);
@@ -233,11 +233,12 @@ export class Painter {
   #drawHeat(board: Size): void {
     const { sight } = this.#scene;
     const [x0, y0] = [sight.deviceX(0), sight.deviceY(0)];
+    this.#pen.globalAlpha = Math.min(1, ZOOM_AIM / sight.view.zoom); // close up, players need to see the tiles
     this.#pen.fillStyle = HEAT_SHADE;
     this.#pen.fillRect(x0, y0, sight.deviceX(board.width) - x0, sight.deviceY(board.height) - y0);
-    if (!this.#warm) return;
     const { width, height } = this.#heatSheet;
     this.#pen.imageSmoothingEnabled = true;
     this.#pen.drawImage(this.#heatSheet, x0, y0, sight.deviceX(width * HEAT_CELL) - x0, sight.deviceY(height * HEAT_CELL) - y0);
+    this.#pen.globalAlpha = 1;
   }
 }
