@@ -74,7 +74,10 @@ export class Placing {
         if (this.#cursor !== null) ui.say(`${this.#describe(tile)}, ${who}`);
       },
     });
-    new ResizeObserver(() => this.#selected !== null && stage.uncover(this.#selected, this.#card.element)).observe(this.#card.element);
+    new ResizeObserver(() => {
+      // The board must not move under a mouse, whose next click may place.
+      if (this.#selected !== null && (this.#touched || this.#chosen)) stage.uncover(this.#selected, this.#card.element);
+    }).observe(this.#card.element);
     stage.canvas.addEventListener("blur", () => this.#setCursor(null));
   }
 
