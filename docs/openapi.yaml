@@ -78,6 +78,26 @@ paths:
             image/png: {}
         "304": {$ref: "#/components/responses/NotModified"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/previews/{x}/{y}/{zoom}:
+    get:
+      tags: [board]
+      operationId: getPreview
+      summary: The picture in a link's preview
+      description: >-
+        The board around a tile, at most 1200x630 pixels. Counts as twenty requests. The node draws one at a time, and answers busy (503)
+        to requests for other spots meanwhile.
+      parameters:
+        - {name: x, in: path, required: true, schema: {type: integer, minimum: 0}}
+        - {name: "y", in: path, required: true, schema: {type: integer, minimum: 0}}
+        - {name: zoom, in: path, required: true, description: Pixels per tile., schema: {type: integer, minimum: 4, maximum: 64}}
+      responses:
+        "200":
+          description: The picture.
+          headers:
+            Cache-Control: {required: true, schema: {const: "public, max-age=10"}}
+          content:
+            image/png: {}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/chunks/{col}/{row}:
     get:
       tags: [board]

@@ -17,7 +17,7 @@ func (s *Server) withinBase(w http.ResponseWriter, r *http.Request) (*http.Reque
 		return r, true
 	}
 	if r.URL.Path == base && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
-		w.Header().Set("Location", base+"/") // relative addresses of the page begin behind the slash
+		w.Header().Set("Location", strings.TrimSuffix(base+"/?"+r.URL.RawQuery, "?")) // relative addresses of the page begin behind the slash
 		w.WriteHeader(http.StatusPermanentRedirect)
 		return nil, false
 	}

@@ -127,7 +127,7 @@ const (
 // sign-in quota of its network is used up, the page comes without one.
 func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) {
 	s.auth.Welcome(w, r)
-	s.serveFile(w, r, s.page.index, "private, no-cache") // it may come with a cookie
+	s.serveFile(w, r, s.indexFor(r), "private, no-cache") // it may come with a cookie
 }
 
 // getFile answers requests for a file of the page, by its bare name or under /assets/<hash>/; false when there is none. The

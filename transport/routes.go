@@ -54,6 +54,8 @@ func (s *Server) publicRoutes() *routes {
 		"GET " + livezPath:                   s.getLivez,
 		"GET " + readyzPath:                  s.getReadyz,
 		"GET /{$}":                           s.getIndex,
+
+		"GET /api/v1/previews/{x}/{y}/{zoom}": s.getPreview,
 	}
 	maps.Copy(handlers, s.auth.Routes())
 	maps.Copy(handlers, s.desk.Routes())

@@ -99,9 +99,11 @@ type Server struct {
 	board   boardCache
 	past    pastCache
 	heat    pastCache // separate, so that heat maps and past boards do not wait for each other
-	page    *page
-	policy  string    // Content-Security-Policy of the page
-	legacy  LegacyAPI // of 2017; nil for none
+
+	previews previews
+	page     *page
+	policy   string    // Content-Security-Policy of the page
+	legacy   LegacyAPI // of 2017; nil for none
 
 	public     *http.Server
 	admin      *http.Server

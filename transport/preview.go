@@ -1,0 +1,154 @@
+package transport
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"html"
+	"math"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// Sizes of link previews, in pixels. A zoom is pixels per tile.
+const (
+	previewWidth       = 1200
+	previewHeight      = 630
+	previewZoomMin     = 4 // a preview then reads at most 35 chunks
+	previewZoomMax     = 64
+	previewZoomDefault = 24 // of a link without a zoom, as on the page
+	previewZoomSpot    = 2  // links from farther away preview the whole board
+)
+
+// previews caches what messengers fetch to show a link.
+type previews struct {
+	pictures pastCache // draws one at a time, and keeps each for a few seconds
+	index    atomic.Pointer[taggedIndex]
+}
+
+// taggedIndex is the index with the Open Graph tags of one link.
+type taggedIndex struct {
+	tags string
+	file *file
+}
+
+// indexFor returns the index with Open Graph tags for the link that r follows. Most visitors follow the same link, so it keeps the last one.
+func (s *Server) indexFor(r *http.Request) *file {
+	head, rest, ok := bytes.Cut(s.page.index.body, []byte("</head>"))
+	if !ok {
+		return s.page.index
+	}
+	tags := s.previewTags(r)
+	index := s.previews.index.Load()
+	if index == nil || index.tags != tags {
+		index = &taggedIndex{tags, newFile(indexName, fmt.Appendf(nil, "%s%s</head>%s", head, tags, rest))}
+		s.previews.index.Store(index)
+	}
+	return index.file
+}
+
+// previewTags describes the spot in r's query, or else the whole board.
+func (s *Server) previewTags(r *http.Request) string {
+	title, image := "placed", "/api/v1/overview.png"
+	settings := s.deps.Board.Settings().Settings
+	if at, zoom, ok := parseSpot(r.URL.Query().Get("at")); ok && settings.Bounds().Contains(at) {
+		title = fmt.Sprintf("(%d, %d) on placed", at.X, at.Y)
+		image = fmt.Sprintf("/api/v1/previews/%d/%d/%d", at.X, at.Y, zoom)
+	}
+	return fmt.Sprintf(`<meta property="og:type" content="website">
+<meta property="og:title" content="%s">
+<meta property="og:description" content="One board, everybody paints on it, one tile at a time.">
+<meta property="og:image" content="%s">
+<meta name="twitter:card" content="summary_large_image">
+`, title, html.EscapeString(s.pageURL(r)+image))
+}
+
+// pageURL returns the page's absolute address without the final slash: as configured, or else as r reached it.
+func (s *Server) pageURL(r *http.Request) string {
+	switch {
+	case s.cfg.PublicURL != "":
+		return strings.TrimRight(s.cfg.PublicURL, "/")
+	case r.TLS != nil || s.peers.Of(r).HTTPS:
+		return "https://" + r.Host + s.cfg.BasePath
+	default:
+		return "http://" + r.Host + s.cfg.BasePath
+	}
+}
+
+var spotPattern = regexp.MustCompile(`^(\d{1,5}),(\d{1,5})(?:,(\d{1,3}(?:\.\d{1,4})?))?$`)
+
+// parseSpot reads "x,y" or "x,y,zoom" and returns the zoom of its preview. ok is false for other text, and for a view from far away.
+func parseSpot(text string) (at board.Point, zoom int, ok bool) {
+	m := spotPattern.FindStringSubmatch(text)
+	if m == nil {
+		return at, 0, false
+	}
+	at.X, _ = strconv.Atoi(m[1])
+	at.Y, _ = strconv.Atoi(m[2])
+	linked, err := strconv.ParseFloat(m[3], 64)
+	if err != nil {
+		linked = previewZoomDefault
+	}
+	return at, min(max(int(math.Round(linked)), previewZoomMin), previewZoomMax), linked >= previewZoomSpot
+}
+
+// getPreview answers GET /api/v1/previews/{x}/{y}/{zoom}: a PNG of the board around a tile.
+func (s *Server) getPreview(w http.ResponseWriter, r *http.Request) {
+	at, ok := s.pathTile(w, r)
+	if !ok {
+		return
+	}
+	zoom, ok := pathNumber(r, "zoom")
+	if !ok || zoom < previewZoomMin || zoom > previewZoomMax {
+		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("zoom is a whole number from %d to %d", previewZoomMin, previewZoomMax)))
+		return
+	}
+	s.servePast(w, r, &s.previews.pictures, pastKey{what: r.URL.Path}, "", "image/png", func(context.Context) ([]byte, bool, error) {
+		png, err := s.drawPreview(at, zoom)
+		return png, false, err
+	})
+}
+
+// drawPreview draws the tiles around one. Near an edge it shifts the area onto the board; a small board gives a smaller picture.
+func (s *Server) drawPreview(at board.Point, zoom int) ([]byte, error) {
+	settings := s.deps.Board.Settings().Settings
+	area := board.Rect{Width: min(previewWidth/zoom, settings.Width), Height: min(previewHeight/zoom, settings.Height)}
+	area.X = min(max(at.X-area.Width/2, 0), settings.Width-area.Width)
+	area.Y = min(max(at.Y-area.Height/2, 0), settings.Height-area.Height)
+
+	size := board.Rect{Width: area.Width * zoom, Height: area.Height * zoom}
+	pixels := make([]board.Colour, 0, size.Width*size.Height)
+	chunks := map[board.ChunkID]*board.Tiles{}
+	for y := range area.Height {
+		for x := range area.Width {
+			p := board.Point{X: area.X + x, Y: area.Y + y}
+			tiles := chunks[p.Chunk()]
+			if tiles == nil {
+				_, width, packed, ok := s.deps.Board.ChunkImage(p.Chunk())
+				if !ok {
+					return nil, errors.New("draw a preview: the board is not loaded")
+				}
+				tiles = new(board.Tiles)
+				if err := tiles.SetImage(packed, width); err != nil {
+					return nil, fmt.Errorf("draw a preview: %w", err)
+				}
+				chunks[p.Chunk()] = tiles
+			}
+			for range zoom {
+				pixels = append(pixels, tiles[p.Tile()])
+			}
+		}
+		for range zoom - 1 {
+			pixels = append(pixels, pixels[len(pixels)-size.Width:]...)
+		}
+	}
+	return picture.PNG(size, pixels, settings.Palette)
+}

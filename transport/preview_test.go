@@ -1,0 +1,89 @@
+package transport
+
+import (
+	"bytes"
+	"image"
+	"image/png"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/placed-board/placed/board"
+)
+
+func withHead(cfg *Config) {
+	cfg.Web = fstest.MapFS{"index.html": {Data: []byte("<head></head><body>")}}
+}
+
+func wantPreview(t *testing.T, h *harness, link, picture string) {
+	t.Helper()
+	res := h.do("GET", link, "")
+	if want := `<meta property="og:image" content="` + picture + `">`; !strings.Contains(string(res.body), want) {
+		t.Errorf("%s: status %d, no %s in\n%s", link, res.StatusCode, want, res.body)
+	}
+}
+
+func TestLinksPreviewTheirSpot(t *testing.T) {
+	h := start(t, withHead)
+	for query, picture := range map[string]string{
+		"":                    "overview.png",
+		"?at=12,34":           "previews/12/34/24",
+		"?a=b&at=12%2C34,7.6": "previews/12/34/8",
+		"?at=12,34,2":         "previews/12/34/4",
+		"?at=012,34,999":      "previews/12/34/64",
+		"?at=12,34,0.6":       "overview.png",
+		"?at=99999,1":         "overview.png",
+		"?at=1,2%22%3E":       "overview.png",
+	} {
+		wantPreview(t, h, "/"+query, h.url+"/api/v1/"+picture)
+	}
+}
+
+func TestPreviewsUseThePublicAddress(t *testing.T) {
+	h := start(t, func(cfg *Config) { withHead(cfg); cfg.PublicURL = "https://board.example/b/" })
+	wantPreview(t, h, "/?at=1,2", "https://board.example/b/api/v1/previews/1/2/24")
+
+	h = start(t, func(cfg *Config) { withHead(cfg); cfg.BasePath = "/b" })
+	wantPreview(t, h, "/b/?at=1,2", h.url+"/b/api/v1/previews/1/2/24")
+}
+
+// oneTile is a board with a single tile of colour 5.
+type oneTile struct {
+	BoardReader
+	at board.Point
+}
+
+func (b oneTile) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, bool) {
+	var tiles board.Tiles
+	if c == b.at.Chunk() {
+		tiles[b.at.Tile()] = 5
+	}
+	return 1, board.Width4, tiles.AppendImage(nil, board.Width4), true
+}
+
+func TestPreviewShowsTheTiles(t *testing.T) {
+	h := startWith(t, nil, func(deps *Deps) { deps.Board = oneTile{deps.Board, board.Point{X: 51, Y: 20}} })
+	for spot, want := range map[string]image.Rectangle{
+		"51/20/30": image.Rect(600, 300, 630, 330), // centred
+		"0/0/10":   image.Rect(510, 200, 520, 210), // shifted onto the board
+	} {
+		img, err := png.Decode(bytes.NewReader(h.do("GET", "/api/v1/previews/"+spot, "").body))
+		if err != nil {
+			t.Fatalf("%s: %v", spot, err)
+		}
+		var got image.Rectangle
+		for i, colour := range img.(*image.Paletted).Pix {
+			if x, y := i%img.Bounds().Dx(), i/img.Bounds().Dx(); colour == 5 {
+				got = got.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+		if got != want {
+			t.Errorf("%s: the tile is at %v, want %v", spot, got, want)
+		}
+	}
+	for _, spot := range []string{"1/1/3", "1/1/65", "1/1/x", "-1/1/8", "99999/1/8"} {
+		if res := h.do("GET", "/api/v1/previews/"+spot, ""); res.StatusCode/100 != 4 {
+			t.Errorf("%s: status %d, want a refusal", spot, res.StatusCode)
+		}
+	}
+}
