@@ -1,8 +1,8 @@
 // Templates, on a board without a cooldown. All checks share one page, which has a mouse, a keyboard and a touch screen.
 
 import assert from "node:assert/strict";
-import { apart, api, BLUE, check, DESKTOP, live, open, placeAs, ready, RED, settings, shot, still, WAIT, waitPixel, world } from "./harness.mjs";
-import { art, CLIPBOARD, fits, fromMenu, onEveryScreen, photo, says, speak, TOUCH } from "./panels.mjs";
+import { apart, api, BLUE, check, DESKTOP, live, open, placeAs, ready, RED, settings, shot, still, WAIT, world } from "./harness.mjs";
+import { art, CLIPBOARD, fits, fromMenu, onEveryScreen, photo, says, shows, speak, TOUCH } from "./panels.mjs";
 
 const DONE = "100 % · all tiles are right";
 const FACE = ["bbbyyyybbb", "byyyyyyyyb", "byyyyyyyyb", "yyykyykyyy", "yyykyykyyy", "yyyyyyyyyy", "yyryyyyryy", "byyrrrryyb", "byyyyyyyyb", "bbbyyyybbb"];
@@ -80,6 +80,7 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
 
 check("a photo is scaled, estimated, and positioned by mouse, finger and keys", async () => {
   await settings({ cooldown_ms: 300_000 });
+  await page.context().clearCookies(); // a new player has no cooldown to wait for
   await visit(DESKTOP, "?at=500,500,8");
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", file("Sunset.jpg", await photo(page)));
@@ -152,7 +153,7 @@ check("a friend's link adds to the template that an older version stored, and on
   const old = JSON.stringify({ src: await art(page, "rrr"), x: 600, y: 600, opacity: 100, dots: false, shown: true });
   const link = `#600,600,24&template=${encodeURIComponent(await art(page, "bb"))}&tx=599&ty=600`;
   await visit(DESKTOP, link, { "placed.template": old });
-  await waitPixel(page, 640, 400, BLUE);
+  await shows(page, 640, 400, BLUE);
   await page.waitForFunction(() => location.hash === "#600,600,24", null, WAIT);
   await follow(link);
   await page.reload(WAIT);
@@ -163,9 +164,9 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");
   await says(page, "#template-row-0 span", "0 % · 3 to go");
-  await waitPixel(page, 640, 400, RED);
+  await shows(page, 640, 400, RED);
   await page.uncheck("#template-shown-0");
-  await waitPixel(page, 640, 400, BLUE);
+  await shows(page, 640, 400, BLUE);
   await page.check("#template-shown-0");
   await page.click("#template-share-all");
   await says(page, ".toast", /^Link copied/);
@@ -220,4 +221,20 @@ check("huge, broken and animated pictures, damaged storage, and a link with 500 
   });
   await page.uncheck("#template-shown-0");
   await says(page, "#template-error", /could not store/);
+});
+
+check("the ring skips protected tiles, and a press never replaces the tile that waits for the cooldown", async () => {
+  await settings({ cooldown_ms: 300_000, protected: [{ x: 401, y: 400, width: 1, height: 1 }] });
+  await page.context().clearCookies();
+  await visit(TOUCH, `#400,400,24${param(await art(page, "rrbb"), 400, 400)}`);
+  await says(page, "#template-next span", "Place");
+  await page.tap("#template-next");
+  await progress("25 % · 3 to go");
+  await ringed(402, 400);
+  await page.tap("#template-next");
+  await ringed(403, 400);
+  await shot(page, "template-queued");
+  await page.tap("#template-next");
+  await says(page, ".toast", /already waiting/);
+  await ringed(403, 400);
 });

@@ -7,3 +7,9 @@ func TestTemplatesInChromium(t *testing.T) {
 	t.Parallel()
 	runScript(t, startServer(t, 0), "templates.test.mjs", t.ArtifactDir())
 }
+
+// TestSharingInChromium checks shared pictures and films, link previews, the stream view and the page's offers.
+func TestSharingInChromium(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, 0), "share.test.mjs", t.ArtifactDir())
+}

@@ -6,7 +6,7 @@ import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
 
 // What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to this list.
 export { Refused, url } from "./engine/http.ts";
-export { fetchUserHistory, problem } from "./page/api.ts";
+export { fetchPastBoard, fetchPastSpan, fetchUserHistory, problem } from "./page/api.ts";
 export { copyLink } from "./page/copy.ts";
 export { element, h, setText, translate } from "./page/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/i18n.ts";

@@ -1,18 +1,22 @@
 // What people may switch on beside the board itself: small map, heat, the camera that follows the action, links, the picture,
 // the bell; and the menu that they are switched with.
 
-import { addressAt, linkTo, randomTile, viewOfLink } from "./address.ts";
+import type * as share from "../features/share/index.ts";
+import type * as stream from "../features/stream/index.ts";
+import { addressAt, isStream, linkTo, randomTile, viewOfLink } from "./address.ts";
 import { fetchOverview, overviewURL } from "./api.ts";
 import { Bell } from "./ready-alert.ts";
 import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
 import { copyLink } from "./copy.ts";
 import { element } from "./dom.ts";
+import { loadFeature } from "./features.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import { learnChosen } from "./language.ts";
 import { Menu } from "./menu.ts";
 import { Minimap } from "./minimap.ts";
+import { Offers } from "./offers.ts";
 import { Overview } from "./overview.ts";
 import type { Palette } from "./palette.ts";
 import type { Placing } from "./placing.ts";
@@ -51,6 +55,12 @@ export class Extras {
   readonly bell = new Bell();
   readonly menu: Menu;
   readonly templates: TemplateLoader;
+  readonly offers = new Offers(() => {
+    this.#prefs.notify = true;
+    this.#chosen("notify");
+  });
+  readonly #stream = isStream(location.href);
+  readonly #parts: PageParts;
   readonly #session: RemoteSession;
   readonly #stage: Stage;
   readonly #palette: Palette;
@@ -73,6 +83,8 @@ export class Extras {
 
   constructor(parts: PageParts, prefs: Prefs, events: ExtrasEvents) {
     const { session, stage, palette, ui } = parts;
+    document.documentElement.toggleAttribute("data-stream", this.#stream);
+    this.#parts = parts;
     this.#session = session;
     this.#stage = stage;
     this.#palette = palette;
@@ -88,6 +100,7 @@ export class Extras {
       size: () => this.#settings,
       goTo: (tile) => this.goTo(tile),
       random: () => this.random(),
+      share: () => this.#use<typeof share>("share", (f) => f.openShare(parts)),
       copyLink: () => void this.copyLink(),
       save: () => void this.#save(),
       template: () => this.templates.open(),
@@ -107,6 +120,7 @@ export class Extras {
     const first = this.#settings === null;
     this.#settings = s;
     this.templates.setSettings(s);
+    if (first && this.#stream) this.#use<typeof stream>("stream", (f) => f.startStream(this.#parts));
     this.#overview.keep(!sentWhole(s));
     element("history-open", HTMLButtonElement).hidden = !sentWhole(s);
     if (!first || this.#followAddress(0)) return;
@@ -120,6 +134,10 @@ export class Extras {
   look(still: boolean): void {
     this.#still = still;
     this.#apply();
+  }
+
+  #use<Feature>(name: string, start: (feature: Feature) => void): void {
+    loadFeature<Feature>(name).then(start, () => this.#ui.toast(t("error.unreachable")));
   }
 
   #showOverview(picture: ImageBitmap | null): void {
@@ -141,7 +159,7 @@ export class Extras {
   moved(): void {
     this.templates.update();
     this.#movedMs = performance.now();
-    if (this.#addressTimer === 0) this.#addressTimer = window.setTimeout(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
+    if (this.#addressTimer === 0 && !this.#stream) this.#addressTimer = window.setTimeout(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
   }
 
   #writeAddress(): void {

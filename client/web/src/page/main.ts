@@ -163,6 +163,7 @@ class Page {
         const { x, y, colour } = h.tile;
         this.#nextStep.endHints();
         this.#visits.placed();
+        this.#extras.offers.placed(this.#session.settings?.cooldownMs ?? 0);
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
       }
       case "refused":

@@ -12,6 +12,7 @@ export interface MenuEvents {
   size(): { width: number; height: number } | null;
   goTo(tile: Point): void;
   random(): void;
+  share(): void;
   copyLink(): void;
   save(): void;
   template(): void;
@@ -51,6 +52,7 @@ export class Menu {
         this.#dialog.close();
         fn();
       });
+    closing("share-open", () => events.share());
     closing("copy-link", () => events.copyLink());
     closing("go-random", () => events.random());
     closing("save-png", () => events.save());

@@ -86,7 +86,9 @@ export class TemplateGuide implements Guide {
   /** Leads to the following tile. */
   skip(): void {
     this.#advance();
-    if (this.target === null) this.#page.ui.toast(t(this.#own.size > 0 ? "template.lastOnItsWay" : "template.done"));
+    if (this.target !== null) return;
+    const progress = this.#list.current?.template.progress;
+    this.#page.ui.toast(t(progress?.right && progress.wrong === 0 ? "template.done" : "template.noneLeft"));
   }
 
   /** Brings the ringed tile into view and selects its colour. */

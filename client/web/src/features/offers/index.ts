@@ -1,0 +1,28 @@
+// The banner that offers notifications or installing the page. page/offers.ts decides when.
+
+import { addTexts, h, translate } from "../../app.js";
+import texts from "./texts.json";
+
+addTexts(texts);
+
+/** "homeScreen" explains installing on iOS, where a page cannot ask for it. */
+export type Offer = "notify" | "install" | "homeScreen";
+
+/** A banner that the player ignores goes away after this long. */
+const SHOWN_MS = 30_000;
+
+export function showOffer(offer: Offer, accept: (() => void) | null): void {
+  const close = () => banner.remove();
+  const click = () => {
+    close();
+    accept?.();
+  };
+  const banner: HTMLElement = h("div", { id: "offer", class: "banner", role: "status" },
+    h("span", { "data-t": `offer.${offer}` }),
+    h("button", { type: "button", id: "offer-accept", class: "primary", "data-t": "offer.yes", hidden: accept === null, click }),
+    h("button", { type: "button", id: "offer-close", class: "close", "data-t-label": "offer.no", click: close }, "×"));
+  translate(banner);
+  document.getElementById("offer")?.remove();
+  document.querySelector(".banners")!.append(banner);
+  setTimeout(() => banner.matches(":focus-within") || close(), SHOWN_MS);
+}

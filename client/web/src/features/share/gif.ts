@@ -1,0 +1,76 @@
+// Encodes looping GIFs (GIF89a). A GIF keeps the palette's exact colours, plays in every messenger, and needs no video codec.
+
+import type { Size } from "../../engine/scene.ts";
+
+const COLOURS = 256;
+const CLEAR = COLOURS;
+const END = COLOURS + 1;
+const CODES_MAX = 4096;
+const BLOCK_BYTES_MAX = 255;
+
+const ascii = (text: string) => new TextEncoder().encode(text);
+const u16 = (v: number) => [v & 255, v >> 8];
+
+export class Gif {
+  readonly #size: number[];
+  readonly #parts: BlobPart[] = [];
+
+  /** The palette has up to 256 colours, as 0xRRGGBB. */
+  constructor({ width, height }: Size, palette: readonly number[]) {
+    this.#size = [...u16(width), ...u16(height)];
+    const table = new Uint8Array(3 * COLOURS);
+    palette.forEach((rgb, i) => table.set([rgb >> 16, rgb >> 8, rgb], 3 * i));
+    const loopForever = Uint8Array.of(0x21, 0xff, 11, ...ascii("NETSCAPE2.0"), 3, 1, 0, 0, 0);
+    this.#parts.push("GIF89a", Uint8Array.of(...this.#size, 0xf7, 0, 0), table, loopForever);
+  }
+
+  /** Adds a frame of palette indices, row by row. Its duration is a multiple of 10 ms. */
+  add(pixels: Uint8Array, ms: number): void {
+    const timing = [0x21, 0xf9, 4, 0, ...u16(ms / 10), 0, 0];
+    const bytes = [...timing, 0x2c, 0, 0, 0, 0, ...this.#size, 0, Math.log2(COLOURS)];
+    const data = compress(pixels);
+    for (let i = 0; i < data.length; i += BLOCK_BYTES_MAX) {
+      const block = data.slice(i, i + BLOCK_BYTES_MAX);
+      bytes.push(block.length, ...block);
+    }
+    bytes.push(0);
+    this.#parts.push(Uint8Array.from(bytes));
+  }
+
+  finish(): Blob {
+    return new Blob([...this.#parts, ";"], { type: "image/gif" });
+  }
+}
+
+/** LZW with codes of 9 to 12 bits, least significant bit first. */
+function compress(pixels: Uint8Array): number[] {
+  const out: number[] = [];
+  const codes = new Uint16Array(CODES_MAX * COLOURS); // by last colour and prefix; 0 for none
+  let highest = END;
+  let [buffer, bits] = [0, 0];
+  const write = (code: number) => {
+    buffer |= code << bits;
+    for (bits += 32 - Math.clz32(highest); bits >= 8; bits -= 8, buffer >>= 8) out.push(buffer & 255);
+  };
+  write(CLEAR);
+  let prefix = pixels[0]!;
+  for (let i = 1; i < pixels.length; i++) {
+    const key = pixels[i]! * CODES_MAX + prefix;
+    if (codes[key] !== 0) {
+      prefix = codes[key]!;
+      continue;
+    }
+    write(prefix);
+    prefix = pixels[i]!;
+    codes[key] = ++highest;
+    if (highest < CODES_MAX - 1) continue;
+    write(CLEAR);
+    codes.fill(0);
+    highest = END;
+  }
+  write(prefix);
+  highest++; // the decoder adds a code after the last one too
+  write(END);
+  if (bits > 0) out.push(buffer);
+  return out;
+}

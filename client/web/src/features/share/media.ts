@@ -1,0 +1,81 @@
+// Makes the files that players share: a picture of a spot, and a film of how it was painted.
+
+import { fetchPastBoard, fetchPastSpan, h, Refused, t } from "../../app.js";
+import { StillBoard } from "../../engine/past.ts";
+import { word } from "../../page/colours.ts";
+import type { RemoteSession } from "../../page/remote.ts";
+import { stopsOf } from "../../page/replay.ts";
+import { Gif } from "./gif.ts";
+import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
+
+const PICTURE_PX = 1200;
+const CAPTION_PX = 64;
+const FILM_PX = 600;
+/** The film takes ten seconds. It also opens with the finished spot, because messengers use the first frame as the thumbnail. */
+const FRAMES = 50;
+const FRAME_MS = 160;
+const POSTER_MS = 400;
+const ENDING_MS = 1600;
+/** Past boards that one film downloads. All players ask for the same ones, so the node's cache serves them. */
+const SNAPSHOTS_MAX = 16;
+/** A busy node is asked this many times for one board. Then the film fails with the node's message. */
+const ATTEMPTS_MAX = 10;
+
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Returns a PNG of the tiles, with a caption below. The palette is 0xRRGGBB. */
+export async function makePicture(tiles: Uint8Array, spot: Spot, palette: readonly number[], caption: string): Promise<Blob> {
+  const size = sizeWithin(spot, PICTURE_PX);
+  const image = new ImageData(size.width, size.height);
+  const pixels = new Uint32Array(image.data.buffer);
+  const words = palette.map(word);
+  resize(tiles, spot, size).forEach((colour, i) => (pixels[i] = words[colour] ?? 0));
+  const pen = h("canvas", { width: size.width, height: size.height + CAPTION_PX }).getContext("2d")!;
+  pen.putImageData(image, 0, 0);
+  pen.fillStyle = "#14171c";
+  pen.fillRect(0, size.height, size.width, CAPTION_PX);
+  Object.assign(pen, { fillStyle: "#edf0f5", font: `600 ${CAPTION_PX / 2}px system-ui, sans-serif`, textAlign: "center", textBaseline: "middle" });
+  pen.fillText(caption, size.width / 2, size.height + CAPTION_PX / 2, size.width - CAPTION_PX);
+  const blob = await new Promise<Blob | null>((resolve) => pen.canvas.toBlob(resolve));
+  if (blob === null) throw new Error(t("share.failed"));
+  return blob;
+}
+
+/** Returns a GIF from the board's first tile until now, and reports its progress from 0 to 1. Errors carry a message for the player. */
+export async function makeFilm(session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void): Promise<Blob> {
+  const span = await retrying(() => fetchPastSpan(session.epoch!), signal);
+  let times = span.firstMs === 0 ? [] : stopsOf(span).slice(0, -1); // the live board replaces the last stop
+  while (times.length > SNAPSHOTS_MAX) times = times.filter((_, i) => i % 2 === 0);
+  const snapshots: Uint8Array[] = [];
+  for (const atMs of times) {
+    const past = new StillBoard();
+    past.take(await retrying(() => fetchPastBoard(session.epoch!, atMs), signal));
+    progress(snapshots.push(cut(past, spot)) / times.length / 2);
+  }
+  const now = cut(session.board, spot);
+  const size = sizeWithin(spot, FILM_PX);
+  const gif = new Gif(size, palette);
+  gif.add(resize(now, spot, size), POSTER_MS);
+  let frames = 0;
+  for (const tiles of timeLapse([...snapshots, now], FRAMES)) {
+    gif.add(resize(tiles, spot, size), ++frames === FRAMES ? FRAME_MS + ENDING_MS : FRAME_MS);
+    progress((1 + frames / FRAMES) / 2);
+    await pause(0); // keeps the page responsive
+    signal.throwIfAborted();
+  }
+  if (frames === 0) throw new Error(t("share.unpainted"));
+  return gif.finish();
+}
+
+async function retrying<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    signal.throwIfAborted();
+    try {
+      return await request();
+    } catch (err) {
+      if (!(err instanceof Refused)) throw new Error(t("error.unreachable"));
+      if (err.retryMs <= 0 || attempt === ATTEMPTS_MAX) throw err;
+      await pause(err.retryMs * (1 + Math.random() / 2));
+    }
+  }
+}

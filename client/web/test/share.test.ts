@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { seeded } from "../e2e/seeded.mjs";
+import { Sight } from "../src/engine/viewport.ts";
+import { Gif } from "../src/features/share/gif.ts";
+import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
+
+/** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
+function firstFrame(gif: Uint8Array): number[] {
+  const data: number[] = [];
+  for (let at = 13 + 768 + 19 + 8 + 11; gif[at] !== 0; at += 1 + gif[at]!) data.push(...gif.subarray(at + 1, at + 1 + gif[at]!));
+  const table = Array.from({ length: 258 }, (_, i) => [i]);
+  const pixels: number[] = [];
+  let previous: number[] | null = null;
+  for (let bit = 0; ; ) {
+    let code = 0;
+    for (let i = 0; i < 12 && 1 << i <= table.length; i++, bit++) code |= ((data[bit >> 3]! >> (bit & 7)) & 1) << i;
+    assert.ok(bit <= 8 * data.length, "the end code is missing");
+    if (code === 257) return pixels;
+    if (code === 256) {
+      [table.length, previous] = [258, null];
+      continue;
+    }
+    if (previous !== null) table.push([...previous, (table[code] ?? previous)[0]!]);
+    pixels.push(...(previous = table[code]!));
+  }
+}
+
+test("a film's frame decodes to its pixels, also when the code table fills up", async () => {
+  const random = seeded(1);
+  for (const [width, colours] of [[1, 1], [254, 256], [255, 256], [256, 256], [60_000, 1], [60_000, 16], [60_000, 256]] as const) {
+    const pixels = Uint8Array.from({ length: width }, () => random() * colours);
+    const gif = new Gif({ width, height: 1 }, []);
+    gif.add(pixels, 100);
+    assert.deepEqual(Uint8Array.from(firstFrame(new Uint8Array(await gif.finish().arrayBuffer()))), pixels, `${width} pixels of ${colours} colours`);
+  }
+});
+
+test("the spot is the middle of the view, within the board and the followed chunks", () => {
+  const spot = (x: number, zoom: number, cols: number) =>
+    spotInView(new Sight({ x, y: 50, zoom }, 300, 900, 1), { width: 90, height: 90 }, { col: 0, row: 0, cols, rows: 2 });
+  assert.deepEqual(spot(50, 10, 2), { x: 35, y: 30, width: 30, height: 40 });
+  assert.deepEqual(spot(50, 0.1, 2), { x: 0, y: 0, width: 90, height: 90 });
+  assert.equal(spot(80, 10, 1), null);
+});
+
+test("tiles get whole pixels where they fit", () => {
+  assert.deepEqual(sizeWithin({ width: 7, height: 2 }, 600), { width: 595, height: 170 });
+  assert.deepEqual(sizeWithin({ width: 2000, height: 1 }, 600), { width: 600, height: 1 });
+  assert.deepEqual([...resize(Uint8Array.of(1, 2), { width: 2, height: 1 }, { width: 4, height: 2 })], [1, 1, 2, 2, 1, 1, 2, 2]);
+});
+
+test("a time-lapse passes through each snapshot, and skips times without a change", () => {
+  const frames = (...colours: number[]) => [...timeLapse(colours.map((c) => Uint8Array.of(c)), 3)].map((frame) => frame[0]);
+  assert.deepEqual(frames(0, 0, 0, 0, 5, 7), [0, 5, 7]);
+  assert.deepEqual(frames(0, 0), []);
+});
