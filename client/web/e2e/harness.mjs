@@ -145,7 +145,10 @@ export async function drawn(page) {
     const { width, height } = document.getElementById("board");
     return { canvas: [width, height], want: [innerWidth * devicePixelRatio, innerHeight * devicePixelRatio] };
   };
-  const fits = `(({ canvas, want }) => canvas.every((v, i) => Math.abs(v - want[i]) <= 1))((${size})())`;
+  const fits = () => {
+    const { width, height } = document.getElementById("board");
+    return Math.abs(width - innerWidth * devicePixelRatio) <= 1 && Math.abs(height - innerHeight * devicePixelRatio) <= 1;
+  };
   await page.waitForFunction(fits, null, WAIT).catch(async (err) => {
     throw new Error(`not every device pixel is drawn: ${JSON.stringify(await page.evaluate(size))}`, { cause: err });
   });
