@@ -57,7 +57,8 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
   await holds("red");
   await page.mouse.move(640 + 48, 400);
   await holds("blue");
-  await page.mouse.click(640 + 24, 400);
+  const mouse = await page.context().newCDPSession(page); // a click so quick that the blue tile still counts as hovered
+  for (const type of ["mousePressed", "mouseReleased"]) await mouse.send("Input.dispatchMouseEvent", { type, x: 640 + 24, y: 400, button: "left" });
   await ringed(302, 300);
   await page.click("#template-skip");
   await ringed(303, 300);
@@ -153,7 +154,7 @@ check("a friend's link adds to the template that an older version stored, and on
   const old = JSON.stringify({ src: await art(page, "rrr"), x: 600, y: 600, opacity: 100, dots: false, shown: true });
   const link = `#600,600,24&template=${encodeURIComponent(await art(page, "bb"))}&tx=599&ty=600`;
   await visit(DESKTOP, link, { "placed.template": old });
-  await shows(page, 640, 400, BLUE);
+  await shows(page, 646, 400, BLUE);
   await page.waitForFunction(() => location.hash === "#600,600,24", null, WAIT);
   await follow(link);
   await page.reload(WAIT);
@@ -164,9 +165,9 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");
   await says(page, "#template-row-0 span", "0 % · 3 to go");
-  await shows(page, 640, 400, RED);
+  await shows(page, 646, 400, RED);
   await page.uncheck("#template-shown-0");
-  await shows(page, 640, 400, BLUE);
+  await shows(page, 646, 400, BLUE);
   await page.check("#template-shown-0");
   await page.click("#template-share-all");
   await says(page, ".toast", /^Link copied/);
@@ -233,7 +234,6 @@ check("the ring skips protected tiles, and a press never replaces the tile that 
   await ringed(402, 400);
   await page.tap("#template-next");
   await ringed(403, 400);
-  await shot(page, "template-queued");
   await page.tap("#template-next");
   await says(page, ".toast", /already waiting/);
   await ringed(403, 400);

@@ -40,7 +40,7 @@ export class TemplateGuide implements Guide {
   constructor(page: PageParts, list: TemplateList) {
     this.#page = page;
     this.#list = list;
-    for (const type of ["pointermove", "pointerdown", "keydown"]) page.stage.canvas.addEventListener(type, () => (this.#aiming = true));
+    for (const type of ["pointermove", "pointerdown", "keydown"]) document.addEventListener(type, () => (this.#aiming = true), true);
   }
 
   /** Whether the player can see the target, so that a press places it. */
@@ -98,6 +98,7 @@ export class TemplateGuide implements Guide {
     if (target === null) return;
     this.#presented = true;
     this.#aiming = false;
+    this.#aimed = "";
     if (placing.selected !== null) placing.select(null);
     this.#select(target.colour);
     showTile(stage, target);
@@ -117,14 +118,20 @@ export class TemplateGuide implements Guide {
   }
 
   tap(tile: Point): boolean {
-    this.aim(tile);
+    this.#aiming = false; // the hovered tile lags by a frame, and must not select its colour again
+    this.#pickFor(tile);
     if (keyOf(tile) !== keyOf(this.target) || this.#page.palette.colour !== this.target?.colour) return false;
     void this.press();
     return true;
   }
 
   aim(tile: Point | null): void {
-    if (!this.#aiming || keyOf(tile) === this.#aimed) return; // a colour chosen by hand stays until the next tile
+    if (this.#aiming) this.#pickFor(tile);
+  }
+
+  /** Selects the colour that the templates want on a tile. */
+  #pickFor(tile: Point | null): void {
+    if (keyOf(tile) === this.#aimed) return; // a colour chosen by hand stays until the next tile
     this.#aimed = keyOf(tile);
     const { palette, stage } = this.#page;
     if (tile === null || palette.colour === null || !stage.closeEnough || !this.#list.options.pick || this.only !== null) return;

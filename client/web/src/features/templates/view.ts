@@ -13,10 +13,10 @@ export function onScreen({ camera: { sight } }: Stage, x: number, y: number): Po
   return { x: sight.deviceX(x) / sight.ratio, y: sight.deviceY(y) / sight.ratio };
 }
 
-/** Returns the area between the top bar and the dock, in CSS pixels. */
+/** Returns the area between the banners and the dock, in CSS pixels. */
 function freeArea(): { top: number; bottom: number } {
   const box = (selector: string) => document.querySelector(selector)!.getBoundingClientRect();
-  return { top: box(".top").bottom, bottom: box(".dock").top };
+  return { top: box(".banners").bottom, bottom: box(".dock").top };
 }
 
 /** Flies so that a point of the board is in the middle of the free area. */
