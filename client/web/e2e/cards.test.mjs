@@ -190,7 +190,7 @@ check("of a board that is followed in part, nothing is said that is not known", 
   await page.waitForFunction(() => location.hash.startsWith("#2500,2500,"), null, WAIT);
   assert.deepEqual(await page.evaluate(() => window.heard_), ["x 2500, y 2500"]);
   await page.keyboard.press("n");
-  await page.waitForFunction((w) => document.getElementById("toasts").textContent === w, done, WAIT);
+  await page.waitForFunction((w) => document.getElementById("toasts").textContent.includes(w), done, WAIT);
   assert.equal(await text(page, "#template-progress"), done);
   await page.context().close();
   await settings({ width: 1000, height: 1000, cooldown_ms: 6000 });

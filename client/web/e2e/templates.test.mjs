@@ -197,7 +197,8 @@ check("a Pxls link sets position and size, and asks for the picture", async () =
 });
 
 check("huge, broken and animated pictures, damaged storage, and a link with 500 templates", async () => {
-  await visit(DESKTOP, "#1,1&template=data:image/png;base64,AAAA", { "placed.templates": "{]" });
+  await visit(DESKTOP, "", { "placed.templates": "{]" });
+  await follow("#1,1&template=data:image/png;base64,AAAA");
   await says(page, ".toast", /cannot be read/);
   await fromMenu(page, "#template-open");
   await page.setInputFiles("#template-file", "testdata/10000x10000.png");
