@@ -90,6 +90,7 @@ func (s *Service) Close() {
 
 func (s *Service) run() {
 	defer close(s.ended)
+	failing := false // an outage is logged once
 	var poll <-chan time.Time
 	if s.cfg.Store.Capabilities().Shared {
 		ticker := time.NewTicker(pollEvery)
@@ -105,9 +106,11 @@ func (s *Service) run() {
 		case c := <-s.guests:
 			c.done <- s.carryOut(c)
 		case <-poll:
-			if _, err := s.read(s.ctx, nil); err != nil && s.ctx.Err() == nil && !errors.Is(err, store.ErrClosed) {
-				s.cfg.Log.Warn("invites of other nodes cannot be read", "err", err)
+			_, err := s.read(s.ctx, nil)
+			if err != nil && !failing && s.ctx.Err() == nil && !errors.Is(err, store.ErrClosed) {
+				s.cfg.Log.Warn("cannot read the names and roles that other nodes change; retrying", "err", err)
 			}
+			failing = err != nil
 		}
 	}
 }
