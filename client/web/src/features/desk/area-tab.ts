@@ -52,9 +52,8 @@ export class AreaTab implements Part {
   #choose(area: Rect | undefined): void {
     this.area = area;
     this.#ticked.clear();
-    this.#desk.closeStep();
     this.#desk.changed();
-    if (area) this.#desk.overlay.frame(area);
+    if (area) requestAnimationFrame(() => this.#desk.overlay.frame(area)); // by then a phone's sheet has its full height again
   }
 
   #heading(): Child[] {

@@ -115,11 +115,11 @@ export class Desk {
       cancel.disabled = true; // a request that was sent cannot be cancelled
       try {
         await action?.run();
-        if (this.#step === step) this.closeStep();
       } finally {
         cancel.disabled = false;
         this.changed();
       }
+      if (this.#step === step) this.closeStep();
     };
     const title = h("h2", { tabindex: -1 }, step.title);
     this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },

@@ -43,7 +43,7 @@ export function linkView(desk: Desk, link: string): Child[] {
   qrCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
   return [
     isLocal(link) ? h("p", { class: "desk-warning" }, t("desk.localOnly")) : "",
-    h("div", { class: "desk-inline" }, field(t("desk.link"), text), desk.button(t("desk.copy"), copy)),
+    h("div", { class: "desk-inline desk-link" }, field(t("desk.link"), text), desk.button(t("desk.copy"), copy)),
     code,
   ];
 }
