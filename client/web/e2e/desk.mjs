@@ -1,0 +1,104 @@
+// What the tests of the desk share: people with a role, and their hands on a desktop or a phone.
+
+import assert from "node:assert/strict";
+import { accessible, adminApi, api, faults, open, shot, still, world } from "./harness.mjs";
+
+const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
+export const stored = () => adminApi("settings", "GET");
+
+/** Presses the visible button with exactly this label. */
+export async function press(page, name, within = page) {
+  await touch(page, within.getByRole("button", { name, exact: true }).first());
+}
+
+/** Clicks or taps. A script can be fast enough for a double tap, which the desk's buttons ignore; then it taps again. */
+export async function touch(page, locator) {
+  if (!isPhone(page)) return locator.click();
+  do {
+    await page.evaluate(() => {
+      window.ignored_ = new Promise((resolve) => addEventListener("click", (e) => resolve(e.detail > 1 && e.target.matches(".desk-button")), { capture: true, once: true }));
+    });
+    await locator.tap();
+  } while (await page.evaluate(() => window.ignored_));
+}
+
+export const isPhone = (page) => page.viewportSize().width < 640;
+export const tab = (page, name) => touch(page, page.locator(`#desk-${name}`));
+export const section = (page, title) => touch(page, page.locator("#desk summary", { has: page.getByText(title, { exact: true }) }));
+export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
+export const sees = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
+
+/** Presses the main button of the open step, and waits until the step has gone. */
+export async function agree(page) {
+  await touch(page, page.locator('.desk-step [type="submit"]'));
+  await page.locator(".desk-step form").waitFor({ state: "detached" });
+}
+
+/** Gives somebody a role, opens their link, and opens the desk. */
+export async function staff(device, name, role) {
+  return withLink(device, name, (await setRole(name, role)).link);
+}
+
+export async function withLink(device, name, link) {
+  const page = (world.pages[name] = await open({ reducedMotion: "reduce", ...device }, "", undefined, new URL(link).hash));
+  await touch(page, page.locator("#desk-open"));
+  return page;
+}
+
+export async function leave(...names) {
+  for (const name of names) {
+    await world.pages[name].context().close();
+    delete world.pages[name];
+  }
+}
+
+/** Checks the page with axe and for content that is wider than the desk, and keeps a screenshot. */
+export async function inspect(page, name) {
+  await page.waitForFunction(() => !document.getElementById("desk")?.innerText.includes("Loading…") && !document.querySelector("[aria-disabled]"));
+  await shot(page, `desk-${isPhone(page) ? "phone" : "desktop"}-${name}`);
+  await accessible(page, name);
+  assert.doesNotMatch(await page.innerText("body"), /desk\.\w|undefined|NaN/, name);
+  assert.deepEqual(await page.$$eval("#desk, .desk-scroll", (all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.className)), [], name);
+}
+
+/** Puts the middle of a tile in the middle of the view, and returns a function from tiles to screen points. */
+export async function lookAt(page, x, y, zoom) {
+  await still(page);
+  await page.evaluate((hash) => ((location.hash = ""), (location.hash = hash)), `#${x},${y},${zoom}`);
+  await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(`${z}×`), zoom);
+  await still(page);
+  const { width, height } = await page.locator("#board").boundingBox();
+  return (tx, ty) => ({ x: width / 2 + (tx - x) * zoom, y: height / 2 + (ty - y) * zoom });
+}
+
+/** Drags the mouse or fingers. Each stroke is [from, to]. */
+export async function drag(page, ...strokes) {
+  if (!isPhone(page)) {
+    const [[from, to]] = strokes;
+    await page.mouse.move(from.x, from.y);
+    await page.mouse.down();
+    await page.mouse.move(to.x, to.y, { steps: 2 });
+    return page.mouse.up();
+  }
+  const cdp = await page.context().newCDPSession(page);
+  const points = (i) => strokes.map((stroke, id) => ({ ...stroke[i], id }));
+  // The finger rests before it lifts. After a fling, Chromium would swallow the next tap.
+  const timestamp = Date.now() / 1000;
+  await cdp.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: points(0), timestamp: timestamp - 0.4 });
+  await cdp.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: points(1), timestamp: timestamp - 0.3 });
+  await cdp.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp });
+}
+
+export const tilesOf = ({ x, y, width, height }) => Array.from({ length: width * height }, (_, i) => [x + (i % width), y + Math.floor(i / width)]);
+
+/** The server's colours of a rectangle, row by row. */
+export async function coloursOf(rect) {
+  const colours = [];
+  for (const [x, y] of tilesOf(rect)) colours.push((await api(`/api/v1/tiles/${x}/${y}`)).colour ?? 0);
+  return colours;
+}
+
+/** Forgets the failed requests that a test has provoked. */
+export function forgive(pattern) {
+  faults.splice(0, Infinity, ...faults.filter((fault) => !pattern.test(fault)));
+}

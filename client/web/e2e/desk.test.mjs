@@ -1,0 +1,140 @@
+// An evening at the desk, on a desktop or on a phone: three trolls, a report, a logo, a pause, and the log.
+
+import assert from "node:assert/strict";
+import { agree, coloursOf, drag, entry, inspect, isPhone, leave, lookAt, press, section, sees, staff, stored, tab, tilesOf, touch } from "./desk.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, placeAs, tapUntil, world } from "./harness.mjs";
+
+const REASON = "Leave <b>other</b> pictures alone";
+
+/** Opens a tile's card. */
+async function openCard(page, x, y) {
+  const at = (await lookAt(page, x, y, 24))(x, y);
+  if (isPhone(page)) await tapUntil(page, at.x, at.y, () => !document.getElementById("tile").hidden);
+  else await page.mouse.click(at.x, at.y);
+}
+
+/** The colours that the preview shows at points of the screen, as 0xRRGGBB. */
+const previewed = (page, points) => page.$eval(".desk-overlay", (canvas, points) => points.map(({ x, y }) => {
+  const [r, g, b] = canvas.getContext("2d").getImageData(x * devicePixelRatio, y * devicePixelRatio, 1, 1).data;
+  return (r << 16) | (g << 8) | b;
+}), points);
+
+const device = process.env.PLACED_DEVICE === "phone" ? { ...PHONE, deviceScaleFactor: 1, colorScheme: "dark" } : DESKTOP;
+const [moderator, host, trolls] = ["Ada", "Hedy", ["Grim", "Snarl", "Blot"]];
+const x = 96;
+const logo = { x, y: 47, width: 8, height: 6 }; // across two blocks and four chunks
+const [first, last] = [[x, 47], [x + 7, 52]];
+const clean = tilesOf(logo).map((_, i) => (i % 7 === 0 ? 0 : 9 + (i % 4)));
+let page, guest, spoiled;
+
+check("a player reports a tile, and a moderator finds it", async () => {
+  const tiles = tilesOf(logo);
+  for (const [i, tile] of tiles.entries()) if (clean[i] !== 0) await placeAs("Frida", ...tile, clean[i]);
+  // The trolls paint over each other in every order.
+  for (let i = 0; i < 12; i++) for (const n of i % 2 ? [0, 1, 2] : [2, 1, 0]) await placeAs(trolls[(i + n) % 3], ...tiles[i * 3], 3 + ((i + n) % 3));
+  await placeAs("Vincent", ...tiles[9], (clean[9] = 15));
+  await placeAs(trolls[0], x + 20, 60, 3);
+  spoiled = await coloursOf(logo);
+
+  guest = world.pages.guest = await open({ ...device, reducedMotion: "reduce" }, trolls[1], undefined, `#${x},47,24`);
+  await openCard(guest, ...first);
+  await press(guest, "Report");
+  await guest.getByLabel("Offensive picture").check();
+  await guest.getByLabel("Details").fill("<i>rude</i>");
+  await inspect(guest, "report");
+  await press(guest, "Send report");
+  await guest.locator("#report").waitFor({ state: "detached" });
+  assert.equal(await guest.evaluate(() => performance.getEntriesByType("resource").filter((r) => r.name.includes("desk")).length), 0, "players do not load the desk");
+
+  page = await staff(device, moderator, "moderator");
+  assert.equal(await page.locator("#desk-event").count(), 0, "only hosts have this tab");
+  await tab(page, "reports");
+  await press(page, "Show", entry(page, "<i>rude</i>"));
+  await sees(page, trolls[0], "#tile");
+  await inspect(page, "reports");
+  await press(page, "Settled");
+  await sees(page, "No open reports");
+});
+
+check("three trolls are banned and rolled back, tile for tile as previewed", async () => {
+  await tab(page, "area");
+  await press(page, "Choose an area");
+  let at = await lookAt(page, x + 4, 50, 16);
+  await drag(page, [at(x + 3, 49), at(...first)]);
+  await drag(page, [at(x + 3.5, 49.5), at(x + 7.5, 52.5)]); // by its corner
+  if (isPhone(page)) await drag(page, [at(x, 58), at(x - 2, 58)], [at(x + 6, 58), at(x + 8, 58)]); // a pinch keeps the area
+  await inspect(page, "choose");
+  await agree(page);
+  await sees(page, `8 × 6 at (${x}, 47)`);
+  for (const troll of trolls) await touch(page, entry(page, troll).getByRole("checkbox"));
+  await inspect(page, "painters");
+  await press(page, "Roll back (3)…");
+  await sees(page, "11 tiles will change");
+  await page.getByLabel("Also ban").selectOption({ label: "1 hr" });
+  await page.getByLabel("Reason").fill(REASON);
+  await inspect(page, "preview");
+  at = await lookAt(page, x + 4, 50, 16);
+  const { palette } = await stored();
+  assert.deepEqual(await previewed(page, tilesOf(logo).map((tile) => at(...tile))), clean.map((colour) => palette[colour].rgb));
+  assert.deepEqual(await coloursOf(logo), spoiled, "a preview changes nothing");
+  await agree(page);
+  await sees(page, "11 tiles restored");
+  assert.deepEqual(await coloursOf(logo), clean);
+  assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [3], "tiles outside the area stay");
+  await sees(guest, REASON, "#frozen");
+  for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
+
+  for (const want of [spoiled, clean]) {
+    await press(page, "Undo");
+    await agree(page);
+    assert.deepEqual(await coloursOf(logo), want);
+  }
+});
+
+check("a tile's card bans and rolls back, and places nothing", async () => {
+  await page.locator("#board").press("6"); // a colour's key
+  await openCard(page, x + 20, 60);
+  await press(page, "Ban…", page.locator("#tile"));
+  await sees(page, `replaces the current ban of ${trolls[0]}`);
+  await page.getByLabel("How long").selectOption({ label: "Permanently" });
+  await inspect(page, "ban");
+  await agree(page);
+  assert.ok((await adminApi("bans", "GET")).find((b) => b.user === trolls[0]).until_ms > Date.UTC(3000, 0));
+  await openCard(page, x + 20, 60);
+  await press(page, "Roll back…", page.locator("#tile"));
+  await press(page, "Preview");
+  await sees(page, "1 tile will change");
+  await agree(page);
+  assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [0]);
+});
+
+check("a lifted ban, a pause and a protected logo reach the players, and the log has every step", async () => {
+  await tab(page, "people");
+  await press(page, "Lift ban", entry(page, trolls[1]));
+  await agree(page);
+  await press(page, "Pause");
+  await sees(page, `Paused by ${moderator}`);
+  await guest.waitForSelector('#timer[data-state="frozen"]');
+  await inspect(page, "paused");
+  await press(page, "Resume");
+  await agree(page);
+  await guest.waitForSelector('#timer[data-state="ready"]');
+  await leave("guest", moderator);
+
+  page = await staff(device, host, "host");
+  await tab(page, "event");
+  await section(page, "Protected areas");
+  await press(page, "Choose an area");
+  const at = await lookAt(page, x + 4, 50, 16);
+  await drag(page, [at(...first), at(...last)]);
+  await agree(page);
+  assert.deepEqual((await stored()).protected.at(-1), logo);
+  await inspect(page, "protected");
+
+  await tab(page, "log");
+  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Opened the board"];
+  for (const step of steps) assert.match(await entry(page, step).innerText(), new RegExp(moderator), step);
+  assert.match(await entry(page, "Protected areas").innerText(), new RegExp(host));
+  await inspect(page, "log");
+  await leave(host);
+});
