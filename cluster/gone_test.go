@@ -4,6 +4,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"github.com/asynkron/protoactor-go/remote"
 )
 
 // TestGoneProcess: a member whose process has died leaves the view long before gossip could notice.
@@ -62,5 +64,23 @@ func TestSuspicionsAreCounted(t *testing.T) {
 		if n := a.counted(t, "placed_cluster_suspicions_total", step); n < 1 {
 			t.Errorf("%v times %s", n, step)
 		}
+	}
+}
+
+// TestClosedConnectionIsNotLost: if a connection that this node has closed were reported as lost, that would close its successor too. A
+// busy node would then reconnect in a loop and lose messages.
+func TestClosedConnectionIsNotLost(t *testing.T) {
+	var log logged
+	a := startWith(t, log.into)
+	b := startNode(t, a.GossipAddress())
+	for _, message := range []string{"1", "2", "3", "4", "5"} {
+		a.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: b.Address()})
+		eventually(t, "a message on a new connection", func() bool {
+			a.Send(b.Address(), []byte(message))
+			return b.got(a.Address() + " " + message)
+		})
+	}
+	if n := log.count("client connection is closing"); n > 0 {
+		t.Errorf("%d closed connections were reported as lost", n)
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -14,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	grpcpeer "google.golang.org/grpc/peer"
@@ -67,9 +70,10 @@ func (c *Cluster) startRemote() (err error) {
 			c.disconnected(ended.Address)
 		}
 	})
+	dial := append(dialOptions(c.config.TLS), grpc.WithStreamInterceptor(openMessageStream))
 	config := remote.Configure(hostOf(host), port,
 		remote.WithAdvertisedHost(address), remote.WithEndpointWriterQueueSize(writerQueue), remote.WithEndpointWriterBatchSize(writerBatch),
-		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(dialOptions(c.config.TLS)...))
+		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(dial...))
 	config.MaxRetryCount = 1 // every further retry leaks a connection
 	c.remote = remote.NewRemote(c.system, config)
 	c.remote.Start()
@@ -118,6 +122,43 @@ func dialOptions(tls *TLS) []grpc.DialOption {
 			Backoff: backoff.Config{BaseDelay: redialMin, Multiplier: 2, MaxDelay: redialMax}, MinConnectTimeout: joinTimeout,
 		}),
 	}
+}
+
+// messageStream ends with io.EOF when this node closes its connection. protoactor treats any other error as a lost connection, and closes
+// the current connection to that address. That may be a new one already, whose end would then close the next, and so on.
+type messageStream struct {
+	grpc.ClientStream
+	conn *grpc.ClientConn
+	// sendFailed means that the connection is really lost. protoactor closes it then, but reconnects only after an error of RecvMsg.
+	sendFailed atomic.Bool
+}
+
+func openMessageStream(
+	ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption,
+) (grpc.ClientStream, error) {
+	stream, err := open(ctx, desc, conn, method, options...)
+	if err != nil {
+		return nil, err
+	}
+	return &messageStream{ClientStream: stream, conn: conn}, nil
+}
+
+// SendMsg implements grpc.ClientStream.
+func (s *messageStream) SendMsg(m any) error {
+	err := s.ClientStream.SendMsg(m)
+	if err != nil {
+		s.sendFailed.Store(true)
+	}
+	return err
+}
+
+// RecvMsg implements grpc.ClientStream.
+func (s *messageStream) RecvMsg(m any) error {
+	err := s.ClientStream.RecvMsg(m)
+	if err != nil && s.conn.GetState() == connectivity.Shutdown && !s.sendFailed.Load() {
+		return io.EOF
+	}
+	return err
 }
 
 // checkStream accepts only messages that nodes of this version send. A panic of protoactor ends the stream, not the process.
