@@ -117,7 +117,7 @@ check("announcement, cooldown, size, downloads and health", async () => {
   }
   await inspect(host, "downloads");
   await section(host, "Health");
-  await sees(host, "saves every tile");
+  await sees(host, "Rollbacks in progress: 0");
   await inspect(host, "health");
 });
 

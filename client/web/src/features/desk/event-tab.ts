@@ -134,5 +134,5 @@ function downloads(desk: Desk): Child[] {
 function health(desk: Desk): string[] {
   const { ready, reasons, warnings, people, jobs_running } = desk.server.summary;
   if (!desk.server.reachable) return [t("desk.unreachable")];
-  return [ready ? t("desk.healthy") : t("desk.unhealthy"), ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
+  return [!ready ? t("desk.unhealthy") : warnings?.length ? "" : t("desk.healthy"), ...reasons, ...(warnings ?? []), t("desk.online", { n: people }), t("desk.jobs", { n: jobs_running })];
 }
