@@ -1,7 +1,7 @@
 // A server that is away: what the page says, and what it shows to who opens it meanwhile (harness.mjs). Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { check, control, DESKTOP, goTo, live, open, placeAs, RED, shot, text, WAIT, waitPixel, world } from "./harness.mjs";
+import { check, control, DESKTOP, goTo, live, open, placeAs, RED, shot, text, WAIT, waitAsync, waitPixel, world } from "./harness.mjs";
 
 check("offline is said, with the time of the board, and ends by itself", async () => {
   const page = await open(DESKTOP, "");
@@ -39,7 +39,7 @@ check("a page that is opened while the server is away shows the last board, and 
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
   await goTo(page, 600, 600);
   await waitPixel(page, 640, 400, RED);
-  const kept = (name) => page.waitForFunction(async (n) => (await caches.has(n)) && (await (await caches.open(n)).keys()).length > 0, name, WAIT);
+  const kept = (name) => waitAsync(page, async (n) => (await caches.has(n)) && (await (await caches.open(n)).keys()).length > 0, name);
   await page.evaluate(() => window.dispatchEvent(new PageTransitionEvent("pagehide", { persisted: false })));
   await kept("placed-board");
   await kept("placed-page");

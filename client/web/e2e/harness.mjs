@@ -94,15 +94,24 @@ export async function signIn(page, name) {
   await ready(page);
 }
 
+/** Waits until an async function returns true in the page. Playwright's waitForFunction would take its promise for true. */
+export async function waitAsync(page, condition, argument) {
+  const deadline = Date.now() + WAIT.timeout;
+  while (!(await page.evaluate(condition, argument))) {
+    assert.ok(Date.now() < deadline, `timed out with ${JSON.stringify(argument)}: ${condition}`);
+    await new Promise((resolve) => setTimeout(resolve, 30));
+  }
+}
+
 /** Waits until the canvas shows a colour at a point, or a few px beside it where the grid's line runs through the point. */
 export async function waitPixel(page, x, y, colour) {
-  await page.waitForFunction(
+  await waitAsync(
+    page,
     async ([px, py, want]) => {
       const near = [[0, 0], [5, 5], [-5, -5], [5, -5], [-5, 5]].map(([dx, dy]) => [px + dx, py + dy]);
       return (await window.colours_(near)).includes(want);
     },
     [x, y, colour],
-    WAIT,
   );
 }
 
@@ -126,15 +135,14 @@ export async function zoomOf(page) {
 
 /** Waits until the view has stopped moving and is painted. */
 export async function still(page) {
-  await page.waitForFunction(
+  await waitAsync(
+    page,
     async () => {
       const before = window.frames_;
       await new Promise((resolve) => setTimeout(resolve, 120));
       for (let i = 0; i < 2; i++) await window.frame_(); // one that the page has asked for may be late
       return window.frames_ === before;
     },
-    null,
-    WAIT,
   );
   await painted(page);
 }
