@@ -90,7 +90,7 @@ test-race: ## all tests that run our code in their own process, under the race d
 
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
-	@if [ -z '$(SCENARIO)' ]; then PLACED_SYSTEM_LONG=1 $(GO) test -count=1 -v -timeout 20m -run Ring ./store/cassandra/cassandratest; fi
+	@if [ -z '$(SCENARIO)' ]; then PLACED_SYSTEM_LONG=1 $(GO) test -count=1 -v -p 1 -timeout 30m -run '^TestRing' ./store/cassandra/...; fi
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test$(if $(SCENARIO),-$(subst $() ,-,$(SCENARIO))).md' \
 		$(GO) test -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
 

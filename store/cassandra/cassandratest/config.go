@@ -40,6 +40,9 @@ var yamlTemplate = template.Must(template.ParseFS(confFiles, "conf/cassandra.yam
 // Token is where the node's share of the ring begins, for the template.
 func (o Options) Token() int64 { return o.token }
 
+// Joins reports whether the node streams its data from a running ring, for the template.
+func (o Options) Joins() bool { return o.joins }
+
 // Seeds are the addresses at which nodes look for the ring, for the template.
 func (o Options) Seeds() string {
 	hosts := o.ring
@@ -110,8 +113,6 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		"-javaagent:" + agents[0],
 		"-Djdk.attach.allowAttachSelf=true", "-Dio.netty.tryReflectionSetAccessible=true",
 		"-Djava.io.tmpdir=" + o.Path("tmp"), "-Djna.tmpdir=" + o.Path("tmp"),
-		"-Dcassandra.config=file://" + o.Path("conf/cassandra.yaml"),
-		"-Dlogback.configurationFile=" + o.Path("conf/logback.xml"),
 		"-Dcassandra.storagedir=" + o.Dir,
 		"-Dcassandra-foreground=yes",
 		// All nodes run on this machine, so skip the waits that are meant for a network. Keep the saved ring state: a node that comes back without
@@ -125,6 +126,21 @@ func javaArgs(o Options, lib string) ([]string, error) {
 	if o.JMXPort != 0 {
 		args = append(args, "-Dcassandra.jmx.local.port="+strconv.Itoa(o.JMXPort))
 	}
+	if o.joins { // gossip needs several rounds to announce a new node
+		args = append(args, "-Dcassandra.ring_delay_ms=15000", "-Dcassandra.broadcast_interval_ms=5000")
+	}
+	if o.replaces != "" {
+		args = append(args, "-Dcassandra.replace_address_first_boot="+o.replaces)
+	}
+	return append(append(args, classArgs(o, lib)...), "org.apache.cassandra.service.CassandraDaemon"), nil
+}
+
+// classArgs are the options that a JVM needs to load Cassandra's classes.
+func classArgs(o Options, lib string) []string {
+	args := []string{
+		"-Dcassandra.config=file://" + o.Path("conf/cassandra.yaml"),
+		"-Dlogback.configurationFile=" + o.Path("conf/logback.xml"),
+	}
 	for _, p := range javaExports {
 		args = append(args, "--add-exports", p+"=ALL-UNNAMED")
 	}
@@ -132,7 +148,7 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		args = append(args, "--add-opens", p+"=ALL-UNNAMED")
 	}
 	classPath := o.Path("conf") + string(os.PathListSeparator) + filepath.Join(lib, "*")
-	return append(args, "-cp", classPath, "org.apache.cassandra.service.CassandraDaemon"), nil
+	return append(args, "-cp", classPath)
 }
 
 // javaCandidates lists where a java may be: what JAVA_HOME says, the one on the PATH, and the usual homes of a JDK.

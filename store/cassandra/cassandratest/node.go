@@ -62,8 +62,10 @@ type Options struct {
 	// Log hears of downloads and of each start and end; nil is silence. The node's own log is Dir/cassandra.log.
 	Log *slog.Logger
 
-	ring  []string // the addresses of all nodes of a ring; empty for a node alone
-	token int64
+	ring     []string // the addresses of all nodes of a ring; empty for a node alone
+	token    int64
+	joins    bool   // the node streams its data from a running ring
+	replaces string // the address of the dead node that it replaces
 }
 
 // The user that a node with Options.Password has from the beginning.

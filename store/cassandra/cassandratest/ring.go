@@ -29,7 +29,7 @@ type Ring struct {
 }
 
 // StartRing brings three nodes up, one after the other, and returns when each of them sees all three. opts.Dir gets a folder
-// for each node; opts.ListenAddress and opts.JMXPort are not used. When it fails, nothing is left running.
+// for each node; opts.ListenAddress is not used, and each node gets a free JMX port. When it fails, nothing is left running.
 func StartRing(ctx context.Context, opts Options) (*Ring, error) {
 	if opts.Log == nil {
 		opts.Log = slog.New(slog.DiscardHandler)
@@ -45,13 +45,12 @@ func StartRing(ctx context.Context, opts Options) (*Ring, error) {
 			return nil, fmt.Errorf("cassandratest: ring: %w", err)
 		}
 	}
-	opts.JMXPort = 0
 	r := &Ring{}
 	dir := opts.Dir
 	for i, host := range opts.ring {
 		opts.Dir, opts.ListenAddress = filepath.Join(dir, "node"+strconv.Itoa(i+1)), host
 		opts.token = math.MinInt64 + int64(i)*(math.MaxInt64/RingNodes*2)
-		n, err := Start(ctx, opts)
+		n, err := startWithJMX(ctx, opts)
 		if err != nil {
 			return nil, errors.Join(err, r.Kill())
 		}
