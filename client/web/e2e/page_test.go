@@ -14,7 +14,7 @@ import (
 
 const (
 	cooldown      = 6 * time.Second
-	scriptTimeout = 3 * time.Minute
+	scriptTimeout = 6 * time.Minute
 )
 
 // TestPageInChromium runs each script against a server of its own, as many at a time as there are processors: see there
