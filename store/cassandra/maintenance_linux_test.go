@@ -127,7 +127,7 @@ func (b *maintainedBoard) restore(snapshot, keyspace string) {
 		for _, table := range tables {
 			dirs, err := filepath.Glob(filepath.Join(n.DataDir(), "placed", table.name+"-*", "snapshots", snapshot))
 			b.must(err)
-			b.must(n.Nodetool(ctx, append([]string{"import", "--copy-data", keyspace, table.name}, dirs...)...))
+			b.must(n.Nodetool(ctx, append([]string{"import", "--copy-data", "--no-tokens", keyspace, table.name}, dirs...)...))
 		}
 	}
 	mustExec(b, session, "UPDATE "+keyspace+".board SET epoch = 2 WHERE id = 'board' IF EXISTS")
