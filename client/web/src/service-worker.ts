@@ -1,8 +1,8 @@
-// The service worker: it gives out the page itself when the server cannot be reached, so that there is something to show the last
-// board in. While the server answers, what it says counts: a new version of the page is there at once. It never touches the API. Phones show notifications only through it (ready-alert.ts).
+// The service worker serves a cached page while the server is unreachable, so that the saved board can be shown. It tries the network
+// first and never intercepts the API. Phones also need it for notifications (ready-alert.ts).
 
 const CACHE = "placed-page";
-/** An answer of the server that never changes: its address has the hash of all files of the page. */
+/** Matches immutable assets, whose URL contains the hash of the page's files. */
 const HASHED = /\/assets\/[0-9a-f]{16}\//;
 
 interface WorkerEvent extends Event {
@@ -31,7 +31,7 @@ const worker = self as unknown as Worker;
 const { scope } = worker.registration;
 let leave = false; // lets the browser load the next page itself
 
-/** Keeps the index and the files that it names, and lets go of those of older versions. */
+/** Caches the index and its assets, and deletes the assets of older versions. */
 async function keep(index: Response): Promise<void> {
   const cache = await caches.open(CACHE);
   const text = await index.clone().text();
@@ -43,8 +43,8 @@ async function keep(index: Response): Promise<void> {
 }
 
 /**
- * The page: as the server has it, as it was when the server is away. When a proxy asks for a password, the page is sent to its own address and
- * the browser loads it from there: Firefox does not ask people for what a service worker loads.
+ * Serves the page from the network, or from the cache if the server is down. On a 401 it redirects to the same URL and lets the browser
+ * load that, because Firefox shows no password prompt for a service worker's requests.
  */
 async function page(e: FetchEvent): Promise<Response> {
   const kept = () => caches.open(CACHE).then((c) => c.match(scope));
@@ -55,7 +55,7 @@ async function page(e: FetchEvent): Promise<Response> {
       return Response.redirect(e.request.url);
     }
     if (answer.ok) e.waitUntil(keep(answer.clone()).catch(() => {}));
-    return answer.status < 500 ? answer : ((await kept()) ?? answer); // a proxy answers for a server that is away
+    return answer.status < 500 ? answer : ((await kept()) ?? answer); // a proxy returns 5xx while the server is down
   } catch (err) {
     const found = await kept();
     if (found !== undefined) return found;
@@ -63,7 +63,7 @@ async function page(e: FetchEvent): Promise<Response> {
   }
 }
 
-/** A file that never changes. */
+/** Serves an immutable asset, from the cache if possible. */
 async function file(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);
   const found = await cache.match(request);

@@ -1,5 +1,5 @@
-// The proof that this page shows what the node holds: heartbeats carry the hashes of all tiles and sequences. Where they differ, the
-// hashes of chunks are asked for, a rectangle at a time, and the chunks that differ count as behind: repairs heal them.
+// Verifies the page's board against the hashes in the node's heartbeats. On a mismatch it requests chunk hashes, one rectangle at a
+// time. Chunks that differ are marked as behind, so the session repairs them.
 
 import type { Board } from "./board.ts";
 import type { ChunkRect } from "../protocol/grid.ts";
@@ -9,18 +9,18 @@ import { HASHES_CHUNKS_MAX, type ChunkHashes, type Heartbeat } from "../protocol
 
 const HASH_PAUSE_MS = 30;
 const HASH_CHUNKS = 40; // hashed per pause: a few milliseconds
-/** For so many heartbeats in a row chunks may be ahead of their frames. */
+/** An audit starts when chunks are ahead of their frames for this many heartbeats in a row. */
 const AHEAD_BEATS_MAX = 2;
 
 export class Audit {
-  /** How often a heartbeat showed other tiles than this page held. */
+  /** How often a heartbeat showed that the page's board differed from the node's. */
   divergences = 0;
   readonly #board: Board;
   readonly #timers: Timers;
   readonly #ask: (chunks: ChunkRect) => void;
   #hashing = false;
   #aheadBeats = 0;
-  #rects: ChunkRect[] = []; // whose hashes are still to be compared; the first is asked for
+  #rects: ChunkRect[] = []; // still to compare; the first has been requested
 
   /** ask asks the node for the hashes of the chunks of a rectangle. */
   constructor(board: Board, timers: Timers, ask: (chunks: ChunkRect) => void) {
@@ -29,7 +29,7 @@ export class Audit {
     this.#ask = ask;
   }
 
-  /** A new board is here: it is hashed a few chunks at a time, so that the first heartbeat does not cost one long task. */
+  /** Hashes a newly loaded board in small batches, so that the first heartbeat does not cause a long task. */
   begin(): void {
     this.#hashing = true;
     this.#timers.after("hash", HASH_PAUSE_MS, () => {
@@ -38,17 +38,17 @@ export class Audit {
     });
   }
 
-  /** The board has gone. */
+  /** Call this when the board is discarded. */
   forget(): void {
     this.#hashing = false;
   }
 
-  /** What was asked for will not be answered. */
+  /** Abandons the outstanding hash requests. */
   stop(): void {
     this.#rects = [];
   }
 
-  /** Compares with a heartbeat of a link that is live. */
+  /** Compares the board with a heartbeat. Call this only while the session is live. */
   heartbeat(m: Heartbeat): void {
     if (this.#hashing || this.#rects.length > 0) return;
     if (!this.#board.level()) {
@@ -75,7 +75,7 @@ export class Audit {
     if (chunks !== undefined) this.#ask(chunks);
   }
 
-  /** Takes the hashes asked for; false: nobody has asked. */
+  /** Compares the requested hashes. Returns false if no request was outstanding. */
   take(m: ChunkHashes): boolean {
     const rect = this.#rects.shift();
     if (rect === undefined) return false;

@@ -1,29 +1,28 @@
-// What of a picture is still to be painted, and how much of it a frame takes. A storm changes tiles all over the board ten times a
-// second: what is in view is painted over several frames, the oldest changes first, and never later than PAINT_MS_MAX. What a tile is
-// painted in is looked up when its turn comes, so a turn that comes late never shows an older colour. It knows no DOM.
+// Queues changed tiles for painting, and limits the work per animation frame. Under load, visible changes are spread over several
+// frames, oldest first. Colours are read at paint time, so a delayed tile never shows a stale colour.
 
 import { rectHas, type ChunkRect } from "../protocol/grid.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
-/** What a frame may paint, in tiles painted one by one. */
+/** The painting budget of one frame. A single tile costs 1. */
 export const FRAME_COST_MAX = 128;
-/** A change in view waits for its turn no longer than this: less than a tick. */
+/** A visible change that has waited this long is painted regardless of the budget. It is less than a tick. */
 export const PAINT_MS_MAX = 80;
-/** More changed tiles of a picture than this are not told apart any more: their chunks are painted whole. */
+/** When more single tiles than this are queued, their chunks are repainted whole instead. */
 export const SINGLE_TILES_MAX = 1600;
 
 export class Backlog {
   readonly #chunks = new Set<number>(); // to be painted whole
   #tiles: number[] = []; // to be painted one by one: chunk * 4096 + index
   #next = 0; // the first of them that is not painted yet
-  /** When a frame has seen the oldest change first; Infinity: there is none, or no frame has seen it. */
+  /** The time of the first frame that saw the oldest change; Infinity if there was none. */
   seenMs = Infinity;
 
   get empty(): boolean {
     return !this.has(null);
   }
 
-  /** Whether something is to be painted: single tiles, or a chunk of those in a rectangle or of all. */
+  /** Reports whether any single tile, or a whole chunk inside `within`, is queued. Null means anywhere. */
   has(within: ChunkRect | null): boolean {
     if (this.#next < this.#tiles.length) return true;
     if (within === null) return this.#chunks.size > 0;
@@ -31,7 +30,7 @@ export class Backlog {
     return false;
   }
 
-  /** Notes that some tiles of a chunk, or with null all of them, have changed. */
+  /** Queues changed tiles of a chunk. Null means the whole chunk. */
   note(chunk: number, tiles: Tiles | null): void {
     if (tiles === null) this.#chunks.add(chunk);
     if (tiles === null || (this.#chunks.size > 0 && this.#chunks.has(chunk))) return;
@@ -41,7 +40,7 @@ export class Backlog {
     this.#forget();
   }
 
-  /** Takes the next chunk that is to be painted whole, of those in a rectangle or of all; -1 for none. */
+  /** Dequeues a whole chunk inside `within` (null: anywhere). Returns -1 if there is none. */
   takeChunk(within: ChunkRect | null = null): number {
     for (const chunk of this.#chunks) {
       if (within !== null && !rectHas(within, chunk)) continue;
@@ -68,8 +67,8 @@ export class Backlog {
 }
 
 /**
- * Shares a frame among backlogs: calls paint with each that has something, the one that waits longest first, and with what it may
- * cost; paint returns what it did cost. Chunks outside a rectangle wait for nothing. Returns what is left of the frame, less than 0 when late ones took more; -Infinity: somebody still waits.
+ * Divides a frame's budget among backlogs, oldest first. paint receives the remaining budget and returns its cost. Whole chunks outside
+ * `within` are ignored. Returns the unused budget, which overdue work can make negative, or -Infinity if work remains.
  */
 export function share<T extends { readonly backlog: Backlog }>(waiting: T[], nowMs: number, left: number, within: ChunkRect | null, paint: (one: T, most: number) => number): number {
   for (const { backlog } of waiting) backlog.seenMs = Math.min(backlog.seenMs, nowMs);

@@ -1,18 +1,17 @@
-// The board as this page holds it: per chunk the colours of its tiles and two sequence numbers.
+// The engine's copy of the board. Each chunk has its colours and two sequence numbers:
 //
-//   held  the placements that the tiles contain
-//   sent  how far the frames of this session have come
+//   held  the last placement that the colours include
+//   sent  the last placement that this session's frames have covered
 //
-// Frames do not carry absolute sequences, they continue from `sent`. A chunk is level when held = sent. It is behind
-// (held < sent) after a gap: frames then only move `sent`, and a repair, which says where it begins and ends where the next
-// frame continues, brings the tiles up. It is ahead (held > sent) when a board fetched over HTTP is newer than the frames: those are dropped until they
-// catch up. Nothing is ever read back from a canvas: this is the truth, of which the painter has a copy.
+// Frames carry no absolute sequences; they continue from `sent`. A chunk is level when held = sent. After a gap it is behind (held <
+// sent): frames only advance `sent` until a repair fills the gap. It is ahead (held > sent) when the board fetched over HTTP is newer
+// than the frames, which are skipped until they catch up.
 
 import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, rectWithin, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
 import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, sameWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
 import type { BoardBody, ChunkAt, ChunkHash, Frame, Section, Tiles } from "../protocol/wire.ts";
 
-/** Tiles kept while a board is on its way over HTTP; beyond it frames are only counted, and repairs make up for them. */
+/** The most tiles buffered while the board downloads. Later frames only advance `sent`, and repairs fill the gap. */
 export const BUFFERED_TILES_MAX = 250_000;
 
 interface Chunk {
@@ -20,9 +19,9 @@ interface Chunk {
   tiles: Uint8Array; // 2,500 colours
   held: number;
   sent: number;
-  tick: number; // of the frame that moved sent last; a frame that does not follow it is a repeat
+  tick: number; // of the last frame that advanced sent; frames up to this tick are duplicates
   asked: number; // the sequence named in the repair under way, -1 for none
-  blank: boolean; // the repair under way starts from nothing: the tiles are not to be trusted
+  blank: boolean; // the tiles may be wrong, so the repair starts from sequence 0
   hashed: boolean; // hi and lo are the hash of the tiles
   hi: number;
   lo: number;
@@ -33,13 +32,13 @@ interface Buffered {
   readonly start: number; // the chunk's sequence before the section
 }
 
-/** Told of tiles that were placed, also in the colour that they had; null for the whole chunk. */
+/** Receives placed tiles, including those whose colour did not change. Null means the whole chunk. */
 export type ChunkListener = (chunk: number, tiles: Tiles | null) => void;
 
 const EMPTY: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
 
 export class Board {
-  /** Called after tiles were placed, or are others than before. */
+  /** Called after tiles are placed, or a chunk is replaced or dropped. */
   onChange: ChunkListener = () => {};
 
   readonly #chunks = new Map<number, Chunk>();
@@ -47,8 +46,8 @@ export class Board {
   #buffer: Buffered[] | null = null;
   #buffered = 0;
   #baseTick = 0;
-  #based: ChunkRect = EMPTY; // the part of the scope that a base has told the sequences of
-  #behind = -1; // chunks that are behind, -1: to be counted again
+  #based: ChunkRect = EMPTY; // the part of the scope whose sequences are known from a Base message
+  #behind = -1; // cached count of chunks that are behind; -1 if stale
 
   /** The chunks that this session follows. Others are forgotten. */
   get scope(): ChunkRect {
@@ -66,13 +65,13 @@ export class Board {
     }
   }
 
-  /** Takes a scope whose new chunks stand at 0 without a base saying so: the board has grown, and repairs bring what they hold. */
+  /** Changes the scope after a resize, without a new Base message. New chunks start at sequence 0. */
   grow(scope: ChunkRect): void {
     this.scope = scope;
     this.#based = scope;
   }
 
-  /** Forgets everything: another board, or none yet. */
+  /** Discards all chunks and buffered frames. */
   clear(): void {
     const ids = [...this.#chunks.keys()];
     this.#chunks.clear();
@@ -93,24 +92,24 @@ export class Board {
     return this.#chunks.get(chunk)?.tiles ?? null;
   }
 
-  /** Whether a chunk's tiles are known: it is followed, and nothing of it is still to come. */
+  /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
     const c = this.#chunks.get(chunk);
     return this.#buffer === null && rectHas(this.#based, chunk) && (c === undefined || !isBehind(c));
   }
 
-  /** The sequence number that a chunk's tiles stand at. */
+  /** The sequence number of the last placement applied to a chunk. */
   heldOf(chunk: number): number {
     return this.#chunks.get(chunk)?.held ?? 0;
   }
 
-  /** Starts to keep frames until load: a board is on its way over HTTP. */
+  /** Buffers frames until load is called with the downloaded board. */
   expectBoard(): void {
     this.#buffer = [];
     this.#buffered = 0;
   }
 
-  /** Takes a board that came over HTTP, then what frames have said meanwhile. What is held already and newer stays. */
+  /** Loads a downloaded board, then applies the buffered frames. Chunks that are already newer are kept. */
   load(body: BoardBody): void {
     this.#behind = -1;
     for (const c of body.chunks) {
@@ -128,7 +127,7 @@ export class Board {
     }
   }
 
-  /** Takes the answer to a subscription: where the frames after tick continue. Chunks that are not named stand at 0. */
+  /** Applies a Base message: the sequences from which frames after tick continue. Unlisted chunks are at 0. */
   base(tick: number, chunks: readonly ChunkAt[]): void {
     this.#baseTick = tick;
     this.#based = this.#scope;
@@ -143,7 +142,7 @@ export class Board {
     }
   }
 
-  /** Applies a frame. What it says of chunks that no base has spoken of could not be counted; the base to come covers it. */
+  /** Applies a frame. It skips chunks that have no base sequence yet, since the next Base message covers them. */
   apply(frame: Frame): void {
     if (frame.repair) this.#behind = -1;
     for (const section of frame.sections) {
@@ -151,7 +150,7 @@ export class Board {
       const chunk = this.#chunk(section.chunk);
       if (frame.repair) {
         this.#repair(chunk, section);
-        chunk.tick = Math.max(chunk.tick, frame.tick); // the newest tick that it makes up for: a resume may repeat its frames
+        chunk.tick = Math.max(chunk.tick, frame.tick); // a resume may repeat frames that this repair covers
       } else if (frame.tick > chunk.tick) {
         chunk.tick = frame.tick;
         this.#advance(chunk, section);
@@ -159,7 +158,7 @@ export class Board {
     }
   }
 
-  /** Names up to `most` chunks that are behind and in no repair yet, ascending; from now on they count as asked for. */
+  /** Returns up to `most` chunks that need a repair request, in ascending order, and marks them as requested. */
   takeRepairs(most: number): ChunkAt[] {
     const behind: Chunk[] = [];
     for (const c of this.#chunks.values()) {
@@ -172,12 +171,12 @@ export class Board {
     });
   }
 
-  /** Repairs under way will not be answered any more: the link is another one. */
+  /** Forgets the outstanding repair requests, so that they are sent again. */
   forgetRepairs(): void {
     for (const c of this.#chunks.values()) c.asked = -1;
   }
 
-  /** Chunks whose repair has not come, or has not helped, are asked for again: from nothing, which any answer heals. */
+  /** Gives up on the outstanding repairs. Their chunks are requested again from sequence 0. */
   doubtRepairs(): void {
     this.#behind = -1;
     for (const c of this.#chunks.values()) {
@@ -202,7 +201,7 @@ export class Board {
     return true;
   }
 
-  /** Computes the hashes of up to `most` chunks that have none yet; false when none was left. Spreads the cost of a new board. */
+  /** Hashes up to `most` chunks that have no hash yet. Returns true if more remain. */
   hashSome(most: number): boolean {
     for (const c of this.#chunks.values()) {
       if (c.hashed) continue;
@@ -224,9 +223,8 @@ export class Board {
   }
 
   /**
-   * Compares with the node's hashes of the chunks of a rectangle; chunks that it leaves out stand at 0. Those that differ are
-   * not trusted any more, count as behind, and are repaired from nothing; chunks that are behind already are left alone.
-   * The answer also says where the frames up to its tick have come. Returns how many differ.
+   * Compares the chunks of a rectangle with the node's hashes at tick, and updates `sent`. Unlisted chunks are at sequence 0. Chunks
+   * that differ are marked for a full repair, unless they are already behind. Returns how many were marked.
    */
   compare(rect: ChunkRect, tick: number, hashes: readonly ChunkHash[]): number {
     const theirs = new Map(hashes.map((h) => [h.chunk, h]));
@@ -272,7 +270,7 @@ export class Board {
     if (this.#buffered <= BUFFERED_TILES_MAX) this.#buffer.push({ section, start });
   }
 
-  /** Takes a repair, asked for or not: it says where it begins and ends where the next frame continues. */
+  /** Applies a repair, requested or not. It carries its start sequence and ends where the next frame continues. */
   #repair(chunk: Chunk, section: Section): void {
     const start = section.kind === "set" ? 0 : (section.start ?? 0);
     if (chunk.blank && start === 0) this.#setImage(chunk, new Uint8Array(CHUNK_TILES), 0);
@@ -281,7 +279,7 @@ export class Board {
     if (!isBehind(chunk)) chunk.asked = -1;
   }
 
-  /** Brings the tiles from start to the section's end, if they have not passed it and miss nothing before it. */
+  /** Applies a section, unless the chunk already includes it or there is a gap before it. */
   #settle(chunk: Chunk, section: Section, start: number): void {
     const end = endOf(section, start);
     if (section.kind === "set") {
@@ -289,7 +287,7 @@ export class Board {
       return;
     }
     if (end <= chunk.held || start > chunk.held) return; // start > held: a gap, behind until repaired
-    // Tiles of it that are held already are painted again and end as they were: the last of each tile counts.
+    // Reapplying placements that the chunk already includes is harmless: the last write to each tile wins.
     this.#setTiles(chunk, section.tiles);
     chunk.held = end;
   }
@@ -330,7 +328,7 @@ function isBehind(c: Chunk): boolean {
   return c.held < c.sent || c.blank;
 }
 
-/** The hash of a chunk's tiles, computed if nobody has yet. */
+/** Returns the hash of a chunk's tiles, computing it on first use. */
 function hashOf(c: Chunk): Word {
   if (!c.hashed) {
     const { hi, lo } = tilesHash(c.id, c.tiles);

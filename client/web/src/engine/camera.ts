@@ -3,16 +3,16 @@
 
 import { Sight, type View } from "./viewport.ts";
 
-/** The closest look: px per tile. */
+/** The maximum zoom, px per tile. */
 export const ZOOM_MAX = 64;
-/** Every board can be looked at from this far, or farther where it does not fit otherwise. */
+/** Every board can zoom out this far. A board that would not fit can zoom out further. */
 export const ZOOM_FAR = 0.1;
 /** From here on a tile is large enough to be hit with a mouse, and the grid is drawn. */
 export const ZOOM_AIM = 8;
 /** The zoom that a tap on a distant board goes to. */
 export const ZOOM_CLOSE = 24;
 
-/** The part of the free viewport that a board shown whole takes. */
+/** The fraction of the uncovered viewport that a fitted board fills. */
 const FIT_SHARE = 0.96;
 
 interface Flight {
@@ -23,7 +23,7 @@ interface Flight {
 }
 
 export class Camera {
-  /** Called when hands move the view, however little; flights do not come here. */
+  /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
   onHand: () => void = () => {};
 
   #sight = new Sight({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
@@ -34,7 +34,7 @@ export class Camera {
   #fitted = false; // nobody has moved the view since it showed the whole board
   #flight: Flight | null = null;
 
-  /** What the viewport shows: another one whenever that changes. */
+  /** The current viewport. Every change creates a new object. */
   get sight(): Sight {
     return this.#sight;
   }
@@ -48,13 +48,13 @@ export class Camera {
     return this.#flight?.to ?? this.view;
   }
 
-  /** The view by the tile in its middle, or by the nearest one where the board ends before that. */
+  /** The view, rounded to the tile at its centre and clamped to the board. */
   get spot(): View {
     const within = (v: number, side: number) => Math.min(side - 1, Math.max(0, Math.floor(v)));
     return { x: within(this.view.x, this.#boardWidth), y: within(this.view.y, this.#boardHeight), zoom: this.view.zoom };
   }
 
-  /** Of the viewport, px. */
+  /** The viewport's width, px. */
   get width(): number {
     return this.#sight.width;
   }
@@ -68,7 +68,7 @@ export class Camera {
     return this.#sight.ratio;
   }
 
-  /** The farthest look: the whole board and a margin. */
+  /** The minimum zoom. It shows at least the whole board and a margin. */
   get zoomMin(): number {
     return Math.min(ZOOM_FAR, this.fitZoom * 0.8);
   }
@@ -84,10 +84,7 @@ export class Camera {
     return this.#fitted;
   }
 
-  /**
-   * Says how large the viewport is, and how much of it lies under panels above and below (all px). The tile in its middle
-   * stays there; a board that was fitted is fitted again.
-   */
+  /** Sets the viewport's size and the heights that panels cover, in px. It keeps the centre, or refits a fitted board. */
   setViewport(width: number, height: number, ratio: number, coveredTop = 0, coveredBottom = 0): void {
     this.#sight = new Sight(this.view, Math.max(1, width), Math.max(1, height), ratio);
     this.#coveredTop = coveredTop;
@@ -96,7 +93,7 @@ export class Camera {
     if (this.#fitted) this.fit();
   }
 
-  /** Says how large the board is, in tiles; the view stays on the tiles that it showed. */
+  /** Sets the board's size in tiles, and clamps the view to it. */
   setBoard(width: number, height: number): void {
     this.#boardWidth = width;
     this.#boardHeight = height;
@@ -110,7 +107,7 @@ export class Camera {
     this.#fitted = true;
   }
 
-  /** Starts to move to where the whole board shows. */
+  /** Animates to a view of the whole board. */
   flyToFit(nowMs: number, lengthMs: number): void {
     this.flyTo(this.#fitView(), nowMs, lengthMs);
     this.#fitted = true;
@@ -149,7 +146,7 @@ export class Camera {
     this.zoomAt(px, py, this.crisp(this.view.zoom, Math.round));
   }
 
-  /** Starts to move to a view within lengthMs; step carries it on. */
+  /** Starts a flight, an animation to a view that takes lengthMs. step advances it. */
   flyTo(view: View, nowMs: number, lengthMs: number): void {
     this.#fitted = false;
     const to = this.#clamped({ ...view, zoom: this.crisp(view.zoom, Math.round) });
@@ -161,7 +158,7 @@ export class Camera {
     this.#flight = { from: this.view, to, startMs: nowMs, lengthMs };
   }
 
-  /** Starts to move so that a tile shows, away from the edge and from what panels cover; where it does, nothing moves. */
+  /** Flies just far enough to show a tile clear of the edges and panels, at zoomLeast or closer. */
   flyToShow(tile: { readonly x: number; readonly y: number }, zoomLeast: number, nowMs: number, lengthMs: number): void {
     const zoom = Math.max(this.target.zoom, zoomLeast);
     const from = this.target;
@@ -184,7 +181,7 @@ export class Camera {
     return this.#flight !== null;
   }
 
-  /** Carries a flight on; false when there is none (any more). */
+  /** Advances the flight. Returns true while it continues. */
   step(nowMs: number): boolean {
     const f = this.#flight;
     if (f === null) return false;
@@ -214,7 +211,7 @@ export class Camera {
     return x < 0 || y < 0 || x >= this.#boardWidth || y >= this.#boardHeight ? null : { x, y };
   }
 
-  /** The zoom with whole device pixels per tile next to this one; below one device pixel every zoom is its own. */
+  /** Rounds a zoom to whole device pixels per tile. A zoom below one device pixel is returned unchanged. */
   crisp(zoom: number, round: (v: number) => number): number {
     const device = zoom * this.ratio;
     return device < 1 ? zoom : Math.max(1, round(device)) / this.ratio;

@@ -1,4 +1,4 @@
-// Canvases as the painter has them, in the page and in workers.
+// Canvas helpers that work both on the main thread and in a worker.
 
 export type Sheet = HTMLCanvasElement | OffscreenCanvas;
 export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
@@ -14,8 +14,8 @@ export function sheetOf(width: number, height: number): Sheet {
 const pens = new WeakMap<Sheet, Pen>();
 
 /**
- * What draws on a canvas; fails where the browser has none. The browser is asked once for each canvas: Firefox refuses a second request for
- * one that the page has given to the worker.
+ * Returns a canvas's 2D context, or throws. It caches the context, because Firefox refuses a second getContext call on a canvas that was
+ * transferred to a worker.
  */
 export function penOf(sheet: Sheet, how?: CanvasRenderingContext2DSettings): Pen {
   const known = pens.get(sheet);

@@ -1,7 +1,7 @@
-// Time as the other modules see it, so that tests can stand still, leap and hurry.
+// An injectable clock, so that tests can control time.
 
 export interface Clock {
-  /** Milliseconds that never go back; says nothing about the time of day. */
+  /** Monotonic time in milliseconds. */
   now(): number;
   /** Calls fn once after ms; the result cancels. */
   after(ms: number, fn: () => void): () => void;

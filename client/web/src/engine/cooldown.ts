@@ -1,15 +1,14 @@
-// When the user's next tile is ready. The node says how many milliseconds are left, never a time of day, so a wrong clock of
-// this machine does not matter. The deadline lies on the clock that never goes back; such clocks may stand still while a
-// machine sleeps, so every later message with the node's time moves the deadline to where it belongs.
+// Tracks when the user may place again. The node sends a duration, so a wrong local clock does not matter. The deadline uses the
+// monotonic clock, which may stop during sleep. Later timestamps from the node correct for that.
 
 import type { Clock } from "./clock.ts";
 
-/** Differences below this are the network's doing, not a sleep's. */
+/** Smaller differences are treated as network jitter. */
 const DRIFT_MS_MIN = 1500;
 
 export class Cooldown {
   readonly #clock: Clock;
-  #deadline: number | null = null; // on the clock; null: not known
+  #deadline: number | null = null; // monotonic time; null if unknown
   #serverOffsetMs: number | null = null; // the node's time of day minus our clock
   #deadlineServerMs: number | null = null;
 
@@ -22,19 +21,19 @@ export class Cooldown {
     return this.#deadline !== null;
   }
 
-  /** The node says that so many milliseconds are left. */
+  /** Sets the remaining time, as reported by the node. */
   set(waitMs: number): void {
     this.#deadline = this.#clock.now() + waitMs;
     this.#deadlineServerMs = this.#serverOffsetMs === null ? null : this.#deadline + this.#serverOffsetMs;
   }
 
-  /** Nothing is known any more: signed out, or another user. */
+  /** Clears the deadline when the user signs out or changes. */
   forget(): void {
     this.#deadline = null;
     this.#deadlineServerMs = null;
   }
 
-  /** The node says what time it is. */
+  /** Records the node's time, and corrects the deadline if the clocks have drifted apart. */
   observe(serverTimeMs: number): void {
     const offset = serverTimeMs - this.#clock.now();
     this.#serverOffsetMs = offset;
@@ -47,7 +46,7 @@ export class Cooldown {
     if (Math.abs(deadline - this.#deadline) >= DRIFT_MS_MIN) this.#deadline = deadline;
   }
 
-  /** The node's time of day in Unix milliseconds; null before it has told. */
+  /** The node's time in Unix milliseconds; null until it has sent one. */
   get serverMs(): number | null {
     return this.#serverOffsetMs === null ? null : this.#clock.now() + this.#serverOffsetMs;
   }

@@ -1,5 +1,5 @@
-// What works behind the page, in a worker where there can be one (start-engine.ts): the session with its link and board, and the painter, which
-// draws that very board. The page tells it what to do and to draw by orders; it hears of placements and of how the session stands by reports.
+// The engine combines the session with the painter that draws its board. It runs in a worker where possible (start-engine.ts). The page
+// sends it commands and receives reports of tiles, events and session status.
 
 import { fetchBoard, serveFrom } from "./http.ts";
 import { browserClock } from "./clock.ts";
@@ -12,7 +12,7 @@ import { Painter } from "./painter.ts";
 import { Session } from "./session.ts";
 import type { Sheet } from "./canvas.ts";
 
-/** The page's copy of the board follows after so long at the latest. What it looks at closely it has at once. */
+/** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
 const COPY_MS = 1000;
 
 export class Engine {
@@ -21,11 +21,11 @@ export class Engine {
   readonly #news: News;
   readonly #report: (r: Report) => void;
   #happened: Happening[] = [];
-  #due = false; // the end of this task is waited for, to report
-  #all = false; // with the whole board
-  #copied = true; // the page's copy is as new as it has to be: no timer runs
+  #due = false; // a report is scheduled
+  #all = false; // that report includes all changed chunks
+  #copied = true; // false while the COPY_MS timer runs
 
-  /** Draws on a sheet, and the small map on another; base is the address that the page was served from. */
+  /** Takes the canvases of the board and the minimap. base is the page's URL. */
   constructor(sheet: Sheet, map: Sheet, base: string, report: (r: Report) => void) {
     serveFrom(base);
     this.#report = report;
@@ -82,7 +82,7 @@ export class Engine {
     }
   }
 
-  /** Whether a chunk lies where the page looks closely. */
+  /** Reports whether a chunk is near the selected tile or the cursor. */
   #close(chunk: number): boolean {
     return this.#painter.chosen.some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
   }
@@ -129,7 +129,7 @@ export class Engine {
     this.#soon();
   }
 
-  /** Reports at the end of this task, if need be with all that the page's copy lacks. */
+  /** Schedules a report for the end of this task. With all, it includes every changed chunk. */
   #soon(all = false): void {
     this.#all ||= all;
     if (this.#due) return;

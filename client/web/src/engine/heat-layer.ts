@@ -1,9 +1,9 @@
-// Where people paint, shown: the picture of the heat map that lies over the tiles.
+// Renders the heat map that is drawn over the tiles.
 
 import type { Clock } from "./clock.ts";
 import { HEAT_CELL, type Heat } from "./heat.ts";
 
-/** The picture follows the heat so often while anything is warm. */
+/** The refresh interval while any cell is warm. */
 const HEAT_EVERY_MS = 250;
 /** Heat above this shows as hot as it gets. */
 const HEAT_FULL = 12;
@@ -17,7 +17,7 @@ export class HeatLayer {
   #width = 1; // cells
   #height = 1;
 
-  /** show is given each new picture, a pixel for each cell; null: nothing is warm, or nobody wants to see it. */
+  /** show receives each new image, with one pixel per cell, or null if the layer is off or nothing is warm. */
   constructor(heat: Heat, clock: Clock, show: (picture: ImageData | null) => void) {
     this.#heat = heat;
     this.#clock = clock;
@@ -36,7 +36,7 @@ export class HeatLayer {
     this.#make();
   }
 
-  /** Somebody has placed tiles. */
+  /** Schedules a refresh. */
   stir(): void {
     if (!this.#on || this.#waiting) return;
     this.#waiting = true;

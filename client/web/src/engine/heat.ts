@@ -11,22 +11,20 @@ const CELLS_CHUNK = CHUNK_SIZE / HEAT_CELL;
 const HALF_MS = 15_000;
 const GONE = 0.02;
 
-/** So many halvings after the time that heat is kept for, all of it is put down anew. */
+/** After this many half-lives, the values are rescaled to a new base time so that they cannot overflow. */
 const HALVINGS_MAX = 64;
 
-/** Tiles that are noted before they are counted; more are counted at once. */
+/** The most tiles in one batch. */
 const NOTED_MAX = 4096;
-/** Tiles noted within so long count as of one time. */
+/** The longest time that one batch covers. Its tiles share a timestamp. */
 const NOTED_MS_MAX = 1000;
 
 export class Heat {
-  // Tiles as they come, row by row over all cells: in a storm they are many and all over the board, while somebody asks for the heat
-  // four times a second at most, so they are only written down here and counted together.
+  // The current batch, as chunk * 256 + cell. Tiles arrive far more often than the heat is read, so they are counted in batches.
   readonly #noted = new Uint32Array(NOTED_MAX);
   #notes = 0;
   #notedMs = 0; // of the first
-  // Per chunk the heat of its cells at the time #baseMs. What is added later counts by so much more as it will have faded less, so a
-  // tile costs one addition and nothing has to fade one by one.
+  // The heat of each chunk's cells, scaled to the time #baseMs. Later tiles get a higher weight, so decay needs no update of each cell.
   readonly #chunks = new Map<number, Float64Array>();
   #baseMs = 0;
 
@@ -78,7 +76,7 @@ export class Heat {
     }
   }
 
-  /** The middle of the hottest cells: a tile, or null when nothing happens. The farther from `from`, the less it counts. */
+  /** Returns the centre of the hottest cell, favouring cells near `from`, or null if all are cold. */
   hottest(from: { readonly x: number; readonly y: number }, nowMs: number): { x: number; y: number } | null {
     let best: { x: number; y: number } | null = null;
     let most = 0;
@@ -94,7 +92,7 @@ export class Heat {
   }
 }
 
-/** What is left of heat after so long. */
+/** The fraction of heat that remains after ms. */
 function faded(ms: number): number {
   return 2 ** (-ms / HALF_MS);
 }

@@ -4,7 +4,7 @@ import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
 
 let base = typeof document === "undefined" ? "" : document.baseURI;
 
-/** Says where the page was served from: a worker cannot know. */
+/** Sets the page's base URL, which a worker cannot read itself. */
 export function serveFrom(address: string): void {
   base = address;
 }
@@ -24,7 +24,7 @@ export function socketURL(): URL {
 /** A request that the server refused; the message is for people, the code ("" for none) for the page. */
 export class Refused extends Error {
   readonly code: string;
-  readonly retryMs: number; // when to ask again; 0: nobody said
+  readonly retryMs: number; // the wait before a retry; 0 if the server gave none
 
   constructor(message: string, code: string, retryMs = 0) {
     super(message);

@@ -1,11 +1,11 @@
-// A websocket as the session sees it: messages in and out, and one end.
+// Wraps a websocket for the session. It encodes and decodes messages, and reports closing at most once.
 
 import { socketURL } from "./http.ts";
 import { decodeServer, encodeClient, OtherVersion, SUBPROTOCOL } from "../protocol/wire.ts";
 import type { Link, LinkEvents } from "./session-deps.ts";
 
 const CLOSE_NORMAL = 1000;
-const CLOSE_FAULTY = 4002; // the node would close a page like this one with it: out of date
+const CLOSE_FAULTY = 4002; // the node's code for a malformed message; also used here for a version mismatch
 
 export function connect(events: LinkEvents): Link {
   let over = false;
@@ -13,7 +13,7 @@ export function connect(events: LinkEvents): Link {
   try {
     socket = new WebSocket(socketURL(), SUBPROTOCOL);
   } catch (err) {
-    // The browser does not allow the address. That is a link that could not be made, like any other.
+    // The browser blocked the URL. Report it as an ordinary connection failure.
     console.warn("placed:", err);
     setTimeout(() => over || events.closed(0));
     return { send() {}, close: () => void (over = true) };

@@ -1,5 +1,4 @@
-// What is drawn over the tiles: the grid, symbols for those who cannot tell colours apart, rings around tiles, tiles that are on
-// their way.
+// Draws the marks over the tiles: the grid, symbols for colour-blind players, rings and pending tiles.
 
 import { ZOOM_AIM } from "./camera.ts";
 import type { Point } from "../protocol/grid.ts";
@@ -12,7 +11,7 @@ import type { Sight } from "./viewport.ts";
 /** From this zoom on symbols are legible, px per tile. */
 const ZOOM_SYMBOLS = 16;
 
-/** What stands for a colour: the key that chooses it, and from the 17th on its number, which no key has. */
+/** Returns a colour's symbol: its shortcut key, or its number if it has no key. */
 export function symbolOf(colour: number): string {
   return COLOUR_KEYS[colour] ?? String(colour + 1);
 }
@@ -36,7 +35,7 @@ export function drawGrid(ctx: Pen, c: Sight, s: Size): void {
   for (let y = y0 + 1; y < y1; y++) ctx.fillRect(left, c.deviceY(y), width, line);
 }
 
-/** Draws the symbol of every tile in view. light tells whether a colour wants dark ink. */
+/** Draws the symbol of every visible tile. light marks the colours that need dark text. */
 export function drawSymbols(ctx: Pen, c: Sight, s: Size, board: Picture, light: readonly boolean[]): void {
   if (c.view.zoom < ZOOM_SYMBOLS) return;
   const { x0, y0, x1, y1 } = inView(c, s);
@@ -80,7 +79,7 @@ export function drawRings(ctx: Pen, c: Sight, s: Size, tiles: readonly Point[]):
   for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, c, p, 1, false);
 }
 
-/** A ring around a tile that shows on every colour: white within black; dashed for what is on its way. Never below 10 px. */
+/** Outlines a tile in white and black, to be visible on any colour. The ring is at least 10 px across. */
 function ring(ctx: Pen, c: Sight, p: Point, px: number, dashed: boolean): void {
   const x0 = c.deviceX(p.x);
   const y0 = c.deviceY(p.y);

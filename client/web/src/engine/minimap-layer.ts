@@ -1,5 +1,5 @@
-// The picture of the small map: each pixel in the colour of the tile under its middle, or a large board's overview. It follows the
-// tiles a few times a second while it is on show.
+// Draws the minimap by sampling one tile per pixel, or from the overview of a large board. While visible, it refreshes a few times a
+// second.
 
 import { CHUNK_SIZE, chunkOf } from "../protocol/grid.ts";
 import type { Picture } from "./past.ts";
@@ -21,17 +21,17 @@ export class SmallMap {
     this.#board = board;
   }
 
-  /** Tiles have changed, or what is shown has: the picture follows in a while. now: it is another picture, due at once. */
+  /** Schedules a repaint. With now, it repaints immediately. */
   stale(now = false): void {
     const { map, overview } = this.#scene;
-    if (map === null || (!now && (this.#timer !== 0 || overview !== null))) return; // an overview has its own time
+    if (map === null || (!now && (this.#timer !== 0 || overview !== null))) return; // an overview refreshes on its own schedule
     clearTimeout(this.#timer);
     const paint = () => {
       this.#timer = 0;
       this.#paint(this.#scene, this.#board());
     };
     if (now) paint();
-    else this.#timer = setTimeout(() => requestAnimationFrame(paint), FOLLOW_MS) as unknown as number; // no picture, no work: nobody looks
+    else this.#timer = setTimeout(() => requestAnimationFrame(paint), FOLLOW_MS) as unknown as number; // hidden tabs get no animation frames
   }
 
   #paint({ map, board: size, colours, overview, ready }: Scene, board: Picture): void {

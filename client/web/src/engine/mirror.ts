@@ -1,4 +1,4 @@
-// A copy of a board elsewhere, and what of the board is still to be told to it.
+// Mirrors a board between the engine and the page, and tracks the changes that are not sent yet.
 
 import { CHUNK_TILES, chunkOf, rectChunks, sameRect, tileIndex, type ChunkRect } from "../protocol/grid.ts";
 import type { Chunks, Runs } from "./worker-messages.ts";
@@ -7,7 +7,7 @@ import type { Tiles } from "../protocol/wire.ts";
 
 const NOWHERE: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
 
-/** A board as it was told. */
+/** A copy of a board, updated by messages. */
 export class Mirror implements Picture {
   scope = NOWHERE;
   readonly #chunks = new Map<number, Uint8Array>();
@@ -40,12 +40,12 @@ export class Mirror implements Picture {
   }
 }
 
-/** The chunks of runs, and what was placed in each. */
+/** Yields each chunk of a Runs message with its placed tiles. */
 export function* runsOf(runs: Uint32Array): Generator<readonly [chunk: number, placed: Uint32Array]> {
   for (let i = 0; i < runs.length; i += 2 + runs[i + 1]!) yield [runs[i]!, runs.subarray(i + 2, i + 2 + runs[i + 1]!)];
 }
 
-/** Some chunks of a board as they are. */
+/** Copies some chunks of a board into a message. */
 export function chunksOf(board: Picture, chunks: readonly number[], anew = chunks): Chunks {
   const ids = chunks.filter((c) => board.tilesOf(c) !== null);
   const tiles = new Uint8Array(ids.length * CHUNK_TILES);
@@ -53,45 +53,45 @@ export function chunksOf(board: Picture, chunks: readonly number[], anew = chunk
   return { kind: "chunks", scope: board.scope, ids, tiles, blank: chunks.filter((c) => board.tilesOf(c) === null), anew };
 }
 
-/** All of a board. */
+/** Copies the whole board into a message. */
 export function allOf(board: Picture): Chunks {
   return chunksOf(board, [...rectChunks(board.scope)]);
 }
 
-/** Gathers what has changed of a board until its copy is told. */
+/** Collects a board's changes until they are sent to its mirror. */
 export class News {
   readonly #board: Picture;
-  #scope = NOWHERE; // as it was told last
-  readonly #placed: number[] = []; // runs, for what the copy has to have at once
-  readonly #chunks = new Set<number>(); // those that are others by now
-  readonly #anew = new Set<number>(); // those of them that did not get there by placements
+  #scope = NOWHERE; // as last sent
+  readonly #placed: number[] = []; // urgent placements, encoded as Runs
+  readonly #chunks = new Set<number>(); // changed since they were last sent
+  readonly #anew = new Set<number>(); // those that were replaced or dropped, rather than changed by placements
 
   constructor(board: Picture) {
     this.#board = board;
   }
 
-  /** Whether there is something to tell of what can wait. */
+  /** Whether changed chunks or a new scope are waiting to be sent. */
   get waits(): boolean {
     return this.#chunks.size > 0 || !sameRect(this.#board.scope, this.#scope);
   }
 
-  /** The chunks of which the copy knows nothing, or nothing that still counts. */
+  /** The chunks that are missing or invalid in the mirror. */
   get lacking(): readonly number[] {
     return [...this.#anew];
   }
 
-  /** Notes that a chunk is another now; anew: not by placements. */
+  /** Marks a chunk as changed. anew means that it was replaced or dropped. */
   note(chunk: number, anew: boolean): void {
     this.#chunks.add(chunk);
     if (anew) this.#anew.add(chunk);
   }
 
-  /** Notes tiles of a chunk that were placed and are to be told next. */
+  /** Queues placed tiles for the next report. */
   place(chunk: number, tiles: Tiles): void {
     this.#placed.push(chunk, tiles.length, ...tiles);
   }
 
-  /** What was placed; with all also the chunks that are others, after it, since they hold what was placed there. */
+  /** Dequeues the placements and, with all, the changed chunks. Chunks come last because they are at least as new. */
   take(all: boolean): (Chunks | Runs)[] {
     const news: (Chunks | Runs)[] = [];
     if (this.#placed.length > 0) news.push({ kind: "runs", runs: Uint32Array.from(this.#placed) });

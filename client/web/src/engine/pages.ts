@@ -1,7 +1,6 @@
-// The tiles as pictures: pages of 250x250 tiles, painted from the colour indices of the board; and for looks from afar the same pages
-// reduced to a half and a fifth, whose pixels are the means of the tiles that they stand for. Each is painted from the board by
-// itself, only where tiles have changed, and only so much of it in a frame (backlog.ts). The first picture of a reduced chunk is made of
-// single tiles, so that it is there at once; its means follow. Nothing is ever read back from a canvas.
+// Caches the board in canvases of 250x250 tiles, called pages. For distant views, a page also has rasters reduced by 2 and 5, whose
+// pixels average their tiles. Only changes are repainted, within a budget per frame (backlog.ts). A reduced chunk is first sampled, so
+// that it appears quickly, and averaged later.
 
 import { Backlog, FRAME_COST_MAX, share } from "./backlog.ts";
 import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect } from "../protocol/grid.ts";
@@ -15,15 +14,15 @@ export const PAGE_SIZE = PAGE_CHUNKS * CHUNK_SIZE; // tiles
 const PAGES_SIDE_MAX = CHUNKS_SIDE_MAX / PAGE_CHUNKS;
 /** Pages that are kept although out of view. */
 const PAGES_KEPT_MAX = 96;
-/** What a chunk painted whole, and a reduced print put into its canvas, cost of a frame; tiles of a reduced one are cheap. */
+/** Costs against the frame budget: painting a whole chunk, copying a reduced raster to its canvas, and updating one reduced tile. */
 const CHUNK_COST = 16;
 const PUT_COST = 24;
 const REDUCED_TILE_COST = 1 / 8;
 
-/** How often a page is reduced: by 1, 2 or 5, which divide a chunk's side. */
+/** The factor by which a page is scaled down. It divides a chunk's side. */
 export type Reduction = 1 | 2 | 5;
 
-/** The reduction that is at least as fine as the screen: device pixels per tile decide. */
+/** Returns the largest reduction that still matches the screen's resolution. deviceZoom is device pixels per tile. */
 export function reductionFor(deviceZoom: number): Reduction {
   return deviceZoom > 0.5 ? 1 : deviceZoom > 0.2 ? 2 : 5;
 }
@@ -36,11 +35,11 @@ interface Print {
   readonly by: Reduction;
   readonly canvas: Sheet;
   readonly context: Pen;
-  readonly image: ImageData | null; // of a reduced one
+  readonly image: ImageData | null; // null at full size
   readonly pixels: Uint32Array; // of the image
   readonly blank: Set<number>; // chunks that were never painted: those that were not in view
-  readonly rough: Set<number>; // chunks of a reduced one that show one tile for each pixel so far
-  readonly backlog: Backlog; // what has changed of the others
+  readonly rough: Set<number>; // reduced chunks that are sampled but not yet averaged
+  readonly backlog: Backlog; // changes to chunks that are already painted
 }
 
 interface Page {
@@ -60,15 +59,15 @@ export class Pages {
     this.#board = board;
   }
 
-  /** Takes other colours: every page is painted anew. */
+  /** Sets the palette and discards all cached pages. */
   setColours({ css, words }: Colours): void {
     this.#colours = css;
-    this.#words.fill(0xffff00ff); // a colour that no palette entry names: loud, and never seen
+    this.#words.fill(0xffff00ff); // magenta, for indices outside the palette
     this.#words.set(words);
     this.clear();
   }
 
-  /** Notes that other chunks are followed now: those that came or went are painted anew. */
+  /** Marks the chunks that entered or left the scope for repainting. */
   follow(before: ChunkRect, now: ChunkRect): void {
     for (const id of this.#pages.keys()) {
       for (const chunk of rectChunks(chunksOf(id))) if (rectHas(before, chunk) !== rectHas(now, chunk)) this.mark(chunk, null);
@@ -79,7 +78,7 @@ export class Pages {
     for (const id of [...this.#pages.keys()]) this.#drop(id);
   }
 
-  /** Notes that some tiles of a chunk, or with null all of them, have changed. What is not in view is painted when it comes there. */
+  /** Marks tiles for repainting; null means the whole chunk. Chunks out of view wait until they are visible. */
   mark(chunk: number, tiles: Tiles | null): void {
     const page = this.#pages.get(pageOf(chunk));
     if (page === undefined) return;
@@ -88,8 +87,8 @@ export class Pages {
   }
 
   /**
-   * Paints what a frame may of the chunks in view: all that was never painted, then a share of what has changed, then the means of
-   * what is rough, and then what was never painted around them, so that a view that moves finds it there. True when there is more to paint.
+   * Does one frame's painting, and returns true if work remains. It paints all blank chunks in view. The rest of the budget goes to
+   * changes, then to averaging sampled chunks, then to blank chunks around the view.
    */
   paint(view: ChunkRect, by: Reduction, nowMs: number): boolean {
     this.#view = view;
@@ -107,14 +106,14 @@ export class Pages {
     return left === -Infinity || this.#paintMeans(pages, by, left) || this.#paintAround(pages, by, left);
   }
 
-  /** Makes what the first picture will need of canvases, while there is nothing to paint yet: browsers take their time for that. */
+  /** Allocates the canvases while the board loads, because browsers are slow to create them. */
   prepare(view: ChunkRect, by: Reduction): void {
     for (const id of pagesOf(pagesWith(view))) {
       if (this.#prints(id).length === 0) this.#print(id, by)?.context.putImageData(this.#image, 0, 0);
     }
   }
 
-  /** Gives rough chunks of pages in view their means, as far as the frame goes. True when it does not go beyond them. */
+  /** Averages the sampled chunks of visible pages, within the budget. Returns true if there were any. */
   #paintMeans(pages: PageRect, by: Reduction, left: number): boolean {
     if (by === 1) return false;
     let found = false;
@@ -150,12 +149,12 @@ export class Pages {
     return false;
   }
 
-  /** The print of a page in view as paint has left it, or null when none of its chunks is followed. */
+  /** Returns a page's canvas, or null if none is cached at this reduction. */
   canvas(col: number, row: number, by: Reduction): Sheet | null {
     return this.#prints((row << 8) | col).find((p) => p.by === by)?.canvas ?? null;
   }
 
-  /** Lets go of pages that were not drawn lately, when there are more than may be kept beside those drawn. */
+  /** Evicts the least recently used pages, keeping PAGES_KEPT_MAX beyond those drawn. */
   trim(drawn: number): void {
     for (const id of this.#pages.keys()) {
       if (this.#pages.size <= drawn + PAGES_KEPT_MAX) break;
@@ -163,7 +162,7 @@ export class Pages {
     }
   }
 
-  /** The print of a page, made if need be; null when none of the page's chunks is followed. */
+  /** Returns a page's raster, creating it if needed. Returns null instead of creating one outside the scope. */
   #print(id: number, by: Reduction): Print | null {
     let page = this.#pages.get(id);
     if (page !== undefined) {
@@ -190,7 +189,7 @@ export class Pages {
     this.#pages.delete(id);
   }
 
-  /** Paints chunks that were never painted, of those in a rectangle or of all, until it has cost `most`; returns what it has cost. */
+  /** Paints blank chunks inside `within` (null: anywhere), up to the budget `most`. Returns the cost. */
   #paintBlank(p: Print, most: number, within: ChunkRect | null): number {
     let cost = 0;
     for (const chunk of p.blank) {
@@ -204,7 +203,7 @@ export class Pages {
     return this.#put(p, cost);
   }
 
-  /** Paints chunks in a rectangle that have changed as a whole, and then single tiles, until it has cost `most`; returns what it has cost. */
+  /** Repaints queued chunks inside `within`, then single tiles, up to the budget `most`. Returns the cost. */
   #paint(p: Print, most: number, within: ChunkRect): number {
     const tileCost = p.image === null ? 1 : REDUCED_TILE_COST;
     let cost = 0;
@@ -221,7 +220,7 @@ export class Pages {
     return this.#put(p, cost);
   }
 
-  /** Puts a reduced print into its canvas when something of it has been painted; returns what all of it has cost. */
+  /** Copies a reduced raster to its canvas if it changed. Returns cost plus the cost of the copy. */
   #put(p: Print, cost: number): number {
     if (p.image === null || cost === 0) return cost;
     p.context.putImageData(p.image, 0, 0);
@@ -293,7 +292,7 @@ export class Pages {
       }
     }
     const n = by * by;
-    const half = n >> 1; // shifting drops what is left of a division
+    const half = n >> 1; // rounds to nearest, since bit operations truncate
     const word = 0xff000000 | ((((even >> 16) + half) / n) << 16) | (((odd + half) / n) << 8) | (((even & 0xffff) + half) / n);
     p.pixels[(topOf(chunk) / by + y) * p.canvas.width + leftOf(chunk) / by + x] = word;
   }

@@ -1,6 +1,5 @@
-// Draws the board into a canvas of the size of the viewport: the sheet it lies on, an overview image where the tiles themselves
-// are not followed, the pages of tiles (pages.ts), heat, a template, and the marks (marks.ts). Everything is snapped to device
-// pixels, so that neither seams nor blur show. It knows only what it is told (scene.ts): it works in a worker or in the page (start-engine.ts).
+// Draws a scene (scene.ts) on the viewport's canvas: background, overview, tiles (pages.ts), heat map, templates and marks (marks.ts).
+// Positions snap to device pixels to avoid seams and blur. It runs in a worker or on the main thread.
 
 import { HeatLayer } from "./heat-layer.ts";
 import { ZOOM_AIM } from "./camera.ts";
@@ -23,7 +22,7 @@ import type { Tiles } from "../protocol/wire.ts";
 /** Darkens the board under the heat map, which would otherwise look like more tiles. */
 const HEAT_SHADE = "rgba(10,14,30,.78)";
 
-/** A board, and what is painted of it. */
+/** A board with its cached pages. */
 class Painting<T extends Picture = Picture> {
   readonly board: T;
   readonly pages: Pages;
@@ -35,7 +34,7 @@ class Painting<T extends Picture = Picture> {
     this.#scope = board.scope;
   }
 
-  /** Takes note of what the board knows now; false: nothing else than before. */
+  /** Catches up with the board's scope. Returns true if it changed. */
   follow(): boolean {
     const [before, { scope }] = [this.#scope, this.board];
     if (sameRect(before, scope)) return false;
@@ -50,7 +49,7 @@ export class Painter {
   readonly #pen: Pen;
   readonly #scene = emptyScene();
   readonly #live: Painting;
-  #still: Painting<Mirror> | null = null; // a board that stands still, drawn in place of the live one
+  #still: Painting<Mirror> | null = null; // a past or saved board, drawn instead of the live one
   readonly #template = new TemplateLayer();
   readonly #protected = new ProtectedLayer();
   /** Where people paint. */
@@ -59,10 +58,10 @@ export class Painter {
   readonly #heatSheet = sheetOf(1, 1);
   #warm = false;
   readonly #map: SmallMap;
-  #asked = false; // for a call before the next picture
+  #asked = false; // an animation frame is requested
   #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // drawn last; a view that moves is drawn again anyway
 
-  /** Draws the live board on a sheet, and as a small map on another. */
+  /** Takes the canvases of the board and the minimap. */
   constructor(sheet: Sheet, map: Sheet, live: Picture) {
     this.#live = new Painting(live);
     this.#sheet = sheet;
@@ -84,7 +83,7 @@ export class Painter {
     }
   }
 
-  /** Tiles of a chunk of the live board were placed; null: all of it is another now. */
+  /** Marks tiles of the live board as changed. Null means the whole chunk. */
   changed(chunk: number, tiles: Tiles | null): void {
     this.#live.pages.mark(chunk, tiles);
     if (tiles !== null) {
@@ -96,7 +95,7 @@ export class Painter {
     if (tiles === null || rectHas(this.#view, chunk)) this.#due();
   }
 
-  /** The tiles that somebody has chosen. */
+  /** The selected tile and the keyboard's cursor. */
   get chosen(): readonly (Point | null)[] {
     return [this.#scene.selected, this.#scene.cursor];
   }
@@ -111,14 +110,14 @@ export class Painter {
     this.#due();
   }
 
-  /** The live board may know other chunks than before. */
+  /** Redraws if the live board's scope has changed. */
   follow(): void {
     if (this.#live.follow()) this.#stale();
   }
 
   #change(change: Partial<Scene>): void {
     const { colours, device, heat, templates, sight, board } = change;
-    if (change.overview !== undefined) this.#scene.overview?.close(); // a picture of megabytes every few seconds
+    if (change.overview !== undefined) this.#scene.overview?.close(); // frees megabytes without waiting for garbage collection
     Object.assign(this.#scene, change);
     if (sight !== undefined) this.#scene.sight = Sight.of(sight);
     if (colours !== undefined) for (const p of [this.#live, this.#still]) p?.pages.setColours(colours);
@@ -141,13 +140,13 @@ export class Painter {
     this.#stale();
   }
 
-  /** Much of the board is another now. */
+  /** Schedules a redraw of the board and the minimap. */
   #stale(): void {
     this.#map.stale();
     this.#due();
   }
 
-  /** Has a picture drawn next. */
+  /** Schedules a redraw. */
   #due(): void {
     if (this.#asked) return;
     this.#asked = true;
@@ -188,7 +187,7 @@ export class Painter {
     return { col: first(from.x), row: first(from.y), cols: count(from.x, to.x, width), rows: count(from.y, to.y, height) };
   }
 
-  /** The empty sheet that the board lies on, or the overview of the board where its tiles do not cover that. */
+  /** Draws the board's border and background, and the overview if loaded tiles do not cover the view. */
   #drawSheet({ width, height }: Size, board: Picture): void {
     const { sight, theme, ready, overview } = this.#scene;
     const pen = this.#pen;
@@ -203,7 +202,7 @@ export class Painter {
     pen.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
   }
 
-  /** Draws the pages in view; true when another picture is due although nothing will have changed: not everything is painted yet. */
+  /** Draws the visible pages. Returns true if painting is unfinished and needs another frame. */
   #drawPages(board: Size, pages: Pages, by: Reduction, nowMs: number): boolean {
     const { sight } = this.#scene;
     const pen = this.#pen;

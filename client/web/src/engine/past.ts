@@ -1,10 +1,9 @@
-// A board that stands still: one of the past, or the last one that this browser has seen. It is drawn in place of the live one,
-// which goes on behind it.
+// A snapshot of the board, from its history or the browser's cache. The live board keeps updating while a snapshot is shown.
 
 import { boardChunks, CHUNK_TILES, chunkOf, tileIndex, type ChunkRect } from "../protocol/grid.ts";
 import type { BoardBody } from "../protocol/wire.ts";
 
-/** What is drawn: the live board, or one that stands still. */
+/** A board that can be drawn: the live one or a snapshot. */
 export interface Picture {
   /** The chunks that it knows. */
   readonly scope: ChunkRect;

@@ -1,9 +1,8 @@
-// The user's placements that are not on the board yet. They lie over the board as an overlay and never in it, so a refusal has
-// nothing to undo: the mark goes and the tile underneath is right, whatever others did meanwhile.
+// The user's placements that are not on the local board yet. They are drawn as an overlay, so a refusal has nothing to undo.
 //
-//   sent      on its way; sent again with the same turn and nonce until there is a final answer
-//   charged   promised by the node, not on the board yet; asked for again as well
-//   accepted  on the board at a sequence number; the mark goes when that number has been applied here
+//   sent      unanswered; retried with the same turn and nonce until the answer is final
+//   charged   recorded by the node but not applied yet; also retried
+//   accepted  applied by the node; removed when the local chunk reaches its sequence number
 
 import { sameWord, type Word } from "../protocol/hash.ts";
 import type { Placed } from "../protocol/wire.ts";
@@ -18,13 +17,13 @@ export interface Pending {
   readonly y: number;
   readonly colour: number;
   state: "sent" | "charged" | "accepted";
-  sendAgainMs: number; // on the clock
-  busy: number; // how often it was refused for the moment's sake
-  chunk: number; // accepted
-  sequence: number; // accepted
+  sendAgainMs: number; // monotonic time
+  busy: number; // counts transient refusals
+  chunk: number; // set if accepted
+  sequence: number; // set if accepted
 }
 
-/** The one without a final answer, of which a user has one at most. */
+/** The placement that has no final answer yet. There is at most one. */
 export function unsettledOf(all: readonly Pending[]): Pending | null {
   return all.find((p) => p.state !== "accepted") ?? null;
 }
@@ -37,7 +36,7 @@ export class PendingPlacements {
     return this.#list;
   }
 
-  /** The one without a final answer, of which a user has one at most. */
+  /** The placement that has no final answer yet. There is at most one. */
   get unsettled(): Pending | null {
     return unsettledOf(this.#list);
   }
@@ -50,7 +49,7 @@ export class PendingPlacements {
     return p;
   }
 
-  /** The one that an answer speaks of, or null: that of another page of this user, or one that was given up. */
+  /** Finds the placement that an answer belongs to. Returns null if another tab sent it or it was dropped. */
   find(answer: Placed): Pending | null {
     return this.#list.find((p) => sameWord(p.nonce, answer.nonce)) ?? null;
   }
@@ -63,7 +62,7 @@ export class PendingPlacements {
     this.#list = [];
   }
 
-  /** Takes away what is on the board by now; heldOf tells the sequence number that a chunk's tiles stand at. */
+  /** Removes accepted placements that the local board includes, and reports whether there were any. heldOf returns a chunk's sequence. */
   settle(heldOf: (chunk: number) => number): boolean {
     if (this.#list.length === 0) return false;
     const before = this.#list.length;

@@ -20,7 +20,7 @@ export interface Host {
   /** Whether there is a link whose node has said Hello. */
   readonly linked: boolean;
   send(m: wire.ClientMessage): void;
-  /** The sequence number that a chunk's tiles stand at; Infinity for one that is not followed. */
+  /** The last sequence applied to a chunk; Infinity if it is not subscribed. */
   heldOf(chunk: number): number;
 }
 
@@ -52,14 +52,14 @@ export class Placements {
     this.cooldown = new Cooldown(world.clock);
   }
 
-  /** Another user, or none: nothing is known of them. */
+  /** Resets all state when the user changes or signs out. */
   forget(): void {
     this.#turn = null;
     this.cooldown.forget();
     this.drop();
   }
 
-  /** Gives up everything that is on its way: another user, or another board. */
+  /** Drops the pending and armed placements when the user or the board changes. */
   drop(): void {
     if (this.pending.all.length === 0 && this.#armed === null) return;
     this.pending.clear();
@@ -67,12 +67,12 @@ export class Placements {
     this.#events.pending();
   }
 
-  /** Takes the marks away of what is on the board by now. */
+  /** Removes the pending placements that the local board now includes. */
   settle(): void {
     if (this.pending.settle((chunk) => this.#host.heldOf(chunk))) this.#events.pending();
   }
 
-  /** Takes the user's turn and how long they have to wait; what is armed is sent when its time comes. */
+  /** Updates the user's turn and cooldown, and reschedules the armed tile. */
   me(turn: number, waitMs: number): void {
     this.#turn = turn;
     this.cooldown.set(waitMs);
@@ -80,12 +80,12 @@ export class Placements {
     this.#aim();
   }
 
-  /** The placement that waits for the end of the cooldown, of which there is one at most. */
+  /** The placement that waits for the cooldown or the undo delay, if any. */
   get armed(): Armed | null {
     return this.#armed;
   }
 
-  /** Gives up the placement that waits. */
+  /** Cancels the armed placement. */
   disarm(): void {
     if (this.#armed === null) return;
     this.#armed = null;
@@ -147,13 +147,13 @@ export class Placements {
     return { ok: true, armed: false };
   }
 
-  /** Sends again what has no final answer: the link is another one. */
+  /** Resends the unsettled placement after a reconnect. */
   resend(): void {
     const p = this.pending.unsettled;
     if (p !== null) this.#send(p);
   }
 
-  /** The node asks for a pause of so long. */
+  /** Retries the unsettled placement in at most ms. */
   retryIn(ms: number): void {
     const p = this.pending.unsettled;
     if (p === null) return;
@@ -216,9 +216,9 @@ export class Placements {
 
   #refused(p: Pending, m: wire.Placed): void {
     if (p.state === "charged" && m.code === Code.superseded) {
-      this.pending.remove(p); // it was promised, so it has been on the board; a newer tile of this user came after it
+      this.pending.remove(p); // it was recorded, so it reached the board before the user's newer tile
     } else if (p.state === "charged" || (passes(m.code, m.waitMs) && p.busy++ < BUSY_RETRIES_MAX)) {
-      // What is promised stays promised: this refusal answers a copy that came at a bad moment.
+      // Retry. A recorded placement cannot be rejected, so its refusal applies only to this attempt.
       p.sendAgainMs = this.#world.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#world.random());
     } else {
       this.pending.remove(p);

@@ -1,5 +1,5 @@
-// What is drawn, as plain data: the page says it (renderer.ts), the painter draws it (painter.ts). What differs is told by
-// identity, so whoever changes something of it puts another object in its place.
+// The scene describes what to draw, as plain data. The page sends it (renderer.ts) to the painter (painter.ts). Changes are detected by
+// identity, so replace a field's value instead of mutating it.
 
 import type { Point } from "../protocol/grid.ts";
 import type { Area } from "../protocol/settings.ts";
@@ -19,7 +19,7 @@ export interface Mark extends Point {
 export interface Colours {
   readonly css: readonly string[];
   readonly words: readonly number[]; // of an ImageData, 0xAABBGGRR
-  readonly light: readonly boolean[]; // they want dark ink
+  readonly light: readonly boolean[]; // true for colours that need dark text
 }
 
 /** Colours that come from the style sheet. */
@@ -44,12 +44,12 @@ export interface Scene {
   colours: Colours;
   theme: Theme;
   ready: boolean; // there is a board to show
-  overview: ImageBitmap | null; // the whole board in small, for where its tiles are not followed
-  heat: boolean; // where people paint
+  overview: ImageBitmap | null; // a scaled-down board, shown where tiles are not loaded
+  heat: boolean; // show the heat map
   templates: readonly ImageData[]; // one pixel per tile; the last is on top
   overlay: Overlay | null;
-  map: Size | null; // the small map's picture, device pixels; null: it is not on show
-  rings: readonly Point[]; // tiles of somebody
+  map: Size | null; // the minimap's size in device pixels; null while it is hidden
+  rings: readonly Point[]; // tiles to outline
   protectedAreas: readonly Area[];
   painting: boolean; // a colour is selected
   grid: boolean;
@@ -59,7 +59,7 @@ export interface Scene {
   hover: Point | null; // the tile under the mouse
   cursor: Point | null; // the tile that the keyboard is on
   selected: Point | null;
-  aim: Mark | null; // where the colour in hand would go
+  aim: Mark | null; // previews the selected colour
 }
 
 export function emptyScene(): Scene {

@@ -1,4 +1,4 @@
-// What the session needs from the world, and what it tells the page: so that tests can be both.
+// The session's dependencies and events, as interfaces that tests can implement.
 
 import type { Clock } from "./clock.ts";
 import type { Word } from "../protocol/hash.ts";
@@ -25,11 +25,11 @@ export interface LinkEvents {
   closed(code: number): void;
 }
 
-/** What the session needs from the world. */
+/** The session's access to time, the network and randomness. */
 export interface World {
   readonly clock: Clock;
   connect(events: LinkEvents): Link;
-  /** Fetches the whole board; fresh: past every cache. Rejects when there is none to be had. */
+  /** Fetches the whole board, or rejects. With fresh, it bypasses caches. */
   fetchBoard(fresh: boolean): Promise<wire.BoardBody>;
   /** Uniform in [0, 1). */
   random(): number;
@@ -42,9 +42,9 @@ export type SessionState =
   | { readonly kind: "loading" }
   | { readonly kind: "catchingUp"; readonly chunks: number }
   | { readonly kind: "live" }
-  | { readonly kind: "waiting"; readonly untilMs: number } // on the clock
-  | { readonly kind: "parked" } // closed because nobody looks
-  | { readonly kind: "stopped" }; // the node says that this page is faulty: it does not connect again by itself
+  | { readonly kind: "waiting"; readonly untilMs: number } // monotonic time
+  | { readonly kind: "parked" } // disconnected while the page is hidden or suspended
+  | { readonly kind: "stopped" }; // after a protocol error; it does not reconnect by itself
 
 /** What the session tells the page. */
 export interface SessionEvents {
@@ -58,7 +58,7 @@ export interface SessionEvents {
   /** A placement of this page is final. */
   accepted(p: Pending): void;
   refused(tile: Armed, code: number | "early" | "unsettled"): void;
-  /** Another page of this user placed a tile, or a copy that was given up came through. */
+  /** The node accepted a placement from another tab of this user, or one that this page had dropped. */
   placedElsewhere(m: wire.Placed): void;
 }
 

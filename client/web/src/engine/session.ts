@@ -1,6 +1,6 @@
-// The state machine between the node and the board: connect, hello, subscribe, keep frames, fetch the board, apply, live;
-// repair of single chunks, and connecting again whenever the link breaks, without losing what is held. Beside it stand the user's
-// placements (placements.ts) and the comparison of hashes (audit.ts). It knows no DOM: main.ts gives it a World (session-deps.ts).
+// The session keeps the board in sync with a node. It connects, subscribes, buffers frames while it fetches the board, and goes live. It
+// repairs chunks that fall behind, and keeps the board across reconnects. It delegates to placements.ts and audit.ts. engine.ts supplies
+// its dependencies (session-deps.ts).
 
 import { Refused } from "./http.ts";
 import { Audit } from "./audit.ts";
@@ -22,7 +22,7 @@ const HELLO_MS_MAX = 15_000;
 const BACKOFF_MS_BASE = 1000;
 const BACKOFF_MS_MAX = 30_000;
 const BACKOFF_MS_PER_PERSON = 0.2; // a crowd of 100,000 comes back over 20 s
-const HEALTHY_MS_MIN = 30_000; // a link that held this long starts the backoff anew
+const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the backoff
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
 const SILENT_BEATS = 2.5; // a link that is silent for so many heartbeats is dead, whatever the socket says
@@ -33,7 +33,7 @@ const FETCH_WAIT_MS_MAX = 120_000; // however long the node asks to wait
 const LIVE: SessionState = { kind: "live" };
 
 // Close codes, as docs/protocol.md lists them.
-const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // text, too big, malformed: this page speaks wrongly
+const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // protocol errors: text, too big, malformed
 const CLOSE_TRY_LATER = 1013;
 const CLOSE_FLOOD = 4000;
 
@@ -45,24 +45,24 @@ export class Session {
   #link: Link | null = null;
   #epoch: Word | null = null;
   #incarnation: Word | null = null;
-  #tick: number | null = null; // the last tick of which everything has come: frames of one tick may be several
+  #tick: number | null = null; // the last complete tick; a tick may have several frames
   #newest = 0; // the tick of the newest frame
   #settings: Settings | null = null;
   #user = "";
   #bannedUntilMs = 0;
-  #view: ChunkRect | null = null; // what a board that is not sent whole is followed in
+  #view: ChunkRect | null = null; // the chunks to subscribe to if the board is too large to send whole
 
-  #greeted = false; // this link has said hello
-  #based = false; // and has answered the subscription
+  #greeted = false; // Hello has arrived on this connection
+  #based = false; // Base has arrived for the current subscription
   #resumes = false; // the subscription under way is a resume
-  #held = false; // the board is here: repairs bring it up to date
+  #held = false; // the board is loaded, though it may need repairs
   #heardMs = 0;
   #greetedMs = 0;
   #heartbeatMs = 15_000;
   #attempts = 0;
   #online = 0; // people on the board at the last heartbeat
   #fetches = 0; // the number of the fetch under way; an older one is ignored
-  #fetchFailures = 0; // one after the other
+  #fetchFailures = 0; // consecutive
   #repairedMs = 0;
 
   readonly #timers: Timers;
@@ -98,7 +98,7 @@ export class Session {
     return this.#settings;
   }
 
-  /** The board's epoch; null before a node has told it. */
+  /** The board's epoch; null before the first Hello. */
   get epoch(): Word | null {
     return this.#epoch;
   }
@@ -108,12 +108,12 @@ export class Session {
     return this.#user;
   }
 
-  /** Until when the user is banned in Unix milliseconds, 0 for not at all. */
+  /** The end of the user's ban in Unix milliseconds; 0 if there is none. */
   get bannedUntilMs(): number {
     return this.#bannedUntilMs;
   }
 
-  /** Whether there is a board to show, be it an old one. */
+  /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
     return this.#held;
   }
@@ -141,24 +141,24 @@ export class Session {
     this.#watch();
   }
 
-  /** Waits for the moment when the link has been silent for too long. Messages only note their time: they come ten times a second. */
+  /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
   #watch(): void {
     const leftMs = this.#heardMs + (this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX) - this.#world.clock.now();
     if (leftMs <= 0) this.#lost(0);
     else this.#timers.after("watchdog", leftMs, () => this.#watch());
   }
 
-  /** Makes the link anew if there is one: the network may be gone, which a link notices late. */
+  /** Replaces the current connection, if any. A socket is slow to notice that the network is gone. */
   relink(): void {
     if (this.#link !== null) this.connect();
   }
 
-  /** Connects now if it waits to. */
+  /** Skips the wait before the next reconnect. */
   retryNow(): void {
     if (this.#state.kind === "waiting") this.connect();
   }
 
-  /** Closes the link because nobody looks; wake opens it again. */
+  /** Disconnects while the page is hidden or suspended. wake reconnects. */
   park(): void {
     if (this.#state.kind === "stopped") return;
     this.#unlink();
@@ -166,8 +166,8 @@ export class Session {
   }
 
   /**
-   * Somebody looks again: connects if need be, also when the link has been silent for longer than it should. sleptMs: for how
-   * long the machine has slept, as far as anybody knows; the clock may have stood still meanwhile.
+   * Reconnects if the session is parked, is waiting, or has missed a heartbeat. sleptMs estimates how long the machine slept, which the
+   * monotonic clock may not count.
    */
   wake(sleptMs = 0): void {
     const silentMs = this.#world.clock.now() - this.#heardMs + sleptMs;
@@ -229,7 +229,7 @@ export class Session {
         return this.#chunkHashes(m);
       case "notice":
         return this.#notice(m);
-      case "move": // the node serves on until then; the moments are spread by chance
+      case "move": // the node keeps serving for withinMs; jitter spreads the reconnects
         if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#world.random(), () => this.connect());
         return;
     }
@@ -256,7 +256,7 @@ export class Session {
     this.#placements.resend();
   }
 
-  /** Another board than the one held: what is left of that one means nothing. */
+  /** Discards all state of the previous epoch. */
   #newBoard(): void {
     this.board.clear();
     this.#held = false;
@@ -282,7 +282,7 @@ export class Session {
     return sentWhole(s) ? all : rectWithin(this.#view ?? { col: 0, row: 0, cols: 0, rows: 0 }, all);
   }
 
-  /** Says which chunks are in view. Boards too large to be sent whole are followed there; others do not care. */
+  /** Sets the visible chunks. They become the subscription if the board is too large to send whole. */
   follow(view: ChunkRect): void {
     this.#view = view;
     if (this.#settings === null) return;
@@ -296,7 +296,7 @@ export class Session {
     const whole = this.#settings !== null && sentWhole(this.#settings);
     this.#based = false;
     this.#resumes = resume !== null;
-    if (resume === null) this.#tick = null; // no resume from before: the base to come counts anew
+    if (resume === null) this.#tick = null; // resuming is impossible until the next Base
     this.#audit.stop();
     this.#timers.cancel("repair");
     if (whole && !this.#held) {
@@ -333,13 +333,13 @@ export class Session {
       },
       (err: unknown) => {
         if (number !== this.#fetches) return;
-        if (err instanceof Refused) this.#fetchAgain(fresh, err.retryMs); // an answer of the server: nothing is wrong with its caches
+        if (err instanceof Refused) this.#fetchAgain(fresh, err.retryMs); // the server answered, so there is no reason to bypass caches
         else this.#fetchAgain(true);
       },
     );
   }
 
-  /** Fetches the board again when the server has asked to (0: it has not said), else after longer and longer, as links are made again. */
+  /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
   #fetchAgain(fresh: boolean, retryMs = 0): void {
     const most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
     const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#world.random() : most * this.#world.random();
@@ -356,9 +356,9 @@ export class Session {
     this.#look();
   }
 
-  // ---- staying right ----
+  // ---- staying in sync ----
 
-  /** Tells the state and repairs what is behind. */
+  /** Updates the state, and starts repairs if chunks are behind. */
   #look(): void {
     if (!this.#based || !this.#held) return;
     const behind = this.board.behind();
@@ -430,7 +430,7 @@ export class Session {
     return this.#placements.cooldown;
   }
 
-  /** The placement that waits for the end of the cooldown, of which there is one at most. */
+  /** The placement that waits for the cooldown or the undo delay, if any. */
   get armed(): Armed | null {
     return this.#placements.armed;
   }
@@ -439,22 +439,22 @@ export class Session {
     return this.#placements.heldMs;
   }
 
-  /** Gives up the placement that waits. */
+  /** Cancels the armed placement. */
   disarm(): void {
     this.#placements.disarm();
   }
 
-  /** Sends a placement, arms one whose turn comes in a moment, or says at once why it would be refused. */
+  /** Sends a placement, arms it for later, or returns why it would be refused. */
   place(x: number, y: number, colour: number, holdMs = 0): PlaceResult {
     return this.#placements.place(x, y, colour, holdMs);
   }
 
-  /** How often a heartbeat showed that this page held other tiles than the node. */
+  /** How often a heartbeat showed that the page's board differed from the node's. */
   get divergences(): number {
     return this.#audit.divergences;
   }
 
-  // ---- small things ----
+  // ---- helpers ----
 
   #setState(s: SessionState): void {
     const before = this.#state;

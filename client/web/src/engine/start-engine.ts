@@ -1,10 +1,10 @@
-// Where the engine works: in a worker of its own, so that what the board costs delays nobody's hands; in the page where a browser cannot
-// draw into a canvas from there (Safari before 16.4), or where there can be no worker.
+// Starts the engine in a worker, so that drawing does not delay input. It falls back to the main thread if the worker cannot start or
+// cannot draw (Safari before 16.4).
 
 import { Engine } from "./engine.ts";
 import type { Order, Report } from "./worker-messages.ts";
 
-/** Takes orders. Their tiles are gone afterwards. */
+/** Sends commands to the engine. Their tile buffers may be transferred, so do not reuse them. */
 export type Tell = (orders: readonly Order[]) => void;
 
 interface Opening {
@@ -12,7 +12,7 @@ interface Opening {
   readonly base: string;
 }
 
-/** Gives the canvases of the board and of the small map to an engine. What it is told before it is there waits. */
+/** Starts an engine on the canvases of the board and the minimap. Commands are queued until it is ready. */
 export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): Tell {
   const early: Order[] = [];
   let tell: Tell = (orders) => void early.push(...orders);
@@ -47,18 +47,18 @@ export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, re
   return (orders) => tell(orders);
 }
 
-/** What of a message is handed over instead of copied. */
+/** Returns the buffers of a message to transfer instead of copying. */
 function buffers(o: Order | Report["tiles"][number]): Transferable[] {
   return o.kind === "runs" ? [o.runs.buffer as ArrayBuffer] : o.kind === "chunks" ? [o.tiles.buffer as ArrayBuffer] : [];
 }
 
-/** What the worker is to itself. */
+/** The part of the worker's global scope that runWorker uses. */
 export interface WorkerScope {
   postMessage(message: Report | null, transfer?: Transferable[]): void;
   onmessage: ((e: MessageEvent<Opening | readonly Order[]>) => void) | null;
 }
 
-/** In the worker: says that it is there, is given the canvases, and then takes orders. */
+/** The worker's entry point. It signals that it is ready, receives the canvases, and then handles commands. */
 export function runWorker(scope: WorkerScope): void {
   scope.onmessage = ({ data }) => {
     const { sheets, base } = data as Opening;

@@ -1,4 +1,4 @@
-// Waits that have a name: of each there is one at most, and asking for it again moves it.
+// Named timers. Each name has at most one running timer.
 
 import type { Clock } from "./clock.ts";
 
@@ -14,7 +14,7 @@ export class Timers {
     return this.#running.has(name);
   }
 
-  /** Calls fn once after ms, in place of what the name waited for. */
+  /** Calls fn once after ms, replacing any timer of that name. */
   after(name: string, ms: number, fn: () => void): void {
     this.cancel(name);
     this.#running.set(

@@ -7,7 +7,7 @@ export interface View {
   readonly zoom: number; // px per tile
 }
 
-/** A view of a viewport. What has been handed over is made again by Sight.of. */
+/** A view with the viewport's size. postMessage drops the methods; `of` restores them. */
 export class Sight {
   readonly view: View;
   readonly width: number; // px

@@ -1,4 +1,4 @@
-// What the page and the engine behind it (engine.ts) say to each other, as plain data.
+// The messages between the page and the engine (engine.ts).
 
 import type { ChunkRect, Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
@@ -7,17 +7,17 @@ import type { Mark, Scene } from "./scene.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { Armed, PlaceResult, SessionState } from "./session-deps.ts";
 
-/** Chunks of a board as they are, their tiles one after the other; those where nobody has placed; and what is known of the board. */
+/** Whole chunks of a board. tiles holds the colours of ids, concatenated. blank lists chunks that have no data. */
 export interface Chunks {
   readonly kind: "chunks";
   readonly scope: ChunkRect;
   readonly ids: readonly number[];
   readonly tiles: Uint8Array;
   readonly blank: readonly number[];
-  readonly anew: readonly number[]; // those of them that did not get there by placements
+  readonly anew: readonly number[]; // those that were replaced or dropped, rather than changed by placements
 }
 
-/** Tiles that were placed: for each chunk its id, how many, and those, each as index * 256 + colour. */
+/** Placed tiles. For each chunk: its id, a count, and that many tiles as index * 256 + colour. */
 export interface Runs {
   readonly kind: "runs";
   readonly runs: Uint32Array;
@@ -25,14 +25,14 @@ export interface Runs {
 
 /** What the page wants drawn. */
 export type Drawing =
-  /** What has changed of the scene. */
+  /** The fields of the scene that changed. */
   | { readonly kind: "scene"; readonly change: Partial<Scene> }
-  /** A board that stands still in place of the live one, which goes on meanwhile; or the live one again. */
+  /** Switches between the live board and a snapshot. */
   | { readonly kind: "look"; readonly live: boolean }
-  /** Chunks of the board that stands still. */
+  /** Chunks of the snapshot. */
   | Chunks;
 
-/** What the page wants of the session. */
+/** A method call from the page to the session. */
 export type Call =
   | { readonly name: "connect" | "relink" | "retryNow" | "park" | "disarm" }
   | { readonly name: "wake"; readonly sleptMs: number }
@@ -42,10 +42,10 @@ export type Call =
 
 export type Order = Drawing | { readonly kind: "call"; readonly call: Call };
 
-/** What a call has asked for: place and hottest. */
+/** The result of a place or hottest call. */
 export type Answer = PlaceResult | Point | null;
 
-/** What has happened to the session: see SessionEvents. answer belongs to a call. */
+/** An event of the session (see SessionEvents), or the answer to a call. */
 export type Happening =
   | { readonly kind: "state" | "me" | "pending" }
   | { readonly kind: "settings"; readonly settings: Settings }
@@ -55,9 +55,9 @@ export type Happening =
   | { readonly kind: "placedElsewhere"; readonly tile: Point }
   | { readonly kind: "answer"; readonly ask: number; readonly answer: Answer };
 
-/** How the session stands. */
+/** A snapshot of the session's state. */
 export interface Status {
-  readonly state: SessionState; // untilMs is how long it still waits
+  readonly state: SessionState; // here untilMs is a duration
   readonly settings: Settings | null;
   readonly epoch: Word | null;
   readonly user: string;
@@ -69,10 +69,10 @@ export interface Status {
   readonly pending: readonly Pending[];
   readonly armed: Armed | null;
   readonly heldMs: number; // what is left of the armed tile's time to undo
-  readonly unknown: readonly number[]; // chunks of which the page has not been told, or of which something is still to come
+  readonly unknown: readonly number[]; // chunks that are missing or incomplete in the page's copy
 }
 
-/** What the engine reports at the end of a task: what has changed of the live board, and what has happened, with how the session stands since. */
+/** The engine's message to the page: changes to the live board, events, and the status after those events. */
 export interface Report {
   readonly tiles: readonly (Chunks | Runs)[];
   readonly status: Status | null; // null: as before

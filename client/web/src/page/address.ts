@@ -59,7 +59,7 @@ export function restOfHash(hash: string): string {
   return at < 0 || parseHash(hash.slice(0, at)) === null ? "" : hash.slice(at);
 }
 
-/** A tile to begin at on a board too large to be seen whole: anywhere, but away from the edges where there is room. */
+/** Returns a random tile away from the edges. */
 export function randomTile(width: number, height: number, random: () => number): { x: number; y: number } {
   const within = (side: number) => {
     const edge = Math.min(100, Math.floor(side / 4));
@@ -72,8 +72,8 @@ export function randomTile(width: number, height: number, random: () => number):
 const RUN = /\d+(?:(?:\s*[,;.:x×/|-]\s*|\s+)\d+)*/gi;
 
 /**
- * The tile that a text names, as people write tiles and as the page itself shows them: two numbers, with or without a sentence around them;
- * "x=12 y=34"; or a link. Null when it names none of the board's, or several.
+ * Parses a tile from user input: two numbers, possibly inside a sentence, or "x=12 y=34", or a link. Returns null unless the text names
+ * exactly one tile on the board.
  */
 export function parseTile(text: string, width: number, height: number): Point | null {
   const tile = tileOf(text.normalize("NFKC").trim()); // some keyboards write digits, commas and brackets of full width

@@ -22,17 +22,17 @@ export async function problem(r: Response): Promise<Refused> {
   try {
     p = ((await r.json()) as ProblemDocument | null) ?? {};
   } catch {
-    // no problem document: the status says it
+    // The body is not JSON, so use the status.
   }
   return new Refused(problemWords(p) || t("error.status", { status: String(r.status) }), typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
 }
 
-/** The board's epoch as addresses have it. */
+/** Formats an epoch for URLs. */
 function epochText({ hi, lo }: Word): string {
   return [hi, lo].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
 }
 
-/** From when to when placements were made; both 0 when nobody has made one. */
+/** Fetches the times of the first and last placement. Both are 0 if there is none. */
 export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
   const r = await fetch(url(`past/${epochText(epoch)}`));
   if (!r.ok) throw await problem(r);
@@ -40,7 +40,7 @@ export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
   return { firstMs: Number(s["first_ms"] ?? 0), lastMs: Number(s["last_ms"] ?? 0) };
 }
 
-/** The board at a time, a whole second in Unix milliseconds. What can never change comes from the browser's cache the next time. */
+/** Fetches the board as it was at atMs, which must be a whole second. The browser caches immutable responses. */
 export async function fetchPastBoard(epoch: Word, atMs: number): Promise<BoardBody> {
   const r = await fetch(url(`past/${epochText(epoch)}/board?at_ms=${atMs}`));
   if (!r.ok) throw await problem(r);
@@ -60,19 +60,19 @@ export async function fetchTile(x: number, y: number): Promise<TileDetails> {
   };
 }
 
-/** Fetches the board in small; what the browser holds is asked for anew. */
+/** Fetches the scaled-down board, revalidating any cached copy. */
 export async function fetchOverview(): Promise<ImageBitmap> {
   const r = await fetch(url("overview.png"), { cache: "no-cache" });
   if (!r.ok) throw await problem(r);
   return createImageBitmap(await r.blob());
 }
 
-/** The address of the board in small, to be saved. */
+/** The URL of the scaled-down board. */
 export function overviewURL(): string {
   return url("overview.png").href;
 }
 
-/** What is the same for everybody and not in the settings. */
+/** Public server information that is not part of the board's settings. */
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
   readonly room: boolean; // newcomers need a room code
@@ -117,7 +117,7 @@ export interface UserTile {
   readonly atMs: number;
 }
 
-/** A page of what a user placed, the newest first; next names the page behind it, "" for none. */
+/** One page of a user's placements, newest first. next is the cursor of the next page, or "". */
 export interface UserPage {
   readonly items: readonly UserTile[];
   readonly next: string;
@@ -131,7 +131,7 @@ export async function fetchUserHistory(user: string, page: string, limit = 50): 
   return { items, next: typeof body.next === "string" ? body.next : "" };
 }
 
-/** Signs in without a name. Who is signed in already stays so. */
+/** Signs in anonymously. A user who is already signed in keeps their identity. */
 export async function signInAnonymously(): Promise<void> {
   const r = await fetch(url("anonymous"), { method: "POST" });
   if (!r.ok) throw await problem(r);

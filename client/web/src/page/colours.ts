@@ -1,19 +1,18 @@
-// How colours are shown. The board holds indices; what they look like is the viewer's business: as painted, or with what a
-// viewer's eyes cannot tell apart moved to where they can (daltonization), or with more contrast. Pure functions of 0xRRGGBB.
+// Converts palette colours (0xRRGGBB) for display: unchanged, adjusted for colour blindness (daltonization), or with more contrast.
 
 export const COLOUR_MODES = ["painted", "protan", "deutan", "tritan", "contrast"] as const;
 export type ColourMode = (typeof COLOUR_MODES)[number];
 
 type RGB = readonly [number, number, number];
 
-// What eyes see that lack one kind of cones: linear RGB to linear RGB (Machado, Oliveira and Fernandes 2009, severity 1).
+// Simulates each kind of colour blindness in linear RGB (Machado, Oliveira and Fernandes 2009, severity 1).
 const SIMULATION: Readonly<Record<"protan" | "deutan" | "tritan", readonly RGB[]>> = {
   protan: [[0.152286, 1.052583, -0.204868], [0.114503, 0.786281, 0.099216], [-0.003882, -0.048116, 1.051998]],
   deutan: [[0.367322, 0.860646, -0.227968], [0.280085, 0.672501, 0.047413], [-0.01182, 0.04294, 0.968881]],
   tritan: [[1.255528, -0.076749, -0.178779], [-0.078411, 0.930809, 0.147602], [0.004733, 0.691367, 0.3039]],
 };
 
-// Where the part that is not seen goes.
+// Moves the lost colour information into channels that the viewer can see.
 const SHIFT: Readonly<Record<"protan" | "deutan" | "tritan", readonly RGB[]>> = {
   protan: [[0, 0, 0], [0.7, 1, 0], [0.7, 0, 1]],
   deutan: [[1, 0.7, 0], [0, 0, 0], [0, 0.7, 1]],
@@ -43,7 +42,7 @@ function join([r, g, b]: RGB): number {
   return (encoded(r) << 16) | (encoded(g) << 8) | encoded(b);
 }
 
-/** What eyes of a kind see of a colour. */
+/** Returns a colour as it appears with a kind of colour blindness. */
 export function simulate(rgb: number, kind: "protan" | "deutan" | "tritan"): number {
   return join(times(SIMULATION[kind], split(rgb)));
 }
@@ -53,7 +52,7 @@ export function display(rgb: number, mode: ColourMode): number {
   if (mode === "painted") return rgb;
   const seen = split(rgb);
   if (mode === "contrast") {
-    // Away from the middle grey, each by as much as it can take.
+    // Brighten light colours and darken dark ones.
     const light = 0.2126 * seen[0] + 0.7152 * seen[1] + 0.0722 * seen[2];
     const factor = light > 0.18 ? 1.35 : 0.55;
     return join([seen[0] * factor, seen[1] * factor, seen[2] * factor]);

@@ -1,9 +1,8 @@
-// Copying a link, wherever the page comes from: browsers have the clipboard's own interface on secure addresses only, not on plain HTTP
-// in a LAN.
+// Copies links, with a fallback for plain HTTP, where the Clipboard API is unavailable.
 
 import { element } from "./dom.ts";
 
-/** Copies a link. False: this browser does not let pages do that, and a dialog shows the link, selected. */
+/** Copies a link. If the browser forbids that, it shows the link in a dialog and returns false. */
 export async function copyLink(link: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(link);

@@ -1,4 +1,4 @@
-// The elements of index.html by id; a missing one is a fault of the build and is told at once.
+// DOM helpers. An element that is missing from index.html is a build error, so looking it up throws.
 
 import { t } from "./i18n.ts";
 
@@ -8,15 +8,15 @@ export function element<T extends Element>(id: string, type: { new (): T; readon
   return e;
 }
 
-/** Sets text only where it changes, so that screen readers and style engines are not woken for nothing. */
+/** Sets the text only if it differs, which avoids needless layout and screen reader announcements. */
 export function setText(e: Element, text: string): void {
   if (e.textContent === text) return;
-  const only = e.firstChild; // its text changes at less cost than it is replaced
+  const only = e.firstChild; // updating a text node is cheaper than replacing it
   if (only instanceof Text && only === e.lastChild && text !== "") only.data = text;
   else e.textContent = text;
 }
 
-/** Writes the texts of index.html in the language spoken: data-t is the key of a text, data-t-label that of a label. */
+/** Translates the elements under root. data-t holds the key of the text, and data-t-label the key of the label. */
 export function translate(root: ParentNode): void {
   for (const e of root.querySelectorAll<HTMLElement>("[data-t]")) setText(e, t(e.dataset["t"]!));
   for (const e of root.querySelectorAll<HTMLElement>("[data-t-label]")) {

@@ -1,5 +1,4 @@
-// What people may switch on beside the board itself: small map, heat, the camera that follows the action, links, the picture,
-// the bell; and the menu that they are switched with.
+// Connects the menu to the optional tools: minimap, heat map, following the action, links, saving a picture and the ready alert.
 
 import type * as share from "../features/share/index.ts";
 import type * as stream from "../features/stream/index.ts";
@@ -28,11 +27,11 @@ import type { Stage } from "./stage.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import type { UI } from "./ui.ts";
 
-/** The address follows the view when it has rested for so long. */
+/** The URL is updated after the view has been still for this long. */
 const ADDRESS_PAUSE_MS = 400;
-/** The camera that follows the action moves on after so long. */
+/** How often the camera moves while it follows the action. */
 const FOLLOW_EVERY_MS = 5000;
-/** Closer than this the camera that follows the action does not need to go. */
+/** The minimum zoom while following the action. */
 const ZOOM_FOLLOW = 12;
 
 /** The parts of the running page that features work with. */
@@ -45,7 +44,7 @@ export interface PageParts {
 }
 
 export interface ExtrasEvents {
-  /** Another language is spoken. */
+  /** The language has changed. */
   relabel(): void;
   /** Somebody wants to see the board's past. */
   history(): void;
@@ -74,11 +73,11 @@ export class Extras {
     wanted: () => !document.hidden,
     show: (picture) => this.#showOverview(picture),
   });
-  #still = false; // a board that stands still is shown
+  #still = false; // a past or saved board is shown
   #settings: Settings | null = null;
   #addressTimer = 0;
   #movedMs = 0; // when the view moved last
-  #addressed = false; // an address is followed, or written: the view is somebody's choice
+  #addressed = false; // a view has been read from or written to the URL
   #followTimer = 0;
 
   constructor(parts: PageParts, prefs: Prefs, events: ExtrasEvents) {
@@ -110,7 +109,7 @@ export class Extras {
     });
     this.templates = new TemplateLoader(parts);
     window.addEventListener("hashchange", () => this.#followAddress());
-    // A finger's touch counts as one for browsers when it ends.
+    // Browsers count a touch as a user gesture only when it ends.
     for (const gesture of ["pointerup", "keydown"]) window.addEventListener(gesture, () => this.bell.sound && this.bell.prepare(), { once: true });
     this.#apply();
   }
@@ -130,7 +129,7 @@ export class Extras {
     }
   }
 
-  /** The stage shows a board that stands still, or the live one again. */
+  /** Call this when the stage switches between a snapshot and the live board. */
   look(still: boolean): void {
     this.#still = still;
     this.#apply();
@@ -145,7 +144,7 @@ export class Extras {
     const before = renderer.scene.overview;
     renderer.scene.overview = picture;
     this.#stage.overviewScale = picture === null || this.#settings === null ? 0 : Math.max(1, Math.round(this.#settings.width / picture.width));
-    renderer.draw(); // the painter lets go of it first
+    renderer.draw(); // the painter must release the old image before it is closed
     before?.close();
     this.#stage.moved();
   }
@@ -155,7 +154,7 @@ export class Extras {
     this.#minimap.draw();
   }
 
-  /** The view has moved: the address follows when it rests, without a step in the history. */
+  /** Call this when the view moves. Once it stops, the URL is updated without a new history entry. */
   moved(): void {
     this.templates.update();
     this.#movedMs = performance.now();
@@ -165,7 +164,7 @@ export class Extras {
   #writeAddress(): void {
     const leftMs = this.#movedMs + ADDRESS_PAUSE_MS - performance.now();
     this.#addressTimer = leftMs > 1 ? window.setTimeout(() => this.#writeAddress(), leftMs) : 0;
-    if (this.#settings === null) return; // nothing is shown yet: a link's spot is still to be gone to
+    if (this.#settings === null) return; // keep the linked view until the settings arrive
     if (this.#addressTimer !== 0 || (this.#stage.camera.fitted && !this.#addressed)) return;
     this.#addressed = true;
     const address = addressAt(this.#stage.camera.spot, location.href);
@@ -215,7 +214,7 @@ export class Extras {
     this.#followTimer = 0;
     this.menu.setFollowing(on);
     if (!on) return;
-    this.#stage.rest(); // a hand has let go of it
+    this.#stage.rest(); // stop any inertia
     const go = async () => {
       if (document.hidden) return;
       const at = await this.#session.hottest(this.#stage.camera.view);
@@ -226,7 +225,7 @@ export class Extras {
     void go().then((at) => at === null && this.#ui.toast(t("menu.followed")));
   }
 
-  /** Switches what a key switches. */
+  /** Toggles a preference from its keyboard shortcut. */
   toggle(name: "grid" | "heat"): void {
     this.#prefs[name] = !this.#prefs[name];
     this.#chosen(name);

@@ -1,6 +1,6 @@
-// Inertia: a board that was let go of in motion glides on and comes to rest. Velocities are px per millisecond.
+// Inertia: the board keeps moving after a drag and slows to a stop. Velocities are px per millisecond.
 
-/** Only what the pointer did this shortly before it was lifted counts: who holds still before lifting wants no glide. */
+/** The velocity is measured over this time before the release, so holding still prevents a glide. */
 const SAMPLE_MS = 80;
 const SPEED_MIN = 0.15; // px/ms at the start
 const SPEED_MAX = 6;
@@ -15,7 +15,7 @@ export class Glide {
   #vy = 0;
   #stepMs: number | null = null;
 
-  /** The pointer that pans is here. */
+  /** Records a position of the dragging pointer. */
   sample(px: number, py: number, ms: number): void {
     this.#samples.push({ px, py, ms });
     while (this.#samples.length > 2 && ms - this.#samples[0]!.ms > SAMPLE_MS) this.#samples.shift();

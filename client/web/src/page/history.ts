@@ -1,5 +1,4 @@
-// The bar that goes through the board's past: a slider over its whole life, play and pause, and one press back to the live board,
-// which goes on behind it meanwhile.
+// The history bar: a time slider, play and pause, and a button back to the live board.
 
 import { Refused } from "../engine/http.ts";
 import { fetchPastBoard, fetchPastSpan } from "./api.ts";
@@ -14,13 +13,13 @@ import type { Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
 
-/** A server that is busy and does not say for how long is asked again after this. */
+/** A retry after a busy response waits at least a quarter of this. */
 const BUSY_MS = 2000;
 
 const PLAY = "M7 4v16l13-8z";
 const PAUSE = "M7 4v16M17 4v16";
 
-/** What a failed question for a board of the past means. */
+/** Classifies a failed request for a past board. */
 export function troubleOf(err: unknown): Trouble {
   if (!(err instanceof Refused)) return { kind: "away" };
   if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
@@ -47,7 +46,7 @@ export class History {
   #epoch = ZERO_WORD; // of the board whose past it is
   #on = false;
 
-  /** entered is told when the past is shown and when no longer. */
+  /** entered is called when the history view opens or closes. */
   constructor(session: RemoteSession, stage: Stage, ui: UI, entered: (on: boolean) => void) {
     this.#session = session;
     this.#stage = stage;
@@ -112,7 +111,7 @@ export class History {
     this.#entered(false);
   }
 
-  /** The live settings as the stage has to show them: a board of the past has the size that it had. */
+  /** Returns the settings for the stage, with the size of the past board while one is shown. */
   shaped(s: Settings): Settings {
     return this.#on && this.#replay.shownMs !== null ? { ...s, width: this.#still.width, height: this.#still.height } : s;
   }
@@ -129,7 +128,7 @@ export class History {
     this.#entered(true);
   }
 
-  /** Says where it stands. */
+  /** Updates the bar from the replay's state. */
   #show(): void {
     const { stops, at, playing, shownMs, trouble } = this.#replay;
     const time = stops[at];

@@ -8,9 +8,9 @@ import { NOTCH_PX_MIN, wheelZoom } from "./zoom.ts";
 /** How far a pointer may move and still tap, px. */
 const TAP_PX_MOUSE = 4;
 const TAP_PX_TOUCH = 9;
-/** How long a finger may rest and still tap; after it, it looks. */
+/** A longer touch is a long press, which inspects the tile. */
 const TAP_MS_MAX = 500;
-/** A second tap so soon and so near makes a double tap. */
+/** The most time and distance between the taps of a double tap. */
 const DOUBLE_MS_MAX = 300;
 const DOUBLE_PX_MAX = 30;
 const KEY_PAN_PX_PER_S = 700;
@@ -22,7 +22,7 @@ export interface Tap {
   readonly px: number;
   readonly py: number;
   readonly touch: boolean;
-  /** A click with the other button, or a finger that rested: look, do not place. */
+  /** A right click or a long press, which inspects the tile instead of placing. */
   readonly look: boolean;
 }
 
@@ -34,9 +34,9 @@ export interface InputEvents {
   doubleTap(px: number, py: number): void;
   /** The mouse is over this point of the board, or left it. */
   hover(at: { px: number; py: number } | null): void;
-  /** One of the board's keys. Arrows come only while the board has the keyboard; otherwise they pan. */
+  /** A shortcut was pressed. Arrows are reported only while the board has keyboard focus; otherwise they pan. */
   key(key: Key): void;
-  /** Whether a board that was let go of may glide on. */
+  /** Whether inertia is enabled. */
   glides(): boolean;
 }
 
@@ -74,7 +74,7 @@ export class Input {
   #wheelMs = -Infinity; // of the last wheel event
   #settleTimer = 0;
   #gestureZoom = 1; // at the start of Safari's pinch
-  #steered = false; // the board has the keyboard: arrows steer the cursor
+  #steered = false; // the board has keyboard focus, so arrows move the cursor
 
   constructor(canvas: HTMLCanvasElement, camera: Camera, events: InputEvents) {
     this.#canvas = canvas;
@@ -98,14 +98,14 @@ export class Input {
     window.addEventListener("blur", () => this.#keys.clear());
   }
 
-  /** Ends what the board still glides. */
+  /** Stops the inertia. */
   rest(): void {
     this.#glide.stop();
   }
 
-  /** Moves the camera by what glides and by the keys that are held; false when nothing does. */
+  /** Moves the camera by inertia and held keys. Returns false if neither is active. */
   step(nowMs: number): boolean {
-    if (this.#camera.flying) this.#glide.stop(); // somebody has sent the view elsewhere since the hand let go
+    if (this.#camera.flying) this.#glide.stop(); // a flight overrides inertia
     const glided = this.#glide.step(nowMs);
     if (glided !== null) this.#camera.panBy(glided.dx, glided.dy);
     const held = (code: string, letter: string) => (this.#keys.has(code) || this.#keys.has(letter) ? 1 : 0);
@@ -122,7 +122,7 @@ export class Input {
     return true;
   }
 
-  /** Where an event is; a move of what is pressed does not have the page laid out for that. */
+  /** Returns an event's position on the canvas. During a drag it reuses the cached bounds to avoid a layout. */
   #at(e: MouseEvent, moves = false): Finger {
     if (!moves) this.#box = this.#canvas.getBoundingClientRect();
     return { px: e.clientX - this.#box.left, py: e.clientY - this.#box.top };
@@ -180,7 +180,7 @@ export class Input {
     const glides = !this.#tapping && !this.#pinched && meant && this.#events.glides();
     if (!(glides && this.#glide.release(e.timeStamp))) this.#glide.stop();
     if (this.#pinched && this.#fingers.size <= 1) {
-      this.#pinched = this.#fingers.size === 1; // the finger that stays is not flung away
+      this.#pinched = this.#fingers.size === 1; // the remaining finger must not start a glide
       this.#camera.settle(at.px, at.py);
     }
     this.#events.moved();
@@ -200,7 +200,7 @@ export class Input {
     return second;
   }
 
-  /** Whether a finger is so soon and so near after its last tap on the board that both are one double tap. */
+  /** Reports whether a touch is close enough to the last tap, in time and space, for a double tap. */
   #followsTap({ px, py }: Finger, ms: number): boolean {
     return ms - this.#tapMs <= DOUBLE_MS_MAX && Math.hypot(px - this.#tapAt.px, py - this.#tapAt.py) <= DOUBLE_PX_MAX;
   }

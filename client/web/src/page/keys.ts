@@ -1,5 +1,4 @@
-// What the keys of the board mean. Movement goes by the place of a key, so that W, A, S, D lie under the same fingers on every
-// layout; letters go by what they print.
+// Keyboard shortcuts. Movement uses physical key positions, so WASD works on every layout. Other letters use the typed character.
 
 import { COLOUR_KEYS } from "../engine/scene.ts";
 
@@ -23,13 +22,13 @@ interface Pressed {
 
 /** The colour that a key chooses, by its index; -1 for none. */
 function colourOf(e: Pressed): number {
-  // Where digits need Shift, their keys choose without it too: the place of such a key wins over what it prints.
+  // Digit keys match by position, so they work without Shift on layouts such as AZERTY.
   const digit = e.shiftKey ? null : /^Digit(\d)$/.exec(e.code);
   const print = digit?.[1] ?? e.key;
   return print.length === 1 ? COLOUR_KEYS.indexOf(print.toLowerCase()) : -1;
 }
 
-/** The meaning of a key; steered: arrows steer the cursor, otherwise they pan. Null for keys of no meaning. */
+/** Returns a key's action, or null. With steered, arrows move the cursor instead of panning. */
 export function keyOf(e: Pressed, steered: boolean): Key | null {
   const arrow = ARROWS[e.code];
   if (arrow !== undefined) {

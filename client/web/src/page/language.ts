@@ -1,8 +1,8 @@
-// Which language is spoken: the one that was chosen, else the first of the browser's that the page speaks.
+// Selects the language: the user's choice, or else the browser's first supported one.
 
 import { choose, LANGUAGES, learn, spoken, type Language } from "./i18n.ts";
 
-/** Learns the chosen language, "" for the browser's; the page says which it is. Never fails: the language spoken stays. */
+/** Loads the chosen language ("" for the browser's) and sets the document's lang. On failure, the current language stays. */
 export async function learnChosen(chosen: string): Promise<void> {
   const code: Language = LANGUAGES.find((l) => l === chosen) ?? choose(navigator.languages);
   try {

@@ -1,5 +1,4 @@
-// The loupe: what a finger covers, magnified, for choosing the tile exactly. Its middle is the chosen tile. Dragging moves the
-// board under it, a tap takes another tile, and with the keyboard on it the arrow keys do.
+// The loupe magnifies the tiles around the selected one, which a finger would hide. Dragging, tapping or arrow keys move the selection.
 
 import { LOUPE_REACH } from "../engine/scene.ts";
 import { element } from "./dom.ts";
@@ -36,7 +35,7 @@ export class Loupe {
     });
   }
 
-  /** Shows the surroundings of a tile, with the colour in hand on it; null hides the loupe. */
+  /** Shows a tile's surroundings and previews the selected colour on it. Null hides the loupe. */
   show(at: Point | null, brush: string | null): void {
     this.#at = at;
     this.#brush = brush;

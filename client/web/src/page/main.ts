@@ -212,7 +212,7 @@ class Page {
         this.#showMe();
         keepPage();
       },
-      () => {}, // the heartbeat will tell
+      () => {}, // the next heartbeat also carries the number
     );
   }
 

@@ -1,4 +1,4 @@
-// The menu: a sheet with what is not needed all the time. It shows and changes choices (prefs.ts) and tells what was asked for.
+// The menu dialog. It edits the preferences (prefs.ts) and reports the actions that the user picks.
 
 import { parseTile } from "./address.ts";
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
@@ -8,7 +8,7 @@ import { LANGUAGES, LANGUAGE_NAMES, t } from "./i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";
 
 export interface MenuEvents {
-  /** The board's size, to judge what was written. */
+  /** The board's size, for validating coordinates. */
   size(): { width: number; height: number } | null;
   goTo(tile: Point): void;
   random(): void;
@@ -18,7 +18,7 @@ export interface MenuEvents {
   template(): void;
   history(): void;
   follow(on: boolean): void;
-  /** A choice was made; the prefs have it already. */
+  /** Called after a preference has changed. */
   chosen(name: keyof Prefs): void;
 }
 
@@ -89,7 +89,7 @@ export class Menu {
     if (!this.#dialog.open) this.#dialog.showModal();
   }
 
-  /** Shows the choices as they are. */
+  /** Updates the controls from the preferences. */
   show(): void {
     for (const [name, id] of Object.entries(SWITCHES) as [keyof typeof SWITCHES, string][]) element(id, HTMLInputElement).checked = this.#prefs[name];
     this.#modes.value = this.#prefs.colours;

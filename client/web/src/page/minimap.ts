@@ -1,5 +1,5 @@
-// The small map: the whole board in a corner with a frame around what is in view. A press or a drag on it moves the view there.
-// For people who see it; keyboards have "Go to" in the menu. Its picture is the painter's work (minimap-layer.ts).
+// The minimap shows the whole board with a frame around the view. Pressing or dragging moves the view; keyboard users have "Go to" in
+// the menu. The engine draws its image (minimap-layer.ts).
 
 import type { Camera } from "../engine/camera.ts";
 import { element } from "./dom.ts";
@@ -12,13 +12,13 @@ const SIDE_PX_MIN = 8;
 export class Minimap {
   readonly #box = element("minimap", HTMLElement);
   readonly #picture = element("minimap-picture", HTMLCanvasElement);
-  readonly #frame = element("minimap-frame", HTMLElement); // not painted: it moves with every picture of a view that moves
+  readonly #frame = element("minimap-frame", HTMLElement); // an element, so that moving it needs no repaint of the canvas
   readonly #scene: Scene;
   readonly #camera: Camera;
   #shown = false;
   readonly #placed: Record<string, string> = {}; // where the frame is
 
-  /** goTo is told the tile that was pressed. */
+  /** goTo receives the board position that was pressed. */
   constructor(scene: Scene, camera: Camera, goTo: (x: number, y: number) => void) {
     this.#scene = scene;
     this.#camera = camera;
@@ -42,7 +42,7 @@ export class Minimap {
     this.draw();
   }
 
-  /** Moves the frame to what is in view; the map hides where the whole board is. */
+  /** Moves the frame to the current view. Hides the minimap while nearly the whole board fits on screen. */
   draw(): void {
     const scene = this.#scene;
     const { board } = scene;

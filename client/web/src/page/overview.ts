@@ -1,6 +1,6 @@
-// The overview of a board too large to be sent whole: a picture of it in small, fetched again while somebody looks at it from afar.
+// Periodically fetches the overview, a scaled-down image of a board that is too large to send whole.
 
-/** A picture is fetched again after so long, if it is on show. */
+/** The refresh interval. */
 export const OVERVIEW_EVERY_MS = 10_000;
 /** After a failure. */
 const RETRY_MS = 3000;
@@ -8,9 +8,9 @@ const RETRY_MS = 3000;
 export interface OverviewWorld {
   fetch(): Promise<ImageBitmap>;
   after(ms: number, fn: () => void): () => void;
-  /** Whether the overview is on show: the tiles in view are not all followed. */
+  /** Whether to refresh the overview now. */
   wanted(): boolean;
-  /** A picture has come; null: it is not needed any more. */
+  /** Receives each new image, or null when the overview is turned off. */
   show(picture: ImageBitmap | null): void;
 }
 
@@ -24,7 +24,7 @@ export class Overview {
     this.#world = world;
   }
 
-  /** Keeps an overview, or lets go of it. */
+  /** Turns the overview on or off. */
   keep(on: boolean): void {
     if (on === this.#on) return;
     this.#on = on;

@@ -20,7 +20,7 @@ const EYE = "M2 12s3.6-7 10-7 10 7 10 7-3.6 7-10 7-10-7-10-7z";
 export class Palette {
   /** While it is set, no colour counts as selected, so nothing can be placed. */
   locked = false;
-  /** Called when another colour, or none, is in hand. */
+  /** Called when the selected colour may have changed. */
   onChange: () => void = () => {};
 
   readonly #group = element("palette", HTMLFieldSetElement);
@@ -37,7 +37,7 @@ export class Palette {
     });
   }
 
-  /** The colour in hand, or null for looking. */
+  /** The selected colour, or null if there is none. */
   get colour(): number | null {
     return this.locked ? null : this.#colour;
   }
@@ -48,7 +48,7 @@ export class Palette {
     return entry === undefined || entry.name === "" ? t("palette.colour", { n: colour }) : colourName(entry.name);
   }
 
-  /** A tile in words for screen readers; its colour only where the board is followed. */
+  /** Describes a tile for screen readers. It includes the colour only if the tile is in the board's scope. */
   describe(board: Picture, { x, y }: Point): string {
     const at = { x: String(x), y: String(y) };
     return rectHas(board.scope, chunkOf(x, y)) ? t("tile.spoken", { ...at, colour: this.name(board.colourAt(x, y)) }) : t("tile.spokenPlace", at);
@@ -66,7 +66,7 @@ export class Palette {
     return chip;
   }
 
-  /** Takes the colour with this index into the hand, if it may be placed; the same again puts it down. */
+  /** Selects a colour if it may be placed. Picking the selected colour deselects it. */
   pick(colour: number): void {
     if (this.#entries[colour]?.closed !== false) return;
     if (colour === this.#colour) return this.drop();
@@ -82,12 +82,12 @@ export class Palette {
     this.#build();
   }
 
-  /** Names the colours in the language spoken. */
+  /** Relabels the colours in the current language. */
   relabel(): void {
     this.#build();
   }
 
-  /** Shows another palette; the colour in hand stays if it may still be placed. */
+  /** Replaces the palette. The selected colour stays if it may still be placed. */
   setEntries(entries: readonly PaletteEntry[]): void {
     if (JSON.stringify(entries) === JSON.stringify(this.#entries)) return;
     this.#entries = entries;
@@ -111,7 +111,7 @@ export class Palette {
     this.#take(this.#colour);
   }
 
-  /** Lets go of the colour. */
+  /** Deselects the colour. */
   drop(): void {
     const look = this.#group.querySelector<HTMLInputElement>(`input[value="${LOOK}"]`);
     if (look !== null) look.checked = true;

@@ -1,4 +1,4 @@
-// What this browser remembers of a person's choices. Storage may be missing or refuse: then choices last until the page is closed.
+// The user's preferences, kept in localStorage. Without storage, they last until the page closes.
 
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 

@@ -1,17 +1,17 @@
-// Whether anybody looks at the page: it decides when the link is closed and opened again. A hidden tab goes on for a while and
-// is then parked; a page that the browser puts aside (bfcache, freezing) is parked at once, since open sockets keep browsers from
-// doing so; whoever looks again finds the link tried at once. A machine that slept tells nobody: its clocks do.
+// Disconnects ("parks") the session while the page is not in use, and reconnects when the user returns. A hidden tab parks after a
+// delay. A suspended page (bfcache, freeze) parks at once, since an open socket would prevent that. System sleep fires no event, so it
+// is detected by comparing clocks.
 
 import type { Clock } from "../engine/clock.ts";
 
-/** Hidden for so long, a page closes its link. */
+/** A page disconnects after being hidden for this long. */
 export const PARK_AFTER_MS = 5 * 60 * 1000;
 /** How often the clocks are compared. */
 export const LOOK_EVERY_MS = 5000;
-/** The time of day is ahead of the timers by more than this: the machine has slept, or somebody has set the clock. */
+/** If the wall clock jumps further than this, the machine has slept or its clock was set. */
 const SLEPT_MS_MIN = 10_000;
 
-/** What presence moves: the session. */
+/** The part of the session that Presence controls. */
 export interface Parked {
   /** The tile that waits to be sent, if any. It needs the connection. */
   readonly armed: object | null;
@@ -26,11 +26,11 @@ export class Presence {
   readonly #wall: () => number;
   readonly #session: Parked;
   #hidden = false;
-  #away = false; // put aside by the browser
+  #away = false; // suspended by the browser
   #cancelPark: () => void = () => {};
   #wallMs: number;
 
-  /** wall tells the time of day in milliseconds; it may leap. */
+  /** wall returns the wall-clock time in milliseconds, which may jump. */
   constructor(clock: Clock, wall: () => number, session: Parked) {
     this.#clock = clock;
     this.#wall = wall;
@@ -42,13 +42,13 @@ export class Presence {
   #look(): void {
     this.#clock.after(LOOK_EVERY_MS, () => {
       const slept = this.#slept();
-      // A hidden tab's timers are late by the browser's will; nobody looks there anyway.
+      // Browsers throttle the timers of hidden tabs, which would look like sleep.
       if (slept > 0 && !this.#hidden && !this.#away) this.#session.wake(slept);
       this.#look();
     });
   }
 
-  /** For how long the machine has slept since this was asked last; 0 for not at all. */
+  /** Estimates how long the machine has slept since the last call. */
   #slept(): number {
     const now = this.#wall();
     const ms = now - this.#wallMs - LOOK_EVERY_MS;
@@ -72,20 +72,20 @@ export class Presence {
     if (!this.#away) this.#session.wake(this.#slept());
   }
 
-  /** The browser puts the page aside: pagehide, freeze. */
+  /** The browser suspends the page (pagehide, freeze). */
   putAside(): void {
     this.#away = true;
     this.#session.park();
   }
 
-  /** And takes it out again: pageshow, resume. */
+  /** The browser resumes the page (pageshow, resume). */
   takenUp(): void {
     if (!this.#away) return;
     this.#away = false;
     this.#session.wake(this.#slept());
   }
 
-  /** The browser believes that the network is gone. A new link tells at once whether the node can still be reached, as on the same machine. */
+  /** The browser reports that it is offline. Reconnecting tests that, since a local node may still be reachable. */
   offline(): void {
     this.#session.relink();
   }
@@ -96,7 +96,7 @@ export class Presence {
   }
 }
 
-/** Tells presence what the browser tells. */
+/** Forwards the browser's lifecycle and network events to p. */
 export function watch(p: Presence): void {
   document.addEventListener("visibilitychange", () => (document.hidden ? p.hidden() : p.visible()));
   document.addEventListener("freeze", () => p.putAside());

@@ -1,23 +1,23 @@
-// Tells that the next tile is ready: a sound, a notification when the page is not looked at, both by choice only. Of several tabs
-// one rings: the first of those that can to write that it did.
+// Announces the end of the cooldown with a sound or, on a hidden page, a notification. Both are opt-in. Tabs coordinate through
+// localStorage so that only one rings.
 
 import { t } from "./i18n.ts";
 
 const KEY = "placed.rang";
-/** A bell that rang in another tab so shortly before was this one. */
+/** Alerts within this time of each other are duplicates. */
 const SAME_MS = 4000;
 const NOTICE_MS = 8000;
-/** What one tab writes the others read within so long. */
+/** The time allowed for a write to localStorage to reach other tabs. */
 const WRITTEN_MS = 100;
 const TAG = "placed-ready";
 
-/** What the bell needs to remember across tabs. */
+/** Storage that all tabs share. */
 export interface Shelf {
   getItem(key: string): string | null;
   setItem(key: string, value: string): void;
 }
 
-/** Whether this tab may ring now; from now on no other may for a moment. */
+/** Claims the alert for this tab. Returns false if a tab has rung within SAME_MS. */
 export function mayRing(shelf: Shelf, nowMs: number): boolean {
   try {
     const last = Number(shelf.getItem(KEY) ?? "0");
@@ -54,7 +54,7 @@ export class Bell {
     }
   }
 
-  /** A tab that nobody has touched is silent, and would only keep the others from ringing. */
+  /** A tab cannot play sound before a user gesture, so it must not claim the alert for that. */
   get #mayBeHeard(): boolean {
     return this.sound && this.#audio !== null;
   }
@@ -63,13 +63,13 @@ export class Bell {
     return this.notify && document.hidden && typeof Notification !== "undefined" && Notification.permission === "granted";
   }
 
-  /** The next tile is ready. Tabs that are looked at come first. */
+  /** Rings after a short delay, which gives visible tabs priority. */
   ring(): void {
     if (!this.sound && !this.notify) return;
     setTimeout(() => void this.#alone(() => this.#ring()), (document.hidden ? 250 : 0) + Math.random() * 150);
   }
 
-  /** Runs fn in one tab only: under a lock where there are any (not on plain HTTP in a LAN), and by what was written last. */
+  /** Runs fn in one tab only. It checks the shared timestamp, under a Web Lock where available (not on plain HTTP). */
   async #alone(fn: () => void): Promise<void> {
     const once = () => {
       if ((this.#mayBeHeard || this.#mayBeSeen) && mayRing(localStorage, Date.now())) fn();
@@ -77,7 +77,7 @@ export class Bell {
     if (navigator.locks === undefined) return once();
     await navigator.locks.request(KEY, async () => {
       once();
-      await new Promise((resolve) => setTimeout(resolve, WRITTEN_MS)); // the next one is to read it
+      await new Promise((resolve) => setTimeout(resolve, WRITTEN_MS)); // hold the lock until other tabs see the write
     });
   }
 
@@ -86,7 +86,7 @@ export class Bell {
     if (this.#mayBeSeen) void this.#notice();
   }
 
-  /** Shows a notification: by the service worker where there is one, since phones take none from pages. */
+  /** Shows a notification, through the service worker if there is one, as phones require. */
   async #notice(): Promise<void> {
     const title = t("app.title");
     const options = { body: t("bell.body"), tag: TAG, icon: new URL("icon-192.png", import.meta.url).href };
@@ -104,7 +104,7 @@ export class Bell {
       };
       setTimeout(() => n.close(), NOTICE_MS);
     } catch {
-      // the sound and the title tell
+      // The tab's title still shows that the tile is ready.
     }
   }
 

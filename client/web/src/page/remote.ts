@@ -1,5 +1,5 @@
-// The session as the page sees it. It works elsewhere (engine.ts): what the page wants of it is sent there as calls, and its reports
-// bring how it stands and a copy of the board, which is at most a second old, and new where somebody looks closely.
+// The page's proxy for the session, which runs in the engine (engine.ts). It forwards calls, and keeps the status and a copy of the
+// board. The copy lags by up to a second, except near the selected tile and the cursor.
 
 import type { Clock } from "../engine/clock.ts";
 import { Cooldown } from "../engine/cooldown.ts";
@@ -12,16 +12,19 @@ import type { Settings } from "../protocol/settings.ts";
 import type { Tiles } from "../protocol/wire.ts";
 import type { Armed, PlaceResult, SessionState } from "../engine/session-deps.ts";
 
-/** Cooldowns that differ by less are the same: reports take a moment, and what is over must not begin anew. */
+/** Smaller cooldown differences are ignored, so that a delayed report cannot restart a finished cooldown. */
 const SAME_MS = 100;
 
 export class RemoteSession {
   /** The live board, a moment late. */
   readonly board = new Mirror();
   readonly cooldown: Cooldown;
-  /** Called after tiles of a chunk were placed near the chosen one; [] when the copy has caught up there, null when all of the chunk may be another. */
+  /**
+   * Called when a chunk changes. tiles lists placements near the selected tile or the cursor. It is [] for a delayed update, and null if
+   * the chunk was replaced or dropped.
+   */
   onChange: (chunk: number, tiles: Tiles | null) => void = () => {};
-  /** Called with what has happened, in order, when all of this is as it was afterwards. */
+  /** Called for each event of a report, in order, after the board and the status are updated. */
   onHappening: (h: Exclude<Happening, { kind: "answer" }>) => void = () => {};
   readonly #send: (c: Call) => void;
   readonly #clock: Clock;
@@ -40,7 +43,7 @@ export class RemoteSession {
     this.cooldown = new Cooldown(clock);
   }
 
-  // ---- how it stands ----
+  // ---- status ----
 
   get state(): SessionState {
     return this.#status.state;
@@ -50,7 +53,7 @@ export class RemoteSession {
     return this.#status.settings;
   }
 
-  /** The board's epoch; null before a node has told it. */
+  /** The board's epoch; null before the first Hello. */
   get epoch(): Word | null {
     return this.#status.epoch;
   }
@@ -60,17 +63,17 @@ export class RemoteSession {
     return this.#status.user;
   }
 
-  /** Until when the user is banned in Unix milliseconds, 0 for not at all. */
+  /** The end of the user's ban in Unix milliseconds; 0 if there is none. */
   get bannedUntilMs(): number {
     return this.#status.bannedUntilMs;
   }
 
-  /** Whether there is a board to show, be it an old one. */
+  /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
     return this.#status.hasBoard;
   }
 
-  /** How often a heartbeat showed that this page held other tiles than the node. */
+  /** How often a heartbeat showed that the page's board differed from the node's. */
   get divergences(): number {
     return this.#status.divergences;
   }
@@ -80,7 +83,7 @@ export class RemoteSession {
     return this.#status.pending;
   }
 
-  /** The placement that waits for the end of the cooldown, of which there is one at most. */
+  /** The placement that waits for the cooldown or the undo delay, if any. */
   get armed(): Armed | null {
     return this.#status.armed;
   }
@@ -90,34 +93,37 @@ export class RemoteSession {
     return Math.max(0, this.#heldUntilMs - this.#clock.now());
   }
 
-  /** Whether a chunk's tiles are known: it is followed, and nothing of it is still to come. */
+  /** Reports whether a chunk is subscribed and fully loaded. */
   knows(chunk: number): boolean {
     return rectHas(this.board.scope, chunk) && !this.#unknown.has(chunk);
   }
 
-  // ---- what the page wants ----
+  // ---- calls ----
 
   /** Connects now, whatever the state: at the start, after signing in or out, and when a person asks for it. */
   connect(): void {
     this.#send({ name: "connect" });
   }
 
-  /** Makes the link anew if there is one. */
+  /** Replaces the current connection, if any. A socket is slow to notice that the network is gone. */
   relink(): void {
     this.#send({ name: "relink" });
   }
 
-  /** Connects now if it waits to. */
+  /** Skips the wait before the next reconnect. */
   retryNow(): void {
     this.#send({ name: "retryNow" });
   }
 
-  /** Closes the link because nobody looks; wake opens it again. */
+  /** Disconnects while the page is hidden or suspended. wake reconnects. */
   park(): void {
     this.#send({ name: "park" });
   }
 
-  /** Somebody looks again; sleptMs: for how long the machine has slept, as far as anybody knows. */
+  /**
+   * Reconnects if the session is parked, is waiting, or has missed a heartbeat. sleptMs estimates how long the machine slept, which the
+   * monotonic clock may not count.
+   */
   wake(sleptMs: number): void {
     this.#send({ name: "wake", sleptMs });
   }
@@ -127,17 +133,17 @@ export class RemoteSession {
     this.#send({ name: "follow", chunks });
   }
 
-  /** Gives up the placement that waits. */
+  /** Cancels the armed placement. */
   disarm(): void {
     this.#send({ name: "disarm" });
   }
 
-  /** Has a placement sent or armed, or hears why it would be refused. */
+  /** Sends a placement, arms it for later, or returns why it would be refused. */
   place(x: number, y: number, colour: number, holdMs = 0): Promise<PlaceResult> {
     return this.#ask((ask) => ({ name: "place", ask, x, y, colour, holdMs }));
   }
 
-  /** The tile about which people paint most, rather a near one; null: nobody does. */
+  /** Returns the busiest spot, favouring those near `from`, or null if nobody is painting. */
   hottest(from: Point): Promise<Point | null> {
     return this.#ask((ask) => ({ name: "hottest", ask, from }));
   }
@@ -148,7 +154,7 @@ export class RemoteSession {
     return new Promise((resolve) => this.#answers.set(ask, resolve as (a: Answer) => void));
   }
 
-  // ---- what it reports ----
+  // ---- reports ----
 
   take({ tiles, status, happened }: Report): void {
     for (const o of tiles) {
@@ -174,7 +180,7 @@ export class RemoteSession {
     }
   }
 
-  /** Takes how the session stands. Its clock is another one than the page's, so times came as what was left. */
+  /** Applies a status. Deadlines arrive as durations, because the worker has its own clock. */
   #takeStatus(s: Status): void {
     this.#status = s.state.kind === "waiting" ? { ...s, state: { kind: "waiting", untilMs: this.#clock.now() + s.state.untilMs } } : s;
     this.#heldUntilMs = this.#clock.now() + s.heldMs;

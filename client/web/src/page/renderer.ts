@@ -1,5 +1,4 @@
-// Tells the painter what to draw (scene.ts): what has changed of the scene, once before each picture. The painter has the live board
-// itself; of a board that stands still it is told.
+// Sends changes of the scene (scene.ts) to the painter. It also sends the tiles of snapshots; the painter already has the live board.
 
 import { css, display, isLight, word, type ColourMode } from "./colours.ts";
 import { allOf, chunksOf } from "../engine/mirror.ts";
@@ -13,15 +12,15 @@ const SCENE = Object.keys(emptyScene()) as readonly (keyof Scene)[];
 export class Renderer {
   readonly scene: Scene = emptyScene();
   readonly #live: Picture;
-  #board: Picture; // what is drawn: the live board, or one that stands still
+  #board: Picture; // the live board or a snapshot
   #settings: Settings | null = null;
   #mode: ColourMode = "painted";
-  #shown = ""; // the colours that the painter was told last
+  #shown = ""; // the scene's current palette, to detect changes
 
   readonly #tell: (drawings: readonly Drawing[]) => void;
   readonly #told: Partial<Scene> = {};
 
-  /** live is the board that is drawn when no other is; tell reaches the painter. */
+  /** live is the page's copy of the live board. tell sends commands to the painter. */
   constructor(live: Picture, tell: (drawings: readonly Drawing[]) => void) {
     this.#live = this.#board = live;
     this.#tell = tell;
@@ -38,7 +37,7 @@ export class Renderer {
     return this.#board;
   }
 
-  /** Takes the colours of the style sheet anew: light or dark. */
+  /** Rereads the theme's colours from the style sheet. */
   restyle(): void {
     this.scene.theme = readTheme();
     this.draw();
@@ -50,7 +49,7 @@ export class Renderer {
     if (this.#settings !== null) this.setSettings(this.#settings);
   }
 
-  /** Takes new settings: another palette paints everything anew. */
+  /** Applies new settings. A changed palette causes a full repaint. */
   setSettings(s: Settings): void {
     this.#settings = s;
     this.scene.board = { width: s.width, height: s.height };
@@ -62,19 +61,19 @@ export class Renderer {
     this.scene.colours = { css: colours.map(css), words: colours.map(word), light: colours.map(isLight) };
   }
 
-  /** Draws a board that stands still in place of the live one, which goes on meanwhile; null: the live one again. */
+  /** Shows a snapshot instead of the live board. Null returns to the live board. */
   look(still: Picture | null): void {
     this.#board = still ?? this.#live;
     this.#tell(still === null ? [{ kind: "look", live: true }] : [{ kind: "look", live: false }, allOf(still)]);
     this.draw(); // it may be of another size
   }
 
-  /** Notes that some chunks of the board that stands still are others now. */
+  /** Sends changed chunks of the snapshot to the painter. */
   markStill(chunks: readonly number[]): void {
     if (this.#board !== this.#live) this.#tell([chunksOf(this.#board, chunks)]);
   }
 
-  /** Has everything drawn as it is now. */
+  /** Sends the fields of the scene that changed since the last call. */
   draw(): void {
     const change: Partial<Scene> = {};
     let changed = false;

@@ -1,16 +1,15 @@
-// Goes through the board's past: a span cut into stops, of which one is shown; boards asked for one at a time, no more of them than
-// somebody looks at, and played one after the other. It knows no DOM.
+// Replays the board's history. It divides a time span into stops and fetches their boards on demand, one at a time.
 
 import type { Clock } from "../engine/clock.ts";
 import type { BoardBody } from "../protocol/wire.ts";
 
-/** From when to when placements were made, Unix milliseconds. */
+/** The times of the first and last placement, Unix milliseconds. */
 export interface PastSpan {
   readonly firstMs: number;
   readonly lastMs: number;
 }
 
-/** What becomes of a question for a board that was not answered with one. */
+/** Why a request for a past board failed. */
 export type Trouble =
   | { readonly kind: "busy"; readonly retryMs: number } // ask again after so long
   | { readonly kind: "away" } // the server cannot be reached
@@ -18,13 +17,13 @@ export type Trouble =
 
 export interface ReplayWorld {
   readonly clock: Clock;
-  /** Fetches the board at a time, a whole second; rejects with anything, which trouble explains. */
+  /** Fetches the board at a whole second. trouble classifies its errors. */
   board(atMs: number): Promise<BoardBody>;
   trouble(err: unknown): Trouble;
 }
 
 export interface ReplayEvents {
-  /** Something that is told of the replay has changed. */
+  /** The replay's state has changed. */
   changed(): void;
   /** A board is to be shown. */
   show(body: BoardBody): void;
@@ -34,13 +33,13 @@ export interface ReplayEvents {
 const STOPS_MAX = 240;
 /** The same for a replay that starts by itself. Each stop costs the node a past board. */
 const SHORT_STOPS_MAX = 16;
-/** The slider rests for so long before its board is asked for. */
+/** The slider must rest this long before its board is fetched. */
 export const SEEK_PAUSE_MS = 180;
 /** From one stop to the next while it plays. */
 export const PLAY_MS = 400;
-/** After a failure without a hint. */
+/** The retry delay while the server is unreachable. */
 export const AWAY_MS = 3000;
-/** Boards kept, so that a step back asks nobody. */
+/** The number of cached boards. */
 const KEPT_MAX = 12;
 /** Stops per step, by the speed chosen. */
 export const SPEEDS = [1, 2, 4, 8] as const;
@@ -49,10 +48,10 @@ const S = 1000;
 const MINUTE = 60 * S;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-/** Distances between stops, so that all who look ask for the same times and caches serve them. */
+/** Fixed intervals between stops, so that all viewers request the same times and hit caches. */
 const STEPS = [1 * S, 2 * S, 5 * S, 10 * S, 15 * S, 30 * S, MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 7 * DAY, 28 * DAY];
 
-/** The times at which a span is looked at, ascending: round ones, the first of them empty, and the last placement. */
+/** Returns a span's stops in ascending order: round times from before the first placement, then one that includes the last. */
 export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number[] {
   const last = Math.ceil(lastMs / S) * S; // with the last placement; may be ahead of the server's clock for a moment
   const first = Math.ceil(firstMs / S) * S - S;
@@ -75,8 +74,8 @@ export class Replay {
   #stride = 1;
   #trouble: Trouble | null = null;
   #loading = false;
-  #run = 0; // changes when a replay ends: what comes later is not for the next one
-  #cancel: () => void = () => {}; // what is due
+  #run = 0; // incremented by end, so that late responses are ignored
+  #cancel: () => void = () => {}; // cancels the timer
 
   constructor(world: ReplayWorld, events: ReplayEvents) {
     this.#world = world;
@@ -101,7 +100,7 @@ export class Replay {
     return this.#playing;
   }
 
-  /** Why the board that is wanted is not on show; null: it is, or is on its way. */
+  /** Why the wanted board failed to load; null if it is shown or loading. */
   get trouble(): Trouble | null {
     return this.#trouble;
   }
@@ -135,7 +134,7 @@ export class Replay {
     this.#trouble = null;
   }
 
-  /** The slider was moved: to a stop. Its board is asked for when it rests. */
+  /** Moves to a stop. Its board is fetched once the slider rests. */
   seek(stop: number): void {
     this.#at = Math.min(this.#stops.length - 1, Math.max(0, Math.round(stop)));
     this.#trouble = null;
@@ -144,7 +143,7 @@ export class Replay {
     this.#events.changed();
   }
 
-  /** Plays from where it stands, from the begin when it stands at the end. */
+  /** Plays from the current stop, or from the start if that is the last one. */
   play(): void {
     if (this.#stops.length < 2) return;
     this.#playing = true;
@@ -169,9 +168,9 @@ export class Replay {
     this.#cancel = this.#world.clock.after(ms, fn);
   }
 
-  /** Shows the board that is wanted; one question at a time. */
+  /** Loads and shows the current stop, with at most one request in flight. */
   #load(): void {
-    if (this.#loading) return; // and looks again afterwards
+    if (this.#loading) return; // the current stop is checked again when the request ends
     const time = this.#stops[this.#at];
     if (time === undefined) return;
     const kept = this.#kept.get(time);
@@ -201,7 +200,7 @@ export class Replay {
       this.#shown = time;
       this.#events.show(body);
     }
-    if (this.#stops[this.#at] !== time) this.#load(); // somebody went on meanwhile
+    if (this.#stops[this.#at] !== time) this.#load(); // the stop changed during the request
     else this.#goOn();
     this.#events.changed();
   }
@@ -215,7 +214,7 @@ export class Replay {
     this.#events.changed();
   }
 
-  /** The next stop, while it plays. */
+  /** Schedules the next stop while playing. */
   #goOn(): void {
     if (!this.#playing) return;
     const last = this.#stops.length - 1;

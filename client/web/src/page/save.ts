@@ -3,7 +3,7 @@
 import type { Picture } from "../engine/past.ts";
 import type { Settings } from "../protocol/settings.ts";
 
-/** Rows painted between two looks at the clock of the browser, so that a large board does not stop the page. */
+/** Rows to paint before yielding to the event loop, so that a large board does not freeze the page. */
 const ROWS = 100;
 
 export async function saveBoard(board: Picture, s: Settings, words: readonly number[], name: string): Promise<void> {
@@ -26,7 +26,7 @@ export async function saveBoard(board: Picture, s: Settings, words: readonly num
   download(URL.createObjectURL(blob), name, true);
 }
 
-/** Has the browser save what an address of this server, or a blob, holds. */
+/** Downloads a same-origin or blob URL as a file. */
 export function download(href: string, name: string, revoke = false): void {
   const a = document.createElement("a");
   a.href = href;

@@ -1,5 +1,5 @@
-// The board on the screen: canvas, camera, renderer and input. What hands and flights change is gathered and told to the painter once
-// before each picture; when nothing moves, nothing runs here.
+// The stage combines canvas, camera, renderer and input. It sends changes to the painter once per animation frame, and is idle while
+// nothing moves.
 
 import { Camera, ZOOM_AIM } from "../engine/camera.ts";
 import { element } from "./dom.ts";
@@ -45,7 +45,7 @@ export class Stage {
   readonly #banners = document.querySelector<HTMLElement>(".banners")!;
   readonly #calm = matchMedia("(prefers-reduced-motion: reduce)");
   #followTimer = 0;
-  #asked = false; // for a frame
+  #asked = false; // an animation frame is requested
   #moved = false; // since the last frame
   #mouse: { px: number; py: number } | null = null; // where it is over the board
   #hover: Point | null = null; // the tile under it
@@ -82,7 +82,7 @@ export class Stage {
     this.#asked = true;
     requestAnimationFrame((now) => {
       this.#asked = false;
-      const flying = this.camera.flying; // the last step too: whoever is told where the view is hears of its end
+      const flying = this.camera.flying; // read before step, so that the final position is reported too
       this.camera.step(now);
       const walking = this.#input.step(now);
       this.onFrame();
@@ -92,13 +92,13 @@ export class Stage {
     });
   }
 
-  /** Has the painter draw what there is to see now. */
+  /** Sends the current view and scene to the painter. */
   #tell(): void {
     this.renderer.scene.sight = this.camera.sight;
     this.renderer.draw();
   }
 
-  /** The camera or the mouse has moved: with the next frame the marks follow; the chunks to follow may be others. */
+  /** Call this when the camera or the mouse moves. It schedules a redraw and an update of the subscription. */
   moved(): void {
     this.#moved = true;
     this.draw();
@@ -128,7 +128,7 @@ export class Stage {
     this.moved();
   }
 
-  /** Brings a board that still glides to rest where it is. */
+  /** Stops the inertia. */
   rest(): void {
     this.#input.rest();
   }
@@ -170,7 +170,7 @@ export class Stage {
     this.moved();
   }
 
-  /** The middle of the part of the viewport that no panel covers, as a tile; null off the board. */
+  /** The tile at the centre of the viewport; null if that is off the board. */
   middleTile(): Point | null {
     return this.camera.tileAt(this.camera.width / 2, this.camera.height / 2);
   }
@@ -179,7 +179,10 @@ export class Stage {
     return this.camera.view.zoom >= ZOOM_AIM;
   }
 
-  /** The chunks in view and one around them, about the middle when they are more than may be followed; none where the overview shows as much. */
+  /**
+   * Returns the chunks to subscribe to: those in view plus a margin of one, cropped around the centre to the protocol's limit. Returns
+   * none if the overview is detailed enough at this zoom.
+   */
   #chunksInView(): ChunkRect {
     if (this.overviewScale > 0 && this.camera.view.zoom * this.camera.ratio * this.overviewScale <= 1.5) return NO_CHUNKS;
     const side = Math.floor(Math.sqrt(SUBSCRIBE_CHUNKS_MAX));
@@ -195,7 +198,7 @@ export class Stage {
     return { col, row, cols, rows };
   }
 
-  /** Follows the size of the canvas in device pixels, exactly where the browser tells them. */
+  /** Tracks the canvas's size, in exact device pixels if the browser reports them. */
   #watchSize(): void {
     const observer = new ResizeObserver((entries) => {
       const exact = entries.find((e) => e.target === this.canvas)?.devicePixelContentBoxSize?.[0];
@@ -220,7 +223,7 @@ export class Stage {
     if (scene.device.width !== width || scene.device.height !== height) scene.device = { width, height };
   }
 
-  /** Measures the viewport and what panels cover of it; roughly: the canvas gets its size from that too. */
+  /** Measures the viewport and the panels over it. With roughly, it also estimates the canvas's size in device pixels. */
   measure(roughly = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (roughly) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));

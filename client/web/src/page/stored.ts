@@ -1,13 +1,12 @@
-// The last board that this browser has seen, kept in its cache for a start at which the server cannot be reached. Browsers give
-// caches to secure pages only (https, localhost); elsewhere nothing is kept.
+// Saves the last board in Cache Storage, for visits while the server is unreachable. That works only on HTTPS and localhost.
 
 import { boardChunks, CHUNK_TILES, chunkID } from "../protocol/grid.ts";
 import { StillBoard, type Picture } from "../engine/past.ts";
 import { parseSettings, sentWhole, type Settings } from "../protocol/settings.ts";
 
-/** A board is stored this often while it is looked at, and whenever nobody looks any more. */
+/** The save interval while the page is visible. Hiding the page also saves the board. */
 export const STORE_EVERY_MS = 5 * 60_000;
-/** The first one, after the page has become live. */
+/** The delay from opening the page to the first save. */
 export const STORE_FIRST_MS = 10_000;
 const CACHE = "placed-board";
 const KEY = "last";
@@ -37,7 +36,7 @@ export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array
   return out;
 }
 
-/** Reads what packBoard has written; null for what is not that, of another version, or damaged. */
+/** Decodes the output of packBoard. Returns null for damaged data or another version. */
 export function unpackBoard(bytes: Uint8Array): StoredBoard | null {
   try {
     const end = bytes.indexOf(10);
@@ -54,7 +53,7 @@ export function unpackBoard(bytes: Uint8Array): StoredBoard | null {
   }
 }
 
-/** Keeps a board as the last one. A cache that is full or missing keeps what it has. */
+/** Saves a board. It does nothing if the board is too large, or the cache is full or unavailable. */
 export async function storeBoard(board: Picture, s: Settings, atMs: number): Promise<void> {
   if (!sentWhole(s) || !("caches" in globalThis)) return;
   try {

@@ -7,7 +7,7 @@ import { onlineWords, titleWords, type TimerWords } from "./words.ts";
 
 const TOAST_MS = 4500;
 const TOASTS_MAX = 3;
-/** Coordinates that run along with the view are written at most so often: each time the page is laid out anew. */
+/** The minimum interval between updates of the coordinates, since each causes a layout. */
 const COORDS_PAUSE_MS = 100;
 
 export interface UIEvents {
@@ -61,7 +61,7 @@ export class UI {
     setText(this.#onlineText, onlineWords(people));
   }
 
-  /** left counts down beside the words of a frozen board, and is not spoken each time. */
+  /** left is a countdown beside the frozen banner. Screen readers do not announce its updates. */
   setBanners(announcement: string, frozen: string, left: string): void {
     this.#announcement.hidden = announcement === "" || announcement === this.#closedAnnouncement;
     setText(this.#announcementText, announcement);

@@ -9,7 +9,7 @@ import type { Palette } from "./palette.ts";
 import type { Stage } from "./stage.ts";
 import { agoWords, timeWords, userWords } from "./words.ts";
 
-/** So many tiles are listed and ringed; who has placed more has an export for that. */
+/** The list stops loading pages at this many tiles. */
 export const TILES_MAX = 1000;
 
 export class Trail {
@@ -23,7 +23,7 @@ export class Trail {
   readonly #more = element("trail-more", HTMLButtonElement);
   #user = "";
   #tiles: UserTile[] = [];
-  #next = ""; // the page behind those that are listed
+  #next = ""; // the cursor of the next page
   #asked = 0; // changes whenever an older answer no longer counts
 
   constructor(stage: Stage, palette: Palette, goTo: (tile: Point) => void) {
@@ -43,7 +43,7 @@ export class Trail {
     void this.#ask();
   }
 
-  /** Lets go of them; false when nobody's were shown. */
+  /** Closes the card. Returns false if it was not open. */
   close(): boolean {
     if (this.#card.hidden) return false;
     this.#card.hidden = true;

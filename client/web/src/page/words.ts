@@ -1,5 +1,4 @@
-// What the page says, apart from where it says it: pure functions of what is the case and of the language (i18n.ts), so that
-// every state can be tested to have its words.
+// Turns state into text in the current language (i18n.ts). It uses no DOM, so the text of every state can be unit tested.
 
 import type { TileDetails } from "./api.ts";
 import { clockText } from "../engine/cooldown.ts";
@@ -8,10 +7,7 @@ import { Code, CODE_NAMES } from "../protocol/refusals.ts";
 import type { SessionState } from "../engine/session.ts";
 import type { Settings } from "../protocol/settings.ts";
 
-/**
- * The connection in words. boardTime: when the board on show was live, if it is not, "" when there is none; onLine:
- * what the browser believes of its network.
- */
+/** Describes the connection. boardTime is when an outdated board was last live, or "". onLine is navigator.onLine. */
 export function stateWords(s: SessionState, nowMs: number, boardTime: string, onLine = true): string {
   const old = (state: string) => (boardTime === "" ? state : t("status.asOf", { state, time: boardTime }));
   switch (s.kind) {
@@ -33,7 +29,7 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
   }
 }
 
-/** What a placement that was not even sent, or was refused, says. */
+/** Explains why the page or the node refused a placement. */
 export function refusalWords(code: number | "early" | "unsettled", leftMs: number): string {
   if (code === "early" || code === "unsettled") return t(`refusal.${code}`);
   if (code === Code.cooldown && leftMs > 0) return t("refusal.wait", { clock: clockText(leftMs) });
@@ -42,7 +38,7 @@ export function refusalWords(code: number | "early" | "unsettled", leftMs: numbe
 
 export interface Standing {
   readonly signedIn: boolean;
-  readonly connected: boolean; // and the node has said where this user stands
+  readonly connected: boolean; // see knowsStanding
   readonly frozen: boolean;
   readonly opensInMs: number; // until a frozen board opens; 0: not known
   readonly bannedUntilMs: number; // Unix milliseconds
@@ -57,17 +53,17 @@ export interface TimerWords {
   readonly clock: string; // what is left, "" for nothing
 }
 
-/** Whether a node has said Hello on the link there is. */
+/** Reports whether the session is connected and past the Hello. */
 export function isLinked(s: SessionState): boolean {
   return s.kind === "loading" || s.kind === "catchingUp" || s.kind === "live";
 }
 
-/** Whether it is known where a user ("" for nobody) stands. A page that closed its link because nobody looks counts the cooldown on. */
+/** Reports whether the page knows when the user ("" if signed out) may place. A parked page keeps counting down. */
 export function knowsStanding(s: SessionState, user: string, cooldownKnown: boolean): boolean {
   return cooldownKnown ? isLinked(s) || s.kind === "parked" : isLinked(s) && user === "";
 }
 
-/** Whether the end of the cooldown is all that keeps the user from placing: only then is it told. */
+/** Reports whether the user may place once the cooldown ends. Only then is its end announced. */
 export function mayPlace(s: Standing, wallMs: number): boolean {
   return s.signedIn && !s.frozen && s.bannedUntilMs <= wallMs;
 }
@@ -126,7 +122,7 @@ export function timeWords(unixMs: number): string {
   return new Date(unixMs).toLocaleString(spoken());
 }
 
-/** A moment to come: the time of day, with the day when it is not today. */
+/** Formats a time of day, with the date unless it is today. */
 export function momentWords(unixMs: number, nowMs: number): string {
   const today = new Date(unixMs).toDateString() === new Date(nowMs).toDateString();
   return new Date(unixMs).toLocaleString(spoken(), today ? { timeStyle: "short" } : { dateStyle: "medium", timeStyle: "short" });
@@ -153,10 +149,10 @@ export function agoWords(ms: number): string {
   return format.format(-Math.round(s / 86400), "day");
 }
 
-/** How names of users without a chosen name begin. */
+/** The name prefix of anonymous users. */
 const ANONYMOUS = "anon-";
 
-/** A user's name as it is shown: of one without a chosen name a short part that tells it from others. */
+/** Returns a user's display name. Anonymous names are shortened. */
 export function userWords(user: string): string {
   return user.startsWith(ANONYMOUS) ? t("account.anon", { part: user.slice(ANONYMOUS.length, ANONYMOUS.length + 4) }) : user;
 }
@@ -182,8 +178,8 @@ export interface ProblemDocument {
 }
 
 /**
- * What a failed request says to a person: the title, then the detail where it is more than a word of programs; "" for nothing. The
- * server speaks English. In other languages its code names the sentence, and the server's own stand in for what has none.
+ * Returns the message for a failed request, or "". Outside English, it translates the code if it can. Otherwise it joins the server's
+ * title and detail, leaving out a one-word detail, which is meant for programs.
  */
 export function problemWords({ title, detail, code }: ProblemDocument): string {
   const own = spoken() === "en" || typeof code !== "string" ? "" : textOf(`problem.${code}`) || refusalOf(code);

@@ -74,7 +74,7 @@ export function sameRect(a: ChunkRect, b: ChunkRect): boolean {
   return a.col === b.col && a.row === b.row && a.cols === b.cols && a.rows === b.rows;
 }
 
-/** The part of a that lies in b; without chunks when they do not meet. */
+/** The intersection of a and b. It is empty if they do not overlap. */
 export function rectWithin(a: ChunkRect, b: ChunkRect): ChunkRect {
   const col = Math.max(a.col, b.col);
   const row = Math.max(a.row, b.row);

@@ -1,5 +1,5 @@
-// The hashes that prove a board: the same formulas as board/hash.go, in 32-bit steps only. A 64-bit value is two unsigned
-// halves, so nothing here needs big integers and a tile costs a few multiplications.
+// The hashes that verify a board, with the formulas of board/hash.go. A 64-bit value is two unsigned 32-bit halves, which avoids BigInt
+// and keeps a tile at a few multiplications.
 
 import { tileOrigin, CHUNK_SIZE } from "./grid.ts";
 
@@ -50,12 +50,12 @@ export function tileHash(x: number, y: number, colour: number): Word {
   return { hi: tileHalf(SEED_HIGH, x, y, colour), lo: tileHalf(SEED_LOW, x, y, colour) };
 }
 
-/** What a tile's change from one colour to another does to the upper half of its chunk's hash: XOR with this. */
+/** Returns the value to XOR into the upper half of a chunk's hash when a tile changes colour. */
 export function tileStepHigh(x: number, y: number, before: number, after: number): number {
   return step(SEED_HIGH, (y << 16) | x, before, after);
 }
 
-/** And to the lower half. */
+/** Like tileStepHigh, for the lower half. */
 export function tileStepLow(x: number, y: number, before: number, after: number): number {
   return step(SEED_LOW, (y << 16) | x, before, after);
 }

@@ -8,13 +8,10 @@ export const Code = {
 /** The names of the codes, by number. */
 export const CODE_NAMES = Object.keys(Code);
 
-/** A placement that came early by no more than this was sent at the right moment by a clock that is a little off. */
+/** A placement that is early by at most this much is blamed on clock drift and retried. */
 const EARLY_MS_MAX = 1000;
 
-/**
- * Refusals of the moment: the same placement is sent again a few times after the time given before anybody is told. The others
- * that pass by themselves last longer, so people are told at once. Codes that this page does not know count as busy.
- */
+/** Reports whether a refusal is brief enough to retry a few times before showing it to the player. Unknown codes count as busy. */
 export function passes(code: number, waitMs = Infinity): boolean {
   return (code === Code.cooldown && waitMs <= EARLY_MS_MAX) || code === Code.busy || code === Code.draining || code === Code.rate || code >= CODE_NAMES.length;
 }

@@ -1,4 +1,4 @@
-// The settings of a board as the node tells them (JSON, see board/settings.go), checked before anything relies on them.
+// Parses and validates the board settings that the node sends as JSON (board/settings.go).
 
 import { SIDE_MAX, WHOLE_BOARD_TILES_MAX, type Point } from "./grid.ts";
 
@@ -22,8 +22,8 @@ export interface Settings {
   readonly palette: readonly PaletteEntry[];
   readonly cooldownMs: number;
   readonly frozen: boolean;
-  readonly opensMs: number; // when a frozen board opens by the operators' plan, Unix milliseconds; 0: nobody has planned it
-  readonly closesMs: number; // when an open board closes by the plan, likewise
+  readonly opensMs: number; // when a frozen board is scheduled to open, Unix milliseconds; 0 if it is not
+  readonly closesMs: number; // the same for closing an open board
   readonly protected: readonly Area[]; // players may not place here
   readonly announcement: string;
   readonly loading: boolean; // an import or a restore fills the board: no placements yet

@@ -41,14 +41,14 @@ export type ClientMessage =
   | { readonly type: "getHashes"; readonly chunks: ChunkRect };
 
 /**
- * Tiles of a chunk that were placed, each as index in the chunk * 256 + colour. Decoded ones are plain lists: a frame of a storm has hundreds
- * of sections with a tile or two, and a typed array for each costs more than all the rest of its decoding.
+ * Placed tiles of a chunk, each as index * 256 + colour. The decoder returns plain arrays: under load a frame has hundreds of tiny
+ * sections, and allocating a typed array for each would dominate decoding.
  */
 export type Tiles = readonly number[] | Uint32Array;
 
 /**
- * What a frame does to one chunk. Runs and patches of a repair say what the chunk stands at before them (start); those of
- * other frames continue from the frame before (start null). An image is unpacked already: 2,500 colours.
+ * A frame's change to one chunk. In a repair, start is the chunk's sequence before the change. In other frames it is null, and the
+ * section continues from the previous frame. An image is already unpacked to 2,500 colours.
  */
 export type Section =
   | { readonly kind: "run"; readonly chunk: number; readonly start: number | null; readonly tiles: Tiles } // advances the sequence by the number of tiles
@@ -110,8 +110,8 @@ export interface Placed {
   readonly y: number;
   readonly colour: number;
   readonly trueColour: boolean; // colour is what the board shows at (x, y)
-  readonly chunk: number; // accepted
-  readonly sequence: number; // accepted
+  readonly chunk: number; // set if accepted
+  readonly sequence: number; // set if accepted
   readonly waitMs: number;
   readonly nextTurn: number; // 0 when not known
 }
@@ -494,7 +494,7 @@ function decodeExtended(r: Reader, chunk: number, repair: boolean): Section {
 function decodeTiles(r: Reader, n: number, wide: boolean): number[] {
   const size = wide ? 3 : 2;
   if (n > r.left / size) throw new Malformed("it ends too early");
-  const tiles: number[] = new Array(n); // of just that size: a storm leaves thousands of them a second to be collected
+  const tiles: number[] = new Array(n); // exact size, to limit garbage under load
   for (let i = 0; i < n; i++) {
     const v = r.u16();
     const index = wide ? v : v >> 4;
