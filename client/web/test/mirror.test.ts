@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Board } from "../src/engine/board.ts";
 import { CHUNK_TILES, chunkID, rectChunks, type ChunkRect } from "../src/protocol/grid.ts";
-import { allOf, Mirror, News, runsOf } from "../src/engine/mirror.ts";
+import { allOf, Mirror, ChangeTracker, runsOf } from "../src/engine/mirror.ts";
 import type { Chunks, Runs } from "../src/engine/worker-messages.ts";
 import type { Section } from "../src/protocol/wire.ts";
 import { seeded } from "./support.ts";
@@ -30,7 +30,7 @@ for (let seed = 1; seed <= 40; seed++) {
     const int = (below: number) => Math.floor(random() * below);
     const board = new Board();
     const mirror = new Mirror();
-    const news = new News(board);
+    const news = new ChangeTracker(board);
     const close = chunkID(2, 1); // what is placed there is told at once, as engine.ts does where people look closely
     let all = true;
     board.onChange = (chunk, tiles) => {

@@ -40,7 +40,7 @@ test("who hears of something finds the board and the session as they are since",
   const heard: string[] = [];
   const [painted, blank] = [chunkID(0, 0), chunkID(1, 0)];
   session.onChange = (chunk, tiles) => heard.push(`${chunk} ${tiles === null ? "anew" : tiles.length}`);
-  session.onHappening = (h) => heard.push(`${h.kind} ${session.user} ${session.board.colourAt(3, 0)}`);
+  session.onEvent = (h) => heard.push(`${h.kind} ${session.user} ${session.board.colourAt(3, 0)}`);
   const chunks = { kind: "chunks", scope: SCOPE, ids: [painted], tiles: new Uint8Array(CHUNK_TILES).fill(7), blank: [blank] } as const;
   take({ tiles: [{ ...chunks, anew: [painted] }], status: { ...STATUS, unknown: [blank] }, happened: [{ kind: "state" }] });
   assert.deepEqual(heard.splice(0), [`${painted} anew`, `${blank} 0`, "state ann 7"]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seeded } from "../e2e/seeded.mjs";
-import { Sight } from "../src/engine/viewport.ts";
+import { Viewport } from "../src/engine/viewport.ts";
 import { Gif } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
 
@@ -38,7 +38,7 @@ test("a film's frame decodes to its pixels, also when the code table fills up", 
 
 test("the spot is the middle of the view, within the board and the followed chunks", () => {
   const spot = (x: number, zoom: number, cols: number) =>
-    spotInView(new Sight({ x, y: 50, zoom }, 300, 900, 1), { width: 90, height: 90 }, { col: 0, row: 0, cols, rows: 2 });
+    spotInView(new Viewport({ x, y: 50, zoom }, 300, 900, 1), { width: 90, height: 90 }, { col: 0, row: 0, cols, rows: 2 });
   assert.deepEqual(spot(50, 10, 2), { x: 35, y: 30, width: 30, height: 40 });
   assert.deepEqual(spot(50, 0.1, 2), { x: 0, y: 0, width: 90, height: 90 });
   assert.equal(spot(80, 10, 1), null);

@@ -1,7 +1,7 @@
 // The camera: moves what the viewport shows of the board (viewport.ts). Zoom is px per tile. At rest a tile covers a whole number of
 // device pixels wherever it covers at least one, so that every tile of the board looks the same size.
 
-import { Sight, type View } from "./viewport.ts";
+import { Viewport, type View } from "./viewport.ts";
 
 /** The maximum zoom, px per tile. */
 export const ZOOM_MAX = 64;
@@ -24,9 +24,9 @@ interface Flight {
 
 export class Camera {
   /** Called when the user pans or zooms directly. Animations (flights) do not call it. */
-  onHand: () => void = () => {};
+  onUserMove: () => void = () => {};
 
-  #sight = new Sight({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
+  #sight = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
   #boardWidth = 1;
   #boardHeight = 1;
   #coveredTop = 0; // px of the viewport that lie under panels
@@ -35,7 +35,7 @@ export class Camera {
   #flight: Flight | null = null;
 
   /** The current viewport. Every change creates a new object. */
-  get sight(): Sight {
+  get sight(): Viewport {
     return this.#sight;
   }
 
@@ -86,7 +86,7 @@ export class Camera {
 
   /** Sets the viewport's size and the heights that panels cover, in px. It keeps the centre, or refits a fitted board. */
   setViewport(width: number, height: number, ratio: number, coveredTop = 0, coveredBottom = 0): void {
-    this.#sight = new Sight(this.view, Math.max(1, width), Math.max(1, height), ratio);
+    this.#sight = new Viewport(this.view, Math.max(1, width), Math.max(1, height), ratio);
     this.#coveredTop = coveredTop;
     this.#coveredBottom = coveredBottom;
     this.#set(this.view);
@@ -121,7 +121,7 @@ export class Camera {
 
   /** Moves the view by px: the board follows a finger that moves by as much. */
   panBy(dx: number, dy: number): void {
-    this.onHand();
+    this.onUserMove();
     this.#flight = null;
     this.#fitted = false;
     const { x, y, zoom } = this.view;
@@ -130,7 +130,7 @@ export class Camera {
 
   /** Zooms so that the board's point under (px, py) stays under it. */
   zoomAt(px: number, py: number, zoom: number): void {
-    this.onHand();
+    this.onUserMove();
     this.#flight = null;
     this.#fitted = false;
     this.#set(this.#anchored(px, py, zoom));
@@ -243,6 +243,6 @@ export class Camera {
   }
 
   #set(view: View): void {
-    this.#sight = new Sight(this.#clamped(view), this.width, this.height, this.ratio);
+    this.#sight = new Viewport(this.#clamped(view), this.width, this.height, this.ratio);
   }
 }

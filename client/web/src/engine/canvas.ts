@@ -1,27 +1,27 @@
 // Canvas helpers that work both on the main thread and in a worker.
 
-export type Sheet = HTMLCanvasElement | OffscreenCanvas;
-export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
+export type AnyCanvas = HTMLCanvasElement | OffscreenCanvas;
+export type Context2D = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
-export function sheetOf(width: number, height: number): Sheet {
+export function createCanvas(width: number, height: number): AnyCanvas {
   if (typeof OffscreenCanvas === "function") return new OffscreenCanvas(width, height);
-  const sheet = document.createElement("canvas");
-  sheet.width = width;
-  sheet.height = height;
-  return sheet;
+  const canvas = document.createElement("canvas");
+  canvas.width = width;
+  canvas.height = height;
+  return canvas;
 }
 
-const pens = new WeakMap<Sheet, Pen>();
+const contexts = new WeakMap<AnyCanvas, Context2D>();
 
 /**
  * Returns a canvas's 2D context, or throws. It caches the context, because Firefox refuses a second getContext call on a canvas that was
  * transferred to a worker.
  */
-export function penOf(sheet: Sheet, how?: CanvasRenderingContext2DSettings): Pen {
-  const known = pens.get(sheet);
+export function contextOf(canvas: AnyCanvas, how?: CanvasRenderingContext2DSettings): Context2D {
+  const known = contexts.get(canvas);
   if (known !== undefined) return known;
-  const pen = (sheet as HTMLCanvasElement).getContext("2d", how);
-  if (pen === null) throw new Error("this browser has no 2D canvas");
-  pens.set(sheet, pen);
-  return pen;
+  const ctx = (canvas as HTMLCanvasElement).getContext("2d", how);
+  if (ctx === null) throw new Error("this browser has no 2D canvas");
+  contexts.set(canvas, ctx);
+  return ctx;
 }

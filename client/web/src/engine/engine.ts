@@ -6,11 +6,11 @@ import { browserClock } from "./clock.ts";
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
 import { connect } from "./link.ts";
 import { LOUPE_REACH } from "./scene.ts";
-import { News } from "./mirror.ts";
-import type { Answer, Call, Happening, Order, Report, Status } from "./worker-messages.ts";
+import { ChangeTracker } from "./mirror.ts";
+import type { Answer, Call, EngineEvent, Command, Report, Status } from "./worker-messages.ts";
 import { Painter } from "./painter.ts";
 import { Session } from "./session.ts";
-import type { Sheet } from "./canvas.ts";
+import type { AnyCanvas } from "./canvas.ts";
 
 /** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
 const COPY_MS = 1000;
@@ -18,18 +18,18 @@ const COPY_MS = 1000;
 export class Engine {
   readonly #session: Session;
   readonly #painter: Painter;
-  readonly #news: News;
+  readonly #changes: ChangeTracker;
   readonly #report: (r: Report) => void;
-  #happened: Happening[] = [];
+  #happened: EngineEvent[] = [];
   #due = false; // a report is scheduled
   #all = false; // that report includes all changed chunks
   #copied = true; // false while the COPY_MS timer runs
 
   /** Takes the canvases of the board and the minimap. base is the page's URL. */
-  constructor(sheet: Sheet, map: Sheet, base: string, report: (r: Report) => void) {
+  constructor(canvas: AnyCanvas, map: AnyCanvas, base: string, report: (r: Report) => void) {
     serveFrom(base);
     this.#report = report;
-    const happened = (h: Happening) => {
+    const happened = (h: EngineEvent) => {
       this.#happened.push(h);
       this.#soon();
     };
@@ -59,26 +59,26 @@ export class Engine {
       },
     );
     const { board } = this.#session;
-    this.#painter = new Painter(sheet, map, board);
-    this.#news = new News(board);
+    this.#painter = new Painter(canvas, map, board);
+    this.#changes = new ChangeTracker(board);
     board.onChange = (chunk, tiles) => {
       this.#painter.changed(chunk, tiles);
       const close = this.#close(chunk);
       if (close && tiles !== null) {
-        this.#news.place(chunk, tiles);
+        this.#changes.place(chunk, tiles);
         return this.#soon();
       }
-      this.#news.note(chunk, tiles === null);
+      this.#changes.note(chunk, tiles === null);
       if (close || this.#session.state.kind === "loading") this.#soon(true);
       else this.#later();
     };
   }
 
-  take(orders: readonly Order[]): void {
-    for (const o of orders) {
+  take(commands: readonly Command[]): void {
+    for (const o of commands) {
       if (o.kind === "call") this.#call(o.call);
       else this.#painter.take(o);
-      if (o.kind === "scene" && (o.change.selected !== undefined || o.change.cursor !== undefined) && this.#news.waits) this.#soon(true);
+      if (o.kind === "scene" && (o.change.selected !== undefined || o.change.cursor !== undefined) && this.#changes.waits) this.#soon(true);
     }
   }
 
@@ -92,7 +92,7 @@ export class Engine {
     this.#copied = false;
     browserClock.after(COPY_MS, () => {
       this.#copied = true;
-      if (this.#news.waits) this.#soon(true);
+      if (this.#changes.waits) this.#soon(true);
     });
   }
 
@@ -138,8 +138,8 @@ export class Engine {
       this.#due = false;
       this.#painter.follow();
       const happened = this.#happened;
-      const news = happened.length > 0 || (this.#all && this.#news.lacking.length > 0);
-      const tiles = this.#news.take(this.#all);
+      const news = happened.length > 0 || (this.#all && this.#changes.lacking.length > 0);
+      const tiles = this.#changes.take(this.#all);
       this.#happened = [];
       this.#all = false;
       this.#report({ tiles, status: news ? this.#status() : null, happened });
@@ -154,7 +154,7 @@ export class Engine {
       settings, epoch, user, bannedUntilMs, hasBoard, divergences,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       pending: pending.all, armed, heldMs,
-      unknown: [...this.#news.lacking, ...(state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c)))],
+      unknown: [...this.#changes.lacking, ...(state.kind === "live" ? [] : [...rectChunks(board.scope)].filter((c) => !board.knows(c)))],
     };
   }
 }

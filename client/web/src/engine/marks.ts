@@ -5,8 +5,8 @@ import type { Point } from "../protocol/grid.ts";
 import { COLOUR_KEYS } from "./scene.ts";
 import type { Picture } from "./past.ts";
 import type { Mark, Scene, Size } from "./scene.ts";
-import type { Pen } from "./canvas.ts";
-import type { Sight } from "./viewport.ts";
+import type { Context2D } from "./canvas.ts";
+import type { Viewport } from "./viewport.ts";
 
 /** From this zoom on symbols are legible, px per tile. */
 const ZOOM_SYMBOLS = 16;
@@ -17,7 +17,7 @@ export function symbolOf(colour: number): string {
 }
 
 /** The part of the board in view, in whole tiles: from the first up to the last, exclusive. */
-function inView(c: Sight, s: Size): { x0: number; y0: number; x1: number; y1: number } {
+function inView(c: Viewport, s: Size): { x0: number; y0: number; x1: number; y1: number } {
   const from = c.toBoard(0, 0);
   const to = c.toBoard(c.width, c.height);
   return {
@@ -25,7 +25,7 @@ function inView(c: Sight, s: Size): { x0: number; y0: number; x1: number; y1: nu
   };
 }
 
-export function drawGrid(ctx: Pen, c: Sight, s: Size): void {
+export function drawGrid(ctx: Context2D, c: Viewport, s: Size): void {
   const { x0, y0, x1, y1 } = inView(c, s);
   const line = Math.max(1, Math.round(c.ratio / 2));
   ctx.fillStyle = "rgba(110,120,135,.22)";
@@ -36,7 +36,7 @@ export function drawGrid(ctx: Pen, c: Sight, s: Size): void {
 }
 
 /** Draws the symbol of every visible tile. light marks the colours that need dark text. */
-export function drawSymbols(ctx: Pen, c: Sight, s: Size, board: Picture, light: readonly boolean[]): void {
+export function drawSymbols(ctx: Context2D, c: Viewport, s: Size, board: Picture, light: readonly boolean[]): void {
   if (c.view.zoom < ZOOM_SYMBOLS) return;
   const { x0, y0, x1, y1 } = inView(c, s);
   const side = c.view.zoom * c.ratio;
@@ -54,7 +54,7 @@ export function drawSymbols(ctx: Pen, c: Sight, s: Size, board: Picture, light: 
   }
 }
 
-export function drawMarks(ctx: Pen, scene: Scene): void {
+export function drawMarks(ctx: Context2D, scene: Scene): void {
   const { sight: c, colours, pending, armed, hover, cursor, selected, aim } = scene;
   const fill = (p: Mark, alpha: number) => {
     const [x, y] = [c.deviceX(p.x), c.deviceY(p.y)];
@@ -74,13 +74,13 @@ export function drawMarks(ctx: Pen, scene: Scene): void {
 }
 
 /** Draws rings around tiles, of those that are in view. */
-export function drawRings(ctx: Pen, c: Sight, s: Size, tiles: readonly Point[]): void {
+export function drawRings(ctx: Context2D, c: Viewport, s: Size, tiles: readonly Point[]): void {
   const { x0, y0, x1, y1 } = inView(c, s);
   for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, c, p, 1, false);
 }
 
 /** Outlines a tile in white and black, to be visible on any colour. The ring is at least 10 px across. */
-function ring(ctx: Pen, c: Sight, p: Point, px: number, dashed: boolean): void {
+function ring(ctx: Context2D, c: Viewport, p: Point, px: number, dashed: boolean): void {
   const x0 = c.deviceX(p.x);
   const y0 = c.deviceY(p.y);
   const side = Math.max(c.deviceX(p.x + 1) - x0, 10 * c.ratio);

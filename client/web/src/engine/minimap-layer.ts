@@ -4,19 +4,19 @@
 import { CHUNK_SIZE, chunkOf } from "../protocol/grid.ts";
 import type { Picture } from "./past.ts";
 import type { Scene } from "./scene.ts";
-import { penOf, type Sheet } from "./canvas.ts";
+import { contextOf, type AnyCanvas } from "./canvas.ts";
 
 const FOLLOW_MS = 250;
 
-export class SmallMap {
-  readonly #sheet: Sheet;
+export class MinimapLayer {
+  readonly #canvas: AnyCanvas;
   readonly #scene: Scene;
   readonly #board: () => Picture;
   #timer = 0;
 
   /** board gives what is drawn at the moment. */
-  constructor(sheet: Sheet, scene: Scene, board: () => Picture) {
-    this.#sheet = sheet;
+  constructor(canvas: AnyCanvas, scene: Scene, board: () => Picture) {
+    this.#canvas = canvas;
     this.#scene = scene;
     this.#board = board;
   }
@@ -37,12 +37,12 @@ export class SmallMap {
   #paint({ map, board: size, colours, overview, ready }: Scene, board: Picture): void {
     if (map === null || size === null || !ready) return;
     const { width, height } = map;
-    const pen = penOf(this.#sheet);
-    if (this.#sheet.width !== width || this.#sheet.height !== height) {
-      this.#sheet.width = width;
-      this.#sheet.height = height;
+    const ctx = contextOf(this.#canvas);
+    if (this.#canvas.width !== width || this.#canvas.height !== height) {
+      this.#canvas.width = width;
+      this.#canvas.height = height;
     }
-    if (overview !== null) return pen.drawImage(overview, 0, 0, width, height);
+    if (overview !== null) return ctx.drawImage(overview, 0, 0, width, height);
     const image = new ImageData(width, height);
     const pixels = new Uint32Array(image.data.buffer);
     const words = Uint32Array.from(colours.words);
@@ -60,6 +60,6 @@ export class SmallMap {
         pixels[row * width + col] = words[tiles === null ? 0 : tiles[line + x]!]!;
       }
     }
-    pen.putImageData(image, 0, 0);
+    ctx.putImageData(image, 0, 0);
   }
 }

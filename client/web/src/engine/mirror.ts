@@ -59,7 +59,7 @@ export function allOf(board: Picture): Chunks {
 }
 
 /** Collects a board's changes until they are sent to its mirror. */
-export class News {
+export class ChangeTracker {
   readonly #board: Picture;
   #scope = NOWHERE; // as last sent
   readonly #placed: number[] = []; // urgent placements, encoded as Runs

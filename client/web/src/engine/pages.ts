@@ -6,7 +6,7 @@ import { Backlog, FRAME_COST_MAX, share } from "./backlog.ts";
 import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect } from "../protocol/grid.ts";
 import type { Picture } from "./past.ts";
 import type { Colours } from "./scene.ts";
-import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
+import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
 const PAGE_CHUNKS = 5; // along a side
@@ -31,10 +31,10 @@ export function reductionFor(deviceZoom: number): Reduction {
 type PageRect = ChunkRect;
 
 /** A page at one reduction. */
-interface Print {
+interface Raster {
   readonly by: Reduction;
-  readonly canvas: Sheet;
-  readonly context: Pen;
+  readonly canvas: AnyCanvas;
+  readonly context: Context2D;
   readonly image: ImageData | null; // null at full size
   readonly pixels: Uint32Array; // of the image
   readonly blank: Set<number>; // chunks that were never painted: those that were not in view
@@ -43,7 +43,7 @@ interface Print {
 }
 
 interface Page {
-  readonly prints: Print[];
+  readonly rasters: Raster[];
 }
 
 export class Pages {
@@ -83,7 +83,7 @@ export class Pages {
     const page = this.#pages.get(pageOf(chunk));
     if (page === undefined) return;
     if (!rectHas(this.#view, chunk)) tiles = null;
-    for (const p of page.prints) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
+    for (const p of page.rasters) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
   }
 
   /**
@@ -93,10 +93,10 @@ export class Pages {
   paint(view: ChunkRect, by: Reduction, nowMs: number): boolean {
     this.#view = view;
     let left = FRAME_COST_MAX;
-    const waiting: Print[] = [];
+    const waiting: Raster[] = [];
     const pages = pagesWith(view);
     for (const id of pagesOf(pages)) {
-      const p = this.#print(id, by);
+      const p = this.#raster(id, by);
       if (p === null) continue;
       left -= this.#paintBlank(p, Infinity, view);
       if (p.backlog.has(view)) waiting.push(p);
@@ -109,7 +109,7 @@ export class Pages {
   /** Allocates the canvases while the board loads, because browsers are slow to create them. */
   prepare(view: ChunkRect, by: Reduction): void {
     for (const id of pagesOf(pagesWith(view))) {
-      if (this.#prints(id).length === 0) this.#print(id, by)?.context.putImageData(this.#image, 0, 0);
+      if (this.#rasters(id).length === 0) this.#raster(id, by)?.context.putImageData(this.#image, 0, 0);
     }
   }
 
@@ -118,7 +118,7 @@ export class Pages {
     if (by === 1) return false;
     let found = false;
     for (const id of pagesOf(pages)) {
-      const p = this.#prints(id).find((print) => print.by === by);
+      const p = this.#rasters(id).find((raster) => raster.by === by);
       if (p === undefined || p.rough.size === 0) continue;
       found = true;
       if (left <= 0) break;
@@ -133,14 +133,14 @@ export class Pages {
     return found;
   }
 
-  #prints(id: number): readonly Print[] {
-    return this.#pages.get(id)?.prints ?? [];
+  #rasters(id: number): readonly Raster[] {
+    return this.#pages.get(id)?.rasters ?? [];
   }
 
   #paintAround({ col, row, cols, rows }: PageRect, by: Reduction, left: number): boolean {
     for (const id of pagesOf({ col: col - 1, row: row - 1, cols: cols + 2, rows: rows + 2 })) {
       if ((id & 0xff) >= PAGES_SIDE_MAX || id >> 8 >= PAGES_SIDE_MAX) continue;
-      const p = this.#print(id, by);
+      const p = this.#raster(id, by);
       if (p === null || p.blank.size === 0) continue;
       if (left <= 0) return true;
       left -= this.#paintBlank(p, left, null);
@@ -150,8 +150,8 @@ export class Pages {
   }
 
   /** Returns a page's canvas, or null if none is cached at this reduction. */
-  canvas(col: number, row: number, by: Reduction): Sheet | null {
-    return this.#prints((row << 8) | col).find((p) => p.by === by)?.canvas ?? null;
+  canvas(col: number, row: number, by: Reduction): AnyCanvas | null {
+    return this.#rasters((row << 8) | col).find((p) => p.by === by)?.canvas ?? null;
   }
 
   /** Evicts the least recently used pages, keeping PAGES_KEPT_MAX beyond those drawn. */
@@ -163,34 +163,34 @@ export class Pages {
   }
 
   /** Returns a page's raster, creating it if needed. Returns null instead of creating one outside the scope. */
-  #print(id: number, by: Reduction): Print | null {
+  #raster(id: number, by: Reduction): Raster | null {
     let page = this.#pages.get(id);
     if (page !== undefined) {
       this.#pages.delete(id); // it is the most recent one now
       this.#pages.set(id, page);
-      for (const p of page.prints) if (p.by === by) return p;
+      for (const p of page.rasters) if (p.by === by) return p;
     }
     const chunks = rectWithin(chunksOf(id), this.#board.scope);
     if (chunks.cols === 0 || chunks.rows === 0) return null;
     const side = PAGE_SIZE / by;
-    const canvas = sheetOf(side, side);
-    const context = penOf(canvas);
+    const canvas = createCanvas(side, side);
+    const context = contextOf(canvas);
     const image = by === 1 ? null : new ImageData(side, side);
     const pixels = image === null ? this.#pixels : new Uint32Array(image.data.buffer);
-    const print = { by, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), rough: new Set<number>(), backlog: new Backlog() };
-    if (page === undefined) this.#pages.set(id, (page = { prints: [] }));
-    page.prints.push(print);
-    return print;
+    const raster = { by, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), rough: new Set<number>(), backlog: new Backlog() };
+    if (page === undefined) this.#pages.set(id, (page = { rasters: [] }));
+    page.rasters.push(raster);
+    return raster;
   }
 
   #drop(id: number): void {
     // A canvas without a size gives its memory back at once.
-    for (const p of this.#prints(id)) p.canvas.width = p.canvas.height = 0;
+    for (const p of this.#rasters(id)) p.canvas.width = p.canvas.height = 0;
     this.#pages.delete(id);
   }
 
   /** Paints blank chunks inside `within` (null: anywhere), up to the budget `most`. Returns the cost. */
-  #paintBlank(p: Print, most: number, within: ChunkRect | null): number {
+  #paintBlank(p: Raster, most: number, within: ChunkRect | null): number {
     let cost = 0;
     for (const chunk of p.blank) {
       if (cost >= most) break;
@@ -204,7 +204,7 @@ export class Pages {
   }
 
   /** Repaints queued chunks inside `within`, then single tiles, up to the budget `most`. Returns the cost. */
-  #paint(p: Print, most: number, within: ChunkRect): number {
+  #paint(p: Raster, most: number, within: ChunkRect): number {
     const tileCost = p.image === null ? 1 : REDUCED_TILE_COST;
     let cost = 0;
     do {
@@ -221,14 +221,14 @@ export class Pages {
   }
 
   /** Copies a reduced raster to its canvas if it changed. Returns cost plus the cost of the copy. */
-  #put(p: Print, cost: number): number {
+  #put(p: Raster, cost: number): number {
     if (p.image === null || cost === 0) return cost;
     p.context.putImageData(p.image, 0, 0);
     return cost + PUT_COST;
   }
 
   /** Gives each pixel of a reduced chunk the colour of the tile in its middle. */
-  #paintRough(p: Print, chunk: number): void {
+  #paintRough(p: Raster, chunk: number): void {
     const colours = this.#board.tilesOf(chunk);
     if (colours === null) return this.#paintWhole(p, chunk);
     p.rough.add(chunk);
@@ -243,20 +243,20 @@ export class Pages {
     }
   }
 
-  #paintWhole(p: Print, chunk: number): void {
+  #paintWhole(p: Raster, chunk: number): void {
     p.rough.delete(chunk);
     if (p.image === null) this.#paintChunk(p, chunk);
     else this.#reduceChunk(p, chunk);
   }
 
-  #paintTile(p: Print, chunk: number, index: number): void {
+  #paintTile(p: Raster, chunk: number, index: number): void {
     const colours = this.#board.tilesOf(chunk);
     if (colours === null) return; // it is not followed any more, and was marked as a whole
     p.context.fillStyle = this.#colours[colours[index]!] ?? "#f0f";
     p.context.fillRect(leftOf(chunk) + (index % CHUNK_SIZE), topOf(chunk) + Math.floor(index / CHUNK_SIZE), 1, 1);
   }
 
-  #paintChunk(p: Print, chunk: number): void {
+  #paintChunk(p: Raster, chunk: number): void {
     const colours = this.#board.tilesOf(chunk);
     if (colours === null && !rectHas(this.#board.scope, chunk)) return p.context.clearRect(leftOf(chunk), topOf(chunk), CHUNK_SIZE, CHUNK_SIZE);
     if (colours === null) this.#pixels.fill(this.#words[0]!);
@@ -264,12 +264,12 @@ export class Pages {
     p.context.putImageData(this.#image, leftOf(chunk), topOf(chunk));
   }
 
-  #reduceTile(p: Print, chunk: number, index: number): void {
+  #reduceTile(p: Raster, chunk: number, index: number): void {
     const colours = this.#board.tilesOf(chunk);
     if (colours !== null) this.#reduce(p, chunk, colours, Math.floor((index % CHUNK_SIZE) / p.by), Math.floor(index / CHUNK_SIZE / p.by));
   }
 
-  #reduceChunk(p: Print, chunk: number): void {
+  #reduceChunk(p: Raster, chunk: number): void {
     const colours = this.#board.tilesOf(chunk);
     const side = CHUNK_SIZE / p.by;
     const blank = rectHas(this.#board.scope, chunk) ? this.#words[0]! : 0;
@@ -280,7 +280,7 @@ export class Pages {
   }
 
   /** Gives a pixel of a reduced chunk the mean colour of its tiles. */
-  #reduce(p: Print, chunk: number, colours: Uint8Array, x: number, y: number): void {
+  #reduce(p: Raster, chunk: number, colours: Uint8Array, x: number, y: number): void {
     const { by } = p;
     let even = 0; // sums of red and blue, 16 bits each
     let odd = 0; // and of green

@@ -14,9 +14,9 @@ import { Pages, pagesWith, PAGE_SIZE, reductionFor, type Reduction } from "./pag
 import type { Picture } from "./past.ts";
 import { ProtectedLayer } from "./protected-layer.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
-import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
-import { Sight } from "./viewport.ts";
-import { SmallMap } from "./minimap-layer.ts";
+import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
+import { Viewport } from "./viewport.ts";
+import { MinimapLayer } from "./minimap-layer.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
 /** Darkens the board under the heat map, which would otherwise look like more tiles. */
@@ -45,8 +45,8 @@ class Painting<T extends Picture = Picture> {
 }
 
 export class Painter {
-  readonly #sheet: Sheet;
-  readonly #pen: Pen;
+  readonly #canvas: AnyCanvas;
+  readonly #ctx: Context2D;
   readonly #scene = emptyScene();
   readonly #live: Painting;
   #still: Painting<Mirror> | null = null; // a past or saved board, drawn instead of the live one
@@ -55,18 +55,18 @@ export class Painter {
   /** Where people paint. */
   readonly heat = new Heat();
   readonly #heatLayer = new HeatLayer(this.heat, browserClock, (picture) => this.#takeHeat(picture));
-  readonly #heatSheet = sheetOf(1, 1);
+  readonly #heatCanvas = createCanvas(1, 1);
   #warm = false;
-  readonly #map: SmallMap;
+  readonly #map: MinimapLayer;
   #asked = false; // an animation frame is requested
   #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // drawn last; a view that moves is drawn again anyway
 
   /** Takes the canvases of the board and the minimap. */
-  constructor(sheet: Sheet, map: Sheet, live: Picture) {
+  constructor(canvas: AnyCanvas, map: AnyCanvas, live: Picture) {
     this.#live = new Painting(live);
-    this.#sheet = sheet;
-    this.#pen = penOf(sheet, { alpha: false });
-    this.#map = new SmallMap(map, this.#scene, () => (this.#still ?? this.#live).board);
+    this.#canvas = canvas;
+    this.#ctx = contextOf(canvas, { alpha: false });
+    this.#map = new MinimapLayer(map, this.#scene, () => (this.#still ?? this.#live).board);
   }
 
   take(d: Drawing): void {
@@ -103,9 +103,9 @@ export class Painter {
   #takeHeat(picture: ImageData | null): void {
     this.#warm = picture !== null;
     if (picture !== null) {
-      this.#heatSheet.width = picture.width;
-      this.#heatSheet.height = picture.height;
-      penOf(this.#heatSheet).putImageData(picture, 0, 0);
+      this.#heatCanvas.width = picture.width;
+      this.#heatCanvas.height = picture.height;
+      contextOf(this.#heatCanvas).putImageData(picture, 0, 0);
     }
     this.#due();
   }
@@ -119,15 +119,15 @@ export class Painter {
     const { colours, device, heat, templates, sight, board } = change;
     if (change.overview !== undefined) this.#scene.overview?.close(); // frees megabytes without waiting for garbage collection
     Object.assign(this.#scene, change);
-    if (sight !== undefined) this.#scene.sight = Sight.of(sight);
+    if (sight !== undefined) this.#scene.sight = Viewport.of(sight);
     if (colours !== undefined) for (const p of [this.#live, this.#still]) p?.pages.setColours(colours);
     if (templates !== undefined) this.#template.take(templates);
     if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
     if (heat !== undefined) this.#heatLayer.on = heat;
     if ([change.map, board, change.overview, change.ready, colours].some((v) => v !== undefined)) this.#map.stale(true);
     if (device === undefined) return this.#due();
-    this.#sheet.width = device.width;
-    this.#sheet.height = device.height;
+    this.#canvas.width = device.width;
+    this.#canvas.height = device.height;
     this.#draw(performance.now()); // a resized canvas is black
   }
 
@@ -158,24 +158,24 @@ export class Painter {
 
   #draw(nowMs: number): void {
     const { board, ready, grid, symbols, theme, sight, colours, rings } = this.#scene;
-    const pen = this.#pen;
-    pen.fillStyle = theme.backdrop;
-    pen.fillRect(0, 0, this.#sheet.width, this.#sheet.height);
+    const ctx = this.#ctx;
+    ctx.fillStyle = theme.backdrop;
+    ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
     if (board === null) return;
     this.#view = this.#chunksInView(board);
     const shown = this.#still ?? this.#live;
-    this.#drawSheet(board, shown.board);
+    this.#drawBackground(board, shown.board);
     const by = reductionFor(sight.view.zoom * sight.ratio);
     if (!ready) return shown.pages.prepare(this.#view, by);
     if (this.#drawPages(board, shown.pages, by, nowMs)) this.#due();
     if (this.#warm) this.#drawHeat(board);
-    this.#template.draw(pen, this.#scene);
-    if (symbols) drawSymbols(pen, sight, board, shown.board, colours.light);
-    if (grid && sight.view.zoom >= ZOOM_AIM) drawGrid(pen, sight, board);
-    this.#protected.draw(pen, this.#scene);
-    drawRings(pen, sight, board, rings);
-    drawMarks(pen, this.#scene);
-    drawTarget(pen, this.#scene);
+    this.#template.draw(ctx, this.#scene);
+    if (symbols) drawSymbols(ctx, sight, board, shown.board, colours.light);
+    if (grid && sight.view.zoom >= ZOOM_AIM) drawGrid(ctx, sight, board);
+    this.#protected.draw(ctx, this.#scene);
+    drawRings(ctx, sight, board, rings);
+    drawMarks(ctx, this.#scene);
+    drawTarget(ctx, this.#scene);
   }
 
   #chunksInView({ width, height }: Size): ChunkRect {
@@ -188,27 +188,27 @@ export class Painter {
   }
 
   /** Draws the board's border and background, and the overview if loaded tiles do not cover the view. */
-  #drawSheet({ width, height }: Size, board: Picture): void {
+  #drawBackground({ width, height }: Size, board: Picture): void {
     const { sight, theme, ready, overview } = this.#scene;
-    const pen = this.#pen;
+    const ctx = this.#ctx;
     const [x0, y0, x1, y1] = [sight.deviceX(0), sight.deviceY(0), sight.deviceX(width), sight.deviceY(height)];
     const edge = Math.max(1, Math.round(sight.ratio));
-    pen.fillStyle = theme.edge;
-    pen.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
-    pen.fillStyle = theme.unknown;
-    pen.fillRect(x0, y0, x1 - x0, y1 - y0);
+    ctx.fillStyle = theme.edge;
+    ctx.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
+    ctx.fillStyle = theme.unknown;
+    ctx.fillRect(x0, y0, x1 - x0, y1 - y0);
     if (overview === null || (ready && sameRect(rectWithin(this.#view, board.scope), this.#view))) return;
-    pen.imageSmoothingEnabled = true;
-    pen.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
+    ctx.imageSmoothingEnabled = true;
+    ctx.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
   }
 
   /** Draws the visible pages. Returns true if painting is unfinished and needs another frame. */
   #drawPages(board: Size, pages: Pages, by: Reduction, nowMs: number): boolean {
     const { sight } = this.#scene;
-    const pen = this.#pen;
+    const ctx = this.#ctx;
     const deviceZoom = sight.view.zoom * sight.ratio;
-    pen.imageSmoothingEnabled = deviceZoom < 1;
-    pen.imageSmoothingQuality = "low";
+    ctx.imageSmoothingEnabled = deviceZoom < 1;
+    ctx.imageSmoothingQuality = "low";
     const more = pages.paint(this.#view, by, nowMs);
     const view = pagesWith(this.#view);
     let drawn = 0;
@@ -221,7 +221,7 @@ export class Painter {
         const height = Math.min(PAGE_SIZE, board.height - y);
         const shrink = picture.width / PAGE_SIZE;
         const [x0, y0] = [sight.deviceX(x), sight.deviceY(y)];
-        pen.drawImage(picture, 0, 0, width * shrink, height * shrink, x0, y0, sight.deviceX(x + width) - x0, sight.deviceY(y + height) - y0);
+        ctx.drawImage(picture, 0, 0, width * shrink, height * shrink, x0, y0, sight.deviceX(x + width) - x0, sight.deviceY(y + height) - y0);
         drawn++;
       }
     }
@@ -232,12 +232,12 @@ export class Painter {
   #drawHeat(board: Size): void {
     const { sight } = this.#scene;
     const [x0, y0] = [sight.deviceX(0), sight.deviceY(0)];
-    this.#pen.globalAlpha = Math.min(1, ZOOM_AIM / sight.view.zoom); // close up, players need to see the tiles
-    this.#pen.fillStyle = HEAT_SHADE;
-    this.#pen.fillRect(x0, y0, sight.deviceX(board.width) - x0, sight.deviceY(board.height) - y0);
-    const { width, height } = this.#heatSheet;
-    this.#pen.imageSmoothingEnabled = true;
-    this.#pen.drawImage(this.#heatSheet, x0, y0, sight.deviceX(width * HEAT_CELL) - x0, sight.deviceY(height * HEAT_CELL) - y0);
-    this.#pen.globalAlpha = 1;
+    this.#ctx.globalAlpha = Math.min(1, ZOOM_AIM / sight.view.zoom); // close up, players need to see the tiles
+    this.#ctx.fillStyle = HEAT_SHADE;
+    this.#ctx.fillRect(x0, y0, sight.deviceX(board.width) - x0, sight.deviceY(board.height) - y0);
+    const { width, height } = this.#heatCanvas;
+    this.#ctx.imageSmoothingEnabled = true;
+    this.#ctx.drawImage(this.#heatCanvas, x0, y0, sight.deviceX(width * HEAT_CELL) - x0, sight.deviceY(height * HEAT_CELL) - y0);
+    this.#ctx.globalAlpha = 1;
   }
 }

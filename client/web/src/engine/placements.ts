@@ -3,11 +3,11 @@
 
 import { Cooldown } from "./cooldown.ts";
 import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
-import { Code, passes } from "../protocol/refusals.ts";
+import { Code, isTransient } from "../protocol/refusals.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
 import type { Timers } from "./timers.ts";
 import type * as wire from "../protocol/wire.ts";
-import type { Armed, PlaceResult, SessionEvents, World } from "./session-deps.ts";
+import type { Armed, PlaceResult, SessionEvents, SessionDeps } from "./session-deps.ts";
 
 const BUSY_RETRIES_MAX = 3;
 export const NOTICE_RETRY_MS_MIN = 500;
@@ -36,7 +36,7 @@ function check(s: Settings, { x, y, colour }: Armed): number {
 export class Placements {
   readonly pending = new PendingPlacements();
   readonly cooldown: Cooldown;
-  readonly #world: World;
+  readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   readonly #timers: Timers;
   readonly #host: Host;
@@ -44,12 +44,12 @@ export class Placements {
   #armed: Armed | null = null;
   #heldUntilMs = 0;
 
-  constructor(world: World, events: SessionEvents, timers: Timers, host: Host) {
-    this.#world = world;
+  constructor(deps: SessionDeps, events: SessionEvents, timers: Timers, host: Host) {
+    this.#deps = deps;
     this.#events = events;
     this.#timers = timers;
     this.#host = host;
-    this.cooldown = new Cooldown(world.clock);
+    this.cooldown = new Cooldown(deps.clock);
   }
 
   /** Resets all state when the user changes or signs out. */
@@ -95,7 +95,7 @@ export class Placements {
 
   /** What is left of the armed tile's time to undo. */
   get heldMs(): number {
-    return this.#armed === null ? 0 : Math.max(0, this.#heldUntilMs - this.#world.clock.now());
+    return this.#armed === null ? 0 : Math.max(0, this.#heldUntilMs - this.#deps.clock.now());
   }
 
   /** Refuses the armed tile as soon as new settings forbid it, so that the player can choose another. */
@@ -136,12 +136,12 @@ export class Placements {
     this.#armed = null;
     if (holdMs > 0 || this.cooldown.leftMs() > 0) {
       this.#armed = { x, y, colour };
-      this.#heldUntilMs = this.#world.clock.now() + holdMs;
+      this.#heldUntilMs = this.#deps.clock.now() + holdMs;
       this.#aim();
       this.#events.pending();
       return { ok: true, armed: true };
     }
-    const p = this.pending.add(this.#turn, this.#world.nonce(), x, y, colour, this.#world.clock.now());
+    const p = this.pending.add(this.#turn, this.#deps.nonce(), x, y, colour, this.#deps.clock.now());
     this.#send(p);
     this.#events.pending();
     return { ok: true, armed: false };
@@ -157,12 +157,12 @@ export class Placements {
   retryIn(ms: number): void {
     const p = this.pending.unsettled;
     if (p === null) return;
-    p.sendAgainMs = Math.min(p.sendAgainMs, this.#world.clock.now() + ms);
+    p.sendAgainMs = Math.min(p.sendAgainMs, this.#deps.clock.now() + ms);
     this.#schedule();
   }
 
   #send(p: Pending): void {
-    p.sendAgainMs = this.#world.clock.now() + ANSWER_MS_MAX;
+    p.sendAgainMs = this.#deps.clock.now() + ANSWER_MS_MAX;
     this.#host.send({ type: "place", turn: p.turn, nonce: p.nonce, x: p.x, y: p.y, colour: p.colour });
     this.#schedule();
   }
@@ -170,7 +170,7 @@ export class Placements {
   #schedule(): void {
     const p = this.pending.unsettled;
     if (p === null) return this.#timers.cancel("place");
-    this.#timers.after("place", Math.max(0, p.sendAgainMs - this.#world.clock.now()), () => {
+    this.#timers.after("place", Math.max(0, p.sendAgainMs - this.#deps.clock.now()), () => {
       const again = this.pending.unsettled;
       if (again !== null && this.#host.linked) this.#send(again);
     });
@@ -191,7 +191,7 @@ export class Placements {
   }
 
   #answered(p: Pending, m: wire.Placed): void {
-    const now = this.#world.clock.now();
+    const now = this.#deps.clock.now();
     switch (m.verdict) {
       case "accepted":
         p.state = "accepted";
@@ -217,9 +217,9 @@ export class Placements {
   #refused(p: Pending, m: wire.Placed): void {
     if (p.state === "charged" && m.code === Code.superseded) {
       this.pending.remove(p); // it was recorded, so it reached the board before the user's newer tile
-    } else if (p.state === "charged" || (passes(m.code, m.waitMs) && p.busy++ < BUSY_RETRIES_MAX)) {
+    } else if (p.state === "charged" || (isTransient(m.code, m.waitMs) && p.busy++ < BUSY_RETRIES_MAX)) {
       // Retry. A recorded placement cannot be rejected, so its refusal applies only to this attempt.
-      p.sendAgainMs = this.#world.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#world.random());
+      p.sendAgainMs = this.#deps.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#deps.random());
     } else {
       this.pending.remove(p);
       this.#events.refused(p, m.code);

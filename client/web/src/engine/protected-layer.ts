@@ -1,6 +1,6 @@
 // Marks the protected areas. They always have a border. Stripes appear only while a colour is selected, so spectators see the picture undisturbed.
 
-import { penOf, sheetOf, type Pen } from "./canvas.ts";
+import { contextOf, createCanvas, type Context2D } from "./canvas.ts";
 import type { Scene } from "./scene.ts";
 
 /** The distance between stripes, px. */
@@ -12,39 +12,39 @@ const LIGHT = "#fff";
 export class ProtectedLayer {
   #stripes: CanvasPattern | null = null;
 
-  draw(pen: Pen, { protectedAreas, painting, sight, board, device }: Scene): void {
+  draw(ctx: Context2D, { protectedAreas, painting, sight, board, device }: Scene): void {
     if (board === null || protectedAreas.length === 0) return;
-    pen.save();
-    pen.beginPath();
+    ctx.save();
+    ctx.beginPath();
     for (const { x, y, width, height } of protectedAreas) {
       const [left, top] = [sight.deviceX(x), sight.deviceY(y)];
       const [right, bottom] = [sight.deviceX(Math.min(board.width, x + width)), sight.deviceY(Math.min(board.height, y + height))];
-      if (Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom)) pen.rect(left, top, right - left, bottom - top);
+      if (Math.max(0, left) < Math.min(device.width, right) && Math.max(0, top) < Math.min(device.height, bottom)) ctx.rect(left, top, right - left, bottom - top);
     }
     if (painting) {
-      pen.fillStyle = this.#stripes ??= stripes(pen, Math.round(STRIPE_PX * sight.ratio));
-      pen.fill();
+      ctx.fillStyle = this.#stripes ??= stripes(ctx, Math.round(STRIPE_PX * sight.ratio));
+      ctx.fill();
     }
-    pen.globalAlpha = 0.75;
+    ctx.globalAlpha = 0.75;
     for (const [colour, px] of [[LIGHT, 4], [DARK, 2]] as const) {
-      pen.strokeStyle = colour;
-      pen.lineWidth = px * sight.ratio;
-      pen.stroke();
+      ctx.strokeStyle = colour;
+      ctx.lineWidth = px * sight.ratio;
+      ctx.stroke();
     }
-    pen.restore();
+    ctx.restore();
   }
 }
 
-function stripes(target: Pen, side: number): CanvasPattern {
-  const sheet = sheetOf(side, side);
-  const pen = penOf(sheet);
+function stripes(target: Context2D, side: number): CanvasPattern {
+  const canvas = createCanvas(side, side);
+  const ctx = contextOf(canvas);
   const width = Math.round(side / 5);
-  pen.globalAlpha = 0.35;
+  ctx.globalAlpha = 0.35;
   for (let y = 0; y < side; y++) {
     for (let x = 0; x < 2 * width; x++) {
-      pen.fillStyle = x < width ? DARK : LIGHT;
-      pen.fillRect((x + side - y) % side, y, 1, 1);
+      ctx.fillStyle = x < width ? DARK : LIGHT;
+      ctx.fillRect((x + side - y) % side, y, 1, 1);
     }
   }
-  return target.createPattern(sheet, "repeat")!;
+  return target.createPattern(canvas, "repeat")!;
 }

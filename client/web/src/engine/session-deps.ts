@@ -26,7 +26,7 @@ export interface LinkEvents {
 }
 
 /** The session's access to time, the network and randomness. */
-export interface World {
+export interface SessionDeps {
   readonly clock: Clock;
   connect(events: LinkEvents): Link;
   /** Fetches the whole board, or rejects. With fresh, it bypasses caches. */

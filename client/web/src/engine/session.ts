@@ -13,7 +13,7 @@ import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Timers } from "./timers.ts";
 import * as wire from "../protocol/wire.ts";
-import type { Armed, Link, PlaceResult, SessionEvents, SessionState, World } from "./session-deps.ts";
+import type { Armed, Link, PlaceResult, SessionEvents, SessionState, SessionDeps } from "./session-deps.ts";
 
 export type { LinkEvents, PlaceResult, SessionState } from "./session-deps.ts";
 
@@ -39,7 +39,7 @@ const CLOSE_FLOOD = 4000;
 
 export class Session {
   readonly board = new Board();
-  readonly #world: World;
+  readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   #state: SessionState = { kind: "connecting" };
   #link: Link | null = null;
@@ -69,13 +69,13 @@ export class Session {
   readonly #placements: Placements;
   readonly #audit: Audit;
 
-  constructor(world: World, events: SessionEvents) {
-    this.#world = world;
+  constructor(deps: SessionDeps, events: SessionEvents) {
+    this.#deps = deps;
     this.#events = events;
-    this.#timers = new Timers(world.clock);
+    this.#timers = new Timers(deps.clock);
     this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#link?.send({ type: "getHashes", chunks }));
     const session = this;
-    this.#placements = new Placements(world, events, this.#timers, {
+    this.#placements = new Placements(deps, events, this.#timers, {
       get settings() {
         return session.#settings;
       },
@@ -128,7 +128,7 @@ export class Session {
     this.#based = false;
     let link: Link | null = null;
     const mine = () => this.#link === link && link !== null;
-    link = this.#world.connect({
+    link = this.#deps.connect({
       message: (m) => {
         if (mine()) this.#receive(m);
       },
@@ -137,13 +137,13 @@ export class Session {
       },
     });
     this.#link = link;
-    this.#heardMs = this.#world.clock.now();
+    this.#heardMs = this.#deps.clock.now();
     this.#watch();
   }
 
   /** Drops a connection that is silent for too long. Messages only update a timestamp, which is cheaper than resetting a timer. */
   #watch(): void {
-    const leftMs = this.#heardMs + (this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX) - this.#world.clock.now();
+    const leftMs = this.#heardMs + (this.#greeted ? this.#heartbeatMs * SILENT_BEATS : HELLO_MS_MAX) - this.#deps.clock.now();
     if (leftMs <= 0) this.#lost(0);
     else this.#timers.after("watchdog", leftMs, () => this.#watch());
   }
@@ -170,7 +170,7 @@ export class Session {
    * monotonic clock may not count.
    */
   wake(sleptMs = 0): void {
-    const silentMs = this.#world.clock.now() - this.#heardMs + sleptMs;
+    const silentMs = this.#deps.clock.now() - this.#heardMs + sleptMs;
     const stale = this.#greeted && silentMs > this.#heartbeatMs + 1000;
     if (this.#state.kind === "parked" || this.#state.kind === "waiting" || stale) this.connect();
   }
@@ -185,7 +185,7 @@ export class Session {
   }
 
   #lost(code: number): void {
-    const clock = this.#world.clock;
+    const clock = this.#deps.clock;
     if (this.#greeted && clock.now() - this.#greetedMs >= HEALTHY_MS_MIN) this.#attempts = 0;
     this.#unlink();
     if (CLOSE_FAULTY.includes(code)) {
@@ -198,18 +198,18 @@ export class Session {
     let most = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) most = BACKOFF_MS_MAX;
     this.#attempts++;
-    this.#reconnectIn(most * this.#world.random());
+    this.#reconnectIn(most * this.#deps.random());
   }
 
   #reconnectIn(ms: number): void {
-    this.#setState({ kind: "waiting", untilMs: this.#world.clock.now() + ms });
+    this.#setState({ kind: "waiting", untilMs: this.#deps.clock.now() + ms });
     this.#timers.after("reconnect", ms, () => this.connect());
   }
 
   // ---- receiving ----
 
   #receive(m: wire.ServerMessage): void {
-    this.#heardMs = this.#world.clock.now();
+    this.#heardMs = this.#deps.clock.now();
     if (m.type === "hello") return this.#hello(m);
     if (!this.#greeted) return;
     switch (m.type) {
@@ -230,7 +230,7 @@ export class Session {
       case "notice":
         return this.#notice(m);
       case "move": // the node keeps serving for withinMs; jitter spreads the reconnects
-        if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#world.random(), () => this.connect());
+        if (!this.#timers.has("reconnect")) this.#timers.after("reconnect", m.withinMs * this.#deps.random(), () => this.connect());
         return;
     }
   }
@@ -320,7 +320,7 @@ export class Session {
 
   #fetch(fresh: boolean): void {
     const number = ++this.#fetches;
-    this.#world.fetchBoard(fresh).then(
+    this.#deps.fetchBoard(fresh).then(
       (body) => {
         if (number !== this.#fetches) return;
         if (this.#epoch === null || !sameWord(body.epoch, this.#epoch)) return this.#fetchAgain(true); // a cache's copy of an older board
@@ -342,7 +342,7 @@ export class Session {
   /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
   #fetchAgain(fresh: boolean, retryMs = 0): void {
     const most = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_BASE * 2 ** this.#fetchFailures++);
-    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#world.random() : most * this.#world.random();
+    const ms = retryMs > 0 ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#deps.random() : most * this.#deps.random();
     this.#timers.after("fetch", ms, () => this.#fetch(fresh));
   }
 
@@ -367,7 +367,7 @@ export class Session {
   }
 
   #repair(): void {
-    const now = this.#world.clock.now();
+    const now = this.#deps.clock.now();
     if (now - this.#repairedMs >= REPAIR_ANSWER_MS_MAX) this.board.doubtRepairs();
     const chunks = this.board.takeRepairs(wire.REPAIR_CHUNKS_MAX);
     if (chunks.length > 0) {

@@ -2,27 +2,27 @@
 // cannot draw (Safari before 16.4).
 
 import { Engine } from "./engine.ts";
-import type { Order, Report } from "./worker-messages.ts";
+import type { Command, Report } from "./worker-messages.ts";
 
 /** Sends commands to the engine. Their tile buffers may be transferred, so do not reuse them. */
-export type Tell = (orders: readonly Order[]) => void;
+export type SendCommands = (commands: readonly Command[]) => void;
 
 interface Opening {
-  readonly sheets: readonly [board: OffscreenCanvas, map: OffscreenCanvas];
+  readonly canvases: readonly [board: OffscreenCanvas, map: OffscreenCanvas];
   readonly base: string;
 }
 
 /** Starts an engine on the canvases of the board and the minimap. Commands are queued until it is ready. */
-export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): Tell {
-  const early: Order[] = [];
-  let tell: Tell = (orders) => void early.push(...orders);
-  const opened = (engine: Tell) => {
+export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, report: (r: Report) => void): SendCommands {
+  const early: Command[] = [];
+  let tell: SendCommands = (commands) => void early.push(...commands);
+  const opened = (engine: SendCommands) => {
     tell = engine;
     tell(early);
   };
   const here = () => {
     const engine = new Engine(board, map, document.baseURI, report);
-    opened((orders) => engine.take(orders));
+    opened((commands) => engine.take(commands));
   };
   const there = () => {
     const worker = new Worker(import.meta.url, { type: "module" });
@@ -33,9 +33,9 @@ export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, re
     worker.onmessage = () => {
       worker.onerror = null;
       worker.onmessage = (e: MessageEvent<Report>) => report(e.data);
-      const sheets = [board.transferControlToOffscreen(), map.transferControlToOffscreen()] as const;
-      worker.postMessage({ sheets, base: document.baseURI } satisfies Opening, [...sheets]);
-      opened((orders) => worker.postMessage(orders, orders.flatMap(buffers)));
+      const canvases = [board.transferControlToOffscreen(), map.transferControlToOffscreen()] as const;
+      worker.postMessage({ canvases, base: document.baseURI } satisfies Opening, [...canvases]);
+      opened((commands) => worker.postMessage(commands, commands.flatMap(buffers)));
     };
   };
   try {
@@ -44,26 +44,26 @@ export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, re
   } catch {
     here(); // not allowed
   }
-  return (orders) => tell(orders);
+  return (commands) => tell(commands);
 }
 
 /** Returns the buffers of a message to transfer instead of copying. */
-function buffers(o: Order | Report["tiles"][number]): Transferable[] {
+function buffers(o: Command | Report["tiles"][number]): Transferable[] {
   return o.kind === "runs" ? [o.runs.buffer as ArrayBuffer] : o.kind === "chunks" ? [o.tiles.buffer as ArrayBuffer] : [];
 }
 
 /** The part of the worker's global scope that runWorker uses. */
 export interface WorkerScope {
   postMessage(message: Report | null, transfer?: Transferable[]): void;
-  onmessage: ((e: MessageEvent<Opening | readonly Order[]>) => void) | null;
+  onmessage: ((e: MessageEvent<Opening | readonly Command[]>) => void) | null;
 }
 
 /** The worker's entry point. It signals that it is ready, receives the canvases, and then handles commands. */
 export function runWorker(scope: WorkerScope): void {
   scope.onmessage = ({ data }) => {
-    const { sheets, base } = data as Opening;
-    const engine = new Engine(...sheets, base, (r) => scope.postMessage(r, r.tiles.flatMap(buffers)));
-    scope.onmessage = (e) => engine.take(e.data as readonly Order[]);
+    const { canvases, base } = data as Opening;
+    const engine = new Engine(...canvases, base, (r) => scope.postMessage(r, r.tiles.flatMap(buffers)));
+    scope.onmessage = (e) => engine.take(e.data as readonly Command[]);
   };
   scope.postMessage(null);
 }

@@ -1,8 +1,8 @@
 // Draws templates over the board: whole, or as a dot on each tile so that the board shows around it.
 
-import { penOf, sheetOf, type Pen, type Sheet } from "./canvas.ts";
+import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
 import type { Scene } from "./scene.ts";
-import type { Sight } from "./viewport.ts";
+import type { Viewport } from "./viewport.ts";
 
 /** Dots need at least this many device pixels per tile. */
 const DOTS_ZOOM_MIN = 3;
@@ -10,18 +10,18 @@ const DOTS_ZOOM_MIN = 3;
 const RING_RADIUS_MIN = 7;
 
 export class TemplateLayer {
-  #pictures: Sheet[] = [];
-  readonly #scratch = sheetOf(1, 1);
+  #pictures: AnyCanvas[] = [];
+  readonly #scratch = createCanvas(1, 1);
 
   take(templates: readonly ImageData[]): void {
     this.#pictures = templates.map((pixels) => {
-      const picture = sheetOf(pixels.width, pixels.height);
-      penOf(picture).putImageData(pixels, 0, 0);
+      const picture = createCanvas(pixels.width, pixels.height);
+      contextOf(picture).putImageData(pixels, 0, 0);
       return picture;
     });
   }
 
-  draw(pen: Pen, { overlay, sight, device }: Scene): void {
+  draw(ctx: Context2D, { overlay, sight, device }: Scene): void {
     if (overlay === null) return;
     const inView = this.#pictures.flatMap((picture, i) => {
       const { x, y } = overlay.corners[i]!;
@@ -33,44 +33,44 @@ export class TemplateLayer {
     // The templates are merged first, so that a lower one does not shine through a higher one.
     const scratch = this.#scratch;
     if (scratch.width !== device.width || scratch.height !== device.height) Object.assign(scratch, device);
-    const merged = penOf(scratch);
+    const merged = contextOf(scratch);
     const deviceZoom = sight.view.zoom * sight.ratio;
     merged.clearRect(0, 0, device.width, device.height);
     merged.globalCompositeOperation = "source-over";
     merged.imageSmoothingEnabled = deviceZoom < 1;
     for (const { picture, x0, y0, x1, y1 } of inView) merged.drawImage(picture, x0, y0, x1 - x0, y1 - y0);
     if (overlay.dots && deviceZoom >= DOTS_ZOOM_MIN) keepDots(merged, sight);
-    pen.globalAlpha = overlay.opacity;
-    pen.drawImage(scratch, 0, 0);
-    pen.globalAlpha = 1;
+    ctx.globalAlpha = overlay.opacity;
+    ctx.drawImage(scratch, 0, 0);
+    ctx.globalAlpha = 1;
   }
 }
 
 /** Erases all but the middle of each tile, with a single fill. */
-function keepDots(pen: Pen, sight: Sight): void {
+function keepDots(ctx: Context2D, sight: Viewport): void {
   const { x, y, zoom } = sight.view;
   const cell = Math.round(zoom * sight.ratio);
   const edge = Math.floor(cell / 3);
-  const dot = sheetOf(cell, cell);
-  penOf(dot).fillRect(edge, edge, cell - 2 * edge, cell - 2 * edge);
-  const mask = pen.createPattern(dot, "repeat");
+  const dot = createCanvas(cell, cell);
+  contextOf(dot).fillRect(edge, edge, cell - 2 * edge, cell - 2 * edge);
+  const mask = ctx.createPattern(dot, "repeat");
   if (mask === null) return;
   const scale = (zoom * sight.ratio) / cell;
   mask.setTransform(new DOMMatrix([scale, 0, 0, scale, sight.deviceX(Math.floor(x)), sight.deviceY(Math.floor(y))]));
-  pen.globalCompositeOperation = "destination-in";
-  pen.fillStyle = mask;
-  pen.fillRect(0, 0, pen.canvas.width, pen.canvas.height);
+  ctx.globalCompositeOperation = "destination-in";
+  ctx.fillStyle = mask;
+  ctx.fillRect(0, 0, ctx.canvas.width, ctx.canvas.height);
 }
 
 /** Rings the template's next tile in the colour that it needs. */
-export function drawTarget(pen: Pen, { overlay, sight, colours }: Scene): void {
+export function drawTarget(ctx: Context2D, { overlay, sight, colours }: Scene): void {
   if (!overlay?.target) return;
   const { x, y, colour } = overlay.target;
-  pen.beginPath();
-  pen.arc(sight.deviceX(x + 0.5), sight.deviceY(y + 0.5), (RING_RADIUS_MIN + 0.55 * sight.view.zoom) * sight.ratio, 0, 2 * Math.PI);
+  ctx.beginPath();
+  ctx.arc(sight.deviceX(x + 0.5), sight.deviceY(y + 0.5), (RING_RADIUS_MIN + 0.55 * sight.view.zoom) * sight.ratio, 0, 2 * Math.PI);
   for (const [style, px] of [["#0a0c10", 8], ["#fff", 6], [colours.css[colour] ?? "#fff", 3.5]] as const) {
-    pen.strokeStyle = style;
-    pen.lineWidth = px * sight.ratio;
-    pen.stroke();
+    ctx.strokeStyle = style;
+    ctx.lineWidth = px * sight.ratio;
+    ctx.stroke();
   }
 }

@@ -8,7 +8,7 @@ export interface View {
 }
 
 /** A view with the viewport's size. postMessage drops the methods; `of` restores them. */
-export class Sight {
+export class Viewport {
   readonly view: View;
   readonly width: number; // px
   readonly height: number;
@@ -21,8 +21,8 @@ export class Sight {
     this.ratio = ratio;
   }
 
-  static of({ view, width, height, ratio }: Pick<Sight, "view" | "width" | "height" | "ratio">): Sight {
-    return new Sight(view, width, height, ratio);
+  static of({ view, width, height, ratio }: Pick<Viewport, "view" | "width" | "height" | "ratio">): Viewport {
+    return new Viewport(view, width, height, ratio);
   }
 
   /** The board's point under a point of the viewport. */

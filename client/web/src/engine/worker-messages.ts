@@ -40,13 +40,13 @@ export type Call =
   | { readonly name: "hottest"; readonly ask: number; readonly from: Point }
   | { readonly name: "place"; readonly ask: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
 
-export type Order = Drawing | { readonly kind: "call"; readonly call: Call };
+export type Command = Drawing | { readonly kind: "call"; readonly call: Call };
 
 /** The result of a place or hottest call. */
 export type Answer = PlaceResult | Point | null;
 
 /** An event of the session (see SessionEvents), or the answer to a call. */
-export type Happening =
+export type EngineEvent =
   | { readonly kind: "state" | "me" | "pending" }
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
@@ -76,5 +76,5 @@ export interface Status {
 export interface Report {
   readonly tiles: readonly (Chunks | Runs)[];
   readonly status: Status | null; // null: as before
-  readonly happened: readonly Happening[];
+  readonly happened: readonly EngineEvent[];
 }

@@ -4,7 +4,7 @@ import type * as share from "../features/share/index.ts";
 import type * as stream from "../features/stream/index.ts";
 import { addressAt, isStream, linkTo, randomTile, viewOfLink } from "./address.ts";
 import { fetchOverview, overviewURL } from "./api.ts";
-import { Bell } from "./ready-alert.ts";
+import { ReadyAlert } from "./ready-alert.ts";
 import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
 import { copyLink } from "./copy.ts";
@@ -12,7 +12,7 @@ import { element } from "./dom.ts";
 import { loadFeature } from "./features.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
-import { learnChosen } from "./language.ts";
+import { loadChosenLanguage } from "./language.ts";
 import { Menu } from "./menu.ts";
 import { Minimap } from "./minimap.ts";
 import { Offers } from "./offers.ts";
@@ -51,7 +51,7 @@ export interface ExtrasEvents {
 }
 
 export class Extras {
-  readonly bell = new Bell();
+  readonly bell = new ReadyAlert();
   readonly menu: Menu;
   readonly templates: TemplateLoader;
   readonly offers = new Offers(() => {
@@ -94,7 +94,7 @@ export class Extras {
       this.follow(false);
       stage.goTo({ x, y, zoom: stage.camera.view.zoom });
     });
-    stage.camera.onHand = () => this.follow(false);
+    stage.camera.onUserMove = () => this.follow(false);
     this.menu = new Menu(prefs, {
       size: () => this.#settings,
       goTo: (tile) => this.goTo(tile),
@@ -244,7 +244,7 @@ export class Extras {
         this.#apply();
       });
     }
-    if (name === "language") void learnChosen(this.#prefs.language).then(() => this.#events.relabel());
+    if (name === "language") void loadChosenLanguage(this.#prefs.language).then(() => this.#events.relabel());
     this.#apply();
   }
 

@@ -1,7 +1,7 @@
 // Helps visitors who arrive without a link to a spot. An empty board marks where to begin, and a phone flies to where people paint.
 // Both use what the page has loaded anyway, so they cost the node nothing.
 
-import { penOf, sheetOf } from "../engine/canvas.ts";
+import { contextOf, createCanvas } from "../engine/canvas.ts";
 import { CHUNK_SIZE, rectChunks, tileOrigin, type Point } from "../protocol/grid.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { viewOfLink } from "./address.ts";
@@ -79,9 +79,9 @@ export class FirstView {
       for (const chunk of chunks) consider(mostDetailed(this.#page.session.board.tilesOf(chunk) ?? [], CHUNK_SIZE), tileOrigin(chunk), 1);
     } else {
       const { width, height } = overview;
-      const pen = penOf(sheetOf(width, height));
-      pen.drawImage(overview, 0, 0);
-      consider(mostDetailed(new Uint32Array(pen.getImageData(0, 0, width, height).data.buffer), width), { x: 0, y: 0 }, settings.width / width);
+      const ctx = contextOf(createCanvas(width, height));
+      ctx.drawImage(overview, 0, 0);
+      consider(mostDetailed(new Uint32Array(ctx.getImageData(0, 0, width, height).data.buffer), width), { x: 0, y: 0 }, settings.width / width);
     }
     return best.edges > 0 ? best : null;
   }

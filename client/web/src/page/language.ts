@@ -3,7 +3,7 @@
 import { choose, LANGUAGES, learn, spoken, type Language } from "./i18n.ts";
 
 /** Loads the chosen language ("" for the browser's) and sets the document's lang. On failure, the current language stays. */
-export async function learnChosen(chosen: string): Promise<void> {
+export async function loadChosenLanguage(chosen: string): Promise<void> {
   const code: Language = LANGUAGES.find((l) => l === chosen) ?? choose(navigator.languages);
   try {
     await learn(code);

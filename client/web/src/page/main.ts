@@ -12,11 +12,11 @@ import { HeldTile } from "./held-tile.ts";
 import { History } from "./history.ts";
 import { t } from "./i18n.ts";
 import type { Key } from "./keys.ts";
-import type { Happening } from "../engine/worker-messages.ts";
+import type { EngineEvent } from "../engine/worker-messages.ts";
 import { Moderation } from "./moderation.ts";
 import { Palette } from "./palette.ts";
 import { Placing } from "./placing.ts";
-import { learnChosen } from "./language.ts";
+import { loadChosenLanguage } from "./language.ts";
 import { NextStep } from "./next-step.ts";
 import { OfflineBoard } from "./offline-board.ts";
 import { loadPrefs, type Prefs } from "./prefs.ts";
@@ -27,7 +27,7 @@ import { Renderer } from "./renderer.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Stage } from "./stage.ts";
 import { startEngine } from "../engine/start-engine.ts";
-import { Trail } from "./user-history.ts";
+import { UserHistory } from "./user-history.ts";
 import { UI } from "./ui.ts";
 import { Visits } from "./visits.ts";
 import { isLinked, momentWords, refusalWords, stateWords } from "./words.ts";
@@ -41,7 +41,7 @@ class Page {
   readonly #placing: Placing;
   readonly #extras: Extras;
   readonly #history: History;
-  readonly #trail: Trail;
+  readonly #trail: UserHistory;
   readonly #moderation: Moderation;
   readonly #account = new Account({
     changed: () => {
@@ -65,7 +65,7 @@ class Page {
     const tell = startEngine(element("board", HTMLCanvasElement), element("minimap-picture", HTMLCanvasElement), (r) => this.#session.take(r));
     this.#session = new RemoteSession(browserClock, (call) => tell([{ kind: "call", call }]));
     this.#session.connect();
-    this.#session.onHappening = (h) => this.#happened(h);
+    this.#session.onEvent = (h) => this.#happened(h);
     this.#stage = new Stage(new Renderer(this.#session.board, tell), {
       moved: (hover, middle) => this.#moved(hover, middle),
       tap: (tap, tile) => {
@@ -81,7 +81,7 @@ class Page {
     });
     this.#placing = new Placing(this.#session, this.#stage, this.#palette, this.#ui, prefs, (code) => this.#refuse(code));
     this.#history = new History(this.#session, this.#stage, this.#ui, (on) => this.#still(on));
-    this.#trail = new Trail(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
+    this.#trail = new UserHistory(this.#stage, this.#palette, (tile) => this.#extras.goTo(tile));
     this.#placing.onWhose = (user) => this.#trail.open(user);
     const parts = { session: this.#session, stage: this.#stage, palette: this.#palette, ui: this.#ui, placing: this.#placing };
     this.#nextStep = new NextStep(parts, prefs, () => this.#account.open());
@@ -144,7 +144,7 @@ class Page {
 
   // ---- the session's events ----
 
-  #happened(h: Exclude<Happening, { kind: "answer" }>): void {
+  #happened(h: Exclude<EngineEvent, { kind: "answer" }>): void {
     switch (h.kind) {
       case "state":
         return this.#showState(this.#session.state);
@@ -330,7 +330,7 @@ const LANGUAGE_MS_MAX = 1500;
 
 export async function openPage(): Promise<void> {
   const prefs = loadPrefs();
-  const learnt = learnChosen(prefs.language);
+  const learnt = loadChosenLanguage(prefs.language);
   await Promise.race([learnt, new Promise((resolve) => setTimeout(resolve, LANGUAGE_MS_MAX))]);
   const page = new Page(prefs);
   void learnt.then(() => page.relabel());

@@ -5,7 +5,7 @@ export const OVERVIEW_EVERY_MS = 10_000;
 /** After a failure. */
 const RETRY_MS = 3000;
 
-export interface OverviewWorld {
+export interface OverviewDeps {
   fetch(): Promise<ImageBitmap>;
   after(ms: number, fn: () => void): () => void;
   /** Whether to refresh the overview now. */
@@ -15,13 +15,13 @@ export interface OverviewWorld {
 }
 
 export class Overview {
-  readonly #world: OverviewWorld;
+  readonly #deps: OverviewDeps;
   #on = false;
   #run = 0; // the number of the run; answers to an older one are dropped
   #cancel: () => void = () => {};
 
-  constructor(world: OverviewWorld) {
-    this.#world = world;
+  constructor(deps: OverviewDeps) {
+    this.#deps = deps;
   }
 
   /** Turns the overview on or off. */
@@ -31,19 +31,19 @@ export class Overview {
     this.#run++;
     this.#cancel();
     if (on) this.#fetch(true);
-    else this.#world.show(null);
+    else this.#deps.show(null);
   }
 
   #fetch(first: boolean): void {
     const run = this.#run;
     const again = (ms: number, stillFirst: boolean) => {
-      if (run === this.#run) this.#cancel = this.#world.after(ms, () => this.#fetch(stillFirst));
+      if (run === this.#run) this.#cancel = this.#deps.after(ms, () => this.#fetch(stillFirst));
     };
-    if (!first && !this.#world.wanted()) return again(OVERVIEW_EVERY_MS, false);
-    this.#world.fetch().then(
+    if (!first && !this.#deps.wanted()) return again(OVERVIEW_EVERY_MS, false);
+    this.#deps.fetch().then(
       (picture) => {
         if (run !== this.#run) return picture.close();
-        this.#world.show(picture);
+        this.#deps.show(picture);
         again(OVERVIEW_EVERY_MS, false);
       },
       () => again(RETRY_MS, first),

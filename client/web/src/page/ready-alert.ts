@@ -12,13 +12,13 @@ const WRITTEN_MS = 100;
 const TAG = "placed-ready";
 
 /** Storage that all tabs share. */
-export interface Shelf {
+export interface SharedStorage {
   getItem(key: string): string | null;
   setItem(key: string, value: string): void;
 }
 
 /** Claims the alert for this tab. Returns false if a tab has rung within SAME_MS. */
-export function mayRing(shelf: Shelf, nowMs: number): boolean {
+export function mayRing(shelf: SharedStorage, nowMs: number): boolean {
   try {
     const last = Number(shelf.getItem(KEY) ?? "0");
     if (nowMs - last >= 0 && nowMs - last < SAME_MS) return false;
@@ -29,7 +29,7 @@ export function mayRing(shelf: Shelf, nowMs: number): boolean {
   return true;
 }
 
-export class Bell {
+export class ReadyAlert {
   sound = false;
   notify = false;
   #audio: AudioContext | null = null;

@@ -6,7 +6,7 @@ import { Cooldown } from "../engine/cooldown.ts";
 import { rectHas, type ChunkRect, type Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
 import { Mirror, runsOf } from "../engine/mirror.ts";
-import type { Answer, Call, Happening, Report, Status } from "../engine/worker-messages.ts";
+import type { Answer, Call, EngineEvent, Report, Status } from "../engine/worker-messages.ts";
 import type { Pending } from "../engine/pending.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { Tiles } from "../protocol/wire.ts";
@@ -25,7 +25,7 @@ export class RemoteSession {
    */
   onChange: (chunk: number, tiles: Tiles | null) => void = () => {};
   /** Called for each event of a report, in order, after the board and the status are updated. */
-  onHappening: (h: Exclude<Happening, { kind: "answer" }>) => void = () => {};
+  onEvent: (h: Exclude<EngineEvent, { kind: "answer" }>) => void = () => {};
   readonly #send: (c: Call) => void;
   readonly #clock: Clock;
   readonly #answers = new Map<number, (a: Answer) => void>();
@@ -172,7 +172,7 @@ export class RemoteSession {
     if (status !== null) this.#takeStatus(status);
     for (const h of happened) {
       if (h.kind !== "answer") {
-        this.onHappening(h);
+        this.onEvent(h);
         continue;
       }
       this.#answers.get(h.ask)?.(h.answer);

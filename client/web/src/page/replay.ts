@@ -15,7 +15,7 @@ export type Trouble =
   | { readonly kind: "away" } // the server cannot be reached
   | { readonly kind: "missing" }; // there is none, and never will be
 
-export interface ReplayWorld {
+export interface ReplayDeps {
   readonly clock: Clock;
   /** Fetches the board at a whole second. trouble classifies its errors. */
   board(atMs: number): Promise<BoardBody>;
@@ -64,7 +64,7 @@ export function stopsOf({ firstMs, lastMs }: PastSpan, most = STOPS_MAX): number
 }
 
 export class Replay {
-  readonly #world: ReplayWorld;
+  readonly #deps: ReplayDeps;
   readonly #events: ReplayEvents;
   readonly #kept = new Map<number, BoardBody>(); // by time; the least recently shown first
   #stops: readonly number[] = [];
@@ -77,8 +77,8 @@ export class Replay {
   #run = 0; // incremented by end, so that late responses are ignored
   #cancel: () => void = () => {}; // cancels the timer
 
-  constructor(world: ReplayWorld, events: ReplayEvents) {
-    this.#world = world;
+  constructor(deps: ReplayDeps, events: ReplayEvents) {
+    this.#deps = deps;
     this.#events = events;
   }
 
@@ -165,7 +165,7 @@ export class Replay {
 
   #due(ms: number, fn: () => void): void {
     this.#cancel();
-    this.#cancel = this.#world.clock.after(ms, fn);
+    this.#cancel = this.#deps.clock.after(ms, fn);
   }
 
   /** Loads and shows the current stop, with at most one request in flight. */
@@ -177,7 +177,7 @@ export class Replay {
     if (kept !== undefined) return this.#show(time, kept);
     const run = this.#run;
     this.#loading = true;
-    this.#world.board(time).then(
+    this.#deps.board(time).then(
       (body) => {
         if (run !== this.#run) return;
         this.#loading = false;
@@ -187,7 +187,7 @@ export class Replay {
       (err: unknown) => {
         if (run !== this.#run) return;
         this.#loading = false;
-        this.#fail(time, this.#world.trouble(err));
+        this.#fail(time, this.#deps.trouble(err));
       },
     );
   }

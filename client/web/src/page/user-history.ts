@@ -12,7 +12,7 @@ import { agoWords, timeWords, userWords } from "./words.ts";
 /** The list stops loading pages at this many tiles. */
 export const TILES_MAX = 1000;
 
-export class Trail {
+export class UserHistory {
   readonly #stage: Stage;
   readonly #palette: Palette;
   readonly #goTo: (tile: Point) => void;

@@ -2,7 +2,7 @@
 
 import type { Picture } from "../../engine/past.ts";
 import type { Size } from "../../engine/scene.ts";
-import type { Sight } from "../../engine/viewport.ts";
+import type { Viewport } from "../../engine/viewport.ts";
 import { CHUNK_SIZE, type ChunkRect, type Point } from "../../protocol/grid.ts";
 
 /** A view that is longer than this is cropped. */
@@ -12,7 +12,7 @@ const ASPECT_MAX = 4 / 3;
 export type Spot = Point & Size;
 
 /** Returns the middle of the view, as far as it is on the board and in the followed chunks. Returns null if nothing is. */
-export function spotInView({ view, width, height }: Sight, board: Size, scope: ChunkRect): Spot | null {
+export function spotInView({ view, width, height }: Viewport, board: Size, scope: ChunkRect): Spot | null {
   const span = (middle: number, px: number, side: number, chunk: number, chunks: number) => {
     const reach = Math.min(px, ASPECT_MAX * Math.min(width, height)) / 2 / view.zoom;
     const from = Math.max(chunk * CHUNK_SIZE, Math.round(middle - reach));
