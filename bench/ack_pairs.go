@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// ackInsertsMax limits the p99 of acknowledgements on Cassandra, as a multiple of two plain conditional inserts: a placement is as many
-// conditional writes.
+// ackInsertsMax limits the p99 of acknowledgements on Cassandra, as a multiple of the time for two conditional inserts. A placement
+// takes two such writes.
 const ackInsertsMax = 3.0
 
 // runAckPairs alternates pairs of plain conditional inserts in sequence and an open-loop storm, at the same rate.

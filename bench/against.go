@@ -17,7 +17,7 @@ const fanoutRatioMin = 0.70
 // fanoutUsers place what the frames carry.
 const fanoutUsers = 100
 
-// steadyLoad is the load of commands that measure frames: 333 placements per second, without duplicates or retries.
+// quietStorm is the load of commands that measure frames: 333 placements per second, without duplicates or retries.
 func quietStorm(seed uint64, duration time.Duration) stormFlags {
 	return stormFlags{
 		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: fanoutUsers, Seed: seed,
@@ -25,9 +25,8 @@ func quietStorm(seed uint64, duration time.Duration) stormFlags {
 	}
 }
 
-// againstPlaced measures the CPU time of a delivery through placed, from the region to the socket: what its process used
-// while a storm of 333 placements per second went to all sessions, less what the same storm used just before with nobody
-// listening, over the tick frames that arrived. Raw bursts over as many sockets alternate with it in the same run.
+// againstPlaced measures placed's CPU time per delivered frame. It runs the same storm without and with listeners, and divides the
+// difference by the tick frames received. These runs alternate with raw bursts over as many sockets.
 func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Report, st *stage) error {
 	raw, rawSinks, err := baseline.OpenRawFanout(ctx, c.Connections, selfSink...)
 	if err != nil {
@@ -92,7 +91,7 @@ func (c *fanoutCommand) throughPlaced(ctx context.Context, st *stage, pair int) 
 	return run, nil
 }
 
-// framesRun is what a quiet storm cost the server and brought to the sinks.
+// framesRun is the server's cost and the sinks' traffic during a quiet storm.
 type framesRun struct {
 	cpu        time.Duration // of the server within the measured time
 	frames     int64         // tick frames over all sinks within it

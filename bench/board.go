@@ -134,7 +134,7 @@ func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measur
 
 // loop is the loop of a kind of answer against the node.
 func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
-	u, _ := url.Parse(st.url) // read from it already
+	u, _ := url.Parse(st.url) // already used, so it is valid
 	config := baseline.HTTPConfig{
 		Address: u.Host, Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: st.node.PID(),
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// crossNodeMax is what a placement may cost several nodes in processor time, against one node on the same store.
+// crossNodeMax limits a cluster's CPU time per placement, as a multiple of a single node's on the same store.
 const crossNodeMax = 1.7
 
 type clusterCommand struct {

@@ -5,10 +5,10 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// curves are a storm second by second.
+// curves holds a storm's per-second figures.
 type curves struct{ offered, accepted, refused, fanout measure.Timeline }
 
-// newCurves has the storm tell them.
+// newCurves returns curves that the storm records into.
 func newCurves(s *load.Storm) *curves {
 	c := &curves{}
 	s.Latencies.Offered, s.Latencies.Accepted, s.Refused = &c.offered, &c.accepted, &c.refused

@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// acceptAll is the talk of a bare echo that the storm's own sessions understand: every placement is accepted at once, and
-// nothing is looked at, kept or told to anybody else.
+// acceptAll makes the echo server speak enough of the protocol for a storm. It accepts every placement without checking, storing or
+// broadcasting it.
 func acceptAll() baseline.EchoTalk {
 	settings := board.DefaultSettings()
 	settings.CooldownMs = 0
@@ -33,8 +33,7 @@ func acceptAll() baseline.EchoTalk {
 	}}
 }
 
-// sessionsEcho is the rate of round trips that the storm's own sessions, doing all that they do in a storm, reach against a
-// bare echo without a cooldown, per second.
+// sessionsEcho measures the round trips per second that the storm's own sessions reach against an echo server without a cooldown.
 func (c *stormCommand) sessionsEcho(ctx context.Context, st *stage) (perSecond float64, err error) {
 	server, address, err := baseline.StartEcho(ctx, selfAccept...)
 	if err != nil {

@@ -112,9 +112,8 @@ func (h *history) firstAt(atMs int64) int {
 // sessionRest is how much longer than the cooldown a session rests before it plays another user.
 const sessionRest = time.Second
 
-// assign gives every row a session, of which there are at most sessionsMax. Nobody can sign a million people in, and few place at
-// a time: a session plays one user until the cooldown after that user's last placement is over, and then another. So whoever
-// came too early in the history comes too early here.
+// assign maps rows to at most sessionsMax sessions, since a million users cannot all be signed in. A session plays one user until that
+// user's cooldown ends, and is then reused. A placement that was too early in the history is therefore too early in the replay.
 func (h *history) assign(sessionsMax int, speed float64, cooldown time.Duration) {
 	h.speed = speed
 	type resting struct {
@@ -128,7 +127,7 @@ func (h *history) assign(sessionsMax int, speed float64, cooldown time.Duration)
 		row := &h.rows[i]
 		at := h.at(row)
 		for len(queue) > 0 && len(playing) > 0 && queue[0].since+cooldown+sessionRest <= at && playing[queue[0].user] != queue[0] {
-			queue = queue[1:] // played again since: another entry stands further back
+			queue = queue[1:] // stale entry: the session was used again and requeued
 		}
 		now := playing[row.user]
 		switch {

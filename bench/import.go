@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Limits of import and export, for the history of 2017: fewer rows have as much less time, and as much memory.
+// Limits of import and export for the 2017 history. The time limits scale with the number of rows; the memory limit does not.
 const (
 	importRows        = 16_500_000
 	importUsers       = 1_166_924
@@ -85,7 +85,7 @@ func (c *importCommand) judge(report *measure.Report, imported, exported measure
 		report.Figures[r.name+"ResidentBytes"] = float64(r.used.ResidentMax)
 	}
 	report.Tables = append(report.Tables, table)
-	portion := max(float64(c.Rows)/importRows, 0.01) // what takes a moment is not scaled to nothing
+	portion := max(float64(c.Rows)/importRows, 0.01) // keeps the limits of tiny runs reachable
 	report.Checks = append(report.Checks,
 		measure.Within("import", imported.Wall, time.Duration(float64(importMax)*portion)),
 		measure.AtLeast("rows imported a second", c.rate(imported), min(importRateMin, float64(c.Rows)), "%.0f"),
@@ -95,7 +95,7 @@ func (c *importCommand) judge(report *measure.Report, imported, exported measure
 
 func (c *importCommand) rate(u measure.Usage) float64 { return float64(c.Rows) / u.Wall.Seconds() }
 
-// start serves the imported board: ready soon, every journal right.
+// start serves the imported board, and checks its startup time and journals.
 func (c *importCommand) start(ctx context.Context, report *measure.Report, binary, data string) (err error) {
 	st, err := (&targetFlags{Placed: binary, DataDir: data, Width: boardSide, Height: boardSide}).open(ctx)
 	if err != nil {

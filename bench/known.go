@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// Waits of those who become known.
+// Limits of makeKnown.
 const (
 	knownTries    = 60 // of a placement that is answered "busy"
 	knownRetry    = 250 * time.Millisecond

@@ -56,7 +56,7 @@ type output struct {
 	code     int       // exit code, set by finish
 }
 
-// say tells how far a long run is.
+// say prints a progress line.
 func (o *output) say(format string, a ...any) { fmt.Fprintf(o.progress, "bench: "+format+"\n", a...) }
 
 // finish prints the report and keeps its exit code.

@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestMain lets this test binary play the helpers that a command starts as further copies of its own binary.
+// TestMain lets the test binary act as the helper processes that commands start.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && (os.Args[1] == selfEcho[0] || os.Args[1] == selfSink[0] || os.Args[1] == selfVisitors[0]) {
 		main()
@@ -120,7 +120,7 @@ func TestBaselinesPrintAndWriteTheirFigures(t *testing.T) {
 	}
 }
 
-// TestBoardAgainstNginx goes the whole way of `bench board` in a second or two; its figures say nothing on a busy machine.
+// TestBoardAgainstNginx runs all of `bench board` in a second or two; its figures say nothing on a busy machine.
 func TestBoardAgainstNginx(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results.json")
 	code, stdout, stderr := bench(t, "board", "--pairs", "1", "--duration", "300ms", "--warmup", "50ms", "--connections", "4",
@@ -181,7 +181,7 @@ func decimal(b byte) string {
 	return string(text)
 }
 
-// One node, and the commands that judge a board against it: the whole way from intended send to verdict.
+// TestStormAgainstARealNode runs the commands that verify a board end to end against one node.
 func TestStormAgainstARealNode(t *testing.T) {
 	node, err := target.Start(t.Context(), target.Options{Cooldown: 50 * time.Millisecond, Store: "mem", Width: 300, Height: 200})
 	if err != nil {

@@ -18,7 +18,7 @@ const sessionMemoryMax = 6.0
 // settleMemory is how long the server's memory is given to go back to the system after a collection.
 const settleMemory = 5 * time.Second
 
-// knownMemoryMax is what a node may hold resident at any moment, in MiB, however many of 100,000 users it has met.
+// knownMemoryMax limits a node's peak resident memory with up to 100,000 users, in MiB.
 const knownMemoryMax = 1024.0
 
 type memoryCommand struct {
@@ -114,7 +114,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	return out.finish(report)
 }
 
-// peak holds the most that the process had resident against its limit, when users were made known to it.
+// peak checks the peak resident memory against its limit, if the run has users.
 func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.Table) error {
 	if c.Users == 0 {
 		return nil

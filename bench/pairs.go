@@ -15,15 +15,15 @@ import (
 const (
 	echoRatioMin      = 0.45
 	cassandraRatioMin = 2.0
-	// cassandraCopiesRatioMin is for a Cassandra that keeps several copies, where a round costs more and a batch in it as much.
+	// cassandraCopiesRatioMin applies to a replicated Cassandra, where rounds cost more and batching gains more.
 	cassandraCopiesRatioMin = 4.0
 )
 
 // concurrencies of the sweep of conditional inserts.
 var concurrencies = []int{1, 8, 32, 64, 128}
 
-// runPairs alternates a baseline and a closed-loop storm: the same sessions against a bare echo, or with the store cassandra
-// plain conditional inserts into the same Cassandra. A bare echo by sessions that do nothing else stands beside the former.
+// runPairs alternates a baseline and a closed-loop storm. With Cassandra, the baseline is plain conditional inserts. Otherwise it is the
+// same sessions against an echo server, with an echo of bare sessions for reference.
 func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
 	cassandra := c.Store == storeCassandra && c.URL == ""
 	name, key, limit := "echo/s of the same sessions", "echoOfSessionsPerSecond", echoRatioMin

@@ -15,7 +15,7 @@ import (
 // Limits and sizes of a replay.
 const (
 	leftOutShareMax = 0.01 // of the rows, for want of a session
-	// replayCooldownShare keeps those who waited exactly one cooldown from being refused for a way that was a little shorter.
+	// replayCooldownShare shortens the cooldown, so that jitter does not refuse users who waited exactly one cooldown.
 	replayCooldownShare = 0.95
 )
 

@@ -18,7 +18,7 @@ import (
 const (
 	restartCleanMax = time.Second
 	restartKillMax  = 2 * time.Second
-	// restartCassandraMax holds until the whole board has been fetched too.
+	// restartCassandraMax also includes fetching the whole board.
 	restartCassandraMax = 5 * time.Second
 )
 
@@ -102,14 +102,14 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 	return out.finish(report)
 }
 
-// What a restart follows on.
+// Labels for what preceded a restart.
 const (
 	afterFill = "the fill, without snapshots"
 	afterStop = "a clean stop"
 	afterKill = "kill -9 in a storm"
 )
 
-// limits holds the worst restarts against what the store allows.
+// limits checks the slowest restarts against the limits for the store.
 func (c *restartCommand) limits(worst map[string]restarted) []measure.Check {
 	if c.Store == storeCassandra {
 		return []measure.Check{
@@ -130,7 +130,7 @@ type restarted struct {
 	difference string        // how such a board differs from the one before the stop, "" for not at all
 }
 
-// restart stops all nodes in good order and starts them again.
+// restart stops all nodes gracefully and starts them again.
 func (st *stage) restart(ctx context.Context) (restarted, error) {
 	before, err := st.board(ctx)
 	if err != nil {
@@ -177,8 +177,7 @@ func (st *stage) board(ctx context.Context) (ledger.Board, error) {
 	return load.Board(body)
 }
 
-// fill has the journals hold what they should: those of Cassandra are written directly, before a start that finds no snapshots,
-// the embedded ones by a storm.
+// fill fills the journals. Cassandra is written directly, so the next start finds no snapshots. The embedded store is filled by a storm.
 func (c *restartCommand) fill(ctx context.Context, st *stage, report *measure.Report, table *measure.Table, out *output) error {
 	if c.Store == storeCassandra {
 		return c.fillCassandra(ctx, st, report, table, out)

@@ -65,8 +65,8 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 	return out.finish(report)
 }
 
-// run is one storm; with stopped, the first readers but the witness stop for the measured time, and all boards must be
-// equal after they went on.
+// run runs one storm. With stopped, some readers stall for the measured time, but never the witness. All boards must be equal after they
+// resume.
 func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopped bool) (run *stormRun, losses uint64, err error) {
 	flags := quietStorm(c.Seed+uint64(pair), c.Duration)
 	flags.Rate, flags.Users, flags.Listeners = c.Rate, c.Users, c.Readers

@@ -72,7 +72,7 @@ func openColours(st *stage) int {
 	return len(st.settings.Palette)
 }
 
-// Files that a process may hold here, and those that a run needs besides its sessions.
+// filesSpare is how many file descriptors a run needs besides its sessions.
 const filesSpare = 300
 
 func (f *stormFlags) validate() error {
@@ -263,7 +263,7 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
 		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: extras.healthy,
-		User:     func(user int) bool { return user >= plan.Doublers }, // what doublers wait for is their own doing
+		User:     func(user int) bool { return user >= plan.Doublers }, // doublers cause their own delays
 		Timeline: &run.curves.fanout,
 	})
 	evidence := ledger.Evidence{Sole: st.sole, Seen: listeners.Seen()}
@@ -371,7 +371,7 @@ const (
 	ackP99Max    = 20 * time.Millisecond
 )
 
-// latencyLimits holds the acknowledgement against the disk under the node.
+// latencyLimits checks the acknowledgement latency against the fsync time of the node's disk.
 func (c *stormCommand) latencyLimits(ctx context.Context, run *stormRun, report *measure.Report) error {
 	dir := dirOrTemp(c.DataDir)
 	fsync, err := baseline.Fsync(ctx, dir)

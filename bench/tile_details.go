@@ -112,7 +112,7 @@ func (c *tileDetailsCommand) run(ctx context.Context, st *stage, pair int, readi
 
 // loop asks for a tile of the board at random, again and again.
 func (c *tileDetailsCommand) loop(st *stage, pair uint64, warmup time.Duration) baseline.HTTPConfig {
-	u, _ := url.Parse(st.url) // read from it already
+	u, _ := url.Parse(st.url) // already used, so it is valid
 	return baseline.HTTPConfig{
 		Address: u.Host, Path: "/api/v1/tiles/X/Y", Status: 200, Connections: c.Connections, Warmup: warmup, Duration: c.StormTime, PID: st.node.PID(),
 		Every: time.Duration(float64(time.Second) / c.ReadRate),

@@ -54,8 +54,7 @@ func (b *badBoard) request(url string, c *badRequest) *http.Request {
 	return request
 }
 
-// refused makes a request and sees that the answer is the problem that it should be, that it is counted, and that nothing
-// has changed.
+// refused sends a request and checks that it gets the expected problem, is counted, and changes nothing.
 func (b *badBoard) refused(url string, c badRequest) {
 	b.t.Helper()
 	counters := []string{fmt.Sprintf("placed_http_refusals_total{code=%q}", c.code)}
@@ -76,7 +75,7 @@ func (b *badBoard) refused(url string, c badRequest) {
 	})
 }
 
-// key is the session key of the node in this test, so that it can forge what only the node can make.
+// key is the node's session key. The test uses it to sign tokens of its own.
 var key = sha256.Sum256([]byte("a key that everybody knows"))
 
 // signature returns the HMAC-SHA256 over a fixed text and b, as the node makes it.
@@ -98,7 +97,7 @@ func sign(key []byte, user string, expires time.Time) string {
 	return base64.RawURLEncoding.EncodeToString(append(b, signature(key, b)...))
 }
 
-// TestBadInputOverHTTP sends everything that is not right over HTTP, to the public listener and to the operators'.
+// TestBadInputOverHTTP sends invalid requests to the public and the admin listener.
 func TestBadInputOverHTTP(t *testing.T) {
 	t.Parallel()
 	b := newBadBoardWith(t, []string{"PLACED_SESSION_KEY=" + hex.EncodeToString(key[:])})
@@ -130,7 +129,7 @@ func TestBadInputOverHTTP(t *testing.T) {
 	b.end()
 }
 
-// identities are forged, expired, and used from where they must not be.
+// identities tries tokens that are forged, expired, or sent from where they are not allowed.
 func (b *badBoard) identities() {
 	const forged, expired = `placed_bad_tokens_total{reason="forged"}`, `placed_bad_tokens_total{reason="expired"}`
 	later := time.Now().Add(time.Hour)
@@ -287,7 +286,7 @@ func badSettings() []badRequest {
 	return list
 }
 
-// operatorsDoor is shut to everybody without the token, and says so at most ten times a minute.
+// operatorsDoor checks that the admin API refuses requests without the token, and rate limits them.
 func (b *badBoard) operatorsDoor() {
 	const denied = `placed_admin_requests_total{result="denied"}`
 	for name, headers := range map[string]string{

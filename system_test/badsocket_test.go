@@ -120,7 +120,7 @@ func (b *badBoard) try(name string, counters []string, input func(t *testing.T))
 	})
 }
 
-// end sees that the witness noticed nothing and can place, and that the node is sound.
+// end checks that the witness was not disturbed and can place, and that the node is healthy.
 func (b *badBoard) end() {
 	b.t.Helper()
 	if stats := b.witness.Stats(); stats.Losses > 0 || stats.Undecodable > 0 {
@@ -149,7 +149,7 @@ func placements(result string) string {
 
 func closes(code int) string { return fmt.Sprintf("placed_ws_closes_total{code=\"%d\"}", code) }
 
-// TestBadInputOnSockets sends everything that is not right over real websockets.
+// TestBadInputOnSockets sends invalid input over real websockets.
 func TestBadInputOnSockets(t *testing.T) {
 	t.Parallel()
 	b := newBadBoard(t)
@@ -161,7 +161,7 @@ func TestBadInputOnSockets(t *testing.T) {
 	b.end()
 }
 
-// placements are well-formed, and impossible.
+// placements sends well-formed placements that must be refused.
 func (b *badBoard) placements() {
 	corner := board.Point{X: 3, Y: 3}
 	for _, c := range []struct {
@@ -218,7 +218,7 @@ func (b *badBoard) placements() {
 	})
 }
 
-// undecodable are messages that are none of this protocol: each gets a Notice, and ten end the session.
+// undecodable sends malformed messages. Each gets a Notice, and ten end the session.
 func (b *badBoard) undecodable() {
 	whole := wire.AppendClient(nil, &wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5, Colour: 3})
 	bad := map[string][]byte{
@@ -256,7 +256,7 @@ func (b *badBoard) undecodable() {
 	})
 }
 
-// brokenFrames break the rules of websockets.
+// brokenFrames sends frames that violate the websocket protocol.
 func (b *badBoard) brokenFrames() {
 	hashes := wire.AppendClient(nil, &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}})
 	for _, c := range []struct {
@@ -286,7 +286,7 @@ func (b *badBoard) brokenFrames() {
 	}
 }
 
-// fragments of a message are fine as long as they are small together; endless ones are not.
+// fragments checks that a small fragmented message is accepted and an endless one is not.
 func (b *badBoard) fragments() {
 	hashes := wire.AppendClient(nil, &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}})
 	b.try("a message in pieces, with a ping between", nil, func(t *testing.T) {
@@ -340,10 +340,10 @@ func (b *badBoard) fragments() {
 	})
 }
 
-// halfOpen connections begin something and stop, or vanish.
+// halfOpen opens connections that stall or disappear midway.
 func (b *badBoard) halfOpen() {
 	b.try("connections that stop in the middle of a request", nil, func(t *testing.T) {
-		var open sync.WaitGroup // each takes the node's patience with headers
+		var open sync.WaitGroup // each waits for the node's header timeout
 		for _, text := range []string{"", "GET /api/v1/board HTTP/1.1\r\nHos", "GET /api/v1/ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"} {
 			open.Go(func() {
 				if err := untilClosed(b.node, text); err != nil {

@@ -14,10 +14,10 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// benchWithin is for one command of bench that measures for a moment.
+// benchWithin is the timeout of one short bench command.
 const benchWithin = 4 * time.Minute
 
-// TestBenchOverCassandra goes the whole way of bench's commands that need a Cassandra; their figures say nothing on a busy machine.
+// TestBenchOverCassandra runs the bench commands that need Cassandra. It ignores their figures, since the machine may be busy.
 func TestBenchOverCassandra(t *testing.T) {
 	t.Parallel()
 	server, err := sharedCassandra()

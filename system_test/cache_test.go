@@ -35,7 +35,7 @@ const (
 	cacheRequestsMax  = 2 // a second, at the node
 	cacheReadyWithin  = 30 * time.Second
 	cacheFreshWithin  = 20 * time.Second // until a placement shows; a second on a quiet machine
-	cacheStaleFor     = 5 * time.Second  // longer than max-age and than the probe of varnish.vcl takes to give a node up
+	cacheStaleFor     = 5 * time.Second  // longer than max-age, and than the probe in varnish.vcl needs to mark a node down
 	cacheClientsWait  = 60 * time.Second
 	cacheNodeInConfig = "127.0.0.1:8080"
 )
@@ -55,12 +55,12 @@ func startNginxCache(t *testing.T, n *node) *cache {
 	return startCache(t, n, address, program(t, "nginx"), nginxArgs(t, dir, site)...)
 }
 
-// nginxArgs writes what stands around a site's configuration, and returns the arguments of an nginx that serves it.
+// nginxArgs wraps a site's configuration in a complete one, and returns the arguments to run nginx with it.
 func nginxArgs(t *testing.T, dir, site string) []string {
 	t.Helper()
 	user := ""
 	if os.Getuid() == 0 {
-		user = "user root;\n" // the folders of a test are not for everybody
+		user = "user root;\n" // other users cannot read the test's folders
 	}
 	var main strings.Builder
 	fmt.Fprintf(&main, "%sdaemon off;\npid %[2]s/pid;\nerror_log stderr warn;\nevents { worker_connections 2048; }\nhttp {\naccess_log off;\n", user, dir)
@@ -94,7 +94,7 @@ func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	if err := os.WriteFile(path, []byte(vcl), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// No jail and no console: both want more of the machine than a test may take.
+	// Disable the jail and the console, which need privileges that a test may lack.
 	return startCache(t, n, address, program(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
 }
 
@@ -115,7 +115,7 @@ func configuration(t *testing.T, name string, replace map[string]string) string 
 	return text
 }
 
-// program returns the path of a server of the system.
+// program returns the path of an installed server program.
 func program(t *testing.T, name string) string {
 	t.Helper()
 	for _, path := range []string{name, "/usr/sbin/" + name} {
@@ -240,7 +240,7 @@ func (c *cache) board(query string, header ...string) (*wire.BoardBody, error) {
 	return wire.DecodeBoard(body)
 }
 
-// requests is how often the node was asked for its board so far, by all.
+// requests returns how many board requests the node has received.
 func (c *cache) requests() float64 {
 	return c.node.metrics()[`placed_http_requests_total{route="GET /api/v1/board"}`]
 }
@@ -255,7 +255,7 @@ func (c *cache) test() {
 	c.stopped()
 }
 
-// crowd has 200 clients ask at the same moment again and again, each in its own odd way, while the board changes.
+// crowd has 200 clients repeatedly send differing requests at once, while the board changes.
 func (c *cache) crowd() {
 	t := c.t
 	kinds := [][]string{
@@ -355,7 +355,7 @@ func (c *cache) fresh() {
 	})
 }
 
-// revalidation asks with tags, on both sides of the cache: neither costs a body.
+// revalidation checks that conditional requests transfer no body, on either side of the cache.
 func (c *cache) revalidation() {
 	t := c.t
 	for _, encoding := range []string{"gzip", "identity"} {
@@ -371,7 +371,7 @@ func (c *cache) revalidation() {
 			t.Errorf("%s: asked with its own tag %s: status %d, %d bytes", encoding, first.header.Get("ETag"), again.status, len(again.body))
 		}
 	}
-	// Nothing is placed any more: whenever the cache looks whether its board is still right, a 304 is all it gets.
+	// The board no longer changes, so every revalidation by the cache must get a 304.
 	count := func(result string) float64 {
 		return c.node.metrics()[`placed_snapshot_requests_total{cache="`+result+`"}`]
 	}
@@ -451,7 +451,7 @@ func (c *cache) sessions2017() {
 	}
 }
 
-// bitmap asks for the board of 2017: it is kept, but for those who want it as it is now, and for pages of other hosts.
+// bitmap checks that the 2017 bitmap is cached, except for requests with nocache or an Origin header.
 func (c *cache) bitmap() {
 	t := c.t
 	ask := func(query string, header ...string) (a *answer, hit bool) {
@@ -493,7 +493,7 @@ func (c *cache) bitmap() {
 	}
 }
 
-// stopped stops the node: the last board stays visible, and the first of the next run takes its place.
+// stopped checks that the cache serves the last board while the node is down, and the new one after a restart.
 func (c *cache) stopped() {
 	t := c.t
 	body, err := c.board("")

@@ -19,8 +19,8 @@ import (
 // progressEvery is how often a trial of the long campaign says how far it is.
 const progressEvery = 10 * time.Second
 
-// campaignReport is the file that PLACED_SYSTEM_REPORT names, in Markdown; nothing is written without it. It is written
-// anew after each scenario, so that a campaign that is broken off leaves what it has.
+// campaignReport writes a Markdown report to the file in PLACED_SYSTEM_REPORT, if that is set. It rewrites the file after each scenario,
+// so an interrupted campaign keeps its results.
 type campaignReport struct {
 	t       *testing.T
 	path    string
@@ -41,7 +41,7 @@ func newCampaignReport(t *testing.T) *campaignReport {
 // invariants are those that a trial can be judged by.
 var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9"}
 
-// add takes a trial that has ended, however it did.
+// add records a finished trial.
 func (r *campaignReport) add(f *trial) {
 	outcome := "passed"
 	switch {
@@ -90,7 +90,7 @@ func (r *campaignReport) add(f *trial) {
 	r.write()
 }
 
-// verdict says what the judgement came to, of each invariant that was looked at; in short only what is not as it should be.
+// verdict describes the result for each checked invariant. With short, it lists only the problems.
 func verdict(f *trial, l *ledger, short bool) string {
 	var all []string
 	for _, i := range invariants {
@@ -99,7 +99,7 @@ func verdict(f *trial, l *ledger, short bool) string {
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
 		case !f.judged:
 			all = append(all, i+" not judged")
-		case i == "I7" && !f.bounded: // nobody looked
+		case i == "I7" && !f.bounded: // not checked
 		case !short:
 			all = append(all, i+" holds")
 		}
@@ -139,7 +139,7 @@ func (r *campaignReport) summary() string {
 		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n" + strings.Join(r.rows, "\n") + "\n"
 }
 
-// end prints the summary, and fails when the short campaign was none.
+// end prints the summary, and fails if the short campaign took too long.
 func (r *campaignReport) end() {
 	r.t.Log(r.summary())
 	if r.path != "" {
@@ -150,7 +150,7 @@ func (r *campaignReport) end() {
 	}
 }
 
-// progress says every now and then how far a trial of the long campaign is, until the function that it returns is called.
+// progress periodically prints the progress of a trial in the long campaign, until stop is called.
 func (f *trial) progress() (stop func()) {
 	if !long {
 		return func() {}
@@ -172,7 +172,7 @@ func (f *trial) progress() (stop func()) {
 	return func() { close(done); told.Wait() }
 }
 
-// tell says how far the trial is.
+// tell prints the trial's progress.
 func (f *trial) tell() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -2,5 +2,5 @@ package system_test
 
 import "syscall"
 
-// childAttributes let a node end with the tests, however those end.
+// childAttributes makes the kernel kill a node when the test process ends.
 func childAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

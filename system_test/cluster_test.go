@@ -24,7 +24,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Bounds of a cluster on a busy machine.
+// Timeouts and limits. They allow for a busy machine.
 const (
 	cassandraWithin = 3 * time.Minute
 	takeOverWithin  = 30 * time.Second // of a dead node's share; on a quiet machine about 2 s
@@ -56,13 +56,13 @@ type setup struct {
 	flags  []string               // of each node, beyond those that make it one of the cluster
 	env    []string               // of each node
 	binary func() (string, error) // nil: the program as it is released
-	// hosts are the addresses of Cassandra for the nodes, reached those for the test that reads the journals; none: the
-	// Cassandra that tests share, and the same as hosts.
+	// hosts are Cassandra's addresses for the nodes; the default is the shared Cassandra. reached are its addresses for the test; the
+	// default is hosts.
 	hosts, reached []string
 	arrange        func(i int, n *node) // changes a node before its first start
 }
 
-// sharedCassandra starts the Cassandra of the tests that do nothing to it, once; each has a keyspace of its own.
+// sharedCassandra starts one Cassandra for all tests that do not disrupt it. Each test has its own keyspace.
 var sharedCassandra = sync.OnceValues(func() (*cassandratest.Node, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), cassandraWithin)
 	defer cancel()
@@ -74,7 +74,7 @@ var sharedCassandra = sync.OnceValues(func() (*cassandratest.Node, error) {
 // theCassandra is what sharedCassandra has started; it ends with the tests.
 var theCassandra *cassandratest.Node
 
-// sharedHost is the address of that Cassandra, or of the one of another process of tests: PLACED_SYSTEM_CASSANDRA.
+// sharedHost returns the address in PLACED_SYSTEM_CASSANDRA, or else that of sharedCassandra.
 func sharedHost(t *testing.T) string {
 	t.Helper()
 	if host := os.Getenv("PLACED_SYSTEM_CASSANDRA"); host != "" {
@@ -93,7 +93,7 @@ func startNodes(t *testing.T, flags ...string) *nodesOfBoard {
 	return startCluster(t, setup{flags: flags})
 }
 
-// startCluster starts nodes that find each other, one after the other the first time: the first makes the board.
+// startCluster starts a cluster's nodes one at a time. The first creates the board.
 func startCluster(t *testing.T, o setup) *nodesOfBoard {
 	t.Helper()
 	if len(o.hosts) == 0 {
@@ -161,7 +161,7 @@ func (c *nodesOfBoard) running() []*node {
 	return slices.DeleteFunc(slices.Clone(c.list), func(n *node) bool { return !n.running() })
 }
 
-// waitForMembers waits until a node sees that many serving members.
+// sees waits until a node checks that many serving members.
 func (c *nodesOfBoard) sees(n *node, members int) {
 	c.t.Helper()
 	eventually(c.t, takeOverWithin, fmt.Sprintf("%d members", members), func() bool {
@@ -169,7 +169,7 @@ func (c *nodesOfBoard) sees(n *node, members int) {
 	})
 }
 
-// usersOf returns the users who place through other nodes than one.
+// usersOf returns the users who do not place through the given node.
 func (c *nodesOfBoard) usersOf(s *storm, without *node) []*user {
 	var users []*user
 	for _, u := range s.users {
@@ -246,8 +246,8 @@ func (c *nodesOfBoard) journals() *journals {
 	return journalsOf(c.t, st)
 }
 
-// TestClusterInAStorm lets users place through three nodes while one is killed, one stands still, the region size changes and
-// one is drained; each time everybody goes on (I1 to I6, I9).
+// TestClusterInAStorm kills, pauses and drains nodes and changes the region size, while users place through three nodes. Every user must
+// be able to continue each time (I1 to I6, I9).
 func TestClusterInAStorm(t *testing.T) {
 	t.Parallel()
 	c := startNodes(t, "--width", "300", "--height", "250", "--cooldown", "200ms")
@@ -299,7 +299,7 @@ func TestClusterInAStorm(t *testing.T) {
 	c.judge(s)
 }
 
-// report sees that every node reports the same members and regions.
+// report checks that every node reports the same members and regions.
 func (c *nodesOfBoard) report(s *storm) {
 	c.t.Helper()
 	for _, n := range c.list {
@@ -331,7 +331,7 @@ func (c *nodesOfBoard) report(s *storm) {
 	}
 }
 
-// TestEmbeddedStoreJoinsNobody refuses to share a board that only one node can keep.
+// TestEmbeddedStoreJoinsNobody checks that a node with the embedded store refuses to join a cluster.
 func TestEmbeddedStoreJoinsNobody(t *testing.T) {
 	t.Parallel()
 	for want, flags := range map[string][]string{

@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// dieWithin bounds the way to a crash point on a busy machine.
+// dieWithin is the timeout for reaching a crash point.
 const dieWithin = 30 * time.Second
 
 // placementPoints are the crash points that a placement passes, in their order.
@@ -45,7 +45,7 @@ func (n *node) crashAt(point string) { n.env = []string{"PLACED_CRASH_AT=" + poi
 
 func (n *node) noCrash() { n.env = nil }
 
-// awaitCrash waits until the process has died as kill -9 kills.
+// awaitCrash waits until SIGKILL has ended the process.
 func (n *node) awaitCrash(point string) {
 	n.t.Helper()
 	n.awaitEnd(dieWithin)
@@ -63,9 +63,9 @@ func TestCrashPointsAreAllTested(t *testing.T) {
 	}
 }
 
-// TestCrashAtEveryPointOfOnePlacement lets the node die at each point of a placement that is sent once and never again.
-// Once it is recorded it reaches the board by itself; before that it leaves no trace; and a retry after
-// the restart gets the one answer either way (I2, I3).
+// TestCrashAtEveryPointOfOnePlacement crashes the node at each step of a placement that is sent only once. A recorded placement must
+// reach the board without a retry; an unrecorded one must leave no trace. Either way, a retry after the restart must not place it twice
+// (I2, I3).
 func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
@@ -97,7 +97,7 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	}
 }
 
-// singlePlacement is a user whose only placement is sent once, without automatic retries.
+// loner is a user whose only placement is sent once, without automatic retries.
 type loner struct {
 	t       *testing.T
 	node    *node
@@ -144,7 +144,7 @@ func (l *loner) answer() (o board.PlaceOutcome, ok bool) {
 	return o, false
 }
 
-// awaitOutcome waits until the placement is on the board without anybody's help, or, if it was not recorded, sees that the user
+// awaitOutcome waits until the placement is on the board without anybody's help, or, if it was not recorded, checks that the user
 // still has the first turn.
 func (l *loner) awaitOutcome(point string, recorded bool) {
 	l.t.Helper()
@@ -162,7 +162,7 @@ func (l *loner) awaitOutcome(point string, recorded bool) {
 	}
 }
 
-// awaitTheOneAnswer sends the placement once more and sees that it is accepted where the board has it.
+// awaitTheOneAnswer resends the placement and checks that the acceptance matches the board.
 func (l *loner) awaitTheOneAnswer(point string) {
 	l.t.Helper()
 	was := l.told.answered("accepted")
@@ -182,7 +182,7 @@ func (l *loner) awaitTheOneAnswer(point string) {
 	}
 }
 
-// TestCrashAtEveryPointInAStorm does the same while many place, at a random passage of each point.
+// TestCrashAtEveryPointInAStorm crashes the node under load, after passing each point a random number of times.
 func TestCrashAtEveryPointInAStorm(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
@@ -203,8 +203,8 @@ func TestCrashAtEveryPointInAStorm(t *testing.T) {
 	s.judge()
 }
 
-// TestCrashAroundASettingsCommit: a change that nobody was told of is there as a whole or not at all, and who asks again
-// after the restart sees which.
+// TestCrashAroundASettingsCommit checks that an unacknowledged change is applied fully or not at all, and that a client can tell which
+// after the restart.
 func TestCrashAroundASettingsCommit(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "1s")

@@ -38,7 +38,7 @@ func (n *node) awaitRefusal(words ...string) {
 	}
 }
 
-// TestSecondProcessOnTheSameData is refused, and the first goes on.
+// TestSecondProcessOnTheSameData checks that the second process refuses to start and the first keeps running.
 func TestSecondProcessOnTheSameData(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "100", "--height", "100", "--cooldown", "50ms")
@@ -161,7 +161,7 @@ func (s *storm) freeze() *wire.BoardBody {
 	return s.converged(s.node.verify().Placements)
 }
 
-// sameBoard compares boards but for what tells their processes apart.
+// sameBoard compares two boards, ignoring the fields that differ between processes.
 func sameBoard(a, b *wire.BoardBody) bool {
 	plain := func(body *wire.BoardBody) []byte {
 		copied := *body
@@ -230,7 +230,7 @@ func versionOf(snapshot []byte) (version uint64) {
 	return version
 }
 
-// quiet takes the engine's lines.
+// quiet discards the storage engine's log.
 type quiet struct{}
 
 func (quiet) Infof(string, ...any)  {}

@@ -25,14 +25,13 @@ import (
 const (
 	drainWithin = 10 * time.Second
 	drainSlack  = 2 * time.Second // of a busy machine, for the end of the process
-	// inFlightGrace is how shortly before the end of a connection a message may have been sent to cross with it.
+	// inFlightGrace is the time before a connection closes in which a sent message may go unanswered.
 	inFlightGrace = 500 * time.Millisecond
 	watchPause    = 10 * time.Millisecond // between an answer and the next placement
 )
 
-// TestTermInAStorm is SIGTERM while many place: the node ends by itself with code 0, everything that was under way has been
-// answered or honestly called unknown, and all sessions go on with the next process without fetching the board anew
-// (I2, I8, I9).
+// TestTermInAStorm sends SIGTERM under load. The node must answer every placement in flight, if only with "unknown", and exit with code
+// 0. Sessions must continue on the next process without fetching the board again (I2, I8, I9).
 func TestTermInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
@@ -101,7 +100,7 @@ func holdRequest(t *testing.T, n *node) *heldRequest {
 	return h
 }
 
-// finish waits until the node drains, sends the body and sees that the answer says so.
+// finish waits until the node drains, sends the body and checks that the answer says so.
 func (h *heldRequest) finish() {
 	h.t.Helper()
 	eventually(h.t, drainWithin, "new connections to be refused", func() bool {
@@ -192,7 +191,7 @@ func (w *watch) overSocket(ctx context.Context) {
 		w.open[nonce] = time.Now()
 		w.mu.Unlock()
 		if w.session.PlaceAs(0, nonce, at, colour) != nil {
-			w.heard(nonce, false) // it has not left
+			w.heard(nonce, false) // it was not sent
 		}
 		select {
 		case <-w.answered:
@@ -222,7 +221,7 @@ func (w *watch) heard(nonce uint64, answered bool) {
 	}
 }
 
-// connectionEnded takes what is open for lost.
+// connectionEnded counts the unanswered placements as lost.
 func (w *watch) connectionEnded() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -270,8 +269,8 @@ func (w *watch) requestDone(began time.Time, nonce uint64, at board.Point, colou
 	w.mu.Unlock()
 }
 
-// away judges what got no answer while the node was told to end at a time, was away and came back: on the socket only what
-// crossed with the end of the connection, over HTTP only what was not under way before.
+// away checks the placements that went unanswered after the shutdown signal at told. On the socket, they must have raced with the close.
+// Over HTTP, they must not have been in flight before the signal.
 func (w *watch) away(told time.Time) {
 	w.t.Helper()
 	w.mu.Lock()

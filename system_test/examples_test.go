@@ -17,8 +17,7 @@ import (
 // buildWithin bounds the build of another module's program.
 const buildWithin = 3 * time.Minute
 
-// TestExamplesOfTheClient: whoever copies an example of package client into a module of their own has a program that does what the
-// example says.
+// TestExamplesOfTheClient copies the examples of package client into a separate module, runs them and checks their output.
 func TestExamplesOfTheClient(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -54,7 +53,7 @@ var (
 	examplePrints = regexp.MustCompile(`(?m)^\t// It prints:\n((?:\t// .*\n)+)\}$`)
 )
 
-// copyExamples makes a module of the examples, whose program runs the one that is named, and returns what each says that it prints.
+// copyExamples writes a module whose program runs an example by name. It returns each example's expected output.
 func copyExamples(t *testing.T, dir string, addresses *strings.Replacer) map[string]string {
 	t.Helper()
 	root, err := filepath.Abs("..")
@@ -67,7 +66,7 @@ func copyExamples(t *testing.T, dir string, addresses *strings.Replacer) map[str
 		}
 	}
 	const module = "github.com/placed-board/placed"
-	// The module needs what placed needs, in the same versions: those are on this machine.
+	// Reuse placed's dependency versions, which are already in the module cache.
 	needs := strings.Replace(readFile(t, filepath.Join(root, "go.mod")), "module "+module, "module example.org/examples", 1)
 	write("go.mod", fmt.Sprintf("%s\nrequire %s v0.0.0\nreplace %s => %s\n", needs, module, module, root))
 	write("go.sum", readFile(t, filepath.Join(root, "go.sum")))

@@ -33,18 +33,18 @@ const (
 	gossipPort, messagePort = "7946", "7947"
 )
 
-// cutting is one way to cut a network of three nodes.
+// cutting describes a network partition of three nodes.
 type cutting struct {
 	what  string
 	drops func(w *network) []drop
 	// members are how many each node sees serve afterwards, itself included; 0: not looked at.
 	members [clusterNodes]int
-	// goOn are the nodes whose users place on. Those of the others may be refused, and what they are told stays true.
+	// goOn lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
 	goOn  []int
-	times int // that it is cut and healed; 0 is 1
+	times int // how often to cut and heal; 0 means once
 }
 
-// The third node is the one that is cut off where one is.
+// Partitions that isolate a node isolate the third.
 var (
 	minority = cutting{
 		what:  "the third node is cut off from both others",
@@ -106,7 +106,7 @@ func (f *trial) cuts(ways ...cutting) {
 	f.judge()
 }
 
-// cut cuts the network, sees that those go on who have to, heals it, and sees that everybody goes on.
+// cut partitions the network and checks that the expected users can place. Then it heals the network and checks all users.
 func (f *trial) cut(w *network, way cutting) {
 	f.t.Helper()
 	for range max(way.times, 1) {
@@ -143,8 +143,8 @@ func (f *trial) usersOn(nodes []int) []*user {
 	})
 }
 
-// between are the drops between a node and others, of one port or of all: what comes to the node, what it sends, or both. Whoever
-// is to get something throws it away, so that no sender is told.
+// between returns rules that drop a node's inbound or outbound traffic with others, on one port or all. The receiver drops the packets,
+// so the sender gets no error.
 func (w *network) between(node int, others []int, port string, in, out bool) []drop {
 	var drops []drop
 	for _, other := range others {

@@ -19,9 +19,9 @@ var overloadScenarios = []scenario{{name: "overload", run: overload}}
 const (
 	overloadUsers = 200 // users of one shard who all place in one block
 	overloadFor   = 15 * time.Second
-	overloadLooks = 50 * time.Millisecond // between two
+	overloadLooks = 50 * time.Millisecond // sampling interval
 	overloadTries = 3                     // to have a time in which no shard changes owners
-	residentMax   = 256 << 20             // bytes of a node, whoever does not read; about 60 MiB are usual
+	residentMax   = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
 )
 
 // neighbours are names of users who fall into the same shard.
@@ -35,9 +35,8 @@ func neighbours(n int) []board.UserID {
 	return names
 }
 
-// overload lets more people place in one block, all through one shard, than a slow store takes, while some readers of every node
-// stand still. No queue outgrows its bound, the others hear "busy" before anything is recorded, which the journals prove in the end,
-// and whoever reads is served (I7).
+// overload sends more placements through one shard and block than a slow store can take, while some readers stall. Queues must stay
+// bounded, excess placements must get "busy" without being recorded, and healthy readers must be served (I7).
 func overload(f *trial) {
 	o, proxies := proxiedSetup(f.t)
 	o.flags = append(o.flags, "--width", "100", "--height", "100", "--cooldown", "0s")
@@ -91,8 +90,8 @@ func overload(f *trial) {
 	f.bounded = true
 }
 
-// openCharges looks for a while at how many placements are open on each node, all of one shard and one block. A shard that does not
-// answer within actors.OpenWait counts as one, and one that changes owners counts more than its queue: such looks say nothing.
+// openCharges samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
+// within actors.OpenWait.
 func (f *trial) openCharges() {
 	f.t.Helper()
 	for range overloadTries {

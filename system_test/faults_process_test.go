@@ -13,8 +13,7 @@ import (
 	"github.com/placed-board/placed/actors"
 )
 
-// processScenarios do harm to processes: they are killed, stopped, restarted, joined, drained. In most of them somebody changes the
-// size of the regions all the time.
+// processScenarios kill, pause, restart, add and drain nodes. Most also keep changing the region size.
 var processScenarios = []scenario{
 	{name: "processes in a row", short: true, run: processesInARow},
 	{name: "killed node", run: killedNode},
@@ -32,14 +31,14 @@ var processScenarios = []scenario{
 	{name: "long storm", run: longStorm},
 }
 
-// polite is the load of scenarios in which no placement may fail: nobody sends what has to be refused.
+// polite is a load without invalid placements, for scenarios in which none may fail.
 func polite() load {
 	l := usual()
 	l.attack, l.hasty = 0, 0
 	return l
 }
 
-// processesInARow is one of each, on one cluster.
+// processesInARow runs the process faults one after another on one cluster.
 func processesInARow(f *trial) {
 	f.begin(setup{binary: crashing}, usual())
 	calm := f.resizing(time.Second)
@@ -47,7 +46,7 @@ func processesInARow(f *trial) {
 	f.crashed(f.c.list[1], actors.CrashAfterShardCommit)
 	f.crashed(f.c.list[0], actors.CrashAfterBlockCommit)
 	f.paused(f.c.list[1], 2*time.Second)
-	f.c.list[0].signal(syscall.SIGHUP) // there is nothing to read again: it goes on
+	f.c.list[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
 	f.allKilled()
 	f.drained(f.c.list[2])
 	calm()
@@ -65,7 +64,7 @@ func killedNode(f *trial) {
 	f.judge()
 }
 
-// killAndRestart kills a node with kill -9, waits until the others place, and starts it again.
+// killed kills a node with kill -9, waits until the others place, and starts it again.
 func (f *trial) killed(n *node) {
 	f.t.Helper()
 	over := f.fault("kill -9 of node %d", f.number(n))
@@ -89,8 +88,7 @@ func (f *trial) together() {
 	f.s.everyone()
 }
 
-// restartsWith ends a node in peace and starts it with more environment, without waiting for it; the function that it returns takes
-// that back.
+// restartsWith stops a node gracefully and launches it with an extra environment variable, without waiting. back removes the variable.
 func (f *trial) restartsWith(n *node, env string) (back func()) {
 	f.t.Helper()
 	n.stop()
@@ -100,8 +98,7 @@ func (f *trial) restartsWith(n *node, env string) (back func()) {
 	return func() { n.env = before }
 }
 
-// crashed lets a node die at a random passage of a crash point of placements, while others own some of the shards and regions of
-// those placements.
+// crashed crashes a node at a placement's crash point, while other nodes own some of the shards and regions involved.
 func (f *trial) crashed(n *node, point string) {
 	f.t.Helper()
 	over := f.fault("node %d dies at %s", f.number(n), point)
@@ -136,7 +133,7 @@ func crashPointsOfNodes(f *trial) {
 		n.start()
 		over()
 		f.together()
-		want := before.Version + uint64(i) // it is not there, or it is
+		want := before.Version + uint64(i) // the version advances only if the crash follows the commit
 		for _, n := range f.c.list {
 			if got := n.settings(); got.Version != want || (got.Announcement == point) != (i > 0) {
 				f.t.Errorf("%s after a death at %s: version %d with announcement %q, want %d", n.url, point, got.Version, got.Announcement, want)
@@ -146,7 +143,7 @@ func crashPointsOfNodes(f *trial) {
 	f.judge()
 }
 
-// paused stops a node, as a machine does that stands still; it wakes up as the old owner.
+// paused suspends a node for d. It resumes believing that it still owns its partitions.
 func (f *trial) paused(n *node, d time.Duration) {
 	f.t.Helper()
 	over := f.fault("node %d stands still for %v", f.number(n), d)
@@ -207,7 +204,7 @@ func allKilledAtOnce(f *trial) {
 	f.judge()
 }
 
-// drained lets a node end in peace while others go on, and starts it again.
+// drained stops a node gracefully while the others serve, and starts it again.
 func (f *trial) drained(n *node) {
 	f.t.Helper()
 	over := f.fault("drain of node %d", f.number(n))
@@ -221,7 +218,7 @@ func (f *trial) drained(n *node) {
 	f.together()
 }
 
-// noneFailed sees that every placement was accepted in the end; whoever came too early by the other node's clock had to wait.
+// noneFailed checks that every placement was accepted eventually. Cooldown refusals from clock differences are allowed.
 func (f *trial) noneFailed() {
 	f.t.Helper()
 	l := f.s.ledger

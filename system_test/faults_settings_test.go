@@ -24,8 +24,8 @@ import (
 // operatorWaits is how long an operator waits for a node to change the size of the regions before asking the next one.
 const operatorWaits = 3 * time.Second
 
-// resizing lets an operator change the size of the regions every so often, through whichever node answers, until the function that
-// it returns is called, or judge. A change that is refused, or that takes too long, is no fault: the node or its store may be away.
+// resizing periodically changes the region size through any node that answers, until stop or judge is called. Refusals and timeouts are
+// tolerated, since a node or the store may be down.
 func (f *trial) resizing(every time.Duration) (stop func()) {
 	f.t.Helper()
 	var admins []*client.Admin
@@ -72,7 +72,7 @@ func (f *trial) resizing(every time.Duration) (stop func()) {
 	return f.calm
 }
 
-// regionSizes measures what people notice of changes of the region size: no refusal, and hardly more than they notice of anything.
+// regionSizes checks that changing the region size causes no refusals and little extra latency.
 func regionSizes(f *trial) {
 	const phase = 20 * time.Second
 	f.begin(setup{}, polite())
@@ -167,10 +167,10 @@ func twoOperators(f *trial) {
 	f.judge()
 }
 
-// clockErrors are how wrong the clocks of nodes are all the time: less than the nodes allow for.
+// clockErrors are the constant clock offsets of the nodes. They are within the tolerated skew.
 var clockErrors = []time.Duration{0, 100 * time.Millisecond, -100 * time.Millisecond}
 
-// clocks tells nodes of the tests' build how wrong their clocks are, besides clockErrors.
+// clocks shifts the clocks of test builds, in addition to clockErrors.
 type clocks struct {
 	f     *trial
 	files []string
@@ -194,8 +194,8 @@ func (c *clocks) set(i int, wrong time.Duration) {
 	}
 }
 
-// wrongClocks sets clocks ten minutes wrong, at the start and while people place: nobody places early, which the ledger's own clock
-// sees, and the odd node owns nothing and says so.
+// wrongClocks shifts clocks by ten minutes, at startup and under load. Nobody may place early by the ledger's clock. The affected node
+// must own nothing and report its clock error.
 func wrongClocks(f *trial) {
 	k := &clocks{f: f}
 	flags := []string{"--width", "300", "--height", "250", "--cooldown", "2s"}
@@ -224,7 +224,7 @@ func wrongClocks(f *trial) {
 	over = f.fault("node 1 jumps ten minutes back")
 	k.set(0, -10*time.Minute)
 	f.odd(first, -600)
-	k.set(0, 0) // a leap, seen from there: the others go on meanwhile
+	k.set(0, 0) // the node sees its clock jump; the others keep serving
 	f.s.everyone()
 	eventually(f.t, 2*time.Minute, "the node to believe its clock", first.isReady)
 	over()
@@ -233,8 +233,7 @@ func wrongClocks(f *trial) {
 	f.judge()
 }
 
-// checkWrongClock waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can
-// place.
+// odd waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can place.
 func (f *trial) odd(n *node, ahead float64) {
 	f.t.Helper()
 	eventually(f.t, takeOverWithin, "the node to say that its clock is wrong", func() bool { return strings.Contains(n.reasons(), "owns nothing") })
@@ -279,7 +278,7 @@ var stormLength = func() time.Duration {
 	return 2 * time.Minute
 }()
 
-// longStorm sees that nobody takes a node for dead that is not, while people place and every core is busy with something else.
+// longStorm checks that no live node is declared dead while users place and other work saturates every core.
 func longStorm(f *trial) {
 	c := startCluster(f.t, setup{flags: []string{"--width", "300", "--height", "250", "--cooldown", "1s"}})
 	f.use(c, usual())

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// storeScenarios do harm to Cassandra and to what lies between it and the nodes.
+// storeScenarios inject faults into Cassandra and the connections to it.
 var storeScenarios = []scenario{
 	{name: "slow and silent store", short: true, run: slowAndSilentStore},
 	{name: "cassandra node killed", run: cassandraNodeKilled},
@@ -32,7 +32,7 @@ var storeScenarios = []scenario{
 	{name: "cassandra stutters", run: cassandraStutters},
 }
 
-// Bounds and times of these scenarios on a busy machine.
+// Timeouts and limits. They allow for a busy machine.
 const (
 	ringWithin    = 6 * time.Minute        // for three Cassandra nodes to be up
 	storeSlowBy   = 150 * time.Millisecond // each way
@@ -63,8 +63,8 @@ func proxiedSetup(t *testing.T) (setup, *[clusterNodes]*testproxy.Proxy) {
 	}, &proxies
 }
 
-// slowAndSilentStore delays what the nodes and their store say to each other, then loses answers of commits that were made, lets
-// commits arrive long after their nodes stopped waiting, breaks connections, and at last leaves all nodes without a store.
+// slowAndSilentStore delays traffic to the store, drops replies to successful commits, and delivers commits after their timeout. Then it
+// breaks connections, and finally cuts all nodes off from the store.
 func slowAndSilentStore(f *trial) {
 	o, proxies := proxiedSetup(f.t)
 	f.begin(o, usual())
@@ -137,7 +137,7 @@ func unknownCommits(n *node) (count float64) {
 	return count
 }
 
-// resent sees that commits were sent again, and puts the number into the report.
+// resent checks that commits were sent again, and puts the number into the report.
 func (f *trial) resent() {
 	f.t.Helper()
 	count := 0.0
@@ -154,7 +154,7 @@ func (f *trial) resent() {
 	}
 }
 
-// tells waits until a node's readyz says that the store is away.
+// tells waits until a node's readyz reports the store as unavailable.
 func (f *trial) tells(n *node) {
 	f.t.Helper()
 	why := awaitThat(storeToldIn, func() string {
@@ -187,8 +187,7 @@ func (f *trial) onlookers() []*user {
 	return users
 }
 
-// refuses has each of the users send one placement, once: every node has told that its store is away, so each hears just that, and nobody is
-// told that it is on the board.
+// refuses has each user send one placement while the store is down, and checks that it is refused for that reason.
 func (f *trial) refuses(users []*user) {
 	f.t.Helper()
 	sent, begin := map[*user]attempt{}, time.Now()
@@ -287,7 +286,7 @@ func (f *trial) must(err error) {
 	}
 }
 
-// unnoticed sees that nobody was refused for the store's sake while do ran. "busy" is what the storm's doubled turns hear anyway.
+// unnoticed checks that do causes no store refusals. It ignores "busy", which duplicate turns get anyway.
 func (f *trial) unnoticed(do func()) {
 	f.t.Helper()
 	noticed := []string{board.CodeStore.String(), board.CodeLoading.String()}
@@ -331,7 +330,7 @@ func cassandraNodeKilled(f *trial) {
 	f.judge()
 }
 
-// cassandraNodePaused lets one Cassandra node after the other stand still: its connections stay and nothing answers.
+// cassandraNodePaused suspends each Cassandra node in turn. Its connections stay open but get no replies.
 func cassandraNodePaused(f *trial) {
 	ring := f.onRing()
 	for i, n := range ring.Nodes {
@@ -349,8 +348,8 @@ func cassandraNodePaused(f *trial) {
 	f.judge()
 }
 
-// twoCassandraNodesDown leaves one copy of three: the nodes say so and refuse before anything is recorded, and go on by themselves
-// when one is back.
+// twoCassandraNodesDown leaves one replica of three. Nodes must report that, refuse placements without recording them, and recover when
+// a replica returns.
 func twoCassandraNodesDown(f *trial) {
 	ring := f.onRing()
 	onlookers := f.onlookers()
@@ -391,7 +390,7 @@ func cassandraRestarted(f *trial) {
 	f.judge()
 }
 
-// cassandraStutters stops each node for a moment in turn, as long collections of garbage do.
+// cassandraStutters briefly pauses each Cassandra node in turn, like a long garbage collection.
 func cassandraStutters(f *trial) {
 	ring := f.onRing()
 	over := f.fault("each Cassandra node stands still for %v in turn, %d times", stutterFor, stutterTimes)

@@ -14,8 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// scenario is one story of the fault campaign: what happens to a board of several nodes while people place on it. Short
-// ones run in `go test`, all of them in `make system-test`.
+// scenario is a sequence of faults on a cluster under load. Short ones run in `go test`, all of them in `make system-test`.
 type scenario struct {
 	name  string
 	short bool
@@ -30,10 +29,10 @@ var (
 	onlyScenario = os.Getenv("PLACED_SYSTEM_SCENARIO")
 )
 
-// trial is one run of a scenario: a board under load, what was done to it, and the judgement.
+// trial is one run of a scenario.
 //
-// A scenario calls begin (or use, with a cluster that it has made itself), then does its harm, each between f.fault(...) and
-// the function that it returns, sees that people go on by f.s.all and f.s.everyone, and ends with judge.
+// A scenario starts with begin, or with use if it builds its own cluster. It injects each fault between f.fault and the function that
+// this returns, checks progress with f.s.all or f.s.everyone, and ends with judge.
 type trial struct {
 	t     *testing.T
 	name  string
@@ -81,7 +80,7 @@ func (f *trial) use(c *nodesOfBoard, l load) {
 	s.everyone()
 }
 
-// fault notes that a fault begins, and by the function that it returns that it is over.
+// fault records the start of a fault. Calling end records its end.
 func (f *trial) fault(format string, a ...any) (end func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -103,8 +102,7 @@ func (f *trial) note(format string, a ...any) {
 	f.t.Log(f.notes[len(f.notes)-1])
 }
 
-// judge ends the trial: everybody places again (I9), then all that runs is held against all that was said. A node that
-// is to be judged has to run; one that is down is left out.
+// judge ends the trial. Every user must place again (I9), and every running node must agree with the answers that users got.
 func (f *trial) judge() {
 	f.t.Helper()
 	if f.calm != nil {

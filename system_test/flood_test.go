@@ -13,7 +13,7 @@ import (
 // limited makes a node's limits hold on loopback too.
 var limited = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "20", "--requests-per-second", "100", "--connections-per-address", "40"}
 
-// TestFloods sends too much of what is right: from an address with limits, because loopback has none by default.
+// TestFloods sends valid traffic beyond the rate limits, which it enables for loopback.
 func TestFloods(t *testing.T) {
 	t.Parallel()
 	b := newBadBoard(t, limited...)
@@ -60,7 +60,7 @@ func TestFloods(t *testing.T) {
 	b.end()
 }
 
-// connections above the limit are told so, and others closed.
+// connections exceeds the connection limit of an address.
 func (b *badBoard) connections() {
 	b.try("too many connections", []string{`placed_http_refusals_total{code="connections"}`}, func(t *testing.T) {
 		var open []*raw
@@ -84,7 +84,7 @@ func (b *badBoard) connections() {
 	eventually(b.t, rawWithin, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
 }
 
-// requests above the limit are told when to try again, and then served.
+// requests exceeds the request limit, and checks that a retry after the stated wait succeeds.
 func (b *badBoard) requests() {
 	b.try("too many requests", []string{`placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
 		ask := func() *answer {

@@ -20,8 +20,8 @@ const (
 	leaveBytes     = 200 << 20 // what is left of it when it is low
 )
 
-// TestFullDisk takes the space away from a node in a storm, first nearly and then wholly: placements are refused with the
-// reason, what was promised before lands, boards are still served, and all goes on when there is space again (I2, I8).
+// TestFullDisk fills a node's disk under load, first nearly and then completely. New placements must be refused with the reason,
+// recorded ones must not be lost, and the board must stay readable. The node must recover once there is space (I2, I8).
 func TestFullDisk(t *testing.T) {
 	disk, ok := smalldisk.Mount(t, smallDiskBytes)
 	if !ok {
@@ -32,7 +32,7 @@ func TestFullDisk(t *testing.T) {
 	n.dir = filepath.Join(disk, "data")
 	n.start()
 	load := stormy()
-	load.attack = 0 // refusals of the moment would hide those of this test
+	load.attack = 0 // transient refusals would hide those of this test
 	s := startStorm(t, n, load)
 	s.everyone()
 	filler := filepath.Join(disk, "filler")
@@ -51,7 +51,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	takeSpace(t, filler, 0)
 	s.storeRefuses()
-	n.signal(syscall.SIGTERM) // it may not be able to tidy up, which is no reason to hang or to lose anything
+	n.signal(syscall.SIGTERM) // even if cleanup fails, it must not hang or lose data
 	t.Logf("SIGTERM on a full disk: code %d", n.awaitEnd(stopWithin))
 	n.launch()
 	if code := n.awaitEnd(refusedWithin); code != 1 || !strings.Contains(n.stderr.String(), "no space left") {
@@ -93,8 +93,8 @@ func takeSpace(t *testing.T, filler string, leave int64) {
 	}
 }
 
-// storeRefuses waits until everybody is refused because of the store, or told that nobody knows, as those are whose commits
-// wait for space; sees that nobody is accepted any more, and that the board is still there to be read.
+// storeRefuses waits until every user gets a store refusal, or "unknown" for a commit that waits for space. It checks that acceptances
+// stop and that the board stays readable.
 func (s *storm) storeRefuses() {
 	s.t.Helper()
 	refused := func() int { return s.ledger.answered("store") + s.ledger.answered("unknown") }

@@ -14,8 +14,8 @@ import (
 // staleAllowed is for how long a cache may show an old board while it asks for the next one, by the board's own header.
 const staleAllowed = 30 * time.Second
 
-// TestCachesWithAHungNode stops a node without ending it, waits until the kept board is older than its header allows, and has many ask
-// again and again. All get that board, and only the first who ask wait for the node.
+// TestCachesWithAHungNode suspends a node until the cached board has expired, then sends many requests. All must get the stale board,
+// and only the first may wait for the node.
 func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
 	for name, start := range map[string]func(*testing.T, *node) *cache{

@@ -37,7 +37,7 @@ type tileRead struct {
 	called, returned time.Time
 }
 
-// watch reads the tiles on which users meet from every node, until the storm stops.
+// watch reads the contested tiles from every node until the storm stops.
 func (s *storm) watch(loop context.Context) {
 	for i, n := range s.nodes {
 		s.placing.Go(func() { s.reader(loop, n.api(), rand.New(rand.NewPCG(seed, 1<<32+uint64(i)))) })
@@ -94,7 +94,7 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 	s.ledger.read(nil, reads...)
 }
 
-// meetings are all tiles on which users meet.
+// meetings yields the contested tiles.
 func (s *storm) meetings() func(yield func(board.Point) bool) {
 	return func(yield func(board.Point) bool) {
 		a := s.load.area
@@ -108,7 +108,7 @@ func (s *storm) meetings() func(yield func(board.Point) bool) {
 	}
 }
 
-// read notes what was read, or that nothing was.
+// read records the results of a read, or its failure.
 func (l *ledger) read(err error, reads ...tileRead) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -122,8 +122,8 @@ func (l *ledger) read(err error, reads ...tileRead) {
 // span is a time during which a fault lasted.
 type span struct{ from, to time.Time }
 
-// histories are operations as clients saw them, for porcupine: each with the time of its call and of its return. What was
-// never answered, and is in the journals, has no return before the end. The journals are also what is read at the very end.
+// histories holds the clients' operations for porcupine, with call and return times. An unanswered placement that is in the journals
+// returns at the end of the history. The journals also serve as the final read.
 type histories struct {
 	users map[board.UserID][]porcupine.Operation
 	tiles map[board.Point][]porcupine.Operation
@@ -131,8 +131,7 @@ type histories struct {
 	end   int64 // a time after everything, ns since begin
 }
 
-// historiesOf puts the operations of a ledger together. The sequence numbers and settings versions of the journals tell
-// the order in which operations took effect, so that checking it against their times is no search.
+// historiesOf builds the histories from a ledger. The journals give the order of operations, so porcupine need not search for one.
 func historiesOf(l *ledger, j *journals, faults []span) *histories {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -146,7 +145,7 @@ func historiesOf(l *ledger, j *journals, faults []span) *histories {
 // ns is a time of the history.
 func (h *histories) ns(t time.Time) int64 { return max(0, t.Sub(h.begin).Nanoseconds()) }
 
-// interval is that of an attempt: open to the end unless its acceptance was heard.
+// interval returns an attempt's call and return times. Without an acceptance, it lasts until the end of the history.
 func (h *histories) interval(e *entry) (call, ret int64) {
 	ret = h.end
 	if e == nil {
@@ -203,7 +202,7 @@ func (h *histories) addUsers(l *ledger, j *journals) {
 	}
 }
 
-// addTiles makes what was written to each tile that anybody looked at, and what they saw.
+// addTiles adds the writes and reads of every tile that was read.
 func (h *histories) addTiles(l *ledger, j *journals, faults []span) {
 	looked := map[board.Point][]tileRead{}
 	for _, r := range l.reads {

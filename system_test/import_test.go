@@ -23,7 +23,7 @@ const (
 	exportsInAStorm = 3
 	importWithin    = 2 * time.Minute
 	killRounds      = 3
-	writtenAtOnce   = 2 << 20 // bytes of the store that an import gets to write more, each time before it is killed
+	writtenAtOnce   = 2 << 20 // bytes by which the store grows before each kill
 )
 
 // historyLines are rows of the shape of 2017 in no order, no two alike.
@@ -36,8 +36,7 @@ func historyLines(rows int) []string {
 	return lines
 }
 
-// TestKilledImportGoesOn kills an import while it writes, more than once. The same command ends it, and the board is right
-// and has every row.
+// TestKilledImportGoesOn kills an import several times. Rerunning the command must complete it with every row.
 func TestKilledImportGoesOn(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
@@ -75,7 +74,7 @@ func TestKilledImportGoesOn(t *testing.T) {
 	n.stop()
 }
 
-// killImport begins or goes on with an import and kills it when its store has taken so many bytes; false when it ended before.
+// killImport starts or resumes an import and kills it once the store reaches bytesMin. It returns false if the import ends first.
 func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 	t.Helper()
 	cmd := exec.Command(n.binary, "import", "--quiet", "--data-dir", n.dir, path)

@@ -22,14 +22,14 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Bounds of the judgement.
+// Limits of the final checks.
 const (
 	equalWithin   = 30 * time.Second // from the last answer until all boards are equal
 	detailsLooked = 25               // tiles whose details are asked for
 )
 
-// judge ends a scenario: the storm stops, all boards become equal, verify finds nothing, the node stops in peace, and its
-// journals hold what the users were told.
+// judge ends a scenario. It stops the storm, waits for all boards to converge, runs verify and stops the node. Then it compares the
+// journals with the answers that users got.
 func (s *storm) judge() {
 	s.t.Helper()
 	s.stop()
@@ -57,7 +57,7 @@ func (s *storm) verify(n *node) board.VerifyReport {
 	return report
 }
 
-// closeSessions ends every session and sees that none of them ever had a wrong board (I5).
+// closeSessions ends every session and checks that none of them ever had a wrong board (I5).
 func (s *storm) closeSessions() {
 	s.t.Helper()
 	for _, session := range s.sessions() {
@@ -68,7 +68,7 @@ func (s *storm) closeSessions() {
 	}
 }
 
-// violated fails the test for an invariant's sake.
+// violated fails the test and names the broken invariant.
 func (s *storm) violated(invariant, format string, a ...any) {
 	s.t.Helper()
 	s.t.Errorf("%s: %s", invariant, fmt.Sprintf(format, a...))
@@ -77,8 +77,8 @@ func (s *storm) violated(invariant, format string, a ...any) {
 	s.ledger.violations[invariant]++
 }
 
-// settle waits until nothing that any session has sent can change the board any more: what the users' second sessions send
-// by hand is behind it when the node answers a placement off the board that was sent after it, and no placement is open.
+// settle waits until no placement is in flight or pending. It flushes each second session by waiting for the answer to an out-of-bounds
+// placement.
 func (s *storm) settle() {
 	s.t.Helper()
 	for _, u := range s.users {
@@ -164,7 +164,7 @@ func (s *storm) details() {
 			s.t.Errorf("tile %v: %v", at, err)
 			continue
 		}
-		later := got.Sequence > want.Sequence // by an operator, or by somebody who never heard of it
+		later := got.Sequence > want.Sequence // by an operator, or an unacknowledged placement
 		if !got.Placed || got.Sequence < want.Sequence || !later && (got.User != key.user || got.Colour != want.Colour || got.Kind != "user") {
 			s.violated("I6", "tile %v was accepted as %+v of %s, its details are %+v", at, want, key.user, got)
 		}
@@ -286,7 +286,7 @@ func (j *journals) told(l *ledger) {
 	}
 }
 
-// throttle checks each user's turns: all there, and none sooner than the smallest cooldown of the versions between.
+// throttle checks that each user's turns have no gaps, and are at least the smallest applicable cooldown apart.
 func (j *journals) throttle(l *ledger) {
 	byUser := map[board.UserID][]*board.Placement{}
 	for i := range j.placements {
@@ -323,9 +323,8 @@ func leastCooldown(records []board.SettingsRecord, from, to uint64) int64 {
 	return least
 }
 
-// heardTooSoon checks the throttle from outside: between sending a placement and hearing that the user's next one is
-// accepted lies at least the smallest cooldown that the board ever had, less what a clock that counts whole milliseconds and is
-// being steered may differ from this process's (bench's ledger grants the same).
+// heardTooSoon checks the cooldown by the test's own clock. From sending a placement to the acceptance of the user's next, at least the
+// smallest cooldown must pass. Like bench's ledger, it allows for millisecond rounding and clock drift.
 func (l *ledger) heardTooSoon(records []board.SettingsRecord) {
 	least := time.Duration(leastCooldown(records, 0, 1<<62)) * time.Millisecond
 	least -= time.Millisecond + least/2000

@@ -18,8 +18,7 @@ type ledger struct {
 	faults   []string
 	accepted int
 	answers  map[string]int // by verdict or refusal
-	// operations are the placements that were sent, retries of the client's own aside; violations count what was found wrong,
-	// by invariant.
+	// operations counts the placements sent, without the client's automatic retries. violations counts failures by invariant.
 	operations int
 	violations map[string]int
 	claims     []claim
@@ -29,7 +28,7 @@ type ledger struct {
 	silence    time.Duration // the longest time between two acceptances
 }
 
-// attempt names a placement as its user does.
+// attempt identifies a placement by user and nonce.
 type attempt struct {
 	user  board.UserID
 	nonce uint64
@@ -60,7 +59,7 @@ func (e *entry) final() string {
 	return e.last
 }
 
-// broken is the invariant that a placement breaks which is on the board though it was refused: "busy" is said before anything is recorded.
+// broken returns the invariant that is violated if this refused placement is on the board.
 func (e *entry) broken() string {
 	if e.last == board.CodeBusy.String() {
 		return "I7"
@@ -68,7 +67,7 @@ func (e *entry) broken() string {
 	return "I8"
 }
 
-// claim is an answer that named the user's next turn: there was one before it when it came.
+// claim is an answer that named the user's next turn, which implies that the previous turn was used by then.
 type claim struct {
 	user     board.UserID
 	nextTurn uint64
@@ -87,7 +86,7 @@ func (l *ledger) fault(invariant, format string, a ...any) {
 	l.violations[invariant]++
 }
 
-// sent notes that a copy of a placement leaves.
+// sent records that a copy of a placement is being sent.
 func (l *ledger) sent(user board.UserID, turn, nonce uint64, at board.Point, colour board.Colour) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -113,8 +112,8 @@ func (l *ledger) entryOf(key attempt, o board.PlaceOutcome, colour board.Colour)
 	return e
 }
 
-// heard notes an answer to a placement of the user, on whichever session. sentAt tells when the placement began if sent was
-// not told, as the client's Place chooses nonces by itself.
+// heard records an answer on any of the user's sessions. sentAt is the send time if sent was not called, as with the client's Place,
+// which picks its own nonce.
 func (l *ledger) heard(user board.UserID, o board.PlaceOutcome, colour board.Colour, sentAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -142,7 +141,7 @@ func (l *ledger) heard(user board.UserID, o board.PlaceOutcome, colour board.Col
 	}
 }
 
-// gaveUp notes that a user went on without the final answer to a placement: what becomes of it is open from then on.
+// gaveUp records that a user stopped waiting for a final answer. The placement may or may not reach the board.
 func (l *ledger) gaveUp(user board.UserID, o board.PlaceOutcome, colour board.Colour, sentAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -159,7 +158,7 @@ func (l *ledger) finals() map[string]int {
 	return finals
 }
 
-// unknown counts an answer that says that nobody knows.
+// unknown counts an answer with the verdict "unknown".
 func (l *ledger) unknown() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

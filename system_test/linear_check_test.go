@@ -32,7 +32,7 @@ func newMade() *made {
 
 func (m *made) at(s float64) time.Time { return m.l.began.Add(time.Duration(s * float64(time.Second))) }
 
-// took is a placement of a user's turn on a tile, sent and (unless heard is 0) accepted at a time, on the board or not.
+// took adds a placement with its send and acceptance times. If heard is 0, it was never answered.
 func (m *made) took(user string, turn, sequence uint64, at board.Point, sent, heard float64, onBoard bool) {
 	m.nonce++
 	colour := board.Colour(1 + m.nonce%15)
@@ -50,7 +50,7 @@ func (m *made) took(user string, turn, sequence uint64, at board.Point, sent, he
 	}
 }
 
-// saw is a read of a tile as it was after so many of the placements on the board.
+// saw adds a read that shows a tile after the given number of placements.
 func (m *made) saw(at board.Point, placements int, called, returned float64) {
 	r := tileRead{at: at, called: m.at(called), returned: m.at(returned)}
 	for i := range m.j.placements {
@@ -62,7 +62,7 @@ func (m *made) saw(at board.Point, placements int, called, returned float64) {
 	m.l.reads = append(m.l.reads, r)
 }
 
-// TestHistoriesAreJudged feeds histories that are right, and such as only a broken board can give.
+// TestHistoriesAreJudged runs the checker on valid and invalid histories.
 func TestHistoriesAreJudged(t *testing.T) {
 	t.Parallel()
 	here := board.Point{X: 3, Y: 4}

@@ -57,7 +57,7 @@ var userModel = porcupine.Model{
 	},
 }
 
-// tileWrite is a placement on a tile; writes and reads count those before it: all writes, and the reads that saw the last.
+// tileWrite is a placement on a tile. writes counts the earlier writes, and reads counts the reads that saw the previous one.
 type tileWrite struct {
 	sequence      uint64
 	colour        board.Colour
@@ -104,8 +104,8 @@ var tileModel = porcupine.Model{
 	},
 }
 
-// check holds every user and every tile against its model and returns what is wrong, by invariant, and how many operations
-// it looked at. A check that does not end in time is wrong too.
+// check verifies each user and tile against its model. It returns the violations and the number of operations. A timeout counts as a
+// violation.
 func (h *histories) check(within time.Duration) (wrong []wrongHistory, operations int) {
 	end := time.Now().Add(within)
 	for user, ops := range h.users {
@@ -123,10 +123,10 @@ func (h *histories) check(within time.Duration) (wrong []wrongHistory, operation
 	return wrong, operations
 }
 
-// wrongHistory is one that no order explains.
+// wrongHistory is a history that is not linearizable.
 type wrongHistory struct{ invariant, why string }
 
-// linear says why no order of the operations explains them; "" when one does.
+// linear returns why the operations are not linearizable, or "" if they are.
 func linear(model porcupine.Model, ops []porcupine.Operation, within time.Duration) string {
 	if within <= 0 {
 		return "not checked in time"

@@ -13,8 +13,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestListenersHearEverything: a program that keeps no board, as one that counts, hears of every placement once, however often it loses its
-// connection.
+// TestListenersHearEverything checks that a client without a mirror receives every placement exactly once, across reconnects.
 func TestListenersHearEverything(t *testing.T) {
 	t.Parallel()
 	const users, each = 8, 60

@@ -55,7 +55,7 @@ func (s *storm) ban(u *user) (fromMs, toMs int64) {
 	return fromMs, toMs
 }
 
-// protectAndClear protects the corner where everybody meets, clears it, sees that it stays clear, and gives it back. It
+// protectAndClear protects the corner where everybody meets, clears it, checks that it stays clear, and gives it back. It
 // returns how many tiles were cleared.
 func (s *storm) protectAndClear(area board.Rect) int {
 	s.t.Helper()

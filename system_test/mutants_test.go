@@ -18,14 +18,13 @@ import (
 // mutantWithin bounds one run of a scenario with a mutant.
 const mutantWithin = 6 * time.Minute
 
-// ownerScenarios are those in which the partitions of a node change owners, back and forth.
+// ownerScenarios move partitions back and forth between nodes.
 var ownerScenarios = []scenario{
 	{name: "owners change", run: ownersChange},
 	{name: "unknown nodes", run: unknownNodes},
 }
 
-// ownersChange stops a node until others have taken its share, lets it wake up in the midst of its work, and in the end
-// kills it.
+// ownersChange pauses a node until others take over its partitions, resumes it, and finally kills it.
 func ownersChange(f *trial) {
 	f.begin(setup{}, usual())
 	f.resizing(time.Second)
@@ -49,8 +48,8 @@ func ownersChange(f *trial) {
 	f.judge()
 }
 
-// unknownNodes are two nodes on one board that do not know of each other: each takes all of it for its own, all the time,
-// until one is started again as a member.
+// unknownNodes runs two nodes that share a store but no cluster, so each believes that it owns everything. Then one restarts as a
+// member.
 func unknownNodes(f *trial) {
 	c := startCluster(f.t, setup{nodes: 1, flags: usualFlags})
 	first, second := c.list[0], c.outsider()
@@ -67,11 +66,11 @@ func unknownNodes(f *trial) {
 	f.judge()
 }
 
-// placementsOfUnknownNodes is how long they go on.
+// placementsOfUnknownNodes is the length of that conflict, in placements.
 const placementsOfUnknownNodes = 600
 
-// mutants are programs with one rule broken (testdata/mutants), the scenario that has to notice, and the invariants one
-// of which it has to find violated.
+// mutants lists the builds with one rule broken (testdata/mutants). Each names a scenario, which must report one of the listed
+// invariants.
 var mutants = []struct {
 	name, scenario string
 	violated       []string

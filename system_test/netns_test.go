@@ -32,12 +32,11 @@ const (
 	capSysAdmin = 21
 )
 
-// network is a network of its own on this machine: a namespace for each node, each with one cable to a switch in a further
-// namespace, to which the test and its Cassandra are connected too. A node has its own address and its own firewall, whose
-// rules are the cuts.
+// network is a private virtual network. Each node has a namespace with its own address and firewall. A bridge in another namespace
+// connects the nodes, the test and Cassandra. Firewall rules create the partitions.
 //
-// The names of everything carry the network's number. Who holds a number has an abstract socket open, which the kernel closes
-// with the process, so what a killed test left behind is known by a number that nobody holds.
+// All names include the network's number. A test reserves the number with an abstract socket, which closes when the process dies.
+// Namespaces with an unreserved number are therefore leftovers of a killed test.
 type network struct {
 	t      testing.TB
 	number int
@@ -46,8 +45,7 @@ type network struct {
 	storePort string // of Cassandra, once setup has started it
 }
 
-// newNetwork returns a network for that many nodes. It is taken away when the test ends, whatever happens; the remains of
-// tests that could not are taken away first.
+// newNetwork removes leftover networks and creates one for that many nodes. It is removed when the test ends.
 func newNetwork(t testing.TB, nodes int) *network {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -125,7 +123,7 @@ func (w *network) space(node int) string { return networkName(w.number) + "n" + 
 // within is the command that runs another one in a node's namespace, with the same process id.
 func (w *network) within(node int) []string { return []string{"ip", "netns", "exec", w.space(node)} }
 
-// drop is one rule of a node's firewall: what it silently throws away.
+// drop is a firewall rule that silently drops packets.
 type drop struct {
 	node  int
 	in    bool   // what comes to the node; otherwise what it sends
@@ -141,7 +139,7 @@ func (d drop) rule() string {
 	return strings.TrimSpace(fmt.Sprintf("-A %s %s %s %s", chain, side, d.peer, d.match)) + " -j DROP"
 }
 
-// cut makes the drops the only ones of the network; none heals it. All rules of a node change in one step.
+// cut replaces all firewall rules, atomically per node. Without arguments, it heals the network.
 func (w *network) cut(drops ...drop) {
 	w.t.Helper()
 	for i := range w.nodes {
@@ -185,7 +183,7 @@ func clearNetworks(t testing.TB) {
 	}
 }
 
-// removeNetwork takes everything of a network away. What is not there any more is none of its concern.
+// removeNetwork deletes whatever remains of a network.
 func removeNetwork(t testing.TB, number int) {
 	t.Helper()
 	for _, found := range networkThings.FindAllStringSubmatch(command(t, "", "ip", "netns", "list"), -1) {
@@ -194,7 +192,7 @@ func removeNetwork(t testing.TB, number int) {
 		}
 	}
 	if name := networkName(number); slices.ContainsFunc(interfaces(t), func(i net.Interface) bool { return i.Name == name }) {
-		_, _ = tryCommand("", "ip", "link", "delete", name) // the kernel takes a namespace's devices away in its own time
+		_, _ = tryCommand("", "ip", "link", "delete", name) // the kernel removes a namespace's devices asynchronously
 	}
 }
 
@@ -261,7 +259,7 @@ func heldCapabilities(status string) (uint64, error) {
 	return 0, errors.New("/proc/self/status has no CapEff")
 }
 
-// TestNetworksAreTakenAway finds nothing of a network after its test, and takes away what a killed test has left.
+// TestNetworksAreTakenAway checks that networks are removed after a test, even a killed one.
 func TestNetworksAreTakenAway(t *testing.T) {
 	var number int
 	t.Run("in use", func(t *testing.T) {

@@ -26,21 +26,21 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// Bounds of a node's life on a busy machine.
+// Timeouts and limits. They allow for a busy machine.
 const (
 	readyWithin = 30 * time.Second
 	stopWithin  = 15 * time.Second
 	ctlWithin   = 30 * time.Second
 )
 
-// node is one placed process after another on the same data directory and the same ports.
+// node runs a placed process. It keeps its data directory and ports across restarts.
 type node struct {
 	t      testing.TB
 	binary string
 	dir    string // data directory
 	flags  []string
 	env    []string
-	within []string // what runs the program elsewhere, as in a namespace; nil: here
+	within []string // a command prefix, such as one that enters a namespace; nil for none
 
 	url, adminURL string
 	cmd           *exec.Cmd
@@ -216,7 +216,7 @@ func (n *node) kill() {
 	<-n.ended
 }
 
-// stop is SIGTERM; the process has to end by itself and in peace.
+// stop sends SIGTERM and expects a clean exit.
 func (n *node) stop() {
 	n.t.Helper()
 	n.signal(syscall.SIGTERM)
@@ -389,7 +389,7 @@ func eventually(t testing.TB, within time.Duration, what string, ok func() bool)
 	}
 }
 
-// awaitThat asks until there is no reason left to wait, and returns the last one when the time is over.
+// awaitThat polls reason until it returns "". On a timeout, it returns the last reason.
 func awaitThat(within time.Duration, reason func() string) string {
 	end := time.Now().Add(within)
 	tick := time.NewTicker(5 * time.Millisecond)

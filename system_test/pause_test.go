@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// pauseFor is longer than any retry, and shorter than what sessions take for the death of a node.
+// pauseFor is longer than any retry interval, and shorter than the time after which sessions give up on a node.
 const pauseFor = 5 * time.Second
 
-// TestPauseInAStorm is SIGSTOP and SIGCONT, as a paused virtual machine or a long swap-in looks to everybody else: what was
-// sent meanwhile is answered afterwards, once, and nobody connects anew (I1, I3, I9).
+// TestPauseInAStorm suspends a node with SIGSTOP, like a paused virtual machine. After SIGCONT, every placement must be answered and no
+// session may have reconnected (I1, I3, I9).
 func TestPauseInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")

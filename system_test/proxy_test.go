@@ -34,7 +34,7 @@ type proxy struct {
 	http    *http.Client
 }
 
-// startProxy runs nginx with a certificate of its own; signsIn turns the lines on by which it says who people are.
+// startProxy runs nginx with its own certificate. signsIn enables the lines that authenticate users.
 func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	t.Helper()
 	p := &proxy{t: t, node: n, address: freeAddress(t)}
@@ -133,8 +133,7 @@ func dialHello(t *testing.T, d websocket.Dialer, url string, lines ...string) (*
 	return hello, http.StatusSwitchingProtocols, nil
 }
 
-// TestNginxWithTLS plays through an nginx that ends TLS: the Go client over wss, a browser's cookie and origin, and made-up
-// addresses.
+// TestNginxWithTLS tests an nginx that terminates TLS with the Go client, a browser's cookie and origin, and spoofed addresses.
 func TestNginxWithTLS(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1")
@@ -175,8 +174,8 @@ func TestNginxWithTLS(t *testing.T) {
 	}
 }
 
-// TestNginxSignsIn has nginx ask for passwords and name the user: what a client writes into that header counts for nothing,
-// through nginx and around it. Before that, the board let everybody take a name, and somebody took ada's.
+// TestNginxSignsIn has nginx check passwords and set the user header. A client's own header must be ignored, with or without nginx in
+// between. Beforehand, somebody takes the name ada while sign-in is still open.
 func TestNginxSignsIn(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--auth=open")
@@ -205,7 +204,7 @@ func TestNginxSignsIn(t *testing.T) {
 	if a.status != http.StatusOK && a.status != http.StatusAccepted {
 		t.Errorf("a placement: %d %s", a.status, a.body)
 	}
-	// A browser sends ada's password along with whatever a page of another site has it send.
+	// A browser also sends ada's password with cross-site requests.
 	for _, site := range []string{"Origin: https://evil.example", "Referer: https://evil.example/"} {
 		a = p.ask(p.http, "POST", p.url()+"/api/place/draw.json", "x=1&y=3&color=5&uh="+taken.JSON.Data.Modhash, ada, site, "Content-Type: application/x-www-form-urlencoded")
 		if a.status != http.StatusForbidden {
@@ -223,7 +222,7 @@ func TestNginxSignsIn(t *testing.T) {
 		return strings.Contains(string(a.body), `"user":"ada"`)
 	})
 
-	// Around the proxy, from an address that is not its.
+	// Bypass the proxy, from an untrusted address.
 	around := &http.Client{Timeout: proxyWithin, Transport: &http.Transport{
 		DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext,
 	}}
@@ -238,8 +237,8 @@ func TestNginxSignsIn(t *testing.T) {
 	}
 }
 
-// TestNobodyNamesThemselves writes the header by which a proxy names people through every configuration of docs/ that has no
-// sign-in: placed believes those proxies, so they have to take it away.
+// TestNobodyNamesThemselves spoofs the user header through each configuration in docs/ that has no sign-in. placed trusts these proxies,
+// so they must strip the header.
 func TestNobodyNamesThemselves(t *testing.T) {
 	t.Parallel()
 	const eve = "X-Forwarded-User: eve"
@@ -270,7 +269,7 @@ func TestNobodyNamesThemselves(t *testing.T) {
 			t.Errorf("%s: a session: %+v %d %v", name, hello, status, err)
 		}
 	}
-	// Caddy is no program that the tests have.
+	// Caddy is not installed for the tests, so only its configuration is checked.
 	file, err := os.ReadFile(filepath.Join("..", "docs", "proxy", "Caddyfile"))
 	if err != nil {
 		t.Fatal(err)
@@ -282,8 +281,8 @@ func TestNobodyNamesThemselves(t *testing.T) {
 	}
 }
 
-// TestHostWithoutAHeader names the host in the request line alone, which is what nginx makes of HTTP/3. The node has to hear of it all the
-// same, with its port: a page may place on its own host alone.
+// TestHostWithoutAHeader sends the host only in the request line, which is how nginx sees HTTP/3. The node still needs the host and port
+// for its origin check.
 func TestHostWithoutAHeader(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1")

@@ -90,7 +90,7 @@ func (r *raw) unmasked(first byte, payload []byte) {
 	r.bytes(append(header(first, 0, uint64(len(payload))), payload...))
 }
 
-// bytes writes bytes. That the node has closed already is not an error: its last words can still be read.
+// bytes writes b. It ignores a closed connection, because the node's last messages can still be read.
 func (r *raw) bytes(b []byte) {
 	_ = r.conn.SetDeadline(time.Now().Add(rawWithin))
 	_, _ = r.conn.Write(b)

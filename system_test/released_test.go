@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// releasedBoard is a board that the program of commit 8b55da9 made, as data directory, backup and exports, and what placed ctl said of
-// it then. Its secrets are of this board alone.
+// releasedBoard holds a board written by commit 8b55da9: data directories, backup, exports and placed ctl output. Its secrets are used
+// nowhere else.
 const releasedBoard = "testdata/board-8b55da9"
 
 // TestReleasedBoardsOpen: whoever upgrades finds their board again, with its settings, bans, invites, jobs and history.
@@ -50,8 +50,8 @@ func TestReleasedBoardsOpen(t *testing.T) {
 	})
 }
 
-// isAsReleased starts the node and compares what it says of its board with what was said then; later versions may say more. A restored
-// board has one more version of settings, and new links, because a backup has no secrets.
+// isAsReleased starts the node and compares its output with the recorded output, allowing new fields. A restored board has one more
+// settings version, and new links because backups omit secrets.
 func (n *node) isAsReleased(then string, restored bool) {
 	n.t.Helper()
 	n.start()
@@ -88,7 +88,7 @@ func (n *node) isAsReleased(then string, restored bool) {
 	n.sameTiles(filepath.Join(releasedBoard, then, "board.bin"))
 }
 
-// lost returns what was said then and is not said now, or "".
+// lost describes a value of the old output that the new output lacks, or returns "".
 func lost(was, is any) string {
 	switch was := was.(type) {
 	case map[string]any:
@@ -131,7 +131,7 @@ func code(value any) any {
 	return value
 }
 
-// sameTiles compares the board with a body of then. A body begins with 32 bytes that are new after each start.
+// sameTiles compares the board with a recorded body, skipping the first 32 bytes, which change with each start.
 func (n *node) sameTiles(path string) {
 	n.t.Helper()
 	want, err := os.ReadFile(path)

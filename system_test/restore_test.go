@@ -124,8 +124,7 @@ func (c *crowd) everyone(tiles int) uint64 {
 	return body.Epoch
 }
 
-// judge compares a store with what the crowd heard of a board: of the entries that must be there none is missing, and none
-// is there that must not be.
+// judge checks a store against the crowd's accepted placements. has decides which must be present and which absent.
 func (c *crowd) judge(dir string, has func(e crowdEntry) (must, mustNot bool)) {
 	c.t.Helper()
 	type key struct {
@@ -170,9 +169,8 @@ func (n *node) run(args ...string) {
 	}
 }
 
-// TestBoardIsReplacedUnderLoad backs a board up while people place, kills the node, restores the archive, and later resets
-// the board of the running node. Nobody starts anew: sessions get the new epoch, drop their turns and what they held, and fetch
-// the board that is there. What was answered before the backup is on the restored board, what came after it is not.
+// TestBoardIsReplacedUnderLoad takes a backup under load, kills the node, restores the backup and later resets the board. Sessions must
+// follow each new epoch by themselves. The restored board must have the placements accepted before the backup, and none from after it.
 func TestBoardIsReplacedUnderLoad(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "200", "--cooldown", "50ms")

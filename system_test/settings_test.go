@@ -14,15 +14,14 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// heardWithin is how soon after the call of placed ctl every session has to hear of new settings. On top of it comes what
-// the machine takes at that moment to run placed ctl itself: twice the time of a `placed ctl settings get` right before,
-// for the change is one question more than that.
+// heardWithin is how soon every session must receive new settings. The test adds twice the duration of `placed ctl settings get`, to
+// allow for running ctl on a busy machine.
 const heardWithin = time.Second
 
 // hearWithin bounds the wait for those that are late.
 const hearWithin = 30 * time.Second
 
-// settingsTimes records when each session received each version of the settings.
+// news records when each session received each version of the settings.
 type news struct {
 	mu    sync.Mutex // guards heard
 	heard map[uint64]map[int]time.Time
@@ -51,8 +50,8 @@ func (w *news) of(version uint64) (sessions int, last time.Time) {
 	return len(w.heard[version]), last
 }
 
-// TestLiveSettings changes every setting while many place: every session hears of each change within a second, nothing is
-// lost, and nobody connects anew (I1, I5, I9). It runs beside no other test, for it measures.
+// TestLiveSettings changes every setting under load. Every session must receive each change within a second, without losses or
+// reconnects (I1, I5, I9). It measures time, so it does not run in parallel.
 func TestLiveSettings(t *testing.T) {
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")
 	told := newNews()

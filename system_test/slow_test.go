@@ -51,7 +51,7 @@ func (g *gate) reopen() {
 	}
 }
 
-// dial opens a connection that reads through the gate, with little room of its own.
+// dial opens a connection that reads through the gate and has a small receive buffer.
 func (g *gate) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	c, err := (&net.Dialer{}).DialContext(ctx, network, address)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Bounds of a storm on a busy machine.
+// Timeouts and limits. They allow for a busy machine.
 const (
 	dialWithin   = 30 * time.Second
 	finalWithin  = 60 * time.Second // for the final answer of one placement, outages included
@@ -30,7 +30,7 @@ const (
 	refusedPause = 20 * time.Millisecond
 )
 
-// quickly is how sessions of tests come back.
+// quickly is the reconnect backoff of test sessions.
 var quickly = client.Backoff{Base: 20 * time.Millisecond, Max: 250 * time.Millisecond}
 
 // load says what a storm consists of.
@@ -42,8 +42,8 @@ type load struct {
 	colours int
 	// attack is the share of placements during which the user's second session also sends repeated, duplicate and invalid turns.
 	attack float64
-	// meet is how many tiles of a block's side, counted from its upper left corner, half of all placements meet on; 0: they
-	// meet in the first 20x20 tiles of the area. Placements that meet are what watch looks at.
+	// meet is the side of a contested square in each block's top left corner. Half of all placements go there, and watch reads those
+	// tiles. With 0, they go to the first 20x20 tiles of the area.
 	meet int
 	// hasty is the share of placements whose user goes on after hastyWithin, with or without an answer.
 	hasty float64
@@ -80,13 +80,13 @@ type user struct {
 	state  atomic.Pointer[string]
 }
 
-// does notes what the user is about, for when nothing comes of it.
+// does records the user's current activity, for failure messages.
 func (u *user) does(format string, args ...any) {
 	state := fmt.Sprintf("since %s ", time.Now().UTC().Format("15:04:05.000")) + fmt.Sprintf(format, args...)
 	u.state.Store(&state)
 }
 
-// tells returns what the user is about.
+// tells describes the user's current activity.
 func (u *user) tells() string {
 	turn, known := u.first.Turn()
 	return fmt.Sprintf("%s (turn %d, known %t, %+v)", *u.state.Load(), turn, known, u.first.Stats())
@@ -153,8 +153,7 @@ func (s *storm) newUser(i int) *user {
 func (s *storm) dialUser(u *user, o client.Options) *client.Session {
 	o.Name = string(u.name)
 	o.Hooks.OnPlaced = func(outcome board.PlaceOutcome) {
-		// An acceptance says its colour; of anything else the ledger knows it, or learns it from Place, which does not
-		// return before a final answer.
+		// An acceptance includes its colour. For other answers, the ledger already has the colour or gets it when Place returns.
 		switch {
 		case outcome.Verdict == board.VerdictAccepted:
 			s.ledger.heard(u.name, outcome, outcome.Colour, time.Time{})
@@ -232,14 +231,13 @@ func (s *storm) place(loop context.Context, u *user) {
 			s.again(u, last) // late, on another connection: the same answer
 		}
 		if attacked = u.second != nil && u.random.Float64() < s.load.attack; attacked {
-			// A turn that is not due: another node that takes the user for its own now learns which is, in time for the attack.
+			// Send a future turn, so that any other node that believes it owns the user reloads the turn before the attack.
 			s.raw(u, o.NextTurn+5, u.random.Uint64(), s.point(u), 0)
 		}
 	}
 }
 
-// attackBefore sends, beside the placement that follows, what must not become one: the turn before the last again, and
-// another placement of the very turn that is about to be used.
+// attackBefore races the next placement with a repeat of an old turn and a second placement for the same turn.
 func (s *storm) attackBefore(u *user, before *board.PlaceOutcome) {
 	if before != nil {
 		s.again(u, before)
@@ -261,7 +259,7 @@ func (s *storm) raw(u *user, turn, nonce uint64, at board.Point, colour board.Co
 	_ = u.second.PlaceAs(turn, nonce, at, colour) // not connected: it was not sent, which is as good as lost
 }
 
-// point is half of the time in a corner where users meet.
+// point returns a random tile, which is a contested one half of the time.
 func (s *storm) point(u *user) board.Point {
 	a := s.load.area
 	w, h := a.Width, a.Height
@@ -274,7 +272,7 @@ func (s *storm) point(u *user) board.Point {
 	return board.Point{X: a.X + u.random.IntN(w), Y: a.Y + u.random.IntN(h)}
 }
 
-// meeting is a tile where users meet, in any block of the area.
+// meeting returns a random contested tile in any block of the area.
 func (s *storm) meeting(random *rand.Rand) board.Point {
 	a := s.load.area
 	side := func(from, length int) int {
@@ -308,7 +306,7 @@ func (s *storm) everyone() {
 	s.all(s.users)
 }
 
-// waitForAll waits until each of the users has had another placement accepted.
+// all waits until each of the users has had another placement accepted.
 func (s *storm) all(users []*user) {
 	s.t.Helper()
 	was := make([]int64, len(users))
@@ -339,7 +337,7 @@ func (s *storm) back() {
 	}
 }
 
-// keptBoards sees that no mirror was fetched anew, however often its session had to connect.
+// keptBoards checks that no mirror fetched the board again after a reconnect.
 func (s *storm) keptBoards() {
 	s.t.Helper()
 	for _, session := range s.mirroring() {

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// TestNobodyGetsPastTheProxy asks for upgrades through the configurations of docs/, and says on the same connections who it is. The
-// node believes these proxies, so whoever got past them would be whoever they like. One Varnish passes everything on that looks like
-// an upgrade: there the node alone keeps people out.
+// TestNobodyGetsPastTheProxy requests an upgrade through each configuration in docs/, then spoofs the user header on the same
+// connection. The node trusts these proxies, so a tunnel through one would allow impersonation. One Varnish variant forwards anything
+// that resembles an upgrade, which tests the node's own defence.
 func TestNobodyGetsPastTheProxy(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy")
@@ -42,8 +42,8 @@ func TestNobodyGetsPastTheProxy(t *testing.T) {
 	}
 }
 
-// saysWhoItIs sends a request, and behind it or behind its answer another one with a name that only the proxy may give. It returns
-// all that is answered.
+// saysWhoItIs sends a request, then one with a spoofed user header, either pipelined or after the first response. It returns all
+// responses.
 func saysWhoItIs(t *testing.T, dial func() (net.Conn, error), request string, together bool) string {
 	t.Helper()
 	const eve = "GET /api/v1/me HTTP/1.1\r\nHost: x\r\nX-Forwarded-User: eve\r\nConnection: close\r\n\r\n"

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// helper is the argument with which this test binary plays a helper process instead of running tests.
+// Arguments that make this test binary run as a helper process.
 const (
 	helperEcho = "play-echo-server"
 	helperSink = "play-sink"

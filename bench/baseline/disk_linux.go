@@ -9,7 +9,7 @@ import (
 
 func syncData(file *os.File) error { return unix.Fdatasync(int(file.Fd())) }
 
-// InMemory says whether dir lies on a file system that has no disk under it: figures of a store are worthless there.
+// InMemory reports whether dir is on a memory-backed file system, where store benchmarks are meaningless.
 func InMemory(dir string) (bool, error) {
 	var stat unix.Statfs_t
 	if err := unix.Statfs(dir, &stat); err != nil {

@@ -6,5 +6,5 @@ import "os"
 
 func syncData(file *os.File) error { return file.Sync() }
 
-// InMemory says whether dir lies on a file system that has no disk under it; elsewhere than on Linux nobody looks.
+// InMemory always returns false. Only Linux has the check for a memory-backed file system.
 func InMemory(dir string) (bool, error) { return false, nil }

@@ -55,14 +55,14 @@ type echoReady struct {
 	Address string `json:"address"`
 }
 
-// EchoTalk is what a bare echo server says.
+// EchoTalk defines the messages that an echo server sends.
 type EchoTalk struct {
 	Hello []byte // sent first on every connection; nil for nothing
-	// Answer returns the answer to a message; it may use the memory of the answer before, which is nil at first.
+	// Answer returns the reply to a message. It may reuse before, the previous reply, which is nil at first.
 	Answer func(before, message []byte) []byte
 }
 
-// SameAnswer answers every message with as many bytes.
+// SameAnswer answers every message with answerBytes bytes.
 func SameAnswer(answerBytes int) EchoTalk {
 	answer := bytes.Repeat([]byte{1}, answerBytes)
 	return EchoTalk{Answer: func([]byte, []byte) []byte { return answer }}

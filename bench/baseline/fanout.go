@@ -45,8 +45,8 @@ type FanoutResult struct {
 	Refused       int       // sends that found a full buffer
 }
 
-// Fanout sends one frame to many sockets a number of times with nothing but the kernel between, sinks being this binary
-// with sinkArgs. It fails when a byte is missing at the receivers.
+// Fanout repeatedly sends one frame to many raw sockets. The receivers are copies of this binary, started with sinkArgs. It fails if
+// they miss a byte.
 func Fanout(ctx context.Context, config FanoutConfig, sinkArgs ...string) (FanoutResult, error) {
 	fanout, sinks, err := OpenRawFanout(ctx, config.Connections, sinkArgs...)
 	if err != nil {

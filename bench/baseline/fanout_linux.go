@@ -71,7 +71,7 @@ func (f *RawFanout) Accept(connections int) error {
 	return nil
 }
 
-// accept takes one connection. A call with a time-out is not started again after a signal, and the runtime sends many.
+// accept accepts one connection. It retries after signals, because the kernel does not restart a call that has a timeout.
 func accept(listener int) (fd int, err error) {
 	for {
 		if fd, _, err = unix.Accept4(listener, unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC); err != unix.EINTR {
@@ -87,7 +87,7 @@ func (f *RawFanout) Burst(frame []byte) BurstResult {
 	var result BurstResult
 	before, start := threadCPU(), time.Now()
 	for _, fd := range f.conns {
-		// A raw system call does not tell the scheduler, which would take the processor away in a loop as tight as this.
+		// A raw system call bypasses the Go scheduler, which would otherwise hand off the processor during this loop.
 		n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, uintptr(fd), uintptr(unsafe.Pointer(unsafe.SliceData(frame))), uintptr(len(frame)),
 			unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
 		if errno == 0 && int(n) == len(frame) {

@@ -38,7 +38,7 @@ type SinkStats struct {
 	Closed    int              `json:"closed"`    // sockets that the other side ended
 	Bytes     int64            `json:"bytes"`     // everything after the handshake, framing included
 	Frames    map[string]int64 `json:"frames"`    // data frames by the first byte of their payload, in decimal; only with a Path
-	Error     string           `json:"error"`     // why it gives up; empty while it does not
+	Error     string           `json:"error"`     // a fatal error; empty if there is none
 }
 
 func (s *SinkStats) add(other SinkStats) {

@@ -17,15 +17,15 @@ import (
 
 // Bounds of listeners.
 const (
-	// fanoutSamplesMax bounds the placements whose way to the listeners is followed.
+	// fanoutSamplesMax limits how many placements are sampled for fan-out latency.
 	fanoutSamplesMax = 20_000
 	// listenWait is how long all listeners together may take until they hold the board.
 	listenWait = 2 * time.Minute
 )
 
-// Listeners mirror the whole board. The first of them, the witness, also notes which tick carried which placement, so that
-// the arrival of that tick at every other listener of its node is the arrival of the placement: ticks are counted by each node.
-// A board that is not sent whole is mirrored in parts: then a listener is several sessions, and so is the witness.
+// Listeners mirror the whole board. The first, the witness, also records which tick carried each placement. Other listeners on its node
+// then only need to record when each tick arrived. Ticks of different nodes are not comparable. On a board too large to send whole, each
+// listener has one session per part.
 type Listeners struct {
 	nodes    int              // listener i is at node i%nodes, the witness at 0
 	parts    []wire.ChunkRect // of the board; nil: it is sent whole
@@ -202,7 +202,7 @@ type FanoutConfig struct {
 	From, To time.Duration       // placements first sent within this time after the start
 	User     func(user int) bool // placements of these users; nil: of all
 	Listener func(i int) bool    // at these listeners; nil: at all
-	Timeline *measure.Timeline   // also hears of each, by when it was sent; nil for nobody
+	Timeline *measure.Timeline   // also records each latency at its send time; may be nil
 }
 
 // Fanout returns the times from the sending of placements to their arrival at listeners. With very many placements a sample
@@ -254,9 +254,8 @@ const (
 	settlePollEvery = 100 * time.Millisecond
 )
 
-// Settle waits, at most for the given time, until a freshly fetched board has everything that the book's acceptances name
-// and every mirror equals it: answers are quicker than frames. It returns the last board fetched, and how each listener that
-// still differs does.
+// Settle waits up to most until the fetched board includes every acceptance and all mirrors equal it. It returns the last board fetched,
+// and the differences of listeners that did not converge.
 func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, most time.Duration) (after *wire.BoardBody, divergent []string, err error) {
 	deadline := time.Now().Add(most)
 	for {
@@ -274,7 +273,7 @@ func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Le
 	}
 }
 
-// holds reports whether the board has got as far as every acceptance says.
+// holds reports whether the board has reached the sequence of every acceptance.
 func holds(body *wire.BoardBody, book *ledger.Ledger) bool {
 	sequences := make(map[board.ChunkID]uint64, len(body.Chunks))
 	for i := range body.Chunks {

@@ -1,7 +1,7 @@
-// Package load is the traffic of a bench run: users who place tiles in an open or a closed loop, some of whom submit on
-// several connections at once while further connections of theirs come and go, late retries of old nonces, and listeners
-// who mirror the whole board. It speaks to a server through package client only, tells a ledger everything it is answered,
-// and measures from the intended send time.
+// Package load generates the traffic of a bench run. Users place tiles in an open or a closed loop and retry old nonces. Some users, the
+// doublers, submit on several connections at once. Listeners mirror the board.
+//
+// Sessions use package client. Every answer goes into a ledger, and latency counts from the intended send time.
 package load
 
 import (
@@ -37,7 +37,7 @@ type Config struct {
 	Closed      bool // every user places as soon as it may, instead of by the plan's rate
 	Cooldown    time.Duration
 	Connections int // of each doubler; the others have one
-	// Events replace those that the plan would make, and are in order of time; nil for the plan's. An open loop's.
+	// Events replaces the plan's events in an open loop. They must be in time order. It may be nil.
 	Events iter.Seq[measure.Event]
 	// Wait paces the open loop; nil for measure.TimerWait.
 	Wait measure.Waiter
@@ -47,8 +47,8 @@ type Config struct {
 type Storm struct {
 	config Config
 	Ledger *ledger.Ledger
-	// Latencies of the users who have one connection. Those who double lose copies on purpose, with the connections that
-	// they drop: what that costs them is no figure of the server.
+	// Latencies covers the users with one connection. Doublers drop connections on purpose, so their latency says nothing about the
+	// server.
 	Latencies *measure.Latencies
 	// Refused counts refusals second by second; nil for not at all.
 	Refused *measure.Timeline
@@ -70,12 +70,12 @@ type counters struct {
 	refused  [len(board.Refusals)]atomic.Int64
 	charged  atomic.Int64
 	unknown  atomic.Int64
-	resent   atomic.Int64 // copies sent again for want of a final answer
+	resent   atomic.Int64 // copies resent because no final answer came
 	doubled  atomic.Int64 // copies sent beside another of the same user at the same moment
 	late     atomic.Int64 // retries of settled placements
 	unsent   atomic.Int64 // events that found too many others waiting for their user
 	sendFail atomic.Int64 // copies that found no connection
-	notices  atomic.Int64 // messages of the server that a copy was not acted on
+	notices  atomic.Int64 // Notice messages from the server
 }
 
 // New returns a storm without connections.
@@ -99,8 +99,8 @@ type Sender interface {
 	Turn() (turn uint64, known bool)
 }
 
-// Connect gives a user one more connection and returns the hook that must hear of every answer on it. sender may be nil
-// when it does not exist before the hook: give it with Attach then.
+// Connect adds a connection to a user, and returns the callback for its answers. If the sender needs that callback first, pass nil and
+// call Attach later.
 func (s *Storm) Connect(user int, sender Sender) (connection int, answered func(board.PlaceOutcome)) {
 	p := s.players[user]
 	p.mu.Lock()
@@ -213,7 +213,7 @@ func (s *Storm) drain(ctx context.Context) error {
 	}
 }
 
-// sweep sends what has waited too long for a final answer again.
+// sweep periodically resends placements that have no final answer.
 func (s *Storm) sweep(ctx context.Context) {
 	ticker := time.NewTicker(resendSweepEvery)
 	defer ticker.Stop()
@@ -236,12 +236,12 @@ type Result struct {
 	Refused   map[string]int64 // by label, every code named; one per copy sent
 	Charged   int64            // answers "charged, not on the board yet"
 	Unknown   int64            // answers "unknown"
-	Resent    int64            // copies sent again for want of a final answer
+	Resent    int64            // copies resent because no final answer came
 	Doubled   int64            // copies sent beside another of the same user
 	Late      int64            // retries of settled placements
 	Unsent    int64            // events whose user had too many others waiting
 	SendFail  int64            // copies that found no connection
-	Notices   int64            // messages of the server that something sent was not acted on
+	Notices   int64            // Notice messages from the server
 	Totals    ledger.Counts
 }
 

@@ -23,7 +23,7 @@ type player struct {
 	open    map[uint64]*attempt // by nonce: what has copies under way
 }
 
-// move is what one event of the plan became: one placement, or several at once of which one may be accepted.
+// move executes one event of the plan: one placement, or several concurrent ones of which at most one may be accepted.
 type move struct {
 	event    measure.Event
 	left     int // attempts without an answer that settles them
@@ -82,7 +82,7 @@ func (p *player) begin(e measure.Event) {
 	copies := 1
 	if e.Act == measure.ActDouble {
 		copies = len(p.senders)
-		// Half of the time the server is left to find the turn by itself: then not even the turn tells the copies apart.
+		// Omit the turn half of the time, so that the server cannot use it to reject the concurrent placements.
 		known = known && p.draws.Uint64()&1 == 0
 	}
 	if !known {
@@ -130,7 +130,7 @@ func (p *player) send(a *attempt, connection int) {
 	sender := p.senders[connection]
 	err := errNoConnection
 	if sender != nil {
-		a.underWay[connection]++ // before the write: the answer may be quicker than its return
+		a.underWay[connection]++ // before the write, since the answer may arrive before it returns
 		err = sender.PlaceAs(a.turn, a.nonce, a.at, a.colour)
 	}
 	if err != nil {
@@ -194,8 +194,7 @@ func (p *player) accepted(a *attempt, o board.PlaceOutcome, now time.Duration) {
 	}
 }
 
-// retryLate sends a placement that was accepted long ago once more: the same answer or "superseded" is due, never a second
-// effect.
+// retryLate resends an accepted placement. It must get the same answer or "superseded", and have no second effect.
 func (p *player) retryLate(turn uint64, a *attempt) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

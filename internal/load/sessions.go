@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Waits of the doublers' coming and going connections.
+// Timing of the doublers' connection churn.
 const (
 	churnPauseMax   = 250 * time.Millisecond // between two of one user
 	churnDropShare  = 4                      // every so many, a lasting connection is dropped instead
@@ -40,10 +40,9 @@ type doubler struct {
 
 // SessionOptions say who the users are.
 type SessionOptions struct {
-	// Prefix begins the name that every user signs in under. The names of two storms against one board must differ, or
-	// users start with turns of their past.
+	// Prefix starts every user's name. Storms on one board need different prefixes, or users inherit earlier turns.
 	Prefix string
-	// Token, where it is set, is everybody's, and nobody signs in.
+	// Token, if set, is used for all sessions instead of signing in.
 	Token string
 	// Balancer moves the sessions of a dead node to the others.
 	Balancer Balancer

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// stallReadBuffer keeps the kernel from taking in megabytes for a reader that has stopped: it fills up soon.
+// stallReadBuffer is small, so that a stalled reader's socket fills quickly.
 const stallReadBuffer = 4096
 
 // Stall makes connections whose reading can be stopped and resumed, all together.

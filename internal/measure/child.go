@@ -67,7 +67,7 @@ func (c *Child) read(stdout io.Reader) {
 	for lines.Scan() {
 		select {
 		case c.answers <- lines.Text():
-		default: // nobody asks: a server's own lines
+		default: // drop lines that nobody reads, such as a server's log
 		}
 	}
 	c.err = c.cmd.Wait()

@@ -4,7 +4,7 @@ package measure
 
 import "golang.org/x/sys/unix"
 
-// FilesMax is how many files and sockets this process may hold open, 0 when nobody knows.
+// FilesMax is how many files and sockets this process may hold open, 0 if unknown.
 func FilesMax() int {
 	var limit unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) != nil {

@@ -31,8 +31,8 @@ func newHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, histogramMax.Microseconds(), histogramDigits)
 }
 
-// Record adds one latency. worker only spreads the locks: any number will do. Latencies above 60 s count as 60 s and
-// are told in Summary.Clamped; below 1 us they count as 1 us.
+// Record adds one latency. worker selects a lock stripe and may be any number. Values are clamped to between 1 us and 60 s;
+// Summary.Clamped counts those above.
 func (r *Recorder) Record(worker int, latency time.Duration) {
 	if latency > histogramMax {
 		latency = histogramMax
@@ -44,7 +44,7 @@ func (r *Recorder) Record(worker int, latency time.Duration) {
 	if stripe.histogram == nil {
 		stripe.histogram = newHistogram()
 	}
-	// The value is inside the histogram's range by the lines above, so there is no error to hear of.
+	// The value was clamped to the histogram's range, so this cannot fail.
 	_ = stripe.histogram.RecordValue(max(1, latency.Microseconds()))
 }
 
@@ -82,9 +82,8 @@ type Summary struct {
 	Mean    time.Duration `json:"meanNs"`
 }
 
-// Latencies is the accounting of one open-loop run: what users waited for (Response, from the intended send time, so
-// that a stalled server is charged for everybody it kept waiting), what the server took (Service, from the send) and how
-// late the generator itself was (Lag). Events of the warm-up are left out of all three.
+// Latencies holds the histograms of an open-loop run, without the warm-up. Response counts from the intended send time, which avoids
+// coordinated omission. Service counts from the actual send. Lag is the generator's own delay.
 type Latencies struct {
 	plan     PlanConfig
 	Response *Recorder
@@ -101,9 +100,8 @@ func NewLatencies(plan PlanConfig) *Latencies {
 	return &Latencies{plan: plan, Response: NewRecorder(), Service: NewRecorder(), Lag: NewRecorder()}
 }
 
-// Sent notes that an event left. ready is when it could have left: its intended time, or, when its user was still
-// waiting for an earlier answer then, the time of that answer. What passed between ready and sent is the generator's
-// own fault; all times are measured from the start of the run.
+// Sent records that an event was sent. ready is its intended time, or the time of the user's previous answer if that came later. The
+// time from ready to sent is the generator's lag. All times count from the start of the run.
 func (l *Latencies) Sent(worker int, intended, ready, sent time.Duration) {
 	l.Offered.Add(intended, 0)
 	if !l.plan.Measured(intended) {
@@ -124,8 +122,8 @@ func (l *Latencies) Answered(worker int, intended, sent, answered time.Duration)
 	l.Service.Record(worker, answered-sent)
 }
 
-// MeasuredSent is the number of events that left, those of the warm-up not counted.
+// MeasuredSent is the number of events sent after the warm-up.
 func (l *Latencies) MeasuredSent() int64 { return l.sent.Load() }
 
-// WarmupSent is the number of events of the warm-up that left.
+// WarmupSent is the number of events sent during the warm-up.
 func (l *Latencies) WarmupSent() int64 { return l.warmup.Load() }

@@ -25,7 +25,7 @@ type timelineSecond struct {
 	buckets [timelineOctaves * timelineSteps]uint32
 }
 
-// Add notes an event at a time since the start of the run, which took so long; 0 is for events that take no time.
+// Add records an event at a time since the start of the run. took is its duration, or 0 if it has none.
 func (l *Timeline) Add(at, took time.Duration) {
 	if l == nil {
 		return

@@ -29,7 +29,7 @@ type Check struct {
 	Name    string  `json:"name"`
 	Outcome Outcome `json:"outcome"`
 	Value   string  `json:"value"`            // measured, with its unit
-	Limit   string  `json:"limit"`            // what it was held against
+	Limit   string  `json:"limit"`            // the threshold for Value
 	Detail  string  `json:"detail,omitempty"` // for people: first examples of what is wrong
 	// Invariant marks a check of correctness. A generator that was late makes figures worthless, but a broken invariant
 	// stays broken.

@@ -1,5 +1,5 @@
-// Package fill writes journals into a board that nobody serves meanwhile, as years of use would leave them: a storm through a node
-// would take as long as the store's conditional writes do. It opens a store of placed's own, which nothing else of bench may.
+// Package fill writes long journals directly into the store of a stopped board, which is much faster than placing through a node. It is
+// the only part of bench that may open placed's store.
 package fill
 
 import (
@@ -36,7 +36,7 @@ type Config struct {
 	Colours    int // that may be placed
 	Placements int64
 	Seed       uint64
-	Progress   func(done, total int64) // told every few seconds; nil for nobody
+	Progress   func(done, total int64) // called every few seconds; may be nil
 }
 
 // Cassandra fills a board's journals and users' rows. Placements are of kind import: they had no turn, and the invariants of all
@@ -54,7 +54,7 @@ func Cassandra(ctx context.Context, c Config) error {
 	return nil
 }
 
-// filling is a fill under way. All that it writes is made beforehand, so that blocks can be written beside each other.
+// filling is a fill in progress. It generates all placements first, so that blocks can be written concurrently.
 type filling struct {
 	config  Config
 	store   store.Store
@@ -167,7 +167,7 @@ func (f *filling) shard(ctx context.Context, shard int, rows []store.Row) error 
 	return nil
 }
 
-// commit makes the commit after head and moves head on; the same bytes are sent again until its fate is known.
+// commit writes the commit after head and advances head. It retries the same bytes while the outcome is unknown.
 func (f *filling) commit(ctx context.Context, p store.Partition, head *store.Head, rows []store.Row) error {
 	head.Version++
 	head.Attempt = rand.Uint64() | 1
@@ -190,7 +190,7 @@ func (f *filling) commit(ctx context.Context, p store.Partition, head *store.Hea
 	}
 }
 
-// tell tells the progress until stop is called.
+// tell reports progress until stop is called.
 func (f *filling) tell() (stop func()) {
 	if f.config.Progress == nil {
 		return func() {}

@@ -21,7 +21,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// Waits of a node's life.
+// Timeouts for starting and stopping a node.
 const (
 	readyWait      = 60 * time.Second
 	readyPollEvery = 2 * time.Millisecond
@@ -52,7 +52,7 @@ type Node struct {
 	ReadyAfter time.Duration
 
 	options   Options
-	gossip    []string // what makes it a node among others: flags
+	gossip    []string // its cluster flags
 	started   bool     // it has been ready once
 	binary    string
 	temporary []string // folders to remove
@@ -101,7 +101,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	return first, nil
 }
 
-// sessionKey is what the nodes of one board sign people in with; a board of bench's own has no secrets.
+// sessionKey is the key that the nodes share. It is fixed, because a benchmark board needs no secrecy.
 var sessionKey = "PLACED_SESSION_KEY=" + strings.Repeat("be", 32)
 
 func start(ctx context.Context, o Options, gossip []string) (*Node, error) {
@@ -179,7 +179,7 @@ func (n *Node) StartAll(ctx context.Context) error {
 	return n.all(func(one *Node) error { return one.Start(ctx) })
 }
 
-// StopAll stops all nodes of the board in good order, at the same time.
+// StopAll stops all nodes of the board gracefully, at the same time.
 func (n *Node) StopAll() error { return n.all((*Node).Stop) }
 
 // KillAll ends all processes of the board at once.
@@ -286,7 +286,7 @@ func (n *Node) Admin() (*client.Admin, error) {
 	return &client.Admin{URL: n.AdminURL, Token: string(bytes.TrimSpace(token)), By: "bench"}, nil
 }
 
-// Stop asks the process to end in good order and waits for it.
+// Stop asks the process to end gracefully and waits for it.
 func (n *Node) Stop() error { return n.end(syscall.SIGTERM) }
 
 // Kill ends the process at once.

@@ -1,6 +1,5 @@
-// Package ledger keeps what a run was told about its placements and judges it against what the board shows in the end:
-// extra tiles, lost acknowledgements, changed answers, sequence gaps, boards that differ. It sees a server only through
-// its answers and its board, and it does no I/O.
+// Package ledger records the answers to a run's placements and checks them against the final board. It finds extra tiles, lost
+// acknowledgements, changed answers, sequence gaps and differing boards. It does no I/O.
 package ledger
 
 import (
@@ -71,7 +70,7 @@ func (l *Ledger) with(user int, do func(*account)) {
 	do(a)
 }
 
-// Sent notes that a placement is about to leave: until it is answered for good it may be on the board or not.
+// Sent records that a placement is about to be sent. Its outcome is unknown until it has a final answer.
 func (l *Ledger) Sent(user int, nonce uint64) {
 	l.with(user, func(a *account) {
 		if _, accepted := a.accepted[nonce]; !accepted {
@@ -113,8 +112,8 @@ func moved(before Accepted, chunk board.ChunkID, sequence uint64) string {
 		before.User, before.Nonce, before.Chunk, before.Sequence, chunk, sequence)
 }
 
-// Refuse notes a refusal. final says that every copy of the placement has been refused, which settles it. A placement that
-// was accepted before may only be refused as superseded, or for the moment.
+// Refuse records a refusal. final means that every copy was refused, which settles the placement. After an acceptance, only "superseded"
+// and transient refusals are valid.
 func (l *Ledger) Refuse(user int, nonce uint64, code board.Code, final bool) {
 	l.with(user, func(a *account) {
 		if final {

@@ -106,7 +106,7 @@ func TestExtraTileBetweenTwoAnswers(t *testing.T) {
 	onlyFails(t, w.verdict(t, true), "extra tiles", "1")
 }
 
-// What the server's truncated milliseconds explain, they explain once and not once per placement.
+// The allowance for truncated milliseconds applies once, not once per placement.
 func TestClockStepDoesNotAddUp(t *testing.T) {
 	w := newWorld()
 	w.place(1, 0, 1, 1, 0, 90*time.Millisecond)

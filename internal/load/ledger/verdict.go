@@ -23,8 +23,8 @@ type Board map[board.ChunkID]*Chunk
 // Evidence is what the run saw of the board, apart from answers.
 type Evidence struct {
 	Before Board // before the first placement of the run
-	After  Board // after everything had come to rest, as the server gives it to a newcomer
-	// Exclusive says that nobody else placed tiles during the run. Then there must be an answer for every sequence number.
+	After  Board // fetched after all activity has stopped
+	// Sole means that nobody else placed tiles during the run, so every sequence number must have an answer.
 	Sole bool
 	Seen []Seen // placements as a listener was sent them, as far as it could tell their sequence numbers
 }
@@ -78,13 +78,11 @@ const (
 	clockDrift = 2000
 )
 
-// extraTiles looks for acceptances of one user that no server can give without breaking the cooldown. A placement took
-// effect after its first copy left and before its acceptance was heard, so the k-th acceptance after another must be
-// heard at least k cooldowns after that other left, for every pair. What breaks this is one extra tile, and is left out
-// of the count for those that follow. Two placements of one turn are one tile too many as well.
+// extraTiles finds a user's acceptances that must have broken the cooldown. A placement takes effect between its first send and its
+// acceptance. So the k-th later acceptance must arrive at least k cooldowns after that send. Each violation is one extra tile, and is
+// ignored when checking later ones. A second placement in one turn is also an extra tile.
 //
-// The server counts in whole milliseconds of a wall clock, which is being steered while this run's clock is not: hence
-// clockStep, once over any number of placements, and clockDrift.
+// The server uses a wall clock in whole milliseconds, so the check allows clockDrift and one clockStep in total.
 func extraTiles(list []Accepted, cooldown time.Duration, extra *findings) {
 	slices.SortFunc(list, func(p, q Accepted) int { return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.Heard, q.Heard)) })
 	counted := 0
@@ -106,7 +104,7 @@ func extraTiles(list []Accepted, cooldown time.Duration, extra *findings) {
 	}
 }
 
-// duplicates returns who holds which place in the chunks' order, and finds places that were given twice.
+// duplicates indexes the acceptances by chunk and sequence, and reports sequences that were assigned twice.
 func duplicates(all []Accepted, gaps *findings) map[place]*Accepted {
 	taken := make(map[place]*Accepted, len(all))
 	for i := range all {
@@ -121,8 +119,8 @@ func duplicates(all []Accepted, gaps *findings) map[place]*Accepted {
 	return taken
 }
 
-// lostAcknowledgements looks for acceptances that the board does not show. A colour can be judged only where nothing
-// unknown came after it: above the highest step of the chunk that no answer explains.
+// lostAcknowledgements finds acceptances that the board does not show. It checks colours only above a chunk's highest unacknowledged
+// sequence, since that placement may have overwritten earlier ones.
 func lostAcknowledgements(all []Accepted, taken map[place]*Accepted, e Evidence, lost *findings) {
 	for _, a := range all {
 		after := e.After[a.Chunk]
@@ -151,8 +149,7 @@ func lostAcknowledgements(all []Accepted, taken map[place]*Accepted, e Evidence,
 	}
 }
 
-// unexplained counts steps of chunks for which nobody holds an acceptance, less the placements that were sent without a
-// final answer: those may be on the board.
+// unexplained counts sequence numbers without an acceptance, minus the unanswered placements that may account for them.
 func unexplained(taken map[place]*Accepted, doubtful int, e Evidence, extra *findings) {
 	holes := 0
 	example := ""
