@@ -4,12 +4,12 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    The HTTP API of a node. People and programs use the public listener; operators have one of their own, whose every
-    request needs the admin token. The binary websocket protocol is described in protocol.md.
+    The HTTP API of a node. People and programs use the public listener. Operators use a separate listener, which needs the admin token.
+    protocol.md describes the binary websocket protocol, and api-2017.md the 2017 API of r/place on the public listener.
 
-    Every answer that is no success is application/problem+json with a `code` to go by (schema Problem). Answers that are
-    the same for everybody may be cached, and query strings do not change them; all others say `private, no-store`. HEAD works
-    wherever GET does. The API of r/place in 2017, on the same listener, is in api-2017.md. transport/openapi_test.go holds this document and the server against each other, both ways.
+    Errors are application/problem+json with a machine-readable `code` (schema Problem). Responses that are the same for everybody
+    may be cached; all others are marked `private`. HEAD works wherever GET does.
+    transport/openapi_test.go checks that this document and the server agree.
 servers:
   - {url: "http://localhost:8080", description: The public listener.}
 tags:
@@ -26,10 +26,10 @@ paths:
       tags: [board]
       operationId: getBoard
       summary: The whole board, packed
-      description: >
-        The body is described in protocol.md, section 7. It carries the epoch and the sequence of every chunk. With
-        `Accept-Encoding: gzip` the body is gzip, at most a second old. The ETag is strong and another one for each form;
-        `Range` is ignored.
+      description: >-
+        The body (protocol.md, section 7) includes the epoch and every chunk's sequence.
+        With `Accept-Encoding: gzip` it is compressed, and may be about a second old.
+        Each encoding has its own strong ETag. `Range` is ignored.
       parameters: [{$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
         "200":
@@ -47,7 +47,7 @@ paths:
       tags: [board]
       operationId: getBoardPng
       summary: The board as a picture
-      description: One pixel a tile, made at most once a second. Boards of over 4,000,000 tiles have none (422 board_large).
+      description: One pixel per tile, rendered at most once a second. Boards of over 4,000,000 tiles get 422 board_large.
       parameters: [{$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
         "200":
@@ -63,10 +63,10 @@ paths:
     get:
       tags: [board]
       operationId: getOverview
-      summary: The board in small
+      summary: A scaled-down picture of the board
       description: >-
-        For boards of any size: a pixel stands for 1, 2, 5 or 10 tiles of a side and has their commonest colour. At most 1,600,000 pixels,
-        made at most every five seconds.
+        Works for any board size. Each pixel covers a square with a side of 1, 2, 5 or 10 tiles, and has their most common colour.
+        The picture has at most 1,600,000 pixels, and is rendered at most every five seconds.
       parameters: [{$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
         "200":
@@ -139,8 +139,8 @@ paths:
     get:
       tags: [board]
       operationId: getTileHistory
-      summary: Who placed a tile before, the newest placement first
-      description: A page counts as ten requests. One that begins at a `page` never changes and may be kept for ever.
+      summary: A tile's placements, newest first
+      description: Counts as ten requests. With the `page` parameter, the response never changes and may be cached forever.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
         - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
@@ -153,8 +153,8 @@ paths:
     get:
       tags: [board]
       operationId: getUserHistory
-      summary: What a user placed, the newest placement first
-      description: A page counts as ten requests. One that begins at a `page` never changes and may be kept for ever.
+      summary: A user's placements, newest first
+      description: Counts as ten requests. With the `page` parameter, the response never changes and may be cached forever.
       parameters:
         - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
         - {$ref: "#/components/parameters/Page"}
@@ -166,10 +166,10 @@ paths:
     get:
       tags: [board]
       operationId: getPast
-      summary: From when to when there is a past
-      description: The times of the first and the last placement. Counts as twenty requests; good for ten seconds.
+      summary: The time range of the board's history
+      description: The times of the first and last placements. Counts as twenty requests. Cached for ten seconds.
       parameters:
-        - {name: epoch, in: path, required: true, description: "Of the board, as the configuration tells it; another one is not found.", schema: {type: string}}
+        - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
       responses:
         "200":
           description: The span; zeros when nobody has placed anything.
@@ -184,10 +184,11 @@ paths:
       operationId: getPastBoard
       summary: The board at a time, packed
       description: >-
-        Of each tile the last placement of that time or earlier. Counts as twenty requests. Immutable once nothing of that time can be under
-        way; until then good for ten seconds. One is made at a time: another question hears busy (503) and when to come again.
+        Shows each tile's last placement up to that time. Counts as twenty requests.
+        The response is cached for ten seconds, or forever once no placement from that time can be pending.
+        The node computes one past board at a time; requests for others get 503 busy with a retry hint.
       parameters:
-        - {name: epoch, in: path, required: true, description: "Of the board, as the configuration tells it; another one is not found.", schema: {type: string}}
+        - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
         - {name: at_ms, in: query, required: true, description: Unix milliseconds in the past., schema: {type: integer, minimum: 0, multipleOf: 1000}}
         - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
@@ -205,10 +206,11 @@ paths:
       operationId: getPastBoardPng
       summary: The board at a time as a picture
       description: >-
-        Of each tile the last placement of that time or earlier. Counts as twenty requests. Immutable once nothing of that time can be under
-        way; until then good for ten seconds. One is made at a time: another question hears busy (503) and when to come again.
+        Shows each tile's last placement up to that time. Counts as twenty requests.
+        The response is cached for ten seconds, or forever once no placement from that time can be pending.
+        The node computes one past board at a time; requests for others get 503 busy with a retry hint.
       parameters:
-        - {name: epoch, in: path, required: true, description: "Of the board, as the configuration tells it; another one is not found.", schema: {type: string}}
+        - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
         - {name: at_ms, in: query, required: true, description: Unix milliseconds in the past., schema: {type: integer, minimum: 0, multipleOf: 1000}}
         - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
@@ -224,8 +226,10 @@ paths:
     get:
       tags: [board]
       operationId: getHeat
-      summary: Where people placed lately
-      description: One pixel a tile, the brighter the more; transparent where nobody did. Counts as twenty requests; made as boards of the past are.
+      summary: A heat map of recent placements
+      description: >-
+        One pixel per tile. Busier tiles are brighter, and untouched ones are transparent. Counts as twenty requests.
+        The node computes one heat map at a time; requests for others get 503 busy.
       parameters:
         - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 1440, default: 60}}
       responses:
@@ -240,7 +244,7 @@ paths:
     get:
       tags: [board]
       operationId: getConfig
-      summary: What is the same for everybody
+      summary: The board's public configuration
       responses:
         "200":
           description: Settings and limits.
@@ -266,7 +270,7 @@ paths:
       security: [{}, {cookie: []}, {token: []}]
       responses:
         "200":
-          description: The user; an empty name for nobody.
+          description: The user. The name is empty if not signed in.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Me"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -275,10 +279,10 @@ paths:
       tags: [people]
       operationId: postPlacement
       summary: Place a tile
-      description: >
-        The Idempotency-Key is the placement's nonce: 16 hexadecimal digits, or any text, of which the hash is taken. The same
-        key gets the same answer until the user's next placement, and with a turn for ever. 503 unknown means that nobody
-        knows yet: send it again with the same key.
+      description: >-
+        The Idempotency-Key is the placement's nonce: 16 hexadecimal digits, or other printable ASCII text, which is hashed.
+        A retry with the same key is safe until the user's next placement, or always if it names a turn.
+        After 503 unknown, retry with the same key.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: Idempotency-Key, in: header, required: true, schema: {type: string, minLength: 1, maxLength: 128}}
@@ -301,7 +305,7 @@ paths:
       tags: [people]
       operationId: postAnonymous
       summary: Get an anonymous identity
-      description: Whoever is signed in already stays who they are. New identities are rationed by network (429 rate).
+      description: A signed-in caller keeps their identity. Each network has a quota of new identities (429 sign_ins).
       parameters: [{$ref: "#/components/parameters/Room"}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -311,11 +315,13 @@ paths:
       tags: [people]
       operationId: postLogin
       summary: Sign in under a name of one's choice
-      description: A form in the body, of whatever fields, marks a program of 2017, which is answered as api-2017.md says.
-        A name with an owner needs the owner's token or the form field passwd; otherwise 409 name_taken, as for names that look like it.
+      description: >-
+        A request with a form body gets a response in the 2017 format (api-2017.md).
+        A name with an owner needs the owner's token or the form field passwd.
+        Otherwise it gets 409 name_taken, as do names that look like it.
       parameters:
         - {$ref: "#/components/parameters/Room"}
-        - {name: name, in: path, required: true, description: "1 to 48 bytes of UTF-8 in normal form C; else it is brought into that. Not one that looks like a name that the server gives, as anon-4fpc.", schema: {type: string, minLength: 1}}
+        - {name: name, in: path, required: true, description: "1 to 48 bytes of UTF-8, normalised to NFC. It must not look like a generated name such as anon-4fpc.", schema: {type: string, minLength: 1}}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -324,9 +330,9 @@ paths:
       tags: [people]
       operationId: postSession
       summary: Turn a token of the identity provider into a cookie
-      description: >
-        With auth jwt; 403 auth elsewhere. A browser's websocket can carry no other token than a cookie. It ends with the
-        provider's token.
+      description: >-
+        Only with auth jwt; otherwise 403 auth. Browsers need the cookie because they cannot set headers on a websocket.
+        It expires with the provider's token.
       security: [{token: []}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -336,9 +342,11 @@ paths:
       tags: [people]
       operationId: postInvite
       summary: Sign in by an invite
-      description: >
-        With auth open, invite and accounts; 403 auth elsewhere. The first use binds the invite to the chosen name (422 invite_name without one,
-        409 name_taken if it looks like another guest's), every later one signs that name in. 403 invite: it was not made here, was taken back, or is over.
+      description: >-
+        Only with auth open, invite or accounts; otherwise 403 auth.
+        The first use binds the invite to the chosen name, and later uses sign that name in.
+        A missing name gets 422 invite_name, and one that looks like another guest's gets 409 name_taken.
+        An unknown, revoked or expired invite gets 403 invite.
       requestBody:
         required: true
         content:
@@ -348,8 +356,8 @@ paths:
               required: [invite]
               additionalProperties: false
               properties:
-                invite: {type: string, description: "The link, or what stands in it after #invite=."}
-                name: {type: string, description: "At the first use of an invite without a name; later it does not matter."}
+                invite: {type: string, description: "The link, or its part after #invite=."}
+                name: {type: string, description: Needed only at the first use of an unnamed invite.}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
         default: {$ref: "#/components/responses/Problem"}
@@ -368,7 +376,7 @@ paths:
                 required: [user, anonymous, link]
                 additionalProperties: false
                 properties:
-                  user: {type: string, description: Empty for nobody.}
+                  user: {type: string, description: Empty if not signed in.}
                   anonymous: {type: boolean}
                   link: {type: string}
         default: {$ref: "#/components/responses/Problem"}
@@ -445,9 +453,9 @@ paths:
     post:
       tags: [people]
       operationId: postLogout
-      summary: Forget the cookie
+      summary: Sign out
       responses:
-        "204": {description: The browser has been told to forget its cookie.}
+        "204": {description: The session cookies are deleted.}
         default: {$ref: "#/components/responses/Problem"}
   /api/place/board-bitmap:
     get:
@@ -486,7 +494,7 @@ paths:
         - {name: y, in: query, schema: {type: integer}}
       responses:
         "200":
-          description: The tile; a form without errors where nobody has placed.
+          description: The tile, or an empty list of errors if no user placed it.
           content:
             application/json:
               schema:
@@ -511,11 +519,11 @@ paths:
       security: [{admin: []}]
       responses:
         "200":
-          description: Done, or what is wrong with the form.
+          description: Success, or the form's validation errors.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Form2017"}}
         "202":
-          description: It takes longer than the answer waits, and goes on.
+          description: The job is still running.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Form2017"}}
         default: {$ref: "#/components/responses/Failure2017"}
@@ -527,7 +535,7 @@ paths:
       security: [{}, {cookie: []}, {token: []}]
       responses:
         "200":
-          description: Empty for nobody.
+          description: Empty if not signed in.
           content:
             application/json:
               schema:
@@ -549,7 +557,7 @@ paths:
       operationId: getPlace2017
       summary: The page with its configuration, or the websocket of 2017
       responses:
-        "101": {description: "The websocket is open; its address is signed and stands in the page's configuration."}
+        "101": {description: The websocket is open. Its signed URL is in the page's configuration.}
         "200": {description: The page., content: {text/html: {}, text/plain: {}}}
         "304": {$ref: "#/components/responses/NotModified"}
         default: {$ref: "#/components/responses/Failure2017"}
@@ -557,7 +565,7 @@ paths:
     get:
       tags: ["2017"]
       operationId: getPlaceSlash2017
-      summary: To /place
+      summary: Redirect to /place
       responses:
         "301": {description: "The page is at /place.", content: {text/html: {}}}
         default: {$ref: "#/components/responses/Failure2017"}
@@ -565,7 +573,7 @@ paths:
     get:
       tags: ["2017"]
       operationId: getPlaceEmbed2017
-      summary: To /place, which pages of --embed-origins may show in a frame
+      summary: Redirect to /place, which --embed-origins may show in a frame
       responses:
         "301": {description: "The page is at /place.", content: {text/html: {}}}
         default: {$ref: "#/components/responses/Failure2017"}
@@ -573,28 +581,28 @@ paths:
     get:
       tags: ["2017"]
       operationId: getSubreddit2017
-      summary: The configuration of the page alone, where many programs look for it
+      summary: The page's configuration, for bots that scrape it
       responses:
-        "200": {description: The element config; browsers go on to /place., content: {text/html: {}}}
+        "200": {description: "A page with the script element \"config\". It redirects browsers to /place.", content: {text/html: {}}}
         default: {$ref: "#/components/responses/Failure2017"}
   /r/place/:
     get:
       tags: ["2017"]
       operationId: getSubredditSlash2017
-      summary: The configuration of the page alone, where many programs look for it
+      summary: The page's configuration, for bots that scrape it
       responses:
-        "200": {description: The element config; browsers go on to /place., content: {text/html: {}}}
+        "200": {description: "A page with the script element \"config\". It redirects browsers to /place.", content: {text/html: {}}}
         default: {$ref: "#/components/responses/Failure2017"}
 
   /livez:
     get:
       tags: [node]
       operationId: getLivez
-      summary: The process answers
+      summary: Liveness check
       description: On both listeners.
       responses:
         "200":
-          description: It does.
+          description: The process is running.
           content:
             application/json: {schema: {type: object, required: [live], additionalProperties: false, properties: {live: {const: true}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -602,15 +610,15 @@ paths:
     get:
       tags: [node]
       operationId: getReadyz
-      summary: The node serves placements
+      summary: Readiness check
       description: On both listeners.
       responses:
         "200":
-          description: It does.
+          description: The node accepts placements.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Readiness"}}
         "503":
-          description: It does not, and says why.
+          description: The node is not ready. The body lists the reasons.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Readiness"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -632,10 +640,10 @@ paths:
       tags: [node]
       operationId: getIndex
       summary: The page
-      description: A browser that is nobody yet gets an anonymous identity with it. Its files lie under /assets/.
+      description: With open sign-in, a new browser normally gets an anonymous identity too. The page's files are under /assets/.
       responses:
         "200":
-          description: The page, or a plain text for a program that was built without it.
+          description: The page, or plain text if placed was built without it.
           content:
             text/html: {}
             text/plain: {}
@@ -707,7 +715,7 @@ paths:
     post:
       tags: [desk]
       operationId: deskPostRollback
-      summary: Take placements back (moderator)
+      summary: Revert placements (moderator)
       security: [{cookie: []}, {token: []}]
       requestBody: {$ref: "#/paths/~1admin~1v1~1rollback/post/requestBody"}
       responses:
@@ -718,7 +726,7 @@ paths:
     get:
       tags: [desk]
       operationId: deskGetJobs
-      summary: Jobs under way, and the latest that are done (moderator)
+      summary: Running and recently finished jobs (moderator)
       security: [{cookie: []}, {token: []}]
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1jobs/get/responses/200"}
@@ -804,7 +812,7 @@ paths:
     post:
       tags: [desk]
       operationId: deskPostInvites
-      summary: Make invites, all of them or none (host)
+      summary: Create invites atomically (host)
       security: [{cookie: []}, {token: []}]
       requestBody: {$ref: "#/paths/~1admin~1v1~1invites/post/requestBody"}
       responses:
@@ -814,7 +822,7 @@ paths:
     post:
       tags: [desk]
       operationId: deskPostInvitesRevoke
-      summary: Take invites back, all of the named ones or none (host)
+      summary: Revoke invites atomically (host)
       security: [{cookie: []}, {token: []}]
       requestBody: {$ref: "#/paths/~1admin~1v1~1invites~1revoke/post/requestBody"}
       responses:
@@ -867,7 +875,7 @@ paths:
         - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
-        - {name: names, in: query, description: Users keep their names., schema: {type: boolean, default: false}}
+        - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1export/get/responses/200"}
         default: {$ref: "#/components/responses/Problem"}
@@ -897,9 +905,9 @@ paths:
       tags: [operators]
       operationId: adminPutSettings
       summary: Change settings
-      description: >
-        All settings, or a patch with the fields that change, on top of the version that they were made from. 409 conflict
-        carries the newest settings; 422 settings lists every fault.
+      description: >-
+        Send all settings or a patch, with the version that the change is based on.
+        409 conflict includes the newest settings; 422 settings lists every fault.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -939,7 +947,7 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostInvites
-      summary: Make invites, all of them or none
+      summary: Create invites atomically
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -950,9 +958,9 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                count: {type: integer, minimum: 1, maximum: 250, description: How many without a name.}
+                count: {type: integer, minimum: 1, maximum: 250, description: Number of unnamed invites.}
                 names: {type: array, maxItems: 250, description: "One invite for each, instead of count.", items: {$ref: "#/components/schemas/UserName"}}
-                expires_ms: {type: integer, description: Unix milliseconds; without it never.}
+                expires_ms: {type: integer, description: Unix milliseconds. Omit it for no expiry.}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
@@ -1033,7 +1041,7 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostInvitesRevoke
-      summary: Take invites back, all of the named ones or none
+      summary: Revoke invites atomically
       description: Their users' sessions end, on every node within a second. 404 if one does not exist.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
@@ -1069,9 +1077,9 @@ paths:
       tags: [operators]
       operationId: adminPostBan
       summary: Ban a user
-      description: >
-        The name is exact. Of an anonymous user the short name is enough that pages show, "anon xk67", when only one begins so; the answer
-        names whom it was. Lifting a ban and taking placements back name users in the same way.
+      description: >-
+        The name must be exact. For an anonymous user, the short name on the page ("anon xk67") is enough if it is unique.
+        The response has the full name. Unbans and rollbacks resolve names in the same way.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1084,8 +1092,8 @@ paths:
               additionalProperties: false
               properties:
                 user: {$ref: "#/components/schemas/UserName"}
-                until_ms: {type: integer, description: Unix milliseconds; without it for ever.}
-                unseen: {type: boolean, description: Also a user that the board has never seen; else such a one is refused (409).}
+                until_ms: {type: integer, description: Unix milliseconds. Omit it for a permanent ban.}
+                unseen: {type: boolean, description: Allow a user that the board has never seen. Otherwise that gets 409.}
                 reason: {type: string, description: "What the user reads about the ban. It has at most 299 bytes, together with why."}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
@@ -1146,8 +1154,8 @@ paths:
       operationId: adminPostBackup
       summary: The whole board in one archive
       description: >-
-        A tar of one moment, with manifest.json first and SHA256SUMS last; the answer is broken off when it fails half way. Refused (409) before
-        the first byte by a store that cannot, and while another backup runs.
+        A consistent snapshot as a tar archive, with manifest.json first and SHA256SUMS last. A failure midway aborts the connection.
+        The status is 409 if the store cannot make backups, or while another backup runs.
       security: [{admin: []}]
       parameters:
         - {name: by, in: query, schema: {type: string}}
@@ -1163,9 +1171,10 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostReset
-      summary: Begin with an empty board
+      summary: Reset the board
       description: >-
-        With the same settings, bans and invitations, under a new epoch. The node ends its sessions and starts anew; the old board is kept in the data directory.
+        Starts an empty board with a new epoch and the same settings, bans and invites. The node closes its sessions and restarts.
+        The old board stays in the data directory.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1177,22 +1186,22 @@ paths:
               required: [epoch]
               additionalProperties: false
               properties:
-                epoch: {type: string, description: "Of the board that is to go, as status tells it: the same request again changes nothing."}
+                epoch: {type: string, description: "The current epoch, from the status. It keeps a repeated request from resetting the new board."}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
-        "202": {description: It is decided; the node starts anew.}
+        "202": {description: "The reset is recorded, and the node restarts."}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/rollback:
     servers: [{url: "http://localhost:8081"}]
     post:
       tags: [operators]
       operationId: adminPostRollback
-      summary: Take placements back
-      description: >
-        Takes back what users placed, what was placed in a rectangle, or both, since a time; or, with undo, what a job did. Each tile then shows its
-        newest placement that is not taken back. Tiles that somebody else has painted since stay. Either undo, or since_ms and at least one of
-        user, users and rect.
+      summary: Revert placements
+      description: >-
+        Reverts placements since a time, selected by user, rectangle or both. With undo, it reverts a job instead.
+        Each tile then shows its newest remaining placement, so later work by others stays.
+        Send either undo, or since_ms with at least one of user, users and rect.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1204,7 +1213,7 @@ paths:
               required: [dry_run]
               additionalProperties: false
               properties:
-                user: {type: string, description: One user more than those in users.}
+                user: {type: string, description: Added to users.}
                 users: {type: array, items: {type: string}, maxItems: 50}
                 rect: {$ref: "#/components/schemas/Rect"}
                 since_ms: {type: integer, description: Unix milliseconds in the past.}
@@ -1279,7 +1288,7 @@ paths:
     get:
       tags: [operators]
       operationId: adminGetJobs
-      summary: Jobs under way, and the latest that are done
+      summary: Running and recently finished jobs
       security: [{admin: []}]
       responses:
         "200":
@@ -1292,17 +1301,17 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostRefresh
-      summary: Tell every page that speaks the API of 2017 to load itself anew
+      summary: Tell this node's 2017 clients to reload
       security: [{admin: []}]
       responses:
-        "204": {description: They are told.}
+        "204": {description: The refresh was sent.}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/status:
     servers: [{url: "http://localhost:8081"}]
     get:
       tags: [operators]
       operationId: adminGetStatus
-      summary: How the node is
+      summary: The node's status
       security: [{admin: []}]
       responses:
         "200":
@@ -1315,7 +1324,7 @@ paths:
     get:
       tags: [operators]
       operationId: adminGetCluster
-      summary: The nodes of the board, as the asked one sees them
+      summary: The cluster as this node sees it
       security: [{admin: []}]
       responses:
         "200":
@@ -1328,11 +1337,11 @@ paths:
     post:
       tags: [operators]
       operationId: adminDrainNode
-      summary: Let the asked node give up what it owns, part from its sessions and end
+      summary: Make this node hand over its partitions, close its sessions and exit
       security: [{admin: []}]
       responses:
         "202":
-          description: It has begun.
+          description: The drain has started.
           content:
             application/json: {schema: {type: object, required: [draining], additionalProperties: false, properties: {draining: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1341,7 +1350,7 @@ paths:
     get:
       tags: [operators]
       operationId: adminGetRegions
-      summary: The regions that meet the board, row by row
+      summary: The board's regions, row by row
       security: [{admin: []}]
       responses:
         "200":
@@ -1356,15 +1365,16 @@ paths:
       operationId: adminGetExport
       summary: The history of the board, or a picture of it
       description: >-
-        A stream (docs/data.md). The trailer Placed-Placements tells how many placements it has; an answer that is broken off has none. Refused
-        (409) while another export runs. Without names, keyed hashes stand for users.
+        Streams the export (docs/data.md).
+        The trailer Placed-Placements has the number of placements, and is missing if the stream was cut short.
+        The status is 409 while another export runs. Unless names is set, keyed hashes replace user names.
       security: [{admin: []}]
       parameters:
         - {name: format, in: query, schema: {type: string, enum: [csv, ndjson, png, gif], default: csv}}
         - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
-        - {name: names, in: query, description: Users keep their names., schema: {type: boolean, default: false}}
+        - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:
         "200":
@@ -1381,7 +1391,7 @@ paths:
       tags: [operators]
       operationId: adminPostVerify
       summary: Replay all journals and check the invariants
-      description: One line of JSON after another (schema VerifyLine) while it goes on; the last has the report or the error.
+      description: Streams lines of JSON (schema VerifyLine). The last one has the report or the error.
       security: [{admin: []}]
       responses:
         "200":
@@ -1394,7 +1404,7 @@ paths:
     get:
       tags: [operators]
       operationId: pprofIndex
-      summary: Go's profiles, listed; each by its name below
+      summary: The index of Go profiles; append a name to fetch one
       security: [{admin: []}]
       responses:
         "200": {description: "The list, or a profile.", content: {text/html: {}, text/plain: {}, application/octet-stream: {}}}
@@ -1407,7 +1417,7 @@ paths:
       summary: The command line
       security: [{admin: []}]
       responses:
-        "200": {description: Its words., content: {text/plain: {}}}
+        "200": {description: The arguments., content: {text/plain: {}}}
         default: {$ref: "#/components/responses/Problem"}
   /debug/pprof/profile:
     servers: [{url: "http://localhost:8081"}]
@@ -1462,16 +1472,16 @@ paths:
 
 components:
   securitySchemes:
-    cookie: {type: apiKey, in: cookie, name: placed_session, description: "Set by signing in, under a name with eight digits of the board behind it (placed_session_0f1e2d3c)."}
-    token: {type: http, scheme: bearer, description: The token of the answer to signing in.}
+    cookie: {type: apiKey, in: cookie, name: placed_session, description: Set at sign-in. The name ends in eight hexadecimal digits that identify the board (placed_session_0f1e2d3c).}
+    token: {type: http, scheme: bearer, description: The token from the sign-in response.}
     admin: {type: http, scheme: bearer, description: The admin token.}
-    metrics: {type: http, scheme: bearer, description: "The metrics token, which opens nothing else."}
+    metrics: {type: http, scheme: bearer, description: "The metrics token, valid only for /metrics."}
   parameters:
-    Room: {name: Placed-Room, in: header, description: "The room code, if the board has one; else 403 room.", schema: {type: string}}
-    IfNoneMatch: {name: If-None-Match, in: header, description: ETags that the client holds; 304 without a body if one is right., schema: {type: string}}
+    Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
+    IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}
     Page: {name: page, in: query, description: "The `next` of the page before.", schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 50}}
-    Operator: {name: Placed-Operator, in: header, description: "Who acts, unless the body's `by` says so; for the audit.", schema: {type: string}}
+    Operator: {name: Placed-Operator, in: header, description: "The operator's name for the audit log. `by` takes precedence.", schema: {type: string}}
   headers:
     ETag: {required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
     CacheBoard: {required: true, schema: {const: "public, max-age=1, stale-while-revalidate=30"}}
@@ -1487,9 +1497,9 @@ components:
             properties:
               code: {type: string}
               link: {type: string}
-    NotModified: {description: The client has it.}
+    NotModified: {description: The client's cached copy is current.}
     Problem:
-      description: Anything that is no success.
+      description: An error.
       headers: {Cache-Control: {required: true, schema: {const: "private, no-store"}}}
       content:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
@@ -1506,7 +1516,7 @@ components:
               items: {type: array, maxItems: 100, items: {$ref: "#/components/schemas/HistoryItem"}}
               next: {type: string}
     Wait2017:
-      description: Seconds until the next tile; or what is wrong with the form.
+      description: Seconds until the next tile, or the form's validation errors.
       content:
         application/json:
           schema:
@@ -1530,12 +1540,12 @@ components:
               wait_seconds: {type: number}
               message: {type: string}
     SignedIn:
-      description: The identity. Browsers get it as a cookie, programs send the token; forms of 2017 get theirs.
+      description: The identity. Browsers use the cookie, and programs send the token. A form request gets the 2017 format.
       content:
         application/json:
           schema: {anyOf: [{$ref: "#/components/schemas/SignedIn"}, {$ref: "#/components/schemas/Form2017"}]}
     Invites:
-      description: Invites, with the links of those that are good.
+      description: The invites, with links for valid ones.
       content:
         application/json:
           schema: {type: array, items: {$ref: "#/components/schemas/Invite"}}
@@ -1556,8 +1566,8 @@ components:
       required: [first_ms, last_ms]
       additionalProperties: false
       properties:
-        first_ms: {type: integer, description: "Of the first placement, Unix milliseconds."}
-        last_ms: {type: integer, description: "Of the last one."}
+        first_ms: {type: integer, description: Time of the first placement in Unix milliseconds.}
+        last_ms: {type: integer, description: Time of the last placement in Unix milliseconds.}
     SignedIn:
       type: object
       required: [user, anonymous, token, expires_ms]
@@ -1569,7 +1579,7 @@ components:
         expires_ms: {type: integer, description: Unix milliseconds.}
         json: {$ref: "#/components/schemas/FormAnswer2017"}
     Form2017:
-      description: What is wrong with a form of 2017; no errors for a success.
+      description: Validation errors in the 2017 format. An empty list means success.
       type: object
       required: [json]
       additionalProperties: false
@@ -1593,9 +1603,9 @@ components:
     UserName:
       type: string
       minLength: 1
-      description: >
-        At most 48 bytes. In a path it is one segment, percent-encoded. The names ".", ".." and "/" get a space behind them there ("..%20"),
-        since browsers and proxies take them for folders.
+      description: >-
+        At most 48 bytes. In a path, it is one percent-encoded segment.
+        There, append a space to the names ".", ".." and "/" ("..%20"), which browsers and proxies would treat as path syntax.
     BannedUntil: {type: integer, description: "Unix milliseconds; 9007199254740991: without end."}
     BanReason: {type: string, description: "What the banned user reads about the ban, if the moderators gave a reason."}
     Why: {type: string, description: At most 300 bytes of printable text.}
@@ -1616,7 +1626,7 @@ components:
       properties:
         name: {type: string, description: At most 32 bytes.}
         rgb: {type: integer, minimum: 0, maximum: 16777215}
-        closed: {type: boolean, description: "Shown, but no longer placed."}
+        closed: {type: boolean, description: The colour stays on the board but cannot be placed.}
     Settings:
       type: object
       required: [version, width, height, palette, cooldown_ms, region_size, frozen, protected, announcement, state]
@@ -1631,11 +1641,11 @@ components:
         frozen: {type: boolean, description: Nobody may place.}
         protected: {type: array, maxItems: 256, description: Areas where nobody may place., items: {$ref: "#/components/schemas/Rect"}}
         announcement: {type: string, description: At most 500 bytes.}
-        announcement_until_ms: {type: integer, description: "When the announcement ends, Unix milliseconds; without it when it is taken away."}
-        plan: {type: array, maxItems: 64, description: For operators alone., items: {$ref: "#/components/schemas/PlannedChange"}}
+        announcement_until_ms: {type: integer, description: "When the announcement ends, in Unix milliseconds. If absent, it stays until removed."}
+        plan: {type: array, maxItems: 64, description: Scheduled changes. Not in the public settings., items: {$ref: "#/components/schemas/PlannedChange"}}
         state: {type: string, enum: [open, loading]}
-        opens_ms: {type: integer, description: "When a frozen board opens by the operators' plan, Unix milliseconds. Told, never set."}
-        closes_ms: {type: integer, description: "When an open board closes by the operators' plan, Unix milliseconds. Told, never set."}
+        opens_ms: {type: integer, description: "The planned opening of a frozen board, in Unix milliseconds. Read-only."}
+        closes_ms: {type: integer, description: "The planned closing of an open board, in Unix milliseconds. Read-only."}
     SettingsRecord:
       description: One version of the settings, with who made it, when and why.
       type: object
@@ -1654,7 +1664,7 @@ components:
         announcement_until_ms: {$ref: "#/components/schemas/Settings/properties/announcement_until_ms"}
         plan: {$ref: "#/components/schemas/Settings/properties/plan"}
         state: {$ref: "#/components/schemas/Settings/properties/state"}
-        sign_in: {type: string, description: "How people sign in, for operators alone. The nodes set it."}
+        sign_in: {type: string, description: "The sign-in mode, set by --auth. Not in the public settings."}
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
@@ -1686,7 +1696,7 @@ components:
       type: integer
       minimum: 0
       maximum: 1000000
-      description: "A limit of one network address, for operators alone. 0, or without it: as each node's flag says."
+      description: A limit per network address. If 0 or absent, each node uses its flag. Not in the public settings.
     PlannedChange:
       type: object
       required: [id, at_ms, patch, by, why, made_ms]
@@ -1708,7 +1718,7 @@ components:
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         plan_add:
           type: array
-          description: Changes for a time to come. The id of one is the version that this makes, with .1, .2 and so on where it makes several.
+          description: Changes to schedule. Each gets the new settings version as its ID, followed by .1, .2 and so on if there are several.
           items:
             type: object
             required: [at_ms, patch]
@@ -1725,10 +1735,10 @@ components:
       additionalProperties: false
       properties:
         epoch: {$ref: "#/components/schemas/Hex64"}
-        version: {type: string, description: Of the program.}
+        version: {type: string, description: The version of placed.}
         protocol: {type: integer}
         subprotocol: {const: placed.v1}
-        auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: "How people sign in; open: anybody gets an identity for the asking."}
+        auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
@@ -1754,7 +1764,7 @@ components:
         user: {$ref: "#/components/schemas/UserName"}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
-        sequence: {type: integer, description: Of the placement in its chunk.}
+        sequence: {type: integer, description: The placement's sequence number in its chunk.}
     HistoryItem:
       type: object
       required: [x, y, colour, user, at_ms, kind, sequence]
@@ -1766,7 +1776,7 @@ components:
         user: {type: string, description: Always "moderator" for a clear or a rollback.}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
-        sequence: {type: integer, description: Of the placement in its chunk.}
+        sequence: {type: integer, description: The placement's sequence number in its chunk.}
     Me:
       type: object
       required: [user, anonymous, wait_ms]
@@ -1787,7 +1797,7 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        turn: {type: integer, minimum: 0, description: 0 or none takes whatever the user's turn is.}
+        turn: {type: integer, minimum: 0, description: "If 0 or absent, the user's current turn."}
     Placed:
       type: object
       required: [verdict, x, y, colour, turn, nonce, wait_ms]
@@ -1799,9 +1809,9 @@ components:
         colour: {type: integer}
         turn: {type: integer}
         nonce: {$ref: "#/components/schemas/Hex64"}
-        col: {type: integer, description: Accepted; of the chunk.}
+        col: {type: integer, description: The chunk's column. Only if accepted.}
         row: {type: integer}
-        sequence: {type: integer, description: Accepted; in the chunk.}
+        sequence: {type: integer, description: The sequence number in the chunk. Only if accepted.}
         wait_ms: {type: integer}
         next_turn: {type: integer}
     Readiness:
@@ -1828,7 +1838,7 @@ components:
         wait_ms: {type: integer, description: "The newcomers' wait, counted from at_ms."}
         sign_in: {type: string, description: "The sign-in mode in which the name was claimed; the entry is valid only there. Missing for an invite."}
         state: {type: string, enum: [open, used, expired, revoked]}
-        link: {type: string, description: "A secret: whoever has it is that person."}
+        link: {type: string, description: Secret. Anybody who has it can sign in as this person.}
     Ban:
       type: object
       required: [user, until_ms, by, why, at_ms]
@@ -1850,12 +1860,12 @@ components:
         by: {type: string}
         why: {type: string}
         rect: {$ref: "#/components/schemas/Rect"}
-        user: {type: string, description: "Of a roll-back: the first of users; none: everybody's placements are taken back."}
-        users: {type: array, items: {type: string}, maxItems: 50, description: "Of a roll-back: whose placements are taken back."}
-        since_ms: {type: integer, description: "Of a roll-back: placements of this time or later, up to at_ms."}
-        undoes: {type: string, description: "Of a roll-back: the job whose writes are taken back."}
+        user: {type: string, description: "For a rollback, the first of users. Absent if it applies to everybody."}
+        users: {type: array, items: {type: string}, maxItems: 50, description: "For a rollback, the users whose placements are reverted."}
+        since_ms: {type: integer, description: A rollback reverts placements from this time up to at_ms.}
+        undoes: {type: string, description: "For an undo, the ID of the reverted job."}
         at_ms: {type: integer}
-        charged: {type: integer, description: Tiles promised so far.}
+        charged: {type: integer, description: Tiles added to the outbox so far.}
         placed: {type: integer, description: Tiles on the board so far.}
         done: {type: boolean}
     Painters:
@@ -1927,7 +1937,7 @@ components:
         changes: {type: object, description: The new values of the settings that changed.}
         planned: {type: boolean, description: The plan made the change.}
         role: {type: string, enum: [moderator, host]}
-        count: {type: integer, description: Of invites.}
+        count: {type: integer, description: Number of invites.}
         report: {$ref: "#/components/schemas/Report"}
     RollbackPlan:
       type: object
@@ -1955,9 +1965,9 @@ components:
         incarnation: {type: string}
         serving: {type: boolean, description: It owns a share.}
         edge: {type: boolean, description: "It only holds sessions, and never owns a share. Absent if false."}
-        heard: {type: boolean, description: "It has told of itself lately; otherwise what follows is zero."}
+        heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}
         ready: {type: boolean}
-        skew_ms: {type: integer, description: Of its clock against that of the node that answers.}
+        skew_ms: {type: integer, description: Clock offset from the responding node.}
         sessions: {$ref: "#/components/schemas/Count"}
         online: {$ref: "#/components/schemas/Count"}
         shards: {$ref: "#/components/schemas/Count"}
@@ -1975,7 +1985,7 @@ components:
         rect: {$ref: "#/components/schemas/Rect"}
         owner: {type: string, description: "Address of a node; empty when nobody serves."}
         placements: {$ref: "#/components/schemas/Count"}
-        per_second: {type: number, description: Of the last ten seconds.}
+        per_second: {type: number, description: Placement rate over the last ten seconds.}
     Status:
       type: object
       required: [version, epoch, incarnation, store, readiness, sessions, online, settings_version, in_force, frozen_fully, shards_in_force, open_charges, regions, blocks, users, counters, warnings]
@@ -1990,8 +2000,8 @@ components:
         online: {$ref: "#/components/schemas/Count"}
         settings_version: {$ref: "#/components/schemas/Count"}
         in_force: {type: boolean, description: Every shard has committed the newest settings.}
-        frozen_fully: {type: boolean, description: "Frozen, and no older charge is open."}
-        shards_in_force: {type: [array, "null"], items: {type: integer}, description: "Settings version of each shard, the operators' last."}
+        frozen_fully: {type: boolean, description: "The board is frozen, and no earlier placement is pending."}
+        shards_in_force: {type: [array, "null"], items: {type: integer}, description: The settings version of each shard. The operators' shard is last.}
         open_charges: {$ref: "#/components/schemas/Count"}
         regions: {$ref: "#/components/schemas/Count"}
         blocks: {$ref: "#/components/schemas/Count"}
@@ -2037,14 +2047,14 @@ components:
         detail: {type: string}
         code: {$ref: "#/components/schemas/ProblemCode"}
         retry_after_ms: {type: integer, description: When to try again; also as Retry-After.}
-        next_turn: {type: integer, description: Of a refused placement.}
+        next_turn: {type: integer, description: The user's next turn after a refused placement.}
         banned_until_ms: {$ref: "#/components/schemas/BannedUntil"}
         reason: {$ref: "#/components/schemas/BanReason"}
-        true_colour: {type: integer, description: "Of a refused placement: the tile's colour."}
+        true_colour: {type: integer, description: The tile's current colour after a refused placement.}
         newest:
           $ref: "#/components/schemas/SettingsRecord"
-          description: Of a conflict.
-        faults: {type: array, description: Of impossible settings., items: {type: string}}
+          description: The newest settings after a conflict.
+        faults: {type: array, description: The faults of invalid settings., items: {type: string}}
     ProblemCode:
       type: string
       enum:

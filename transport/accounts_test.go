@@ -50,7 +50,7 @@ func (u *accountUser) do(method, path, body string) response {
 	return res
 }
 
-// agree signs in at the provider, and returns the path of the way back.
+// agree signs in at the provider, and returns the callback path.
 func (u *accountUser) agree(provider, id string) string {
 	u.t.Helper()
 	return u.provider.Agree(u.t, u.do("GET", "/api/v1/accounts/"+provider, "").Header.Get("Location"), id, "Ann Lee").RequestURI()

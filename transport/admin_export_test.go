@@ -22,7 +22,7 @@ type fakeExporter struct {
 	asked []admin.ExportQuery
 	text  string
 	err   error
-	gate  chan struct{} // Export waits for it to be closed; nil: for nothing
+	gate  chan struct{} // if not nil, Export waits until it is closed
 	begun chan struct{}
 }
 
@@ -78,7 +78,7 @@ func TestExportStreams(t *testing.T) {
 	}
 }
 
-// TestExportFails: a failure before the first byte is a problem, one on the way cuts the answer off.
+// TestExportFails: a failure before the first byte gets a problem response. A later one aborts the stream.
 func TestExportFails(t *testing.T) {
 	f := &fakeExporter{err: errors.New("the disk is gone")}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })

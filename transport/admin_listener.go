@@ -70,7 +70,7 @@ func (s *Server) isAdmin(token string) bool {
 
 // equalSecret compares in constant time. Nothing equals an empty secret.
 func equalSecret(given, secret string) bool {
-	a, b := sha256.Sum256([]byte(given)), sha256.Sum256([]byte(secret)) // of equal length, so that the time does not tell the secret's
+	a, b := sha256.Sum256([]byte(given)), sha256.Sum256([]byte(secret)) // hashing keeps timing from revealing the secret's length
 	return secret != "" && subtle.ConstantTimeCompare(a[:], b[:]) == 1
 }
 

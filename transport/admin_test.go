@@ -32,7 +32,7 @@ func (h *harness) admin(method, path, body string, header ...string) response {
 	return h.do(method, h.adm+path, body, append([]string{asAdmin, "Content-Type: application/json"}, header...)...)
 }
 
-// TestAdminToken asks for every operators' route without the right token; nothing is told or done.
+// TestAdminToken calls every admin route without the right token. Nothing is revealed or changed.
 func TestAdminToken(t *testing.T) {
 	h := start(t, nil)
 	paths := []string{
@@ -82,7 +82,7 @@ func TestAdminToken(t *testing.T) {
 	wantProblem(t, "the public listener", h.do("GET", "/admin/v1/status", "", asAdmin), 404, problem.NotFound)
 }
 
-// TestMetricsToken reads the metrics with a token that opens nothing else.
+// TestMetricsToken checks that the metrics token is valid only for /metrics.
 func TestMetricsToken(t *testing.T) {
 	const token = "a-token-for-monitoring-alone"
 	h := start(t, func(cfg *Config) { cfg.MetricsToken = token })
@@ -157,7 +157,7 @@ func TestSettingsChange(t *testing.T) {
 	}
 }
 
-// TestOlderClientsKeepNewerSettings sends all settings as a client does that does not know the newest fields: these stay.
+// TestOlderClientsKeepNewerSettings sends all settings except the newest fields, like an older client. Those fields keep their values.
 func TestOlderClientsKeepNewerSettings(t *testing.T) {
 	h := start(t, nil)
 	h.fake.settings.SignIn = "invite"
@@ -201,7 +201,7 @@ func paletteJSON(n int) string {
 	return "[" + strings.Join(entries, ",") + "]"
 }
 
-// TestImpossibleSettings sends settings that cannot be; each fault is named and nothing changes.
+// TestImpossibleSettings sends invalid settings. Each fault is reported, and nothing changes.
 func TestImpossibleSettings(t *testing.T) {
 	h := start(t, nil)
 	soon := strconv.FormatInt(time.Now().Add(time.Hour).UnixMilli(), 10)
@@ -310,7 +310,7 @@ func TestBans(t *testing.T) {
 	}
 }
 
-// TestOperatorsHearTheTruth has the board refuse, not know, and not answer.
+// TestOperatorsHearTheTruth checks the responses to a refusal, an unknown outcome and a store failure.
 func TestOperatorsHearTheTruth(t *testing.T) {
 	for code, err := range map[string]error{
 		problem.Refused: fmt.Errorf("ban: %w: too many at once", board.ErrRefused), problem.Outcome: fmt.Errorf("ban: %w", board.ErrUnknown),
@@ -412,7 +412,7 @@ func TestRollback(t *testing.T) {
 	h.fake.adminErr = fmt.Errorf("%w: no such job", board.ErrRefused)
 	res = h.admin("POST", "/admin/v1/rollback", `{"undo":"9","dry_run":true}`)
 	wantProblem(t, "refused", res, 409, problem.Refused)
-	if !strings.Contains(string(res.body), `"detail":"no such job"`) { // and not what the code says already
+	if !strings.Contains(string(res.body), `"detail":"no such job"`) { // the detail does not repeat the code
 		t.Errorf("%s", res.body)
 	}
 }
@@ -437,16 +437,16 @@ func TestStatus(t *testing.T) {
 	}
 }
 
-// TestVerify runs a verify that takes longer than a request may take to be read, and streams how far it is.
+// TestVerify streams the progress of a verify that outlasts the request timeout.
 func TestVerify(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.RequestTimeout = 20 * time.Millisecond })
 	begun, proceed := make(chan struct{}), make(chan struct{})
 	h.fake.verify = func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
 		progress(1, 3)
-		progress(2, 3) // too soon to be told
+		progress(2, 3) // dropped by the progress rate limit
 		close(begun)
 		<-proceed
-		wait := time.NewTimer(100 * time.Millisecond) // over the request's time
+		wait := time.NewTimer(100 * time.Millisecond) // longer than the request timeout
 		defer wait.Stop()
 		select {
 		case <-ctx.Done():
@@ -515,7 +515,7 @@ func TestVerifyEndsWithItsClient(t *testing.T) {
 	}
 }
 
-// TestPlanByHTTP plans and takes back; the public sees nothing of it.
+// TestPlanByHTTP adds and removes planned changes, which stay hidden from the public.
 func TestPlanByHTTP(t *testing.T) {
 	h := start(t, nil)
 	at := time.Now().Add(time.Hour).UnixMilli()
@@ -542,7 +542,7 @@ func TestPlanByHTTP(t *testing.T) {
 	}
 }
 
-// TestOperatorsNameKnownUsers: a name that the board has never seen is refused with those that may be meant, and nothing is done.
+// TestOperatorsNameKnownUsers: an unknown name is refused with suggestions, and nothing changes.
 func TestOperatorsNameKnownUsers(t *testing.T) {
 	h := start(t, nil)
 	h.fake.known = []board.UserID{"Guest1", "Anna", "anon-xk67aaaa", "anon-yy22aaaa", "anon-yy22bbbb"}

@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/transport/limit"
 )
 
-// With a certificate the operators' listener speaks both TLS and plain HTTP on its port: the first byte of a connection tells which.
-// So https:// needs no flag of its own, and nobody who uses plain HTTP there loses it with the certificate.
+// With a certificate, the operators' listener accepts both TLS and plain HTTP on one port, and detects TLS by the first byte.
+// Adding a certificate therefore breaks no existing client.
 
 // adminTLS lets the operators' clients choose TLS, if there is a certificate. Without one it warns when other machines reach ln.
 func (s *Server) adminTLS(ln net.Listener) net.Listener {
@@ -54,7 +54,7 @@ func (l *eitherListener) Accept() (net.Conn, error) {
 
 // eitherConn is a connection that speaks TLS if its client begins with it. Nothing may be written before the first Read.
 type eitherConn struct {
-	net.Conn // as it came
+	net.Conn // the raw connection
 	config   *tls.Config
 	begin    sync.Once
 	plain    begunConn

@@ -62,12 +62,12 @@ func TestSilentOperator(t *testing.T) {
 	}
 }
 
-// remoteListener has connections of other machines.
+// remoteListener makes connections appear to come from other machines.
 type remoteListener struct{ *pipeListener }
 
 func (remoteListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4zero, Port: 8081} }
 
-// TestTokensInTheClearAreTold: who can be overheard is told once, at the start without a certificate, at the first request with one.
+// TestTokensInTheClearAreTold: the node warns once about unencrypted tokens: at startup without a certificate, or else at the first plain request.
 func TestTokensInTheClearAreTold(t *testing.T) {
 	p := testcert.Written(t, t.TempDir())
 	for _, c := range []struct {

@@ -82,7 +82,7 @@ func TestTokensOfAProvider(t *testing.T) {
 // TestBadTokensOfAProvider sends bad tokens by every way; each is answered and counted, and nothing reaches the board.
 func TestBadTokensOfAProvider(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.JWTCookie = "provider_token" })
-	// A token of the same board when everybody could take a name.
+	// A token that the same board issued under open sign-in.
 	open := auth.NewSigner(testKey, auth.Open).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	invited := auth.NewSigner(testKey, auth.Invite).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	for name, c := range map[string]struct{ token, reason string }{
@@ -133,7 +133,7 @@ func TestSessionOutlivesItsToken(t *testing.T) {
 		send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
 		return h.count("placed_ws_bad_messages_total", "reason", "signed_out") > 0
 	})
-	// What came while the token was good went to the board, which answers nothing here; notices of the rate may stand before.
+	// Placements sent before the expiry went to the fake, which does not reply. Rate notices may arrive first.
 	for {
 		if answer, ok := next(t, ws).(*wire.Placed); ok && answer.Code == board.CodeSignIn {
 			return
@@ -187,7 +187,7 @@ func TestProxyNamesTheUser(t *testing.T) {
 	}
 }
 
-// TestImpossibleAuth starts with half of what a way to sign in needs.
+// TestImpossibleAuth checks that incomplete sign-in configurations are rejected.
 func TestImpossibleAuth(t *testing.T) {
 	for says, change := range map[string]func(*Config){
 		"no way to sign in":   func(c *Config) { c.Auth = "magic" },

@@ -30,7 +30,7 @@ func (h *harness) backup(t *testing.T) (*http.Response, []byte, error) {
 	return answer, b, err
 }
 
-// TestBackupStream: an archive comes whole, or the answer is broken off; a store that cannot says so before the first byte.
+// TestBackupStream: an archive is complete or the response is aborted. A store without backups refuses before the first byte.
 func TestBackupStream(t *testing.T) {
 	h := start(t, nil)
 	archive := bytes.Repeat([]byte("archive "), 100_000)
@@ -58,7 +58,7 @@ func TestBackupStream(t *testing.T) {
 	}
 }
 
-// TestReset: only the board that is named is reset, so that the same request again does nothing.
+// TestReset: a reset needs the current epoch, so repeating the request does nothing.
 func TestReset(t *testing.T) {
 	h := start(t, nil)
 	epoch := fmt.Sprintf("%016x", h.fake.Epoch())

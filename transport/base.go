@@ -17,7 +17,7 @@ func (s *Server) withinBase(w http.ResponseWriter, r *http.Request) (*http.Reque
 		return r, true
 	}
 	if r.URL.Path == base && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
-		w.Header().Set("Location", strings.TrimSuffix(base+"/?"+r.URL.RawQuery, "?")) // relative addresses of the page begin behind the slash
+		w.Header().Set("Location", strings.TrimSuffix(base+"/?"+r.URL.RawQuery, "?")) // the page's relative URLs need the trailing slash
 		w.WriteHeader(http.StatusPermanentRedirect)
 		return nil, false
 	}
@@ -48,7 +48,7 @@ func checkBasePath(base string) error {
 	return nil
 }
 
-// pagePolicy returns the Content-Security-Policy of the page: frames may show it on the own pages of embedOrigins alone.
+// pagePolicy returns the page's Content-Security-Policy. Only embedOrigins may show the page in a frame.
 func pagePolicy(embedOrigins []string) string {
 	if len(embedOrigins) == 0 {
 		return contentSecurityPolicy

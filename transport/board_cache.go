@@ -13,7 +13,7 @@ import (
 // itself.
 const cacheBoard = "public, max-age=1, stale-while-revalidate=30"
 
-// Header values that do not change, ready for a header map. Nobody changes them in place.
+// Constant header values, shared by all responses. They must not be modified.
 var (
 	valueCacheBoard     = []string{cacheBoard}
 	valueAcceptEncoding = []string{"Accept-Encoding"}
@@ -38,9 +38,9 @@ func newRendition(body []byte, etag, mediaType string) *rendition {
 // spends more than a twentieth of a processor on them. Until then, people get the previous one.
 type boardCache struct {
 	newest    atomic.Pointer[plainForm]
-	mu        sync.Mutex // held by the one who notes a new body
+	mu        sync.Mutex // held while replacing newest
 	gzip, png rendered
-	overview  rendered // of large boards too
+	overview  rendered // also available for large boards
 }
 
 // plainForm is a board body with its number, which is part of all its ETags.
@@ -62,7 +62,7 @@ func (c *boardCache) current(s *Server, mediaType string) *plainForm {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.newest.Load()
-	if p.is(body) || p != nil && tick < p.tick { // this reader was overtaken on its way here
+	if p.is(body) || p != nil && tick < p.tick { // another request has stored this body or a newer one
 		return p
 	}
 	generation := uint64(1)
@@ -74,7 +74,7 @@ func (c *boardCache) current(s *Server, mediaType string) *plainForm {
 	return p
 }
 
-// is reports whether the form is that of the very same body; holding a body keeps its address from being used for another.
+// is reports whether p holds this exact slice. Comparing addresses is safe, because p keeps its body alive.
 func (p *plainForm) is(body []byte) bool {
 	return p != nil && len(body) == len(p.body) && len(body) > 0 && &body[0] == &p.body[0]
 }
@@ -89,14 +89,14 @@ type rendered struct {
 type renderedForm struct {
 	*rendition
 	generation uint64
-	variant    uint64 // of what else went into it
+	variant    uint64 // version of the other inputs, such as the palette
 	keepUntil  time.Time
 }
 
-// renderShare is how many times longer than the rendering a rendition is kept at least.
+// renderShare bounds CPU use: a rendition is kept for at least this multiple of its render time.
 const renderShare = 20
 
-// ready returns the form at hand if it need not or may not be replaced yet.
+// ready returns the cached form if it is current or too recent to replace, and otherwise nil.
 func (r *rendered) ready(generation, variant uint64) *renderedForm {
 	f := r.newest.Load()
 	switch {

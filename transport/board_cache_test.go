@@ -14,8 +14,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestCacheBusting asks for the board in every way that is meant to make it dear: the answers are whole and right, no form is
-// made twice, and nothing is read more often than the board.
+// TestCacheBusting tries to bypass the board cache. Responses stay correct, and cause no extra rendering or reads.
 func TestCacheBusting(t *testing.T) {
 	h := start(t, nil)
 	plain := h.do("GET", boardPath, "")
@@ -81,7 +80,7 @@ func TestCacheBusting(t *testing.T) {
 	}
 }
 
-// TestPathsOutside asks for files by paths that try to leave the page: there is no file behind any of them.
+// TestPathsOutside checks that path traversal finds no files.
 func TestPathsOutside(t *testing.T) {
 	h := start(t, nil)
 	for _, path := range []string{
@@ -109,7 +108,7 @@ func TestPathsOutside(t *testing.T) {
 	}
 }
 
-// TestUpgradesReadNoBoard opens sessions: none has the board encoded.
+// TestUpgradesReadNoBoard checks that opening a session does not encode the board.
 func TestUpgradesReadNoBoard(t *testing.T) {
 	h := start(t, nil)
 	for range 20 {
@@ -127,8 +126,8 @@ func TestUpgradesReadNoBoard(t *testing.T) {
 	}
 }
 
-// TestBoardUnderChange has many read while the board changes all the time: every answer is one whole board, never older
-// than the last one of the same reader, and its tag is not that of another.
+// TestBoardUnderChange reads a changing board concurrently. Each response is complete and no older than that reader's previous one.
+// Different boards never share an ETag.
 func TestBoardUnderChange(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.RenderEvery = 1 })
 	var readers sync.WaitGroup
@@ -192,7 +191,7 @@ func (w *blankWriter) Header() http.Header         { return w.header }
 func (w *blankWriter) Write(p []byte) (int, error) { return len(p), nil }
 func (w *blankWriter) WriteHeader(int)             {}
 
-// TestBoardAllocatesNothing holds the answers from ready bytes to no allocation at all.
+// TestBoardAllocatesNothing checks that serving a cached board does not allocate.
 func TestBoardAllocatesNothing(t *testing.T) {
 	s, _, _, _ := newServer(t, nil)
 	w := &blankWriter{http.Header{}}

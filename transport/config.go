@@ -24,7 +24,7 @@ type Config struct {
 	// AdminToken is the bearer token of the operators' listener, at least AdminTokenBytesMin bytes. It is never logged. Without that
 	// listener it is not valid anywhere.
 	AdminToken string
-	// MetricsToken is a bearer token for /metrics of that listener and nothing else; "" for none. It is as long, and never logged.
+	// MetricsToken is a bearer token that is valid only for /metrics; "" for none. It has the same minimum length, and is never logged.
 	MetricsToken string
 	// SessionKey signs the tokens of signed-in users, at least SessionKeyBytes bytes. All nodes of a board share it. It is never
 	// logged.
@@ -33,8 +33,7 @@ type Config struct {
 	Auth auth.Mode
 	// AuthHeader is the header in which a trusted proxy names the user, with auth.Proxy.
 	AuthHeader string
-	// AuthRecheck is how long a session lasts at most with auth.Proxy. The client then connects again, and the proxy says again who
-	// it is.
+	// AuthRecheck is the longest session with auth.Proxy. The client then reconnects, and the proxy authenticates it again.
 	AuthRecheck time.Duration
 	// JWT says which tokens are valid, with auth.JWT. Its secret is never logged.
 	JWT outside.Config
@@ -46,17 +45,17 @@ type Config struct {
 	SignInURL string
 	// PublicURL is where people find the page, for the links of invites; "" for this machine's own address.
 	PublicURL string
-	// CertFile and KeyFile hold the certificate (with its chain) and its key, as PEM; both "" for plain HTTP. They are read anew when
-	// they change. The public listener then speaks TLS alone, the operators' listener both TLS and plain HTTP.
+	// CertFile and KeyFile hold the PEM certificate chain and its key; both "" for plain HTTP. They are reloaded when they change.
+	// With them, the public listener accepts only TLS, and the operators' listener also plain HTTP.
 	CertFile, KeyFile string
-	// SecureCookies marks all cookies as fit for TLS only; those asked for over TLS, here or at a trusted proxy, are in any case.
+	// SecureCookies marks all cookies Secure. Otherwise only clients that use TLS, here or at a trusted proxy, get Secure cookies.
 	SecureCookies bool
-	// AllowedOrigins may open sessions and post besides the own host: "https://example.org", exact, without a path.
+	// AllowedOrigins are other origins that may open sessions and post, such as "https://example.org". They match exactly and have no path.
 	AllowedOrigins []string
 	// BasePath is the path below which everything public is served, as "/board"; "" for none.
 	BasePath string
-	// EmbedOrigins are pages that may show this one in a frame, of the form of AllowedOrigins. With cookies fit for TLS only, the
-	// framed page has identities of its own.
+	// EmbedOrigins may show the page in a frame; the format is that of AllowedOrigins.
+	// Secure cookies are then partitioned, so the framed page has separate identities.
 	EmbedOrigins []string
 	// Web holds the page: index.html and its assets. nil serves a short plain text instead.
 	Web fs.FS
@@ -65,8 +64,8 @@ type Config struct {
 	// PublicMetrics serves /metrics on the public listener too.
 	PublicMetrics bool
 
-	// TrustedProxies are the addresses of caches and proxies in front: X-Forwarded-For and X-Forwarded-Proto of these, and of
-	// nobody else, tell the true address of a client and whether it came by TLS. Their connections are not counted.
+	// TrustedProxies are the caches and proxies in front of the node. Only their X-Forwarded-For and X-Forwarded-Proto headers are trusted.
+	// Their connections are not counted.
 	TrustedProxies []netip.Prefix
 	// Unlimited addresses are exempt from the limits on connections, requests, sign-ins and a session's message rate.
 	Unlimited []netip.Prefix
@@ -86,12 +85,12 @@ type Config struct {
 	// it is refused; a session that stays above FloodFactor times it is closed.
 	MessagesPerSecond int
 	FloodFactor       int
-	// BytesPerSecond bounds what one session may send in all, so that endless empty fragments end too; with a burst of four
-	// seconds' worth.
+	// BytesPerSecond bounds all bytes that a session sends, with a burst of four seconds' worth.
+	// It also stops an endless stream of empty fragments.
 	BytesPerSecond int
 	// BadMessagesMax is how many messages of a session may be undecodable before it is closed.
 	BadMessagesMax int
-	// PingAfter is how long a session may be silent before it is pinged; after DeadAfter it is taken for dead.
+	// PingAfter is how long a session may be silent before it is pinged. After DeadAfter, it is closed.
 	PingAfter, DeadAfter time.Duration
 	// Linger is how long a session may take to answer a close frame before the node closes its socket.
 	Linger time.Duration
@@ -105,9 +104,9 @@ type Config struct {
 	IdleTimeout      time.Duration // of a kept-alive connection between requests
 	HeaderBytesMax   int
 	PlaceTimeout     time.Duration // of a placement by POST; then the answer is "unknown"
-	ReadTimeout      time.Duration // of a question to the board: a tile, a user's status
+	ReadTimeout      time.Duration // of a query, such as a tile or a user's status
 
-	// RenderEvery is how often the gzip and PNG forms of the board are made anew, at most.
+	// RenderEvery is the minimum time between renderings of the board as gzip or PNG.
 	RenderEvery time.Duration
 	// DrainNotice is how long a draining node still accepts connections while readyz fails, for balancers to notice.
 	DrainNotice time.Duration
@@ -121,7 +120,7 @@ const (
 	SessionKeyBytes    = 32
 )
 
-// countMax bounds every count of Config; rates stay well within what nanoseconds can tell apart.
+// countMax bounds every count in Config, so that a rate's interval is at least a nanosecond.
 const countMax = 1_000_000_000
 
 // DefaultConfig returns the defaults. AdminToken and SessionKey have none: auth.LoadSecret makes and keeps them.
@@ -161,7 +160,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// Validate returns every impossible value, joined into one error.
+// Validate reports all invalid values in one error.
 func (c *Config) Validate() error {
 	var errs []error
 	fail := func(format string, a ...any) { errs = append(errs, fmt.Errorf("transport: "+format, a...)) }
@@ -244,7 +243,7 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// authRecheckMin keeps sessions from doing nothing but connecting.
+// authRecheckMin keeps clients from reconnecting constantly.
 const authRecheckMin = time.Second
 
 var headerName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9-]*$`)

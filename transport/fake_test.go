@@ -45,7 +45,7 @@ const (
 
 var testKey = []byte("a-session-key-for-tests-of-32-by")
 
-// fakeSystem is the board behind a server under test: one that does nothing but keep what it was told.
+// fakeSystem stands in for the actors and records their calls.
 type fakeSystem struct {
 	mu           sync.Mutex
 	conns        map[wire.SessionID]wire.Conn
@@ -203,7 +203,7 @@ func (f *fakeSystem) UserHistory(ctx context.Context, _ board.UserID, from board
 	return f.TileHistory(ctx, board.Point{X: 1, Y: 2}, from, limit)
 }
 
-// Span is of two placements.
+// Span returns the times of two fixed placements.
 func (f *fakeSystem) Span(context.Context) (firstMs, lastMs int64, ok bool, err error) {
 	return 4000, 6000, true, f.tileErr
 }
@@ -270,7 +270,7 @@ func (f *fakeSystem) Ban(_ context.Context, b board.Ban) error {
 	return nil
 }
 
-// KnownUser knows everybody, unless the test says whom.
+// KnownUser reports true for everybody, unless the test sets known.
 func (f *fakeSystem) KnownUser(_ context.Context, user board.UserID) (bool, error) {
 	return f.known == nil || slices.Contains(f.known, user), nil
 }
@@ -554,7 +554,7 @@ var testClient = &http.Client{
 	Timeout:       20 * time.Second,
 }
 
-// login signs in and returns the token.
+// token signs in and returns the token.
 func (h *harness) token(user string) string {
 	return h.auth.Signer().Seal(auth.Identity{User: board.UserID(user), Expires: time.Now().Add(time.Hour)})
 }

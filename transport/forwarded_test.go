@@ -9,8 +9,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// TestTrustedProxy has clients come through a proxy: each has the limits of its own address, and nobody's word but the
-// proxy's counts.
+// TestTrustedProxy: clients behind a proxy are limited by their own addresses, and only the proxy's header is trusted.
 func TestTrustedProxy(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited = []netip.Prefix{netip.MustParsePrefix("192.0.2.99/32")}
@@ -41,7 +40,7 @@ func TestTrustedProxy(t *testing.T) {
 			t.Errorf("%v %s", n, result)
 		}
 	}
-	// The quota of identities goes by the true network too.
+	// The sign-in quota also uses the client's network.
 	for i, network := range []string{"198.51.100.1", "198.51.101.1"} {
 		for range 2 {
 			sign(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
@@ -56,7 +55,7 @@ func TestTrustedProxy(t *testing.T) {
 	}
 }
 
-// TestForwardedByStrangers: a header of an address that is no trusted proxy is counted and changes nothing.
+// TestForwardedByStrangers: a header from an untrusted address is counted and ignored.
 func TestForwardedByStrangers(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.RequestsPerSecond = nil, 3
@@ -73,7 +72,7 @@ func TestForwardedByStrangers(t *testing.T) {
 	}
 }
 
-// TestSessionsBehindAProxy counts sessions by their true address, through one proxy, and gives their places back.
+// TestSessionsBehindAProxy counts sessions behind one proxy by client address, and releases them when they close.
 func TestSessionsBehindAProxy(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.ConnectionsPerAddress = nil, 2
@@ -102,7 +101,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	})
 }
 
-// TestSecureCookies marks cookies as fit for TLS only when the page came by TLS to a trusted proxy.
+// TestSecureCookies: cookies are Secure if the client reached a trusted proxy over TLS.
 func TestSecureCookies(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} })
 	for proto, secure := range map[string]bool{"https": true, "HTTPS": true, "http": false, "": false} {

@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/transport/limit"
 )
 
-// TestHiddenVisitorsAreTold: people whose proxy hides their addresses seem to sit at this machine and have no limits. The log says so
-// once, and so does the status. It does not of people who do sit here, nor of those whom an operator has exempted.
+// TestHiddenVisitorsAreTold: a local proxy that hides addresses disables the limits, so the log (once) and the status warn about it.
+// Local users and exempt addresses cause no warning.
 func TestHiddenVisitorsAreTold(t *testing.T) {
 	trusted := func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }
 	for name, c := range map[string]struct {

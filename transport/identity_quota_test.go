@@ -10,8 +10,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// TestOneGuestCountsOnce has guests open the page and then choose a name: as many get in as the quota says, and no identity is
-// given up twice or good afterwards.
+// TestOneGuestCountsOnce: opening the page and then choosing a name counts once against the quota.
+// The retired identity cannot be used again.
 func TestOneGuestCountsOnce(t *testing.T) {
 	const guests = 10
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.SignInsPerHour = guests; cfg.RequestsPerSecond = 10_000 })

@@ -53,8 +53,8 @@ func (b *browser) call(method, address string) string {
 	return string(body)
 }
 
-// TestBoardsOfOneHost visits three boards of one host in turn, one of them below a path: each goes on knowing who came, so none hands out
-// a fresh cooldown, and signing out of one leaves the others alone.
+// TestBoardsOfOneHost visits three boards on one host, one of them under a base path.
+// Each keeps its own identity and cooldown, and signing out of one does not affect the others.
 func TestBoardsOfOneHost(t *testing.T) {
 	var boards []string
 	var servers []*harness
@@ -87,7 +87,7 @@ func TestBoardsOfOneHost(t *testing.T) {
 		t.Errorf("after signing out of the first board: %q, before %q", now, first)
 	}
 
-	// Cookies of before each board had a name of its own.
+	// Cookies from before each board had its own cookie name.
 	old := newBrowser(t)
 	here, err := url.Parse(boards[0])
 	if err != nil {
@@ -111,8 +111,8 @@ func TestBoardsOfOneHost(t *testing.T) {
 	}
 }
 
-// TestNamesHaveOneSpelling: whoever signs in is the same user however the name is written. Who came with an older spelling stays that
-// user, and keeps cooldown and bans.
+// TestNamesHaveOneSpelling: all spellings of a name sign in the same user.
+// An existing user with an older spelling keeps it, along with their cooldown and bans.
 func TestNamesHaveOneSpelling(t *testing.T) {
 	const composed, apart = board.UserID("Ren\u00e9"), "Rene\u0301"
 	open, byToken := start(t, nil), startJWT(t, nil)

@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// openBook opens the book of names on a store.
+// openBook opens the invites service on a store.
 func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
 	t.Helper()
 	book, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
@@ -58,7 +58,7 @@ func (h *harness) withRole(name string, role board.Role) string {
 	return h.useLink(made.Link)
 }
 
-// invite makes one and returns its link.
+// invite creates an invite and returns its link.
 func (h *harness) invite(body string) string {
 	h.t.Helper()
 	var made []admin.Invitation
@@ -71,7 +71,7 @@ func (h *harness) invite(body string) string {
 
 const inJSON = "Content-Type: application/json"
 
-// TestInviteSignsIn uses a link, and takes it back in the middle of a session.
+// TestInviteSignsIn uses a link, and revokes it during a session.
 func TestInviteSignsIn(t *testing.T) {
 	h, _ := startInvites(t)
 	link := h.invite(`{"count":1,"by":"zoe","why":"evening"}`)
@@ -133,8 +133,8 @@ func TestSignedOutPlaces(t *testing.T) {
 	}
 }
 
-// TestOnlyGuestsComeIn: a token that this board signed lets nobody in without a valid invite, by whichever way it comes. When nobody can
-// tell, the token is not taken away.
+// TestOnlyGuestsComeIn: a correctly signed token also needs a valid invite, however it is sent.
+// If the invite cannot be checked, the cookie is kept.
 func TestOnlyGuestsComeIn(t *testing.T) {
 	h, st := startInvites(t)
 	h.invite(`{"names":["Ann"]}`)
@@ -186,7 +186,7 @@ func TestOnlyGuestsComeIn(t *testing.T) {
 	}
 }
 
-// TestBadInvites makes up codes and orders.
+// TestBadInvites sends forged codes and invalid requests.
 func TestBadInvites(t *testing.T) {
 	h, st := startInvites(t)
 	link := h.invite(`{"names":["Ada","Bob"],"expires_ms":` + fmt.Sprint(time.Now().Add(time.Hour).UnixMilli()) + `}`)

@@ -35,7 +35,7 @@ type LegacyAPI interface {
 // prefix2017 begins the paths of the 2017 API.
 const prefix2017 = "/api/place/"
 
-// checkSite refuses requests that a page of another site has a browser send.
+// checkSite rejects cross-site requests from browsers (CSRF).
 func (s *Server) checkSite(r *http.Request) error {
 	err := s.cross.Check(r)
 	if err != nil && s.isProgram2017(r) {
@@ -44,15 +44,15 @@ func (s *Server) checkSite(r *http.Request) error {
 	return err
 }
 
-// isProgram2017 reports whether a request that names the Origin of another site comes from a program of 2017, as some of those do.
-// Its modhash or bearer token proves that no page made it. That proof does not count for browsers that say where a request comes from,
-// nor where a proxy signs people in: a browser sends passwords and cookies of the proxy by itself.
+// isProgram2017 reports whether a cross-origin request may be from a 2017 bot, some of which send a foreign Origin.
+// The route then relies on the bearer token or modhash against CSRF.
+// A modhash is not enough if Sec-Fetch-Site reveals a browser, or with proxy sign-in, where browsers attach credentials automatically.
 func (s *Server) isProgram2017(r *http.Request) bool {
 	if s.legacy == nil || r.URL.Path != prefix2017+"draw.json" && r.URL.Path != prefix2017+"drawrect.json" {
 		return false
 	}
 	if _, bearer := auth.CutBearer(r.Header.Get("Authorization")); bearer {
-		return true // which a page may only send after it has asked, and it is never allowed to
+		return true // a page would need a CORS preflight, which is never granted
 	}
 	return r.Header.Get("Sec-Fetch-Site") == "" && s.cfg.Auth != auth.Proxy
 }
@@ -72,7 +72,7 @@ func (s *Server) openLegacy() error {
 // LegacyHost is the server as the 2017 API sees it.
 type LegacyHost struct{ s *Server }
 
-// refuse answers a refusal that comes before any route, in the form that whoever asks for the path reads.
+// refuse sends a problem found before routing. Paths of the 2017 API get it in that API's format.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	if s.legacy == nil || !strings.HasPrefix(r.URL.Path, prefix2017) {
 		s.problems.Write(w, p)
@@ -116,8 +116,9 @@ func (h *LegacyHost) NewcomerWaitMs(r *http.Request) int64 {
 // Auth names how people sign in.
 func (h *LegacyHost) Auth() string { return string(h.s.cfg.Auth) }
 
-// Operator reports whether a request carries the admin token, and who says to be acting. Without an operators' listener no token is
-// valid. wait is above 0 when there were too many wrong ones: they are limited as on that listener. A user's own token does not count.
+// Operator reports whether a request has the admin token, and returns the operator's claimed name.
+// Without an operators' listener, no token is valid. wait is positive after too many wrong tokens.
+// A valid user token does not count as wrong.
 func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Duration) {
 	token, bearer := auth.CutBearer(r.Header.Get("Authorization"))
 	if !bearer {
@@ -145,20 +146,20 @@ func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Du
 // Secure reports whether the client uses TLS, to this node or to a proxy.
 func (h *LegacyHost) Secure(r *http.Request) bool { return h.s.secure(r) }
 
-// AllowedOrigin reports whether pages of an origin may read what is here.
+// AllowedOrigin reports whether an origin may read responses (CORS).
 func (h *LegacyHost) AllowedOrigin(r *http.Request, origin string) bool {
 	return h.s.origins[origin] || sameHost(origin, r.Host)
 }
 
-// BasePath returns what stands before every path in the addresses that clients use, as "/board", or "".
+// BasePath returns the prefix of all public paths, such as "/board", or "".
 func (h *LegacyHost) BasePath() string { return h.s.cfg.BasePath }
 
-// Draining reports whether the node is going down and placements are refused for it. While other nodes place them for it they are
-// not; Upgrade then refuses new sessions by itself.
+// Draining reports whether the node refuses placements because it is stopping.
+// It is false while other nodes can take them, but Upgrade still refuses new sessions.
 func (h *LegacyHost) Draining() bool { return h.s.refusesPlaces() }
 
-// ServePage answers with the page of "/" and inline scripts in its head, an id (or "") and a text each, which the policy lets run
-// by their hashes. They are made for the visitor, who may have become somebody just now.
+// ServePage serves the page with inline scripts in its head, and allows their hashes in the Content-Security-Policy.
+// scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
 func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string) {
 	user, _ := h.Visitor(r)
 	user = cmp.Or(h.s.auth.Welcome(w, r), user)
@@ -200,13 +201,13 @@ func insertScripts(index *file, head []byte) []byte {
 	return bytes.Join([][]byte{[]byte("<!doctype html>\n<head>"), head, []byte("</head>\n<pre>" + html.EscapeString(string(index.body)) + "</pre>")}, []byte("\n"))
 }
 
-// loggedIn is the answer to a sign-in without a form of 2017. It has the fields of both APIs.
+// loggedIn is the response to a sign-in without a form body. It has the fields of both APIs.
 type loggedIn struct {
 	auth.SignedIn
 	JSON any `json:"json"`
 }
 
-// form2017 is the answer to a sign-in with such a form.
+// form2017 is the response to a sign-in with a form body, as 2017 clients send it.
 type form2017 struct {
 	JSON any `json:"json"`
 }
@@ -220,11 +221,11 @@ func (s *Server) isForm2017(r *http.Request) bool {
 // postLoginForm answers POST /api/login and /post/login, which name the user in a form of 2017.
 func (s *Server) postLoginForm(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, placementBytesMax)
-	r.SetPathValue("name", r.FormValue("user")) // of a body that is no form nothing is left, and no name is refused
+	r.SetPathValue("name", r.FormValue("user")) // a malformed form gives an empty name, which is refused
 	s.postLogin(w, r)
 }
 
-// answerLogin answers a sign-in by name: a form of 2017 with the fields of that API, everything else with those of both.
+// answerLogin answers a sign-in by name. A form gets the fields of the 2017 API, and other requests get those of both APIs.
 func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
 	if s.legacy == nil {
 		problem.WriteJSON(w, http.StatusOK, in)
@@ -239,7 +240,7 @@ func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in auth.Sig
 	problem.WriteJSON(w, http.StatusOK, loggedIn{in, answer})
 }
 
-// failLogin answers a sign-in that is refused, to the forms of 2017 as those expect it.
+// failLogin answers a refused sign-in. A form gets the 2017 format.
 func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	switch {
 	case !s.isForm2017(r):
@@ -252,7 +253,7 @@ func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Pr
 	}
 }
 
-// adminRefresh answers POST /admin/v1/refresh: every page of the 2017 API is told to load itself anew.
+// adminRefresh answers POST /admin/v1/refresh, which tells all 2017 clients to reload.
 func (s *Server) adminRefresh(w http.ResponseWriter, _ *http.Request) {
 	if s.legacy != nil {
 		s.legacy.Refresh()

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// TestOtherSites2017 sends placements to the API of 2017 as browsers do for a page of another site, and as programs do that name one.
-// Each comes with the user's modhash, as if that had leaked.
+// TestOtherSites2017 sends cross-origin placements to the 2017 API, as browsers and as bots do.
+// Each has the user's modhash, as if it had leaked.
 func TestOtherSites2017(t *testing.T) {
 	const draw, evil = "/api/place/draw.json", "Origin: https://evil.example"
 	open := start(t, nil)

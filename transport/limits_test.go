@@ -68,8 +68,8 @@ func TestRequestRate(t *testing.T) {
 	})
 }
 
-// TestConnectionsPerAddress opens more connections than an address may: the first ones too many are told so, later ones are
-// closed, others are let in, and places are given back.
+// TestConnectionsPerAddress exceeds an address's connection limit. The first extra connections get an error, and later ones are closed.
+// Other addresses are unaffected, and closing a connection frees its slot.
 func TestConnectionsPerAddress(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.ConnectionsPerAddress = 2 }, func(t *testing.T, b *bubbleServer) {
 		ask := func(nc net.Conn) string {
@@ -125,8 +125,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 	})
 }
 
-// TestForwardedWarning checks that a proxy that is limited as if it were one person is pointed out, once, and that what it says
-// of others changes nothing.
+// TestForwardedWarning checks that an untrusted proxy causes one warning, and that its header is ignored.
 func TestForwardedWarning(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.RequestsPerSecond = 3 })
 	refused := 0

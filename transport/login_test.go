@@ -170,7 +170,7 @@ func looseLastBit(t *testing.T, token string) string {
 	return token[:len(token)-1] + string(alphabet[i|1])
 }
 
-// TestSignInQuota asks for more identities than one address range gets, by every way there is.
+// TestSignInQuota exceeds a network's quota through each way of getting an identity.
 func TestSignInQuota(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.SignInsPerHour = 3; cfg.RequestsPerSecond = 10_000 })
 	sign(t, h.do("POST", "/api/v1/anonymous", ""))

@@ -6,13 +6,12 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 )
 
-// metrics are the counters of the public server. All labels are closed lists, and every series exists from the start so that
-// zero shows.
+// metrics are the server's counters. Labels have fixed values, and every series starts at zero.
 type metrics struct {
 	requests *prometheus.CounterVec // by route
-	// boardRequests is the one of requests that counts the board's.
+	// boardRequests is the series of requests for the board route, cached to save a lookup.
 	boardRequests prometheus.Counter
-	reloads       map[string]prometheus.Counter // files read anew, by what they hold
+	reloads       map[string]prometheus.Counter // reloaded files, by kind
 	reloadsFailed map[string]prometheus.Counter
 	snapshots     map[string]prometheus.Counter // board answers by cache result
 	adminCalls    map[string]prometheus.Counter // by result
@@ -22,8 +21,8 @@ type metrics struct {
 const (
 	reloadCertificate = "certificate" // of TLS
 	reloadAccounts    = "accounts"
-	reloadKeys        = "jwt_keys"   // of who signs people in
-	snapshotHit       = "hit"        // ready bytes
+	reloadKeys        = "jwt_keys"   // of the identity provider
+	snapshotHit       = "hit"        // served from the cache
 	snapshotMiss      = "miss"       // rendered for this request
 	snapshot304       = "304"        // the client has it
 	snapshotWait      = "not_loaded" // no board yet

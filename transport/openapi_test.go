@@ -21,7 +21,7 @@ func openAPI(t testing.TB) *apidoc.Document {
 	return doc
 }
 
-// TestOpenAPIHasEveryRoute holds the document and the routes of both listeners against each other.
+// TestOpenAPIHasEveryRoute compares the document with the routes of both listeners.
 func TestOpenAPIHasEveryRoute(t *testing.T) {
 	s, _, _, _ := newServer(t, func(cfg *Config) { cfg.PublicMetrics = true })
 	doc := openAPI(t)
@@ -34,7 +34,7 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 	for path, item := range doc.Paths.Map() {
 		for method := range item.Operations() {
 			pattern := method + " " + path
-			of2017 := slices.Contains(item.GetOperation(method).Tags, "2017") // held against that face by its own tests
+			of2017 := slices.Contains(item.GetOperation(method).Tags, "2017") // checked by the tests of place2017
 			if !of2017 && !slices.Contains(patterns, pattern) && !slices.Contains(patterns, pattern+"{$}") {
 				t.Errorf("%q is in docs/openapi.yaml and not served", pattern)
 			}
@@ -48,7 +48,7 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 	}
 }
 
-// TestOpenAPIKnowsEveryProblem holds the closed list of problem codes against the document's.
+// TestOpenAPIKnowsEveryProblem compares the problem codes with those in the document.
 func TestOpenAPIKnowsEveryProblem(t *testing.T) {
 	var documented []string
 	for _, code := range openAPI(t).Components.Schemas["ProblemCode"].Value.Enum {
@@ -62,7 +62,7 @@ func TestOpenAPIKnowsEveryProblem(t *testing.T) {
 	}
 }
 
-// openAPIRequests are one good request for every operation, by pattern: path, body, and the status that is due.
+// openAPIRequests holds a valid request for each route pattern: path, body and expected status.
 var openAPIRequests = map[string]struct {
 	path, body string
 	status     int
@@ -136,8 +136,8 @@ var openAPIRequests = map[string]struct {
 	"GET /api/v1/accounts/{provider}/back": {"/api/v1/accounts/x/back", "", 403},
 }
 
-// TestOpenAPIAnswers asks for every operation; like every answer to a test's harness.do, these are held against the
-// document: status, media type, headers and the shape of JSON.
+// TestOpenAPIAnswers calls every operation.
+// harness.do checks each response against the document: status, media type, headers and JSON schema.
 func TestOpenAPIAnswers(t *testing.T) {
 	h := start(t, nil)
 	h.fake.jobs = []board.Job{{ID: "9", Kind: "clear", Done: true}}
@@ -168,7 +168,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 	}
 }
 
-// TestOpenAPINoticesDrift has answers that are not as the document says.
+// TestOpenAPINoticesDrift checks that responses that differ from the document are detected.
 func TestOpenAPINoticesDrift(t *testing.T) {
 	h := start(t, nil)
 	good := h.do("GET", "/api/v1/tiles/1/2", "")
@@ -192,8 +192,7 @@ func TestOpenAPINoticesDrift(t *testing.T) {
 	}
 }
 
-// checkDocumented holds an answer against docs/openapi.yaml, and what was sent when it was taken. Requests that no route
-// takes are not documented.
+// checkDocumented checks a response against docs/openapi.yaml, and also the request if it succeeded. It skips requests without a route.
 func (h *harness) checkDocumented(req *http.Request, sent string, res response) {
 	h.t.Helper()
 	mux := h.routes
@@ -201,12 +200,12 @@ func (h *harness) checkDocumented(req *http.Request, sent string, res response) 
 		mux = h.ops
 	}
 	if req.Method == http.MethodHead || res.Header.Get("X-Content-Type-Options") == "" {
-		return // HEAD has a test of its own; what net/http refuses by itself is no answer of ours
+		return // HEAD is tested separately, and net/http's own errors are not documented
 	}
 	_, pattern := mux.Handler(req)
 	operation := openAPI(h.t).Operation(pattern)
 	if operation == nil {
-		return // told by TestOpenAPIHasEveryRoute
+		return // reported by TestOpenAPIHasEveryRoute
 	}
 	if err := apidoc.CheckAnswer(operation, res.Response, res.body); err != nil {
 		h.t.Errorf("%s %s: the answer is not as docs/openapi.yaml says: %v\n%d %.500s", req.Method, req.URL, err, res.StatusCode, res.body)

@@ -15,7 +15,7 @@ import (
 // Bounds of the overview.
 const (
 	overviewPixelsMax = 1_600_000       // of the picture
-	overviewEvery     = 5 * time.Second // it is made anew at most so often; more rarely when that takes long
+	overviewEvery     = 5 * time.Second // minimum time between renderings; longer if they are slow
 )
 
 // getOverview answers GET /api/v1/overview.png: a small picture of the whole board, for pages that follow only the chunks in view.
@@ -40,8 +40,7 @@ func (s *Server) getOverview(w http.ResponseWriter, r *http.Request) {
 	s.serveRendition(w, r, out, cached, nil)
 }
 
-// overviewScale returns how many tiles of a side make a pixel: 1, or the smallest divisor of a chunk's side that keeps the
-// picture within overviewPixelsMax.
+// overviewScale returns the side of a pixel in tiles. It divides a chunk's side, and keeps the picture within overviewPixelsMax.
 func overviewScale(width, height int) int {
 	for _, scale := range []int{1, 2, 5, 10} {
 		if width*height <= overviewPixelsMax*scale*scale {
@@ -51,7 +50,7 @@ func overviewScale(width, height int) int {
 	return 25
 }
 
-// renderOverview draws an encoded board body in small: every pixel has the commonest colour of the tiles that it stands for.
+// renderOverview draws a scaled-down board. Each pixel has the most common colour of its tiles.
 func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
 	body, err := wire.DecodeBoard(encoded)
 	if err != nil {
@@ -85,7 +84,7 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 	return out.Bytes(), nil
 }
 
-// commonest returns the colour that most tiles of a square of a chunk have, the lower one of two.
+// commonest returns the most common colour in a square of a chunk. The lower colour wins a tie.
 func commonest(tiles *board.Tiles, x, y, scale int) board.Colour {
 	var counts [board.PaletteMax]uint16
 	best := tiles[y*board.ChunkSize+x]

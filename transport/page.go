@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// page holds the page's files as they go out. Every file has two addresses: /name, to be asked for anew each time and answered
-// with 304, and /assets/<hash>/name, to be kept for ever; hash stands for all files together. The index names its assets by
-// the second, so that a new version is used as a whole or not at all; relative, so that a proxy may serve it all below a prefix.
+// page holds the page's files, ready to serve.
+// Each has two URLs: /name is revalidated on every use, and /assets/<hash>/name is cached forever. The hash covers all files.
+// The index uses the hashed URLs, so browsers do not mix cached versions. Its URLs are relative, so a proxy may add a prefix.
 type page struct {
 	hash  string
 	files map[string]*file // by name without a leading "assets/"
@@ -105,7 +105,7 @@ func newFile(name string, body []byte) *file {
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:; connect-src 'self'; " +
 	"manifest-src 'self'; worker-src 'self'; font-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// policyHost matches the hosts that a policy can name. An IPv6 address is none.
+// policyHost matches the hosts that a policy can name, which excludes IPv6 addresses.
 var policyHost = regexp.MustCompile(`^[A-Za-z0-9.-]+(:[0-9]+)?$`)
 
 // policyFor returns the Content-Security-Policy of the page for the host that r asks for. It names the websocket's origin, which Safari 15
@@ -130,9 +130,9 @@ func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) {
 	s.serveFile(w, r, s.indexFor(r), "private, no-cache") // it may come with a cookie
 }
 
-// getFile answers requests for a file of the page, by its bare name or under /assets/<hash>/; false when there is none. The
-// names are not routes, so that the routes alone decide between 404 and 405. An outdated hash gets the file of today, but not
-// for ever: a page that is being replaced still works.
+// getFile serves a file of the page by its bare name or under /assets/<hash>/. It returns false if there is no such file.
+// Files are not routes, so they do not affect the choice between 404 and 405.
+// An outdated hash gets the current file without long caching, so an old page still loads.
 func (s *Server) getFile(w http.ResponseWriter, r *http.Request) bool {
 	name, cache := strings.TrimPrefix(r.URL.Path, "/"), cacheAsk
 	if rest, ok := strings.CutPrefix(name, "assets/"); ok {

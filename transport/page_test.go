@@ -135,7 +135,7 @@ func TestPlainPage(t *testing.T) {
 	}
 }
 
-// TestPageHash checks that any change of any file makes another address for all.
+// TestPageHash checks that changing any file changes the URLs of all files.
 func TestPageHash(t *testing.T) {
 	hash := func(change func(fstest.MapFS)) string {
 		web := testPage()

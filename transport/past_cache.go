@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// Bounds of what is made of the past.
+// Bounds of a pastCache.
 const (
-	pastSlots   = 1                // answers that are made at once; beyond: busy
-	pastKept    = 24               // answers kept, the oldest goes
-	pastFresh   = 10 * time.Second // an answer that may still change is good for so long
-	pastTimeout = 2 * time.Minute  // to make one
-	pastRetryMs = 2000             // hint of a busy answer
+	pastSlots   = 1                // responses computed at once; further requests get "busy"
+	pastKept    = 24               // cached responses; the least recently used is evicted
+	pastFresh   = 10 * time.Second // lifetime of a response that may still change
+	pastTimeout = 2 * time.Minute  // to compute one response
+	pastRetryMs = 2000             // retry hint in a "busy" response
 )
 
 // errPastBusy says that every slot is taken.
@@ -26,10 +26,10 @@ type pastKey struct {
 	at   int64
 }
 
-// pastMaker makes an answer, and tells whether it can never change.
+// pastMaker computes a response. settled reports that it can never change.
 type pastMaker func(context.Context) (body []byte, settled bool, err error)
 
-// pastAnswer is an answer that is being made until done is closed, and does not change afterwards.
+// pastAnswer is a cached response. It is complete and immutable once done is closed.
 type pastAnswer struct {
 	key     pastKey
 	done    chan struct{}
@@ -40,15 +40,16 @@ type pastAnswer struct {
 	made    time.Time
 }
 
-// pastCache keeps the latest answers about the past. Reading journals may take seconds, so each answer is made once, however many ask for it.
-// It is finished even if they leave. Only pastSlots are made at the same time.
+// pastCache caches responses about the past.
+// Reading journals may take seconds, so concurrent requests share one computation, which continues if they disconnect.
+// At most pastSlots computations run at once.
 type pastCache struct {
 	mu      sync.Mutex // guards the fields below
 	answers []*pastAnswer
 	making  int
 }
 
-// get returns an answer, made or found; the error of making it, errPastBusy, or that of ctx.
+// get returns a cached response or computes it. The error is that of maker or ctx, or errPastBusy.
 func (c *pastCache) get(ctx context.Context, key pastKey, maker pastMaker) (*pastAnswer, error) {
 	c.mu.Lock()
 	a := c.find(key, time.Now())
@@ -74,7 +75,7 @@ func (c *pastCache) get(ctx context.Context, key pastKey, maker pastMaker) (*pas
 	}
 }
 
-// find returns the answer that is kept, unless it is too old, and makes it the newest. The caller holds mu.
+// find returns the cached response and marks it as recently used. It drops a stale or failed one. The caller holds mu.
 func (c *pastCache) find(key pastKey, now time.Time) *pastAnswer {
 	i := slices.IndexFunc(c.answers, func(a *pastAnswer) bool { return a.key == key })
 	if i < 0 {

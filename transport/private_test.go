@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// TestPrivateAnswers asks for everything in the name of different people and pages. What is not the same for all of them says "private",
-// since some shared caches ignore "no-store" and "no-cache" and would give one person's answer to another.
+// TestPrivateAnswers requests everything as different users and origins.
+// Responses that differ must be "private", because some shared caches ignore "no-store" and "no-cache".
 func TestPrivateAnswers(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Web = testPage() })
 	askers := [][]string{
@@ -40,7 +40,7 @@ func TestPrivateAnswers(t *testing.T) {
 				continue
 			}
 			if strings.HasSuffix(path, "/board-bitmap") {
-				res.body = res.body[4:] // behind the time
+				res.body = res.body[4:] // skip the timestamp
 			}
 			res.Header.Del("Date")
 			answer := moment.ReplaceAllString(fmt.Sprintf("%d %v %s", res.StatusCode, res.Header, res.body), "T")

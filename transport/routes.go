@@ -88,7 +88,7 @@ const (
 	readyzPath = "/readyz"
 
 	metricsPath = "/metrics"
-	// routeFile is the label of requests for a file of the page, whose name may be any.
+	// routeFile is the label of requests for any file of the page.
 	routeFile = "GET /{name}"
 	// routeNone is the label of requests that no route takes.
 	routeNone = "none"
@@ -114,7 +114,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.URL.Path == boardPath && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
-		s.metrics.boardRequests.Inc() // the mux would say the same; a crowd that opens the page asks for nothing more often
+		s.metrics.boardRequests.Inc() // the busiest route skips the mux
 		s.getBoard(w, r)
 		return
 	}
@@ -168,7 +168,7 @@ func (h *headOnly) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// readContext bounds a question to the board.
+// readContext applies ReadTimeout to a query.
 func (s *Server) readContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Context(), s.cfg.ReadTimeout)
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// getBoard answers GET and HEAD /api/v1/board: the packed board of wire.BoardBody, plain or gzip. It reads no cookie and no
-// query string and sets none, so any cache may keep it. It always answers with all of the board, whatever Range asks for.
+// getBoard answers GET and HEAD /api/v1/board with a wire.BoardBody, plain or gzip.
+// It ignores cookies, the query and Range, and sets no cookie, so any cache may keep the response.
 func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) {
 	plain := s.plainBoard(w)
 	if plain == nil {
@@ -40,7 +40,7 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) {
 	s.serveRendition(w, r, out, cached, valueGzip)
 }
 
-// gzipLevel is where klauspost's gzip takes a few milliseconds for a busy board of a million tiles.
+// gzipLevel compresses a busy board of a million tiles in a few milliseconds.
 const gzipLevel = 5
 
 func compress(body []byte) ([]byte, error) {
@@ -58,7 +58,7 @@ func compress(body []byte) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// plainBoard returns the board's newest body as it goes over the wire; nil when there is none yet, which it has answered then.
+// plainBoard returns the newest uncompressed board. If the board is not loaded, it sends an error and returns nil.
 func (s *Server) plainBoard(w http.ResponseWriter) *plainForm {
 	plain := s.board.current(s, wire.BoardType)
 	if plain == nil {
@@ -68,8 +68,7 @@ func (s *Server) plainBoard(w http.ResponseWriter) *plainForm {
 	return plain
 }
 
-// getBoardPNG answers GET /api/v1/board.png: one pixel a tile, in the palette's colours. Boards that are not sent whole have
-// none.
+// getBoardPNG answers GET /api/v1/board.png with one pixel per tile. It refuses boards that are too large to send whole.
 func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) {
 	settings := s.deps.Board.Settings().Settings
 	if !settings.Whole() {
@@ -90,8 +89,7 @@ func (s *Server) getBoardPNG(w http.ResponseWriter, r *http.Request) {
 	s.serveRendition(w, r, out, cached, nil)
 }
 
-// renderPNG draws an encoded board body. A colour beyond the palette, which settings newer than the body could lack, is drawn
-// as the first.
+// renderPNG draws an encoded board. Colours outside the palette are drawn as colour 0.
 func renderPNG(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
 	body, err := wire.DecodeBoard(encoded)
 	if err != nil {
@@ -155,7 +153,7 @@ func (s *Server) getChunk(w http.ResponseWriter, r *http.Request) {
 	s.serveRendition(w, r, newRendition(packed, fmt.Sprintf(`"%s-%d-%d"`, epoch, sequence, width), wire.BoardType), true, nil)
 }
 
-// pathTile returns the tile of the board that a path names; false says that the request was answered.
+// pathTile returns the tile in the request's path, or sends an error and returns false.
 func (s *Server) pathTile(w http.ResponseWriter, r *http.Request) (board.Point, bool) {
 	x, okX := pathNumber(r, "x")
 	y, okY := pathNumber(r, "y")
@@ -189,7 +187,7 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
 }
 
-// pathNumber reads a whole number of at most 9 digits in its one canonical form, so that a resource has one address.
+// pathNumber parses an integer of at most 10 characters. It accepts only the canonical form, so each resource has one URL.
 func pathNumber(r *http.Request, name string) (int, bool) {
 	text := r.PathValue(name)
 	n, err := strconv.Atoi(text)
@@ -198,13 +196,13 @@ func pathNumber(r *http.Request, name string) (int, bool) {
 
 func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
-// config is the answer to GET /api/v1/config: what a client has to know that is the same for everybody.
+// config is the response to GET /api/v1/config. It is the same for all clients.
 type config struct {
 	Epoch          string          `json:"epoch"` // 16 hexadecimal digits
 	Version        string          `json:"version"`
 	Protocol       int             `json:"protocol"`
 	Subprotocol    string          `json:"subprotocol"`
-	Auth           auth.Mode       `json:"auth"`                  // "open": anybody gets an identity for the asking; "jwt", "proxy", "invite", "accounts"
+	Auth           auth.Mode       `json:"auth"`                  // the sign-in mode
 	SignInURL      string          `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
 	Accounts       []auth.Provider `json:"accounts,omitempty"`
 	Room           bool            `json:"room,omitempty"` // newcomers need the room code

@@ -25,19 +25,19 @@ const (
 	historyCost        = 10  // requests that a page counts as, for the limit of an address
 )
 
-// Historian answers questions about the past.
+// Historian reads the histories of tiles and users.
 type Historian interface {
-	// TileHistory returns at most limit placements of a tile, the newest first, from a cursor on, and the cursor behind them. An
-	// error wraps board.ErrCursor when the cursor is not of this history.
+	// TileHistory returns up to limit placements of a tile, newest first, and the cursor of the next page.
+	// The error wraps board.ErrCursor if from belongs to another history.
 	TileHistory(ctx context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error)
 	// UserHistory does the same for a user's placements.
 	UserHistory(ctx context.Context, user board.UserID, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error)
 }
 
-// historyPage is the answer to a question for a history.
+// historyPage is one page of a history.
 type historyPage struct {
 	Items []board.HistoryItem `json:"items"`
-	Next  string              `json:"next,omitempty"` // the page parameter of the next older page; none: these were the last
+	Next  string              `json:"next,omitempty"` // token of the next, older page; empty on the last page
 }
 
 // cacheForEver is for what can never change.
@@ -116,8 +116,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 	}
 }
 
-// readQuery returns the query's parameters, each of which must be one of names and be there once: everything else would be
-// another address of the same thing, and pass by every cache.
+// readQuery returns the query parameters. It rejects unknown and repeated ones, which would let clients bypass caches.
 func readQuery(r *http.Request, names ...string) (map[string]string, *problem.Problem) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
@@ -142,9 +141,9 @@ func canonical(text string) (int, bool) {
 	return n, err == nil && strconv.Itoa(n) == text
 }
 
-// A page's token is a cursor and a checksum over it, the board's epoch and what the history is of. It is no secret and needs no
-// key, so that every node reads it at any time: the checksum turns away tokens that were made up, mistyped or taken from
-// another history at no cost, and whoever forges it gets a place that the journal confirms, or the same refusal.
+// A page token is a cursor plus a checksum of the cursor, the epoch, and the tile or user. It needs no key, so any node can read it.
+// The checksum cheaply rejects mistyped tokens and those of other histories.
+// Forging one is harmless, because the cursor is checked against the journal.
 const (
 	pageVersion  = 1
 	pageSumBytes = 4

@@ -47,7 +47,7 @@ func TestHistoryPages(t *testing.T) {
 	}
 }
 
-// TestHistoryBadQuestions makes up tokens, limits and parameters: each is refused and counted.
+// TestHistoryBadQuestions sends invalid tokens, limits and parameters. Each is refused and counted.
 func TestHistoryBadQuestions(t *testing.T) {
 	h := start(t, nil)
 	const path = "/api/v1/tiles/3/4/history"

@@ -21,9 +21,9 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Bounds of questions about the past.
+// Bounds of queries about the past.
 const (
-	pastStepMs     = 1000 // times are asked for in whole seconds, so that caches serve many
+	pastStepMs     = 1000 // times must be whole seconds, for more cache hits
 	pastCost       = 20   // requests that an answer counts as, for the limit of an address
 	heatMinutesMax = 24 * 60
 	heatLevels     = 16 // shades of a heat map
@@ -35,11 +35,11 @@ type Past interface {
 	Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error)
 	// BoardAt returns the board at a time in Unix milliseconds.
 	BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error)
-	// Heat counts people's placements from a time to another one, by tile.
+	// Heat counts users' placements per tile between two times.
 	Heat(ctx context.Context, fromMs, toMs int64) (*board.Heat, error)
 }
 
-// pastSpan says from when to when people have placed tiles. It is zero for an unused board.
+// pastSpan is the time range of all placements. It is zero for an unused board.
 type pastSpan struct {
 	FirstMs int64 `json:"first_ms"` // of the first placement, Unix milliseconds
 	LastMs  int64 `json:"last_ms"`  // of the last one
@@ -48,8 +48,8 @@ type pastSpan struct {
 // errPastLarge says that the board was too large to be sent whole.
 var errPastLarge = errors.New("transport: the board is too large to be sent whole")
 
-// getPastBoard answers GET /api/v1/past/{epoch}/board: the packed board at a time, without tick and incarnation; each chunk's
-// sequence is the highest by then.
+// getPastBoard answers GET /api/v1/past/{epoch}/board with the packed board and its chunk sequences at a given time.
+// Tick and incarnation are zero.
 func (s *Server) getPastBoard(w http.ResponseWriter, r *http.Request) {
 	s.servePastBoard(w, r, "board", wire.BoardType, func(b *board.PastBoard) ([]byte, error) {
 		width := b.Settings.ColourWidth()
@@ -77,7 +77,7 @@ func (s *Server) getPastBoardPNG(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// getPast answers GET /api/v1/past/{epoch}: from when to when placements were made.
+// getPast answers GET /api/v1/past/{epoch} with the times of the first and last placements.
 func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
 	if !s.pastEpoch(w, r) {
 		return
@@ -96,8 +96,8 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// pastEpoch reports whether the path names this board, and answers if not. The epoch is part of the address because what is said
-// of a board's past is said for ever, and another board may come to the same place.
+// pastEpoch reports whether the path has this board's epoch, and sends 404 if not.
+// The URL includes the epoch because responses are cached forever, and another board may replace this one.
 func (s *Server) pastEpoch(w http.ResponseWriter, r *http.Request) bool {
 	epoch := epochText(s.deps.Board.Epoch())
 	if r.PathValue("epoch") == epoch {
@@ -136,8 +136,8 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 	})
 }
 
-// getHeat answers GET /api/v1/heat.png: where people placed in the last minutes, one pixel a tile, the more the brighter;
-// transparent where nobody did.
+// getHeat answers GET /api/v1/heat.png with a heat map of recent placements, one pixel per tile.
+// Busier tiles are brighter, and untouched ones are transparent.
 func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 	query, p := readQuery(r, "minutes")
 	if p != nil {
@@ -167,7 +167,7 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// drawHeat draws counts by their number of bits: transparent, then from dark red over yellow to white.
+// drawHeat draws counts on a log2 scale: transparent, then dark red through yellow to white.
 func drawHeat(h *board.Heat) ([]byte, error) {
 	palette := color.Palette{color.NRGBA{}}
 	for level := 1; level < heatLevels; level++ {
@@ -184,7 +184,7 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// servePast answers from what is kept, or makes it. etag is of an answer that never changes; "" when none is such.
+// servePast serves a cached response or computes it. etag is used only for responses that can never change.
 func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, make pastMaker) {
 	if p := s.peers.TakeCost(r, pastCost); p != nil {
 		s.problems.Write(w, p)

@@ -65,7 +65,7 @@ func TestPastSpan(t *testing.T) {
 	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
 }
 
-// TestPastBoardCompressed: a board of the past is mostly of one colour for long, and travels as gzip for who takes it.
+// TestPastBoardCompressed: a past board is sent as gzip to clients that accept it.
 func TestPastBoardCompressed(t *testing.T) {
 	h := start(t, nil)
 	plain := h.do("GET", pastPath+"?at_ms=5000", "")
@@ -134,8 +134,7 @@ func TestPastBadQuestions(t *testing.T) {
 	wantProblem(t, "a large board's heat", h.do("GET", "/api/v1/heat.png", ""), 422, problem.BoardLarge)
 }
 
-// TestPastIsBounded: whatever is asked for, one answer is made at a time; who asks for another one is told to come again, who
-// asks for the same waits for it.
+// TestPastIsBounded: one response is computed at a time. Requests for the same one wait, and others are told to retry.
 func TestPastIsBounded(t *testing.T) {
 	h := start(t, nil)
 	h.fake.pastBlock = make(chan struct{})

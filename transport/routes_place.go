@@ -13,8 +13,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// placement is the body of POST /api/v1/placements. X, Y and Colour must be there; a Turn of 0 or none takes whatever the
-// user's turn is.
+// placement is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's current turn.
 type placement struct {
 	X      *int   `json:"x"`
 	Y      *int   `json:"y"`
@@ -42,9 +41,9 @@ const (
 	keyBytesMax       = 128
 )
 
-// postPlacement answers POST /api/v1/placements: 200 accepted, 202 charged, else a problem with the refusal's status. The
-// Idempotency-Key is the placement's nonce: a repeated request with the same key gets the same answer until the user's next
-// placement, and with a turn for ever.
+// postPlacement answers POST /api/v1/placements: 200 if accepted, 202 if pending ("charged"), or a problem.
+// The Idempotency-Key is the placement's nonce.
+// A retry with the same key is safe until the user's next placement, or always if it names a turn.
 func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
 	who, p := s.auth.Identify(r)
 	if p != nil {
@@ -79,7 +78,7 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
 	s.answerPlacement(w, outcome)
 }
 
-// failBanned answers a placement of somebody banned, with the end and the reason of the ban as far as they are known.
+// failBanned refuses a banned user's placement. It adds the ban's end and reason if they can be read.
 func (s *Server) failBanned(ctx context.Context, w http.ResponseWriter, user board.UserID, o board.PlaceOutcome) {
 	p := refusedProblem(o)
 	if status, err := s.deps.Placer.UserStatus(ctx, user); err == nil {
@@ -109,8 +108,9 @@ func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (b
 	}, nil
 }
 
-// nonceOf turns the idempotency key into a nonce: 16 hexadecimal digits are the nonce itself, so that a placement begun over
-// a websocket can be repeated here; of any other key it is the first 64 bits of its SHA-256.
+// nonceOf converts an idempotency key to a nonce.
+// A key of 16 hexadecimal digits is the nonce itself, so a websocket placement can be retried over HTTP.
+// Other keys give the first 64 bits of their SHA-256.
 func nonceOf(keys []string) (uint64, bool) {
 	if len(keys) != 1 || len(keys[0]) < 1 || len(keys[0]) > keyBytesMax {
 		return 0, false

@@ -105,7 +105,7 @@ func gunzip(t *testing.T, b []byte) []byte {
 	return out
 }
 
-// TestBoardCompressedLazily checks in virtual time that the gzip form is made for the first who asks, at most once a second.
+// TestBoardCompressedLazily checks in virtual time that the gzip form is rendered on demand, at most once a second.
 func TestBoardCompressedLazily(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
 		get := func() []byte {
@@ -267,7 +267,7 @@ func TestReadyz(t *testing.T) {
 	}
 }
 
-// TestUnrouted asks for what there is not, in every way.
+// TestUnrouted sends requests that match no route.
 func TestUnrouted(t *testing.T) {
 	h := start(t, nil)
 	for _, c := range []struct {
@@ -344,7 +344,7 @@ func TestPlacement(t *testing.T) {
 	}
 }
 
-// TestPlacementTimesOut has the board answer nothing until the request's time is up: the answer is honest.
+// TestPlacementTimesOut: if the board does not reply in time, the outcome is reported as unknown.
 func TestPlacementTimesOut(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.PlaceTimeout = 50 * time.Millisecond })
 	h.fake.outcome = func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
@@ -355,7 +355,7 @@ func TestPlacementTimesOut(t *testing.T) {
 		"Idempotency-Key: k", "Authorization: Bearer "+h.token("ann")), 503, problem.Unknown)
 }
 
-// TestBadPlacements sends placements that none can be made of; nothing reaches the board.
+// TestBadPlacements sends invalid placements. None reaches the board.
 func TestBadPlacements(t *testing.T) {
 	h := start(t, nil)
 	const good = `{"x":1,"y":1,"colour":1}`
@@ -512,7 +512,7 @@ func TestZeroShows(t *testing.T) {
 	}
 }
 
-// TestFrozenNonce fixes how keys become nonces: a retry may come to a newer program.
+// TestFrozenNonce pins how keys become nonces, because a retry may reach a newer version.
 func TestFrozenNonce(t *testing.T) {
 	for key, want := range map[string]uint64{
 		"0123456789abcdef": 0x0123456789abcdef, "0123456789ABCDEF": 0x0123456789abcdef,

@@ -45,13 +45,10 @@ func (s *Server) sessionUser(who auth.Identity) ws.User {
 	return user
 }
 
-// checkOrigin decides whether a session may be opened from where the request says it comes. A browser always names the
-// origin of the page that opens a websocket, so:
-//
-//   - an origin that is the own host, with either scheme (TLS may end at a proxy), or in AllowedOrigins, is let in;
-//   - any other one, "null" and a doubled header among them, is not, whoever asks;
-//   - none at all comes from a program. It is let in unless a cookie says who it is: cookies are for browsers, which name
-//     an origin, and programs have bearer tokens. So no way remains to use somebody's cookie from elsewhere.
+// checkOrigin keeps other sites from opening a session with a user's cookie.
+// It accepts this host with either scheme (TLS may end at a proxy) and AllowedOrigins.
+// It rejects all other origins, including "null" and a repeated header.
+// Browsers always send Origin here, so a request without it is accepted unless it authenticates by cookie.
 func (s *Server) checkOrigin(r *http.Request, who auth.Identity) *problem.Problem {
 	origins := r.Header.Values("Origin")
 	switch {
@@ -78,15 +75,14 @@ func sameHost(origin, host string) bool {
 	return host != "" && strings.EqualFold(strings.TrimSuffix(u.Host, port), strings.TrimSuffix(host, port))
 }
 
-// closeUnlessUpgraded has the connection of an upgrade request closed after any answer but 101, which gorilla writes without this
-// header. Some proxies, Varnish among them, pass on unread what follows an upgrade request. On an open connection a client could then
-// send the headers that only the proxy may set, as X-Forwarded-User.
+// closeUnlessUpgraded closes the connection after a refused upgrade; gorilla writes its 101 without this header.
+// Some proxies, such as Varnish, tunnel everything after an upgrade request.
+// On an open connection, a client could then forge headers such as X-Forwarded-User.
 func closeUnlessUpgraded(w http.ResponseWriter, r *http.Request) {
 	if asksUpgrade(r) {
 		w.Header().Set("Connection", "close")
 	}
 }
 
-// asksUpgrade reports whether a proxy may take the request for one that upgrades. Proxies differ in what else they ask for, so the
-// Upgrade header alone decides.
+// asksUpgrade reports whether a proxy might treat the request as an upgrade. Proxies differ, so any Upgrade header counts.
 func asksUpgrade(r *http.Request) bool { return len(r.Header["Upgrade"]) > 0 }

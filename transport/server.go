@@ -29,9 +29,10 @@ import (
 
 // Placer handles placements over HTTP, and knows the turns and cooldowns of users.
 type Placer interface {
-	// Place waits for the outcome: accepted or refused, charged when that takes over a second, unknown when ctx ends first.
+	// Place waits for the verdict: accepted or refused.
+	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
 	Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
-	// UserStatus tells a user's turn and wait.
+	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
 }
 
@@ -40,7 +41,7 @@ type BoardReader interface {
 	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded. Nobody changes the
 	// bytes after they were returned; a changed board comes in another slice.
 	BoardBody() (body []byte, tick uint64)
-	// Loaded tells whether the board is loaded, for those who do not want its body: that would have to be encoded.
+	// Loaded reports whether the board is loaded, without the cost of encoding it.
 	Loaded() bool
 	// ChunkImage returns a packed image of one chunk; ok is false while the board is not loaded and for chunks outside it.
 	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
@@ -63,7 +64,7 @@ type Deps struct {
 	Board       BoardReader
 	Admin       admin.Operations
 	ClusterInfo admin.ClusterInfo
-	Drain       func() // asks for a drain and the end of the process; must not block; nil: not served
+	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
 	History     Historian
 	Past        Past
 	Invites     *invites.Service
@@ -94,8 +95,8 @@ type Server struct {
 	routes  *routes
 	ops     *routes // of the operators' listener
 	cross   *http.CrossOriginProtection
-	origins map[string]bool // allowed besides the own host, as "https://example.org:444"
-	salt    string          // of ETags: another run of a process never repeats one
+	origins map[string]bool // Config.AllowedOrigins as a set
+	salt    string          // keeps ETags unique across restarts
 	board   boardCache
 	past    pastCache
 	heat    pastCache // separate, so that heat maps and past boards do not wait for each other
@@ -269,7 +270,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return failed
 }
 
-// Serve serves the public routes on a listener of the caller's, over TLS with a certificate, until Drain or Close.
+// Serve serves the public routes on ln until Drain or Close. It uses TLS if there is a certificate.
 func (s *Server) Serve(ln net.Listener) error {
 	s.mu.Lock()
 	s.publicLn = ln
@@ -316,7 +317,7 @@ func (s *Server) Close() error {
 	s.closed = true
 	for _, ln := range []net.Listener{s.publicLn, s.adminLn} {
 		if ln != nil {
-			ln.Close() // one that was never served; else closed already
+			ln.Close() // in case it was never served
 		}
 	}
 	s.mu.Unlock()

@@ -30,7 +30,7 @@ func (h *harness) address2017() string {
 	return string(found[1])
 }
 
-// slow2017 opens a websocket with as small a buffer as there is, from which nobody reads.
+// slow2017 opens a websocket with a minimal buffer, and does not read from it.
 func (h *harness) slow2017() *rawConn {
 	h.t.Helper()
 	nc, err := net.Dial("tcp", strings.TrimPrefix(h.url, "http://"))
@@ -50,7 +50,7 @@ func (h *harness) slow2017() *rawConn {
 	return r
 }
 
-// storm2017 tells of n placements, numbered from first on by their place on the board.
+// storm2017 broadcasts n placements. Their positions encode their numbers, starting at first.
 func (h *harness) storm2017(first, n int) {
 	placed := make([]board.PlacedTile, n)
 	for i := range placed {
@@ -68,8 +68,7 @@ type message2017 struct {
 	Payload struct{ X, Y int }
 }
 
-// TestSlowReaders2017 has somebody read nothing while others hear of everything; when that one reads again it is told to
-// refresh, and hears what comes after.
+// TestSlowReaders2017: one client stops reading while others receive everything. When it resumes, it gets a refresh and later messages.
 func TestSlowReaders2017(t *testing.T) {
 	h := start(t, nil)
 	late := h.slow2017()
@@ -136,7 +135,7 @@ func next2017(t *testing.T, read func() (int, []byte, error)) message2017 {
 	}
 }
 
-// TestSilentClients2017 never answers a ping, and is pinged and kept.
+// TestSilentClients2017: a client that never answers pings stays connected.
 func TestSilentClients2017(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.PingAfter, cfg.DeadAfter = 10*time.Millisecond, 20*time.Millisecond })
 	nc := h.slow2017()
@@ -227,7 +226,7 @@ func TestLimits2017(t *testing.T) {
 	}
 }
 
-// TestOperator2017 quotas guesses of the operators' token.
+// TestOperator2017 checks that wrong admin tokens are rate-limited.
 func TestOperator2017(t *testing.T) {
 	h := start(t, nil)
 	statuses := map[int]int{}

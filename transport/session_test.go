@@ -26,7 +26,7 @@ import (
 
 var place = wire.AppendClient(nil, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
 
-// TestSession has a client say everything once, and the answers' bytes come back over the same connection.
+// TestSession sends each kind of message once, and receives replies on the same connection.
 func TestSession(t *testing.T) {
 	h := start(t, nil)
 	ws := h.dial("Authorization: Bearer " + h.token("ann"))
@@ -38,7 +38,7 @@ func TestSession(t *testing.T) {
 	}
 	messages := []wire.ClientMessage{
 		&wire.Subscribe{Whole: true},
-		&wire.Place{Turn: 1, Nonce: 77, X: -1, Y: 1000, Colour: 300}, // the shard's to refuse
+		&wire.Place{Turn: 1, Nonce: 77, X: -1, Y: 1000, Colour: 300}, // invalid, but the shard checks that
 		&wire.Repair{Chunks: []wire.ChunkAt{{Chunk: 3, Sequence: 4}}},
 		&wire.GetHashes{Chunks: wire.ChunkRect{Cols: 2, Rows: 2}},
 	}
@@ -81,7 +81,7 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// TestMalformedFrames sends what no client should: each gets its close code, is counted, and reaches nobody.
+// TestMalformedFrames sends invalid frames. Each gets its close code, is counted, and never reaches the actors.
 func TestMalformedFrames(t *testing.T) {
 	large := bytes.Repeat([]byte{1}, wire.ClientMessageBytesMax+1)
 	unmasked := append([]byte{0x82, byte(len(place))}, place...)
@@ -234,8 +234,8 @@ func TestUndecodable(t *testing.T) {
 	}
 }
 
-// TestRate sends more than the session may: what is above is refused and reaches nobody, placements by an answer that names
-// them, and the session lives on.
+// TestRate exceeds the message rate. Extra messages are refused before they reach the actors, and the session stays open.
+// A placement's refusal identifies it.
 func TestRate(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.MessagesPerSecond = 5 }, func(t *testing.T, b *bubbleServer) {
 		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}))
@@ -306,7 +306,7 @@ func TestFlood(t *testing.T) {
 	}
 }
 
-// TestUnlimitedAddress sends from an exempt address what would end any other session.
+// TestUnlimitedAddress checks that an exempt address may flood without being closed.
 func TestUnlimitedAddress(t *testing.T) {
 	h := start(t, nil)
 	r := h.rawDial("Authorization: Bearer " + h.token("ann"))
@@ -588,7 +588,7 @@ func TestSameHost(t *testing.T) {
 	}
 }
 
-// TestUpgradeRefused asks for sessions that there cannot be.
+// TestUpgradeRefused sends upgrade requests that must be refused.
 func TestUpgradeRefused(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SessionsMax = 1 })
 	upgrade := []string{"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="}
@@ -616,7 +616,7 @@ func TestUpgradeRefused(t *testing.T) {
 	}
 }
 
-// TestSessionsMax has many come at once for the one place there is: one gets it, the others are told to try later.
+// TestSessionsMax races many clients for one session slot. One gets it, and the others are told to retry.
 func TestSessionsMax(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SessionsMax = 1 })
 	var wg sync.WaitGroup
@@ -651,7 +651,7 @@ func TestSessionsMax(t *testing.T) {
 	eventually(t, "the place is free", func() bool { return h.sessions.Count() == 0 })
 }
 
-// TestDrain parts from two sessions, of which one leaves when asked to, and from a placement that is under way.
+// TestDrain drains with a placement in flight and two sessions, one of which leaves when asked.
 func TestDrain(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.DrainMove = 400 * time.Millisecond; cfg.DrainNotice = 300 * time.Millisecond })
 	polite, rude := h.dial("Authorization: Bearer "+h.token("ann")), h.dial("Authorization: Bearer "+h.token("bob"))
@@ -713,7 +713,7 @@ func TestDrain(t *testing.T) {
 
 // TestDrainBounded drains with peers that answer nothing: it ends with its context.
 func TestDrainBounded(t *testing.T) {
-	const patience = time.Minute // far above what a slow machine makes of the context's time
+	const patience = time.Minute // far above the context's timeout, even on a slow machine
 	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = patience, patience })
 	h.rawDial()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
@@ -726,7 +726,7 @@ func TestDrainBounded(t *testing.T) {
 	eventually(t, "the session is cut", func() bool { return h.sessions.Count() == 0 })
 }
 
-// TestIdleSessions measures 1,000 idle sessions that have said and heard something: goroutines and heap for both, and stacks.
+// TestIdleSessions measures the goroutines, heap and stacks of 1,000 sessions that are idle after exchanging messages.
 func TestIdleSessions(t *testing.T) {
 	const sessions = 1000
 	h := start(t, nil)
@@ -769,7 +769,7 @@ func measure() memory {
 	return memory{runtime.NumGoroutine(), m.HeapAlloc, m.StackInuse}
 }
 
-// wantProblem checks an answer to be a whole problem.
+// wantProblem checks that a response is a complete problem with this status and code.
 func wantProblem(t *testing.T, name string, res response, status int, code string) problem.Problem {
 	t.Helper()
 	var p problem.Problem

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/internal/reload"
 )
 
-// TLS of both listeners, for hosts without a proxy in front. The certificate is read anew when its files change; until a
-// changed pair is whole and fits, the one before is served.
+// TLS for both listeners, for nodes without a proxy. The certificate is reloaded when its files change.
+// The old one stays in use until the new certificate and key are complete and match.
 
 // openCertificate reads the certificate, if one is configured.
 func (s *Server) openCertificate() error {
@@ -29,7 +29,7 @@ func (s *Server) openCertificate() error {
 	return err
 }
 
-// reloaded returns what counts and logs the reloads of one kind of file.
+// reloaded returns a callback that counts and logs reloads of one kind of file.
 func (s *Server) reloaded(what string) func(error) {
 	return func(err error) {
 		if err != nil {
@@ -61,7 +61,7 @@ func (s *Server) tlsConfig() *tls.Config {
 	}
 }
 
-// certificateEnd returns when the certificate ends, as Unix seconds; 0 without one.
+// certificateEnd returns the certificate's expiry in Unix seconds, or 0 without one.
 func (s *Server) certificateEnd() float64 {
 	if s.certificate == nil {
 		return 0

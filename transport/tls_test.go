@@ -103,8 +103,8 @@ func TestPlainTalkToTLS(t *testing.T) {
 	}
 }
 
-// TestCertificateReload replaces the certificate as renewals do, in every order and half written: somebody is always served,
-// with the old pair until the new one is whole.
+// TestCertificateReload replaces the certificate and key in every order, including partial writes.
+// The old pair is served until the new one is complete.
 func TestCertificateReload(t *testing.T) {
 	h, old := startTLS(t)
 	if got := h.serial(); got != 1 {

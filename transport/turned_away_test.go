@@ -111,7 +111,7 @@ func TestLimitsChangeLive(t *testing.T) {
 			t.Errorf("a third connection: %d", got)
 		}
 		b.fake.changeSettings(func(s *board.Settings) { s.ConnectionsPerAddress = 3 })
-		synctest.Wait() // the refused connection gives its place back
+		synctest.Wait() // the refused connection frees its slot
 		if got := b.get(t, addr, "/"); got != 200 {
 			t.Errorf("a third connection when three are allowed: %d", got)
 		}

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// TestRefusedUpgradeClosesTheConnection asks for upgrades that there are not, everywhere. A proxy may pass on unread what a client
-// sends next on such a connection, so there must be no next request.
+// TestRefusedUpgradeClosesTheConnection sends upgrades that must be refused.
+// A proxy may tunnel whatever follows, so the server must not read another request.
 func TestRefusedUpgradeClosesTheConnection(t *testing.T) {
 	h := start(t, nil)
 	var public, operators []string
@@ -79,7 +79,7 @@ func answersAndCloses(t *testing.T, address, request string) (status int, err er
 	return res.StatusCode, nil
 }
 
-// TestRefusedUpgradeNamesTheProtocol looks for what clients need to do better: RFC 9110, 15.5.22, and RFC 6455, 4.4.
+// TestRefusedUpgradeNamesTheProtocol checks the headers required by RFC 9110, 15.5.22, and RFC 6455, 4.4.
 func TestRefusedUpgradeNamesTheProtocol(t *testing.T) {
 	h := start(t, nil)
 	const old = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 8\r\n"

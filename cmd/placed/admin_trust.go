@@ -11,9 +11,9 @@ import (
 	"slices"
 )
 
-// adminTrust is the flag for the certificate of the operators' listener, for all commands that ask a running node.
+// adminTrust holds the --admin-ca flag, shared by all commands that call a running node.
 type adminTrust struct {
-	AdminCA string `name:"admin-ca" type:"path" placeholder:"FILE" help:"Certificate to trust when --admin is https://, PEM: the node's own (its --tls-cert), or that of the authority which signed it."`
+	AdminCA string `name:"admin-ca" type:"path" placeholder:"FILE" help:"PEM certificate to trust when --admin is https://. Use the node's --tls-cert, or its CA's certificate."`
 }
 
 // client returns an HTTP client that trusts the certificates in the file, or nil without one. The node's own certificate is trusted at any
@@ -38,7 +38,7 @@ func (f adminTrust) client(host string) (*http.Client, error) {
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.TLSClientConfig = &tls.Config{
-		InsecureSkipVerify: true, // VerifyConnection does it
+		InsecureSkipVerify: true, // VerifyConnection verifies the certificate
 		VerifyConnection: func(c tls.ConnectionState) error {
 			shown := c.PeerCertificates[0]
 			if slices.ContainsFunc(own, func(raw []byte) bool { return bytes.Equal(raw, shown.Raw) }) {

@@ -9,10 +9,10 @@ import (
 	"github.com/placed-board/placed/internal/testcert"
 )
 
-// TestCtlOverTLS operates a node over TLS and over plain HTTP, and trusts its certificate in each way there is.
+// TestCtlOverTLS runs ctl over TLS and plain HTTP, with each way of trusting the certificate.
 func TestCtlOverTLS(t *testing.T) {
 	ca := testcert.NewAuthority(t, t.TempDir())
-	cert, key := ca.Sign("node", "localhost") // no address: 127.0.0.1 has to be told otherwise
+	cert, key := ca.Sign("node", "localhost") // the certificate does not name 127.0.0.1
 	other := testcert.Written(t, t.TempDir())
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--tls-cert", cert, "--tls-key", key)
 	if r := s.ctl("status"); r.code != 0 {
@@ -50,7 +50,7 @@ func TestCtlOverTLS(t *testing.T) {
 	failsWith(t, plain.ctl("status"), "write http://")
 }
 
-// TestWarnsOfAdminWithoutTLS: a node whose admin listener is reachable from other machines without TLS warns once at the start.
+// TestOpenOperatorsAreTold: a node warns once at startup if other machines can reach its admin listener without TLS.
 func TestOpenOperatorsAreTold(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
 	if n := strings.Count(s.stderr.String(), "without TLS"); n != 1 {

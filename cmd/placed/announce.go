@@ -35,7 +35,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		}
 	}
 	if a := server.AdminAddr(); a != nil {
-		scheme := "http://" // on loopback also with a certificate
+		scheme := "http://" // plain HTTP on loopback, even with a certificate
 		if tcp, ok := a.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
 			scheme = c.scheme()
 		}
@@ -54,7 +54,7 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		"New identities are limited to %d an hour and network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
-// warnOfBoard warns of flags that only count for a new board. A flag with its default value counts as not given.
+// warnOfBoard warns about flags that have no effect because the board already exists. It ignores flags at their default value.
 func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 	var differ []string
 	usual := board.DefaultSettings() // the flags' defaults

@@ -19,13 +19,13 @@ import (
 
 type backupCommand struct {
 	File  string `arg:"" optional:"" help:"Archive to write; - for standard output (default: a name with the board's epoch and the time)."`
-	Admin string `help:"URL of the operators' listener of a running node (default: http://localhost:8081, unless no node serves the board in --data-dir)."`
+	Admin string `help:"URL of a running node's admin listener (default: read --data-dir if it holds a stopped board, else http://localhost:8081)."`
 	adminTrust
 	DataDir string `default:"./placed-data" type:"path" help:"Directory with the board, or with the admin token of the node that serves it."`
-	By      string `env:"-" help:"Who asks, for the log (default: your user name)."`
+	By      string `env:"-" help:"Name to record in the log (default: your user name)."`
 }
 
-// Run writes an archive of the board: read from the data directory if nobody serves it, else asked of the node.
+// Run writes a backup. It reads the data directory if no node uses it, and otherwise downloads the backup from the node.
 func (c *backupCommand) Run(ctx context.Context, s *streams) error {
 	write, err := c.source(ctx, s)
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *backupCommand) Run(ctx context.Context, s *streams) error {
 	return err
 }
 
-// source returns what writes the archive.
+// source returns a function that writes the archive.
 func (c *backupCommand) source(ctx context.Context, s *streams) (func(io.Writer) error, error) {
 	home := backup.DataDir{Dir: c.DataDir}
 	_, missing := os.Stat(home.Board())
@@ -78,8 +78,8 @@ func archiveOf(ctx context.Context, a *client.Admin) func(io.Writer) error {
 	}
 }
 
-// saveArchive writes an archive into a file, which gets its name when all of it is there, checked, and on the disk. "" makes a
-// name. A file that exists is left alone.
+// saveArchive writes an archive to a temporary file, verifies and syncs it, and renames it to path. An empty path gets a generated name.
+// It fails if the given path exists.
 func saveArchive(path string, write func(io.Writer) error) (string, backup.Manifest, error) {
 	dir := "."
 	if path != "" {
@@ -105,7 +105,7 @@ func saveArchive(path string, write func(io.Writer) error) (string, backup.Manif
 	return path, m, nil
 }
 
-// copyChecked copies an archive into w and checks it on the way.
+// checked copies an archive to w and verifies it while copying.
 func checked(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) {
 	from, to := io.Pipe()
 	written := make(chan error, 1)
@@ -121,17 +121,17 @@ func checked(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) 
 	}
 	_ = from.CloseWithError(err)
 	if cause := <-written; cause != nil && (err == nil || !errors.Is(cause, io.ErrClosedPipe) && !errors.Is(cause, err)) {
-		return m, cause // the archive is damaged because of it
+		return m, cause // report the write error, not the damage that it caused
 	}
 	return m, err
 }
 
 type restoreCommand struct {
-	File    string `arg:"" help:"Archive of placed backup; - for standard input."`
-	DataDir string `default:"./placed-data" type:"path" help:"Directory of the stopped node; made when it is missing."`
-	Yes     bool   `env:"-" help:"Replace the board that is there without asking."`
-	By      string `env:"-" help:"Who asks, for the audit (default: your user name)."`
-	Why     string `env:"-" help:"Kept with the settings' version that the restore makes."`
+	File    string `arg:"" help:"Archive written by placed backup; - for standard input."`
+	DataDir string `default:"./placed-data" type:"path" help:"Data directory of the stopped node; created if missing."`
+	Yes     bool   `env:"-" help:"Replace an existing board without asking."`
+	By      string `env:"-" help:"Name to record in the audit log (default: your user name)."`
+	Why     string `env:"-" help:"Note for the settings history."`
 }
 
 // Run replaces the board by the one in an archive. The old board is kept beside it.
@@ -201,7 +201,7 @@ func interactive() bool {
 	return err != nil || !os.SameFile(in, null)
 }
 
-// ask has a person confirm what cannot be taken back easily.
+// ask prompts for confirmation of a destructive action. It fails without a terminal.
 func ask(s *streams, what string) error {
 	if !interactive() {
 		return usageError{errors.New(what + " Confirm with --yes")}

@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestBackupAndRestore goes the way of an operator: back up a running node and a stopped one, restore into an empty directory
-// and over a board, and be refused where that would do harm.
+// TestBackupAndRestore backs up a running and a stopped node, then restores into an empty directory and over a board.
+// Harmful restores are refused.
 func TestBackupAndRestore(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "300")
 	dir := t.TempDir()
@@ -68,7 +68,7 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 }
 
-// TestBoardResetInMemory: a board in memory can be neither backed up nor, therefore, reset.
+// TestBoardResetInMemory: a board in memory cannot be backed up, so it cannot be reset.
 func TestBoardResetInMemory(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200", "--store", "mem")
 	failsWith(t, s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar")), "mem", "not reset")
@@ -99,7 +99,7 @@ func TestBoardResetKeepsBans(t *testing.T) {
 	}
 }
 
-// TestRestoreLetsNobodyBackIn: who was banned, and which link was taken back, since the backup stays so after a restore.
+// TestRestoreLetsNobodyBackIn: bans and revocations made after the backup survive a restore.
 func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	dir := t.TempDir()
 	home, archive := filepath.Join(dir, "data"), filepath.Join(dir, "x.tar")

@@ -24,23 +24,23 @@ type cassandraFlags struct {
 	CassandraHosts      []string `default:"127.0.0.1:9042" help:"Contact points; the other hosts of the data centre are found through them."`
 	CassandraKeyspace   string   `default:"placed" help:"Keyspace of the board."`
 	CreateSchema        bool     `help:"Create the keyspace, the tables and their columns before serving, where they are missing."`
-	CassandraDataCentre string   `placeholder:"NAME" help:"The local data centre, whose hosts alone are used (default: the only one there is)."`
+	CassandraDataCentre string   `placeholder:"NAME" help:"Use only hosts in this data centre (default: the only data centre)."`
 
-	CassandraReplication       string        `placeholder:"COPIES" help:"Copies that --create-schema asks for: a number for the local data centre, or one for each, as east:3,west:2 (default: 3, or as many as there are nodes)."`
-	CassandraConsistency       string        `default:"LOCAL_QUORUM" enum:"LOCAL_QUORUM,QUORUM,EACH_QUORUM,ALL" help:"How many copies answer: ${enum}."`
-	CassandraSerialConsistency string        `default:"LOCAL_SERIAL" enum:"LOCAL_SERIAL,SERIAL" help:"How many agree on conditional writes: ${enum}."`
-	CassandraTimeout           time.Duration `default:"6s" help:"Of one request, 100ms to 1m; keep it above Cassandra's own timeouts."`
+	CassandraReplication       string        `placeholder:"COPIES" help:"Replication factor for --create-schema: a number for the local data centre, or a list such as east:3,west:2 (default: 3, or the number of nodes if fewer)."`
+	CassandraConsistency       string        `default:"LOCAL_QUORUM" enum:"LOCAL_QUORUM,QUORUM,EACH_QUORUM,ALL" help:"Consistency level: ${enum}."`
+	CassandraSerialConsistency string        `default:"LOCAL_SERIAL" enum:"LOCAL_SERIAL,SERIAL" help:"Consistency level of conditional writes: ${enum}."`
+	CassandraTimeout           time.Duration `default:"6s" help:"Request timeout, 100ms to 1m; keep it above Cassandra's own timeouts."`
 
 	CassandraUser         string `placeholder:"NAME" help:"User name, if Cassandra asks for one. The password comes from PLACED_CASSANDRA_PASSWORD or the file."`
 	CassandraPasswordFile string `type:"path" help:"File that holds the password."`
-	CassandraTLS          bool   `name:"cassandra-tls" help:"Speak TLS, and trust the system's authorities unless --cassandra-ca names another."`
+	CassandraTLS          bool   `name:"cassandra-tls" help:"Use TLS. Trusts the system's CAs unless --cassandra-ca is set."`
 	CassandraCA           string `name:"cassandra-ca" type:"path" help:"Authority that signs the hosts' certificates, PEM; turns TLS on."`
 	CassandraCert         string `type:"path" help:"Certificate of this node, PEM, if Cassandra asks for one; read at every handshake."`
 	CassandraKey          string `type:"path" help:"Key of that certificate."`
-	CassandraServerName   string `placeholder:"NAME" help:"What the hosts' certificates are for (default: the host's name or address)."`
+	CassandraServerName   string `placeholder:"NAME" help:"Name to expect in the hosts' certificates (default: the host's name or address)."`
 }
 
-// checkCassandra refuses impossible flags, before anything is written.
+// checkCassandra validates the flags before anything is written.
 func (f *cassandraFlags) checkCassandra(storeName string) error {
 	if storeName != "cassandra" {
 		return nil
@@ -68,8 +68,8 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 	return c, nil
 }
 
-// credentials returns Cassandra's user name and password. Without --cassandra-user, a password in the environment is ignored: it may be
-// another program's.
+// signIn returns Cassandra's user name and password.
+// Without --cassandra-user, it ignores a password in the environment, which may be another program's.
 func (f *cassandraFlags) signIn() (user, password string, err error) {
 	if f.CassandraUser == "" {
 		if f.CassandraPasswordFile != "" {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestCassandraPassword: a password comes from a file or from the environment, and is in no message.
+// TestCassandraPassword: the password comes from a file or the environment, and never appears in messages.
 func TestCassandraPassword(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(path, []byte("from the file\n"), 0o600); err != nil {
@@ -43,7 +43,7 @@ func TestCassandraPassword(t *testing.T) {
 	}
 }
 
-// TestCassandraTLSIsTurnedOn by the authority alone.
+// TestCassandraTLSIsTurnedOn: setting a CA is enough to enable TLS.
 func TestCassandraTLSIsTurnedOn(t *testing.T) {
 	f := cassandraFlags{CassandraHosts: []string{"db"}, CassandraKeyspace: "placed", CassandraConsistency: "LOCAL_QUORUM", CassandraSerialConsistency: "LOCAL_SERIAL"}
 	f.CassandraTimeout, f.CassandraCA = 3e9, "ca.pem"

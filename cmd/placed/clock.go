@@ -12,11 +12,11 @@ import (
 	"github.com/placed-board/placed/actors"
 )
 
-// clockLookEvery is the time between looks at the file that says how wrong the clock is.
+// clockLookEvery is how often the file with the clock offset is read.
 const clockLookEvery = 10 * time.Millisecond
 
-// wrongClock returns a clock that is wrong by what the file that PLACED_CLOCK_FILE names says, as "10m" or "-3s", at that moment;
-// nil without one. Only the tests' build of the program has this.
+// wrongClock returns a clock with an offset such as "10m" or "-3s", which it keeps reading from the file in PLACED_CLOCK_FILE.
+// It returns nil if the variable is unset. Only test builds have this.
 func wrongClock() actors.Clock {
 	file := os.Getenv("PLACED_CLOCK_FILE")
 	if file == "" {

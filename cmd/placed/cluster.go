@@ -21,24 +21,24 @@ import (
 const (
 	// defaultRemoteListen is the default of --remote-listen.
 	defaultRemoteListen = "localhost:7947"
-	// edgeProbeInterval makes gossip between an owner and its edges more patient than that between peers. Nobody takes over from a dead
-	// node, so haste gains nothing, and a crowded node may answer late.
+	// edgeProbeInterval is longer than the probe interval between peers.
+	// With edges, no node takes over from a dead one, so fast detection gains nothing, and a busy node may answer late.
 	edgeProbeInterval = time.Second
 )
 
 // clusterFlags are the flags for nodes that form a cluster.
 type clusterFlags struct {
 	EdgeOf       string   `placeholder:"HOST:PORT" help:"Run as an edge: hold sessions for the node that has the embedded store. Give that node's --remote-listen."`
-	GossipListen string   `help:"Address of gossip between nodes, as 10.0.0.1:7946, UDP and TCP; empty for a node alone. With the embedded store, it lets edges join."`
-	RemoteListen string   `default:"localhost:7947" help:"Address of messages between nodes."`
-	Advertise    string   `help:"Host under which the other nodes reach both (default: the host of the listeners)."`
+	GossipListen string   `help:"UDP and TCP address for gossip between nodes, such as 10.0.0.1:7946; empty for a single node. With the embedded store, it lets edges join."`
+	RemoteListen string   `default:"localhost:7947" help:"Listen address for messages between nodes."`
+	Advertise    string   `help:"Host at which other nodes reach this one (default: the host of the gossip and message listeners)."`
 	Join         []string `placeholder:"HOST:PORT,..." help:"Gossip addresses of other nodes; a DNS name stands for all its addresses. Nodes start in any order."`
 	GossipKeys   string   `type:"path" help:"File with gossip keys, one per line, base64 or hexadecimal; the first encrypts, all decrypt. SIGHUP reads it again."`
 	ClusterCert  string   `type:"path" help:"Certificate of this node for messages between nodes, PEM; read at every handshake."`
 	ClusterKey   string   `type:"path" help:"Key of that certificate."`
 	ClusterCA    string   `name:"cluster-ca" type:"path" help:"Authority that signs the nodes' certificates."`
-	ClusterName  string   `default:"placed" help:"DNS name that every node's certificate is for."`
-	Insecure     bool     `help:"Let nodes talk off the loopback interface without keys and certificates: whoever reaches the ports may then join."`
+	ClusterName  string   `default:"placed" help:"DNS name to expect in every node's certificate."`
+	Insecure     bool     `help:"Allow cluster traffic beyond loopback without keys and certificates. Anybody who reaches the ports can then join."`
 }
 
 // checkCluster refuses flags that do not go together, before anything is written.
@@ -54,7 +54,7 @@ func (c *clusterFlags) checkCluster(storeName string) error {
 	return nil
 }
 
-// node is this process's part in a cluster; nil for a node alone, whose methods do nothing.
+// node is this process's cluster membership. It is nil for a single node; attach, leave and announce then do nothing.
 type node struct {
 	*cluster.Cluster
 	role     actors.Role
@@ -159,7 +159,7 @@ func (n *node) attach(s *actors.System) {
 		return
 	}
 	n.system.Store(s)
-	s.ViewChanged() // as it was before the actors listened
+	s.ViewChanged() // catch up on changes from before the actors started
 	s.Join()
 	n.reloadOnHangup()
 }
@@ -183,8 +183,7 @@ func (n *node) reloadOnHangup() {
 	}()
 }
 
-// readKeys takes the gossip keys that the file holds now. Whoever sends SIGHUP to a node without such a file hears so: it would end
-// a process that does not listen for it.
+// readKeys reloads the gossip keys. Without a key file it only logs: SIGHUP must still be handled, or it would end the process.
 func (n *node) readKeys() {
 	if n.keysFile == "" {
 		n.log.Info("nothing to read again at SIGHUP: there is no --gossip-keys file")
@@ -201,7 +200,7 @@ func (n *node) readKeys() {
 	n.log.Info("gossip keys read again", "keys", len(keys))
 }
 
-// readGossipKeys reads the keys of a file that is closed to other users of the machine.
+// readGossipKeys reads the key file, after checking its permissions.
 func readGossipKeys(path string) ([][]byte, error) {
 	if err := secretfile.Check(path, secretfile.Group); err != nil {
 		return nil, fmt.Errorf("--gossip-keys %s: %w", path, err)
@@ -209,7 +208,7 @@ func readGossipKeys(path string) ([][]byte, error) {
 	return cluster.ReadKeys(path)
 }
 
-// leave parts from the cluster.
+// leave stops reloading keys and leaves the cluster.
 func (n *node) leave() {
 	if n == nil {
 		return
@@ -248,7 +247,7 @@ func (n *node) Serve(on bool) {
 	n.SetState(context.Background(), state)
 }
 
-// seenPeers are the peers of one view.
+// seenPeers caches the peers of one view.
 type seenPeers struct {
 	view  *cluster.View
 	peers []actors.Peer

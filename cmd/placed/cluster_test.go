@@ -15,8 +15,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestGossipKeysAtHangup changes the gossip key of two nodes in the three steps of docs/cluster.md, by file and signal: they stay
-// together, then know the new key alone. A file that holds no key changes nothing.
+// TestGossipKeysAtHangup rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster.md.
+// They stay connected, and end up with only the new key. A file without keys changes nothing.
 func TestGossipKeysAtHangup(t *testing.T) {
 	dir, core := t.TempDir(), mem.NewCore()
 	write := func(file string, keys ...string) string {

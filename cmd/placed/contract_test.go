@@ -89,7 +89,7 @@ func flagLines(command string, flag *kong.Flag) []string {
 	return lines
 }
 
-// secretVariables returns the variables that no flag stands for. The sources name them, outside files that only tests build.
+// secretVariables finds the variables that have no flag by scanning the product's source files.
 func secretVariables(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("*.go")
@@ -132,7 +132,7 @@ func TestReleasedMetrics(t *testing.T) {
 	contract.Check(t, released+"metrics.txt", metricLines(s.metrics()+clusterMetrics(t)))
 }
 
-// clusterMetrics returns the metrics that only a node among others on Cassandra has.
+// clusterMetrics returns the metrics that only nodes of a Cassandra cluster have.
 func clusterMetrics(t *testing.T) string {
 	t.Helper()
 	registry := prometheus.NewRegistry()
@@ -229,7 +229,7 @@ func TestReleasedRoutes(t *testing.T) {
 	contract.Check(t, released+"routes.txt", routes)
 }
 
-// methods returns the methods that a URL takes, without HEAD. A node lists them when it is asked with another one.
+// methods returns a URL's methods except HEAD, as the node lists them in a 405 response.
 func (s *serving) methods(url string) []string {
 	s.t.Helper()
 	request, err := http.NewRequestWithContext(s.t.Context(), "NOSUCHMETHOD", regexp.MustCompile(`\{\w+\}`).ReplaceAllString(url, "1"), nil)

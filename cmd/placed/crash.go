@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/actors"
 )
 
-// crashPoint returns what kills the process, as kill -9 does, at the crash point that PLACED_CRASH_AT names: "name", or "name:n" for
-// the nth time that it is passed. Only the tests' build of the program has this.
+// crashPoint returns a hook that kills the process, like kill -9, at the point in PLACED_CRASH_AT.
+// The value is "name", or "name:n" for the nth pass. Only test builds have this.
 func crashPoint() func(point string) {
 	name, count, _ := strings.Cut(os.Getenv("PLACED_CRASH_AT"), ":")
 	if name == "" {

@@ -23,24 +23,24 @@ import (
 type ctlCommand struct {
 	Admin string `default:"http://localhost:8081" help:"URL of the operators' listener."`
 	adminTrust
-	DataDir string        `default:"./placed-data" type:"path" help:"Directory with the admin token; PLACED_ADMIN_TOKEN comes first."`
-	By      string        `help:"Who asks, for the audit (default: your user name)."`
-	Output  string        `short:"o" default:"text" enum:"text,json" help:"${enum}."`
-	Timeout time.Duration `default:"30s" help:"For everything but verify."`
+	DataDir string        `default:"./placed-data" type:"path" help:"Directory with the admin token; PLACED_ADMIN_TOKEN takes precedence."`
+	By      string        `help:"Name to record in the audit log (default: your user name)."`
+	Output  string        `short:"o" default:"text" enum:"text,json" help:"Output format: ${enum}."`
+	Timeout time.Duration `default:"30s" help:"Request timeout. Does not apply to verify and board reset."`
 
 	Settings  settingsCommand  `cmd:"" help:"Read and change the live settings."`
 	Ban       banCommand       `cmd:"" help:"Keep a user from placing; list who is banned."`
-	Unban     unbanCommand     `cmd:"" help:"Take a ban back."`
+	Unban     unbanCommand     `cmd:"" help:"Lift a ban."`
 	Invite    inviteCommand    `cmd:"" help:"Make, list and revoke guests' links."`
 	Moderator moderatorCommand `cmd:"" help:"Give and remove the roles moderator and host."`
 	Room      roomCommand      `cmd:"" help:"Require a code from new players."`
 	Clear     clearCommand     `cmd:"" help:"Set every tile of a rectangle back to colour 0."`
-	Rollback  rollbackCommand  `cmd:"" help:"Take placements of a user or in a rectangle back; without --yes only show what would happen."`
+	Rollback  rollbackCommand  `cmd:"" help:"Revert placements by user or area. Without --yes, only show a preview."`
 	Painters  paintersCommand  `cmd:"" help:"List who has painted in a rectangle."`
 	Reports   reportsCommand   `cmd:"" help:"List what players have reported; close a report."`
-	Jobs      jobsCommand      `cmd:"" help:"Show operators' writes and how far they are."`
-	Board     boardCommand     `cmd:"" help:"Begin with an empty board."`
-	Status    statusCommand    `cmd:"" help:"Show where the node stands."`
+	Jobs      jobsCommand      `cmd:"" help:"Show the progress of clears and rollbacks."`
+	Board     boardCommand     `cmd:"" help:"Reset the board."`
+	Status    statusCommand    `cmd:"" help:"Show the node's status."`
 	Cluster   clusterCommand   `cmd:"" help:"Show the nodes of the board; drain one."`
 	Region    regionCommand    `cmd:"" help:"Show the regions; change their size."`
 	Verify    verifyCommand    `cmd:"" help:"Replay every journal and check the invariants I1 to I6."`
@@ -90,10 +90,10 @@ func (c *ctlCommand) line(command string) string {
 	return "placed ctl" + flags + " " + command
 }
 
-// operator returns who acts, for the audit: as named, or the user of this process.
+// operator returns the name for the audit log: by, or else the user of this process.
 func operator(by string) string { return cmp.Or(by, os.Getenv("USER"), "operator") }
 
-// call runs one request within the timeout and prints its answer: as JSON, or by text.
+// call runs one request within the timeout, and prints the response as JSON or with the text function.
 func call[T any](ctx context.Context, root *commands, s *streams, ask func(context.Context, *client.Admin) (T, error), text func(*tabwriter.Writer, T)) error {
 	c := &root.Ctl
 	admin, err := c.admin()
@@ -109,7 +109,7 @@ func call[T any](ctx context.Context, root *commands, s *streams, ask func(conte
 	return c.print(s, answer, func(w *tabwriter.Writer) { text(w, answer) })
 }
 
-// asUsageError marks an error about impossible values as a usage error.
+// explain turns a 422 response into a usage error.
 func explain(err error) error {
 	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Status == http.StatusUnprocessableEntity {
 		return usageError{err}

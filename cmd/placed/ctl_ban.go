@@ -20,11 +20,11 @@ type banCommand struct {
 }
 
 type banAdd struct {
-	User   string         `arg:"" help:"The user's name, or as a page shows somebody anonymous: 'anon xk67'."`
-	For    *time.Duration `env:"-" help:"How long (default: without end)."`
-	Reason string         `env:"-" help:"What the user reads about the ban."`
+	User   string         `arg:"" help:"The user's name, or a short anonymous name such as 'anon xk67'."`
+	For    *time.Duration `env:"-" help:"Duration of the ban (default: permanent)."`
+	Reason string         `env:"-" help:"Reason shown to the banned user."`
 	Why    string         `env:"-" help:"A note for moderators, kept with the ban."`
-	Unseen bool           `env:"-" help:"In advance: the board need not have seen the user yet."`
+	Unseen bool           `env:"-" help:"Allow a user that the board has not seen yet."`
 }
 
 // Run bans a user.
@@ -51,7 +51,7 @@ func (c *banAdd) Run(ctx context.Context, root *commands, s *streams) error {
 }
 
 type banList struct {
-	All bool `env:"-" help:"Lifted and ended bans too."`
+	All bool `env:"-" help:"Include lifted and expired bans."`
 }
 
 // Run lists the bans.
@@ -85,10 +85,10 @@ func bannedText(untilMs, nowMs int64) string {
 
 type unbanCommand struct {
 	User string `arg:"" help:"The user's name."`
-	Why  string `env:"-" help:"Kept with the user."`
+	Why  string `env:"-" help:"Note for the audit log."`
 }
 
-// Run takes a ban back.
+// Run lifts a ban.
 func (c *unbanCommand) Run(ctx context.Context, root *commands, s *streams) error {
 	user, err := names.Existing(c.User)
 	if err != nil {

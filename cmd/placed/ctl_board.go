@@ -16,8 +16,8 @@ type boardCommand struct {
 
 type boardReset struct {
 	Backup string `env:"-" help:"Archive to write first (default: a name with the board's epoch and the time)."`
-	Yes    bool   `env:"-" help:"Do not ask."`
-	Why    string `env:"-" help:"Kept with the new board's settings."`
+	Yes    bool   `env:"-" help:"Skip the confirmation."`
+	Why    string `env:"-" help:"Note for the new board's settings history."`
 }
 
 // Timing of a reset.
@@ -59,7 +59,7 @@ func (c *boardReset) Run(ctx context.Context, root *commands, s *streams) error 
 	})
 }
 
-// awaitBoard waits until the node is ready with another board than before.
+// awaitBoard waits until the node is ready with a new epoch, and returns that epoch.
 func awaitBoard(ctx context.Context, a *client.Admin, before string) (epoch string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resetTimeout)
 	defer cancel()

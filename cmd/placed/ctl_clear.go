@@ -15,8 +15,8 @@ import (
 type clearCommand struct {
 	Rect   string `arg:"" help:"X,Y,WIDTH,HEIGHT in tiles."`
 	DryRun bool   `env:"-" help:"Only show how many tiles would change."`
-	Yes    bool   `env:"-" help:"Do not ask. Without a terminal nothing is asked."`
-	Why    string `env:"-" help:"Kept with the job."`
+	Yes    bool   `env:"-" help:"Skip the confirmation, which appears only on a terminal."`
+	Why    string `env:"-" help:"Note to store with the job."`
 	Wait   bool   `env:"-" help:"Wait until it is done."`
 }
 
@@ -70,10 +70,10 @@ func clearText(p *board.RollbackPlan) string {
 	return fmt.Sprintf("%d tiles would be set back to colour 0, in the %dx%d tiles from (%d,%d) on.", p.Tiles, r.Width, r.Height, r.X, r.Y)
 }
 
-// jobEvery is the time between looks at a job that --wait waits for.
+// jobEvery is how often --wait polls a job.
 const jobEvery = 200 * time.Millisecond
 
-// waitForJob asks until the job is done.
+// waitForJob polls until the job is done.
 func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job, error) {
 	var err error
 	for err == nil && !job.Done {
@@ -112,7 +112,7 @@ func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	}
 }
 
-// jobOf tells what a roll-back takes back.
+// jobOf describes which placements a rollback reverts.
 func jobOf(j board.Job) string {
 	switch {
 	case j.Undoes != "":

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// atTerminal runs something with a terminal as standard input, at which somebody has typed a line.
+// atTerminal runs do with a terminal as standard input, on which a line has been typed.
 func atTerminal(t *testing.T, typed string, do func()) {
 	t.Helper()
 	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
@@ -41,7 +41,7 @@ func atTerminal(t *testing.T, typed string, do func()) {
 	do()
 }
 
-// TestClearAsks: at a terminal a clear needs a yes or --yes; a script goes on without.
+// TestClearAsks: on a terminal, clear needs confirmation or --yes. In a script it needs neither.
 func TestClearAsks(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	painted := func() {

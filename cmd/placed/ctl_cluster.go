@@ -13,7 +13,7 @@ import (
 )
 
 type clusterCommand struct {
-	Status clusterStatus `cmd:"" help:"Show the nodes of the board as the asked one sees them."`
+	Status clusterStatus `cmd:"" help:"Show the cluster as this node sees it."`
 	Drain  clusterDrain  `cmd:"" help:"Drain this node: hand over its partitions, move its sessions to other nodes, and stop it."`
 }
 
@@ -127,7 +127,7 @@ func regionMap(regions []board.RegionReport) string {
 }
 
 type regionTop struct {
-	Count int `short:"n" default:"10" help:"How many."`
+	Count int `short:"n" default:"10" help:"Number of regions to show."`
 }
 
 // Run shows the busiest regions.
@@ -145,8 +145,8 @@ func (c regionTop) Run(ctx context.Context, root *commands, s *streams) error {
 }
 
 type regionSize struct {
-	Size int    `arg:"" help:"Tiles of a side, a multiple of 100."`
-	Why  string `required:"" help:"Why, for the audit."`
+	Size int    `arg:"" help:"Side of a region in tiles, a multiple of 100."`
+	Why  string `required:"" help:"Note for the settings history."`
 }
 
 // Run changes the region size.

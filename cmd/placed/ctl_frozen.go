@@ -9,14 +9,14 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// pause reports whether the flags plan a pause: closed from a time to come on, and open again later. Otherwise --frozen-until closes
-// the board now.
+// pause reports whether the flags schedule a pause: the board closes in the future and reopens later.
+// Otherwise --frozen-until closes the board now.
 func (c *settingsSet) pause(now time.Time) bool {
 	return c.FrozenFrom.set() && c.FrozenUntil.set() && c.FrozenFrom.ms(now) < c.FrozenUntil.ms(now)
 }
 
-// replaced returns the ids of the planned openings and closings that the flags replace. The plan is sorted by time. Only those that change
-// nothing else go. A plan may close and open a board every night: what is later than the next turn stays.
+// replaced returns the IDs of the planned openings and closings that the flags replace. plan is sorted by time.
+// Entries that also change other settings stay. So do later cycles, because a plan may close and open the board every night.
 func (c *settingsSet) replaced(plan []board.PlannedChange, now time.Time) (ids []string) {
 	closings := 0
 	for i := range plan {
@@ -37,8 +37,8 @@ func (c *settingsSet) replaced(plan []board.PlannedChange, now time.Time) (ids [
 	return ids
 }
 
-// replacesOpening reports whether --frozen-until takes the place of the opening at a time, which so many planned closings precede. With both
-// flags (a pause), earlier openings stay in the plan.
+// replacesOpening reports whether --frozen-until replaces the opening at atMs. closings is the number of planned closings before it.
+// Openings before the start of a pause stay in the plan.
 func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) bool {
 	if !c.FrozenUntil.set() {
 		return false
@@ -50,13 +50,13 @@ func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) b
 	return closings == 0 || before
 }
 
-// opening returns the planned change that opens the board next, also if the board is open until a planned closing.
+// opening returns the next planned opening, even if the board is open now.
 func opening(s board.Settings) (board.PlannedChange, bool) {
 	s.Frozen = true
 	return s.NextTurn()
 }
 
-// cancelOpening takes the next opening off the plan. What else that change does stays planned.
+// cancelOpening removes the next opening from the plan. Other settings in the same change stay planned.
 func cancelOpening(s *board.Settings, change *client.SettingsChange) {
 	found, ok := opening(*s)
 	if !ok {
@@ -68,7 +68,7 @@ func cancelOpening(s *board.Settings, change *client.SettingsChange) {
 	}
 }
 
-// printOpening tells whoever has frozen the board of an opening that was planned before, and how to cancel it.
+// printOpening prints when the frozen board will reopen, and how to prevent that.
 func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board.SettingsRecord, now time.Time) {
 	next, ok := r.NextTurn()
 	asked := c.FrozenUntil.set() && next.AtMs >= c.FrozenUntil.ms(now)

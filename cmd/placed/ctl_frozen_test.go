@@ -45,7 +45,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 			if next, ok := now.NextTurn(); !now.Frozen || ok {
 				t.Errorf("the board still opens: %+v", next)
 			}
-			for i := range now.Plan { // what else was planned stays
+			for i := range now.Plan { // other planned changes stay
 				settings("plan", "remove", now.Plan[i].ID)
 			}
 			if name != "an evening with a pause" && (len(now.Plan) != 1 || *now.Plan[0].Patch.CooldownMs != 9000) {

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// printHistory shows each version with what it changed of the one before.
+// printHistory prints each version and how it differs from the previous one.
 func printHistory(w *tabwriter.Writer, records []board.SettingsRecord) {
 	fmt.Fprintln(w, "VERSION\tAT\tBY\tCHANGES\tWHY")
 	for i := range records {
@@ -26,8 +26,8 @@ func printHistory(w *tabwriter.Writer, records []board.SettingsRecord) {
 
 func milliseconds(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
 
-// settingsChanges describes the differences between two versions, one text per setting. For lists it names added and removed entries, so that
-// the history shows what somebody did and not only that.
+// settingsChanges describes the differences between two versions, one text per setting.
+// For lists, it names the added and removed entries.
 func settingsChanges(old, next *board.Settings) []string {
 	var out []string
 	say := func(format string, a ...any) { out = append(out, fmt.Sprintf(format, a...)) }
@@ -115,7 +115,7 @@ func paletteChanges(old, next []board.PaletteEntry) []string {
 	return out
 }
 
-// planChanges names what has come to the plan and what has left it.
+// planChanges describes the added and removed entries of the plan.
 func planChanges(old, next *board.Settings) []string {
 	var ids, nextIDs []string
 	text := map[string]string{}
@@ -130,7 +130,7 @@ func planChanges(old, next *board.Settings) []string {
 	return listChanges("planned", ids, nextIDs, func(id string) string { return text[id] })
 }
 
-// listChanges names what has come to a list and what has left it.
+// listChanges describes the added and removed entries of a list.
 func listChanges[T comparable](what string, old, next []T, text func(T) string) []string {
 	var out []string
 	for _, e := range next {

@@ -23,28 +23,27 @@ import (
 type inviteCommand struct {
 	Create inviteCreate `cmd:"" help:"Make invites, one link for each guest, and print them."`
 	List   inviteList   `cmd:"" help:"Show all invites: who used them, which are left."`
-	Revoke inviteRevoke `cmd:"" help:"Take invites back, and end their users' sessions."`
+	Revoke inviteRevoke `cmd:"" help:"Revoke invites, and end their users' sessions."`
 }
 
-// invitePaper is where links are printed. Links are secrets: files are their owner's alone to read.
+// invitePaper holds the flags that choose where links are written. Links are secret, so only the owner may read the files.
 type invitePaper struct {
 	CSV   string `name:"csv" env:"-" type:"path" help:"Write the links to this file as CSV instead of printing them."`
 	HTML  string `name:"html" env:"-" type:"path" help:"Write a page of QR codes to print."`
-	Title string `env:"-" help:"Printed on each card, as the name of the evening."`
-	URL   string `name:"url" env:"-" help:"Where guests find the page, as https://board.example.org (default: what the server says, --public-url)."`
+	Title string `env:"-" help:"Title for each card, such as the event's name."`
+	URL   string `name:"url" env:"-" help:"The page's URL, such as https://board.example.org (default: the server's --public-url)."`
 }
 
 type inviteCreate struct {
-	Count     int           `arg:"" optional:"" help:"How many, without a name: each guest chooses one at the first use."`
+	Count     int           `arg:"" optional:"" help:"Number of unnamed invites. Each guest chooses a name at first use."`
 	NamesFrom string        `env:"-" type:"existingfile" help:"A file of names: one a line, or a CSV file with the heading \"name\". Each gets an invite."`
-	ValidFor  time.Duration `env:"-" help:"How long, as 48h (default: without end)."`
-	Why       string        `env:"-" help:"Kept with the invites."`
-	Force     bool          `env:"-" help:"Write over files that exist; invite list --html prints all links in one."`
+	ValidFor  time.Duration `env:"-" help:"How long the links work, such as 48h (default: no expiry)."`
+	Why       string        `env:"-" help:"Note to store with the invites."`
+	Force     bool          `env:"-" help:"Overwrite existing files. To get all links in one file, use invite list --html."`
 	invitePaper
 }
 
-// Run makes the invites, at most client.InvitesAskedMax at once, and prints their links. What was made is printed even if a
-// later part fails.
+// Run creates invites in batches of client.InvitesAskedMax and prints their links. If a batch fails, it still prints the earlier ones.
 func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) error {
 	if c.NamesFrom != "" && c.Count != 0 {
 		return usageError{errors.New("give a number or --names-from, not both")}
@@ -109,7 +108,7 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) erro
 	return errors.Join(err, c.print(root, s, made))
 }
 
-// checkNotOverwritten refuses to overwrite files: they may hold the links of other guests.
+// taken returns an error if an output file already has content, which may be the links of other guests.
 func (c *inviteCreate) taken() error {
 	for _, path := range []string{c.CSV, c.HTML} {
 		if path == "" || c.Force {
@@ -122,7 +121,7 @@ func (c *inviteCreate) taken() error {
 	return nil
 }
 
-// checkRoom returns an error unless all invites can be made: there must be room for them, and no name may have one yet.
+// roomFor returns an error if the invites would exceed the board's limit, or if a name already has one.
 func roomFor(count int, wanted []string, before []client.Invitation) error {
 	if room := invites.CountMax - len(before); count > room {
 		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in all, with those taken back)", count, room, invites.CountMax)
@@ -145,7 +144,7 @@ func roomFor(count int, wanted []string, before []client.Invitation) error {
 	return fmt.Errorf("no invites were made, these names have one, or look like one that has: %s", fewOf(taken))
 }
 
-// fewOf puts the first of a list on one line.
+// fewOf joins the first ten items of a list, and counts the rest.
 func fewOf(list []string) string {
 	const shown = 10
 	if len(list) <= shown {
@@ -154,8 +153,7 @@ func fewOf(list []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(list[:shown], ", "), len(list)-shown)
 }
 
-// check looks at the flags, and whether the links can be written where nobody else reads them, before anything is made.
-// printed says that links go to the standard output.
+// check validates the flags and makes the output private, before any invite is created. printed is true if links go to standard output.
 func (p *invitePaper) check(s *streams, printed bool) error {
 	u, err := url.Parse(p.URL)
 	if p.URL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.Fragment != "") {
@@ -189,7 +187,7 @@ func (p *invitePaper) address(s *streams, invites []client.Invitation) {
 	}
 }
 
-// print writes the links where they are wanted.
+// print writes the links to the outputs that the flags select.
 func (p *invitePaper) print(root *commands, s *streams, invites []client.Invitation) error {
 	p.address(s, invites)
 	if p.HTML != "" {
@@ -226,7 +224,7 @@ type inviteList struct {
 	invitePaper
 }
 
-// Run lists the invites; with --csv or --html it prints the links of the good ones again.
+// Run lists the invites. With --csv or --html, it writes the valid links again.
 func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error {
 	if err := c.check(s, c.CSV == "" && root.Ctl.Output == "json"); err != nil {
 		return usageError{err}
@@ -268,10 +266,10 @@ func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 
 type inviteRevoke struct {
 	Invites []string `arg:"" help:"Ids, users' names or links."`
-	Why     string   `env:"-" help:"Kept with the invite."`
+	Why     string   `env:"-" help:"Note to store with the invites."`
 }
 
-// Run takes invites back.
+// Run revokes invites.
 func (c *inviteRevoke) Run(ctx context.Context, root *commands, s *streams) error {
 	if len(c.Invites) > client.InvitesAskedMax {
 		return usageError{fmt.Errorf("%d invites, at most %d at once", len(c.Invites), client.InvitesAskedMax)}

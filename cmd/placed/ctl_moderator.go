@@ -22,7 +22,7 @@ type moderatorCommand struct {
 // personalLink holds the flags of commands that print one person's link.
 type personalLink struct {
 	Name string `arg:"" help:"The person's name on the board."`
-	URL  string `name:"url" env:"-" help:"Where people find the page, as https://board.example.org (default: the server's --public-url)."`
+	URL  string `name:"url" env:"-" help:"The page's URL, such as https://board.example.org (default: the server's --public-url)."`
 }
 
 // show prints the link of the entry that ask returns.
@@ -51,8 +51,8 @@ type moderatorAdd struct {
 	Role     string        `env:"-" default:"moderator" enum:"moderator,host" help:"${enum}. Hosts also change settings and name moderators."`
 	Existing bool          `env:"-" xor:"who" help:"Give the role to the player who already has this name."`
 	NewLink  bool          `env:"-" xor:"who" help:"Move the name to a new link. The old link and its sign-ins end."`
-	ValidFor time.Duration `env:"-" help:"How long the link works, as 12h (default: without end)."`
-	Why      string        `env:"-" help:"Kept in the log."`
+	ValidFor time.Duration `env:"-" help:"How long the link works, such as 12h (default: no expiry)."`
+	Why      string        `env:"-" help:"Note for the audit log."`
 }
 
 // Run gives the role.
@@ -113,7 +113,7 @@ func (moderatorList) Run(ctx context.Context, root *commands, s *streams) error 
 
 type moderatorRemove struct {
 	Name string `arg:"" help:"The person's name on the board."`
-	Why  string `env:"-" help:"Kept in the log."`
+	Why  string `env:"-" help:"Note for the audit log."`
 }
 
 // Run removes the role.

@@ -12,7 +12,7 @@ import (
 
 type paintersCommand struct {
 	Rect  string `arg:"" help:"X,Y,WIDTH,HEIGHT."`
-	Since string `env:"-" help:"How far to look back, as 30m, or from when, as 22:00 (default: from the beginning)."`
+	Since string `env:"-" help:"Start of the search: a duration such as 30m, or a time such as 22:00 (default: all history)."`
 }
 
 // Run lists who has painted in a rectangle.

@@ -43,7 +43,7 @@ func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.Planne
 func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	settings.Plan = nil
 	next := p.Apply(settings)
-	old := next // but for what the patch names
+	old := next // the fields that the patch sets are made to differ below
 	old.Palette, old.Protected = settings.Palette, settings.Protected
 	if p.Width != nil || p.Height != nil {
 		old.Width = 0
@@ -78,7 +78,7 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	return cmp.Or(strings.Join(settingsChanges(&old, &next), "; "), "nothing")
 }
 
-// planTexts tells what is planned, each change on top of those before it.
+// planTexts describes each planned change, relative to the ones before it.
 func planTexts(settings board.Settings) []string {
 	var out []string
 	for i := range settings.Plan {
@@ -94,8 +94,8 @@ func planTexts(settings board.Settings) []string {
 type planAdd struct {
 	At when `required:"" env:"-" placeholder:"TIME" help:"When: 22:00, '2026-12-24 20:00' or 2h. --announcement-until then counts from there."`
 	patchFlags
-	Why string `env:"-" help:"Kept with the plan, and with the version that it makes."`
-	Yes bool   `env:"-" help:"Do not ask, when the board shrinks to less than half."`
+	Why string `env:"-" help:"Note for the plan and the settings history."`
+	Yes bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
 }
 
 // Run plans a change.
@@ -117,8 +117,8 @@ func (c *planAdd) Run(ctx context.Context, root *commands, s *streams) error {
 }
 
 type planRemove struct {
-	ID  []string `arg:"" help:"As the list names them."`
-	Why string   `env:"-" help:"Kept with the version."`
+	ID  []string `arg:"" help:"IDs of the changes, as shown by plan list."`
+	Why string   `env:"-" help:"Note for the settings history."`
 }
 
 // Run takes changes off the plan.

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestPlan plans, shows, takes back, and sees a plan come true, across a restart too.
+// TestPlan adds, lists and removes planned changes, and checks that they take effect, even after a restart.
 func TestPlan(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	args := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200"}
@@ -70,7 +70,7 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// TestFrozenReplaces gives the times of an opening and a closing anew: the ones before are gone.
+// TestFrozenReplaces: new opening and closing times replace the old ones.
 func TestFrozenReplaces(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200")
@@ -99,7 +99,7 @@ func TestFrozenReplaces(t *testing.T) {
 		{"set --frozen-from +8h", "open 3, close 8"},
 		{"set --frozen-until +5h --frozen-from +7h", "open 5, close 7"},
 		{"set --cooldown 1s", "open 5, close 7"},
-		// What else a change does is kept, and so is the next night.
+		// A change that also sets other fields stays, and so does the next cycle.
 		{"plan add --at +4h --no-frozen --cooldown 9s", "other 4, open 5, close 7"},
 		{"plan add --at +10h --no-frozen", "other 4, open 5, close 7, open 10"},
 		{"plan add --at +20h --frozen", "other 4, open 5, close 7, open 10, close 20"},
@@ -117,7 +117,7 @@ func TestFrozenReplaces(t *testing.T) {
 			t.Fatalf("after %s: %s; want %s", step.args, got, step.plan)
 		}
 	}
-	// The last one opens an open board: that is told in words too.
+	// The last change opens an already open board. The output must still describe it.
 	for _, command := range []string{"get", "plan list", "history"} {
 		r := s.ctl(append([]string{"settings"}, strings.Fields(command)...)...)
 		if !strings.Contains(r.stdout, "no longer frozen") || strings.Contains(r.stdout, "{") {

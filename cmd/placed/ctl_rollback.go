@@ -14,13 +14,13 @@ import (
 )
 
 type rollbackCommand struct {
-	User  []string `env:"-" sep:"none" placeholder:"NAME" help:"Take back what this user placed. Repeat it to name up to 50 users."`
-	Rect  string   `env:"-" help:"X,Y,WIDTH,HEIGHT: take back what was placed here, by --user or by anybody."`
-	Since string   `env:"-" help:"How long ago it began, as 30m, or when, as 22:00 or '2026-12-24 20:00'."`
+	User  []string `env:"-" sep:"none" placeholder:"NAME" help:"Revert this user's placements. Repeat it for up to 50 users."`
+	Rect  string   `env:"-" help:"Revert placements in the area X,Y,WIDTH,HEIGHT. Can be combined with --user."`
+	Since string   `env:"-" help:"Revert placements since this time: 30m (ago), 22:00 or '2026-12-24 20:00'."`
 	Undo  string   `env:"-" placeholder:"JOB" help:"Undo a clear, a roll-back or an undo; see ctl jobs."`
-	PNG   string   `env:"-" type:"path" placeholder:"FILE" default:"rollback.png" help:"Where a dry run draws the result."`
-	Why   string   `env:"-" help:"Kept with the job."`
-	Yes   bool     `env:"-" help:"Do it."`
+	PNG   string   `env:"-" type:"path" placeholder:"FILE" default:"rollback.png" help:"File for the preview image of a dry run."`
+	Why   string   `env:"-" help:"Note to store with the job."`
+	Yes   bool     `env:"-" help:"Run the rollback instead of previewing it."`
 	Wait  bool     `env:"-" help:"With --yes: wait until it is done."`
 }
 
@@ -89,7 +89,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		}
 		users[i] = user
 	}
-	if len(users) == 1 { // older nodes know this field alone
+	if len(users) == 1 { // older nodes know only this field
 		r.User = users[0]
 	} else {
 		r.Users = board.NewUserList(users...)

@@ -15,7 +15,7 @@ type roomCommand struct {
 }
 
 type roomNew struct {
-	Why string `env:"-" help:"Kept in the log."`
+	Why string `env:"-" help:"Note for the audit log."`
 }
 
 // Run makes a new code.
@@ -24,7 +24,7 @@ func (c *roomNew) Run(ctx context.Context, root *commands, s *streams) error {
 }
 
 type roomOff struct {
-	Why string `env:"-" help:"Kept in the log."`
+	Why string `env:"-" help:"Note for the audit log."`
 }
 
 // Run turns the code off.

@@ -16,8 +16,8 @@ import (
 
 type settingsCommand struct {
 	Get     settingsGet     `cmd:"" help:"Show the newest settings."`
-	Set     settingsSet     `cmd:"" help:"Change settings: only what is named changes."`
-	Plan    settingsPlan    `cmd:"" help:"Changes for a time to come."`
+	Set     settingsSet     `cmd:"" help:"Change the given settings and keep the others."`
+	Plan    settingsPlan    `cmd:"" help:"Schedule changes for later."`
 	History settingsHistory `cmd:"" help:"Show every version: who, when and why."`
 }
 
@@ -33,7 +33,7 @@ func printSettings(w *tabwriter.Writer, r board.SettingsRecord) {
 	printPalette(w, r.Palette)
 }
 
-// printRecord prints all but the palette, of which it only counts the colours.
+// printRecord prints the settings. For the palette, it prints only the number of colours.
 func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	fmt.Fprintf(w, "version\t%d\nsize\t%dx%d\ncooldown\t%v\nregion size\t%d\nfrozen\t%v\n", r.Version, r.Width, r.Height,
 		milliseconds(r.CooldownMs), r.RegionSize, r.Frozen)
@@ -85,18 +85,17 @@ func (settingsHistory) Run(ctx context.Context, root *commands, s *streams) erro
 	}, printHistory)
 }
 
-// patchFlags name the settings that change. They take nothing from the environment: what a server's environment says about a
-// new board, PLACED_WIDTH for one, is no change that an operator asks for.
+// patchFlags hold the settings to change. They ignore the environment, where variables such as PLACED_WIDTH describe a new board.
 type patchFlags struct {
-	Width        *int           `env:"-" help:"Tiles."`
-	Height       *int           `env:"-" help:"Tiles."`
-	Cooldown     *time.Duration `env:"-" help:"Between two tiles of a user, as 5m."`
-	RegionSize   *int           `env:"-" help:"Tiles, a multiple of 100."`
+	Width        *int           `env:"-" help:"Width in tiles."`
+	Height       *int           `env:"-" help:"Height in tiles."`
+	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
+	RegionSize   *int           `env:"-" help:"Side of a region in tiles, a multiple of 100."`
 	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements."`
-	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Take placements again."`
-	Announcement *string        `env:"-" help:"Shown to everybody; empty to take it away."`
+	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
+	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
 	Protect      []string       `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protected areas; replaces the list. May be repeated."`
-	NoProtect    bool           `env:"-" help:"Take all protected areas away."`
+	NoProtect    bool           `env:"-" help:"Remove all protected areas."`
 	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour a line as #FF0000; replaces the palette, which may only grow."`
 
 	AnnouncementUntil when `env:"-" placeholder:"TIME" help:"When the announcement ends."`
@@ -105,27 +104,27 @@ type patchFlags struct {
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
 	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, as 2m."`
 
-	ConnectionsPerAddress *int `env:"-" help:"Open connections of one address (IPv6: a /64); 0: as each node's flag says."`
-	RequestsPerSecond     *int `env:"-" help:"HTTP requests of one address; 0: as each node's flag says."`
-	SignInsPerHour        *int `env:"-" help:"New guests of one IPv4 /24 or IPv6 /48; 0: as each node's flag says."`
+	ConnectionsPerAddress *int `env:"-" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`
+	RequestsPerSecond     *int `env:"-" help:"Maximum HTTP request rate per address; 0 uses each node's flag."`
+	SignInsPerHour        *int `env:"-" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48; 0 uses each node's flag."`
 }
 
 // settingsSet changes settings now. --frozen-from and --frozen-until also plan a change for later.
 type settingsSet struct {
 	patchFlags
-	FrozenUntil when `env:"-" xor:"until,opening" placeholder:"TIME" help:"Refuse placements from now, or from an earlier --frozen-from, until then (22:00, '2026-12-24 20:00' or 2h); replaces the opening that is planned."`
-	FrozenFrom  when `env:"-" placeholder:"TIME" help:"Refuse placements from then on; replaces the closing that is planned."`
+	FrozenUntil when `env:"-" xor:"until,opening" placeholder:"TIME" help:"Freeze the board until this time (22:00, '2026-12-24 20:00' or 2h). Starts at --frozen-from if that is before this time, else now. Replaces the planned opening."`
+	FrozenFrom  when `env:"-" placeholder:"TIME" help:"Freeze the board at this time. Replaces the planned closing."`
 
 	CancelOpening bool     `env:"-" xor:"opening" help:"Take the next opening off the plan: a frozen board stays frozen until you open it (--no-frozen)."`
 	ProtectAdd    []string `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protect one more area. May be repeated."`
 	ProtectRemove []string `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Stop protecting this area. May be repeated."`
 
-	Base uint64 `env:"-" help:"Version that the change is based on (default: the newest): refused when somebody was faster."`
-	Why  string `env:"-" help:"Kept with the version."`
-	Yes  bool   `env:"-" help:"Do not ask, when the board shrinks to less than half."`
+	Base uint64 `env:"-" help:"Fail unless the settings are still at this version (default: change the newest)."`
+	Why  string `env:"-" help:"Note for the settings history."`
+	Yes  bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
 }
 
-// Run makes the next version.
+// Run changes the settings.
 func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error {
 	now := time.Now()
 	c.FrozenFrom, c.FrozenUntil = sameDay(c.FrozenFrom, c.FrozenUntil)
@@ -188,8 +187,8 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 	})
 }
 
-// confirmShrink asks before a board shrinks to less than half by a change at a time: a digit is soon forgotten, and everybody sees
-// it go.
+// confirmShrink asks for confirmation if the patch, applied at atMs, shrinks the board to less than half its area.
+// That is often a missing digit.
 func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board.SettingsPatch, atMs int64) error {
 	if patch.Width == nil && patch.Height == nil {
 		return nil
@@ -206,7 +205,7 @@ func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board
 	}
 	before := now.Settings
 	for i := range now.Plan {
-		if c := &now.Plan[i]; c.AtMs <= atMs { // the plan is in the order of time
+		if c := &now.Plan[i]; c.AtMs <= atMs { // the plan is sorted by time
 			before = c.Patch.Apply(before)
 		}
 	}
@@ -218,15 +217,15 @@ func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board
 		before.Width, before.Height, next.Width, next.Height))
 }
 
-// When other operators change the settings at the same moment, a change that names no version is made anew on top of theirs. It is given
-// up after conflictTries; conflictPause is the longest pause between two tries.
+// A change without a base version is retried when it conflicts with another operator's.
+// conflictTries bounds the attempts, and conflictPause the random pause between them.
 const (
 	conflictTries = 50
 	conflictPause = 50 * time.Millisecond
 )
 
-// changeSettings makes a change on top of the version that it names, or of the newest. edit, if any, completes the change for the settings
-// that it finds; a change that is empty afterwards makes no version.
+// changeSettings applies a change to its base version, or to the newest. If edit is not nil, it adapts the change to the newest settings.
+// An empty change creates no version.
 func changeSettings(ctx context.Context, a *client.Admin, change client.SettingsChange, edit func(*board.Settings, *client.SettingsChange) error) (board.SettingsRecord, error) {
 	for try := 1; ; try++ {
 		newest, err := a.Settings(ctx)
@@ -257,7 +256,7 @@ func changeSettings(ctx context.Context, a *client.Admin, change client.Settings
 	}
 }
 
-// changeAreas returns the protected areas with some added and some removed, which have to be there.
+// changeAreas adds and removes protected areas. Removing an area that is not in the list is an error.
 func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 	next := append([]board.Rect{}, areas...)
 	for _, r := range removed {
@@ -280,7 +279,7 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 // errNothing says that no setting was named.
 var errNothing = errors.New("nothing to change: name at least one setting")
 
-// patch returns what the flags name. The end of an announcement may be relative to start.
+// patch builds a patch from the flags. The end of an announcement may be relative to start.
 func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 	p := board.SettingsPatch{
 		Width: c.Width, Height: c.Height, RegionSize: c.RegionSize, Announcement: c.Announcement,

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestSettingsChanges: the history tells of every setting that changed, and of nothing else.
+// TestSettingsChanges: the history lists exactly the settings that changed.
 func TestSettingsChanges(t *testing.T) {
 	for want, change := range map[string]func(*board.Settings){
 		"":                func(*board.Settings) {},

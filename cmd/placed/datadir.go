@@ -49,7 +49,7 @@ func lockData(home backup.DataDir) (io.Closer, error) {
 	return lock, err
 }
 
-// openDataDir opens the board of a data directory, after finishing an interrupted restore or reset.
+// openHome opens the board of a data directory, after finishing an interrupted restore or reset.
 func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 	home := backup.DataDir{Dir: dir}
 	lock, err := lockData(home)

@@ -13,20 +13,20 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// secretNames are the variables that hold secrets. No flag stands for them.
+// secretNames are the variables that hold secrets. They have no flags.
 var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPassword, "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
 
 // externalSecrets come from other systems, so spaces and quotes may be a part of them.
 var externalSecrets = []string{cassandraPassword, "PLACED_JWT_SECRET"}
 
-// emptyFlags mean something when their variables are empty: no listener, and nobody without limits. Other empty variables count as unset.
+// emptyFlags are the flags for which an empty variable means "none". Other empty variables count as unset.
 var emptyFlags = []string{"admin-listen", "unlimited"}
 
-// serviceVariable matches what Kubernetes and Docker set in every container beside a service that is called placed.
+// serviceVariable matches the variables that Kubernetes and Docker inject for a service called placed.
 var serviceVariable = regexp.MustCompile(`^PLACED_(.*_)?(SERVICE_(HOST|PORT.*)|PORT|PORT_\d+_.*)$`)
 
-// tidyEnvironment puts the variables of placed into the form that flags have, and returns those that are none of its. Env files leave quotes,
-// spaces and the line ends of Windows around values, and compose files set variables that nobody has given a value to.
+// tidyEnvironment normalises the PLACED_ variables and returns the unknown ones.
+// Env files often leave quotes, spaces or CRLF around values, and compose files set empty variables.
 func tidyEnvironment(model *kong.Application) (unknown []string, err error) {
 	flags := map[string]string{} // by variable
 	for _, name := range secretNames {
@@ -75,13 +75,13 @@ func unquote(value string) string {
 	return value
 }
 
-// warnOfVariables warns of unknown PLACED_ variables and suggests known ones. Other software may use the prefix too: only serve mentions
-// those that look like no slip.
+// warnOfVariables warns about unknown PLACED_ variables and suggests known ones.
+// Other software may use the prefix too, so only serve warns about names that do not look like typos.
 func warnOfVariables(out io.Writer, command *kong.Node, unknown []string) {
 	word := func(variable string) string {
 		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(variable, "PLACED_")), "_", "-")
 	}
-	variables := map[string]string{} // by what stands behind PLACED_, written like a flag
+	variables := map[string]string{} // keyed by the name in flag form, without PLACED_
 	for _, name := range secretNames {
 		variables[word(name)] = name
 	}

@@ -73,7 +73,7 @@ func TestEmptyVariables(t *testing.T) {
 	}
 }
 
-// TestSecretsAreKnown: no variable that the program reads is called unknown.
+// TestSecretsAreKnown: no variable that placed reads is reported as unknown.
 func TestSecretsAreKnown(t *testing.T) {
 	for _, name := range secretVariables(t) {
 		t.Setenv(name, strings.Repeat("x", 32))

@@ -20,25 +20,25 @@ import (
 )
 
 type exportCommand struct {
-	Out    string `short:"o" default:"-" help:"File to write (.gz: packed), - for standard output; of frames the directory."`
-	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,frames" help:"${enum}. csv has the shape of 2017; auto goes by the end of the file's name."`
+	Out    string `short:"o" default:"-" help:"Output file (.gz compresses it), or - for standard output. For the format frames, a directory."`
+	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,frames" help:"${enum}. csv uses the 2017 columns; auto follows the file extension."`
 
-	From  string   `placeholder:"TIME" help:"Placements from this time on: 22:00, '2026-12-24 20:00', 2h (ago) or Unix time. Of films: from the first."`
-	To    string   `placeholder:"TIME" help:"Placements before this time. Of films: to the last."`
-	At    string   `placeholder:"TIME" help:"Of a png: the board at this time, without it the newest."`
+	From  string   `placeholder:"TIME" help:"Start time: 22:00, '2026-12-24 20:00', 2h (ago) or Unix time (default: the first placement)."`
+	To    string   `placeholder:"TIME" help:"Export placements before this time (default: up to the last one)."`
+	At    string   `placeholder:"TIME" help:"For png: show the board at this time (default: now)."`
 	Rect  string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Only these tiles."`
-	Names bool     `help:"Write the names of users. Otherwise keyed hashes stand for them."`
-	Key   string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key of the hashes, at least 16 bytes: two exports with the same one name the same users alike. Otherwise it is random."`
-	Films struct { // of gif and frames
-		Frames int           `default:"100" help:"Pictures of the span."`
-		Every  time.Duration `help:"Time between two pictures, instead of their number."`
-		Fps    int           `default:"10" help:"Pictures a second of a gif."`
+	Names bool     `help:"Write user names instead of keyed hashes."`
+	Key   string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
+	Films struct { // for the formats gif and frames
+		Frames int           `default:"100" help:"Number of frames."`
+		Every  time.Duration `help:"Board time between frames; overrides --frames."`
+		Fps    int           `default:"10" help:"Frames per second in playback."`
 	} `embed:"" group:"Films (gif and frames):"`
 
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of a stopped node; with --admin, where its admin token is."`
-	Admin   string `placeholder:"URL" help:"Operators' listener of a placed that runs, as http://localhost:8081."`
+	Admin   string `placeholder:"URL" help:"URL of a running node's admin listener, such as http://localhost:8081."`
 	adminTrust
-	Quiet bool `help:"No progress."`
+	Quiet bool `help:"Do not show progress."`
 }
 
 // Run exports.
@@ -67,7 +67,7 @@ func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 	if err != nil {
 		return explain(err)
 	}
-	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may tell of tiles that the board had once
+	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may include tiles outside the current bounds
 		if (config.Span.Rect == board.Rect{}) {
 			config.Span.Rect = settings.Bounds()
 		}
@@ -112,7 +112,7 @@ func (c *exportCommand) format() (archive.Format, error) {
 	return "", usageError{fmt.Errorf("%s has no known ending: end it in .csv, .ndjson, .png or .gif, or add --format", c.Out)}
 }
 
-// config turns flags into what is exported.
+// config builds the export configuration from the flags.
 func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 	config.Names, config.Format = c.Names, archive.FormatCSV
 	if config.Span.ToMs, err = timeFlag("--to", c.To, 0); err != nil {
@@ -153,7 +153,8 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 	return config, nil
 }
 
-// timeFlag returns a time in Unix milliseconds, 0 for none. Of a time of day it is the last one before endMs, or before now if that is 0.
+// timeFlag parses a flag into Unix milliseconds, or 0 if it is empty.
+// A time of day means its last occurrence before endMs, or before now if endMs is 0.
 func timeFlag(flag, text string, endMs int64) (int64, error) {
 	if text == "" || text == "0" {
 		return 0, nil
@@ -169,7 +170,7 @@ func timeFlag(flag, text string, endMs int64) (int64, error) {
 	return w.before(end).UnixMilli(), nil
 }
 
-// stream exports one stream of bytes.
+// stream exports CSV, NDJSON or PNG.
 func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource, config *archive.ExportConfig, settings *board.Settings) error {
 	begun := time.Now()
 	var report archive.ExportReport
@@ -209,7 +210,7 @@ func (c *exportCommand) write(s *streams, fill func(io.Writer) error) error {
 	return writeFile(c.Out, fill)
 }
 
-// writeFile writes a file, packed when its name says so, which appears under that name when it is complete.
+// writeFile writes a file atomically. It compresses the content if the name ends in .gz.
 func writeFile(path string, fill func(io.Writer) error) (err error) {
 	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {
@@ -221,7 +222,7 @@ func writeFile(path string, fill func(io.Writer) error) (err error) {
 		}
 	}()
 	if strings.HasSuffix(strings.ToLower(path), ".gz") {
-		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // a level that exists
+		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
 		err = errors.Join(fill(packed), packed.Close())
 	} else {
 		err = fill(file)
@@ -254,7 +255,7 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 		return usageError{err}
 	}
 	ctx, stop := context.WithCancel(ctx)
-	defer stop() // what is left of the dots is not wanted
+	defer stop() // stops reading the remaining placements
 	dots := src.dots(ctx, film.Rect, film.ToMs+1)
 	if format == formatGIF {
 		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
@@ -277,8 +278,9 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 	return err
 }
 
-// filmCommand returns the command that makes a film of the pictures in a folder. Most players want an even width and height, so
-// it adds a black line to a board of odd size. It counts the pictures, because the folder may hold more of an earlier export.
+// filmCommand returns the ffmpeg command that turns the frames in a folder into a video.
+// It pads the size to even numbers, which most players need.
+// It limits the frame count, because the folder may hold frames from an earlier export.
 func filmCommand(folder string, count, fps int) string {
 	pictures := filepath.Join(strings.ReplaceAll(folder, "%", "%%"), "frame-%06d.png")
 	if !filepath.IsAbs(pictures) && strings.Contains(pictures, ":") {
@@ -296,7 +298,7 @@ func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry)
 	return errors.Join(encoder.Encode(file, p.Image(palette)), file.Close())
 }
 
-// source opens what is exported.
+// source opens the board to export: a running node or a data directory.
 func (c *exportCommand) source(s *streams) (exportSource, error) {
 	if c.Admin != "" {
 		admin, err := adminOf(c.Admin, c.DataDir, "", c.adminTrust)

@@ -17,13 +17,13 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// A history as CSV tells neither the size nor the colours of its board. importHint says with which flags an import makes that board
-// again, and writes the colours into a file of their own.
+// A CSV history includes neither the board's size nor its palette.
+// importHint prints the import flags that recreate the board, and writes the palette to a separate file.
 
-// extentWriter is a writer that records how large a board the rows (in the format of 2017) need.
+// extent is a writer that records the board size that its CSV rows (in the 2017 format) need.
 type extent struct {
 	w             io.Writer
-	rest          []byte // the begin of a row whose end has not come yet
+	rest          []byte // an incomplete row from earlier writes
 	width, height int
 }
 
@@ -92,10 +92,10 @@ func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *e
 	}
 }
 
-// csvSuffix is the end of a history's name.
+// csvSuffix matches the extension of a history file.
 var csvSuffix = regexp.MustCompile(`(?i)(\.csv)?(\.gz)?$`)
 
-// writePalette writes a file that nobody has named, so it replaces none with other content.
+// writePalette writes the palette as JSON. The user did not choose the path, so it never overwrites different content.
 func writePalette(path string, palette []board.PaletteEntry) error {
 	text, err := json.MarshalIndent(palette, "", "\t")
 	if err != nil {
@@ -116,7 +116,7 @@ func writePalette(path string, palette []board.PaletteEntry) error {
 	})
 }
 
-// shellWord quotes a path where a shell would take it apart.
+// shellWord quotes a path for a shell, if necessary.
 func shellWord(path string) string {
 	if strings.Trim(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./+:@%,=") == "" {
 		return path

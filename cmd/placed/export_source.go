@@ -14,9 +14,9 @@ import (
 	"github.com/placed-board/placed/transport/admin"
 )
 
-// exportSource is a board to export: of a store, or of a node that runs.
+// exportSource is a board to export: a local store or a running node.
 type exportSource interface {
-	// settings returns those in force at the last moment before toMs; 0: the newest.
+	// settings returns the settings that were active just before toMs, or the newest if toMs is 0.
 	settings(ctx context.Context, toMs int64) (board.Settings, error)
 	export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error)
 	times(ctx context.Context) (firstMs, lastMs int64, err error)
@@ -24,7 +24,7 @@ type exportSource interface {
 	close() error
 }
 
-// localSource exports of a store that nobody else uses.
+// localSource exports from a store that no other process uses.
 type localSource struct{ store store.Store }
 
 func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
@@ -41,8 +41,8 @@ func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings,
 	return settingsBefore(records, toMs), nil
 }
 
-// settingsBefore returns the settings in force at the last moment before toMs; 0: the newest. A picture of the past has the size
-// and the colours of then.
+// settingsBefore returns the settings that were active just before toMs, or the newest if toMs is 0.
+// A picture of the past uses the size and palette of that time.
 func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
 	if toMs == 0 {
 		return records[len(records)-1].Settings
@@ -68,7 +68,7 @@ func (l *localSource) dots(ctx context.Context, r board.Rect, toMs int64) iter.S
 
 func (l *localSource) close() error { return l.store.Close() }
 
-// remoteSource exports of a node's admin listener.
+// remoteSource exports through a node's admin listener.
 type remoteSource struct{ admin *client.Admin }
 
 func (r *remoteSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
@@ -92,7 +92,7 @@ func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.
 	return archive.ExportReport{Placements: n}, err
 }
 
-// times reads the whole history once and keeps nothing of it.
+// times scans the whole history for the times of the first and last placements.
 func (r *remoteSource) times(ctx context.Context) (firstMs, lastMs int64, err error) {
 	settings, err := r.settings(ctx, 0)
 	if err != nil {
@@ -113,7 +113,7 @@ func (r *remoteSource) times(ctx context.Context) (firstMs, lastMs int64, err er
 	return firstMs, lastMs, nil
 }
 
-// dots reads the node's placements as a history of 2017 while they come.
+// dots streams the node's placements, which arrive as CSV in the 2017 format.
 func (r *remoteSource) dots(ctx context.Context, rect board.Rect, toMs int64) iter.Seq2[archive.Dot, error] {
 	return func(yield func(archive.Dot, error) bool) {
 		ctx, stop := context.WithCancel(ctx)
@@ -124,7 +124,7 @@ func (r *remoteSource) dots(ctx context.Context, rect board.Rect, toMs int64) it
 			out.CloseWithError(err)
 		}()
 		defer in.Close()
-		// Any colour and any tile of any board; users are not looked at.
+		// This layout accepts every colour and tile.
 		layout := archive.Layout{Width: board.SideMax, Height: board.SideMax, Palette: make([]board.PaletteEntry, board.PaletteMax)}
 		rows, err := archive.NewReader(r.admin.URL, in, 1, &layout)
 		if err != nil {
@@ -141,7 +141,7 @@ func (r *remoteSource) dots(ctx context.Context, rect board.Rect, toMs int64) it
 
 func (r *remoteSource) close() error { return nil }
 
-// exporter lets a server's operators export.
+// exporter implements admin.Exporter on the node's store.
 type exporter struct{ store store.Store }
 
 // Export implements admin.Exporter.
@@ -153,7 +153,7 @@ func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery
 	if err != nil {
 		return 0, err
 	}
-	settings := settingsBefore(records, ask.ToMs) // a board that is served has some
+	settings := settingsBefore(records, ask.ToMs) // a served board always has settings
 	c.Palette = settings.Palette
 	if ask.Rect != nil {
 		c.Span.Rect = *ask.Rect

@@ -152,7 +152,7 @@ func TestExportOfARunningBoard(t *testing.T) {
 	}
 }
 
-// TestExportOfThePast: a picture of a time has the size and the colours that the board had then, wherever it is made.
+// TestExportOfThePast: a picture of the past has the size and palette of that time, whichever process draws it.
 func TestExportOfThePast(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
@@ -245,8 +245,7 @@ func TestExportRefuses(t *testing.T) {
 	}
 }
 
-// TestExportSaysHowToImport: the command that an export prints makes the same history of a board that has shrunk and has colours of
-// its own.
+// TestExportSaysHowToImport: the printed import command recreates the history of a shrunken board with a custom palette.
 func TestExportSaysHowToImport(t *testing.T) {
 	out := t.TempDir()
 	dir := filepath.Join(out, "data")

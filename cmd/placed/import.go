@@ -20,30 +20,30 @@ import (
 )
 
 type importCommand struct {
-	Files   []string `arg:"" optional:"" type:"path" help:"CSV files in a shape of 2017, 2022 or 2023, also compressed, or folders of them."`
-	DataDir string   `default:"./placed-data" type:"path" help:"Directory of the embedded store; it holds no board yet."`
+	Files   []string `arg:"" optional:"" type:"path" help:"CSV files in the 2017, 2022 or 2023 format, optionally compressed, or folders of them."`
+	DataDir string   `default:"./placed-data" type:"path" help:"Data directory; it must not hold a board yet."`
 
 	Origin  string `placeholder:"X,Y" help:"Coordinate in the files that becomes tile (0,0): --origin=-1500,-1000 for 2023, else 0,0."`
-	Width   int    `help:"Tiles, 1 to 10000 (2017: 1000, 2022: 2000, 2023: 3000)."`
-	Height  int    `help:"Tiles, 1 to 10000 (2017: 1000, 2022 and 2023: 2000)."`
-	Palette string `type:"path" placeholder:"FILE" help:"Its colours, as settings set --palette-file takes them; without it the 16 colours of 2017, or the 32 of 2022."`
+	Width   int    `help:"Width in tiles, 1 to 10000 (2017: 1000, 2022: 2000, 2023: 3000)."`
+	Height  int    `help:"Height in tiles, 1 to 10000 (2017: 1000, 2022 and 2023: 2000)."`
+	Palette string `type:"path" placeholder:"FILE" help:"Palette file, as for settings set --palette-file (default: the 16 colours of 2017, or the 32 of 2022)."`
 
-	Cooldown   time.Duration `default:"5m" help:"Of the board when it opens, 0 to 24h."`
-	RegionSize int           `default:"100" help:"Of the board when it opens: tiles, a multiple of 100."`
-	Frozen     bool          `help:"The board opens frozen: to be looked at."`
+	Cooldown   time.Duration `default:"5m" help:"Cooldown of the new board, 0 to 24h."`
+	RegionSize int           `default:"100" help:"Region size of the new board in tiles, a multiple of 100."`
+	Frozen     bool          `help:"Freeze the new board, so people can only view it."`
 
-	BadRowsMax  int64  `default:"-1" placeholder:"N" help:"Rows that may be left out because they cannot be used (1,000, or one in a hundred)."`
-	BadRowsFile string `type:"path" placeholder:"FILE" help:"File for every such row, with file and line; the first 20 are printed."`
-	TempDir     string `type:"path" help:"Directory for sorting: 24 bytes a placement."`
-	By          string `help:"Who imports, for the audit (default: your user name)."`
-	Quiet       bool   `help:"No progress."`
+	BadRowsMax  int64  `default:"-1" placeholder:"N" help:"Maximum number of invalid rows to skip (default: 1,000, or one in a hundred)."`
+	BadRowsFile string `type:"path" placeholder:"FILE" help:"Write all invalid rows to this file, with their locations. The first 20 are also printed."`
+	TempDir     string `type:"path" help:"Directory for sorting; needs 24 bytes per placement."`
+	By          string `help:"Name to record in the audit log (default: your user name)."`
+	Quiet       bool   `help:"Do not show progress."`
 	Discard     bool   `help:"Remove what an interrupted import has left, instead of importing."`
 }
 
-// badRowsShown is how many rows that cannot be used are printed.
+// badRowsShown is how many invalid rows are printed.
 const badRowsShown = 20
 
-// storeDir returns where the embedded store lies in a data directory.
+// storeDir returns the path of the embedded store in a data directory.
 func storeDir(dataDir string) string { return filepath.Join(dataDir, "board") }
 
 // Run imports, or removes what an interrupted import has left.
@@ -100,7 +100,7 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	return nil
 }
 
-// explain says how to go on after a failure.
+// explain adds recovery advice to an error.
 func (c *importCommand) explain(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
@@ -115,7 +115,7 @@ func (c *importCommand) explain(ctx context.Context, err error) error {
 	return err
 }
 
-// config turns flags into what is imported. What is impossible is a usage error.
+// config builds the import configuration from the flags. Invalid values are usage errors.
 func (c *importCommand) config(s *streams) (archive.ImportConfig, error) {
 	config := archive.ImportConfig{NowMs: time.Now().UnixMilli(), TempDir: c.TempDir, BadRowsMax: c.BadRowsMax, By: operator(c.By), Settings: board.DefaultSettings()}
 	var err error
@@ -135,7 +135,7 @@ func (c *importCommand) config(s *streams) (archive.ImportConfig, error) {
 	return config, nil
 }
 
-// layout sets the layout where flags name a part of it: the rest comes from the shape of the first file.
+// layout sets config.Layout if a flag overrides part of it. The format of the first file supplies the rest.
 func (c *importCommand) layout(config *archive.ImportConfig) error {
 	first, err := archive.OpenReader(config.Paths[0], 1, nil) // a wrong file ends the command before a directory is made
 	if err != nil {
@@ -177,11 +177,10 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 	return nil
 }
 
-// historyName matches the names of histories in a folder. Windows and cameras write them in capitals.
+// historyName matches the names of history files, ignoring case.
 var historyName = regexp.MustCompile(`(?i)\.(csv|tsv)(\.(gz|gzip|zst|bz2|zip))?$`)
 
-// historyFiles returns the files that are named, and those of folders that look like histories, by name. It lists the other files
-// of folders on out.
+// historyFiles expands each folder in names to its history files, sorted by name. It reports skipped files to out.
 func historyFiles(names []string, out io.Writer) ([]string, error) {
 	if len(names) == 0 {
 		return nil, usageError{errors.New("which files? Write: placed import FILE")}
@@ -189,7 +188,7 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 	var paths []string
 	for _, name := range names {
 		entries, err := os.ReadDir(name)
-		if err != nil { // a file, or nothing: that shows when it is opened
+		if err != nil { // not a folder; opening it reports any error
 			paths = append(paths, name)
 			continue
 		}
@@ -197,7 +196,7 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 		var others []string
 		for _, e := range entries {
 			switch n := e.Name(); {
-			case strings.HasPrefix(n, "."): // hidden; macOS adds such a file to each one on other disks
+			case strings.HasPrefix(n, "."): // hidden, such as the ._ files of macOS
 			case historyName.MatchString(n) && !e.IsDir():
 				paths = append(paths, filepath.Join(name, n))
 			default:
@@ -214,7 +213,7 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 	return paths, nil
 }
 
-// badRows prints the first rows that cannot be used, and writes all of them to a file.
+// badRows returns a callback that prints the first invalid rows and writes all of them to file.
 func badRows(bar *progressBar, out, file io.Writer) func(*archive.RowError) {
 	n := 0
 	return func(e *archive.RowError) {
@@ -236,7 +235,7 @@ func openEmbedded(dataDir string, s *streams) (*replaceableStore, error) {
 	return openHome(dataDir, slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: slog.LevelWarn})))
 }
 
-// discard removes the store of a board that an import has not ended.
+// discard removes the store of an unfinished import.
 func (c *importCommand) discard(ctx context.Context, s *streams) error {
 	dir := storeDir(c.DataDir)
 	if _, err := os.Stat(dir); err != nil {

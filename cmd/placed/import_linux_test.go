@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestBadRowsOnAFullDisk: the board is imported, and the command says that the file of what was left out is not whole.
+// TestBadRowsOnAFullDisk: the import succeeds, and the command reports that the file of bad rows is incomplete.
 func TestBadRowsOnAFullDisk(t *testing.T) {
 	path := history(t, "1490991480000,ann,1,1,1", "no row", "1490991481000,ann,2,2,2")
 	r := callLine(t.Context(), "import", "--data-dir", filepath.Join(t.TempDir(), "data"), "--quiet", "--bad-rows-file", "/dev/full", path)

@@ -55,8 +55,7 @@ func lastLine(text string) string {
 	return lines[max(0, len(lines)-2)]
 }
 
-// TestInterruptedImportIsNotServed: a board that an import has not ended is refused by serve, until the import ended or was
-// discarded.
+// TestInterruptedImportIsNotServed: serve refuses a partly imported board until the import is finished or discarded.
 func TestInterruptedImportIsNotServed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	path := history(t, "1490991480000,ada,4,33,13")
@@ -75,7 +74,7 @@ func TestInterruptedImportIsNotServed(t *testing.T) {
 	}
 }
 
-// begin leaves a board as an import does that was ended after its first commit.
+// begin creates the state of an import that was interrupted after its first commit.
 func begin(t *testing.T, dir string) {
 	t.Helper()
 	st, err := openEmbedded(dir, &streams{os.Stdout, os.Stderr})

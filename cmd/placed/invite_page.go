@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/internal/qr"
 )
 
-// invitePage is a page to print and cut up: it asks nobody for anything.
+// invitePage is a sheet of cards to print and cut up. It loads no external resources.
 var invitePage = template.Must(template.New("invites").Parse(`<!doctype html>
 <html lang="en">
 <head>
@@ -47,7 +47,7 @@ func writeInvitePage(w io.Writer, title string, invites []client.Invitation) err
 		if err != nil {
 			return fmt.Errorf("QR code of invite %s: %w", i.ID, err)
 		}
-		cards = append(cards, card{Name: string(i.Name), Link: i.Link, Code: template.HTML(code)}) // numbers and fixed text
+		cards = append(cards, card{Name: string(i.Name), Link: i.Link, Code: template.HTML(code)}) // safe: only numbers and fixed text
 	}
 	return invitePage.Execute(w, struct {
 		Title string

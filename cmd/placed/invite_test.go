@@ -21,7 +21,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// invited is a board on which everybody has an invite, on a store that outlives it.
+// invited starts an invite-only board on a persistent store.
 func invited(t *testing.T, dir string) *serving {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
@@ -48,8 +48,7 @@ func statusOf(err error) int {
 	return 0
 }
 
-// TestInvites lives through an evening: links are made and used on several devices, bad ones are refused, one guest is sent
-// away in the middle of a session, and after a restart all is as it was.
+// TestInvites creates links and uses them on several devices. It checks invalid links, a revocation during a session, and a restart.
 func TestInvites(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	s := invited(t, dir)
@@ -152,7 +151,7 @@ func flipped(link string) string {
 	return link[:at] + string(other) + link[at+1:]
 }
 
-// TestInvitesOnPaper prints links as CSV and as a page that asks nobody for anything; a scanner reads what is printed.
+// TestInvitesOnPaper prints links as CSV and as a self-contained page, and scans the QR codes.
 func TestInvitesOnPaper(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))
@@ -212,7 +211,7 @@ func TestInvitesOnPaper(t *testing.T) {
 	}
 }
 
-// TestInviteNamesTaken: names that cannot be are named, nothing is made, and no empty page is left behind.
+// TestInviteNamesTaken: the error lists the unusable names, and neither invites nor an empty page are created.
 func TestInviteNamesTaken(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))
@@ -281,7 +280,7 @@ func number(t *testing.T, text string) int {
 	return n
 }
 
-// TestInviteUsage: what cannot be is told in one line and makes nothing; a board without invites says so.
+// TestInviteUsage: invalid commands fail with one line and create nothing. A board without invites says so.
 func TestInviteUsage(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))

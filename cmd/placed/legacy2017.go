@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/transport/place2017"
 )
 
-// legacyAPI returns how the server builds its 2017 API.
+// legacyAPI returns the constructor of the server's 2017 API.
 func legacyAPI(config transport.Config, system *actors.System, registry *prometheus.Registry) func(*transport.LegacyHost) (transport.LegacyAPI, error) {
 	return func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 		legacy := place2017.DefaultConfig()

@@ -40,8 +40,8 @@ func makePrivate(f *os.File) (wasShared bool, err error) {
 	return true, nil
 }
 
-// prepareLinks makes sure, before invites are made, that their links can be written where nobody else reads them. It leaves no file
-// behind that was not there.
+// prepareLinks checks that path is writable and makes it private, before any invite is created.
+// If the check creates the file, it removes it again.
 func prepareLinks(path string, s *streams) error {
 	_, missing := os.Stat(path)
 	f, wasShared, err := openLinks(path)

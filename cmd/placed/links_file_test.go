@@ -45,7 +45,7 @@ func TestLinksAreSecretInFiles(t *testing.T) {
 		t.Fatalf("%+v", r)
 	}
 	for name, c := range map[string]struct {
-		args   []string // of invite; FILE stands for the file, which else is the standard output
+		args   []string // for ctl invite; FILE is replaced by the path, else the file is standard output
 		secret bool
 	}{
 		"an existing file":    {[]string{"create", "1", "--force", "--csv", "FILE"}, true},

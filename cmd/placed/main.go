@@ -29,16 +29,16 @@ import (
 type commands struct {
 	Serve   serveCommand   `cmd:"" default:"withargs" help:"Serve a board (the default)."`
 	Ctl     ctlCommand     `cmd:"" help:"Operate a running board."`
-	Import  importCommand  `cmd:"" help:"Make a board of placement histories in CSV files."`
+	Import  importCommand  `cmd:"" help:"Create a board from placement histories in CSV files."`
 	Export  exportCommand  `cmd:"" help:"Write a board's history, pictures of it, or a film."`
-	Backup  backupCommand  `cmd:"" help:"Write the board into one archive, of a running node or of a stopped one."`
-	Restore restoreCommand `cmd:"" help:"Put an archive in the place of the board of a stopped node."`
+	Backup  backupCommand  `cmd:"" help:"Back up the board of a running or stopped node."`
+	Restore restoreCommand `cmd:"" help:"Restore a backup on a stopped node."`
 	Version versionCommand `cmd:"" help:"Print the version."`
 
-	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and end."`
+	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
 
-// errUsage marks an error that is the caller's: exit code 2.
+// errUsage marks a usage error, which exits with code 2.
 var errUsage = errors.New("")
 
 type usageError struct{ error }
@@ -85,7 +85,7 @@ func newParser(ctx context.Context, stdout, stderr io.Writer) (*kong.Kong, error
 // exitCode carries the exit of --help out of the parser.
 type exitCode int
 
-// parseAndRun warns of environment variables that are unknown.
+// parseAndRun parses and runs a command, and returns the exit code. It warns about the environment variables in unknown.
 func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (code int) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -112,7 +112,7 @@ func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (c
 	return 0
 }
 
-// streams are where a command prints for people. What programs read exactly goes to data.
+// streams are a command's outputs, which escape control characters. For exact bytes, use the data method.
 type streams struct{ out, err io.Writer }
 
 type versionCommand struct{}

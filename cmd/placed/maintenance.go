@@ -32,7 +32,7 @@ func (k *maintenance) Backup(ctx context.Context, w io.Writer) error {
 	return refusedBy(backup.Write(ctx, w, k.store, version()))
 }
 
-// refusedBy marks what a store refuses, having done nothing.
+// refusedBy wraps an error in board.ErrRefused if the store refused the operation without changing anything.
 func refusedBy(err error) error {
 	if errors.Is(err, backup.ErrUnable) || errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
 		return fmt.Errorf("%w: %w", board.ErrRefused, err)
@@ -64,6 +64,6 @@ func (k *maintenance) Reset(ctx context.Context, by, why string) error {
 func (k *maintenance) startAnew() {
 	select {
 	case k.restart <- struct{}{}:
-	default: // it is to start anew already
+	default: // a restart is already pending
 	}
 }

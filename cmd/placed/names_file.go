@@ -13,13 +13,13 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
-// guest is a name in a file, and the line where it stands.
+// guest is a name from a file, with its line number.
 type guest struct {
 	name string
 	line int
 }
 
-// readNames reads a list of names, one a line, or a table with a heading above the names. saved tells how the file was saved.
+// readNames reads names from a list with one per line, or from a table with headings. saved is the file's encoding.
 func readNames(path string) (list []string, saved textfile.Encoding, err error) {
 	if path == "" {
 		return nil, "", nil
@@ -69,7 +69,7 @@ type row struct {
 	cells []string
 }
 
-// headingRowsMax is how many rows a title may take above the heading of the names.
+// headingRowsMax is how many rows are searched for the headings, which may follow a title.
 const headingRowsMax = 20
 
 // guestsOf returns the names of a list or table.
@@ -91,7 +91,7 @@ func guestsOf(text string) ([]guest, error) {
 	return listed(lines, 0)
 }
 
-// rowsOf reads a table. Rows without content do not count. With an error come the rows before it.
+// rowsOf parses a table and skips empty rows. On an error, it also returns the rows read so far.
 func rowsOf(text string, separator rune) ([]row, error) {
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = separator, -1, separator != '\t'
@@ -117,9 +117,9 @@ func rowsOf(text string, separator rune) ([]row, error) {
 	}
 }
 
-// Headings above people's names, in the languages of the page, the best first.
+// Headings of name columns, in the languages of the page and in order of preference.
 var (
-	// nameHeadings has no word that may stand in a row, like "guest" in "Ann;guest".
+	// nameHeadings omits words that may appear as data, such as "guest" in "Ann;guest".
 	nameHeadings = []string{
 		"name", "names", "full name", "guest name", "display name", "player name", "user name", "username", "nickname", "guests", "players",
 		"participants", "attendees", "namen", "gäste", "teilnehmer", "nombre", "nombres", "nom", "noms", "invités", "imię i nazwisko",
@@ -128,7 +128,7 @@ var (
 	lastHeadings  = []string{"last name", "lastname", "surname", "family name", "nachname", "familienname", "apellidos", "apellido", "nom", "nazwisko"}
 )
 
-// headingOf returns how a cell is compared with headings.
+// headingOf normalises a cell for comparison with the headings.
 func headingOf(cell string) string {
 	return strings.NewReplacer("_", " ", "-", " ").Replace(strings.ToLower(cell))
 }
@@ -169,8 +169,8 @@ func guestsUnder(columns []int, rows []row) []guest {
 	return guests
 }
 
-// listed returns the names of a list, one a line, from a line on. Columns on every line are a table without headings. It is
-// refused, since any column may have the names, unless only one has content or the whole list is on one line.
+// listed returns the names in lines[from:], one per line. It rejects a table without headings, because any column could hold the names.
+// A table with a single row, or one filled cell per row, is accepted.
 func listed(lines []string, from int) ([]guest, error) {
 	var rows []row
 	guests, table := []guest{}, true

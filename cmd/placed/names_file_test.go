@@ -50,7 +50,7 @@ func TestNameLists(t *testing.T) {
 	}
 }
 
-// TestNameListsThatAreUnclear: an invite is one name's for ever, so an unclear list makes none.
+// TestNameListsThatAreUnclear: an invite's name is permanent, so an ambiguous list creates no invites.
 func TestNameListsThatAreUnclear(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string

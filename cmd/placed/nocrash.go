@@ -4,8 +4,8 @@ package main
 
 import "github.com/placed-board/placed/actors"
 
-// crashPoint returns nothing: only the tests' build of the program can be told to crash.
+// crashPoint returns nil: only test builds have crash points.
 func crashPoint() func(point string) { return nil }
 
-// wrongClock returns nothing: only the tests' build of the program can be told a wrong time.
+// wrongClock returns nil: only test builds can shift the clock.
 func wrongClock() actors.Clock { return nil }

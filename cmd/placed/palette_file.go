@@ -62,7 +62,7 @@ func paletteOf(text []byte) ([]board.PaletteEntry, error) {
 	return palette, nil
 }
 
-// paletteLines reads one colour a line, and its name behind it if it has one.
+// paletteLines parses one colour per line, optionally followed by its name.
 func paletteLines(text string) ([]board.PaletteEntry, error) {
 	var palette []board.PaletteEntry
 	for i, line := range strings.Split(text, "\n") {
@@ -131,7 +131,7 @@ func paletteEntry(value any) (board.PaletteEntry, error) {
 	return entry, nil
 }
 
-// label tells an entry by its name, if it has one.
+// label returns an entry's name as a prefix for errors, or "" if it has none.
 func label(fields map[string]any) string {
 	if name, ok := fields["name"].(string); ok {
 		return strconv.Quote(name) + ": "
@@ -141,7 +141,7 @@ func label(fields map[string]any) string {
 
 // parseColour reads a number below 0x1000000, a hexadecimal colour as "#F00", "#FF0000" or "FF0000", or a list of red, green and blue.
 func parseColour(value any) (uint32, error) {
-	shown, _ := json.Marshal(value) // which came from JSON
+	shown, _ := json.Marshal(value) // cannot fail for a string or a decoded JSON value
 	fault := fmt.Errorf(`%s is no colour: write it like "#FF0000"`, shown)
 	switch v := value.(type) {
 	case float64:
@@ -150,7 +150,7 @@ func parseColour(value any) (uint32, error) {
 		}
 	case string:
 		digits := strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(v)), "#"), "0x")
-		if len(digits) == 3 && strings.Contains(v, "#") { // 234 may be a number
+		if len(digits) == 3 && strings.Contains(v, "#") { // without #, "234" could be a decimal number
 			digits = string([]byte{digits[0], digits[0], digits[1], digits[1], digits[2], digits[2]})
 		}
 		if rgb, err := strconv.ParseUint(digits, 16, 24); err == nil && len(digits) == 6 {

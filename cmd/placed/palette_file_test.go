@@ -46,7 +46,7 @@ func TestPaletteFiles(t *testing.T) {
 	}
 }
 
-// TestPalettesThatAreWrong: what is missing must not turn the board black. The error names the entry and the fix.
+// TestPalettesThatAreWrong: a missing colour must not turn tiles black. The error names the entry and the fix.
 func TestPalettesThatAreWrong(t *testing.T) {
 	for text, says := range map[string]string{
 		"":                     "no colours",

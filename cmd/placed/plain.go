@@ -22,7 +22,7 @@ import (
 // This file turns errors into messages for users: without the package names and requests that errors contain for developers.
 
 var (
-	// packagePrefixes stand at the begin of an error or behind another one.
+	// packagePrefixes matches package names at the start of an error or of a wrapped error.
 	packagePrefixes   = regexp.MustCompile(`(^|: |; |\()(?:(?:actors|archive|backup|client|cluster|export|identity|import|invites|pebble|restore|store|transport|wire): )+`)
 	refusedConnection = regexp.MustCompile(`dial tcp (\S+): connect: connection refused`)
 	requestPrefix     = regexp.MustCompile(`client: [A-Z]+ /\S*: `)
@@ -47,7 +47,7 @@ func plainText(err error) string {
 	return refusedConnection.ReplaceAllString(packagePrefixes.ReplaceAllString(text, "$1"), "nobody listens at $1")
 }
 
-// problemText tells why a node did not do what it was asked.
+// problemText explains why a node refused a request.
 func problemText(p *client.Problem) string {
 	switch {
 	case p.Code == "admin_token" && os.Getenv("PLACED_ADMIN_TOKEN") != "":
@@ -68,7 +68,7 @@ func problemText(p *client.Problem) string {
 	return text
 }
 
-// requestText tells why a node was not reached.
+// requestText explains why a node could not be reached.
 func requestText(e *url.Error) string {
 	node := e.URL
 	if u, err := url.Parse(e.URL); err == nil {
@@ -93,12 +93,12 @@ func requestText(e *url.Error) string {
 	return fmt.Sprintf("%s does not answer as it should: %v", node, e.Err)
 }
 
-// fileText tells why a file cannot be used.
+// fileText explains why a file cannot be used.
 func fileText(e *fs.PathError) string {
 	folder := filepath.Dir(e.Path)
 	_, err := os.Stat(folder)
 	switch {
-	case errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) && strings.HasPrefix(filepath.Base(e.Path), "."): // a name of ours, until it is whole
+	case errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) && strings.HasPrefix(filepath.Base(e.Path), "."): // our temporary file, whose name the user does not know
 		return fmt.Sprintf("the folder %s does not exist", folder)
 	case errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist):
 		return fmt.Sprintf("%s: there is no folder %s", e.Path, folder)
@@ -110,7 +110,7 @@ func fileText(e *fs.PathError) string {
 	return fmt.Sprintf("%s: %v", e.Path, e.Err)
 }
 
-// listenError says why nobody can listen on the address of a flag, and what to do.
+// listenError explains why listening on an address failed, and which flag to change.
 func listenError(flag, address string, err error) error {
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// internals are what errors for people never speak of: packages, requests, statuses, Go's own words.
+// internals matches details that must not appear in users' errors: packages, requests, statuses and Go terms.
 var internals = regexp.MustCompile(`\b(client|transport|actors|archive|store|board|pebble|backup|cluster): |/admin/v1|\b(GET|POST|PUT|DELETE|Get|Post|Put)\b|\b[45]\d\d\b|\([a-z]+_?[a-z]+\):|netip|dial tcp|context |no such file|resource temp|unexpected`)
 
 // TestErrorsSayWhatToDo makes commands fail against a real node, and reads what they say.
@@ -32,7 +32,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	at := func(admin string) []string { return []string{"ctl", "--admin", admin, "--data-dir", s.dir, "status"} }
 	start := []string{"serve", "--data-dir", other, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 	for _, c := range []struct {
-		args []string // of one word each, or a line
+		args []string // separate arguments, or one command line
 		says string
 	}{
 		{append(ctl, "unban", "John"), `did you mean "John Smith"?`},

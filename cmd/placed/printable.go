@@ -7,15 +7,15 @@ import (
 	"unicode/utf8"
 )
 
-// printable is a stream for people to read: whatever guests, operators and files put into names, notes and messages, a terminal
-// shows it and obeys none of it. Control characters and marks that turn text around come out as in JSON, like \u001b, so that JSON
-// stays the same data. Line ends and tabs stay.
+// printable is a writer that keeps untrusted text from controlling the terminal.
+// It escapes control characters and bidirectional overrides as JSON does (\u001b), so JSON output keeps its meaning.
+// Newlines and tabs pass through.
 type printable struct{ w io.Writer }
 
 // Write implements io.Writer. A character must not be split between two calls.
 func (p printable) Write(text []byte) (int, error) {
-	var out []byte // once something had to change
-	from := 0      // of what is not yet in out
+	var out []byte // nil until something is escaped
+	from := 0      // start of the text not yet copied to out
 	for i := 0; i < len(text); {
 		if b := text[i]; b >= ' ' && b < 0x7f || b == '\n' || b == '\t' {
 			i++
@@ -42,7 +42,7 @@ func (p printable) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// data returns where a command writes exact bytes, as of an archive. On a terminal they are made printable too.
+// data returns the writer for exact bytes, such as an archive. On a terminal, it still escapes them.
 func (s *streams) data() io.Writer {
 	if terminal(s.out) {
 		return s.out
@@ -50,7 +50,7 @@ func (s *streams) data() io.Writer {
 	return bare(s.out)
 }
 
-// bare returns the stream below, which takes every byte as it is.
+// bare unwraps a printable writer.
 func bare(w io.Writer) io.Writer {
 	if p, ok := w.(printable); ok {
 		return p.w

@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestPrintable: a terminal shows what was typed and obeys none of it; names in every script stay as they are.
+// TestPrintable: control characters are escaped, and names in any script are unchanged.
 func TestPrintable(t *testing.T) {
 	for text, want := range map[string]string{
 		"plain\ttext\n": "plain\ttext\n",
@@ -33,12 +33,12 @@ func TestPrintable(t *testing.T) {
 	}
 }
 
-// commanding reports whether a terminal would obey something in the text.
+// commanding reports whether the text has characters that control a terminal.
 func commanding(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' })
 }
 
-// TestNothingTypedCommandsTheTerminal goes through what placed prints of a board whose notes and messages hold escape sequences.
+// TestNothingTypedCommandsTheTerminal checks the output for a board whose notes and messages contain escape sequences.
 func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 	const evil = "\x1b]0;owned\x07\u009b2J"
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100")
@@ -69,7 +69,7 @@ func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 	}
 }
 
-// TestNoFileCommandsTheTerminal: neither an archive nor a history does.
+// TestNoFileCommandsTheTerminal: escape sequences in archives and histories do not reach the terminal.
 func TestNoFileCommandsTheTerminal(t *testing.T) {
 	const evil = "\x1b]0;owned\x07"
 	dir := t.TempDir()

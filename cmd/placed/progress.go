@@ -17,17 +17,17 @@ const (
 	barWidth  = 30
 )
 
-// progressBar shows how far a command is: one line that changes, on a terminal; elsewhere a line now and then.
+// progressBar shows a command's progress. It redraws one line on a terminal, and prints periodic lines elsewhere.
 type progressBar struct {
 	out    io.Writer
 	quiet  bool
 	phase  archive.Phase
-	begun  time.Time // the phase
-	last   time.Time // shown
+	begun  time.Time // when the phase began
+	last   time.Time // when progress was last shown
 	showed bool      // the line on the terminal is not empty
 }
 
-// show takes how far it is; it is cheap when nothing is due.
+// show prints the progress if an update is due. Otherwise it is cheap.
 func (b *progressBar) show(p archive.Progress) {
 	now := time.Now()
 	if b.quiet {
@@ -71,7 +71,7 @@ func (b *progressBar) clear() {
 	}
 }
 
-// isTerminal reports whether w is a terminal.
+// terminal reports whether w is a terminal.
 func terminal(w io.Writer) bool {
 	file, ok := bare(w).(*os.File)
 	if !ok {

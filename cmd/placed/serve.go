@@ -29,11 +29,11 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// Times of a stop.
+// Timeouts for shutting down and for opening the store.
 const (
-	drainTimeout = 10 * time.Second // from the end of --drain-notice on
+	drainTimeout = 10 * time.Second // starts after --drain-notice
 	stopTimeout  = 10 * time.Second // to write snapshots
-	cutTimeout   = time.Second      // the same, when the drain has used up its time: what hangs then, as on a full disk, goes on hanging
+	cutTimeout   = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
 	openTimeout  = 60 * time.Second
 )
 
@@ -42,30 +42,30 @@ type serveCommand struct {
 	AdminListen string `default:"localhost:8081" help:"Address of the operators' listener; empty for none."`
 	DataDir     string `default:"./placed-data" type:"path" help:"Directory of the embedded store and of the secrets: admin token, metrics token, session key."`
 
-	Store string `default:"pebble" enum:"pebble,cassandra,mem" help:"Where the board is kept: ${enum}. mem loses it at the end."`
+	Store string `default:"pebble" enum:"pebble,cassandra,mem" help:"Where the board is stored: ${enum}. mem loses it on exit."`
 
 	cassandraFlags `embed:"" group:"The board in Cassandra, with --store cassandra:"`
 	clusterFlags   `embed:"" group:"Edges, and several nodes on Cassandra:"`
 	publicFlags    `embed:"" group:"Signing in, TLS and proxies:"`
 
-	Width      int           `default:"1000" group:"A board that does not exist yet:" help:"Tiles, 1 to 10000."`
-	Height     int           `default:"1000" group:"A board that does not exist yet:" help:"Tiles, 1 to 10000."`
-	Cooldown   time.Duration `default:"5m" group:"A board that does not exist yet:" help:"Between two tiles of a user, 0 to 24h."`
-	RegionSize int           `default:"100" group:"A board that does not exist yet:" help:"Tiles, a multiple of 100."`
+	Width      int           `default:"1000" group:"A board that does not exist yet:" help:"Width in tiles, 1 to 10000."`
+	Height     int           `default:"1000" group:"A board that does not exist yet:" help:"Height in tiles, 1 to 10000."`
+	Cooldown   time.Duration `default:"5m" group:"A board that does not exist yet:" help:"Wait between a user's placements, 0 to 24h."`
+	RegionSize int           `default:"100" group:"A board that does not exist yet:" help:"Side of a region in tiles, a multiple of 100."`
 
 	Unlimited             []addresses `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
-	ConnectionsPerAddress int         `default:"2000" group:"Limits:" help:"Open connections of one address (IPv6: a /64), unless placed ctl settings set gives another limit."`
-	RequestsPerSecond     int         `default:"1000" group:"Limits:" help:"HTTP requests of one address, unless the settings give another limit."`
-	SignInsPerHour        int         `default:"500" group:"Limits:" help:"New guests of one IPv4 /24 or IPv6 /48, unless the settings give another limit."`
-	MessagesPerSecond     int         `default:"20" group:"Limits:" help:"Messages of one session."`
-	SessionsMax           int         `default:"100000" group:"Limits:" help:"Sessions of this node."`
+	ConnectionsPerAddress int         `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
+	RequestsPerSecond     int         `default:"1000" group:"Limits:" help:"Maximum HTTP request rate per address. The live settings can override it."`
+	SignInsPerHour        int         `default:"500" group:"Limits:" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48. The live settings can override it."`
+	MessagesPerSecond     int         `default:"20" group:"Limits:" help:"Maximum message rate per session."`
+	SessionsMax           int         `default:"100000" group:"Limits:" help:"Maximum websocket sessions on this node."`
 
-	AllowedOrigins []string `help:"Origins besides the own host that may open sessions, as https://example.org."`
-	BasePath       string   `help:"Path below which everything public is served, as /board; a proxy passes it on unchanged."`
+	AllowedOrigins []string `help:"Other origins that may open sessions, such as https://example.org."`
+	BasePath       string   `help:"Prefix of all public paths, such as /board. A proxy must not strip it."`
 	EmbedOrigins   []string `help:"Origins whose pages may show the board in a frame, as https://example.org."`
-	SecureCookies  bool     `help:"Mark cookies as fit for TLS only: set it when people come through a TLS proxy."`
+	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy."`
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
-	LogLevel       string   `default:"info" enum:"debug,info,warn,error" help:"${enum}."`
+	LogLevel       string   `default:"info" enum:"debug,info,warn,error" help:"Log level: ${enum}."`
 }
 
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
@@ -175,7 +175,7 @@ func (c *serveCommand) serve(ctx context.Context, server *transport.Server, k *m
 	go func() {
 		select {
 		case <-k.restart:
-			k.restart <- struct{}{} // runOnce looks at it
+			k.restart <- struct{}{} // put it back for runOnce
 			cancel()
 		case <-over.Done():
 		}
@@ -223,7 +223,7 @@ func (c *serveCommand) listen(server *transport.Server) error {
 	return nil
 }
 
-// addresses is a prefix of addresses; a bare address stands for itself alone.
+// addresses is an IP prefix. A bare address matches only itself.
 type addresses struct{ netip.Prefix }
 
 // UnmarshalText reads "10.0.0.0/8", "10.0.0.1" or "::1".
@@ -247,7 +247,7 @@ func prefixes(list []addresses) []netip.Prefix {
 	return out
 }
 
-// checkAddresses refuses addresses that nobody can listen on.
+// checkAddresses validates the listen addresses.
 func (c *serveCommand) checkAddresses() error {
 	for _, a := range []struct{ flag, address string }{{"--listen", c.Listen}, {"--admin-listen", c.AdminListen}} {
 		if a.flag == "--admin-listen" && a.address == "" {
@@ -275,7 +275,7 @@ func (c *serveCommand) logger(s *streams) *slog.Logger {
 	return slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: level}))
 }
 
-// board returns what a board that does not exist yet begins with.
+// board returns the initial settings for a new board.
 func (c *serveCommand) board() (board.Settings, error) {
 	b := board.DefaultSettings()
 	b.Width, b.Height, b.RegionSize = c.Width, c.Height, c.RegionSize
@@ -329,7 +329,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 	}
 }
 
-// asStore turns a store of a concrete type into a Store, and a nil one with an error into a nil Store.
+// asStore converts a concrete store to a store.Store. On an error it returns a nil interface, not a typed nil.
 func asStore[S store.Store](s S, err error) (store.Store, error) {
 	if err != nil {
 		return nil, err
@@ -337,8 +337,8 @@ func asStore[S store.Store](s S, err error) (store.Store, error) {
 	return s, nil
 }
 
-// transportConfig returns the public server's settings, with the secrets of the data directory or the environment. What is
-// impossible is refused before anything is written.
+// transportConfig returns the server's configuration, with secrets from the environment or the data directory.
+// It validates the flags before it writes anything.
 func (c *serveCommand) transportConfig() (transport.Config, error) {
 	config := transport.DefaultConfig()
 	config.Listen, config.AdminListen, config.Version, config.Web = c.Listen, c.AdminListen, version(), web.FS()

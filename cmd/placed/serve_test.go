@@ -103,7 +103,7 @@ func (s *serving) ctl(args ...string) result {
 	return callLine(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
 }
 
-// statusClient takes any certificate: it asks nothing that matters.
+// statusClient skips certificate checks, because it sends nothing secret.
 var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
 func status(url string) int {
@@ -134,7 +134,7 @@ func await(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// TestDrainNotice: a node that stops takes connections for a while and says that it is not ready, and has its whole time afterwards.
+// TestDrainNotice: a stopping node accepts connections while it reports not ready. The drain timeout starts afterwards.
 func TestDrainNotice(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--drain-notice", "3s")
 	s.cancel()
@@ -147,8 +147,7 @@ func TestDrainNotice(t *testing.T) {
 	}
 }
 
-// TestServeOnLoopback: a start prints where to go, all of which works, and how to let others in; its secrets are nobody
-// else's to read; a stop ends it with code 0.
+// TestServeOnLoopback: serve prints working addresses and how to let others in, keeps its secrets private, and exits with code 0.
 func TestServeOnLoopback(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "300", "--cooldown", "90s")
 	out := s.stdout.String()
@@ -192,7 +191,7 @@ func TestServeToOthers(t *testing.T) {
 	}
 }
 
-// TestServeByEnvironment: every flag comes from the environment too, and a flag goes before it.
+// TestServeByEnvironment: flags can come from the environment, and the command line takes precedence.
 func TestServeByEnvironment(t *testing.T) {
 	t.Setenv("PLACED_LISTEN", "127.0.0.1:0")
 	t.Setenv("PLACED_ADMIN_LISTEN", "127.0.0.1:0")
@@ -210,7 +209,7 @@ func TestServeByEnvironment(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(s.dir, adminTokenFile)); !os.IsNotExist(err) {
 		t.Errorf("a token was written though the environment gives one: %v", err)
 	}
-	// What a server's environment says about a new board is no business of an operator's change.
+	// Variables that describe a new board must not affect settings set.
 	decode(t, s.ctl("-o", "json", "settings", "set", "--frozen"), &record)
 	if record.Width != 200 || record.Height != 400 || record.CooldownMs != 7000 || !record.Frozen {
 		t.Errorf("freezing made the board %+v", record)
@@ -232,7 +231,7 @@ func decode(t *testing.T, r result, into any) {
 	}
 }
 
-// failsWith sees a command fail with one line.
+// failsWith checks that a command failed with one line that contains the words.
 func failsWith(t *testing.T, r result, words ...string) {
 	t.Helper()
 	if r.code != 1 || r.stdout != "" || !oneLineOnly(r.stderr) {
@@ -245,7 +244,7 @@ func failsWith(t *testing.T, r result, words ...string) {
 	}
 }
 
-// TestStartsThatFail say why in one line.
+// TestStartsThatFail: a failed start explains why in one line.
 func TestStartsThatFail(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

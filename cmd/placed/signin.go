@@ -20,31 +20,31 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// publicFlags are about who people are and how they reach the node.
+// publicFlags configure sign-in, TLS and proxies.
 type publicFlags struct {
-	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," help:"How people sign in, on all nodes and from now on (default: as when the board was last served; a new one is open). open: everybody takes a name or stays anonymous; invite: by a link of their own (placed ctl invite); accounts: at Discord, GitHub, Google or another provider; jwt: by tokens of an identity provider; proxy: a proxy in front names them."`
+	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," help:"Sign-in mode, stored for all nodes and later starts (default: the board's last mode; open for a new board). open: choose a name or stay anonymous; invite: personal links (placed ctl invite); accounts: Discord, GitHub, Google or another provider; jwt: tokens from an identity provider; proxy: a header from a trusted proxy."`
 	AccountsFile string        `type:"path" help:"With --auth=accounts: the providers as JSON, which PLACED_ACCOUNTS may hold instead. Reloaded when it changes."`
-	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"The one algorithm of the tokens: HS256, RS256 or EdDSA, which is also called Ed25519."`
-	JWTKeyFile   string        `type:"path" help:"Public key or certificate of the provider, PEM; of HS256 the secret, which PLACED_JWT_SECRET may hold instead. Read anew when it changes."`
-	JWKSFile     string        `type:"path" help:"JSON Web Key Set of the provider. Read anew when it changes."`
-	JWTIssuer    string        `help:"What the tokens' iss must be."`
-	JWTAudience  string        `help:"What their aud must be or hold."`
+	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"Signing algorithm to accept: HS256, RS256 or EdDSA (also called Ed25519)."`
+	JWTKeyFile   string        `type:"path" help:"The provider's public key or certificate, PEM. For HS256, the secret, which PLACED_JWT_SECRET may hold instead. Reloaded when it changes."`
+	JWKSFile     string        `type:"path" help:"JSON Web Key Set of the provider. Reloaded when it changes."`
+	JWTIssuer    string        `help:"Required value of the iss claim."`
+	JWTAudience  string        `help:"Value that the aud claim must equal or contain."`
 	JWTClaim     string        `default:"sub" help:"The claim with the user's name."`
-	JWTCookie    string        `help:"A cookie of the provider on this site that holds the token."`
+	JWTCookie    string        `help:"Name of a cookie on this site that holds the provider's token."`
 	AuthHeader   string        `default:"X-Forwarded-User" help:"The header in which a trusted proxy names the user."`
-	AuthRecheck  time.Duration `default:"10m" help:"With --auth=proxy: how long a page stays connected before the proxy has to name its user again. Whoever is signed out there can place for so long."`
-	PublicURL    string        `name:"public-url" help:"Where people find the page, as https://board.example.org: for links, and for account providers."`
+	AuthRecheck  time.Duration `default:"10m" help:"With --auth=proxy: the longest time before a page must reconnect through the proxy. A signed-out user can keep placing until then."`
+	PublicURL    string        `name:"public-url" help:"The page's URL, such as https://board.example.org. Used in links and for account providers."`
 	SignInURL    string        `name:"sign-in-url" help:"Where people sign in, with jwt and proxy: the page sends them there."`
 
-	TLSCert        string      `type:"path" help:"Certificate of both listeners with its chain, PEM; read anew when it changes. The operators' listener takes plain HTTP as well."`
-	TLSKey         string      `type:"path" help:"Its key, PEM."`
-	TrustedProxies []addresses `placeholder:"ADDRESS,..." help:"Addresses of caches and proxies in front, whose X-Forwarded-For tells the true address of a client."`
+	TLSCert        string      `type:"path" help:"PEM certificate chain for both listeners; reloaded when it changes. The operators' listener also accepts plain HTTP."`
+	TLSKey         string      `type:"path" help:"Private key for --tls-cert, PEM."`
+	TrustedProxies []addresses `placeholder:"ADDRESS,..." help:"Addresses of caches and proxies whose X-Forwarded-For header is trusted."`
 
-	DrainNotice time.Duration `default:"0s" help:"How long a node that stops still takes connections while /readyz fails, so that a balancer notices first."`
+	DrainNotice time.Duration `default:"0s" help:"How long a stopping node keeps accepting connections while /readyz fails, so that load balancers notice first."`
 }
 
-// apply puts the flags into the public server's settings. Files are looked at now, before anything is written. Without --auth the board says
-// later how people sign in (settleAuth).
+// apply copies the flags to config and checks their files, before anything is written.
+// Without --auth, settleAuth sets the sign-in mode later.
 func (f *publicFlags) apply(config *transport.Config) error {
 	config.AuthHeader, config.JWTCookie = f.AuthHeader, f.JWTCookie
 	config.AuthRecheck, config.SignInURL, config.PublicURL = f.AuthRecheck, f.SignInURL, f.PublicURL
@@ -56,7 +56,7 @@ func (f *publicFlags) apply(config *transport.Config) error {
 		}
 	}
 	if f.TLSCert == "" || f.TLSKey == "" {
-		return nil // Validate tells of one without the other
+		return nil // Validate reports if only one is set
 	}
 	if _, err := tls.LoadX509KeyPair(f.TLSCert, f.TLSKey); err != nil {
 		return fmt.Errorf("--tls-cert %s with --tls-key %s: %w", f.TLSCert, f.TLSKey, err)
@@ -64,7 +64,7 @@ func (f *publicFlags) apply(config *transport.Config) error {
 	return nil
 }
 
-// applyAuth sets how people sign in, with the flags for that way. An error names the flags that are missing.
+// applyAuth configures a sign-in mode from its flags. An error names the missing flags.
 func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 	config.Auth = auth.Mode(mode)
 	if err := f.applyAccounts(config); err != nil {
@@ -121,7 +121,7 @@ func (f *publicFlags) applyAccounts(config *transport.Config) error {
 	return nil
 }
 
-// openSignIn sets how people sign in, and opens the book of names. The returned function closes the book.
+// openSignIn sets the sign-in mode and opens the invites service, which records who owns each name. The returned function closes it.
 func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
 	nothing := func() {}
 	if err := f.settleAuth(ctx, k, config); err != nil {
@@ -139,14 +139,14 @@ func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actor
 }
 
 const (
-	// authTimeout bounds how long a start waits until the settings hold how people sign in.
+	// authTimeout bounds how long a starting node tries to store the sign-in mode.
 	authTimeout = 10 * time.Second
-	// authLookEvery is how often a node looks whether another one was started with another --auth.
+	// authLookEvery is how often a node checks whether another node has changed the sign-in mode.
 	authLookEvery = time.Second
 )
 
-// settleAuth sets how people sign in: as --auth says, or else as when the board was last served. The settings of the board record a
-// change for other nodes and later starts. Starting an old board as before makes no new version of its settings.
+// settleAuth takes the sign-in mode from --auth, or else from the board.
+// It stores a changed mode in the settings, for other nodes and later starts. An unchanged mode creates no new version.
 func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *transport.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
 	defer cancel()
@@ -180,7 +180,7 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 	return nil
 }
 
-// keptAuth returns the board's sign-in mode. Boards from before this setting existed have the mode in which their book began.
+// keptAuth returns the board's sign-in mode. For boards older than that setting, it infers the mode from their invites.
 func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
 	if settings.SignIn != "" {
 		return settings.SignIn, nil
@@ -207,7 +207,7 @@ func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config tra
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
 			k.log.Error("people sign in to this board in another way now, and this node lacks the flags for it: start it again with them", "auth", mode, "err", err)
-			served = mode // say it once
+			served = mode // log only once
 			continue
 		}
 		k.log.Info("people sign in to this board in another way now: the node restarts", "auth", mode)
@@ -216,7 +216,7 @@ func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config tra
 	}
 }
 
-// scheme returns how the public listener's addresses begin.
+// scheme returns the public listener's URL scheme, including "://".
 func (f *publicFlags) scheme() string {
 	if f.TLSCert != "" {
 		return "https://"

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// signsInBy returns how people sign in, as the page hears it.
+// signsInBy returns the sign-in mode that the page sees.
 func (s *serving) signsInBy() string {
 	s.t.Helper()
 	res, err := http.Get(s.board + "/api/v1/config")
@@ -39,8 +39,8 @@ func (s *serving) signsInBy() string {
 	return config.Auth
 }
 
-// TestSignInIsRemembered: a host who forgets --auth=invite at a later start finds the guests signed in, and nobody can take their names.
-// That holds after a reset and on a board restored from a backup, until somebody names another way.
+// TestSignInIsRemembered: a board stays invite-only when a later start omits --auth=invite.
+// The mode also survives a reset and a restore, until --auth changes it.
 func TestSignInIsRemembered(t *testing.T) {
 	dir, backup := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
 	start := func(dir, want string, args ...string) *serving {
@@ -130,7 +130,7 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 	}
 }
 
-// member is a node of a cluster on a shared store, without listeners for people.
+// member is a cluster node on a shared store, without HTTP listeners.
 type member struct {
 	*maintenance
 	publicFlags
@@ -173,8 +173,8 @@ func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *membe
 	return m
 }
 
-// TestNodesAgreeHowPeopleSignIn: of nodes that start at the same time only one is told --auth=invite; the others follow by starting anew. An
-// old board with invites counts as invited to.
+// TestNodesAgreeHowPeopleSignIn: nodes start together and only one has --auth=invite; the others restart to follow it.
+// An old board with invites counts as invite-only.
 func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 	core := mem.NewCore()
 	members := []*member{joinAs(t, core, "")}

@@ -45,7 +45,7 @@ func TestTLSFromEndToEnd(t *testing.T) {
 	}
 }
 
-// TestTLSFilesAreChecked: half of a pair, or files that are none, are told before anything is written.
+// TestTLSFilesAreChecked: an incomplete pair or invalid files are reported before anything is written.
 func TestTLSFilesAreChecked(t *testing.T) {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
@@ -70,7 +70,7 @@ func TestTLSFilesAreChecked(t *testing.T) {
 	}
 }
 
-// TestJWTFlags: half of what an identity provider needs, secrets in the wrong place and keys that are none are told in one line.
+// TestJWTFlags: missing flags, misplaced secrets and invalid keys are reported in one line.
 func TestJWTFlags(t *testing.T) {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
@@ -107,7 +107,8 @@ func TestJWTFlags(t *testing.T) {
 	}
 }
 
-// TestJWTFromEndToEnd signs in with a token of a provider, by the Go client, and places; another key's token gets nowhere.
+// TestJWTFromEndToEnd signs in with a provider's token through the Go client and places a tile.
+// A token signed with another key is refused.
 func TestJWTFromEndToEnd(t *testing.T) {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

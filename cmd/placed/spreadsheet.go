@@ -2,15 +2,15 @@ package main
 
 import "regexp"
 
-// Spreadsheets run a cell as a formula if it begins like one. Guests choose their names, and the links of all guests stand beside
-// them. An apostrophe makes such a cell text. Where spreadsheets split at semicolons, the part behind one counts as a cell too.
+// Guests choose their names, and the CSV file holds everybody's links, so a name must never run as a spreadsheet formula.
+// A leading apostrophe marks a cell as text. Some spreadsheets split at semicolons, so text after a separator is escaped too.
 var (
 	formula     = regexp.MustCompile(`(^|[;,\t])('*[=+\-@\t\r＝＋－＠])`)
 	safeFormula = regexp.MustCompile(`(^|[;,\t])'('*[=+\-@\t\r＝＋－＠])`)
 )
 
-// safeCell returns a cell that no spreadsheet takes for a formula.
+// safeCell escapes text that a spreadsheet would run as a formula.
 func safeCell(text string) string { return formula.ReplaceAllString(text, "${1}'${2}") }
 
-// plainCell returns the text of which safeCell made the cell.
+// plainCell reverses safeCell.
 func plainCell(cell string) string { return safeFormula.ReplaceAllString(cell, "${1}${2}") }

@@ -7,9 +7,9 @@ import (
 	"github.com/placed-board/placed/internal/spelling"
 )
 
-// This file finds what people mean by a name that does not exist.
+// This file suggests replacements for unknown flags and commands.
 
-// flagMeanings has, for words that people try as flags, the flags that they may mean; those that a command has count.
+// flagMeanings maps words that people try as flags to real flags. The first one that the command has is suggested.
 var flagMeanings = meanings(`
 	duration time length minutes hours days until end expires: for valid-for frozen-until to
 	message msg text banner notice announce say news: announcement reason
@@ -40,7 +40,7 @@ var flagMeanings = meanings(`
 	limit rate: requests-per-second
 `)
 
-// commandMeanings has, for words that people try as commands, the commands that they may mean.
+// commandMeanings maps words that people try as commands to real commands.
 var commandMeanings = meanings(`
 	pardon unblock forgive allow unmute: ctl unban
 	block kick mute exclude: ctl ban
@@ -65,7 +65,7 @@ var commandMeanings = meanings(`
 	picture image png film gif timelapse: export
 `)
 
-// meanings reads lines of words, a colon, and what they may mean.
+// meanings parses lines of the form "word word: meaning".
 func meanings(table string) map[string]string {
 	out := map[string]string{}
 	for line := range strings.Lines(strings.TrimSpace(table)) {
@@ -77,7 +77,7 @@ func meanings(table string) map[string]string {
 	return out
 }
 
-// meantFlag returns the flag that somebody means by a name that none has, "" if that is not clear. Names have no hyphens in front.
+// meantFlag returns the best suggestion for an unknown flag, or "". Names have no leading hyphens.
 func meantFlag(name string, flags []string) string {
 	alike := spelling.Closest(name, flags)
 	if len(alike) > 0 && spelling.Difference(name, alike[0]) < spelling.Begin {

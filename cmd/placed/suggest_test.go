@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestUsageSaysWhatToType: a command line that is not understood is answered by what somebody meant.
+// TestUsageSaysWhatToType: an invalid command line gets a suggestion.
 func TestUsageSaysWhatToType(t *testing.T) {
 	for line, says := range map[string]string{
 		"ctl pardon ann":              "Did you mean: placed ctl unban",
@@ -56,7 +56,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 	}
 }
 
-// TestNoSuggestionAtRandom: what is like nothing is not taken for anything.
+// TestNoSuggestionAtRandom: a word that resembles no command or flag gets no suggestion.
 func TestNoSuggestionAtRandom(t *testing.T) {
 	for _, line := range []string{"juggle", "ctl dance", "--unknown", "ctl status --purple", "version 2"} {
 		if r := callLine(canceled(t), strings.Fields(line)...); r.code != 2 || strings.Contains(r.stderr, "mean") {

@@ -17,7 +17,7 @@ import (
 
 // This file reads times and durations as people type them, and writes times. Times without a zone are local ones.
 
-// at writes a time in Unix milliseconds for people: in local time, with its offset.
+// at formats Unix milliseconds as local time with its offset.
 func at(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02T15:04:05-07:00") }
 
 // units are the units of durations, by each of their names.
@@ -87,18 +87,18 @@ func readDuration(flag *kong.DecodeContext, target reflect.Value) error {
 	return err
 }
 
-// when is a time as people type it. A time of day and a duration count from another time, which is not known when they are read.
+// when is a time as people type it: absolute, a time of day, or a duration. The last two are resolved later, against a reference time.
 type when struct {
-	at       time.Time     // a date; else
-	clock    time.Time     // a time of day, of which only that counts; else
-	duration time.Duration // after the other time, or before it
+	at       time.Time     // an absolute time
+	clock    time.Time     // a time of day; its date is ignored
+	duration time.Duration // distance from the reference time
 	sign     int           // of the duration: 1, -1, or 0 without one
 }
 
 // timeExample is in errors about times.
 const timeExample = `22:00, "2026-12-24 20:00" or 2h`
 
-// Forms of dates and times of day, in lower case. Month names go by any case.
+// Accepted layouts of dates and times. Input is in lower case; month names match in any case.
 var (
 	dateForms  = []string{"2006-01-02", "2006/01/02", "2.1.2006", "2 Jan 2006", "Jan 2 2006"}
 	clockForms = []string{"15:04", "15:04:05", "3:04pm", "3pm"}
@@ -122,7 +122,7 @@ func (w *when) UnmarshalText(text []byte) error {
 	return err
 }
 
-// parseWhen reads a time at a moment, which "today" and its like count from.
+// parseWhen parses a time. Words such as "today" are relative to now.
 func parseWhen(text string, now time.Time) (when, error) {
 	lower := strings.Join(strings.Fields(strings.ToLower(text)), " ")
 	if unix := unixTime.FindStringSubmatch(lower); unix != nil {
@@ -163,7 +163,7 @@ func parseWhen(text string, now time.Time) (when, error) {
 	return when{}, fmt.Errorf("%q is no time: write it like %s", text, timeExample)
 }
 
-// unixWhen reads a Unix time. Its length tells the unit: seconds have 9 to 11 digits, thousandths of them 3 more, and so on.
+// unixWhen parses a Unix time. The length gives the unit: 9 to 11 digits for seconds, 12 to 14 for milliseconds, and so on.
 func unixWhen(digits string) (when, error) {
 	n, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil {
@@ -194,7 +194,7 @@ func parseClock(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// parseDate reads a date in lower case, with a time of day or from midnight on, with a zone or in local time.
+// parseDate parses a lower-case date with an optional time and zone. The defaults are midnight and local time.
 func parseDate(text string) (time.Time, bool) {
 	place := time.Local
 	if universalZone.MatchString(text) {
@@ -216,14 +216,14 @@ func parseDate(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// onDay returns a time of day so many days after another time, in the zone of that.
+// onDay returns clock's time of day on the date t plus days, in t's zone.
 func onDay(t time.Time, days int, clock time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day()+days, clock.Hour(), clock.Minute(), clock.Second(), 0, t.Location())
 }
 
 func (w *when) set() bool { return *w != when{} }
 
-// after returns the time, as it is meant for what is to come: a time of day is the next one after start.
+// after resolves w as a future time. A time of day means its next occurrence after start.
 func (w *when) after(start time.Time) time.Time {
 	switch {
 	case !w.at.IsZero():
@@ -237,7 +237,7 @@ func (w *when) after(start time.Time) time.Time {
 	return onDay(start, 1, w.clock)
 }
 
-// before returns the time, as it is meant for what has been: a time of day is the last one before end.
+// before resolves w as a past time. A time of day means its last occurrence up to end.
 func (w *when) before(end time.Time) time.Time {
 	switch {
 	case !w.at.IsZero():
@@ -251,7 +251,7 @@ func (w *when) before(end time.Time) time.Time {
 	return onDay(end, -1, w.clock)
 }
 
-// sameDay returns two times of which one may be a date and the other a time of day: that is the next one after the date.
+// sameDay resolves a time of day that is paired with an absolute time to its next occurrence after that time. Other pairs are unchanged.
 func sameDay(a, b when) (when, when) {
 	switch {
 	case !a.at.IsZero() && !b.clock.IsZero():
@@ -262,10 +262,10 @@ func sameDay(a, b when) (when, when) {
 	return a, b
 }
 
-// ms returns the time for what is to come, in Unix milliseconds.
+// ms is like after, but returns Unix milliseconds.
 func (w *when) ms(start time.Time) int64 { return w.after(start).UnixMilli() }
 
-// Validate refuses what is past, before anything is asked; kong calls it.
+// Validate rejects a time in the past. kong calls it while parsing.
 func (w *when) Validate() error {
 	now := time.Now()
 	if t := w.after(now); w.set() && !t.After(now) {
@@ -274,7 +274,7 @@ func (w *when) Validate() error {
 	return nil
 }
 
-// sinceTime reads the time at which something began.
+// sinceTime parses --since, which must be in the past.
 func sinceTime(text string, now time.Time) (time.Time, error) {
 	if text == "" {
 		return now, errors.New("say since when: --since 30m, --since 22:00 or --since \"2026-12-24 20:00\"")

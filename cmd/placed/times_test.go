@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestMain lets all tests of this package run in a zone that is never UTC: a time that is read or written in UTC shows.
+// TestMain runs the tests in a zone other than UTC, to expose accidental use of UTC.
 func TestMain(m *testing.M) {
 	zone, err := time.LoadLocation("Europe/Warsaw")
 	if err != nil {
@@ -39,7 +39,7 @@ func TestDurations(t *testing.T) {
 	}
 }
 
-// TestTimes reads each form for what is to come and for what has been. Now is 21:30 in Warsaw, where winter is an hour ahead of UTC.
+// TestTimes resolves each form as a future and a past time. The clock shows 21:30 in Warsaw (UTC+1 in winter).
 func TestTimes(t *testing.T) {
 	now := time.Date(2026, 12, 23, 21, 30, 0, 0, time.Local)
 	for text, want := range map[string]struct{ next, last string }{
@@ -99,7 +99,7 @@ func TestTimes(t *testing.T) {
 	}
 }
 
-// TestTimesOfOneEvening: a time of day beside a date is of that evening.
+// TestTimesOfOneEvening: a time of day paired with a date is resolved relative to that date.
 func TestTimesOfOneEvening(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.Local)
 	for _, c := range [][4]string{
@@ -117,11 +117,11 @@ func TestTimesOfOneEvening(t *testing.T) {
 	}
 }
 
-// TestPlanByTheClock plans with times of day, and has the answer in local time.
+// TestPlanByTheClock plans changes by time of day, and expects output in local time.
 func TestPlanByTheClock(t *testing.T) {
 	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
 	begun := time.Now()
-	clock := begun.Add(-time.Minute) // of tomorrow, then
+	clock := begun.Add(-time.Minute) // already past, so it means tomorrow
 	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
 	var record board.SettingsRecord
 	decode(t, s.ctl("-o", "json", "settings", "get"), &record)

@@ -25,7 +25,7 @@ var (
 	othersFlag   = regexp.MustCompile(`^flag (--\S+) applies to the default command "(\w+)", not "(\w+)"$`)
 )
 
-// explainUsage returns an error of the parser in words that say what to type instead.
+// explainUsage rewrites a parser error to say what to type instead.
 func explainUsage(err error) string {
 	parse, ok := errors.AsType[*kong.ParseError](err)
 	if !ok || parse.Context == nil {
@@ -64,7 +64,7 @@ func explainUsage(err error) string {
 // commandNode is a command of the command line, as far as it was understood.
 type commandNode struct{ *kong.Node }
 
-// commandOf returns the command, and the one that was typed: the default command of a group goes without saying.
+// commandOf returns the selected command and the typed one. They differ if a group's default command was implied.
 func commandOf(ctx *kong.Context) (command, typed commandNode) {
 	node := ctx.Model.Node
 	for _, path := range ctx.Path {
@@ -87,7 +87,7 @@ func (c commandNode) line() string {
 	return commandNode{c.Parent}.line() + " " + c.Name
 }
 
-// suggestFlag ends an error about a flag that the command lacks.
+// suggestFlag returns the hint to append to an error about an unknown flag.
 func (c commandNode) suggestFlag(name string) string {
 	var flags []string
 	for _, flag := range slices.Concat(c.AllFlags(false)...) {
@@ -120,7 +120,7 @@ func (c commandNode) root() commandNode {
 	return c
 }
 
-// leaves returns the commands below c that do something.
+// leaves returns the runnable commands under c.
 func (c commandNode) leaves() []commandNode {
 	if len(c.Children) == 0 {
 		return []commandNode{c}
@@ -132,7 +132,8 @@ func (c commandNode) leaves() []commandNode {
 	return out
 }
 
-// suggestCommand ends an error about a command that does not exist: with one of the same group, then any, then by meaning.
+// suggestCommand returns the hint to append to an error about an unknown command.
+// It tries similar names in the same group, then in all groups, then synonyms.
 func (c commandNode) suggestCommand(word string) string {
 	for _, group := range []commandNode{c, c.root()} {
 		lines := map[string]string{}
@@ -177,7 +178,7 @@ func (c commandNode) missing() string {
 	return fmt.Sprintf("%s what? Add one of: %s", c.line(), strings.Join(names, ", "))
 }
 
-// quotedWords returns the last value of a command line together with the words behind it, in quotes; "" if that value is no text.
+// quotedWords returns the last parsed value and the words after it, in quotes. It returns "" if that value cannot contain spaces.
 func quotedWords(ctx *kong.Context, word string) string {
 	last := ctx.Path[len(ctx.Path)-1]
 	value := last.Positional

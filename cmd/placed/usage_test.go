@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// result is what one command line leads to.
+// result is the outcome of one command line.
 type result struct {
 	code           int
 	stdout, stderr string
@@ -26,8 +26,7 @@ func oneLineOnly(text string) bool {
 	return len(strings.TrimSpace(text)) > 10 && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
 }
 
-// TestWrongUsage: an unknown flag or an impossible value is answered by one line that names it, with exit code 2, and has
-// done nothing.
+// TestWrongUsage: an unknown flag or invalid value gets a one-line error that names it, exit code 2, and no side effects.
 func TestWrongUsage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	noColour := filepath.Join(t.TempDir(), "palette.json")
@@ -150,14 +149,14 @@ func TestWrongUsage(t *testing.T) {
 	}
 }
 
-// canceled returns a context that is over, so that what should be refused and is not ends at once.
+// canceled returns a cancelled context, so a command that is wrongly accepted ends immediately.
 func canceled(t *testing.T) context.Context {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	return ctx
 }
 
-// TestWrongEnvironment: environment variables are read like flags, and judged like them.
+// TestWrongEnvironment: environment variables are parsed and validated like flags.
 func TestWrongEnvironment(t *testing.T) {
 	for variable, value := range map[string]string{
 		"PLACED_WIDTH": "0", "PLACED_COOLDOWN": "8760h", "PLACED_REGION_SIZE": "150", "PLACED_STORE": "foo", "PLACED_HEIGHT": "high",
@@ -204,7 +203,7 @@ func TestHelpAndVersion(t *testing.T) {
 	}
 }
 
-// TestUnlimitedAddresses: a bare address stands for itself alone.
+// TestUnlimitedAddresses: a bare address matches only itself.
 func TestUnlimitedAddresses(t *testing.T) {
 	for text, want := range map[string]string{
 		"10.0.0.1": "10.0.0.1/32", "::1": "::1/128", "::ffff:10.0.0.1": "10.0.0.1/32", "10.0.0.0/8": "10.0.0.0/8", "fe80::/10": "fe80::/10",

@@ -11,8 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// tidyValues lets all flags and arguments take values in the forms that people and files have them in: numbers with leading zeros, lists
-// with spaces, choices in any case.
+// tidyValues makes all flags and arguments accept numbers with leading zeros, lists with spaces, and choices in any case.
 func tidyValues(parser *kong.Kong) error {
 	return kong.Visit(parser.Model, func(node kong.Visitable, next kong.Next) error {
 		if value, ok := node.(*kong.Value); ok {
@@ -22,7 +21,7 @@ func tidyValues(parser *kong.Kong) error {
 	})
 }
 
-// tidyMapper puts a value into the form that the mapper of its type reads.
+// tidyMapper normalises a value before the wrapped mapper decodes it.
 type tidyMapper struct {
 	kong.Mapper
 	value *kong.Value
@@ -51,7 +50,7 @@ func (m tidyMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 
 var leadingZeros = regexp.MustCompile(`^([+-]?)0+(\d+)$`)
 
-// tidyText returns a value in the form that the mapper of its type reads, or says what is wrong with it.
+// tidyText normalises a value for its mapper, or explains why it is invalid.
 func tidyText(value *kong.Value, text string) (string, error) {
 	trimmed := strings.TrimSpace(text)
 	kind := typeOf(value)
@@ -63,7 +62,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 			}
 		}
 		return "", fmt.Errorf("%q is none of %s", text, strings.Trim(strings.Join(value.EnumSlice(), ", "), ", "))
-	case value.IsSlice() && value.Flag != nil && value.Tag.Sep == ',': // of addresses and the like, which have no spaces
+	case value.IsSlice() && value.Flag != nil && value.Tag.Sep == ',': // items such as addresses, which contain no spaces
 		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", ;\t\r\n", r) }), ","), nil
 	case kind.Kind() == reflect.Bool:
 		switch strings.ToLower(trimmed) {
@@ -74,7 +73,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 		}
 		return "", fmt.Errorf("%q is neither yes nor no", text)
 	case kind.PkgPath() == "" && kind.Kind() >= reflect.Int && kind.Kind() <= reflect.Uint64:
-		number := leadingZeros.ReplaceAllString(trimmed, "$1$2") // else octal
+		number := leadingZeros.ReplaceAllString(trimmed, "$1$2") // a leading zero would mean octal
 		if _, err := strconv.ParseInt(number, 0, 64); err != nil {
 			return "", fmt.Errorf("%q is no whole number: write it like 500", text)
 		}
@@ -83,7 +82,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 	return text, nil
 }
 
-// typeOf returns the type of a value, whether the flag is optional or not.
+// typeOf returns the type of a value, without the pointer of an optional flag.
 func typeOf(value *kong.Value) reflect.Type {
 	if t := value.Target.Type(); t.Kind() != reflect.Pointer {
 		return t

@@ -16,7 +16,7 @@ import (
 // Operations carries out operators' requests.
 type Operations interface {
 	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
-	// ChangeSettings makes next the successor of the version base; board.ErrConflict when base is not the newest.
+	// ChangeSettings stores next as the version after base. It returns board.ErrConflict if base is not the newest.
 	ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error)
 	// Ban bans a user, or lifts the ban with an UntilMs of 0. The time of the ban is the node's.
 	Ban(ctx context.Context, ban board.Ban) error
@@ -25,10 +25,10 @@ type Operations interface {
 	// KnownUser reports whether the board has ever seen a user; FindUsers returns at most limit known ones that match.
 	KnownUser(ctx context.Context, user board.UserID) (bool, error)
 	FindUsers(ctx context.Context, match func(board.UserID) bool, limit int) ([]board.UserID, error)
-	// Clear starts a job that sets a rectangle to colour 0; PlanClear tells what it would do.
+	// Clear starts a job that sets a rectangle to colour 0. PlanClear is its dry run.
 	Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error)
 	PlanClear(ctx context.Context, rect board.Rect, by, why string) (board.RollbackPlan, error)
-	// Rollback starts a job that takes placements back (see board.Job); PlanRollback tells what it would do.
+	// Rollback starts a job that reverts placements (see board.Job). PlanRollback is its dry run.
 	Rollback(ctx context.Context, j board.Job) (board.Job, error)
 	PlanRollback(ctx context.Context, j board.Job) (board.RollbackPlan, error)
 	// Painters returns who has painted in a rectangle since a time in Unix milliseconds.

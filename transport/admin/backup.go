@@ -13,18 +13,18 @@ import (
 
 // Maintenance backs up and resets the board.
 type Maintenance interface {
-	// Backup writes an archive of the board as it is now. An error before the first byte that wraps board.ErrRefused says that
-	// this store cannot, or not now.
+	// Backup writes an archive of the current board.
+	// If the store cannot make one now, it writes nothing and the error wraps board.ErrRefused.
 	Backup(ctx context.Context, w io.Writer) error
-	// Reset replaces the board by an empty one under a new epoch, with the same settings. It returns when that is decided; the
-	// node then ends its sessions and starts anew.
+	// Reset replaces the board with an empty one that has a new epoch and the same settings. It returns once the reset is recorded.
+	// The node then closes its sessions and restarts.
 	Reset(ctx context.Context, by, why string) error
 }
 
 // archiveBufferBytes is the size of the buffer in front of the response.
 const archiveBufferBytes = 256 << 10
 
-// postBackup streams the archive. If it fails halfway, it aborts the connection, so that nobody takes the rest for a complete archive.
+// postBackup streams the archive. If that fails halfway, it aborts the connection, so a partial archive never looks complete.
 func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 	by, _, p := whoAndWhy(r, r.URL.Query().Get("by"), "")
 	if p != nil {
@@ -51,7 +51,7 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 
 // reset is the body of POST /admin/v1/reset.
 type reset struct {
-	Epoch string `json:"epoch"` // of the board that is to go, as status tells it: the same request again changes nothing
+	Epoch string `json:"epoch"` // the current board's, so that a repeated request cannot reset the new board
 	By    string `json:"by"`
 	Why   string `json:"why"`
 }

@@ -14,7 +14,7 @@ type ClusterInfo interface {
 	Cluster(ctx context.Context) board.ClusterReport
 	// Regions returns all regions, row by row; nil when they are not known now.
 	Regions(ctx context.Context) []board.RegionReport
-	// OthersServe reports whether other nodes place what this one gives up while it drains.
+	// OthersServe reports whether other nodes can take over placements while this one drains.
 	OthersServe() bool
 }
 

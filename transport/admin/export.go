@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Exporter writes the board's history. It reads journals that go on growing.
+// Exporter writes the board's history while placements continue.
 type Exporter interface {
 	// Export writes what is asked for and returns how many placements it has written; 0 for a picture.
 	Export(ctx context.Context, w io.Writer, ask ExportQuery) (placements int64, err error)
@@ -25,14 +25,14 @@ type ExportQuery struct {
 	FromMs int64  // placements at this time or later
 	ToMs   int64  // before this time; 0: all
 	Rect   *board.Rect
-	Names  bool   // users keep their names; otherwise keyed hashes stand for them
-	Key    []byte // of the hashes; empty: a random one
+	Names  bool   // export real names instead of keyed hashes
+	Key    []byte // the hash key; random if empty
 }
 
 // Headers of an export.
 const (
-	headerPseudonymKey = "Placed-Pseudonym-Key" // of the request, hexadecimal: a header, since addresses are logged
-	headerPlacements   = "Placed-Placements"    // trailer of the answer: how many there are. Without it the export was cut short
+	headerPseudonymKey = "Placed-Pseudonym-Key" // hexadecimal; a request header, because URLs are logged
+	headerPlacements   = "Placed-Placements"    // response trailer with the count; missing if the export was cut short
 )
 
 var exportTypes = map[string]string{"csv": "text/csv; charset=utf-8", "ndjson": "application/x-ndjson", "png": "image/png", "gif": "image/gif"}
@@ -67,7 +67,7 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 	default:
 		a.log.Warn("an export was cut off", "format", ask.Format, "err", err)
 		a.problems.Count(board.CodeStore.String())
-		panic(http.ErrAbortHandler) // the only way to tell the client that there is more
+		panic(http.ErrAbortHandler) // tells the client that the response is incomplete
 	}
 }
 

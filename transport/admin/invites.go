@@ -11,10 +11,10 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// invitesAskedMax bounds the invites of one request, to be made or taken back; they are one commit.
+// invitesAskedMax is how many invites one request may create or revoke. They form one commit.
 const invitesAskedMax = 250
 
-// inviteOrder is the body of POST /admin/v1/invites: names, or how many without.
+// inviteOrder is the body of POST /admin/v1/invites: names, or a count of unnamed invites.
 type inviteOrder struct {
 	Count     int      `json:"count"`
 	Names     []string `json:"names"`
@@ -33,7 +33,7 @@ func (a *API) withInvites(handler http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// postInvites answers POST /admin/v1/invites: 201 with all of the new invites and their links, or none was made.
+// postInvites answers POST /admin/v1/invites with 201 and the new links. It creates all invites or none.
 func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
 	var body inviteOrder
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
@@ -93,8 +93,8 @@ type inviteRevoke struct {
 	Why     string   `json:"why"`
 }
 
-// postRevoke answers POST /admin/v1/invites/revoke with the invites that are revoked now; all of the named ones, or none when
-// one does not exist. The sessions of their users are closed, here at once and on other nodes within a second.
+// postRevoke answers POST /admin/v1/invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
+// Their sessions close immediately on this node, and within a second on others.
 func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 	var body inviteRevoke
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
@@ -135,7 +135,7 @@ func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
 type Invitation struct {
 	board.Invite
 	State string `json:"state"`
-	Link  string `json:"link,omitempty"` // of one that is good
+	Link  string `json:"link,omitempty"` // only for a valid invite
 }
 
 // invitations adds states and links. The desk never shows a used link that has a role: a host could act under that name, even after

@@ -14,12 +14,12 @@ import (
 // rollback is the body of POST /admin/v1/rollback. Either Undo names a job, or SinceMs and at least one of User, Users and Rect
 // say what is taken back.
 type rollback struct {
-	User    string      `json:"user"`  // one of Users, which may leave it out
+	User    string      `json:"user"`  // added to Users
 	Users   []string    `json:"users"` // at most board.JobUsersMax
 	Rect    *board.Rect `json:"rect"`
 	SinceMs int64       `json:"since_ms"` // Unix milliseconds
 	Undo    string      `json:"undo"`
-	DryRun  *bool       `json:"dry_run"` // has to be said
+	DryRun  *bool       `json:"dry_run"` // required
 	By      string      `json:"by"`
 	Why     string      `json:"why"`
 }
@@ -77,7 +77,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 	problem.WriteJSON(w, http.StatusAccepted, job)
 }
 
-// job checks what was asked for.
+// job validates the request and returns its job.
 func (b *rollback) job(r *http.Request, bounds board.Rect) (board.Job, *problem.Problem) {
 	by, why, p := whoAndWhy(r, b.By, b.Why)
 	if p != nil {

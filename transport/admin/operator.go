@@ -39,8 +39,8 @@ func whoAndWhy(r *http.Request, by, why string) (string, string, *problem.Proble
 	return by, why, nil
 }
 
-// TextFault returns why a note or reason cannot be stored; "" if it can. Control characters are refused, and those that turn the direction
-// of text; spaces of any width and the joiners of scripts and emojis are not.
+// TextFault returns why a note or reason cannot be stored, or "". It rejects control characters and bidirectional overrides.
+// It allows Unicode spaces and zero-width joiners.
 func TextFault(text string) string {
 	if n := len(text) - board.WhyBytesMax; n > 0 {
 		return fmt.Sprintf("the text is %d bytes too long, at most %d are kept", n, board.WhyBytesMax)

@@ -45,8 +45,8 @@ type planAdd struct {
 	Patch json.RawMessage `json:"patch"`
 }
 
-// putSettings answers PUT /admin/v1/settings: 200 with the new record; 409 with the newest one when base is not it;
-// 422 with every fault when the settings are impossible.
+// putSettings answers PUT /admin/v1/settings with the new record. An outdated base gets 409 with the newest record.
+// Invalid settings get 422 with every fault.
 func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 	var change settingsChange
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &change); p != nil {
@@ -200,7 +200,7 @@ func changePlan(next *board.Settings, change *settingsChange, nowMs int64) *prob
 	return nil
 }
 
-// notPlanned says that there is no planned change with an id, and which there are.
+// notPlanned returns the error text for an unknown plan ID, listing the known ones.
 func notPlanned(s *board.Settings, id string) string {
 	if len(s.Plan) == 0 {
 		return fmt.Sprintf("there is no change %q: nothing is planned", id)
@@ -212,7 +212,7 @@ func notPlanned(s *board.Settings, id string) string {
 	return fmt.Sprintf("there is no change %q. Planned are: %s", id, strings.Join(ids, ", "))
 }
 
-// faultsProblem lists the faults of impossible settings.
+// faultsProblem lists the faults of invalid settings.
 func faultsProblem(err error) *problem.Problem {
 	p := problem.New(problem.Settings, "")
 	p.Faults = strings.Split(err.Error(), "\n")

@@ -17,10 +17,10 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// suggestionsMax is how many users the answer about an unknown one names.
+// suggestionsMax is how many similar names are suggested for an unknown user.
 const suggestionsMax = 5
 
-// shortPartChars is how much pages show of the random part of an anonymous user's name.
+// shortPartChars is how many random characters of an anonymous name the page shows.
 const shortPartChars = 4
 
 // spelled returns the user for a name, and whether the board knows them. It tries the exact spelling first, then the normalised one.
@@ -70,14 +70,14 @@ func (a *API) knownUser(ctx context.Context, user board.UserID) (board.UserID, e
 	return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, user, strings.Join(quoted, " or "))
 }
 
-// likeNames collects the users whose names are most like one.
+// likeNames collects the users whose names are most similar to name.
 type likeNames struct {
 	name   string
-	looks  *names.Index         // of the name
-	unlike map[board.UserID]int // how differently each is spelled
+	looks  *names.Index         // finds lookalikes of name
+	unlike map[board.UserID]int // spelling distance from name
 }
 
-// add notes a user if the name is like enough. Of many only the best are kept.
+// add records a user with a similar name. When there are many, it keeps only the closest.
 func (l *likeNames) add(other board.UserID) {
 	unlike := spelling.Difference(l.name, string(other))
 	if len(l.looks.Like(other)) > 0 {
@@ -100,8 +100,8 @@ func (l *likeNames) best() []board.UserID {
 	return users[:min(len(users), suggestionsMax)]
 }
 
-// anonymousPrefixOf returns how the full name begins of an anonymous user with this short one: "anon xk67" as an English page shows
-// it, "anonym xk67" or "anón. xk67" as those in other languages do, or "anon-xk67".
+// anonymousPrefixOf converts an anonymous user's short name to a prefix of the full name.
+// It accepts "anon xk67", "anon-xk67", and translations such as "anonym xk67".
 func anonymousPrefixOf(name string) (string, bool) {
 	lower := strings.ToLower(name)
 	part, ok := strings.CutPrefix(lower, names.AnonymousPrefix)
@@ -120,7 +120,7 @@ type ban struct {
 	By      string `json:"by"`
 	Why     string `json:"why"`    // the moderators' own note
 	Reason  string `json:"reason"` // what the banned user reads
-	Unseen  bool   `json:"unseen"` // also a user that the board has never seen
+	Unseen  bool   `json:"unseen"` // allow a user that the board has never seen
 }
 
 func (a *API) getBans(w http.ResponseWriter, r *http.Request) {

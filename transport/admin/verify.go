@@ -19,7 +19,7 @@ type VerifyLine struct {
 	Error  string              `json:"error,omitempty"`
 }
 
-// progressEvery bounds how often verify says how far it is.
+// progressEvery is the minimum time between progress lines.
 const progressEvery = 200 * time.Millisecond
 
 // postVerify replays all journals and streams its progress. It stops when the client disconnects.

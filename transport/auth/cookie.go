@@ -8,15 +8,16 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// CookieName begins the name of the session cookie. The rest comes from the session key (signer.cookie), because browsers send a cookie
-// to all ports of a host: two boards with the same name would take each other's away. Older boards set a cookie with this name alone.
+// CookieName is the prefix of the session cookie's name.
+// The suffix is derived from the session key, because browsers share cookies between ports and two boards would overwrite each other's.
+// Older boards use the name without a suffix.
 const CookieName = "placed_session"
 
 // cookie2017 is the session cookie of the 2017 API.
 const cookie2017 = "reddit_session"
 
-// cookie returns the session cookie; maxAge in seconds: 0 lasts until the browser closes, below 0 deletes it. One that is
-// asked for over TLS, here or at a trusted proxy, never goes out without.
+// cookie returns the session cookie. maxAge is in seconds: 0 lasts until the browser closes, and a negative value deletes it.
+// The cookie is Secure if the client uses TLS, to this node or to a trusted proxy.
 func (a *Authenticator) cookie(r *http.Request, token string, maxAge int) *http.Cookie {
 	secure := a.cfg.SecureCookies || r.TLS != nil || a.deps.Peers.Of(r).HTTPS
 	c := &http.Cookie{
@@ -48,14 +49,14 @@ func (a *Authenticator) DropBadCookie(w http.ResponseWriter, r *http.Request, p 
 	}
 }
 
-// dropCookies has the browser forget all cookies of this board.
+// dropCookies deletes all session cookies of this board.
 func (a *Authenticator) dropCookies(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, a.cookie(r, "", -1))
 	a.dropShared(w, r, CookieName)
 	a.dropShared(w, r, cookie2017)
 }
 
-// dropShared has the browser forget a cookie that this board set under a name that others use, too.
+// dropShared deletes a cookie whose name other boards share, if this board set it.
 func (a *Authenticator) dropShared(w http.ResponseWriter, r *http.Request, name string) {
 	if a.sharedCookie(r, name) != "" {
 		c := a.cookie(r, "", -1)

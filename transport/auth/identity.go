@@ -121,7 +121,7 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 	return a.checkOwner(token)
 }
 
-// checkOwner compares a signed identity with the book, and returns it with its current role. It does no I/O.
+// checkOwner checks a signed identity against the name's owner in package invites, and adds the current role. It does no I/O.
 func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 	owner, err := a.deps.Invites.Owner(who.User)
 	switch {
@@ -175,8 +175,9 @@ func (a *Authenticator) SignedOut(who Identity, now time.Time) bool {
 	return err != nil
 }
 
-// PathName returns the name of a user in the request's path, without a space behind it: no name ends in one. Clients add it to the names
-// ".", ".." and "/", which browsers, proxies and http.ServeMux do not take for names ("..%20").
+// PathName returns a user name from the path, without a trailing space.
+// Clients append one to the names ".", ".." and "/" ("..%20"), which browsers, proxies and http.ServeMux would treat as path syntax.
+// No real name ends in a space.
 func PathName(r *http.Request, segment string) string {
 	return strings.TrimSuffix(r.PathValue(segment), " ")
 }

@@ -28,7 +28,7 @@ const (
 	inviteMacBytes = 16
 	// inviteCodeBytes is the length of a code in characters.
 	inviteCodeBytes = (inviteIDBytes + inviteMacBytes) / 3 * 4
-	// InviteMark stands before the code in a link.
+	// InviteMark precedes the code in a link.
 	InviteMark = "#invite="
 	// bodyBytesMax bounds the JSON bodies of this package's routes.
 	bodyBytesMax = 1024
@@ -36,7 +36,7 @@ const (
 	qrBytesMax, qrCost = 512, 50
 )
 
-// InviteCode returns the code of an invite's link; "" when the id is none.
+// InviteCode returns the code of an invite's link, or "" for a malformed ID.
 func (s *Signer) InviteCode(id string) string {
 	raw, err := hex.DecodeString(id)
 	if err != nil || len(raw) != inviteIDBytes {
@@ -71,7 +71,7 @@ func (s *Signer) inviteMac(id []byte) []byte {
 // inviteUse is the body of POST /api/v1/invite.
 type inviteUse struct {
 	Invite string `json:"invite"` // the code, or the whole link
-	Name   string `json:"name"`   // at the first use of an invite without one; else it does not matter
+	Name   string `json:"name"`   // needed only at the first use of an unnamed invite
 }
 
 // Link returns the personal link of an entry.
@@ -192,7 +192,7 @@ func (a *Authenticator) inviteProblem(err error) *problem.Problem {
 	return p
 }
 
-// refusal returns the problem for an error with which the book refused a request, or nil if the store failed.
+// refusal returns the problem for a request that package invites refused, or nil if the store failed.
 func (a *Authenticator) refusal(err error) *problem.Problem {
 	switch {
 	case invalidInvite(err):

@@ -107,13 +107,13 @@ func (a *Authenticator) wantsIdentity(r *http.Request) bool {
 	return p == nil && who.User == ""
 }
 
-// opensPage reports whether a browser will show the answer as a page. Sec-Fetch-Dest alone does not tell: it is "empty" when the page's
-// service worker passes the request on, "iframe" in a frame, and missing over plain HTTP. Then the media types do.
+// opensPage reports whether a browser will show the response as a page.
+// It also checks Accept, because Sec-Fetch-Dest is "empty" through the service worker, "iframe" in a frame, and missing over plain HTTP.
 func opensPage(r *http.Request) bool {
 	return r.Header.Get("Sec-Fetch-Dest") == "document" || strings.Contains(r.Header.Get("Accept"), "text/html")
 }
 
-// postLogout answers POST /api/logout. Tokens are not remembered anywhere, so it is the browser that forgets.
+// postLogout answers POST /api/logout. The server stores no tokens, so it only deletes the cookies.
 func (a *Authenticator) postLogout(w http.ResponseWriter, r *http.Request) {
 	a.dropCookies(w, r)
 	w.Header().Set("Cache-Control", problem.CacheNone)

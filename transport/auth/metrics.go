@@ -21,11 +21,11 @@ const (
 // Labels of placed_bad_tokens_total.
 const (
 	tokenForged    = "forged"    // not signed by us, or malformed
-	tokenExpired   = "expired"   // signed by us once
+	tokenExpired   = "expired"   // correctly signed, but too old
 	tokenGivenUp   = "given_up"  // of an anonymous identity whose owner chose a name instead
 	tokenRevoked   = "revoked"   // its name was revoked, has expired, or has another owner
 	tokenOfAccount = "id_token"  // from an account provider, and failed a check
-	tokenStranger  = "untrusted" // a header that names a user, not from a trusted proxy or not once
+	tokenStranger  = "untrusted" // a user header that is repeated, or not from a trusted proxy
 )
 
 type metrics struct {

@@ -52,7 +52,7 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 		return Identity{}, a.inviteProblem(err)
 	}
 	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isOperatorsProgram(r))
-	// The first name of an anonymous visitor is free. The book ensures that there is only one, or else the set of retired identities.
+	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else retiredIdentities, allows only one such name.
 	who, p := a.rename(r, current, user, current.Anonymous)
 	if p == nil && current.Anonymous && !owns && !a.retiredIdentities.add(current.User) {
 		who, p = a.rename(r, current, user, false) // a parallel request was faster
@@ -91,7 +91,7 @@ func (a *Authenticator) rename(r *http.Request, current Identity, user board.Use
 	return who, p
 }
 
-// claim enters who in the book as the owner of their name.
+// claim records who as the owner of their name.
 func (a *Authenticator) claim(r *http.Request, who Identity, c invites.Claim) (Identity, *problem.Problem) {
 	ctx, cancel := a.readContext(r)
 	defer cancel()
@@ -134,7 +134,7 @@ func (a *Authenticator) byPassword(r *http.Request, user board.UserID, password 
 	return identityOf(entry), nil
 }
 
-// hashPassword returns what the book stores for a password, or "" for none.
+// hashPassword returns the stored form of a password, or "" for none.
 func (a *Authenticator) hashPassword(user board.UserID, password string) string {
 	if password == "" {
 		return ""

@@ -74,7 +74,7 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Probl
 	return a.vouchedFor(Identity{User: user, By: ByProxy}), p
 }
 
-// nameProblem returns the problem of an error of the package names.
+// nameProblem converts an error from package names to a problem.
 func nameProblem(err error) *problem.Problem {
 	if errors.Is(err, names.ErrReserved) {
 		return problem.New(problem.Reserved, "")
@@ -82,8 +82,8 @@ func nameProblem(err error) *problem.Problem {
 	return problem.New(problem.UserName, err.Error())
 }
 
-// userCalled returns the user whom a name signs in. It is the name's one spelling, unless the board already knows a user by the spelling
-// that came: that one stays who it is, with its cooldown and bans.
+// userCalled returns the user for a name, normally in its canonical spelling.
+// A user whom the board already knows by the given spelling keeps it, along with their cooldown and bans.
 func (a *Authenticator) userCalled(r *http.Request, name string) (board.UserID, *problem.Problem) {
 	user, err := names.Choose(name)
 	if err == nil && string(user) == name {
@@ -107,8 +107,8 @@ func (a *Authenticator) userCalled(r *http.Request, name string) (board.UserID, 
 	return user, nil
 }
 
-// postSession answers POST /api/v1/session: it turns a token of the identity provider into a cookie, because a browser's
-// websocket can carry no other. The cookie ends with the token.
+// postSession answers POST /api/v1/session.
+// It exchanges the provider's token for a cookie, because browsers cannot set headers on a websocket. The cookie expires with the token.
 func (a *Authenticator) postSession(_ http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
 	token, ok := CutBearer(r.Header.Get("Authorization"))
 	if !ok {

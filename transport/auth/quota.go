@@ -13,7 +13,8 @@ import (
 // lets its owner avoid one cooldown.
 const retiredMax = 65_536
 
-// retiredIdentities remembers anonymous identities whose owners have chosen a name without claiming it. The book knows the others.
+// retiredIdentities remembers anonymous identities whose owners chose a name without claiming it.
+// Package invites records those who claimed one.
 type retiredIdentities struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}

@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/internal/secretfile"
 )
 
-// LoadSecret returns the secret kept in the file, as text of at least 64 hexadecimal digits that stand for 32 random bytes; a
-// missing file is made first, readable by its owner only. A file that others may read is refused: its secret is none.
+// LoadSecret returns the secret in a file. It creates a missing file with 32 random bytes in hexadecimal, readable only by its owner.
+// It rejects a file that others can read.
 func LoadSecret(path string) (string, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -36,8 +36,7 @@ func LoadSecret(path string) (string, error) {
 	return secret, nil
 }
 
-// makeSecret writes a new secret under another name and links it to path, so that of two processes that do so at once both
-// read the same, and nobody reads half of one.
+// makeSecret writes a temporary file and links it to path. Racing processes thus get the same secret, and never a partial one.
 func makeSecret(path string) error {
 	var secret [32]byte
 	rand.Read(secret[:])

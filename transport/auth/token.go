@@ -17,7 +17,7 @@ import (
 type Signer struct {
 	key    []byte
 	domain string
-	cookie string // name of the cookie that holds the tokens: another key or way to sign in has another
+	cookie string // the cookie's name, derived from the key and the sign-in mode
 }
 
 // NewSigner returns the signer for one sign-in mode. Tokens of other modes are invalid: otherwise somebody who chose a name on an open
@@ -93,7 +93,7 @@ func (s *Signer) Seal(who Identity) string {
 	return base64.RawURLEncoding.EncodeToString(append(b, s.mac(b)...))
 }
 
-// open checks a token and returns whose it is.
+// open verifies a token and returns its identity.
 func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	if len(token) > tokenTextMax {
 		return Identity{}, errTokenForged

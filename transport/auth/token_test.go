@@ -43,7 +43,7 @@ func FuzzToken(f *testing.F) {
 	})
 }
 
-// TestLoadSecret makes a secret, keeps it, and refuses those that are none.
+// TestLoadSecret creates a secret, reads it again, and rejects invalid ones.
 func TestLoadSecret(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "secret")
 	secret, err := LoadSecret(path)
@@ -91,7 +91,7 @@ func FuzzInviteCode(f *testing.F) {
 	})
 }
 
-// TestGivenUpBounded gives up more identities than are remembered.
+// TestGivenUpBounded retires more identities than the set can hold.
 func TestGivenUpBounded(t *testing.T) {
 	g := newRetiredIdentities()
 	for i := range 3 * retiredMax {

@@ -32,7 +32,7 @@ func (ln *peerListener) Accept() (net.Conn, error) {
 		}
 		c := &Conn{Conn: nc, peers: l, Addr: AddressOf(nc.RemoteAddr())}
 		if c.Unlimited = l.exempt(c.Addr); c.Unlimited || contains(l.cfg.TrustedProxies, c.Addr) {
-			return c, nil // a proxy's connections are many people's: see forwarded.go
+			return c, nil // a proxy's clients are counted separately: see forwarded.go
 		}
 		entry, above := l.connect(c.Addr, time.Now())
 		c.entry.Store(entry)
@@ -63,9 +63,9 @@ type Conn struct {
 	over      bool // above ConnectionsPerAddress when it came
 	closed    atomic.Bool
 
-	// Of a request that a trusted proxy passed on (forwarded.go): a stand-in for the connection, with the client's address.
+	// For a request from a trusted proxy, Resolve creates a stand-in Conn with the client's address and these fields.
 	proxy *Conn // the proxy's connection; nil for all others
-	HTTPS bool  // the proxy was asked over TLS
+	HTTPS bool  // the client reached the proxy over TLS
 }
 
 // Close closes the connection and stops counting it. It may be called more than once.

@@ -26,9 +26,9 @@ const (
 // Labels of placed_forwarded_requests_total.
 const (
 	forwardedUsed      = "used"      // a trusted proxy named the client
-	forwardedClaimed   = "claimed"   // so, and the client had written further addresses before its own
-	forwardedMalformed = "malformed" // a trusted proxy passed on what is no address
-	forwardedNone      = "none"      // a trusted proxy asked for itself
+	forwardedClaimed   = "claimed"   // the same, but the client had sent addresses too
+	forwardedMalformed = "malformed" // a trusted proxy sent an invalid header
+	forwardedNone      = "none"      // a trusted proxy sent no header
 	forwardedUntrusted = "untrusted" // the header came from somebody else and is ignored
 )
 
@@ -68,11 +68,11 @@ func (l *Peers) lookForProxy(r *http.Request, client *Conn) {
 	}
 }
 
-// noLimitsAdvice says what a proxy that hides its visitors means, and what to do.
+// noLimitsAdvice is the warning about a proxy that hides its clients' addresses.
 const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, because it hides their addresses: " +
 	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
 
-// noLimitsFor says once that a proxy at addr hides its visitors.
+// noLimitsFor logs noLimitsAdvice once.
 func (l *Peers) noLimitsFor(addr netip.Addr) {
 	if !l.hidesVisitors.Swap(true) {
 		l.log.Warn(noLimitsAdvice, "address", addr)
@@ -96,13 +96,13 @@ func asksElsewhere(r *http.Request, client *Conn) bool {
 		return true
 	}
 	if client.proxy != nil || client.Conn == nil {
-		return false // a trusted proxy has another port, and may well speak for somebody who sits here
+		return false // a trusted proxy has its own port, and its client may really be local
 	}
 	own, ok := client.Conn.LocalAddr().(*net.TCPAddr)
 	return ok && port != "" && port != strconv.Itoa(own.Port)
 }
 
-// LocalPagesMax is how many pages one person may have open on this machine before they are taken for visitors of a proxy.
+// LocalPagesMax is how many pages may be open on this machine before the node suspects a local proxy.
 const LocalPagesMax = 8
 
 // CheckLocalPages warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
@@ -177,7 +177,7 @@ func (l *Peers) Admit(from *Conn) bool {
 		l.addresses.release(entry, now)
 		return false
 	}
-	from.proxy.release() // a connection counts once, however often it asks
+	from.proxy.release() // count a connection only once, even after repeated upgrade requests
 	from.proxy.entry.Store(entry)
 	if from.proxy.closed.Load() {
 		from.proxy.release()

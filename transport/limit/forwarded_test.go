@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// TestClientOf reads chains of proxies, true and made up.
+// TestClientOf parses real and forged proxy chains.
 func TestClientOf(t *testing.T) {
 	proxy := netip.MustParseAddr("10.0.0.1")
 	trusted := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
 	for _, c := range []struct {
-		header string // lines between "|"
+		header string // "|" separates header lines
 		want   string
 		result string
 	}{

@@ -163,7 +163,7 @@ func roundUp(wait time.Duration) time.Duration {
 	return (wait + unit - 1) / unit * unit
 }
 
-// requests takes the cost of several requests at once, at most what an address may ask for in a second.
+// requests takes cost tokens from an address. The cost is capped at one second's worth.
 func (l *Peers) requests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
 	perSecond := l.requestsPerSecond()
 	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, min(cost, perSecond), perSecond)

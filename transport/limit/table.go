@@ -17,7 +17,7 @@ type peer struct {
 // share one: the table stays bounded, and every peer stays limited.
 type peerTable struct {
 	peersMax int
-	window   time.Duration // in which an empty bucket fills up
+	window   time.Duration // time to refill an empty bucket
 
 	mu       sync.Mutex // guards the fields below
 	limit    int        // tokens of a bucket

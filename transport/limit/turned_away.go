@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 )
 
-// Limits that turn people away, as their flags, their settings and the label of placed_turned_away_total spell them.
+// Names of the limits, as used in the label of placed_turned_away_total.
 const (
 	Connections = "connections_per_address"
 	Requests    = "requests_per_second"
@@ -67,7 +67,7 @@ func (l *Peers) Warnings() []string {
 	return warnings
 }
 
-// by counts somebody whom a limit has turned away: who is an address, a user or nil, allowed is what the limit allows.
+// by counts and logs a refusal. allowed is the limit's value; who is an address, a user or nil.
 func (t *turnedAway) by(limit string, allowed int, who any) {
 	t.counter[limit].Inc()
 	t.mu.Lock()

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// seconds is a number of seconds that JSON shows with a point, because programs of 2017 take it for a float.
+// seconds is always encoded with a decimal point, because 2017 clients expect a float.
 type seconds float64
 
 // MarshalJSON implements json.Marshaler.
@@ -27,15 +27,15 @@ func secondsOf(ms int64) seconds { return seconds(float64(ms) / 1000) }
 // plainSeconds shows whole seconds without a point: the cooldown of 2017 is 300, not 300.0.
 func plainSeconds(ms int64) float64 { return float64(ms) / 1000 }
 
-// fieldError is one entry of an answer that names what is wrong with a form: code, sentence, field or nil.
+// fieldError is one validation error: code, message, and field name or nil.
 type fieldError [3]any
 
-// answer is a body in 2017's words.
+// answer is a response body in the 2017 format.
 type answer struct {
 	JSON answerJSON `json:"json"`
 }
 
-// answerJSON is what an answer wraps. No errors and no data is a success that has nothing to say.
+// answerJSON is the content of an answer. Without errors it means success, even if it has no data.
 type answerJSON struct {
 	Errors []fieldError `json:"errors"`
 	Data   any          `json:"data,omitempty"`
@@ -55,7 +55,7 @@ type failure struct {
 func writeJSON(w http.ResponseWriter, status int, v any) {
 	body, err := json.Marshal(v)
 	if err != nil {
-		panic(fmt.Sprintf("place2017: JSON of %T: %v", v, err)) // a type of ours that JSON cannot say
+		panic(fmt.Sprintf("place2017: JSON of %T: %v", v, err)) // a bug: all response types can be encoded
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/json; charset=UTF-8")
@@ -70,8 +70,8 @@ func (api *LegacyAPI) WriteFailure(w http.ResponseWriter, status int, wait time.
 	writeFailure(w, status, wait, message)
 }
 
-// writeFailure answers with a status and the body of 2017. A wait above 0 goes with it, and with every answer that asks to try
-// again: programs of that time read it from each of those.
+// writeFailure sends an error in the 2017 format.
+// It includes the wait if that is positive, and always for 429 and 503, where 2017 clients expect it.
 func writeFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
 	f := failure{Error: status, Message: message}
 	if wait > 0 || status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
@@ -87,7 +87,7 @@ func (api *LegacyAPI) fail(w http.ResponseWriter, reason string, status int, wai
 	writeFailure(w, status, wait, message)
 }
 
-// failForm answers a form that names something impossible: 200, as in 2017.
+// failForm answers an invalid form. The status is 200, as in 2017.
 func (api *LegacyAPI) failForm(w http.ResponseWriter, errs ...fieldError) {
 	for _, e := range errs {
 		switch e[0] {
@@ -114,14 +114,14 @@ var (
 	errBadColor = fieldError{codeBadColor, "invalid color", "color"}
 )
 
-// errBadNumber names the size as the end of the range, as in 2017, though the size itself is no longer taken.
+// errBadNumber names size as the end of the range, as in 2017, although the largest valid value is size-1.
 func errBadNumber(field string, size int) fieldError {
 	return fieldError{codeBadNumber, fmt.Sprintf("that number isn't in the right range (0 to %d)", size), field}
 }
 
 const forbidden = "Forbidden"
 
-// retryAfter is what answers ask for that know no better.
+// retryAfter is the default retry hint.
 const retryAfter = time.Second
 
 // failCode answers a refusal of the board.
@@ -132,19 +132,19 @@ func (api *LegacyAPI) failCode(w http.ResponseWriter, code board.Code, waitMs in
 	case board.CodeCooldown:
 		api.fail(w, refusal.Label, http.StatusTooManyRequests, wait, "")
 	case board.CodeBusy, board.CodeRate, board.CodeSuperseded, board.CodeTurn:
-		// Another placement of the user is under way, or too many of all: too early either way.
+		// The user has another placement in flight, or the node is overloaded. Either way, the client should wait.
 		api.fail(w, refusal.Label, http.StatusTooManyRequests, max(wait, time.Millisecond), refusal.Sentence)
 	case board.CodeFrozen, board.CodeProtected, board.CodeBanned:
 		api.fail(w, refusal.Label, http.StatusForbidden, 0, refusal.Sentence)
 	case board.CodeColour:
 		api.failForm(w, errBadColor)
-	case board.CodeBounds: // the board has shrunk this moment
+	case board.CodeBounds: // the board has just shrunk
 		s := api.deps.Board.Settings()
 		api.failForm(w, errBadNumber("x", s.Width), errBadNumber("y", s.Height))
 	case board.CodeSignIn:
 		api.failForm(w, errUser)
 	case board.CodeOK, board.CodeBadMessage:
-		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence) // no refusals of a placement
+		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence) // not expected for a placement
 	case board.CodeStore, board.CodeLoading, board.CodeDraining, board.CodeClock:
 		api.fail(w, refusal.Label, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence)
 	default:

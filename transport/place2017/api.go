@@ -28,11 +28,12 @@ type Board interface {
 	Online() int
 }
 
-// Placer decides placements and knows where users stand.
+// Placer handles placements and knows users' cooldowns.
 type Placer interface {
-	// Place waits for the outcome: accepted or refused, charged when that takes over a second, unknown when ctx ends first.
+	// Place waits for the verdict: accepted or refused.
+	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
 	Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
-	// UserStatus tells a user's turn and wait.
+	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
 }
 
@@ -42,38 +43,38 @@ type Clearer interface {
 	Jobs(ctx context.Context) ([]board.Job, error)
 }
 
-// Watcher tells of placements.
+// Watcher reports placements as they happen.
 type Watcher interface {
-	// WatchPlacements calls told after every frame with the placements in it, from now on. told does not block, and does not
-	// keep placed; lost says that more has happened.
+	// WatchPlacements calls told with the placements of each future frame. told must not block or keep placed.
+	// lost reports that some placements are missing.
 	WatchPlacements(told func(placed []board.PlacedTile, lost bool))
 }
 
 // Host is the server that the API is part of.
 type Host interface {
-	// Visitor tells who a request comes from, and whether by a token of its own, which no page of another site can make a browser
-	// send. Whoever comes with a token that is not good is nobody.
+	// Visitor returns the user of a request, or "" without a valid token.
+	// bearer reports a bearer token, which other sites cannot make a browser send.
 	Visitor(r *http.Request) (user board.UserID, bearer bool)
 	// NewcomerWaitMs returns how long the user of a request still waits before the first tile.
 	NewcomerWaitMs(r *http.Request) int64
-	// Auth names how people sign in: "open", "invite", "jwt" or "proxy".
+	// Auth returns the sign-in mode: "open", "invite", "accounts", "jwt" or "proxy".
 	Auth() string
-	// Operator reports whether a request carries the operators' token, and who says to be acting; wait is above 0 when there were
-	// too many wrong ones.
+	// Operator reports whether a request has the admin token, and returns the operator's claimed name.
+	// wait is positive after too many wrong tokens.
 	Operator(r *http.Request) (by string, ok bool, wait time.Duration)
-	// Secure reports whether the client came by TLS, here or at a proxy that is believed.
+	// Secure reports whether the client uses TLS, to this node or to a proxy.
 	Secure(r *http.Request) bool
-	// AllowedOrigin reports whether pages of the origin may read what is here.
+	// AllowedOrigin reports whether an origin may read responses (CORS).
 	AllowedOrigin(r *http.Request, origin string) bool
-	// BasePath returns what stands before every path in the addresses that clients use, as "/board", or "".
+	// BasePath returns the prefix of all public paths, such as "/board", or "".
 	BasePath() string
 	// Draining reports whether placements are refused because the node is going down.
 	Draining() bool
-	// ServePage answers with the page and scripts in its head, an id (or "") and a text each. They are made for the visitor, who may
-	// have become somebody just now.
+	// ServePage serves the page with inline scripts in its head.
+	// scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
 	ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string)
-	// Upgrade makes a request a websocket from which nothing is wanted, or answers why not. It calls join at the moment at which
-	// the answer to the upgrade may go out, and leave when the connection is gone.
+	// Upgrade turns a request into a websocket whose input is ignored, or sends an error.
+	// It calls join with the handshake response, which join must send first, and leave when the connection ends.
 	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn))
 }
 
@@ -81,9 +82,9 @@ type Host interface {
 type Config struct {
 	Key           []byte        // signs modhashes and websocket addresses, at least KeyBytesMin bytes; all nodes of a board share it
 	PlaceTimeout  time.Duration // of a placement and of a rectangle
-	ReadTimeout   time.Duration // of a question to the board
+	ReadTimeout   time.Duration // of a query
 	ActivityEvery time.Duration // between "activity" messages
-	StalledMax    time.Duration // a session whose socket takes nothing for so long is closed
+	StalledMax    time.Duration // a session whose socket stays full this long is closed
 }
 
 // KeyBytesMin is the shortest key.
@@ -94,7 +95,7 @@ func DefaultConfig() Config {
 	return Config{PlaceTimeout: 5 * time.Second, ReadTimeout: 5 * time.Second, ActivityEvery: 15 * time.Second, StalledMax: 5 * time.Minute}
 }
 
-// Validate returns every impossible value, joined into one error.
+// Validate reports all invalid values in one error.
 func (c *Config) Validate() error {
 	var errs []error
 	if len(c.Key) < KeyBytesMin {
@@ -160,7 +161,7 @@ func (api *LegacyAPI) Routes() map[string]http.HandlerFunc {
 // Refresh tells every page of 2017 to reload.
 func (api *LegacyAPI) Refresh() { api.hub.refresh() }
 
-// readContext bounds a question to the board.
+// readContext applies ReadTimeout to a query.
 func (api *LegacyAPI) readContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Context(), api.cfg.ReadTimeout)
 }

@@ -40,8 +40,7 @@ func form(x, y, color string) url.Values {
 	return v
 }
 
-// Every refusal and every answer without a time in it is as it was in 2017, byte by byte, and none of the refused placements is
-// charged.
+// Refusals and responses without timestamps match those of 2017 byte for byte. No refused placement starts a cooldown.
 func TestAnswers(t *testing.T) {
 	n := startNode(t, nil)
 	nobody, ann := n.bot(), n.login("ann")
@@ -110,8 +109,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// A placement is on the board, in the details of its tile and in the cooldown when its answer comes; the next one is too early
-// by a number of seconds.
+// When a draw returns, the board, the tile details and the cooldown reflect it. The next draw is refused with a wait in seconds.
 func TestDraw(t *testing.T) {
 	n := startNode(t, nil)
 	ann := n.login("ann")
@@ -194,7 +192,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// Signing in answers in the words of 2017, and sets the cookie of that time.
+// Signing in returns the 2017 response and sets the 2017 cookie.
 func TestLogin(t *testing.T) {
 	n := startNode(t, nil)
 	b := n.bot()
@@ -258,7 +256,7 @@ func TestBitmap(t *testing.T) {
 	}
 }
 
-// A tile shows in the first bitmap after the answer to its draw, and so does a rectangle: programs look there, and place again what they miss.
+// The first bitmap after a draw or drawrect shows the change. Bots check there, and place missing tiles again.
 func TestBitmapAfterDraw(t *testing.T) {
 	n := startNode(t, func(s *board.Settings) { s.CooldownMs = 0 })
 	ann := n.login("ann")
@@ -297,7 +295,7 @@ func TestBitmapHeaders(t *testing.T) {
 		"?nocache=1&%zz":         {"https://elsewhere.example", "private", own},
 		"?a=b&nocache&x":         {"null", "private", own},
 		"?nocach=1;nocache=true": {"", "max-age=1, stale-while-revalidate=1", ""},
-		"?x":                     {own, "private, max-age=1, stale-while-revalidate=1", own}, // made for one page alone
+		"?x":                     {own, "private, max-age=1, stale-while-revalidate=1", own}, // specific to one origin
 	} {
 		var header []string
 		if c.origin != "" {
@@ -343,7 +341,7 @@ func TestTooManyColours(t *testing.T) {
 	l.wantClose(1013)
 }
 
-// What an operator has set so that nobody may place is forbidden; what passes says when.
+// Placements that an operator has blocked are forbidden. Temporary refusals include a wait.
 func TestRefusalsOfTheBoard(t *testing.T) {
 	n := startNode(t, nil)
 	ann := n.login("ann")

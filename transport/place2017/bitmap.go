@@ -14,11 +14,11 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// bitmap keeps the newest board in the layout of 2017. It is packed when somebody asks, once for each body.
+// bitmap caches the newest board in the 2017 layout. Each body is packed once, on demand.
 type bitmap struct {
 	mu     sync.Mutex // guards the fields below
-	body   []byte     // what packed was made of; holding it keeps its address from being used for another
-	packed []byte     // nobody changes it
+	body   []byte     // the source of packed, kept alive so that comparing addresses is safe
+	packed []byte     // immutable
 }
 
 // of returns the packed form of a board body.
@@ -68,11 +68,11 @@ func pack(encoded []byte) ([]byte, error) {
 	return packed, nil
 }
 
-// showEvery is how often the board is looked at until it has a placement. The board changes a few times a second.
+// showEvery is how often awaitBitmap polls the board, which changes a few times a second.
 const showEvery = 10 * time.Millisecond
 
-// awaitBitmap returns once every bitmap that is asked for from now on has the chunk at the sequence or later, or when ctx ends. A program
-// of 2017 looks there for the tile that it has just placed, and places it again if it is missing.
+// awaitBitmap waits until the bitmap has the chunk at sequence or later, or ctx ends.
+// 2017 bots check the bitmap after placing a tile, and place it again if it is missing.
 func (api *LegacyAPI) awaitBitmap(ctx context.Context, chunk board.ChunkID, sequence uint64) {
 	ticker := time.NewTicker(showEvery)
 	defer ticker.Stop()
@@ -108,8 +108,8 @@ func sequenceIn(encoded []byte, chunk board.ChunkID) uint64 {
 	return 0
 }
 
-// getBitmap answers GET and HEAD /api/place/board-bitmap: the time (Unix seconds, little-endian) and the tiles. It is always
-// made of the newest board, so what the flags ask for differs only in what caches in front are told.
+// getBitmap answers GET and HEAD /api/place/board-bitmap with the time (Unix seconds, little-endian) and the tiles.
+// It always serves the newest board; the nocache parameter changes only Cache-Control.
 func (api *LegacyAPI) getBitmap(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok {
@@ -150,11 +150,11 @@ func (api *LegacyAPI) getBitmap(w http.ResponseWriter, r *http.Request) {
 }
 
 func hasFlag(r *http.Request, name string) bool {
-	query, _ := url.ParseQuery(r.URL.RawQuery) // what is wrong in it is not a flag
+	query, _ := url.ParseQuery(r.URL.RawQuery) // malformed parameters are ignored
 	return query.Has(name)
 }
 
-// allowOrigin says which pages may read the board: in 2017 those of one other host; here the page's own and those allowed.
+// allowOrigin sets the CORS headers. Only this server's origin and the allowed origins may read the board.
 func (api *LegacyAPI) allowOrigin(h http.Header, r *http.Request, origin string) {
 	if !api.deps.Host.AllowedOrigin(r, origin) {
 		origin = api.origin(r)

@@ -14,7 +14,7 @@ import (
 // coloursMax is how many colours a board of 2017 has: a tile is four bits.
 const coloursMax = 16
 
-// settings returns the settings of a board that this API can show; false says that it was answered.
+// settings returns the board's settings. If the palette is too large for this API, it sends an error and returns false.
 func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
 	s := api.deps.Board.Settings().Settings
 	if len(s.Palette) > coloursMax {
@@ -24,8 +24,8 @@ func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
 	return &s, true
 }
 
-// signedIn returns the user of a request; false says that it was answered. proof asks for the modhash of those who come with a
-// cookie.
+// signedIn returns the user of a request, or sends an error and returns false.
+// If proof is set, a request without a bearer token needs the modhash.
 func (api *LegacyAPI) signedIn(w http.ResponseWriter, r *http.Request, proof bool) (board.UserID, bool) {
 	user, bearer := api.deps.Host.Visitor(r)
 	if user == "" {
@@ -86,11 +86,11 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// landEvery is how often a placement that is charged and not on the board yet is asked after.
+// landEvery is how often a pending placement is polled until it is on the board.
 const landEvery = 100 * time.Millisecond
 
-// place asks for a placement and waits until the bitmap shows it, because a program of 2017 takes the answer for that. One that
-// is still on its way when ctx ends is charged: it will be on the board, so that is an answer too.
+// place submits a placement and waits until the bitmap shows it, as 2017 clients expect.
+// If ctx ends while it is pending, the verdict is "charged". That is a success too, because the tile will reach the board.
 func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.land(ctx, request)
 	if outcome.Verdict == board.VerdictAccepted {
@@ -99,7 +99,7 @@ func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) boa
 	return outcome
 }
 
-// land asks for a placement until it is on the board.
+// land submits a placement, and polls while it is pending.
 func (api *LegacyAPI) land(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.deps.Placer.Place(ctx, request)
 	for outcome.Verdict == board.VerdictCharged {
@@ -179,10 +179,10 @@ func ofUser(kind string) bool {
 // rectSideMax is the largest side of a rectangle.
 const rectSideMax = 20
 
-// jobEvery is how often a rectangle under way is asked after.
+// jobEvery is how often a running clear job is polled.
 const jobEvery = 20 * time.Millisecond
 
-// postDrawRect answers POST /api/place/drawrect.json: x, y, width, height. It is for who carries the operators' token.
+// postDrawRect answers POST /api/place/drawrect.json: x, y, width, height. It needs the admin token.
 func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok || !api.readForm(w, r) {
@@ -221,14 +221,15 @@ func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		api.fail(w, reasonJob, http.StatusServiceUnavailable, retryAfter, "The rectangle was not cleared: "+err.Error())
 	case !done:
-		writeJSON(w, http.StatusAccepted, bodyOf(nil)) // it will be: the job is durable
+		writeJSON(w, http.StatusAccepted, bodyOf(nil)) // the job is durable and will finish
 	default:
 		writeJSON(w, http.StatusOK, bodyOf(nil))
 	}
 }
 
-// clear has a rectangle cleared, waits until it is on the board, and has all of it told in one message. When ctx ends before that,
-// done is false, the job goes on, and its tiles are told as they come. An error says that there is no job, or that nobody knows.
+// clear clears a rectangle, waits for the job, and has the hub broadcast it as one message.
+// If ctx ends first, done is false: the job continues, and its tiles are broadcast as they arrive.
+// An error means that the job did not start, or that its outcome is unknown.
 func (api *LegacyAPI) clear(ctx context.Context, rect board.Rect, by string) (done bool, err error) {
 	api.hub.wipe(rect)
 	defer func() { api.hub.wiped(rect, done) }()
@@ -244,7 +245,7 @@ func (api *LegacyAPI) clear(ctx context.Context, rect board.Rect, by string) (do
 			return false, nil
 		case <-ticker.C:
 		}
-		jobs, _ := api.deps.Clearer.Jobs(ctx) // after an error it is asked again, until ctx ends
+		jobs, _ := api.deps.Clearer.Jobs(ctx) // errors are retried until ctx ends
 		for _, j := range jobs {
 			if j.ID == job.ID {
 				job = j

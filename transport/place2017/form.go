@@ -10,20 +10,20 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// formBytesMax bounds the body of a form: the longest that is honest has about 200 bytes, as multipart a KiB.
+// formBytesMax bounds the body of a form. A real one has about 200 bytes, or 1 KiB as multipart.
 const formBytesMax = 8 * 1024
 
-// formType is what a body without a Content-Type is taken for, as in 2017.
+// formType is the default Content-Type, as in 2017.
 const formType = "application/x-www-form-urlencoded"
 
-// readForm reads the fields of a request's body, of either form encoding, and of its query. A body that is none has no fields;
-// false says that it was answered, because it is too long.
+// readForm parses the query and a URL-encoded or multipart body, and ignores syntax errors.
+// If the body is too long, it sends an error and returns false.
 func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
 	if r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", formType)
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, formBytesMax)
-	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(formBytesMax)) // the second forgets what the first found
+	err := errors.Join(r.ParseForm(), r.ParseMultipartForm(formBytesMax)) // ParseMultipartForm alone can drop the error of ParseForm
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		api.fail(w, reasonBody, http.StatusRequestEntityTooLarge, 0, "That request is too large.")
 		return false
@@ -31,7 +31,7 @@ func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// number reads a whole number; one beyond what fits is as good as the largest.
+// number parses an integer field. On overflow it returns the largest or smallest int.
 func number(r *http.Request, field string) (n int, ok bool) {
 	text := strings.TrimSpace(r.Form.Get(field))
 	n, err := strconv.Atoi(text)
@@ -46,7 +46,7 @@ func number(r *http.Request, field string) (n int, ok bool) {
 	return math.MaxInt, true
 }
 
-// clamped reads a number that is brought within lo..hi; without one it is otherwise.
+// clamped returns a field clamped to lo..hi. A missing or invalid field gives otherwise.
 func clamped(r *http.Request, field string, lo, hi, otherwise int) int {
 	n, ok := number(r, field)
 	if !ok {
@@ -55,7 +55,7 @@ func clamped(r *http.Request, field string, lo, hi, otherwise int) int {
 	return min(max(n, lo), hi)
 }
 
-// point reads x and y, and returns what is wrong with them on a board of the settings.
+// point parses x and y, and checks them against the board's size.
 func point(r *http.Request, s *board.Settings) (p board.Point, errs []fieldError) {
 	x, okX := number(r, "x")
 	if !okX || x < 0 || x >= s.Width {

@@ -16,7 +16,7 @@ const frameHeaderBytesMax = 10
 // opText is the first byte of a whole text frame.
 const opText = 0x81
 
-// appendFrame appends a text frame whose payload write appends.
+// appendFrame appends a text frame, and calls write to append its payload.
 func appendFrame(dst []byte, write func(dst []byte) []byte) []byte {
 	start := len(dst)
 	dst = append(dst, make([]byte, frameHeaderBytesMax)...)
@@ -43,7 +43,7 @@ func appendFrame(dst []byte, write func(dst []byte) []byte) []byte {
 func appendTile(dst []byte, p *board.PlacedTile, author board.UserID) []byte {
 	name, err := json.Marshal(string(author))
 	if err != nil {
-		panic(fmt.Sprintf("place2017: JSON of a name: %v", err)) // every string has one
+		panic(fmt.Sprintf("place2017: JSON of a name: %v", err)) // cannot happen for a string
 	}
 	dst = append(dst, `{"author":`...)
 	dst = append(dst, name...)
@@ -82,5 +82,5 @@ func activityFrame(count int) wire.Sealed {
 	return appendFrame(nil, func(dst []byte) []byte { return fmt.Appendf(dst, `{"type":"activity","payload":{"count":%d}}`, count) })
 }
 
-// refreshFrame tells a page to load itself anew.
+// refreshFrame tells a page to reload.
 var refreshFrame wire.Sealed = appendFrame(nil, func(dst []byte) []byte { return append(dst, `{"type":"refresh","payload":{}}`...) })

@@ -1,10 +1,9 @@
 package place2017
 
-// In:  placements from the feed, once a frame (told); sessions that join and leave.
-// Out: text frames, encoded once for all sessions, in one write to each: every user's placement as a "place" of its own, because
-//      most programs of 2017 know no other; what operators do as "batch-place".
-// A session whose socket is full misses what comes; when it takes bytes again it is told to load its page anew ("refresh").
-// Nothing waits for a session: the feed leaves its placements here and goes on, the writes do not block.
+// The hub encodes the feed's placements once for all sessions.
+// Each user placement is a separate "place" message, the only kind that most 2017 clients know.
+// Operators' changes become "batch-place" messages.
+// Writes never block: a session with a full socket misses messages, and gets a "refresh" when it recovers.
 
 import (
 	"slices"
@@ -18,11 +17,11 @@ import (
 
 // Bounds of a hub.
 const (
-	// pendingMax is how many placements may wait to be encoded; beyond: all sessions are told to refresh.
+	// pendingMax is how many placements may wait to be encoded. On overflow, they are dropped and all sessions get a refresh.
 	pendingMax = 65_536
 	// writeBytesMax is how much goes out in one write.
 	writeBytesMax = 64 * 1024
-	// roundEvery is how often full sockets are tried again and times are looked at.
+	// roundEvery is how often the hub retries full sockets and checks its timers.
 	roundEvery = 50 * time.Millisecond
 )
 
@@ -31,7 +30,7 @@ type hub struct {
 	cfg     *Config
 	board   Board
 	metrics *metrics
-	joined  atomic.Int64  // sessions, for those who hold no lock
+	joined  atomic.Int64  // number of sessions, readable without a lock
 	wake    chan struct{} // something is pending
 
 	pendingMu sync.Mutex // guards the fields below; held for moments only
@@ -45,14 +44,14 @@ type hub struct {
 	running  bool
 	width    int       // of the board that the sessions know
 	height   int       //
-	activeAt time.Time // when "activity" was told last
+	activeAt time.Time // when "activity" was last sent
 }
 
 // member is a session.
 type member struct {
 	conn   wire.Conn
-	missed bool      // a frame: it needs a refresh
-	since  time.Time // since when its socket takes nothing
+	missed bool      // it missed a frame and needs a refresh
+	since  time.Time // when its socket became full
 }
 
 func newHub(cfg *Config, b Board, m *metrics) *hub {
@@ -65,10 +64,10 @@ func newHub(cfg *Config, b Board, m *metrics) *hub {
 // count returns the number of sessions.
 func (h *hub) count() int { return int(h.joined.Load()) }
 
-// told takes placements from the feed.
+// told queues placements from the feed.
 func (h *hub) told(placed []board.PlacedTile, lost bool) {
 	if h.count() == 0 {
-		return // who joins from now on reads the board from now on
+		return // later sessions find these placements in the bitmap
 	}
 	h.pendingMu.Lock()
 	if len(h.pending)+len(placed) > pendingMax {
@@ -87,9 +86,9 @@ func (h *hub) awake() {
 	}
 }
 
-// join makes a connection a session and sends the answer to its upgrade: whatever is told afterwards reaches it.
+// join adds a session and sends its handshake response. The session receives all later broadcasts.
 func (h *hub) join(conn wire.Conn, answer wire.Sealed) {
-	h.joined.Add(1) // first: the board may show the next placement before the answer is out
+	h.joined.Add(1) // count first, so that told keeps placements that arrive during the handshake
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.members[conn] = &member{conn: conn}
@@ -116,7 +115,7 @@ func (h *hub) forgetLocked(m *member) {
 	h.joined.Add(-1)
 }
 
-// dropLocked parts from a session.
+// dropLocked closes and removes a session.
 func (h *hub) dropLocked(m *member, cause string, code int, reason string) {
 	h.metrics.closed[cause].Inc()
 	h.forgetLocked(m)
@@ -130,7 +129,7 @@ func (h *hub) wipe(rect board.Rect) {
 	h.wipes.begin(rect, time.Now())
 }
 
-// wiped says that nothing more is waited for: the rectangle is on the board, or, when done is false, may never be.
+// wiped stops waiting for a rectangle. done reports whether it was cleared.
 func (h *hub) wiped(rect board.Rect, done bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -144,7 +143,7 @@ func (h *hub) wiped(rect board.Rect, done bool) {
 	}
 }
 
-// refresh has every session told to load its page anew.
+// refresh tells every session to reload.
 func (h *hub) refresh() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -162,7 +161,7 @@ func (h *hub) run() {
 	}
 }
 
-// round tells what has come and looks after who lags; false ends the goroutine, because nobody listens any more.
+// round retries slow sessions and broadcasts pending placements. It returns false when no sessions are left.
 func (h *hub) round(now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -191,7 +190,7 @@ func (h *hub) round(now time.Time) bool {
 	return true
 }
 
-// lookAtSettings has pages load themselves anew for another size, and parts from everybody when tiles no longer fit four bits.
+// lookAtSettings sends a refresh when the board's size changes. It closes all sessions when colours no longer fit in four bits.
 func (h *hub) lookAtSettings() {
 	s := h.board.Settings()
 	if len(s.Palette) > coloursMax {
@@ -205,7 +204,7 @@ func (h *hub) lookAtSettings() {
 	}
 }
 
-// lookAtLagging tries again to write what is unsent, refreshes who has missed something, and gives up who takes nothing.
+// lookAtLagging retries unsent bytes, refreshes sessions that missed a frame, and closes stalled ones.
 func (h *hub) lookAtLagging(now time.Time) {
 	for m := range h.lagging {
 		if m.conn.Flush() != wire.WriteDone {
@@ -223,7 +222,7 @@ func (h *hub) lookAtLagging(now time.Time) {
 	}
 }
 
-// encode returns the frames of a round, one after the other; each begins at an offset of starts.
+// encode returns the concatenated frames of a round.
 func (h *hub) encode(placed []board.PlacedTile, now time.Time) (frames encoded) {
 	bounds := board.Rect{Width: h.width, Height: h.height}
 	for i := range placed {
@@ -288,17 +287,17 @@ func (h *hub) refreshLocked(cause string) {
 	now := time.Now()
 	for _, m := range h.members {
 		if m.missed {
-			continue // will be told
+			continue // it gets a refresh when it recovers
 		}
 		h.metrics.refreshes[cause].Inc()
 		h.note(m, m.conn.Send(refreshFrame), now)
 	}
 }
 
-// note keeps account of what became of a write.
+// note records the result of a write.
 func (h *hub) note(m *member, status wire.WriteStatus, now time.Time) {
 	switch status {
-	case wire.WriteDone, wire.WriteClosed: // who is gone leaves
+	case wire.WriteDone, wire.WriteClosed: // a closed session is removed by leave
 	case wire.WriteKept:
 		h.lag(m, now)
 	case wire.WriteBusy:

@@ -100,14 +100,14 @@ func (c *fakeConn) written() int {
 	return c.writes
 }
 
-// drain makes room for what comes.
+// drain makes room for more writes.
 func (c *fakeConn) drain() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.room = roomy
 }
 
-// frames takes what has come apart: the text of every frame.
+// frames returns the text of each received frame.
 func (c *fakeConn) frames(t *testing.T) []string {
 	t.Helper()
 	c.mu.Lock()
@@ -167,10 +167,10 @@ func (r *rig) joined(room int) *fakeConn {
 	return c
 }
 
-// settle lets everything pending be told.
+// settle waits until pending placements are broadcast.
 func (r *rig) settle() { r.pass(2 * roundEvery) }
 
-// pass lets time pass, and waits until everybody rests.
+// pass advances the clock and waits until all goroutines are idle.
 func (r *rig) pass(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
@@ -197,7 +197,7 @@ func cleared(x, y int) board.PlacedTile {
 
 const roomy = 1 << 30
 
-// All placements of a round go out in one write to each session; those off the board, and colours that it does not know, do not.
+// Each session gets a round's placements in one write. Tiles off the board and unknown colours are skipped.
 func TestRound(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -207,14 +207,14 @@ func TestRound(t *testing.T) {
 			`{"type":"place","payload":{"author":"a\"\u003c","x":1,"y":2,"color":3}}`,
 			`{"type":"place","payload":{"author":"b","x":4,"y":5,"color":15}}`,
 		}
-		if got := c.frames(t); !slices.Equal(got, want) || c.written() != 2 { // the answer to the upgrade is one
+		if got := c.frames(t); !slices.Equal(got, want) || c.written() != 2 { // one write is the handshake
 			t.Errorf("%d writes: %s", c.written(), got)
 		}
 	})
 }
 
-// A session that takes nothing gets no second write; when it takes bytes again it gets the rest of its frame, a refresh, and
-// what comes then. Others miss nothing.
+// A full socket gets no further frames. When it recovers, it gets the rest of its frame, a refresh, and new frames.
+// Other sessions miss nothing.
 func TestSlowSession(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		slow, quick := r.joined(10), r.joined(roomy)
@@ -257,7 +257,7 @@ func TestShortLag(t *testing.T) {
 	})
 }
 
-// A session whose socket takes nothing for StalledMax is closed; one that only has nothing to hear is not.
+// A session whose socket stays full for StalledMax is closed. An idle one is not.
 func TestStalledSession(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		stalled, quiet := r.joined(0), r.joined(roomy)
@@ -273,7 +273,7 @@ func TestStalledSession(t *testing.T) {
 	})
 }
 
-// More than can wait, and what the feed itself has lost, becomes a refresh for everybody.
+// Every session gets a refresh when the queue overflows or the feed loses placements.
 func TestLost(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -295,7 +295,7 @@ func TestLost(t *testing.T) {
 	})
 }
 
-// Who nobody listens to holds nothing, and the count of people comes at its time.
+// A hub without sessions queues nothing. With sessions, it sends the number of people periodically.
 func TestActivity(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		r.told(make([]board.PlacedTile, 100), false)
@@ -353,7 +353,7 @@ func points(t *testing.T, frame string) (out []board.Point) {
 	return out
 }
 
-// What an operator clears bit by bit is told together once it is quiet, without the tiles that a user has placed since.
+// Cleared tiles are sent in one batch after a pause, except those that a user has placed since.
 func TestClearedTilesAreGathered(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -375,7 +375,7 @@ func TestClearedTilesAreGathered(t *testing.T) {
 	})
 }
 
-// Clearing without an end is told all the same, in messages of bounded size.
+// Continuous clearing is still broadcast, in messages of bounded size.
 func TestGatheringEnds(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -405,7 +405,7 @@ func TestGatheringEnds(t *testing.T) {
 	})
 }
 
-// A rectangle of drawrect is told whole, but for what users have placed since it was cleared.
+// A drawrect rectangle is sent whole, except tiles that users have placed since.
 func TestWipe(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -425,7 +425,7 @@ func TestWipe(t *testing.T) {
 	})
 }
 
-// A tile that an operator has set before its rectangle was cleared is not told afterwards.
+// Clearing a rectangle drops an operator's earlier, unsent change within it.
 func TestWipeOvertakesATile(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
@@ -461,7 +461,7 @@ func (c *fakeClearer) Jobs(context.Context) ([]board.Job, error) {
 	return []board.Job{{ID: "1", Done: c.done.Load()}}, nil
 }
 
-// A rectangle that is not cleared, or not in time, is not told as cleared: only the tiles that are come, as they do.
+// If a clear fails or times out, only the tiles that were really cleared are broadcast.
 func TestDrawRectThatIsNotDone(t *testing.T) {
 	for name, c := range map[string]struct {
 		err    error
@@ -483,7 +483,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 					answered <- w
 				}()
 				synctest.Wait()
-				if c.err == nil { // a part of it comes meanwhile, and not all of that stays
+				if c.err == nil { // some tiles are cleared meanwhile, and some of those are repainted
 					r.told([]board.PlacedTile{cleared(10, 10), cleared(11, 10), cleared(12, 10)}, false)
 					r.settle()
 					r.told([]board.PlacedTile{at(12, 10, 5, "ann"), {At: board.Point{X: 11, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
@@ -515,7 +515,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 	}
 }
 
-// Frames of every size have the header that is due, and writes are cut between frames.
+// Frames of every size have the correct header, and writes are split between frames.
 func TestFramesAndWrites(t *testing.T) {
 	for _, n := range []int{0, 1, 125, 126, 65_535, 65_536, 70_000} {
 		text := strings.Repeat("x", n)
@@ -541,7 +541,7 @@ func TestFramesAndWrites(t *testing.T) {
 	}
 }
 
-// A signature is good for an hour and for nothing else.
+// A signature is valid for an hour, and only with its key. A modhash is valid only for its user.
 func TestSignature(t *testing.T) {
 	f := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: "open"}}}
 	now := time.Unix(1_490_979_533, 0)
@@ -561,7 +561,7 @@ func TestSignature(t *testing.T) {
 	}
 }
 
-// authHost is a host that tells how people sign in, and nothing else.
+// authHost is a Host that implements only Auth.
 type authHost struct {
 	Host
 	auth string
@@ -569,7 +569,7 @@ type authHost struct {
 
 func (h authHost) Auth() string { return h.auth }
 
-// A modhash is good for the way to sign in under which it was given. That of boards where everybody takes a name stays as it was.
+// A modhash is valid only in the sign-in mode that issued it. The modhash for open sign-in is unchanged.
 func TestModhashIsOfOneWayToSignIn(t *testing.T) {
 	given := map[string]string{}
 	for _, auth := range []string{"open", "invite", "jwt", "proxy"} {

@@ -35,20 +35,20 @@ const (
 
 // Causes of "refresh" and of ended sessions.
 const (
-	causeSlow     = "slow"     // the session took nothing for a while
-	causeLost     = "lost"     // more was placed than could be told
+	causeSlow     = "slow"     // the session's socket was full
+	causeLost     = "lost"     // placements were dropped before the broadcast
 	causeResized  = "resized"  // the board has another size
-	causeOperator = "operator" // asked for
-	causeStalled  = "stalled"  // nothing for StalledMax: closed
+	causeOperator = "operator" // an operator requested it
+	causeStalled  = "stalled"  // the socket was full for StalledMax: closed
 	causeColours  = "colours"  // the palette has more colours than this API knows: closed
 )
 
-// metrics are the counters of the API. All labels are closed lists, and every series exists from the start.
+// metrics are the API's counters. Labels have fixed values, and every series starts at zero.
 type metrics struct {
 	refusals  map[string]prometheus.Counter // by reason
 	frames    map[string]prometheus.Counter // encoded, by type
 	skipped   prometheus.Counter
-	refreshes map[string]prometheus.Counter // sessions told, by cause
+	refreshes map[string]prometheus.Counter // refreshes sent, by cause
 	closed    map[string]prometheus.Counter // sessions, by cause
 }
 

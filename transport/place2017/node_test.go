@@ -138,7 +138,7 @@ func (n *node) change(change func(*board.Settings)) {
 	if _, err := n.system.ChangeSettings(n.t.Context(), base, s, "test", ""); err != nil {
 		n.t.Fatal(err)
 	}
-	n.until("known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the answer may come before
+	n.until("known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the reply can precede the update
 }
 
 // answer is a response with its body read.
@@ -296,7 +296,7 @@ type tile struct {
 	Color  int    `json:"color"`
 }
 
-// listener is a websocket as the page's configuration names it.
+// listener is a websocket opened at the URL in the page's configuration.
 type listener struct {
 	*websocket.Conn
 	t *testing.T

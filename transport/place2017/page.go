@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// me is the answer to GET /api/me.json for somebody.
+// me is the response to GET /api/me.json for a signed-in user.
 type me struct {
 	Kind string `json:"kind"`
 	Data meData `json:"data"`
@@ -27,7 +27,7 @@ type meData struct {
 	Modhash string `json:"modhash"`
 }
 
-// getMe answers GET /api/me.json; to nobody with an empty object, as in 2017.
+// getMe answers GET /api/me.json. A visitor who is not signed in gets an empty object, as in 2017.
 func (api *LegacyAPI) getMe(w http.ResponseWriter, r *http.Request) {
 	user, _ := api.deps.Host.Visitor(r)
 	if user == "" {
@@ -37,13 +37,13 @@ func (api *LegacyAPI) getMe(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, me{Kind: "t2", Data: meData{Name: string(user), Modhash: api.Modhash(user)}})
 }
 
-// login is what a sign-in answers with.
+// login is the data in a sign-in response.
 type login struct {
 	Modhash string `json:"modhash"`
 	Cookie  string `json:"cookie"`
 }
 
-// SignIn returns what a sign-in is answered with: the user's modhash and the value of the cookie, or why the name was refused.
+// SignIn returns a sign-in response: the user's modhash and cookie, or why the name was refused.
 func (api *LegacyAPI) SignIn(user board.UserID, cookie, refused string) any {
 	if refused != "" {
 		return bodyOf(nil, fieldError{"BAD_USERNAME", refused, "user"}).JSON
@@ -51,7 +51,7 @@ func (api *LegacyAPI) SignIn(user board.UserID, cookie, refused string) any {
 	return bodyOf(login{Modhash: api.Modhash(user), Cookie: cookie}).JSON
 }
 
-// pageConfig is what the page tells the programs that run in it or read it.
+// pageConfig is embedded in the page, for user scripts and scrapers.
 type pageConfig struct {
 	WebsocketURL   string   `json:"place_websocket_url"`
 	Width          int      `json:"place_canvas_width"`
@@ -59,7 +59,7 @@ type pageConfig struct {
 	Cooldown       float64  `json:"place_cooldown"` // seconds
 	Fullscreen     bool     `json:"place_fullscreen"`
 	HideUI         bool     `json:"place_hide_ui"`
-	WaitSeconds    *seconds `json:"place_wait_seconds,omitempty"` // only for somebody
+	WaitSeconds    *seconds `json:"place_wait_seconds,omitempty"` // only when signed in
 	ActiveVisitors int      `json:"place_active_visitors"`
 	Logged         any      `json:"logged"`  // the user's name, or false
 	Modhash        any      `json:"modhash"` // or false
@@ -69,10 +69,10 @@ type pageConfig struct {
 // configStart and configEnd are around the page's configuration. Programs that read the page look for the first.
 const configStart, configEnd = "r.setup(", ")"
 
-// setup is the script that makes the page's configuration a call that works: the page itself does not use it.
+// setup defines r.setup, which the configuration script calls. The page itself does not use it.
 const setup = "window.r=window.r||{config:{},setup:function(c){Object.assign(this.config,c)}};"
 
-// getPlace answers GET /place: the websocket for who asks for an upgrade or names a signature, else the page.
+// getPlace answers GET /place with the websocket or the page. A signed URL without an upgrade gets 400.
 func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
 	upgrade := websocket.IsWebSocketUpgrade(r)
 	switch {
@@ -87,8 +87,8 @@ func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// getSubreddit answers GET /r/place, where many programs look for the address of the websocket: with the configuration alone,
-// which no script of a page reads. A browser goes on to the page.
+// getSubreddit answers GET /r/place, which many bots scrape for the websocket URL.
+// It holds only the configuration, and redirects browsers to /place.
 func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	user, _ := api.deps.Host.Visitor(r)
 	page := `<!doctype html><html><head><title>place</title><script id="config">` + configStart + string(api.config(r, user)) + configEnd +
@@ -104,8 +104,7 @@ func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// toPlace sends who asks for /place/ or /place/embed to /place, whose page finds its files from there. Which pages may show it in a
-// frame is the server's to say.
+// toPlace redirects /place/ and /place/embed to /place, where the page's relative URLs work.
 func (api *LegacyAPI) toPlace(w http.ResponseWriter, r *http.Request) {
 	to := api.deps.Host.BasePath() + "/place"
 	if r.URL.RawQuery != "" {
@@ -114,7 +113,7 @@ func (api *LegacyAPI) toPlace(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, to, http.StatusMovedPermanently)
 }
 
-// config returns the page's configuration as JSON without what would end a script.
+// config returns the page's configuration as JSON that is safe inside a script element.
 func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 	s := api.deps.Board.Settings()
 	c := pageConfig{
@@ -126,7 +125,7 @@ func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 		ctx, cancel := api.readContext(r)
 		defer cancel()
 		wait := seconds(0)
-		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // else the page comes all the same, and draw tells
+		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // on an error the wait is 0; draw.json reports the real one
 			wait = secondsOf(status.WaitMs)
 		}
 		c.WaitSeconds, c.Logged, c.Modhash = &wait, string(user), api.Modhash(user)
@@ -138,8 +137,7 @@ func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 	return spaced(body)
 }
 
-// spaced puts a space behind every colon and comma between values: programs that look for the address with a regular expression
-// know only that.
+// spaced adds a space after each colon and comma outside strings. The regular expressions of 2017 bots expect that.
 func spaced(body []byte) []byte {
 	out := make([]byte, 0, len(body)+32)
 	quoted := false
@@ -155,12 +153,12 @@ func spaced(body []byte) []byte {
 	return out
 }
 
-// escaped reports whether what follows before is escaped: behind an odd number of backslashes.
+// escaped reports whether before ends in an odd number of backslashes.
 func escaped(before []byte) bool {
 	return (len(before)-len(bytes.TrimRight(before, `\`)))%2 == 1
 }
 
-// isOn reads a flag of the page, which may say no.
+// isOn parses a boolean query parameter.
 func isOn(r *http.Request, name string) bool {
 	switch r.URL.Query().Get(name) {
 	case "", "0", "false", "False", "off", "no":
@@ -172,8 +170,7 @@ func isOn(r *http.Request, name string) bool {
 // visitors counts all people online, whichever API they use.
 func (api *LegacyAPI) visitors() int { return api.deps.Board.Online() + api.hub.count() }
 
-// websocketURL returns an address that is good for an hour. It has one parameter, because some programs cannot read "&" as JSON
-// writes it here.
+// websocketURL returns a URL that is valid for an hour. It has only one parameter, because some bots cannot decode a JSON-escaped "&".
 func (api *LegacyAPI) websocketURL(r *http.Request) string {
 	scheme := "ws://"
 	if api.deps.Host.Secure(r) {
@@ -182,7 +179,7 @@ func (api *LegacyAPI) websocketURL(r *http.Request) string {
 	return scheme + r.Host + api.deps.Host.BasePath() + "/place?m=" + api.signURL(time.Now())
 }
 
-// listen makes a request with a good signature a session.
+// listen checks the URL's signature and opens a session.
 func (api *LegacyAPI) listen(w http.ResponseWriter, r *http.Request) {
 	if api.deps.Host.Draining() {
 		api.fail(w, board.CodeDraining.String(), http.StatusGone, 0, board.CodeDraining.Refusal().Sentence)

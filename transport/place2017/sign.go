@@ -11,17 +11,17 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// urlLife is how long the address of the websocket in a page is good for.
+// urlLife is how long a signed websocket URL is valid.
 const urlLife = time.Hour
 
-// Fixed texts that keep signatures of one kind apart from those of any other.
+// Prefixes for domain separation of signatures.
 const (
-	modhashDomain     = "placed 2017 modhash v1\n" // of boards where everybody takes a name
-	modhashDomainAuth = "placed 2017 modhash v2\n" // of all others; how people sign in follows
+	modhashDomain     = "placed 2017 modhash v1\n" // for open sign-in
+	modhashDomainAuth = "placed 2017 modhash v2\n" // for other modes; the mode is appended
 	urlDomain         = "placed 2017 websocket v1\n"
 )
 
-// openAuth is what Host.Auth says where everybody takes a name.
+// openAuth is the result of Host.Auth for open sign-in.
 const openAuth = "open"
 
 // modhashBytes is half the number of hexadecimal digits of a modhash; those of 2017 had 50 characters too.
@@ -34,9 +34,8 @@ func (api *LegacyAPI) mac(domain string, payload []byte) []byte {
 	return h.Sum(nil)
 }
 
-// Modhash returns what a user's requests carry besides the cookie. It proves that the sender could read an answer to the user,
-// which no page of another site can. It holds for one way to sign in: where everybody takes a name, anybody can get the modhash
-// of any name.
+// Modhash returns a user's CSRF token, which other sites cannot read.
+// It is valid for only one sign-in mode, because with open sign-in somebody else may have used the name.
 func (api *LegacyAPI) Modhash(user board.UserID) string {
 	domain := modhashDomain
 	if auth := api.deps.Host.Auth(); auth != openAuth {
@@ -49,13 +48,13 @@ func (api *LegacyAPI) goodModhash(user board.UserID, modhash string) bool {
 	return hmac.Equal([]byte(api.Modhash(user)), []byte(modhash))
 }
 
-// signURL returns the value of the parameter m of a websocket's address: when it ends (Unix seconds) and the proof that we said so.
+// signURL returns the parameter m of a websocket URL: the expiry in Unix seconds, and its signature.
 func (api *LegacyAPI) signURL(now time.Time) string {
 	ends := binary.BigEndian.AppendUint64(nil, uint64(now.Add(urlLife).Unix()))
 	return base64.RawURLEncoding.EncodeToString(append(ends, api.mac(urlDomain, ends)...))
 }
 
-// checkURL returns the reason for which a value of m is not good, or "".
+// checkURL returns why m is invalid, or "".
 func (api *LegacyAPI) checkURL(m string, now time.Time) string {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(m)
 	if err != nil || len(b) != 8+sha256.Size || !hmac.Equal(b[8:], api.mac(urlDomain, b[:8])) {

@@ -47,8 +47,7 @@ func (l *listener) wantClose(code int) {
 	}
 }
 
-// A program of 2017, whole: it signs in, reads the page, listens, looks for a tile that differs from its picture, draws it,
-// hears of it, waits as it is told and draws the next.
+// A complete 2017 bot: it signs in, scrapes the page, listens, corrects a tile, sees the broadcast, waits out the cooldown and draws again.
 func TestBot(t *testing.T) {
 	n := startNode(t, func(s *board.Settings) { s.CooldownMs = 250 })
 	picture := map[board.Point]int{{X: 10, Y: 20}: 5, {X: 11, Y: 20}: 0, {X: 11, Y: 21}: 13}
@@ -84,7 +83,7 @@ func TestBot(t *testing.T) {
 	}
 }
 
-// Of parallel draws of one user one is taken; all others are too early, with a number.
+// One of a user's parallel draws is accepted. The others are refused with a wait.
 func TestParallelDraws(t *testing.T) {
 	n := startNode(t, nil)
 	b := n.login("greedy")
@@ -143,7 +142,7 @@ func TestPage(t *testing.T) {
 	if a := n.bot().get("/place/?webview=1"); a.StatusCode != 301 || a.Header.Get("Location") != "/place?webview=1" {
 		t.Errorf("%d to %s", a.StatusCode, a.Header.Get("Location"))
 	}
-	browser := n.bot() // becomes somebody with the page, and draws with what it says
+	browser := n.bot() // gets an identity with the page, and draws with its configuration
 	config := browser.config("", "Sec-Fetch-Dest: document")
 	browser.modhash, _ = config["modhash"].(string)
 	if a := browser.draw("2", "2", "2"); a.StatusCode != 200 || string(a.body) != `{"wait_seconds":1.5}` {
@@ -151,7 +150,7 @@ func TestPage(t *testing.T) {
 	}
 }
 
-// Only who was given an address listens, and only by a websocket.
+// Listening needs a signed URL and a websocket upgrade.
 func TestSignedAddress(t *testing.T) {
 	n := startNode(t, nil)
 	b := n.bot()
@@ -178,7 +177,7 @@ func TestSignedAddress(t *testing.T) {
 	}
 }
 
-// What clients send is dropped; the connection stays, and hears of what comes.
+// Client messages are dropped. The session stays open and receives broadcasts.
 func TestClientsAreNotHeard(t *testing.T) {
 	n := startNode(t, nil)
 	ann := n.login("ann")
@@ -214,7 +213,7 @@ func TestClientsAreNotHeard(t *testing.T) {
 	n.until("gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
 }
 
-// A rectangle of an operator is told in one message with all its tiles, and shows no author.
+// An operator's rectangle is sent as one message with all its tiles and no author.
 func TestDrawRect(t *testing.T) {
 	n := startNode(t, func(s *board.Settings) { s.CooldownMs = 0 })
 	ann := n.login("ann")
@@ -248,13 +247,13 @@ func TestDrawRect(t *testing.T) {
 	if got := ann.get("/api/place/pixel.json?x=991&y=995").fields(t)["user_name"]; got != "ann" {
 		t.Errorf("outside the rectangle: %v", got)
 	}
-	ann.draw("1", "1", "1") // nothing else was told
+	ann.draw("1", "1", "1") // no other message came first
 	if got, want := l.place(), (tile{"ann", 1, 1, 1}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 }
 
-// A new size and an operator tell pages to load themselves anew; a stop closes them, and lets nobody in.
+// A resize or an operator's request sends a refresh. A drain closes sessions and refuses new ones.
 func TestRefreshAndDrain(t *testing.T) {
 	n := startNode(t, nil)
 	b := n.bot()
@@ -284,7 +283,7 @@ func TestRefreshAndDrain(t *testing.T) {
 	}
 }
 
-// The page for frames is the page, with what the address asks of it, for the hosts that may show it.
+// The embed URL leads to the page with its query intact, and allowed origins may frame it.
 func TestEmbed(t *testing.T) {
 	n := startNode(t, nil)
 	to := n.bot().get("/place/embed?hide_palette=true").Header.Get("Location")
@@ -300,7 +299,7 @@ func TestEmbed(t *testing.T) {
 	}
 }
 
-// Every way in which programs of 2017 find the address of the websocket finds it, on each page that they look at.
+// Each scraping method of 2017 bots finds the websocket URL on every page that they read.
 func TestScraping(t *testing.T) {
 	n := startNode(t, nil)
 	ann := n.login(`a "quoted", name: \`)
@@ -317,7 +316,7 @@ func TestScraping(t *testing.T) {
 		if len(found) != 3 || element == nil {
 			t.Fatalf("%s: found %q, element %q", path, found, element)
 		}
-		var config map[string]any // as programs cut it out: 8 characters in front, 1 behind
+		var config map[string]any // as bots extract it: drop the first 8 characters and the last one
 		if err := json.Unmarshal([]byte(element[1][8:len(element[1])-1]), &config); err != nil || config["place_websocket_url"] != found[0] || config["logged"] != ann.name {
 			t.Errorf("%s: %v in %s", path, err, element[1])
 		}

@@ -9,30 +9,29 @@ import (
 
 // Bounds of what is gathered into one "batch-place".
 const (
-	// gatherQuiet is how long nothing more must come before what was gathered is told: above the longest tick of the feed.
+	// gatherQuiet is the pause after which a batch is sent. It exceeds the feed's longest tick.
 	gatherQuiet = 300 * time.Millisecond
-	// gatherAtMost is how long it waits in all.
+	// gatherAtMost is the longest wait for such a pause.
 	gatherAtMost = 2 * time.Second
 	// gatherTilesMax is how many tiles a message has at most, about 50 KiB.
 	gatherTilesMax = 1000
 )
 
-// wipes gathers what operators do, which reaches the board tick by tick, into few messages: one for each rectangle of
-// drawrect, as in 2017, and as few as can be for all else. A tile that a user places meanwhile leaves what is gathered, so that
-// what is told late is never old.
+// wipes batches operators' changes, which arrive over several ticks. Each drawrect rectangle becomes one message, as in 2017.
+// A tile that a user places meanwhile is removed from its batch, so a late batch never overwrites a newer colour.
 type wipes struct {
 	rects   []*wipe
-	tiles   []board.PlacedTile // of no rectangle, in the order of their first coming
+	tiles   []board.PlacedTile // changes that belong to no rectangle
 	index   map[board.Point]int
 	firstAt time.Time // when the first of tiles came
 	lastAt  time.Time // when the last came
 }
 
-// wipe is a rectangle of drawrect under way.
+// wipe is a drawrect rectangle in progress.
 type wipe struct {
 	rect  board.Rect
-	other map[board.Point]struct{} // tiles that have got another colour meanwhile
-	came  map[board.Point]struct{} // tiles that were cleared and not told yet
+	other map[board.Point]struct{} // tiles repainted meanwhile
+	came  map[board.Point]struct{} // tiles cleared but not yet broadcast
 	done  bool                     // on the board
 	at    time.Time                // when the last of its tiles came, or it was done
 }
@@ -41,7 +40,7 @@ func (s *wipes) begin(rect board.Rect, now time.Time) {
 	s.rects = append(s.rects, &wipe{rect: rect, other: map[board.Point]struct{}{}, came: map[board.Point]struct{}{}, at: now})
 }
 
-// end says that the oldest such rectangle is on the board.
+// end marks the oldest unfinished wipe of rect as done.
 func (s *wipes) end(rect board.Rect, now time.Time) {
 	for _, w := range s.rects {
 		if w.rect == rect && !w.done {
@@ -51,8 +50,7 @@ func (s *wipes) end(rect board.Rect, now time.Time) {
 	}
 }
 
-// drop says that the oldest such rectangle is not waited for any longer: it may never be on the board. What has come of it so far
-// is told as all else, and so is what comes.
+// drop abandons the oldest unfinished wipe of rect. Its tiles are then batched like other changes by operators.
 func (s *wipes) drop(rect board.Rect, now time.Time) {
 	i := slices.IndexFunc(s.rects, func(w *wipe) bool { return w.rect == rect && !w.done })
 	if i < 0 {
@@ -81,7 +79,7 @@ func (s *wipes) user(p board.Point) {
 	s.forget(p)
 }
 
-// forget drops what an operator had set a tile to.
+// forget removes a tile from the pending batch.
 func (s *wipes) forget(p board.Point) {
 	if i, ok := s.index[p]; ok {
 		last := len(s.tiles) - 1
@@ -136,7 +134,7 @@ func (s *wipes) due(now time.Time) [][]board.PlacedTile {
 	return out
 }
 
-// tiles returns the whole rectangle column by column, as in 2017, but for what users have placed since.
+// tiles returns the rectangle column by column, as in 2017, without the tiles that were repainted since.
 func (w *wipe) tiles() []board.PlacedTile {
 	out := make([]board.PlacedTile, 0, w.rect.Width*w.rect.Height)
 	for x := w.rect.X; x < w.rect.X+w.rect.Width; x++ {

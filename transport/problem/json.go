@@ -24,7 +24,7 @@ func WriteJSON(w http.ResponseWriter, status int, v any) { WriteCachedJSON(w, st
 func WriteCachedJSON(w http.ResponseWriter, status int, cacheControl string, v any) {
 	body, err := json.Marshal(v)
 	if err != nil {
-		panic(fmt.Sprintf("transport: JSON of %T: %v", v, err)) // a type of ours that JSON cannot say
+		panic(fmt.Sprintf("transport: JSON of %T: %v", v, err)) // a bug: all response types can be encoded
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/json")

@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Problem is the body of every answer that is not a success (RFC 9457, application/problem+json). Code is the label of a
-// board.Refusal or one of ownProblems; programs go by it.
+// Problem is the body of every error response (RFC 9457, application/problem+json).
+// Clients should switch on Code, which is the label of a board.Refusal or a key of ownProblems.
 type Problem struct {
 	Type         string `json:"type"`
 	Title        string `json:"title"`
@@ -17,15 +17,15 @@ type Problem struct {
 	Code         string `json:"code"`
 	RetryAfterMs int64  `json:"retry_after_ms,omitempty"`
 
-	// Of a refused placement: the next turn when it is known, and the tile's true colour.
+	// For a refused placement: the next turn, if known, and the tile's current colour.
 	NextTurn   uint64        `json:"next_turn,omitempty"`
 	TrueColour *board.Colour `json:"true_colour,omitempty"`
-	// Of a placement of somebody banned: until when (Unix milliseconds), and the reason if the moderators gave one.
+	// For a banned user: the end of the ban in Unix milliseconds, and its reason, if any.
 	BannedUntilMs int64  `json:"banned_until_ms,omitempty"`
 	Reason        string `json:"reason,omitempty"`
-	// Of a conflict: the newest settings.
+	// For a conflict: the newest settings.
 	Newest *board.SettingsRecord `json:"newest,omitempty"`
-	// Of impossible settings: every fault.
+	// For invalid settings: every fault.
 	Faults []string `json:"faults,omitempty"`
 }
 

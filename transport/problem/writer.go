@@ -92,6 +92,6 @@ func (pw *Writer) WriteInternal(w http.ResponseWriter, r *http.Request, err erro
 // NameUpgrade adds the headers that name the required protocol and version (RFC 9110, 15.5.22; RFC 6455, 4.4).
 func NameUpgrade(h http.Header) {
 	h.Set("Upgrade", "websocket")
-	h.Add("Connection", "Upgrade") // behind "close", if that is there: net/http looks at the first
+	h.Add("Connection", "Upgrade") // Add keeps "close" first, where net/http looks for it
 	h.Set("Sec-WebSocket-Version", "13")
 }

@@ -17,18 +17,17 @@ import (
 // because nobody changes it.
 type sender interface {
 	trySend(b []byte) (n int, err error)
-	// finish ends the sending half after everything that was taken, without blocking.
+	// finish closes the write side once all accepted bytes are sent. It does not block.
 	finish()
-	// stop frees what the sender holds; the socket is about to be closed. Either may be called more than once.
+	// stop releases the sender's resources before the socket closes. Both finish and stop may be called more than once.
 	stop()
 }
 
-// conn is the socket of one session: wire.Conn for the subscriber, and through readHalf a net.Conn for gorilla, which after
-// the upgrade only reads. All writes are non-blocking tries under one mutex; what did not fit of ONE message is kept and goes
-// out before anything else. Nothing is queued behind it.
+// conn is the socket of one session. The subscriber uses it as a wire.Conn, and gorilla reads it through readHalf.
+// Writes hold mu and never block. The unsent part of at most one message is kept and sent first; nothing queues behind it.
 //
-// The descriptor is used bare (conn_linux.go). That is safe because every send holds mu, the socket is closed only by shut,
-// and shut first makes the state connShut under mu: no send can start or be under way when the descriptor is given back.
+// conn_linux.go writes to the raw descriptor. That is safe because only shut closes the socket, after setting connShut under mu.
+// No send can therefore start or still be running when the descriptor is released.
 type conn struct {
 	nc      net.Conn
 	out     sender
@@ -38,13 +37,13 @@ type conn struct {
 	tail  []byte     // the unsent part of the last message taken
 	state connState
 
-	closeCode int // what ended the session, for the counter; 0 while nothing has
+	closeCode int // for the metric; 0 until Close is called
 
 	// Only the reading goroutine uses the fields below.
 	in          net.Conn // nc without our own wrapper around it
 	upgraded    bool
 	cfg         *Config
-	heardAt     time.Time // when bytes came last
+	heardAt     time.Time // when bytes last arrived
 	bytesBucket limit.Bucket
 	flooded     bool // BytesPerSecond was exceeded
 	silent      bool // nothing came for DeadAfter
@@ -54,7 +53,7 @@ type connState uint8
 
 const (
 	connOpen    connState = iota
-	connClosing           // our close frame is out: nothing more is sent, what comes is discarded until Linger has passed
+	connClosing           // our close frame is sent; input is discarded until Linger has passed
 	connShut              // the socket is closed or about to be
 )
 
@@ -130,7 +129,7 @@ func (c *conn) flushLocked() wire.WriteStatus {
 	return c.tryLocked(c.tail)
 }
 
-// Opcodes of the control frames, with the bit that says that the frame is whole.
+// Opcodes of the control frames, with the FIN bit set.
 const (
 	opClose = 0x88
 	opPing  = 0x89
@@ -155,9 +154,9 @@ func (c *conn) pong(payload string) {
 	c.control(append(frame, payload...))
 }
 
-// Close implements wire.Conn: the close frame goes out if there is room for it, then nothing more does. The reader discards
-// what still comes until the peer has closed too or Linger has passed, because a socket closed over unread bytes loses what was
-// sent last.
+// Close implements wire.Conn. It sends a close frame if there is room, and nothing afterwards.
+// The reader discards input until the peer closes or Linger has passed.
+// Closing with unread input would reset the connection and could lose the close frame.
 func (c *conn) Close(code int, reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -166,7 +165,7 @@ func (c *conn) Close(code int, reason string) {
 	}
 	c.closeCode = code
 	if c.sendLocked(closeFrame(code, reason)) != wire.WriteDone {
-		// A peer that has read nothing until now will not read this either.
+		// The peer is not reading, so do not wait for its reply.
 		c.failLocked()
 		return
 	}
@@ -208,7 +207,7 @@ func (c *conn) open() bool {
 	return c.state == connOpen
 }
 
-// endedWith returns the close code for the counter; code is the one to take when our side has not closed.
+// endedWith returns the close code for the metric: the one passed to Close, or else code.
 func (c *conn) endedWith(code int) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -260,8 +259,7 @@ func (c *conn) heard(n int, err error) (_ int, _ error, again bool) {
 	if err == nil || !errors.Is(err, os.ErrDeadlineExceeded) {
 		return n, err, false
 	}
-	// On a goroutine of its own: sending a ping takes more stack than an idle session's reader has, and a reader's stack that
-	// has grown stays so.
+	// Use a separate goroutine: sending a ping would permanently grow the idle reader's stack.
 	judged := make(chan error, 1)
 	go func() { judged <- c.silence() }()
 	if err := <-judged; err != nil {

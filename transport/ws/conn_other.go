@@ -4,5 +4,5 @@ package ws
 
 import "net"
 
-// newSocketSender has no non-blocking way here: the writing goroutine of queueSender serves instead.
+// newSocketSender returns nil on this platform, so sessions use a queueSender.
 func newSocketSender(*net.TCPConn) sender { return nil }

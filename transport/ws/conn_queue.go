@@ -19,7 +19,7 @@ type queueSender struct {
 	mu        sync.Mutex // guards the fields below
 	err       error      // of the write that failed
 	done      bool       // next is closed
-	finishing bool       // by finish: what is in next is still due
+	finishing bool       // finish was called: close the write side once next is empty
 }
 
 func newQueueSender(nc net.Conn, linger time.Duration) *queueSender {

@@ -46,7 +46,7 @@ func newConn(t testing.TB, nc net.Conn) *conn {
 	return &conn{nc: nc, in: nc, out: newSender(nc, &cfg), metrics: m, cfg: &cfg}
 }
 
-// message returns a sealed message of n bytes of payload that tells its number in every 4 bytes.
+// message returns a sealed message whose n bytes of payload repeat its 4-byte number.
 func message(number uint32, n int) wire.Sealed {
 	b := make([]byte, wire.SealRoom+n)
 	for i := wire.SealRoom; i+4 <= len(b); i += 4 {
@@ -55,8 +55,8 @@ func message(number uint32, n int) wire.Sealed {
 	return wire.Seal(b)
 }
 
-// TestSlowReader has a peer that reads nothing: the connection keeps the tail of one message and takes no other, never blocks,
-// and after the peer reads on, exactly the messages that were taken have arrived, whole and in order.
+// TestSlowReader: while the peer does not read, conn keeps the tail of one message and refuses others without blocking.
+// When the peer resumes, it gets exactly the accepted messages, complete and in order.
 func TestSlowReader(t *testing.T) {
 	for _, size := range []int{1000, 300_000} { // the larger ones are cut in the middle
 		t.Run(fmt.Sprint(size), func(t *testing.T) { testSlowReader(t, size) })
@@ -234,7 +234,7 @@ func TestCloseRace(t *testing.T) {
 	}
 }
 
-// watchedSocket is a socket and its sender that know whether a send ever runs on a closed descriptor.
+// watchedSocket is a socket and sender that detects sends on a closed descriptor.
 type watchedSocket struct {
 	net.Conn
 	closed atomic.Bool
@@ -265,8 +265,8 @@ func (w *watchedSocket) Close() error {
 	return nil
 }
 
-// TestNoSendOnClosedDescriptor races every way to send against every way to close, and looks at the one thing that matters:
-// no send may start, or still run, once the descriptor is given back.
+// TestNoSendOnClosedDescriptor races every kind of send against every kind of close.
+// No send may start or still run once the descriptor is released.
 func TestNoSendOnClosedDescriptor(t *testing.T) {
 	base := newConn(t, &net.TCPConn{})
 	for round := range 300 {

@@ -30,11 +30,11 @@ const (
 	badText      = "text"       // a text message
 	badTooBig    = "too_big"    // above wire.ClientMessageBytesMax
 	badWebsocket = "websocket"  // against RFC 6455: unmasked, reserved bits, unknown opcodes, stray continuations
-	badSilent    = "silent"     // nothing came for DeadAfter: no message, but as final as one
+	badSilent    = "silent"     // the session was silent for DeadAfter
 	badDraining  = "draining"   // a placement while the node drains
 	badSpectator = "spectator"  // a placement of somebody who has not signed in
 	badNewcomer  = "newcomer"   // a placement during the newcomers' wait
-	badSignedOut = "signed_out" // a placement of somebody whose sign-in is over
+	badSignedOut = "signed_out" // a placement after the user's sign-in ended
 )
 
 // Results of upgrades.

@@ -126,7 +126,7 @@ func (s *Server) Count() int {
 	return len(s.sessions)
 }
 
-// addSession takes the session in unless there are SessionsMax already.
+// addSession registers a session. It returns false at SessionsMax.
 func (s *Server) addSession(session *session) bool {
 	s.mu.Lock()
 	full := len(s.sessions) >= s.cfg.SessionsMax

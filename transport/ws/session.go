@@ -32,7 +32,7 @@ type session struct {
 	id     wire.SessionID
 	user   User
 	isText bool // of the 2017 API (session2017.go)
-	local  bool // of a page that has no limits because it seems to be open on this machine
+	local  bool // a page on this machine, exempt from limits
 
 	rechecks []*time.Timer // see recheck
 
@@ -45,8 +45,8 @@ type session struct {
 	flood     limit.Bucket // FloodFactor times that
 }
 
-// Buffers of the upgrade. gorilla takes a reader of ours from above 256 bytes; smaller is not worth having, larger is not
-// worth its memory. Nothing is written through its write buffer after the upgrade.
+// Buffer sizes for gorilla. It reuses our reader only if that is larger than 256 bytes, and a much larger one would waste memory.
+// Only the handshake uses the write buffer.
 const (
 	readBufferBytes  = 288
 	writeBufferBytes = 1024
@@ -79,7 +79,7 @@ func (s *session) start(ws *websocket.Conn) {
 		return
 	}
 	s.id = s.server.deps.Sessions.Connect(s.user.wrap(&s.conn), s.user.ID)
-	if s.server.deps.Draining() { // since we looked: Drain may have missed us
+	if s.server.deps.Draining() { // Drain may have started during the upgrade and missed this session
 		s.Close(wire.CloseRestart, "this server is going down")
 	}
 	if s.user.Recheck > 0 {
@@ -166,7 +166,7 @@ func (s *session) readMessage() error {
 		return err
 	}
 	if err == nil {
-		// The buffer is full; at the read limit that must be all. Asking again ends a fragmented message properly.
+		// The buffer is full, so the message must end here. One more read consumes the end of a fragmented message.
 		if extra, err := r.Read(make([]byte, 1)); extra > 0 || (err != nil && err != io.EOF) {
 			return cmp.Or(err, websocket.ErrReadLimit)
 		}
@@ -282,7 +282,7 @@ func (s *session) readFailed(err error) int {
 	}
 	if closed, ok := errors.AsType[*websocket.CloseError](err); ok {
 		if _, queued := s.out.(*queueSender); queued && closed.Code != codeLost {
-			s.discard() // our own close may still wait there
+			s.discard() // our close frame may still be queued
 		}
 		return closed.Code
 	}

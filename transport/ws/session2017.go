@@ -72,7 +72,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 	return nil
 }
 
-// joinHijacker gives gorilla a connection whose first write, the answer to the upgrade, goes out as the session joins.
+// joinHijacker passes gorilla's first write, the handshake response, to join.
 type joinHijacker struct {
 	hijacker
 	join func(wire.Conn, wire.Sealed)
@@ -94,8 +94,8 @@ type joiningConn struct {
 	join    func(wire.Conn, wire.Sealed)
 }
 
-// Write joins with the first bytes and swallows all others, as readHalf does after an upgrade. The socket is empty, so they are
-// sent at once or never.
+// Write passes the first write to join and discards later ones, as readHalf does.
+// The socket is still empty, so the handshake is sent at once or fails.
 func (c *joiningConn) Write(p []byte) (int, error) {
 	if c.join != nil {
 		c.join(&c.session.conn, bytes.Clone(p))
@@ -110,7 +110,7 @@ func (s *textSession) start(ws *websocket.Conn) {
 	switch {
 	case !s.server.addSession(&s.session):
 		s.Close(wire.CloseTryLater, "too many sessions")
-	case s.server.deps.Draining(): // since the API looked: Drain may have missed this session
+	case s.server.deps.Draining(): // Drain may have started during the upgrade and missed this session
 		s.Close(wire.CloseRestart, "this server is going down")
 	}
 	go s.read()

@@ -43,7 +43,7 @@ func (s *Server) CheckUpgrade(r *http.Request) *problem.Problem {
 	return s.checkRoom()
 }
 
-// checkRoom refuses all new websockets while there is no board or no room.
+// checkRoom refuses new websockets while the board is loading or the node is at SessionsMax.
 func (s *Server) checkRoom() *problem.Problem {
 	if !s.deps.Loaded() {
 		return problem.Refusal(board.CodeLoading, 0)
@@ -111,7 +111,7 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	s := h.session.server
 	h.session.conn = conn{nc: nc, in: unwrap(nc), out: newSender(nc, &s.cfg), metrics: s.metrics, cfg: &s.cfg}
 	half := (*readHalf)(&h.session.conn)
-	if brw.Reader.Buffered() == 0 { // else gorilla refuses: nobody may talk before the upgrade is answered
+	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake
 		h.session.br = bufio.NewReaderSize(half, readBufferBytes)
 		brw = bufio.NewReadWriter(h.session.br, brw.Writer)
 	}
