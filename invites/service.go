@@ -164,6 +164,9 @@ func (s *Service) carryOut(c change) error {
 		if err != nil || e == nil {
 			return err
 		}
+		if err := s.book.follows(e); err != nil { // no node could read past such an event
+			return fmt.Errorf("invites: invalid event: %w", err)
+		}
 		e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
 		value, err := e.encode()
 		if err != nil {
@@ -184,15 +187,17 @@ func (s *Service) commit(value []byte) (bool, error) {
 		Head: store.Head{Version: s.book.version + 1, Attempt: randomAttempt(), Owner: s.cfg.Owner},
 	}
 	pause, sent := retryMin, false // sent: it may have been applied, or may yet be
+	own := false                   // a read has found the event, even if that read failed later
 	for {
 		ctx, cancel := context.WithTimeout(s.ctx, commitTimeout)
 		result, err := s.cfg.Store.Commit(ctx, commit)
 		if err == nil {
-			var own bool
-			own, err = s.read(ctx, value)
+			var found bool
+			found, err = s.read(ctx, value)
+			own = own || found || result.Applied
 			if err == nil {
 				cancel()
-				return own || result.Applied, nil
+				return own, nil
 			}
 			if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat) {
 				cancel()
@@ -217,6 +222,7 @@ func (s *Service) commit(value []byte) (bool, error) {
 // read applies the events that came since, and reports whether one of them has the bytes of value.
 func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) {
 	var gone []board.UserID
+	defer func() { s.notifyRevoked(gone) }() // also after an error: no later read returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.book.version+1) {
 		if err != nil {
 			return own, fmt.Errorf("invites: read: %w", err)
@@ -234,15 +240,19 @@ func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) 
 		gone = append(gone, revoked...)
 		own = own || bytes.Equal(entry.Value, value)
 	}
-	if len(gone) > 0 {
-		s.mu.RLock()
-		watchers := s.watchers
-		s.mu.RUnlock()
-		for _, tell := range watchers {
-			tell(gone)
-		}
-	}
 	return own, nil
+}
+
+func (s *Service) notifyRevoked(users []board.UserID) {
+	if len(users) == 0 {
+		return
+	}
+	s.mu.RLock()
+	watchers := s.watchers
+	s.mu.RUnlock()
+	for _, notify := range watchers {
+		notify(users)
+	}
 }
 
 func randomHex(n int) string {
@@ -290,6 +300,7 @@ func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why str
 	var ids []string
 	err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
 		e, err := b.revoke(names, by, why, nowMs)
+		ids = nil // another node may have revoked them since the last attempt
 		if e != nil {
 			ids = e.IDs
 		}
@@ -325,7 +336,7 @@ func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
 	return err
 }
 
-// lookUp is known, except that it reads a shared store before it gives up: another node may have made the entry a moment ago.
+// lookUp searches the book, and rereads a shared store on a miss: another node may have made the entry a moment ago.
 func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (board.Invite, error) {
 	entry, err := s.known(find)
 	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
