@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// heatLateMs is Span.LateMs of a heat map.
+	// heatLateMs is how far out of order a journal may be. After a longer outage, a new window may miss placements.
 	heatLateMs = 3600 * 1000
 	// heatWindowsMax is how many windows of different lengths are kept, with 4 bytes a tile each. The least recently used one is evicted.
 	heatWindowsMax = 3

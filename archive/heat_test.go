@@ -56,3 +56,18 @@ func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 		t.Errorf("%d reads for 1,700 placements, then %d for 10 that entered and 10 that left", reads[0], reads[1])
 	}
 }
+
+func TestLastHourIsCountedInAdvance(t *testing.T) {
+	const hourMs = 3_600_000
+	st := &countedStore{Store: mem.New()}
+	storetest.CommitPlacements(t, st, randomPlacements(2000))
+	past := pastOf(st, hourMs)
+	if err := past.catchUp(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	st.reads = 0
+	heat, err := past.Heat(t.Context(), 500, hourMs+500)
+	if err != nil || slices.Max(heat.Counts) == 0 || st.reads > 10 {
+		t.Errorf("the first request took %d reads (%v)", st.reads, err)
+	}
+}

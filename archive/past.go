@@ -44,7 +44,7 @@ func NewPast(st Store, settings func(context.Context) ([]board.SettingsRecord, e
 	return &Past{store: st, settings: settings, now: time.Now, step: checkpointStep, timelines: map[board.BlockID]*timeline{}}
 }
 
-// Run keeps the checkpoints current until ctx ends, so that no request has to read a long journal.
+// Run keeps the checkpoints and the last hour's heat map current until ctx ends, so that no request has to read a long journal.
 func (p *Past) Run(ctx context.Context, log *slog.Logger) {
 	for {
 		select {
@@ -52,10 +52,20 @@ func (p *Past) Run(ctx context.Context, log *slog.Logger) {
 			return
 		case <-time.After(checkpointInterval):
 		}
-		if _, err := p.BoardAt(ctx, p.now().UnixMilli()); err != nil && ctx.Err() == nil {
-			log.Warn("cannot update the checkpoints for past boards; will retry", "error", err)
+		if err := p.catchUp(ctx); err != nil && ctx.Err() == nil {
+			log.Warn("cannot update past boards and the heat map; will retry", "error", err)
 		}
 	}
+}
+
+func (p *Past) catchUp(ctx context.Context) error {
+	newest, err := p.BoardAt(ctx, p.now().UnixMilli())
+	if err != nil || !newest.Settings.Whole() {
+		return err
+	}
+	now := p.now()
+	_, err = p.Heat(ctx, now.Add(-time.Hour).UnixMilli(), now.UnixMilli())
+	return err
 }
 
 // Span returns the times of the first and the last placement in Unix milliseconds, as Times finds them; ok is false when there
