@@ -145,11 +145,14 @@ func checkProgram(t *testing.T, program, system, arch string) {
 	}
 }
 
-// checkDebian unpacks a Debian package into a folder and checks it. If this machine can run the program, it serves a board.
+// checkDebian installs a Debian package below a folder, checks it, and removes it. If this machine can run the program, it serves a board.
 func checkDebian(t *testing.T, debian, arch, commit string) {
 	t.Helper()
 	root := t.TempDir()
-	run(t, root, nil, "dpkg-deb", "-x", debian, root)
+	dpkg := func(action, what string) {
+		run(t, root, nil, "dpkg", "--root="+root, "--log=/dev/null", "--force-not-root,script-chrootless,architecture,bad-path", action, what)
+	}
+	dpkg("--install", debian)
 	if got := run(t, root, nil, "dpkg-deb", "-f", debian, "Architecture"); got != arch {
 		t.Errorf("%s is for %s", debian, got)
 	}
@@ -176,6 +179,10 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 	}
 	if arch == runtime.GOARCH {
 		serveBoard(t, program, commit)
+	}
+	dpkg("--remove", "placed:"+arch)
+	if _, err := os.Stat(program); err == nil {
+		t.Error("the program is still there after its package was removed")
 	}
 }
 
