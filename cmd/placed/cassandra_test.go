@@ -4,8 +4,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/placed-board/placed/store/cassandra"
 )
 
 // TestCassandraPassword: the password comes from a file or the environment, and never appears in messages.
@@ -49,5 +53,13 @@ func TestCassandraTLSIsTurnedOn(t *testing.T) {
 	f.CassandraTimeout, f.CassandraCA = 3e9, "ca.pem"
 	if got, err := f.config(nil, nil); err != nil || !got.TLS || got.TLSCAFile != "ca.pem" {
 		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+// With a shorter timeout than Cassandra's own 5 s, the node would give up on reads that still succeed.
+func TestCassandraTimeoutOutlastsTheServers(t *testing.T) {
+	flag, _ := reflect.TypeFor[cassandraFlags]().FieldByName("CassandraTimeout")
+	if got, err := time.ParseDuration(flag.Tag.Get("default")); err != nil || got != cassandra.TimeoutDefault || got <= 5*time.Second {
+		t.Errorf("the flag's default is %v (%v), the store's %v", got, err, cassandra.TimeoutDefault)
 	}
 }

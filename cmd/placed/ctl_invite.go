@@ -57,12 +57,12 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) erro
 	}
 	left := c.Count
 	switch {
+	case c.ValidFor < 0:
+		return usageError{fmt.Errorf("--valid-for %v is not in the future", c.ValidFor)}
 	case len(guests) > 0:
 		left = len(guests)
 	case left < 1:
 		return usageError{errors.New("how many? placed ctl invite create 50")}
-	case c.ValidFor < 0:
-		return usageError{fmt.Errorf("--valid-for %v is not in the future", c.ValidFor)}
 	}
 	if err := c.taken(); err != nil {
 		return usageError{err}

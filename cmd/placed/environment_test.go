@@ -30,6 +30,10 @@ func TestEnvironmentOfFiles(t *testing.T) {
 	if record.Width != 500 || record.Height != 1000 || record.CooldownMs != 30_000 {
 		t.Errorf("the board is %+v", record)
 	}
+	decode(t, s.ctl("-o", "json", "settings", "set", "--width", `"0600"`, "--cooldown", "'1 min'"), &record)
+	if record.Width != 600 || record.CooldownMs != 60_000 {
+		t.Errorf("after flags in quotes, the board is %+v", record)
+	}
 	if code := status(s.board + "/metrics"); code != 200 {
 		t.Errorf("public metrics answer %d", code)
 	}

@@ -80,7 +80,7 @@ func requestText(e *url.Error) string {
 	case errors.Is(e, syscall.ECONNREFUSED):
 		return fmt.Sprintf("nobody listens at %s. Is placed running? --admin names another address for operators", node)
 	case errors.Is(e, context.DeadlineExceeded) || e.Timeout():
-		return fmt.Sprintf("%s has not answered in time. --timeout allows more", node)
+		return fmt.Sprintf("%s has not answered in time. For placed ctl, --timeout allows more", node)
 	case errors.Is(e, context.Canceled):
 		return "interrupted"
 	case name != nil && name.IsNotFound:

@@ -8,6 +8,7 @@ import (
 // TestUsageSaysWhatToType: an invalid command line gets a suggestion.
 func TestUsageSaysWhatToType(t *testing.T) {
 	for line, says := range map[string]string{
+		"ctl rollback --user Ann Lee": `--user "Ann Lee"`,
 		"ctl pardon ann":              "Did you mean: placed ctl unban",
 		"ctl unbann ann":              "Did you mean: placed ctl unban",
 		"unban ann":                   "Did you mean: placed ctl unban",

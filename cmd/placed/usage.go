@@ -205,5 +205,8 @@ func quotedWords(ctx *kong.Context, word string) string {
 // takesSpaces reports whether a value may have spaces: texts, names, times and durations.
 func takesSpaces(value *kong.Value) bool {
 	kind := typeOf(value)
+	if value.IsSlice() && value.Tag.Sep != ',' { // a repeated flag, such as --user
+		kind = kind.Elem()
+	}
 	return value.Enum == "" && (kind.Kind() == reflect.String || kind == reflect.TypeFor[time.Duration]() || kind == reflect.TypeFor[when]())
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 )
@@ -52,7 +53,7 @@ var leadingZeros = regexp.MustCompile(`^([+-]?)0+(\d+)$`)
 
 // tidyText normalises a value for its mapper, or explains why it is invalid.
 func tidyText(value *kong.Value, text string) (string, error) {
-	trimmed := strings.TrimSpace(text)
+	trimmed := unquote(text)
 	kind := typeOf(value)
 	switch {
 	case value.Enum != "":
@@ -63,7 +64,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 		}
 		return "", fmt.Errorf("%q is none of %s", text, strings.Trim(strings.Join(value.EnumSlice(), ", "), ", "))
 	case value.IsSlice() && value.Flag != nil && value.Tag.Sep == ',': // items such as addresses, which contain no spaces
-		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", ;\t\r\n", r) }), ","), nil
+		return strings.Join(strings.FieldsFunc(trimmed, func(r rune) bool { return strings.ContainsRune(", ;\t\r\n", r) }), ","), nil
 	case kind.Kind() == reflect.Bool:
 		switch strings.ToLower(trimmed) {
 		case "true", "1", "yes", "on", "y":
@@ -78,6 +79,8 @@ func tidyText(value *kong.Value, text string) (string, error) {
 			return "", fmt.Errorf("%q is no whole number: write it like 500", text)
 		}
 		return number, nil
+	case kind == reflect.TypeFor[time.Duration](), kind == reflect.TypeFor[when]():
+		return trimmed, nil
 	}
 	return text, nil
 }

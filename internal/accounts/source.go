@@ -2,10 +2,10 @@ package accounts
 
 import (
 	"errors"
-	"os"
 
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/internal/secretfile"
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 // Source says where the list of providers is. Exactly one field is set.
@@ -25,7 +25,7 @@ func (s Source) Load() ([]*Provider, error) {
 	if err := secretfile.Check(s.File, secretfile.Group); err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(s.File)
+	text, _, err := textfile.ReadFile(s.File)
 	if err != nil {
 		return nil, err
 	}
