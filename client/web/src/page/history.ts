@@ -13,7 +13,7 @@ import type { Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
 
-/** A retry after a busy response waits at least a quarter of this. */
+/** The wait after a busy response without a hint. With a hint, the wait is at least a quarter of this. */
 const BUSY_MS = 2000;
 
 const PLAY = "M7 4v16l13-8z";
@@ -24,7 +24,7 @@ export function troubleOf(err: unknown): Trouble {
   if (!(err instanceof Refused)) return { kind: "away" };
   if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
   if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {
-    return { kind: "busy", retryMs: Math.max(err.retryMs, BUSY_MS / 4) || BUSY_MS };
+    return { kind: "busy", retryMs: Math.max(err.retryMs || BUSY_MS, BUSY_MS / 4) };
   }
   return { kind: "missing" };
 }
