@@ -64,7 +64,7 @@ check("while one tile waits for the cooldown another can be chosen in its place,
   const page = await open({ ...PHONE, viewport: { width: 360, height: 740 }, locale: "de-DE" }, "later"); // the longest words on the narrowest screen
   await goTo(page, 220, 720);
   await page.locator('label[title="Rot"]').tap();
-  const arms = () => /^Rot .*in \d/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
+  const arms = () => /^Rot .*in \d|^Wartendes Feld ersetzen/.test(document.getElementById("place").textContent) && !document.getElementById("tile").hidden;
   const choose = async (x, y) => {
     await tapUntil(page, x, y, () => !document.getElementById("tile").hidden);
     await page.waitForFunction(arms, null, WAIT);

@@ -84,8 +84,8 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   await sees(guest, REASON, "#frozen");
   for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
 
-  for (const want of [spoiled, clean]) {
-    await press(page, "Undo");
+  for (const [label, want] of [["Undo tiles, keep bans", spoiled], ["Undo", clean]]) {
+    await press(page, label);
     await agree(page);
     assert.deepEqual(await coloursOf(logo), want);
   }
@@ -106,6 +106,10 @@ check("a tile's card bans and rolls back, and places nothing", async () => {
   await sees(page, "1 tile will change");
   await agree(page);
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [0]);
+  await openCard(page, x + 20, 60);
+  await press(page, "Who painted here?", page.locator("#tile"));
+  await sees(page, `1 × 1 at (${x + 20}, 60)`);
+  await entry(page, trolls[0]).waitFor();
 });
 
 check("a lifted ban, a pause and a protected logo reach the players, and the log has every step", async () => {

@@ -69,8 +69,16 @@ check("a double click places one tile and queues none", async () => {
   assert.ok(await page.isHidden("#disarm"));
 });
 
-check("a tile can be queued minutes ahead", async () => {
-  await choose(107);
+check("a tile can be queued minutes ahead, cancelled and replaced", async () => {
+  await choose(108);
+  await page.click("#disarm");
+  await nothingWaits();
+  assert.doesNotMatch(await page.textContent("#toasts"), /as soon as/);
+  await choose(109);
+  await goTo(page, 107, 100);
+  await page.mouse.click(640, 320, { button: "right" });
+  await says(page, '#tile[data-at="107,100"] #place', "Replace queued tile");
+  await Promise.all([says(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
   await says(page, "#timer", /Places in [45]:/);
   await goTo(page, 107, 101);
   await onEveryScreen(page, "queued");

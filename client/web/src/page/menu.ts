@@ -84,6 +84,8 @@ export class Menu {
   }
 
   open(): void {
+    const size = this.#events.size();
+    this.#text.placeholder = size === null ? "" : `${size.width >> 1}, ${size.height >> 1}`;
     this.#error.textContent = "";
     this.show();
     if (!this.#dialog.open) this.#dialog.showModal();

@@ -45,6 +45,7 @@ export class Placing {
   #touched = false; // by a finger
   #cursor: Point | null = null;
   #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
+  #queuedToast = ""; // the message about the tile that waits
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
@@ -178,6 +179,7 @@ export class Placing {
   /** Cancels the tile that waits to be sent. */
   cancel(): void {
     this.#session.disarm();
+    this.#ui.dismiss(this.#queuedToast);
     this.#ui.say(t("place.disarmed"));
   }
 
@@ -191,15 +193,23 @@ export class Placing {
     const colour = this.#palette.colour;
     if (colour === null || this.#off) return false;
     const selected = this.#selected;
+    const earlier = this.#session.armed;
     const result = await this.#session.place(tile.x, tile.y, colour, holdMs(this.#prefs, this.#session.settings?.cooldownMs ?? 0));
     if (!result.ok) {
       this.#refused(result.code);
       return false;
     }
-    if (result.armed && this.#session.cooldown.leftMs() > 0) this.#ui.toast(t("place.armed"));
+    if (earlier !== null && !same(earlier, tile)) this.#toastQueued(t("place.replaced", { x: String(earlier.x), y: String(earlier.y) }));
+    else if (result.armed && this.#session.cooldown.leftMs() > 0) this.#toastQueued(t("place.armed"));
     else if (result.armed) this.#ui.say(t("place.held"));
     if (selected !== null && this.#selected === selected) this.select(null);
     return true;
+  }
+
+  #toastQueued(text: string): void {
+    this.#ui.dismiss(this.#queuedToast);
+    this.#queuedToast = text;
+    this.#ui.toast(text);
   }
 
   #setCursor(tile: Point | null): void {
@@ -271,6 +281,7 @@ export class Placing {
     if (brush === null) return null;
     const { state, text, clock } = this.#timer;
     const colour = this.#palette.name(brush);
+    if (state === "waiting" && this.#session.armed !== null) return { text: t("place.replace"), enabled: true };
     if (state === "waiting" && this.#session.cooldown.leftMs() > 0) return { text: t("place.arm", { colour, clock }), enabled: true };
     if (state === "ready" || state === "waiting" || state === "signedOut") return { text: t("place.place", { colour }), enabled: true };
     return { text: state === "sending" ? t("place.sending") : text, enabled: false };

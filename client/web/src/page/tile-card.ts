@@ -92,6 +92,7 @@ export class TileCard {
 
   #setDetails(who: string, when = "", placer = ""): void {
     this.placer = placer;
+    this.element.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
     setText(this.#who, who);
     this.#who.title = when;
     this.#labelWhose();

@@ -98,13 +98,18 @@ export class UI {
 
   /** Shows a sentence for a few seconds. */
   toast(text: string): void {
-    for (const old of [...this.#toasts.children]) if (old.textContent === text) old.remove();
+    this.dismiss(text);
     while (this.#toasts.children.length >= TOASTS_MAX) this.#toasts.firstElementChild!.remove();
     const toast = document.createElement("p");
     toast.className = "toast";
     toast.textContent = text;
     this.#toasts.append(toast);
     setTimeout(() => toast.remove(), TOAST_MS);
+  }
+
+  /** Removes the toast with this text, if it is still shown. */
+  dismiss(text: string): void {
+    for (const old of [...this.#toasts.children]) if (old.textContent === text) old.remove();
   }
 
   /** Says something to screen readers only. */

@@ -1,6 +1,7 @@
 // The tab "Area": who painted in a rectangle, and what to do about them.
 
 import { h, t, userWords } from "../../app.js";
+import type { Point } from "../../protocol/grid.ts";
 import { pickArea } from "./area-picker.ts";
 import { askBan, banText } from "./bans.ts";
 import type { Desk } from "./desk.ts";
@@ -47,6 +48,12 @@ export class AreaTab implements Part {
 
   update(): void {
     for (const part of this.#parts) part.update();
+  }
+
+  /** Lists everybody who has ever painted a tile. */
+  showTile({ x, y }: Point): void {
+    this.#period.value = String(Infinity);
+    this.#choose({ x, y, width: 1, height: 1 });
   }
 
   #choose(area: Rect | undefined): void {

@@ -41,7 +41,9 @@ function schedule(desk: Desk): Child[] {
 /** The form that plans the closing or the opening, in the browser's time zone. */
 function timeForm(desk: Desk, closes: boolean): HTMLElement {
   const [opening, closing] = [nextOpening(desk.settings), nextClosing(desk.settings)];
-  const proposedMs = (closes ? closing : opening)?.at_ms ?? (opening?.at_ms ?? desk.nowMs) + 60 * MINUTE_MS;
+  // Propose an opening in an hour, or halfway to a planned closing if that is sooner, and a closing an hour later.
+  const opensMs = opening?.at_ms ?? Math.min(desk.nowMs + 60 * MINUTE_MS, (desk.nowMs + (closing?.at_ms ?? Infinity)) / 2);
+  const proposedMs = closes ? (closing?.at_ms ?? opensMs + 60 * MINUTE_MS) : opensMs;
   const value = new Date(proposedMs - new Date(proposedMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
   const time = h("input", { type: "datetime-local", required: true, value });
   const plan = () => {

@@ -50,7 +50,11 @@ export class Panel {
     if (!isSecureContext) parts.people.element.append(hint(t("desk.insecure")));
     const toggle = () => this.setOpen(!this.isOpen);
     this.#opener = h("button", { type: "button", id: "desk-open", class: "pill", "aria-expanded": "false", click: toggle }, t("desk.title"), this.#badges[1]);
-    this.#cardButtons = [this.#cardButton(t("desk.rollback"), (user) => askUserRollback(desk, user)), this.#cardButton(t("desk.ban"), (user) => askBan(desk, [user]))];
+    this.#cardButtons = [
+      this.#cardButton(t("desk.rollback"), (user) => askUserRollback(desk, user)),
+      this.#cardButton(t("desk.ban"), (user) => askBan(desk, [user])),
+      Object.assign(desk.button(t("desk.whoPainted"), () => this.#showPainters()), { id: "tile-painters" }),
+    ];
     element("account", HTMLElement).before(this.#opener);
     element("tile-tools", HTMLElement).append(...this.#cardButtons);
     document.body.append(this.#element);
@@ -121,6 +125,18 @@ export class Panel {
       this.setOpen(true);
       ask(user);
     });
+  }
+
+  /** Lists the painters of the selected tile. After a rollback, its card cannot tell whose colour it shows. */
+  #showPainters(): void {
+    const { placing } = this.#desk.page;
+    const tile = placing.selected;
+    if (tile === null) return;
+    placing.select(null);
+    this.setOpen(false); // a closed desk loads nothing, so the list is requested once
+    this.#area.showTile(tile);
+    this.#select(0);
+    this.setOpen(true);
   }
 
   #key(e: KeyboardEvent): void {

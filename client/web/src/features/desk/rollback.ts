@@ -36,8 +36,8 @@ export function askRollback(desk: Desk, selection: Selection): Promise<void> {
   return ask(desk, selection, t("desk.rollbackTitle", { users: names(users) }), bans.element, bans);
 }
 
-export function undoButton(desk: Desk, job: string): HTMLElement {
-  return desk.button(t("desk.undo"), () => ask(desk, { undo: job }, t("desk.undo"), hint(t("desk.undoEffect"))));
+export function undoButton(desk: Desk, job: string, label = t("desk.undo")): HTMLElement {
+  return desk.button(label, () => ask(desk, { undo: job }, label, hint(t("desk.undoEffect"))));
 }
 
 const dryRun = (desk: Desk, request: Request) => desk.server.send<RollbackPlan>("POST", "rollback", { ...request, dry_run: true });
@@ -59,7 +59,7 @@ async function ask(desk: Desk, request: Request, title: string, extra: Child, ba
     if (job === null) return desk.say("busy", `${t("desk.nothing")} ${banned}`);
     const { placed } = await finish(desk, job);
     const kept = placed < plan.tiles ? t("desk.kept", { n: plan.tiles - placed }) : "";
-    desk.say("good", `${t("desk.restored", { n: placed })} ${kept} ${banned}`, undoButton(desk, job.id));
+    desk.say("good", `${t("desk.restored", { n: placed })} ${kept} ${banned}`, undoButton(desk, job.id, banned ? t("desk.undoKeepBans") : t("desk.undo")));
   };
   desk.page.placing.select(null);
   desk.openStep({

@@ -49,7 +49,7 @@ export class Bar {
   }
 
   update(shown: boolean): void {
-    const { palette } = this.#page;
+    const { palette, session } = this.#page;
     const { target, ready, only } = this.#guide;
     const entry = this.#list.current;
     this.#root.hidden = entry === null || !shown;
@@ -58,6 +58,9 @@ export class Bar {
     setText(this.#name, nameOf(entry));
     setText(this.#progress, only === null ? progressWords(progress) : t("template.colourLeft", { colour: palette.name(only), n: progress?.wrongByColour.get(only) ?? 0 }));
     setText(this.#action, t(ready ? "template.place" : "template.next"));
+    // The button keeps the focus, and a press explains why nothing can be placed.
+    const blocked = session.settings?.frozen || session.bannedUntilMs > Date.now();
+    this.#next.ariaDisabled = ready && blocked ? "true" : null;
     this.#root.style.setProperty("--done", `${progress?.right ? percentOf(progress) : 0}%`);
     this.#root.dataset["at"] = target === null ? "" : `${target.x},${target.y}`;
     this.#only.style.background = only === null ? "" : palette.css(only);
