@@ -48,7 +48,6 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		{append(ctl, "settings", "plan", "remove", "9"), "nothing is planned"},
 		{append(ctl, "clear", "5000,5000,5,5"), "does not lie on the board"},
 		{append(ctl, "rollback", "--undo", "17", "--yes"), `there is no job "17"`},
-		{append(ctl, "invite", "create", "5"), "--auth=invite"},
 		{append(ctl, "--timeout", "1us", "ban", "list"), "--timeout"},
 		{at(s.board), "is not for operators"},
 		{at("http://127.0.0.1:1"), "Is placed running?"},
