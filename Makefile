@@ -9,18 +9,19 @@ MAKEFLAGS += --no-print-directory
 GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 
-# Packages whose tests start processes of their own (a Cassandra, servers, a browser). They run one at a time, after
+# Packages whose tests start processes of their own (a Cassandra, servers, a browser). They run after
 # all others, and not a second time under the race detector. `make race-cassandra` does that for the Cassandra store.
 HEAVY := /(cmd|bench|internal/load|internal/measure|system_test|client/web|store/cassandra|deploy/packaging)(/|$$)
 quick = $$($(GO) list ./... | grep -vE '$(HEAVY)')
 # Those that look at documents and configurations have nothing that runs side by side.
 racing = $$($(GO) list ./... | grep -vE '$(HEAVY)|/(docs|deploy)$$')
-heavy = $$($(GO) list ./... | grep -E '$(HEAVY)' | grep -v /client/web/e2e)
+# In reverse order, the two longest ones start first.
+heavy = $$($(GO) list ./... | grep -E '$(HEAVY)' | grep -v /client/web/e2e | sort -r)
 # Where the tests in a browser leave their screenshots; those of the last run only.
 PAGE_SHOTS := $(CURDIR)/results/page
 
 # What `make test` does, cheapest first.
-STEPS := deps check cross test-go sim test-race fuzz-short
+STEPS := deps check test-overlapped test-race fuzz-short
 # It is to end within TEST_MINUTES on two cores and says so when it does not; over TEST_MINUTES_MAX it hangs, and is ended.
 TEST_MINUTES := 25
 TEST_MINUTES_MAX := 60
@@ -59,6 +60,12 @@ test-steps:
 	done; printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
 	if [ $$SECONDS -gt $$(($(TEST_MINUTES) * 60)) ]; then echo 'that is over $(TEST_MINUTES) minutes: too slow for two cores'; fi
 
+# Tests with real processes often wait. Steps that only compute use that time, at the lowest priority.
+.PHONY: test-overlapped
+test-overlapped:
+	@log=$$(mktemp); PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-3000} nice -n 19 $(MAKE) sim cross >"$$log" 2>&1 & \
+		code=0; $(MAKE) test-go || code=$$?; wait $$! || code=$$?; cat "$$log"; rm "$$log"; exit $$code
+
 .PHONY: check
 check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types
 	@unformatted=$$(find . -name '*.go' -not -path '*/node_modules/*' -not -path './.cache/*' -print0 | xargs -0 $(TOOL) gofumpt -l); \
@@ -75,10 +82,10 @@ check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go
 .PHONY: test-go
 test-go: ## all Go tests but the simulation (make sim), those that need a Cassandra or a browser last; the page's screenshots stay in results/page
 	$(GO) test -skip '^TestSim' -count=1 $(quick)
-	$(GO) test -count=1 -p 1 -timeout 15m $(heavy)
+	$(GO) test -count=1 -p 2 -timeout 25m $(heavy)
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
-	$(GO) test -count=1 -timeout 15m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
+	$(GO) test -count=1 -timeout 25m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
 
 # Long tests that do the same again and again, in code that others run with many goroutines too: the race detector would make them ten
 # times as long and find nothing new.
