@@ -22,6 +22,7 @@ async function open(options, address = "/") {
   await page.goto(PLACED_URL + address, WAIT);
   await page.waitForSelector('#status[data-state="live"]', WAIT);
   await page.waitForSelector('#timer[data-state="ready"]', WAIT);
+  await page.click("#hints .close");
   return page;
 }
 
