@@ -15,6 +15,7 @@ func Example_bot() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 
+	// On a board of another machine, also set TokenFile. The bot then keeps its name after a restart.
 	s, err := client.Dial(ctx, "http://localhost:8080", client.Options{Name: "heart-bot", Whole: true, Mirror: true})
 	if err != nil {
 		log.Fatal(err)

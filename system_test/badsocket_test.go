@@ -45,7 +45,12 @@ func newBadBoardWith(t *testing.T, env []string, flags ...string) *badBoard {
 	ctx, cancel := context.WithTimeout(t.Context(), dialWithin)
 	defer cancel()
 	b := &badBoard{t: t, node: n}
-	session, err := client.Dial(ctx, n.url, client.Options{Name: badUser})
+	signedIn, err := n.api().Login(ctx, badUser)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.token = signedIn.Token
+	session, err := client.Dial(ctx, n.url, client.Options{Token: b.token})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,11 +58,6 @@ func newBadBoardWith(t *testing.T, env []string, flags ...string) *badBoard {
 		t.Fatalf("the first placement: %+v, %v", b.first, err)
 	}
 	_ = session.Close()
-	signedIn, err := n.api().Login(ctx, badUser)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b.token = signedIn.Token
 	if b.witness, err = client.Dial(ctx, n.url, client.Options{Name: "witness", Whole: true, Mirror: true}); err != nil {
 		t.Fatal(err)
 	}

@@ -218,6 +218,7 @@ func (w *network) setup() setup {
 		} {
 			n.setFlag(flag, value)
 		}
+		n.setFlag("--unlimited", w.home()) // the storm signs in several times under each name
 	}}
 }
 
