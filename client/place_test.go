@@ -93,6 +93,7 @@ func TestPlaceCharged(t *testing.T) {
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Turn != 2 {
 			t.Fatalf("%+v, %v", o, err)
 		}
+		synctest.Wait() // the hook may run after Place has returned
 		if len(heard) != 3 || heard[0] != board.VerdictCharged {
 			t.Errorf("heard %v", heard)
 		}
