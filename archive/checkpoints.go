@@ -2,9 +2,12 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
+	"sync"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -183,10 +186,15 @@ func WriteCheckpoints(ctx context.Context, st Store) error {
 	if err != nil {
 		return fmt.Errorf("archive: list blocks: %w", err)
 	}
-	for _, b := range blocks {
-		if err := newTimeline(st, b, checkpointStep).update(ctx); err != nil {
-			return fmt.Errorf("archive: write checkpoints: %w", err)
-		}
+	errs := make([]error, runtime.GOMAXPROCS(0))
+	var workers sync.WaitGroup
+	for w := range errs {
+		workers.Go(func() {
+			for i := w; i < len(blocks) && errs[w] == nil; i += len(errs) {
+				errs[w] = newTimeline(st, blocks[i], checkpointStep).update(ctx)
+			}
+		})
 	}
-	return nil
+	workers.Wait()
+	return errors.Join(errs...)
 }

@@ -208,3 +208,16 @@ func TestSettledBoards(t *testing.T) {
 		}
 	}
 }
+
+func TestWriteCheckpointsCoversEveryBlock(t *testing.T) {
+	st := mem.New()
+	storetest.CommitPlacements(t, st, randomPlacements(6*checkpointStep)) // in four blocks
+	if err := WriteCheckpoints(t.Context(), st); err != nil {
+		t.Fatal(err)
+	}
+	for _, at := range []board.Point{{}, {X: 100}, {Y: 100}, {X: 100, Y: 100}} {
+		if n := st.Core().Head(store.Checkpoints(at.Chunk().Block())).Version; n != 1 {
+			t.Errorf("the block at %v has %d checkpoints, want 1", at, n)
+		}
+	}
+}
