@@ -131,7 +131,7 @@ export function momentWords(unixMs: number, nowMs: number): string {
 /** How long something takes, in its two largest units: "2 hr 5 min"; in seconds below a minute. */
 export function leftWords(ms: number): string {
   const s = Math.ceil(ms / 1000);
-  const of = (n: number, unit: string) => n.toLocaleString(spoken(), { style: "unit", unit, unitDisplay: "short" });
+  const of = (n: number, unit: string) => t(`duration.${unit}`, { n }); // the first call of Intl.NumberFormat would delay the board's first picture
   if (s < 60) return of(s, "second");
   const minutes = Math.ceil(s / 60);
   const parts = [[Math.floor(minutes / 1440), "day"], [Math.floor(minutes / 60) % 24, "hour"], [minutes % 60, "minute"]] as const;
