@@ -117,18 +117,25 @@ func (b *Book) create(e *event, id string) *board.Invite {
 	return entry
 }
 
-// name names an entry, and returns the name if another entry loses it. Only a host replaces an owner. Other events meet an owner
-// only where a restore has joined two journals; then the first owner stays.
+// name names an entry, and returns the name if another entry loses it. A host's invite and the first host replace an owner.
+// Other events find the name taken only after a restore has joined two journals; then the first owner stays.
 func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone board.UserID) {
 	entry.Name = name
 	switch owner := b.byUser[name]; {
-	case owner != nil && e.Kind != kindMade && owner.ID != e.Replaces, b.byAccount[e.Account] != nil:
+	case owner != nil && e.Kind != kindMade && e.Kind != kindHosted, b.byAccount[e.Account] != nil:
 		entry.RevokedMs = e.AtMs
 		return ""
 	case owner != nil:
 		owner.RevokedMs, b.moved[name] = cmp.Or(owner.RevokedMs, e.AtMs), true
-		if owner.ID != e.Replaces { // the new host's page reconnects by itself, once it has the new cookie
+		if owner.ID != e.Replaces {
 			gone = name
+			break
+		}
+		// A player has become the first host. Their page reconnects by itself, and their account leads to the new entry.
+		for account, old := range b.byAccount {
+			if old == owner {
+				b.byAccount[account] = entry
+			}
 		}
 	default:
 		b.names.Add(name)
@@ -161,8 +168,8 @@ func (b *Book) follows(e *event) error {
 	return nil
 }
 
-// checkRoom returns an error unless count more entries fit.
-func (b *Book) checkRoom(count int) error {
+// checkCapacity returns an error unless count more entries fit.
+func (b *Book) checkCapacity(count int) error {
 	if len(b.list)+count > CountMax {
 		return fmt.Errorf("%w: %d of %d", board.ErrInvitesFull, len(b.list), CountMax)
 	}
@@ -184,7 +191,7 @@ func (b *Book) fitsMode(entry *board.Invite) bool {
 
 // make returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
 func (b *Book) make(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
-	if err := b.checkRoom(len(ids)); err != nil {
+	if err := b.checkCapacity(len(ids)); err != nil {
 		return nil, err
 	}
 	asked := names.NewIndex()

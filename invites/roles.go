@@ -52,7 +52,7 @@ func (b *Book) setRole(r *board.RoleRequest, newID string, nowMs int64) (*event,
 
 // makeWithRole returns the event that creates an entry with a role. It replaces the entry that has the name now.
 func (b *Book) makeWithRole(r *board.RoleRequest, id string, nowMs int64) (*event, error) {
-	if err := b.checkRoom(1); err != nil {
+	if err := b.checkCapacity(1); err != nil {
 		return nil, err
 	}
 	if b.byUser[r.Name] == nil && !b.external() {

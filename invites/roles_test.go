@@ -153,3 +153,21 @@ func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
 		t.Errorf("%+v", b.invites([]string{"a", "b"}))
 	}
 }
+
+// The first host keeps their own account. After a restore they keep their name, but another player's account must not lead to it.
+func TestFirstHostTakesOverAName(t *testing.T) {
+	for replaces, accountLeadsTo := range map[string]string{"player": "host", "": "player"} {
+		b := NewBook()
+		for i, e := range []*event{
+			{Kind: kindClaimed, IDs: []string{"player"}, Names: []board.UserID{"Ada"}, Account: "discord:1", AtMs: 1},
+			{Kind: kindHosted, IDs: []string{"host"}, Names: []board.UserID{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
+		} {
+			if _, err := b.apply(uint64(i+1), e); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if name, account := b.byUser["Ada"].ID, b.byAccount["discord:1"].ID; name != "host" || account != accountLeadsTo {
+			t.Errorf("replacing %q: the name belongs to %s, the account to %s", replaces, name, account)
+		}
+	}
+}
