@@ -158,6 +158,7 @@ func TestChangeOfSignInModeGivesNothingAway(t *testing.T) {
 	}
 	proxy.wantMe("X-Forwarded-User: Ann", "Ann/host")
 	proxy.wantMe("X-Forwarded-User: ann", "ann/")
+	proxy.wantMe("X-Forwarded-User: Ann\u200b", "Ann/")
 	startNamed(t, core, auth.Open, nil).wantMe(ann, "401")
 }
 

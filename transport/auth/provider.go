@@ -28,11 +28,15 @@ func (a *Authenticator) fromOutside(r *http.Request, token string, by Source) (I
 		a.metrics.tokens[string(outside.ReasonUser)].Inc()
 		p = problem.New(problem.Token, p.Title)
 	}
-	return a.vouchedFor(Identity{User: user, By: by, Expires: person.Expires}), p
+	return a.vouchedFor(Identity{User: user, By: by, Expires: person.Expires}, person.Name), p
 }
 
-// vouchedFor adds the role to an identity that the provider or the proxy has just confirmed.
-func (a *Authenticator) vouchedFor(who Identity) Identity {
+// vouchedFor adds the role to an identity that the provider or the proxy has just confirmed under the given name.
+// Another spelling of a name may be another person's account there, so neither it nor a cookie made for it gets the role.
+func (a *Authenticator) vouchedFor(who Identity, name string) Identity {
+	if name != string(who.User) {
+		return who
+	}
 	who.Role, who.sinceMs = a.deps.Invites.RoleOf(who.User), time.Now().UnixMilli()
 	return who
 }
@@ -71,7 +75,7 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Probl
 		a.metrics.tokens[string(outside.ReasonUser)].Inc()
 		p = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" names them: "+p.Detail, ": "))
 	}
-	return a.vouchedFor(Identity{User: user, By: ByProxy}), p
+	return a.vouchedFor(Identity{User: user, By: ByProxy}, values[0]), p
 }
 
 // nameProblem converts an error from package names to a problem.
