@@ -48,6 +48,11 @@ func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 		}
 		c.Bans += n
 	}
+	if settings, err := newestSettings(ctx, old); err != nil {
+		unreadable(err)
+	} else if err := carrySignIn(ctx, next, settings.SignIn); err != nil {
+		return c, err
+	}
 	events, err := eventsOf(ctx, old)
 	if err != nil {
 		unreadable(err)
@@ -137,4 +142,17 @@ func carryInvites(ctx context.Context, st store.Store, events [][]byte) (int, er
 		}
 	}
 	return int(version) - len(there), nil
+}
+
+// carrySignIn keeps the sign-in mode of the replaced board, unless that would open the restored one to everybody.
+func carrySignIn(ctx context.Context, st store.Store, mode string) error {
+	if mode == "" || mode == "open" {
+		return nil
+	}
+	r, err := newestSettings(ctx, st)
+	if err != nil || r.Version == 0 || r.SignIn == mode {
+		return err
+	}
+	r.Version, r.SignIn, r.Why = r.Version+1, mode, "kept the sign-in mode of the replaced board"
+	return commitSettings(ctx, st, r)
 }

@@ -191,22 +191,27 @@ func renew(ctx context.Context, dir string, audit Audit, log *slog.Logger) (err 
 	if err := st.Renew(ctx, rand.Uint64()); err != nil {
 		return err
 	}
+	r, err := newestSettings(ctx, st)
+	if err != nil || r.Version == 0 {
+		return err
+	}
+	r.Version, r.By, r.Why, r.AtMs = r.Version+1, audit.By, audit.Why, max(r.AtMs, time.Now().UnixMilli())
+	return commitSettings(ctx, st, r)
+}
+
+// newestSettings returns the board's settings, with version 0 if it has none.
+func newestSettings(ctx context.Context, st store.Store) (r board.SettingsRecord, err error) {
 	head, err := st.Head(ctx, store.Settings())
 	if err != nil {
-		return err
+		return r, err
 	}
 	for entry, err := range st.Journal(ctx, store.Settings(), max(head.Version, 1)) {
 		if err != nil {
-			return err
+			return r, err
 		}
-		r, err := store.DecodeSettings(entry.Value)
-		if err != nil {
-			return err
-		}
-		r.Version, r.By, r.Why, r.AtMs = entry.Version+1, audit.By, audit.Why, max(r.AtMs, time.Now().UnixMilli())
-		return commitSettings(ctx, st, r)
+		return store.DecodeSettings(entry.Value)
 	}
-	return nil
+	return r, nil
 }
 
 func commitSettings(ctx context.Context, st store.Store, r board.SettingsRecord) error {
