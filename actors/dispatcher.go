@@ -1,6 +1,9 @@
 package actors
 
-import "sync/atomic"
+import (
+	"sync"
+	"sync/atomic"
+)
 
 // Bounds of the dispatcher.
 const (
@@ -13,8 +16,9 @@ const (
 // workers runs actors on reused goroutines. protoactor's own dispatcher starts a goroutine for every burst of messages, and growing its stack
 // takes a fifth of the time of a placement (docs/adr/0009).
 type workers struct {
-	idle   chan chan func()
-	closed atomic.Bool
+	startup sync.WaitGroup // no mailbox runs until the node has spawned all its permanent actors
+	idle    chan chan func()
+	closed  atomic.Bool
 }
 
 func newWorkers() *workers { return &workers{idle: make(chan chan func(), WorkersMax)} }
@@ -34,6 +38,7 @@ func (w *workers) Throughput() int { return ActorThroughput }
 
 // work runs fn, then further functions, until enough workers are idle.
 func (w *workers) work(fn func()) {
+	w.startup.Wait()
 	next := make(chan func(), 1)
 	for {
 		fn()

@@ -202,7 +202,9 @@ func (s *System) spawn(rules *Rules) {
 	}
 	s.userProps = actor.PropsFromProducer(func() actor.Actor { return &userActor{sys: s} },
 		actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
-	// Every address is known before the first actor starts and sends.
+	// protoactor publishes an actor's name before its mailbox works, so no actor may send until all are spawned.
+	s.workers.startup.Add(1)
+	defer s.workers.startup.Done()
 	s.router.feed, s.router.settings = s.actors.NewLocalPID("feed"), s.actors.NewLocalPID("settings")
 	for i := range board.Shards {
 		s.router.shards = append(s.router.shards, s.actors.NewLocalPID(shardName(i)))
@@ -213,7 +215,7 @@ func (s *System) spawn(rules *Rules) {
 	s.spawnNamed("settings", func() actor.Actor { return &settingsActor{sys: s} })
 	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0), s.random)
 	s.spawnNamed("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
-	for i := range s.config.Subscribers { // after the feed, which tells them where every chunk stands
+	for i := range s.config.Subscribers {
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
 		s.spawnNamed(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} })
 	}
