@@ -2,6 +2,7 @@ package board
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 )
 
@@ -45,6 +46,17 @@ type InviteRequest struct {
 	By, Why   string
 }
 
+// Claim asks for a name without an invite.
+type Claim struct {
+	// ID is the new entry's ID; "" picks a random one. An ID gets one name only, and a retry with the same ID returns the same entry.
+	ID       string
+	Name     UserID
+	SinceMs  int64  // when the person arrived, in Unix milliseconds; 0: now
+	WaitMs   int64  // the newcomers' wait at that time
+	Account  string // the person's permanent ID at an account provider, if any. An account gets one name only
+	Password string // the hash of a program's password, if any
+}
+
 // FoldName returns the name in lower case. Names that differ only in case fold to the same string.
 func (u UserID) FoldName() string { return strings.ToLower(string(u)) }
 
@@ -62,4 +74,6 @@ var (
 	ErrNameTaken = errors.New("somebody else has that name")
 	// ErrInvitesFull means that no more invites can be kept.
 	ErrInvitesFull = errors.New("there are too many invites")
+	// ErrInvitesBusy means that too many changes are waiting. It wraps ErrRefused.
+	ErrInvitesBusy = fmt.Errorf("%w: too many changes at once: try again", ErrRefused)
 )

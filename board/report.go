@@ -1,5 +1,7 @@
 package board
 
+import "fmt"
+
 // ReportState says whether a moderator has handled a report.
 type ReportState string
 
@@ -24,4 +26,16 @@ type Report struct {
 	State     ReportState `json:"state"`
 	By        string      `json:"by,omitempty"`         // who handled it
 	HandledMs int64       `json:"handled_ms,omitempty"` // when, in Unix milliseconds
+}
+
+// ReportRateError means that a user has used up the hourly quota of reports.
+type ReportRateError struct {
+	PerHour int   // the quota
+	WaitMs  int64 // until the next report is accepted
+}
+
+// Error tells the user how long to wait.
+func (e *ReportRateError) Error() string {
+	const minuteMs = 60_000
+	return fmt.Sprintf("you can send %d reports an hour. Try again in %d min", e.PerHour, (e.WaitMs+minuteMs-1)/minuteMs)
 }

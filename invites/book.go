@@ -34,7 +34,7 @@ type Book struct {
 	moved     map[board.UserID]bool // names that a host has moved to a new link
 	room      string                // the seed of the room code
 	hadHost   bool
-	actions   []Action
+	actions   []board.Action
 	reports   reports
 	bans      []board.Ban // see RecordBan
 }

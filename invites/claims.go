@@ -16,19 +16,8 @@ const (
 	claimRetryMs = 10 * 60 * 1000
 )
 
-// Claim asks for a name without an invite.
-type Claim struct {
-	// ID is the new entry's ID; "" picks a random one. An ID gets one name only, and a retry with the same ID returns the same entry.
-	ID       string
-	Name     board.UserID
-	SinceMs  int64  // when the person arrived, in Unix milliseconds; 0: now
-	WaitMs   int64  // the newcomers' wait at that time
-	Account  string // the person's permanent ID at an account provider, if any. An account gets one name only
-	Password string // the hash of a program's password, if any
-}
-
 // ClaimName gives the name to the first who asks. It returns board.ErrNameTaken if the name, or one that looks like it, has an owner.
-func (s *Service) ClaimName(ctx context.Context, c Claim) (board.Invite, error) {
+func (s *Service) ClaimName(ctx context.Context, c board.Claim) (board.Invite, error) {
 	c.ID = cmp.Or(c.ID, randomHex(idBytes))
 	var id string
 	err := s.askAsGuest(ctx, func(b *Book, nowMs int64) (e *event, err error) {
@@ -42,7 +31,7 @@ func (s *Service) ClaimName(ctx context.Context, c Claim) (board.Invite, error) 
 }
 
 // claim returns the ID of the claimant's entry, and the event that creates it unless it exists.
-func (b *Book) claim(c *Claim, nowMs int64) (string, *event, error) {
+func (b *Book) claim(c *board.Claim, nowMs int64) (string, *event, error) {
 	if entry := b.byAccount[c.Account]; entry != nil {
 		return entry.ID, nil, b.check(entry, nowMs)
 	}

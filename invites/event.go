@@ -45,7 +45,7 @@ type event struct {
 
 	Role     board.Role `json:"role,omitempty"`     // made, hosted, role
 	External bool       `json:"external,omitempty"` // made: the name comes from an identity provider or a proxy
-	SinceMs  int64      `json:"since_ms,omitempty"` // claimed: see Claim
+	SinceMs  int64      `json:"since_ms,omitempty"` // claimed: see board.Claim
 	WaitMs   int64      `json:"wait_ms,omitempty"`  // claimed
 	Replaces string     `json:"replaces,omitempty"` // hosted: the ID of the entry that the host had as a player
 	Account  string     `json:"account,omitempty"`  // claimed

@@ -25,15 +25,6 @@ const (
 	reportMergeTiles = 20
 )
 
-// ReportRateError says that a user has sent ReportsPerHour reports.
-type ReportRateError struct {
-	Wait time.Duration // until the next one is accepted
-}
-
-func (e *ReportRateError) Error() string {
-	return fmt.Sprintf("invites: too many reports: try again in %v", e.Wait)
-}
-
 // reports is the part of the book that holds players' reports.
 type reports struct {
 	// epoch is the board's. The journal survives a reset, but reports about the old tiles are ignored.
@@ -92,8 +83,8 @@ func (r *reports) add(report board.Report, nowMs int64) (*event, error) {
 		return nil, nil
 	}
 	if sent := r.sentMs[report.Reporter]; len(sent) == ReportsPerHour {
-		if wait := time.Hour - time.Duration(nowMs-sent[0])*time.Millisecond; wait > 0 {
-			return nil, &ReportRateError{Wait: wait}
+		if waitMs := sent[0] + time.Hour.Milliseconds() - nowMs; waitMs > 0 {
+			return nil, &board.ReportRateError{PerHour: ReportsPerHour, WaitMs: waitMs}
 		}
 	}
 	switch {
@@ -124,7 +115,7 @@ func (r *reports) settle(id string, state board.ReportState, by string, nowMs in
 }
 
 // AddReport stores a player's report, or counts it with an open one nearby. Sending it again changes nothing. A refusal is a
-// *ReportRateError or wraps board.ErrRefused.
+// *board.ReportRateError or wraps board.ErrRefused.
 func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 	report.ID = randomHex(idBytes)
 	s.mu.RLock()
@@ -134,7 +125,7 @@ func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 		return err // most of a flood ends here, without queuing
 	}
 	if len(s.guests) >= reportsQueuedMax {
-		return ErrBusy
+		return board.ErrInvitesBusy
 	}
 	return s.askAsGuest(ctx, func(b *Book, nowMs int64) (*event, error) { return b.reports.add(report, nowMs) })
 }

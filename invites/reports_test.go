@@ -52,7 +52,7 @@ func TestReportsPerHour(t *testing.T) {
 		}
 	}
 	next, hourMs := board.Report{Reporter: "ann", Y: 100}, time.Hour.Milliseconds()
-	if rate, ok := errors.AsType[*ReportRateError](sendReport(b, next, hourMs-1)); !ok || rate.Wait != time.Millisecond {
+	if rate, ok := errors.AsType[*board.ReportRateError](sendReport(b, next, hourMs-1)); !ok || rate.WaitMs != 1 {
 		t.Errorf("a millisecond early: %v", rate)
 	}
 	if err := sendReport(b, next, hourMs); err != nil {

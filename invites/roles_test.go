@@ -23,7 +23,7 @@ func node(t *testing.T, core *mem.Core, signIn string) *Service {
 	return s
 }
 
-func claim(t *testing.T, s *Service, c Claim, want error) board.Invite {
+func claim(t *testing.T, s *Service, c board.Claim, want error) board.Invite {
 	t.Helper()
 	entry, err := s.ClaimName(t.Context(), c)
 	if !errors.Is(err, want) {
@@ -49,7 +49,7 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 		s := node(t, core, "open")
 		for _, name := range []board.UserID{"Ann", "ann", "\u0410nn", "Bob", "B0b"} {
 			wg.Go(func() {
-				if _, err := s.ClaimName(t.Context(), Claim{Name: name}); err == nil {
+				if _, err := s.ClaimName(t.Context(), board.Claim{Name: name}); err == nil {
 					won.Add(1)
 				} else if !errors.Is(err, board.ErrNameTaken) {
 					t.Error(err)
@@ -65,15 +65,15 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 
 func TestRepeatedClaimsGetOneName(t *testing.T) {
 	s := node(t, mem.NewCore(), "open")
-	for _, c := range []Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
+	for _, c := range []board.Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
 		if first, again := claim(t, s, c, nil), claim(t, s, c, nil); first != again {
 			t.Errorf("%+v, then %+v", first, again)
 		}
 	}
-	claim(t, s, Claim{ID: "01", Name: "Eve"}, board.ErrRefused)
-	claim(t, s, Claim{Password: "wrong", Name: "bot"}, board.ErrNameTaken)
-	claim(t, s, Claim{Account: "github:2", Name: "Bob"}, board.ErrNameTaken)
-	if got := claim(t, s, Claim{Account: "github:1", Name: "Eve"}, nil); got.Name != "Bob" {
+	claim(t, s, board.Claim{ID: "01", Name: "Eve"}, board.ErrRefused)
+	claim(t, s, board.Claim{Password: "wrong", Name: "bot"}, board.ErrNameTaken)
+	claim(t, s, board.Claim{Account: "github:2", Name: "Bob"}, board.ErrNameTaken)
+	if got := claim(t, s, board.Claim{Account: "github:1", Name: "Eve"}, nil); got.Name != "Bob" {
 		t.Errorf("an account got the second name %q", got.Name)
 	}
 }
@@ -82,9 +82,9 @@ func TestRepeatedClaimsGetOneName(t *testing.T) {
 func TestRoleForANameInUse(t *testing.T) {
 	core := mem.NewCore()
 	a, b := node(t, core, "open"), node(t, core, "open")
-	troll := claim(t, a, Claim{Name: "Ada"}, nil)
-	claim(t, a, Claim{Name: "Bob"}, nil)
-	claim(t, a, Claim{Name: "bot", Password: "hash"}, nil)
+	troll := claim(t, a, board.Claim{Name: "Ada"}, nil)
+	claim(t, a, board.Claim{Name: "Bob"}, nil)
+	claim(t, a, board.Claim{Name: "bot", Password: "hash"}, nil)
 	setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleHost}, board.ErrNameTaken)
 	setRole(t, b, board.RoleRequest{Name: "ada", Role: board.RoleHost}, board.ErrNameTaken)
 	setRole(t, b, board.RoleRequest{Name: "bot", Role: board.RoleHost, Existing: true}, board.ErrRefused)
@@ -102,7 +102,7 @@ func TestRoleForANameInUse(t *testing.T) {
 
 func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	core := mem.NewCore()
-	ann := claim(t, node(t, core, "open"), Claim{Name: "Ann"}, nil)
+	ann := claim(t, node(t, core, "open"), board.Claim{Name: "Ann"}, nil)
 	setRole(t, node(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
 	setRole(t, node(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
 	for mode, want := range map[string]string{"open": "host/", "invite": "host/", "accounts": "host/", "jwt": "/host", "proxy": "/"} {

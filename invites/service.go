@@ -19,7 +19,7 @@ import (
 
 // Bounds of a Service.
 const (
-	// queueMax is how many changes by hosts and operators may wait. More are refused with ErrBusy.
+	// queueMax is how many changes by hosts and operators may wait. More are refused with board.ErrInvitesBusy.
 	queueMax = 64
 	// guestQueueMax is the same for guests. They have their own queue, so that a crowd cannot delay a revocation.
 	guestQueueMax = 1024
@@ -31,9 +31,6 @@ const (
 	retryMin = 20 * time.Millisecond
 	retryMax = time.Second
 )
-
-// ErrBusy says that too many changes are waiting. Nothing has changed.
-var ErrBusy = fmt.Errorf("invites: %w: too many changes at once: try again", board.ErrRefused)
 
 // Config is what a Service needs.
 type Config struct {
@@ -124,7 +121,7 @@ func (s *Service) ask(ctx context.Context, decide decision) error {
 func (s *Service) askAsGuest(ctx context.Context, decide decision) error {
 	return s.enqueue(ctx, s.guests, func(b *Book, nowMs int64) (*event, error) {
 		if ctx.Err() != nil {
-			return nil, ErrBusy
+			return nil, board.ErrInvitesBusy
 		}
 		return decide(b, nowMs)
 	})
@@ -145,7 +142,7 @@ func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decis
 	select {
 	case queue <- c:
 	default:
-		return ErrBusy
+		return board.ErrInvitesBusy
 	}
 	select {
 	case err := <-c.done:

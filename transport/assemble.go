@@ -30,12 +30,12 @@ func (s *Server) assemble() error {
 	})
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
-		Invites: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
+		Invites: deps.Invites, Roles: deps.Invites, Moderation: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
 		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: cfg.ResponseTimeout,
 	})
 	s.desk = desk.New(desk.Deps{
 		Admin: s.adminAPI, Auth: s.auth, Peers: s.peers, Problems: s.problems,
-		Board: deps.Board, Users: deps.Placer, Audit: deps.Admin, Invites: deps.Invites,
+		Board: deps.Board, Users: deps.Placer, Audit: deps.Admin, Records: deps.Invites,
 		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
 	})
 	if err := set.Err(); err != nil {
@@ -45,8 +45,10 @@ func (s *Server) assemble() error {
 }
 
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
+	book := s.deps.Invites
 	deps := auth.Deps{
-		Users: s.deps.Admin, Status: s.deps.Placer, Board: s.deps.Board, Invites: s.deps.Invites, PublicURL: s.publicURL,
+		Users: s.deps.Admin, Status: s.deps.Placer, Board: s.deps.Board, PublicURL: s.publicURL,
+		Owners: book, Entries: book, Claims: book, Links: book,
 		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
 	}
 	if s.cfg.Auth == auth.JWT {

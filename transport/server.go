@@ -18,7 +18,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/desk"
@@ -57,6 +56,20 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
+// Book is the book of names, links, roles and reports. The server passes each of its parts only the methods that the part needs.
+type Book interface {
+	auth.Owners
+	auth.Entries
+	auth.Claims
+	auth.Links
+	admin.Invites
+	admin.Roles
+	admin.Moderation
+	desk.Records
+	// WatchRevoked registers f to be called with the users whose sign-ins are revoked from now on.
+	WatchRevoked(f func([]board.UserID))
+}
+
 // Deps are the dependencies of a Server. Only Exporter and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
@@ -67,7 +80,7 @@ type Deps struct {
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
 	History     Historian
 	Past        Past
-	Invites     *invites.Service
+	Invites     Book
 	Maintenance admin.Maintenance
 	Exporter    admin.Exporter
 	Log         *slog.Logger

@@ -18,7 +18,7 @@ var mayImport = map[string]string{
 	"invites":   "board store internal",
 	"cluster":   "internal",
 	"actors":    "board wire store",
-	"transport": "board wire internal invites",
+	"transport": "board wire internal",
 	"bench":     "board wire client store internal archive",
 	"cmd":       "board wire client store internal archive invites cluster actors transport",
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -52,7 +51,9 @@ type Deps struct {
 	ClusterInfo ClusterInfo
 	Maintenance Maintenance
 	Exporter    Exporter
-	Invites     *invites.Service
+	Invites     Invites
+	Roles       Roles
+	Moderation  Moderation
 	Auth        *auth.Authenticator
 	Problems    *problem.Writer
 	Log         *slog.Logger

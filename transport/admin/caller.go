@@ -100,7 +100,7 @@ func (a *API) checkMayBan(r *http.Request, user board.UserID) *problem.Problem {
 	if !ok {
 		return nil
 	}
-	if role := a.deps.Invites.RoleOf(user); role.Includes(caller.Role) {
+	if role := a.deps.Roles.RoleOf(user); role.Includes(caller.Role) {
 		return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", user, role))
 	}
 	return nil
@@ -112,7 +112,7 @@ func (a *API) checkNotSelf(r *http.Request, targets ...string) *problem.Problem 
 	if !ok {
 		return nil
 	}
-	own, err := a.deps.Invites.Owner(caller.Name)
+	own, err := a.deps.Roles.Owner(caller.Name)
 	if err == nil && slices.ContainsFunc(targets, func(t string) bool { return t == own.ID || strings.EqualFold(t, string(own.Name)) }) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
 	}
@@ -124,7 +124,7 @@ func (a *API) recordBan(r *http.Request, ban board.Ban) {
 	if _, ok := CallerOf(r); !ok {
 		return
 	}
-	if err := a.deps.Invites.RecordBan(r.Context(), ban); err != nil {
+	if err := a.deps.Moderation.RecordBan(r.Context(), ban); err != nil {
 		a.log.Warn("cannot add a ban to the moderators' log", "user", ban.User, "by", ban.By, "err", err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // getModerators answers GET /admin/v1/moderators.
 func (a *API) getModerators(w http.ResponseWriter, r *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Invites.Moderators()))
+	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Roles.Moderators()))
 }
 
 // postModerator answers POST /admin/v1/moderators with the entry of the name. Other nodes follow within a second.
@@ -22,7 +22,7 @@ func (a *API) postModerator(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	entry, err := a.deps.Invites.SetRole(r.Context(), request)
+	entry, err := a.deps.Roles.SetRole(r.Context(), request)
 	if err != nil {
 		a.deps.Auth.WriteInviteError(w, r, err)
 		return
@@ -35,7 +35,7 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 	if p = problem.ReadJSON(w, r, BodyBytesMax, &q); p != nil {
 		return q, p
 	}
-	if _, err := a.deps.Invites.Owner(q.Name); err != nil { // an owner's name may have an older spelling
+	if _, err := a.deps.Roles.Owner(q.Name); err != nil { // an owner's name may have an older spelling
 		if q.Name, err = names.Choose(string(q.Name)); err != nil {
 			return q, problem.New(problem.UserName, err.Error())
 		}

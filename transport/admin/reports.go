@@ -8,7 +8,7 @@ import (
 )
 
 func (a *API) getReports(w http.ResponseWriter, _ *http.Request) {
-	problem.WriteJSON(w, http.StatusOK, a.deps.Invites.Reports())
+	problem.WriteJSON(w, http.StatusOK, a.deps.Moderation.Reports())
 }
 
 // settleReport answers POST /admin/v1/reports/{id} with the closed report, or 409 if it is not open.
@@ -29,7 +29,7 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	report, err := a.deps.Invites.SettleReport(r.Context(), r.PathValue("id"), body.State, by)
+	report, err := a.deps.Moderation.SettleReport(r.Context(), r.PathValue("id"), body.State, by)
 	if err != nil {
 		a.problems.WriteError(w, r, err)
 		return

@@ -16,7 +16,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -123,7 +122,7 @@ func (a *Authenticator) getAccountBack(w http.ResponseWriter, r *http.Request, p
 	}
 	ctx, cancel := a.readContext(r)
 	defer cancel()
-	entry, err := a.deps.Invites.ByAccount(ctx, person.Account)
+	entry, err := a.deps.Entries.ByAccount(ctx, person.Account)
 	switch {
 	case errors.Is(err, board.ErrInviteUnknown):
 		a.setStep(w, r, stepAccount, person.Account)
@@ -165,7 +164,7 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 	}
 	who, p := a.admit(r, user)
 	if p == nil {
-		who, p = a.claim(r, who, invites.Claim{Account: account})
+		who, p = a.claim(r, who, board.Claim{Account: account})
 	}
 	if p == nil {
 		a.setStep(w, r, stepAccount, "")

@@ -11,7 +11,6 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	outside "github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/internal/reload"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -68,7 +67,10 @@ type Deps struct {
 	Users     Users
 	Status    Status
 	Board     Board
-	Invites   *invites.Service
+	Owners    Owners
+	Entries   Entries
+	Claims    Claims
+	Links     Links
 	PublicURL func() string                      // the page's address, without a slash at the end
 	Providers *reload.Kept[[]*accounts.Provider] // only in mode Accounts
 	Tokens    outside.Verifier                   // only in mode JWT

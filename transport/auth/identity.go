@@ -111,9 +111,9 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 	ctx, cancel := a.readContext(r)
 	defer cancel()
 	if token.entry != "" {
-		_, err = a.deps.Invites.Entry(ctx, token.entry)
+		_, err = a.deps.Entries.Entry(ctx, token.entry)
 	} else {
-		err = a.deps.Invites.CheckUser(ctx, token.User)
+		err = a.deps.Entries.CheckUser(ctx, token.User)
 	}
 	if err != nil {
 		return Identity{}, err
@@ -121,9 +121,9 @@ func (a *Authenticator) lookUp(r *http.Request, token Identity) (Identity, error
 	return a.checkOwner(token)
 }
 
-// checkOwner checks a signed identity against the name's owner in package invites, and adds the current role. It does no I/O.
+// checkOwner checks a signed identity against the name's owner in the book of names, and adds the current role. It does no I/O.
 func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
-	owner, err := a.deps.Invites.Owner(who.User)
+	owner, err := a.deps.Owners.Owner(who.User)
 	switch {
 	case !a.cfg.Mode.HasLinks(): // the provider or the proxy vouches for the name
 		if err == nil && !who.old() {
@@ -134,7 +134,7 @@ func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 		return who, nil
 	case err != nil:
 		return Identity{}, err
-	case who.old() && !a.deps.Invites.Moved(who.User):
+	case who.old() && !a.deps.Owners.Moved(who.User):
 		return who, nil
 	case who.entry != owner.ID:
 		return Identity{}, board.ErrNameTaken

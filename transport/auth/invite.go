@@ -14,7 +14,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/qr"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -84,7 +83,7 @@ func (a *Authenticator) hostID() string { return fmt.Sprintf("%016x", a.deps.Boa
 
 // HostCode returns the code of the link that makes somebody the first host, or "" if the board has had a host or has no links.
 func (a *Authenticator) HostCode() string {
-	if !a.cfg.Mode.HasLinks() || a.deps.Invites.HadHost() {
+	if !a.cfg.Mode.HasLinks() || a.deps.Links.HadHost() {
 		return ""
 	}
 	return a.signer.InviteCode(a.hostID())
@@ -110,9 +109,9 @@ func (a *Authenticator) postInvite(w http.ResponseWriter, r *http.Request) (Iden
 	var entry board.Invite
 	if id == a.hostID() {
 		player, _ := a.Identify(r)
-		entry, err = a.deps.Invites.UseHostLink(ctx, id, player.entry, name)
+		entry, err = a.deps.Links.UseHostLink(ctx, id, player.entry, name)
 	} else {
-		entry, err = a.deps.Invites.UseInvite(ctx, id, name)
+		entry, err = a.deps.Links.UseInvite(ctx, id, name)
 	}
 	if err != nil {
 		return Identity{}, a.inviteProblem(err)
@@ -169,7 +168,7 @@ func invalidInvite(err error) bool {
 	return errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrInviteRevoked) || errors.Is(err, board.ErrInviteExpired)
 }
 
-// WriteInviteError answers a request that failed with an error of package invites.
+// WriteInviteError answers a request that failed with an error of the book of names.
 func (a *Authenticator) WriteInviteError(w http.ResponseWriter, r *http.Request, err error) {
 	if p := a.refusal(err); p != nil {
 		a.problems.Write(w, p)
@@ -178,7 +177,7 @@ func (a *Authenticator) WriteInviteError(w http.ResponseWriter, r *http.Request,
 	a.problems.WriteError(w, r, err)
 }
 
-// inviteProblem returns what somebody who signs in is told about an error of package invites.
+// inviteProblem returns what somebody who signs in is told about an error of the book of names.
 func (a *Authenticator) inviteProblem(err error) *problem.Problem {
 	if p := a.refusal(err); p != nil {
 		return p
@@ -192,7 +191,7 @@ func (a *Authenticator) inviteProblem(err error) *problem.Problem {
 	return p
 }
 
-// refusal returns the problem for a request that package invites refused, or nil if the store failed.
+// refusal returns the problem for a request that the book of names refused, or nil if the store failed.
 func (a *Authenticator) refusal(err error) *problem.Problem {
 	switch {
 	case invalidInvite(err):
@@ -204,7 +203,7 @@ func (a *Authenticator) refusal(err error) *problem.Problem {
 		return problem.New(problem.NameTaken, problem.DetailOf(err, board.ErrNameTaken))
 	case errors.Is(err, board.ErrInvitesFull):
 		return problem.New(problem.Refused, err.Error())
-	case errors.Is(err, invites.ErrBusy):
+	case errors.Is(err, board.ErrInvitesBusy):
 		return problem.Refusal(board.CodeBusy, 0)
 	case errors.Is(err, board.ErrRefused):
 		return problem.New(problem.Refused, problem.DetailOf(err, board.ErrRefused))

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -38,17 +37,17 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 	if p != nil {
 		return Identity{}, p
 	}
-	if owner, err := a.deps.Invites.Owner(user); err == nil {
+	if owner, err := a.deps.Owners.Owner(user); err == nil {
 		switch {
 		case owner.ID == current.entry:
 			return identityOf(owner), nil
 		case current.retired != "" && owner.ID == a.claimID(current.retired): // the answer to the claim was lost
-			return a.claim(r, Identity{User: user}, invites.Claim{ID: owner.ID})
+			return a.claim(r, Identity{User: user}, board.Claim{ID: owner.ID})
 		case password != "":
 			return a.byPassword(r, user, password)
 		}
 	}
-	if err := a.deps.Invites.CheckFree(user); err != nil {
+	if err := a.deps.Claims.CheckFree(user); err != nil {
 		return Identity{}, a.inviteProblem(err)
 	}
 	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isOperatorsProgram(r))
@@ -60,7 +59,7 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 	if p != nil || !owns {
 		return who, p
 	}
-	c := invites.Claim{Password: a.hashPassword(user, password)}
+	c := board.Claim{Password: a.hashPassword(user, password)}
 	if current.Anonymous {
 		c.ID = a.claimID(current.User)
 	}
@@ -92,11 +91,11 @@ func (a *Authenticator) rename(r *http.Request, current Identity, user board.Use
 }
 
 // claim records who as the owner of their name.
-func (a *Authenticator) claim(r *http.Request, who Identity, c invites.Claim) (Identity, *problem.Problem) {
+func (a *Authenticator) claim(r *http.Request, who Identity, c board.Claim) (Identity, *problem.Problem) {
 	ctx, cancel := a.readContext(r)
 	defer cancel()
 	c.Name, c.SinceMs, c.WaitMs = who.User, who.sinceMs, who.waitMs
-	entry, err := a.deps.Invites.ClaimName(ctx, c)
+	entry, err := a.deps.Claims.ClaimName(ctx, c)
 	if err != nil {
 		return Identity{}, a.inviteProblem(err)
 	}
@@ -110,7 +109,7 @@ func (a *Authenticator) claimID(anonymous board.UserID) string {
 
 // isRetired reports whether an anonymous visitor has chosen a name since.
 func (a *Authenticator) isRetired(anonymous board.UserID) bool {
-	return a.retiredIdentities.has(anonymous) || a.deps.Invites.Has(a.claimID(anonymous))
+	return a.retiredIdentities.has(anonymous) || a.deps.Owners.Has(a.claimID(anonymous))
 }
 
 // isOperatorsProgram reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
@@ -125,7 +124,7 @@ func (a *Authenticator) byPassword(r *http.Request, user board.UserID, password 
 	if p := a.deps.Peers.TakeSignIn(r); p != nil {
 		return Identity{}, p
 	}
-	entry, err := a.deps.Invites.ByPassword(user, a.hashPassword(user, password))
+	entry, err := a.deps.Entries.ByPassword(user, a.hashPassword(user, password))
 	if err != nil {
 		p := problem.New(problem.NameTaken, "")
 		p.Title = "That name is taken, and this is not its password. Check the password, or choose another name."

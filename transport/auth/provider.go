@@ -37,7 +37,10 @@ func (a *Authenticator) vouchedFor(who Identity, name string) Identity {
 	if name != string(who.User) {
 		return who
 	}
-	who.Role, who.sinceMs = a.deps.Invites.RoleOf(who.User), time.Now().UnixMilli()
+	if owner, err := a.deps.Owners.Owner(who.User); err == nil {
+		who.Role = owner.Role
+	}
+	who.sinceMs = time.Now().UnixMilli()
 	return who
 }
 

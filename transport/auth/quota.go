@@ -14,7 +14,7 @@ import (
 const retiredMax = 65_536
 
 // retiredIdentities remembers anonymous identities whose owners chose a name without claiming it.
-// Package invites records those who claimed one.
+// The book of names records those who claimed one.
 type retiredIdentities struct {
 	mu            sync.RWMutex // guards the fields below
 	recent, older map[board.UserID]struct{}

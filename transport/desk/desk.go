@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/limit"
@@ -38,6 +37,18 @@ type Audit interface {
 	Bans(ctx context.Context) ([]board.Ban, error)
 }
 
+// Records keeps players' reports, and the parts of the log that Audit lacks.
+type Records interface {
+	// AddReport stores a report. A refusal is a *board.ReportRateError or wraps board.ErrRefused.
+	AddReport(ctx context.Context, report board.Report) error
+	// Reports returns the open reports and then the latest handled ones, each newest first.
+	Reports() []board.Report
+	// Actions returns the latest changes of invites, roles and the room code, oldest first.
+	Actions() []board.Action
+	// RecordedBans returns the latest bans made or lifted at the desk, oldest first.
+	RecordedBans() []board.Ban
+}
+
 // Deps are the dependencies of a Desk.
 type Deps struct {
 	Admin    *admin.API
@@ -47,7 +58,7 @@ type Deps struct {
 	Board    Board
 	Users    Users
 	Audit    Audit
-	Invites  *invites.Service // roles, reports and past bans
+	Records  Records
 
 	Status   func(context.Context) board.Status
 	GuestURL func(*http.Request) string // the page's address for other people

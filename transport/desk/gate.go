@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -55,8 +54,8 @@ func (d *Desk) authorize(r *http.Request, needed board.Role) (admin.Caller, *pro
 
 // whyNoRole tells a user without a role who removed it, or how to get one.
 func (d *Desk) whyNoRole(user board.UserID) string {
-	for _, action := range slices.Backward(d.deps.Invites.Actions()) {
-		if action.Kind != invites.ActionRole || action.Name != user {
+	for _, action := range slices.Backward(d.deps.Records.Actions()) {
+		if action.Kind != board.ActionRole || action.Name != user {
 			continue
 		}
 		if action.Role == board.RoleNone {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -68,13 +67,13 @@ func (d *Desk) readLog(ctx context.Context) ([]LogEntry, error) {
 	if err != nil {
 		return nil, err
 	}
-	book := d.deps.Invites
+	records := d.deps.Records
 	return slices.Concat(
-		actionEntries(book.Actions()),
-		banEntries(book.RecordedBans(), bans, time.Now().UnixMilli()),
+		actionEntries(records.Actions()),
+		banEntries(records.RecordedBans(), bans, time.Now().UnixMilli()),
 		jobEntries(jobs),
 		settingsEntries(history),
-		reportEntries(book.Reports()),
+		reportEntries(records.Reports()),
 	), nil
 }
 
@@ -170,7 +169,7 @@ func changes(old, next board.Settings) map[string]any {
 	return changed
 }
 
-func actionEntries(actions []invites.Action) []LogEntry {
+func actionEntries(actions []board.Action) []LogEntry {
 	var entries []LogEntry
 	for _, a := range actions {
 		e := LogEntry{AtMs: a.AtMs, By: a.By, What: string(a.Kind), Target: string(a.Name), Why: a.Why, Role: a.Role, Count: a.Count}

@@ -34,7 +34,7 @@ func (d *Desk) getOverview(w http.ResponseWriter, r *http.Request) {
 		Role: caller.Role, URL: d.deps.GuestURL(r), People: status.Online, Settings: d.deps.Board.Settings(),
 		Ready: status.Readiness.Ready, Reasons: status.Readiness.Reasons, Warnings: status.Warnings,
 	}
-	for _, report := range d.deps.Invites.Reports() {
+	for _, report := range d.deps.Records.Reports() {
 		if report.State == board.ReportOpen {
 			o.OpenReports++
 		}

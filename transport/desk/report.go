@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -31,9 +30,9 @@ func (d *Desk) postReport(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	err := d.addReport(r.Context(), report)
-	if rate, ok := errors.AsType[*invites.ReportRateError](err); ok {
-		p := problem.Rate(rate.Wait)
-		p.Detail = fmt.Sprintf("you can send %d reports an hour. Try again in %.0f min", invites.ReportsPerHour, math.Ceil(rate.Wait.Minutes()))
+	if rate, ok := errors.AsType[*board.ReportRateError](err); ok {
+		p := problem.Rate(time.Duration(rate.WaitMs) * time.Millisecond)
+		p.Detail = rate.Error()
 		d.problems.Write(w, p)
 		return
 	}
@@ -91,5 +90,5 @@ func (d *Desk) addReport(ctx context.Context, report board.Report) error {
 		return fmt.Errorf("%w: no player painted this tile. Choose another tile of the drawing", board.ErrRefused)
 	}
 	report.User = tile.User
-	return d.deps.Invites.AddReport(ctx, report)
+	return d.deps.Records.AddReport(ctx, report)
 }

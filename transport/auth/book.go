@@ -1,0 +1,49 @@
+package auth
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/board"
+)
+
+// The book of names has one entry, a board.Invite, for each name that has an owner. Methods that look for an entry return
+// board.ErrInviteUnknown if there is none, and board.ErrInviteRevoked or board.ErrInviteExpired if it is no longer valid.
+
+// Owners says who owns a name. It reads only memory, so every request can be checked against it.
+type Owners interface {
+	// Owner returns the entry that owns exactly this name.
+	Owner(name board.UserID) (board.Invite, error)
+	// Moved reports whether a host has ever moved the name to a new link.
+	Moved(name board.UserID) bool
+	// Has reports whether an entry with this ID exists, valid or not.
+	Has(id string) bool
+}
+
+// Entries finds the entry of somebody who returns. Methods with a context read the store on a miss.
+type Entries interface {
+	Entry(ctx context.Context, id string) (board.Invite, error)
+	ByAccount(ctx context.Context, account string) (board.Invite, error)
+	ByPassword(name board.UserID, hash string) (board.Invite, error)
+	// CheckUser returns nil if the name has a valid entry.
+	CheckUser(ctx context.Context, user board.UserID) error
+}
+
+// Claims gives names to people who come without an invite.
+type Claims interface {
+	// CheckFree returns board.ErrNameTaken if the name, or one that looks like it, has an owner.
+	CheckFree(name board.UserID) error
+	// ClaimName gives a name to the first person who asks for it.
+	ClaimName(ctx context.Context, c board.Claim) (board.Invite, error)
+	// Room returns the seed of the room code, or "" if newcomers need no code.
+	Room() string
+}
+
+// Links redeems personal links.
+type Links interface {
+	// UseInvite returns the entry of a link. An entry without a name gets the given one.
+	UseInvite(ctx context.Context, id string, name board.UserID) (board.Invite, error)
+	// UseHostLink does the same for the first host's link. own is the ID of the caller's entry as a player, if any.
+	UseHostLink(ctx context.Context, id, own string, name board.UserID) (board.Invite, error)
+	// HadHost reports whether anybody has ever been a host.
+	HadHost() bool
+}
