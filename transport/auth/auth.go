@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/counters"
-	outside "github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
@@ -73,7 +73,7 @@ type Deps struct {
 	Links     Links
 	PublicURL func() string                      // the page's address, without a slash at the end
 	Providers *reload.Kept[[]*accounts.Provider] // only in mode Accounts
-	Tokens    outside.Verifier                   // only in mode JWT
+	Tokens    identity.Verifier                  // only in mode JWT
 	Peers     *limit.Peers
 	Problems  *problem.Writer
 	Log       *slog.Logger
@@ -82,19 +82,19 @@ type Deps struct {
 
 // Authenticator signs people in and identifies their requests. It is safe for concurrent use.
 type Authenticator struct {
-	cfg               Config
-	deps              Deps
-	problems          *problem.Writer
-	metrics           metrics
-	signer            *Signer
-	retiredIdentities *retiredIdentities
+	cfg      Config
+	deps     Deps
+	problems *problem.Writer
+	metrics  metrics
+	signer   *Signer
+	replaced *replacedSet
 }
 
 // New returns an Authenticator and registers its metrics.
 func New(cfg Config, deps Deps) *Authenticator {
 	return &Authenticator{
 		cfg: cfg, deps: deps, problems: deps.Problems, metrics: newMetrics(deps.Metrics),
-		signer: NewSigner(cfg.SessionKey, cfg.Mode), retiredIdentities: newRetiredIdentities(),
+		signer: NewSigner(cfg.SessionKey, cfg.Mode), replaced: newReplacedSet(),
 	}
 }
 

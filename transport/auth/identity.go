@@ -18,14 +18,18 @@ type Identity struct {
 	Expires   time.Time  // when it ends; zero: not known
 	Role      board.Role // at the time of the request
 
-	entry   string       // the ID of the entry by which the user owns the name; "" if they do not
-	sinceMs int64        // when the user arrived, in Unix milliseconds
-	waitMs  int64        // the newcomers' wait at that time
-	retired board.UserID // instead of User: the token's anonymous user, who has chosen a name since
+	entry   string // the ID of the entry by which the user owns the name; "" if they do not
+	sinceMs int64  // when the user arrived, in Unix milliseconds
+	waitMs  int64  // the newcomers' wait at that time
+
+	// formerAnonymous is set, and User is empty, if the token belongs to an anonymous visitor who has since chosen a name.
+	// Such a token can only retry that choice, in case the response was lost.
+	formerAnonymous board.UserID
 }
 
-// old reports whether a token is from before names had owners. It stays valid until it expires, but brings no role and no link.
-func (who Identity) old() bool { return who.entry == "" && who.sinceMs == 0 }
+// nameOnly reports whether the token has a name but no entry or arrival time, like all tokens of versions without roles.
+// It does not prove who owns the name. It stays valid until it expires, but grants no role and no personal link.
+func (who Identity) nameOnly() bool { return who.entry == "" && who.sinceMs == 0 }
 
 // identityOf returns the identity of an entry's owner.
 func identityOf(entry board.Invite) Identity {
@@ -60,7 +64,7 @@ func (a *Authenticator) Identify(r *http.Request) (Identity, *problem.Problem) {
 		}
 		return a.openToken(r, token, ByBearer)
 	}
-	if who, ok := a.byProviderCookie(r); ok {
+	if who, ok := a.byJWTCookie(r); ok {
 		return who, nil
 	}
 	if cookie, err := r.Cookie(a.signer.cookie); err == nil {
@@ -77,7 +81,7 @@ func (a *Authenticator) Identify(r *http.Request) (Identity, *problem.Problem) {
 // openToken checks a token of this board or, with JWT, one of the identity provider. Only the latter contain dots.
 func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Identity, *problem.Problem) {
 	if a.cfg.Mode == JWT && strings.Contains(token, ".") {
-		return a.fromOutside(r, token, by)
+		return a.byJWT(r, token, by)
 	}
 	found, err := a.signer.open(token, time.Now())
 	refused, reason, detail := Identity{By: by}, "", ""
@@ -86,8 +90,8 @@ func (a *Authenticator) openToken(r *http.Request, token string, by Source) (Ide
 		reason, detail = tokenExpired, "the token has expired"
 	case err != nil:
 		reason, detail = tokenForged, "the token was not made by this board, or for another way to sign in"
-	case found.Anonymous && a.isRetired(found.User):
-		refused.retired, reason, detail = found.User, tokenGivenUp, "that identity was given up for a name"
+	case found.Anonymous && a.hasChosenName(found.User):
+		refused.formerAnonymous, reason, detail = found.User, tokenGivenUp, "that identity was given up for a name"
 	default:
 		found.By = by
 		if found, err = a.lookUp(r, found); err == nil {
@@ -126,7 +130,7 @@ func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 	owner, err := a.deps.Owners.Owner(who.User)
 	switch {
 	case !a.cfg.Mode.HasLinks(): // the provider or the proxy vouches for the name
-		if err == nil && !who.old() {
+		if err == nil && !who.nameOnly() {
 			who.Role = owner.Role
 		}
 		return who, nil
@@ -134,7 +138,7 @@ func (a *Authenticator) checkOwner(who Identity) (Identity, error) {
 		return who, nil
 	case err != nil:
 		return Identity{}, err
-	case who.old() && !a.deps.Owners.Moved(who.User):
+	case who.nameOnly() && !a.deps.Owners.Moved(who.User):
 		return who, nil
 	case who.entry != owner.ID:
 		return Identity{}, board.ErrNameTaken
@@ -169,7 +173,7 @@ func (a *Authenticator) SignedOut(who Identity, now time.Time) bool {
 	case !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix():
 		return true
 	case who.Anonymous:
-		return a.isRetired(who.User)
+		return a.hasChosenName(who.User)
 	}
 	_, err := a.checkOwner(who)
 	return err != nil

@@ -78,7 +78,7 @@ func (a *Authenticator) postAnonymous(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	if who.Anonymous || !who.old() { // an old token may carry somebody else's name, so it has to run out
+	if who.Anonymous || !who.nameOnly() { // a name-only token may carry somebody else's name, so it is never renewed
 		who.Expires = time.Time{}
 	}
 	problem.WriteJSON(w, http.StatusOK, a.issue(w, r, who))

@@ -5,10 +5,12 @@ import (
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"net/http"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -19,7 +21,7 @@ const passwordRounds = 10_000
 // Login signs the client in under a name of its choice and sets the cookie. The caller writes the response. A name that has an owner
 // needs the owner's token, or the password with which it was claimed.
 func (a *Authenticator) Login(w http.ResponseWriter, r *http.Request, name, password string) (SignedIn, *problem.Problem) {
-	user, p := a.userCalled(r, name)
+	user, p := a.resolveName(r, name)
 	if p != nil {
 		return SignedIn{}, p
 	}
@@ -41,7 +43,7 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 		switch {
 		case owner.ID == current.entry:
 			return identityOf(owner), nil
-		case current.retired != "" && owner.ID == a.claimID(current.retired): // the answer to the claim was lost
+		case current.formerAnonymous != "" && owner.ID == a.claimID(current.formerAnonymous): // the answer to the claim was lost
 			return a.claim(r, Identity{User: user}, board.Claim{ID: owner.ID})
 		case password != "":
 			return a.byPassword(r, user, password)
@@ -51,9 +53,9 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 		return Identity{}, a.inviteProblem(err)
 	}
 	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isOperatorsProgram(r))
-	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else retiredIdentities, allows only one such name.
+	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else replacedSet, allows only one such name.
 	who, p := a.rename(r, current, user, current.Anonymous)
-	if p == nil && current.Anonymous && !owns && !a.retiredIdentities.add(current.User) {
+	if p == nil && current.Anonymous && !owns && !a.replaced.add(current.User) {
 		who, p = a.rename(r, current, user, false) // a parallel request was faster
 	}
 	if p != nil || !owns {
@@ -107,9 +109,9 @@ func (a *Authenticator) claimID(anonymous board.UserID) string {
 	return hex.EncodeToString(a.signer.derive("claim", string(anonymous))[:inviteIDBytes])
 }
 
-// isRetired reports whether an anonymous visitor has chosen a name since.
-func (a *Authenticator) isRetired(anonymous board.UserID) bool {
-	return a.retiredIdentities.has(anonymous) || a.deps.Owners.Has(a.claimID(anonymous))
+// hasChosenName reports whether an anonymous visitor has chosen a name since.
+func (a *Authenticator) hasChosenName(anonymous board.UserID) bool {
+	return a.replaced.has(anonymous) || a.deps.Owners.Has(a.claimID(anonymous))
 }
 
 // isOperatorsProgram reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
@@ -143,4 +145,37 @@ func (a *Authenticator) hashPassword(user board.UserID, password string) string 
 		panic(err) // only invalid lengths of salt and hash fail
 	}
 	return hex.EncodeToString(hash)
+}
+
+// nameProblem converts an error from package names to a problem.
+func nameProblem(err error) *problem.Problem {
+	if errors.Is(err, names.ErrReserved) {
+		return problem.New(problem.Reserved, "")
+	}
+	return problem.New(problem.UserName, err.Error())
+}
+
+// resolveName returns the user for a name, normally in its canonical spelling.
+// A user whom the board already knows by the given spelling keeps it, along with their cooldown and bans.
+func (a *Authenticator) resolveName(r *http.Request, name string) (board.UserID, *problem.Problem) {
+	user, err := names.Choose(name)
+	if err == nil && string(user) == name {
+		return user, nil
+	}
+	if exact, parseErr := board.ParseUserID(name); parseErr == nil && !errors.Is(err, names.ErrReserved) {
+		ctx, cancel := a.readContext(r)
+		defer cancel()
+		known, readErr := a.deps.Users.KnownUser(ctx, exact)
+		if readErr != nil {
+			a.deps.Log.Warn("cannot look up a user", "err", readErr)
+			return "", problem.Refusal(board.CodeStore, 0)
+		}
+		if known {
+			return exact, nil
+		}
+	}
+	if err != nil {
+		return "", nameProblem(err)
+	}
+	return user, nil
 }

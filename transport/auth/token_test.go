@@ -93,16 +93,16 @@ func FuzzInviteCode(f *testing.F) {
 
 // TestGivenUpBounded retires more identities than the set can hold.
 func TestGivenUpBounded(t *testing.T) {
-	g := newRetiredIdentities()
-	for i := range 3 * retiredMax {
+	g := newReplacedSet()
+	for i := range 3 * replacedMax {
 		if !g.add(board.UserID(fmt.Sprint(i))) {
 			t.Fatalf("%d was given up before", i)
 		}
-		if len(g.recent)+len(g.older) > 2*retiredMax {
+		if len(g.recent)+len(g.older) > 2*replacedMax {
 			t.Fatalf("%d are remembered", len(g.recent)+len(g.older))
 		}
 	}
-	for i := 2 * retiredMax; i < 3*retiredMax; i++ {
+	for i := 2 * replacedMax; i < 3*replacedMax; i++ {
 		if !g.has(board.UserID(fmt.Sprint(i))) || g.add(board.UserID(fmt.Sprint(i))) {
 			t.Fatalf("%d of the last is forgotten", i)
 		}

@@ -1,0 +1,93 @@
+package auth
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+// In the modes JWT and Proxy, another system signs people in and tells this board their names. The book of names holds only their roles.
+
+// byJWT verifies a JWT of the identity provider and returns its user.
+func (a *Authenticator) byJWT(r *http.Request, token string, by Source) (Identity, *problem.Problem) {
+	person, err := a.deps.Tokens.Verify(token, time.Now())
+	if err != nil {
+		reason, detail := identity.ReasonMalformed, "the token is not valid"
+		if refusal, ok := errors.AsType[*identity.Refusal](err); ok {
+			reason, detail = refusal.Reason, refusal.Detail
+		}
+		a.metrics.tokens[string(reason)].Inc()
+		return Identity{By: by}, problem.New(problem.Token, detail)
+	}
+	user, p := a.resolveName(r, person.Name)
+	if p != nil && p.Status == http.StatusUnprocessableEntity {
+		a.metrics.tokens[string(identity.ReasonUser)].Inc()
+		p = problem.New(problem.Token, p.Title)
+	}
+	return a.withRole(Identity{User: user, By: by, Expires: person.Expires}, person.Name), p
+}
+
+// withRole adds the user's role. name is the name exactly as the JWT or the proxy gave it.
+// If it differs from the normalised name, it may belong to another account there. That user then gets no role, and
+// sinceMs stays 0, so a cookie made from this identity is name-only and grants none either.
+func (a *Authenticator) withRole(who Identity, name string) Identity {
+	if name != string(who.User) {
+		return who
+	}
+	if owner, err := a.deps.Owners.Owner(who.User); err == nil {
+		who.Role = owner.Role
+	}
+	who.sinceMs = time.Now().UnixMilli()
+	return who
+}
+
+// byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board cannot delete it, and
+// the page must still work for people who only watch.
+func (a *Authenticator) byJWTCookie(r *http.Request) (Identity, bool) {
+	if a.cfg.JWTCookie == "" {
+		return Identity{}, false
+	}
+	cookie, err := r.Cookie(a.cfg.JWTCookie)
+	if err != nil {
+		return Identity{}, false
+	}
+	who, p := a.byJWT(r, cookie.Value, ByCookie)
+	return who, p == nil
+}
+
+// byProxyHeader returns the user whom a trusted proxy names. It refuses the header from anybody else instead of ignoring it: either somebody
+// forges it, or a proxy is missing in TrustedProxies.
+func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Problem) {
+	values := r.Header.Values(a.cfg.AuthHeader)
+	trusted := a.deps.Peers.Of(r).Proxied()
+	switch {
+	case len(values) == 0 || (len(values) == 1 && values[0] == "" && trusted):
+		return Identity{}, nil
+	case !trusted:
+		a.metrics.tokens[tokenStranger].Inc()
+		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" is accepted only from --trusted-proxies")
+	case len(values) > 1:
+		a.metrics.tokens[tokenStranger].Inc()
+		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" came more than once: the proxy must remove it from clients' requests")
+	}
+	user, p := a.resolveName(r, values[0])
+	if p != nil && p.Status == http.StatusUnprocessableEntity {
+		a.metrics.tokens[string(identity.ReasonUser)].Inc()
+		p = problem.New(problem.UserName, strings.TrimSuffix("the header "+a.cfg.AuthHeader+" has an invalid name: "+p.Detail, ": "))
+	}
+	return a.withRole(Identity{User: user, By: ByProxy}, values[0]), p
+}
+
+// postSession answers POST /api/v1/session.
+// It exchanges the provider's token for a cookie, because browsers cannot set headers on a websocket. The cookie expires with the token.
+func (a *Authenticator) postSession(_ http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
+	token, ok := CutBearer(r.Header.Get("Authorization"))
+	if !ok {
+		return Identity{}, problem.New(problem.Token, "send the provider's token as Authorization: Bearer")
+	}
+	return a.byJWT(r, token, ByBearer)
+}

@@ -1,0 +1,51 @@
+package auth
+
+import (
+	"sync"
+
+	"github.com/placed-board/placed/board"
+)
+
+// The sign-in quota counts people, not names. The page gives everybody an anonymous identity, and choosing a name replaces it at no extra
+// cost. Otherwise a network could let in only half as many guests.
+
+// replacedMax is how many replaced identities are remembered for certain; up to twice as many are. A forgotten one would be valid again, which
+// lets its owner avoid one cooldown.
+const replacedMax = 65_536
+
+// replacedSet remembers anonymous identities whose owners chose a name without claiming it.
+// The book of names records those who claimed one.
+type replacedSet struct {
+	mu            sync.RWMutex // guards the fields below
+	recent, older map[board.UserID]struct{}
+}
+
+func newReplacedSet() *replacedSet {
+	return &replacedSet{recent: map[board.UserID]struct{}{}}
+}
+
+// add adds an identity and reports whether it is new.
+func (s *replacedSet) add(user board.UserID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.hasLocked(user) {
+		return false
+	}
+	if len(s.recent) >= replacedMax {
+		s.recent, s.older = map[board.UserID]struct{}{}, s.recent
+	}
+	s.recent[user] = struct{}{}
+	return true
+}
+
+func (s *replacedSet) has(user board.UserID) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.hasLocked(user)
+}
+
+func (s *replacedSet) hasLocked(user board.UserID) bool {
+	_, recent := s.recent[user]
+	_, older := s.older[user]
+	return recent || older
+}
