@@ -16,10 +16,11 @@ func TestTileVersions(t *testing.T) {
 		var v store.TileVersions
 		want := map[int]uint64{}
 		step := rapid.IntRange(1, board.ChunkTiles-1).Draw(t, "step")
+		shift := rapid.IntRange(0, 53).Draw(t, "shift") // up to versions of 64 bits
 		for i := range rapid.IntRange(0, 1500).Draw(t, "placements") {
 			tile := i * step % board.ChunkTiles
-			v.Set(tile, uint64(i+1))
-			want[tile] = uint64(i + 1)
+			v.Set(tile, uint64(i+1)<<shift-uint64(shift))
+			want[tile] = uint64(i+1)<<shift - uint64(shift)
 		}
 		if got := maps.Collect(v.Placed()); !maps.Equal(got, want) {
 			t.Fatalf("%v, want %v", got, want)
@@ -39,25 +40,30 @@ func TestTileVersions(t *testing.T) {
 	})
 }
 
-// A large board with few tiles must fit into memory: it has 40,000 chunks.
-func TestChunksWithFewTilesAreSmall(t *testing.T) {
+// The largest board has 40,000 chunks, and must fit into memory. The limits allow for the allocator, which rounds 5,000 bytes up to 5,376.
+func TestTileVersionsAreSmall(t *testing.T) {
 	const chunks = 400
-	for _, c := range []struct{ tiles, bytesMax int }{{25, 3500}, {500, 8500}} {
+	for _, c := range []struct{ tiles, commits, bytesMax int }{
+		{25, 100, 600},
+		{256, 1 << 30, 3000},
+		{600, 2400, 4400},
+		{board.ChunkTiles, 65_535, 5600},
+		{board.ChunkTiles, 1_000_000, 6800},
+	} {
 		var before, after runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&before)
-		states := make([]*store.ChunkState, chunks)
-		for i := range states {
-			states[i] = new(store.ChunkState)
+		versions := make([]store.TileVersions, chunks)
+		for i := range versions {
 			for n := range c.tiles {
-				states[i].Versions.Set(n*7%board.ChunkTiles, uint64(n+1))
+				versions[i].Set(n*7%board.ChunkTiles, uint64(c.commits-n))
 			}
 		}
 		runtime.GC()
 		runtime.ReadMemStats(&after)
 		if each := (int(after.HeapAlloc) - int(before.HeapAlloc)) / chunks; each > c.bytesMax {
-			t.Errorf("a chunk with %d placed tiles takes %d bytes, want %d at most", c.tiles, each, c.bytesMax)
+			t.Errorf("%d placed tiles after %d commits take %d bytes, want at most %d", c.tiles, c.commits, each, c.bytesMax)
 		}
-		runtime.KeepAlive(states)
+		runtime.KeepAlive(versions)
 	}
 }
