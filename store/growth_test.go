@@ -4,31 +4,35 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// crowd places tiles all over the board: 40 users, one after the other, each again after 40 seconds.
+// crowd places one tile a second, all over the board. Its users take turns.
 type crowd struct {
 	*journals
 	random *rand.Rand
+	users  int
 	placed int
 }
 
 const crowdUsers = 40
 
-func newCrowd(t *testing.T, placements int) *crowd {
-	c := &crowd{journals: newJournals(t), random: rand.New(rand.NewPCG(1, 2))}
+func newCrowd(t *testing.T, placements, users int) *crowd {
+	c := &crowd{journals: newJournals(t), users: users, random: rand.New(rand.NewPCG(1, 2))}
 	c.place(placements, 400)
 	return c
 }
 
 func (c *crowd) place(placements, side int) {
 	for range placements {
-		user := board.UserID(fmt.Sprintf("user-%d", c.placed%crowdUsers))
+		user := board.UserID(fmt.Sprintf("user-%d", c.placed%c.users))
 		c.add(board.Placement{User: user, Colour: 3, AtMs: int64(c.placed) * 1000, SettingsVersion: 1}, board.Point{X: c.random.IntN(side), Y: c.random.IntN(side)})
 		c.placed++
 	}
@@ -40,41 +44,54 @@ func fortySeconds(context.Context) ([]board.SettingsRecord, error) {
 	return []board.SettingsRecord{{Settings: s}}, nil
 }
 
-// If Verify kept something of every placement, a long history would take all memory of the node that it runs in.
+// Verify runs in a serving node. More placements and more users must not cost it more memory, or more passes over the journals.
 func TestVerifyOfALongHistory(t *testing.T) {
-	cost := func(placements, usersMax int) (reads int, kept uint64) {
-		c := newCrowd(t, placements)
-		st := &counted{Store: c.st}
+	temporary := t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	memory := func(placements, users int) (kept uint64) {
+		st := &counted{Store: newCrowd(t, placements, users).st}
 		var begin, now runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&begin)
-		report, err := store.Verify(t.Context(), st, store.VerifyOptions{Settings: fortySeconds, UsersMax: usersMax, Progress: func(int, int) {
-			runtime.GC()
-			runtime.ReadMemStats(&now)
-			kept = max(kept, now.HeapAlloc-min(begin.HeapAlloc, now.HeapAlloc))
+		measured := 0
+		report, err := store.Verify(t.Context(), st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 32 << 10, Progress: func(done, _ int) {
+			if done > measured {
+				runtime.GC()
+				runtime.ReadMemStats(&now)
+				measured, kept = done, max(kept, now.HeapAlloc-min(begin.HeapAlloc, now.HeapAlloc))
+			}
 		}})
-		if err != nil || report.Count > 0 || report.Placements != uint64(placements) || report.Users != crowdUsers {
+		if err != nil || report.Count > 0 || report.Placements != uint64(placements) || report.Users != users {
 			t.Fatalf("%+v, %v", report, err)
 		}
-		return st.reads, kept
+		if most := 2*placements + report.Blocks; st.reads > most {
+			t.Errorf("%d placements take %d reads, want at most %d", placements, st.reads, most)
+		}
+		return kept
 	}
-	reads, kept := cost(2000, crowdUsers)
-	readsMore, keptMore := cost(8000, crowdUsers)
-	if readsMore > 4*reads+reads/10 || reads > 3*2000 {
-		t.Errorf("2,000 placements take %d reads, 8,000 take %d", reads, readsMore)
+	if short, long := memory(2000, crowdUsers), memory(10_000, 5000); long > short+100_000 {
+		t.Errorf("a short history takes %d bytes, a long one %d", short, long)
 	}
-	if keptMore > kept+100_000 {
-		t.Errorf("%d bytes are kept of 2,000 placements, %d of 8,000", kept, keptMore)
+	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
+		t.Errorf("temporary files are left: %v, %v", left, err)
 	}
-	if parts, _ := cost(2000, crowdUsers/4); parts < 2*reads || parts > 8*reads {
-		t.Errorf("a quarter of the users at a time takes %d reads, all at once %d", parts, reads)
+}
+
+func TestVerifyWithoutATemporaryFolder(t *testing.T) {
+	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
+	c := newCrowd(t, 100, crowdUsers)
+	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds}); err != nil {
+		t.Errorf("a short history needs no file, but: %v", err)
+	}
+	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1}); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
+		t.Errorf("the error does not say what to do: %v", err)
 	}
 }
 
 // Placements that come while Verify runs break no rule, also on blocks that had none before.
 func TestVerifyWhilePeoplePlace(t *testing.T) {
-	c := newCrowd(t, 1000)
-	report, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, UsersMax: crowdUsers / 2, Progress: func(done, total int) {
+	c := newCrowd(t, 1000, crowdUsers)
+	report, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1, Progress: func(done, total int) {
 		if done > total {
 			t.Errorf("%d of %d blocks are done", done, total)
 		}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,13 +21,12 @@ type VerifyOptions struct {
 	Served func(board.ChunkID) (sequence uint64, tiles *board.Tiles, ok bool)
 	// Progress is called with the part of the work that is done, as a number of blocks. It may be nil.
 	Progress func(done, total int)
-	// UsersMax is how many users one pass over the journals tracks. 0 means VerifyUsersMax.
-	UsersMax int
+	// BufferBytes is the memory for placements that wait to be checked. The rest go to a temporary file. 0 means verifyBufferBytes.
+	BufferBytes int
 }
 
-// VerifyUsersMax bounds the memory of Verify, at about 200 bytes a user. If a board has more users, Verify reads the journals again for
-// the others.
-const VerifyUsersMax = 1_000_000
+// verifyBufferBytes lets Verify check about 200,000 placements without a temporary file.
+const verifyBufferBytes = 16 << 20
 
 // Verify replays the journals of a board and checks the invariants I1 to I6 without the code of the actors: cooldowns, that each turn is on
 // the board exactly once, the chunks' sequences, the served board, snapshots, tile histories and user rows.
@@ -34,13 +34,12 @@ const VerifyUsersMax = 1_000_000
 // It can run on a live board: journals only grow, and it compares at versions that both sides have reached. An error
 // means that the store could not be read, not that an invariant is broken.
 //
-// It reads the journals at least twice: block by block, and in the order in which users placed. Its memory does not grow with the history.
+// It reads the journals twice: block by block, and in the order in which users placed. In memory it holds its buffers and the users of
+// one shard. Its temporary file takes up to about 35 bytes and the user's name for each placement.
 func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport, error) {
 	start := time.Now()
-	if o.UsersMax == 0 {
-		o.UsersMax = VerifyUsersMax
-	}
-	v := &verifier{store: st, options: o, violations: violations{list: []board.Violation{}}}
+	o.BufferBytes = cmp.Or(o.BufferBytes, verifyBufferBytes)
+	v := &verifier{store: st, options: o, report: board.VerifyReport{Violations: []board.Violation{}}}
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return v.report, fmt.Errorf("verify: list blocks: %w", err)
@@ -50,48 +49,44 @@ func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport,
 		if err := v.block(ctx, b); err != nil {
 			return v.report, fmt.Errorf("verify: %v: %w", Block(b), err)
 		}
-		v.progress(i+1, 2*len(blocks))
+		v.progress(phaseBlocks, i+1, len(blocks))
 	}
 	if err := v.users(ctx, blocks); err != nil {
 		return v.report, fmt.Errorf("verify: %w", err)
 	}
-	v.report.Violations, v.report.Count = v.list, v.count
 	v.report.ElapsedMs = time.Since(start).Milliseconds()
 	return v.report, nil
 }
 
 type verifier struct {
-	store   Store
-	options VerifyOptions
-	report  board.VerifyReport
-	violations
-	here map[board.UserID]bool // users seen in the current commit
+	store     Store
+	options   VerifyOptions
+	report    board.VerifyReport
+	cooldowns cooldownRange
+	here      map[board.UserID]bool // users seen in the current commit
 }
 
-// progress reports that a part of the work is done.
-func (v *verifier) progress(part, whole int) {
+// The phases of Verify. Each counts as an equal share of the work.
+const (
+	phaseBlocks = iota
+	phaseOrder
+	phaseUsers
+	phases
+)
+
+// progress reports how many steps of a phase are done.
+func (v *verifier) progress(phase, done, steps int) {
 	if v.options.Progress != nil {
-		v.options.Progress(v.report.Blocks*part/whole, v.report.Blocks)
+		v.options.Progress(v.report.Blocks*(phase*steps+done)/(phases*steps), v.report.Blocks)
 	}
 }
 
-// violations describes the first ViolationsMax violations, and counts all.
-type violations struct {
-	list  []board.Violation
-	count int
-}
-
-func (v *violations) violate(invariant, format string, a ...any) {
-	v.count++
-	if len(v.list) < ViolationsMax {
-		v.list = append(v.list, board.Violation{Invariant: invariant, What: fmt.Sprintf(format, a...)})
+// violate adds a violation to the report.
+func (v *verifier) violate(invariant, format string, a ...any) {
+	v.report.Count++
+	if len(v.report.Violations) < ViolationsMax {
+		v.report.Violations = append(v.report.Violations, board.Violation{Invariant: invariant, What: fmt.Sprintf(format, a...)})
 	}
-}
-
-// join adds other violations.
-func (v *violations) join(others *violations) {
-	v.count += others.count
-	v.list = append(v.list, others.list[:min(len(others.list), ViolationsMax-len(v.list))]...)
 }
 
 // block replays one journal.

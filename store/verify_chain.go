@@ -22,6 +22,8 @@ func (k entryKey) block() board.BlockID { return board.BlockID(k >> entryVersion
 
 func (k entryKey) version() uint64 { return uint64(k & (1<<entryVersionBits - 1)) }
 
+func (k entryKey) unpack() board.Entry { return board.Entry{Block: k.block(), Version: k.version()} }
+
 // String returns the entry as "block/3/4 commit 17".
 func (k entryKey) String() string {
 	if k == 0 {
@@ -59,7 +61,7 @@ func (c *userChain) add(kind board.Kind, entry, previous entryKey) {
 
 // compareChain checks that a walk from the user's row finds every placement of the user. If none of the user's imported
 // placements is linked, the walk need not find them.
-func (s *userShard) compareChain(user board.UserID, r *UserRow, u *userState) {
+func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 	c, newest := &u.chain, &u.newest
 	if r.Turn != newest.turn || c.turns != newest.turn {
 		return // the user has placed since, or check has reported missing turns
@@ -67,14 +69,14 @@ func (s *userShard) compareChain(user board.UserID, r *UserRow, u *userState) {
 	key := keyOf(r.Newest)
 	if r.Turn > 0 && r.Sequence == 0 { // on the board but still in the outbox: the row links to the previous placement
 		if key != newest.previous {
-			s.violate("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
+			v.violate("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
 		}
 		key = newest.entry
 	}
 	if c.turned+c.imported == key.mix() || !c.linked && c.turned == key.mix() {
 		return
 	}
-	s.violate("I6", "user %q: a walk back from %v does not find exactly the user's placements", user, key)
+	v.violate("I6", "user %q: a walk back from %v does not find exactly the user's placements", user, key)
 }
 
 // checkCycles checks commits with several placements of one user, which imports create. Each but the first must link to

@@ -14,12 +14,12 @@ import (
 // verifyBoard is a small valid board: two users, three placements in two blocks, cooldown 1000 ms cut to 500 in version
 // 2.
 type verifyBoard struct {
-	placements []board.Placement
-	rows       map[board.UserID]store.UserRow
-	settings   []board.SettingsRecord
-	served     map[board.ChunkID]board.Tiles
-	sequences  map[board.ChunkID]uint64
-	usersMax   int // VerifyOptions.UsersMax
+	placements  []board.Placement
+	rows        map[board.UserID]store.UserRow
+	settings    []board.SettingsRecord
+	served      map[board.ChunkID]board.Tiles
+	sequences   map[board.ChunkID]uint64
+	bufferBytes int // VerifyOptions.BufferBytes
 }
 
 func newVerifyBoard() *verifyBoard {
@@ -95,8 +95,8 @@ func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyRe
 		core.PutSnapshot(0, *snapshot)
 	}
 	report, err := store.Verify(t.Context(), mem.Open(core), store.VerifyOptions{
-		UsersMax: b.usersMax,
-		Settings: func(context.Context) ([]board.SettingsRecord, error) { return b.settings, nil },
+		BufferBytes: b.bufferBytes,
+		Settings:    func(context.Context) ([]board.SettingsRecord, error) { return b.settings, nil },
 		Served: func(c board.ChunkID) (uint64, *board.Tiles, bool) {
 			tiles := b.served[c]
 			return b.sequences[c], &tiles, true
@@ -154,9 +154,9 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 				snapshot = c.snapshot()
 			}
 			report := b.run(t, snapshot)
-			b.usersMax = 1
+			b.bufferBytes = 1
 			if again := b.run(t, snapshot); again.Count != report.Count || again.Users != report.Users {
-				t.Errorf("user by user there are %d violations of %d users, at once %d of %d", again.Count, again.Users, report.Count, report.Users)
+				t.Errorf("with a temporary file there are %d violations of %d users, without it %d of %d", again.Count, again.Users, report.Count, report.Users)
 			}
 			invariant, part, _ := strings.Cut(c.want, " ")
 			for _, v := range report.Violations {
