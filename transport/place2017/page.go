@@ -124,11 +124,11 @@ func (api *LegacyAPI) config(r *http.Request, user board.UserID) []byte {
 	if user != "" {
 		ctx, cancel := api.readContext(r)
 		defer cancel()
-		wait := seconds(0)
-		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // on an error the wait is 0; draw.json reports the real one
-			wait = secondsOf(status.WaitMs)
+		waitMs := api.deps.Host.NewcomerWaitMs(r)
+		if status, err := api.deps.Placer.UserStatus(ctx, user); err == nil { // after an error, draw.json still reports the cooldown
+			waitMs = max(waitMs, status.WaitMs)
 		}
-		c.WaitSeconds, c.Logged, c.Modhash = &wait, string(user), api.Modhash(user)
+		c.WaitSeconds, c.Logged, c.Modhash = new(secondsOf(waitMs)), string(user), api.Modhash(user)
 	}
 	body, err := json.Marshal(c)
 	if err != nil {

@@ -328,3 +328,11 @@ func TestScraping(t *testing.T) {
 		}
 	}
 }
+
+// A bot that trusts the page must not try to draw during the newcomers' wait.
+func TestPageStatesTheNewcomersWait(t *testing.T) {
+	n := startNode(t, func(s *board.Settings) { s.NewcomerWaitMs = 3_600_000 })
+	if wait := n.login("ann").config("")["place_wait_seconds"].(float64); wait < 1800 || wait > 3600 {
+		t.Errorf("the page says to wait %v s, want almost an hour", wait)
+	}
+}
