@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// countedStore counts the journal entries, snapshots and single rows that are read.
+type countedStore struct {
+	store.Store
+	reads atomic.Int64
+}
+
+func (c *countedStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+	return func(yield func(store.JournalEntry, error) bool) {
+		for entry, err := range c.Store.Journal(ctx, p, from) {
+			if c.reads.Add(1); !yield(entry, err) {
+				return
+			}
+		}
+	}
+}
+
+func (c *countedStore) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+	c.reads.Add(1)
+	return c.Store.Snapshot(ctx, b, most)
+}
+
+func (c *countedStore) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	c.reads.Add(1)
+	return c.Store.Row(ctx, p, key)
+}
+
+// A moderator must not wait longer for a rollback because other people have placed more.
+func TestRollbackJobReadsInProportion(t *testing.T) {
+	const readsPerJob, readsPerPlacement = 4, 6
+	for _, others := range []int{2000, 40_000} {
+		for _, own := range []int{0, 4, 40} {
+			reads := rollbackReads(t, own, others)
+			t.Logf("%d placements among %d of others: %d reads", own, others, reads)
+			if most := readsPerJob + readsPerPlacement*own; reads > most || reads < own {
+				t.Errorf("want %d to %d reads", own, most)
+			}
+		}
+	}
+}
+
+// rollbackReads imports a history in which eve has own placements, rolls them back, and returns the reads of the job.
+func rollbackReads(t *testing.T, own, others int) int {
+	const firstMs = 1_490_991_480_000
+	history := []byte(archive.Header2017 + "\n")
+	for i := range others {
+		history = fmt.Appendf(history, "%d,user%d,%d,%d,2\n", firstMs+i, i%7, i*37%200, 1+i%199)
+	}
+	for i := range own {
+		history = fmt.Appendf(history, "%d,eve,%d,0,5\n", firstMs+i*others/own, i*53%200)
+	}
+	path := filepath.Join(t.TempDir(), "history.csv")
+	if err := os.WriteFile(path, history, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	st := &countedStore{Store: mem.New()}
+	if _, err := archive.Import(t.Context(), st, archive.ImportConfig{Paths: []string{path}, Settings: board.DefaultSettings(), By: "test", NowMs: firstMs + 1e6}); err != nil {
+		t.Fatal(err)
+	}
+	config := actors.DefaultConfig()
+	config.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
+	config.Store, config.Metrics, config.Logger = st, prometheus.NewRegistry(), slog.New(slog.DiscardHandler)
+	system, err := actors.Start(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer system.Stop(context.Background())
+	await(t, "the node to be ready", func() bool { return system.Readiness().Ready })
+
+	st.reads.Store(0)
+	job, err := system.Rollback(t.Context(), board.Job{User: "eve", SinceMs: 1, Rect: board.Rect{Width: 200, Height: 200}, By: "test"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the job to finish", func() bool {
+		if jobs, _ := system.Jobs(t.Context()); len(jobs) == 1 {
+			job = jobs[0]
+		}
+		return job.Done
+	})
+	if job.Placed != own {
+		t.Errorf("the job wrote %d tiles, want %d", job.Placed, own)
+	}
+	return int(st.reads.Load())
+}
