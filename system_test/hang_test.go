@@ -3,9 +3,11 @@
 package system_test
 
 import (
+	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -14,40 +16,73 @@ import (
 // staleAllowed is for how long a cache may show an old board while it asks for the next one, by the board's own header.
 const staleAllowed = 30 * time.Second
 
-// TestCachesWithAHungNode suspends a node until the cached board has expired, then sends many requests. All must get the stale board,
-// and only the first may wait for the node.
+// TestCachesWithAHungNode suspends a node until the cached board has expired. Nobody may wait for a refresh, or for a connection that a
+// refresh occupies. The caches would wait an hour for the node here, so a request that waits fails, however fast the machine is.
 func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(*testing.T, *node) *cache{
-		"nginx":   startNginxCache,
-		"varnish": func(t *testing.T, n *node) *cache { return startVarnish(t, n, nil) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			const clients, rounds = 20, 10
-			n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-			c := start(t, n)
-			if _, err := c.board(""); err != nil {
-				t.Fatal(err)
-			}
-			n.signal(syscall.SIGSTOP)
-			defer n.signal(syscall.SIGCONT)
-			<-time.After(staleAllowed + 2*time.Second)
-			var all sync.WaitGroup
-			for range clients {
-				all.Go(func() {
-					for range rounds {
-						if a, err := c.get("/api/v1/board"); err != nil || a.status != http.StatusOK {
-							t.Errorf("%+v %v", a, err)
-							return
-						}
-					}
-				})
-			}
-			all.Wait()
-			if waited := strings.Count(c.log.String(), "upstream timed out"); waited > clients+rounds {
-				t.Errorf("%d of %d requests waited for the node", waited, clients*rounds)
-			}
-		})
+	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
+	dir, address := t.TempDir(), freeAddress(t)
+	site := configuration(t, "nginx.conf", map[string]string{
+		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
+		"proxy_read_timeout 2s": "proxy_read_timeout 1h",
+	})
+	patient := []*cache{
+		startCache(t, n, address, program(t, "nginx"), nginxArgs(t, dir, site)...),
+		startVarnish(t, n, map[string]string{"first_byte_timeout = 10s": "first_byte_timeout = 1h"}),
 	}
+	ask := func(paths ...string) {
+		for _, c := range patient {
+			for _, path := range paths {
+				for _, encoding := range []string{"identity", "gzip"} {
+					if status := c.statusOf(path, "Accept-Encoding: "+encoding); status != http.StatusOK {
+						t.Fatalf("%s%s: status %d", c.url, path, status)
+					}
+				}
+			}
+		}
+	}
+	ask("/api/v1/board", "/api/v1/chunks/0/0", "/api/v1/board.png", "/api/v1/overview.png")
+	n.signal(syscall.SIGSTOP)
+	defer n.signal(syscall.SIGCONT)
+	for end := time.Now().Add(staleAllowed + 2*time.Second); time.Now().Before(end); <-time.After(time.Second) {
+		ask("/api/v1/chunks/0/0", "/api/v1/board.png")
+	}
+	ask("/api/v1/board")
+	eventually(t, cacheClientsWait, "nginx to delete the picture that nobody asks for", func() bool {
+		ask("/api/v1/board.png")
+		pictures, err := os.ReadDir(filepath.Join(dir, "cache-pictures"))
+		return err == nil && len(pictures) == 1
+	})
+}
+
+// Programs of 2017 cannot repair an old bitmap, so they get an error. After a timeout, nginx answers without trying the node.
+func TestBitmapWithAHungNode(t *testing.T) {
+	t.Parallel()
+	const bitmap = "/api/place/board-bitmap"
+	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
+	nginx, varnish := startNginxCache(t, n), startVarnish(t, n, nil)
+	await := func(path string, class int) {
+		for _, c := range []*cache{nginx, varnish} {
+			eventually(t, cacheClientsWait, fmt.Sprintf("status %dxx for %s", class, path), func() bool { return c.statusOf(path)/100 == class })
+		}
+	}
+	await(bitmap, 2)
+	await("/api/v1/config", 2)
+	n.signal(syscall.SIGSTOP)
+	defer n.signal(syscall.SIGCONT)
+	await(bitmap, 5)
+	eventually(t, cacheClientsWait, "nginx to refuse without waiting", func() bool {
+		return nginx.statusOf(bitmap) == http.StatusBadGateway && strings.Contains(nginx.log.String(), "no live upstreams")
+	})
+	await("/api/v1/config", 2)
+}
+
+// statusOf returns the status of a request through the cache. It fails the test if there is no complete answer.
+func (c *cache) statusOf(path string, header ...string) int {
+	c.t.Helper()
+	a, err := c.get(path, header...)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return a.status
 }

@@ -70,6 +70,13 @@ sub vcl_hash {
 	return (lookup);
 }
 
+sub vcl_backend_fetch {
+	# Programs of 2017 never get an old board. If the node hangs, they get an error soon.
+	if (bereq.url ~ "^/api/place/board-bitmap") {
+		set bereq.first_byte_timeout = 2s;
+	}
+}
+
 sub vcl_backend_response {
 	if (beresp.status == 200 || beresp.status == 304) {
 		# If the node stops, the last board stays visible for a day (grace). Varnish asks for changes by ETag (keep).
