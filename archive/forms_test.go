@@ -80,6 +80,7 @@ func TestTimesOfHistories(t *testing.T) {
 		"2017-04-01T22:11:02+02:00": 1491077462000, "2017-04-01 13:11:02.250-07": 1491077462250, "2017-04-01 20:11:02 +0000 UTC": 1491077462000,
 		"4/13/2017, 8:11:02\u202fPM": 1492114262000, "2017/04/01 20:11": 1491077460000, "1.4.2017 20:11:02": 1491077462000, "13/04/2017 20:11:02": 1492114262000, "4/13/2017 8:11:02 PM": 1492114262000,
 		"04/04/2017 00:00:00": 1491264000000,
+		"1 Apr 2017 20:11:02": 1491077462000, "01-Apr-2017 20:11:02": 1491077462000, "April 1, 2017 8:11:02 PM": 1491077462000, "Sat, 01 Apr 2017 20:11:02 GMT": 1491077462000,
 	} {
 		if got, err := parseTime(text); err != nil || got != want {
 			t.Errorf("%q: %d, %v; want %d", text, got, err, want)
@@ -92,6 +93,14 @@ func TestTimesOfHistories(t *testing.T) {
 		if got, err := parseTime(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %d, %v; want an error with %q", text, got, err, want)
 		}
+	}
+}
+
+// "1,000" must not put a tile into column 1 of a board that also has a column 1000.
+func TestThousandsSeparatorsAreNotDecimals(t *testing.T) {
+	good, bad, err := rows(t, write(t, "history.csv", "ts;user;x;y;pixel_color\n1;a;1,000;0;#000000\n1;a;0;-1.000;#000000\n1;a;7.000;\u22121;#000000\n"))
+	if err != nil || len(good) != 1 || good[0].Area.Rect.Y != 999 || len(bad) != 2 || !strings.Contains(bad[0], "thousands separators") {
+		t.Errorf("%+v, %q, %v", good, bad, err)
 	}
 }
 

@@ -118,14 +118,23 @@ func (p *parser) row(fields []string, row *Row) (err error) {
 	if c.separate {
 		x, errX := wholeNumber(fields[c.place])
 		y, errY := wholeNumber(fields[c.y])
+		if l := &p.layout; mayBeThousands(fields[c.place], x, l.Origin.X, l.Width) || mayBeThousands(fields[c.y], y, l.Origin.Y, l.Height) {
+			return fmt.Errorf("coordinates %q, %q are ambiguous: save them without decimals or thousands separators", fields[c.place], fields[c.y])
+		}
 		if err := errors.Join(errX, errY); err != nil {
-			return fmt.Errorf("coordinates %q, %q are not whole numbers", fields[c.place], fields[c.y])
+			return fmt.Errorf("coordinates %q, %q are not whole numbers: write them like 1200", fields[c.place], fields[c.y])
 		}
 		row.Area, err = p.area(x, y, x, y)
 		return err
 	}
 	row.Area, err = p.place(fields[c.place])
 	return err
+}
+
+// mayBeThousands reports whether a text such as "1,000", which was read as n, is also a coordinate of the board if it means 1000.
+func mayBeThousands(text string, n, origin, size int) bool {
+	text = strings.TrimSpace(text)
+	return n != 0 && origin <= n*1000 && n*1000 < origin+size && (strings.HasSuffix(text, ",000") || strings.HasSuffix(text, ".000"))
 }
 
 // wholeNumber reads a number, also one that pandas or a spreadsheet has written as 12.0, 12,0 or 1.20E+01. It refuses 1.2E+03,
@@ -135,6 +144,7 @@ func wholeNumber(text string) (int, error) {
 	if err == nil {
 		return n, nil
 	}
+	text = strings.Replace(text, "\u2212", "-", 1) // the minus sign of some locales
 	mantissa, exponent, scientific := strings.Cut(strings.ToUpper(strings.TrimSpace(text)), "E")
 	whole, decimals := mantissa, ""
 	if i := strings.IndexAny(mantissa, ".,"); i > 0 {

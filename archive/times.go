@@ -61,6 +61,7 @@ var (
 	numberLike   = regexp.MustCompile(`^\d+(?:[.,](\d*))?(?:E\+?(\d+))?$`)
 	yearFirst    = regexp.MustCompile(`^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ]\s*(\d.*))?$`)
 	yearLast     = regexp.MustCompile(`^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2}),?(?:[T ]\s*(\d.*))?$`)
+	monthName    = regexp.MustCompile(`^(?:[A-Z]{3,9},? )??(\d{1,2}[- ])?([A-Z]{3})[A-Z]*[- ](\d{1,2},? )?(\d{4}),? (\d.*)$`)
 	universal    = regexp.MustCompile(`\s*(?:Z|UTC|GMT)$`)
 	beforeOffset = regexp.MustCompile(`\s+([-+]\d\d:?(?:\d\d)?)$`)
 	onlyClock    = regexp.MustCompile(`^\d+:\d\d([:.,]\d+)*$`)
@@ -78,6 +79,10 @@ func parseOtherTime(text string) (int64, error) {
 	year, month, day, clock := "", "", "", ""
 	if part := yearFirst.FindStringSubmatch(upper); part != nil {
 		year, month, day, clock = part[1], part[2], part[3], part[4]
+	} else if part := monthName.FindStringSubmatch(upper); part != nil {
+		if named, err := time.Parse("Jan", part[2]); err == nil {
+			year, month, day, clock = part[4], named.Format("1"), strings.Trim(part[1]+part[3], "-, "), part[5]
+		}
 	} else if part := yearLast.FindStringSubmatch(upper); part != nil {
 		year, clock = part[4], part[5]
 		first, _ := strconv.Atoi(part[1]) // they are digits
@@ -109,7 +114,7 @@ func parseFloatTime(text, number string, decimals int, exponent string) (int64, 
 	}
 	f, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
 	if err != nil || f >= math.MaxInt64 || f < secondsMin && f != math.Trunc(f) {
-		return 0, fmt.Errorf("time %q is not a Unix time", text)
+		return 0, fmt.Errorf("time %q is not a Unix time: in a spreadsheet, format the column as yyyy-mm-dd hh:mm:ss before you save", text)
 	}
 	if secondsMin <= f && f < secondsMax {
 		return int64(math.Round(f * 1000)), nil
