@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -72,8 +73,16 @@ type row struct {
 // headingRowsMax is how many rows are searched for the headings, which may follow a title.
 const headingRowsMax = 20
 
+var (
+	// codeFence matches the lines that Markdown puts around a list copied from a chat.
+	codeFence = regexp.MustCompile("(?m)^```\\w* *$")
+	// totalRow matches the joined cells of a row of sums.
+	totalRow = regexp.MustCompile(`(?i)^(grand total|totals?|summe|gesamt|razem):?( +-?\d[\d.,]*)+$`)
+)
+
 // guestsOf returns the names of a list or table.
 func guestsOf(text string) ([]guest, error) {
+	text = codeFence.ReplaceAllString(text, "")
 	for _, separator := range ";\t," {
 		rows, err := rowsOf(text, separator)
 		for i := range min(len(rows), headingRowsMax) {
@@ -84,7 +93,7 @@ func guestsOf(text string) ([]guest, error) {
 	}
 	lines := strings.Split(text, "\n")
 	for i := range min(len(lines), headingRowsMax) {
-		if slices.Contains(nameHeadings, headingOf(strings.Trim(lines[i], "\";,:\t "))) {
+		if nameColumns([]string{strings.Trim(lines[i], "\";,:\t ")}) != nil {
 			return listed(lines, i+1)
 		}
 	}
@@ -146,14 +155,20 @@ func nameColumns(cells []string) []int {
 	if first, last := find(firstHeadings), find(lastHeadings); first >= 0 && last >= 0 {
 		return []int{first, last}
 	}
-	if at := find(nameHeadings); at >= 0 {
+	if first, last := find([]string{"vorname"}), find([]string{"name"}); first >= 0 && last >= 0 { // in German, this is the last name
+		return []int{first, last}
+	}
+	if at := find(slices.Concat(nameHeadings, firstHeadings, lastHeadings)); at >= 0 {
 		return []int{at}
 	}
 	return nil
 }
 
-// guestsUnder joins the columns of each row; rows without a name do not count.
+// guestsUnder joins the columns of each row. It skips rows without a name, and a last row of sums.
 func guestsUnder(columns []int, rows []row) []guest {
+	if last := len(rows) - 1; last > 0 && totalRow.MatchString(strings.TrimSpace(strings.Join(rows[last].cells, " "))) {
+		rows = rows[:last]
+	}
 	var guests []guest
 	for _, r := range rows {
 		var parts []string
@@ -176,6 +191,9 @@ func listed(lines []string, from int) ([]guest, error) {
 	guests, table := []guest{}, true
 	for i, line := range lines[from:] {
 		line = strings.Trim(line, " ")
+		if strings.HasPrefix(line, `"`) && strings.Count(line, `"`) == 1 {
+			return nil, fmt.Errorf("line %d has a quote that is not closed: write each name on one line", from+i+1)
+		}
 		cells := lineCells(line)
 		full := slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" })
 		if len(full) == 0 {
