@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 
 	"google.golang.org/grpc/credentials"
@@ -29,7 +28,7 @@ type TLS struct {
 // LoadTLS reads the files once, so that errors show at the start.
 func LoadTLS(certFile, keyFile, caFile, name string) (*TLS, error) {
 	t := &TLS{CertFile: certFile, KeyFile: keyFile, CAFile: caFile, Name: name, pool: x509.NewCertPool()}
-	authority, err := os.ReadFile(caFile)
+	authority, err := textfile.ReadPEM(caFile)
 	if err != nil {
 		return nil, fmt.Errorf("cluster: certificate authority: %w", err)
 	}
@@ -53,7 +52,7 @@ func LoadTLS(certFile, keyFile, caFile, name string) (*TLS, error) {
 }
 
 func (t *TLS) certificate() (*tls.Certificate, error) {
-	pair, err := tls.LoadX509KeyPair(t.CertFile, t.KeyFile)
+	pair, err := textfile.ReadKeyPair(t.CertFile, t.KeyFile)
 	return &pair, err
 }
 
@@ -119,15 +118,12 @@ func (c *countedCredentials) Clone() credentials.TransportCredentials {
 
 // ReadKeys reads gossip keys from a file, one a line, in base64 or hexadecimal. It ignores empty lines and lines that begin with #.
 func ReadKeys(file string) ([][]byte, error) {
-	text, err := os.ReadFile(file)
-	if err == nil {
-		text, err = textfile.Unmark(text)
-	}
+	text, err := textfile.ReadSecret(file)
 	if err != nil {
 		return nil, fmt.Errorf("cluster: gossip keys: %w", err)
 	}
 	var keys [][]byte
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue

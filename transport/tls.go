@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 // TLS for both listeners, for nodes without a proxy. The certificate is reloaded when its files change.
@@ -18,7 +19,7 @@ func (s *Server) openCertificate() error {
 		return nil
 	}
 	load := func() (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(s.cfg.CertFile, s.cfg.KeyFile)
+		pair, err := textfile.ReadKeyPair(s.cfg.CertFile, s.cfg.KeyFile)
 		if err != nil {
 			return nil, fmt.Errorf("transport: certificate %s with key %s: %w", s.cfg.CertFile, s.cfg.KeyFile, err)
 		}

@@ -7,8 +7,9 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
+
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 // adminTrust holds the --admin-ca flag, shared by all commands that call a running node.
@@ -22,7 +23,7 @@ func (f adminTrust) client(host string) (*http.Client, error) {
 	if f.AdminCA == "" {
 		return nil, nil
 	}
-	content, err := os.ReadFile(f.AdminCA)
+	content, err := textfile.ReadPEM(f.AdminCA)
 	if err != nil {
 		return nil, fmt.Errorf("--admin-ca: %w", err)
 	}

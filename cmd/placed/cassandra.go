@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -57,7 +58,7 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 	c.Consistency, c.SerialConsistency = f.CassandraConsistency, f.CassandraSerialConsistency
 	c.TLS = f.CassandraTLS || f.CassandraCA != ""
 	c.TLSCAFile, c.TLSCertFile, c.TLSKeyFile, c.TLSServerName = f.CassandraCA, f.CassandraCert, f.CassandraKey, f.CassandraServerName
-	c.Log, c.Metrics = log, metrics
+	c.ReadPEM, c.Log, c.Metrics = textfile.ReadPEM, log, metrics
 	var err error
 	if c.Username, c.Password, err = f.signIn(); err != nil {
 		return c, err
@@ -84,21 +85,21 @@ func (f *cassandraFlags) signIn() (user, password string, err error) {
 		}
 		return f.CassandraUser, password, nil
 	}
-	text, err := os.ReadFile(f.CassandraPasswordFile)
-	if err == nil {
-		text, err = textfile.Unmark(text)
-	}
+	text, err := textfile.ReadSecret(f.CassandraPasswordFile)
 	if err != nil {
 		return "", "", fmt.Errorf("--cassandra-password-file: %w", err)
 	}
 	if err := secretfile.Check(f.CassandraPasswordFile, secretfile.Group); err != nil {
 		return "", "", fmt.Errorf("--cassandra-password-file %s: %w", f.CassandraPasswordFile, err)
 	}
-	if password = strings.TrimRight(string(text), "\r\n"); password == "" {
+	if password = trailingLines.ReplaceAllString(string(text), ""); password == "" {
 		return "", "", usageError{fmt.Errorf("--cassandra-password-file %s is empty", f.CassandraPasswordFile)}
 	}
 	return f.CassandraUser, password, nil
 }
+
+// trailingLines matches the line end and blank lines after a password. Spaces on its own line belong to it.
+var trailingLines = regexp.MustCompile(`[\r\n]\s*$`)
 
 // open opens the store, after creating its tables when asked to.
 func (f *cassandraFlags) open(ctx context.Context, config cassandra.Config) (*cassandra.Store, error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 type ctlCommand struct {
@@ -63,7 +64,7 @@ func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, erro
 	token := os.Getenv("PLACED_ADMIN_TOKEN")
 	if token == "" {
 		path := filepath.Join(dataDir, adminTokenFile)
-		content, err := os.ReadFile(path)
+		content, err := textfile.ReadSecret(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("no admin token: %s does not exist. Start placed first, name its data directory by --data-dir, or set PLACED_ADMIN_TOKEN", path)
 		}

@@ -33,15 +33,12 @@ func paletteOf(text []byte) ([]board.PaletteEntry, error) {
 	if len(text) == 0 {
 		return nil, errNoPalette
 	}
-	if text[0] != '[' && text[0] != '{' {
+	if !bytes.ContainsAny(text[:1], "[{/`") { // JSON may follow a comment or a Markdown fence, which the error then names
 		return paletteLines(string(text))
 	}
 	var document any
 	if err := json.Unmarshal(text, &document); err != nil {
-		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			return nil, fmt.Errorf("line %d: %w", 1+bytes.Count(text[:syntax.Offset], []byte{'\n'}), err)
-		}
-		return nil, err
+		return nil, textfile.ExplainJSON(text, err)
 	}
 	for _, key := range []string{"settings", "palette"} { // of /api/v1/config
 		if object, ok := document.(map[string]any); ok && object[key] != nil {
@@ -69,7 +66,7 @@ func paletteLines(text string) ([]board.PaletteEntry, error) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		colour, name, _ := strings.Cut(line, " ")
+		colour, name, _ := strings.Cut(strings.ReplaceAll(line, "\t", " "), " ")
 		rgb, err := parseColour(colour)
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)

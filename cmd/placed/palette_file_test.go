@@ -33,6 +33,7 @@ func TestPaletteFiles(t *testing.T) {
 		"rgb as text":         {`[{"name":"white","rgb":"0xFFFFFF"},{"name":"blue","rgb":"#0a0b0c","closed":true}]`, named},
 		"of a palette editor": {`[{"name":"white","hex":"ffffff","rgb":[255,255,255],"cmyk":[0,0,0,0]},{"name":"blue","hex":"0a0b0c","rgb":[10,11,12],"closed":true}]`, named},
 		"colours alone":       {`["#FFFFFF","0a0b0c"]`, bare},
+		"from a spreadsheet":  {"#fff\twhite\n", named[:1]},
 		"one a line":          {"ffffff\n0a0b0c\n", bare},
 		"with names":          {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/identity"
+	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/invites"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport"
@@ -58,7 +58,7 @@ func (f *publicFlags) apply(config *transport.Config) error {
 	if f.TLSCert == "" || f.TLSKey == "" {
 		return nil // Validate reports if only one is set
 	}
-	if _, err := tls.LoadX509KeyPair(f.TLSCert, f.TLSKey); err != nil {
+	if _, err := textfile.ReadKeyPair(f.TLSCert, f.TLSKey); err != nil {
 		return fmt.Errorf("--tls-cert %s with --tls-key %s: %w", f.TLSCert, f.TLSKey, err)
 	}
 	return nil

@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 // Config describes one provider. The accounts file is a JSON list of these.
@@ -55,7 +57,7 @@ func Parse(text []byte) ([]*Provider, error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&configs); err != nil {
-		return nil, fmt.Errorf(`write a JSON list like [{"provider": "discord", "client_id": "...", "client_secret": "..."}]: %w`, err)
+		return nil, fmt.Errorf(`%w; write a JSON list like [{"provider": "discord", "client_id": "...", "client_secret": "..."}]`, textfile.ExplainJSON(text, err))
 	}
 	if len(configs) == 0 {
 		return nil, errors.New("the list is empty: add a provider")

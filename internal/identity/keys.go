@@ -95,7 +95,7 @@ func readSmall(path string) ([]byte, error) {
 
 // parsePublic reads a public key, or that of a certificate.
 func parsePublic(content []byte) (crypto.PublicKey, error) {
-	block, _ := pem.Decode(content)
+	block, _ := pem.Decode(textfile.CleanPEM(content))
 	if block == nil {
 		return nil, errors.New("no PEM block")
 	}
@@ -182,7 +182,7 @@ func (c *Config) loadSet() ([]key, error) {
 		Kty  any               `json:"kty"` // of a single key
 	}
 	if err := json.Unmarshal(content, &set); err != nil {
-		return nil, fmt.Errorf("not a JSON Web Key Set: %w", err)
+		return nil, fmt.Errorf("not a JSON Web Key Set: %w", textfile.ExplainJSON(content, err))
 	}
 	if set.Keys == nil && set.Kty != nil {
 		set.Keys = []json.RawMessage{content}

@@ -120,3 +120,15 @@ func Unmark(content []byte) ([]byte, error) {
 	}
 	return io.ReadAll(NewReader(bytes.NewReader(content)))
 }
+
+// ReadSecret returns the content of a file with a key, token or password, decoded by Unmark.
+func ReadSecret(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	if content, err = Unmark(content); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return content, nil
+}

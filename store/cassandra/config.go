@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"regexp"
 	"slices"
 	"time"
@@ -57,6 +58,8 @@ type Config struct {
 	TLSKeyFile    string
 	TLSServerName string // the name expected in server certificates; empty: the host's name or address
 
+	ReadPEM func(path string) ([]byte, error) // reads the TLS files
+
 	Log     *slog.Logger          // nil: no logging
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
@@ -73,6 +76,7 @@ func DefaultConfig() Config {
 		SerialConsistency: "LOCAL_SERIAL",
 		Timeout:           TimeoutDefault,
 		Slots:             32,
+		ReadPEM:           os.ReadFile,
 	}
 }
 

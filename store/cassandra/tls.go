@@ -1,10 +1,10 @@
 package cassandra
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"os"
 )
 
 // tlsConfig builds the TLS configuration. The CA file is read once. The client certificate is read at every handshake,
@@ -12,7 +12,7 @@ import (
 func (c *Config) tlsConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: c.TLSServerName}
 	if c.TLSCAFile != "" {
-		authority, err := os.ReadFile(c.TLSCAFile)
+		authority, err := c.ReadPEM(c.TLSCAFile)
 		if err != nil {
 			return nil, fmt.Errorf("cassandra: TLS: certificate authority: %w", err)
 		}
@@ -25,8 +25,10 @@ func (c *Config) tlsConfig() (*tls.Config, error) {
 		return config, nil
 	}
 	load := func() (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(c.TLSCertFile, c.TLSKeyFile)
-		if err != nil {
+		cert, certErr := c.ReadPEM(c.TLSCertFile)
+		key, keyErr := c.ReadPEM(c.TLSKeyFile)
+		pair, err := tls.X509KeyPair(cert, key)
+		if err := cmp.Or(certErr, keyErr, err); err != nil {
 			return nil, fmt.Errorf("cassandra: TLS: certificate %s with key %s: %w", c.TLSCertFile, c.TLSKeyFile, err)
 		}
 		return &pair, nil

@@ -11,17 +11,18 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/internal/secretfile"
+	"github.com/placed-board/placed/internal/textfile"
 )
 
 // LoadSecret returns the secret in a file. It creates a missing file with 32 random bytes in hexadecimal, readable only by its owner.
 // It rejects a file that others can read.
 func LoadSecret(path string) (string, error) {
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadSecret(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := makeSecret(path); err != nil {
 			return "", fmt.Errorf("auth: make secret: %w", err)
 		}
-		b, err = os.ReadFile(path)
+		b, err = textfile.ReadSecret(path)
 	}
 	if err != nil {
 		return "", fmt.Errorf("auth: read secret: %w", err)

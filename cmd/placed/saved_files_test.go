@@ -1,0 +1,99 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/internal/accounts"
+	"github.com/placed-board/placed/internal/testcert"
+	"github.com/placed-board/placed/internal/textfile"
+)
+
+// savedAs writes a private file and returns its path.
+func savedAs(t *testing.T, dir, name, text string) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// Certificates, keys and tokens mean the same, whichever editor saved them.
+func TestSecretsAsEditorsSaveThem(t *testing.T) {
+	for editor, convert := range map[string]func(string) string{
+		"Notepad":     func(s string) string { return "\ufeff" + strings.ReplaceAll(s, "\n", "\r\n") },
+		"PowerShell":  func(s string) string { return "\xff\xfe" + strings.Join(strings.Split(s, ""), "\x00") + "\x00" },
+		"old Mac":     func(s string) string { return strings.ReplaceAll(s, "\n", "\r") },
+		"indentation": func(s string) string { return strings.ReplaceAll(s, "\n", "\n  ") },
+	} {
+		t.Run(editor, func(t *testing.T) {
+			dir, secret := t.TempDir(), strings.Repeat("ab", 32)
+			save := func(name, text string) string { return savedAs(t, dir, name, convert(text)) }
+			pair := testcert.New(t, dir, 1)
+			cert, key := save("cert", string(pair.CertPEM)), save("key", string(pair.KeyPEM))
+			save(adminTokenFile, secret+"\n")
+			save(sessionKeyFile, strings.Repeat("cd", 32)+"\n")
+			t.Setenv("PLACED_DATA_DIR", dir)
+			s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
+			if r := s.ctl("--admin-ca", cert, "status"); r.code != 0 {
+				t.Errorf("ctl status: %+v", r)
+			}
+			if token, err := adminToken(dir); token != secret {
+				t.Errorf("admin token %q, %v", token, err)
+			}
+			if _, err := cluster.LoadTLS(cert, key, cert, "localhost"); err != nil {
+				t.Error(err)
+			}
+			if keys, err := cluster.ReadKeys(save("gossip", "# new\n"+secret+"\n")); len(keys) != 1 {
+				t.Errorf("gossip keys %x, %v", keys, err)
+			}
+			flags := cassandraFlags{CassandraUser: "ann", CassandraPasswordFile: save("password", "a b \n\n")}
+			if _, password, err := flags.signIn(); password != "a b " {
+				t.Errorf("password %q, %v", password, err)
+			}
+		})
+	}
+}
+
+// A chain that lost a certificate would fail only later, in some browsers.
+func TestJoinedCertificates(t *testing.T) {
+	dir := t.TempDir()
+	pair := testcert.Written(t, dir)
+	cert := strings.TrimSpace(string(pair.CertPEM))
+	for _, between := range []string{"", "\r\n\ufeff"} {
+		if got, err := textfile.ReadKeyPair(savedAs(t, dir, "chain", cert+between+cert), pair.KeyFile); len(got.Certificate) != 2 {
+			t.Errorf("joined by %q: %d certificates, %v", between, len(got.Certificate), err)
+		}
+	}
+}
+
+func TestKeysInOtherFormats(t *testing.T) {
+	dir := t.TempDir()
+	pair := testcert.Written(t, dir)
+	for key, says := range map[string]string{"\x30\x82\x01": "convert it to PEM", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n": "has a password"} {
+		if _, err := textfile.ReadKeyPair(pair.CertFile, savedAs(t, dir, "other", key)); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%q: %v, want %q", key, err, says)
+		}
+	}
+}
+
+func TestMistakesInJSONAreNamed(t *testing.T) {
+	for text, says := range map[string]string{
+		"[{},\n]":          "line 2: JSON allows no comma before ]",
+		"// ours\n[]":      "line 1: JSON allows no comments",
+		"```json\n[]\n```": "line 1: this is a Markdown code block",
+		"[{“name”: 1}]":    "line 1: JSON needs straight double quotes",
+	} {
+		_, ofPalette := paletteOf([]byte(text))
+		_, ofAccounts := accounts.Parse([]byte(text))
+		for _, err := range []error{ofPalette, ofAccounts} {
+			if err == nil || !strings.Contains(err.Error(), says) {
+				t.Errorf("%q: %v, want %q", text, err, says)
+			}
+		}
+	}
+}
