@@ -56,18 +56,21 @@ func (r *campaignReport) add(f *trial) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	l := newLedger()
+	l := newRecorder()
 	if f.s != nil {
 		l = f.s.ledger
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	took := time.Since(f.began).Round(time.Second)
+	finals, sent := l.outcomes(), 0
+	for _, n := range finals {
+		sent += n
+	}
 	r.rows = append(r.rows, fmt.Sprintf("| [%s](#%s) | %s | %v | %d | %d | %d | %d | %v | %s |", f.name, anchor(f.name), outcome, took,
-		l.operations, l.accepted, l.finals()[board.VerdictUnknown.String()], len(f.faults), l.silence.Round(time.Millisecond), verdict(f, l, true)))
+		sent, l.accepted, finals[board.VerdictUnknown.String()], len(f.faults), l.silence.Round(time.Millisecond), verdict(f, l, true)))
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n\n%s in %v, seed %d.\n\n| answer | placements |\n| --- | --- |\n", f.name, outcome, took, seed)
-	finals := l.finals()
 	for _, answer := range slices.Sorted(maps.Keys(finals)) {
 		fmt.Fprintf(&b, "| %s | %d |\n", answer, finals[answer])
 	}
@@ -80,8 +83,10 @@ func (r *campaignReport) add(f *trial) {
 		fmt.Fprintf(&b, "| %s | %v | %s |\n", n.what, n.from.Round(time.Millisecond), to)
 	}
 	fmt.Fprintf(&b, "\nVerdicts: %s.\n", verdict(f, l, false))
-	for _, fault := range l.faults[:min(len(l.faults), faultsMax)] {
-		fmt.Fprintf(&b, "- %s\n", fault)
+	for _, i := range invariants {
+		for _, text := range l.violations[i][:min(len(l.violations[i]), violationsMax)] {
+			fmt.Fprintf(&b, "- %s: %s\n", i, text)
+		}
 	}
 	for _, n := range f.notes {
 		fmt.Fprintf(&b, "\n%s\n", n)
@@ -91,10 +96,10 @@ func (r *campaignReport) add(f *trial) {
 }
 
 // verdict describes the result for each checked invariant. With short, it lists only the problems.
-func verdict(f *trial, l *ledger, short bool) string {
+func verdict(f *trial, l *recorder, short bool) string {
 	var all []string
 	for _, i := range invariants {
-		switch n := l.violations[i]; {
+		switch n := len(l.violations[i]); {
 		case n > 0:
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
 		case !f.judged:

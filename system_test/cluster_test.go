@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 	"github.com/placed-board/placed/wire"
@@ -222,12 +223,7 @@ func unlike(n *node, body *wire.BoardBody) string {
 	case other.Epoch != body.Epoch || len(other.Chunks) != len(body.Chunks):
 		return fmt.Sprintf("epoch %x with %d chunks, the first node's is %x with %d", other.Epoch, len(other.Chunks), body.Epoch, len(body.Chunks))
 	}
-	for i, c := range other.Chunks {
-		if want := body.Chunks[i]; c.Chunk != want.Chunk || c.Sequence != want.Sequence || string(c.Image) != string(want.Image) {
-			return fmt.Sprintf("chunk %d at %d differs from the first node's at %d", c.Chunk, c.Sequence, want.Sequence)
-		}
-	}
-	return ""
+	return ledger.Divergence(chunksOf(n.t, other), chunksOf(n.t, body))
 }
 
 func (c *nodesOfBoard) journals() *journals {
@@ -252,7 +248,7 @@ func TestClusterInAStorm(t *testing.T) {
 	t.Parallel()
 	c := startNodes(t, "--width", "300", "--height", "250", "--cooldown", "200ms")
 	first, second, third := c.list[0], c.list[1], c.list[2]
-	s := startStormOn(t, c.list, load{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
+	s := startStormOn(t, c.list, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
 	s.everyone()
 
 	var outages []time.Duration

@@ -3,10 +3,10 @@
 package system_test
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/wire"
 )
 
 // dieWithin is the timeout for reaching a crash point.
@@ -69,7 +70,8 @@ func TestCrashPointsAreAllTested(t *testing.T) {
 func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
-	told := newLedger()
+	told := newRecorder()
+	var body *wire.BoardBody
 	for i, point := range placementPoints {
 		recorded := point != actors.CrashBeforeShardCommit
 		n.crashAt(point)
@@ -77,52 +79,47 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 		lone := newLoner(t, n, told, fmt.Sprintf("loner %d", i), board.Point{X: 7 * i, Y: 60})
 		lone.send()
 		n.awaitCrash(point)
-		if _, answered := lone.answer(); answered != (point == actors.CrashBeforeRemoval) {
+		if answered := lone.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
 			t.Errorf("died at %s: answered is %v", point, answered)
 		}
 		n.noCrash()
 		n.start()
 		lone.awaitOutcome(point, recorded)
 		lone.awaitTheOneAnswer(point)
-		n.verify()
+		body = (&storm{t: t, node: n, ledger: told}).converged(n.verify().Placements)
 		_ = lone.session.Close()
 		n.stop()
 	}
 	j := readJournals(t, n.dir)
-	told.mu.Lock()
-	defer told.mu.Unlock()
-	j.told(told)
-	if len(j.placements) != len(placementPoints) || len(told.faults) > 0 {
-		t.Errorf("%d placements of %d; %v", len(j.placements), len(placementPoints), told.faults)
+	j.judge(t, told, body)
+	if len(j.placements) != len(placementPoints) {
+		t.Errorf("%d placements, want %d", len(j.placements), len(placementPoints))
 	}
 }
 
 // loner is a user whose only placement is sent once, without automatic retries.
 type loner struct {
-	t       *testing.T
-	node    *node
-	told    *ledger
-	session *client.Session
-	name    board.UserID
-	nonce   uint64
-	at      board.Point
+	t        *testing.T
+	node     *node
+	told     *recorder
+	session  *client.Session
+	name     board.UserID
+	nonce    uint64
+	at       board.Point
+	accepted atomic.Pointer[board.PlaceOutcome] // the first acceptance
 }
 
 const lonerColour = 5
 
-func newLoner(t *testing.T, n *node, told *ledger, name string, at board.Point) *loner {
+func newLoner(t *testing.T, n *node, told *recorder, name string, at board.Point) *loner {
 	t.Helper()
 	l := &loner{t: t, node: n, told: told, name: board.UserID(name), nonce: rand.Uint64(), at: at}
-	ctx, cancel := context.WithTimeout(t.Context(), dialWithin)
-	defer cancel()
-	var err error
-	l.session, err = client.Dial(ctx, n.url, client.Options{Name: name, Backoff: quickly, Hooks: client.Hooks{
-		OnPlaced: func(o board.PlaceOutcome) { told.heard(l.name, o, lonerColour, time.Time{}) },
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.session.Close() })
+	l.session = n.connect(client.Options{Name: name, Hooks: client.Hooks{OnPlaced: func(o board.PlaceOutcome) {
+		if o.Verdict == board.VerdictAccepted {
+			l.accepted.CompareAndSwap(nil, &o)
+		}
+		told.heard(l.name, o)
+	}}})
 	return l
 }
 
@@ -132,16 +129,6 @@ func (l *loner) send() {
 	if err := l.session.PlaceAs(1, l.nonce, l.at, lonerColour); err != nil {
 		l.t.Fatal(err)
 	}
-}
-
-// answer returns the acceptance, if one has been heard.
-func (l *loner) answer() (o board.PlaceOutcome, ok bool) {
-	l.told.mu.Lock()
-	defer l.told.mu.Unlock()
-	if e := l.told.entries[attempt{l.name, l.nonce}]; e.accepted != nil {
-		return *e.accepted, true
-	}
-	return o, false
 }
 
 // awaitOutcome waits until the placement is on the board without anybody's help, or, if it was not recorded, checks that the user
@@ -175,7 +162,7 @@ func (l *loner) awaitTheOneAnswer(point string) {
 		}
 		return l.told.answered("accepted") > was
 	})
-	o, _ := l.answer()
+	o := l.accepted.Load()
 	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
 	if err != nil || tile.User != l.name || tile.Sequence != o.Sequence || o.Turn != 1 || o.NextTurn != 2 {
 		l.t.Errorf("died at %s: accepted was %+v, on the board is %+v (%v)", point, o, tile, err)

@@ -51,7 +51,7 @@ func TestSecondProcessOnTheSameData(t *testing.T) {
 }
 
 // smallLoad is for tests about something else than load.
-func smallLoad() load {
+func smallLoad() workload {
 	l := stormy()
 	l.users, l.mirrors, l.area.Width, l.area.Height = 8, 2, 100, 100
 	return l

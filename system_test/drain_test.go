@@ -129,7 +129,7 @@ func (h *heldRequest) finish() {
 // watch places one tile after the other by hand, over a socket and over HTTP, and notes what gets no answer.
 type watch struct {
 	t       *testing.T
-	ledger  *ledger
+	ledger  *recorder
 	session *client.Session
 	api     *client.API
 	cancel  context.CancelFunc
@@ -162,7 +162,7 @@ func startWatch(t *testing.T, s *storm) *watch {
 	}
 	w.session = s.dial(client.Options{Name: socketWatcher, Hooks: client.Hooks{
 		OnPlaced: func(o board.PlaceOutcome) {
-			s.ledger.heard(socketWatcher, o, o.Colour, time.Time{})
+			s.ledger.heard(socketWatcher, o)
 			w.heard(o.Nonce, true)
 		},
 		OnState: func(state client.State) {
@@ -263,7 +263,7 @@ func (w *watch) requestDone(began time.Time, nonce uint64, at board.Point, colou
 	case o.Verdict == "charged":
 		outcome.Verdict = board.VerdictCharged
 	}
-	w.ledger.heard(requestWatcher, outcome, colour, began)
+	w.ledger.heard(requestWatcher, outcome)
 	w.mu.Lock()
 	w.requests++
 	w.mu.Unlock()

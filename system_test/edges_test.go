@@ -221,7 +221,7 @@ func TestEdgeTakesOperatorsCommands(t *testing.T) {
 	s.judge()
 }
 
-func edgeLoad() load {
+func edgeLoad() workload {
 	l := stormy()
 	l.users = 12
 	return l

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/testproxy"
 )
 
@@ -40,19 +41,19 @@ func neighbours(n int) []board.UserID {
 func overload(f *trial) {
 	o, proxies := proxiedSetup(f.t)
 	o.flags = append(o.flags, "--width", "100", "--height", "100", "--cooldown", "0s")
-	f.use(startCluster(f.t, o), load{users: overloadUsers, names: neighbours(overloadUsers), mirrors: clusterNodes, area: board.Rect{Width: 100, Height: 100}, colours: 16})
+	f.use(startCluster(f.t, o), workload{users: overloadUsers, names: neighbours(overloadUsers), mirrors: clusterNodes, area: board.Rect{Width: 100, Height: 100}, colours: 16})
 	s := f.s
 	healthy := s.mirrors
 
-	asleep := newGate()
-	f.t.Cleanup(asleep.reopen) // before the sessions are closed
+	var asleep load.Stall
+	f.t.Cleanup(asleep.Resume) // before the sessions are closed
 	for range slowReaders * clusterNodes {
-		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: asleep.dial})
+		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: asleep.Dial})
 		f.must(session.Live(f.t.Context()))
 		s.mirrors = append(s.mirrors, session)
 	}
 	readersOver := f.fault("%d readers of each node stand still", slowReaders)
-	asleep.shut()
+	asleep.Stop()
 	fillSockets(f.t, f.c.list...)
 
 	storeOver := f.fault("every word to and from the store takes %v, and %d users place in one block", storeSlowBy, overloadUsers)
@@ -84,7 +85,7 @@ func overload(f *trial) {
 	f.note("%d placements were answered busy.", busy)
 	each(proxies, func(p *testproxy.Proxy) { p.Delay(testproxy.ToServer, 0); p.Delay(testproxy.ToClient, 0) })
 	storeOver()
-	asleep.reopen()
+	asleep.Resume()
 	readersOver()
 	f.judge()
 	f.bounded = true

@@ -32,7 +32,7 @@ var processScenarios = []scenario{
 }
 
 // polite is a load without invalid placements, for scenarios in which none may fail.
-func polite() load {
+func polite() workload {
 	l := usual()
 	l.attack, l.hasty = 0, 0
 	return l
@@ -221,12 +221,9 @@ func (f *trial) drained(n *node) {
 // noneFailed checks that every placement was accepted eventually. Cooldown refusals from clock differences are allowed.
 func (f *trial) noneFailed() {
 	f.t.Helper()
-	l := f.s.ledger
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for end, n := range l.finals() {
+	for end, n := range f.s.ledger.outcomes() {
 		if end != "accepted" && end != "cooldown" {
-			f.t.Errorf("I9: %d placements ended as %s; answers were %v", n, end, l.answers)
+			f.s.violated("I9", "%d placements ended as %s", n, end)
 		}
 	}
 }

@@ -98,13 +98,10 @@ func regionSizes(f *trial) {
 
 // slowest returns the longest time between sending a placement within a span of time and hearing of its acceptance.
 func (f *trial) slowest(from, to time.Time) time.Duration {
-	l := f.s.ledger
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	var slowest time.Duration
-	for _, e := range l.entries {
-		if e.accepted != nil && e.sentAt.After(from) && e.sentAt.Before(to) {
-			slowest = max(slowest, e.heardAt.Sub(e.sentAt))
+	for _, p := range f.s.ledger.All {
+		if sent := f.s.ledger.began.Add(p.Sent); p.Accepted() && sent.After(from) && sent.Before(to) {
+			slowest = max(slowest, p.Heard-p.Sent)
 		}
 	}
 	return slowest.Round(time.Millisecond)

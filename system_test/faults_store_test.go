@@ -202,7 +202,7 @@ func (f *trial) refuses(users []*user) {
 	_ = awaitThat(onlookerWaits, func() string {
 		clear(heard)
 		for _, key := range sent {
-			heard[f.s.ledger.final(key)]++
+			heard[outcome(f.s.ledger.placement(key))]++
 		}
 		if n := heard[board.VerdictUnknown.String()]; n > 0 {
 			return fmt.Sprintf("%d wait", n)
@@ -264,7 +264,7 @@ func (f *trial) onRing() *cassandratest.Ring {
 }
 
 // ringLoad is what three Cassandra nodes on one small machine take.
-func ringLoad() load {
+func ringLoad() workload {
 	l := usual()
 	l.users, l.mirrors, l.patience = 12, 3, ringWithin
 	return l

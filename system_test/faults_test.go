@@ -56,22 +56,22 @@ type faultNote struct {
 }
 
 // usual is the load of most scenarios, for a board made with usualFlags.
-func usual() load {
-	return load{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1, meet: 6, hasty: 0.1}
+func usual() workload {
+	return workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1, meet: 6, hasty: 0.1}
 }
 
 // usualFlags make a board of nine blocks on which people place often.
 var usualFlags = []string{"--width", "300", "--height", "250", "--cooldown", "200ms"}
 
 // begin starts nodes as o says, with usualFlags before its flags, lets people place and returns when everybody has.
-func (f *trial) begin(o setup, l load) {
+func (f *trial) begin(o setup, l workload) {
 	f.t.Helper()
 	o.flags = append(slices.Clone(usualFlags), o.flags...)
 	f.use(startCluster(f.t, o), l)
 }
 
 // use lets people place on a cluster that runs, and returns when everybody has.
-func (f *trial) use(c *nodesOfBoard, l load) {
+func (f *trial) use(c *nodesOfBoard, l workload) {
 	f.t.Helper()
 	s := startStormOn(f.t, c.list, l)
 	f.mu.Lock()
@@ -127,10 +127,8 @@ func (f *trial) linear(j *journals) {
 	begin := time.Now()
 	h := historiesOf(f.s.ledger, j, faults)
 	wrong, operations := h.check(linearWithin)
-	for i, w := range wrong {
-		if i < faultsMax {
-			f.s.violated(w.invariant, "%s", w.why)
-		}
+	for _, w := range wrong {
+		f.s.violated(w.invariant, "%s", w.why)
 	}
 	f.note("Histories of %d users and %d tiles with %d operations (%d reads went unanswered), checked in %v; %d are wrong.",
 		len(h.users), len(h.tiles), operations, f.s.ledger.missed, time.Since(begin).Round(time.Millisecond), len(wrong))

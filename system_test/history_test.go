@@ -13,7 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/wire"
+	"github.com/placed-board/placed/internal/load/ledger"
 )
 
 // Reading while users place.
@@ -74,20 +74,12 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 		s.ledger.read(err)
 		return
 	}
-	chunks := map[board.ChunkID]*wire.BodyChunk{}
-	for i := range body.Chunks {
-		chunks[body.Chunks[i].Chunk] = &body.Chunks[i]
-	}
+	chunks := chunksOf(s.t, body)
 	var reads []tileRead
 	for at := range s.meetings() {
 		r := tileRead{at: at, whole: true, called: called, returned: returned}
 		if c := chunks[at.Chunk()]; c != nil {
-			var tiles board.Tiles
-			if err := tiles.SetImage(c.Image, body.ColourWidth); err != nil {
-				s.violated("I6", "chunk %d of a board: %v", c.Chunk, err)
-				return
-			}
-			r.sequence, r.colour = c.Sequence, tiles[at.Tile()]
+			r.sequence, r.colour = c.Sequence, c.Tiles[at.Tile()]
 		}
 		reads = append(reads, r)
 	}
@@ -109,14 +101,14 @@ func (s *storm) meetings() func(yield func(board.Point) bool) {
 }
 
 // read records the results of a read, or its failure.
-func (l *ledger) read(err error, reads ...tileRead) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func (r *recorder) read(err error, reads ...tileRead) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if err != nil {
-		l.missed++
+		r.missed++
 		return
 	}
-	l.reads = append(l.reads, reads...)
+	r.reads = append(r.reads, reads...)
 }
 
 // span is a time during which a fault lasted.
@@ -132,7 +124,7 @@ type histories struct {
 }
 
 // historiesOf builds the histories from a ledger. The journals give the order of operations, so porcupine need not search for one.
-func historiesOf(l *ledger, j *journals, faults []span) *histories {
+func historiesOf(l *recorder, j *journals, faults []span) *histories {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := &histories{users: map[board.UserID][]porcupine.Operation{}, tiles: map[board.Point][]porcupine.Operation{}, begin: l.began}
@@ -146,22 +138,12 @@ func historiesOf(l *ledger, j *journals, faults []span) *histories {
 func (h *histories) ns(t time.Time) int64 { return max(0, t.Sub(h.begin).Nanoseconds()) }
 
 // interval returns an attempt's call and return times. Without an acceptance, it lasts until the end of the history.
-func (h *histories) interval(e *entry) (call, ret int64) {
-	ret = h.end
-	if e == nil {
-		return 0, ret
-	}
-	if !e.sentAt.IsZero() {
-		call = h.ns(e.sentAt)
-	}
-	if e.accepted != nil {
-		ret = h.ns(e.heardAt)
-	}
-	return call, ret
+func (h *histories) interval(p ledger.Placement) (call, ret int64) {
+	return int64(p.Sent), cmp.Or(int64(p.Heard), h.end)
 }
 
 // addUsers makes each user's turns: those on the board, and those that were accepted and are not.
-func (h *histories) addUsers(l *ledger, j *journals) {
+func (h *histories) addUsers(l *recorder, j *journals) {
 	turns := map[board.UserID][]turnTaken{}
 	landed, count := map[attempt]bool{}, map[board.UserID]uint64{}
 	for i := range j.placements {
@@ -171,16 +153,16 @@ func (h *histories) addUsers(l *ledger, j *journals) {
 		}
 		key := attempt{p.User, p.Nonce}
 		t := turnTaken{turn: p.Turn, version: p.SettingsVersion}
-		t.call, t.ret = h.interval(l.entries[key])
+		t.call, t.ret = h.interval(l.placement(key))
 		turns[p.User] = append(turns[p.User], t)
 		landed[key] = true
 		count[p.User]++
 	}
-	for key, e := range l.entries {
-		if e.accepted != nil && !landed[key] {
-			t := turnTaken{turn: e.accepted.Turn}
-			t.call, t.ret = h.interval(e)
-			turns[key.user] = append(turns[key.user], t)
+	for user, p := range l.All {
+		if p.Accepted() && !landed[attempt{user, p.Nonce}] {
+			t := turnTaken{turn: p.Turn}
+			t.call, t.ret = h.interval(p)
+			turns[user] = append(turns[user], t)
 		}
 	}
 	for user, list := range turns {
@@ -203,7 +185,7 @@ func (h *histories) addUsers(l *ledger, j *journals) {
 }
 
 // addTiles adds the writes and reads of every tile that was read.
-func (h *histories) addTiles(l *ledger, j *journals, faults []span) {
+func (h *histories) addTiles(l *recorder, j *journals, faults []span) {
 	looked := map[board.Point][]tileRead{}
 	for _, r := range l.reads {
 		looked[r.at] = append(looked[r.at], r)
@@ -218,15 +200,15 @@ func (h *histories) addTiles(l *ledger, j *journals, faults []span) {
 			continue
 		}
 		w := tileWrite{sequence: p.Sequence, colour: p.Colour}
-		w.call, w.ret = h.interval(l.entries[key])
+		w.call, w.ret = h.interval(l.placement(key))
 		writes[p.Point()] = append(writes[p.Point()], w)
 		onBoard[p.Point()]++
 	}
-	for key, e := range l.entries {
-		if e.accepted != nil && !landed[key] && looked[e.at] != nil {
-			w := tileWrite{sequence: e.accepted.Sequence, colour: e.colour}
-			w.call, w.ret = h.interval(e)
-			writes[e.at] = append(writes[e.at], w)
+	for user, p := range l.All {
+		if p.Accepted() && !landed[attempt{user, p.Nonce}] && looked[p.At] != nil {
+			w := tileWrite{sequence: p.Sequence, colour: p.Colour}
+			w.call, w.ret = h.interval(p)
+			writes[p.At] = append(writes[p.At], w)
 		}
 	}
 	for at, reads := range looked {

@@ -134,7 +134,7 @@ func (n *node) tool(args ...string) string {
 func TestExportInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "20ms")
-	s := startStorm(t, n, load{users: 20, mirrors: 2, area: board.Rect{Width: 200, Height: 200}, colours: 16})
+	s := startStorm(t, n, workload{users: 20, mirrors: 2, area: board.Rect{Width: 200, Height: 200}, colours: 16})
 	before := 0
 	for i := range exportsInAStorm {
 		s.more(100)

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,9 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/load/ledger"
+	"github.com/placed-board/placed/internal/measure"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/pebble"
 	"github.com/placed-board/placed/wire"
@@ -71,10 +73,7 @@ func (s *storm) closeSessions() {
 // violated fails the test and names the broken invariant.
 func (s *storm) violated(invariant, format string, a ...any) {
 	s.t.Helper()
-	s.t.Errorf("%s: %s", invariant, fmt.Sprintf(format, a...))
-	s.ledger.mu.Lock()
-	defer s.ledger.mu.Unlock()
-	s.ledger.violations[invariant]++
+	s.ledger.violated(s.t, invariant, format, a...)
 }
 
 // settle waits until no placement is in flight or pending. It flushes each second session by waiting for the answer to an out-of-bounds
@@ -93,7 +92,7 @@ func (s *storm) settle() {
 				again = now.Add(retryAfter)
 				_ = u.second.PlaceAs(0, nonce, board.Point{X: -1, Y: -1}, 0)
 			}
-			return s.ledger.refused(u.name, nonce)
+			return s.ledger.placement(attempt{u.name, nonce}).Refused()
 		})
 	}
 	eventually(s.t, moreWithin, "every placement to be placed", func() bool { return s.node.status().OpenCharges == 0 })
@@ -156,9 +155,7 @@ func (s *storm) details() {
 		if looked++; looked > detailsLooked {
 			return
 		}
-		s.ledger.mu.Lock()
-		want := *s.ledger.entries[key].accepted
-		s.ledger.mu.Unlock()
+		want := s.ledger.placement(key)
 		got, err := s.node.api().Tile(s.t.Context(), at.X, at.Y)
 		if err != nil {
 			s.t.Errorf("tile %v: %v", at, err)
@@ -236,25 +233,22 @@ func journalsOf(t testing.TB, st store.Store) *journals {
 }
 
 // judge compares the journals with what the users were told (I2, I3), with themselves (I1, I4), and with the board (I5).
-func (j *journals) judge(t testing.TB, l *ledger, body *wire.BoardBody) {
+func (j *journals) judge(t testing.TB, l *recorder, body *wire.BoardBody) {
 	t.Helper()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	j.told(l)
-	j.throttle(l)
-	j.replay(l, body)
-	l.heardTooSoon(j.settings)
-	for i, fault := range l.faults {
-		if i == faultsMax {
-			t.Errorf("and %d more", len(l.faults)-i)
-			break
+	j.told(t, l)
+	j.throttle(t, l)
+	shown := chunksOf(t, body)
+	j.replay(t, l, shown)
+	l.Cooldown = time.Duration(leastCooldown(j.settings, 0, 1<<62)) * time.Millisecond
+	for i, check := range l.Verdict(ledger.Evidence{After: shown}) {
+		if check.Outcome != measure.Pass {
+			l.violated(t, invariants[i], "%s %s: %s", check.Value, check.Name, check.Detail)
 		}
-		t.Error(fault)
 	}
 }
 
 // told compares every placement with the answers that it got.
-func (j *journals) told(l *ledger) {
+func (j *journals) told(t testing.TB, l *recorder) {
 	found := map[attempt]bool{}
 	for i := range j.placements {
 		p := &j.placements[i]
@@ -262,32 +256,30 @@ func (j *journals) told(l *ledger) {
 			continue
 		}
 		key := attempt{p.User, p.Nonce}
-		e := l.entries[key]
+		sent, ok := l.Account(p.User).Placement(p.Nonce)
 		switch {
-		case e == nil:
-			l.fault("I3", "user %s: nobody asked for the placement %+v", p.User, *p)
+		case !ok:
+			l.violated(t, "I3", "user %s: nobody asked for the placement %+v", p.User, *p)
 		case found[key]:
-			l.fault("I3", "user %s: turn %d nonce %x is on the board twice", p.User, p.Turn, p.Nonce)
-		case p.Point() != e.at || p.Colour != e.colour || e.turn != 0 && p.Turn != e.turn:
-			l.fault("I3", "user %s: asked for turn %d %v colour %d, on the board is %+v", p.User, e.turn, e.at, e.colour, *p)
-		case e.accepted != nil && (p.Sequence != e.accepted.Sequence || p.Turn != e.accepted.Turn):
-			l.fault("I3", "user %s: accepted as %+v, on the board is %+v", p.User, *e.accepted, *p)
-		case e.accepted == nil && e.copies > 0 && e.refusals >= e.copies:
-			l.fault(e.broken(), "user %s: every copy of turn %d was refused, on the board is %+v", p.User, e.turn, *p)
-		case e.accepted == nil && e.copies == 0 && !e.abandoned:
-			l.fault(e.broken(), "user %s: the final answer was no acceptance, on the board is %+v", p.User, *p)
+			l.violated(t, "I3", "user %s: turn %d nonce %x is on the board twice", p.User, p.Turn, p.Nonce)
+		case p.Point() != sent.At || p.Colour != sent.Colour || sent.Turn != 0 && p.Turn != sent.Turn || sent.Accepted() && p.Sequence != sent.Sequence:
+			l.violated(t, "I3", "the journal has %+v, but its user knows it as %+v", *p, sent)
+		case sent.Refused() && sent.Refusal == board.CodeBusy:
+			l.violated(t, "I7", "the journal has %+v, which was refused as busy", *p)
+		case sent.Refused():
+			l.violated(t, "I8", "the journal has %+v, which was refused as %v", *p, sent.Refusal)
 		}
 		found[key] = true
 	}
-	for key, e := range l.entries {
-		if e.accepted != nil && !found[key] {
-			l.fault("I2", "user %s: lost, though accepted: %+v", key.user, *e.accepted)
+	for user, p := range l.All {
+		if p.Accepted() && !found[attempt{user, p.Nonce}] {
+			l.violated(t, "I2", "user %s: the accepted placement %+v is lost", user, p)
 		}
 	}
 }
 
 // throttle checks that each user's turns have no gaps, and are at least the smallest applicable cooldown apart.
-func (j *journals) throttle(l *ledger) {
+func (j *journals) throttle(t testing.TB, l *recorder) {
 	byUser := map[board.UserID][]*board.Placement{}
 	for i := range j.placements {
 		if p := &j.placements[i]; p.Kind == board.KindUser {
@@ -298,7 +290,7 @@ func (j *journals) throttle(l *ledger) {
 		slices.SortFunc(turns, func(a, b *board.Placement) int { return cmp.Compare(a.Turn, b.Turn) })
 		for i, p := range turns {
 			if p.Turn != uint64(i+1) {
-				l.fault("I1", "user %s: turn %d where %d is due", user, p.Turn, i+1)
+				l.violated(t, "I1", "user %s: turn %d where %d is due", user, p.Turn, i+1)
 				break
 			}
 			if i == 0 {
@@ -306,7 +298,7 @@ func (j *journals) throttle(l *ledger) {
 			}
 			before := turns[i-1]
 			if wait := leastCooldown(j.settings, before.SettingsVersion, p.SettingsVersion); p.AtMs < before.AtMs+wait {
-				l.fault("I1", "user %s: turn %d came %d ms after the one before, the cooldown was %d ms", user, p.Turn, p.AtMs-before.AtMs, wait)
+				l.violated(t, "I1", "user %s: turn %d came %d ms after the one before, the cooldown was %d ms", user, p.Turn, p.AtMs-before.AtMs, wait)
 			}
 		}
 	}
@@ -323,58 +315,34 @@ func leastCooldown(records []board.SettingsRecord, from, to uint64) int64 {
 	return least
 }
 
-// heardTooSoon checks the cooldown by the test's own clock. From sending a placement to the acceptance of the user's next, at least the
-// smallest cooldown must pass. Like bench's ledger, it allows for millisecond rounding and clock drift.
-func (l *ledger) heardTooSoon(records []board.SettingsRecord) {
-	least := time.Duration(leastCooldown(records, 0, 1<<62)) * time.Millisecond
-	least -= time.Millisecond + least/2000
-	byUser := map[board.UserID][]*entry{}
-	for key, e := range l.entries {
-		if e.accepted != nil && !e.sentAt.IsZero() {
-			byUser[key.user] = append(byUser[key.user], e)
+// replay checks the order in every chunk, and compares the result with the board that a node showed.
+func (j *journals) replay(t testing.TB, l *recorder, shown ledger.Board) {
+	replayed := ledger.Board{}
+	for i := range j.placements {
+		p := &j.placements[i]
+		if replayed[p.Chunk] == nil {
+			replayed[p.Chunk] = &ledger.Chunk{}
 		}
+		c := replayed[p.Chunk]
+		if c.Sequence++; p.Sequence != c.Sequence {
+			l.violated(t, "I4", "chunk %d: sequence %d, want %d", p.Chunk, p.Sequence, c.Sequence)
+			return
+		}
+		c.Tiles[p.Tile] = p.Colour
 	}
-	for user, list := range byUser {
-		slices.SortFunc(list, func(a, b *entry) int { return cmp.Compare(a.accepted.Turn, b.accepted.Turn) })
-		for i := 1; i < len(list); i++ {
-			if took := list[i].heardAt.Sub(list[i-1].sentAt); took < least {
-				l.fault("I1", "user %s: turn %d was sent and the next one accepted within %v; at least %v is due", user, list[i-1].accepted.Turn, took, least)
-			}
-		}
+	if why := ledger.Divergence(shown, replayed); why != "" || len(shown) != len(replayed) {
+		l.violated(t, "I5", "the board (%d chunks) differs from the journals (%d chunks): %s", len(shown), len(replayed), why)
 	}
 }
 
-// replay checks the order in every chunk and compares what it leads to with the board.
-func (j *journals) replay(l *ledger, body *wire.BoardBody) {
-	tiles, sequences := map[board.ChunkID]*board.Tiles{}, map[board.ChunkID]uint64{}
-	for i := range j.placements {
-		p := &j.placements[i]
-		if sequences[p.Chunk]++; p.Sequence != sequences[p.Chunk] {
-			l.fault("I4", "chunk %d: sequence %d where %d is due", p.Chunk, p.Sequence, sequences[p.Chunk])
-			return
-		}
-		if tiles[p.Chunk] == nil {
-			tiles[p.Chunk] = &board.Tiles{}
-		}
-		tiles[p.Chunk][p.Tile] = p.Colour
+// chunksOf decodes a fetched board.
+func chunksOf(t testing.TB, body *wire.BoardBody) ledger.Board {
+	t.Helper()
+	chunks, err := load.Board(body)
+	if err != nil {
+		t.Error(err)
 	}
-	bounds := board.Rect{Width: body.Width, Height: body.Height}
-	served := map[board.ChunkID]bool{}
-	for _, c := range body.Chunks {
-		served[c.Chunk] = true
-		var shown board.Tiles
-		if err := shown.SetImage(c.Image, body.ColourWidth); err != nil {
-			l.fault("I5", "chunk %d: %v", c.Chunk, err)
-		}
-		if want := tiles[c.Chunk]; want == nil || *want != shown || sequences[c.Chunk] != c.Sequence {
-			l.fault("I5", "chunk %d: shown at sequence %d, the journal comes to %d, or to other tiles", c.Chunk, c.Sequence, sequences[c.Chunk])
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(tiles)) {
-		if id.Rect().Meets(bounds) && !served[id] {
-			l.fault("I5", "chunk %d has placements and is not served", id)
-		}
-	}
+	return chunks
 }
 
 // oneLine reports whether text is exactly one line that is not empty.

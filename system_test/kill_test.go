@@ -13,8 +13,8 @@ import (
 const kills = 4
 
 // stormy is the usual load.
-func stormy() load {
-	return load{users: 32, mirrors: 5, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.15}
+func stormy() workload {
+	return workload{users: 32, mirrors: 5, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.15}
 }
 
 // TestKillInAStorm is kill -9 at random moments, again and again, on one data directory (I1 to I5, I9).

@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/load/ledger"
 )
 
 // made is a history made by hand: what clients saw, and what the journals hold. Times are seconds since its begin.
 type made struct {
-	l      *ledger
+	l      *recorder
 	j      *journals
 	faults []span
 	nonce  uint64
@@ -25,7 +26,7 @@ const madeCooldown = 10 // s
 func newMade() *made {
 	settings := board.SettingsRecord{}
 	settings.Version, settings.CooldownMs = 1, madeCooldown*1000
-	m := &made{l: newLedger(), j: &journals{settings: []board.SettingsRecord{settings}}}
+	m := &made{l: newRecorder(), j: &journals{settings: []board.SettingsRecord{settings}}}
 	m.l.began = time.Now().Add(-2 * time.Hour)
 	return m
 }
@@ -36,12 +37,11 @@ func (m *made) at(s float64) time.Time { return m.l.began.Add(time.Duration(s * 
 func (m *made) took(user string, turn, sequence uint64, at board.Point, sent, heard float64, onBoard bool) {
 	m.nonce++
 	colour := board.Colour(1 + m.nonce%15)
-	e := &entry{turn: turn, at: at, colour: colour, sentAt: m.at(sent)}
+	p := ledger.Placement{Turn: turn, Nonce: m.nonce, At: at, Colour: colour, Sent: m.at(sent).Sub(m.l.began)}
 	if heard > 0 {
-		e.accepted = &board.PlaceOutcome{Turn: turn, Sequence: sequence, At: at, Colour: colour}
-		e.heardAt = m.at(heard)
+		p.Sequence, p.Heard = sequence, m.at(heard).Sub(m.l.began)
 	}
-	m.l.entries[attempt{board.UserID(user), m.nonce}] = e
+	m.l.Account(board.UserID(user)).Sent(p)
 	if onBoard {
 		m.j.placements = append(m.j.placements, board.Placement{
 			User: board.UserID(user), Turn: turn, Nonce: m.nonce, Chunk: at.Chunk(), Tile: uint16(at.Tile()), Sequence: sequence, Colour: colour,
@@ -181,16 +181,16 @@ func TestLargeHistoriesAreJudged(t *testing.T) {
 				if random.IntN(20) == 0 {
 					heard = 0
 				}
-				name := fmt.Sprint("user ", user)
-				m.took(name, uint64(turn+1), sequences[at.Chunk()], at, float64(turn*madeCooldown)+float64(user)/10, heard, true)
+				sent := float64(turn*madeCooldown) + float64(user)/10
+				if wrong && turn == 200 && user == 7 {
+					sent = 399 * madeCooldown
+				}
+				m.took(fmt.Sprint("user ", user), uint64(turn+1), sequences[at.Chunk()], at, sent, heard, true)
 				r := &m.j.placements[len(m.j.placements)-1]
 				m.l.reads = append(m.l.reads, tileRead{
 					at: at, sequence: r.Sequence, colour: r.Colour, called: m.at(float64(turn * madeCooldown)), returned: m.at(float64(turn*madeCooldown) + 9.5),
 				})
 			}
-		}
-		if wrong {
-			m.l.entries[attempt{"user 7", m.j.placements[50*200+7].Nonce}].sentAt = m.at(399 * madeCooldown)
 		}
 		found, operations := historiesOf(m.l, m.j, nil).check(linearWithin)
 		if operations < 40_000 || (len(found) > 0) != wrong {

@@ -20,7 +20,6 @@ func TestListenersHearEverything(t *testing.T) {
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--region-size", "100")
 	listen := func(o client.Options) (*client.Session, *atomic.Int64) {
 		var heard atomic.Int64
-		o.Backoff = quickly
 		o.Hooks.OnSection = func(_ client.FrameInfo, s *wire.Section) {
 			if s.Kind == wire.SectionRun {
 				heard.Add(int64(len(s.Tiles)))
@@ -28,11 +27,7 @@ func TestListenersHearEverything(t *testing.T) {
 				heard.Add(int64(s.Advance))
 			}
 		}
-		session, err := client.Dial(t.Context(), n.url, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = session.Close() })
+		session := n.connect(o)
 		if err := session.Live(t.Context()); err != nil {
 			t.Fatal(err)
 		}

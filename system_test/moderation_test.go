@@ -100,13 +100,9 @@ func (s *storm) painted(area board.Rect) string {
 	if err != nil {
 		return err.Error()
 	}
-	for _, c := range body.Chunks {
-		var tiles board.Tiles
-		if err := tiles.SetImage(c.Image, body.ColourWidth); err != nil {
-			return err.Error()
-		}
-		for i, colour := range tiles {
-			if at := c.Chunk.Point(i); colour != 0 && area.Contains(at) {
+	for id, c := range chunksOf(s.t, body) {
+		for i, colour := range c.Tiles {
+			if at := id.Point(i); colour != 0 && area.Contains(at) {
 				return fmt.Sprintf("tile %v shows colour %d", at, colour)
 			}
 		}

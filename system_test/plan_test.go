@@ -16,11 +16,7 @@ func TestPlanIsCarriedOutOnce(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "100", "--height", "100", "--cooldown", "0s")
 	n.start()
-	session, err := client.Dial(t.Context(), n.url, client.Options{Mirror: true, Whole: true, Backoff: quickly})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = session.Close() })
+	session := n.connect(client.Options{Mirror: true, Whole: true})
 	n.ctl(nil, "settings", "plan", "add", "--at", "+300ms", "--frozen", "--why", "live")
 	eventually(t, hearWithin, "the session to hear of a planned change", func() bool { return session.Settings().Frozen })
 	if hello := session.Hello(); hello.Settings.Frozen {

@@ -28,7 +28,7 @@ func TestReleasedBoardsOpen(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
 		unpack(t, "data-stopped.tar.gz", n.dir)
 		n.isAsReleased("running", false)
-		n.run("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
+		n.tool("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
 		same(t, "the history", filepath.Join(n.dir, "history.csv"), gunzipped(t, "history.csv.gz"))
 	})
 	t.Run("data directory of a killed node", func(t *testing.T) {
@@ -38,14 +38,14 @@ func TestReleasedBoardsOpen(t *testing.T) {
 	})
 	t.Run("backup", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
-		n.run("restore", gunzipped(t, "backup.tar.gz"), "--data-dir", n.dir)
+		n.tool("restore", gunzipped(t, "backup.tar.gz"), "--data-dir", n.dir)
 		n.isAsReleased("running", true)
 	})
 	t.Run("exported history", func(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "data")
 		n := newNode(t)
-		n.run("import", gunzipped(t, "history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
-		n.run("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
+		n.tool("import", gunzipped(t, "history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
+		n.tool("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
 		same(t, "the picture", filepath.Join(dir, "board.png"), filepath.Join(releasedBoard, "board.png"))
 	})
 }

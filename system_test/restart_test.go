@@ -50,10 +50,7 @@ func TestRestartWithManyPlacements(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		faults := newLedger()
-		if j.replay(faults, body); len(faults.faults) > 0 {
-			t.Errorf("the board is not that of the journals: %v", faults.faults)
-		}
+		j.replay(t, newRecorder(), chunksOf(t, body))
 		end()
 	}
 	n.start()

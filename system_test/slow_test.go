@@ -3,16 +3,14 @@
 package system_test
 
 import (
-	"context"
 	"fmt"
-	"net"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 )
 
 // Sizes of the test of slow readers.
@@ -22,59 +20,6 @@ const (
 	slowFor     = 3 * time.Second
 	slowWithin  = 30 * time.Second // until the node notices full sockets
 )
-
-// gate stops the reading of connections, as a sleeping phone or a choked network does.
-type gate struct {
-	mu   sync.Mutex // guards open
-	open chan struct{}
-}
-
-func newGate() *gate {
-	g := &gate{open: make(chan struct{})}
-	close(g.open)
-	return g
-}
-
-func (g *gate) shut() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.open = make(chan struct{})
-}
-
-func (g *gate) reopen() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	select {
-	case <-g.open:
-	default:
-		close(g.open)
-	}
-}
-
-// dial opens a connection that reads through the gate and has a small receive buffer.
-func (g *gate) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	c, err := (&net.Dialer{}).DialContext(ctx, network, address)
-	if err != nil {
-		return nil, err
-	}
-	if tcp, ok := c.(*net.TCPConn); ok {
-		_ = tcp.SetReadBuffer(16 << 10)
-	}
-	return &gatedConn{Conn: c, gate: g}, nil
-}
-
-type gatedConn struct {
-	net.Conn
-	gate *gate
-}
-
-func (c *gatedConn) Read(p []byte) (int, error) {
-	c.gate.mu.Lock()
-	open := c.gate.open
-	c.gate.mu.Unlock()
-	<-open
-	return c.Conn.Read(p)
-}
 
 // fillSockets changes large settings, which every session is sent, until the sockets of those who do not read are full on each node.
 func fillSockets(t *testing.T, nodes ...*node) {
@@ -99,19 +44,19 @@ func fillSockets(t *testing.T, nodes ...*node) {
 func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
-	s := startStorm(t, n, load{users: 24, mirrors: readers - slowReaders, area: board.Rect{Width: 200, Height: 200}, colours: 16})
-	slow := newGate()
+	s := startStorm(t, n, workload{users: 24, mirrors: readers - slowReaders, area: board.Rect{Width: 200, Height: 200}, colours: 16})
+	var slow load.Stall
 	healthy := s.mirrors[0]
 	for range slowReaders {
-		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: slow.dial})
+		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: slow.Dial})
 		if err := session.Live(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		s.mirrors = append(s.mirrors, session)
 	}
-	t.Cleanup(slow.reopen) // before the sessions are closed
+	t.Cleanup(slow.Resume) // before the sessions are closed
 	s.everyone()
-	slow.shut()
+	slow.Stop()
 	fillSockets(t, n)
 	frames, accepted := healthy.Stats().Frames, s.ledger.acceptances()
 	pause(t.Context(), slowFor) // the fault itself takes this long
@@ -119,7 +64,7 @@ func TestSlowReaders(t *testing.T) {
 	if least := uint64(slowFor / time.Second); frames < least || accepted < len(s.users) {
 		t.Errorf("while some did not read, the others got %d frames and %d acceptances in %v", frames, accepted, slowFor)
 	}
-	slow.reopen()
+	slow.Resume()
 	s.everyone()
 	s.stop()
 	for _, session := range s.sessions() {

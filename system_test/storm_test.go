@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -33,8 +34,8 @@ const (
 // quickly is the reconnect backoff of test sessions.
 var quickly = client.Backoff{Base: 20 * time.Millisecond, Max: 250 * time.Millisecond}
 
-// load says what a storm consists of.
-type load struct {
+// workload says what a storm consists of.
+type workload struct {
 	users   int
 	names   []board.UserID // of the users; nil: "painter 0" and so on
 	mirrors int
@@ -49,17 +50,20 @@ type load struct {
 	hasty float64
 	// patience is for the final answer of one placement, outages included; 0: finalWithin.
 	patience time.Duration
+	// epochs, if set, allows the board to be replaced. The storm stores the epoch of each accepted attempt in it.
+	epochs *sync.Map
 	// onSettings hears of new settings on every session, by its number.
 	onSettings func(session int, settings board.Settings)
 }
 
-// storm is load on a node, or on several in turn: users who place, with turns and retries, and mirrors of the board.
+// storm is a group of users who place tiles, and of sessions that mirror the board. Unlike bench's users, they call the client's WaitReady
+// and Place, so every fault also tests the client's retries.
 type storm struct {
 	t       *testing.T
 	node    *node
 	nodes   []*node
-	load    load
-	ledger  *ledger
+	load    workload
+	ledger  *recorder
 	colours atomic.Int64 // that users place
 	users   []*user
 	mirrors []*client.Session
@@ -101,15 +105,15 @@ var seed = func() uint64 {
 }()
 
 // startStorm connects everybody and lets the users place until stop.
-func startStorm(t *testing.T, n *node, l load) *storm {
+func startStorm(t *testing.T, n *node, l workload) *storm {
 	t.Helper()
 	return startStormOn(t, []*node{n}, l)
 }
 
 // startStormOn spreads the sessions over several nodes of one board.
-func startStormOn(t *testing.T, nodes []*node, l load) *storm {
+func startStormOn(t *testing.T, nodes []*node, l workload) *storm {
 	t.Helper()
-	s := &storm{t: t, node: nodes[0], nodes: nodes, load: l, ledger: newLedger()}
+	s := &storm{t: t, node: nodes[0], nodes: nodes, load: l, ledger: newRecorder()}
 	s.colours.Store(int64(l.colours))
 	t.Logf("PLACED_SYSTEM_SEED=%d", seed)
 	for i := range l.mirrors {
@@ -124,7 +128,7 @@ func startStormOn(t *testing.T, nodes []*node, l load) *storm {
 	}
 	loop, cancel := context.WithCancel(context.Background())
 	s.loop = cancel
-	t.Cleanup(s.close)
+	t.Cleanup(s.stop)
 	for _, u := range s.users {
 		s.placing.Go(func() { s.place(loop, u) })
 	}
@@ -152,15 +156,14 @@ func (s *storm) newUser(i int) *user {
 
 func (s *storm) dialUser(u *user, o client.Options) *client.Session {
 	o.Name = string(u.name)
-	o.Hooks.OnPlaced = func(outcome board.PlaceOutcome) {
-		// An acceptance includes its colour. For other answers, the ledger already has the colour or gets it when Place returns.
-		switch {
-		case outcome.Verdict == board.VerdictAccepted:
-			s.ledger.heard(u.name, outcome, outcome.Colour, time.Time{})
-		case s.ledger.knows(u.name, outcome.Nonce):
-			s.ledger.heard(u.name, outcome, 0, time.Time{})
-		case outcome.Verdict == board.VerdictUnknown:
-			s.ledger.unknown()
+	account := s.ledger.Account(u.name)
+	o.Hooks.OnPlaced = func(a board.PlaceOutcome) {
+		// Place picks its own nonce, which the ledger learns from an acceptance or when Place returns. Until then, Place may retry a refusal.
+		if a.Verdict == board.VerdictAccepted {
+			account.Sent(ledger.Placement{Turn: a.Turn, Nonce: a.Nonce, At: a.At, Colour: a.Colour})
+		}
+		if _, known := account.Placement(a.Nonce); known || a.Verdict == board.VerdictUnknown {
+			s.ledger.heard(u.name, a)
 		}
 	}
 	return s.dial(o)
@@ -168,21 +171,13 @@ func (s *storm) dialUser(u *user, o client.Options) *client.Session {
 
 func (s *storm) dial(o client.Options) *client.Session {
 	s.t.Helper()
-	o.Backoff, o.RetryAfter = quickly, retryAfter
 	number := s.dialled
 	s.dialled++
 	to := s.nodes[number%len(s.nodes)]
 	if hear := s.load.onSettings; hear != nil {
 		o.Hooks.OnSettings = func(settings board.Settings) { hear(number, settings) }
 	}
-	ctx, cancel := context.WithTimeout(s.t.Context(), dialWithin)
-	defer cancel()
-	session, err := client.Dial(ctx, to.url, o)
-	if err != nil {
-		s.t.Fatalf("dial as %q: %v", o.Name, err)
-	}
-	s.t.Cleanup(func() { _ = session.Close() })
-	return session
+	return to.connect(o)
 }
 
 // place places tiles until loop ends, and records what it sends and hears.
@@ -206,12 +201,16 @@ func (s *storm) place(loop context.Context, u *user) {
 			patience = hastyWithin
 		}
 		final, cancel := context.WithTimeout(context.Background(), patience)
-		sentAt := time.Now()
+		sent, epoch := time.Since(s.ledger.began), u.first.Hello().Epoch
 		u.does("it waits up to %v for the answer to %v", patience, at)
 		o, err := u.first.Place(final, at, colour)
 		cancel()
-		if errors.Is(err, context.DeadlineExceeded) && s.load.hasty > 0 {
-			s.ledger.gaveUp(u.name, o, colour, sentAt)
+		p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
+		if err != nil {
+			p.Copies = uncounted
+		}
+		s.ledger.Account(u.name).Sent(p)
+		if errors.Is(err, context.DeadlineExceeded) && s.load.hasty > 0 || errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil {
 			continue
 		}
 		if err != nil {
@@ -219,11 +218,14 @@ func (s *storm) place(loop context.Context, u *user) {
 			return
 		}
 		u.does("it thinks about %+v", o)
-		s.ledger.heard(u.name, o, colour, sentAt)
+		s.ledger.heard(u.name, o)
 		if o.Verdict != board.VerdictAccepted {
 			pause(loop, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
 			attacked = false
 			continue
+		}
+		if s.load.epochs != nil && u.first.Hello().Epoch == epoch {
+			s.load.epochs.Store(attempt{u.name, o.Nonce}, epoch)
 		}
 		u.placed.Add(1)
 		before, last = last, &o
@@ -350,11 +352,6 @@ func (s *storm) keptBoards() {
 // stop ends the placing: every user has the final answer to the last placement.
 func (s *storm) stop() {
 	s.t.Helper()
-	s.loop()
-	s.placing.Wait()
-}
-
-func (s *storm) close() {
 	s.loop()
 	s.placing.Wait()
 }

@@ -1,10 +1,12 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -21,6 +23,8 @@ const (
 	fanoutSamplesMax = 20_000
 	// listenWait is how long all listeners together may take until they hold the board.
 	listenWait = 2 * time.Minute
+	// settlePollEvery is how often Settle fetches the board.
+	settlePollEvery = 100 * time.Millisecond
 )
 
 // Listeners mirror the whole board. The first, the witness, also records which tick carried each placement. Other listeners on its node
@@ -144,15 +148,7 @@ func (l *listener) frame(f client.FrameInfo) {
 
 // at returns when the listener had the tick: the arrival of the first frame that is not older.
 func (l *listener) at(tick uint64) (time.Time, bool) {
-	i, _ := slices.BinarySearchFunc(l.ticks, tick, func(a arrival, tick uint64) int {
-		switch {
-		case a.tick < tick:
-			return -1
-		case a.tick > tick:
-			return 1
-		}
-		return 0
-	})
+	i, _ := slices.BinarySearchFunc(l.ticks, tick, func(a arrival, tick uint64) int { return cmp.Compare(a.tick, tick) })
 	if i == len(l.ticks) {
 		return time.Time{}, false
 	}
@@ -213,11 +209,12 @@ func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary 
 		sequence uint64
 	}
 	sent := map[key]time.Duration{}
-	book.Each(func(a ledger.Accepted) {
-		if a.Sent >= c.From && a.Sent < c.To && (c.User == nil || c.User(a.User)) {
-			sent[key{a.Chunk, a.Sequence}] = a.Sent
+	for user, p := range book.All {
+		number, _ := strconv.Atoi(string(user))
+		if p.Accepted() && p.Sent >= c.From && p.Sent < c.To && (c.User == nil || c.User(number)) {
+			sent[key{p.At.Chunk(), p.Sequence}] = p.Sent
 		}
-	})
+	}
 	l.witness.mu.Lock()
 	defer l.witness.mu.Unlock()
 	recorder := measure.NewRecorder()
@@ -249,11 +246,6 @@ func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary 
 	return recorder.Summary()
 }
 
-// Waits for the end of a run.
-const (
-	settlePollEvery = 100 * time.Millisecond
-)
-
 // Settle waits up to most until the fetched board includes every acceptance and all mirrors equal it. It returns the last board fetched,
 // and the differences of listeners that did not converge.
 func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, most time.Duration) (after *wire.BoardBody, divergent []string, err error) {
@@ -279,9 +271,12 @@ func holds(body *wire.BoardBody, book *ledger.Ledger) bool {
 	for i := range body.Chunks {
 		sequences[body.Chunks[i].Chunk] = body.Chunks[i].Sequence
 	}
-	all := true
-	book.Each(func(a ledger.Accepted) { all = all && a.Sequence <= sequences[a.Chunk] })
-	return all
+	for _, p := range book.All {
+		if p.Sequence > sequences[p.At.Chunk()] {
+			return false
+		}
+	}
+	return true
 }
 
 func (l *Listeners) compare(body *wire.BoardBody) (divergent []string) {

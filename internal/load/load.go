@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,7 +47,7 @@ type Config struct {
 // Storm is a run under way. Make one with New, give each user its connections, then call Run.
 type Storm struct {
 	config Config
-	Ledger *ledger.Ledger
+	Ledger *ledger.Ledger // names each user by its number
 	// Latencies covers the users with one connection. Doublers drop connections on purpose, so their latency says nothing about the
 	// server.
 	Latencies *measure.Latencies
@@ -83,10 +84,11 @@ func New(config Config) *Storm {
 	if config.Wait == nil {
 		config.Wait = measure.TimerWait
 	}
-	s := &Storm{config: config, Ledger: ledger.New(config.Plan.Users, config.Cooldown), Latencies: measure.NewLatencies(config.Plan), early: make(chan struct{})}
+	s := &Storm{config: config, Ledger: &ledger.Ledger{Cooldown: config.Cooldown}, Latencies: measure.NewLatencies(config.Plan), early: make(chan struct{})}
 	s.players = make([]*player, config.Plan.Users)
 	for i := range s.players {
-		s.players[i] = &player{storm: s, number: i, draws: config.Plan.Draws(uint64(i) + 1), open: map[uint64]*attempt{}}
+		account := s.Ledger.Account(board.UserID(strconv.Itoa(i)))
+		s.players[i] = &player{storm: s, number: i, account: account, draws: config.Plan.Draws(uint64(i) + 1), open: map[uint64]*attempt{}}
 	}
 	return s
 }

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -11,8 +12,9 @@ import (
 
 // player is one user. It has one move under way at a time; further events wait in its queue.
 type player struct {
-	storm  *Storm
-	number int
+	storm   *Storm
+	number  int
+	account *ledger.Account
 
 	mu      sync.Mutex // guards what follows
 	senders []Sender   // its connections; the first is the one it uses unless it doubles
@@ -41,7 +43,6 @@ type attempt struct {
 	lastSent    time.Duration
 	underWay    []int // copies without an answer, by connection
 	settled     bool  // its move waits for it no longer
-	charged     bool
 }
 
 // submit takes an event of the plan: at once when the user is free, else after its earlier ones.
@@ -116,7 +117,6 @@ func (p *player) attempt(m *move, turn uint64, index int) *attempt {
 	}
 	m.left++
 	p.open[a.nonce] = a
-	p.storm.Ledger.Sent(p.number, a.nonce)
 	return a
 }
 
@@ -127,6 +127,8 @@ func (p *player) send(a *attempt, connection int) {
 		a.firstSent = now
 	}
 	a.lastSent = now
+	// The ledger gets no turn, because a retry may name another one.
+	p.account.Sent(ledger.Placement{Nonce: a.nonce, At: a.at, Colour: a.colour, Copies: 1, Sent: now})
 	sender := p.senders[connection]
 	err := errNoConnection
 	if sender != nil {
@@ -149,9 +151,6 @@ func (p *player) answered(connection int, o board.PlaceOutcome) {
 		p.accepted(a, o, now)
 	case board.VerdictCharged:
 		p.storm.counts.charged.Add(1)
-		if a != nil {
-			a.charged = true
-		}
 	case board.VerdictUnknown:
 		p.storm.counts.unknown.Add(1)
 		if a != nil && !a.settled {
@@ -160,22 +159,18 @@ func (p *player) answered(connection int, o board.PlaceOutcome) {
 	case board.VerdictRefused:
 		p.storm.counts.refused[min(int(o.Code), len(board.Refusals)-1)].Add(1)
 		p.storm.Refused.Add(now, 0)
-		p.refused(a, connection, o)
+		p.refused(a, connection, o, now)
 	}
 	p.endMove(now)
 }
 
 func (p *player) accepted(a *attempt, o board.PlaceOutcome, now time.Duration) {
 	s := p.storm
+	p.account.Heard(o, now)
 	if a == nil {
-		s.Ledger.Repeat(p.number, o.Nonce, o.Chunk, o.Sequence)
 		return
 	}
 	delete(p.open, a.nonce)
-	s.Ledger.Accept(ledger.Accepted{
-		User: p.number, Turn: o.Turn, Nonce: a.nonce, Chunk: o.Chunk, Sequence: o.Sequence, Tile: a.at.Tile(), Colour: a.colour,
-		Sent: a.firstSent, Heard: now,
-	})
 	s.accepted.Add(1)
 	if plan := s.config.Plan; now >= plan.Warmup && now < plan.Warmup+plan.Duration {
 		s.inWindow.Add(1)
@@ -207,29 +202,18 @@ func (p *player) retryLate(turn uint64, a *attempt) {
 	}
 }
 
-func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome) {
-	s := p.storm
-	if a == nil {
-		s.Ledger.Refuse(p.number, o.Nonce, o.Code, false)
-		return
-	}
-	if a.underWay[connection] == 0 {
+func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now time.Duration) {
+	if a != nil && a.underWay[connection] == 0 {
 		return // the answer to another connection's copy
 	}
-	a.underWay[connection]--
-	final := true
-	for _, n := range a.underWay {
-		final = final && n == 0
-	}
-	s.Ledger.Refuse(p.number, a.nonce, o.Code, final)
-	if final && a.settled {
-		delete(p.open, a.nonce)
-	}
-	if a.settled || s.ending.Load() {
+	p.account.Heard(o, now)
+	if a == nil {
 		return
 	}
+	a.underWay[connection]--
 	alone := a.move.event.Act != measure.ActDouble
 	switch {
+	case a.settled || p.storm.ending.Load():
 	case alone && o.Code.Passing():
 		p.resendLater(a, o.WaitMs)
 	case alone && o.Code == board.CodeTurn && o.NextTurn != 0 && o.NextTurn != a.turn:
@@ -240,9 +224,10 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome) {
 			a.move.wait = max(a.move.wait, time.Duration(o.WaitMs)*time.Millisecond)
 		}
 		p.settle(a)
-		if final {
-			delete(p.open, a.nonce)
-		}
+	}
+	if a.settled && slices.Max(a.underWay) == 0 {
+		delete(p.open, a.nonce)
+		p.account.Forget(a.nonce)
 	}
 }
 
@@ -267,7 +252,6 @@ func (p *player) resend(a *attempt) {
 		return
 	}
 	p.storm.counts.resent.Add(1)
-	p.storm.Ledger.Sent(p.number, a.nonce)
 	p.open[a.nonce] = a
 	p.send(a, 0)
 }

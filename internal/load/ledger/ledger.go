@@ -1,8 +1,9 @@
 // Package ledger records the answers to a run's placements and checks them against the final board. It finds extra tiles, lost
-// acknowledgements, changed answers, sequence gaps and differing boards. It does no I/O.
+// acknowledgements, changed answers, sequence gaps and differing boards. It does no I/O. bench and the system tests both use it.
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"time"
@@ -10,157 +11,136 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Accepted is a placement that the server says is on the board.
-type Accepted struct {
-	User     int // the run's own number of the user
-	Turn     uint64
+// Placement is what a user knows about one placement. Times count from the start of the run.
+type Placement struct {
+	Turn     uint64 // 0: any turn, until the acceptance names it
 	Nonce    uint64
-	Chunk    board.ChunkID
-	Sequence uint64
-	Tile     int // index in the chunk
+	At       board.Point
 	Colour   board.Colour
-	Sent     time.Duration // when the first copy of it left, since the start of the run
-	Heard    time.Duration // when its acceptance was first heard
+	Refusal  board.Code    // the latest one
+	Copies   int32         // sent and not refused
+	Sequence uint64        // in its chunk; 0 until it is accepted
+	Sent     time.Duration // when the first copy left; 0: not known
+	Heard    time.Duration // when the first acceptance arrived
 }
 
-// place is a position in the order of a chunk.
-type place struct {
-	chunk    board.ChunkID
-	sequence uint64
-}
+// Accepted reports whether the server said that the placement is on the board.
+func (p Placement) Accepted() bool { return p.Sequence > 0 }
 
-const usersPerStripe = 64
+// Refused reports whether every copy was refused, so that the placement must not be on the board.
+func (p Placement) Refused() bool { return !p.Accepted() && p.Copies <= 0 }
 
-// Ledger collects answers from many goroutines. Use New.
+// Ledger has an account for each user. Its zero value is empty. Its methods are safe for concurrent use.
 type Ledger struct {
-	cooldown time.Duration
-	stripes  []stripe // by user / usersPerStripe
+	// Cooldown is the shortest cooldown of the run. Set it before calling Verdict.
+	Cooldown time.Duration
+
+	accounts sync.Map // board.UserID to *Account
 }
 
-type stripe struct {
-	mu    sync.Mutex
-	users map[int]*account // guarded by mu, and so are the accounts
+// Account is one user's part of the ledger.
+type Account struct {
+	mu         sync.Mutex           // guards what follows
+	placements map[uint64]Placement // by nonce
+	changed    []string             // answers that contradict the request or an earlier answer
 }
 
-// account is one user's part of the ledger.
-type account struct {
-	accepted map[uint64]Accepted // by nonce
-	doubtful map[uint64]struct{} // nonces that were sent and have no final answer yet
-	changed  []string            // answers that contradict an earlier one
+// Account returns the account of a user, and creates it if necessary.
+func (l *Ledger) Account(user board.UserID) *Account {
+	a, _ := l.accounts.LoadOrStore(user, &Account{placements: map[uint64]Placement{}})
+	return a.(*Account)
 }
 
-// New returns an empty ledger for users 0..users-1 under one cooldown.
-func New(users int, cooldown time.Duration) *Ledger {
-	l := &Ledger{cooldown: cooldown, stripes: make([]stripe, users/usersPerStripe+1)}
-	for i := range l.stripes {
-		l.stripes[i].users = map[int]*account{}
+// Sent records p.Copies more copies of a placement.
+func (a *Account) Sent(p Placement) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if first, ok := a.placements[p.Nonce]; ok {
+		first.Copies += p.Copies
+		first.Sent = cmp.Or(first.Sent, p.Sent)
+		p = first
 	}
-	return l
+	a.placements[p.Nonce] = p
 }
 
-func (l *Ledger) with(user int, do func(*account)) {
-	s := &l.stripes[user/usersPerStripe]
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	a := s.users[user]
-	if a == nil {
-		a = &account{accepted: map[uint64]Accepted{}, doubtful: map[uint64]struct{}{}}
-		s.users[user] = a
+// Heard records an answer, and reports whether it is the placement's first acceptance. An acceptance must match the request and any
+// earlier acceptance. After it, only "superseded" and transient refusals are valid.
+func (a *Account) Heard(o board.PlaceOutcome, now time.Duration) (first bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	p, sent := a.placements[o.Nonce]
+	valid := true
+	switch o.Verdict {
+	case board.VerdictAccepted:
+		if first = !p.Accepted(); first {
+			p.Turn, p.Sequence, p.Heard = cmp.Or(p.Turn, o.Turn), o.Sequence, now
+		}
+		valid = sent && p.Accepted() && o.Turn == p.Turn && o.Sequence == p.Sequence && o.At == p.At && o.Chunk == p.At.Chunk() && o.Colour == p.Colour
+	case board.VerdictRefused:
+		p.Copies--
+		p.Refusal = o.Code
+		valid = !p.Accepted() || o.Code == board.CodeSuperseded || o.Code.Passing()
+	case board.VerdictCharged, board.VerdictUnknown:
 	}
-	do(a)
+	if !valid {
+		a.changed = append(a.changed, fmt.Sprintf("the answer %+v contradicts %+v", o, a.placements[o.Nonce]))
+	}
+	if sent {
+		a.placements[o.Nonce] = p
+	}
+	return first
 }
 
-// Sent records that a placement is about to be sent. Its outcome is unknown until it has a final answer.
-func (l *Ledger) Sent(user int, nonce uint64) {
-	l.with(user, func(a *account) {
-		if _, accepted := a.accepted[nonce]; !accepted {
-			a.doubtful[nonce] = struct{}{}
-		}
+// Forget drops a refused placement that will not be sent again. From then on, its acceptance counts as a changed answer.
+func (a *Account) Forget(nonce uint64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.placements, nonce)
+}
+
+// Placement returns the placement with a nonce, and whether it was sent.
+func (a *Account) Placement(nonce uint64) (Placement, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	p, ok := a.placements[nonce]
+	return p, ok
+}
+
+// locked yields each account while holding its lock.
+func (l *Ledger) locked(yield func(board.UserID, *Account) bool) {
+	l.accounts.Range(func(user, account any) bool {
+		a := account.(*Account)
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		return yield(user.(board.UserID), a)
 	})
 }
 
-// Accept notes an acceptance. A second one of the same placement must name the same place.
-func (l *Ledger) Accept(answer Accepted) {
-	l.with(answer.User, func(a *account) {
-		delete(a.doubtful, answer.Nonce)
-		before, again := a.accepted[answer.Nonce]
-		if !again {
-			a.accepted[answer.Nonce] = answer
-			return
+// All yields every placement with its user, in no order. The loop's body must not call the ledger.
+func (l *Ledger) All(yield func(board.UserID, Placement) bool) {
+	for user, a := range l.locked {
+		for _, p := range a.placements {
+			if !yield(user, p) {
+				return
+			}
 		}
-		if before.Chunk != answer.Chunk || before.Sequence != answer.Sequence {
-			a.changed = append(a.changed, moved(before, answer.Chunk, answer.Sequence))
-		}
-	})
-}
-
-// Repeat notes an acceptance of a placement that was settled before, or that another session of the user has sent: it must
-// name the place that was given first.
-func (l *Ledger) Repeat(user int, nonce uint64, chunk board.ChunkID, sequence uint64) {
-	l.with(user, func(a *account) {
-		switch before, known := a.accepted[nonce]; {
-		case !known:
-			a.changed = append(a.changed, fmt.Sprintf("user %d was told of an acceptance of nonce %#x, which had been refused or never sent", user, nonce))
-		case before.Chunk != chunk || before.Sequence != sequence:
-			a.changed = append(a.changed, moved(before, chunk, sequence))
-		}
-	})
-}
-
-func moved(before Accepted, chunk board.ChunkID, sequence uint64) string {
-	return fmt.Sprintf("user %d nonce %#x was placed at chunk %d sequence %d and at chunk %d sequence %d",
-		before.User, before.Nonce, before.Chunk, before.Sequence, chunk, sequence)
-}
-
-// Refuse records a refusal. final means that every copy was refused, which settles the placement. After an acceptance, only "superseded"
-// and transient refusals are valid.
-func (l *Ledger) Refuse(user int, nonce uint64, code board.Code, final bool) {
-	l.with(user, func(a *account) {
-		if final {
-			delete(a.doubtful, nonce)
-		}
-		if _, accepted := a.accepted[nonce]; accepted && code != board.CodeSuperseded && !code.Passing() {
-			a.changed = append(a.changed, fmt.Sprintf("user %d nonce %#x was accepted, and a retry of it refused as %s", user, nonce, code))
-		}
-	})
-}
-
-// Each calls do with every acceptance, in no order. do must not call the ledger.
-func (l *Ledger) Each(do func(Accepted)) {
-	l.each(func(_ int, a *account) {
-		for _, accepted := range a.accepted {
-			do(accepted)
-		}
-	})
+	}
 }
 
 // Counts are totals of the ledger.
 type Counts struct {
 	Accepted int // placements, each once however often it was acknowledged
-	Doubtful int // placements sent without any final answer
-	Users    int // users with at least one acceptance
+	Doubtful int // placements without a final answer
 }
 
 // Counts returns the totals so far.
-func (l *Ledger) Counts() Counts {
-	var c Counts
-	l.each(func(_ int, a *account) {
-		c.Accepted += len(a.accepted)
-		c.Doubtful += len(a.doubtful)
-		if len(a.accepted) > 0 {
-			c.Users++
+func (l *Ledger) Counts() (c Counts) {
+	for _, p := range l.All {
+		if p.Accepted() {
+			c.Accepted++
+		} else if !p.Refused() {
+			c.Doubtful++
 		}
-	})
-	return c
-}
-
-func (l *Ledger) each(do func(user int, a *account)) {
-	for i := range l.stripes {
-		s := &l.stripes[i]
-		s.mu.Lock()
-		for user, a := range s.users {
-			do(user, a)
-		}
-		s.mu.Unlock()
 	}
+	return c
 }

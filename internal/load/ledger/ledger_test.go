@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,7 @@ type world struct {
 }
 
 func newWorld() *world {
-	w := &world{ledger: New(200, cooldownForTest), before: Board{}, after: Board{}, turns: map[int]uint64{}}
+	w := &world{ledger: &Ledger{Cooldown: cooldownForTest}, before: Board{}, after: Board{}, turns: map[int]uint64{}}
 	w.before[3] = &Chunk{Sequence: 5}
 	w.before[3].Tiles[7] = 9
 	copied := *w.before[3]
@@ -30,8 +31,15 @@ func newWorld() *world {
 	return w
 }
 
+func (w *world) account(user int) *Account { return w.ledger.Account(board.UserID(strconv.Itoa(user))) }
+
+func (w *world) refuse(user int, o board.PlaceOutcome, code board.Code) {
+	o.Verdict, o.Code = board.VerdictRefused, code
+	w.account(user).Heard(o, 0)
+}
+
 // put applies a placement to the board and returns the acceptance that belongs to it.
-func (w *world) put(user int, chunk board.ChunkID, tile int, colour board.Colour, sent, heard time.Duration) Accepted {
+func (w *world) put(user int, chunk board.ChunkID, tile int, colour board.Colour, sent time.Duration) board.PlaceOutcome {
 	if w.after[chunk] == nil {
 		w.after[chunk] = &Chunk{}
 	}
@@ -39,15 +47,14 @@ func (w *world) put(user int, chunk board.ChunkID, tile int, colour board.Colour
 	w.after[chunk].Tiles[tile] = colour
 	w.turns[user]++
 	w.nonce++
-	w.ledger.Sent(user, w.nonce)
-	return Accepted{
-		User: user, Turn: w.turns[user], Nonce: w.nonce, Chunk: chunk, Sequence: w.after[chunk].Sequence, Tile: tile, Colour: colour, Sent: sent, Heard: heard,
-	}
+	at := chunk.Point(tile)
+	w.account(user).Sent(Placement{Nonce: w.nonce, At: at, Colour: colour, Copies: 1, Sent: sent})
+	return board.PlaceOutcome{Turn: w.turns[user], Nonce: w.nonce, At: at, Colour: colour, Chunk: chunk, Sequence: w.after[chunk].Sequence}
 }
 
-func (w *world) place(user int, chunk board.ChunkID, tile int, colour board.Colour, sent, heard time.Duration) Accepted {
-	a := w.put(user, chunk, tile, colour, sent, heard)
-	w.ledger.Accept(a)
+func (w *world) place(user int, chunk board.ChunkID, tile int, colour board.Colour, sent, heard time.Duration) board.PlaceOutcome {
+	a := w.put(user, chunk, tile, colour, sent)
+	w.account(user).Heard(a, heard)
 	return a
 }
 
@@ -62,10 +69,10 @@ func (w *world) storm() {
 	}
 }
 
-func (w *world) verdict(t *testing.T, sole bool) map[string]measure.Check {
+func (w *world) verdict(t *testing.T, sole bool, seen ...Seen) map[string]measure.Check {
 	t.Helper()
 	checks := map[string]measure.Check{}
-	for _, check := range w.ledger.Verdict(Evidence{Before: w.before, After: w.after, Sole: sole}) {
+	for _, check := range w.ledger.Verdict(Evidence{Before: w.before, After: w.after, Sole: sole, Seen: seen}) {
 		checks[check.Name] = check
 	}
 	if len(checks) != 4 {
@@ -91,8 +98,8 @@ func TestHonestRunPasses(t *testing.T) {
 	w := newWorld()
 	w.storm()
 	onlyFails(t, w.verdict(t, true), "", "")
-	if c := w.ledger.Counts(); c.Accepted != 2000 || c.Doubtful != 0 || c.Users != 100 {
-		t.Errorf("counts %+v, want 2000 accepted of 100 users", c)
+	if c := w.ledger.Counts(); c.Accepted != 2000 || c.Doubtful != 0 {
+		t.Errorf("counts %+v, want 2000 accepted", c)
 	}
 }
 
@@ -129,16 +136,16 @@ func TestExtraTileOverManyAnswers(t *testing.T) {
 func TestExtraTileOfOneTurn(t *testing.T) {
 	w := newWorld()
 	first := w.place(1, 0, 1, 1, 0, time.Millisecond)
-	second := w.put(1, 0, 2, 2, time.Second, time.Second)
+	second := w.put(1, 0, 2, 2, time.Second)
 	second.Turn = first.Turn
-	w.ledger.Accept(second)
+	w.account(1).Heard(second, time.Second)
 	onlyFails(t, w.verdict(t, true), "extra tiles", "1")
 }
 
 func TestExtraTileThatNobodyWasToldOf(t *testing.T) {
 	w := newWorld()
 	w.storm()
-	w.ledger.Refuse(150, w.put(150, 4, 1, 1, 0, 0).Nonce, board.CodeCooldown, true) // refused, and on the board all the same
+	w.refuse(150, w.put(150, 4, 1, 1, 0), board.CodeCooldown) // refused, and on the board all the same
 	onlyFails(t, w.verdict(t, true), "extra tiles", "1")
 	onlyFails(t, w.verdict(t, false), "", "") // it may be somebody else's
 }
@@ -146,10 +153,11 @@ func TestExtraTileThatNobodyWasToldOf(t *testing.T) {
 func TestPlacementInDoubtMayBeOnTheBoardOrNot(t *testing.T) {
 	w := newWorld()
 	w.storm()
-	w.put(150, 4, 1, 1, 0, 0) // sent, on the board, never answered
-	w.ledger.Sent(151, 99)    // sent, not on the board, never answered
-	refused := w.put(152, 4, 2, 1, 0, 0)
-	w.ledger.Refuse(152, refused.Nonce, board.CodeBusy, false) // one copy was turned away, another was not
+	w.put(150, 4, 1, 1, 0)                               // sent, on the board, never answered
+	w.account(151).Sent(Placement{Nonce: 99, Copies: 1}) // sent, not on the board, never answered
+	refused := w.put(152, 4, 2, 1, 0)
+	w.account(152).Sent(Placement{Nonce: refused.Nonce, Copies: 1})
+	w.refuse(152, refused, board.CodeBusy) // one copy was turned away, another was not
 	onlyFails(t, w.verdict(t, true), "", "")
 	if c := w.ledger.Counts(); c.Doubtful != 3 {
 		t.Errorf("%d placements in doubt, want 3", c.Doubtful)
@@ -163,13 +171,13 @@ func TestLostAcknowledgements(t *testing.T) {
 			w.place(150, 40, 1, 1, 0, 1)
 			delete(w.after, 40)
 		},
-		"another colour": func(w *world) { w.after[3].Tiles[w.place(150, 3, 11, 5, 0, 1).Tile] = 6 },
+		"another colour": func(w *world) { w.after[3].Tiles[w.place(150, 3, 11, 5, 0, 1).At.Tile()] = 6 },
 		"a place from before the run": func(w *world) {
-			a := w.put(150, 3, 11, 5, 0, 1)
+			a := w.put(150, 3, 11, 5, 0)
 			w.after[3].Sequence--
 			w.after[3].Tiles[11] = w.before[3].Tiles[11]
 			a.Sequence = 5
-			w.ledger.Accept(a)
+			w.account(150).Heard(a, 1)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -186,35 +194,36 @@ func TestLostAcknowledgements(t *testing.T) {
 func TestColourUnderAnUnknownPlacementIsNotJudged(t *testing.T) {
 	w := newWorld()
 	w.place(1, 3, 11, 5, 0, 1)
-	w.put(2, 3, 11, 6, 0, 1) // in doubt, and painted over it
+	w.put(2, 3, 11, 6, 0) // in doubt, and painted over it
 	w.place(3, 3, 12, 7, 0, 1)
 	onlyFails(t, w.verdict(t, true), "", "")
 }
 
 func TestAnswersThatChange(t *testing.T) {
-	for name, change := range map[string]func(w *world, a Accepted){
-		"another place": func(w *world, a Accepted) {
-			a.Sequence++
-			w.ledger.Accept(a)
-		},
-		"another place, told to another session": func(w *world, a Accepted) { w.ledger.Repeat(a.User, a.Nonce, a.Chunk+1, a.Sequence) },
-		"accepted unasked":                       func(w *world, a Accepted) { w.ledger.Repeat(a.User, 1<<60, a.Chunk, a.Sequence) },
-		"refused after all":                      func(w *world, a Accepted) { w.ledger.Refuse(a.User, a.Nonce, board.CodeCooldown, true) },
+	for name, change := range map[string]func(o *board.PlaceOutcome){
+		"another sequence": func(o *board.PlaceOutcome) { o.Sequence++ },
+		"another chunk":    func(o *board.PlaceOutcome) { o.Chunk++ },
+		"another turn":     func(o *board.PlaceOutcome) { o.Turn++ },
+		"another tile":     func(o *board.PlaceOutcome) { o.At.X++ },
+		"another colour":   func(o *board.PlaceOutcome) { o.Colour++ },
+		"never sent":       func(o *board.PlaceOutcome) { o.Nonce++ },
+		"refused later":    func(o *board.PlaceOutcome) { o.Verdict, o.Code = board.VerdictRefused, board.CodeCooldown },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
 			w.storm()
-			change(w, w.place(150, 0, 1, 1, 0, 1))
+			a := w.place(150, 0, 1, 1, 0, 1)
+			change(&a)
+			w.account(150).Heard(a, 1)
 			onlyFails(t, w.verdict(t, true), "answers that changed", "1")
 		})
 	}
 	w := newWorld()
 	a := w.place(150, 0, 1, 1, 0, 1)
-	w.ledger.Sent(150, a.Nonce) // a late retry
-	w.ledger.Accept(a)
-	w.ledger.Repeat(150, a.Nonce, a.Chunk, a.Sequence)
-	w.ledger.Refuse(150, a.Nonce, board.CodeSuperseded, true)
-	w.ledger.Refuse(150, a.Nonce, board.CodeBusy, true)
+	w.account(150).Sent(Placement{Nonce: a.Nonce, Copies: 3}) // a late retry
+	w.account(150).Heard(a, 1)
+	w.refuse(150, a, board.CodeSuperseded)
+	w.refuse(150, a, board.CodeBusy)
 	onlyFails(t, w.verdict(t, true), "", "")
 	if c := w.ledger.Counts(); c.Accepted != 1 || c.Doubtful != 0 {
 		t.Errorf("counts %+v after retries, want one placement", c)
@@ -225,8 +234,8 @@ func TestSequenceGivenTwice(t *testing.T) {
 	w := newWorld()
 	w.storm()
 	a := w.place(150, 0, 1, 1, 0, 1)
-	a.User, a.Nonce = 151, 77
-	w.ledger.Accept(a)
+	w.after[0].Sequence = a.Sequence - 1
+	w.place(151, 0, 1, 1, 0, 1)
 	onlyFails(t, w.verdict(t, true), "sequence gaps", "1")
 }
 
@@ -234,17 +243,10 @@ func TestAnswerAndFrameMustAgree(t *testing.T) {
 	w := newWorld()
 	w.storm()
 	a := w.place(150, 0, 1, 1, 0, 1)
-	verdict := func(seen Seen) map[string]measure.Check {
-		checks := map[string]measure.Check{}
-		for _, check := range w.ledger.Verdict(Evidence{Before: w.before, After: w.after, Sole: true, Seen: []Seen{seen}}) {
-			checks[check.Name] = check
-		}
-		return checks
-	}
 	seen := Seen{Chunk: a.Chunk, Sequence: a.Sequence, Tile: 1, Colour: 1}
-	onlyFails(t, verdict(seen), "", "")
+	onlyFails(t, w.verdict(t, true, seen), "", "")
 	seen.Colour++
-	onlyFails(t, verdict(seen), "sequence gaps", "1")
+	onlyFails(t, w.verdict(t, true, seen), "sequence gaps", "1")
 }
 
 func TestDivergence(t *testing.T) {

@@ -37,34 +37,45 @@ type Seen struct {
 	Colour   board.Colour
 }
 
-// Verdict judges the ledger: extra tiles, lost acknowledgements, changed answers, sequence gaps, one check each.
+// acceptance is an accepted placement with its user.
+type acceptance struct {
+	User board.UserID
+	Placement
+}
+
+// place is a position in the order of a chunk.
+type place struct {
+	chunk    board.ChunkID
+	sequence uint64
+}
+
+// Verdict returns the checks of the invariants I1 to I4, in that order: extra tiles, lost acknowledgements, changed answers, sequence gaps.
 func (l *Ledger) Verdict(e Evidence) []measure.Check {
 	var extra, changed findings
-	var all []Accepted
-	doubtful := 0
-	l.each(func(_ int, a *account) {
-		list := make([]Accepted, 0, len(a.accepted))
-		for _, accepted := range a.accepted {
-			list = append(list, accepted)
+	var all []acceptance
+	for user, a := range l.locked {
+		first := len(all)
+		for _, p := range a.placements {
+			if p.Accepted() {
+				all = append(all, acceptance{user, p})
+			}
 		}
-		extraTiles(list, l.cooldown, &extra)
-		all = append(all, list...)
-		doubtful += len(a.doubtful)
+		extraTiles(all[first:], l.Cooldown, &extra)
 		for _, what := range a.changed {
-			changed.add("%s", what)
+			changed.add("user %s: %s", user, what)
 		}
-	})
+	}
 	var gaps, lost findings
 	taken := duplicates(all, &gaps)
 	for _, seen := range e.Seen {
-		if a := taken[place{seen.Chunk, seen.Sequence}]; a != nil && (a.Tile != seen.Tile || a.Colour != seen.Colour) {
+		if a := taken[place{seen.Chunk, seen.Sequence}]; a != nil && (a.At.Tile() != seen.Tile || a.Colour != seen.Colour) {
 			gaps.add("chunk %d sequence %d was answered as tile %d colour %d and sent to listeners as tile %d colour %d",
-				seen.Chunk, seen.Sequence, a.Tile, a.Colour, seen.Tile, seen.Colour)
+				seen.Chunk, seen.Sequence, a.At.Tile(), a.Colour, seen.Tile, seen.Colour)
 		}
 	}
 	lostAcknowledgements(all, taken, e, &lost)
 	if e.Sole {
-		unexplained(taken, doubtful, e, &extra)
+		unexplained(taken, l.Counts().Doubtful, e, &extra)
 	}
 	return []measure.Check{
 		extra.check("extra tiles"), lost.check("lost acknowledgements"), changed.check("answers that changed"), gaps.check("sequence gaps"),
@@ -83,18 +94,18 @@ const (
 // ignored when checking later ones. A second placement in one turn is also an extra tile.
 //
 // The server uses a wall clock in whole milliseconds, so the check allows clockDrift and one clockStep in total.
-func extraTiles(list []Accepted, cooldown time.Duration, extra *findings) {
-	slices.SortFunc(list, func(p, q Accepted) int { return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.Heard, q.Heard)) })
+func extraTiles(list []acceptance, cooldown time.Duration, extra *findings) {
+	slices.SortFunc(list, func(p, q acceptance) int { return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.Heard, q.Heard)) })
 	counted := 0
 	latest := time.Duration(0) // over the counted ones so far: the latest of (Sent - index x cooldown)
 	for i, a := range list {
 		if i > 0 && a.Turn != 0 && a.Turn == list[i-1].Turn {
-			extra.add("user %d placed twice in turn %d", a.User, a.Turn)
+			extra.add("user %s placed twice in turn %d", a.User, a.Turn)
 			continue
 		}
 		step := time.Duration(counted) * cooldown
 		if early := latest - (a.Heard + a.Heard/clockDrift + clockStep - step); counted > 0 && early > 0 {
-			extra.add("user %d: turn %d was on the board %v too early at least", a.User, a.Turn, early)
+			extra.add("user %s: turn %d was on the board %v too early at least", a.User, a.Turn, early)
 			continue
 		}
 		if counted == 0 || a.Sent-step > latest {
@@ -105,13 +116,13 @@ func extraTiles(list []Accepted, cooldown time.Duration, extra *findings) {
 }
 
 // duplicates indexes the acceptances by chunk and sequence, and reports sequences that were assigned twice.
-func duplicates(all []Accepted, gaps *findings) map[place]*Accepted {
-	taken := make(map[place]*Accepted, len(all))
+func duplicates(all []acceptance, gaps *findings) map[place]*acceptance {
+	taken := make(map[place]*acceptance, len(all))
 	for i := range all {
 		a := &all[i]
-		at := place{a.Chunk, a.Sequence}
+		at := place{a.At.Chunk(), a.Sequence}
 		if other := taken[at]; other != nil {
-			gaps.add("chunk %d sequence %d was given to user %d and to user %d", a.Chunk, a.Sequence, other.User, a.User)
+			gaps.add("chunk %d sequence %d was given to user %s and to user %s", a.At.Chunk(), a.Sequence, other.User, a.User)
 			continue
 		}
 		taken[at] = a
@@ -121,14 +132,14 @@ func duplicates(all []Accepted, gaps *findings) map[place]*Accepted {
 
 // lostAcknowledgements finds acceptances that the board does not show. It checks colours only above a chunk's highest unacknowledged
 // sequence, since that placement may have overwritten earlier ones.
-func lostAcknowledgements(all []Accepted, taken map[place]*Accepted, e Evidence, lost *findings) {
+func lostAcknowledgements(all []acceptance, taken map[place]*acceptance, e Evidence, lost *findings) {
 	for _, a := range all {
-		after := e.After[a.Chunk]
-		switch before := e.Before[a.Chunk]; {
+		after := e.After[a.At.Chunk()]
+		switch before := e.Before[a.At.Chunk()]; {
 		case after == nil || after.Sequence < a.Sequence:
-			lost.add("chunk %d sequence %d of user %d is not on the board, which ends at %d", a.Chunk, a.Sequence, a.User, after.sequence())
+			lost.add("chunk %d sequence %d of user %s is not on the board, which ends at %d", a.At.Chunk(), a.Sequence, a.User, after.sequence())
 		case a.Sequence <= before.sequence():
-			lost.add("chunk %d sequence %d of user %d had been given before the run", a.Chunk, a.Sequence, a.User)
+			lost.add("chunk %d sequence %d of user %s had been given before the run", a.At.Chunk(), a.Sequence, a.User)
 		}
 	}
 	for chunk, after := range e.After {
@@ -138,19 +149,19 @@ func lostAcknowledgements(all []Accepted, taken map[place]*Accepted, e Evidence,
 			if a == nil {
 				break // what lies below may have been painted over by this one
 			}
-			if shown[a.Tile] {
+			if shown[a.At.Tile()] {
 				continue
 			}
-			shown[a.Tile] = true
-			if got := after.Tiles[a.Tile]; got != a.Colour {
-				lost.add("tile %v shows colour %d instead of %d, placed last by user %d", chunk.Point(a.Tile), got, a.Colour, a.User)
+			shown[a.At.Tile()] = true
+			if got := after.Tiles[a.At.Tile()]; got != a.Colour {
+				lost.add("tile %v shows colour %d instead of %d, placed last by user %s", a.At, got, a.Colour, a.User)
 			}
 		}
 	}
 }
 
 // unexplained counts sequence numbers without an acceptance, minus the unanswered placements that may account for them.
-func unexplained(taken map[place]*Accepted, doubtful int, e Evidence, extra *findings) {
+func unexplained(taken map[place]*acceptance, doubtful int, e Evidence, extra *findings) {
 	holes := 0
 	example := ""
 	for chunk, after := range e.After {
