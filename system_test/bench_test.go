@@ -25,7 +25,7 @@ func TestBenchOverCassandra(t *testing.T) {
 		t.Fatal(err)
 	}
 	bench := filepath.Join(t.TempDir(), "bench")
-	if out, err := exec.Command("go", "build", "-o", bench, "github.com/placed-board/placed/bench").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", bench, "github.com/placed-board/placed/bench").CombinedOutput(); err != nil {
 		t.Fatalf("build bench: %v\n%s", err, out)
 	}
 	storm := []string{"--users", "50", "--listeners", "3", "--warmup", "500ms"}

@@ -28,7 +28,8 @@ import (
 // Timeouts and limits. They allow for a busy machine.
 const (
 	cassandraWithin = 3 * time.Minute
-	takeOverWithin  = 30 * time.Second // of a dead node's share; on a quiet machine about 2 s
+	takeOverWithin  = 30 * time.Second      // of a dead node's share; on a quiet machine about 2 s
+	scrapePause     = 50 * time.Millisecond // between two polls of /metrics, which are expensive
 	clusterNodes    = 3
 )
 
@@ -43,8 +44,7 @@ var clusterKills = func() int {
 // nodesOfBoard is one Cassandra node with several placed nodes on it.
 type nodesOfBoard struct {
 	t        *testing.T
-	hosts    []string // of Cassandra, as the nodes reach it
-	reached  []string // and as the test does
+	hosts    []string // of Cassandra
 	keyspace string
 	setup    setup
 	gossip   []string // of all nodes that there ever were
@@ -53,14 +53,12 @@ type nodesOfBoard struct {
 
 // setup says what a board of several nodes runs on. Its zero value is usable.
 type setup struct {
-	nodes  int                    // 0: clusterNodes
-	flags  []string               // of each node, beyond those that make it one of the cluster
-	env    []string               // of each node
-	binary func() (string, error) // nil: the program as it is released
-	// hosts are Cassandra's addresses for the nodes; the default is the shared Cassandra. reached are its addresses for the test; the
-	// default is hosts.
-	hosts, reached []string
-	arrange        func(i int, n *node) // changes a node before its first start
+	nodes   int                    // 0: clusterNodes
+	flags   []string               // of each node, beyond those that make it one of the cluster
+	env     []string               // of each node
+	binary  func() (string, error) // nil: the program as it is released
+	hosts   []string               // of Cassandra; nil: the shared one
+	arrange func(i int, n *node)   // changes a node before its first start
 }
 
 // sharedCassandra starts one Cassandra for all tests that do not disrupt it. Each test has its own keyspace.
@@ -103,10 +101,7 @@ func startCluster(t *testing.T, o setup) *nodesOfBoard {
 	if mutant, ok := os.LookupEnv("PLACED_SYSTEM_MUTANT"); ok && o.binary == nil {
 		o.binary, o.env = mutated, append(slices.Clone(o.env), "PLACED_MUTANT="+mutant)
 	}
-	c := &nodesOfBoard{t: t, hosts: o.hosts, reached: o.reached, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
-	if len(c.reached) == 0 {
-		c.reached = c.hosts
-	}
+	c := &nodesOfBoard{t: t, hosts: o.hosts, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
 	nodes := cmp.Or(o.nodes, clusterNodes)
 	for range nodes {
 		c.gossip = append(c.gossip, freeAddress(t))
@@ -166,7 +161,11 @@ func (c *nodesOfBoard) running() []*node {
 func (c *nodesOfBoard) sees(n *node, members int) {
 	c.t.Helper()
 	eventually(c.t, takeOverWithin, fmt.Sprintf("%d members", members), func() bool {
-		return n.metrics()[`placed_cluster_members{state="serving"}`] == float64(members)
+		if n.metrics()[`placed_cluster_members{state="serving"}`] == float64(members) {
+			return true
+		}
+		pause(c.t.Context(), scrapePause)
+		return false
 	})
 }
 
@@ -229,7 +228,7 @@ func unlike(n *node, body *wire.BoardBody) string {
 func (c *nodesOfBoard) journals() *journals {
 	c.t.Helper()
 	config := cassandra.DefaultConfig()
-	config.Hosts, config.Keyspace, config.Log = c.reached, c.keyspace, slog.New(slog.DiscardHandler)
+	config.Hosts, config.Keyspace, config.Log = c.hosts, c.keyspace, slog.New(slog.DiscardHandler)
 	st, err := cassandra.Open(c.t.Context(), config)
 	if err != nil {
 		c.t.Fatal(err)

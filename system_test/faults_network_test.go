@@ -3,19 +3,15 @@
 package system_test
 
 import (
-	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/placed-board/placed/internal/testcert"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/internal/testproxy"
 )
 
 // networkScenarios cut nodes off from each other and from the store.
@@ -98,7 +94,7 @@ var (
 // cuts lets people place on three nodes with an address each, and cuts and heals their network in several ways.
 func (f *trial) cuts(ways ...cutting) {
 	w := newNetwork(f.t, clusterNodes)
-	f.begin(w.setup(), usual())
+	f.begin(w.setup(f.t), usual())
 	f.resizing(time.Second)
 	for _, way := range ways {
 		f.cut(w, way)
@@ -182,44 +178,40 @@ func (w *network) fromStore(node int) []drop {
 	}
 }
 
-// setup starts a Cassandra for the network and says how nodes run in it: with keys for gossip and certificates for messages,
-// since they are not on the loopback interface.
-func (w *network) setup() setup {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), cassandraWithin)
-	defer cancel()
-	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: w.t.TempDir(), ListenAddress: w.home()})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.t.Cleanup(func() { _ = server.Kill() })
-	if _, w.storePort, err = net.SplitHostPort(server.Addr()); err != nil {
-		w.t.Fatal(err)
-	}
-	secrets := w.t.TempDir()
-	keys := filepath.Join(secrets, "gossip-keys")
-	key := make([]byte, 32)
-	_, _ = rand.Read(key)
-	if err := os.WriteFile(keys, []byte(hex.EncodeToString(key)+"\n"), 0o600); err != nil {
-		w.t.Fatal(err)
-	}
-	authority := testcert.NewAuthority(w.t, secrets)
+// setup makes the shared Cassandra reachable from the network, and runs each node in its namespace.
+func (w *network) setup(t *testing.T) setup {
+	t.Helper()
+	store := testproxy.NewOn(t, w.home(), sharedHost(t)).Addr()
+	_, w.storePort, _ = net.SplitHostPort(store)
 	var join []string
 	for i := range w.nodes {
 		join = append(join, net.JoinHostPort(w.address(i), gossipPort))
 	}
-	return setup{hosts: []string{server.Addr()}, arrange: func(i int, n *node) {
-		n.within = w.within(i)
-		n.url, n.adminURL = "http://"+net.JoinHostPort(w.address(i), publicPort), "http://"+net.JoinHostPort(w.address(i), adminPort)
+	gossip, _ := clusterKeys(t, "01")
+	authority := testcert.NewAuthority(t, t.TempDir())
+	return setup{hosts: []string{store}, flags: gossip, arrange: func(i int, n *node) {
 		cert, key := authority.Sign(fmt.Sprintf("node-%d", i), "placed")
-		for flag, value := range map[string]string{
-			"--gossip-listen": join[i], "--remote-listen": net.JoinHostPort(w.address(i), messagePort), "--join": strings.Join(join, ","),
-			"--gossip-keys": keys, "--cluster-cert": cert, "--cluster-key": key, "--cluster-ca": authority.File,
-		} {
-			n.setFlag(flag, value)
-		}
-		n.setFlag("--unlimited", w.home()) // the storm signs in several times under each name
+		n.flags = append(n.flags, "--cluster-cert", cert, "--cluster-key", key, "--cluster-ca", authority.File)
+		w.host(i, n)
+		w.listen(i, n)
+		n.setFlag("--join", strings.Join(join, ","))
 	}}
+}
+
+// host makes n run in namespace i, and returns it.
+func (w *network) host(i int, n *node) *node {
+	n.within = w.within(i)
+	n.url, n.adminURL = "http://"+net.JoinHostPort(w.address(i), publicPort), "http://"+net.JoinHostPort(w.address(i), adminPort)
+	n.setFlag("--unlimited", w.home()) // the storm signs in several times under each name
+	return n
+}
+
+// listen gives n the usual cluster ports of namespace i, and returns its --remote-listen.
+func (w *network) listen(i int, n *node) string {
+	remote := net.JoinHostPort(w.address(i), messagePort)
+	n.setFlag("--gossip-listen", net.JoinHostPort(w.address(i), gossipPort))
+	n.setFlag("--remote-listen", remote)
+	return remote
 }
 
 // setFlag gives a flag of the process another value, from its next start on.

@@ -5,10 +5,8 @@ package system_test
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -256,16 +254,7 @@ func (f *trial) odd(n *node, ahead float64) {
 }
 
 // reasons returns why a node is not ready.
-func (n *node) reasons() string {
-	answer, err := http.Get(n.url + "/readyz")
-	if err != nil {
-		return ""
-	}
-	defer answer.Body.Close()
-	var r board.Readiness
-	_ = json.NewDecoder(answer.Body).Decode(&r)
-	return strings.Join(r.Reasons, "; ")
-}
+func (n *node) reasons() string { return strings.Join(readyReasons(n.t, n), "; ") }
 
 // stormLength is how long the long storm takes; PLACED_SYSTEM_STORM sets it.
 var stormLength = func() time.Duration {

@@ -52,14 +52,8 @@ func proxiedSetup(t *testing.T) (setup, *[clusterNodes]*testproxy.Proxy) {
 		proxies[i] = testproxy.New(t, host)
 	}
 	return setup{
-		flags: []string{"--cassandra-timeout", storeTimeout.String()},
-		arrange: func(i int, n *node) {
-			for f, flag := range n.flags {
-				if flag == "--cassandra-hosts" {
-					n.flags[f+1] = proxies[i].Addr()
-				}
-			}
-		},
+		flags:   []string{"--cassandra-timeout", storeTimeout.String()},
+		arrange: func(i int, n *node) { n.setFlag("--cassandra-hosts", proxies[i].Addr()) },
 	}, &proxies
 }
 
@@ -216,7 +210,7 @@ func (f *trial) refuses(users []*user) {
 }
 
 // readyReasons are what readyz gives; none when the node is ready.
-func readyReasons(t *testing.T, n *node) []string {
+func readyReasons(t testing.TB, n *node) []string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()

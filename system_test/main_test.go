@@ -53,7 +53,7 @@ func run(m *testing.M) int {
 }
 
 func build(path string, flags ...string) error {
-	args := append([]string{"build", "-o", path}, flags...)
+	args := append([]string{"build", "-ldflags=-w", "-o", path}, flags...) // linking is faster without DWARF
 	out, err := exec.Command("go", append(args, "github.com/placed-board/placed/cmd/placed")...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("build placed: %w\n%s", err, out)

@@ -68,6 +68,7 @@ func writeOverlay(dir string) (string, error) {
 
 // TestMutantsBuild finds patches that no longer fit the product's code, before somebody runs the long TestMutants.
 func TestMutantsBuild(t *testing.T) {
+	t.Parallel()
 	if _, err := mutated(); err != nil {
 		t.Fatal(err)
 	}

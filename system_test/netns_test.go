@@ -42,7 +42,7 @@ type network struct {
 	number int
 	nodes  int
 
-	storePort string // of Cassandra, once setup has started it
+	storePort string // of the proxy in front of Cassandra; set by setup
 }
 
 // newNetwork removes leftover networks and creates one for that many nodes. It is removed when the test ends.
@@ -109,7 +109,7 @@ func inSpace(space string, args ...string) []string {
 	return append([]string{"-n", space}, args...)
 }
 
-// home is the address of the test itself, where a Cassandra may listen.
+// home is the address of the test itself.
 func (w *network) home() string { return fmt.Sprintf("198.18.%d.1", w.number) }
 
 // address is that of a node.
