@@ -41,7 +41,7 @@ var clusterKills = func() int {
 	return 1
 }()
 
-// nodesOfBoard is one Cassandra node with several placed nodes on it.
+// nodesOfBoard are the nodes that serve one board. Without hosts, the first has the embedded store and the others are its edges.
 type nodesOfBoard struct {
 	t        *testing.T
 	hosts    []string // of Cassandra
@@ -180,8 +180,7 @@ func (c *nodesOfBoard) usersOf(s *storm, without *node) []*user {
 	return users
 }
 
-// judge ends a scenario as storm.judge does, for every node that runs, with the journals read from Cassandra.
-// It returns those journals.
+// judge ends a scenario as storm.judge does, for every node that runs. It returns the journals.
 func (c *nodesOfBoard) judge(s *storm) *journals {
 	c.t.Helper()
 	s.stop()
@@ -227,6 +226,9 @@ func unlike(n *node, body *wire.BoardBody) string {
 
 func (c *nodesOfBoard) journals() *journals {
 	c.t.Helper()
+	if c.hosts == nil {
+		return readJournals(c.t, c.list[0].dir)
+	}
 	config := cassandra.DefaultConfig()
 	config.Hosts, config.Keyspace, config.Log = c.hosts, c.keyspace, slog.New(slog.DiscardHandler)
 	st, err := cassandra.Open(c.t.Context(), config)

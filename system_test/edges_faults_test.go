@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,10 +30,7 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 		s.everyone()
 		end()
 		for _, edge := range edges {
-			eventually(t, moreWithin, "the edge to miss its owner", func() bool {
-				metrics := edge.metrics()
-				return metrics["placed_edge_connected"] == 0 && metrics[`placed_cluster_members{state="serving"}`] == 0
-			})
+			edge.awaitOwnerLost()
 		}
 		edges[0].awaitLog("store health changed")
 		placeUntil(t, idle, board.Point{}, 1, board.CodeBusy)
@@ -50,12 +46,18 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 	}
 	s.everyone()
 	o.awaitEdges(2)
-	for _, session := range s.sessions() {
-		if stats := session.Stats(); stats.Connects != 1 {
-			t.Errorf("a session of %q connected %d times", session.User(), stats.Connects)
-		}
-	}
+	s.stayedConnected()
 	s.judge()
+}
+
+// awaitOwnerLost waits until an edge reports that it cannot reach its owner. The edge must not start serving in its place.
+func (n *node) awaitOwnerLost() {
+	n.t.Helper()
+	eventually(n.t, moreWithin, "the edge to miss its owner", func() bool {
+		pause(n.t.Context(), scrapePause)
+		metrics := n.metrics()
+		return metrics["placed_edge_connected"] == 0 && metrics[`placed_cluster_members{state="serving"}`] == 0
+	})
 }
 
 // TestEdgeIsKilledAndPaused kills an edge in a storm, and then pauses it until the owner takes it for dead, as if its machine slept.
@@ -130,9 +132,7 @@ func TestEdgesAndACopiedDirectory(t *testing.T) {
 	t.Parallel()
 	o, second := startOwner(t), newOwner(t)
 	o.stop()
-	if out, err := exec.Command("cp", "-pR", o.dir, second.dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	command(t, "", "cp", "-pR", o.dir, second.dir)
 	o.start()
 	edge := o.startEdge()
 	second.refusesToStart("is a copy of the board that " + o.remote + " is serving")
@@ -212,6 +212,20 @@ func TestEdgesThatDoNotFit(t *testing.T) {
 	}
 	o.awaitEdges(1)
 	placeUntil(t, edge.connect(client.Options{Name: "ada"}), board.Point{}, 1, board.CodeOK)
+}
+
+// TestEdgeFindsAnotherBoard: if another board takes the owner's address, a running edge exits instead of sending its people there.
+func TestEdgeFindsAnotherBoard(t *testing.T) {
+	t.Parallel()
+	o := startOwner(t)
+	edge := o.startEdge()
+	o.kill()
+	o.dir, o.env = filepath.Join(t.TempDir(), "other"), nil
+	o.start()
+	if code := edge.awaitEnd(moreWithin); code != 1 || !edge.says("that board has another session key") {
+		t.Errorf("exit code %d, want 1 and an error about the session key", code)
+	}
+	o.awaitEdges(0)
 }
 
 // TestOpenFileLimit: a node says how many sessions its files allow, and refuses more instead of starving its store.

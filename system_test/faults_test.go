@@ -21,8 +21,8 @@ type scenario struct {
 	run   func(*trial)
 }
 
-// scenarios lists all scenarios: faults of processes, the network and the store, and overload.
-var scenarios = slices.Concat(ownerScenarios, processScenarios, networkScenarios, storeScenarios, overloadScenarios)
+// scenarios lists all scenarios: faults of processes, the network, edges and the store, and overload.
+var scenarios = slices.Concat(ownerScenarios, processScenarios, networkScenarios, edgeScenarios, storeScenarios, overloadScenarios)
 
 var (
 	long         = os.Getenv("PLACED_SYSTEM_LONG") != ""
@@ -37,7 +37,7 @@ type trial struct {
 	t     *testing.T
 	name  string
 	c     *nodesOfBoard
-	s     *storm // set under mu, by use
+	s     *storm // set under mu, by stormOn
 	began time.Time
 	calm  func() // ends what resizing does; nil: nothing
 
@@ -73,9 +73,16 @@ func (f *trial) begin(o setup, l workload) {
 // use lets people place on a cluster that runs, and returns when everybody has.
 func (f *trial) use(c *nodesOfBoard, l workload) {
 	f.t.Helper()
-	s := startStormOn(f.t, c.list, l)
+	f.c = c
+	f.stormOn(c.list, l)
+}
+
+// stormOn lets people place through some of the nodes, and returns when everybody has.
+func (f *trial) stormOn(nodes []*node, l workload) {
+	f.t.Helper()
+	s := startStormOn(f.t, nodes, l)
 	f.mu.Lock()
-	f.c, f.s = c, s
+	f.s = s
 	f.mu.Unlock()
 	s.everyone()
 }

@@ -30,12 +30,9 @@ func TestPauseInAStorm(t *testing.T) {
 	s.more(200)
 	resent := uint64(0)
 	for _, session := range s.sessions() {
-		stats := session.Stats()
-		resent += stats.PlacesResent
-		if stats.Losses > 0 || stats.Connects != 1 {
-			t.Errorf("a session of %q lost its connection %d times", session.User(), stats.Losses)
-		}
+		resent += session.Stats().PlacesResent
 	}
+	s.stayedConnected()
 	if resent == 0 {
 		t.Error("nobody sent a placement again")
 	}

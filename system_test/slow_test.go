@@ -67,11 +67,7 @@ func TestSlowReaders(t *testing.T) {
 	slow.Resume()
 	s.everyone()
 	s.stop()
-	for _, session := range s.sessions() {
-		if stats := session.Stats(); stats.Losses > 0 || stats.Connects != 1 {
-			t.Errorf("a session of %q was disconnected %d times", session.User(), stats.Losses)
-		}
-	}
+	s.stayedConnected()
 	t.Logf("%d frames and %d placements in %v beside full sockets", frames, accepted, slowFor)
 	s.judge()
 }

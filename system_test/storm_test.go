@@ -349,6 +349,16 @@ func (s *storm) keptBoards() {
 	}
 }
 
+// stayedConnected checks that no session has lost its connection.
+func (s *storm) stayedConnected() {
+	s.t.Helper()
+	for _, session := range s.sessions() {
+		if stats := session.Stats(); stats.Losses > 0 || stats.Connects != 1 {
+			s.t.Errorf("a session of %q was disconnected %d times", session.User(), stats.Losses)
+		}
+	}
+}
+
 // stop ends the placing: every user has the final answer to the last placement.
 func (s *storm) stop() {
 	s.t.Helper()
