@@ -120,6 +120,22 @@ func (f *trial) judge() {
 	f.judged = true
 }
 
+// checkAborted checks the journals of a trial that gave up, for example because a user was stuck. They often show the cause.
+func (f *trial) checkAborted() {
+	if f.judged || f.s == nil {
+		return
+	}
+	f.s.loop()
+	f.s.closeSessions()
+	f.s.stop()
+	for _, n := range f.c.running() {
+		n.kill()
+	}
+	j := f.c.journals()
+	j.told(f.t, f.s.ledger)
+	j.throttle(f.t, f.s.ledger)
+}
+
 // linear checks the histories of the trial.
 func (f *trial) linear(j *journals) {
 	f.t.Helper()
@@ -164,6 +180,7 @@ func TestFaults(t *testing.T) {
 			t.Logf("scenario %d of %d", i+1, len(chosen))
 			defer report.add(f)
 			defer f.progress()()
+			defer f.checkAborted()
 			s.run(f)
 			if !f.judged {
 				t.Error("the scenario ends without a judgement")

@@ -13,6 +13,7 @@
 package system_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -36,7 +37,7 @@ func run(m *testing.M) int {
 		return 1
 	}
 	defer os.RemoveAll(dir)
-	binaries = dir
+	binaries = cmp.Or(os.Getenv("PLACED_SYSTEM_BINARIES"), dir) // the children of TestMutants share them, which saves linking
 	if err := build(placed()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1

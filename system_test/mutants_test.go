@@ -120,7 +120,7 @@ func tryMutant(t *testing.T, host, mutant, scenario string) (violated []string, 
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestFaults$", "-test.v", "-test.timeout="+mutantWithin.String())
 	cmd.Env = append(os.Environ(), "PLACED_SYSTEM_MUTANT="+mutant, "PLACED_SYSTEM_SCENARIO="+scenario, "PLACED_SYSTEM_CASSANDRA="+host,
-		"PLACED_SYSTEM_REPORT="+report, "PLACED_SYSTEM_MUTANTS=")
+		"PLACED_SYSTEM_REPORT="+report, "PLACED_SYSTEM_BINARIES="+binaries, "PLACED_SYSTEM_MUTANTS=")
 	out, err := cmd.CombinedOutput()
 	text, readErr := os.ReadFile(report)
 	if readErr != nil {

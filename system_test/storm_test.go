@@ -213,6 +213,9 @@ func (s *storm) place(loop context.Context, u *user) {
 		if errors.Is(err, context.DeadlineExceeded) && s.load.hasty > 0 || errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil {
 			continue
 		}
+		if errors.Is(err, client.ErrClosed) && loop.Err() != nil {
+			return // the test was aborted
+		}
 		if err != nil {
 			s.violated("I8", "user %s: no final answer: %v (%+v)", u.name, err, o)
 			return
