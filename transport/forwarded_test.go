@@ -82,7 +82,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	first := h.dial(from)
 	h.dial(from)
 	_, res, err := h.tryDial(from)
-	if err == nil || res == nil || res.StatusCode != 429 {
+	if err == nil || res == nil || res.StatusCode != 429 || res.Header.Get("Retry-After") == "" {
 		t.Fatalf("a third session: %v %v", res, err)
 	}
 	for range 2 {

@@ -121,9 +121,7 @@ func (l *Peers) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.Pro
 	}
 	if peer.over {
 		w.Header().Set("Connection", "close")
-		p := problem.New(problem.Connections, "")
-		p.RetryAfterMs = problem.RetryMsDefault
-		return p
+		return problem.New(problem.Connections, "")
 	}
 	if wait, ok := l.requests(peer.Addr, time.Now(), 1); !ok {
 		return problem.Rate(wait)

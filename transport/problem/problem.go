@@ -107,10 +107,14 @@ var ownProblems = map[string]struct {
 // RetryMsDefault is the retry hint of busy answers without a better one.
 const RetryMsDefault = 1000
 
-// New returns the problem with one of our own codes.
+// New returns the problem with one of our own codes. A 429 always says when to retry.
 func New(code, detail string) *Problem {
 	own := ownProblems[code]
-	return &Problem{Type: "urn:placed:problem:" + code, Title: own.title, Status: own.status, Code: code, Detail: detail}
+	p := &Problem{Type: "urn:placed:problem:" + code, Title: own.title, Status: own.status, Code: code, Detail: detail}
+	if p.Status == http.StatusTooManyRequests {
+		p.RetryAfterMs = RetryMsDefault
+	}
+	return p
 }
 
 // Refusal returns the problem for a refusal of the board. A temporary refusal always says when to retry.

@@ -47,9 +47,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 	}
 	from := s.deps.Peers.Of(r)
 	if !s.deps.Peers.Admit(from) {
-		p := problem.New(problem.Connections, "")
-		p.RetryAfterMs = problem.RetryMsDefault
-		return p
+		return problem.New(problem.Connections, "")
 	}
 	session := &textSession{session: session{server: s, isText: true, unlimited: from.Unlimited}, leave: leave}
 	var refused *problem.Problem
