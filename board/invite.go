@@ -17,6 +17,7 @@ type Invite struct {
 	UsedMs    int64  `json:"used_ms,omitempty"`    // its first use; 0: not used
 	RevokedMs int64  `json:"revoked_ms,omitempty"` // 0: not revoked
 	Role      Role   `json:"role,omitempty"`
+	HadRole   bool   `json:"-"`                 // it has a role or has ever had one
 	WaitMs    int64  `json:"wait_ms,omitempty"` // the newcomers' wait, counted from AtMs
 	// SignIn is the sign-in mode in which the name was claimed; the entry is valid only in that mode. It is "" for a host's invite.
 	SignIn string `json:"sign_in,omitempty"`

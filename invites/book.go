@@ -94,6 +94,7 @@ func (b *Book) applyTo(e *event, i int) (gone board.UserID) {
 		entry.RevokedMs = e.AtMs
 		return entry.Name
 	}
+	entry.HadRole = entry.HadRole || entry.Role != board.RoleNone
 	if entry.Name != "" || len(e.Names) == 0 {
 		return ""
 	}

@@ -177,6 +177,7 @@ func TestDeskKeepsLinksPersonal(t *testing.T) {
 	n.open(link).overview()
 	for _, r := range []reply{
 		hal.desk("GET", "/moderators", ""), hal.desk("GET", "/invites", ""), hal.desk("POST", "/moderators", `{"name":"Ada","role":"host"}`),
+		hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`), hal.desk("GET", "/invites", ""),
 	} {
 		if strings.Contains(string(r.want(200, "Ada").body), auth.InviteMark) {
 			t.Errorf("%s lets one host sign in as another: %s", r.request, r.body)
@@ -188,7 +189,7 @@ func TestDeskKeepsLinksPersonal(t *testing.T) {
 	hal.desk("POST", "/invites", `{"names":["Zoe"]}`).want(201, auth.InviteMark)
 	hal.desk("POST", "/invites/revoke", `{"invites":["Zoe"]}`).want(200)
 	hal.desk("POST", "/room", `{"on":true}`).want(200)
-	if got, want := hal.log(), []string{"Hal role Ada", "Hal role Ada", "Hal invite Zoe", "Hal revoke Zoe", "Hal room on"}; !slices.Equal(got, want) {
+	if got, want := hal.log(), []string{"Hal role Ada", "Hal role Ada", "Hal role Ada", "Hal invite Zoe", "Hal revoke Zoe", "Hal room on"}; !slices.Equal(got, want) {
 		t.Errorf("log: %q, want %q", got, want)
 	}
 }

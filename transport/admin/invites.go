@@ -138,8 +138,8 @@ type Invitation struct {
 	Link  string `json:"link,omitempty"` // only for a valid invite
 }
 
-// invitations adds states and links. The desk never shows a used link that has a role: a host could act under that name, even after
-// losing their own role.
+// invitations adds states and links. The desk never shows a used link that has or had a role. Otherwise a host could
+// remove the role, copy the link, restore the role, and act under that name.
 func (a *API) invitations(r *http.Request, invites []board.Invite) []Invitation {
 	_, atDesk := CallerOf(r)
 	now, mode := time.Now().UnixMilli(), a.deps.Auth.Mode()
@@ -149,7 +149,7 @@ func (a *API) invitations(r *http.Request, invites []board.Invite) []Invitation 
 		if i.RevokedMs == 0 && i.SignIn != "" && i.SignIn != string(mode) {
 			v.State = "expired" // it was claimed in another sign-in mode
 		}
-		secret := atDesk && i.Role != board.RoleNone && i.UsedMs != 0
+		secret := atDesk && i.HadRole && i.UsedMs != 0
 		if !secret && mode.HasLinks() && (v.State == "open" || v.State == "used") {
 			v.Link = a.deps.Auth.Link(i.ID)
 		}

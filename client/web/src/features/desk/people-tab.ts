@@ -92,7 +92,7 @@ async function addModerator(desk: Desk, name: string, role: string): Promise<voi
 }
 
 function invites(desk: Desk, all: Invite[]): Child[] {
-  const valid = all.filter((i) => i.link && !i.role).reverse();
+  const valid = all.filter((i) => (i.state === "open" || i.state === "used") && !i.role).reverse();
   const unused = valid.filter((i) => i.state === "open");
   const count = numberInput(1, 1, INVITES_MAX);
   const create = async () => {
