@@ -35,7 +35,7 @@ func (s *Server) assemble() error {
 	})
 	s.desk = desk.New(desk.Deps{
 		Admin: s.adminAPI, Auth: s.auth, Peers: s.peers, Problems: s.problems,
-		Board: deps.Board, Users: deps.Placer, Audit: deps.Admin, Records: deps.Invites,
+		Board: deps.Board, History: deps.History, Users: deps.Placer, Audit: deps.Admin, Records: deps.Invites,
 		Status: s.status, GuestURL: s.guestURL, Timeout: cfg.ReadTimeout,
 	})
 	if err := set.Err(); err != nil {

@@ -265,6 +265,20 @@ func TestDeskBadReports(t *testing.T) {
 	n.operator.send("GET", "/admin/v1/reports", "").want(200, "[]")
 }
 
+func TestDeskReportOfARestoredTile(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	ada, ann, troll := n.staff("Ada", board.RoleModerator), n.player("ann"), n.player("troll")
+	n.player("bob").paint(0, 0, 5)
+	troll.paint(0, 0, 9)
+	troll.paint(1, 0, 9)
+	n.awaitRow(9, 9)
+	ada.desk("POST", "/rollback", rollBackTroll).want(202)
+	n.awaitRow(5, 0)
+	ann.send("POST", "/api/v1/reports", `{"x":1,"y":0,"reason":"picture"}`).want(409, "no player painted")
+	ann.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"picture"}`).want(202)
+	ada.desk("GET", "/reports", "").want(200, `"user":"bob"`)
+}
+
 // Each flooder gets exactly the hourly quota, across both nodes, and the host can still remove a role meanwhile.
 func TestDeskFloodOfReports(t *testing.T) {
 	const flooders, places = 30, 12

@@ -25,6 +25,11 @@ type Board interface {
 	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
 }
 
+// History reads the placements of a tile, newest first.
+type History interface {
+	TileHistory(ctx context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error)
+}
+
 // Users knows who is banned.
 type Users interface {
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
@@ -56,6 +61,7 @@ type Deps struct {
 	Peers    *limit.Peers
 	Problems *problem.Writer
 	Board    Board
+	History  History
 	Users    Users
 	Audit    Audit
 	Records  Records

@@ -18,6 +18,7 @@ import (
 const (
 	reportBytesMax = 4096 // of the request body
 	reportCost     = 10   // requests that it counts as, for the limit of an address
+	reportLookBack = 50   // placements searched for the painter of a restored tile; without a match, the report is refused
 )
 
 var reportReasons = []string{"picture", "text", "bot", "other"}
@@ -82,13 +83,35 @@ func (d *Desk) readReport(w http.ResponseWriter, r *http.Request) (board.Report,
 func (d *Desk) addReport(ctx context.Context, report board.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, d.deps.Timeout)
 	defer cancel()
-	tile, err := d.deps.Board.Tile(ctx, board.Point{X: report.X, Y: report.Y})
+	painter, err := d.painterOf(ctx, board.Point{X: report.X, Y: report.Y})
 	if err != nil {
 		return err
 	}
-	if tile.User == "" || !byPlayer(tile.Kind) {
+	if painter == "" {
 		return fmt.Errorf("%w: no player painted this tile. Choose another tile of the drawing", board.ErrRefused)
 	}
-	report.User = tile.User
+	report.User = painter
 	return d.deps.Records.AddReport(ctx, report)
+}
+
+// painterOf returns the last player who gave a tile the colour that it shows, or "" if there is none.
+// It looks past rollbacks, because removing one troll's drawing may uncover another's.
+func (d *Desk) painterOf(ctx context.Context, at board.Point) (board.UserID, error) {
+	tile, err := d.deps.Board.Tile(ctx, at)
+	switch {
+	case err != nil || !tile.Placed || tile.Kind == board.KindClear.String():
+		return "", err
+	case byPlayer(tile.Kind):
+		return tile.User, nil
+	}
+	history, _, err := d.deps.History.TileHistory(ctx, at, board.HistoryCursor{}, reportLookBack)
+	if err != nil {
+		return "", err
+	}
+	for _, p := range history {
+		if byPlayer(p.Kind) && p.Colour == tile.Colour {
+			return p.User, nil
+		}
+	}
+	return "", nil
 }
