@@ -27,7 +27,7 @@ var errAskOwner = fmt.Errorf("%w: this node is an edge and has no data: send the
 // Backup implements admin.Maintenance.
 func (k *maintenance) Backup(ctx context.Context, w io.Writer) error {
 	if _, edge := k.store.(*ownerStore); edge {
-		return errAskOwner
+		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errAskOwner)
 	}
 	return refusedBy(backup.Write(ctx, w, k.store, version()))
 }
