@@ -26,7 +26,7 @@ type Format string
 const (
 	FormatCSV    Format = "csv"    // Shape2017
 	FormatNDJSON Format = "ndjson" // one JSON object a placement
-	FormatPNG    Format = "png"    // the board at the end of the span, one pixel a tile
+	FormatPNG    Format = "png"    // the board at the end of the span
 )
 
 // exportBuffer is the size of the write buffer, in bytes.
@@ -44,6 +44,7 @@ type ExportConfig struct {
 	// used and discarded.
 	PseudonymKey []byte
 	Palette      []board.PaletteEntry // of FormatPNG
+	Scale        int                  // of FormatPNG: the side of a tile in pixels; 0 means 1
 	Progress     func(Progress)       // called with the placements written so far, without a total; may be nil
 }
 
@@ -130,7 +131,7 @@ func exportPNG(ctx context.Context, j Journals, out *bufio.Writer, c *ExportConf
 		return err
 	}
 	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	if err := errors.Join(encoder.Encode(out, picture.Image(c.Palette)), out.Flush()); err != nil {
+	if err := errors.Join(encoder.Encode(out, enlarge(picture.Image(c.Palette), c.Scale)), out.Flush()); err != nil {
 		return fmt.Errorf("archive: export: %w", err)
 	}
 	return nil

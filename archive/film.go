@@ -44,6 +44,7 @@ type Film struct {
 	Rect         board.Rect
 	FromMs, ToMs int64
 	StepMs       int64
+	Scale        int // of a GIF: the side of a tile in pixels; 0 means 1
 }
 
 // Validate reports the first invalid field.
@@ -104,7 +105,8 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *Pictu
 // WriteGIF writes the film as a looping animation that shows each frame for delay hundredths of a second. A frame holds
 // only what has changed. The error wraps ErrFilmLarge if the frames exceed FilmPixelsMax.
 func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board.PaletteEntry, delay int) error {
-	g := gif.GIF{Config: image.Config{Width: f.Rect.Width, Height: f.Rect.Height, ColorModel: Palette(palette)}}
+	scale := max(f.Scale, 1)
+	g := gif.GIF{Config: image.Config{Width: f.Rect.Width * scale, Height: f.Rect.Height * scale, ColorModel: Palette(palette)}}
 	pixels := 0
 	err := f.Frames(dots, func(_ int64, p *Picture, changed Changed) error {
 		if changed.Empty() {
@@ -114,10 +116,10 @@ func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board
 			}
 			changed = image.Rect(0, 0, 1, 1)
 		}
-		if pixels += changed.Dx() * changed.Dy(); pixels > FilmPixelsMax {
+		if pixels += changed.Dx() * changed.Dy() * scale * scale; pixels > FilmPixelsMax {
 			return fmt.Errorf("archive: film: %w", ErrFilmLarge)
 		}
-		g.Image = append(g.Image, p.part(changed, palette))
+		g.Image = append(g.Image, enlarge(p.part(changed, palette), scale))
 		g.Delay = append(g.Delay, delay)
 		g.Disposal = append(g.Disposal, gif.DisposalNone)
 		return nil

@@ -875,6 +875,7 @@ paths:
         - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
       responses:
         "200": {$ref: "#/paths/~1admin~1v1~1export/get/responses/200"}
@@ -1374,6 +1375,7 @@ paths:
         - {name: from, in: query, description: Placements at this time or later; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: to, in: query, description: Placements before this time; Unix milliseconds., schema: {type: integer, format: int64}}
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
+        - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:

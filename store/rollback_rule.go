@@ -72,6 +72,12 @@ func newRule(jobs []Job, rect board.Rect) *rule {
 	return r
 }
 
+// RollbackFilter returns a function that reports whether a placement in rect counts after these jobs. It rejects
+// placements that were rolled back, and the writes that repaired them.
+func RollbackFilter(jobs []Job, rect board.Rect) func(*board.Placement) bool {
+	return newRule(jobs, rect).counts
+}
+
 // counts reports whether a placement counts.
 func (r *rule) counts(p *board.Placement) bool {
 	switch {

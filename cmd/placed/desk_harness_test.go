@@ -67,7 +67,7 @@ func serveMember(t *testing.T, m *member) *deskNode {
 	m.config.AllowedOrigins = []string{friendlySite}
 	deps := transport.Deps{
 		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
-		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: exporter{m.store}, Log: m.log, Registry: prometheus.NewRegistry(),
+		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: exporter{m.store, m.system}, Log: m.log, Registry: prometheus.NewRegistry(),
 	}
 	closeBook, err := m.openSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
 	t.Cleanup(closeBook)

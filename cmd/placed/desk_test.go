@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"image"
 	"image/gif"
+	"image/png"
 	"slices"
 	"strings"
 	"sync"
@@ -311,6 +313,49 @@ func TestDeskFloodOfReports(t *testing.T) {
 	reports := decoded[[]board.Report](hal.desk("GET", "/reports", ""))
 	if len(reports) != invites.ReportsPerHour || slices.ContainsFunc(reports, func(r board.Report) bool { return r.Count != flooders }) {
 		t.Errorf("reports: %+v", reports)
+	}
+}
+
+func TestDeskFilmLeavesOutTrolls(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal, troll := n.staff("Hal", board.RoleHost), n.player("troll")
+	n.player("ann").paint(0, 0, 5)
+	troll.paint(0, 0, 9)
+	troll.paint(1, 0, 9)
+	n.awaitRow(9, 9)
+	shows := func(colour uint8) bool {
+		film, err := gif.DecodeAll(bytes.NewReader(hal.desk("GET", "/export?format=gif&rect=0,0,4,2&scale=3", "").want(200).body))
+		if err != nil || film.Image[0].Rect != image.Rect(0, 0, 12, 6) {
+			t.Fatalf("want a film of 12x6 pixels: %v", err)
+		}
+		return slices.ContainsFunc(film.Image, func(frame *image.Paletted) bool { return slices.Contains(frame.Pix, colour) })
+	}
+	job := decoded[board.Job](hal.desk("POST", "/rollback", rollBackTroll).want(202))
+	n.awaitRow(5, 0)
+	if shows(9) || !shows(5) {
+		t.Error("the film must show Ann's tile and none of the troll's")
+	}
+	hal.desk("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, job.ID)).want(202)
+	n.awaitRow(9, 9)
+	if !shows(9) {
+		t.Error("the film lacks the tiles that the undo brought back")
+	}
+}
+
+func TestDeskEnlargesPictures(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal := n.staff("Hal", board.RoleHost)
+	hal.paint(2, 0, 5)
+	n.awaitRow(0, 0, 5)
+	picture, err := png.Decode(bytes.NewReader(hal.desk("GET", "/export?format=png&rect=1,0,2,1&scale=2", "").want(200).body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := picture.(*image.Paletted).Pix, []uint8{0, 0, 5, 5, 0, 0, 5, 5}; !slices.Equal(got, want) {
+		t.Errorf("pixels %v, want %v", got, want)
+	}
+	for scale, status := range map[string]int{"0": 400, "1.5": 400, "5": 409, "2147483647": 409} {
+		hal.desk("GET", "/export?format=gif&scale="+scale, "").want(status, "scale")
 	}
 }
 

@@ -13,13 +13,15 @@ import (
 const (
 	servedFilmFrames = 100
 	servedFilmDelay  = 10 // hundredths of a second per frame
+	servedFilmHold   = 30 // frames for which the finished picture stays before the film repeats
 	// servedFilmPixelsMax bounds the memory of all frames, at one byte per pixel. A larger board gets fewer frames.
 	servedFilmPixelsMax = 100_000_000
 )
 
-// film writes a time-lapse of the span as a GIF. Its last frame includes the last placement.
-func (e exporter) film(ctx context.Context, w io.Writer, span archive.Span, palette []board.PaletteEntry) error {
-	frames := min(servedFilmFrames, servedFilmPixelsMax/(span.Rect.Width*span.Rect.Height))
+// film writes a time-lapse of the span as a GIF, without the placements that were rolled back.
+// Its last frame includes the last placement.
+func (e exporter) film(ctx context.Context, w io.Writer, span archive.Span, palette []board.PaletteEntry, scale int) error {
+	frames := min(servedFilmFrames, servedFilmPixelsMax/(span.Rect.Width*span.Rect.Height*scale*scale))
 	if frames < 2 {
 		return fmt.Errorf("%w: the board is too large for a film. Download the picture, or film a part with placed export --rect", board.ErrRefused)
 	}
@@ -36,6 +38,20 @@ func (e exporter) film(ctx context.Context, w io.Writer, span archive.Span, pale
 	}
 	steps := int64(frames - 1)
 	stepMs := (lastMs-firstMs)/steps + 1
-	film := archive.Film{Rect: span.Rect, FromMs: lastMs - steps*stepMs, ToMs: lastMs, StepMs: stepMs}
-	return film.WriteGIF(w, archive.Dots(ctx, e.store, span.Rect, lastMs+1), palette, servedFilmDelay)
+	film := archive.Film{Rect: span.Rect, FromMs: lastMs - steps*stepMs, ToMs: lastMs + servedFilmHold*stepMs, StepMs: stepMs, Scale: scale}
+	counts, err := e.system.RollbackFilter(ctx, span.Rect)
+	if err != nil {
+		return err
+	}
+	dots := func(yield func(archive.Dot, error) bool) {
+		for p, err := range archive.Placements(ctx, e.store, archive.Span{Rect: span.Rect, ToMs: lastMs + 1}) {
+			if err == nil && !counts(&p) {
+				continue
+			}
+			if !yield(archive.Dot{AtMs: p.AtMs, At: p.Point(), Colour: p.Colour}, err) {
+				return
+			}
+		}
+	}
+	return film.WriteGIF(w, dots, palette, servedFilmDelay)
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"iter"
 
+	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -142,12 +143,19 @@ func (r *remoteSource) dots(ctx context.Context, rect board.Rect, toMs int64) it
 func (r *remoteSource) close() error { return nil }
 
 // exporter implements admin.Exporter on the node's store.
-type exporter struct{ store store.Store }
+type exporter struct {
+	store  store.Store
+	system *actors.System
+}
+
+// enlargedSideMax is the longest side of an enlarged picture or film, in pixels. A scale that exceeds it is refused.
+const enlargedSideMax = 4096
 
 // Export implements admin.Exporter.
 func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(ask.Format), Span: archive.Span{FromMs: ask.FromMs, ToMs: ask.ToMs}, Names: ask.Names, PseudonymKey: ask.Key,
+		Scale: max(ask.Scale, 1),
 	}
 	records, err := archive.ReadSettings(ctx, e.store)
 	if err != nil {
@@ -160,8 +168,11 @@ func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery
 	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
 		c.Span.Rect = settings.Bounds()
 	}
+	if c.Scale > 1 && max(c.Span.Rect.Width, c.Span.Rect.Height) > enlargedSideMax/c.Scale {
+		return 0, fmt.Errorf("%w: an enlarged picture has at most %d pixels a side. Use a smaller scale", board.ErrRefused, enlargedSideMax)
+	}
 	if c.Format == formatGIF {
-		return 0, e.film(ctx, w, c.Span, c.Palette)
+		return 0, e.film(ctx, w, c.Span, c.Palette, c.Scale)
 	}
 	if err := c.Validate(); err != nil {
 		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)

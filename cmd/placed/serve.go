@@ -132,7 +132,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	}
 	deps := transport.Deps{
 		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, Drain: drain, History: system,
-		Past: past, Maintenance: maintenance, Exporter: exporter{st}, Log: log, Registry: registry,
+		Past: past, Maintenance: maintenance, Exporter: exporter{st, system}, Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
 	closeInvites, err := c.openSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)

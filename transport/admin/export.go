@@ -25,6 +25,7 @@ type ExportQuery struct {
 	FromMs int64  // placements at this time or later
 	ToMs   int64  // before this time; 0: all
 	Rect   *board.Rect
+	Scale  int    // png and gif: the side of a tile in pixels; 0 means 1
 	Names  bool   // export real names instead of keyed hashes
 	Key    []byte // the hash key; random if empty
 }
@@ -37,8 +38,8 @@ const (
 
 var exportTypes = map[string]string{"csv": "text/csv; charset=utf-8", "ndjson": "application/x-ndjson", "png": "image/png", "gif": "image/gif"}
 
-// getExport answers GET /admin/v1/export?format=csv|ndjson|png|gif&from=MS&to=MS&rect=X,Y,WIDTH,HEIGHT&names=1, as a stream. If it fails
-// halfway, the stream ends without its trailer.
+// getExport answers GET /admin/v1/export?format=csv|ndjson|png|gif&from=MS&to=MS&rect=X,Y,WIDTH,HEIGHT&scale=N&names=1, as a stream.
+// If it fails halfway, the stream ends without its trailer.
 func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 	if a.deps.Exporter == nil {
 		a.problems.Write(w, problem.New(problem.NotFound, "this node exports nothing"))
@@ -87,6 +88,10 @@ func exportQuery(r *http.Request) (ask ExportQuery, p *problem.Problem) {
 			ask.ToMs, err = strconv.ParseInt(value, 10, 64)
 		case "rect":
 			ask.Rect, err = parseRect(value)
+		case "scale":
+			if ask.Scale, err = strconv.Atoi(value); err != nil || ask.Scale < 1 {
+				return bad("scale is the side of a tile in pixels: use a whole number from 1")
+			}
 		case "names":
 			ask.Names, err = strconv.ParseBool(value)
 		default:

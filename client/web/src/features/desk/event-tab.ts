@@ -13,6 +13,9 @@ const SIDE_TILES_MAX = 10_000;
 const ANNOUNCEMENT_BYTES_MAX = 500;
 /** How long a downloaded file stays in memory for the browser to save it. */
 const DOWNLOAD_KEEP_MS = 5 * MINUTE_MS;
+/** Downloads of a small board are enlarged until their longer side is close to this. */
+const PICTURE_PX = 2000;
+const FILM_PX = 1000;
 
 export function eventTab(desk: Desk): Part {
   const s = () => desk.settings;
@@ -23,7 +26,7 @@ export function eventTab(desk: Desk): Part {
     section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected),
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
     section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
-    section(t("desk.downloads"), () => "", () => downloads(desk)),
+    section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height]),
     section(t("desk.health"), () => (healthy() ? t("desk.fine") : t("desk.attention")), () => health(desk).map((line) => h("p", {}, line)), () => health(desk)),
   );
 }
@@ -116,6 +119,7 @@ function size(desk: Desk): Child[] {
 }
 
 function downloads(desk: Desk): Child[] {
+  const scale = (px: number) => Math.max(1, Math.floor(px / Math.max(desk.settings.width, desk.settings.height)));
   // The file is saved only when all of it has arrived, so a broken backup never looks like a good one.
   const button = (label: string, method: string, path: string) => desk.button(label, async () => {
     desk.say("busy", t("desk.preparing"));
@@ -127,7 +131,7 @@ function downloads(desk: Desk): Child[] {
     desk.say("good", t("desk.downloaded", { name }));
   });
   return [
-    row(button(t("desk.picture"), "GET", "export?format=png"), button(t("desk.film"), "GET", "export?format=gif")),
+    row(button(t("desk.picture"), "GET", `export?format=png&scale=${scale(PICTURE_PX)}`), button(t("desk.film"), "GET", `export?format=gif&scale=${scale(FILM_PX)}`)),
     row(button(t("desk.table"), "GET", "export?format=csv"), button(t("desk.backup"), "POST", "backup")),
     hint(t("desk.filmNote")),
   ];
