@@ -26,6 +26,8 @@ type SettingsPatch struct {
 	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is removed
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
 	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
+	// Paused makes a freeze a pause. Frozen without Paused closes the board, even during a pause.
+	Paused *bool `json:"paused,omitempty"`
 
 	KeepNames      *bool  `json:"keep_names,omitempty"`
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
@@ -42,7 +44,7 @@ type SettingsPatch struct {
 func (p *SettingsPatch) Empty() bool {
 	return p.Width == nil && p.Height == nil && p.Palette == nil && p.CooldownMs == nil && p.RegionSize == nil && p.Frozen == nil &&
 		p.Protected == nil && p.Announcement == nil && p.AnnouncementUntilMs == nil && p.KeepNames == nil && p.NewcomerWaitMs == nil &&
-		p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
+		p.Paused == nil && p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
 }
 
 // Apply returns a copy of s with the patch applied.
@@ -51,7 +53,12 @@ func (p *SettingsPatch) Apply(s Settings) Settings {
 	set(&s.Height, p.Height)
 	set(&s.CooldownMs, p.CooldownMs)
 	set(&s.RegionSize, p.RegionSize)
-	set(&s.Frozen, p.Frozen)
+	if p.Frozen != nil {
+		s.Frozen, s.Paused = *p.Frozen, false
+	}
+	if p.Paused != nil {
+		s.Paused = *p.Paused && s.Frozen
+	}
 	set(&s.Protected, p.Protected)
 	if p.Palette != nil {
 		s.Palette = p.Palette

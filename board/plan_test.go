@@ -234,3 +234,20 @@ func TestPatchHasEverySetting(t *testing.T) {
 		}
 	}
 }
+
+func TestPauseEndsWithTheNextOpeningOrClosing(t *testing.T) {
+	pause := SettingsPatch{Frozen: new(true), Paused: new(true)}
+	for name, c := range map[string]struct {
+		patch          SettingsPatch
+		frozen, paused bool
+	}{
+		"another change":  {SettingsPatch{Width: new(10)}, true, true},
+		"close":           {SettingsPatch{Frozen: new(true)}, true, false},
+		"resume":          {SettingsPatch{Frozen: new(false)}, false, false},
+		"open but paused": {SettingsPatch{Frozen: new(false), Paused: new(true)}, false, false},
+	} {
+		if s := c.patch.Apply(pause.Apply(DefaultSettings())); s.Frozen != c.frozen || s.Paused != c.paused {
+			t.Errorf("%s: frozen %v, paused %v", name, s.Frozen, s.Paused)
+		}
+	}
+}

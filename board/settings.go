@@ -59,6 +59,8 @@ type Settings struct {
 	OpensMs int64 `json:"opens_ms,omitempty"`
 	// ClosesMs is when an open board closes by its plan. It works like OpensMs.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
+	// Paused tells players that a frozen board has only stopped for a while. A frozen board without it is closed.
+	Paused bool `json:"paused,omitempty"`
 
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it when it starts; "": the board is older than this field.
 	SignIn string `json:"sign_in,omitempty"`

@@ -1641,6 +1641,7 @@ components:
         cooldown_ms: {type: integer, minimum: 0, maximum: 86400000}
         region_size: {type: integer, multipleOf: 100, minimum: 100}
         frozen: {type: boolean, description: Nobody may place.}
+        paused: {type: boolean, description: "Players see a frozen board as paused, not closed. A patch with frozen alone turns it off."}
         protected: {type: array, maxItems: 256, description: Areas where nobody may place., items: {$ref: "#/components/schemas/Rect"}}
         announcement: {type: string, description: At most 500 bytes.}
         announcement_until_ms: {type: integer, description: "When the announcement ends, in Unix milliseconds. If absent, it stays until removed."}
@@ -1661,6 +1662,7 @@ components:
         cooldown_ms: {$ref: "#/components/schemas/Settings/properties/cooldown_ms"}
         region_size: {$ref: "#/components/schemas/Settings/properties/region_size"}
         frozen: {$ref: "#/components/schemas/Settings/properties/frozen"}
+        paused: {$ref: "#/components/schemas/Settings/properties/paused"}
         protected: {$ref: "#/components/schemas/Settings/properties/protected"}
         announcement: {$ref: "#/components/schemas/Settings/properties/announcement"}
         announcement_until_ms: {$ref: "#/components/schemas/Settings/properties/announcement_until_ms"}
@@ -1686,6 +1688,7 @@ components:
         cooldown_ms: {$ref: "#/components/schemas/Settings/properties/cooldown_ms"}
         region_size: {$ref: "#/components/schemas/Settings/properties/region_size"}
         frozen: {$ref: "#/components/schemas/Settings/properties/frozen"}
+        paused: {$ref: "#/components/schemas/Settings/properties/paused"}
         protected: {$ref: "#/components/schemas/Settings/properties/protected"}
         announcement: {$ref: "#/components/schemas/Settings/properties/announcement"}
         announcement_until_ms: {$ref: "#/components/schemas/Settings/properties/announcement_until_ms"}

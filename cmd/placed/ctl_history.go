@@ -52,6 +52,9 @@ func settingsChanges(old, next *board.Settings) []string {
 		}
 		say("announcement %q%s", next.Announcement, until)
 	}
+	if old.Paused != next.Paused && next.Frozen {
+		say("%s", map[bool]string{true: "paused", false: "closed"}[next.Paused])
+	}
 	if old.KeepNames != next.KeepNames {
 		say("keep names %v", next.KeepNames)
 	}

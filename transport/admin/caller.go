@@ -36,6 +36,7 @@ func CallerOf(r *http.Request) (Caller, bool) {
 // settingRoles holds the role that may change each setting, by JSON name. Only operators may change the others.
 var settingRoles = map[string]board.Role{
 	"frozen":                board.RoleModerator,
+	"paused":                board.RoleModerator,
 	"announcement":          board.RoleHost,
 	"announcement_until_ms": board.RoleHost,
 	"cooldown_ms":           board.RoleHost,

@@ -142,7 +142,7 @@ func nextSettings(current *board.Settings, change *settingsChange, nowMs int64) 
 func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.Problem) {
 	whole := board.Settings{
 		SignIn: current.SignIn, KeepNames: current.KeepNames, NewcomerWaitMs: current.NewcomerWaitMs, ConnectionsPerAddress: current.ConnectionsPerAddress,
-		RequestsPerSecond: current.RequestsPerSecond, SignInsPerHour: current.SignInsPerHour,
+		RequestsPerSecond: current.RequestsPerSecond, SignInsPerHour: current.SignInsPerHour, Paused: current.Paused,
 	}
 	if p := problem.StrictJSON(b, &whole); p != nil {
 		return whole, p
@@ -161,6 +161,7 @@ func wholeSettings(current *board.Settings, b []byte) (board.Settings, *problem.
 		return whole, problem.New(problem.BadRequest, "the plan is changed by plan_add and plan_remove")
 	}
 	whole.Plan = current.Plan
+	whole.Paused = whole.Paused && whole.Frozen
 	return whole, nil
 }
 

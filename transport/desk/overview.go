@@ -69,7 +69,7 @@ func (d *Desk) frozenBy(ctx context.Context, version uint64) freeze {
 	}
 	f := freeze{version: version}
 	for _, e := range settingsEntries(history) {
-		if _, flipped := e.Changes["frozen"]; flipped || e.Why == whyClosed {
+		if e.Changes["frozen"] != nil || e.Changes["paused"] != nil {
 			f.by, f.why = e.By, e.Why
 			if e.Planned {
 				f.by = ""
@@ -79,6 +79,3 @@ func (d *Desk) frozenBy(ctx context.Context, version uint64) freeze {
 	d.freeze.Store(&f)
 	return f
 }
-
-// whyClosed is the reason by which the page tells closing from pausing.
-const whyClosed = "closed"

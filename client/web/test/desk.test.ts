@@ -26,7 +26,8 @@ test("opening early replaces today's opening, but resuming keeps tomorrow's", ()
 test("a change collides only with other changes of the same settings", () => {
   const seen = board(closes);
   assert.ok(!collides({ patch: { frozen: true } }, seen, { ...board(), width: 20 }), "nothing else holds up a pause");
-  assert.ok(!collides({ patch: { frozen: true } }, seen, { ...seen, frozen: true }), "two people may pause at once");
+  assert.ok(!collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true, paused: true }), "two people may pause at once");
+  assert.ok(collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true }), "a closed board stays closed");
   assert.ok(collides({ patch: { width: 30 } }, seen, { ...seen, width: 20 }));
   assert.ok(collides(planAt(seen, true, 300), seen, board({ ...closes, at_ms: 300 })), "two hosts do not extend twice");
 });

@@ -14,7 +14,7 @@ import { Model } from "./model.ts";
 import { seeded, TestClock } from "./support.ts";
 
 const SETTINGS: Settings = {
-  version: 1, width: 200, height: 150, cooldownMs: 60_000, frozen: false, opensMs: 0, closesMs: 0, protected: [], announcement: "", loading: false,
+  version: 1, width: 200, height: 150, cooldownMs: 60_000, frozen: false, paused: false, opensMs: 0, closesMs: 0, protected: [], announcement: "", loading: false,
   palette: Array.from({ length: 16 }, (_, i) => ({ name: `c${i}`, rgb: i, closed: i === 15 })),
 };
 

@@ -92,7 +92,8 @@ test("above the board stands why nothing can be placed, or when that changes", (
   };
   const soon = noon + 3_600_000;
   assert.equal(says({}), "|");
-  assert.equal(says({ frozen: true }), "The board is frozen: look around, but nothing can be placed.|");
+  assert.equal(says({ frozen: true }), "The board is closed. You can still look around.|");
+  assert.equal(says({ frozen: true, paused: true }), "The board is paused. Please wait: painting will resume.|");
   assert.equal(says({ frozen: true, opensMs: soon }, nobody, 3_600_000), "Look around: the board opens at 1:00 PM.|In 1 hr");
   assert.equal(says({ closesMs: soon }, nobody, 3_600_000), "The board closes at 1:00 PM.|In 1 hr");
   assert.equal(says({ closesMs: soon }, { untilMs: soon, reason: "" }, 3_600_000), "You may not place tiles until 1:00 PM.|");

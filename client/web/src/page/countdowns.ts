@@ -71,6 +71,7 @@ export class Countdowns {
       signedIn: user !== "",
       connected: knowsStanding(state, user, cooldown.known),
       frozen: settings?.frozen === true || settings?.loading === true,
+      paused: settings?.paused === true,
       opensInMs: this.#plannedInMs(),
       bannedUntilMs,
       pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",

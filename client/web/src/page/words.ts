@@ -40,6 +40,7 @@ export interface Standing {
   readonly signedIn: boolean;
   readonly connected: boolean; // see knowsStanding
   readonly frozen: boolean;
+  readonly paused?: boolean;
   readonly opensInMs: number; // until a frozen board opens; 0: not known
   readonly bannedUntilMs: number; // Unix milliseconds
   readonly pending: "sent" | "charged" | null;
@@ -84,7 +85,7 @@ export function bannerWords(s: Settings, ban: Ban, turnInMs: number, wallMs: num
     const end = ban.untilMs >= BAN_WITHOUT_END_MS ? t("refusal.banned") : t("banner.banned", { time: momentWords(ban.untilMs, wallMs) });
     return { text: ban.reason === "" ? end : `${end} ${t("banner.reason", { reason: ban.reason })}`, left: "" };
   }
-  if (turnInMs === 0) return { text: s.frozen ? t("banner.frozen") : "", left: "" };
+  if (turnInMs === 0) return { text: s.frozen ? t(s.paused ? "banner.paused" : "banner.frozen") : "", left: "" };
   const time = momentWords(s.frozen ? s.opensMs : s.closesMs, wallMs);
   return { text: t(s.frozen ? "banner.opens" : "banner.closes", { time }), left: t("banner.in", { left: leftWords(turnInMs) }) };
 }
@@ -103,7 +104,7 @@ export function timerWords(s: Standing, wallMs: number): TimerWords {
   }
   if (s.leftMs > 0) return { state: "waiting", text: t(s.armed ? "timer.armed" : "timer.waiting", { clock }), clock };
   if (s.armed) return { state: "sending", text: t("timer.sent"), clock };
-  if (s.frozen) return { state: "frozen", text: s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t("timer.frozen"), clock };
+  if (s.frozen) return { state: "frozen", text: s.opensInMs > 0 ? t("timer.opens", { left: leftWords(s.opensInMs) }) : t(s.paused ? "timer.paused" : "timer.frozen"), clock };
   return { state: "ready", text: t("timer.ready"), clock };
 }
 

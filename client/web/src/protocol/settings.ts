@@ -22,6 +22,7 @@ export interface Settings {
   readonly palette: readonly PaletteEntry[];
   readonly cooldownMs: number;
   readonly frozen: boolean;
+  readonly paused: boolean; // a frozen board is paused, not closed
   readonly opensMs: number; // when a frozen board is scheduled to open, Unix milliseconds; 0 if it is not
   readonly closesMs: number; // the same for closing an open board
   readonly protected: readonly Area[]; // players may not place here
@@ -57,6 +58,7 @@ export function parseSettings(json: unknown): Settings {
     palette: palette.map(paletteEntry),
     cooldownMs: whole(s["cooldown_ms"], 0, Number.MAX_SAFE_INTEGER, "cooldown"),
     frozen: s["frozen"] === true,
+    paused: s["paused"] === true,
     opensMs: s["frozen"] === true ? whole(s["opens_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "opening") : 0,
     closesMs: s["frozen"] === true ? 0 : whole(s["closes_ms"] ?? 0, 0, Number.MAX_SAFE_INTEGER, "closing"),
     protected: Array.isArray(s["protected"]) ? s["protected"].map(area) : [],

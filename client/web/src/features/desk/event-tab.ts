@@ -4,7 +4,7 @@ import { h, Refused, setText, t } from "../../app.js";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
 import { plannedText } from "./log-tab.ts";
-import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan, WHY_CLOSED } from "./schedule.ts";
+import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan } from "./schedule.ts";
 import type { Rect } from "./types.ts";
 import { duration, durationSelect, field, group, hint, item, list, moment, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
 
@@ -56,7 +56,7 @@ function timeForm(desk: Desk, closes: boolean): HTMLElement {
     const when = { time: moment(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
     const change = planAt(desk.settings, closes, atMs);
     if (closes) desk.confirm(t("desk.plan"), t("desk.closingEffect", when), change);
-    else desk.confirm(t("desk.plan"), t("desk.openingEffect", when), { ...change, patch: { frozen: true }, why: WHY_CLOSED });
+    else desk.confirm(t("desk.plan"), t("desk.openingEffect", when), { ...change, patch: { frozen: true } });
   };
   return h("form", { class: "desk-inline" }, field(closes ? t("desk.closing") : t("desk.opening"), time), desk.submit(`${t("desk.plan")}…`, plan, ""));
 }

@@ -4,7 +4,6 @@ import { t, userWords } from "../../app.js";
 import { banText, liftButton } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { scopeText, undoButton } from "./rollback.ts";
-import { WHY_CLOSED } from "./schedule.ts";
 import type { LogEntry, Planned, Settings } from "./types.ts";
 import { duration, item, keyed, list, moment, names, stack, type Child, type Part } from "./widgets.ts";
 
@@ -25,7 +24,7 @@ function logItem(desk: Desk, e: LogEntry): HTMLElement {
     e.job ? `${t("desk.tiles", { n: e.job.placed })} · ${scopeText(desk, e.job)}` : "",
     e.ban?.until_ms ? banText(e.ban.until_ms) : "",
     e.ban?.reason ? `“${e.ban.reason}”` : "",
-    e.why === WHY_CLOSED ? "" : (e.why ?? ""),
+    e.why ?? "",
     `${e.by} · ${moment(e.at_ms)}`,
   ];
   return item(title(e), lines, control);
@@ -46,9 +45,9 @@ function title(e: LogEntry): string {
 }
 
 function changesText(e: LogEntry): string {
-  const closed = e.why === WHY_CLOSED;
-  const changes = { ...(closed && { frozen: true }), ...e.changes }; // closing a paused board changes no setting
-  return Object.keys(changes).map((key) => settingText(key, changes, e.planned || closed)).filter(Boolean).join(" · ");
+  const { paused, ...others } = e.changes ?? {};
+  const changes = { ...(paused !== undefined && { frozen: true }), ...others }; // closing a paused board changes only paused
+  return Object.keys(changes).map((key) => settingText(key, changes, !paused)).filter(Boolean).join(" · ");
 }
 
 export const plannedText = (p: Planned) => `${p.patch.frozen ? t("desk.closing") : t("desk.opening")} ${moment(p.at_ms)}`;

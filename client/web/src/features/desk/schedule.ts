@@ -3,8 +3,6 @@
 import type { Patch, Planned, Settings, SettingsChange } from "./types.ts";
 
 export const MINUTE_MS = 60_000;
-/** Pausing and closing both freeze the board. This note in the settings' history tells them apart. */
-export const WHY_CLOSED = "closed";
 
 export const nextOpening = (s: Settings) => s.plan?.find((p) => p.patch.frozen === false);
 export const nextClosing = (s: Settings) => s.plan?.find((p) => p.patch.frozen === true);
@@ -23,7 +21,7 @@ export function planAt(s: Settings, frozen: boolean, atMs: number): SettingsChan
 
 /** Closes the board so that no plan opens it again. */
 export function closeNow(s: Settings): SettingsChange {
-  return { patch: { frozen: true }, why: WHY_CLOSED, ...unplan((s.plan ?? []).filter((p) => p.patch.frozen !== undefined)) };
+  return { patch: { frozen: true }, ...unplan((s.plan ?? []).filter((p) => p.patch.frozen !== undefined)) };
 }
 
 /** Opens the board. That replaces a planned opening, unless a planned closing comes before it. */
@@ -37,5 +35,6 @@ export function collides(change: SettingsChange, seen: Settings, current: Settin
   const differ = (a: unknown, b: unknown) => JSON.stringify(a || null) !== JSON.stringify(b || null); // the server omits zero values
   if (change.plan_remove !== undefined && differ(seen.plan, current.plan)) return true;
   const patch = change.patch ?? {};
+  if (patch.paused && current.frozen && !current.paused) return true; // a late Pause must not turn a closed board into a paused one
   return (Object.keys(patch) as (keyof Patch)[]).some((key) => differ(current[key], seen[key]) && differ(current[key], patch[key]));
 }

@@ -2,7 +2,7 @@
 
 import { h, leftWords, Refused, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
-import { closeNow, MINUTE_MS, nextClosing, openNow, planAt, WHY_CLOSED } from "./schedule.ts";
+import { closeNow, MINUTE_MS, nextClosing, openNow, planAt } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import { hint, keyed, moment, row, type Child, type Part } from "./widgets.ts";
 
@@ -24,9 +24,8 @@ export function strip(desk: Desk): Part {
 }
 
 function stateOf(desk: Desk): "open" | "paused" | "closed" {
-  const { frozen_by, frozen_why } = desk.server.summary;
   if (!desk.settings.frozen) return "open";
-  return frozen_by && frozen_why !== WHY_CLOSED ? "paused" : "closed";
+  return desk.settings.paused ? "paused" : "closed";
 }
 
 const stateText = (desk: Desk) => t(`desk.state.${stateOf(desk)}`, { user: desk.server.summary.frozen_by ?? "" });
@@ -62,7 +61,7 @@ function buttons(desk: Desk): Child[] {
 async function pause(desk: Desk): Promise<void> {
   desk.say("busy", t("desk.pausing"));
   try {
-    await desk.server.changeSettings(desk.settings, { patch: { frozen: true } });
+    await desk.server.changeSettings(desk.settings, { patch: { frozen: true, paused: true } });
   } catch (err) {
     if (!desk.settings.frozen) throw new Refused(`${t("desk.pauseFailed")} ${messageOf(err)}`, "");
   }

@@ -13,6 +13,7 @@ export interface Editable {
   readonly height: number;
   readonly cooldown_ms: number;
   readonly frozen: boolean;
+  readonly paused?: boolean;
   readonly protected: readonly Rect[];
   readonly announcement: string;
   readonly announcement_until_ms?: number;
@@ -39,7 +40,6 @@ export interface SettingsChange {
   readonly patch?: Patch;
   readonly plan_add?: readonly Omit<Planned, "id">[];
   readonly plan_remove?: readonly string[];
-  readonly why?: string;
 }
 
 export interface Summary {
@@ -53,7 +53,6 @@ export interface Summary {
   readonly warnings?: readonly string[];
   readonly url?: string;
   readonly frozen_by?: string;
-  readonly frozen_why?: string;
 }
 
 export interface Painter {
@@ -113,7 +112,6 @@ export interface LogEntry {
   readonly job?: Job;
   readonly ban?: Ban;
   readonly in_force?: boolean; // of the ban
-  readonly planned?: boolean; // the schedule made this change of the settings
   readonly role?: string;
   readonly count?: number;
   readonly changes?: Partial<Settings>;
