@@ -53,9 +53,10 @@ type Service struct {
 	cancel context.CancelFunc
 	ended  chan struct{}
 
-	mu       sync.RWMutex // guards the fields below; only the service's goroutine changes them
-	book     *Book
-	watchers []func([]board.UserID)
+	mu         sync.RWMutex // guards the fields below; only the service's goroutine changes them
+	book       *Book
+	onRevoked  []watcher
+	onPromoted []watcher
 }
 
 // decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
@@ -218,8 +219,8 @@ func (s *Service) commit(value []byte) (bool, error) {
 
 // read applies the events that came since, and reports whether one of them has the bytes of value.
 func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) {
-	var gone []board.UserID
-	defer func() { s.notifyRevoked(gone) }() // also after an error: no later read returns these events again
+	var gone, promoted []board.UserID
+	defer func() { s.notify(gone, promoted) }() // also after an error: no later read returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.book.version+1) {
 		if err != nil {
 			return own, fmt.Errorf("invites: read: %w", err)
@@ -235,21 +236,12 @@ func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) 
 			return own, err
 		}
 		gone = append(gone, revoked...)
+		if e.Role != board.RoleNone && (e.Kind == kindRole || e.External) {
+			promoted = append(promoted, s.book.byID[e.IDs[0]].Name)
+		}
 		own = own || bytes.Equal(entry.Value, value)
 	}
 	return own, nil
-}
-
-func (s *Service) notifyRevoked(users []board.UserID) {
-	if len(users) == 0 {
-		return
-	}
-	s.mu.RLock()
-	watchers := s.watchers
-	s.mu.RUnlock()
-	for _, notify := range watchers {
-		notify(users)
-	}
 }
 
 func randomHex(n int) string {
@@ -375,12 +367,4 @@ func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
 		return cmp.Or(e.SignIn, "invite"), nil
 	}
 	return "", nil
-}
-
-// WatchRevoked has f called with the users of every invite that is taken back from now on, on the service's own goroutine: f
-// must not ask for a change.
-func (s *Service) WatchRevoked(f func([]board.UserID)) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.watchers = append(s.watchers[:len(s.watchers):len(s.watchers)], f)
 }

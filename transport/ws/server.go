@@ -2,6 +2,7 @@ package ws
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -117,6 +118,16 @@ func (s *Server) SignOut(users []board.UserID) int {
 		}
 	}
 	return closed
+}
+
+// Reconnect asks the users' clients to connect again now.
+func (s *Server) Reconnect(users []board.UserID) {
+	move := wire.SealServer(&wire.Move{})
+	for _, session := range s.sessionList() {
+		if !session.isText && slices.Contains(users, session.user.ID) {
+			session.Send(move)
+		}
+	}
 }
 
 // Count returns the number of open sessions.

@@ -11,7 +11,7 @@ import type { Placing } from "./placing.ts";
 import type { RemoteSession } from "./remote.ts";
 import type { Stage } from "./stage.ts";
 import type { UI } from "./ui.ts";
-import { isNamed } from "./words.ts";
+import { isLinked, isNamed } from "./words.ts";
 
 /** How long to wait before asking for the role again after a failure. */
 const RETRY_MS = 10_000;
@@ -29,6 +29,7 @@ export class Moderation {
   readonly #page: DeskPage;
   readonly #report = element("tile-report", HTMLButtonElement);
   #user = "";
+  #linked = false;
   #removeDesk = () => {};
 
   constructor(page: DeskPage) {
@@ -39,14 +40,17 @@ export class Moderation {
     });
   }
 
-  /** Shows the tools that a user may use; "" is nobody. */
+  /** Shows the tools that a user may use; "" is nobody. The node asks a promoted player to reconnect, so each connection checks the role. */
   show(user: string): void {
-    if (user === this.#user) return;
+    const linked = isLinked(this.#page.session.state);
+    const reconnected = linked && !this.#linked;
+    this.#linked = linked;
+    if (user === this.#user && (!reconnected || document.getElementById("desk-open"))) return;
     this.#user = user;
     this.#report.hidden = user === "";
     this.#removeDesk();
     // Inside a frame, the outer page could trick a moderator into clicking.
-    if (isNamed(user) && window.top === window) void this.#loadDesk(user);
+    if (linked && isNamed(user) && window.top === window) void this.#loadDesk(user);
   }
 
   async #loadDesk(user: string): Promise<void> {

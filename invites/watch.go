@@ -1,0 +1,38 @@
+package invites
+
+import "github.com/placed-board/placed/board"
+
+// watcher is told which users an event affects.
+type watcher func([]board.UserID)
+
+// WatchRevoked registers f to be called with the users whose sign-ins end from now on, by a change on any node.
+// f runs on the service's goroutine, so it must not ask for a change.
+func (s *Service) WatchRevoked(f func([]board.UserID)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.onRevoked = append(s.onRevoked, f)
+}
+
+// WatchPromoted is like WatchRevoked, for users who get a role without a new link.
+func (s *Service) WatchPromoted(f func([]board.UserID)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.onPromoted = append(s.onPromoted, f)
+}
+
+func (s *Service) notify(revoked, promoted []board.UserID) {
+	s.mu.RLock()
+	onRevoked, onPromoted := s.onRevoked, s.onPromoted
+	s.mu.RUnlock()
+	notifyAll(onRevoked, revoked)
+	notifyAll(onPromoted, promoted)
+}
+
+func notifyAll(watchers []watcher, users []board.UserID) {
+	if len(users) == 0 {
+		return
+	}
+	for _, f := range watchers {
+		f(users)
+	}
+}
