@@ -142,7 +142,8 @@ func TestDeskLimitsSettingsByRole(t *testing.T) {
 	}{
 		{`"patch":{"frozen":true}`, 200, 200},
 		{`"patch":{"frozen":false,"cooldown_ms":5}`, 403, 200},
-		{`"patch":{"width":1100,"height":1100,"announcement":"Hello","protected":[]}`, 403, 200},
+		{`"patch":{"width":1100,"height":1100,"announcement":"Hello"}`, 403, 200},
+		{`"patch":{"frozen":true,"paused":true,"protected":[]}`, 200, 200},
 		{`"patch":{"keep_names":true,"newcomer_wait_ms":1000}`, 403, 200},
 		{`"patch":{"region_size":200}`, 403, 403},
 		{`"patch":{"Region_size":200}`, 400, 400},

@@ -37,13 +37,13 @@ func CallerOf(r *http.Request) (Caller, bool) {
 var settingRoles = map[string]board.Role{
 	"frozen":                board.RoleModerator,
 	"paused":                board.RoleModerator,
+	"protected":             board.RoleModerator,
 	"announcement":          board.RoleHost,
 	"announcement_until_ms": board.RoleHost,
 	"cooldown_ms":           board.RoleHost,
 	"height":                board.RoleHost,
 	"keep_names":            board.RoleHost,
 	"newcomer_wait_ms":      board.RoleHost,
-	"protected":             board.RoleHost,
 	"width":                 board.RoleHost,
 }
 

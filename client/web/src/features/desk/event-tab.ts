@@ -1,4 +1,4 @@
-// The hosts' tab "Event": schedule, announcement, protected areas, cooldown, size, downloads and health.
+// The tab "Event": schedule, announcement, protected areas, cooldown, size, downloads and health. Moderators get only the areas.
 
 import { h, Refused, setText, t } from "../../app.js";
 import { pickArea } from "./area-picker.ts";
@@ -20,10 +20,12 @@ const FILM_PX = 1000;
 export function eventTab(desk: Desk): Part {
   const s = () => desk.settings;
   const healthy = () => desk.server.reachable && desk.server.summary.ready && !desk.server.summary.warnings?.length;
+  const areas = section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected);
+  if (!desk.isHost) return group(areas);
   return group(
     section(t("desk.schedule"), () => turns(desk).map(plannedText).join(", ") || t("desk.none"), () => schedule(desk), () => [s().plan]),
     section(t("desk.announcement"), () => s().announcement || t("desk.none"), () => announcement(desk), () => [s().announcement, s().announcement_until_ms]),
-    section(t("desk.protected"), () => String(s().protected.length || t("desk.none")), () => protectedAreas(desk), () => s().protected),
+    areas,
     section(t("desk.cooldown"), () => duration(s().cooldown_ms), () => cooldown(desk)),
     section(t("desk.size"), () => `${s().width} × ${s().height}`, () => size(desk)),
     section(t("desk.downloads"), () => "", () => downloads(desk), () => [s().width, s().height]),

@@ -32,7 +32,7 @@ export class Panel {
     this.#desk = desk;
     this.#strip = strip(desk);
     this.#area = new AreaTab(desk);
-    const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), ...(desk.isHost && { event: eventTab(desk) }), log: logTab(desk) };
+    const parts = { area: this.#area, reports: reportsTab(desk), people: peopleTab(desk), event: eventTab(desk), log: logTab(desk) };
     this.#tabs = Object.entries(parts).map(([name, part], i) => ({
       part,
       button: h("button", { type: "button", role: "tab", id: `desk-${name}`, click: () => this.#select(i) }, t(`desk.tab.${name}`), name === "reports" ? this.#badges[0] : ""),
