@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { finish, inspect, signedInAs, told } from "./account.mjs";
+import { hostAs } from "./desk.mjs";
 import { adminApi, check, DESKTOP, open, PHONE, ready } from "./harness.mjs";
 
 async function visit(page, provider, answer) {
@@ -28,5 +29,6 @@ check("an account keeps its name, and failures at the provider are put into word
   await desktop.click("#account");
   await visit(desktop, "oidc", "Yes");
   await signedInAs(desktop, "Ann Lee");
+  await hostAs(desktop, "Ann Lee", { links: true });
   await finish(new RegExp(`^asked ${process.env.PLACED_PROVIDER_URL}/`), phone, desktop);
 });

@@ -53,10 +53,13 @@ check("the host opens the first link, plans the evening in local time, extends i
   await press(host, "Open now");
   await agree(host);
   assert.equal((await stored()).plan.length, 1, "the closing stays planned");
+  await press(host, "Pause");
+  await sees(host, "Paused by Hedy");
   await press(host, "Close board");
   await agree(host);
   assert.equal((await stored()).plan, undefined);
   await sees(host, "The board is closed");
+  await sees(host, "The board is closed", "#frozen"); // what guests read
   await press(host, "Open now");
   await agree(host);
   assert.equal((await stored()).frozen, false);
@@ -109,8 +112,8 @@ check("announcement, cooldown, size, downloads and health", async () => {
     assert.equal((await stored()).width, width);
   }
 
-  await section(host, "Downloads");
-  for (const [label, name, content] of [["Picture (PNG)", /\.png$/, /^.PNG/], ["Film (GIF)", /\.gif$/, /^GIF89a/], ["History (CSV)", /\.csv$/, /,900,900,5/], ["Backup", /\.tar/, /./]]) {
+  await section(host, "Downloads"); // the picture is enlarged to 2,000 (0x07d0) pixels
+  for (const [label, name, content] of [["Picture (PNG)", /\.png$/, /^.PNG.{8}IHDR\0\0\x07\xd0/s], ["Film (GIF)", /\.gif$/, /^GIF89a/], ["History (CSV)", /\.csv$/, /,900,900,5/], ["Backup", /\.tar/, /./]]) {
     const [download] = await Promise.all([host.waitForEvent("download"), press(host, label)]);
     assert.match(download.suggestedFilename(), name);
     assert.match(readFileSync(await download.path(), "latin1"), content);
@@ -214,9 +217,13 @@ check("the desk speaks German on a small phone", async () => {
   await leave("Emmy");
 });
 
-check("while the store is down, Pause says that the board is not paused", async () => {
+check("an edge says where to get a backup and, while the store is down, that the board is not paused", async () => {
   await leave("Hedy");
-  const page = await staff(PHONE_ON_EDGE, "Grace", "moderator");
+  const page = await staff(PHONE_ON_EDGE, "Grace", "host");
+  await tab(page, "event");
+  await section(page, "Downloads");
+  await press(page, "Backup");
+  await sees(page, "address of the main server");
   world.serverAway = true;
   await control("kill");
   await press(page, "Pause");

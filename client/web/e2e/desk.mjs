@@ -45,6 +45,27 @@ export async function withLink(device, name, link) {
   return page;
 }
 
+/** Makes a signed-in player a host. Without a reload, they pause the board, name a moderator, and find both in the log. */
+export async function hostAs(page, name, { links }) {
+  await adminApi("moderators", "POST", { name, role: "host", existing: true });
+  await touch(page, page.locator("#desk-open"));
+  await press(page, "Pause");
+  await sees(page, `Paused by ${name}`);
+  await tab(page, "people");
+  await section(page, "Moderators");
+  await page.locator("#desk").getByLabel("Name", { exact: true }).fill("Ada");
+  await press(page, "Add");
+  if (links) {
+    assert.match(await page.getByLabel("Link", { exact: true }).inputValue(), /#invite=/);
+    await press(page, "Back");
+  } else {
+    await sees(page, "Ada now has the desk");
+  }
+  await inspect(page, "promoted");
+  await tab(page, "log");
+  for (const step of ["Paused the board", "Moderator: Ada"]) assert.match(await entry(page, step).innerText(), new RegExp(name), step);
+}
+
 export async function leave(...names) {
   for (const name of names) {
     await world.pages[name].context().close();

@@ -1,10 +1,18 @@
 // An evening at the desk, on a desktop or on a phone: three trolls, a report, a logo, a pause, and the log.
+// desk_test.go lets a crowd paint everywhere except from (96, 47) to (116, 60).
 
 import assert from "node:assert/strict";
 import { agree, coloursOf, drag, entry, inspect, isPhone, leave, lookAt, press, section, sees, staff, stored, tab, tilesOf, touch } from "./desk.mjs";
 import { adminApi, check, DESKTOP, open, PHONE, placeAs, tapUntil, world } from "./harness.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
+
+/** Runs a tool's steps, from the tap to the visible result, and prints how long they took. That includes Playwright's own delays. */
+async function timed(tool, ...steps) {
+  const began = performance.now();
+  for (const step of steps) await step();
+  console.log(`tool: ${tool}: ${Math.round(performance.now() - began)} ms`);
+}
 
 /** Opens a tile's card. */
 async function openCard(page, x, y) {
@@ -20,7 +28,7 @@ const previewed = (page, points) => page.$eval(".desk-overlay", (canvas, points)
 }), points);
 
 const device = process.env.PLACED_DEVICE === "phone" ? { ...PHONE, deviceScaleFactor: 1, colorScheme: "dark" } : DESKTOP;
-const [moderator, host, trolls] = ["Ada", "Hedy", ["Grim", "Snarl", "Blot"]];
+const [moderator, trolls] = ["Ada", ["Grim", "Snarl", "Blot"]];
 const x = 96;
 const logo = { x, y: 47, width: 8, height: 6 }; // across two blocks and four chunks
 const [first, last] = [[x, 47], [x + 7, 52]];
@@ -46,14 +54,12 @@ check("a player reports a tile, and a moderator finds it", async () => {
   await guest.locator("#report").waitFor({ state: "detached" });
   assert.equal(await guest.evaluate(() => performance.getEntriesByType("resource").filter((r) => r.name.includes("desk")).length), 0, "players do not load the desk");
 
-  page = await staff(device, moderator, "moderator");
-  assert.equal(await page.locator("#desk-event").count(), 0, "only hosts have this tab");
+  page = await staff({ ...device, url: process.env.PLACED_EDGE_URL }, moderator, "moderator");
   await tab(page, "reports");
   await press(page, "Show", entry(page, "<i>rude</i>"));
   await sees(page, trolls[0], "#tile");
   await inspect(page, "reports");
-  await press(page, "Settled");
-  await sees(page, "No open reports");
+  await timed("settle a report", () => press(page, "Settled"), () => sees(page, "No open reports"));
 });
 
 check("three trolls are banned and rolled back, tile for tile as previewed", async () => {
@@ -64,12 +70,11 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   await drag(page, [at(x + 3.5, 49.5), at(x + 7.5, 52.5)]); // by its corner
   if (isPhone(page)) await drag(page, [at(x, 58), at(x - 2, 58)], [at(x + 6, 58), at(x + 8, 58)]); // a pinch keeps the area
   await inspect(page, "choose");
-  await agree(page);
+  await timed("who painted", () => agree(page), () => entry(page, "Frida").waitFor());
   await sees(page, `8 × 6 at (${x}, 47)`);
   for (const troll of trolls) await touch(page, entry(page, troll).getByRole("checkbox"));
   await inspect(page, "painters");
-  await press(page, "Roll back (3)…");
-  await sees(page, "11 tiles will change");
+  await timed("preview", () => press(page, "Roll back (3)…"), () => sees(page, "11 tiles will change"));
   await page.getByLabel("Also ban").selectOption({ label: "1 hr" });
   await page.getByLabel("Reason").fill(REASON);
   await inspect(page, "preview");
@@ -77,16 +82,15 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   const { palette } = await stored();
   assert.deepEqual(await previewed(page, tilesOf(logo).map((tile) => at(...tile))), clean.map((colour) => palette[colour].rgb));
   assert.deepEqual(await coloursOf(logo), spoiled, "a preview changes nothing");
-  await agree(page);
-  await sees(page, "11 tiles restored");
+  await timed("ban and roll back three", () => agree(page), () => sees(page, "11 tiles restored"));
   assert.deepEqual(await coloursOf(logo), clean);
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [3], "tiles outside the area stay");
   await sees(guest, REASON, "#frozen");
   for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
 
   for (const [label, want] of [["Undo tiles, keep bans", spoiled], ["Undo", clean]]) {
-    await press(page, label);
-    await agree(page);
+    await timed("preview an undo", () => press(page, label), () => sees(page, "11 tiles will change"));
+    await timed("undo", () => agree(page));
     assert.deepEqual(await coloursOf(logo), want);
   }
 });
@@ -98,47 +102,48 @@ check("a tile's card bans and rolls back, and places nothing", async () => {
   await sees(page, `replaces the current ban of ${trolls[0]}`);
   await page.getByLabel("How long").selectOption({ label: "Permanently" });
   await inspect(page, "ban");
-  await agree(page);
+  await timed("ban", () => agree(page));
   assert.ok((await adminApi("bans", "GET")).find((b) => b.user === trolls[0]).until_ms > Date.UTC(3000, 0));
   await openCard(page, x + 20, 60);
   await press(page, "Roll back…", page.locator("#tile"));
   await press(page, "Preview");
   await sees(page, "1 tile will change");
-  await agree(page);
+  await timed("roll back one, whole board", () => agree(page));
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [0]);
   await openCard(page, x + 20, 60);
   await press(page, "Who painted here?", page.locator("#tile"));
   await sees(page, `1 × 1 at (${x + 20}, 60)`);
   await entry(page, trolls[0]).waitFor();
+  await touch(page, page.locator(".desk-area .close"));
+  await timed("who painted, whole board", () => press(page, "Whole board"), () => entry(page, "Frida").waitFor());
 });
 
 check("a lifted ban, a pause and a protected logo reach the players, and the log has every step", async () => {
   await tab(page, "people");
   await press(page, "Lift ban", entry(page, trolls[1]));
-  await agree(page);
-  await press(page, "Pause");
-  await sees(page, `Paused by ${moderator}`);
-  await guest.waitForSelector('#timer[data-state="frozen"]');
+  await timed("lift a ban", () => agree(page));
+  await timed("pause", () => press(page, "Pause"), () => sees(page, `Paused by ${moderator}`), () => sees(guest, "The board is paused", "#frozen"));
   await inspect(page, "paused");
   await press(page, "Resume");
-  await agree(page);
-  await guest.waitForSelector('#timer[data-state="ready"]');
-  await leave("guest", moderator);
+  await timed("resume", () => agree(page), () => guest.waitForSelector('#timer[data-state="ready"]'));
+  await openCard(guest, x + 3, 47);
+  await sees(guest, "Report", "#tile"); // of a restored tile
+  await leave("guest");
 
-  page = await staff(device, host, "host");
   await tab(page, "event");
+  assert.doesNotMatch(await page.innerText("#desk"), /Cooldown/, "only hosts have the other sections");
   await section(page, "Protected areas");
   await press(page, "Choose an area");
   const at = await lookAt(page, x + 4, 50, 16);
   await drag(page, [at(...first), at(...last)]);
-  await agree(page);
+  await timed("protect", () => agree(page));
   assert.deepEqual((await stored()).protected.at(-1), logo);
   await inspect(page, "protected");
 
-  await tab(page, "log");
-  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Opened the board"];
+  await timed("log", () => tab(page, "log"), () => entry(page, "Protected areas").waitFor());
+  const steps = ["Settled a report", ...trolls.map((troll) => `Banned ${troll}`), "Rolled back", "Undid", "Lifted the ban", "Paused the board", "Opened the board", "Protected areas"];
   for (const step of steps) assert.match(await entry(page, step).innerText(), new RegExp(moderator), step);
-  assert.match(await entry(page, "Protected areas").innerText(), new RegExp(host));
   await inspect(page, "log");
-  await leave(host);
+  assert.deepEqual(await coloursOf(logo), clean);
+  await leave(moderator);
 });

@@ -3,15 +3,21 @@ package e2e
 import (
 	"path/filepath"
 	"testing"
+
+	"github.com/placed-board/placed/board"
 )
 
-// TestDeskEvening fails if a moderator with nothing but a link cannot clean up after trolls.
+// TestDeskEvening fails if a moderator with nothing but a link cannot clean up after trolls, or if that disturbs
+// the 200 people who paint meanwhile. The moderator works on an edge. With -v the test prints how long each tool took.
 func TestDeskEvening(t *testing.T) {
 	t.Parallel()
 	for _, device := range []string{"desktop", "phone"} {
 		t.Run(device, func(t *testing.T) {
 			t.Parallel()
-			runScript(t, startServer(t, 0), "desk.test.mjs", t.ArtifactDir(), "PLACED_DEVICE="+device)
+			owner, edge := startOwnerAndEdge(t)
+			crowd := startCrowd(t, board.Rect{X: 96, Y: 47, Width: 21, Height: 14}, owner, edge)
+			runScript(t, owner, "desk.test.mjs", t.ArtifactDir(), "PLACED_DEVICE="+device, "PLACED_EDGE_URL="+edge.url)
+			crowd.finish()
 		})
 	}
 }
@@ -20,8 +26,15 @@ func TestDeskEvening(t *testing.T) {
 // node, an edge, which keeps serving the desk after the script has killed the node with the store.
 func TestDeskHost(t *testing.T) {
 	t.Parallel()
-	remote := freeAddresses(t, 1)[0]
-	owner := startServerOn(t, 0, nil, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := startServerOn(t, 0, nil, "--edge-of", remote, "--data-dir", owner.data)
+	owner, edge := startOwnerAndEdge(t)
 	runScript(t, owner, "desk-host.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url, "PLACED_HOST_LINK_FILE="+filepath.Join(owner.data, "host-link"))
+}
+
+// startOwnerAndEdge runs two nodes on one store, without a cooldown.
+func startOwnerAndEdge(t *testing.T) (owner, edge *server) {
+	t.Helper()
+	remote := freeAddresses(t, 1)[0]
+	owner = startServerOn(t, 0, nil, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge = startServerOn(t, 0, nil, "--edge-of", remote, "--data-dir", owner.data)
+	return owner, edge
 }

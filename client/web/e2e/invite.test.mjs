@@ -1,6 +1,7 @@
 // Invites as people open them, against a real server that takes nobody else (harness.mjs). Run by page_test.go.
 
 import assert from "node:assert/strict";
+import { hostAs } from "./desk.mjs";
 import { adminApi, check, DESKTOP, faults, live, open, shot, text, WAIT } from "./harness.mjs";
 
 const named = (page, name) => page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
@@ -43,6 +44,7 @@ check("an invite's link works in a tab that shows the board already", async () =
   await named(page, "Guest4");
   await live(page);
   assert.ok(!page.url().includes("invite"), "the address forgets it");
+  await hostAs(page, "Guest4", { links: true });
   await page.context().close();
   assert.deepEqual(faults.splice(0).filter((f) => !/status of 422/.test(f)), []); // the invite was nobody's yet
 });

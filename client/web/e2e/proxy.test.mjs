@@ -1,29 +1,21 @@
-// The page behind a proxy that signs people in. Run by proxy_test.go.
+// The page when a proxy or a JWT signs people in. Run by proxy_test.go, which passes the cookie that stands for "grace".
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { chromium } from "playwright-core";
+import { hostAs } from "./desk.mjs";
+import { api, check, DESKTOP, open, WAIT } from "./harness.mjs";
 
-const { PLACED_PROXY_URL, PLACED_CHROMIUM } = process.env;
-const WAIT = { timeout: 30_000 };
-let browser;
-before(async () => {
-  browser = await chromium.launch({ executablePath: PLACED_CHROMIUM, args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"] });
-});
-after(() => browser?.close());
+const { PLACED_PAGE_URL, PLACED_COOKIE } = process.env;
 
-test("nobody may look and is shown the way to sign in; who comes through the desk places under the name it gives", async () => {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, serviceWorkers: "block" });
-  const page = await context.newPage();
-  await page.goto(`${PLACED_PROXY_URL}/#500,500,24`, WAIT);
-  await page.waitForSelector('#status[data-state="live"]', WAIT);
+check("a visitor is shown where to sign in, then paints and hosts under the name from there", async () => {
+  const page = await open({ ...DESKTOP, url: PLACED_PAGE_URL }, "", undefined, "#500,500,24");
+  const context = page.context();
   await page.waitForSelector('#timer[data-state="signedOut"]', WAIT);
   await page.click("#account");
   await page.waitForSelector("#account-dialog[open]", WAIT);
   assert.ok(await page.locator("#name").isHidden());
   await page.waitForSelector("#sign-in-elsewhere", { state: "visible", ...WAIT });
-  assert.equal(await page.getAttribute("#sign-in-elsewhere", "href"), "https://desk.example.org/in");
-  await context.addCookies([{ name: "desk", value: "grace", url: PLACED_PROXY_URL }]);
+  assert.equal(await page.getAttribute("#sign-in-elsewhere", "href"), "https://sso.example.org/in");
+  await context.addCookies([{ name: "sso", value: PLACED_COOKIE, url: PLACED_PAGE_URL }]);
   await page.reload(WAIT);
   await page.waitForFunction(() => document.getElementById("account").textContent === "grace", null, WAIT);
   await page.waitForSelector('#timer[data-state="ready"]', WAIT);
@@ -32,7 +24,8 @@ test("nobody may look and is shown the way to sign in; who comes through the des
   await page.mouse.click(600, 330);
   await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   const [x, y] = /\((\d+), (\d+)\)/.exec(await page.locator("#coords").innerText()).slice(1);
-  const details = await (await fetch(`${PLACED_PROXY_URL}/api/v1/tiles/${x}/${y}`)).json();
+  const details = await api(`/api/v1/tiles/${x}/${y}`);
   assert.equal(details.user, "grace");
+  await hostAs(page, "grace", { links: false });
   await context.close();
 });

@@ -1,24 +1,26 @@
 package e2e
 
 import (
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"syscall"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 )
 
-// TestPageBehindAProxy runs proxy.test.mjs against a server whose proxy, a real one, names the user: whoever has the cookie
-// "desk" is its value, others are nobody.
+const signInElsewhere = "--sign-in-url=https://sso.example.org/in"
+
+// TestPageBehindAProxy runs proxy.test.mjs behind a real proxy, which takes the user's name from the cookie "sso".
 func TestPageBehindAProxy(t *testing.T) {
-	s := startServer(t, cooldown)
-	if err := s.stop(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	s.args = append(s.args, "--auth=proxy", "--trusted-proxies=127.0.0.1", "--sign-in-url=https://desk.example.org/in")
-	if err := s.start(t.Context()); err != nil {
-		t.Fatalf("%v\n%s", err, s.log)
-	}
+	t.Parallel()
+	s := startServerOn(t, cooldown, nil, "--auth=proxy", "--trusted-proxies=127.0.0.1", signInElsewhere)
 	target, err := url.Parse(s.url)
 	if err != nil {
 		t.Fatal(err)
@@ -28,11 +30,27 @@ func TestPageBehindAProxy(t *testing.T) {
 		r.SetXForwarded()
 		r.Out.Host = r.In.Host
 		r.Out.Header.Del("X-Forwarded-User")
-		if c, err := r.In.Cookie("desk"); err == nil {
+		if c, err := r.In.Cookie("sso"); err == nil {
 			r.Out.Header.Set("X-Forwarded-User", c.Value)
 		}
 	}})
 	t.Cleanup(proxy.Close)
-	t.Setenv("PLACED_PROXY_URL", proxy.URL)
-	runScript(t, s, "proxy.test.mjs", t.ArtifactDir())
+	runScript(t, s, "proxy.test.mjs", t.ArtifactDir(), "PLACED_PAGE_URL="+proxy.URL, "PLACED_COOKIE=grace")
+}
+
+// TestPageWithAJWT runs the same script without a proxy. The cookie holds a JWT.
+func TestPageWithAJWT(t *testing.T) {
+	t.Parallel()
+	secret, file := []byte(rand.Text()+rand.Text()), filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(file, secret, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s := startServerOn(t, cooldown, nil, "--auth=jwt", "--jwt-alg=HS256", "--jwt-key-file", file,
+		"--jwt-issuer=club", "--jwt-audience=board", "--jwt-cookie=sso", signInElsewhere)
+	encode := base64.RawURLEncoding.EncodeToString
+	claims := fmt.Appendf(nil, `{"iss":"club","aud":"board","sub":"grace","exp":%d}`, time.Now().Add(time.Hour).Unix())
+	payload := encode([]byte(`{"alg":"HS256"}`)) + "." + encode(claims)
+	mac := hmac.New(sha256.New, secret)
+	mac.Write([]byte(payload))
+	runScript(t, s, "proxy.test.mjs", t.ArtifactDir(), "PLACED_PAGE_URL="+s.url, "PLACED_COOKIE="+payload+"."+encode(mac.Sum(nil)))
 }
