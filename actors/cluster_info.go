@@ -64,7 +64,7 @@ func (s *System) Regions(ctx context.Context) []board.RegionReport {
 		rates  map[board.BlockID]float64
 	}
 	answers := make(chan known, 1)
-	s.root.Send(s.router.feed, getRates{func(counts []blockCount, rates map[board.BlockID]float64) { offer(answers, known{counts, rates}) }})
+	s.env.Send(s.router.feed, getRates{func(counts []blockCount, rates map[board.BlockID]float64) { offer(answers, known{counts, rates}) }})
 	var k known
 	select {
 	case k = <-answers:

@@ -38,7 +38,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		if a.sys.watchers.any() {
 			a.core.Watch()
 		}
-		go a.sys.loadAllBlocks()
+		a.sys.env.Go(a.sys.loadAllBlocks)
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("feed").Inc()
 	case watchFeed:
@@ -97,7 +97,7 @@ func (a *feedActor) sendBatches() {
 		for _, m := range batch.Messages {
 			a.sys.router.toSubscriber(batch.Subscriber, m)
 		}
-		a.sys.root.Send(a.sys.router.subscribers[batch.Subscriber], batchEnd{})
+		a.sys.env.Send(a.sys.router.subscribers[batch.Subscriber], batchEnd{})
 	}
 }
 

@@ -82,7 +82,7 @@ func (r *router) place(m PlaceTile) {
 	shard := request.User.Shard()
 	to := r.ownership.ShardOwner(shard)
 	if to == r.node.Address {
-		r.root.Send(r.shards[shard], forUser{request.User, m})
+		r.env.Send(r.shards[shard], forUser{request.User, m})
 		return
 	}
 	r.open.add(m, to)

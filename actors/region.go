@@ -149,6 +149,12 @@ func (b *Block) SetRules(rules *Rules) {
 	}
 }
 
+// Generation returns a number that grows each time the block reloads. Answers to an older generation are ignored.
+func (b *Block) Generation() uint64 { return b.generation }
+
+// Winner returns the address of the node that won the last conflict, or "" once the block is loaded again.
+func (b *Block) Winner() string { return b.conflict.winner }
+
 // Dropped returns how many placements the block has dropped because its queues were full. Their shards retry them.
 func (b *Block) Dropped() int { return b.dropped }
 

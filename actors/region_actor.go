@@ -20,7 +20,8 @@ type viewChanged struct{}
 type regionActor struct {
 	id        board.RegionID
 	sys       *System
-	blocks    map[board.BlockID]*Block
+	blocks    []*Block // in the order of first use, so that a simulated run repeats exactly
+	byID      map[board.BlockID]*Block
 	retired   bool
 	onSettled []func() // wait until every block is settled
 	usedMs    int64    // when it last got work
@@ -28,7 +29,7 @@ type regionActor struct {
 }
 
 func newRegionActor(id board.RegionID, sys *System, slots *int) *regionActor {
-	return &regionActor{id: id, sys: sys, blocks: map[board.BlockID]*Block{}, slots: slots}
+	return &regionActor{id: id, sys: sys, byID: map[board.BlockID]*Block{}, slots: slots}
 }
 
 // Receive implements actor.Actor.
@@ -80,18 +81,18 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m RegionMessage) 
 	if _, ok := m.(BlockSlotGranted); ok {
 		*a.slots--
 	}
-	b := a.blocks[id]
+	b := a.byID[id]
 	if b == nil {
-		b = NewBlock(id, a.sys.node, a.sys.router.rules.Load(), a.sys.random)
-		a.blocks[id] = b
+		b = NewBlock(id, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
+		a.blocks, a.byID[id] = append(a.blocks, b), b
 		a.sys.blocks.Add(1)
 	}
-	generation, dropped := b.generation, b.Dropped()
+	generation, dropped := b.Generation(), b.Dropped()
 	a.do(ctx, b.Receive(wallMs, m))
 	a.sys.metrics.dropped.Add(float64(b.Dropped() - dropped))
-	if b.generation != generation {
+	if b.Generation() != generation {
 		a.sys.metrics.reloads.WithLabelValues("block").Inc()
-		if a.sys.winnerIsGone(b.conflict.winner) {
+		if a.sys.winnerIsGone(b.Winner()) {
 			a.do(ctx, b.ViewChanged(wallMs))
 		}
 	}
@@ -138,36 +139,24 @@ func blockOf(message RegionMessage) board.BlockID {
 
 // do carries out an effect of a block's core.
 func (a *regionActor) do(ctx actor.Context, effects []RegionEffect) {
-	self, root, sys := ctx.Self(), a.sys.root, a.sys
+	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case AnswerShard:
 			sys.router.toShardAt(e.To, e.Message.Shard, e.Message)
 		case LoadBlock:
-			sys.loads.take(func() {
-				go func() {
-					loaded := sys.storeIO.loadBlock(e.Block, e.Generation)
-					sys.loads.release()
-					root.Send(self, loaded)
-				}()
-			})
+			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.loadBlock(e.Block, e.Generation) })
 		case CheckHead:
-			sys.loads.take(func() {
-				go func() {
-					checked := sys.storeIO.checkHead(e.Block, e.Generation)
-					sys.loads.release()
-					root.Send(self, checked)
-				}()
-			})
+			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.checkHead(e.Block, e.Generation) })
 		case TakeBlockSlot:
 			*a.slots++
-			sys.storeIO.slots.take(func() { root.Send(self, BlockSlotGranted(e)) })
+			sys.storeIO.slots.take(func() { env.Send(self, BlockSlotGranted(e)) })
 		case DropBlockSlot:
 			sys.storeIO.slots.release()
 		case MakeBlockCommit:
 			block, attempt := e.Block, e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, true, func(r store.Result) {
-				root.Send(self, BlockCommitDone{Block: block, Attempt: attempt, Result: r})
+				env.Send(self, BlockCommitDone{Block: block, Attempt: attempt, Result: r})
 			})
 		case Publish:
 			sys.router.publish(e.Message)
@@ -176,13 +165,7 @@ func (a *regionActor) do(ctx actor.Context, effects []RegionEffect) {
 		case RegionNeedsSettings:
 			sys.needSettings(e.Version)
 		case WriteSnapshot:
-			sys.loads.take(func() {
-				go func() {
-					done := sys.storeIO.writeSnapshot(e.Block, e.Snapshot)
-					sys.loads.release()
-					root.Send(self, done)
-				}()
-			})
+			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.writeSnapshot(e.Block, e.Snapshot) })
 		case ForwardPlacements:
 			sys.forwardPlacements(e)
 		}
@@ -197,7 +180,7 @@ func (a *regionActor) retire(ctx actor.Context) {
 		unplaced, inFlight := b.Retire()
 		busy = busy || inFlight
 		for _, m := range unplaced {
-			a.sys.router.requeue(b.id, m)
+			a.sys.router.requeue(m.Block, m)
 		}
 	}
 	if !busy { // otherwise the outcome of what is in flight comes first

@@ -31,9 +31,9 @@ func (s *System) Deliver(from string, envelope []byte) {
 	case ApplyPlacements:
 		s.receivePlacements(m)
 	case PlacementsConfirmed:
-		p.root.Send(p.shards[m.Shard], m)
+		p.env.Send(p.shards[m.Shard], m)
 	case ShardLeft:
-		p.root.Send(p.shards[m.Shard], m)
+		p.env.Send(p.shards[m.Shard], m)
 	case publishedBatches:
 		for _, batch := range m.Batches {
 			p.toFeed(batch)
@@ -139,9 +139,9 @@ func (s *System) receiveJobRequest(m jobRequest) {
 	case s.router.ownership.ShardOwner(board.OpsShard) != s.node.Address:
 		tell(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
-		s.router.root.Send(ops, GetJobs{Reply: func(jobs []board.Job) { tell(jobs, nil) }})
+		s.env.Send(ops, GetJobs{Reply: func(jobs []board.Job) { tell(jobs, nil) }})
 	default:
-		s.router.root.Send(ops, StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
+		s.env.Send(ops, StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
 	}
 }
 
@@ -166,7 +166,7 @@ func remoteError(kind error, text string) error {
 
 // needSettings starts reading newer settings.
 func (s *System) needSettings(version uint64) {
-	s.router.root.Send(s.router.settings, NewerSettingsExist{Version: version})
+	s.env.Send(s.router.settings, NewerSettingsExist{Version: version})
 }
 
 // winnerIsGone reports whether the node that won a conflict has left the cluster, so that there is nobody to yield to.

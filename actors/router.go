@@ -5,7 +5,6 @@ import (
 	"maps"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -46,15 +45,9 @@ type waiter struct {
 	jobs    func(jobsReply)
 }
 
-// mailboxes takes messages for the actors of this node: protoactor's root context, or the simulation.
-type mailboxes interface {
-	Send(to *actor.PID, message any)
-}
-
 // router delivers messages to actors. Only this file knows whether an actor runs on this node or on another one.
 type router struct {
-	root      mailboxes
-	later     func(time.Duration, func()) // calls a function after a while
+	env       environment
 	node      Node
 	ownership Ownership
 	network   Network // nil: no other nodes
@@ -97,7 +90,7 @@ func (r *router) toShard(shard int, message any) {
 // toShardAt delivers a message to the shard actor of a node.
 func (r *router) toShardAt(address string, shard int, message any) {
 	if address == r.node.Address {
-		r.root.Send(r.shards[shard], message)
+		r.env.Send(r.shards[shard], message)
 		return
 	}
 	switch m := message.(type) {
@@ -135,7 +128,7 @@ func (r *router) receiveForUser(f forUser) {
 		r.send(owner, "shard", forUser{f.user, onward})
 		return
 	}
-	r.root.Send(r.shards[shard], f)
+	r.env.Send(r.shards[shard], f)
 }
 
 // passOn forwards a user's message from the shard on this node to the shard's new owner, unless the message was forwarded before.
@@ -155,7 +148,7 @@ func (r *router) passOn(shard int, f forUser) bool {
 func (r *router) ask(w waiter) SessionRef {
 	id := r.waiterID()
 	r.waiters.Store(id, w)
-	r.later(AskTimeout, func() { r.waiters.Delete(id) })
+	r.env.After(AskTimeout, func() { r.waiters.Delete(id) })
 	return SessionRef{Node: r.node.Address, Session: id}
 }
 
@@ -187,7 +180,7 @@ func (r *router) placeHere(m ApplyPlacements) {
 		r.send(owner, "region", m)
 		return
 	}
-	r.root.Send(r.region(id), m)
+	r.env.Send(r.region(id), m)
 }
 
 // requeue takes a message of a region that has stopped, and delivers it to the one that runs the block now. It drops placements that would
@@ -208,7 +201,7 @@ func (r *router) requeue(block board.BlockID, message RegionMessage) {
 // toRegionAt delivers a message to the region actor of a node.
 func (r *router) toRegionAt(address string, id board.RegionID, message RegionMessage) {
 	if address == r.node.Address {
-		r.root.Send(r.region(id), message)
+		r.env.Send(r.region(id), message)
 		return
 	}
 	switch m := message.(type) {
@@ -263,17 +256,17 @@ func (r *router) forgetRegion(id board.RegionID) {
 }
 
 // toFeed delivers a message to this node's feed.
-func (r *router) toFeed(message FeedMessage) { r.root.Send(r.feed, message) }
+func (r *router) toFeed(message FeedMessage) { r.env.Send(r.feed, message) }
 
 // toSubscriber delivers a message to one subscriber of this node.
 func (r *router) toSubscriber(index int, message SubscriberMessage) {
-	r.root.Send(r.subscribers[index], message)
+	r.env.Send(r.subscribers[index], message)
 }
 
 // toSubscribers delivers a message to all subscribers of this node.
 func (r *router) toSubscribers(message SubscriberMessage) {
 	for _, pid := range r.subscribers {
-		r.root.Send(pid, message)
+		r.env.Send(pid, message)
 	}
 }
 

@@ -2,7 +2,6 @@ package actors
 
 import (
 	"testing"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -10,7 +9,10 @@ import (
 )
 
 // sentBoxes records the messages sent to mailboxes.
-type sentBoxes struct{ to []string }
+type sentBoxes struct {
+	environment
+	to []string
+}
 
 func (b *sentBoxes) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
 
@@ -40,8 +42,8 @@ func TestForwardedOnce(t *testing.T) {
 	for _, already := range []bool{false, true} {
 		boxes, network := &sentBoxes{}, &sentNetwork{}
 		p := &router{
-			root: boxes, node: nodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
-			later: func(time.Duration, func()) {}, regions: map[board.RegionID]*actor.PID{},
+			env: boxes, node: nodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
+			regions:     map[board.RegionID]*actor.PID{},
 			spawnRegion: func(id board.RegionID) *actor.PID { return actor.NewPID("a:1", "region") },
 		}
 		p.rules.Store(testRules(nil, nil))

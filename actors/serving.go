@@ -14,10 +14,8 @@ func (s *System) Join() {
 	s.timers.Go(func() {
 		offer(s.statusDue, struct{}{}) // the others answer with their status
 		for waited := 0; waited < JoinTimeoutMs && !s.knowsPeerClocks(); waited += JoinPollMs {
-			select {
-			case <-s.ctx.Done():
+			if !s.env.Sleep(JoinPollMs * time.Millisecond) {
 				return
-			case <-time.After(JoinPollMs * time.Millisecond):
 			}
 		}
 		s.updateServing()

@@ -156,3 +156,11 @@ func (w *SettingsWriter) answer(r board.SettingsRecord, err error) {
 	w.answers = append(w.answers, AnswerChange{Reply: w.waiting[0].Reply, Record: r, Err: err})
 	w.waiting = w.waiting[1:]
 }
+
+// Check returns an error if the writer exceeds its bound (I7).
+func (w *SettingsWriter) Check() error {
+	if len(w.waiting) > SettingsQueueMax {
+		return fmt.Errorf("%d changes wait", len(w.waiting))
+	}
+	return nil
+}

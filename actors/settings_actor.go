@@ -19,7 +19,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.sys.guard.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = NewSettingsWriter(a.sys.node, a.sys.router.rules.Load(), a.sys.random)
+		a.core = NewSettingsWriter(a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		ctx.Send(ctx.Self(), SettingsTick{}) // runs changes that became due while no node ran
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("settings").Inc()
@@ -33,23 +33,23 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 }
 
 func (a *settingsActor) do(ctx actor.Context, effects []SettingsEffect) {
-	self, root, sys := ctx.Self(), a.sys.root, a.sys
+	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case MakeSettingsCommit:
 			attempt := e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, false, func(r store.Result) {
-				root.Send(self, SettingsCommitDone{Attempt: attempt, Result: r})
+				env.Send(self, SettingsCommitDone{Attempt: attempt, Result: r})
 			})
 		case ReadSettings:
-			go func() {
+			env.Go(func() {
 				records, err := readSettings(sys.ctx, sys.store, e.From)
 				if err != nil {
 					sys.storeIO.failed("read_settings", "settings", err)
-					time.Sleep(LoadRetryMs * time.Millisecond) // the core retries at once
+					env.Sleep(LoadRetryMs * time.Millisecond) // the core retries at once
 				}
-				root.Send(self, SettingsRead{Records: records, Failed: err != nil})
-			}()
+				env.Send(self, SettingsRead{Records: records, Failed: err != nil})
+			})
 		case AnnounceSettings:
 			sys.announce(e.Rules)
 		case AnswerChange:

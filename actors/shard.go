@@ -105,6 +105,9 @@ func (s *Shard) forget() {
 // Generation returns a number that grows each time the shard reloads. Answers to an older generation are ignored.
 func (s *Shard) Generation() uint64 { return s.generation }
 
+// Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
+func (s *Shard) Winner() string { return s.conflict.winner }
+
 // Now returns the shard's clock: the wall clock, but never less than the latest time that the shard has used. So a clock that jumps back can
 // only lengthen cooldowns.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
@@ -318,7 +321,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	s.sealed = b.sealed
-	s.emit(MakeShardCommit{Commit: s.commits.seal(s.rules.Version(), b.state(), b.rows)})
+	s.emit(MakeShardCommit{Commit: s.commits.seal(s.rules.Version(), b.state(), b.rows), Removes: len(b.sealed.removals) > 0})
 }
 
 func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -51,7 +50,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.sys.guard.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.random)
+		a.core = NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.sys.generations[a.index].Store(a.core.Generation())
 		a.ownershipChanged(ctx, wallMs, ownerChanged{owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
 		a.do(ctx, wallMs, a.core.Receive(wallMs, ShardTick{}))
@@ -91,7 +90,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.do(ctx, wallMs, a.core.Receive(wallMs, m))
-		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.conflict.winner) {
+		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.Winner()) {
 			a.do(ctx, wallMs, a.core.ViewChanged(wallMs))
 		}
 	}
@@ -132,7 +131,7 @@ func (a *shardActor) updateHealth(ctx actor.Context, wallMs int64, trusted bool)
 
 // do carries out the core's effects.
 func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) {
-	self, root, sys := ctx.Self(), a.sys.root, a.sys
+	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case TellUser:
@@ -148,19 +147,19 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) 
 		case SendPlacements:
 			sys.router.toBlock(e.Message.Block, e.Message)
 		case LoadShard:
-			go func() { root.Send(self, sys.storeIO.loadShard(a.index, e.Generation)) }()
+			env.Go(func() { env.Send(self, sys.storeIO.loadShard(a.index, e.Generation)) })
 		case ReadRow:
-			sys.storeIO.askRow(e.Generation, e.User, func(r RowRead) { root.Send(self, r) })
+			sys.storeIO.call(sys.storeIO.rows, self, func() any { return sys.storeIO.readRow(e.Generation, e.User) })
 		case TakeShardSlot:
-			sys.storeIO.slots.take(func() { root.Send(self, ShardSlotGranted{}) })
+			sys.storeIO.slots.take(func() { env.Send(self, ShardSlotGranted{}) })
 		case DropShardSlot:
 			sys.storeIO.slots.release()
 		case MakeShardCommit:
-			if len(a.core.sealed.removals) > 0 {
+			if e.Removes {
 				sys.storeIO.crash(CrashBeforeRemoval)
 			}
 			attempt := e.Commit.Head.Attempt
-			sys.storeIO.commit(e.Commit, true, func(r store.Result) { root.Send(self, ShardCommitDone{Attempt: attempt, Result: r}) })
+			sys.storeIO.commit(e.Commit, true, func(r store.Result) { env.Send(self, ShardCommitDone{Attempt: attempt, Result: r}) })
 		case ForwardToOwner:
 			sys.router.toShardAt(e.Address, a.index, forUser{e.User, e.Message})
 		case ShardNeedsSettings:
@@ -178,9 +177,9 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) 
 			if sys.blocksLoading() > 0 {
 				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
 			}
-			sys.router.toFeed(GetTiles{Chunk: e.Chunk, Reply: func(i ChunkImage) { root.Send(self, ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
+			sys.router.toFeed(GetTiles{Chunk: e.Chunk, Reply: func(i ChunkImage) { env.Send(self, ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
 		case NeedPlan:
-			go func() { root.Send(self, sys.storeIO.planChunk(e)) }()
+			env.Go(func() { env.Send(self, sys.storeIO.planChunk(e)) })
 		case ReportProblem:
 			sys.reportProblem(e.What, e.Err)
 		}
@@ -257,9 +256,9 @@ func (a *shardActor) withoutActor(ctx actor.Context, m forUser) bool {
 			return false
 		}
 		a.parked[m.user] = append(parked, message.Session)
-		self, sys, generation := ctx.Self(), a.sys, a.core.Generation()
-		sys.storeIO.askRow(generation, m.user, func(r RowRead) {
-			sys.root.Send(self, parkedRow{user: m.user, session: message.Session, read: r})
+		storeIO, generation := a.sys.storeIO, a.core.Generation()
+		storeIO.call(storeIO.rows, ctx.Self(), func() any {
+			return parkedRow{user: m.user, session: message.Session, read: storeIO.readRow(generation, m.user)}
 		})
 		return true
 	default: // everything else needs the actor
@@ -298,58 +297,6 @@ func (a *shardActor) stop(ctx actor.Context, user board.UserID) {
 		a.sys.users.Add(-1)
 		ctx.Poison(c.pid)
 	}
-}
-
-// userActor is the shell around User.
-type userActor struct {
-	sys  *System
-	core *User
-}
-
-// Receive implements actor.Actor.
-func (a *userActor) Receive(ctx actor.Context) {
-	switch m := ctx.Message().(type) {
-	case *actor.Started:
-		shard, user := userOf(ctx.Self().GetId())
-		a.core = NewUser(user, a.sys.node, a.sys.generations[shard].Load(), a.sys.instances.Add(1))
-	case *actor.Restarting:
-		a.sys.metrics.restarts.WithLabelValues("user").Inc()
-		shard, _ := userOf(ctx.Self().GetId())
-		a.sys.router.toSubscribers(RegisterAgain{Shard: shard})
-	case *actor.Stopping:
-		onward, effects := a.core.Leave()
-		a.do(ctx, effects)
-		for _, m := range onward {
-			a.sys.router.toUser(a.core.id, m)
-		}
-	case UserMessage:
-		wallMs, _ := a.sys.guard.now()
-		a.do(ctx, a.core.Receive(wallMs, m))
-	}
-}
-
-// do carries out what the core wants done.
-func (a *userActor) do(ctx actor.Context, effects []UserEffect) {
-	for _, effect := range effects {
-		switch e := effect.(type) {
-		case Answer:
-			a.sys.router.answer(e.To, e.Outcome)
-		case TellStatus:
-			a.sys.router.status(e.To, e.Status)
-		case AskRow, RequestPlacement, AskBan, UserIdle:
-			ctx.Send(ctx.Parent(), e)
-		}
-	}
-}
-
-// userOf returns the shard and the user that the id of a user actor names: "shard-17/42/alice".
-func userOf(id string) (int, board.UserID) {
-	parts := strings.SplitN(id, "/", 3)
-	shard, err := strconv.Atoi(strings.TrimPrefix(parts[0], "shard-"))
-	if err != nil || len(parts) != 3 {
-		panic(fmt.Sprintf("actors: %q is not the id of a user actor", id))
-	}
-	return shard, board.UserID(parts[2])
 }
 
 // shardName and subscriberName are the names of the actors on their node.

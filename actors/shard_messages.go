@@ -101,7 +101,10 @@ type ReadRow struct {
 type TakeShardSlot struct{}
 
 // MakeShardCommit sends a commit to the store and uses the slot. Answer: ShardCommitDone.
-type MakeShardCommit struct{ Commit *store.Commit }
+type MakeShardCommit struct {
+	Commit  *store.Commit
+	Removes bool // it removes placements from the outbox
+}
 
 // DropShardSlot returns an unused slot.
 type DropShardSlot struct{}

@@ -2,13 +2,23 @@ package actors
 
 import "github.com/placed-board/placed/board"
 
-// answer checks an answer at the moment a user core gives it (I3, I8).
-func (k *checker) answer(u *simUser, a Answer) {
-	w, o := k.w, &a.Outcome
-	if ofBan(a.To.Session) {
-		return // checked when it arrives
+// sent checks a message for a session at the moment an actor sends it.
+func (k *checker) sent(message any) {
+	switch m := message.(type) {
+	case StatusChanged:
+		k.status(m.Status)
+	case Answered:
+		if ofBan(m.Session) {
+			k.w.banAnswered(m)
+		} else if u, ok := k.w.running.shell.(*userActor); ok {
+			k.answer(u.core.ID(), &m.Outcome)
+		}
 	}
-	key := placementKey{a.User, o.Turn, o.Nonce}
+}
+
+// answer checks the answer to a placement (I3, I8).
+func (k *checker) answer(id board.UserID, o *board.PlaceOutcome) {
+	w, key := k.w, placementKey{id, o.Turn, o.Nonce}
 	p, placed := k.placed[key]
 	switch o.Verdict {
 	case board.VerdictAccepted:
@@ -24,7 +34,7 @@ func (k *checker) answer(u *simUser, a Answer) {
 			switch o.Code {
 			case board.CodeSuperseded, board.CodeBusy, board.CodeStore, board.CodeClock, board.CodeDraining:
 			default:
-				w.fail("I3", "%s had turn %d nonce %x accepted; a retry is refused: %v", a.User, r.turn, r.nonce, o.Code)
+				w.fail("I3", "%s had turn %d nonce %x accepted; a retry is refused: %v", id, r.turn, r.nonce, o.Code)
 			}
 		}
 	case board.VerdictUnknown:
@@ -49,8 +59,8 @@ func (k *checker) arrived(p *simPacket, n *simNode) {
 }
 
 // status checks that a session is not told of a turn that is not durable (I8).
-func (k *checker) status(shard int, s board.UserStatus) {
-	if durable := k.shard(shard).rows[s.User].Turn; s.Turn > durable+1 {
+func (k *checker) status(s board.UserStatus) {
+	if durable := k.shard(s.User.Shard()).rows[s.User].Turn; s.Turn > durable+1 {
 		k.w.fail("I8", "%s hears of turn %d, durable is %d", s.User, s.Turn, durable)
 	}
 }

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,23 +13,22 @@ import (
 
 // checker sees every commit that the store applies and every answer at the moment it is given.
 type checker struct {
-	w           *world
-	rules       *Rules
-	records     map[uint64]*board.SettingsRecord
-	blocks      map[board.BlockID]*store.BlockState // full replay of the journals
-	shards      map[int]*shardSeen
-	requests    map[uint64]*simRequest // by nonce
-	charged     map[placementKey]store.Pending
-	placed      map[placementKey]board.Placement
-	tickets     map[board.Ticket]bool
-	newest      map[board.UserID]board.Placement
-	entries     map[userTurn]board.Entry // where each user's turns stand in the journals
-	sealers     map[uint64]coreInstance  // by attempt id
-	attempts    map[attemptKey][]byte    // sealed heads and rows
-	written     map[board.UserID]int     // rows of the user in commits
-	feedCrashes map[*simNode]int         // instance in which the feed crashed
-	placements  int
-	beats       int
+	w          *world
+	rules      *Rules
+	records    map[uint64]*board.SettingsRecord
+	blocks     map[board.BlockID]*store.BlockState // full replay of the journals
+	shards     map[int]*shardSeen
+	requests   map[uint64]*simRequest // by nonce
+	charged    map[placementKey]store.Pending
+	placed     map[placementKey]board.Placement
+	tickets    map[board.Ticket]bool
+	newest     map[board.UserID]board.Placement
+	entries    map[userTurn]board.Entry // where each user's turns stand in the journals
+	sealers    map[uint64]coreInstance  // by attempt id
+	attempts   map[attemptKey][]byte    // sealed heads and rows
+	written    map[board.UserID]int     // rows of the user in commits
+	placements int
+	beats      int
 }
 
 type userTurn struct {
@@ -43,7 +43,7 @@ type placementKey struct {
 
 // coreInstance identifies a core between two reloads.
 type coreInstance struct {
-	commits    *committer // which core
+	core       any
 	generation uint64
 }
 
@@ -64,7 +64,7 @@ func newChecker(w *world) *checker {
 		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardSeen{},
 		requests: map[uint64]*simRequest{}, charged: map[placementKey]store.Pending{}, placed: map[placementKey]board.Placement{},
 		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.Entry{}, sealers: map[uint64]coreInstance{},
-		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{}, feedCrashes: map[*simNode]int{},
+		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
 	}
 }
 
@@ -326,9 +326,10 @@ func (k *checker) jobDurable(j *simJob) {
 	}
 }
 
-func (k *checker) active(e ShardActive) {
-	if stored := k.w.core.Head(store.Shard(e.Shard)).Owner.SettingsVersion; stored < e.Version {
-		k.w.fail("I8", "shard %d says that settings %d are in force, the store has %d", e.Shard, e.Version, stored)
+// active checks that a shard reports only settings under which it has committed (I8).
+func (k *checker) active(shard int, version uint64) {
+	if stored := k.shard(shard).version; stored < version {
+		k.w.fail("I8", "shard %d says that settings %d are active, the store has %d", shard, version, stored)
 	}
 }
 
@@ -341,13 +342,13 @@ func (k *checker) conflict(instance coreInstance, attempt uint64, r store.Result
 
 // diverged is called when a mirror that should be right is not.
 func (k *checker) diverged(m *simMirror) {
-	if k.feedCrashes[m.s.n] == m.s.n.instance {
+	if m.s.n.feedCrashed {
 		return // a fresh feed has not seen every block again
 	}
 	what := ""
 	m.each(func(id board.ChunkID, c *simChunk) {
-		if mark := m.s.n.sub.core.table[id]; mark.Sequence != c.held || mark.Tiles != c.tiles.Hash(id) {
-			what += fmt.Sprintf(" chunk %v: held %d, position %d, tick %d, the node is at %d;", id, c.held, c.position, c.tick, mark.Sequence)
+		if image := m.s.n.chunk(id); image.Sequence != c.held || image.Tiles != nil && *image.Tiles != c.tiles {
+			what += fmt.Sprintf(" chunk %v: held %d, position %d, tick %d, the node is at %d;", id, c.held, c.position, c.tick, image.Sequence)
 		}
 	})
 	k.w.fail("I5", "session %d of %s on %s differs from its node's heartbeat:%s", m.s.id, m.s.c.id, m.s.n.node.Address, what)
@@ -361,50 +362,38 @@ func (k *checker) snapshot(id board.BlockID, s store.Snapshot) {
 	}
 }
 
-// bounds checks the limits of all running cores (I7).
+// bounds checks the limits of all running nodes (I7).
 func (k *checker) bounds(w *world) {
 	for _, n := range w.nodes {
 		if !n.up {
 			continue
 		}
-		for _, s := range n.shards {
-			k.shardBounds(s)
-		}
-		if len(n.sys.router.awaiting.list) > AwaitingSettingsMax {
-			w.fail("I7", "%s keeps %d messages for newer settings", n.node.Address, len(n.sys.router.awaiting.list))
-		}
-		for _, b := range n.blocks() {
-			if len(b.core.queue) > BlockQueueMax || len(b.core.early) > BlockEarlyMax || len(b.core.tiles) > BlockTilesMax {
-				w.fail("I7", "%s is over its bounds", b.box.name)
-			}
-		}
-		for _, x := range n.sub.core.order {
-			if len(x.replies) > SessionRepliesMax {
-				w.fail("I7", "session %d keeps %d replies", x.id, len(x.replies))
-			}
-		}
-		if len(n.settingsWriter.core.waiting) > SettingsQueueMax || n.inUse > w.odds.slotsMax || n.inUse < 0 {
-			w.fail("I7", "%s: %d settings changes wait, %d slots in use", n.node.Address, len(n.settingsWriter.core.waiting), n.inUse)
+		awaiting, taken := len(n.sys.router.awaiting.list), n.sys.storeIO.slots.taken
+		if awaiting > AwaitingSettingsMax || taken > w.odds.slotsMax || taken < 0 {
+			w.fail("I7", "%s keeps %d messages for newer settings, and uses %d slots", n.node.Address, awaiting, taken)
 		}
 	}
 }
 
-func (k *checker) shardBounds(s *simShard) {
-	c := s.core
-	open := 0
-	for id, l := range c.blocks {
-		open += l.unapplied
-		if l.unapplied > ShardBlockOpenMax || len(l.tickets) > ShardBlockTicketsMax {
-			k.w.fail("I7", "%s: block %v has %d placements and %d tickets", s.box.name, id, l.unapplied, len(l.tickets))
+// handled checks an actor after each message: its bounds (I7), and what it has reported.
+func (k *checker) handled(a *simActor) {
+	var err error
+	switch shell := a.shell.(type) {
+	case *shardActor:
+		k.active(shell.index, shell.sys.state.shards[shell.index])
+		err = shell.core.Check()
+	case *userActor:
+		err = shell.core.Check()
+	case *regionActor:
+		for _, b := range shell.blocks {
+			err = errors.Join(err, b.Check())
 		}
+	case *subscriberActor:
+		err = shell.core.Check()
+	case *settingsActor:
+		err = shell.core.Check()
 	}
-	if open != c.unapplied || open > ShardOpenMax || len(c.bans) > ShardBansMax {
-		k.w.fail("I7", "%s: %d placements of blocks, %d in all, %d bans", s.box.name, open, c.unapplied, len(c.bans))
-	}
-	for _, u := range s.users {
-		x := u.core
-		if len(x.waiting) > UserWaitingMax || len(x.sessions) > UserSessionsMax || x.placing != nil && len(x.placing.replies) > UserRepliesMax {
-			k.w.fail("I7", "%s is over its bounds", u.box.name)
-		}
+	if err != nil {
+		k.w.fail("I7", "%s: %v", a.box.name, err)
 	}
 }

@@ -218,32 +218,29 @@ func (c *simConn) Close(int, string) { c.closed = true }
 
 // simSession is one connection of a user, with a mirror of the board kept as docs/protocol.md says.
 type simSession struct {
-	c        *simClient
-	n        *simNode
-	instance int
-	id       wire.SessionID
-	part     wire.ChunkRect // zero: the whole board
-	conn     *simConn
-	box      *box
-	mirror   *simMirror
+	c      *simClient
+	n      *simNode
+	id     wire.SessionID
+	part   wire.ChunkRect // zero: the whole board
+	conn   *simConn
+	box    *box
+	mirror *simMirror
 }
 
 type simBody struct{ body []byte }
 
 func (s *simSession) open() {
 	w := s.c.w
-	s.instance, s.id, s.conn = s.n.instance, s.n.session(), &simConn{s: s}
+	s.conn = &simConn{s: s}
+	s.id = s.n.sys.Connect(s.conn, s.c.id)
 	s.box = w.newBox(nil, fmt.Sprintf("%s/session%d of %s", s.n.node.Address, s.id, s.c.id), s.receive)
-	s.n.sub.box.put(SessionOpened{Session: s.id, Conn: s.conn, User: s.c.id})
 }
 
 // reconnect closes the connection and opens another, perhaps on another node, with the same mirror.
 func (s *simSession) reconnect(n *simNode) {
-	if s.instance == s.n.instance {
-		s.n.sub.box.put(SessionClosed{Session: s.id})
-	}
+	s.n.sys.Disconnect(s.id)
 	s.conn.closed = true
-	s.box.queue = nil
+	s.box.close()
 	s.n = n
 	if s.mirror != nil {
 		s.mirror.lost()
@@ -258,7 +255,7 @@ func (s *simSession) say(m wire.ClientMessage) {
 		s.c.w.fail("wire", "%T%+v: %v", m, m, err)
 	}
 	if !s.conn.closed {
-		s.n.sub.box.put(SessionSent{Session: s.id, Message: decoded})
+		s.n.sys.Receive(s.id, decoded)
 	}
 }
 

@@ -16,20 +16,18 @@ func (w *world) tickSome() {
 	}
 	switch w.rand.IntN(6) {
 	case 0:
-		if len(n.shards) > 0 {
-			n.shards[w.rand.IntN(len(n.shards))].box.put(ShardTick{})
-		}
+		w.pick(n.shards).box.put(ShardTick{})
 	case 1:
 		if len(n.regions) > 0 {
-			n.regions[w.rand.IntN(len(n.regions))].tick()
+			w.pick(n.regions).receive(RegionTick{})
 		}
 	case 2, 3:
-		n.feed.box.put(FeedTick{})
+		n.feed.box.put(feedPoll{})
 	case 4:
-		n.sub.box.put(SubscriberTick{Online: len(w.clients)})
+		w.pick(n.subscribers).box.put(SubscriberTick{Online: len(w.clients)})
 	case 5:
 		if w.chance(0.2) {
-			n.tell()
+			n.sendStatus()
 		} else if w.odds.nodes > 1 {
 			n.sys.router.flushDeltas()
 		}
@@ -74,59 +72,38 @@ func (w *world) faults() {
 	}
 }
 
-// crashOne replaces one core of a node with a fresh one. Its mailbox may be lost too.
+func (w *world) pick(actors []*simActor) *simActor { return actors[w.rand.IntN(len(actors))] }
+
+// crashOne crashes a shard, a region or some users.
 func (w *world) crashOne(n *simNode) {
-	keep := w.chance(0.6)
 	switch w.rand.IntN(3) {
 	case 0:
-		if len(n.shards) > 0 {
-			s := n.shards[w.rand.IntN(len(n.shards))]
-			w.log("crash of %s, keeps its mailbox: %v", s.box.name, keep)
-			n.empty(s.box, keep)
-			for _, u := range s.users {
-				u.box.queue = nil // children end with their parent
-			}
-			s.users = nil
-			s.start()
-			n.sub.box.put(RegisterAgain{Shard: s.index})
-		}
+		w.crash(w.pick(n.shards))
 	case 1:
 		if len(n.regions) > 0 {
-			r := n.regions[w.rand.IntN(len(n.regions))]
-			w.log("crash of %s, keeps its mailbox: %v", r.box.name, keep)
-			r.slots -= n.empty(r.box, keep)
-			r.restart()
+			w.crash(w.pick(n.regions))
 		}
 	case 2:
 		for _, s := range n.shards {
-			if len(s.users) > 0 && w.chance(0.7) {
-				u := s.users[w.rand.IntN(len(s.users))]
-				w.log("crash of %s, keeps its mailbox: %v", u.box.name, keep)
-				if !keep {
-					u.box.queue = nil
-				}
-				u.start()
-				n.sub.box.put(RegisterAgain{Shard: s.index})
+			if len(s.children) > 0 && w.chance(0.7) {
+				w.crash(w.pick(s.children))
 			}
 		}
 	}
 }
 
-// empty discards the messages of a mailbox. It releases the store slots among them, and returns their number.
-func (n *simNode) empty(b *box, keep bool) (slots int) {
-	if keep {
-		return 0
-	}
-	lost := b.queue
-	b.queue = nil
-	for _, m := range lost {
+// crash restarts an actor. It may also lose its waiting messages, except those that return a store slot or end a fan-out round.
+func (w *world) crash(a *simActor) {
+	keep := w.chance(0.55)
+	w.log("crash of %s, keeps its mailbox: %v", a.box.name, keep)
+	a.box.queue = slices.DeleteFunc(a.box.queue, func(m any) bool {
 		switch m.(type) {
-		case ShardSlotGranted, BlockSlotGranted:
-			slots++
-			n.release()
+		case ShardSlotGranted, BlockSlotGranted, batchEnd, batchDone:
+			return false
 		}
-	}
-	return slots
+		return !keep
+	})
+	a.restart()
 }
 
 // crashNode ends a node's process and starts another later. Sometimes the old one keeps running for a while and reaches only the store, like a
@@ -135,7 +112,7 @@ func (w *world) crashNode(n *simNode) {
 	w.log("crash of %s", n.node.Address)
 	w.past = append(w.past, n.member())
 	next := newSimNode(w, n.index)
-	next.instance, next.serving = n.instance, w.odds.nodes == 1
+	next.serving = w.odds.nodes == 1
 	w.nodes[n.index] = next
 	if w.odds.nodes > 1 && w.chance(0.3) {
 		w.log("%s goes on, alone", n.node.Address)
@@ -170,17 +147,9 @@ func (n *simNode) begin() {
 // end ends the node's process.
 func (n *simNode) end() {
 	n.up = false
-	n.instance += 1 << 20 // not that of a later process
-	for _, s := range n.shards {
-		s.box.queue = nil
-		for _, u := range s.users {
-			u.box.queue = nil
-		}
+	for _, a := range n.actors {
+		a.box.close()
 	}
-	for _, r := range n.regions {
-		r.box.queue = nil
-	}
-	n.feed.box.queue, n.sub.box.queue, n.settingsWriter.box.queue = nil, nil, nil
 	n.w.ghosts = slices.DeleteFunc(n.w.ghosts, func(o *simNode) bool { return o == n })
 }
 
@@ -189,7 +158,6 @@ func (w *world) drainNode(n *simNode) {
 	if w.odds.nodes == 1 || !n.serving {
 		return
 	}
-	instance := n.instance
 	n.sys.draining.Store(true)
 	n.Serve(false)
 	if !n.sys.OthersServe() {
@@ -197,7 +165,7 @@ func (w *world) drainNode(n *simNode) {
 	}
 	w.after(w.between(50, 3000), "drained", func() {
 		switch {
-		case w.quiet || n.instance != instance || !n.up || n.isPaused() || w.nodes[n.index] != n:
+		case w.quiet || !n.up || n.isPaused() || w.nodes[n.index] != n:
 		case w.chance(0.7):
 			w.crashNode(n)
 		default:
@@ -215,22 +183,13 @@ func (n *simNode) stay() {
 
 // crashFeed gives a node a fresh feed; its blocks are announced again.
 func (w *world) crashFeed(n *simNode) {
-	w.log("crash of %s", n.feed.box.name)
-	if w.chance(0.5) {
-		n.feed.box.queue = nil
-	}
-	n.feed.core = NewFeed(simEpoch, n.node.Incarnation, n.feed.core.Tick(), n.rules())
-	w.check.feedCrashes[n] = n.instance
-	n.loadAllBlocks()
+	n.feedCrashed = true
+	w.crash(n.feed)
 }
 
 // crashSubscriber restarts a node's subscriber. That closes its sessions, and their clients reconnect.
 func (w *world) crashSubscriber(n *simNode) {
-	w.log("crash of %s", n.sub.box.name)
-	if w.chance(0.5) {
-		n.sub.box.queue = nil
-	}
-	n.sub.start()
+	w.crash(w.pick(n.subscribers))
 	w.moveSessions(n)
 }
 
@@ -247,9 +206,9 @@ func (w *world) moveSessions(n *simNode) {
 
 // forgetSome lets a node forget a shard.
 func (w *world) forgetSome(n *simNode) {
-	s := n.shards[w.rand.IntN(len(n.shards))]
+	s := w.pick(n.shards)
 	w.log("%s forgets", s.box.name)
-	s.do(s.core.Forget(n.wallMs()))
+	s.receive(forgetAll{})
 }
 
 // pauseNode pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
@@ -268,8 +227,7 @@ func (w *world) pauseNode(n *simNode) {
 	n.later(w.between(0, 100), "goes on", func() {
 		w.gossip(n)
 		if w.chance(0.7) {
-			n.inOrder(n.sys.forgetOwned)
-			n.takeOver()
+			n.sys.Paused(0)
 		}
 	})
 }
@@ -284,9 +242,10 @@ func (w *world) shiftClock(n *simNode) {
 
 func (w *world) passivate(n *simNode) {
 	for _, s := range n.shards {
-		for _, u := range s.users {
+		for _, u := range s.children {
 			if w.chance(0.5) {
-				u.box.put(GetIdle{Messages: u.sent, Rules: n.rules()})
+				c := s.shell.(*shardActor).users[u.shell.(*userActor).core.ID()]
+				u.box.put(GetIdle{Messages: c.messages, Rules: n.rules()})
 			}
 		}
 	}
@@ -302,8 +261,8 @@ func (w *world) snapshotSome(n *simNode) {
 
 func (w *world) retireSome(n *simNode) {
 	if len(n.regions) > 0 {
-		r := n.regions[w.rand.IntN(len(n.regions))]
-		n.sys.router.forgetRegion(r.id)
+		r := w.pick(n.regions)
+		n.sys.router.forgetRegion(r.shell.(*regionActor).id)
 		r.box.put(retireRegion{})
 		n.sys.loadOwnedBlocks(w.core.Blocks())
 	}
@@ -315,12 +274,7 @@ func (w *world) changeHealth(n *simNode) {
 	n.setHealth(codes[w.rand.IntN(len(codes))])
 }
 
-func (n *simNode) setHealth(refuse board.Code) {
-	n.refuse = refuse
-	for _, s := range n.shards {
-		s.box.put(HealthChanged{Refuse: refuse})
-	}
-}
+func (n *simNode) setHealth(refuse board.Code) { n.sys.refuse.Store(uint32(refuse)) }
 
 func (w *world) stallSome() {
 	for _, c := range w.clients {
@@ -341,7 +295,7 @@ func (w *world) reconnectSome() {
 			c.sessions[w.rand.IntN(len(c.sessions))].reconnect(w.someNode())
 		case len(c.sessions) > 1 && w.chance(0.1):
 			s := c.sessions[0]
-			s.n.sub.box.put(SessionClosed{Session: s.id})
+			s.n.sys.Disconnect(s.id)
 			s.conn.closed = true
 			c.sessions = slices.Delete(c.sessions, 0, 1)
 		}

@@ -1,415 +1,168 @@
 package actors
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
-
-	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
 )
 
-// mutant breaks the cores from outside: its functions may change a message, a core or an effect. The simulation must catch every mutant.
-type mutant struct {
-	name           string
-	shard          func(*simShard, any) any                     // before a shard's message
-	afterShard     func(*simShard, any)                         // and after it
-	shardEffect    func(*simShard, ShardEffect) ShardEffect     //
-	user           func(*simUser, UserMessage) UserMessage      //
-	userEffect     func(*simUser, UserEffect)                   // after it went to the shard
-	block          func(*simBlock, RegionMessage) RegionMessage //
-	blockEffect    func(*simBlock, RegionEffect) RegionEffect   //
-	feed           func(*simFeed, FeedMessage) FeedMessage      //
-	subscriber     func(SubscriberMessage) SubscriberMessage    //
-	settingsWriter func(*simSettingsWriter, SettingsMessage) SettingsMessage
-	resend         func(*sending)                                   // before a commit is retried
-	store          func(*world, *store.Commit) (store.Result, bool) // instead of the store
-	packet         func(*simPacket, *simNode)                       // before a packet arrives
-	owned          func(*simShard, bool) bool                       // what a shard hears of its owner
-	sessions       func(*world) uint64                              // the first session of a process
+// patch changes a source file for the build of the mutants. old must occur once. In new, OLD stands for the old text, and MUTANT for a
+// condition that is true while this mutant runs.
+type patch struct{ file, old, new string }
+
+// fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot cause it.
+var fullCommits = patch{"shard_seal.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
+
+// mutants are bugs that the simulation must catch.
+var mutants = map[string][]patch{
+	// Users and shards.
+	"no turn check": {{"user.go", "r := m.Request", "OLD; if MUTANT { r.Turn = 0 }"}},
+	"user acknowledges before the placement is durable": {{
+		"user.go", "u.emit(RequestPlacement{",
+		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
+	}},
+	"checks not repeated at sealing": {{"shard_seal.go", "CheckPlacement(c.At, c.Colour);", "OLD !MUTANT &&"}},
+	"removal over a newer placement": {fullCommits, {"shard_seal.go", "c.older != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":     {{"shard_seal.go", "row.Ban = b.ban(c.User, c.banned)", "if MUTANT { c.banned = store.Ban{} }; OLD"}},
+	"clock follows the wall":         {{"shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
+	"row read taken as it is":        {{"shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"stale generation accepted": {
+		{"shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
+		{"shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
+		{"shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
+		{"shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
+	},
+	"refund of a placement": {
+		{"shard_deliver.go", "c.overdue = true", "OLD; if MUTANT { s.confirm(wallMs, c, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"user.go", "p.toldDelayed = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
+	},
+	"removed while the placement is under way": {{"shard_deliver.go", "again = append(again, c)", "OLD; if MUTANT { s.confirm(wallMs, c, 1, 1) }"}},
+	"user's history with the wrong commit":     {{"shard_deliver.go", "s.confirm(wallMs, l.head[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"low-water mark from uncommitted state": {
+		{"shard_outbox.go", "return l.head[0].Ticket.Commit", "for _, c := range l.head { if MUTANT && c.state == entryRecorded { return c.Ticket.Commit } }; OLD"},
+		{"shard_deliver.go", "if r.Settled {", "OLD if MUTANT { continue }"},
+	},
+	"shard kept although another node owns it": {{"shard_owned.go", "&& !s.notOwned:", "&& !(MUTANT && s.loaded) OLD"}},
+
+	// Blocks.
+	"no ticket check": {{"region.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
+	"block acknowledges before its commit": {{"region.go", "latest[a.At] = true", `OLD; if MUTANT {
+		results := []ConfirmedTicket{{Ticket: a.Ticket, Sequence: p.Sequence, Version: version}}
+		b.emit(AnswerShard{a.from, PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: results}})
+	}`}},
+	"sequence of the block, not of the chunk": {{"region.go", "p.Sequence, p.PreviousVersion =", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
+
+	// Feed, subscribers and settings.
+	"gap in the feed ignored": {{"feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.head = max(c.head, t.Sequence-1) }"}},
+	"image of an old owner taken": {{
+		"feed.go", "c := f.chunk(image.Chunk)",
+		"OLD; if MUTANT && image.Sequence < c.head { c.head, c.sequence = image.Sequence-1, image.Sequence-1 }",
+	}},
+	"lag repaired from the node's position": {{"subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
+	"settings without compare and set":      {{"settings.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
+
+	// Shells and routing.
+	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
+	"sessions counted from one in every run": {{"system.go", "s.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
+	"loop without a hop limit": {
+		{"router.go", "&& !again {", "&& (!again || MUTANT) {"},
+		{"router.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
+	},
+	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
+
+	// What the actors expect of the network and the store.
+	"packet for an earlier run accepted": {{"sim_net_test.go", "own := n.identity()", "OLD; if MUTANT { p.to.Incarnation = own.Incarnation }"}},
+	"store without a condition": {{"sim_store_test.go", "r := w.core.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
+		c = c.Clone(); c.Head.Version = w.core.Head(c.Partition).Version + 1
+	}; OLD`}},
+	"ownership by the view instead of the version": {{"sim_store_test.go", "r := w.core.Commit(c)", `if MUTANT && c.Partition.Class == store.ClassShard {
+		n, head := w.byAddress(c.Head.Owner.Address), w.core.Head(c.Partition)
+		if n.node.Incarnation == c.Head.Owner.Incarnation && head.Attempt != c.Head.Attempt &&
+			n.sys.router.ownership.ShardOwner(int(c.Partition.Index)) == n.node.Address {
+			c = c.Clone(); c.Head.Version = head.Version + 1
+		}
+	}; OLD`}},
 }
 
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant.
-const simMutantSeeds = 20_000
+const simMutantSeeds = 5000
 
-// TestSimMutants breaks the cores, one rule at a time, and checks that the simulation notices.
+// caught matches what report prints for a seed that has failed twice.
+var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)
+
+// TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.
 func TestSimMutants(t *testing.T) {
-	for _, m := range simMutants() {
-		t.Run(m.name, func(t *testing.T) {
-			seed, _ := firstFailure(1, simMutantSeeds, m)
-			if seed == 0 {
-				t.Fatalf("not caught within %d seeds", simMutantSeeds)
+	program := filepath.Join(t.TempDir(), "mutants.exe")
+	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", writeMutants(t), "-o", program)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the mutants: %v\n%s", err, out)
+	}
+	simulate := func(name string, seeds uint64) ([]byte, error) {
+		run := exec.CommandContext(t.Context(), program, "-test.run=^TestSim$")
+		run.Env = append(os.Environ(), "PLACED_MUTANT="+name, fmt.Sprint("PLACED_SIM_SEEDS=", seeds))
+		return run.CombinedOutput()
+	}
+	t.Run("full commits alone do no harm", func(t *testing.T) { // so the failures below come from the mutants
+		if out, err := simulate("full commits", 1+simSeeds(t)/4); err != nil {
+			t.Fatalf("%v (only this test replays the seed)\n%s", err, out)
+		}
+	})
+	for name := range mutants {
+		t.Run(name, func(t *testing.T) {
+			out, err := simulate(name, simMutantSeeds)
+			found := caught.FindSubmatch(out)
+			if err == nil || found == nil || string(found[1]) == "panic" {
+				t.Fatalf("no check caught it within %d seeds: %v\n%s", simMutantSeeds, err, out)
 			}
-			f := runSeed(seed, m, false).failure
-			if f == nil {
-				t.Fatalf("seed %d fails, and does not when it is run again", seed)
-			}
-			t.Logf("caught after %d seeds: %s: %s", seed, f.invariant, f.what)
+			t.Logf("caught at %s", found[0])
 		})
 	}
 }
 
-func simMutants() []*mutant {
-	return []*mutant{
-		{name: "no turn check", user: mutantNoTurn},
-		{name: "no ticket check", block: mutantNoTickets},
-		{name: "low-water mark from uncommitted memory that drops", shardEffect: mutantMemoryLowWater, blockEffect: mutantDropSettled},
-		{name: "refund of a placement", afterShard: mutantRefund},
-		{name: "user acknowledges before the placement is durable", userEffect: mutantEarlyAccept},
-		{name: "block acknowledges before its commit", blockEffect: mutantEarlyPlaced},
-		{name: "checks not repeated at sealing", shard: mutantPermissive, afterShard: mutantStrict},
-		{name: "removal over a newer placement", shard: mutantForgetOlder},
-		{name: "stale generation accepted", shard: mutantAnyGeneration},
-		{name: "changed bytes after an unknown outcome", resend: mutantResend},
-		{name: "gap in the feed ignored", feed: mutantNoGap},
-		{name: "store without a condition", store: mutantUnconditional},
-		{name: "closed while the placement is under way", afterShard: mutantCloseEarly},
-		{name: "sequence of the block, not of the chunk", block: mutantSequence},
-		{name: "row read taken as it is", shard: mutantRawRow},
-		{name: "ban forgotten by a removal", shard: mutantForgetBan},
-		{name: "clock follows the wall", shard: mutantWallClock},
-		{name: "user's history with the wrong commit", shard: mutantShortChain},
-		{name: "lag repaired from where the node stands", subscriber: mutantRepairNothing},
-		{name: "settings without compare and set", settingsWriter: mutantAnyBase},
-		{name: "loop without a hop limit", packet: mutantNoHopLimit},
-		{name: "packet for an earlier run accepted", packet: mutantAnyRun},
-		{name: "sessions counted from one in every run", sessions: mutantFirstSessions},
-		{name: "shard kept that is another's in the newest view", owned: mutantOldView},
-		{name: "image of an old owner taken", feed: mutantOldImage},
-		{name: "ownership by the view instead of the fence", store: mutantViewOwns},
+// writeMutants writes the patched files, and returns the path of an overlay file for the go command.
+func writeMutants(t *testing.T) string {
+	sources := map[string][]byte{}
+	apply := func(name string, p patch) {
+		original, err := os.ReadFile(p.file)
+		if n := bytes.Count(original, []byte(p.old)); n != 1 {
+			t.Fatalf("%s contains %q %d times, want once (%v): adapt the mutant %q", p.file, p.old, n, err, name)
+		}
+		if sources[p.file] == nil {
+			sources[p.file] = original
+			clause := regexp.MustCompile(`(?m)^package \w+`).Find(original)
+			sources[filepath.Join(filepath.Dir(p.file), "mutant.go")] = fmt.Appendf(nil, `%s; import "os"; var mutant = os.Getenv("PLACED_MUTANT")`, clause)
+		}
+		text := strings.NewReplacer("OLD", p.old, "MUTANT", fmt.Sprintf("(mutant == %q)", name)).Replace(p.new)
+		sources[p.file] = bytes.Replace(sources[p.file], []byte(p.old), []byte(text), 1)
 	}
-}
-
-// mutantNoHopLimit forgets that a message was forwarded.
-func mutantNoHopLimit(p *simPacket, _ *simNode) {
-	message, err := decodeEnvelope(p.envelope)
+	apply("full commits", fullCommits)
+	for _, name := range slices.Sorted(maps.Keys(mutants)) { // the same text each time, for the build cache
+		for _, p := range mutants[name] {
+			apply(name, p)
+		}
+	}
+	write := func(content []byte) string {
+		path := filepath.Join(t.TempDir(), "overlay")
+		if err := os.WriteFile(path, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	replace := map[string]string{}
+	for file, source := range sources {
+		replace[file] = write(source)
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
-		panic(err)
+		t.Fatal(err)
 	}
-	switch m := message.(type) {
-	case forUser:
-		switch inner := m.message.(type) {
-		case PlaceTile:
-			inner.Forwarded = false
-			m.message = inner
-		case RegisterSession:
-			inner.Forwarded = false
-			m.message = inner
-		}
-		p.envelope = encodeEnvelope(m)
-	case ApplyPlacements:
-		m.Forwarded = false
-		p.envelope = encodeEnvelope(m)
-	}
-}
-
-// mutantAnyRun accepts packets regardless of their incarnations.
-func mutantAnyRun(p *simPacket, n *simNode) {
-	p.to.Incarnation = n.node.Incarnation
-	if from := n.view.Member(p.from.Address); from != nil {
-		p.from.Incarnation = from.Incarnation
-	}
-}
-
-// mutantFirstSessions gives the sessions of every process the same numbers.
-func mutantFirstSessions(*world) uint64 { return 1 << 48 }
-
-// mutantOldView lets a shard keep the ownership that it had in an older view.
-func mutantOldView(s *simShard, owned bool) bool { return owned || s.core.loaded }
-
-// mutantOldImage lets a feed accept an outdated image from a previous owner.
-func mutantOldImage(f *simFeed, m FeedMessage) FeedMessage {
-	if images, ok := m.(BlockImages); ok {
-		for _, i := range images.Chunks {
-			if c := f.core.chunk(i.Chunk); i.Sequence < c.head {
-				c.head, c.sequence = i.Sequence-1, i.Sequence-1
-			}
-		}
-	}
-	return m
-}
-
-// mutantViewOwns skips the version check for partitions that a node owns in its own view.
-func mutantViewOwns(w *world, c *store.Commit) (store.Result, bool) {
-	n := w.byAddress(c.Head.Owner.Address)
-	if c.Partition.Class != store.ClassShard || n == nil || n.node.Incarnation != c.Head.Owner.Incarnation ||
-		n.sys.router.ownership.ShardOwner(int(c.Partition.Index)) != n.node.Address {
-		return store.Result{}, false
-	}
-	if w.core.Head(c.Partition).Attempt == c.Head.Attempt {
-		return store.Result{}, false // sent again
-	}
-	again := c.Clone()
-	again.Head.Version = w.core.Head(c.Partition).Version + 1
-	r := w.core.Commit(again)
-	w.check.applied(again)
-	return r, true
-}
-
-// mutantNoTurn lets every request take whatever turn the user has.
-func mutantNoTurn(_ *simUser, m UserMessage) UserMessage {
-	if p, ok := m.(PlaceTile); ok {
-		p.Request.Turn = 0
-		return p
-	}
-	return m
-}
-
-// mutantNoTickets lets a block forget which tickets it has seen.
-func mutantNoTickets(b *simBlock, m RegionMessage) RegionMessage {
-	if _, ok := m.(ApplyPlacements); ok && b.core.loaded {
-		b.core.state.Shards = map[uint8]*store.ShardTickets{}
-		clear(b.core.waiting)
-	}
-	return m
-}
-
-// mutantMemoryLowWater computes the low-water mark from memory instead of the committed outbox. Applied placements then raise it before their
-// removal is durable.
-func mutantMemoryLowWater(s *simShard, e ShardEffect) ShardEffect {
-	send, ok := e.(SendPlacements)
-	if !ok {
-		return e
-	}
-	send.Message.LowWater = s.core.commits.version + 1
-	for _, c := range s.core.outbox {
-		if c.state == entryRecorded && c.At.Block() == send.Message.Block {
-			send.Message.LowWater = min(send.Message.LowWater, c.Ticket.Commit)
-		}
-	}
-	return send
-}
-
-// mutantDropSettled does not answer tickets below the low-water mark.
-func mutantDropSettled(_ *simBlock, e RegionEffect) RegionEffect {
-	if a, ok := e.(AnswerShard); ok {
-		a.Message.Results = slices.DeleteFunc(slices.Clone(a.Message.Results), func(r ConfirmedTicket) bool { return r.Settled })
-		return a
-	}
-	return e
-}
-
-// mutantRefund takes an overdue placement back: the user gets the turn again.
-func mutantRefund(s *simShard, m any) {
-	if _, ok := m.(ShardTick); !ok || s.index == board.OpsShard {
-		return
-	}
-	for _, c := range s.core.outbox {
-		if c.state != entryRecorded || !c.overdue || c.before.Turn+1 != c.Turn {
-			continue
-		}
-		s.closeNow(c, 0)
-		for _, u := range s.users {
-			if u.id == c.User {
-				u.core.row, u.core.placing = c.before, nil
-			}
-		}
-	}
-}
-
-// mutantEarlyAccept answers as soon as the shard is asked.
-func mutantEarlyAccept(u *simUser, e UserEffect) {
-	ask, ok := e.(RequestPlacement)
-	if !ok {
-		return
-	}
-	u.s.n.w.check.answer(u, Answer{User: u.id, Outcome: board.PlaceOutcome{
-		Verdict: board.VerdictCharged, Turn: ask.Turn, Nonce: ask.Nonce, At: ask.At, Colour: ask.Colour,
-	}})
-}
-
-// mutantEarlyPlaced confirms placements as soon as their commit is sealed.
-func mutantEarlyPlaced(b *simBlock, e RegionEffect) RegionEffect {
-	if _, ok := e.(MakeBlockCommit); !ok {
-		return e
-	}
-	for i, a := range b.core.arrivals {
-		m := PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: []ConfirmedTicket{
-			{Ticket: a.Ticket, Sequence: b.core.sealed.Placements[i].Sequence, Version: b.core.commits.version + 1},
-		}}
-		if to := b.n.w.byAddress(a.from); to != nil {
-			to.shard(m.Shard).box.put(m)
-		}
-	}
-	return e
-}
-
-// mutantPermissive lets the last check see settings that allow everything, and no ban.
-func mutantPermissive(s *simShard, m any) any {
-	if _, ok := m.(ShardSlotGranted); !ok {
-		return m
-	}
-	allowing := *s.core.rules
-	settings := &allowing.Record.Settings
-	settings.Frozen, settings.Protected, settings.Width, settings.Height = false, nil, board.SideMax, board.SideMax
-	s.strict, s.core.rules = s.core.rules, &allowing
-	return m
-}
-
-func mutantStrict(s *simShard, _ any) {
-	if s.strict != nil {
-		s.core.rules, s.strict = s.strict, nil
-	}
-}
-
-// mutantForgetOlder records a placement before the removal of the user's previous one, which then overwrites the newer row.
-func mutantForgetOlder(s *simShard, m any) any {
-	for _, c := range s.core.queue {
-		c.older = nil
-	}
-	return m
-}
-
-// mutantAnyGeneration accepts messages for an earlier generation of the shard.
-func mutantAnyGeneration(s *simShard, m any) any {
-	switch m := m.(type) {
-	case ShardLoaded:
-		m.Generation = s.core.generation
-		return m
-	case RowRead:
-		m.Generation = s.core.generation
-		if s.core.loaded && s.core.reads[m.User] == nil {
-			s.core.reads[m.User] = new(rowChanges)
-		}
-		return m
-	case RequestPlacement:
-		m.Generation = s.core.generation
-		return m
-	case AskBan:
-		m.Generation = s.core.generation
-		return m
-	}
-	return m
-}
-
-// mutantResend seals a new commit instead of retrying the same one.
-func mutantResend(s *sending) {
-	if s.core.commits.inFlight != s.commit {
-		return // of an earlier generation
-	}
-	s.commit = s.commit.Clone()
-	s.commit.Head.Attempt = s.n.random() | 1
-	s.core.commits.inFlight = s.commit
-}
-
-// mutantNoGap lets a feed take placements whose predecessors it has not seen.
-func mutantNoGap(f *simFeed, m FeedMessage) FeedMessage {
-	if a, ok := m.(PlacementsPublished); ok {
-		for _, t := range a.Tiles {
-			if c := f.core.chunk(t.Chunk); t.Sequence > c.head+1 {
-				c.head = t.Sequence - 1
-			}
-		}
-	}
-	return m
-}
-
-// mutantRepairNothing treats a session that missed a frame as up to date.
-func mutantRepairNothing(m SubscriberMessage) SubscriberMessage {
-	f, ok := m.(FrameMade)
-	if !ok {
-		return m
-	}
-	f.Marks = slices.Clone(f.Marks)
-	for i := range f.Marks {
-		f.Marks[i].Before = f.Marks[i].Sequence
-	}
-	return f
-}
-
-// mutantAnyBase makes a change on top of whatever the settings are.
-func mutantAnyBase(k *simSettingsWriter, m SettingsMessage) SettingsMessage {
-	if c, ok := m.(ChangeSettings); ok && len(k.core.waiting) == 0 {
-		c.Base = k.core.rules.Version()
-		return c
-	}
-	return m
-}
-
-// mutantUnconditional lets the store accept a commit of any version.
-func mutantUnconditional(w *world, c *store.Commit) (store.Result, bool) {
-	if c.Partition.Class != store.ClassShard {
-		return store.Result{}, false
-	}
-	again := c.Clone()
-	again.Head.Version = w.core.Head(c.Partition).Version + 1
-	r := w.core.Commit(again)
-	w.check.applied(again)
-	return r, true
-}
-
-// mutantCloseEarly treats a placement as applied as soon as it is sent.
-func mutantCloseEarly(s *simShard, m any) {
-	if _, ok := m.(ShardTick); !ok {
-		return
-	}
-	for _, c := range s.core.outbox {
-		if c.state == entryRecorded && c.Kind == board.KindUser {
-			s.closeNow(c, 1)
-			return
-		}
-	}
-}
-
-// closeNow confirms a placement without an answer from its region.
-func (s *simShard) closeNow(c *outboxEntry, sequence uint64) {
-	s.core.out = nil
-	s.core.confirm(s.n.wallMs(), c, sequence, 1)
-	s.do(s.core.out)
-}
-
-// mutantSequence makes the chunks of a block share one sequence.
-func mutantSequence(b *simBlock, m RegionMessage) RegionMessage {
-	if _, ok := m.(BlockSlotGranted); ok && b.core.loaded {
-		for _, c := range b.core.state.Chunks {
-			if c != nil {
-				c.Sequence = max(c.Sequence, b.core.state.Version)
-			}
-		}
-	}
-	return m
-}
-
-// mutantRawRow passes a row on as the store gave it, whatever happened since.
-func mutantRawRow(s *simShard, m any) any {
-	read, ok := m.(RowRead)
-	if !ok || read.Failed || !s.core.loaded || s.core.reads[read.User] == nil {
-		return m
-	}
-	delete(s.core.reads, read.User)
-	s.tell(read.User, UserRowLoaded{Generation: s.core.generation, Row: read.Row, Rules: s.core.rules})
-	return ShardTick{}
-}
-
-// mutantForgetBan lets removals write rows without the bans that came meanwhile.
-func mutantForgetBan(s *simShard, m any) any {
-	if _, ok := m.(ShardSlotGranted); ok {
-		for _, c := range s.core.outbox {
-			c.banned = store.Ban{}
-		}
-	}
-	return m
-}
-
-// mutantShortChain takes every placement for the one of the commit before.
-func mutantShortChain(_ *simShard, m any) any {
-	placed, ok := m.(PlacementsConfirmed)
-	if !ok {
-		return m
-	}
-	placed.Results = slices.Clone(placed.Results)
-	for i := range placed.Results {
-		placed.Results[i].Version--
-	}
-	return placed
-}
-
-// mutantWallClock lets a shard's clock jump back with the wall clock.
-func mutantWallClock(s *simShard, m any) any {
-	if _, ok := m.(ShardSlotGranted); ok {
-		s.core.lastAtMs = 0
-		for _, c := range s.core.queue {
-			c.before.AtMs = min(c.before.AtMs, s.n.wallMs()-RemoveMs*10)
-		}
-	}
-	return m
+	return write(overlay)
 }

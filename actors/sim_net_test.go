@@ -1,16 +1,9 @@
 package actors
 
 import (
-	"fmt"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/wire"
 )
 
 // The network between the nodes. The product's own code does the routing: router, System.Deliver, clusterOwnership, and the views and packets
@@ -46,16 +39,24 @@ func (n *simNode) Peers() []Peer {
 
 // Send implements Network.
 func (n *simNode) Send(to string, envelope []byte) bool {
+	hops := 1
+	if n.w.running != nil || n.w.hops > 0 { // otherwise it is neither an answer nor forwarded
+		message, err := decodeEnvelope(envelope)
+		if err != nil {
+			panic(err)
+		}
+		switch m := message.(type) {
+		case forUser, ApplyPlacements:
+			hops += n.w.hops
+		case toSession:
+			n.w.check.sent(m.message)
+		}
+	}
 	m := n.view.Member(to)
 	if m == nil || to == n.node.Address {
 		return false
 	}
-	p := &simPacket{from: n.identity(), to: *m, meant: m.Incarnation, envelope: envelope, hops: 1}
-	switch envelopeKind(envelope[1]) {
-	case kindPlace, kindRegister, kindForget, kindBan, kindPlacements:
-		p.hops += n.w.hops
-	default: // is never forwarded
-	}
+	p := &simPacket{from: n.identity(), to: *m, meant: m.Incarnation, envelope: envelope, hops: hops}
 	n.w.send("packet", func() { n.w.arrive(n, p) })
 	return true
 }
@@ -94,9 +95,6 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 		w.after(n.standsToMs-w.nowMs, "packet", func() { w.arrive(from, p) })
 		return
 	}
-	if w.mutant.packet != nil {
-		w.mutant.packet(p, n)
-	}
 	own := n.identity()
 	reason, _ := own.Unpack(p.from.Pack(&p.to, p.envelope), n.view, func(from string, envelope []byte) {
 		w.check.arrived(p, n)
@@ -107,54 +105,6 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 	if reason != "" {
 		w.log("%s drops a packet of %s: %s", n.node.Address, p.from.Address, reason)
 	}
-}
-
-// simBoxes are the mailboxes of a node, as its router sees them.
-type simBoxes struct{ n *simNode }
-
-type simMail struct {
-	to      *actor.PID
-	message any
-}
-
-// Send implements mailboxes. Messages that can cross nodes are also lost and delayed within a node, as when an actor loses its mailbox.
-func (b simBoxes) Send(to *actor.PID, message any) {
-	n := b.n
-	if n.sorting {
-		n.sorted = append(n.sorted, simMail{to, message})
-		return
-	}
-	put := n.boxes[to]
-	switch message.(type) {
-	case forUser, ApplyPlacements, PlacementsConfirmed, PlacementsPublished, BlockImages, PullBlock, Answered, StatusChanged:
-		if !n.arriving && put != nil {
-			n.w.send("message", func() { put(message) })
-			return
-		}
-	}
-	if put != nil {
-		put(message)
-	}
-}
-
-// inOrder runs code that iterates over a map of regions, and delivers its messages in an order that depends only on the seed.
-func (n *simNode) inOrder(do func()) {
-	n.sorting = true
-	do()
-	n.sorting = false
-	mail := n.sorted
-	n.sorted = nil
-	slices.SortStableFunc(mail, func(a, b simMail) int { return strings.Compare(a.to.Id, b.to.Id) })
-	for _, m := range mail {
-		simBoxes{n}.Send(m.to, m.message)
-	}
-}
-
-// mailbox gives an actor of the node an address.
-func (n *simNode) mailbox(name string, put func(any)) *actor.PID {
-	pid := actor.NewPID(n.node.Address, name)
-	n.boxes[pid] = put
-	return pid
 }
 
 // hopped is a message in a mailbox that came from another node, and may have to go on to a third.
@@ -176,11 +126,10 @@ func (w *world) withHops(m any) any {
 
 // later lets a timer of a node's process fire, unless the process has ended by then.
 func (n *simNode) later(ms int64, what string, do func()) {
-	instance := n.instance
 	var fire func()
 	fire = func() {
 		switch {
-		case n.instance != instance || !n.up:
+		case !n.up:
 		case n.isPaused():
 			n.w.after(n.standsToMs-n.w.nowMs, what, fire)
 		default:
@@ -188,35 +137,6 @@ func (n *simNode) later(ms int64, what string, do func()) {
 		}
 	}
 	n.w.after(ms, what, fire)
-}
-
-// newRouter returns the node's own router.
-func (n *simNode) newRouter(rules *Rules) *router {
-	p := &router{
-		root: simBoxes{n}, node: n.node, metrics: simMetrics, regions: map[board.RegionID]*actor.PID{}, ownership: Alone{n.node.Address},
-		later: func(d time.Duration, do func()) { n.later(d.Milliseconds(), "timer", do) },
-	}
-	if n.w.odds.nodes > 1 {
-		p.network, p.ownership = n, newClusterOwnership(n)
-	}
-	p.rules.Store(rules)
-	for i := range board.Shards {
-		put := func(any) {} // nobody is in this shard
-		if slices.Contains(n.w.shards, i) {
-			put = func(m any) { n.shard(i).box.put(m) }
-		}
-		p.shards = append(p.shards, n.mailbox(fmt.Sprintf("shard-%03d", i), put))
-	}
-	p.feed = n.mailbox("feed", func(m any) { n.toFeed(m) })
-	p.settings = n.mailbox("settings", func(m any) { n.settingsWriter.box.put(m) })
-	p.subscribers = []*actor.PID{n.mailbox("subscriber", func(m any) {
-		if r, ok := m.(RegisterAgain); !ok || slices.Contains(n.w.shards, r.Shard) {
-			n.sub.box.put(m)
-		}
-	})}
-	p.waiterID = func() wire.SessionID { return n.session() | waiterBit }
-	p.spawnRegion = n.newRegion
-	return p
 }
 
 // see gives a node a view, which it handles as the product does.
@@ -231,24 +151,7 @@ func (n *simNode) see(members []cluster.Member) {
 	}
 	n.view = v
 	n.w.log("%s sees %+v", n.node.Address, v.Members)
-	n.follow()
-}
-
-// follow lets the actors follow the view.
-func (n *simNode) follow() {
-	gone := false
-	if ownership, ok := n.sys.router.ownership.(*clusterOwnership); ok {
-		n.inOrder(func() { gone = n.sys.applyView(ownership) })
-	}
-	if gone {
-		n.sys.loadOwnedBlocks(n.w.core.Blocks())
-		return
-	}
-	n.takeOver()
-}
-
-func (n *simNode) takeOver() {
-	n.later(AcquireMs, "take over", func() { n.sys.loadOwnedBlocks(n.w.core.Blocks()) })
+	n.sys.ViewChanged()
 }
 
 // seeAll gives a node the true view.

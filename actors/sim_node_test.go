@@ -1,50 +1,39 @@
 package actors
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/wire"
+	"github.com/placed-board/placed/store/mem"
 )
 
-// simNode is one process of a node: its cores with their mailboxes, its router, and its view of the cluster. It carries out effects as the
-// shells do.
+// simNode is one process of a node: a real System with a simulated environment, network, clock and store.
 type simNode struct {
-	w              *world
-	index          int
-	instance       int // counts the runs of its process
-	node           Node
-	skewMs         int64
-	sys            *System // handles messages between nodes; its actors never start
-	shards         []*simShard
-	regions        []*simRegion
-	feed           *simFeed
-	sub            *simSubscriber
-	settingsWriter *simSettingsWriter
-	inUse          int
-	waiting        []*box // for a slot
-	grants         []any
-	refuse         board.Code      // the result of the node's health check
-	pending        []board.BlockID // that the feed has not heard of
+	w      *world
+	index  int
+	node   Node
+	skewMs int64
+	sys    *System
 
-	boxes    map[*actor.PID]func(any)
-	arriving bool // a packet is being delivered
-	sorting  bool // messages wait in sorted
-	sorted   []simMail
+	actors                       map[*actor.PID]*simActor
+	shards, regions, subscribers []*simActor
+	feed, writer                 *simActor
 
-	view       *cluster.View
-	up         bool
-	serving    bool
-	cutToMs    int64
-	standsToMs int64
+	view        *cluster.View
+	up          bool
+	serving     bool
+	arriving    bool // a packet is being delivered
+	feedCrashed bool
+	cutToMs     int64
+	standsToMs  int64
 }
 
 // simMetrics are required by the product's code, and never read.
@@ -58,53 +47,47 @@ func newSimNode(w *world, index int) *simNode {
 	return n
 }
 
-// start begins a run of the node's process.
+// start starts the process. It starts no timers: the scheduler sends the ticks.
 func (n *simNode) start() {
 	w := n.w
-	n.instance++
-	n.up = true
-	n.node.Incarnation = w.rand.Uint64()
-	rules := w.rulesOf()
-	n.shards, n.regions, n.waiting, n.grants, n.inUse, n.refuse = nil, nil, nil, nil, 0, board.CodeOK
-	n.boxes, n.view = map[*actor.PID]func(any){}, cluster.NewView(1, []cluster.Member{n.member()})
-	n.sys = &System{
-		config: Config{Network: n}, node: n.node, metrics: simMetrics, log: slog.New(slog.DiscardHandler), guard: newClockGuard(simClock{n}),
+	n.up, n.node.Incarnation = true, w.rand.Uint64()
+	n.actors, n.view = map[*actor.PID]*simActor{}, cluster.NewView(1, []cluster.Member{n.member()})
+	config := Config{
+		Node: n.node, Store: simStore{mem.Open(w.core), n}, Ownership: Alone{n.node.Address}, Clock: simClock{n},
+		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.odds.subscribers, CrashPoint: func(string) {},
 	}
-	if w.odds.nodes == 1 {
-		n.sys.config.Network = nil
+	if w.odds.nodes > 1 {
+		config.Network, config.Ownership = n, newClusterOwnership(n)
 	}
-	n.sys.lastSession.Store(w.firstSession())
-	n.sys.router = n.newRouter(rules)
-	n.feed = newSimFeed(n, 0)
-	n.sub = newSimSubscriber(n)
-	n.settingsWriter = newSimSettingsWriter(n)
-	for _, index := range w.shards {
-		n.shards = append(n.shards, newSimShard(n, index))
+	n.sys = newSystem(context.Background(), config, simEnv{n}, simMetrics)
+	if err := n.sys.load(context.Background()); err != nil {
+		panic(err)
 	}
-	n.pending = w.core.Blocks()
-	n.loadAllBlocks()
-}
-
-// awaitBlocks asks again for the blocks that the feed has not heard of since the process began, as the product does.
-func (n *simNode) awaitBlocks() {
-	for _, id := range n.pending {
-		n.sys.router.toBlock(id, EnsureLoaded{Block: id})
+	n.sys.spawn(1)
+	for _, a := range slices.Concat([]*simActor{n.writer, n.feed}, n.subscribers, n.shards) {
+		a.start()
+	}
+	if w.odds.nodes > 1 {
+		n.sys.env.Go(n.sys.awaitBlocks)
 	}
 }
 
-// loadAllBlocks has the blocks loaded and announced to a feed that starts, wherever they live.
-func (n *simNode) loadAllBlocks() {
-	for _, id := range n.w.core.Blocks() {
-		n.sys.router.toBlock(id, EnsureLoaded{Block: id})
-	}
+// simLog fails the seed when a node logs an error that the simulation did not inject.
+type simLog struct {
+	slog.Handler
+	n *simNode
 }
 
-// firstSession returns a random first session ID, so that an answer for a session of an earlier process reaches nobody.
-func (w *world) firstSession() uint64 {
-	if w.mutant.sessions != nil {
-		return w.mutant.sessions(w)
+func (simLog) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
+
+func (l simLog) Handle(_ context.Context, r slog.Record) error {
+	l.n.sys.storeIO.loggedMs.Store(0) // no rate limit
+	for a := range r.Attrs {
+		if err, ok := a.Value.Any().(error); ok && !errors.Is(err, errInjected) {
+			l.n.w.fail("I6", "%s: %s: %v", l.n.node.Address, r.Message, err)
+		}
 	}
-	return w.rand.Uint64()>>2 | 1<<48
+	return nil
 }
 
 // simClock is the clock of a node.
@@ -116,9 +99,6 @@ func (c simClock) Read() (wallMs, monoMs int64) { return c.n.wallMs(), c.n.w.now
 func (n *simNode) wallMs() int64 { return n.w.nowMs + n.skewMs }
 
 func (n *simNode) rules() *Rules { return n.sys.router.rules.Load() }
-
-// random gives the cores attempt ids and jitter.
-func (n *simNode) random() uint64 { return n.w.rand.Uint64() }
 
 // shardOwner returns the node that owns a shard in the view of the first node; nil when it sees nobody there.
 func (w *world) shardOwner(index int) *simNode {
@@ -145,164 +125,17 @@ func (w *world) byAddress(address string) *simNode {
 	return nil
 }
 
-// Store slots: granted in random order.
+func (n *simNode) feedCore() *Feed { return n.feed.shell.(*feedActor).core }
 
-func (n *simNode) takeSlot(b *box, grant any) {
-	n.waiting, n.grants = append(n.waiting, b), append(n.grants, grant)
-	n.grant()
-}
-
-func (n *simNode) release() {
-	n.inUse--
-	n.grant()
-}
-
-func (n *simNode) grant() {
-	for n.inUse < n.w.odds.slotsMax && len(n.waiting) > 0 {
-		i := n.w.rand.IntN(len(n.waiting))
-		b, m := n.waiting[i], n.grants[i]
-		n.waiting, n.grants = slices.Delete(n.waiting, i, i+1), slices.Delete(n.grants, i, i+1)
-		n.inUse++
-		b.put(m)
-	}
-}
-
-// simFeed is the feed actor of a node.
-type simFeed struct {
-	n    *simNode
-	core *Feed
-	box  *box
-}
-
-func newSimFeed(n *simNode, tick uint64) *simFeed {
-	f := &simFeed{n: n, core: NewFeed(simEpoch, n.node.Incarnation, tick, n.rules())}
-	f.box = n.w.newBox(n, n.node.Address+"/feed", f.receive)
-	return f
-}
-
-func (f *simFeed) receive(m any) {
-	w := f.n.w
-	message := m.(FeedMessage)
-	if mutate := w.mutant.feed; mutate != nil {
-		message = mutate(f, message)
-	}
-	if images, ok := message.(BlockImages); ok {
-		f.n.pending = slices.DeleteFunc(f.n.pending, func(id board.BlockID) bool { return id == images.Block })
-	}
-	for _, effect := range f.core.Receive(f.n.wallMs(), message) {
-		switch e := effect.(type) {
-		case ToSubscribers:
-			f.n.sub.box.put(e.Message)
-		case ToSubscriber:
-			f.n.sub.box.put(e.Message)
-		case AskBlock:
-			f.n.sys.router.pull(e.Block)
-		case TellWatchers:
-		}
-	}
-}
-
-// simSubscriber is the subscriber actor of a node.
-type simSubscriber struct {
-	n    *simNode
-	core *Subscriber
-	box  *box
-}
-
-func newSimSubscriber(n *simNode) *simSubscriber {
-	s := &simSubscriber{n: n}
-	s.box = n.w.newBox(n, n.node.Address+"/subscriber", s.receive)
-	s.start()
-	return s
-}
-
-func (s *simSubscriber) start() {
-	n := s.n
-	s.core = NewSubscriber(0, n.node, NodeHello{Epoch: simEpoch, Incarnation: n.node.Incarnation}, n.rules(), 0)
-	n.feed.box.put(GetTable{Subscriber: 0})
-}
-
-func (s *simSubscriber) receive(m any) {
-	w := s.n.w
-	if a, ok := m.(Answered); ok && ofBan(a.Session) {
-		w.banAnswered(a)
-		return
-	}
-	message := m.(SubscriberMessage)
-	if mutate := w.mutant.subscriber; mutate != nil {
-		message = mutate(message)
-	}
-	for _, effect := range s.core.Receive(s.n.wallMs(), message) {
-		switch e := effect.(type) {
-		case ToFeed:
-			s.n.feed.box.put(e.Message)
-		case ToShard:
-			s.n.sys.router.toUser(e.User, e.Message)
-		}
-	}
-}
-
-// session returns a number for a new session, never used twice in a process.
-func (n *simNode) session() wire.SessionID { return wire.SessionID(n.sys.lastSession.Add(1)) }
-
-// simSettingsWriter is the settings actor of a node.
-type simSettingsWriter struct {
-	n    *simNode
-	core *SettingsWriter
-	box  *box
-}
-
-func newSimSettingsWriter(n *simNode) *simSettingsWriter {
-	k := &simSettingsWriter{n: n, core: NewSettingsWriter(n.node, n.rules(), n.random)}
-	k.box = n.w.newBox(n, n.node.Address+"/settings", k.receive)
-	return k
-}
-
-func (k *simSettingsWriter) receive(m any) {
-	n, w := k.n, k.n.w
-	message := m.(SettingsMessage)
-	if mutate := w.mutant.settingsWriter; mutate != nil {
-		message = mutate(k, message)
-	}
-	for _, effect := range k.core.Receive(n.wallMs(), message) {
-		switch e := effect.(type) {
-		case MakeSettingsCommit:
-			n.commit(coreInstance{&k.core.commits, 0}, e.Commit, false, func(attempt uint64, r store.Result) {
-				k.box.put(SettingsCommitDone{Attempt: attempt, Result: r})
-			})
-		case ReadSettings:
-			read := SettingsRead{}
-			n.read("read settings", func() {}, func() {
-				for _, entry := range w.core.Journal(store.Settings(), e.From) {
-					r, err := store.DecodeSettings(entry.Value)
-					if err != nil {
-						panic(err)
-					}
-					read.Records = append(read.Records, r)
-				}
-			}, func(failed bool) { read.Failed = failed; k.box.put(read) })
-		case AnnounceSettings:
-			n.adopt(e.Rules)
-		case AnswerChange:
-			e.Reply(e.Record, e.Err)
-		}
-	}
-}
-
-// adopt gives newer settings to every core of the node, and lets the others know.
-func (n *simNode) adopt(rules *Rules) { n.inOrder(func() { n.sys.announce(rules) }) }
-
-// toFeed gives a message to the feed; questions to its shell are answered here.
-func (n *simNode) toFeed(m any) {
-	if f, ok := m.(FeedMessage); ok {
-		n.feed.box.put(f)
-	}
-}
-
-// tell sends the node's status to the others.
-func (n *simNode) tell() {
+// sendStatus sends the node's status to the others.
+func (n *simNode) sendStatus() {
 	if n.w.odds.nodes > 1 {
-		n.sys.sendStatus(n.feed.core.counts())
-		n.awaitBlocks()
+		n.sys.sendStatus(n.feedCore().counts())
 	}
+}
+
+// chunk returns a chunk as the node's feed has it.
+func (n *simNode) chunk(id board.ChunkID) (image ChunkImage) {
+	n.feed.receive(GetTiles{Chunk: id, Reply: func(i ChunkImage) { image = i }})
+	return image
 }

@@ -1,11 +1,8 @@
 package actors
 
 import (
-	"context"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -53,7 +50,7 @@ func (w *world) changeSettings(n *simNode) {
 }
 
 func (w *world) ask(n *simNode, base uint64, next board.Settings) {
-	n.settingsWriter.box.put(ChangeSettings{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
+	n.writer.box.put(ChangeSettings{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
 		if err == nil {
 			w.check.settingsMade(base, r)
 		}
@@ -61,7 +58,7 @@ func (w *world) ask(n *simNode, base uint64, next board.Settings) {
 }
 
 // pollSettings makes a node read settings that other nodes have committed.
-func (w *world) pollSettings(n *simNode) { n.adopt(w.rulesOf()) }
+func (w *world) pollSettings(n *simNode) { n.sys.announce(w.check.rules) }
 
 func (w *world) ban() {
 	c := w.clients[w.rand.IntN(len(w.clients))]
@@ -107,13 +104,4 @@ func (w *world) startJob() {
 			}
 		},
 	})
-}
-
-// plan reads the journals for a roll-back, as a node would.
-func (w *world) plan(e NeedPlan) ChunkPlanned {
-	changes, err := store.NewRollback(e.Jobs, e.Number).Plan(context.Background(), mem.Open(w.core), e.Jobs, e.Chunk.Rect())
-	if err != nil {
-		w.fail("I6", "plan of job %x: %v", e.Number, err)
-	}
-	return ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: plannedTiles(changes)}
 }

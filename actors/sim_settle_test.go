@@ -70,29 +70,32 @@ func (w *world) repairNodes() {
 	}
 	for _, n := range w.nodes {
 		n.seeAll()
-		n.follow()
+		n.sys.ViewChanged()
+		if w.odds.nodes == 1 {
+			n.sys.env.Go(func() { n.sys.takeOver(false) }) // publishes again what the simulation has lost within the node
+		}
 	}
 }
 
 // calm lets every timer fire, opens the board, and lets each user place once more.
 func (w *world) calm() {
-	newest := w.rulesOf()
+	newest := w.check.rules
 	if s := newest.Settings(); s.Frozen || s.CooldownMs > 400 || len(s.Protected) > 0 || s.Width != simSide {
 		next := *s
 		next.Frozen, next.CooldownMs, next.Protected, next.Width, next.Height = false, 400, nil, simSide, simSide
 		w.ask(w.nodes[0], newest.Version(), next)
 	}
 	for _, n := range w.nodes {
-		n.adopt(newest)
+		n.sys.announce(newest)
 		for _, s := range n.shards {
 			s.box.put(ShardTick{})
 		}
-		for _, r := range slices.Clone(n.regions) {
-			r.tick()
+		for _, r := range n.regions {
+			r.receive(RegionTick{})
 		}
-		n.tell()
-		n.feed.box.put(FeedTick{})
-		n.sub.box.put(SubscriberTick{})
+		n.sendStatus()
+		n.feed.box.put(feedPoll{})
+		n.sys.router.toSubscribers(SubscriberTick{})
 	}
 	for _, c := range w.clients {
 		c.calm()
@@ -143,54 +146,40 @@ func (w *world) settled() string {
 		}
 	}
 	for _, n := range w.nodes {
-		if n.inUse != 0 || len(n.waiting) != 0 {
+		if slots := n.sys.storeIO.slots; slots.taken != 0 || slots.queued() != 0 {
 			return n.node.Address + " has store slots in use"
 		}
 		for _, s := range n.shards {
-			if what := s.busy(); what != "" {
+			if what := w.unfinished(s); what != "" {
 				return s.box.name + " " + what
 			}
-		}
-	}
-	return w.jobsOpen()
-}
-
-// busy describes the unfinished work of a shard and its users.
-func (s *simShard) busy() string {
-	switch loaded := s.core.loaded && !s.core.conflict.yields(s.n.wallMs()); {
-	case s.n.w.shardOwner(s.index) != s.n && loaded:
-		return "is another node's and not given up"
-	case s.n.w.shardOwner(s.index) != s.n:
-		return ""
-	case !loaded:
-		return "is not loaded"
-	}
-	switch c := s.core; {
-	case len(c.queue) > 0 || c.unapplied > 0 || len(c.bans) > 0 || len(c.outbox) > 0:
-		return "has placements under way"
-	case c.active != s.n.rules().Version():
-		return "has not put the newest settings in force"
-	}
-	for _, u := range s.users {
-		if u.core.placing != nil || len(u.core.waiting) > 0 || len(u.core.bans) > 0 {
-			return "has a busy user " + string(u.id)
 		}
 	}
 	return ""
 }
 
-func (w *world) jobsOpen() string {
-	n := w.shardOwner(board.OpsShard)
-	if len(w.jobs) == 0 {
+// unfinished describes the unfinished work of a shard and its users.
+func (w *world) unfinished(a *simActor) string {
+	s := a.shell.(*shardActor)
+	version, loaded := s.core.Active(a.n.wallMs())
+	switch owned := w.shardOwner(s.index) == a.n; {
+	case !owned && loaded:
+		return "still runs although another node owns it"
+	case !owned:
 		return ""
+	case !loaded:
+		return "is not loaded"
+	case s.core.Busy():
+		return "has unfinished placements, bans or jobs"
+	case version != a.n.rules().Version():
+		return "has not activated the newest settings"
 	}
-	open := ""
-	for _, j := range n.shard(board.OpsShard).core.jobs.all {
-		if !j.Done {
-			open = "job " + j.ID + " is not done"
+	for _, c := range a.children {
+		if u := c.shell.(*userActor).core; u.Busy() {
+			return "has a busy user " + string(u.ID())
 		}
 	}
-	return open
+	return ""
 }
 
 // journals checks that the journals hold every recorded placement (I2), and that blocks rebuild to the same state (I6).
@@ -214,10 +203,10 @@ func (k *checker) journals() {
 			w.fail("I6", "block %v from snapshot and tail: %s", id, what)
 		}
 		for _, n := range w.nodes {
-			for _, b := range n.blocks() {
-				if b.id == id && b.core.loaded && b.core.state.Version == full.Version {
-					if what := differ(full, b.core.state); what != "" {
-						w.fail("I6", "%s: %s", b.box.name, what)
+			for _, r := range n.regions {
+				if b := r.shell.(*regionActor).byID[id]; b != nil && b.State() != nil && b.State().Version == full.Version {
+					if what := differ(full, b.State()); what != "" {
+						w.fail("I6", "%s: %s", r.box.name, what)
 					}
 				}
 			}
@@ -254,14 +243,19 @@ func (k *checker) replicas() {
 		for id, full := range k.blocks {
 			for slot, want := range full.Chunks {
 				chunk := id.Chunk(slot)
-				got := n.feed.core.chunks[chunk]
-				if want != nil && (got == nil || got.sequence != want.Sequence || got.tiles != want.Tiles || got.hash != want.Tiles.Hash(chunk)) {
+				got := n.chunk(chunk)
+				if want != nil && (got.Sequence != want.Sequence || *got.Tiles != want.Tiles) {
 					w.fail("I5", "%s: chunk %v differs from the journal (sequence %d)", n.feed.box.name, chunk, want.Sequence)
 				}
 			}
 		}
-		if _, hashes := n.feed.core.table(); hashes != n.feed.core.hashes || hashes != n.sub.core.hashes {
-			w.fail("I5", "%s: hashes do not add up", n.feed.box.name)
+		if err := n.feedCore().Check(); err != nil {
+			w.fail("I5", "%s: %v", n.feed.box.name, err)
+		}
+		for _, s := range n.subscribers {
+			if s.shell.(*subscriberActor).core.Hashes() != n.feedCore().Hashes() {
+				w.fail("I5", "%s has other hashes than the feed", s.box.name)
+			}
 		}
 	}
 	for _, c := range w.clients {

@@ -2,6 +2,8 @@ package actors
 
 import (
 	"context"
+	"errors"
+	"iter"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -15,6 +17,7 @@ const (
 
 // createBoard makes the first version of the settings.
 func (w *world) createBoard() {
+	w.core.Create(store.Meta{Format: store.FormatVersion, Epoch: simEpoch, Shards: board.UserShards})
 	s := board.DefaultSettings()
 	s.Width, s.Height, s.CooldownMs = simSide, simSide, []int64{0, 50, 400, 2500}[w.rand.IntN(4)]
 	value, err := store.EncodeSettings(board.SettingsRecord{Settings: s, By: "sim", AtMs: w.nowMs})
@@ -29,11 +32,6 @@ func (w *world) createBoard() {
 
 // apply lets a commit arrive at the store.
 func (w *world) apply(c *store.Commit) store.Result {
-	if w.mutant.store != nil {
-		if r, ok := w.mutant.store(w, c); ok {
-			return r
-		}
-	}
 	r := w.core.Commit(c)
 	w.log("store: %v version %d attempt %x by %s: applied %v", c.Partition, c.Head.Version, c.Head.Attempt, c.Head.Owner.Address, r.Applied)
 	if r.Applied {
@@ -42,81 +40,63 @@ func (w *world) apply(c *store.Commit) store.Result {
 	return r
 }
 
-// sending is a commit on its way until its outcome is known: what storeIO does, without goroutines.
-type sending struct {
-	n        *simNode
-	instance int
-	core     coreInstance
-	slot     bool
-	commit   *store.Commit
-	known    bool
-	done     func(attempt uint64, r store.Result)
+// simStore is a node's connection to the store. Its calls take simulated time, and fail.
+type simStore struct {
+	store.Store
+	n *simNode
 }
 
-func (n *simNode) commit(core coreInstance, c *store.Commit, slot bool, done func(uint64, store.Result)) {
-	if !n.up {
-		n.w.fail("simulation", "%s has ended and commits %v", n.node.Address, c.Partition)
-	}
-	s := &sending{n: n, instance: n.instance, core: core, slot: slot, commit: c, done: done}
-	n.w.check.sealed(core, c)
-	s.send()
+var errInjected = errors.New("injected fault")
+
+func (s simStore) Capabilities() store.Capabilities {
+	return store.Capabilities{Slots: s.n.w.odds.slotsMax}
 }
 
-// send makes the commit arrive on time, late or never, or loses its answer. Without an answer, it retries the same bytes.
-func (s *sending) send() {
-	w := s.n.w
-	if s.known || s.n.instance != s.instance {
-		return // the process that would have sent it again is gone
+// Commit makes the commit arrive on time, late or never, or loses its answer. It can arrive after its node has ended.
+func (s simStore) Commit(_ context.Context, c *store.Commit) (store.Result, error) {
+	w, t := s.n.w, s.n.w.task
+	if !s.n.up {
+		w.fail("simulation", "%s has ended and commits %v", s.n.node.Address, c.Partition)
 	}
-	c := s.commit
-	arrive := func(answered bool) func() {
-		return func() {
-			r := w.apply(c)
-			if answered {
-				w.after(w.delay(), "store answers", func() { s.answer(c, r) })
-			}
-		}
-	}
-	again := func() {
-		w.after(w.between(20, 1000), "commit goes again", func() {
-			if w.mutant.resend != nil {
-				w.mutant.resend(s)
-			}
-			s.send()
-		})
+	if t.sealer.core == nil { // not a retry
+		t.sealer = w.running.sealer(c.Partition)
+		w.check.sealed(t.sealer, c)
 	}
 	switch {
 	case w.down:
-		again()
 	case w.happens(w.odds.storeUnknown):
 		if w.chance(0.5) {
-			w.after(w.delay(), "commit arrives, the answer is lost", arrive(false))
+			w.after(w.delay(), "commit arrives, the answer is lost", func() { w.apply(c) })
 		}
-		again()
 	case w.happens(w.odds.storeLate):
-		w.after(w.between(200, 5000), "commit arrives late", arrive(w.chance(0.5)))
-		again()
-	case c.Partition.Class != store.ClassSettings && w.happens(w.odds.storeRival):
-		w.after(w.delay(), "a rival comes first", func() { w.apply(w.rival(c.Partition)); arrive(true)() })
+		w.after(w.between(200, 5000), "commit arrives late", func() { w.apply(c) })
 	default:
-		w.after(w.storeDelay(), "commit arrives", arrive(true))
+		var r store.Result
+		w.after(w.storeDelay(), "commit arrives", func() {
+			if c.Partition.Class != store.ClassSettings && w.happens(w.odds.storeRival) {
+				w.apply(w.rival(c.Partition))
+			}
+			r = w.apply(c)
+			s.n.later(w.delay(), "store answers", func() { w.resume(t) })
+		})
+		t.wait()
+		w.check.conflict(t.sealer, c.Head.Attempt, r)
+		return r, nil
 	}
+	s.n.sleep(w.between(0, 1000), "commit times out")
+	return store.Result{}, store.ErrUnknown
 }
 
-func (s *sending) answer(c *store.Commit, r store.Result) {
-	if s.known || s.n.instance != s.instance || c != s.commit {
-		return
+// sealer identifies the core of the actor that commits to a partition.
+func (a *simActor) sealer(p store.Partition) coreInstance {
+	switch shell := a.shell.(type) {
+	case *shardActor:
+		return coreInstance{shell.core, shell.core.Generation()}
+	case *regionActor:
+		b := shell.byID[board.BlockID(p.Index)]
+		return coreInstance{b, b.Generation()}
 	}
-	if !r.Applied && r.Head.Attempt != c.Head.Attempt && r.Head.Version < c.Head.Version {
-		s.send()
-		return
-	}
-	s.known = true
-	if s.slot {
-		s.n.release()
-	}
-	s.n.w.check.conflict(s.core, c.Head.Attempt, r)
-	s.done(c.Head.Attempt, r)
+	return coreInstance{core: a.shell}
 }
 
 // rival commits as an unknown other owner. The commit changes only the version.
@@ -133,75 +113,58 @@ func (w *world) storeDelay() int64 {
 	return w.between(0, 6)
 }
 
-// read takes two steps, so other events can come between them. A failed read returns nothing.
-func (n *simNode) read(what string, first, second func(), done func(failed bool)) {
-	w, instance := n.w, n.instance
-	w.after(w.storeDelay(), what, func() {
-		if n.instance != instance {
-			return
+// roundTrip delays a call and its answer, so that the answer may be outdated. The call may also fail.
+func roundTrip[T any](n *simNode, what string, call func() (T, error)) (result T, err error) {
+	w, planning := n.w, &n.sys.storeIO.rollback.mu
+	if w.task == nil || !planning.TryLock() {
+		return call() // neither a starting node nor a task that holds a mutex can wait
+	}
+	planning.Unlock()
+	n.sleep(w.storeDelay(), what)
+	if w.down || w.happens(w.odds.storeFail) {
+		n.sleep(w.delay(), "store fails")
+		return result, errInjected
+	}
+	result, err = call()
+	n.sleep(w.storeDelay(), "store answers")
+	return result, err
+}
+
+func (s simStore) Head(ctx context.Context, p store.Partition) (store.Head, error) {
+	return roundTrip(s.n, "read head", func() (store.Head, error) { return s.Store.Head(ctx, p) })
+}
+
+func (s simStore) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	return roundTrip(s.n, "read row", func() ([]byte, error) { return s.Store.Row(ctx, p, key) })
+}
+
+// Journal delays only the settings. The load of a block has already waited for its head.
+func (s simStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+	if p == store.Settings() {
+		if _, err := s.Head(ctx, p); err != nil {
+			return func(yield func(store.JournalEntry, error) bool) { yield(store.JournalEntry{}, err) }
 		}
-		if w.down || w.happens(w.odds.storeFail) {
-			w.after(w.delay(), what+" fails", func() { n.ifAlive(instance, func() { done(true) }) })
-			return
+	}
+	return s.Store.Journal(ctx, p, from)
+}
+
+// PutSnapshot damages some snapshots.
+func (s simStore) PutSnapshot(_ context.Context, id board.BlockID, snapshot store.Snapshot) error {
+	w := s.n.w
+	w.check.snapshot(id, snapshot)
+	t, err := w.task, errInjected
+	w.after(w.storeDelay(), "snapshot arrives", func() {
+		if !w.down && !w.happens(w.odds.storeFail) {
+			err = nil
+			w.core.PutSnapshot(id, snapshot)
+			if w.happens(0.1) {
+				w.core.CorruptSnapshot(id, snapshot.Version)
+			}
 		}
-		first()
-		w.after(w.storeDelay(), what+" ends", func() {
-			n.ifAlive(instance, func() { second(); done(false) })
-		})
+		s.n.later(0, "store answers", func() { w.resume(t) })
 	})
-}
-
-func (n *simNode) ifAlive(instance int, do func()) {
-	if n.instance == instance {
-		do()
-	}
-}
-
-func (w *world) row(shard int, user board.UserID) store.UserRow {
-	value, ok := w.core.Row(store.Shard(shard), string(user))
-	if !ok {
-		return store.UserRow{}
-	}
-	row, err := store.DecodeUserRow(value)
-	if err != nil {
-		panic(err)
-	}
-	return row
-}
-
-// loadShard does what storeIO.loadShard does: the head first, the rows later.
-func (n *simNode) loadShard(s *simShard, generation uint64) {
-	w := n.w
-	loaded := ShardLoaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
-	n.read("load shard", func() { loaded.Head = w.core.Head(store.Shard(s.index)) }, func() {
-		if s.index == board.OpsShard {
-			loaded.Jobs = w.core.Rows(store.Shard(s.index))
-			return
-		}
-		state, err := store.DecodeShardState(s.index, loaded.Head.State)
-		if err != nil {
-			panic(err)
-		}
-		for i := range state.Open {
-			loaded.Rows[state.Open[i].User] = w.row(s.index, state.Open[i].User)
-		}
-	}, func(failed bool) { loaded.Failed = failed; s.box.put(loaded) })
-}
-
-func (n *simNode) readRow(s *simShard, e ReadRow, done func(RowRead)) {
-	read := RowRead{Generation: e.Generation, User: e.User}
-	n.read("read row", func() { read.Row = n.w.row(s.index, e.User) }, func() {}, func(failed bool) {
-		read.Failed = failed
-		done(read)
-	})
-}
-
-func (n *simNode) loadBlock(b *simBlock, generation uint64) {
-	w := n.w
-	loaded := BlockLoaded{Block: b.id, Generation: generation}
-	n.read("load block", func() { loaded.Head = w.core.Head(store.Block(b.id)) }, func() {
-		loaded.State, loaded.SnapshotVersion = w.replay(b.id)
-	}, func(failed bool) { loaded.Failed = failed; b.box.put(loaded) })
+	t.wait()
+	return err
 }
 
 // replay rebuilds a block with the product's code.
@@ -211,17 +174,4 @@ func (w *world) replay(id board.BlockID) (*store.BlockState, uint64) {
 		w.fail("I6", "replay of block %v: %v", id, err)
 	}
 	return state, version
-}
-
-// rulesOf reads all settings versions.
-func (w *world) rulesOf() *Rules {
-	var rules *Rules
-	for _, e := range w.core.Journal(store.Settings(), 1) {
-		r, err := store.DecodeSettings(e.Value)
-		if err != nil {
-			panic(err)
-		}
-		rules = rules.Next(r)
-	}
-	return rules
 }

@@ -32,7 +32,7 @@ func simSeeds(t *testing.T) uint64 {
 }
 
 // firstFailure runs seeds from..to on all processors and returns the lowest that fails, or 0.
-func firstFailure(from, to uint64, m *mutant) (seed uint64, placements int64) {
+func firstFailure(from, to uint64) (seed uint64, placements int64) {
 	var next, failed, total atomic.Int64
 	next.Store(int64(from))
 	failed.Store(int64(to) + 1)
@@ -44,7 +44,7 @@ func firstFailure(from, to uint64, m *mutant) (seed uint64, placements int64) {
 				if seed > int64(to) || seed >= failed.Load() {
 					return
 				}
-				r := runSeed(uint64(seed), m, false)
+				r := runSeed(uint64(seed), false)
 				total.Add(int64(r.placements))
 				if r.failure == nil {
 					continue
@@ -66,9 +66,9 @@ func firstFailure(from, to uint64, m *mutant) (seed uint64, placements int64) {
 }
 
 // report replays a failing seed and prints how it came to fail.
-func report(t *testing.T, seed uint64, m *mutant) {
+func report(t *testing.T, seed uint64) {
 	t.Helper()
-	r := runSeed(seed, m, true)
+	r := runSeed(seed, true)
 	if r.failure == nil {
 		t.Fatalf("seed %d failed, and does not when it is run again: the simulation is not deterministic", seed)
 	}
@@ -83,12 +83,12 @@ func report(t *testing.T, seed uint64, m *mutant) {
 // simTraceMax is how many events are printed of a failing seed; PLACED_SIM_TRACE=all prints every one.
 const simTraceMax = 60
 
-// TestSim runs the cores under faults and checks every invariant.
+// TestSim runs the actors under faults and checks every invariant.
 func TestSim(t *testing.T) {
 	seeds := simSeeds(t)
-	failed, placements := firstFailure(1, seeds, nil)
+	failed, placements := firstFailure(1, seeds)
 	if failed != 0 {
-		report(t, failed, nil)
+		report(t, failed)
 	}
 	if placements < int64(seeds) {
 		t.Fatalf("%d seeds made %d placements only", seeds, placements)
@@ -99,10 +99,12 @@ func TestSim(t *testing.T) {
 // TestSimEndedProcess ends a process while a placement is on its way to the user's shard: nobody handles it any more.
 func TestSimEndedProcess(t *testing.T) {
 	for _, ends := range []bool{false, true} {
-		w := newWorld(1, nil, false)
+		w := newWorld(1, false)
 		for w.odds.nodes > 1 {
-			w = newWorld(w.seed+1, nil, false)
+			w.stopTasks()
+			w = newWorld(w.seed+1, false)
 		}
+		defer w.stopTasks()
 		w.odds = odds{nodes: 1, slotsMax: 1} // no other faults
 		pass := func() {
 			for range 100 {
@@ -129,10 +131,10 @@ func TestSimEndedProcess(t *testing.T) {
 
 // TestSimSeed replays the seed of -sim.seed twice: it must go the same way, event by event.
 func TestSimSeed(t *testing.T) {
-	if r := runSeed(*simSeed, nil, false); r.failure != nil {
-		report(t, *simSeed, nil)
+	if r := runSeed(*simSeed, false); r.failure != nil {
+		report(t, *simSeed)
 	}
-	first, second := runSeed(*simSeed, nil, true), runSeed(*simSeed, nil, true)
+	first, second := runSeed(*simSeed, true), runSeed(*simSeed, true)
 	for i := range min(len(first.trace), len(second.trace)) {
 		if simPointers.ReplaceAllString(first.trace[i], "") != simPointers.ReplaceAllString(second.trace[i], "") {
 			t.Fatalf("seed %d goes two ways:\n%s\n%s", *simSeed, first.trace[i], second.trace[i])

@@ -1,16 +1,14 @@
 package actors
 
-// The simulation: the real cores of Shard, User, Block, Feed, Subscriber, SettingsWriter and committer under ONE seeded
-// scheduler, on store/mem's Core. There is no goroutine, no clock and no randomness but the seed's, so a failing seed
-// replays exactly:
+// The simulation runs the real actors of several nodes, shells and cores, under one seeded scheduler on a store in memory. Nothing runs
+// in parallel, and the seed is the only source of time and randomness. So a failing seed replays exactly:
 //
 //	go test ./actors -run TestSimSeed -sim.seed=N
 //
 // sim_world_test.go    scheduler, time, network
-// sim_net_test.go      between the nodes: views, packets, and the router of each node
-// sim_node_test.go     a node: its feed, subscriber and settings, and what the shells do with their effects
-// sim_region_test.go   its regions and their blocks
-// sim_shard_test.go    its shards and their users
+// sim_env_test.go      what replaces protoactor, goroutines and timers
+// sim_node_test.go     a node
+// sim_net_test.go      between the nodes: views and packets
 // sim_store_test.go    the store, and how it answers
 // sim_client_test.go   users and their sessions
 // sim_mirror_test.go   what a session knows of the board
@@ -19,12 +17,13 @@ package actors
 // sim_check_test.go    what must hold at every commit
 // sim_answers_test.go  what must hold at every answer
 // sim_settle_test.go   what must hold once the faults have stopped
-// sim_mutants_test.go  cores broken on purpose
+// sim_mutants_test.go  code broken on purpose
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -34,10 +33,12 @@ import (
 
 // odds are the fault rates of one seed: probabilities per event, unless the name says otherwise.
 type odds struct {
-	nodes    int
-	users    int
-	steps    int
-	slotsMax int
+	nodes       int
+	users       int
+	steps       int
+	slotsMax    int
+	subscribers int
+	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
 	lose, repeat, late float64 // of messages between actors that may live on different nodes
 	older              float64 // of the same messages: a very long delay
@@ -52,7 +53,7 @@ type odds struct {
 	forget, clock, settings, ban float64 // per step
 	job, idle, snapshot          float64 // per step
 	stall, reconnect             float64 // per step
-	full                         float64 // of sealed commits: no room for removals
+	crowd                        float64 // of batches: the subscriber reports a crowd
 	retire, health               float64 // per step
 	slow                         float64 // of actors
 	leap                         float64 // per step: seconds pass
@@ -65,9 +66,7 @@ type simFailure struct{ invariant, what string }
 type world struct {
 	seed       uint64
 	rand       *rand.Rand
-	instances  uint64 // of user cores so far
 	odds       odds
-	mutant     *mutant
 	nowMs      int64
 	step       int
 	quiet      bool  // faults have stopped
@@ -80,7 +79,11 @@ type world struct {
 	past       []cluster.Member // former members
 	hops       int              // of the message that is being handled
 	bag        []simEvent
-	ready      []*box
+	boxes      int       // made so far
+	ready      []*box    // with messages; sorted, so that the order of a map iteration in the product has no effect
+	running    *simActor // handles a message now
+	tasks      []*simTask
+	task       *simTask // runs now
 	clients    []*simClient
 	shards     []int // in use, ops last
 	check      *checker
@@ -105,12 +108,15 @@ type box struct {
 	name    string
 	queue   []any
 	receive func(any)
+	number  int
 	listed  bool
+	closed  bool
 	slow    float64 // how often its actor does something else first
 }
 
 func (w *world) newBox(n *simNode, name string, receive func(any)) *box {
-	b := &box{w: w, n: n, name: name, receive: receive}
+	w.boxes++
+	b := &box{number: w.boxes, w: w, n: n, name: name, receive: receive}
 	if w.happens(w.odds.slow) {
 		b.slow = 0.8 + 0.19*w.rand.Float64()
 	}
@@ -119,41 +125,44 @@ func (w *world) newBox(n *simNode, name string, receive func(any)) *box {
 
 // put adds a message to the mailbox, unless its process has ended. Sessions have no process.
 func (b *box) put(m any) {
-	if b.n != nil && !b.n.up {
+	if b.closed || b.n != nil && !b.n.up {
 		return
 	}
 	b.queue = append(b.queue, b.w.withHops(m))
 	if !b.listed {
 		b.listed = true
-		b.w.ready = append(b.w.ready, b)
+		i, _ := slices.BinarySearchFunc(b.w.ready, b, (*box).compare)
+		b.w.ready = slices.Insert(b.w.ready, i, b)
 	}
 }
 
-// next handles the oldest message of the box at index i of the ready ones.
-func (w *world) next(i int) {
-	b := w.ready[i]
-	if len(b.queue) == 0 {
-		w.unlist(i)
-		return
-	}
-	m := b.queue[0]
-	b.queue = b.queue[1:]
-	if len(b.queue) == 0 {
-		w.unlist(i)
-	}
+func (b *box) compare(o *box) int { return b.number - o.number }
+
+func (b *box) close() { b.closed, b.queue = true, nil }
+
+// deliver handles the oldest message.
+func (b *box) deliver() {
+	w, m := b.w, b.queue[0]
+	b.queue, w.hops = slices.Delete(b.queue, 0, 1), 0
 	if h, ok := m.(hopped); ok {
 		m, w.hops = h.message, h.hops
 	}
-	w.log("%s gets %T%+v", b.name, m, m)
+	if w.tracing {
+		w.log("%s gets %T%+v", b.name, m, m)
+	}
 	b.receive(m)
 	w.hops = 0
 }
 
-func (w *world) unlist(i int) {
-	last := len(w.ready) - 1
-	w.ready[i].listed = false
-	w.ready[i] = w.ready[last]
-	w.ready = w.ready[:last]
+// next delivers a message of the box at index i of the ready ones.
+func (w *world) next(i int) {
+	b := w.ready[i]
+	if len(b.queue) <= 1 {
+		b.listed, w.ready = false, slices.Delete(w.ready, i, i+1)
+	}
+	if len(b.queue) > 0 {
+		b.deliver()
+	}
 }
 
 func (w *world) log(format string, args ...any) {
@@ -172,12 +181,6 @@ func clip(s string) string {
 
 func (w *world) fail(invariant, format string, args ...any) {
 	panic(simFailure{invariant, fmt.Sprintf(format, args...)})
-}
-
-// nextInstance numbers the cores of users.
-func (w *world) nextInstance() uint64 {
-	w.instances++
-	return w.instances
 }
 
 // happens reports whether a fault with this probability happens now: never once the world is quiet.
@@ -248,7 +251,7 @@ func (w *world) runEvent(i int) {
 func (w *world) run() {
 	for w.step = 0; w.step < w.odds.steps; w.step++ {
 		w.passTime()
-		for range 1 + w.rand.IntN(5) {
+		for range 1 + w.rand.IntN(w.odds.speed) {
 			w.work()
 		}
 		w.tickSome()
@@ -312,8 +315,9 @@ type simResult struct {
 }
 
 // runSeed runs one seed, and recovers panics of its checks and of the cores.
-func runSeed(seed uint64, m *mutant, tracing bool) (result simResult) {
-	w := newWorld(seed, m, tracing)
+func runSeed(seed uint64, tracing bool) (result simResult) {
+	w := newWorld(seed, tracing)
+	defer w.stopTasks()
 	defer func() {
 		if p := recover(); p != nil {
 			f, ok := p.(simFailure)
@@ -331,13 +335,10 @@ func runSeed(seed uint64, m *mutant, tracing bool) (result simResult) {
 }
 
 // newWorld makes the world of a seed at its start.
-func newWorld(seed uint64, m *mutant, tracing bool) *world {
+func newWorld(seed uint64, tracing bool) *world {
 	w := &world{
-		seed: seed, rand: rand.New(rand.NewPCG(seed, 0x706c6163)), mutant: m, tracing: tracing,
+		seed: seed, rand: rand.New(rand.NewPCG(seed, 0x706c6163)), tracing: tracing,
 		nowMs: 1_000_000, core: mem.NewCore(),
-	}
-	if m == nil {
-		w.mutant = &mutant{}
 	}
 	w.odds = w.drawOdds()
 	w.check = newChecker(w)
@@ -367,13 +368,13 @@ func (w *world) drawOdds() odds {
 	}
 	return odds{
 		nodes: []int{1, 1, 1, 2, 2, 3, 3, 4}[w.rand.IntN(8)], users: 2 + w.rand.IntN(5), steps: 150 + w.rand.IntN(600), slotsMax: 1 + w.rand.IntN(4),
-		lose: p(0.2), repeat: p(0.2), late: p(0.2), older: p(0.02),
+		lose: p(0.2), repeat: p(0.2), late: p(0.2), older: p(0.02), subscribers: 1 + w.rand.IntN(2), speed: []int{5, 15, 40}[w.rand.IntN(3)],
 		view: p(0.03), cut: p(0.004), drain: p(0.004), still: p(0.006), apart: p(0.2),
 		storeUnknown: p(0.2), storeLate: p(0.2), storeRival: p(0.03), storeSlow: p(0.3), storeFail: p(0.1), outage: p(0.004),
 		crash: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
 		forget: p(0.01), clock: p(0.01), settings: p(0.02), ban: p(0.01),
 		job: p(0.005), idle: p(0.05), snapshot: p(0.02),
-		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), full: p(0.3), retire: p(0.02), health: p(0.01), slow: p(0.4),
+		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), crowd: p(1), retire: p(0.02), health: p(0.01), slow: p(0.4),
 	}
 }
 

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"sync/atomic"
 	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -28,7 +29,9 @@ const (
 // storeIO calls the store in separate goroutines, so actors never block on I/O. All actors of a node share it.
 type storeIO struct {
 	store    store.Store
+	env      environment
 	slots    *slots // of commits
+	loads    *slots // of reads and snapshots of blocks
 	rows     *slots // of reads of users' rows
 	metrics  *metrics
 	log      *slog.Logger
@@ -54,7 +57,7 @@ func (s *storeIO) failed(op, of string, err error) {
 // commit sends a sealed commit to the store, and retries the same bytes until the outcome is known. Then it releases the slot and calls
 // done. If the node stops first, it never calls done.
 func (s *storeIO) commit(c *store.Commit, slot bool, done func(store.Result)) {
-	go func() {
+	s.env.Go(func() {
 		result, ok := s.untilKnown(c)
 		if slot {
 			s.slots.release()
@@ -62,11 +65,11 @@ func (s *storeIO) commit(c *store.Commit, slot bool, done func(store.Result)) {
 		if ok {
 			done(result)
 		}
-	}()
+	})
 }
 
 func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
-	wait := int64(CommitRetryMs)
+	wait := uint64(CommitRetryMs)
 	before, after := crashPointsOf(c.Partition.Class)
 	for {
 		s.crash(before)
@@ -80,10 +83,8 @@ func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
 		case errors.Is(err, store.ErrInvalid):
 			panic(err) // a bug: the commit exceeds the store's limits
 		}
-		select {
-		case <-s.ctx.Done():
+		if !s.env.Sleep(time.Duration(wait+s.env.Random()%(wait/2+1)) * time.Millisecond) {
 			return store.Result{}, false
-		case <-time.After(time.Duration(wait+rand.Int64N(wait/2+1)) * time.Millisecond):
 		}
 		wait = min(2*wait, CommitRetryMsMax)
 		s.metrics.resent.WithLabelValues(className(c.Partition.Class)).Inc()
@@ -132,14 +133,14 @@ func (s *storeIO) openRows(ctx context.Context, p store.Partition, head store.He
 	return nil
 }
 
-// askRow reads a user's row once fewer than RowReadsMax are being read.
-func (s *storeIO) askRow(generation uint64, user board.UserID, done func(RowRead)) {
-	s.rows.take(func() {
-		go func() {
-			read := s.readRow(generation, user)
-			s.rows.release()
-			done(read)
-		}()
+// call runs a store call in the background once limit has a free slot, and sends its result to an actor.
+func (s *storeIO) call(limit *slots, replyTo *actor.PID, do func() any) {
+	limit.take(func() {
+		s.env.Go(func() {
+			result := do()
+			limit.release()
+			s.env.Send(replyTo, result)
+		})
 	})
 }
 

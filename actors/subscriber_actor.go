@@ -32,7 +32,7 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		delete(a.conns.open, m.Session)
 		a.do(a.core.Receive(wallMs, m))
 	case batchEnd:
-		a.sys.root.Send(a.sys.router.feed, batchDone{sessions: a.core.Subscribed()})
+		a.sys.env.Send(a.sys.router.feed, batchDone{sessions: a.core.Subscribed()})
 	case SubscriberTick:
 		a.do(a.core.Receive(wallMs, m))
 		a.sys.subscriberCounted(a.index, a.core)

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	"math/rand/v2"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -87,12 +85,10 @@ type System struct {
 	metrics *metrics
 	guard   *clockGuard
 	meta    store.Meta
-	actors  *actor.ActorSystem
-	root    *actor.RootContext
+	env     environment
+	process *process // the env that Start made, for Stop
 	router  *router
 	storeIO *storeIO
-	loads   *slots
-	workers *workers
 	ctx     context.Context
 	stop    context.CancelFunc
 	timers  sync.WaitGroup
@@ -154,85 +150,82 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("actors: %w", err)
 	}
-	s := &System{
-		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: newMetrics(config.Metrics),
-		guard: newClockGuard(config.Clock), loads: newSlots(LoadsMax), workers: newWorkers(), statusDue: make(chan struct{}, 1),
-		counted: make([]atomic.Pointer[SubscriberCounters], config.Subscribers),
+	running, stop := context.WithCancel(context.Background())
+	p := newProcess(config.Logger, running.Done())
+	s := newSystem(running, config, p, newMetrics(config.Metrics))
+	s.process, s.stop = p, stop
+	if err := s.load(ctx); err != nil {
+		stop()
+		p.shutdown(nil)
+		return nil, err
 	}
-	s.state.blocks = map[board.BlockID]bool{}
-	s.ctx, s.stop = context.WithCancel(context.Background())
-	s.storeIO = &storeIO{store: s.store, slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(RowReadsMax), metrics: s.metrics, log: s.log, crash: config.CrashPoint, ctx: s.ctx}
-	rules, err := s.openBoard(ctx)
-	if err != nil {
-		s.stop()
-		return nil, fmt.Errorf("actors: open board: %w", err)
-	}
-	blocks, err := s.store.Blocks(ctx)
-	if err != nil {
-		s.stop()
-		return nil, fmt.Errorf("actors: list blocks: %w", err)
-	}
-	for _, b := range blocks {
-		s.state.blocks[b] = true
-	}
-	s.bodyRules.Store(rules.Version())
-	s.spawn(rules)
+	p.workers.startup.Add(1) // no actor may run until the router knows all of them
+	s.spawn(runtime.GOMAXPROCS(0))
+	p.workers.startup.Done()
 	s.registerGauges(config.Metrics)
 	s.startTimers()
 	return s, nil
 }
 
-func (s *System) random() uint64 { return rand.Uint64() }
-
-// spawn starts the actors: subscribers, feed, settings, shards. Regions are spawned at first use.
-func (s *System) spawn(rules *Rules) {
-	quiet := func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
-	s.actors = actor.NewActorSystem(actor.WithLoggerFactory(quiet))
-	s.root = s.actors.Root
+// newSystem connects the parts of a node that runs until ctx ends. config must be complete.
+func newSystem(ctx context.Context, config Config, env environment, m *metrics) *System {
+	s := &System{
+		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: m, env: env, ctx: ctx,
+		guard: newClockGuard(config.Clock), statusDue: make(chan struct{}, 1),
+		counted: make([]atomic.Pointer[SubscriberCounters], config.Subscribers),
+	}
+	s.storeIO = &storeIO{
+		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
+		slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(RowReadsMax), loads: newSlots(LoadsMax),
+	}
 	s.router = &router{
-		root: s.root, later: func(d time.Duration, f func()) { time.AfterFunc(d, f) }, node: s.node, ownership: s.config.Ownership, network: s.config.Network, metrics: s.metrics, regions: map[board.RegionID]*actor.PID{},
+		env: env, node: s.node, ownership: config.Ownership, network: config.Network, metrics: m,
+		regions: map[board.RegionID]*actor.PID{}, spawnRegion: s.spawnRegion,
 		waiterID: func() wire.SessionID { return wire.SessionID(s.lastSession.Add(1)) | waiterBit },
 	}
-	s.lastSession.Store(rand.Uint64() >> 2) // so that late answers for an earlier process reach no session
+	s.lastSession.Store(env.Random() >> 2) // so that late answers for an earlier process reach no session
+	return s
+}
+
+// load reads the settings, and the list of blocks that the feed has to receive before the node is ready.
+func (s *System) load(ctx context.Context) error {
+	rules, err := s.openBoard(ctx)
+	if err != nil {
+		return fmt.Errorf("actors: open board: %w", err)
+	}
+	blocks, err := s.store.Blocks(ctx)
+	if err != nil {
+		return fmt.Errorf("actors: list blocks: %w", err)
+	}
+	s.state.blocks = map[board.BlockID]bool{}
+	for _, b := range blocks {
+		s.state.blocks[b] = true
+	}
+	s.bodyRules.Store(rules.Version())
 	s.router.rules.Store(rules)
-	// Each region gets a new name, because a region with the same ID may still be waiting for its last commit.
-	s.router.spawnRegion = func(id board.RegionID) *actor.PID {
-		slots := new(int)
-		return s.spawnNamed(fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1)), func() actor.Actor { return newRegionActor(id, s, slots) })
-	}
-	s.userProps = actor.PropsFromProducer(func() actor.Actor { return &userActor{sys: s} },
-		actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
-	// protoactor publishes an actor's name before its mailbox works, so no actor may send until all are spawned.
-	s.workers.startup.Add(1)
-	defer s.workers.startup.Done()
-	s.router.feed, s.router.settings = s.actors.NewLocalPID("feed"), s.actors.NewLocalPID("settings")
-	for i := range board.Shards {
-		s.router.shards = append(s.router.shards, s.actors.NewLocalPID(shardName(i)))
-	}
-	for i := range s.config.Subscribers {
-		s.router.subscribers = append(s.router.subscribers, s.actors.NewLocalPID(subscriberName(i)))
-	}
-	s.spawnNamed("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	fanout := NewFanout(s.config.Subscribers, runtime.GOMAXPROCS(0), s.random)
-	s.spawnNamed("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
+	return nil
+}
+
+// spawn starts the permanent actors: settings, feed, subscribers and shards. Regions and users are spawned at first use.
+func (s *System) spawn(processors int) {
+	r := s.router
+	s.userProps = actor.PropsFromProducer(s.newUserActor, actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
+	r.settings = s.env.Spawn("settings", func() actor.Actor { return &settingsActor{sys: s} })
+	fanout := NewFanout(s.config.Subscribers, processors, s.env.Random)
+	r.feed = s.env.Spawn("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers {
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
-		s.spawnNamed(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} })
+		r.subscribers = append(r.subscribers, s.env.Spawn(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} }))
 	}
 	for i := range board.Shards {
-		s.spawnNamed(shardName(i), func() actor.Actor { return newShardActor(i, s) })
+		r.shards = append(r.shards, s.env.Spawn(shardName(i), func() actor.Actor { return newShardActor(i, s) }))
 	}
 }
 
-// spawnNamed spawns a top-level actor.
-func (s *System) spawnNamed(name string, producer func() actor.Actor) *actor.PID {
-	panicked := supervision{s.log}
-	pid, err := s.root.SpawnNamed(actor.PropsFromProducer(producer, actor.WithGuardian(panicked), actor.WithSupervisor(panicked),
-		actor.WithDispatcher(s.workers)), name)
-	if err != nil {
-		panic(fmt.Sprintf("actors: spawn %s: %v", name, err)) // a name is used twice
-	}
-	return pid
+// spawnRegion starts a region under a new name, because a region with the same ID may still be waiting for its last commit.
+func (s *System) spawnRegion(id board.RegionID) *actor.PID {
+	slots := new(int)
+	return s.env.Spawn(fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1)), func() actor.Actor { return newRegionActor(id, s, slots) })
 }
 
 // startTimers starts the timers of the actors.
@@ -253,21 +246,21 @@ func (s *System) startTimers() {
 	}
 	every(s.config.TickMs, func() {
 		for _, pid := range s.router.shards {
-			s.root.Send(pid, ShardTick{})
+			s.env.Send(pid, ShardTick{})
 		}
 	})
 	every(RegionTickMs, func() {
 		for _, pid := range s.router.allRegions() {
-			s.root.Send(pid, RegionTick{})
+			s.env.Send(pid, RegionTick{})
 		}
 	})
 	polls := 0
 	every(FeedPollMs, func() {
-		s.root.Send(s.router.feed, feedPoll{})
+		s.env.Send(s.router.feed, feedPoll{})
 		s.tickSubscribers(polls)
 		polls++
 	})
-	every(SettingsTickMs, func() { s.root.Send(s.router.settings, SettingsTick{}) })
+	every(SettingsTickMs, func() { s.env.Send(s.router.settings, SettingsTick{}) })
 	every(HealthMs, s.checkHealth)
 	if s.config.Network != nil {
 		every(DeltaMs, s.router.flushDeltas)
@@ -308,17 +301,17 @@ func (s *System) announce(rules *Rules) {
 	}
 	s.router.rules.Store(rules)
 	for _, pid := range s.router.shards {
-		s.router.root.Send(pid, SettingsChanged{Rules: rules})
+		s.env.Send(pid, SettingsChanged{Rules: rules})
 	}
 	s.router.toFeed(SettingsChanged{Rules: rules})
 	resized := old.Settings().RegionSize != rules.Settings().RegionSize
 	for id, pid := range s.router.allRegions() {
 		if resized && id.Size != rules.Settings().RegionSize {
 			s.router.forgetRegion(id)
-			s.router.root.Send(pid, retireRegion{})
+			s.env.Send(pid, retireRegion{})
 			continue
 		}
-		s.router.root.Send(pid, SettingsChanged{Rules: rules})
+		s.env.Send(pid, SettingsChanged{Rules: rules})
 	}
 	s.deliverAwaiting()
 	if s.config.Network != nil {
@@ -345,10 +338,8 @@ func (s *System) loadAllBlocks() {
 			return
 		}
 		s.storeIO.failed("list_blocks", "the board", err)
-		select {
-		case <-s.ctx.Done():
+		if !s.env.Sleep(LoadRetryMs * time.Millisecond) {
 			return
-		case <-time.After(LoadRetryMs * time.Millisecond):
 		}
 	}
 }

@@ -29,7 +29,7 @@ func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Set
 		err    error
 	}
 	answers := make(chan answer, 1)
-	s.root.Send(s.router.settings, ChangeSettings{Base: base, Next: next, By: by, Why: why, Reply: func(r board.SettingsRecord, err error) {
+	s.env.Send(s.router.settings, ChangeSettings{Base: base, Next: next, By: by, Why: why, Reply: func(r board.SettingsRecord, err error) {
 		offer(answers, answer{r, err})
 	}})
 	select {

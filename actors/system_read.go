@@ -198,7 +198,7 @@ func (s *System) WatchPlacements(notify func(placed []board.PlacedTile, lost boo
 	s.watchers.mu.Lock()
 	s.watchers.all = append(s.watchers.all, notify)
 	s.watchers.mu.Unlock()
-	s.root.Send(s.router.feed, watchFeed{})
+	s.env.Send(s.router.feed, watchFeed{})
 }
 
 // Settings returns the newest settings of this node.

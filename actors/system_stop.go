@@ -2,7 +2,11 @@ package actors
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
 )
 
 // Drain prepares the node for stopping. It hands its shards and regions to other nodes or, without others, refuses new placements. It returns
@@ -26,7 +30,7 @@ func (s *System) Stop(ctx context.Context) {
 	regions := s.router.allRegions()
 	left := make(chan struct{}, len(regions))
 	for _, pid := range regions {
-		s.root.Send(pid, SnapshotBlocks{Reply: func() { left <- struct{}{} }})
+		s.env.Send(pid, SnapshotBlocks{Reply: func() { left <- struct{}{} }})
 	}
 	for range regions {
 		select {
@@ -36,15 +40,6 @@ func (s *System) Stop(ctx context.Context) {
 	}
 	s.stop()
 	s.timers.Wait()
-	for _, pid := range s.router.allRegions() {
-		s.root.Stop(pid)
-	}
-	for _, pid := range s.router.shards {
-		s.root.Stop(pid)
-	}
-	for _, pid := range append(s.router.subscribers, s.router.feed, s.router.settings) {
-		s.root.Stop(pid)
-	}
-	s.actors.Shutdown()
-	s.workers.close()
+	r := s.router
+	s.process.shutdown(slices.Concat(slices.Collect(maps.Values(r.allRegions())), r.shards, r.subscribers, []*actor.PID{r.feed, r.settings}))
 }

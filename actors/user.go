@@ -62,6 +62,12 @@ func NewUser(id board.UserID, node Node, generation, instance uint64) *User {
 	return &User{id: id, node: node, generation: generation, instance: instance}
 }
 
+// ID returns the user's name.
+func (u *User) ID() board.UserID { return u.id }
+
+// Busy reports whether a placement or a ban of the user is unfinished.
+func (u *User) Busy() bool { return u.placing != nil || len(u.waiting) > 0 || len(u.bans) > 0 }
+
 // Receive handles one message at wall time nowMs (Unix milliseconds) and returns what to do. The result is valid until the next call.
 func (u *User) Receive(nowMs int64, message UserMessage) []UserEffect {
 	u.out = u.out[:0]
@@ -103,8 +109,7 @@ func (u *User) Receive(nowMs int64, message UserMessage) []UserEffect {
 	case ReloadUser:
 		u.reload(m.Generation)
 	case GetIdle:
-		idle := u.placing == nil && len(u.waiting) == 0 && len(u.bans) == 0 && !u.rowRequested &&
-			(!u.loaded || u.waitMs(nowMs, m.Rules) == 0)
+		idle := !u.Busy() && !u.rowRequested && (!u.loaded || u.waitMs(nowMs, m.Rules) == 0)
 		u.emit(UserIdle{User: u.id, Messages: m.Messages, Idle: idle, Sessions: slices.Clone(u.sessions)})
 	}
 	return u.out

@@ -149,7 +149,8 @@ func (s *System) ViewChanged() {
 	s.viewMu.Lock()
 	defer s.viewMu.Unlock()
 	s.storeIO.slots.resize(slotsOf(s.store.Capabilities().Slots, 1+s.othersServing()))
-	go s.takeOver(s.applyView(ownership))
+	gone := s.applyView(ownership)
+	s.env.Go(func() { s.takeOver(gone) })
 }
 
 // applyView passes the newest view to the actors, and reports whether a member has left.
@@ -158,7 +159,7 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	gone = now.lostMemberSince(before)
 	var moved []int
 	for i, owner := range now.shards {
-		s.router.root.Send(s.router.shards[i], ownerChanged{
+		s.env.Send(s.router.shards[i], ownerChanged{
 			owned: owner == s.node.Address, gone: gone, handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
 		})
 		if owner != before.shards[i] {
@@ -169,9 +170,9 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	for id, pid := range s.router.allRegions() {
 		if ownership.RegionOwner(id) != s.node.Address {
 			s.router.forgetRegion(id)
-			s.router.root.Send(pid, retireRegion{})
+			s.env.Send(pid, retireRegion{})
 		} else {
-			s.router.root.Send(pid, viewChanged{})
+			s.env.Send(pid, viewChanged{})
 		}
 	}
 	s.forgetPeers(now.alive)
@@ -179,7 +180,7 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 		s.nonMemberMs.Store(0) // they have found each other
 	}
 	s.router.resendOrphans(false)
-	s.router.later(RegisterAgainMs*time.Millisecond, func() {
+	s.env.After(RegisterAgainMs*time.Millisecond, func() {
 		s.router.resendOrphans(true)
 		for _, shard := range moved {
 			s.router.toSubscribers(RegisterAgain{Shard: shard})
@@ -194,12 +195,8 @@ func (s *System) takeOver(gone bool) {
 	if s.config.Role != RolePeer {
 		return
 	}
-	if !gone {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-time.After(AcquireMs * time.Millisecond):
-		}
+	if !gone && !s.env.Sleep(AcquireMs*time.Millisecond) {
+		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
 	defer cancel()
@@ -227,13 +224,13 @@ func (s *System) Paused(time.Duration) {
 	}
 	s.forgetOwned()
 	s.Rejoined()
-	go s.takeOver(false)
+	s.env.Go(func() { s.takeOver(false) })
 }
 
 // Rejoined registers this node's sessions again, because shards forget the sessions of a node that they take for dead. It first gives the
 // other nodes time to notice that this one is back.
 func (s *System) Rejoined() {
-	s.router.later(RegisterAgainMs*time.Millisecond, func() {
+	s.env.After(RegisterAgainMs*time.Millisecond, func() {
 		for shard := range board.Shards {
 			s.router.toSubscribers(RegisterAgain{Shard: shard})
 		}
@@ -243,21 +240,19 @@ func (s *System) Rejoined() {
 // forgetOwned makes every shard and region of this node reload from the store.
 func (s *System) forgetOwned() {
 	for _, pid := range s.router.shards {
-		s.router.root.Send(pid, forgetAll{})
+		s.env.Send(pid, forgetAll{})
 	}
 	for id, pid := range s.router.allRegions() {
 		s.router.forgetRegion(id)
-		s.router.root.Send(pid, retireRegion{})
+		s.env.Send(pid, retireRegion{})
 	}
 }
 
 // awaitBlocks asks again for blocks that the feed does not have yet, and reads them from the store if no owner answers.
 func (s *System) awaitBlocks() {
 	for waited := int64(0); ; waited += NodeStatusMs {
-		select {
-		case <-s.ctx.Done():
+		if !s.env.Sleep(NodeStatusMs * time.Millisecond) {
 			return
-		case <-time.After(NodeStatusMs * time.Millisecond):
 		}
 		pending := s.pendingBlocks()
 		if len(pending) == 0 {

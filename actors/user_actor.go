@@ -1,0 +1,65 @@
+package actors
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/placed-board/placed/board"
+)
+
+// userActor is the shell around User.
+type userActor struct {
+	sys  *System
+	core *User
+}
+
+func (s *System) newUserActor() actor.Actor { return &userActor{sys: s} }
+
+// Receive implements actor.Actor.
+func (a *userActor) Receive(ctx actor.Context) {
+	switch m := ctx.Message().(type) {
+	case *actor.Started:
+		shard, user := userOf(ctx.Self().GetId())
+		a.core = NewUser(user, a.sys.node, a.sys.generations[shard].Load(), a.sys.instances.Add(1))
+	case *actor.Restarting:
+		a.sys.metrics.restarts.WithLabelValues("user").Inc()
+		shard, _ := userOf(ctx.Self().GetId())
+		a.sys.router.toSubscribers(RegisterAgain{Shard: shard})
+	case *actor.Stopping:
+		onward, effects := a.core.Leave()
+		a.do(ctx, effects)
+		for _, m := range onward {
+			a.sys.router.toUser(a.core.ID(), m)
+		}
+	case UserMessage:
+		wallMs, _ := a.sys.guard.now()
+		a.do(ctx, a.core.Receive(wallMs, m))
+	}
+}
+
+// do carries out what the core wants done.
+func (a *userActor) do(ctx actor.Context, effects []UserEffect) {
+	for _, effect := range effects {
+		switch e := effect.(type) {
+		case Answer:
+			a.sys.router.answer(e.To, e.Outcome)
+		case TellStatus:
+			a.sys.router.status(e.To, e.Status)
+		case AskRow, RequestPlacement, AskBan, UserIdle:
+			ctx.Send(ctx.Parent(), e)
+		}
+	}
+}
+
+// userOf returns the shard and the user that the id of a user actor names: "shard-17/42/alice".
+func userOf(id string) (int, board.UserID) {
+	parts := strings.SplitN(id, "/", 3)
+	shard, err := strconv.Atoi(strings.TrimPrefix(parts[0], "shard-"))
+	if err != nil || len(parts) != 3 {
+		panic(fmt.Sprintf("actors: %q is not the id of a user actor", id))
+	}
+	return shard, board.UserID(parts[2])
+}
