@@ -9,6 +9,7 @@ import (
 // outcome is what became of a sealed commit.
 type outcome uint8
 
+// The outcomes.
 const (
 	outcomeStale    outcome = iota // the answer belongs to an earlier commit
 	outcomeApplied                 // the store holds it
@@ -26,6 +27,11 @@ type committer struct {
 	version   uint64        // the newest commit known to be applied
 	inFlight  *store.Commit // sealed, outcome not known
 	wantsSlot bool          // asked for a store slot, not granted yet
+}
+
+// newCommitter returns the committer of a partition that has no commits yet. random returns attempt IDs.
+func newCommitter(p store.Partition, node Node, random func() uint64) committer {
+	return committer{partition: p, owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, random: random}
 }
 
 // askSlot reports whether the caller should ask for a store slot now, and records that it does.

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"math/rand/v2"
 	"testing"
 
 	"github.com/placed-board/placed/store"
@@ -20,7 +21,7 @@ func TestCommitterResult(t *testing.T) {
 		{"nobody has made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 4, Attempt: 1}} }, outcomeUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			k := committer{partition: store.Shard(3), random: testRandom(), version: 4}
+			k := committer{partition: store.Shard(3), random: rand.Uint64, version: 4}
 			if !k.askSlot() || k.askSlot() {
 				t.Fatal("a slot is asked for once")
 			}

@@ -16,6 +16,7 @@ const (
 	bob         = board.UserID("bob")
 )
 
+// Two nodes of one board.
 var (
 	nodeA = Node{ID: 1, Address: "a:1", Incarnation: 11}
 	nodeB = Node{ID: 2, Address: "b:1", Incarnation: 22}
@@ -61,6 +62,7 @@ func one[T any, E any](t *testing.T, effects []E) T {
 	return found[0]
 }
 
+// none fails the test if there is an effect of this kind.
 func none[T any, E any](t *testing.T, effects []E) {
 	t.Helper()
 	if found := only[T](effects); len(found) != 0 {
@@ -69,3 +71,14 @@ func none[T any, E any](t *testing.T, effects []E) {
 }
 
 func ref(session int) SessionRef { return SessionRef{Node: "a:1", Session: wire.SessionID(session)} }
+
+// payloadOf returns a message without its websocket header.
+func payloadOf(m wire.Sealed) []byte {
+	switch m[1] {
+	case 126:
+		return m[4:]
+	case 127:
+		return m[10:]
+	}
+	return m[2:]
+}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/wire"
 )
 
 // EnvelopeVersion is the version of the messages between nodes. Nodes with different versions do not join each other.
@@ -38,12 +37,6 @@ const (
 	kindJobsReply
 	kindLeft
 )
-
-// toSession carries an answer to a session or a waiting request of another node.
-type toSession struct {
-	to      wire.SessionID
-	message SubscriberMessage // Answered or StatusChanged
-}
 
 // encodeEnvelope returns the bytes of a message that crosses nodes. It panics on one that does not.
 func encodeEnvelope(message any) []byte {

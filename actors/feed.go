@@ -68,6 +68,9 @@ func NewFeed(epoch, incarnation, tick uint64, rules *Rules) *Feed {
 // Tick returns the number of the newest frame.
 func (f *Feed) Tick() uint64 { return f.tick }
 
+// SettingsVersion returns the version of the settings that frames follow.
+func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
+
 // HasNewSettings reports whether settings wait for the next tick.
 func (f *Feed) HasNewSettings() bool { return f.next != nil }
 
@@ -87,7 +90,7 @@ func (f *Feed) Receive(wallMs int64, message FeedMessage) []FeedEffect {
 		f.makeFrame(wallMs)
 	case AskAgain:
 		f.askAgain(wallMs)
-	case SettingsChanged:
+	case FeedSettingsChanged:
 		if m.Rules.Version() > max(f.rules.Version(), f.next.Version()) {
 			f.next = m.Rules
 		}

@@ -10,6 +10,15 @@ import (
 //sumtype:decl
 type FeedMessage interface{ feedMessage() }
 
+// PlacementsPublished contains committed placements of a block. From: a region. Can come from another node.
+type PlacementsPublished Committed
+
+// BlockImages contains the chunks of a block. From: a region, once it has loaded the block or was asked. Can come from another node.
+type BlockImages Images
+
+// FeedSettingsChanged contains newer settings. From: the settings actor.
+type FeedSettingsChanged struct{ Rules *Rules }
+
 // blocksCounted contains digests of blocks of another node. From: that node, once a second. What is missing is pulled.
 type blocksCounted struct{ blocks []blockCount }
 
@@ -62,7 +71,7 @@ func (PlacementsPublished) feedMessage() {}
 func (BlockImages) feedMessage()         {}
 func (AskAgain) feedMessage()            {}
 func (FeedTick) feedMessage()            {}
-func (SettingsChanged) feedMessage()     {}
+func (FeedSettingsChanged) feedMessage() {}
 func (GetRepair) feedMessage()           {}
 func (GetResume) feedMessage()           {}
 func (GetTable) feedMessage()            {}

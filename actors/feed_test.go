@@ -58,7 +58,7 @@ func (r *feedRig) tick() []wire.Section {
 // opened decodes a sealed message.
 func opened[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
 	t.Helper()
-	decoded, err := wire.DecodeServer(m[headerBytes(m):])
+	decoded, err := wire.DecodeServer(payloadOf(m))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +91,7 @@ func (r *feedRig) resume(tick uint64) ResumeMade {
 // adopt brings new settings into force and returns what the subscribers hear.
 func (r *feedRig) adopt(change func(*board.Settings)) SettingsPublished {
 	r.rules = testRules(r.rules, change)
-	r.send(SettingsChanged{r.rules})
+	r.send(FeedSettingsChanged{r.rules})
 	r.nowMs += FeedTickMs
 	return r.send(FeedTick{})[0].(ToSubscribers).Message.(SettingsPublished)
 }
@@ -326,7 +326,7 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 		t.Errorf("table %+v", table)
 	}
 	older := testRules(nil, nil)
-	if r.send(SettingsChanged{older}); r.feed.next != nil {
+	if r.send(FeedSettingsChanged{older}); r.feed.next != nil {
 		t.Error("older settings are taken")
 	}
 }

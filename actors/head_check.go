@@ -19,6 +19,9 @@ type headCheck struct {
 	off    bool
 }
 
+// newHeadCheck returns a schedule that takes its jitter from random.
+func newHeadCheck(random func() uint64) headCheck { return headCheck{random: random} }
+
 // soon schedules the next check after firstMs, because the partition was loaded or the membership changed.
 func (h *headCheck) soon(wallMs, firstMs int64) {
 	h.waitMs, h.off = HeadCheckMs, false
@@ -46,6 +49,7 @@ func (h *headCheck) committed(wallMs int64, shared bool) {
 
 func (h *headCheck) after(wallMs, ms int64) { h.atMs = wallMs + ms + int64(h.random()%uint64(ms/2+1)) }
 
+// due reports whether it is time for a check.
 func (h *headCheck) due(wallMs int64) bool {
 	return !h.off && !stillWaiting(wallMs, h.atMs, 2*HeadCheckMsMax)
 }

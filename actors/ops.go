@@ -291,3 +291,34 @@ func (l *jobs) placed(c *outboxEntry) {
 		c.job.open--
 	}
 }
+
+// DecodeJobs returns the jobs in the rows of the ops shard, the oldest first. It leaves out rows that do not decode: the shard reports them.
+func DecodeJobs(rows []store.Row) []store.Job {
+	var known jobs
+	_ = known.load(rows)
+	return known.forPlan
+}
+
+// PrepareRollback completes and checks a roll-back without starting it. rows are those of the ops shard, and clip cuts a rectangle to the
+// board. It also returns all jobs of the board, this one last.
+func PrepareRollback(asked board.Job, rows []store.Row, clip func(board.Rect) (board.Rect, error)) (board.Job, []store.Job, error) {
+	j := &job{Job: asked}
+	fillUsers(&j.Job)
+	if j.Undoes == "" && (j.SinceMs <= 0 || j.SinceMs > j.AtMs) {
+		return asked, nil, fmt.Errorf("actors: roll back: %w: since %d ms is not in the past", board.ErrRefused, j.SinceMs)
+	}
+	var known jobs
+	_ = known.load(rows) // as in DecodeJobs
+	err := known.copyUndone(j)
+	if err != nil {
+		return asked, nil, err
+	}
+	if j.Rect, err = clip(j.Rect); err != nil {
+		return asked, nil, err
+	}
+	if err := checkJob(&j.Job); err != nil {
+		return asked, nil, err
+	}
+	known.add(j)
+	return j.Job, known.forPlan, nil
+}

@@ -23,7 +23,7 @@ type opsRig struct {
 	written map[board.Point]int
 	unheard []store.Pending // on the board, but not confirmed to the shard
 	deaf    bool            // PlacementsConfirmed is lost
-	mute    bool            // ApplyPlacements is lost too
+	mute    bool            // Delivery is lost too
 	commits int
 	stopAt  int // crash after this many commits; 0: never
 	answers []error
@@ -76,7 +76,7 @@ func (r *opsRig) run(effects []ShardEffect) {
 }
 
 // place acts as the board: it applies each ticket once.
-func (r *opsRig) place(m ApplyPlacements, more func(ShardMessage)) {
+func (r *opsRig) place(m Delivery, more func(ShardMessage)) {
 	if r.mute {
 		return
 	}

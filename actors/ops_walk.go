@@ -118,3 +118,12 @@ func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) bool {
 	}
 	return true
 }
+
+// plannedTiles converts the changes of a roll-back in one chunk.
+func plannedTiles(changes []store.Change) []PlannedTile {
+	tiles := make([]PlannedTile, len(changes))
+	for i, c := range changes {
+		tiles[i] = PlannedTile{Tile: uint16(c.At.Tile()), Colour: c.Colour}
+	}
+	return tiles
+}

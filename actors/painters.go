@@ -18,11 +18,11 @@ func (s *System) Painters(ctx context.Context, rect board.Rect, sinceMs int64) (
 	if err != nil {
 		return board.Painters{}, err
 	}
-	jobs, err := s.storedJobs(ctx)
+	rows, err := s.jobRows(ctx)
 	if err != nil {
 		return board.Painters{}, err
 	}
-	found, err := store.Painters(ctx, s.store, jobs.forPlan, rect, sinceMs)
+	found, err := store.Painters(ctx, s.store, DecodeJobs(rows), rect, sinceMs)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}

@@ -32,7 +32,7 @@ func (r *router) publish(m PlacementsPublished) {
 // placements there are, and fetch what they lack.
 func (r *router) publishImages(e PublishImages) {
 	if e.To != "" && e.To != r.node.Address {
-		r.send(e.To, "feed", e.Message)
+		r.send(e.To, "feed", BlockImages(e.Message))
 		return
 	}
 	if r.network != nil {
@@ -46,7 +46,7 @@ func (r *router) publishImages(e PublishImages) {
 		}
 		r.deltas.mu.Unlock()
 	}
-	r.toFeed(e.Message)
+	r.toFeed(BlockImages(e.Message))
 }
 
 // flushDeltas sends the waiting placements, in one message to each node.

@@ -26,7 +26,7 @@ const (
 // Block puts the placements of one block in order and writes them to its journal. A region actor runs one core for each of its blocks.
 //
 // Shards send placements as ApplyPlacements. Block applies each ticket once (I3), without checking the settings again, and numbers the placements of each chunk
-// (I4). After the commit it answers the shards (PlacementsConfirmed) and tells the feed (PlacementsPublished).
+// (I4). After the commit it answers the shards (PlacementsConfirmed) and tells the feed (Publish).
 type Block struct {
 	id         board.BlockID
 	node       Node
@@ -69,11 +69,8 @@ type arrival struct {
 // NewBlock returns the core of a block that still has to load.
 func NewBlock(id board.BlockID, node Node, rules *Rules, random func() uint64) *Block {
 	// Answers to an earlier core of this block may still arrive. A random start keeps their generations apart from ours.
-	b := &Block{id: id, node: node, random: random, rules: rules, generation: random(), headCheck: headCheck{random: random}}
-	b.commits = committer{
-		partition: store.Block(id), random: random,
-		owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation},
-	}
+	b := &Block{id: id, node: node, random: random, rules: rules, generation: random(), headCheck: newHeadCheck(random)}
+	b.commits = newCommitter(store.Block(id), node, random)
 	b.forget()
 	return b
 }
@@ -303,7 +300,7 @@ func (b *Block) applied(wallMs int64) {
 	for _, e := range answers {
 		b.emit(e)
 	}
-	b.emit(Publish{PlacementsPublished{Block: b.id, Version: b.commits.version, Tiles: appliedTiles(b.sealed.Placements)}})
+	b.emit(Publish{Committed{Block: b.id, Version: b.commits.version, Tiles: appliedTiles(b.sealed.Placements)}})
 	b.headCheck.committed(wallMs, b.node.Shared)
 	b.sinceSnapshot += len(b.arrivals)
 	if b.changedAtMs == 0 {
@@ -375,8 +372,8 @@ func (b *Block) publishImages(to string) {
 }
 
 // blockImages returns the chunks of a block's state.
-func blockImages(b board.BlockID, state *store.BlockState) BlockImages {
-	images := BlockImages{Block: b, Version: state.Version}
+func blockImages(b board.BlockID, state *store.BlockState) Images {
+	images := Images{Block: b, Version: state.Version}
 	for slot, c := range state.Chunks {
 		if c != nil {
 			tiles := c.Tiles

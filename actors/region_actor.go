@@ -13,6 +13,9 @@ type RegionTick struct{}
 // retireRegion tells a region that another one runs its blocks now. It finishes its commits, passes on the rest, and stops.
 type retireRegion struct{}
 
+// rulesChanged gives a region newer settings.
+type rulesChanged struct{ rules *Rules }
+
 // viewChanged tells a region that the membership has changed.
 type viewChanged struct{}
 
@@ -51,9 +54,9 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		for _, b := range a.blocks {
 			a.do(ctx, b.ViewChanged(wallMs))
 		}
-	case SettingsChanged:
+	case rulesChanged:
 		for _, b := range a.blocks {
-			b.SetRules(m.Rules)
+			b.SetRules(m.rules)
 		}
 	case retireRegion:
 		a.retire(ctx)
@@ -159,7 +162,7 @@ func (a *regionActor) do(ctx actor.Context, effects []RegionEffect) {
 				env.Send(self, BlockCommitDone{Block: block, Attempt: attempt, Result: r})
 			})
 		case Publish:
-			sys.router.publish(e.Message)
+			sys.router.publish(PlacementsPublished(e.Message))
 		case PublishImages:
 			sys.router.publishImages(e)
 		case RegionNeedsSettings:

@@ -11,6 +11,10 @@ import (
 //sumtype:decl
 type RegionMessage interface{ regionMessage() }
 
+// ApplyPlacements asks a block to put placements on the board. From: a shard, or a region that has stopped. Answer: AnswerShard. Can come
+// from another node.
+type ApplyPlacements Delivery
+
 // BlockLoaded contains the state of a block. From: the store.
 type BlockLoaded struct {
 	Block      board.BlockID
@@ -51,7 +55,7 @@ type HeadChecked struct {
 // membership change, and the feed.
 type EnsureLoaded struct{ Block board.BlockID }
 
-// PullBlock asks for the current chunks of the block. From: a feed that lacks placements. Answer: BlockImages to that feed. Can come from
+// PullBlock asks for the current chunks of the block. From: a feed that lacks placements. Answer: Images to that feed. Can come from
 // another node.
 type PullBlock struct {
 	Block board.BlockID
@@ -121,12 +125,12 @@ type MakeBlockCommit struct {
 type DropBlockSlot struct{}
 
 // Publish sends committed placements to the feed.
-type Publish struct{ Message PlacementsPublished }
+type Publish struct{ Message Committed }
 
 // PublishImages sends a block's chunks to the feed of the node that asked, or to this node's if To is "".
 type PublishImages struct {
 	To      string
-	Message BlockImages
+	Message Images
 }
 
 // WriteSnapshot writes a snapshot to the store. Answer: SnapshotDone.
@@ -157,8 +161,8 @@ func (PublishImages) regionEffect()     {}
 func (WriteSnapshot) regionEffect()     {}
 func (ForwardPlacements) regionEffect() {}
 
-// PlacementsPublished contains committed placements of a block. From: a region, by way of its node's feed. Can come from another node.
-type PlacementsPublished struct {
+// Committed contains committed placements of a block.
+type Committed struct {
 	Block   board.BlockID
 	Version uint64
 	Tiles   []PublishedTile // each chunk's ascending by sequence
@@ -174,8 +178,8 @@ type PublishedTile struct {
 	User     board.UserID
 }
 
-// BlockImages contains a block's chunks as they stand. From: a region, once it has loaded the block or was asked. Can come from another node.
-type BlockImages struct {
+// Images contains a block's chunks as they stand.
+type Images struct {
 	Block   board.BlockID
 	Version uint64
 	Chunks  []ChunkImage // only chunks with placements

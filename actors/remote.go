@@ -2,8 +2,6 @@ package actors
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -118,22 +116,7 @@ func (s *System) deliverAwaiting() {
 
 // receiveJobRequest handles an operator's request that arrived at another node.
 func (s *System) receiveJobRequest(m jobRequest) {
-	tell := func(jobs []board.Job, err error) {
-		reply := jobsReply{To: m.To, Jobs: jobs}
-		switch {
-		case err == nil:
-		case errors.Is(err, board.ErrRefused):
-			reply.Failure = failureRefused
-		case errors.Is(err, board.ErrUnknown):
-			reply.Failure = failureUnknown
-		default:
-			reply.Failure = failureOther
-		}
-		if err != nil {
-			reply.Text = err.Error()
-		}
-		s.router.send(m.To.Node, "shard", reply)
-	}
+	tell := func(jobs []board.Job, err error) { s.router.send(m.To.Node, "shard", newJobsReply(m.To, jobs, err)) }
 	ops := s.router.shards[board.OpsShard]
 	switch {
 	case s.router.ownership.ShardOwner(board.OpsShard) != s.node.Address:
@@ -143,25 +126,6 @@ func (s *System) receiveJobRequest(m jobRequest) {
 	default:
 		s.env.Send(ops, StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
 	}
-}
-
-// err returns the error of the other node.
-func (t *jobsReply) err() error {
-	switch t.Failure {
-	case failureNone:
-		return nil
-	case failureRefused:
-		return remoteError(board.ErrRefused, t.Text)
-	case failureUnknown:
-		return remoteError(board.ErrUnknown, t.Text)
-	case failureOther:
-	}
-	return errors.New(t.Text)
-}
-
-// remoteError rebuilds the error of another node from its text, which usually begins with the kind of error.
-func remoteError(kind error, text string) error {
-	return fmt.Errorf("%w: %s", kind, strings.TrimPrefix(text, kind.Error()+": "))
 }
 
 // needSettings starts reading newer settings.

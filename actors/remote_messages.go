@@ -1,14 +1,21 @@
 package actors
 
-import "github.com/placed-board/placed/board"
+import (
+	"errors"
+	"fmt"
+	"strings"
 
-// Messages between nodes that no actor receives. envelope.go encodes them.
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// Messages between nodes that no actor receives.
 
 // publishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every DeltaMs.
 // To: the feed.
 type publishedBatches struct{ Batches []PlacementsPublished }
 
-// receiveStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
+// nodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type nodeStatus struct {
 	SettingsVersion uint64
 	WallMs          int64 // of its clock
@@ -67,3 +74,45 @@ const (
 	failureUnknown
 	failureOther
 )
+
+// toSession carries an answer to a session or a waiting request of another node.
+type toSession struct {
+	to      wire.SessionID
+	message SubscriberMessage // Answered or StatusChanged
+}
+
+// newJobsReply returns the answer to a jobRequest. err may be nil.
+func newJobsReply(to SessionRef, jobs []board.Job, err error) jobsReply {
+	reply := jobsReply{To: to, Jobs: jobs}
+	switch {
+	case err == nil:
+		return reply
+	case errors.Is(err, board.ErrRefused):
+		reply.Failure = failureRefused
+	case errors.Is(err, board.ErrUnknown):
+		reply.Failure = failureUnknown
+	default:
+		reply.Failure = failureOther
+	}
+	reply.Text = err.Error()
+	return reply
+}
+
+// err returns the error of the other node.
+func (t *jobsReply) err() error {
+	switch t.Failure {
+	case failureNone:
+		return nil
+	case failureRefused:
+		return remoteError(board.ErrRefused, t.Text)
+	case failureUnknown:
+		return remoteError(board.ErrUnknown, t.Text)
+	case failureOther:
+	}
+	return errors.New(t.Text)
+}
+
+// remoteError rebuilds the error of another node from its text, which usually begins with the kind of error.
+func remoteError(kind error, text string) error {
+	return fmt.Errorf("%w: %s", kind, strings.TrimPrefix(text, kind.Error()+": "))
+}

@@ -35,14 +35,6 @@ func (s *storeIO) planChunk(e NeedPlan) ChunkPlanned {
 	return ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: plannedTiles(changes), Failed: err != nil}
 }
 
-func plannedTiles(changes []store.Change) []PlannedTile {
-	tiles := make([]PlannedTile, len(changes))
-	for i, c := range changes {
-		tiles[i] = PlannedTile{Tile: uint16(c.At.Tile()), Colour: c.Colour}
-	}
-	return tiles
-}
-
 // Rollback starts a job that takes placements back: those of some users (j.Users; none: everybody's) in j.Rect since j.SinceMs. Or it undoes
 // the job j.Undoes. Tiles that somebody else has painted since stay. An error that wraps board.ErrRefused says what is wrong with
 // the job.
@@ -51,7 +43,7 @@ func (s *System) Rollback(ctx context.Context, j board.Job) (board.Job, error) {
 	if err != nil {
 		return j, err
 	}
-	return s.startJob(ctx, job.Job)
+	return s.startJob(ctx, job)
 }
 
 // PlanRollback returns what Rollback would do now.
@@ -60,9 +52,9 @@ func (s *System) PlanRollback(ctx context.Context, j board.Job) (board.RollbackP
 	if err != nil {
 		return board.RollbackPlan{Job: j}, err
 	}
-	j = job.Job
+	j = job
 	plan := board.RollbackPlan{Job: j}
-	changes, err := store.NewRollback(jobs, job.number).Plan(ctx, s.store, jobs, j.Rect)
+	changes, err := store.NewRollback(jobs, jobs[len(jobs)-1].Number).Plan(ctx, s.store, jobs, j.Rect)
 	if err != nil {
 		return plan, fmt.Errorf("actors: %w", err)
 	}
@@ -84,33 +76,18 @@ func (s *System) PlanRollback(ctx context.Context, j board.Job) (board.RollbackP
 }
 
 // rollbackJob completes and checks a job that is to start now. It also returns all jobs of the board, this one included.
-func (s *System) rollbackJob(ctx context.Context, asked board.Job) (*job, []store.Job, error) {
-	j := &job{Job: asked}
+func (s *System) rollbackJob(ctx context.Context, j board.Job) (board.Job, []store.Job, error) {
 	j.Kind = board.KindRollback.String()
 	j.AtMs, _ = s.guard.now()
-	fillUsers(&j.Job)
-	known, err := s.storedJobs(ctx)
+	rows, err := s.jobRows(ctx)
 	if err != nil {
-		return nil, nil, err
+		return j, nil, err
 	}
-	if j.Undoes == "" && (j.SinceMs <= 0 || j.SinceMs > j.AtMs) {
-		return nil, nil, fmt.Errorf("actors: roll back: %w: since %d ms is not in the past", board.ErrRefused, j.SinceMs)
-	}
-	if err := known.copyUndone(j); err != nil {
-		return nil, nil, err
-	}
-	if j.Rect, err = s.clip(j.Rect); err != nil {
-		return nil, nil, err
-	}
-	if err := checkJob(&j.Job); err != nil {
-		return nil, nil, err
-	}
-	known.add(j)
-	return j, known.forPlan, nil
+	return PrepareRollback(j, rows, s.clip)
 }
 
-// storedJobs reads all jobs of the board. It leaves out rows that do not decode: the ops shard reports them.
-func (s *System) storedJobs(ctx context.Context) (*jobs, error) {
+// jobRows reads the rows of all jobs of the board.
+func (s *System) jobRows(ctx context.Context) ([]store.Row, error) {
 	var rows []store.Row
 	for row, err := range s.store.Rows(ctx, store.Shard(board.OpsShard)) {
 		if err != nil {
@@ -118,9 +95,7 @@ func (s *System) storedJobs(ctx context.Context) (*jobs, error) {
 		}
 		rows = append(rows, row)
 	}
-	known := new(jobs)
-	_ = known.load(rows)
-	return known, nil
+	return rows, nil
 }
 
 // picture returns the colours of a rectangle as this node's feed has them, row by row.

@@ -29,15 +29,6 @@ func (r *Rules) Next(record board.SettingsRecord) *Rules {
 	return next
 }
 
-// elapsed reports whether ms have passed since sinceMs, or the wall clock has jumped back.
-func elapsed(nowMs, sinceMs, ms int64) bool { return !stillWaiting(nowMs, sinceMs+ms, ms) }
-
-// stillWaiting reports whether a wait until untilMs is still running. mostMs is the longest possible wait: if more is left, the wall clock has
-// jumped back, and the wait ends.
-func stillWaiting(nowMs, untilMs, mostMs int64) bool {
-	return nowMs < untilMs && untilMs-nowMs <= mostMs
-}
-
 // Node says who a core acts for.
 type Node struct {
 	ID          uint64 // of the node's address; stored with every placement

@@ -32,10 +32,9 @@ type SettingsWriter struct {
 
 // NewSettingsWriter returns the core, at the newest version read from the store.
 func NewSettingsWriter(node Node, rules *Rules, random func() uint64) *SettingsWriter {
-	return &SettingsWriter{rules: rules, commits: committer{
-		partition: store.Settings(), random: random, version: rules.Version(),
-		owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation},
-	}}
+	w := &SettingsWriter{rules: rules, commits: newCommitter(store.Settings(), node, random)}
+	w.commits.version = rules.Version()
+	return w
 }
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the

@@ -43,10 +43,6 @@ func (ChangeSettings) settingsMessage()     {}
 func (SettingsCommitDone) settingsMessage() {}
 func (SettingsRead) settingsMessage()       {}
 
-// SettingsChanged contains newer settings. From: the settings actor, to every shard, region and feed of the node. A shard passes it on to its
-// users when it obeys these settings.
-type SettingsChanged struct{ Rules *Rules }
-
 // SettingsEffect is what a settings core wants done.
 //
 //sumtype:decl

@@ -5,11 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // planFreeze plans to freeze the board at a given time.
@@ -98,48 +96,4 @@ func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 	if got := truncate("ä\nöü", 6); got != "ä; ö" {
 		t.Errorf("cut to %q", got)
 	}
-}
-
-// TestPlanInANode runs a plan on a whole node, including changes that become due while the node is down.
-func TestPlanInANode(t *testing.T) {
-	core := mem.NewCore()
-	freeze := func(n *node, id string, after time.Duration, yes bool) {
-		t.Helper()
-		record := n.Settings()
-		next := record.Settings
-		next.AddPlan(board.PlannedChange{ID: id, AtMs: time.Now().Add(after).UnixMilli(), By: "zoe", Patch: board.SettingsPatch{Frozen: &yes}})
-		if _, err := n.ChangeSettings(n.t.Context(), record.Version, next, "zoe", "test"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
-		freeze(n, "a", time.Minute, true)
-		freeze(n, "b", 3*time.Minute, false)
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
-		<-time.After(time.Minute + SettingsTickMs*time.Millisecond + time.Second)
-		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeFrozen)
-		if got := n.counter("placed_settings_plan_total", "carried_out"); got != 1 {
-			t.Errorf("%v steps are counted", got)
-		}
-		freeze(n, "c", 2*time.Minute+time.Second, true)
-	})
-	bubble(t, mem.Open(core), func(c *Config) {}, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
-		<-time.After(2 * time.Minute)
-		n.want(n.place("alice", 2, 3, 1, 1), board.VerdictRefused, board.CodeFrozen)
-	})
-	bubble(t, mem.Open(core), func(c *Config) { <-time.After(4 * time.Minute) }, func(n *node) { // both became due meanwhile
-		n.until("the plan to be carried out", func() bool { return len(n.Settings().Plan) == 0 })
-		n.want(n.place("alice", 2, 4, 1, 1), board.VerdictRefused, board.CodeFrozen)
-		history, err := n.SettingsHistory(n.t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		var frozen []bool
-		for _, r := range history {
-			frozen = append(frozen, r.Frozen)
-		}
-		if want := []bool{false, false, false, true, true, false, true}; !slices.Equal(frozen, want) {
-			t.Errorf("frozen was %v, want %v", frozen, want)
-		}
-	})
 }

@@ -27,8 +27,6 @@ const (
 	RemoveMs = 1000
 	// StoreRetryMs is the retry hint of a refusal while the store is unavailable.
 	StoreRetryMs = 1000
-	// LoadRetryMs is how long a core waits after a failed read before it reads again.
-	LoadRetryMs = 200
 )
 
 // Shard records the placements of the users of one shard. It is the core of the shard actor.
@@ -85,11 +83,8 @@ type sealedShard struct {
 // NewShard returns the core of a shard that still has to load. random returns attempt IDs and jitter.
 func NewShard(index int, node Node, rules *Rules, random func() uint64) *Shard {
 	// Answers to an earlier core of this shard may still arrive. A random start keeps their generations apart from ours.
-	s := &Shard{index: index, node: node, random: random, rules: rules, generation: random(), headCheck: headCheck{random: random}}
-	s.commits = committer{
-		partition: store.Shard(index), random: random,
-		owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation},
-	}
+	s := &Shard{index: index, node: node, random: random, rules: rules, generation: random(), headCheck: newHeadCheck(random)}
+	s.commits = newCommitter(store.Shard(index), node, random)
 	s.forget()
 	return s
 }

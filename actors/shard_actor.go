@@ -145,7 +145,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) 
 				sys.metrics.reloads.WithLabelValues("shard").Inc()
 			}
 		case SendPlacements:
-			sys.router.toBlock(e.Message.Block, e.Message)
+			sys.router.toBlock(e.Message.Block, ApplyPlacements(e.Message))
 		case LoadShard:
 			env.Go(func() { env.Send(self, sys.storeIO.loadShard(a.index, e.Generation)) })
 		case ReadRow:

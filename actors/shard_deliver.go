@@ -16,15 +16,15 @@ func (s *Shard) sendPlacements(wallMs int64, placements []*outboxEntry) {
 }
 
 // groupByBlock groups placements into one message for each block.
-func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []ApplyPlacements {
-	var messages []ApplyPlacements // a few, one a block
+func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery {
+	var messages []Delivery // a few, one a block
 	for _, c := range placements {
 		c.sentAtMs = wallMs
 		b := c.At.Block()
-		i := slices.IndexFunc(messages, func(m ApplyPlacements) bool { return m.Block == b })
+		i := slices.IndexFunc(messages, func(m Delivery) bool { return m.Block == b })
 		if i < 0 {
 			i = len(messages)
-			messages = append(messages, ApplyPlacements{
+			messages = append(messages, Delivery{
 				Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address,
 			})
 		}

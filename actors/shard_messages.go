@@ -52,6 +52,9 @@ type ConfirmedTicket struct {
 	Settled  bool   // the ticket lies below the low-water mark: it was applied long ago, and Sequence and Version are not known
 }
 
+// SettingsChanged contains newer settings. From: the settings actor. The shard passes it on to its users once it obeys these settings.
+type SettingsChanged struct{ Rules *Rules }
+
 // HealthChanged says whether the shard must refuse new placements, and why. From: the node's health check.
 type HealthChanged struct{ Refuse board.Code } // CodeOK, CodeStore, CodeClock, CodeDraining
 
@@ -86,7 +89,7 @@ type TellUser struct {
 type TellUsers struct{ Message UserMessage }
 
 // SendPlacements sends placements to the region that runs their block. Answer: PlacementsConfirmed.
-type SendPlacements struct{ Message ApplyPlacements }
+type SendPlacements struct{ Message Delivery }
 
 // LoadShard asks the store for the head. Answer: ShardLoaded.
 type LoadShard struct{ Generation uint64 }
@@ -168,9 +171,8 @@ func (ShardActive) shardEffect()     {}
 func (NeedChunk) shardEffect()       {}
 func (NeedPlan) shardEffect()        {}
 
-// ApplyPlacements contains placements of one shard for one block. From: a shard, which repeats it until it gets PlacementsConfirmed, or a region that has
-// stopped. Can come from another node.
-type ApplyPlacements struct {
+// Delivery contains placements from a shard's outbox for one block. The shard repeats it until it gets PlacementsConfirmed.
+type Delivery struct {
 	Shard           int
 	Block           board.BlockID
 	LowWater        uint64 // the low-water mark: all older tickets of the shard for the block are on the board

@@ -6,14 +6,9 @@ import (
 )
 
 const (
-	// AcquireMs is how long the new owner of a region waits before it loads, so that the old one can finish its commit.
-	AcquireMs = 200
 	// HandoverMs is how long the new owner of a shard waits for the old one to leave it. It is more than LeaveMs, because two owners at once
 	// would take the shard from each other, and users would hear "busy" and "unknown".
 	HandoverMs = 1500
-	// ForwardedGraceMs is how long a node serves a shard or region that it does not own, after it got a forwarded message for it. The sender
-	// believes that this node is the owner.
-	ForwardedGraceMs = 2000
 	// LeaveMs is how long a shard waits for its pending placements before it leaves this node, so that users get their answers.
 	LeaveMs = 1000
 )

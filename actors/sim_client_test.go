@@ -267,7 +267,7 @@ func (s *simSession) receive(m any) {
 		return
 	}
 	sealed := m.(wire.Sealed)
-	decoded, err := wire.DecodeServer(sealed[headerBytes(sealed):])
+	decoded, err := wire.DecodeServer(payloadOf(sealed))
 	if err != nil {
 		w.fail("wire", "a session got %x: %v", []byte(sealed), err)
 	}
@@ -289,15 +289,4 @@ func (s *simSession) receive(m any) {
 	default:
 		s.mirror.receive(m)
 	}
-}
-
-// headerBytes returns the size of the websocket header.
-func headerBytes(m wire.Sealed) int {
-	switch m[1] {
-	case 126:
-		return 4
-	case 127:
-		return 10
-	}
-	return 2
 }

@@ -49,12 +49,6 @@ type Subscriber struct {
 	out          []SubscriberEffect
 }
 
-// SubscriberCounters counts what a subscriber did since it was made.
-type SubscriberCounters struct {
-	Sends, SendBytes, Lags, Recoveries, NotesDropped, Repairs, Resumes int64
-	lagging                                                            int64 // at the moment
-}
-
 // NewSubscriber returns the core of the subscriber with the given index on its node. It answers nobody's Subscribe before
 // TableMade, or new settings, have told where every chunk stands: whoever makes it asks the feed (GetTable).
 func NewSubscriber(index int, node Node, hello NodeHello, rules *Rules, tick uint64) *Subscriber {
@@ -62,34 +56,6 @@ func NewSubscriber(index int, node Node, hello NodeHello, rules *Rules, tick uin
 		index: index, node: node, hello: hello, rules: rules, tick: tick,
 		table: map[board.ChunkID]ChunkMark{}, sessions: map[wire.SessionID]*session{},
 	}
-}
-
-// Counters returns what the subscriber did so far.
-func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
-
-// Sessions returns how many sessions the subscriber owns.
-func (s *Subscriber) Sessions() int { return len(s.order) }
-
-// Subscribed returns how many sessions get frames.
-func (s *Subscriber) Subscribed() int {
-	n := 0
-	for _, x := range s.order {
-		if x.state == sessionLive {
-			n++
-		}
-	}
-	return n
-}
-
-// Lagging returns how many sessions wait for their sockets.
-func (s *Subscriber) Lagging() int {
-	n := 0
-	for _, x := range s.order {
-		if x.lagging {
-			n++
-		}
-	}
-	return n
 }
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the

@@ -48,7 +48,7 @@ func (c *testConn) take(t *testing.T) []wire.ServerMessage {
 	t.Helper()
 	var out []wire.ServerMessage
 	for _, m := range c.sent {
-		decoded, err := wire.DecodeServer(m[headerBytes(m):])
+		decoded, err := wire.DecodeServer(payloadOf(m))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -118,7 +118,7 @@ func (r *subscriberRig) live(id wire.SessionID) *testConn {
 
 func (r *subscriberRig) change(change func(*board.Settings)) {
 	r.rules = testRules(r.rules, change)
-	r.ask(SettingsChanged{r.rules})
+	r.ask(FeedSettingsChanged{r.rules})
 	r.ask(FeedTick{})
 }
 

@@ -303,7 +303,7 @@ func (s *System) announce(rules *Rules) {
 	for _, pid := range s.router.shards {
 		s.env.Send(pid, SettingsChanged{Rules: rules})
 	}
-	s.router.toFeed(SettingsChanged{Rules: rules})
+	s.router.toFeed(FeedSettingsChanged{Rules: rules})
 	resized := old.Settings().RegionSize != rules.Settings().RegionSize
 	for id, pid := range s.router.allRegions() {
 		if resized && id.Size != rules.Settings().RegionSize {
@@ -311,7 +311,7 @@ func (s *System) announce(rules *Rules) {
 			s.env.Send(pid, retireRegion{})
 			continue
 		}
-		s.env.Send(pid, SettingsChanged{Rules: rules})
+		s.env.Send(pid, rulesChanged{rules})
 	}
 	s.deliverAwaiting()
 	if s.config.Network != nil {

@@ -253,17 +253,6 @@ func (s *System) subscriberTotals() SubscriberCounters {
 	return t
 }
 
-func (t *SubscriberCounters) add(c *SubscriberCounters) {
-	t.Sends += c.Sends
-	t.SendBytes += c.SendBytes
-	t.Lags += c.Lags
-	t.Recoveries += c.Recoveries
-	t.NotesDropped += c.NotesDropped
-	t.Repairs += c.Repairs
-	t.Resumes += c.Resumes
-	t.lagging += c.lagging
-}
-
 // registerGauges registers the metrics that are computed at the time of a scrape.
 func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge := func(name, help string, read func() float64) {

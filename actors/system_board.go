@@ -64,7 +64,7 @@ func (s *System) firstSettings(ctx context.Context) ([]board.SettingsRecord, err
 	if err != nil {
 		return nil, err
 	}
-	c := committer{partition: store.Settings(), random: s.env.Random, owner: store.Owner{Address: s.node.Address, Incarnation: s.node.Incarnation}}
+	c := newCommitter(store.Settings(), s.node, s.env.Random)
 	if _, err := s.store.Commit(ctx, c.seal(1, nil, []store.Row{{Value: value}})); err != nil {
 		return nil, err
 	}

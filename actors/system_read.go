@@ -72,7 +72,7 @@ func (s *System) blocksLoading() int {
 
 // frameMade records the tick and the settings of the newest frame. New settings can change the body without a new tick.
 func (s *System) frameMade(tick uint64, f *Feed) {
-	s.bodyRules.Store(f.rules.Version())
+	s.bodyRules.Store(f.SettingsVersion())
 	s.tick.Store(tick)
 }
 

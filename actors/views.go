@@ -288,5 +288,5 @@ func (s *System) readBlock(b board.BlockID) {
 		s.storeIO.failed("load_block", store.Block(b).String(), err)
 		return
 	}
-	s.router.toFeed(blockImages(b, state))
+	s.router.toFeed(BlockImages(blockImages(b, state)))
 }

@@ -1,0 +1,57 @@
+package actors
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/wire"
+)
+
+// slowConn takes a millisecond for a frame, so a round over a crowd of them takes over a second.
+type slowConn struct {
+	frames atomic.Int64
+	broken atomic.Bool // the next frame panics
+}
+
+func (c *slowConn) Send(m wire.Sealed) wire.WriteStatus {
+	if wire.IsFrame(payloadOf(m)) {
+		if c.broken.Load() {
+			panic("broken connection")
+		}
+		<-time.After(time.Millisecond)
+		c.frames.Add(1)
+	}
+	return wire.WriteDone
+}
+
+func (c *slowConn) Flush() wire.WriteStatus { return wire.WriteDone }
+
+func (c *slowConn) Close(int, string) {}
+
+func TestFramesContinueAfterAPanicInARound(t *testing.T) {
+	bubble(t, mem.New(), nil, func(n *node) {
+		crowd := make([]slowConn, 2*CrowdSessions)
+		for i := range crowd {
+			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
+		}
+		healthy := &crowd[1] // it has another subscriber than crowd[0]
+		placeAndSee := func(user string) {
+			before := healthy.frames.Load()
+			n.want(n.place(user, 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+			n.until("a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
+		}
+		placeAndSee("alice")
+		crowd[0].broken.Store(true)
+		placeAndSee("bob")
+		placeAndSee("carol")
+		if restarts := n.counter("placed_actor_restarts_total", "subscriber"); restarts != 1 {
+			t.Errorf("%v subscribers restarted, want 1", restarts)
+		}
+		n.router.toFeed(GetBody{}) // panics
+		placeAndSee("dave")
+		placeAndSee("erin")
+	})
+}
