@@ -9,8 +9,8 @@ import (
 
 // Clock-guard limits.
 const (
-	// ClockLeapMs is how far the wall clock may run ahead of the monotonic clock between two readings.
-	ClockLeapMs = 1000
+	// clockLeapMs is how far the wall clock may run ahead of the monotonic clock between two readings.
+	clockLeapMs = 1000
 	// ClockStayMs is how long a wall clock that jumped ahead must stay there before shards trust it again.
 	ClockStayMs = 60_000
 )
@@ -69,13 +69,13 @@ func (g *clockGuard) now() (int64, bool) {
 	switch {
 	case !g.known:
 		g.known, g.offset = true, offset
-	case g.trusted && offset-g.offset > ClockLeapMs:
+	case g.trusted && offset-g.offset > clockLeapMs:
 		g.trusted, g.leapt, g.sinceMs = false, offset, mono
 	case g.trusted:
 		g.offset = offset
-	case offset-g.offset <= ClockLeapMs: // it came back
+	case offset-g.offset <= clockLeapMs: // it came back
 		g.trusted, g.offset = true, offset
-	case offset-g.leapt > ClockLeapMs: // it leapt again
+	case offset-g.leapt > clockLeapMs: // it leapt again
 		g.leapt, g.sinceMs = offset, mono
 	case mono-g.sinceMs >= ClockStayMs:
 		g.trusted, g.offset = true, offset

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -90,7 +91,7 @@ func TestDelayIsNotClockSkew(t *testing.T) {
 		skew := func(wrongMs, lateMs int64) (skewMs int64) {
 			wall, mono := time.Now().UnixMilli(), int64(0)
 			_, mono = clock.Read()
-			a.receiveStatus("b:1", nodeStatus{Whole: true, WallMs: wall + wrongMs - lateMs})
+			a.receiveStatus("b:1", envelope.NodeStatus{Whole: true, WallMs: wall + wrongMs - lateMs})
 			a.eachPeerStatus(func(_ string, told *peerStatus) {
 				now, _ := clock.Read()
 				skewMs = told.skewMs(now, mono)
@@ -106,7 +107,7 @@ func TestDelayIsNotClockSkew(t *testing.T) {
 		if got := skew(700, 50); got != 300 {
 			t.Errorf("after a jump of the own clock: %d", got)
 		}
-		for range ClockReadingsMax {
+		for range clockReadingsMax {
 			skew(-600, 100)
 		}
 		if got := skew(-600, 80); got != -1080 {
@@ -126,9 +127,9 @@ func TestStaleStatusIsIgnored(t *testing.T) {
 				t.Fatalf("not ready: %v", a.Readiness().Reasons)
 			}
 		}
-		late := nodeStatus{Whole: true, WallMs: time.Now().UnixMilli()}
+		late := envelope.NodeStatus{Whole: true, WallMs: time.Now().UnixMilli()}
 		for shard := range board.Shards {
-			late.Shards = append(late.Shards, shardStatus{Shard: shard})
+			late.Shards = append(late.Shards, envelope.ShardStatus{Shard: shard})
 		}
 		a.receiveStatus("b:1", late)
 		if r := a.Readiness(); !r.Ready {

@@ -7,35 +7,36 @@ import (
 	"slices"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/board"
 )
 
-// RateSeconds is the period over which the rate of a region is averaged.
-const RateSeconds = 10
+// rateSeconds is the period over which the rate of a region is averaged.
+const rateSeconds = 10
 
 // blockRates count the placements of the last seconds, block by block.
 type blockRates struct {
-	seconds [RateSeconds]map[board.BlockID]int
+	seconds [rateSeconds]map[board.BlockID]int
 	now     int64 // second of the newest entry
 }
 
 // add counts placements of a block. second must come from a monotonic clock.
 func (r *blockRates) add(second int64, b board.BlockID, placements int) {
 	r.advance(second)
-	at := &r.seconds[second%RateSeconds]
+	at := &r.seconds[second%rateSeconds]
 	if *at == nil {
 		*at = map[board.BlockID]int{}
 	}
 	(*at)[b] += placements
 }
 
-// advance drops counts older than RateSeconds.
+// advance drops counts older than rateSeconds.
 func (r *blockRates) advance(second int64) {
 	for ; r.now < second; r.now++ {
-		if second-r.now > RateSeconds {
-			r.now = second - RateSeconds
+		if second-r.now > rateSeconds {
+			r.now = second - rateSeconds
 		}
-		r.seconds[(r.now+1)%RateSeconds] = nil
+		r.seconds[(r.now+1)%rateSeconds] = nil
 	}
 }
 
@@ -45,7 +46,7 @@ func (r *blockRates) perSecond(second int64) map[board.BlockID]float64 {
 	rates := map[board.BlockID]float64{}
 	for _, blocks := range r.seconds {
 		for b, n := range blocks {
-			rates[b] += float64(n) / RateSeconds
+			rates[b] += float64(n) / rateSeconds
 		}
 	}
 	return rates
@@ -53,24 +54,24 @@ func (r *blockRates) perSecond(second int64) map[board.BlockID]float64 {
 
 // getRates asks the feed actor for counts and rates of all blocks.
 type getRates struct {
-	reply func(counts []blockCount, rates map[board.BlockID]float64)
+	reply func(counts []feed.BlockCount, rates map[board.BlockID]float64)
 }
 
 // Regions returns the regions of the board, row by row, with their owners and rates as this node sees them. It returns nil if the feed does
 // not answer.
 func (s *System) Regions(ctx context.Context) []board.RegionReport {
 	type known struct {
-		counts []blockCount
+		counts []feed.BlockCount
 		rates  map[board.BlockID]float64
 	}
 	answers := make(chan known, 1)
-	s.env.Send(s.router.feed, getRates{func(counts []blockCount, rates map[board.BlockID]float64) { offer(answers, known{counts, rates}) }})
+	s.env.Send(s.router.feed, getRates{func(counts []feed.BlockCount, rates map[board.BlockID]float64) { offer(answers, known{counts, rates}) }})
 	var k known
 	select {
 	case k = <-answers:
 	case <-ctx.Done():
 		return nil
-	case <-time.After(BodyWait):
+	case <-time.After(bodyWait):
 		return nil
 	}
 	settings := s.router.rules.Load().Settings()

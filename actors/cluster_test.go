@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -93,14 +95,14 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		net.changed()
 		conns := map[string]*recordingConn{}
 		for i := range 20 {
-			user := fmt.Sprintf("user-%d", i)
-			conns[user] = &recordingConn{}
-			b.node.Connect(conns[user], board.UserID(user))
+			userID := fmt.Sprintf("user-%d", i)
+			conns[userID] = &recordingConn{}
+			b.node.Connect(conns[userID], board.UserID(userID))
 		}
 		hear := func(what string, fits func(wire.ServerMessage) bool) {
 			t.Helper()
-			for user, c := range conns {
-				b.node.until(fmt.Sprintf("%s to hear %s", user, what), func() bool { return c.has(fits) })
+			for userID, c := range conns {
+				b.node.until(fmt.Sprintf("%s to hear %s", userID, what), func() bool { return c.has(fits) })
 			}
 		}
 		hear("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
@@ -112,9 +114,9 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 			<-time.After(2 * time.Second)
 		}
 		b.node.Paused(10 * time.Second)
-		<-time.After(2 * RegisterAgainMs * time.Millisecond)
-		for user := range conns {
-			a.node.want(a.node.place(user, 0, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		<-time.After(2 * registerAgainMs * time.Millisecond)
+		for userID := range conns {
+			a.node.want(a.node.place(userID, 0, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
 		}
 		hear("of the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
 		for _, m := range []*member{a, b} {
@@ -130,7 +132,7 @@ func TestClusterRegionComesBack(t *testing.T) {
 	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
 		slow := func(c mem.Call) mem.Outcome {
 			if c.Op == mem.OpCommit && c.Partition.Class == store.ClassBlock {
-				return mem.Normal().After(3 * AcquireMs * time.Millisecond)
+				return mem.Normal().After(3 * partition.AcquireMs * time.Millisecond)
 			}
 			return mem.Normal()
 		}
@@ -142,7 +144,7 @@ func TestClusterRegionComesBack(t *testing.T) {
 			for _, m := range members {
 				m.node.Paused(10 * time.Second)
 			}
-			<-time.After(2 * AcquireMs * time.Millisecond)
+			<-time.After(2 * partition.AcquireMs * time.Millisecond)
 		}
 		for _, m := range members {
 			m.node.store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome { return mem.Normal() })
@@ -189,19 +191,19 @@ func TestClusterQueries(t *testing.T) {
 		a := net.start(t, core, "a:1", nil)
 		b := net.start(t, core, "b:1", nil)
 		for i := range 20 {
-			user, p := fmt.Sprintf("user-%d", i), board.Point{X: i * 15, Y: i * 15}
-			a.node.want(a.node.place(user, 0, 1, p.X, p.Y), board.VerdictAccepted, board.CodeOK)
+			userID, p := fmt.Sprintf("user-%d", i), board.Point{X: i * 15, Y: i * 15}
+			a.node.want(a.node.place(userID, 0, 1, p.X, p.Y), board.VerdictAccepted, board.CodeOK)
 			for _, m := range []*member{a, b} {
 				details, err := m.node.Tile(t.Context(), p)
-				if err != nil || details.User != board.UserID(user) || details.Colour != 5 {
+				if err != nil || details.User != board.UserID(userID) || details.Colour != 5 {
 					t.Errorf("%s: tile %v is %+v, %v", m.address, p, details, err)
 				}
-				status, err := m.node.UserStatus(t.Context(), board.UserID(user))
+				status, err := m.node.UserStatus(t.Context(), board.UserID(userID))
 				if err != nil || status.Turn != 2 || status.WaitMs < 50_000 {
 					t.Errorf("%s: %+v, %v", m.address, status, err)
 				}
 			}
-			b.node.want(b.node.place(user, 0, 2, p.X, p.Y), board.VerdictRefused, board.CodeCooldown)
+			b.node.want(b.node.place(userID, 0, 2, p.X, p.Y), board.VerdictRefused, board.CodeCooldown)
 		}
 		if err := a.node.Ban(t.Context(), board.Ban{User: "user-1", UntilMs: time.Now().Add(time.Hour).UnixMilli(), By: "op", Why: "test", Reason: "Be kind."}); err != nil {
 			t.Error(err)
@@ -269,7 +271,7 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			return addresses
 		}
 		expect := func(what, want string) {
-			<-time.After((StoreOffMs + HealthMs + 3*NodeStatusMs) * time.Millisecond)
+			<-time.After((storeOffMs + healthMs + 3*nodeStatusMs) * time.Millisecond)
 			if got := serving(); got != want {
 				t.Errorf("%s: %q serve, want %q", what, got, want)
 			}
@@ -299,23 +301,23 @@ func TestUnreachableOwner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, core := newTestNet(), mem.NewCore()
 		a, b := n.start(t, core, "a", nil), n.start(t, core, "b", nil)
-		user := board.UserID("")
-		for i := 0; a.Owner(fmt.Sprintf("shard/%d", user.Shard())) != "b" || user == ""; i++ {
-			user = board.UserID(fmt.Sprintf("user %d", i))
+		userID := board.UserID("")
+		for i := 0; a.Owner(fmt.Sprintf("shard/%d", userID.Shard())) != "b" || userID == ""; i++ {
+			userID = board.UserID(fmt.Sprintf("user %d", i))
 		}
 		n.mu.Lock()
 		n.unreachable = true
 		n.mu.Unlock()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		o := a.node.Place(ctx, board.PlaceRequest{User: user, Nonce: 1, At: board.Point{X: 1, Y: 1}, Colour: 5})
-		if o.Verdict != board.VerdictRefused || o.Code != board.CodeBusy || o.WaitMs != BusyRetryMs {
+		o := a.node.Place(ctx, board.PlaceRequest{User: userID, Nonce: 1, At: board.Point{X: 1, Y: 1}, Colour: 5})
+		if o.Verdict != board.VerdictRefused || o.Code != board.CodeBusy || o.WaitMs != user.BusyRetryMs {
 			t.Errorf("%+v", o)
 		}
 		n.mu.Lock()
 		n.unreachable = false
 		n.mu.Unlock()
-		placeUntil(t, func() *member { return a }, string(user), 1, board.Point{X: 1, Y: 1})
+		placeUntil(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
 		a.node.Stop(context.Background())
 		b.node.Stop(context.Background())
 		<-time.After(10 * time.Second)

@@ -9,8 +9,8 @@ import (
 const (
 	// WorkersMax is how many idle goroutines wait for actors to run.
 	WorkersMax = 256
-	// ActorThroughput is how many messages an actor handles before it lets others run.
-	ActorThroughput = 300
+	// actorThroughput is how many messages an actor handles before it lets others run.
+	actorThroughput = 300
 )
 
 // workers runs actors on reused goroutines. protoactor's own dispatcher starts a goroutine for every burst of messages, and growing its stack
@@ -34,7 +34,7 @@ func (w *workers) Schedule(fn func()) {
 }
 
 // Throughput implements actor.Dispatcher.
-func (w *workers) Throughput() int { return ActorThroughput }
+func (w *workers) Throughput() int { return actorThroughput }
 
 // work runs fn, then further functions, until enough workers are idle.
 func (w *workers) work(fn func()) {
@@ -77,4 +77,4 @@ type inline struct{}
 func (inline) Schedule(fn func()) { fn() }
 
 // Throughput implements actor.Dispatcher.
-func (inline) Throughput() int { return ActorThroughput }
+func (inline) Throughput() int { return actorThroughput }

@@ -1,13 +1,18 @@
 // Package actors runs the board: it decides who may place, puts placements in order, and sends them to everybody who watches.
 //
-// Begin with ARCHITECTURE.md, "One placement, step by step", then read user.go, shard.go, region.go and feed.go in this order.
+// Each actor has two parts. Its core is a plain struct that takes a message and the time, and returns effects. Its shell is a thin
+// protoactor actor that delivers messages to the core and carries out the effects. The shells are here, the cores in subpackages:
 //
-// Each actor has two parts. Its core (User, Shard, Block, Feed, Subscriber, SettingsWriter) is a plain struct whose methods take a message and
-// the time, and return what to do. Its shell is a thin protoactor actor that delivers messages to the core and carries out what it returns.
-// The simulation in this package's tests runs the cores of several nodes under one seed.
+//	user_actor.go        user.User               one person's cooldown
+//	shard_actor.go       user.Shard              the parent of user actors, with their outbox
+//	region_actor.go      region.Block            the order of placements
+//	feed_actor.go        feed.Feed, feed.Fanout  one frame per tick
+//	subscriber_actor.go  feed.Subscriber         writes frames to sessions
+//	settings_actor.go    settings.Writer         versions of the settings
 //
-// No actor waits for another one or for the store. It sends a message and gets the answer as a message. Two actors for the same shard or block cannot
-// break the board, because the store accepts only one of their commits.
+// Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
+// transport asks. router.go knows on which node an actor runs.
 //
-// System starts the actors of a node, and answers what transport asks.
+// No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,
+// because the store accepts only one of their commits. The simulation (sim_world_test.go) checks this with the real shells and cores.
 package actors

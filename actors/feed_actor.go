@@ -3,6 +3,7 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/board"
 )
 
@@ -22,9 +23,9 @@ type watchFeed struct{}
 // feedActor is the shell around Feed and Fanout.
 type feedActor struct {
 	sys     *System
-	core    *Feed
-	fanout  *Fanout         // outlives a panic of the actor, so that the running round ends
-	askedMs int64           // monotonic time of the last AskAgain
+	core    *feed.Feed
+	fanout  *feed.Fanout    // outlives a panic of the actor, so that the running round ends
+	askedMs int64           // monotonic time of the last feed.AskAgain
 	heard   []board.BlockID // blocks whose images the next frame shows for the first time
 	rates   blockRates
 }
@@ -34,7 +35,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.sys.guard.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = NewFeed(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.tick.Load(), a.sys.router.rules.Load())
+		a.core = feed.New(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.tick.Load(), a.sys.router.rules.Load())
 		if a.sys.watchers.any() {
 			a.core.Watch()
 		}
@@ -50,15 +51,15 @@ func (a *feedActor) Receive(ctx actor.Context) {
 			a.sys.metrics.roundSeconds.Observe(float64(roundMs) / 1000)
 		}
 		a.sendBatches()
-	case PlacementsPublished:
+	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
 		a.do(a.core.Receive(wallMs, m))
 	case getRates:
-		m.reply(a.core.counts(), a.rates.perSecond(a.second()))
-	case BlockImages:
+		m.reply(a.core.Counts(), a.rates.perSecond(a.second()))
+	case feed.BlockImages:
 		a.do(a.core.Receive(wallMs, m))
 		a.heard = append(a.heard, m.Block)
-	case FeedMessage:
+	case feed.Message:
 		a.do(a.core.Receive(wallMs, m))
 	}
 }
@@ -76,14 +77,14 @@ func (a *feedActor) poll(wallMs int64) {
 	switch nowMs := a.monoMs(); {
 	case a.fanout.Poll(nowMs, a.core.HasNewSettings()):
 		a.tick(wallMs)
-	case nowMs-a.askedMs >= FeedTickMs:
+	case nowMs-a.askedMs >= feed.TickMs:
 		a.askedMs = nowMs
-		a.do(a.core.Receive(wallMs, AskAgain{}))
+		a.do(a.core.Receive(wallMs, feed.AskAgain{}))
 	}
 }
 
 func (a *feedActor) tick(wallMs int64) {
-	effects := a.core.Receive(wallMs, FeedTick{})
+	effects := a.core.Receive(wallMs, feed.Tick{})
 	a.sys.frameMade(a.core.Tick(), a.core) // before the frame goes out: a client that has it must not get an older board
 	a.do(effects)
 	for _, block := range a.heard {
@@ -101,21 +102,21 @@ func (a *feedActor) sendBatches() {
 	}
 }
 
-func (a *feedActor) do(effects []FeedEffect) {
+func (a *feedActor) do(effects []feed.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case ToSubscribers:
-			if _, ok := e.Message.(FrameMade); ok {
+		case feed.ToSubscribers:
+			if _, ok := e.Message.(feed.FrameMade); ok {
 				a.sys.metrics.frames.Inc()
 			}
 			a.fanout.Broadcast(e.Message)
-		case ToSubscriber:
+		case feed.ToSubscriber:
 			if !a.fanout.Hold(e.Subscriber, e.Message) {
 				a.sys.router.toSubscriber(e.Subscriber, e.Message)
 			}
-		case AskBlock:
+		case feed.AskBlock:
 			a.sys.router.pull(e.Block)
-		case TellWatchers:
+		case feed.TellWatchers:
 			a.sys.watchers.tell(e)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -17,7 +19,7 @@ type slowConn struct {
 }
 
 func (c *slowConn) Send(m wire.Sealed) wire.WriteStatus {
-	if wire.IsFrame(payloadOf(m)) {
+	if wire.IsFrame(coretest.Payload(m)) {
 		if c.broken.Load() {
 			panic("broken connection")
 		}
@@ -33,7 +35,7 @@ func (c *slowConn) Close(int, string) {}
 
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		crowd := make([]slowConn, 2*CrowdSessions)
+		crowd := make([]slowConn, 2*feed.CrowdSessions)
 		for i := range crowd {
 			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
 		}
@@ -50,7 +52,7 @@ func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 		if restarts := n.counter("placed_actor_restarts_total", "subscriber"); restarts != 1 {
 			t.Errorf("%v subscribers restarted, want 1", restarts)
 		}
-		n.router.toFeed(GetBody{}) // panics
+		n.router.toFeed(feed.GetBody{}) // panics
 		placeAndSee("dave")
 		placeAndSee("erin")
 	})

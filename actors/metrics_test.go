@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// A placement whose block cannot commit is sent again every ResendMs, and each time is counted.
+// A placement whose block cannot commit is sent again every user.ResendMs, and each time is counted.
 func TestResendsAreCounted(t *testing.T) {
 	st := mem.New()
 	bubble(t, st, nil, func(n *node) {
@@ -35,7 +35,7 @@ func TestResendsAreCounted(t *testing.T) {
 		n.want(n.place("bob", 1, 1, 5, 6), board.VerdictCharged, board.CodeOK)
 		n.until("two resends", func() bool { return resends() >= 2 })
 		st.SetScript(nil)
-		<-time.After(2 * CommitRetryMsMax * time.Millisecond)
+		<-time.After(2 * commitRetryMsMax * time.Millisecond)
 		n.want(n.place("bob", 1, 1, 5, 6), board.VerdictAccepted, board.CodeOK)
 	})
 }

@@ -3,6 +3,7 @@ package actors
 import (
 	"sync"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -16,13 +17,13 @@ type openPlacements [64]struct {
 }
 
 type openPlacement struct {
-	message PlaceTile
+	message user.PlaceTile
 	to      string // address of the node that it was sent to last
 	resent  bool   // it was sent more than once
 }
 
 // add records that a placement was sent to a node.
-func (o *openPlacements) add(m PlaceTile, to string) {
+func (o *openPlacements) add(m user.PlaceTile, to string) {
 	part := &o[m.ReplyTo.Session%wire.SessionID(len(o))]
 	part.mu.Lock()
 	defer part.mu.Unlock()
@@ -52,15 +53,15 @@ func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome)
 	}
 	delete(part.list, id)
 	if outcome.Verdict == board.VerdictRefused && open.resent && outcome.Code != board.CodeSuperseded {
-		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: outcome.Turn, Nonce: outcome.Nonce, At: outcome.At, Colour: open.message.Request.Colour, WaitMs: min(outcome.WaitMs, BusyRetryMs)}
+		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: outcome.Turn, Nonce: outcome.Nonce, At: outcome.At, Colour: open.message.Request.Colour, WaitMs: min(outcome.WaitMs, user.BusyRetryMs)}
 	}
 	return outcome
 }
 
 // orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. With again, it
 // includes those that were sent a second time.
-func (o *openPlacements) orphans(r Ownership, again bool) []PlaceTile {
-	var orphans []PlaceTile
+func (o *openPlacements) orphans(r Ownership, again bool) []user.PlaceTile {
+	var orphans []user.PlaceTile
 	for i := range o {
 		part := &o[i]
 		part.mu.Lock()
@@ -77,19 +78,19 @@ func (o *openPlacements) orphans(r Ownership, again bool) []PlaceTile {
 
 // place delivers a placement of a session or request to the user's shard. If it cannot be sent, the answer is busy, because then no copy of
 // it can take effect.
-func (r *router) place(m PlaceTile) {
+func (r *router) place(m user.PlaceTile) {
 	request := m.Request
 	shard := request.User.Shard()
 	to := r.ownership.ShardOwner(shard)
 	if to == r.node.Address {
-		r.env.Send(r.shards[shard], forUser{request.User, m})
+		r.env.Send(r.shards[shard], user.Addressed{User: request.User, Message: m})
 		return
 	}
 	r.open.add(m, to)
-	if r.trySend(to, "shard", forUser{request.User, m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
+	if r.trySend(to, "shard", user.Addressed{User: request.User, Message: m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
 		return
 	}
-	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: BusyRetryMs})
+	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: user.BusyRetryMs})
 }
 
 // resendOrphans sends placements whose node has left to the current owners. With again, it repeats those that it has sent before. The new owner

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -53,7 +54,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	var open openPlacements
 	add := func() {
-		open.add(PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: SessionRef{Session: 1}}, "b:1")
+		open.add(user.PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
 	}
 	answer := func(verdict board.Verdict, code board.Code, nonce uint64) board.PlaceOutcome {
 		return open.answered(1, board.PlaceOutcome{Verdict: verdict, Code: code, Turn: 3, Nonce: nonce, WaitMs: 9000})
@@ -80,7 +81,7 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 		if n := len(open.orphans(Alone{"a:1"}, true)); n != 1 {
 			t.Errorf("%d are sent a third time", n)
 		}
-		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > BusyRetryMs || o.Code != board.CodeOK) {
+		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > user.BusyRetryMs || o.Code != board.CodeOK) {
 			t.Errorf("one of three copies, %v: %+v", code, o)
 		}
 	}

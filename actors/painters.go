@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -22,7 +23,7 @@ func (s *System) Painters(ctx context.Context, rect board.Rect, sinceMs int64) (
 	if err != nil {
 		return board.Painters{}, err
 	}
-	found, err := store.Painters(ctx, s.store, DecodeJobs(rows), rect, sinceMs)
+	found, err := store.Painters(ctx, s.store, user.DecodeJobs(rows), rect, sinceMs)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}

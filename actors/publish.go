@@ -1,23 +1,29 @@
 package actors
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+)
 
 // How committed placements reach the feed of every node.
 
 // deltas are committed placements that wait for the next message to the other nodes.
 type deltas struct {
 	mu      sync.Mutex // guards the fields below
-	batches []PlacementsPublished
-	counts  []blockCount
+	batches []feed.PlacementsPublished
+	counts  []feed.BlockCount
 	tiles   int
 }
 
 // publish sends committed placements to the feed of every node. The other nodes come first, so that no status of this node mentions
 // placements that they were not sent.
-func (r *router) publish(m PlacementsPublished) {
+func (r *router) publish(m feed.PlacementsPublished) {
 	if r.network != nil {
 		r.deltas.mu.Lock()
-		if r.deltas.tiles+len(m.Tiles) <= DeltaTilesMax {
+		if r.deltas.tiles+len(m.Tiles) <= deltaTilesMax {
 			r.deltas.batches = append(r.deltas.batches, m)
 			r.deltas.tiles += len(m.Tiles)
 		} else {
@@ -30,23 +36,23 @@ func (r *router) publish(m PlacementsPublished) {
 
 // publishImages sends the chunks of a block to the feed that asked, or to this node's. The other nodes learn from the next status how many
 // placements there are, and fetch what they lack.
-func (r *router) publishImages(e PublishImages) {
+func (r *router) publishImages(e region.PublishImages) {
 	if e.To != "" && e.To != r.node.Address {
-		r.send(e.To, "feed", BlockImages(e.Message))
+		r.send(e.To, "feed", feed.BlockImages(e.Message))
 		return
 	}
 	if r.network != nil {
-		count := blockCount{Block: e.Message.Block}
+		count := feed.BlockCount{Block: e.Message.Block}
 		for _, c := range e.Message.Chunks {
 			count.Placements += c.Sequence
 		}
 		r.deltas.mu.Lock()
-		if len(r.deltas.counts) < NodeStatusBlocksMax {
+		if len(r.deltas.counts) < nodeStatusBlocksMax {
 			r.deltas.counts = append(r.deltas.counts, count)
 		}
 		r.deltas.mu.Unlock()
 	}
-	r.toFeed(BlockImages(e.Message))
+	r.toFeed(feed.BlockImages(e.Message))
 }
 
 // flushDeltas sends the waiting placements, in one message to each node.
@@ -56,10 +62,10 @@ func (r *router) flushDeltas() {
 	r.deltas.batches, r.deltas.counts, r.deltas.tiles = nil, nil, 0
 	r.deltas.mu.Unlock()
 	if len(batches) > 0 {
-		r.toPeers(publishedBatches{batches})
+		r.toPeers(envelope.PublishedBatches{Batches: batches})
 	}
 	if len(counts) > 0 {
-		r.toPeers(nodeStatus{SettingsVersion: r.rules.Load().Version(), Blocks: counts})
+		r.toPeers(envelope.NodeStatus{SettingsVersion: r.rules.Load().Version(), Blocks: counts})
 	}
 }
 
@@ -71,7 +77,7 @@ func (r *router) toPeers(message any) {
 			continue
 		}
 		if b == nil {
-			b = encodeEnvelope(message)
+			b = envelope.Encode(message)
 		}
 		if !r.network.Send(peer.Address, b) {
 			r.metrics.undeliverable.WithLabelValues("feed").Inc()

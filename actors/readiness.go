@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
 
@@ -70,7 +71,7 @@ func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	case !trusted:
 		say(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet")
 	case off:
-		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", MaxClockSkewMs)
+		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", user.MaxClockSkewMs)
 	}
 	if s.storeOff.Load() {
 		say(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
@@ -78,7 +79,7 @@ func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	if s.isCutOff() {
 		say(reasonCutOff, "messages reach too few of the other nodes: this node owns nothing")
 	}
-	if _, mono := s.guard.clock.Read(); s.nonMemberMs.Load() != 0 && mono-s.nonMemberMs.Load() < NonMemberMs {
+	if _, mono := s.guard.clock.Read(); s.nonMemberMs.Load() != 0 && mono-s.nonMemberMs.Load() < nonMemberMs {
 		say(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberAddress.Load())
 	}
 }

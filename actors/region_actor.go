@@ -3,18 +3,21 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// RegionTick lets time pass in a region.
-type RegionTick struct{}
+// regionTick lets time pass in a region.
+type regionTick struct{}
 
 // retireRegion tells a region that another one runs its blocks now. It finishes its commits, passes on the rest, and stops.
 type retireRegion struct{}
 
 // rulesChanged gives a region newer settings.
-type rulesChanged struct{ rules *Rules }
+type rulesChanged struct{ rules *partition.Rules }
 
 // viewChanged tells a region that the membership has changed.
 type viewChanged struct{}
@@ -23,8 +26,8 @@ type viewChanged struct{}
 type regionActor struct {
 	id        board.RegionID
 	sys       *System
-	blocks    []*Block // in the order of first use, so that a simulated run repeats exactly
-	byID      map[board.BlockID]*Block
+	blocks    []*region.Block // in the order of first use, so that a simulated run repeats exactly
+	byID      map[board.BlockID]*region.Block
 	retired   bool
 	onSettled []func() // wait until every block is settled
 	usedMs    int64    // when it last got work
@@ -32,7 +35,7 @@ type regionActor struct {
 }
 
 func newRegionActor(id board.RegionID, sys *System, slots *int) *regionActor {
-	return &regionActor{id: id, sys: sys, byID: map[board.BlockID]*Block{}, slots: slots}
+	return &regionActor{id: id, sys: sys, byID: map[board.BlockID]*region.Block{}, slots: slots}
 }
 
 // Receive implements actor.Actor.
@@ -44,7 +47,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		a.sys.blocks.Add(-int64(len(a.blocks)))
 	case *actor.Stopped:
 		a.sys.blocks.Add(-int64(len(a.blocks)))
-	case RegionTick:
+	case regionTick:
 		for _, b := range a.blocks {
 			a.do(ctx, b.Tick(wallMs))
 		}
@@ -60,19 +63,19 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		}
 	case retireRegion:
 		a.retire(ctx)
-	case SnapshotBlocks:
+	case region.SnapshotBlocks:
 		a.onSettled = append(a.onSettled, m.Reply)
 		for _, b := range a.blocks {
 			a.do(ctx, b.Receive(wallMs, m))
 		}
 		a.checkSettled()
-	case RegionMessage:
+	case region.Message:
 		a.receive(ctx, wallMs, m)
 	}
 }
 
 // receive passes a message to its block. A stopping region passes new work on to the region that runs the block now.
-func (a *regionActor) receive(ctx actor.Context, wallMs int64, m RegionMessage) {
+func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message) {
 	id := blockOf(m)
 	if a.retired && isWork(m) {
 		a.sys.router.requeue(id, m)
@@ -81,12 +84,12 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m RegionMessage) 
 	if isWork(m) {
 		a.usedMs = wallMs
 	}
-	if _, ok := m.(BlockSlotGranted); ok {
+	if _, ok := m.(region.SlotGranted); ok {
 		*a.slots--
 	}
 	b := a.byID[id]
 	if b == nil {
-		b = NewBlock(id, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
+		b = region.NewBlock(id, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.blocks, a.byID[id] = append(a.blocks, b), b
 		a.sys.blocks.Add(1)
 	}
@@ -106,70 +109,70 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m RegionMessage) 
 }
 
 // isWork reports whether a message is new work, not an answer to the region.
-func isWork(m RegionMessage) bool {
+func isWork(m region.Message) bool {
 	switch m.(type) {
-	case ApplyPlacements, EnsureLoaded, PullBlock, GetTile:
+	case region.ApplyPlacements, region.EnsureLoaded, region.PullBlock, region.GetTile:
 		return true
-	case BlockLoaded, HeadChecked, BlockSlotGranted, BlockCommitDone, SnapshotDone, SnapshotBlocks:
+	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone, region.SnapshotDone, region.SnapshotBlocks:
 	}
 	return false
 }
 
-func blockOf(message RegionMessage) board.BlockID {
+func blockOf(message region.Message) board.BlockID {
 	switch m := message.(type) {
-	case ApplyPlacements:
+	case region.ApplyPlacements:
 		return m.Block
-	case BlockLoaded:
+	case region.BlockLoaded:
 		return m.Block
-	case HeadChecked:
+	case region.HeadChecked:
 		return m.Block
-	case BlockSlotGranted:
+	case region.SlotGranted:
 		return m.Block
-	case BlockCommitDone:
+	case region.CommitDone:
 		return m.Block
-	case SnapshotDone:
+	case region.SnapshotDone:
 		return m.Block
-	case EnsureLoaded:
+	case region.EnsureLoaded:
 		return m.Block
-	case PullBlock:
+	case region.PullBlock:
 		return m.Block
-	case GetTile:
+	case region.GetTile:
 		return m.At.Block()
-	case SnapshotBlocks:
+	case region.SnapshotBlocks:
 	}
 	return 0
 }
 
 // do carries out an effect of a block's core.
-func (a *regionActor) do(ctx actor.Context, effects []RegionEffect) {
+func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case AnswerShard:
+		case region.AnswerShard:
 			sys.router.toShardAt(e.To, e.Message.Shard, e.Message)
-		case LoadBlock:
+		case region.LoadBlock:
 			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.loadBlock(e.Block, e.Generation) })
-		case CheckHead:
+		case region.CheckHead:
 			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.checkHead(e.Block, e.Generation) })
-		case TakeBlockSlot:
+		case region.TakeSlot:
 			*a.slots++
-			sys.storeIO.slots.take(func() { env.Send(self, BlockSlotGranted(e)) })
-		case DropBlockSlot:
+			sys.storeIO.slots.take(func() { env.Send(self, region.SlotGranted(e)) })
+		case region.DropSlot:
 			sys.storeIO.slots.release()
-		case MakeBlockCommit:
+		case region.MakeCommit:
 			block, attempt := e.Block, e.Commit.Head.Attempt
 			sys.storeIO.commit(e.Commit, true, func(r store.Result) {
-				env.Send(self, BlockCommitDone{Block: block, Attempt: attempt, Result: r})
+				env.Send(self, region.CommitDone{Block: block, Attempt: attempt, Result: r})
 			})
-		case Publish:
-			sys.router.publish(PlacementsPublished(e.Message))
-		case PublishImages:
+		case region.Publish:
+			sys.router.publish(feed.PlacementsPublished(e.Message))
+		case region.PublishImages:
 			sys.router.publishImages(e)
-		case RegionNeedsSettings:
+		case region.NeedSettings:
 			sys.needSettings(e.Version)
-		case WriteSnapshot:
+		case region.WriteSnapshot:
 			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.writeSnapshot(e.Block, e.Snapshot) })
-		case ForwardPlacements:
+		case region.ForwardPlacements:
 			sys.forwardPlacements(e)
 		}
 	}
@@ -194,7 +197,7 @@ func (a *regionActor) retire(ctx actor.Context) {
 // retireIfUnused stops a region that this node does not own, or that has an outdated size, once it has had no work for a while.
 func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
 	size := a.sys.router.rules.Load().Settings().RegionSize
-	if a.retired || a.id.Size == size && a.sys.router.ownership.RegionOwner(a.id) == a.sys.node.Address || !elapsed(wallMs, a.usedMs, ForwardedGraceMs) {
+	if a.retired || a.id.Size == size && a.sys.router.ownership.RegionOwner(a.id) == a.sys.node.Address || !partition.Elapsed(wallMs, a.usedMs, partition.ForwardedGraceMs) {
 		return
 	}
 	a.sys.router.forgetRegion(a.id)

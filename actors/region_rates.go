@@ -11,9 +11,9 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// RegionRatesMax is how many regions a node exports in its metrics: the busiest ones that it owns. A board of ten by ten regions fits;
+// regionRatesMax is how many regions a node exports in its metrics: the busiest ones that it owns. A board of ten by ten regions fits;
 // without a bound a large one with small regions would fill Prometheus with series.
-const RegionRatesMax = 100
+const regionRatesMax = 100
 
 // regionRates exports the rates of regions at the time of a scrape. Each node exports only its own regions, so none appears twice. It exports
 // nothing if the feed does not answer.
@@ -35,7 +35,7 @@ func (r *regionRates) Describe(descs chan<- *prometheus.Desc) { descs <- r.desc 
 func (r *regionRates) Collect(metrics chan<- prometheus.Metric) {
 	list := slices.DeleteFunc(r.regions(context.Background()), func(g board.RegionReport) bool { return g.Owner != r.self })
 	slices.SortStableFunc(list, func(a, b board.RegionReport) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
-	for _, g := range list[:min(len(list), RegionRatesMax)] {
+	for _, g := range list[:min(len(list), regionRatesMax)] {
 		metrics <- prometheus.MustNewConstMetric(r.desc, prometheus.GaugeValue, g.PerSecond, fmt.Sprintf("%02d", g.Col), fmt.Sprintf("%02d", g.Row))
 	}
 }

@@ -36,7 +36,7 @@ func TestRegionRates(t *testing.T) {
 		n.want(n.place("ann", 0, 1, 250, 150), board.VerdictAccepted, board.CodeOK)
 		<-time.After(time.Second)
 		rates := gatherRates(t, newRegionRates(n.Regions, "alone"))
-		if len(rates) != 9 || rates["02,01"] != 1.0/RateSeconds || rates["00,00"] != 0 {
+		if len(rates) != 9 || rates["02,01"] != 1.0/rateSeconds || rates["00,00"] != 0 {
 			t.Errorf("rates %v", rates)
 		}
 		if rates := gatherRates(t, newRegionRates(n.Regions, "another")); len(rates) != 0 {
@@ -56,7 +56,7 @@ func TestRegionRatesAreBounded(t *testing.T) {
 		list = append(list, board.RegionReport{Col: i % 100, Row: i / 100, Owner: owner, PerSecond: float64(i)})
 	}
 	rates := gatherRates(t, newRegionRates(func(context.Context) []board.RegionReport { return list }, "b"))
-	if len(rates) != RegionRatesMax {
+	if len(rates) != regionRatesMax {
 		t.Fatalf("%d rates", len(rates))
 	}
 	for i := 9_999; i >= 9_801; i -= 2 {

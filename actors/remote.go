@@ -5,15 +5,23 @@ import (
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
 
 // Messages that arrive from other nodes.
 
+// EnvelopeVersion is the version of the messages between nodes. The cluster admits only nodes with the same one.
+const EnvelopeVersion = envelope.Version
+
 // Deliver handles a message from another node. It never blocks and does not keep the bytes. It counts messages that it cannot decode, and
 // logs one now and then.
-func (s *System) Deliver(from string, envelope []byte) {
-	message, err := decodeEnvelope(envelope)
+func (s *System) Deliver(from string, data []byte) {
+	message, err := envelope.Decode(data)
 	if err != nil {
 		s.reportMalformed(from, err)
 		return
@@ -24,50 +32,50 @@ func (s *System) Deliver(from string, envelope []byte) {
 	}
 	p := s.router
 	switch m := message.(type) {
-	case forUser:
+	case user.Addressed:
 		p.receiveForUser(m)
-	case ApplyPlacements:
+	case region.ApplyPlacements:
 		s.receivePlacements(m)
-	case PlacementsConfirmed:
+	case user.PlacementsConfirmed:
 		p.env.Send(p.shards[m.Shard], m)
-	case ShardLeft:
+	case user.ShardLeft:
 		p.env.Send(p.shards[m.Shard], m)
-	case publishedBatches:
+	case envelope.PublishedBatches:
 		for _, batch := range m.Batches {
 			p.toFeed(batch)
 		}
-	case BlockImages:
+	case feed.BlockImages:
 		p.toFeed(m)
-	case PullBlock:
+	case region.PullBlock:
 		if p.ownsBlock(m.Block) { // otherwise the feed retries at the real owner
 			p.toBlock(m.Block, m)
 		}
-	case nodeStatus:
+	case envelope.NodeStatus:
 		s.receiveStatus(from, m)
-	case tileRequest:
-		reply := func(k TileKnown) { p.send(m.To.Node, "region", tileReply{To: m.To, Known: k}) }
+	case envelope.TileRequest:
+		reply := func(k region.TileKnown) { p.send(m.To.Node, "region", envelope.TileReply{To: m.To, Known: k}) }
 		if p.ownsBlock(m.At.Block()) {
-			p.toBlock(m.At.Block(), GetTile{At: m.At, Reply: reply})
+			p.toBlock(m.At.Block(), region.GetTile{At: m.At, Reply: reply})
 		} else {
-			reply(TileKnown{})
+			reply(region.TileKnown{})
 		}
-	case jobRequest:
+	case envelope.JobRequest:
 		s.receiveJobRequest(m)
-	case tileReply:
+	case envelope.TileReply:
 		p.answerWaiter(m.To, func(w waiter) { w.tile(m.Known) })
-	case jobsReply:
+	case envelope.JobsReply:
 		p.answerWaiter(m.To, func(w waiter) { w.jobs(m) })
-	case toSession:
-		p.answerHere(m.to, m.message)
+	case envelope.ToSession:
+		p.answerHere(m.To, m.Message)
 	}
 }
 
-// reportMalformed counts a message that cannot be decoded, and logs its sender at most once in FailureLogMs, because a node of another version
+// reportMalformed counts a message that cannot be decoded, and logs its sender at most once in failureLogMs, because a node of another version
 // sends many.
 func (s *System) reportMalformed(from string, err error) {
 	s.metrics.envelopes.WithLabelValues("malformed").Inc()
 	now, logged := time.Now().UnixMilli(), s.peers.loggedMs.Load()
-	if (now-logged >= FailureLogMs || now < logged) && s.peers.loggedMs.CompareAndSwap(logged, now) {
+	if (now-logged >= failureLogMs || now < logged) && s.peers.loggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("a message of another node does not decode", "node", from, "error", err)
 	}
 }
@@ -79,12 +87,12 @@ const AwaitingSettingsMax = 1024
 // awaitingSettings are placements that were accepted under newer settings than this node has read.
 type awaitingSettings struct {
 	mu   sync.Mutex // guards list
-	list []ApplyPlacements
+	list []region.ApplyPlacements
 }
 
 // receivePlacements passes placements from another node's shard to their region. If they were accepted under newer settings, it reads these
 // first: they may have moved the block to another region.
-func (s *System) receivePlacements(m ApplyPlacements) {
+func (s *System) receivePlacements(m region.ApplyPlacements) {
 	p := s.router
 	p.awaiting.mu.Lock()
 	newer := m.SettingsVersion > p.rules.Load().Version()
@@ -115,22 +123,24 @@ func (s *System) deliverAwaiting() {
 }
 
 // receiveJobRequest handles an operator's request that arrived at another node.
-func (s *System) receiveJobRequest(m jobRequest) {
-	tell := func(jobs []board.Job, err error) { s.router.send(m.To.Node, "shard", newJobsReply(m.To, jobs, err)) }
+func (s *System) receiveJobRequest(m envelope.JobRequest) {
+	tell := func(jobs []board.Job, err error) {
+		s.router.send(m.To.Node, "shard", envelope.NewJobsReply(m.To, jobs, err))
+	}
 	ops := s.router.shards[board.OpsShard]
 	switch {
 	case s.router.ownership.ShardOwner(board.OpsShard) != s.node.Address:
 		tell(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
-		s.env.Send(ops, GetJobs{Reply: func(jobs []board.Job) { tell(jobs, nil) }})
+		s.env.Send(ops, user.GetJobs{Reply: func(jobs []board.Job) { tell(jobs, nil) }})
 	default:
-		s.env.Send(ops, StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
+		s.env.Send(ops, user.StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
 	}
 }
 
 // needSettings starts reading newer settings.
 func (s *System) needSettings(version uint64) {
-	s.env.Send(s.router.settings, NewerSettingsExist{Version: version})
+	s.env.Send(s.router.settings, settings.NewerExists{Version: version})
 }
 
 // winnerIsGone reports whether the node that won a conflict has left the cluster, so that there is nobody to yield to.
@@ -149,13 +159,13 @@ func (s *System) reportNonMember(address string) {
 	_, mono := s.guard.clock.Read()
 	last := s.nonMemberMs.Swap(max(mono, 1))
 	s.nonMemberAddress.Store(&address)
-	if last == 0 || mono-last > NonMemberMs {
+	if last == 0 || mono-last > nonMemberMs {
 		s.log.Warn("a node that this one does not see as a member has written to the board; nodes of one board have to join each other (--join)", "node", address)
 	}
 }
 
 // forwardPlacements forwards placements to the owner that the block's head names.
-func (s *System) forwardPlacements(e ForwardPlacements) {
+func (s *System) forwardPlacements(e region.ForwardPlacements) {
 	if !s.router.ownership.Alive(e.Address) {
 		s.metrics.undeliverable.WithLabelValues("region").Inc()
 		return

@@ -5,6 +5,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
 )
 
 // Each node sends its status to all others once a second: its clock, its settings version, and how many placements its blocks have.
@@ -17,7 +20,7 @@ type peers struct {
 }
 
 type peerStatus struct {
-	nodeStatus
+	envelope.NodeStatus
 	atMs int64 // monotonic
 	// clocks are the newest readings of the peer's clock minus this node's monotonic clock. A delay makes a reading too small, so the largest
 	// one is the best.
@@ -28,10 +31,10 @@ type peerStatus struct {
 // dropped.
 func (t *peerStatus) readClock(reading int64) []int64 {
 	clocks := t.clocks
-	if len(clocks) > 0 && slices.Max(clocks)-reading > PeerStaleMs {
+	if len(clocks) > 0 && slices.Max(clocks)-reading > peerStaleMs {
 		clocks = nil
 	}
-	return append(slices.Clone(clocks[max(0, len(clocks)-ClockReadingsMax+1):]), reading)
+	return append(slices.Clone(clocks[max(0, len(clocks)-clockReadingsMax+1):]), reading)
 }
 
 // skewMs returns how far the peer's clock is ahead of this node's.
@@ -40,12 +43,12 @@ func (t *peerStatus) skewMs(wallMs, monoMs int64) int64 {
 }
 
 // receiveStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
-func (s *System) receiveStatus(from string, m nodeStatus) {
+func (s *System) receiveStatus(from string, m envelope.NodeStatus) {
 	if m.SettingsVersion > s.router.rules.Load().Version() {
 		s.needSettings(m.SettingsVersion)
 	}
 	if len(m.Blocks) > 0 {
-		s.router.toFeed(blocksCounted{m.Blocks})
+		s.router.toFeed(feed.BlocksCounted{Blocks: m.Blocks})
 	}
 	if !m.Whole {
 		return
@@ -57,7 +60,7 @@ func (s *System) receiveStatus(from string, m nodeStatus) {
 		s.peers.statuses = map[string]peerStatus{}
 	}
 	before, known := s.peers.statuses[from]
-	s.peers.statuses[from] = peerStatus{nodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
+	s.peers.statuses[from] = peerStatus{NodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
 	s.peers.mu.Unlock()
 	if !known {
 		offer(s.statusDue, struct{}{}) // a new node waits for our clock before it serves
@@ -89,15 +92,15 @@ func (s *System) eachPeerStatus(visit func(address string, status *peerStatus)) 
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	for address, status := range s.peers.statuses {
-		if mono-status.atMs <= PeerStaleMs {
+		if mono-status.atMs <= peerStaleMs {
 			visit(address, &status)
 		}
 	}
 }
 
-// sendStatusLoop sends this node's status to the others every NodeStatusMs, and at once to a new node.
+// sendStatusLoop sends this node's status to the others every nodeStatusMs, and at once to a new node.
 func (s *System) sendStatusLoop() {
-	ticker := time.NewTicker(NodeStatusMs * time.Millisecond)
+	ticker := time.NewTicker(nodeStatusMs * time.Millisecond)
 	defer ticker.Stop()
 	for {
 		select {
@@ -112,12 +115,12 @@ func (s *System) sendStatusLoop() {
 
 // gatherAndSendStatus asks the feed for its counts and sends the status to the other nodes.
 func (s *System) gatherAndSendStatus() {
-	answer := make(chan []blockCount, 1)
-	s.router.toFeed(countBlocks{func(c []blockCount) { offer(answer, c) }})
-	var counts []blockCount
+	answer := make(chan []feed.BlockCount, 1)
+	s.router.toFeed(feed.CountBlocks{Reply: func(c []feed.BlockCount) { offer(answer, c) }})
+	var counts []feed.BlockCount
 	select {
 	case counts = <-answer:
-	case <-time.After(NodeStatusMs * time.Millisecond):
+	case <-time.After(nodeStatusMs * time.Millisecond):
 	case <-s.ctx.Done():
 		return
 	}
@@ -125,9 +128,9 @@ func (s *System) gatherAndSendStatus() {
 }
 
 // sendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
-func (s *System) sendStatus(counts []blockCount) {
+func (s *System) sendStatus(counts []feed.BlockCount) {
 	wall, _ := s.guard.now()
-	status := nodeStatus{
+	status := envelope.NodeStatus{
 		SettingsVersion: s.router.rules.Load().Version(), WallMs: wall, Whole: true, Online: s.people.count(), Sessions: s.people.connections(),
 		Regions: len(s.router.allRegions()), BlocksLoaded: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())),
 		Ready: s.Readiness().Ready, Blocks: s.ownedCounts(counts),
@@ -135,7 +138,7 @@ func (s *System) sendStatus(counts []blockCount) {
 	s.state.mu.Lock()
 	for i, version := range s.state.shards {
 		if s.router.ownership.ShardOwner(i) == s.node.Address {
-			status.Shards = append(status.Shards, shardStatus{Shard: i, Version: version, OpenOlder: s.state.older[i]})
+			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, OpenOlder: s.state.older[i]})
 		}
 	}
 	s.state.mu.Unlock()
@@ -145,11 +148,11 @@ func (s *System) sendStatus(counts []blockCount) {
 }
 
 // ownedCounts reduces counts to blocks that this node owns. If there are many, it takes a part of them each time, in turn.
-func (s *System) ownedCounts(counts []blockCount) []blockCount {
-	counts = slices.DeleteFunc(counts, func(c blockCount) bool { return !s.router.ownsBlock(c.Block) })
-	if len(counts) <= NodeStatusBlocksMax {
+func (s *System) ownedCounts(counts []feed.BlockCount) []feed.BlockCount {
+	counts = slices.DeleteFunc(counts, func(c feed.BlockCount) bool { return !s.router.ownsBlock(c.Block) })
+	if len(counts) <= nodeStatusBlocksMax {
 		return counts
 	}
-	from := int(s.nextCount.Add(NodeStatusBlocksMax)) % len(counts)
-	return slices.Concat(counts[from:], counts[:from])[:NodeStatusBlocksMax]
+	from := int(s.nextCount.Add(nodeStatusBlocksMax)) % len(counts)
+	return slices.Concat(counts[from:], counts[:from])[:nodeStatusBlocksMax]
 }

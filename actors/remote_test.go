@@ -23,7 +23,7 @@ func TestMalformedEnvelopesAreLogged(t *testing.T) {
 			for range flood {
 				a.Deliver("b:1", []byte("nonsense"))
 			}
-			<-time.After(FailureLogMs * time.Millisecond)
+			<-time.After(failureLogMs * time.Millisecond)
 		}
 		a.Stop(context.Background())
 		<-time.After(10 * time.Second)

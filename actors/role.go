@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -23,7 +25,7 @@ const (
 // startsPartition reports whether a message from another node can make this node load a shard or a block that it does not own.
 func startsPartition(message any) bool {
 	switch message.(type) {
-	case forUser, ApplyPlacements:
+	case user.Addressed, region.ApplyPlacements:
 		return true
 	}
 	return false

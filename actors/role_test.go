@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -35,8 +37,8 @@ func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
 // TestEdgeNeverBecomesAnOwner: an edge drops the forwarded messages that a peer would serve, and the owner would refuse its writes anyway.
 func TestEdgeNeverBecomesAnOwner(t *testing.T) {
 	withEdge(t, func(t *testing.T, owner, edge *member) {
-		place := PlaceTile{Request: board.PlaceRequest{User: "ada", Nonce: 1}, ReplyTo: SessionRef{Node: "owner", Session: 1}, Forwarded: true}
-		edge.node.Deliver("owner", encodeEnvelope(forUser{"ada", place}))
+		place := user.PlaceTile{Request: board.PlaceRequest{User: "ada", Nonce: 1}, ReplyTo: user.SessionRef{Node: "owner", Session: 1}, Forwarded: true}
+		edge.node.Deliver("owner", envelope.Encode(user.Addressed{User: "ada", Message: place}))
 		<-time.After(time.Second)
 		if users := edge.node.users.Load(); users != 0 {
 			t.Errorf("the edge runs %d users", users)

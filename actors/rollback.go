@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -19,8 +20,8 @@ type rollbackPlan struct {
 }
 
 // planChunk returns what a roll-back has to write in a chunk.
-func (s *storeIO) planChunk(e NeedPlan) ChunkPlanned {
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+func (s *storeIO) planChunk(e user.NeedPlan) user.ChunkPlanned {
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	r := &s.rollback
 	r.mu.Lock()
@@ -32,7 +33,7 @@ func (s *storeIO) planChunk(e NeedPlan) ChunkPlanned {
 	if err != nil {
 		s.failed("plan_rollback", store.Block(e.Chunk.Block()).String(), err)
 	}
-	return ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: plannedTiles(changes), Failed: err != nil}
+	return user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: user.PlannedTiles(changes), Failed: err != nil}
 }
 
 // Rollback starts a job that takes placements back: those of some users (j.Users; none: everybody's) in j.Rect since j.SinceMs. Or it undoes
@@ -83,7 +84,7 @@ func (s *System) rollbackJob(ctx context.Context, j board.Job) (board.Job, []sto
 	if err != nil {
 		return j, nil, err
 	}
-	return PrepareRollback(j, rows, s.clip)
+	return user.PrepareRollback(j, rows, s.clip)
 }
 
 // jobRows reads the rows of all jobs of the board.

@@ -8,6 +8,11 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -17,7 +22,7 @@ type Ownership interface {
 	// ShardOwner returns the address of the node that owns a shard.
 	ShardOwner(shard int) string
 	// RegionOwner returns the address of the node that owns a region.
-	RegionOwner(region board.RegionID) string
+	RegionOwner(id board.RegionID) string
 	// Alive reports whether the node at an address can be reached.
 	Alive(address string) bool
 }
@@ -41,8 +46,8 @@ const waiterBit wire.SessionID = 1 << 63
 type waiter struct {
 	outcome func(board.PlaceOutcome)
 	status  func(board.UserStatus)
-	tile    func(TileKnown)
-	jobs    func(jobsReply)
+	tile    func(region.TileKnown)
+	jobs    func(envelope.JobsReply)
 }
 
 // router delivers messages to actors. Only this file knows whether an actor runs on this node or on another one.
@@ -52,7 +57,7 @@ type router struct {
 	ownership Ownership
 	network   Network // nil: no other nodes
 	metrics   *metrics
-	rules     atomic.Pointer[Rules] // the newest of this node
+	rules     atomic.Pointer[partition.Rules] // the newest of this node
 
 	shards      []*actor.PID
 	feed        *actor.PID
@@ -75,7 +80,7 @@ func (r *router) send(to, kind string, message any) { _ = r.trySend(to, kind, me
 
 // trySend does the same as send, and reports whether the message may arrive.
 func (r *router) trySend(to, kind string, message any) bool {
-	if r.network != nil && r.network.Send(to, encodeEnvelope(message)) {
+	if r.network != nil && r.network.Send(to, envelope.Encode(message)) {
 		return true
 	}
 	r.metrics.undeliverable.WithLabelValues(kind).Inc()
@@ -94,17 +99,17 @@ func (r *router) toShardAt(address string, shard int, message any) {
 		return
 	}
 	switch m := message.(type) {
-	case StartJob:
-		message = jobRequest{Job: m.Job, To: r.ask(waiter{jobs: func(t jobsReply) {
-			if err := t.err(); err != nil || len(t.Jobs) == 0 {
+	case user.StartJob:
+		message = envelope.JobRequest{Job: m.Job, To: r.ask(waiter{jobs: func(t envelope.JobsReply) {
+			if err := t.Err(); err != nil || len(t.Jobs) == 0 {
 				m.Reply(m.Job, err)
 			} else {
 				m.Reply(t.Jobs[0], nil)
 			}
 		}})}
-	case GetJobs:
-		message = jobRequest{List: true, To: r.ask(waiter{jobs: func(t jobsReply) {
-			if t.err() == nil {
+	case user.GetJobs:
+		message = envelope.JobRequest{List: true, To: r.ask(waiter{jobs: func(t envelope.JobsReply) {
+			if t.Err() == nil {
 				m.Reply(t.Jobs) // otherwise the caller times out
 			}
 		}})}
@@ -115,65 +120,65 @@ func (r *router) toShardAt(address string, shard int, message any) {
 // tellNextOwner tells the current owner of a shard that this node has left it.
 func (r *router) tellNextOwner(shard int) {
 	if owner := r.ownership.ShardOwner(shard); owner != r.node.Address && r.ownership.Alive(owner) {
-		r.send(owner, "shard", ShardLeft{Shard: shard})
+		r.send(owner, "shard", user.ShardLeft{Shard: shard})
 	}
 }
 
 // receiveForUser delivers a message for a user that came from another node. If this node does not own the shard, it forwards the message, but only
 // once: a message that was forwarded before is handled here.
-func (r *router) receiveForUser(f forUser) {
-	shard := f.user.Shard()
+func (r *router) receiveForUser(f user.Addressed) {
+	shard := f.User.Shard()
 	owner := r.ownership.ShardOwner(shard)
-	if onward, again := forwarded(f.message); owner != r.node.Address && !again {
-		r.send(owner, "shard", forUser{f.user, onward})
+	if onward, again := user.MarkForwarded(f.Message); owner != r.node.Address && !again {
+		r.send(owner, "shard", user.Addressed{User: f.User, Message: onward})
 		return
 	}
 	r.env.Send(r.shards[shard], f)
 }
 
 // passOn forwards a user's message from the shard on this node to the shard's new owner, unless the message was forwarded before.
-func (r *router) passOn(shard int, f forUser) bool {
+func (r *router) passOn(shard int, f user.Addressed) bool {
 	owner := r.ownership.ShardOwner(shard)
 	if owner == r.node.Address {
 		return false
 	}
-	onward, again := forwarded(f.message)
+	onward, again := user.MarkForwarded(f.Message)
 	if !again {
-		r.toShardAt(owner, shard, forUser{f.user, onward})
+		r.toShardAt(owner, shard, user.Addressed{User: f.User, Message: onward})
 	}
 	return !again
 }
 
-// ask registers a request to another node and returns the address for its answer. The request times out after AskTimeout.
-func (r *router) ask(w waiter) SessionRef {
+// ask registers a request to another node and returns the address for its answer. The request times out after askTimeout.
+func (r *router) ask(w waiter) user.SessionRef {
 	id := r.waiterID()
 	r.waiters.Store(id, w)
-	r.env.After(AskTimeout, func() { r.waiters.Delete(id) })
-	return SessionRef{Node: r.node.Address, Session: id}
+	r.env.After(askTimeout, func() { r.waiters.Delete(id) })
+	return user.SessionRef{Node: r.node.Address, Session: id}
 }
 
 // answerWaiter passes an answer to the request that waits for it.
-func (r *router) answerWaiter(to SessionRef, answer func(waiter)) {
+func (r *router) answerWaiter(to user.SessionRef, answer func(waiter)) {
 	if w, ok := r.waiters.LoadAndDelete(to.Session); ok {
 		answer(w.(waiter))
 	}
 }
 
 // toUser delivers a message to a user, by way of its shard.
-func (r *router) toUser(user board.UserID, message UserMessage) {
-	r.toShard(user.Shard(), forUser{user, message})
+func (r *router) toUser(userID board.UserID, message user.Message) {
+	r.toShard(userID.Shard(), user.Addressed{User: userID, Message: message})
 }
 
 // toBlock delivers a message to the region that runs a block under the newest settings of this node. The region is spawned
 // at first use.
-func (r *router) toBlock(block board.BlockID, message RegionMessage) {
+func (r *router) toBlock(block board.BlockID, message region.Message) {
 	id := block.Region(r.rules.Load().Settings().RegionSize)
 	r.toRegionAt(r.ownership.RegionOwner(id), id, message)
 }
 
 // placeHere delivers placements that came from another node to their region. If this node does not own the region, it forwards them, but only
 // once.
-func (r *router) placeHere(m ApplyPlacements) {
+func (r *router) placeHere(m region.ApplyPlacements) {
 	id := m.Block.Region(r.rules.Load().Settings().RegionSize)
 	if owner := r.ownership.RegionOwner(id); owner != r.node.Address && !m.Forwarded {
 		m.Forwarded = true
@@ -185,8 +190,8 @@ func (r *router) placeHere(m ApplyPlacements) {
 
 // requeue takes a message of a region that has stopped, and delivers it to the one that runs the block now. It drops placements that would
 // have to be forwarded a second time; their shard retries them.
-func (r *router) requeue(block board.BlockID, message RegionMessage) {
-	if m, ok := message.(ApplyPlacements); ok {
+func (r *router) requeue(block board.BlockID, message region.Message) {
+	if m, ok := message.(region.ApplyPlacements); ok {
 		m.SettingsVersion = r.rules.Load().Version()
 		if m.Forwarded && !r.ownsBlock(block) {
 			r.metrics.undeliverable.WithLabelValues("region").Inc()
@@ -199,26 +204,26 @@ func (r *router) requeue(block board.BlockID, message RegionMessage) {
 }
 
 // toRegionAt delivers a message to the region actor of a node.
-func (r *router) toRegionAt(address string, id board.RegionID, message RegionMessage) {
+func (r *router) toRegionAt(address string, id board.RegionID, message region.Message) {
 	if address == r.node.Address {
 		r.env.Send(r.region(id), message)
 		return
 	}
 	switch m := message.(type) {
-	case EnsureLoaded:
-		r.send(address, "region", PullBlock{Block: m.Block, From: r.node.Address})
-	case PullBlock:
-		r.send(address, "region", PullBlock{Block: m.Block, From: cmp.Or(m.From, r.node.Address)})
-	case GetTile:
-		r.send(address, "region", tileRequest{At: m.At, To: r.ask(waiter{tile: m.Reply})})
-	case ApplyPlacements:
+	case region.EnsureLoaded:
+		r.send(address, "region", region.PullBlock{Block: m.Block, From: r.node.Address})
+	case region.PullBlock:
+		r.send(address, "region", region.PullBlock{Block: m.Block, From: cmp.Or(m.From, r.node.Address)})
+	case region.GetTile:
+		r.send(address, "region", envelope.TileRequest{At: m.At, To: r.ask(waiter{tile: m.Reply})})
+	case region.ApplyPlacements:
 		r.send(address, "region", m)
-	case BlockLoaded, HeadChecked, BlockSlotGranted, BlockCommitDone, SnapshotDone, SnapshotBlocks: // never leave their node
+	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone, region.SnapshotDone, region.SnapshotBlocks: // never leave their node
 	}
 }
 
 // pull asks the owner of a block to send its images to this node's feed.
-func (r *router) pull(block board.BlockID) { r.toBlock(block, PullBlock{Block: block}) }
+func (r *router) pull(block board.BlockID) { r.toBlock(block, region.PullBlock{Block: block}) }
 
 // ownsBlock reports whether this node owns the region that runs a block.
 func (r *router) ownsBlock(block board.BlockID) bool {
@@ -256,15 +261,15 @@ func (r *router) forgetRegion(id board.RegionID) {
 }
 
 // toFeed delivers a message to this node's feed.
-func (r *router) toFeed(message FeedMessage) { r.env.Send(r.feed, message) }
+func (r *router) toFeed(message feed.Message) { r.env.Send(r.feed, message) }
 
 // toSubscriber delivers a message to one subscriber of this node.
-func (r *router) toSubscriber(index int, message SubscriberMessage) {
+func (r *router) toSubscriber(index int, message feed.SubscriberMessage) {
 	r.env.Send(r.subscribers[index], message)
 }
 
 // toSubscribers delivers a message to all subscribers of this node.
-func (r *router) toSubscribers(message SubscriberMessage) {
+func (r *router) toSubscribers(message feed.SubscriberMessage) {
 	for _, pid := range r.subscribers {
 		r.env.Send(pid, message)
 	}
@@ -275,27 +280,27 @@ func (r *router) subscriberOf(id wire.SessionID) int {
 }
 
 // answer delivers an outcome to a session or to a waiting request.
-func (r *router) answer(to SessionRef, outcome board.PlaceOutcome) {
+func (r *router) answer(to user.SessionRef, outcome board.PlaceOutcome) {
 	r.metrics.answer(&outcome)
-	r.toSession(to, Answered{Session: to.Session, Outcome: outcome})
+	r.toSession(to, feed.Answered{Session: to.Session, Outcome: outcome})
 }
 
 // status delivers a user's status to a session or to a waiting request.
-func (r *router) status(to SessionRef, status board.UserStatus) {
-	r.toSession(to, StatusChanged{Session: to.Session, Status: status})
+func (r *router) status(to user.SessionRef, status board.UserStatus) {
+	r.toSession(to, feed.StatusChanged{Session: to.Session, Status: status})
 }
 
-func (r *router) toSession(to SessionRef, message SubscriberMessage) {
+func (r *router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 	if to.Node != r.node.Address {
-		r.send(to.Node, "subscriber", toSession{to: to.Session, message: message})
+		r.send(to.Node, "subscriber", envelope.ToSession{To: to.Session, Message: message})
 		return
 	}
 	r.answerHere(to.Session, message)
 }
 
 // answerHere delivers an answer to a session or a waiting request of this node.
-func (r *router) answerHere(to wire.SessionID, message SubscriberMessage) {
-	if m, ok := message.(Answered); ok && r.network != nil {
+func (r *router) answerHere(to wire.SessionID, message feed.SubscriberMessage) {
+	if m, ok := message.(feed.Answered); ok && r.network != nil {
 		m.Outcome = r.open.answered(to, m.Outcome)
 		message = m
 	}
@@ -308,11 +313,11 @@ func (r *router) answerHere(to wire.SessionID, message SubscriberMessage) {
 		return
 	}
 	switch m := message.(type) {
-	case Answered:
+	case feed.Answered:
 		if w := found.(waiter); w.outcome != nil {
 			w.outcome(m.Outcome)
 		}
-	case StatusChanged:
+	case feed.StatusChanged:
 		if w := found.(waiter); w.status != nil {
 			w.status(m.Status)
 		}

@@ -5,8 +5,19 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
 )
+
+const alice = board.UserID("alice")
+
+func ref(session int) user.SessionRef {
+	return user.SessionRef{Node: "a:1", Session: wire.SessionID(session)}
+}
 
 // sentBoxes records the messages sent to mailboxes.
 type sentBoxes struct {
@@ -27,8 +38,8 @@ func (n *sentNetwork) Peers() []Peer {
 	return []Peer{{Address: "a:1"}, {Address: "b:1", Serving: true}}
 }
 func (n *sentNetwork) Serve(bool) {}
-func (n *sentNetwork) Send(to string, envelope []byte) bool {
-	message, err := decodeEnvelope(envelope)
+func (n *sentNetwork) Send(to string, data []byte) bool {
+	message, err := envelope.Decode(data)
 	if err != nil {
 		panic(err)
 	}
@@ -42,20 +53,20 @@ func TestForwardedOnce(t *testing.T) {
 	for _, already := range []bool{false, true} {
 		boxes, network := &sentBoxes{}, &sentNetwork{}
 		p := &router{
-			env: boxes, node: nodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
+			env: boxes, node: coretest.NodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
 			regions:     map[board.RegionID]*actor.PID{},
 			spawnRegion: func(id board.RegionID) *actor.PID { return actor.NewPID("a:1", "region") },
 		}
-		p.rules.Store(testRules(nil, nil))
+		p.rules.Store(coretest.Rules(nil, nil))
 		for i := range board.Shards {
 			p.shards = append(p.shards, actor.NewPID("a:1", shardName(i)))
 		}
-		place := PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: ref(1), Forwarded: already}
-		p.receiveForUser(forUser{alice, place})
-		p.passOn(alice.Shard(), forUser{alice, place})
-		p.placeHere(ApplyPlacements{Forwarded: already})
-		p.requeue(0, ApplyPlacements{Forwarded: already}) // left by a region that retires
-		p.requeue(0, PullBlock{From: "c:1"})
+		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: ref(1), Forwarded: already}
+		p.receiveForUser(user.Addressed{User: alice, Message: place})
+		p.passOn(alice.Shard(), user.Addressed{User: alice, Message: place})
+		p.placeHere(region.ApplyPlacements{Forwarded: already})
+		p.requeue(0, region.ApplyPlacements{Forwarded: already}) // left by a region that retires
+		p.requeue(0, region.PullBlock{From: "c:1"})
 		if already {
 			if len(boxes.to) != 2 || len(network.sent) != 1 {
 				t.Errorf("sent on again: %v, here %v", network.sent, boxes.to)
@@ -65,11 +76,11 @@ func TestForwardedOnce(t *testing.T) {
 		}
 		for _, m := range network.sent {
 			switch m := m.(type) {
-			case ApplyPlacements:
+			case region.ApplyPlacements:
 				if !m.Forwarded {
 					t.Errorf("placements are sent on as if for the first time")
 				}
-			case PullBlock:
+			case region.PullBlock:
 				if m.From != "c:1" {
 					t.Errorf("the block would go to %s, c:1 asked", m.From)
 				}

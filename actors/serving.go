@@ -4,17 +4,19 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/placed-board/placed/actors/user"
 )
 
 // Whether this node may own shards and regions. A node with a wrong clock or without the store leaves them to the others.
 
-// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most JoinTimeoutMs.
+// Join lets this node own its share of the board. In a cluster it first compares its clock with the other nodes, for at most joinTimeoutMs.
 // With a fast clock it would end cooldowns too early.
 func (s *System) Join() {
 	s.timers.Go(func() {
 		offer(s.statusDue, struct{}{}) // the others answer with their status
-		for waited := 0; waited < JoinTimeoutMs && !s.knowsPeerClocks(); waited += JoinPollMs {
-			if !s.env.Sleep(JoinPollMs * time.Millisecond) {
+		for waited := 0; waited < joinTimeoutMs && !s.knowsPeerClocks(); waited += joinPollMs {
+			if !s.env.Sleep(joinPollMs * time.Millisecond) {
 				return
 			}
 		}
@@ -44,7 +46,7 @@ func (s *System) announceServing() {
 	}
 }
 
-// updateServing makes the node give up what it owns while its clock is wrong (more than MaxClockSkewMs from the median of the members), or while
+// updateServing makes the node give up what it owns while its clock is wrong (more than user.MaxClockSkewMs from the median of the members), or while
 // the other nodes reach the store and this one does not.
 func (s *System) updateServing() {
 	clockOff, storeOff := s.checkClock(), s.checkStore()
@@ -71,10 +73,10 @@ func (s *System) checkClock() bool {
 	}
 	s.aheadMs.Store(-median)
 	_, trusted := s.guard.now()
-	return !trusted && s.OthersServe() || len(skews) > 2 && (median > MaxClockSkewMs || median < -MaxClockSkewMs)
+	return !trusted && s.OthersServe() || len(skews) > 2 && (median > user.MaxClockSkewMs || median < -user.MaxClockSkewMs)
 }
 
-// checkStore reports whether the store has failed for this node for StoreOffMs, but works for another one. If it fails for all, giving up the
+// checkStore reports whether the store has failed for this node for storeOffMs, but works for another one. If it fails for all, giving up the
 // share would not help.
 func (s *System) checkStore() bool {
 	s.state.mu.Lock()
@@ -86,7 +88,7 @@ func (s *System) checkStore() bool {
 		return false
 	}
 	s.failingMs.CompareAndSwap(0, max(mono, 1))
-	if mono-s.failingMs.Load() < StoreOffMs {
+	if mono-s.failingMs.Load() < storeOffMs {
 		return false
 	}
 	others := false

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -25,7 +26,7 @@ func TestPlanInANode(t *testing.T) {
 		freeze(n, "a", time.Minute, true)
 		freeze(n, "b", 3*time.Minute, false)
 		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
-		<-time.After(time.Minute + SettingsTickMs*time.Millisecond + time.Second)
+		<-time.After(time.Minute + settings.TickMs*time.Millisecond + time.Second)
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeFrozen)
 		if got := n.counter("placed_settings_plan_total", "carried_out"); got != 1 {
 			t.Errorf("%v steps are counted", got)

@@ -7,6 +7,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -14,20 +17,20 @@ import (
 // getOpen asks for Shard.Open.
 type getOpen struct{ reply func(int) }
 
-// IdleSweepMs is the time between two searches for idle user actors. UserIdleMs is how long an actor must be unused before it may be stopped.
+// idleSweepMs is the time between two searches for idle user actors. userIdleMs is how long an actor must be unused before it may be stopped.
 const (
-	IdleSweepMs = 5_000
-	UserIdleMs  = 10_000
+	idleSweepMs = 5_000
+	userIdleMs  = 10_000
 )
 
 // shardActor is the shell around Shard: it carries messages in, and effects out. It is the parent of the user actors.
 type shardActor struct {
 	index int
 	sys   *System
-	core  *Shard
+	core  *user.Shard
 	users map[board.UserID]*child
 	// parked are the sessions of users without an actor: most people watch most of the time, and an actor costs 1.5 KiB.
-	parked map[board.UserID][]SessionRef
+	parked map[board.UserID][]user.SessionRef
 
 	spawned uint64     // user actors so far
 	refused board.Code // what the core was told last
@@ -42,7 +45,7 @@ type child struct {
 }
 
 func newShardActor(index int, sys *System) *shardActor {
-	return &shardActor{index: index, sys: sys, users: map[board.UserID]*child{}, parked: map[board.UserID][]SessionRef{}}
+	return &shardActor{index: index, sys: sys, users: map[board.UserID]*child{}, parked: map[board.UserID][]user.SessionRef{}}
 }
 
 // Receive implements actor.Actor.
@@ -50,43 +53,43 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	wallMs, trusted := a.sys.guard.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
+		a.core = user.NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.sys.generations[a.index].Store(a.core.Generation())
-		a.ownershipChanged(ctx, wallMs, ownerChanged{owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
-		a.do(ctx, wallMs, a.core.Receive(wallMs, ShardTick{}))
+		a.ownershipChanged(ctx, wallMs, user.OwnerChanged{Owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
+		a.do(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
-		a.sys.router.toSubscribers(RegisterAgain{Shard: a.index})
+		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: a.index})
 		a.sys.users.Add(-int64(len(a.users))) // children end with their parent
-	case ownerChanged:
+	case user.OwnerChanged:
 		a.ownershipChanged(ctx, wallMs, m)
 	case forgetAll:
 		a.do(ctx, wallMs, a.core.Forget(wallMs))
-	case forUser:
+	case user.Addressed:
 		a.updateHealth(ctx, wallMs, trusted)
 		if a.sys.router.passOn(a.index, m) {
 			return
 		}
-		if a.users[m.user] == nil && a.withoutActor(ctx, m) {
+		if a.users[m.User] == nil && a.withoutActor(ctx, m) {
 			return
 		}
-		a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, m.message))
+		a.do(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
 	case parkedRow:
 		a.parkedRow(ctx, wallMs, m)
 	case getOpen:
 		m.reply(a.core.Open())
-	case UserIdle:
+	case user.IdleReply:
 		a.idle(ctx, m)
-	case UserEffect:
+	case user.Effect:
 		a.updateHealth(ctx, wallMs, trusted)
 		a.do(ctx, wallMs, a.core.FromUser(wallMs, m))
-	case ShardTick:
+	case user.ShardTick:
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweep(ctx, wallMs)
 		effects := a.core.Receive(wallMs, m)
 		a.sys.metrics.resends.Add(float64(placements(effects))) // a tick only resends
 		a.do(ctx, wallMs, effects)
-	case ShardMessage:
+	case user.ShardMessage:
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.do(ctx, wallMs, a.core.Receive(wallMs, m))
@@ -97,20 +100,20 @@ func (a *shardActor) Receive(ctx actor.Context) {
 }
 
 // ownershipChanged handles a membership change.
-func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m ownerChanged) {
+func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.OwnerChanged) {
 	a.do(ctx, wallMs, a.core.SetOwned(wallMs, m))
-	for user, sessions := range a.parked {
-		if a.parked[user] = slices.DeleteFunc(sessions, func(s SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) }); len(a.parked[user]) == 0 {
-			delete(a.parked, user)
+	for userID, sessions := range a.parked {
+		if a.parked[userID] = slices.DeleteFunc(sessions, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) }); len(a.parked[userID]) == 0 {
+			delete(a.parked, userID)
 		}
 	}
 }
 
 // placements counts the placements that go to regions.
-func placements(effects []ShardEffect) int {
+func placements(effects []user.ShardEffect) int {
 	n := 0
 	for _, effect := range effects {
-		if e, ok := effect.(SendPlacements); ok {
+		if e, ok := effect.(user.SendPlacements); ok {
 			n += len(e.Message.Placements)
 		}
 	}
@@ -125,78 +128,78 @@ func (a *shardActor) updateHealth(ctx actor.Context, wallMs int64, trusted bool)
 	}
 	if refuse != a.refused {
 		a.refused = refuse
-		a.do(ctx, wallMs, a.core.Receive(wallMs, HealthChanged{Refuse: refuse}))
+		a.do(ctx, wallMs, a.core.Receive(wallMs, user.HealthChanged{Refuse: refuse}))
 	}
 }
 
 // do carries out the core's effects.
-func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []ShardEffect) {
+func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEffect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case TellUser:
+		case user.TellUser:
 			a.tell(ctx, wallMs, e.User, e.Message)
-		case TellUsers:
-			for user := range a.users {
-				a.tell(ctx, wallMs, user, e.Message)
+		case user.TellUsers:
+			for userID := range a.users {
+				a.tell(ctx, wallMs, userID, e.Message)
 			}
-			if m, ok := e.Message.(ReloadUser); ok {
+			if m, ok := e.Message.(user.Reload); ok {
 				sys.generations[a.index].Store(m.Generation)
 				sys.metrics.reloads.WithLabelValues("shard").Inc()
 			}
-		case SendPlacements:
-			sys.router.toBlock(e.Message.Block, ApplyPlacements(e.Message))
-		case LoadShard:
+		case user.SendPlacements:
+			sys.router.toBlock(e.Message.Block, region.ApplyPlacements(e.Message))
+		case user.LoadShard:
 			env.Go(func() { env.Send(self, sys.storeIO.loadShard(a.index, e.Generation)) })
-		case ReadRow:
+		case user.ReadRow:
 			sys.storeIO.call(sys.storeIO.rows, self, func() any { return sys.storeIO.readRow(e.Generation, e.User) })
-		case TakeShardSlot:
-			sys.storeIO.slots.take(func() { env.Send(self, ShardSlotGranted{}) })
-		case DropShardSlot:
+		case user.TakeShardSlot:
+			sys.storeIO.slots.take(func() { env.Send(self, user.ShardSlotGranted{}) })
+		case user.DropShardSlot:
 			sys.storeIO.slots.release()
-		case MakeShardCommit:
+		case user.MakeShardCommit:
 			if e.Removes {
 				sys.storeIO.crash(CrashBeforeRemoval)
 			}
 			attempt := e.Commit.Head.Attempt
-			sys.storeIO.commit(e.Commit, true, func(r store.Result) { env.Send(self, ShardCommitDone{Attempt: attempt, Result: r}) })
-		case ForwardToOwner:
-			sys.router.toShardAt(e.Address, a.index, forUser{e.User, e.Message})
-		case ShardNeedsSettings:
+			sys.storeIO.commit(e.Commit, true, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
+		case user.ForwardToOwner:
+			sys.router.toShardAt(e.Address, a.index, user.Addressed{User: e.User, Message: e.Message})
+		case user.ShardNeedsSettings:
 			sys.needSettings(e.Version)
-		case StopUsers:
-			for user := range a.users {
-				a.stop(ctx, user)
+		case user.StopUsers:
+			for userID := range a.users {
+				a.stop(ctx, userID)
 			}
 			clear(a.parked)
-		case TellNextOwner:
+		case user.TellNextOwner:
 			sys.router.tellNextOwner(a.index)
-		case ShardActive:
+		case user.ShardActive:
 			sys.recordShardActive(e)
-		case NeedChunk:
+		case user.NeedChunk:
 			if sys.blocksLoading() > 0 {
 				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
 			}
-			sys.router.toFeed(GetTiles{Chunk: e.Chunk, Reply: func(i ChunkImage) { env.Send(self, ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
-		case NeedPlan:
+			sys.router.toFeed(feed.GetTiles{Chunk: e.Chunk, Reply: func(i region.ChunkImage) { env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
+		case user.NeedPlan:
 			env.Go(func() { env.Send(self, sys.storeIO.planChunk(e)) })
-		case ReportProblem:
+		case user.ReportProblem:
 			sys.reportProblem(e.What, e.Err)
 		}
 	}
 }
 
-func (a *shardActor) tell(ctx actor.Context, wallMs int64, user board.UserID, m UserMessage) {
-	c := a.users[user]
+func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, m user.Message) {
+	c := a.users[userID]
 	if c == nil {
-		c = &child{pid: a.spawn(ctx, user)}
-		a.users[user] = c
+		c = &child{pid: a.spawn(ctx, userID)}
+		a.users[userID] = c
 		a.sys.users.Add(1)
-		for _, session := range a.parked[user] {
+		for _, session := range a.parked[userID] {
 			c.messages++
-			ctx.Send(c.pid, RegisterSession{User: user, Session: session, Rules: a.sys.router.rules.Load()})
+			ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.sys.router.rules.Load()})
 		}
-		delete(a.parked, user)
+		delete(a.parked, userID)
 	}
 	c.messages++
 	c.usedMs = wallMs
@@ -205,30 +208,30 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, user board.UserID, m 
 
 // spawn starts a user's actor. Its name contains the user, so that all user actors share one set of props. It also contains a number, because
 // the name of a stopped actor stays taken until its mailbox is empty.
-func (a *shardActor) spawn(ctx actor.Context, user board.UserID) *actor.PID {
+func (a *shardActor) spawn(ctx actor.Context, userID board.UserID) *actor.PID {
 	a.spawned++
-	pid, err := ctx.SpawnNamed(a.sys.userProps, strconv.FormatUint(a.spawned, 10)+"/"+string(user))
+	pid, err := ctx.SpawnNamed(a.sys.userProps, strconv.FormatUint(a.spawned, 10)+"/"+string(userID))
 	if err != nil {
-		panic(fmt.Sprintf("actors: spawn user %q: %v", user, err)) // a number is used twice
+		panic(fmt.Sprintf("actors: spawn user %q: %v", userID, err)) // a number is used twice
 	}
 	return pid
 }
 
 // sweep asks unused user actors whether they can be stopped.
 func (a *shardActor) sweep(ctx actor.Context, wallMs int64) {
-	if wallMs-a.sweptMs < IdleSweepMs && wallMs >= a.sweptMs {
+	if wallMs-a.sweptMs < idleSweepMs && wallMs >= a.sweptMs {
 		return
 	}
 	a.sweptMs = wallMs
 	for _, c := range a.users {
-		if wallMs-c.usedMs >= UserIdleMs {
-			ctx.Send(c.pid, GetIdle{Messages: c.messages, Rules: a.sys.router.rules.Load()})
+		if wallMs-c.usedMs >= userIdleMs {
+			ctx.Send(c.pid, user.GetIdle{Messages: c.messages, Rules: a.sys.router.rules.Load()})
 		}
 	}
 }
 
 // idle stops a user actor that is idle, unless a message has been sent to it since it was asked.
-func (a *shardActor) idle(ctx actor.Context, m UserIdle) {
+func (a *shardActor) idle(ctx actor.Context, m user.IdleReply) {
 	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.Messages {
 		if len(m.Sessions) > 0 {
 			a.parked[m.User] = m.Sessions
@@ -240,25 +243,25 @@ func (a *shardActor) idle(ctx actor.Context, m UserIdle) {
 // parkedRow brings the row of a user without an actor, for a session that has registered.
 type parkedRow struct {
 	user    board.UserID
-	session SessionRef
-	read    RowRead
+	session user.SessionRef
+	read    user.RowRead
 }
 
 // withoutActor handles messages that need no actor: a session of an idle user that starts or ends.
-func (a *shardActor) withoutActor(ctx actor.Context, m forUser) bool {
-	switch message := m.message.(type) {
-	case ForgetSession:
-		a.unpark(m.user, message.Session)
+func (a *shardActor) withoutActor(ctx actor.Context, m user.Addressed) bool {
+	switch message := m.Message.(type) {
+	case user.ForgetSession:
+		a.unpark(m.User, message.Session)
 		return true
-	case RegisterSession:
-		parked := a.parked[m.user]
-		if len(parked) >= UserSessionsMax || slices.Contains(parked, message.Session) {
+	case user.RegisterSession:
+		parked := a.parked[m.User]
+		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) {
 			return false
 		}
-		a.parked[m.user] = append(parked, message.Session)
+		a.parked[m.User] = append(parked, message.Session)
 		storeIO, generation := a.sys.storeIO, a.core.Generation()
 		storeIO.call(storeIO.rows, ctx.Self(), func() any {
-			return parkedRow{user: m.user, session: message.Session, read: storeIO.readRow(generation, m.user)}
+			return parkedRow{user: m.User, session: message.Session, read: storeIO.readRow(generation, m.User)}
 		})
 		return true
 	default: // everything else needs the actor
@@ -273,27 +276,27 @@ func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
 	}
 	rules := a.sys.router.rules.Load()
 	nowMs := a.core.Now(wallMs)
-	if row := &m.read.Row; !m.read.Failed && row.BannedUntilMs <= nowMs && readyAtMs(row, rules, a.sys.node) <= nowMs {
+	if row := &m.read.Row; !m.read.Failed && row.BannedUntilMs <= nowMs && user.ReadyAtMs(row, rules, a.sys.node) <= nowMs {
 		a.sys.router.status(m.session, board.UserStatus{User: m.user, Turn: row.Turn + 1})
 		return
 	}
 	a.unpark(m.user, m.session)
-	a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, RegisterSession{User: m.user, Session: m.session}))
+	a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
 }
 
 // unpark forgets a session of a user that has no actor.
-func (a *shardActor) unpark(user board.UserID, session SessionRef) {
-	left := slices.DeleteFunc(a.parked[user], func(s SessionRef) bool { return s == session })
+func (a *shardActor) unpark(userID board.UserID, session user.SessionRef) {
+	left := slices.DeleteFunc(a.parked[userID], func(s user.SessionRef) bool { return s == session })
 	if len(left) == 0 {
-		delete(a.parked, user)
+		delete(a.parked, userID)
 		return
 	}
-	a.parked[user] = left
+	a.parked[userID] = left
 }
 
-func (a *shardActor) stop(ctx actor.Context, user board.UserID) {
-	if c := a.users[user]; c != nil {
-		delete(a.users, user)
+func (a *shardActor) stop(ctx actor.Context, userID board.UserID) {
+	if c := a.users[userID]; c != nil {
+		delete(a.users, userID)
 		a.sys.users.Add(-1)
 		ctx.Poison(c.pid)
 	}

@@ -1,13 +1,16 @@
 package actors
 
-import "github.com/placed-board/placed/board"
+import (
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/board"
+)
 
 // sent checks a message for a session at the moment an actor sends it.
 func (k *checker) sent(message any) {
 	switch m := message.(type) {
-	case StatusChanged:
+	case feed.StatusChanged:
 		k.status(m.Status)
-	case Answered:
+	case feed.Answered:
 		if ofBan(m.Session) {
 			k.w.banAnswered(m)
 		} else if u, ok := k.w.running.shell.(*userActor); ok {

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -14,7 +16,7 @@ import (
 // checker sees every commit that the store applies and every answer at the moment it is given.
 type checker struct {
 	w          *world
-	rules      *Rules
+	rules      *partition.Rules
 	records    map[uint64]*board.SettingsRecord
 	blocks     map[board.BlockID]*store.BlockState // full replay of the journals
 	shards     map[int]*shardSeen
@@ -119,7 +121,7 @@ func (k *checker) shardApplied(c *store.Commit) {
 	if err != nil {
 		w.fail("I2", "%v: %v", c.Partition, err)
 	}
-	if len(state.Open) > ShardOpenMax {
+	if len(state.Open) > user.ShardOpenMax {
 		w.fail("I7", "%v: %d pending placements in the head", c.Partition, len(state.Open))
 	}
 	if state.LastAtMs < seen.state.LastAtMs || c.Head.Owner.SettingsVersion < seen.version {
@@ -134,10 +136,10 @@ func (k *checker) shardApplied(c *store.Commit) {
 		if err != nil {
 			w.fail("I2", "%v row %s: %v", c.Partition, r.Key, err)
 		}
-		user := board.UserID(r.Key)
-		k.rowApplied(user, seen.rows[user], row)
-		rows[user] = row
-		k.written[user]++
+		userID := board.UserID(r.Key)
+		k.rowApplied(userID, seen.rows[userID], row)
+		rows[userID] = row
+		k.written[userID]++
 	}
 	k.promises(c, seen, &state, rows)
 	maps.Copy(seen.rows, rows)
@@ -145,41 +147,41 @@ func (k *checker) shardApplied(c *store.Commit) {
 }
 
 // rowApplied checks how one user's row changed.
-func (k *checker) rowApplied(user board.UserID, old, row store.UserRow) {
+func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	w := k.w
 	switch {
 	case row.Turn < old.Turn || row.Turn > old.Turn+1:
-		w.fail("I3", "row of %s: turn %d after %d", user, row.Turn, old.Turn)
+		w.fail("I3", "row of %s: turn %d after %d", userID, row.Turn, old.Turn)
 	case row.Turn == old.Turn && (row.Nonce != old.Nonce || row.At != old.At || row.AtMs != old.AtMs):
-		w.fail("I3", "row of %s: turn %d is another placement now", user, row.Turn)
+		w.fail("I3", "row of %s: turn %d is another placement now", userID, row.Turn)
 	case row.Turn == old.Turn && old.Sequence != 0 && row.Sequence != old.Sequence:
-		w.fail("I3", "row of %s: sequence %d after %d", user, row.Sequence, old.Sequence)
+		w.fail("I3", "row of %s: sequence %d after %d", userID, row.Sequence, old.Sequence)
 	case row.Turn == old.Turn+1 && old.Turn > 0 && row.AtMs < old.AtMs+k.rules.Cooldowns.MinSince(old.SettingsVersion) &&
 		row.AtMs < old.AtMs+k.smallest(old.SettingsVersion, row.SettingsVersion):
-		w.fail("I1", "row of %s: charged at %d after %d", user, row.AtMs, old.AtMs)
+		w.fail("I1", "row of %s: charged at %d after %d", userID, row.AtMs, old.AtMs)
 	case row.Turn == old.Turn+1 && max(old.BannedUntilMs, row.BannedUntilMs) > row.AtMs && old.BannedUntilMs > row.AtMs && row.BannedUntilMs > row.AtMs:
-		w.fail("ban", "row of %s: charged at %d, banned until %d", user, row.AtMs, row.BannedUntilMs)
+		w.fail("ban", "row of %s: charged at %d, banned until %d", userID, row.AtMs, row.BannedUntilMs)
 	}
-	newest := userTurn{user, row.Turn}
+	newest := userTurn{userID, row.Turn}
 	if row.Sequence == 0 && row.Turn > 0 {
 		newest.turn--
 	}
 	if want := k.entries[newest]; row.Newest != want {
-		w.fail("I6", "row of %s: turn %d, newest placement in %+v, want %+v", user, row.Turn, row.Newest, want)
+		w.fail("I6", "row of %s: turn %d, newest placement in %+v, want %+v", userID, row.Turn, row.Newest, want)
 	}
 	if row.BannedUntilMs == old.BannedUntilMs {
 		return
 	}
 	for i, b := range w.bans {
-		if b.user == user && b.untilMs == row.BannedUntilMs && !b.applied {
+		if b.user == userID && b.untilMs == row.BannedUntilMs && !b.applied {
 			b.applied = true
 			if row.BanNote == nil || b.untilMs != w.bans[row.BanNote.AtMs-1].untilMs {
-				w.fail("ban", "row of %s: banned until %d with the note %+v, ban %d", user, row.BannedUntilMs, row.BanNote, i)
+				w.fail("ban", "row of %s: banned until %d with the note %+v, ban %d", userID, row.BannedUntilMs, row.BanNote, i)
 			}
 			return
 		}
 	}
-	w.fail("ban", "row of %s: banned until %d after %d, which nobody asked for", user, row.BannedUntilMs, old.BannedUntilMs)
+	w.fail("ban", "row of %s: banned until %d after %d, which nobody asked for", userID, row.BannedUntilMs, old.BannedUntilMs)
 }
 
 // hadBan reports whether a commit may have written the ban without a visible change: it was there already, or another ban in the same commit

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -132,9 +134,9 @@ func (c *simClient) submit(r *simRequest) {
 		n, session = s.n, s.id
 	}
 	if n.up && !n.isPaused() {
-		n.sys.router.toUser(c.id, PlaceTile{
+		n.sys.router.toUser(c.id, user.PlaceTile{
 			Request: board.PlaceRequest{User: c.id, Turn: r.turn, Nonce: r.nonce, At: r.at, Colour: r.colour},
-			ReplyTo: SessionRef{Node: n.node.Address, Session: session},
+			ReplyTo: user.SessionRef{Node: n.node.Address, Session: session},
 		})
 	}
 }
@@ -267,7 +269,7 @@ func (s *simSession) receive(m any) {
 		return
 	}
 	sealed := m.(wire.Sealed)
-	decoded, err := wire.DecodeServer(payloadOf(sealed))
+	decoded, err := wire.DecodeServer(coretest.Payload(sealed))
 	if err != nil {
 		w.fail("wire", "a session got %x: %v", []byte(sealed), err)
 	}

@@ -6,6 +6,10 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 )
 
 // simEnv is the environment of a simulated node. The seed decides which actor or task runs next.
@@ -51,19 +55,19 @@ func (e simEnv) Send(to *actor.PID, message any) {
 		return
 	}
 	switch m := message.(type) {
-	case forUser, ApplyPlacements, PlacementsConfirmed, PlacementsPublished, BlockImages, PullBlock, Answered, StatusChanged, ChunkPlanned:
+	case user.Addressed, region.ApplyPlacements, user.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.PullBlock, feed.Answered, feed.StatusChanged, user.ChunkPlanned:
 		if !n.arriving {
 			w.check.sent(m)
 			w.send("message", func() { a.box.put(m) })
 			return
 		}
-	case RegisterAgain:
+	case feed.RegisterAgain:
 		if !slices.Contains(w.shards, m.Shard) {
 			return
 		}
 	case batchDone:
 		if w.happens(w.odds.crowd) {
-			m.sessions += CrowdSessions + 1
+			m.sessions += feed.CrowdSessions + 1
 			message = m
 		}
 	}

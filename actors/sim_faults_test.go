@@ -3,6 +3,9 @@ package actors
 import (
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
 )
@@ -16,15 +19,15 @@ func (w *world) tickSome() {
 	}
 	switch w.rand.IntN(6) {
 	case 0:
-		w.pick(n.shards).box.put(ShardTick{})
+		w.pick(n.shards).box.put(user.ShardTick{})
 	case 1:
 		if len(n.regions) > 0 {
-			w.pick(n.regions).receive(RegionTick{})
+			w.pick(n.regions).receive(regionTick{})
 		}
 	case 2, 3:
 		n.feed.box.put(feedPoll{})
 	case 4:
-		w.pick(n.subscribers).box.put(SubscriberTick{Online: len(w.clients)})
+		w.pick(n.subscribers).box.put(feed.SubscriberTick{Online: len(w.clients)})
 	case 5:
 		if w.chance(0.2) {
 			n.sendStatus()
@@ -98,7 +101,7 @@ func (w *world) crash(a *simActor) {
 	w.log("crash of %s, keeps its mailbox: %v", a.box.name, keep)
 	a.box.queue = slices.DeleteFunc(a.box.queue, func(m any) bool {
 		switch m.(type) {
-		case ShardSlotGranted, BlockSlotGranted, batchEnd, batchDone:
+		case user.ShardSlotGranted, region.SlotGranted, batchEnd, batchDone:
 			return false
 		}
 		return !keep
@@ -245,7 +248,7 @@ func (w *world) passivate(n *simNode) {
 		for _, u := range s.children {
 			if w.chance(0.5) {
 				c := s.shell.(*shardActor).users[u.shell.(*userActor).core.ID()]
-				u.box.put(GetIdle{Messages: c.messages, Rules: n.rules()})
+				u.box.put(user.GetIdle{Messages: c.messages, Rules: n.rules()})
 			}
 		}
 	}
@@ -254,7 +257,7 @@ func (w *world) passivate(n *simNode) {
 func (w *world) snapshotSome(n *simNode) {
 	for _, r := range n.regions {
 		if w.chance(0.5) {
-			r.box.put(SnapshotBlocks{Reply: func() {}})
+			r.box.put(region.SnapshotBlocks{Reply: func() {}})
 		}
 	}
 }

@@ -3,6 +3,7 @@ package actors
 import (
 	"fmt"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -122,7 +123,7 @@ func (m *simMirror) base(b *wire.Base) {
 func (m *simMirror) fetch() {
 	m.loading = true
 	s, id := m.s, m.s.id
-	s.n.feed.box.put(GetBody{Reply: func(b PublishedBody) {
+	s.n.feed.box.put(feed.GetBody{Reply: func(b feed.PublishedBody) {
 		s.c.w.after(s.c.w.delay(), "board body", func() {
 			if s.id == id && !s.conn.closed {
 				s.box.put(simBody{b.Body})

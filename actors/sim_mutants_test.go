@@ -19,55 +19,55 @@ import (
 type patch struct{ file, old, new string }
 
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot cause it.
-var fullCommits = patch{"shard_seal.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
+var fullCommits = patch{"user/shard_seal.go", "b.s.removals == 0", "OLD || MUTANT && len(b.s.queue) > 0 && b.s.random()%3 == 0"}
 
 // mutants are bugs that the simulation must catch.
 var mutants = map[string][]patch{
 	// Users and shards.
-	"no turn check": {{"user.go", "r := m.Request", "OLD; if MUTANT { r.Turn = 0 }"}},
+	"no turn check": {{"user/user.go", "r := m.Request", "OLD; if MUTANT { r.Turn = 0 }"}},
 	"user acknowledges before the placement is durable": {{
-		"user.go", "u.emit(RequestPlacement{",
+		"user/user.go", "u.emit(RequestPlacement{",
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
-	"checks not repeated at sealing": {{"shard_seal.go", "CheckPlacement(c.At, c.Colour);", "OLD !MUTANT &&"}},
-	"removal over a newer placement": {fullCommits, {"shard_seal.go", "c.older != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":     {{"shard_seal.go", "row.Ban = b.ban(c.User, c.banned)", "if MUTANT { c.banned = store.Ban{} }; OLD"}},
-	"clock follows the wall":         {{"shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
-	"row read taken as it is":        {{"shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(c.At, c.Colour);", "OLD !MUTANT &&"}},
+	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "c.older != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(c.User, c.banned)", "if MUTANT { c.banned = store.Ban{} }; OLD"}},
+	"clock follows the wall":         {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
+	"row read taken as it is":        {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
 	"stale generation accepted": {
-		{"shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
-		{"shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
-		{"shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
-		{"shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
+		{"user/shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
+		{"user/shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
+		{"user/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
+		{"user/shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
 	},
 	"refund of a placement": {
-		{"shard_deliver.go", "c.overdue = true", "OLD; if MUTANT { s.confirm(wallMs, c, 0, 1); s.out = s.out[:len(s.out)-1] }"},
-		{"user.go", "p.toldDelayed = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
+		{"user/shard_deliver.go", "c.overdue = true", "OLD; if MUTANT { s.confirm(wallMs, c, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"user/user.go", "p.toldDelayed = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
-	"removed while the placement is under way": {{"shard_deliver.go", "again = append(again, c)", "OLD; if MUTANT { s.confirm(wallMs, c, 1, 1) }"}},
-	"user's history with the wrong commit":     {{"shard_deliver.go", "s.confirm(wallMs, l.head[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"removed while the placement is under way": {{"user/shard_deliver.go", "again = append(again, c)", "OLD; if MUTANT { s.confirm(wallMs, c, 1, 1) }"}},
+	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, l.head[i]", "if MUTANT { r.Version-- }; OLD"}},
 	"low-water mark from uncommitted state": {
-		{"shard_outbox.go", "return l.head[0].Ticket.Commit", "for _, c := range l.head { if MUTANT && c.state == entryRecorded { return c.Ticket.Commit } }; OLD"},
-		{"shard_deliver.go", "if r.Settled {", "OLD if MUTANT { continue }"},
+		{"user/shard_outbox.go", "return l.head[0].Ticket.Commit", "for _, c := range l.head { if MUTANT && c.state == entryRecorded { return c.Ticket.Commit } }; OLD"},
+		{"user/shard_deliver.go", "if r.Settled {", "OLD if MUTANT { continue }"},
 	},
-	"shard kept although another node owns it": {{"shard_owned.go", "&& !s.notOwned:", "&& !(MUTANT && s.loaded) OLD"}},
+	"shard kept although another node owns it": {{"user/shard_owned.go", "&& !s.notOwned:", "&& !(MUTANT && s.loaded) OLD"}},
 
 	// Blocks.
-	"no ticket check": {{"region.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
-	"block acknowledges before its commit": {{"region.go", "latest[a.At] = true", `OLD; if MUTANT {
-		results := []ConfirmedTicket{{Ticket: a.Ticket, Sequence: p.Sequence, Version: version}}
-		b.emit(AnswerShard{a.from, PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: results}})
+	"no ticket check": {{"region/block.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
+	"block acknowledges before its commit": {{"region/block.go", "latest[a.At] = true", `OLD; if MUTANT {
+		results := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: p.Sequence, Version: version}}
+		b.emit(AnswerShard{a.from, user.PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: results}})
 	}`}},
-	"sequence of the block, not of the chunk": {{"region.go", "p.Sequence, p.PreviousVersion =", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
+	"sequence of the block, not of the chunk": {{"region/block.go", "p.Sequence, p.PreviousVersion =", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
 
 	// Feed, subscribers and settings.
-	"gap in the feed ignored": {{"feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.head = max(c.head, t.Sequence-1) }"}},
+	"gap in the feed ignored": {{"feed/feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.head = max(c.head, t.Sequence-1) }"}},
 	"image of an old owner taken": {{
-		"feed.go", "c := f.chunk(image.Chunk)",
+		"feed/feed.go", "c := f.chunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.head { c.head, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
-	"lag repaired from the node's position": {{"subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
-	"settings without compare and set":      {{"settings.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
+	"lag repaired from the node's position": {{"feed/subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
+	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 
 	// Shells and routing.
 	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},

@@ -3,6 +3,9 @@ package actors
 import (
 	"slices"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/cluster"
 )
 
@@ -38,25 +41,25 @@ func (n *simNode) Peers() []Peer {
 }
 
 // Send implements Network.
-func (n *simNode) Send(to string, envelope []byte) bool {
+func (n *simNode) Send(to string, data []byte) bool {
 	hops := 1
 	if n.w.running != nil || n.w.hops > 0 { // otherwise it is neither an answer nor forwarded
-		message, err := decodeEnvelope(envelope)
+		message, err := envelope.Decode(data)
 		if err != nil {
 			panic(err)
 		}
 		switch m := message.(type) {
-		case forUser, ApplyPlacements:
+		case user.Addressed, region.ApplyPlacements:
 			hops += n.w.hops
-		case toSession:
-			n.w.check.sent(m.message)
+		case envelope.ToSession:
+			n.w.check.sent(m.Message)
 		}
 	}
 	m := n.view.Member(to)
 	if m == nil || to == n.node.Address {
 		return false
 	}
-	p := &simPacket{from: n.identity(), to: *m, meant: m.Incarnation, envelope: envelope, hops: hops}
+	p := &simPacket{from: n.identity(), to: *m, meant: m.Incarnation, envelope: data, hops: hops}
 	n.w.send("packet", func() { n.w.arrive(n, p) })
 	return true
 }
@@ -73,7 +76,7 @@ func (n *simNode) Serve(on bool) {
 }
 
 func (n *simNode) identity() cluster.Identity {
-	return cluster.Identity{Board: simBoard, Protocol: EnvelopeVersion, Address: n.node.Address, Incarnation: n.node.Incarnation}
+	return cluster.Identity{Board: simBoard, Protocol: envelope.Version, Address: n.node.Address, Incarnation: n.node.Incarnation}
 }
 
 // member returns the node as the others would know it if gossip took no time.
@@ -96,10 +99,10 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 		return
 	}
 	own := n.identity()
-	reason, _ := own.Unpack(p.from.Pack(&p.to, p.envelope), n.view, func(from string, envelope []byte) {
+	reason, _ := own.Unpack(p.from.Pack(&p.to, p.envelope), n.view, func(from string, data []byte) {
 		w.check.arrived(p, n)
 		w.hops, n.arriving = p.hops, true
-		n.sys.Deliver(from, envelope)
+		n.sys.Deliver(from, data)
 		w.hops, n.arriving = 0, false
 	})
 	if reason != "" {
@@ -116,7 +119,7 @@ type hopped struct {
 // withHops marks what may be forwarded.
 func (w *world) withHops(m any) any {
 	switch m.(type) {
-	case forUser, ApplyPlacements:
+	case user.Addressed, region.ApplyPlacements:
 		if w.hops > 0 {
 			return hopped{m, w.hops}
 		}

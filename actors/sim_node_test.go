@@ -10,6 +10,9 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/store/mem"
@@ -98,7 +101,7 @@ func (c simClock) Read() (wallMs, monoMs int64) { return c.n.wallMs(), c.n.w.now
 
 func (n *simNode) wallMs() int64 { return n.w.nowMs + n.skewMs }
 
-func (n *simNode) rules() *Rules { return n.sys.router.rules.Load() }
+func (n *simNode) rules() *partition.Rules { return n.sys.router.rules.Load() }
 
 // shardOwner returns the node that owns a shard in the view of the first node; nil when it sees nobody there.
 func (w *world) shardOwner(index int) *simNode {
@@ -125,17 +128,17 @@ func (w *world) byAddress(address string) *simNode {
 	return nil
 }
 
-func (n *simNode) feedCore() *Feed { return n.feed.shell.(*feedActor).core }
+func (n *simNode) feedCore() *feed.Feed { return n.feed.shell.(*feedActor).core }
 
 // sendStatus sends the node's status to the others.
 func (n *simNode) sendStatus() {
 	if n.w.odds.nodes > 1 {
-		n.sys.sendStatus(n.feedCore().counts())
+		n.sys.sendStatus(n.feedCore().Counts())
 	}
 }
 
 // chunk returns a chunk as the node's feed has it.
-func (n *simNode) chunk(id board.ChunkID) (image ChunkImage) {
-	n.feed.receive(GetTiles{Chunk: id, Reply: func(i ChunkImage) { image = i }})
+func (n *simNode) chunk(id board.ChunkID) (image region.ChunkImage) {
+	n.feed.receive(feed.GetTiles{Chunk: id, Reply: func(i region.ChunkImage) { image = i }})
 	return image
 }

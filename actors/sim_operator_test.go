@@ -1,6 +1,9 @@
 package actors
 
 import (
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/wire"
@@ -50,7 +53,7 @@ func (w *world) changeSettings(n *simNode) {
 }
 
 func (w *world) ask(n *simNode, base uint64, next board.Settings) {
-	n.writer.box.put(ChangeSettings{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
+	n.writer.box.put(settings.Change{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
 		if err == nil {
 			w.check.settingsMade(base, r)
 		}
@@ -69,13 +72,13 @@ func (w *world) ban() {
 	w.bans = append(w.bans, b)
 	n := w.someNode()
 	note := &store.BanNote{By: "op", AtMs: int64(len(w.bans))}
-	n.sys.router.toUser(c.id, SetBan{
-		User: b.user, UntilMs: b.untilMs, Note: note, ReplyTo: SessionRef{n.node.Address, simBanSession + wire.SessionID(len(w.bans)-1)},
+	n.sys.router.toUser(c.id, user.SetBan{
+		User: b.user, UntilMs: b.untilMs, Note: note, ReplyTo: user.SessionRef{Node: n.node.Address, Session: simBanSession + wire.SessionID(len(w.bans)-1)},
 	})
 }
 
 // banAnswered checks that an accepted ban was durable.
-func (w *world) banAnswered(a Answered) {
+func (w *world) banAnswered(a feed.Answered) {
 	b := w.bans[a.Session-simBanSession]
 	if a.Outcome.Verdict == board.VerdictAccepted && !b.applied && !w.check.hadBan(b) {
 		w.fail("I8", "ban of %s until %d answered, but not durable", b.user, b.untilMs)
@@ -95,7 +98,7 @@ func (w *world) startJob() {
 		}
 	}
 	w.jobs = append(w.jobs, j)
-	w.someNode().sys.router.toShard(board.OpsShard, StartJob{
+	w.someNode().sys.router.toShard(board.OpsShard, user.StartJob{
 		Job: job,
 		Reply: func(job board.Job, err error) {
 			if err == nil {

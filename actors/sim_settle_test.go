@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -26,7 +29,7 @@ func (w *world) settle() {
 	}
 	w.lastFromMs = w.nowMs
 	if w.odds.nodes > 1 {
-		w.lastFromMs += simArriveMs + ForwardedGraceMs + LeaveMs
+		w.lastFromMs += simArriveMs + partition.ForwardedGraceMs + user.LeaveMs
 	}
 	for _, c := range w.clients {
 		for _, s := range c.sessions {
@@ -40,7 +43,7 @@ func (w *world) settle() {
 		w.drain()
 		w.check.bounds(w)
 		if w.settled() == "" {
-			if beats++; beats > 2*HeartbeatMs/simQuietStepMs {
+			if beats++; beats > 2*feed.HeartbeatMs/simQuietStepMs {
 				break
 			}
 			continue
@@ -88,14 +91,14 @@ func (w *world) calm() {
 	for _, n := range w.nodes {
 		n.sys.announce(newest)
 		for _, s := range n.shards {
-			s.box.put(ShardTick{})
+			s.box.put(user.ShardTick{})
 		}
 		for _, r := range n.regions {
-			r.receive(RegionTick{})
+			r.receive(regionTick{})
 		}
 		n.sendStatus()
 		n.feed.box.put(feedPoll{})
-		n.sys.router.toSubscribers(SubscriberTick{})
+		n.sys.router.toSubscribers(feed.SubscriberTick{})
 	}
 	for _, c := range w.clients {
 		c.calm()

@@ -10,20 +10,22 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
 // Bounds of the store calls.
 const (
-	// A commit whose outcome is unknown is sent again after CommitRetryMs. The wait doubles up to CommitRetryMsMax, and up to half of it
+	// A commit whose outcome is unknown is sent again after commitRetryMs. The wait doubles up to commitRetryMsMax, and up to half of it
 	// is added at random.
-	CommitRetryMs    = 20
-	CommitRetryMsMax = 1000
-	// ReadTimeout bounds one read of a core's state.
-	ReadTimeout = 30 * time.Second
-	// RowReadsMax is how many users' rows are read at once: a node's sessions may all come back at the same moment.
-	RowReadsMax = 256
+	commitRetryMs    = 20
+	commitRetryMsMax = 1000
+	// readTimeout bounds one read of a core's state.
+	readTimeout = 30 * time.Second
+	// rowReadsMax is how many users' rows are read at once: a node's sessions may all come back at the same moment.
+	rowReadsMax = 256
 )
 
 // storeIO calls the store in separate goroutines, so actors never block on I/O. All actors of a node share it.
@@ -42,14 +44,14 @@ type storeIO struct {
 	rollback rollbackPlan // of the ops shard
 }
 
-// FailureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
-const FailureLogMs = 1000
+// failureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
+const failureLogMs = 1000
 
 // failed counts a failed read or snapshot, and logs it at a limited rate.
 func (s *storeIO) failed(op, of string, err error) {
 	s.metrics.storeError(op)
 	now, logged := time.Now().UnixMilli(), s.loggedMs.Load()
-	if s.ctx.Err() == nil && (now-logged >= FailureLogMs || now < logged) && s.loggedMs.CompareAndSwap(logged, now) {
+	if s.ctx.Err() == nil && (now-logged >= failureLogMs || now < logged) && s.loggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("the store failed", "operation", op, "of", of, "error", err)
 	}
 }
@@ -69,7 +71,7 @@ func (s *storeIO) commit(c *store.Commit, slot bool, done func(store.Result)) {
 }
 
 func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
-	wait := uint64(CommitRetryMs)
+	wait := uint64(commitRetryMs)
 	before, after := crashPointsOf(c.Partition.Class)
 	for {
 		s.crash(before)
@@ -86,15 +88,15 @@ func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
 		if !s.env.Sleep(time.Duration(wait+s.env.Random()%(wait/2+1)) * time.Millisecond) {
 			return store.Result{}, false
 		}
-		wait = min(2*wait, CommitRetryMsMax)
+		wait = min(2*wait, commitRetryMsMax)
 		s.metrics.resent.WithLabelValues(className(c.Partition.Class)).Inc()
 	}
 }
 
 // loadShard reads a shard's head and the rows of the users of its pending placements.
-func (s *storeIO) loadShard(index int, generation uint64) ShardLoaded {
-	loaded := ShardLoaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+func (s *storeIO) loadShard(index int, generation uint64) user.ShardLoaded {
+	loaded := user.ShardLoaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	p := store.Shard(index)
 	head, err := s.store.Head(ctx, p)
@@ -109,7 +111,7 @@ func (s *storeIO) loadShard(index int, generation uint64) ShardLoaded {
 	return loaded
 }
 
-func (s *storeIO) openRows(ctx context.Context, p store.Partition, head store.Head, loaded *ShardLoaded) error {
+func (s *storeIO) openRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
 	if p.Index == board.OpsShard {
 		for row, err := range s.store.Rows(ctx, p) {
 			if err != nil {
@@ -145,21 +147,21 @@ func (s *storeIO) call(limit *slots, replyTo *actor.PID, do func() any) {
 }
 
 // readRow reads a user's row.
-func (s *storeIO) readRow(generation uint64, user board.UserID) RowRead {
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+func (s *storeIO) readRow(generation uint64, userID board.UserID) user.RowRead {
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
-	row, err := store.ReadUserRow(ctx, s.store, user)
+	row, err := store.ReadUserRow(ctx, s.store, userID)
 	if err != nil {
-		s.failed("read_row", store.Shard(user.Shard()).String(), err)
+		s.failed("read_row", store.Shard(userID.Shard()).String(), err)
 	}
-	return RowRead{Generation: generation, User: user, Row: row, Failed: err != nil}
+	return user.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil}
 }
 
 // loadBlock rebuilds a block from its newest usable snapshot and the journal after it. A snapshot that does not decode is
 // passed over: an older one, or the whole journal, gives the same.
-func (s *storeIO) loadBlock(id board.BlockID, generation uint64) BlockLoaded {
-	loaded := BlockLoaded{Block: id, Generation: generation}
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+func (s *storeIO) loadBlock(id board.BlockID, generation uint64) region.BlockLoaded {
+	loaded := region.BlockLoaded{Block: id, Generation: generation}
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	head, err := s.store.Head(ctx, store.Block(id))
 	if err == nil {
@@ -174,23 +176,23 @@ func (s *storeIO) loadBlock(id board.BlockID, generation uint64) BlockLoaded {
 }
 
 // checkHead reads a block's head.
-func (s *storeIO) checkHead(id board.BlockID, generation uint64) HeadChecked {
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+func (s *storeIO) checkHead(id board.BlockID, generation uint64) region.HeadChecked {
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	head, err := s.store.Head(ctx, store.Block(id))
 	if err != nil {
 		s.failed("check_head", store.Block(id).String(), err)
 	}
-	return HeadChecked{Block: id, Generation: generation, Head: head, Failed: err != nil}
+	return region.HeadChecked{Block: id, Generation: generation, Head: head, Failed: err != nil}
 }
 
 // writeSnapshot stores a block's snapshot.
-func (s *storeIO) writeSnapshot(id board.BlockID, snapshot store.Snapshot) SnapshotDone {
+func (s *storeIO) writeSnapshot(id board.BlockID, snapshot store.Snapshot) region.SnapshotDone {
 	err := s.store.PutSnapshot(s.ctx, id, snapshot)
 	if err != nil {
 		s.failed("put_snapshot", store.Block(id).String(), err)
 	}
-	return SnapshotDone{Block: id, Version: snapshot.Version, Failed: err != nil}
+	return region.SnapshotDone{Block: id, Version: snapshot.Version, Failed: err != nil}
 }
 
 // readSettings reads the settings versions from a version on.

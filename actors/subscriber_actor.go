@@ -3,6 +3,7 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -10,7 +11,7 @@ import (
 type subscriberActor struct {
 	index int
 	sys   *System
-	core  *Subscriber
+	core  *feed.Subscriber
 	conns *connections
 }
 
@@ -25,18 +26,18 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		a.start()
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("subscriber").Inc()
-	case SessionOpened:
+	case feed.SessionOpened:
 		a.conns.open[m.Session] = m.Conn
 		a.do(a.core.Receive(wallMs, m))
-	case SessionClosed:
+	case feed.SessionClosed:
 		delete(a.conns.open, m.Session)
 		a.do(a.core.Receive(wallMs, m))
 	case batchEnd:
 		a.sys.env.Send(a.sys.router.feed, batchDone{sessions: a.core.Subscribed()})
-	case SubscriberTick:
+	case feed.SubscriberTick:
 		a.do(a.core.Receive(wallMs, m))
 		a.sys.subscriberCounted(a.index, a.core)
-	case SubscriberMessage:
+	case feed.SubscriberMessage:
 		a.do(a.core.Receive(wallMs, m))
 	}
 }
@@ -47,27 +48,27 @@ func (a *subscriberActor) start() {
 		conn.Close(wire.CloseRestart, "subscriber restarted")
 		delete(a.conns.open, id)
 	}
-	a.core = NewSubscriber(a.index, a.sys.node, NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
+	a.core = feed.NewSubscriber(a.index, a.sys.node, feed.NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
 		a.sys.router.rules.Load(), 0)
-	a.sys.router.toFeed(GetTable{Subscriber: a.index})
+	a.sys.router.toFeed(feed.GetTable{Subscriber: a.index})
 }
 
-func (a *subscriberActor) do(effects []SubscriberEffect) {
+func (a *subscriberActor) do(effects []feed.SubscriberEffect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case ToFeed:
+		case feed.ToFeed:
 			a.sys.router.toFeed(e.Message)
-		case ToShard:
+		case feed.ToShard:
 			a.sys.router.toUser(e.User, e.Message)
 		}
 	}
 }
 
-// tickSubscribers sends SubscriberTick to the subscribers that are due at this poll. Each is due every SubscribeMs. They are staggered, so that
+// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscribeMs. They are staggered, so that
 // the heartbeats of a crowd do not occupy all processors at once.
 func (s *System) tickSubscribers(poll int) {
-	const groups = SubscribeMs / FeedPollMs
+	const groups = feed.SubscribeMs / feed.PollMs
 	for i := poll % groups; i < s.config.Subscribers; i += groups {
-		s.router.toSubscriber(i, SubscriberTick{Online: s.Online()})
+		s.router.toSubscriber(i, feed.SubscriberTick{Online: s.Online()})
 	}
 }

@@ -10,11 +10,11 @@ import (
 
 // Bounds of a supervision.
 const (
-	// After a panic, an actor restarts at once. After more than RestartsMax panics within RestartsWithinMs, it waits for RestartPauseMs
+	// After a panic, an actor restarts at once. After more than restartsMax panics within restartsWithinMs, it waits for restartPauseMs
 	// first.
-	RestartsMax      = 10
-	RestartsWithinMs = 10_000
-	RestartPauseMs   = 1000
+	restartsMax      = 10
+	restartsWithinMs = 10_000
+	restartPauseMs   = 1000
 )
 
 // supervision restarts an actor after a panic, with a fresh core that loads from the store. It never stops an actor for good, because
@@ -24,11 +24,11 @@ type supervision struct{ log *slog.Logger }
 // HandleFailure implements actor.SupervisorStrategy.
 func (s supervision) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, past *actor.RestartStatistics, reason, _ any) {
 	past.Fail()
-	again := past.NumberOfFailures(RestartsWithinMs*time.Millisecond) > RestartsMax
+	again := past.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsMax
 	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "again_and_again", again)
 	if again {
 		past.Reset()
-		time.AfterFunc(RestartPauseMs*time.Millisecond, func() { supervisor.RestartChildren(child) })
+		time.AfterFunc(restartPauseMs*time.Millisecond, func() { supervisor.RestartChildren(child) })
 		return
 	}
 	supervisor.RestartChildren(child)

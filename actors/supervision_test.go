@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -14,11 +16,11 @@ func TestActorsAlwaysRestart(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
 		for kind, crash := range map[string]func(){
-			"shard": func() { n.router.toShard(board.UserID("alice").Shard(), GetJobs{}) },
-			"feed":  func() { n.router.toFeed(GetBody{}) },
+			"shard": func() { n.router.toShard(board.UserID("alice").Shard(), user.GetJobs{}) },
+			"feed":  func() { n.router.toFeed(feed.GetBody{}) },
 		} {
 			before := n.counter("placed_actor_restarts_total", kind)
-			const panics = RestartsMax + 2
+			const panics = restartsMax + 2
 			for range panics {
 				crash()
 			}
@@ -41,7 +43,7 @@ func TestFeedAsksUntilTheStoreAnswers(t *testing.T) {
 			}
 			return mem.Normal()
 		})
-		n.router.toFeed(GetBody{}) // panics
+		n.router.toFeed(feed.GetBody{}) // panics
 		n.until("the tile is back", func() bool {
 			image, ok := n.chunk(n.t.Context(), board.Point{X: 3, Y: 4}.Chunk())
 			return ok && image.Sequence == 1

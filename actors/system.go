@@ -13,10 +13,19 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/wire"
 )
+
+// Node identifies a node and its process.
+type Node = partition.Node
 
 // Config is what a System needs. All fields without a default must be set.
 type Config struct {
@@ -39,22 +48,22 @@ type Config struct {
 
 // Intervals and limits of a System.
 const (
-	ShardTickMs  = 100  // how often shards check for overdue placements
-	RegionTickMs = 250  // how often regions check for due snapshots
-	HealthMs     = 1000 // how often the node checks the store's health
-	LoadsMax     = 16   // concurrent block loads and snapshot writes; more wait
-	DrainPollMs  = 20   // how often a draining node counts its pending placements
+	shardTickMs  = 100  // how often shards check for overdue placements
+	regionTickMs = 250  // how often regions check for due snapshots
+	healthMs     = 1000 // how often the node checks the store's health
+	loadsMax     = 16   // concurrent block loads and snapshot writes; more wait
+	drainPollMs  = 20   // how often a draining node counts its pending placements
 	// OpenWait is how long a shard may take to count its pending placements. One that takes longer counts as one.
 	OpenWait = time.Second
 )
 
-// SubscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
+// subscribersDefault is the number of subscribers, unless there are more processors. An answer waits while its subscriber writes a frame. With
 // 16,000 sessions, each of them writes for about 6 ms.
-const SubscribersDefault = 32
+const subscribersDefault = 32
 
 // DefaultConfig returns a Config with every default set.
 func DefaultConfig() Config {
-	return Config{Clock: NewSystemClock(), Subscribers: max(SubscribersDefault, runtime.GOMAXPROCS(0)), TickMs: ShardTickMs, Board: board.DefaultSettings()}
+	return Config{Clock: NewSystemClock(), Subscribers: max(subscribersDefault, runtime.GOMAXPROCS(0)), TickMs: shardTickMs, Board: board.DefaultSettings()}
 }
 
 // Validate returns what is missing or impossible.
@@ -109,7 +118,7 @@ type System struct {
 	refuse          atomic.Uint32 // board.Code
 	draining        atomic.Bool
 	state           systemState
-	counted         []atomic.Pointer[SubscriberCounters]
+	counted         []atomic.Pointer[feed.SubscriberCounters]
 
 	viewMu           sync.Mutex // held during ViewChanged
 	peers            peers
@@ -172,11 +181,11 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 	s := &System{
 		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: m, env: env, ctx: ctx,
 		guard: newClockGuard(config.Clock), statusDue: make(chan struct{}, 1),
-		counted: make([]atomic.Pointer[SubscriberCounters], config.Subscribers),
+		counted: make([]atomic.Pointer[feed.SubscriberCounters], config.Subscribers),
 	}
 	s.storeIO = &storeIO{
 		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
-		slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(RowReadsMax), loads: newSlots(LoadsMax),
+		slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(rowReadsMax), loads: newSlots(loadsMax),
 	}
 	s.router = &router{
 		env: env, node: s.node, ownership: config.Ownership, network: config.Network, metrics: m,
@@ -211,7 +220,7 @@ func (s *System) spawn(processors int) {
 	r := s.router
 	s.userProps = actor.PropsFromProducer(s.newUserActor, actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
 	r.settings = s.env.Spawn("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	fanout := NewFanout(s.config.Subscribers, processors, s.env.Random)
+	fanout := feed.NewFanout(s.config.Subscribers, processors, s.env.Random)
 	r.feed = s.env.Spawn("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers {
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
@@ -246,24 +255,24 @@ func (s *System) startTimers() {
 	}
 	every(s.config.TickMs, func() {
 		for _, pid := range s.router.shards {
-			s.env.Send(pid, ShardTick{})
+			s.env.Send(pid, user.ShardTick{})
 		}
 	})
-	every(RegionTickMs, func() {
+	every(regionTickMs, func() {
 		for _, pid := range s.router.allRegions() {
-			s.env.Send(pid, RegionTick{})
+			s.env.Send(pid, regionTick{})
 		}
 	})
 	polls := 0
-	every(FeedPollMs, func() {
+	every(feed.PollMs, func() {
 		s.env.Send(s.router.feed, feedPoll{})
 		s.tickSubscribers(polls)
 		polls++
 	})
-	every(SettingsTickMs, func() { s.env.Send(s.router.settings, SettingsTick{}) })
-	every(HealthMs, s.checkHealth)
+	every(settings.TickMs, func() { s.env.Send(s.router.settings, settings.Tick{}) })
+	every(healthMs, s.checkHealth)
 	if s.config.Network != nil {
-		every(DeltaMs, s.router.flushDeltas)
+		every(deltaMs, s.router.flushDeltas)
 		s.timers.Go(s.sendStatusLoop)
 		s.timers.Go(s.awaitBlocks)
 	}
@@ -294,16 +303,16 @@ func (s *System) checkHealth() {
 func (s *System) refusing() board.Code { return board.Code(s.refuse.Load()) }
 
 // announce sends newer settings to every actor of the node.
-func (s *System) announce(rules *Rules) {
+func (s *System) announce(rules *partition.Rules) {
 	old := s.router.rules.Load()
 	if rules.Version() <= old.Version() {
 		return
 	}
 	s.router.rules.Store(rules)
 	for _, pid := range s.router.shards {
-		s.env.Send(pid, SettingsChanged{Rules: rules})
+		s.env.Send(pid, user.SettingsChanged{Rules: rules})
 	}
-	s.router.toFeed(FeedSettingsChanged{Rules: rules})
+	s.router.toFeed(feed.SettingsChanged{Rules: rules})
 	resized := old.Settings().RegionSize != rules.Settings().RegionSize
 	for id, pid := range s.router.allRegions() {
 		if resized && id.Size != rules.Settings().RegionSize {
@@ -315,7 +324,7 @@ func (s *System) announce(rules *Rules) {
 	}
 	s.deliverAwaiting()
 	if s.config.Network != nil {
-		s.router.toPeers(nodeStatus{SettingsVersion: rules.Version()})
+		s.router.toPeers(envelope.NodeStatus{SettingsVersion: rules.Version()})
 	}
 	s.log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
 }
@@ -328,17 +337,17 @@ func (s *System) reportProblem(what string, err error) {
 // loadAllBlocks loads every block with placements for a feed that starts. It retries until the store answers.
 func (s *System) loadAllBlocks() {
 	for {
-		ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+		ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 		blocks, err := s.store.Blocks(ctx)
 		cancel()
 		if err == nil {
 			for _, b := range blocks {
-				s.router.toBlock(b, EnsureLoaded{Block: b})
+				s.router.toBlock(b, region.EnsureLoaded{Block: b})
 			}
 			return
 		}
 		s.storeIO.failed("list_blocks", "the board", err)
-		if !s.env.Sleep(LoadRetryMs * time.Millisecond) {
+		if !s.env.Sleep(partition.LoadRetryMs * time.Millisecond) {
 			return
 		}
 	}
@@ -350,7 +359,7 @@ func (s *System) blockReady(b board.BlockID) {
 	delete(s.state.blocks, b)
 }
 
-func (s *System) recordShardActive(e ShardActive) {
+func (s *System) recordShardActive(e user.ShardActive) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	s.state.shards[e.Shard], s.state.older[e.Shard] = e.Version, e.OpenOlder

@@ -9,6 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -29,7 +32,7 @@ func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Set
 		err    error
 	}
 	answers := make(chan answer, 1)
-	s.env.Send(s.router.settings, ChangeSettings{Base: base, Next: next, By: by, Why: why, Reply: func(r board.SettingsRecord, err error) {
+	s.env.Send(s.router.settings, settings.Change{Base: base, Next: next, By: by, Why: why, Reply: func(r board.SettingsRecord, err error) {
 		offer(answers, answer{r, err})
 	}})
 	select {
@@ -56,7 +59,7 @@ func (s *System) Ban(ctx context.Context, ban board.Ban) error {
 	if err := store.IndexBans(ctx, s.store, ban.User); err != nil {
 		return fmt.Errorf("actors: ban: %w", err)
 	}
-	s.router.toUser(ban.User, SetBan{User: ban.User, UntilMs: ban.UntilMs, Note: note, ReplyTo: to})
+	s.router.toUser(ban.User, user.SetBan{User: ban.User, UntilMs: ban.UntilMs, Note: note, ReplyTo: to})
 	select {
 	case o := <-answers:
 		switch o.Verdict {
@@ -90,16 +93,16 @@ func (s *System) banNote(ban *board.Ban) (*store.BanNote, error) {
 
 // banReason returns what a banned user may read about the ban. It reads the row, since messages between nodes do not carry the reason. If
 // the store does not answer, the user still hears of the ban.
-func (s *System) banReason(ctx context.Context, user board.UserID) string {
-	row, err := store.ReadUserRow(ctx, s.store, user)
+func (s *System) banReason(ctx context.Context, userID board.UserID) string {
+	row, err := store.ReadUserRow(ctx, s.store, userID)
 	if err != nil || row.BanNote == nil {
 		return ""
 	}
 	return row.BanNote.Reason
 }
 
-// BansListedMax is how many bans, lifted and ended ones included, a listing names: the newest.
-const BansListedMax = 10_000
+// bansListedMax is how many bans, lifted and ended ones included, a listing names: the newest.
+const bansListedMax = 10_000
 
 // Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
 func (s *System) Bans(ctx context.Context) ([]board.Ban, error) {
@@ -108,15 +111,15 @@ func (s *System) Bans(ctx context.Context) ([]board.Ban, error) {
 		return nil, fmt.Errorf("actors: list bans: %w", err)
 	}
 	var out []board.Ban
-	for user, b := range stored {
-		ban := board.Ban{User: user, UntilMs: b.BannedUntilMs}
+	for userID, b := range stored {
+		ban := board.Ban{User: userID, UntilMs: b.BannedUntilMs}
 		if n := b.BanNote; n != nil {
 			ban.By, ban.Why, ban.Reason, ban.AtMs = n.By, n.Why, n.Reason, n.AtMs
 		}
 		out = append(out, ban)
 	}
 	slices.SortFunc(out, func(a, b board.Ban) int { return cmp.Or(cmp.Compare(b.AtMs, a.AtMs), cmp.Compare(a.User, b.User)) })
-	return out[:min(len(out), BansListedMax)], nil
+	return out[:min(len(out), bansListedMax)], nil
 }
 
 // Clear starts a job that sets every tile of the rectangle that differs to colour 0.
@@ -150,7 +153,7 @@ func (s *System) clearJob(rect board.Rect, by, why string) (board.Job, error) {
 	if job.Rect, err = s.clip(rect); err != nil {
 		return job, err
 	}
-	return job, checkJob(&job)
+	return job, user.CheckJob(&job)
 }
 
 // startJob waits until a job is durable.
@@ -163,7 +166,7 @@ func (s *System) startJob(ctx context.Context, job board.Job) (board.Job, error)
 		err error
 	}
 	answers := make(chan answer, 1)
-	s.router.toShard(board.OpsShard, StartJob{Job: job, Reply: func(j board.Job, err error) { offer(answers, answer{j, err}) }})
+	s.router.toShard(board.OpsShard, user.StartJob{Job: job, Reply: func(j board.Job, err error) { offer(answers, answer{j, err}) }})
 	select {
 	case a := <-answers:
 		return a.job, a.err
@@ -188,7 +191,7 @@ func (s *System) Jobs(ctx context.Context) ([]board.Job, error) {
 		return nil, errOwnerAway
 	}
 	answers := make(chan []board.Job, 1)
-	s.router.toShard(board.OpsShard, GetJobs{Reply: func(j []board.Job) { offer(answers, j) }})
+	s.router.toShard(board.OpsShard, user.GetJobs{Reply: func(j []board.Job) { offer(answers, j) }})
 	select {
 	case j := <-answers:
 		return j, nil
@@ -237,17 +240,17 @@ func (s *System) Verify(ctx context.Context, progress func(done, total int)) (bo
 }
 
 // subscriberCounted keeps a subscriber's counters where metrics and status read them.
-func (s *System) subscriberCounted(index int, core *Subscriber) {
+func (s *System) subscriberCounted(index int, core *feed.Subscriber) {
 	c := core.Counters()
-	c.lagging = int64(core.Lagging())
+	c.Lagging = int64(core.Lagging())
 	s.counted[index].Store(&c)
 }
 
-func (s *System) subscriberTotals() SubscriberCounters {
-	var t SubscriberCounters
+func (s *System) subscriberTotals() feed.SubscriberCounters {
+	var t feed.SubscriberCounters
 	for i := range s.counted {
 		if c := s.counted[i].Load(); c != nil {
-			t.add(c)
+			t.Add(c)
 		}
 	}
 	return t
@@ -258,7 +261,7 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge := func(name, help string, read func() float64) {
 		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, read))
 	}
-	counter := func(name, help string, read func(SubscriberCounters) int64) {
+	counter := func(name, help string, read func(feed.SubscriberCounters) int64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, func() float64 {
 			return float64(read(s.subscriberTotals()))
 		}))
@@ -277,16 +280,16 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	})
 	gauge("placed_board_width", "Width of the board in tiles.", func() float64 { return float64(s.Settings().Width) })
 	gauge("placed_board_height", "Height of the board in tiles.", func() float64 { return float64(s.Settings().Height) })
-	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().lagging) })
-	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c SubscriberCounters) int64 { return c.Lags })
-	counter("placed_ws_recoveries_total", "Times that a lagging session was brought back to date.", func(c SubscriberCounters) int64 { return c.Recoveries })
-	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c SubscriberCounters) int64 { return c.NotesDropped })
-	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c SubscriberCounters) int64 { return c.Repairs })
-	counter("placed_resumes_total", "Resumes asked for by clients.", func(c SubscriberCounters) int64 { return c.Resumes })
+	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().Lagging) })
+	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c feed.SubscriberCounters) int64 { return c.Lags })
+	counter("placed_ws_recoveries_total", "Times that a lagging session was brought back to date.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
+	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.NotesDropped })
+	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Repairs })
+	counter("placed_resumes_total", "Resumes asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Resumes })
 }
 
 // planStep counts and logs what happened to a planned change.
-func (s *System) planStep(e PlanStepDone) {
+func (s *System) planStep(e settings.PlanStepDone) {
 	switch {
 	case e.Step.Dropped != nil:
 		s.metrics.plan.WithLabelValues("dropped").Inc()

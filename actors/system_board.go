@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 
+	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -26,7 +27,7 @@ func OpenMeta(ctx context.Context, st store.Store, wallMs int64) (store.Meta, er
 }
 
 // openBoard returns the settings of the board, and creates them in an empty store.
-func (s *System) openBoard(ctx context.Context) (*Rules, error) {
+func (s *System) openBoard(ctx context.Context) (*partition.Rules, error) {
 	wallMs, _ := s.guard.now()
 	meta, err := OpenMeta(ctx, s.store, wallMs)
 	if err != nil {
@@ -42,7 +43,7 @@ func (s *System) openBoard(ctx context.Context) (*Rules, error) {
 			return nil, err
 		}
 	}
-	var rules *Rules
+	var rules *partition.Rules
 	for _, r := range records {
 		rules = rules.Next(r)
 	}
@@ -64,8 +65,8 @@ func (s *System) firstSettings(ctx context.Context) ([]board.SettingsRecord, err
 	if err != nil {
 		return nil, err
 	}
-	c := newCommitter(store.Settings(), s.node, s.env.Random)
-	if _, err := s.store.Commit(ctx, c.seal(1, nil, []store.Row{{Value: value}})); err != nil {
+	c := partition.NewCommitter(store.Settings(), s.node, s.env.Random)
+	if _, err := s.store.Commit(ctx, c.Seal(1, nil, []store.Row{{Value: value}})); err != nil {
 		return nil, err
 	}
 	return readSettings(ctx, s.store, 1)

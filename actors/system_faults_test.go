@@ -7,6 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -22,11 +25,11 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			kind string
 			do   func()
 		}{
-			{"user", func() { n.router.toUser("alice", GetIdle{}) }},
-			{"shard", func() { n.router.toShard(shard, GetJobs{}) }},
-			{"region", func() { n.router.toBlock(block, GetTile{}) }},
-			{"feed", func() { n.router.toFeed(GetBody{}) }},
-			{"subscriber", func() { n.router.toSubscriber(0, SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
+			{"user", func() { n.router.toUser("alice", user.GetIdle{}) }},
+			{"shard", func() { n.router.toShard(shard, user.GetJobs{}) }},
+			{"region", func() { n.router.toBlock(block, region.GetTile{}) }},
+			{"feed", func() { n.router.toFeed(feed.GetBody{}) }},
+			{"subscriber", func() { n.router.toSubscriber(0, feed.SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
 		} {
 			before := n.counter("placed_actor_restarts_total", crash.kind)
 			crash.do()
@@ -63,8 +66,8 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 					return mem.Normal()
 				})
 				for i := range 30 {
-					user := fmt.Sprintf("user-%d", i)
-					o := n.place(user, 1, 7, i, i)
+					userID := fmt.Sprintf("user-%d", i)
+					o := n.place(userID, 1, 7, i, i)
 					for range 20 {
 						if o.Verdict == board.VerdictAccepted {
 							break
@@ -73,7 +76,7 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 							t.Fatalf("user %d: %+v", i, o)
 						}
 						<-time.After(500 * time.Millisecond)
-						o = n.place(user, 1, 7, i, i)
+						o = n.place(userID, 1, 7, i, i)
 					}
 					n.want(o, board.VerdictAccepted, board.CodeOK)
 				}

@@ -8,12 +8,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// BodyWait is how long a reader waits for the feed.
-const BodyWait = 2 * time.Second
+// bodyWait is how long a reader waits for the feed.
+const bodyWait = 2 * time.Second
 
 // bodyCache holds the newest encoded board body, made at most once a tick and only when somebody reads.
 type bodyCache struct {
@@ -23,7 +25,7 @@ type bodyCache struct {
 
 // cachedBody is an encoded board. Its settings have at least this version.
 type cachedBody struct {
-	PublishedBody
+	feed.PublishedBody
 	version uint64
 }
 
@@ -42,13 +44,13 @@ func (s *System) BoardBody() (body []byte, tick uint64) {
 		return b.Body, b.Tick
 	}
 	version := s.bodyRules.Load()
-	answer := make(chan PublishedBody, 1)
-	s.router.toFeed(GetBody{Reply: func(b PublishedBody) { offer(answer, b) }})
+	answer := make(chan feed.PublishedBody, 1)
+	s.router.toFeed(feed.GetBody{Reply: func(b feed.PublishedBody) { offer(answer, b) }})
 	select {
 	case b := <-answer:
 		s.body.newest.Store(&cachedBody{b, version})
 		return b.Body, b.Tick
-	case <-time.After(BodyWait):
+	case <-time.After(bodyWait):
 		return nil, 0
 	}
 }
@@ -71,22 +73,22 @@ func (s *System) blocksLoading() int {
 }
 
 // frameMade records the tick and the settings of the newest frame. New settings can change the body without a new tick.
-func (s *System) frameMade(tick uint64, f *Feed) {
+func (s *System) frameMade(tick uint64, f *feed.Feed) {
 	s.bodyRules.Store(f.SettingsVersion())
 	s.tick.Store(tick)
 }
 
 // chunk returns a chunk as the feed has it.
-func (s *System) chunk(ctx context.Context, c board.ChunkID) (ChunkImage, bool) {
-	answer := make(chan ChunkImage, 1)
-	s.router.toFeed(GetTiles{Chunk: c, Reply: func(i ChunkImage) { offer(answer, i) }})
+func (s *System) chunk(ctx context.Context, c board.ChunkID) (region.ChunkImage, bool) {
+	answer := make(chan region.ChunkImage, 1)
+	s.router.toFeed(feed.GetTiles{Chunk: c, Reply: func(i region.ChunkImage) { offer(answer, i) }})
 	select {
 	case i := <-answer:
 		return i, true
 	case <-ctx.Done():
-	case <-time.After(BodyWait):
+	case <-time.After(bodyWait):
 	}
-	return ChunkImage{}, false
+	return region.ChunkImage{}, false
 }
 
 // ChunkImage returns a chunk's sequence and packed image; false when the chunk does not meet the board or the feed does not
@@ -134,15 +136,15 @@ func (s *System) Tile(ctx context.Context, p board.Point) (board.TileDetails, er
 }
 
 // tileKnown asks the tile's block for its colour and the commit that placed it last.
-func (s *System) tileKnown(ctx context.Context, p board.Point) (TileKnown, error) {
+func (s *System) tileKnown(ctx context.Context, p board.Point) (region.TileKnown, error) {
 	if !s.router.rules.Load().Settings().Bounds().Contains(p) {
-		return TileKnown{}, ErrBounds
+		return region.TileKnown{}, ErrBounds
 	}
 	if s.ownerAway() {
-		return TileKnown{}, errOwnerAway
+		return region.TileKnown{}, errOwnerAway
 	}
-	answer := make(chan TileKnown, 1)
-	s.router.toBlock(p.Block(), GetTile{At: p, Reply: func(k TileKnown) { offer(answer, k) }})
+	answer := make(chan region.TileKnown, 1)
+	s.router.toBlock(p.Block(), region.GetTile{At: p, Reply: func(k region.TileKnown) { offer(answer, k) }})
 	select {
 	case known := <-answer:
 		if !known.OK {
@@ -150,7 +152,7 @@ func (s *System) tileKnown(ctx context.Context, p board.Point) (TileKnown, error
 		}
 		return known, nil
 	case <-ctx.Done():
-		return TileKnown{}, ctx.Err()
+		return region.TileKnown{}, ctx.Err()
 	}
 }
 
@@ -182,7 +184,7 @@ func (w *watchers) any() bool {
 	return len(w.all) > 0
 }
 
-func (w *watchers) tell(e TellWatchers) {
+func (w *watchers) tell(e feed.TellWatchers) {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
 	for _, notify := range w.all {

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -15,14 +17,14 @@ type sessionTable [64]struct {
 	users map[wire.SessionID]board.UserID
 }
 
-func (t *sessionTable) add(id wire.SessionID, user board.UserID) {
+func (t *sessionTable) add(id wire.SessionID, userID board.UserID) {
 	part := &t[id%wire.SessionID(len(t))]
 	part.mu.Lock()
 	defer part.mu.Unlock()
 	if part.users == nil {
 		part.users = map[wire.SessionID]board.UserID{}
 	}
-	part.users[id] = user
+	part.users[id] = userID
 }
 
 func (t *sessionTable) user(id wire.SessionID) board.UserID {
@@ -36,26 +38,26 @@ func (t *sessionTable) remove(id wire.SessionID) (board.UserID, bool) {
 	part := &t[id%wire.SessionID(len(t))]
 	part.mu.Lock()
 	defer part.mu.Unlock()
-	user, ok := part.users[id]
+	userID, ok := part.users[id]
 	delete(part.users, id)
-	return user, ok
+	return userID, ok
 }
 
 // Connect gives a connection to a subscriber and returns the session's id. user "" is a spectator.
-func (s *System) Connect(conn wire.Conn, user board.UserID) wire.SessionID {
+func (s *System) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
 	id := wire.SessionID(s.lastSession.Add(1))
-	s.sessions.add(id, user)
-	s.people.add(user)
-	s.router.toSubscriber(s.router.subscriberOf(id), SessionOpened{Session: id, Conn: conn, User: user})
+	s.sessions.add(id, userID)
+	s.people.add(userID)
+	s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionOpened{Session: id, Conn: conn, User: userID})
 	return id
 }
 
 // Disconnect forgets a session.
 func (s *System) Disconnect(id wire.SessionID) {
-	if user, ok := s.sessions.remove(id); ok {
-		s.people.remove(user)
+	if userID, ok := s.sessions.remove(id); ok {
+		s.people.remove(userID)
 		s.router.open.forget(id)
-		s.router.toSubscriber(s.router.subscriberOf(id), SessionClosed{Session: id})
+		s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionClosed{Session: id})
 	}
 }
 
@@ -63,24 +65,24 @@ func (s *System) Disconnect(id wire.SessionID) {
 func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	place, ok := message.(*wire.Place)
 	if !ok {
-		s.router.toSubscriber(s.router.subscriberOf(id), SessionSent{Session: id, Message: message})
+		s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionSent{Session: id, Message: message})
 		return
 	}
-	to := SessionRef{Node: s.node.Address, Session: id}
-	user := s.sessions.user(id)
-	request := board.PlaceRequest{User: user, Turn: place.Turn, Nonce: place.Nonce, At: board.Point{X: place.X, Y: place.Y}}
-	if code := s.precheck(user, place.Colour); code != board.CodeOK {
+	to := user.SessionRef{Node: s.node.Address, Session: id}
+	userID := s.sessions.user(id)
+	request := board.PlaceRequest{User: userID, Turn: place.Turn, Nonce: place.Nonce, At: board.Point{X: place.X, Y: place.Y}}
+	if code := s.precheck(userID, place.Colour); code != board.CodeOK {
 		s.router.answer(to, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: place.Turn, Nonce: place.Nonce, At: request.At})
 		return
 	}
 	request.Colour = board.Colour(place.Colour)
-	s.router.place(PlaceTile{Request: request, ReplyTo: to})
+	s.router.place(user.PlaceTile{Request: request, ReplyTo: to})
 }
 
 // precheck finds the refusals that need no user actor.
-func (s *System) precheck(user board.UserID, colour int) board.Code {
+func (s *System) precheck(userID board.UserID, colour int) board.Code {
 	switch {
-	case user == "":
+	case userID == "":
 		return board.CodeSignIn
 	case colour < 0 || colour >= board.PaletteMax:
 		return board.CodeColour
@@ -99,12 +101,12 @@ func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOut
 	answers := make(chan board.PlaceOutcome, 1)
 	to, done := s.wait(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
 	defer done()
-	s.router.place(PlaceTile{Request: r, ReplyTo: to})
+	s.router.place(user.PlaceTile{Request: r, ReplyTo: to})
 	select {
 	case o := <-answers:
 		return s.withCurrentColour(ctx, o)
 	case <-ctx.Done():
-		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: r.Turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: BusyRetryMs}
+		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: r.Turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: user.BusyRetryMs}
 	}
 }
 
@@ -123,19 +125,19 @@ func (s *System) withCurrentColour(ctx context.Context, o board.PlaceOutcome) bo
 }
 
 // UserStatus returns a user's turn, cooldown and ban.
-func (s *System) UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error) {
+func (s *System) UserStatus(ctx context.Context, userID board.UserID) (board.UserStatus, error) {
 	if s.ownerAway() {
 		return board.UserStatus{}, errOwnerAway
 	}
 	answers := make(chan board.UserStatus, 1)
 	to, done := s.wait(waiter{outcome: func(board.PlaceOutcome) {}, status: func(u board.UserStatus) { offer(answers, u) }})
 	defer done()
-	s.router.toUser(user, RegisterSession{User: user, Session: to})
-	defer s.router.toUser(user, ForgetSession{User: user, Session: to})
+	s.router.toUser(userID, user.RegisterSession{User: userID, Session: to})
+	defer s.router.toUser(userID, user.ForgetSession{User: userID, Session: to})
 	select {
 	case status := <-answers:
 		if status.BannedUntil != 0 {
-			status.BanReason = s.banReason(ctx, user)
+			status.BanReason = s.banReason(ctx, userID)
 		}
 		return status, nil
 	case <-ctx.Done():
@@ -144,13 +146,13 @@ func (s *System) UserStatus(ctx context.Context, user board.UserID) (board.UserS
 }
 
 // wait registers a request that waits for an answer.
-func (s *System) wait(w waiter) (SessionRef, func()) {
+func (s *System) wait(w waiter) (user.SessionRef, func()) {
 	if w.status == nil {
 		w.status = func(board.UserStatus) {}
 	}
 	id := wire.SessionID(s.lastSession.Add(1)) | waiterBit
 	s.router.waiters.Store(id, w)
-	return SessionRef{Node: s.node.Address, Session: id}, func() {
+	return user.SessionRef{Node: s.node.Address, Session: id}, func() {
 		s.router.waiters.Delete(id)
 		s.router.open.forget(id)
 	}

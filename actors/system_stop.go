@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/placed-board/placed/actors/region"
 )
 
 // Drain prepares the node for stopping. It hands its shards and regions to other nodes or, without others, refuses new placements. It returns
@@ -20,7 +22,7 @@ func (s *System) Drain(ctx context.Context) {
 	for ctx.Err() == nil && s.pendingPlacements() > 0 {
 		select {
 		case <-ctx.Done():
-		case <-time.After(DrainPollMs * time.Millisecond):
+		case <-time.After(drainPollMs * time.Millisecond):
 		}
 	}
 }
@@ -30,7 +32,7 @@ func (s *System) Stop(ctx context.Context) {
 	regions := s.router.allRegions()
 	left := make(chan struct{}, len(regions))
 	for _, pid := range regions {
-		s.env.Send(pid, SnapshotBlocks{Reply: func() { left <- struct{}{} }})
+		s.env.Send(pid, region.SnapshotBlocks{Reply: func() { left <- struct{}{} }})
 	}
 	for range regions {
 		select {

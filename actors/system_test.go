@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -122,7 +123,7 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		n.until("the session hears of the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
-		n.router.toUser("alice", GetIdle{}) // panics: no rules
+		n.router.toUser("alice", user.GetIdle{}) // panics: no rules
 		n.until("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
 		n.want(n.place("alice", 2, 6, 3, 4), board.VerdictAccepted, board.CodeOK)
@@ -311,10 +312,10 @@ func first[A, B any](a A, _ B) A { return a }
 // TestKnownUsers: a user is known from the first session or row on, and is found by more than the exact name.
 func TestKnownUsers(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
-		known := func(user board.UserID, want bool) {
+		known := func(userID board.UserID, want bool) {
 			t.Helper()
-			if got, err := n.KnownUser(n.t.Context(), user); err != nil || got != want {
-				t.Errorf("%s known: %v, %v", user, got, err)
+			if got, err := n.KnownUser(n.t.Context(), userID); err != nil || got != want {
+				t.Errorf("%s known: %v, %v", userID, got, err)
 			}
 		}
 		known("alice", false)

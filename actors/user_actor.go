@@ -7,13 +7,15 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
 
 // userActor is the shell around User.
 type userActor struct {
 	sys  *System
-	core *User
+	core *user.User
 }
 
 func (s *System) newUserActor() actor.Actor { return &userActor{sys: s} }
@@ -22,33 +24,33 @@ func (s *System) newUserActor() actor.Actor { return &userActor{sys: s} }
 func (a *userActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		shard, user := userOf(ctx.Self().GetId())
-		a.core = NewUser(user, a.sys.node, a.sys.generations[shard].Load(), a.sys.instances.Add(1))
+		shard, userID := userOf(ctx.Self().GetId())
+		a.core = user.New(userID, a.sys.node, a.sys.generations[shard].Load(), a.sys.instances.Add(1))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("user").Inc()
 		shard, _ := userOf(ctx.Self().GetId())
-		a.sys.router.toSubscribers(RegisterAgain{Shard: shard})
+		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 	case *actor.Stopping:
 		onward, effects := a.core.Leave()
 		a.do(ctx, effects)
 		for _, m := range onward {
 			a.sys.router.toUser(a.core.ID(), m)
 		}
-	case UserMessage:
+	case user.Message:
 		wallMs, _ := a.sys.guard.now()
 		a.do(ctx, a.core.Receive(wallMs, m))
 	}
 }
 
 // do carries out what the core wants done.
-func (a *userActor) do(ctx actor.Context, effects []UserEffect) {
+func (a *userActor) do(ctx actor.Context, effects []user.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case Answer:
+		case user.Answer:
 			a.sys.router.answer(e.To, e.Outcome)
-		case TellStatus:
+		case user.TellStatus:
 			a.sys.router.status(e.To, e.Status)
-		case AskRow, RequestPlacement, AskBan, UserIdle:
+		case user.AskRow, user.RequestPlacement, user.AskBan, user.IdleReply:
 			ctx.Send(ctx.Parent(), e)
 		}
 	}

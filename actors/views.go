@@ -8,6 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -35,32 +39,32 @@ type Peer struct {
 
 // Intervals and limits of a cluster.
 const (
-	// DeltaMs is how long committed placements wait so that more can travel in the same message to the other nodes.
-	DeltaMs = 15
-	// DeltaTilesMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
-	DeltaTilesMax = 50_000
-	// NodeStatusMs is the time between two status messages to every node.
-	NodeStatusMs = 1000
-	// NodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
-	NodeStatusBlocksMax = 2048
-	// StoreOffMs is how long the store may fail for a node before it gives up its share to nodes that reach the store.
-	StoreOffMs = 2000
-	// PeerStaleMs is how long the status of a node counts as current.
-	PeerStaleMs = 3500
-	// RegisterAgainMs is when sessions are registered a second time after a membership change. The new owner may not have known about the
+	// deltaMs is how long committed placements wait so that more can travel in the same message to the other nodes.
+	deltaMs = 15
+	// deltaTilesMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
+	deltaTilesMax = 50_000
+	// nodeStatusMs is the time between two status messages to every node.
+	nodeStatusMs = 1000
+	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
+	nodeStatusBlocksMax = 2048
+	// storeOffMs is how long the store may fail for a node before it gives up its share to nodes that reach the store.
+	storeOffMs = 2000
+	// peerStaleMs is how long the status of a node counts as current.
+	peerStaleMs = 3500
+	// registerAgainMs is when sessions are registered a second time after a membership change. The new owner may not have known about the
 	// change the first time.
-	RegisterAgainMs = 1500
-	// BlockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
-	BlockTimeoutMs = 3000
-	// NonMemberMs is how long /readyz names a node outside the cluster that writes to the board.
-	NonMemberMs = 30_000
-	// ClockReadingsMax is how many readings of a peer's clock are kept, one every NodeStatusMs.
-	ClockReadingsMax = 10
-	// JoinTimeoutMs is how long a starting node waits for the other nodes' clocks. It checks every JoinPollMs.
-	JoinTimeoutMs = 3000
-	JoinPollMs    = 50
-	// AskTimeout is how long a request to another node waits for its answer.
-	AskTimeout = 5 * time.Second
+	registerAgainMs = 1500
+	// blockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
+	blockTimeoutMs = 3000
+	// nonMemberMs is how long /readyz names a node outside the cluster that writes to the board.
+	nonMemberMs = 30_000
+	// clockReadingsMax is how many readings of a peer's clock are kept, one every nodeStatusMs.
+	clockReadingsMax = 10
+	// joinTimeoutMs is how long a starting node waits for the other nodes' clocks. It checks every joinPollMs.
+	joinTimeoutMs = 3000
+	joinPollMs    = 50
+	// askTimeout is how long a request to another node waits for its answer.
+	askTimeout = 5 * time.Second
 )
 
 // clusterOwnership implements Ownership for a cluster. It looks up each owner once per view.
@@ -108,13 +112,13 @@ func (o *owners) lostMemberSince(before *owners) bool {
 func (r *clusterOwnership) ShardOwner(shard int) string { return r.known.Load().shards[shard] }
 
 // RegionOwner implements Ownership.
-func (r *clusterOwnership) RegionOwner(region board.RegionID) string {
+func (r *clusterOwnership) RegionOwner(id board.RegionID) string {
 	known := r.known.Load()
-	if owner, ok := known.regions.Load(region); ok {
+	if owner, ok := known.regions.Load(id); ok {
 		return owner.(string)
 	}
-	owner := r.network.Owner("region/" + region.String())
-	known.regions.Store(region, owner)
+	owner := r.network.Owner("region/" + id.String())
+	known.regions.Store(id, owner)
 	return owner
 }
 
@@ -159,12 +163,12 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	gone = now.lostMemberSince(before)
 	var moved []int
 	for i, owner := range now.shards {
-		s.env.Send(s.router.shards[i], ownerChanged{
-			owned: owner == s.node.Address, gone: gone, handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
+		s.env.Send(s.router.shards[i], user.OwnerChanged{
+			Owned: owner == s.node.Address, Gone: gone, Handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
 		})
 		if owner != before.shards[i] {
 			moved = append(moved, i)
-			s.router.toSubscribers(RegisterAgain{Shard: i})
+			s.router.toSubscribers(feed.RegisterAgain{Shard: i})
 		}
 	}
 	for id, pid := range s.router.allRegions() {
@@ -180,10 +184,10 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 		s.nonMemberMs.Store(0) // they have found each other
 	}
 	s.router.resendOrphans(false)
-	s.env.After(RegisterAgainMs*time.Millisecond, func() {
+	s.env.After(registerAgainMs*time.Millisecond, func() {
 		s.router.resendOrphans(true)
 		for _, shard := range moved {
-			s.router.toSubscribers(RegisterAgain{Shard: shard})
+			s.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 		}
 	})
 	return gone
@@ -195,10 +199,10 @@ func (s *System) takeOver(gone bool) {
 	if s.config.Role != RolePeer {
 		return
 	}
-	if !gone && !s.env.Sleep(AcquireMs*time.Millisecond) {
+	if !gone && !s.env.Sleep(partition.AcquireMs*time.Millisecond) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	blocks, err := s.store.Blocks(ctx)
 	if err != nil {
@@ -212,7 +216,7 @@ func (s *System) takeOver(gone bool) {
 func (s *System) loadOwnedBlocks(blocks []board.BlockID) {
 	for _, b := range blocks {
 		if s.router.ownsBlock(b) {
-			s.router.toBlock(b, EnsureLoaded{Block: b})
+			s.router.toBlock(b, region.EnsureLoaded{Block: b})
 		}
 	}
 }
@@ -230,9 +234,9 @@ func (s *System) Paused(time.Duration) {
 // Rejoined registers this node's sessions again, because shards forget the sessions of a node that they take for dead. It first gives the
 // other nodes time to notice that this one is back.
 func (s *System) Rejoined() {
-	s.env.After(RegisterAgainMs*time.Millisecond, func() {
+	s.env.After(registerAgainMs*time.Millisecond, func() {
 		for shard := range board.Shards {
-			s.router.toSubscribers(RegisterAgain{Shard: shard})
+			s.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 		}
 	})
 }
@@ -250,8 +254,8 @@ func (s *System) forgetOwned() {
 
 // awaitBlocks asks again for blocks that the feed does not have yet, and reads them from the store if no owner answers.
 func (s *System) awaitBlocks() {
-	for waited := int64(0); ; waited += NodeStatusMs {
-		if !s.env.Sleep(NodeStatusMs * time.Millisecond) {
+	for waited := int64(0); ; waited += nodeStatusMs {
+		if !s.env.Sleep(nodeStatusMs * time.Millisecond) {
 			return
 		}
 		pending := s.pendingBlocks()
@@ -259,10 +263,10 @@ func (s *System) awaitBlocks() {
 			return
 		}
 		for _, b := range pending {
-			if waited >= BlockTimeoutMs && !s.router.ownsBlock(b) {
+			if waited >= blockTimeoutMs && !s.router.ownsBlock(b) {
 				s.readBlock(b)
 			} else {
-				s.router.toBlock(b, EnsureLoaded{Block: b})
+				s.router.toBlock(b, region.EnsureLoaded{Block: b})
 			}
 		}
 	}
@@ -281,12 +285,12 @@ func (s *System) pendingBlocks() []board.BlockID {
 
 // readBlock reads a block from the store for the feed.
 func (s *System) readBlock(b board.BlockID) {
-	ctx, cancel := context.WithTimeout(s.ctx, ReadTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	state, _, err := store.ReplayBlock(ctx, s.store, b)
 	if err != nil {
 		s.storeIO.failed("load_block", store.Block(b).String(), err)
 		return
 	}
-	s.router.toFeed(BlockImages(blockImages(b, state)))
+	s.router.toFeed(feed.BlockImages(region.ImagesOf(b, state)))
 }

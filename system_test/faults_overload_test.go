@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/load"
@@ -115,8 +116,8 @@ func (f *trial) openCharges() {
 		if looks == 0 || f.viewChanges() != views {
 			continue
 		}
-		if most > actors.ShardBlockOpenMax {
-			f.s.violated("I7", "%d placements of a shard were open for one block, at most %d may be", most, actors.ShardBlockOpenMax)
+		if most > user.ShardBlockOpenMax {
+			f.s.violated("I7", "%d placements of a shard were open for one block, at most %d may be", most, user.ShardBlockOpenMax)
 		}
 		return
 	}

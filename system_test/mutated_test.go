@@ -15,8 +15,8 @@ import (
 // mutantPatches are the changes that call the mutants of testdata/mutants from the product's code.
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tregistry.MustRegister(collectors.NewGoCollector()", "\tst = mutantStore(st)\n\tregistry.MustRegister(collectors.NewGoCollector()"},
-	{"actors/shard_outbox.go", "\treturn s.unapplied < ShardOpenMax &&", "\treturn IgnoreRoom || s.unapplied < ShardOpenMax &&"},
-	{"actors/feed_actor.go", "\tcase PlacementsPublished:\n", "\tcase PlacementsPublished:\n\t\tmutantGap(a.core, m)\n"},
+	{"actors/user/shard_outbox.go", "\treturn s.unapplied < ShardOpenMax &&", "\treturn IgnoreRoom || s.unapplied < ShardOpenMax &&"},
+	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.head = max(c.head, t.Sequence-1) }"},
 }
 
 // mutated builds the program that breaks the rule named by PLACED_MUTANT, once. The product's code has no hooks for this: the patched files
@@ -38,8 +38,9 @@ func writeOverlay(dir string) (string, error) {
 	}
 	mutants := filepath.Join(root, "system_test", "testdata", "mutants")
 	replace := map[string]string{
-		filepath.Join(root, "cmd", "placed", "mutant.go"): filepath.Join(mutants, "store.go"),
-		filepath.Join(root, "actors", "mutant.go"):        filepath.Join(mutants, "actors.go"),
+		filepath.Join(root, "cmd", "placed", "mutant.go"):  filepath.Join(mutants, "store.go"),
+		filepath.Join(root, "actors", "user", "mutant.go"): filepath.Join(mutants, "user.go"),
+		filepath.Join(root, "actors", "feed", "mutant.go"): filepath.Join(mutants, "feed.go"),
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err

@@ -8,7 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/store"
 )
 
@@ -29,10 +30,10 @@ func mutantStore(s store.Store) store.Store {
 	case mutantNone:
 		return s
 	case mutantGap:
-		actors.IgnoreGaps = true
+		feed.IgnoreGaps = true
 		return s
 	case mutantRoom:
-		actors.IgnoreRoom = true
+		user.IgnoreRoom = true
 		return s
 	case mutantFence:
 		return &unfencedStore{s}

@@ -1,0 +1,317 @@
+package envelope
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/wire"
+)
+
+// errMalformed says that bytes are not an envelope of this version.
+var errMalformed = errors.New("actors: malformed envelope")
+
+// Limits of an envelope. Larger values fail to decode.
+const (
+	textMax  = 1 << 20 // bytes of a list of jobs
+	countMax = 1 << 16 // of anything else
+)
+
+// Decode reads a message of another node; an error wraps errMalformed. Nothing of the result aliases b.
+func Decode(b []byte) (any, error) {
+	if len(b) < 2 || b[0] != Version {
+		return nil, fmt.Errorf("%w: not of version %d", errMalformed, Version)
+	}
+	d := &reader{b: b[2:]}
+	message := d.message(messageKind(b[1]))
+	if d.bad || len(d.b) != 0 || message == nil {
+		return nil, fmt.Errorf("%w: kind %d", errMalformed, b[1])
+	}
+	return message, nil
+}
+
+func (d *reader) message(kind messageKind) any {
+	switch kind {
+	case kindPlace, kindRegister, kindForget, kindBan:
+		return d.userMessage(kind)
+	case kindAnswered, kindStatus:
+		return d.toSession(kind)
+	case kindPlacements:
+		return d.placements()
+	case kindPlaced:
+		return d.placed()
+	case kindLeft:
+		return user.ShardLeft{Shard: d.shard()}
+	case kindApplied:
+		m := PublishedBatches{}
+		for n := d.count(); n > 0 && !d.bad; n-- {
+			m.Batches = append(m.Batches, d.applied())
+		}
+		return m
+	case kindImages:
+		return d.images()
+	case kindPull:
+		return region.PullBlock{Block: d.block(), From: d.text(store.OwnerAddressMax)}
+	case kindNode:
+		return d.node()
+	case kindTileRequest:
+		return TileRequest{At: d.point(), To: d.ref()}
+	case kindTileReply:
+		return TileReply{To: d.ref(), Known: region.TileKnown{OK: d.flag(), Colour: board.Colour(d.byte()), Version: d.uint()}}
+	case kindJobRequest:
+		m := JobRequest{List: d.flag(), To: d.ref()}
+		d.json(&m.Job)
+		return m
+	case kindJobsReply:
+		m := JobsReply{To: d.ref(), Failure: failure(d.upTo(uint64(failureOther)))}
+		m.Text = d.text(textMax)
+		d.json(&m.Jobs)
+		return m
+	}
+	return nil
+}
+
+// reader reads an envelope; after the first failure everything is zero.
+type reader struct {
+	b   []byte
+	bad bool
+}
+
+func (d *reader) fail() { d.bad, d.b = true, nil }
+
+func (d *reader) byte() byte {
+	if len(d.b) == 0 {
+		d.fail()
+		return 0
+	}
+	v := d.b[0]
+	d.b = d.b[1:]
+	return v
+}
+
+func (d *reader) uint() uint64 {
+	v, n := binary.Uvarint(d.b)
+	if n <= 0 {
+		d.fail()
+		return 0
+	}
+	d.b = d.b[n:]
+	return v
+}
+
+func (d *reader) int() int64 {
+	v, n := binary.Varint(d.b)
+	if n <= 0 {
+		d.fail()
+		return 0
+	}
+	d.b = d.b[n:]
+	return v
+}
+
+func (d *reader) upTo(most uint64) uint64 {
+	v := d.uint()
+	if v > most {
+		d.fail()
+		return 0
+	}
+	return v
+}
+
+func (d *reader) count() int { return int(d.upTo(countMax)) }
+
+func (d *reader) flag() bool {
+	v := d.byte()
+	if v > 1 {
+		d.fail()
+	}
+	return v == 1
+}
+
+func (d *reader) fixed() uint64 {
+	if len(d.b) < 8 {
+		d.fail()
+		return 0
+	}
+	v := binary.LittleEndian.Uint64(d.b)
+	d.b = d.b[8:]
+	return v
+}
+
+func (d *reader) text(most int) string {
+	n := int(d.upTo(uint64(most)))
+	if len(d.b) < n {
+		d.fail()
+		return ""
+	}
+	v := string(d.b[:n])
+	d.b = d.b[n:]
+	return v
+}
+
+func (d *reader) json(v any) {
+	if text := d.text(textMax); !d.bad && json.Unmarshal([]byte(text), v) != nil {
+		d.fail()
+	}
+}
+
+// user reads a valid user name.
+func (d *reader) user() board.UserID {
+	u, err := board.ParseUserID(d.text(board.UserBytesMax))
+	if err != nil {
+		d.fail()
+	}
+	return u
+}
+
+func (d *reader) point() board.Point {
+	return board.Point{X: int(d.upTo(board.SideMax - 1)), Y: int(d.upTo(board.SideMax - 1))}
+}
+
+// anyPoint reads what a client asked for, which may lie off every board.
+func (d *reader) anyPoint() board.Point { return board.Point{X: int(d.int()), Y: int(d.int())} }
+
+func (d *reader) block() board.BlockID {
+	b := board.BlockID(d.upTo(1<<16 - 1))
+	if !b.Valid() {
+		d.fail()
+	}
+	return b
+}
+
+func (d *reader) shard() int { return int(d.upTo(board.Shards - 1)) }
+
+func (d *reader) ref() user.SessionRef {
+	return user.SessionRef{Node: d.text(store.OwnerAddressMax), Session: wire.SessionID(d.fixed())}
+}
+
+func (d *reader) userMessage(kind messageKind) any {
+	f := user.Addressed{User: d.user()}
+	forwarded, ref := d.flag(), d.ref()
+	switch kind {
+	case kindPlace:
+		r := board.PlaceRequest{User: f.User, Turn: d.uint(), Nonce: d.fixed(), At: d.anyPoint(), Colour: board.Colour(d.byte())}
+		f.Message = user.PlaceTile{Request: r, ReplyTo: ref, Forwarded: forwarded}
+	case kindRegister:
+		f.Message = user.RegisterSession{User: f.User, Session: ref, Forwarded: forwarded}
+	case kindForget:
+		f.Message = user.ForgetSession{User: f.User, Session: ref, Forwarded: forwarded}
+	default:
+		m := user.SetBan{User: f.User, ReplyTo: ref, Forwarded: forwarded, UntilMs: d.int()}
+		if d.flag() {
+			m.Note = &store.BanNote{By: d.user()}
+			m.Note.SetTexts(d.text(board.WhyBytesMax))
+			m.Note.AtMs = d.int()
+		}
+		f.Message = m
+	}
+	return f
+}
+
+func (d *reader) toSession(kind messageKind) any {
+	t := ToSession{To: wire.SessionID(d.fixed())}
+	if kind == kindStatus {
+		s := board.UserStatus{User: d.user(), Turn: d.uint(), WaitMs: d.int(), BannedUntil: d.int()}
+		t.Message = feed.StatusChanged{Session: t.To, Status: s}
+		return t
+	}
+	o := board.PlaceOutcome{
+		Verdict: board.Verdict(d.upTo(uint64(board.VerdictRefused))), Code: board.Code(d.byte()), // a newer node may know more codes
+		Colour: board.Colour(d.byte()), TrueColour: d.flag(), Turn: d.uint(), Nonce: d.fixed(), At: d.anyPoint(),
+		Chunk: board.ChunkID(d.upTo(1<<16 - 1)), Sequence: d.uint(), WaitMs: d.int(), NextTurn: d.uint(),
+	}
+	if !o.Chunk.Valid() {
+		d.fail()
+	}
+	t.Message = feed.Answered{Session: t.To, Outcome: o}
+	return t
+}
+
+func (d *reader) placements() any {
+	m := region.ApplyPlacements{
+		Shard: d.shard(), Block: d.block(), LowWater: d.uint(), SettingsVersion: d.uint(), Forwarded: d.flag(), From: d.text(store.OwnerAddressMax),
+	}
+	if d.bad || len(d.b) == 0 {
+		d.fail()
+		return nil
+	}
+	state, err := store.DecodeShardState(m.Shard, d.b)
+	d.b = nil
+	if err != nil || len(state.Open) > user.ShardOpenMax {
+		d.fail()
+		return nil
+	}
+	for i := range state.Open {
+		if state.Open[i].At.Block() != m.Block {
+			d.fail()
+		}
+	}
+	m.Placements = state.Open
+	return m
+}
+
+func (d *reader) placed() any {
+	m := user.PlacementsConfirmed{Shard: d.shard(), Block: d.block()}
+	for n := d.count(); n > 0 && !d.bad; n-- {
+		t := board.Ticket{Shard: uint8(m.Shard), Commit: d.uint(), Index: uint16(d.upTo(1<<16 - 1))}
+		m.Results = append(m.Results, user.ConfirmedTicket{Ticket: t, Sequence: d.uint(), Version: d.uint(), Settled: d.flag()})
+	}
+	return m
+}
+
+func (d *reader) slot() int { return int(d.upTo(board.BlockChunks - 1)) }
+
+func (d *reader) applied() feed.PlacementsPublished {
+	m := feed.PlacementsPublished{Block: d.block(), Version: d.uint()}
+	for n := d.count(); n > 0 && !d.bad; n-- {
+		chunk := m.Block.Chunk(d.slot())
+		t := region.PublishedTile{Chunk: chunk, Colour: board.Colour(d.byte()), Kind: board.Kind(d.byte()), Tile: uint16(d.byte()) | uint16(d.byte())<<8}
+		t.Sequence, t.User = d.uint(), board.UserID(d.text(board.UserBytesMax))
+		if t.Tile >= board.ChunkTiles {
+			d.fail()
+		}
+		m.Tiles = append(m.Tiles, t)
+	}
+	return m
+}
+
+func (d *reader) images() any {
+	m := feed.BlockImages{Block: d.block(), Version: d.uint()}
+	for n := d.upTo(board.BlockChunks); n > 0 && !d.bad; n-- {
+		c := region.ChunkImage{Chunk: m.Block.Chunk(d.slot()), Tiles: new(board.Tiles)}
+		width := board.Width(d.byte())
+		c.Sequence = d.uint()
+		if width != board.Width4 && width != board.Width8 || len(d.b) < width.ImageBytes() {
+			d.fail()
+			return nil
+		}
+		if c.Tiles.SetImage(d.b[:width.ImageBytes()], width) != nil {
+			d.fail()
+			return nil
+		}
+		d.b = d.b[width.ImageBytes():]
+		m.Chunks = append(m.Chunks, c)
+	}
+	return m
+}
+
+func (d *reader) node() any {
+	m := NodeStatus{SettingsVersion: d.uint(), WallMs: d.int(), Whole: d.flag()}
+	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.OpenCharges} {
+		*n = int(d.upTo(1 << 32))
+	}
+	m.Ready = d.flag()
+	for n := d.count(); n > 0 && !d.bad; n-- {
+		m.Shards = append(m.Shards, ShardStatus{Shard: d.shard(), Version: d.uint(), OpenOlder: d.count()})
+	}
+	for n := d.count(); n > 0 && !d.bad; n-- {
+		m.Blocks = append(m.Blocks, feed.BlockCount{Block: d.block(), Placements: d.uint()})
+	}
+	return m
+}

@@ -1,0 +1,282 @@
+package envelope
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Version is the version of the messages between nodes. Nodes with different versions do not join each other.
+const Version = 1
+
+// An envelope is one message between nodes: version, kind, body. The packet around it (package cluster) names the sender, the board and both
+// processes, and rejects messages that do not match.
+type messageKind byte
+
+// The kinds. A number is never used for another kind.
+const (
+	kindPlace messageKind = iota + 1
+	kindRegister
+	kindForget
+	kindBan
+	kindAnswered
+	kindStatus
+	kindPlacements
+	kindPlaced
+	kindApplied
+	kindImages
+	kindPull
+	kindNode
+	kindTileRequest
+	kindTileReply
+	kindJobRequest
+	kindJobsReply
+	kindLeft
+)
+
+// Encode returns the bytes of a message that crosses nodes. It panics on one that does not.
+func Encode(message any) []byte {
+	e := &writer{b: make([]byte, 0, 128)}
+	switch m := message.(type) {
+	case user.Addressed:
+		e.userMessage(m)
+	case ToSession:
+		e.toSession(m)
+	case region.ApplyPlacements:
+		e.kind(kindPlacements)
+		e.placements(m)
+	case user.PlacementsConfirmed:
+		e.kind(kindPlaced)
+		e.placed(m)
+	case user.ShardLeft:
+		e.kind(kindLeft)
+		e.uint(uint64(m.Shard))
+	case PublishedBatches:
+		e.kind(kindApplied)
+		e.count(len(m.Batches))
+		for i := range m.Batches {
+			e.applied(&m.Batches[i])
+		}
+	case feed.BlockImages:
+		e.kind(kindImages)
+		e.images(m)
+	case region.PullBlock:
+		e.kind(kindPull)
+		e.uint(uint64(m.Block))
+		e.text(m.From)
+	case NodeStatus:
+		e.kind(kindNode)
+		e.node(&m)
+	case TileRequest:
+		e.kind(kindTileRequest)
+		e.point(m.At)
+		e.ref(m.To)
+	case TileReply:
+		e.kind(kindTileReply)
+		e.ref(m.To)
+		e.flag(m.Known.OK)
+		e.b = append(e.b, byte(m.Known.Colour))
+		e.uint(m.Known.Version)
+	case JobRequest:
+		e.kind(kindJobRequest)
+		e.flag(m.List)
+		e.ref(m.To)
+		e.json(m.Job)
+	case JobsReply:
+		e.kind(kindJobsReply)
+		e.ref(m.To)
+		e.b = append(e.b, byte(m.Failure))
+		e.text(m.Text)
+		e.json(m.Jobs)
+	default:
+		neverCrosses(message)
+	}
+	return e.b
+}
+
+type writer struct{ b []byte }
+
+func (e *writer) kind(k messageKind) { e.b = append(e.b, Version, byte(k)) }
+func (e *writer) uint(v uint64)      { e.b = binary.AppendUvarint(e.b, v) }
+func (e *writer) int(v int64)        { e.b = binary.AppendVarint(e.b, v) }
+func (e *writer) count(n int)        { e.uint(uint64(n)) }
+func (e *writer) fixed(v uint64)     { e.b = binary.LittleEndian.AppendUint64(e.b, v) }
+func (e *writer) text(s string) {
+	e.b = append(binary.AppendUvarint(e.b, uint64(len(s))), s...)
+}
+func (e *writer) point(p board.Point)   { e.uint(uint64(p.X)); e.uint(uint64(p.Y)) }
+func (e *writer) ref(r user.SessionRef) { e.text(r.Node); e.fixed(uint64(r.Session)) }
+
+// anyPoint encodes what a client asked for, on the board or not: the answer names it.
+func (e *writer) anyPoint(p board.Point) {
+	e.int(int64(p.X))
+	e.int(int64(p.Y))
+}
+
+func (e *writer) flag(on bool) {
+	if on {
+		e.b = append(e.b, 1)
+	} else {
+		e.b = append(e.b, 0)
+	}
+}
+
+func (e *writer) json(v any) {
+	b, err := json.Marshal(v)
+	if err != nil {
+		panic(fmt.Sprintf("actors: encode envelope: %v", err)) // plain values only
+	}
+	e.text(string(b))
+}
+
+// userMessage encodes what a session or the admin API asks of a user.
+func (e *writer) userMessage(f user.Addressed) {
+	switch m := f.Message.(type) {
+	case user.PlaceTile:
+		e.kind(kindPlace)
+		e.text(string(f.User))
+		e.flag(m.Forwarded)
+		e.ref(m.ReplyTo)
+		e.uint(m.Request.Turn)
+		e.fixed(m.Request.Nonce)
+		e.anyPoint(m.Request.At)
+		e.b = append(e.b, byte(m.Request.Colour))
+	case user.RegisterSession:
+		e.kind(kindRegister)
+		e.text(string(f.User))
+		e.flag(m.Forwarded)
+		e.ref(m.Session)
+	case user.ForgetSession:
+		e.kind(kindForget)
+		e.text(string(f.User))
+		e.flag(m.Forwarded)
+		e.ref(m.Session)
+	case user.SetBan:
+		e.kind(kindBan)
+		e.text(string(f.User))
+		e.flag(m.Forwarded)
+		e.ref(m.ReplyTo)
+		e.int(m.UntilMs)
+		e.flag(m.Note != nil)
+		if n := m.Note; n != nil {
+			e.text(string(n.By))
+			e.text(n.Texts())
+			e.int(n.AtMs)
+		}
+	default:
+		neverCrosses(f.Message)
+	}
+}
+
+func (e *writer) toSession(t ToSession) {
+	switch m := t.Message.(type) {
+	case feed.Answered:
+		o := &m.Outcome
+		e.kind(kindAnswered)
+		e.fixed(uint64(t.To))
+		e.b = append(e.b, byte(o.Verdict), byte(o.Code), byte(o.Colour))
+		e.flag(o.TrueColour)
+		e.uint(o.Turn)
+		e.fixed(o.Nonce)
+		e.anyPoint(o.At)
+		e.uint(uint64(o.Chunk))
+		e.uint(o.Sequence)
+		e.int(o.WaitMs)
+		e.uint(o.NextTurn)
+	case feed.StatusChanged:
+		e.kind(kindStatus)
+		e.fixed(uint64(t.To))
+		e.text(string(m.Status.User))
+		e.uint(m.Status.Turn)
+		e.int(m.Status.WaitMs)
+		e.int(m.Status.BannedUntil)
+	default:
+		neverCrosses(t.Message)
+	}
+}
+
+// placements encodes placements as the shard's head keeps them.
+func (e *writer) placements(m region.ApplyPlacements) {
+	e.uint(uint64(m.Shard))
+	e.uint(uint64(m.Block))
+	e.uint(m.LowWater)
+	e.uint(m.SettingsVersion)
+	e.flag(m.Forwarded)
+	e.text(m.From)
+	state := store.ShardState{Open: m.Placements}
+	if len(m.Placements) > 0 {
+		state.LastAtMs = m.Placements[0].AtMs
+	}
+	e.b = state.AppendTo(e.b)
+}
+
+func (e *writer) placed(m user.PlacementsConfirmed) {
+	e.uint(uint64(m.Shard))
+	e.uint(uint64(m.Block))
+	e.count(len(m.Results))
+	for _, r := range m.Results {
+		e.uint(r.Ticket.Commit)
+		e.uint(uint64(r.Ticket.Index))
+		e.uint(r.Sequence)
+		e.uint(r.Version)
+		e.flag(r.Settled)
+	}
+}
+
+func (e *writer) applied(m *feed.PlacementsPublished) {
+	e.uint(uint64(m.Block))
+	e.uint(m.Version)
+	e.count(len(m.Tiles))
+	for i := range m.Tiles {
+		t := &m.Tiles[i]
+		e.b = append(e.b, byte(t.Chunk.Slot()), byte(t.Colour), byte(t.Kind), byte(t.Tile), byte(t.Tile>>8))
+		e.uint(t.Sequence)
+		e.text(string(t.User))
+	}
+}
+
+func (e *writer) images(m feed.BlockImages) {
+	e.uint(uint64(m.Block))
+	e.uint(m.Version)
+	e.count(len(m.Chunks))
+	for _, c := range m.Chunks {
+		width := board.Width4
+		if c.Tiles.Max() > 15 {
+			width = board.Width8
+		}
+		e.b = append(e.b, byte(c.Chunk.Slot()), byte(width))
+		e.uint(c.Sequence)
+		e.b = c.Tiles.AppendImage(slices.Grow(e.b, width.ImageBytes()), width)
+	}
+}
+
+func (e *writer) node(m *NodeStatus) {
+	e.uint(m.SettingsVersion)
+	e.int(m.WallMs)
+	e.flag(m.Whole)
+	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.OpenCharges} {
+		e.count(n)
+	}
+	e.flag(m.Ready)
+	e.count(len(m.Shards))
+	for _, s := range m.Shards {
+		e.uint(uint64(s.Shard))
+		e.uint(s.Version)
+		e.count(s.OpenOlder)
+	}
+	e.count(len(m.Blocks))
+	for _, b := range m.Blocks {
+		e.uint(uint64(b.Block))
+		e.uint(b.Placements)
+	}
+}
+
+// neverCrosses panics for a message that must stay on its node.
+func neverCrosses(message any) { panic(fmt.Sprintf("actors: a %T does not cross nodes", message)) }

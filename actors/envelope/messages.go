@@ -1,0 +1,121 @@
+package envelope
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// Messages between nodes that no actor receives.
+
+// PublishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every deltaMs.
+// To: the feed.
+type PublishedBatches struct{ Batches []feed.PlacementsPublished }
+
+// NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
+type NodeStatus struct {
+	SettingsVersion uint64
+	WallMs          int64 // of its clock
+	Whole           bool  // false: only SettingsVersion and Blocks are set
+	Online          int
+	Sessions        int
+	Regions         int
+	BlocksLoaded    int
+	Users           int
+	OpenCharges     int
+	Ready           bool
+	Shards          []ShardStatus     // those that it owns
+	Blocks          []feed.BlockCount // of blocks that it owns
+}
+
+// ShardStatus reports which settings a shard obeys.
+type ShardStatus struct {
+	Shard     int
+	Version   uint64
+	OpenOlder int
+}
+
+// TileRequest is GetTile for a block on another node. Answer: TileReply.
+type TileRequest struct {
+	At board.Point
+	To user.SessionRef
+}
+
+// TileReply answers TileRequest.
+type TileReply struct {
+	To    user.SessionRef
+	Known region.TileKnown
+}
+
+// JobRequest asks the ops shard to start a job, or with List for the list of jobs. Answer: JobsReply.
+type JobRequest struct {
+	List bool
+	Job  board.Job
+	To   user.SessionRef
+}
+
+// JobsReply answers JobRequest.
+type JobsReply struct {
+	To      user.SessionRef
+	Jobs    []board.Job
+	Failure failure
+	Text    string // of the error
+}
+
+// failure is the kind of an error in a message to another node.
+type failure uint8
+
+const (
+	failureNone failure = iota
+	failureRefused
+	failureUnknown
+	failureOther
+)
+
+// ToSession carries an answer to a session or a waiting request of another node.
+type ToSession struct {
+	To      wire.SessionID
+	Message feed.SubscriberMessage // Answered or StatusChanged
+}
+
+// NewJobsReply returns the answer to a JobRequest. err may be nil.
+func NewJobsReply(to user.SessionRef, jobs []board.Job, err error) JobsReply {
+	reply := JobsReply{To: to, Jobs: jobs}
+	switch {
+	case err == nil:
+		return reply
+	case errors.Is(err, board.ErrRefused):
+		reply.Failure = failureRefused
+	case errors.Is(err, board.ErrUnknown):
+		reply.Failure = failureUnknown
+	default:
+		reply.Failure = failureOther
+	}
+	reply.Text = err.Error()
+	return reply
+}
+
+// Err returns the error of the other node.
+func (t *JobsReply) Err() error {
+	switch t.Failure {
+	case failureNone:
+		return nil
+	case failureRefused:
+		return remoteError(board.ErrRefused, t.Text)
+	case failureUnknown:
+		return remoteError(board.ErrUnknown, t.Text)
+	case failureOther:
+	}
+	return errors.New(t.Text)
+}
+
+// remoteError rebuilds the error of another node from its text, which usually begins with the kind of error.
+func remoteError(kind error, text string) error {
+	return fmt.Errorf("%w: %s", kind, strings.TrimPrefix(text, kind.Error()+": "))
+}

@@ -1,0 +1,398 @@
+package feed
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// Bounds of a feed.
+const (
+	// TickMs is the time between frames. In a crowd it grows to some seconds (see Fanout).
+	TickMs = 100
+	// ringMs and ringBytesMax limit the recent frames that are kept for clients that reconnect.
+	ringMs       = 60_000
+	ringBytesMax = 4 << 20
+	// chunkRecentMax is how many placements of a chunk are kept for repairs.
+	chunkRecentMax = 256
+	// askBlockMs is how long the feed waits for BlockImages before it asks again.
+	askBlockMs = 500
+)
+
+// Feed holds the node's copy of the board and makes one frame a tick. It is the core of the feed actor.
+//
+// Regions send PlacementsPublished. Feed applies them at the next tick, encodes the changes once, and gives the frame to all subscribers. If a message is
+// missing, it holds back the changes of that chunk and asks the region for an image.
+type Feed struct {
+	epoch       uint64
+	incarnation uint64
+	rules       *partition.Rules
+	next        *partition.Rules // active from the next frame
+	tick        uint64
+	resumable   uint64 // the oldest tick that a client may resume from
+	restarted   bool   // an earlier feed of this process has sent frames, so clients may be ahead of this one
+	chunks      map[board.ChunkID]*chunkCopy
+	dirty       []*chunkCopy // with placements or an image since the newest frame
+	gaps        map[board.BlockID]int64
+	hashes      board.Hashes // of the chunks that meet the board
+	ring        []ringEntry
+	ringBytes   int
+	sections    []wire.Section
+	watched     bool
+	placed      []board.PlacedTile // since the newest frame, for those who watch
+	lost        bool               // more than placed says
+	out         []Effect
+}
+
+type ringEntry struct {
+	tick   uint64
+	atMs   int64
+	sealed wire.Sealed
+}
+
+// New returns the core of a feed without a board. tick is the number of the newest frame of an earlier feed of the same
+// process.
+func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
+	f := &Feed{
+		epoch: epoch, incarnation: incarnation, tick: tick, rules: rules, restarted: tick > 0,
+		chunks: map[board.ChunkID]*chunkCopy{}, gaps: map[board.BlockID]int64{},
+	}
+	if f.restarted {
+		f.resumable = tick + 1
+	}
+	return f
+}
+
+// Tick returns the number of the newest frame.
+func (f *Feed) Tick() uint64 { return f.tick }
+
+// SettingsVersion returns the version of the settings that frames follow.
+func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
+
+// HasNewSettings reports whether settings wait for the next tick.
+func (f *Feed) HasNewSettings() bool { return f.next != nil }
+
+// Chunks returns how many chunks the replica holds.
+func (f *Feed) Chunks() int { return len(f.chunks) }
+
+// Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the
+// next call.
+func (f *Feed) Receive(wallMs int64, message Message) []Effect {
+	f.out = f.out[:0]
+	switch m := message.(type) {
+	case PlacementsPublished:
+		f.tilesApplied(wallMs, m)
+	case BlockImages:
+		f.blockImages(m)
+	case Tick:
+		f.makeFrame(wallMs)
+	case AskAgain:
+		f.askAgain(wallMs)
+	case SettingsChanged:
+		if m.Rules.Version() > max(f.rules.Version(), f.next.Version()) {
+			f.next = m.Rules
+		}
+	case GetRepair:
+		sealed := f.repair(m.Chunks)
+		f.emit(ToSubscriber{m.Subscriber, RepairMade{Session: m.Session, Ask: m.Ask, Chunks: m.Chunks, Sealed: sealed}})
+	case GetResume:
+		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
+	case GetTable:
+		table, hashes := f.table()
+		f.emit(ToSubscriber{m.Subscriber, TableMade{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
+	case GetColour:
+		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
+	case GetBody:
+		m.Reply(f.body())
+	case GetTiles:
+		m.Reply(f.tilesNow(m.Chunk))
+	case BlocksCounted:
+		f.compare(wallMs, m.Blocks)
+	case CountBlocks:
+		m.Reply(f.Counts())
+	}
+	return f.out
+}
+
+func (f *Feed) emit(e Effect) { f.out = append(f.out, e) }
+
+func (f *Feed) chunk(id board.ChunkID) *chunkCopy {
+	c := f.chunks[id]
+	if c == nil {
+		c = &chunkCopy{id: id}
+		f.chunks[id] = c
+	}
+	return c
+}
+
+func (f *Feed) touch(c *chunkCopy) {
+	if !c.isDirty {
+		c.isDirty = true
+		f.dirty = append(f.dirty, c)
+	}
+}
+
+// tilesApplied keeps placements for the next frame. If some are missing, it asks for the block's images.
+func (f *Feed) tilesApplied(wallMs int64, m PlacementsPublished) {
+	for i := range m.Tiles {
+		t := &m.Tiles[i]
+		c := f.chunk(t.Chunk)
+		switch {
+		case t.Sequence <= c.head:
+		case t.Sequence == c.head+1:
+			c.head++
+			c.waiting = append(c.waiting, wire.Tile{Index: t.Tile, Colour: t.Colour})
+			f.touch(c)
+			if f.watched {
+				f.placed = append(f.placed, board.PlacedTile{At: t.Chunk.Point(int(t.Tile)), Colour: t.Colour, Kind: t.Kind, User: t.User})
+			}
+		default:
+			c.heard = max(c.heard, t.Sequence)
+			f.gap(wallMs, m.Block)
+		}
+	}
+}
+
+func (f *Feed) gap(wallMs int64, b board.BlockID) {
+	if asked, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, asked, askBlockMs) {
+		f.gaps[b] = wallMs
+		f.emit(AskBlock{Block: b})
+	}
+}
+
+// askAgain repeats the request for blocks that still lack placements.
+func (f *Feed) askAgain(wallMs int64) {
+	for _, b := range slices.Sorted(maps.Keys(f.gaps)) {
+		if f.hasGap(b) {
+			f.gap(wallMs, b)
+		} else {
+			delete(f.gaps, b)
+		}
+	}
+}
+
+func (f *Feed) hasGap(b board.BlockID) bool {
+	for _, id := range b.Chunks() {
+		if c := f.chunks[id]; c != nil && c.heard > c.head {
+			return true
+		}
+	}
+	return false
+}
+
+// blockImages takes over chunks that are newer than the feed's copy.
+func (f *Feed) blockImages(m BlockImages) {
+	for _, image := range m.Chunks {
+		c := f.chunk(image.Chunk)
+		if image.Sequence <= c.head {
+			continue
+		}
+		f.watchImage(c, image.Tiles)
+		c.head, c.set, c.setAt, c.waiting = image.Sequence, image.Tiles, image.Sequence, c.waiting[:0]
+		f.touch(c)
+	}
+	if !f.hasGap(m.Block) {
+		delete(f.gaps, m.Block)
+	}
+}
+
+// makeFrame applies the waiting placements and encodes them once for all sessions.
+func (f *Feed) makeFrame(wallMs int64) {
+	f.trimRing(wallMs)
+	f.askAgain(wallMs)
+	if f.next != nil {
+		f.takeSettings(wallMs)
+	}
+	if len(f.dirty) == 0 {
+		return
+	}
+	defer f.tellWatchers()
+	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return int(a.id) - int(b.id) })
+	sections := make([]wire.Section, 0, len(f.dirty))
+	marks := make([]ChunkMark, 0, len(f.dirty))
+	for _, c := range f.dirty {
+		before, hash := c.sequence, c.hash
+		section := c.apply()
+		if before == 0 && f.restarted {
+			section = c.setSection() // its clients may stand further than 0
+		}
+		c.isDirty = false
+		if !f.rules.Settings().HasChunk(c.id) {
+			continue // kept, and shown when the board grows again
+		}
+		f.hashes.Tiles ^= hash ^ c.hash
+		f.hashes.Sequences ^= board.SequenceHash(c.id, before) ^ board.SequenceHash(c.id, c.sequence)
+		sections = append(sections, section)
+		marks = append(marks, ChunkMark{Chunk: c.id, Before: before, Sequence: c.sequence, Tiles: c.hash})
+	}
+	f.dirty = f.dirty[:0]
+	if len(sections) == 0 {
+		return
+	}
+	f.tick++
+	sealed := wire.SealServer(&wire.Frame{Tick: f.tick, Sections: sections})
+	f.remember(ringEntry{tick: f.tick, atMs: wallMs, sealed: sealed})
+	f.emit(ToSubscribers{FrameMade{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
+}
+
+// Watch makes the feed report every placement from now on, by TellWatchers.
+func (f *Feed) Watch() { f.watched = true }
+
+// watchImage reports how an image differs from what watchers know of the chunk. After a restart of the feed, nobody knows what they know.
+func (f *Feed) watchImage(c *chunkCopy, image *board.Tiles) {
+	switch {
+	case !f.watched:
+		return
+	case f.restarted && c.head == 0:
+		f.lost = true
+		return
+	}
+	before := c.now()
+	for i, colour := range image {
+		if colour != before[i] {
+			f.placed = append(f.placed, board.PlacedTile{At: c.id.Point(i), Colour: colour})
+		}
+	}
+}
+
+func (f *Feed) tellWatchers() {
+	if len(f.placed) > 0 || f.lost {
+		f.emit(TellWatchers{Placed: f.placed, Lost: f.lost})
+	}
+	f.placed, f.lost = f.placed[:0], false
+}
+
+// table returns the sequence of every used chunk, in order, and the hashes of the board.
+func (f *Feed) table() ([]ChunkMark, board.Hashes) {
+	var table []ChunkMark
+	var hashes board.Hashes
+	for id, c := range f.chunks {
+		if c.sequence == 0 || !f.rules.Settings().HasChunk(id) {
+			continue
+		}
+		hashes.Tiles ^= c.hash
+		hashes.Sequences ^= board.SequenceHash(id, c.sequence)
+		table = append(table, ChunkMark{Chunk: id, Before: c.sequence, Sequence: c.sequence, Tiles: c.hash})
+	}
+	slices.SortFunc(table, func(a, b ChunkMark) int { return int(a.Chunk) - int(b.Chunk) })
+	return table, hashes
+}
+
+// takeSettings applies new settings from the next frame on.
+func (f *Feed) takeSettings(wallMs int64) {
+	f.rules, f.next = f.next, nil
+	var table []ChunkMark
+	table, f.hashes = f.table()
+	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.tick, Settings: f.rules.Record.Public()})
+	f.ring, f.ringBytes = nil, 0 // a client that missed the change compares its chunks with Base instead
+	f.resumable = f.tick + 1
+	f.emit(ToSubscribers{SettingsPublished{Tick: f.tick, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
+}
+
+func (f *Feed) remember(e ringEntry) {
+	f.ring = append(f.ring, e)
+	f.ringBytes += len(e.sealed)
+}
+
+func (f *Feed) trimRing(wallMs int64) {
+	drop := 0
+	for drop < len(f.ring) && (f.ringBytes > ringBytesMax || wallMs-f.ring[drop].atMs > ringMs) {
+		f.ringBytes -= len(f.ring[drop].sealed)
+		drop++
+	}
+	if drop > 0 {
+		f.ring = slices.Delete(f.ring, 0, drop)
+	}
+}
+
+// resume returns the frames after a tick, if the ring still holds all of them.
+func (f *Feed) resume(m GetResume) ResumeMade {
+	r := ResumeMade{Session: m.Session, Tick: f.tick}
+	missed := f.tick - m.Tick
+	if m.Tick > f.tick || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
+		return r
+	}
+	r.OK = true
+	for _, e := range f.ring[len(f.ring)-int(missed):] {
+		r.Messages = append(r.Messages, e.sealed)
+	}
+	return r
+}
+
+// repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them and they
+// are few, otherwise an image.
+func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
+	chunks = slices.Clone(chunks)
+	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return int(a.Chunk) - int(b.Chunk) })
+	chunks = slices.CompactFunc(chunks, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
+	sections := f.sections[:0]
+	for _, at := range chunks {
+		c := f.chunks[at.Chunk]
+		if c == nil || c.sequence == at.Sequence || !f.rules.Settings().HasChunk(at.Chunk) {
+			continue
+		}
+		missed := c.sequence - at.Sequence
+		if at.Sequence < c.sequence && missed <= uint64(len(c.recent)) {
+			tiles := slices.Clone(c.recent[len(c.recent)-int(missed):])
+			sections = append(sections, wire.Section{
+				Chunk: c.id, Kind: wire.SectionRun, Width: widthOf(tiles), Sequence: at.Sequence, Tiles: tiles,
+			})
+			continue
+		}
+		sections = append(sections, c.setSection())
+	}
+	f.sections = sections
+	if len(sections) == 0 {
+		return nil
+	}
+	return wire.SealServer(&wire.Frame{Tick: f.tick, Repair: true, Sections: sections})
+}
+
+// withColour adds the current colour of the tile to a refusal.
+func (f *Feed) withColour(a Answered) Answered {
+	a.Coloured = true
+	p := a.Outcome.At
+	if !f.rules.Settings().Bounds().Contains(p) {
+		return a
+	}
+	a.Outcome.TrueColour = true
+	if c := f.chunks[p.Chunk()]; c != nil {
+		a.Outcome.Colour = c.tiles[p.Tile()]
+	}
+	return a
+}
+
+// body encodes the board as of the newest frame.
+func (f *Feed) body() PublishedBody {
+	s := f.rules.Settings()
+	b := wire.BoardBody{
+		Epoch: f.epoch, Incarnation: f.incarnation, Tick: f.tick, Width: s.Width, Height: s.Height, ColourWidth: s.ColourWidth(),
+	}
+	for id, c := range f.chunks {
+		if c.sequence == 0 || !s.HasChunk(id) {
+			continue
+		}
+		c.pack()
+		image := c.image
+		if c.width != b.ColourWidth {
+			image = c.tiles.AppendImage(nil, b.ColourWidth)
+		}
+		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
+	}
+	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return int(x.Chunk) - int(y.Chunk) })
+	return PublishedBody{Tick: f.tick, Body: wire.AppendBoard(nil, &b)}
+}
+
+// tilesNow returns a chunk with everything received, waiting placements included.
+func (f *Feed) tilesNow(id board.ChunkID) region.ChunkImage {
+	c := f.chunks[id]
+	if c == nil || c.head == 0 {
+		return region.ChunkImage{Chunk: id}
+	}
+	tiles := c.now()
+	return region.ChunkImage{Chunk: id, Sequence: c.head, Tiles: &tiles}
+}

@@ -1,0 +1,122 @@
+package feed
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// Message is what a feed actor understands.
+//
+//sumtype:decl
+type Message interface{ feedMessage() }
+
+// PlacementsPublished contains committed placements of a block. From: a region. Can come from another node.
+type PlacementsPublished region.Committed
+
+// BlockImages contains the chunks of a block. From: a region, once it has loaded the block or was asked. Can come from another node.
+type BlockImages region.Images
+
+// SettingsChanged contains newer settings. From: the settings actor.
+type SettingsChanged struct{ Rules *partition.Rules }
+
+// BlocksCounted contains digests of blocks of another node. From: that node, once a second. What is missing is pulled.
+type BlocksCounted struct{ Blocks []BlockCount }
+
+// CountBlocks asks for digests of the blocks that this node owns. From: the system, once a second.
+type CountBlocks struct{ Reply func([]BlockCount) }
+
+func (BlocksCounted) feedMessage() {}
+func (CountBlocks) feedMessage()   {}
+
+// Tick asks for the next frame. From: the feed's shell.
+type Tick struct{}
+
+// AskAgain repeats unanswered requests for missing placements between two ticks. From: the feed's shell.
+type AskAgain struct{}
+
+// GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairMade.
+type GetRepair struct {
+	Subscriber int
+	Session    wire.SessionID
+	Ask        uint64 // the subscriber's number of this question; 0: the client asks
+	Chunks     []wire.ChunkAt
+}
+
+// GetResume asks for the frames after a tick. From: a subscriber. Answer: ResumeMade.
+type GetResume struct {
+	Subscriber int
+	Session    wire.SessionID
+	Tick       uint64
+}
+
+// GetTable asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: TableMade.
+type GetTable struct{ Subscriber int }
+
+// GetColour asks to fill the true colour of its tile into a refusal. From: a subscriber. Answer: Answered.
+type GetColour struct {
+	Subscriber int
+	Answered   Answered
+}
+
+// GetBody asks for the packed board as of the newest frame. From: an HTTP request.
+type GetBody struct{ Reply func(PublishedBody) } // must not block
+
+// GetTiles asks for one chunk's tiles with everything received. From: an HTTP request, the ops shard.
+type GetTiles struct {
+	Chunk board.ChunkID
+	Reply func(region.ChunkImage) // Tiles nil for a chunk without placements; must not block
+}
+
+func (PlacementsPublished) feedMessage() {}
+func (BlockImages) feedMessage()         {}
+func (AskAgain) feedMessage()            {}
+func (Tick) feedMessage()                {}
+func (SettingsChanged) feedMessage()     {}
+func (GetRepair) feedMessage()           {}
+func (GetResume) feedMessage()           {}
+func (GetTable) feedMessage()            {}
+func (GetColour) feedMessage()           {}
+func (GetBody) feedMessage()             {}
+func (GetTiles) feedMessage()            {}
+
+// PublishedBody is the encoded board body as of a tick. Nobody changes it.
+type PublishedBody struct {
+	Tick uint64
+	Body []byte
+}
+
+// Effect is what a feed core wants done.
+//
+//sumtype:decl
+type Effect interface{ feedEffect() }
+
+// ToSubscribers gives a message to every subscriber of the node.
+type ToSubscribers struct{ Message SubscriberMessage }
+
+// ToSubscriber gives a message to one subscriber.
+type ToSubscriber struct {
+	Subscriber int
+	Message    SubscriberMessage
+}
+
+// TellWatchers gives what the newest frame shows to those who watch every placement.
+type TellWatchers struct {
+	Placed []board.PlacedTile // valid until the core's next message
+	Lost   bool               // more has happened than Placed says: look at the board
+}
+
+// AskBlock asks the region that runs a block for its images. Answer: BlockImages.
+type AskBlock struct{ Block board.BlockID }
+
+func (ToSubscribers) feedEffect() {}
+func (ToSubscriber) feedEffect()  {}
+func (AskBlock) feedEffect()      {}
+func (TellWatchers) feedEffect()  {}
+
+// BlockCount is the sum of the sequences in a block. A node that has less fetches the block.
+type BlockCount struct {
+	Block      board.BlockID
+	Placements uint64
+}

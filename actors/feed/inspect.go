@@ -1,0 +1,39 @@
+package feed
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Read-only views of the cores, for the simulation.
+
+// Check returns an error if a chunk is left out of the next frame, or a running hash differs from the tiles (I5). It reads the whole board.
+func (f *Feed) Check() error {
+	for id, c := range f.chunks {
+		if !c.isDirty && c.sequence != c.head || c.hash != c.tiles.Hash(id) {
+			return fmt.Errorf("chunk %v has sequence %d of %d, and hash %x for %x", id, c.sequence, c.head, c.hash, c.tiles.Hash(id))
+		}
+	}
+	if _, hashes := f.table(); hashes != f.hashes {
+		return errors.New("the hashes of the chunks do not add up to those of the board")
+	}
+	return nil
+}
+
+// Hashes returns the hashes of the board as of the newest frame.
+func (f *Feed) Hashes() board.Hashes { return f.hashes }
+
+// Check returns an error if a session exceeds its bound (I7).
+func (s *Subscriber) Check() error {
+	for _, x := range s.order {
+		if len(x.replies) > sessionRepliesMax {
+			return fmt.Errorf("session %d holds %d replies", x.id, len(x.replies))
+		}
+	}
+	return nil
+}
+
+// Hashes returns the hashes that heartbeats carry.
+func (s *Subscriber) Hashes() board.Hashes { return s.hashes }

@@ -1,0 +1,47 @@
+package feed
+
+// SubscriberCounters counts what a subscriber did since it was made.
+type SubscriberCounters struct {
+	Sends, SendBytes, Lags, Recoveries, NotesDropped, Repairs, Resumes int64
+	Lagging                                                            int64 // at the moment
+}
+
+// Add adds the counters of another subscriber.
+func (t *SubscriberCounters) Add(c *SubscriberCounters) {
+	t.Sends += c.Sends
+	t.SendBytes += c.SendBytes
+	t.Lags += c.Lags
+	t.Recoveries += c.Recoveries
+	t.NotesDropped += c.NotesDropped
+	t.Repairs += c.Repairs
+	t.Resumes += c.Resumes
+	t.Lagging += c.Lagging
+}
+
+// Counters returns what the subscriber did so far.
+func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
+
+// Sessions returns how many sessions the subscriber owns.
+func (s *Subscriber) Sessions() int { return len(s.order) }
+
+// Subscribed returns how many sessions get frames.
+func (s *Subscriber) Subscribed() int {
+	n := 0
+	for _, x := range s.order {
+		if x.state == sessionLive {
+			n++
+		}
+	}
+	return n
+}
+
+// Lagging returns how many sessions wait for their sockets.
+func (s *Subscriber) Lagging() int {
+	n := 0
+	for _, x := range s.order {
+		if x.lagging {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,62 @@
+package feed
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/user"
+)
+
+// A signed-in session registers with its user's actor, to hear of bans and of placements from the user's other sessions. Its own placements
+// are answered without that.
+
+// A new owner knows no sessions, and each registration costs it a read from the store. So a subscriber with more than registerAtOnceMax
+// sessions spreads them over up to registerSpreadMs, and placements do not queue behind a whole crowd.
+const (
+	registerAtOnceMax = 32
+	registerSpreadMs  = 120_000
+)
+
+// registration is the state of one session's registration.
+type registration struct {
+	sentMs    int64 // when the unanswered request was sent; 0 if there is none
+	answered  bool  // the client has heard its turn at least once
+	forgotten bool  // the shard has lost the registration
+}
+
+func (s *Subscriber) register(wallMs int64, x *session) {
+	x.registration.sentMs, x.registration.forgotten = max(wallMs, 1), false
+	s.emit(ToShard{User: x.user, Message: user.RegisterSession{User: x.user, Session: s.ref(x)}})
+}
+
+// registerAgain handles a shard that has lost its registrations.
+func (s *Subscriber) registerAgain(wallMs int64, shard int) {
+	for _, x := range s.order {
+		switch {
+		case x.user == "" || x.user.Shard() != shard:
+		case s.spreads(x):
+			x.registration.forgotten = true
+		default:
+			s.register(wallMs, x)
+		}
+	}
+}
+
+// spreads reports whether a session's registration has to wait for its share of a tick. A client that does not know its turn never waits.
+func (s *Subscriber) spreads(x *session) bool {
+	return x.registration.answered && len(s.order) > registerAtOnceMax
+}
+
+// registerDue sends this tick's share of forgotten registrations, and retries those without an answer.
+func (s *Subscriber) registerDue(wallMs int64) {
+	share := 1 + len(s.order)*SubscribeMs/registerSpreadMs
+	s.each(func(x *session) {
+		r := x.registration
+		due := r.forgotten || r.sentMs != 0 && partition.Elapsed(wallMs, r.sentMs, HeartbeatMs)
+		switch {
+		case due && !s.spreads(x):
+			s.register(wallMs, x)
+		case due && share > 0:
+			share--
+			s.register(wallMs, x)
+		}
+	})
+}

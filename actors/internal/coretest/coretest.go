@@ -1,0 +1,79 @@
+// Package coretest has the fixtures that the tests of the cores share, and functions that pick effects out of a list.
+package coretest
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// StartMs is the time at which tests begin, in Unix milliseconds.
+const StartMs = 1_700_000_000_000
+
+// Two nodes of one board.
+var (
+	NodeA = partition.Node{ID: 1, Address: "a:1", Incarnation: 11}
+	NodeB = partition.Node{ID: 2, Address: "b:1", Incarnation: 22}
+)
+
+// Rules returns the version that follows before. change may alter its settings.
+func Rules(before *partition.Rules, change func(*board.Settings)) *partition.Rules {
+	s := board.DefaultSettings()
+	if before != nil {
+		s = *before.Settings()
+	}
+	s.Version = before.Version() + 1
+	if before == nil {
+		s.CooldownMs = 10_000
+	}
+	if change != nil {
+		change(&s)
+	}
+	return before.Next(board.SettingsRecord{Settings: s, By: "op", AtMs: StartMs})
+}
+
+// Random returns a seeded source of attempt ids.
+func Random() func() uint64 { return rand.New(rand.NewPCG(1, 2)).Uint64 }
+
+// Only returns the effects of one kind.
+func Only[T any, E any](effects []E) []T {
+	var out []T
+	for _, e := range effects {
+		if x, ok := any(e).(T); ok {
+			out = append(out, x)
+		}
+	}
+	return out
+}
+
+// One returns the only effect of its kind.
+func One[T any, E any](t *testing.T, effects []E) T {
+	t.Helper()
+	found := Only[T](effects)
+	if len(found) != 1 {
+		t.Fatalf("want one %T, got %d in %+v", *new(T), len(found), effects)
+	}
+	return found[0]
+}
+
+// None fails the test if there is an effect of this kind.
+func None[T any, E any](t *testing.T, effects []E) {
+	t.Helper()
+	if found := Only[T](effects); len(found) != 0 {
+		t.Fatalf("want no %T, got %+v", *new(T), found)
+	}
+}
+
+// Payload returns a message without its websocket header.
+func Payload(m wire.Sealed) []byte {
+	switch m[1] {
+	case 126:
+		return m[4:]
+	case 127:
+		return m[10:]
+	}
+	return m[2:]
+}

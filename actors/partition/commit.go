@@ -1,0 +1,86 @@
+package partition
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/store"
+)
+
+// Outcome is what became of a sealed commit.
+type Outcome uint8
+
+// The outcomes.
+const (
+	OutcomeStale    Outcome = iota // the answer belongs to an earlier commit
+	OutcomeApplied                 // the store holds it
+	OutcomeConflict                // another node made this version, so the core must reload
+	OutcomeUnknown                 // retry the same bytes
+)
+
+// Committer makes the commits of one partition, one at a time. A sealed commit keeps its bytes and its attempt id, so it can be retried
+// until its outcome is known. The cores of Shard, Block and settings.Writer each have one.
+type Committer struct {
+	partition store.Partition
+	owner     store.Owner
+	random    func() uint64 // attempt ids
+
+	Version   uint64        // the newest commit known to be applied
+	InFlight  *store.Commit // sealed, outcome not known
+	WantsSlot bool          // asked for a store slot, not granted yet
+}
+
+// NewCommitter returns the committer of a partition that has no commits yet. random returns attempt IDs.
+func NewCommitter(p store.Partition, node Node, random func() uint64) Committer {
+	return Committer{partition: p, owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, random: random}
+}
+
+// AskSlot reports whether the caller should ask for a store slot now, and records that it does.
+func (c *Committer) AskSlot() bool {
+	if c.WantsSlot || c.InFlight != nil {
+		return false
+	}
+	c.WantsSlot = true
+	return true
+}
+
+// Seal fixes the next commit.
+func (c *Committer) Seal(settingsVersion uint64, state []byte, rows []store.Row) *store.Commit {
+	if c.InFlight != nil {
+		panic(fmt.Sprintf("actors: %v sealed a commit while one is in flight", c.partition))
+	}
+	attempt := c.random()
+	for attempt == 0 {
+		attempt = c.random()
+	}
+	owner := c.owner
+	owner.SettingsVersion = settingsVersion
+	c.InFlight = &store.Commit{
+		Partition: c.partition,
+		Head:      store.Head{Version: c.Version + 1, Attempt: attempt, Owner: owner, State: state},
+		Rows:      rows,
+	}
+	return c.InFlight
+}
+
+// Result interprets the answer to the commit with the given attempt ID.
+func (c *Committer) Result(attempt uint64, r store.Result) Outcome {
+	sealed := c.InFlight
+	if sealed == nil || sealed.Head.Attempt != attempt {
+		return OutcomeStale
+	}
+	switch {
+	case r.Applied || r.Head.Attempt == attempt:
+		c.InFlight = nil
+		c.Version = sealed.Head.Version
+		return OutcomeApplied
+	case r.Head.Version < sealed.Head.Version:
+		return OutcomeUnknown // nothing has taken this version yet
+	}
+	c.InFlight = nil
+	return OutcomeConflict
+}
+
+// Reset forgets everything, before the partition is loaded again.
+func (c *Committer) Reset() {
+	c.Version, c.InFlight, c.WantsSlot = 0, nil, false
+}

@@ -1,0 +1,51 @@
+package partition
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/placed-board/placed/store"
+)
+
+// The outcome of a commit follows from the store's answer alone (ADR 0001).
+func TestCommitterResult(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		result func(own uint64) store.Result
+		want   Outcome
+	}{
+		{"applied", func(uint64) store.Result { return store.Result{Applied: true} }, OutcomeApplied},
+		{"applied before, the answer was lost", func(own uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: own}} }, OutcomeApplied},
+		{"somebody else made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: 1}} }, OutcomeConflict},
+		{"somebody else went on", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 9, Attempt: 1}} }, OutcomeConflict},
+		{"nobody has made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 4, Attempt: 1}} }, OutcomeUnknown},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			k := Committer{partition: store.Shard(3), random: rand.Uint64, Version: 4}
+			if !k.AskSlot() || k.AskSlot() {
+				t.Fatal("a slot is asked for once")
+			}
+			k.WantsSlot = false
+			sealed := k.Seal(7, nil, nil)
+			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.AskSlot() {
+				t.Fatalf("sealed %+v", sealed)
+			}
+			if got := k.Result(sealed.Head.Attempt+1, store.Result{Applied: true}); got != OutcomeStale {
+				t.Fatalf("an answer to another commit: %v", got)
+			}
+			if got := k.Result(sealed.Head.Attempt, c.result(sealed.Head.Attempt)); got != c.want {
+				t.Fatalf("outcome %v, want %v", got, c.want)
+			}
+			wantVersion := uint64(4)
+			if c.want == OutcomeApplied {
+				wantVersion = 5
+			}
+			if k.Version != wantVersion || (k.InFlight != nil) != (c.want == OutcomeUnknown) {
+				t.Errorf("version %d, in flight %v", k.Version, k.InFlight)
+			}
+			if c.want != OutcomeUnknown && k.Result(sealed.Head.Attempt, store.Result{Applied: true}) != OutcomeStale {
+				t.Error("the same answer counts twice")
+			}
+		})
+	}
+}

@@ -1,0 +1,36 @@
+package partition
+
+import "github.com/placed-board/placed/store"
+
+// yieldMs is how long the loser of a conflict leaves a partition alone. Up to half of it is added at random, so that two losers do not return
+// together.
+const (
+	yieldMs    = 1000
+	YieldMsMax = yieldMs + yieldMs/2
+)
+
+// Conflict records that another node committed first. This node forwards messages to it until the conflict expires. The cores of Shard and
+// Block have one.
+type Conflict struct {
+	Winner  string // address of the node that committed; "" after the partition was loaded again
+	untilMs int64  // until when this node yields
+}
+
+// Lost records a conflict with the owner of head. Commits of an earlier process at this node's address are not conflicts. random returns
+// jitter.
+func (c *Conflict) Lost(wallMs int64, head store.Head, self string, random func() uint64) {
+	if head.Owner.Address == self {
+		return
+	}
+	c.Winner = head.Owner.Address
+	c.untilMs = wallMs + yieldMs + int64(random()%(yieldMs/2))
+}
+
+// Yields reports whether this node leaves the partition to the winner.
+func (c *Conflict) Yields(wallMs int64) bool { return StillWaiting(wallMs, c.untilMs, YieldMsMax) }
+
+// TryAgain ends the conflict early.
+func (c *Conflict) TryAgain() { c.untilMs = 0 }
+
+// Loaded forgets the winner after the partition was loaded again.
+func (c *Conflict) Loaded() { c.Winner = "" }

@@ -1,0 +1,55 @@
+package partition
+
+// The owner of a partition checks now and then whether another node has committed to it. A node that was cut off from the others may still
+// reach the store, and die before it tells anybody. The interval doubles with each check that finds nothing. Up to half of it is added at
+// random, so that the partitions of a node do not all check at once.
+const (
+	// HeadCheckMs is the first interval, after a partition was loaded. A shard checks by making a commit, which may be empty. After it, late
+	// commits of the previous owner fail.
+	HeadCheckMs = 5000
+	// HeadCheckMsMax is the longest interval, without the random part.
+	HeadCheckMsMax = 300_000
+)
+
+// HeadCheck schedules checks for commits by other nodes. The cores of Shard and Block have one.
+type HeadCheck struct {
+	random func() uint64
+	atMs   int64
+	waitMs int64
+	off    bool
+}
+
+// NewHeadCheck returns a schedule that takes its jitter from random.
+func NewHeadCheck(random func() uint64) HeadCheck { return HeadCheck{random: random} }
+
+// Soon schedules the next check after firstMs, because the partition was loaded or the membership changed.
+func (h *HeadCheck) Soon(wallMs, firstMs int64) {
+	h.waitMs, h.off = HeadCheckMs, false
+	h.after(wallMs, firstMs)
+}
+
+// Again schedules the next check after the same interval.
+func (h *HeadCheck) Again(wallMs int64) { h.after(wallMs, h.waitMs) }
+
+// FoundNothing doubles the interval.
+func (h *HeadCheck) FoundNothing(wallMs int64) {
+	h.waitMs = min(2*h.waitMs, HeadCheckMsMax)
+	h.Again(wallMs)
+}
+
+// Committed records a commit of this node, which counts as a check. A board without other nodes needs no more checks.
+func (h *HeadCheck) Committed(wallMs int64, shared bool) {
+	if h.Due(wallMs) {
+		h.FoundNothing(wallMs)
+	} else {
+		h.Again(wallMs)
+	}
+	h.off = !shared
+}
+
+func (h *HeadCheck) after(wallMs, ms int64) { h.atMs = wallMs + ms + int64(h.random()%uint64(ms/2+1)) }
+
+// Due reports whether it is time for a check.
+func (h *HeadCheck) Due(wallMs int64) bool {
+	return !h.off && !StillWaiting(wallMs, h.atMs, 2*HeadCheckMsMax)
+}

@@ -1,0 +1,38 @@
+package partition
+
+import "github.com/placed-board/placed/board"
+
+// Rules holds one version of the settings, and the cooldowns of all versions up to it. It never changes, so actors share pointers to it.
+type Rules struct {
+	Record    board.SettingsRecord
+	Cooldowns board.Cooldowns // includes Record's version
+}
+
+// Settings returns the settings.
+func (r *Rules) Settings() *board.Settings { return &r.Record.Settings }
+
+// Version returns the settings' version, 0 for nil rules.
+func (r *Rules) Version() uint64 {
+	if r == nil {
+		return 0
+	}
+	return r.Record.Version
+}
+
+// Next returns the rules with one more version.
+func (r *Rules) Next(record board.SettingsRecord) *Rules {
+	next := &Rules{Record: record}
+	if r != nil {
+		next.Cooldowns = r.Cooldowns
+	}
+	next.Cooldowns.Add(record.Version, record.CooldownMs)
+	return next
+}
+
+// Node says who a core acts for.
+type Node struct {
+	ID          uint64 // of the node's address; stored with every placement
+	Address     string // where other nodes reach this one
+	Incarnation uint64 // of this process
+	Shared      bool   // other nodes may serve the same board
+}

@@ -1,0 +1,21 @@
+package partition
+
+// Waits that shards and regions share.
+const (
+	// LoadRetryMs is how long a core waits after a failed read before it reads again.
+	LoadRetryMs = 200
+	// AcquireMs is how long the new owner of a region waits before it loads, so that the old one can finish its commit.
+	AcquireMs = 200
+	// ForwardedGraceMs is how long a node serves a shard or region that it does not own, after it got a forwarded message for it. The sender
+	// believes that this node is the owner.
+	ForwardedGraceMs = 2000
+)
+
+// Elapsed reports whether ms have passed since sinceMs, or the wall clock has jumped back.
+func Elapsed(nowMs, sinceMs, ms int64) bool { return !StillWaiting(nowMs, sinceMs+ms, ms) }
+
+// StillWaiting reports whether a wait until untilMs is still running. mostMs is the longest possible wait: if more is left, the wall clock has
+// jumped back, and the wait ends.
+func StillWaiting(nowMs, untilMs, mostMs int64) bool {
+	return nowMs < untilMs && untilMs-nowMs <= mostMs
+}

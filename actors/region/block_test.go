@@ -1,0 +1,306 @@
+package region
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+const alice = board.UserID("alice")
+
+// blockRig is the core of block (0,0) on a store that answers when the test says so.
+type blockRig struct {
+	t     *testing.T
+	block *Block
+	store *mem.Core
+	nowMs int64
+	rules *partition.Rules
+	turn  uint64
+}
+
+func newBlockRig(t *testing.T) *blockRig {
+	r := &blockRig{t: t, store: mem.NewCore(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
+	r.restart(coretest.NodeA)
+	return r
+}
+
+func (r *blockRig) restart(node partition.Node) []Effect {
+	r.block = NewBlock(0, node, r.rules, coretest.Random())
+	return r.load(r.send(EnsureLoaded{}))
+}
+
+func (r *blockRig) load(effects []Effect) []Effect {
+	r.t.Helper()
+	e := coretest.One[LoadBlock](r.t, effects)
+	state := store.NewBlockState()
+	for _, entry := range r.store.Journal(store.Block(0), 1) {
+		c, err := store.DecodeBlockCommit(entry.Value)
+		if err == nil {
+			err = state.Apply(entry.Version, &c)
+		}
+		if err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	return r.send(BlockLoaded{Generation: e.Generation, Head: r.store.Head(store.Block(0)), State: state})
+}
+
+func (r *blockRig) send(m Message) []Effect {
+	return slices.Clone(r.block.Receive(r.nowMs, m))
+}
+
+// pending returns a placement that shard 7 has recorded in the given commit.
+func (r *blockRig) pending(commit uint64, index int, at board.Point, colour board.Colour) store.Pending {
+	r.turn++
+	return store.Pending{
+		Ticket: board.Ticket{Shard: 7, Commit: commit, Index: uint16(index)}, User: alice, Turn: r.turn, Nonce: r.turn, At: at, Colour: colour,
+		AtMs: r.nowMs, SettingsVersion: 1, Node: 1,
+	}
+}
+
+func (r *blockRig) place(lowWater uint64, placements ...store.Pending) []Effect {
+	return r.send(ApplyPlacements{Shard: 7, LowWater: lowWater, Placements: placements, From: coretest.NodeB.Address})
+}
+
+func (r *blockRig) seal() *store.Commit {
+	r.t.Helper()
+	return coretest.One[MakeCommit](r.t, r.send(SlotGranted{})).Commit
+}
+
+func (r *blockRig) apply(c *store.Commit) []Effect {
+	return r.send(CommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)})
+}
+
+func (r *blockRig) commit() []Effect {
+	r.t.Helper()
+	return r.apply(r.seal())
+}
+
+// last returns the newest entry of the journal.
+func (r *blockRig) last() store.BlockCommit {
+	r.t.Helper()
+	entries := r.store.Journal(store.Block(0), r.store.Head(store.Block(0)).Version)
+	c, err := store.DecodeBlockCommit(entries[0].Value)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return c
+}
+
+var tile = board.Point{X: 3, Y: 4}
+
+func TestBlockAppliesTicketsOnce(t *testing.T) {
+	r := newBlockRig(t)
+	a, b := r.pending(5, 0, tile, 1), r.pending(5, 1, board.Point{X: 60, Y: 4}, 2)
+	coretest.One[TakeSlot](t, r.place(5, a, b))
+	coretest.None[AnswerShard](t, r.place(5, a)) // under way
+	effects := r.commit()
+	answer := coretest.One[AnswerShard](t, effects)
+	want := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: 1, Version: 1}, {Ticket: b.Ticket, Sequence: 1, Version: 1}}
+	if answer.To != coretest.NodeB.Address || answer.Message.Shard != 7 || !slices.Equal(answer.Message.Results, want) {
+		t.Fatalf("answered %+v", answer)
+	}
+	if p := coretest.One[Publish](t, effects).Message; p.Version != 1 || len(p.Tiles) != 2 || p.Tiles[0] != (PublishedTile{Chunk: 0, Tile: uint16(tile.Tile()), Colour: 1, Sequence: 1, User: a.User}) {
+		t.Fatalf("published %+v", p)
+	}
+	if again := coretest.One[AnswerShard](t, r.place(5, a)); !slices.Equal(again.Message.Results, want[:1]) {
+		t.Fatalf("seen before: %+v", again)
+	}
+	if c := r.last(); len(c.LowWaters) != 1 || c.LowWaters[0] != (store.LowWater{Shard: 7, Commit: 5}) {
+		t.Fatalf("low-water marks %+v", c.LowWaters)
+	}
+
+	settled := coretest.One[AnswerShard](t, r.place(6, a)).Message.Results
+	if len(settled) != 1 || !settled[0].Settled || settled[0].Ticket != a.Ticket {
+		t.Fatalf("below the low-water mark: %+v", settled)
+	}
+	if coretest.One[AnswerShard](t, r.place(1, a)); r.block.state.Shard(7).LowWater != 6 {
+		t.Fatal("a low-water mark that came late lowered it")
+	}
+
+	// A new owner recognises the same tickets.
+	r.place(6, r.pending(6, 0, tile, 3))
+	r.commit()
+	r.restart(coretest.NodeB)
+	if again := coretest.One[AnswerShard](t, r.place(1, a, r.pending(6, 0, tile, 3))).Message.Results; !again[0].Settled || again[1].Sequence != 2 {
+		t.Fatalf("after a takeover: %+v", again)
+	}
+}
+
+func TestBlockOrdersPlacements(t *testing.T) {
+	r := newBlockRig(t)
+	r.place(1, r.pending(1, 0, tile, 1))
+	r.commit()
+	r.place(1, r.pending(2, 0, tile, 2), r.pending(2, 1, board.Point{X: 70, Y: 70}, 3), r.pending(2, 2, tile, 4), r.pending(2, 3, board.Point{X: 5, Y: 5}, 5))
+	r.commit()
+	var got [][3]uint64 // chunk, sequence, previous version
+	for _, p := range r.last().Placements {
+		got = append(got, [3]uint64{uint64(p.Chunk), p.Sequence, p.PreviousVersion})
+	}
+	far := uint64(board.Point{X: 70, Y: 70}.Chunk())
+	want := [][3]uint64{{0, 2, 1}, {far, 1, 0}, {0, 3, 2}, {0, 4, 0}}
+	if !slices.Equal(got, want) {
+		t.Fatalf("placements %v, want %v", got, want)
+	}
+	known := TileKnown{}
+	r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = k }})
+	if known != (TileKnown{OK: true, Colour: 4, Version: 2}) {
+		t.Errorf("tile %+v", known)
+	}
+}
+
+func TestBlockCommitStaysInItsBounds(t *testing.T) {
+	r := newBlockRig(t)
+	long := board.UserID(strings.Repeat("x", board.UserBytesMax))
+	for commit := range uint64(40) {
+		var placements []store.Pending
+		for i := range 10 {
+			c := r.pending(1<<40+commit, i, tile, 1)
+			c.User, c.Nonce, c.Node = long, 1<<63, 1<<63+commit
+			placements = append(placements, c)
+		}
+		r.place(1<<40, placements...)
+	}
+	for sum := 0; sum < 400; {
+		c := r.seal()
+		if err := c.Validate(); err != nil {
+			t.Fatal(err)
+		}
+		r.apply(c)
+		n := len(r.last().Placements)
+		if n == 0 || n > store.CommitRowsMax {
+			t.Fatalf("%d placements in a commit", n)
+		}
+		sum += n
+	}
+	var many []store.Pending
+	for i := range blockQueueMax + 10 {
+		many = append(many, r.pending(1<<41, i, tile, 1))
+	}
+	if r.place(1, many...); len(r.block.queue) != blockQueueMax {
+		t.Errorf("%d placements wait, at most %d", len(r.block.queue), blockQueueMax)
+	}
+	r = newBlockRig(t)
+	coretest.None[TakeSlot](t, r.place(1, r.pending(1, 0, board.Point{X: 100, Y: 0}, 1))) // of another block
+}
+
+func TestBlockSnapshots(t *testing.T) {
+	place := func(r *blockRig, n int) []Effect {
+		var placements []store.Pending
+		for i := range n {
+			placements = append(placements, r.pending(r.turn+1, i, tile, board.Colour(i%16)))
+		}
+		r.place(1, placements...)
+		return r.commit()
+	}
+	t.Run("when owners change too often for one of them to place so many", func(t *testing.T) {
+		r := newBlockRig(t)
+		for range snapshotPlacements - 1 {
+			place(r, 1)
+		}
+		r.restart(coretest.NodeB)
+		coretest.One[WriteSnapshot](t, place(r, 1))
+	})
+	t.Run("after a number of placements", func(t *testing.T) {
+		r := newBlockRig(t)
+		for sum := 200; sum < snapshotPlacements; sum += 200 {
+			coretest.None[WriteSnapshot](t, place(r, 200))
+		}
+		e := coretest.One[WriteSnapshot](t, place(r, 200))
+		state, err := store.DecodeBlockState(e.Snapshot.Data)
+		if err != nil || state.Version != r.block.state.Version || e.Snapshot.Version != state.Version {
+			t.Fatalf("snapshot of version %d: %v", e.Snapshot.Version, err)
+		}
+		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // one is being written
+		if r.block.Settled() {
+			t.Error("settled before the snapshot is written")
+		}
+		r.send(SnapshotDone{Version: e.Snapshot.Version})
+		if !r.block.Settled() {
+			t.Error("not settled after it")
+		}
+		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // nothing has changed
+	})
+	t.Run("after a time", func(t *testing.T) {
+		r := newBlockRig(t)
+		place(r, 1)
+		r.nowMs += snapshotMs - 1
+		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs))
+		r.nowMs++
+		e := coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs)))
+		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs))
+		r.send(SnapshotDone{Version: e.Snapshot.Version, Failed: true})
+		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs-1))
+		coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+snapshotMs))) // it failed, so it is retried
+	})
+	t.Run("after a load with a tail", func(t *testing.T) {
+		r := newBlockRig(t)
+		place(r, 1)
+		r.restart(coretest.NodeA)
+		coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+snapshotMs)))
+	})
+	t.Run("on request", func(t *testing.T) {
+		r := newBlockRig(t)
+		place(r, 1)
+		r.place(1, r.pending(9, 0, tile, 1))
+		c := r.seal()
+		e := coretest.One[WriteSnapshot](t, r.send(SnapshotBlocks{}))
+		r.send(SnapshotDone{Version: e.Snapshot.Version})
+		coretest.One[WriteSnapshot](t, r.apply(c)) // including the commit that was in flight
+		coretest.None[WriteSnapshot](t, newBlockRig(t).send(SnapshotBlocks{}))
+	})
+}
+
+func TestBlockLoads(t *testing.T) {
+	r := newBlockRig(t)
+	r.place(1, r.pending(1, 0, tile, 9))
+	r.commit()
+	r.block = NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
+	load := r.place(1, r.pending(2, 0, tile, 8)) // waits until the block is loaded
+	var known []TileKnown
+	for range blockTilesMax + 1 {
+		r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
+	}
+	if len(known) != 1 || known[0].OK {
+		t.Fatalf("beyond %d questions: %+v", blockTilesMax, known)
+	}
+	for range blockEarlyMax {
+		r.place(1, r.pending(3, 0, tile, 7))
+	}
+	if len(r.block.early) != blockEarlyMax {
+		t.Fatalf("%d messages wait", len(r.block.early))
+	}
+	effects := r.load(load)
+	if images := coretest.One[PublishImages](t, effects).Message; len(images.Chunks) != 1 || images.Chunks[0].Sequence != 1 || images.Chunks[0].Tiles[tile.Tile()] != 9 {
+		t.Fatalf("images %+v", images)
+	}
+	coretest.One[TakeSlot](t, effects)
+	if last := known[len(known)-1]; len(known) != blockTilesMax+1 || !last.OK || last.Colour != 9 {
+		t.Fatalf("%d answers, the last %+v", len(known), last)
+	}
+	coretest.One[PublishImages](t, r.send(PullBlock{}))
+
+	t.Run("newer settings and stores that are away are waited for", func(t *testing.T) {
+		b := NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
+		e := coretest.One[LoadBlock](t, slices.Clone(b.Receive(r.nowMs, EnsureLoaded{})))
+		newer := BlockLoaded{Generation: e.Generation, Head: store.Head{Owner: store.Owner{SettingsVersion: 2}}, State: store.NewBlockState()}
+		coretest.None[LoadBlock](t, b.Receive(r.nowMs, newer))
+		coretest.One[LoadBlock](t, slices.Clone(b.Tick(r.nowMs+partition.LoadRetryMs)))
+		coretest.None[LoadBlock](t, b.Receive(r.nowMs+partition.LoadRetryMs, BlockLoaded{Generation: e.Generation, Failed: true}))
+		coretest.One[LoadBlock](t, slices.Clone(b.Tick(r.nowMs+2*partition.LoadRetryMs)))
+		b.SetRules(coretest.Rules(r.rules, nil))
+		if b.Receive(r.nowMs, BlockLoaded{Generation: e.Generation - 1, State: store.NewBlockState()}); b.loaded {
+			t.Fatal("an answer to another core is taken")
+		}
+		if b.Receive(r.nowMs, newer); !b.loaded {
+			t.Error("not loaded with the settings at hand")
+		}
+	})
+}

@@ -1,0 +1,20 @@
+package region
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/store"
+)
+
+// Read-only views of the core, for the simulation.
+
+// Check returns an error if the block exceeds a bound (I7).
+func (b *Block) Check() error {
+	if len(b.queue) > blockQueueMax || len(b.early) > blockEarlyMax || len(b.tiles) > blockTilesMax {
+		return fmt.Errorf("block %v holds %d placements, %d early messages and %d tile requests", b.id, len(b.queue), len(b.early), len(b.tiles))
+	}
+	return nil
+}
+
+// State returns the committed state, or nil until the block is loaded. Callers must not change it.
+func (b *Block) State() *store.BlockState { return b.state }

@@ -1,0 +1,194 @@
+package region
+
+import (
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Message is what a region actor understands. Every message names a block; the receiver knows by its own newest
+// settings which region runs it.
+//
+//sumtype:decl
+type Message interface{ regionMessage() }
+
+// ApplyPlacements asks a block to put placements on the board. From: a shard, or a region that has stopped. Answer: AnswerShard. Can come
+// from another node.
+type ApplyPlacements user.Delivery
+
+// BlockLoaded contains the state of a block. From: the store.
+type BlockLoaded struct {
+	Block      board.BlockID
+	Generation uint64
+	Head       store.Head
+	State      *store.BlockState // replayed up to its own Version, which is at least Head.Version
+	// SnapshotVersion is the version of the snapshot with which the replay began; 0 for none.
+	SnapshotVersion uint64
+	Failed          bool
+}
+
+// SlotGranted gives the block a store slot. From: the node's slots.
+type SlotGranted struct{ Block board.BlockID }
+
+// CommitDone reports the outcome of a block's commit. From: the store.
+type CommitDone struct {
+	Block   board.BlockID
+	Attempt uint64
+	Result  store.Result
+}
+
+// SnapshotDone reports whether a block's snapshot was written. From: the store.
+type SnapshotDone struct {
+	Block   board.BlockID
+	Version uint64
+	Failed  bool
+}
+
+// HeadChecked contains a block's head. From: the store.
+type HeadChecked struct {
+	Block      board.BlockID
+	Generation uint64
+	Head       store.Head
+	Failed     bool
+}
+
+// EnsureLoaded asks a region to load the block, or to check its head, and to publish it. From: the system, at the start and after a
+// membership change, and the feed.
+type EnsureLoaded struct{ Block board.BlockID }
+
+// PullBlock asks for the current chunks of the block. From: a feed that lacks placements. Answer: Images to that feed. Can come from
+// another node.
+type PullBlock struct {
+	Block board.BlockID
+	From  string // address of the feed's node; "" for this one
+}
+
+// GetTile asks which commit placed a tile last. From: an HTTP request. Answer: TileKnown.
+type GetTile struct {
+	At    board.Point
+	Reply func(TileKnown) // must not block
+}
+
+// SnapshotBlocks asks for snapshots of every block that changed since its last one. From: the system on a clean stop.
+type SnapshotBlocks struct{ Reply func() }
+
+func (ApplyPlacements) regionMessage() {}
+func (BlockLoaded) regionMessage()     {}
+func (HeadChecked) regionMessage()     {}
+func (SlotGranted) regionMessage()     {}
+func (CommitDone) regionMessage()      {}
+func (SnapshotDone) regionMessage()    {}
+func (EnsureLoaded) regionMessage()    {}
+func (PullBlock) regionMessage()       {}
+func (GetTile) regionMessage()         {}
+func (SnapshotBlocks) regionMessage()  {}
+
+// TileKnown answers GetTile.
+type TileKnown struct {
+	OK      bool // false: the block could not be loaded
+	Colour  board.Colour
+	Version uint64 // the block's commit that placed the tile last; 0: nobody has
+}
+
+// Effect is what a block core wants done.
+//
+//sumtype:decl
+type Effect interface{ regionEffect() }
+
+// AnswerShard tells a shard which tickets are placed.
+type AnswerShard struct {
+	To      string // address of the shard's node
+	Message user.PlacementsConfirmed
+}
+
+// LoadBlock asks the store for a block. Answer: BlockLoaded.
+type LoadBlock struct {
+	Block      board.BlockID
+	Generation uint64
+}
+
+// CheckHead reads the block's head, to see whether another node has committed. Answer: HeadChecked.
+type CheckHead struct {
+	Block      board.BlockID
+	Generation uint64
+}
+
+// TakeSlot asks for a store slot. Answer: SlotGranted.
+type TakeSlot struct{ Block board.BlockID }
+
+// MakeCommit sends a commit to the store and uses the slot. Answer: CommitDone.
+type MakeCommit struct {
+	Block  board.BlockID
+	Commit *store.Commit
+}
+
+// DropSlot returns an unused slot.
+type DropSlot struct{}
+
+// Publish sends committed placements to the feed.
+type Publish struct{ Message Committed }
+
+// PublishImages sends a block's chunks to the feed of the node that asked, or to this node's if To is "".
+type PublishImages struct {
+	To      string
+	Message Images
+}
+
+// WriteSnapshot writes a snapshot to the store. Answer: SnapshotDone.
+type WriteSnapshot struct {
+	Block    board.BlockID
+	Snapshot store.Snapshot
+}
+
+// ForwardPlacements forwards placements to the owner that the head names.
+type ForwardPlacements struct {
+	Address string
+	Message ApplyPlacements
+}
+
+// NeedSettings asks for newer settings, because another owner has committed under them.
+type NeedSettings struct{ Version uint64 }
+
+func (NeedSettings) regionEffect() {}
+
+func (AnswerShard) regionEffect()       {}
+func (LoadBlock) regionEffect()         {}
+func (CheckHead) regionEffect()         {}
+func (TakeSlot) regionEffect()          {}
+func (MakeCommit) regionEffect()        {}
+func (DropSlot) regionEffect()          {}
+func (Publish) regionEffect()           {}
+func (PublishImages) regionEffect()     {}
+func (WriteSnapshot) regionEffect()     {}
+func (ForwardPlacements) regionEffect() {}
+
+// Committed contains committed placements of a block.
+type Committed struct {
+	Block   board.BlockID
+	Version uint64
+	Tiles   []PublishedTile // each chunk's ascending by sequence
+}
+
+// PublishedTile is one committed placement as the feed needs it.
+type PublishedTile struct {
+	Chunk    board.ChunkID
+	Tile     uint16
+	Colour   board.Colour
+	Kind     board.Kind
+	Sequence uint64
+	User     board.UserID
+}
+
+// Images contains a block's chunks as they stand.
+type Images struct {
+	Block   board.BlockID
+	Version uint64
+	Chunks  []ChunkImage // only chunks with placements
+}
+
+// ChunkImage is a chunk at a sequence.
+type ChunkImage struct {
+	Chunk    board.ChunkID
+	Sequence uint64
+	Tiles    *board.Tiles // not changed after sending
+}

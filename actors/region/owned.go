@@ -1,0 +1,88 @@
+package region
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/store"
+)
+
+// What a block does when another node may have committed to it: after a conflict, after a membership change, and when its region stops.
+
+// headChecked reloads the block if another node has committed to it. That node may not have published its placements here. A commit in flight
+// finds out by itself.
+func (b *Block) headChecked(wallMs int64, m HeadChecked) {
+	if m.Failed || m.Generation != b.generation || !b.loaded || b.commits.InFlight != nil {
+		return
+	}
+	if m.Head.Version <= b.commits.Version {
+		b.headCheck.FoundNothing(wallMs)
+		return
+	}
+	b.needSettings(m.Head)
+	b.reload(wallMs)
+}
+
+// reload forgets the state. Placements that are not committed wait until the block is loaded again.
+func (b *Block) reload(wallMs int64) {
+	early := b.takeQueued()
+	b.generation++
+	b.forget()
+	b.loadAtMs = wallMs
+	for len(early) > blockEarlyMax {
+		last := len(early) - 1
+		b.dropped += len(early[last].Placements)
+		early = early[:last]
+	}
+	b.early = early
+}
+
+// takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
+func (b *Block) takeQueued() []ApplyPlacements {
+	unplaced, waiting := b.early, b.queue // never both
+	if b.commits.InFlight == nil {
+		waiting = slices.Concat(b.arrivals, b.queue)
+	}
+	for _, a := range waiting {
+		delete(b.waiting, a.Ticket)
+		shard := int(a.Ticket.Shard)
+		i := slices.IndexFunc(unplaced, func(m ApplyPlacements) bool {
+			return m.Shard == shard && m.From == a.from && m.Forwarded == a.forwarded
+		})
+		if i < 0 {
+			i = len(unplaced)
+			unplaced = append(unplaced, ApplyPlacements{Shard: shard, Block: b.id, From: a.from, Forwarded: a.forwarded})
+		}
+		unplaced[i].Placements = append(unplaced[i].Placements, a.Pending)
+	}
+	b.queue, b.early = nil, nil
+	return unplaced
+}
+
+// lostConflict handles a conflict: another node has committed the version that this one tried to make.
+func (b *Block) lostConflict(wallMs int64, head store.Head) {
+	if head.Owner.SettingsVersion >= b.rules.Version() { // a winner with outdated settings will yield itself (ADR 0017)
+		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
+	}
+	b.needSettings(head)
+	b.reload(wallMs)
+}
+
+// ViewChanged lets a block that yields to another node try again at once, and checks whether a node that has left has committed to it.
+func (b *Block) ViewChanged(wallMs int64) []Effect {
+	b.out = b.out[:0]
+	b.conflict.TryAgain()
+	b.headCheck.Soon(wallMs, partition.HeadCheckMs)
+	b.drive(wallMs)
+	return b.out
+}
+
+// Retire stops the block. It returns the queued placements for the next owner, and reports whether a commit or a store slot is still on its
+// way. Waiting GetTile are answered as not known.
+func (b *Block) Retire() (unplaced []ApplyPlacements, busy bool) {
+	for _, t := range b.tiles {
+		t.Reply(TileKnown{})
+	}
+	b.tiles = nil
+	return b.takeQueued(), b.commits.InFlight != nil || b.commits.WantsSlot
+}

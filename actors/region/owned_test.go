@@ -1,0 +1,145 @@
+package region
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+func TestBlockYields(t *testing.T) {
+	r := newBlockRig(t)
+	lose := func(owner partition.Node) []Effect {
+		r.place(1, r.pending(8, int(r.turn), tile, 1))
+		c := r.seal()
+		r.store.Commit(r.store.Rival(store.Block(0), store.Owner{Address: owner.Address, SettingsVersion: 1}, 99))
+		return r.apply(c)
+	}
+	coretest.None[LoadBlock](t, lose(coretest.NodeB))
+	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{r.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
+	forward := coretest.One[ForwardPlacements](t, r.send(m))
+	if forward.Address != coretest.NodeB.Address || !forward.Message.Forwarded || len(forward.Message.Placements) != 1 {
+		t.Fatalf("forwarded %+v", forward)
+	}
+	effects := r.load(r.send(forward.Message)) // already forwarded once, so it is served here
+	coretest.One[TakeSlot](t, effects)
+	r.commit()
+	coretest.One[LoadBlock](t, lose(coretest.NodeA)) // an earlier process of this node
+
+	r = newBlockRig(t)
+	lose(coretest.NodeB)
+	coretest.None[LoadBlock](t, r.block.Tick(r.nowMs))
+	coretest.One[LoadBlock](t, slices.Clone(r.block.Tick(r.nowMs+partition.YieldMsMax)))
+}
+
+// TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. The new owner
+// reloads at once, and applies its queued placements without a resend.
+func TestBlockMovesUnderLoad(t *testing.T) {
+	r := newBlockRig(t)
+	r.block.SetRules(coretest.Rules(r.rules, nil))
+	r.place(1, r.pending(1, 0, tile, 1))
+	c := r.seal()
+	r.place(1, r.pending(1, 1, tile, 2))
+	r.store.Commit(r.store.Rival(store.Block(0), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
+	coretest.One[TakeSlot](t, r.load(r.apply(c)))
+	results := coretest.One[AnswerShard](t, r.apply(r.seal())).Message.Results
+	if len(results) != 2 || results[0].Ticket.Index != 0 || results[1].Sequence != results[0].Sequence+1 {
+		t.Errorf("placed %+v", results)
+	}
+}
+
+func TestBlockRetires(t *testing.T) {
+	r := newBlockRig(t)
+	retire := func(busy bool, tickets ...board.Ticket) {
+		t.Helper()
+		unplaced, got := r.block.Retire()
+		var left []board.Ticket
+		for _, m := range unplaced {
+			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.Forwarded {
+				t.Errorf("passed on as of shard %d of %s, forwarded: %v", m.Shard, m.From, m.Forwarded)
+			}
+			for _, c := range m.Placements {
+				left = append(left, c.Ticket)
+			}
+		}
+		if got != busy || !slices.Equal(left, tickets) || len(r.block.queue) != 0 {
+			t.Fatalf("busy is %v, want %v; passed on: %v, want %v", got, busy, left, tickets)
+		}
+	}
+	first, second := r.pending(1, 0, tile, 1), r.pending(1, 1, tile, 2)
+	r.place(1, first)
+	retire(true, first.Ticket) // a requested slot must still be released
+	coretest.One[DropSlot](t, r.send(SlotGranted{}))
+	retire(false)
+	r.place(1, first)
+	c := r.seal()
+	r.place(1, second)
+	retire(true, second.Ticket) // a commit is in flight
+	coretest.One[AnswerShard](t, r.apply(c))
+	retire(false)
+	coretest.One[DropSlot](t, r.send(SlotGranted{}))
+	r.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
+	if unplaced, _ := r.block.Retire(); len(unplaced) != 1 || !unplaced[0].Forwarded {
+		t.Errorf("what was forwarded is passed on as %+v", unplaced)
+	}
+
+	// A retired block answers waiting tile requests as not known, and passes placements on.
+	loading := NewBlock(0, coretest.NodeA, r.block.rules, coretest.Random())
+	var known []TileKnown
+	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
+	loading.Receive(r.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
+	if unplaced, _ := loading.Retire(); len(unplaced) != 1 || len(known) != 1 || known[0].OK {
+		t.Errorf("told %+v, passed on %+v", known, unplaced)
+	}
+}
+
+// TestBlockThatAnotherNodeCommitted: a loaded block discovers a commit that another node never published.
+func TestBlockThatAnotherNodeCommitted(t *testing.T) {
+	r := newBlockRig(t)
+	here := r.block
+	r.restart(coretest.NodeB) // also acts as the owner
+	r.place(1, r.pending(1, 0, board.Point{X: 3, Y: 4}, 9))
+	r.apply(r.seal())
+
+	r.block = here
+	check := coretest.One[CheckHead](t, r.send(EnsureLoaded{}))
+	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Failed: true}))
+	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation + 1, Head: r.store.Head(store.Block(0))}))
+	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: store.Head{}}))
+	images := coretest.One[PublishImages](t, r.load(r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))})))
+	if images.Message.Version != 1 || len(images.Message.Chunks) != 1 {
+		t.Errorf("published %+v", images)
+	}
+}
+
+// TestBlockChecksItsHead: periodic head checks find a commit that another node never announced.
+func TestBlockChecksItsHead(t *testing.T) {
+	r := newBlockRig(t)
+	coretest.None[CheckHead](t, r.block.Tick(r.nowMs+partition.HeadCheckMsMax)) // no other node serves the board
+
+	shared := coretest.NodeA
+	shared.Shared = true
+	r.restart(shared)
+	look := func(waitMs int64) CheckHead { // once, after waitMs and up to half of it
+		t.Helper()
+		coretest.None[CheckHead](t, r.block.Tick(r.nowMs+waitMs-1))
+		r.nowMs += waitMs + waitMs/2
+		return coretest.One[CheckHead](t, r.block.Tick(r.nowMs))
+	}
+	for _, waitMs := range []int64{partition.HeadCheckMs, 2 * partition.HeadCheckMs, 4 * partition.HeadCheckMs, 8 * partition.HeadCheckMs, 16 * partition.HeadCheckMs, 32 * partition.HeadCheckMs, partition.HeadCheckMsMax, partition.HeadCheckMsMax} {
+		check := look(waitMs)
+		coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))}))
+	}
+	r.block.ViewChanged(r.nowMs)
+	for turn := range uint64(5) { // placements postpone the check, but do not lengthen the interval
+		r.nowMs += partition.HeadCheckMs / 2
+		r.place(1, r.pending(turn+1, 0, board.Point{X: 3, Y: 4}, 9))
+		r.apply(r.seal())
+	}
+	check := look(partition.HeadCheckMs)
+	r.send(HeadChecked{Generation: check.Generation, Failed: true}) // the store is unavailable
+	look(partition.HeadCheckMs)
+}

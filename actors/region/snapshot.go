@@ -1,0 +1,32 @@
+package region
+
+import "github.com/placed-board/placed/store"
+
+// Snapshots let a block load without replaying its whole journal.
+
+// Settled reports whether the newest snapshot contains everything, and no commit is in flight.
+func (b *Block) Settled() bool {
+	return !b.loaded || len(b.queue) == 0 && b.commits.InFlight == nil && b.snapshotVersion == b.state.Version
+}
+
+// snapshot writes the committed state, unless a snapshot is being written or nothing has changed.
+func (b *Block) snapshot() {
+	if !b.loaded || b.snapshotBusy || b.state.Version == b.snapshotVersion || b.state.Version == 0 {
+		return
+	}
+	b.snapshotBusy, b.sinceSnapshot, b.changedAtMs = true, 0, 0
+	b.emit(WriteSnapshot{Block: b.id, Snapshot: store.Snapshot{Version: b.state.Version, Data: b.state.AppendTo(nil)}})
+}
+
+// snapshotDone handles the outcome of a snapshot. A failed one is repeated after snapshotMs.
+func (b *Block) snapshotDone(wallMs int64, m SnapshotDone) {
+	b.snapshotBusy = false
+	if !m.Failed {
+		b.snapshotVersion = max(b.snapshotVersion, m.Version)
+		if b.flushing {
+			b.snapshot()
+		}
+	} else if b.changedAtMs == 0 {
+		b.changedAtMs = max(wallMs, 1)
+	}
+}

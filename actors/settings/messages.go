@@ -1,0 +1,78 @@
+package settings
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Message is what the settings actor understands.
+//
+//sumtype:decl
+type Message interface{ settingsMessage() }
+
+// Change asks for a new version on top of version Base. From: the admin API. Reply gets board.ErrConflict when Base
+// is not the newest.
+type Change struct {
+	Base    uint64
+	Next    board.Settings
+	By, Why string
+	Reply   func(board.SettingsRecord, error) // must not block
+}
+
+// CommitDone tells the outcome of a settings commit. From: the store.
+type CommitDone struct {
+	Attempt uint64
+	Result  store.Result
+}
+
+// VersionsRead contains versions from the store after a lost ownership conflict. From: the store.
+type VersionsRead struct {
+	Records []board.SettingsRecord
+	Failed  bool
+}
+
+// NewerExists says that a version exists, made on another node. From: another node, or an owner's head.
+type NewerExists struct{ Version uint64 }
+
+// Tick reports that time has passed. Planned changes that are due are made. From: the node's timer, while the clock is trusted.
+type Tick struct{}
+
+func (Tick) settingsMessage()         {}
+func (NewerExists) settingsMessage()  {}
+func (Change) settingsMessage()       {}
+func (CommitDone) settingsMessage()   {}
+func (VersionsRead) settingsMessage() {}
+
+// Effect is what a settings core wants done.
+//
+//sumtype:decl
+type Effect interface{ settingsEffect() }
+
+// MakeCommit gives a sealed commit to the store. Answer: CommitDone.
+type MakeCommit struct{ Commit *store.Commit }
+
+// ReadVersions asks the store for the versions from From on. Answer: VersionsRead.
+type ReadVersions struct{ From uint64 }
+
+// Announce gives newer settings to every shard, region and feed of the node.
+type Announce struct{ Rules *partition.Rules }
+
+// AnswerChange answers ChangeSettings. It follows Announce, so the caller already sees the new settings on this node.
+type AnswerChange struct {
+	Reply  func(board.SettingsRecord, error)
+	Record board.SettingsRecord
+	Err    error
+}
+
+// PlanStepDone says that a planned change was carried out or dropped, or an announcement has ended. The shell logs and counts it.
+type PlanStepDone struct {
+	Step   board.PlanStep
+	Record board.SettingsRecord
+}
+
+func (AnswerChange) settingsEffect() {}
+func (PlanStepDone) settingsEffect() {}
+func (MakeCommit) settingsEffect()   {}
+func (ReadVersions) settingsEffect() {}
+func (Announce) settingsEffect()     {}

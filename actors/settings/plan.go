@@ -1,0 +1,72 @@
+package settings
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// TickMs is how often a node checks for planned changes that are due.
+const TickMs = 250
+
+// planAuthor is the author of changes that placed makes by itself.
+const planAuthor = "placed"
+
+// driveStep carries out a planned change whose time has come. The same commit removes it from the plan, so it happens only once, whatever
+// other nodes do.
+func (w *Writer) driveStep(wallMs int64) {
+	if w.commits.InFlight != nil || w.reading {
+		return
+	}
+	step, ok := w.rules.Settings().Step(w.nowMs)
+	if !ok {
+		return
+	}
+	value, err := w.sealStep(&step, wallMs)
+	if err != nil && step.Dropped == nil { // too large
+		step.Next, step.Dropped = *w.rules.Settings(), err
+		step.Next.RemovePlan(step.Change.ID)
+		value, err = w.sealStep(&step, wallMs)
+	}
+	if err != nil {
+		return // not even smaller settings fit: an operator's next change has to make them fit
+	}
+	w.step = &step
+	w.seal(value)
+}
+
+// sealStep makes the record of a step and encodes it.
+func (w *Writer) sealStep(step *board.PlanStep, wallMs int64) ([]byte, error) {
+	by, why := planAuthor, "the announcement has ended"
+	switch c := &step.Change; {
+	case step.Dropped != nil:
+		why = fmt.Sprintf("planned change %s of %s is dropped: %v", c.ID, c.By, step.Dropped)
+	case c.ID != "":
+		by, why = c.By, "planned as "+c.ID
+		if c.Why != "" {
+			why += ": " + c.Why
+		}
+	}
+	step.Next.Version = w.rules.Version() + 1
+	w.sealed = board.SettingsRecord{Settings: step.Next, By: by, Why: truncate(why, board.WhyBytesMax), AtMs: max(wallMs, w.rules.Record.AtMs)}
+	return store.EncodeSettings(w.sealed)
+}
+
+// seal gives the sealed record to the store.
+func (w *Writer) seal(value []byte) {
+	w.value = value
+	w.out = append(w.out, MakeCommit{w.commits.Seal(w.sealed.Version, nil, []store.Row{{Value: value}})})
+}
+
+// truncate shortens text to at most most bytes, between characters, on one line.
+func truncate(text string, most int) string {
+	text = strings.ReplaceAll(text, "\n", "; ")
+	for len(text) > most {
+		_, size := utf8.DecodeLastRuneInString(text)
+		text = text[:len(text)-size]
+	}
+	return text
+}

@@ -1,0 +1,166 @@
+package settings
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// queueMax is how many changes can wait for the one in flight. More get errBusy.
+const queueMax = 16
+
+// errBusy says that too many changes wait.
+var errBusy = fmt.Errorf("actors: change settings: %w: too many changes at once: try again", board.ErrRefused)
+
+// Writer commits new versions of the settings, one at a time. It is the core of the settings actor.
+type Writer struct {
+	commits partition.Committer
+	rules   *partition.Rules
+	sealed  board.SettingsRecord
+	value   []byte          // sealed, encoded
+	lost    []byte          // bytes of the change that lost a conflict, to recognise it if it was applied after all
+	waiting []Change        // the first is in flight, unless step is
+	step    *board.PlanStep // in flight; nil: none
+	nowMs   int64           // the newest time that is trusted
+	reading bool
+	readFor uint64 // the Base that caused the last read
+	out     []Effect
+	answers []Effect // appended to out at the end
+}
+
+// NewWriter returns the core, at the newest version read from the store.
+func NewWriter(node partition.Node, rules *partition.Rules, random func() uint64) *Writer {
+	w := &Writer{rules: rules, commits: partition.NewCommitter(store.Settings(), node, random)}
+	w.commits.Version = rules.Version()
+	return w
+}
+
+// Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the
+// next call.
+func (w *Writer) Receive(wallMs int64, message Message) []Effect {
+	w.out, w.answers = w.out[:0], w.answers[:0]
+	switch m := message.(type) {
+	case Change:
+		if len(w.waiting) >= queueMax {
+			m.Reply(board.SettingsRecord{}, errBusy)
+			break
+		}
+		w.waiting = append(w.waiting, m)
+	case CommitDone:
+		switch w.commits.Result(m.Attempt, m.Result) {
+		case partition.OutcomeApplied:
+			w.rules = w.rules.Next(w.sealed)
+			w.out = append(w.out, Announce{w.rules})
+			if w.step != nil {
+				w.out = append(w.out, PlanStepDone{*w.step, w.sealed})
+				w.step = nil
+				break
+			}
+			w.answer(w.sealed, nil)
+		case partition.OutcomeConflict:
+			if w.step == nil {
+				w.lost = w.value
+			}
+			w.step = nil // the read shows whether another node has made the step
+			w.readNewer()
+		case partition.OutcomeStale, partition.OutcomeUnknown:
+		}
+	case VersionsRead:
+		w.read(m)
+	case Tick:
+		w.nowMs = wallMs
+	case NewerExists:
+		if m.Version > w.rules.Version() && !w.reading && w.commits.InFlight == nil { // the commit in flight will lose and read them anyway
+			w.readNewer()
+		}
+	}
+	w.drive(wallMs)
+	return append(w.out, w.answers...)
+}
+
+// read takes over versions that another node made, after this node lost a conflict.
+func (w *Writer) read(m VersionsRead) {
+	if !w.reading {
+		return // a duplicate answer
+	}
+	if m.Failed {
+		w.out = append(w.out, ReadVersions{From: w.rules.Version() + 1})
+		return
+	}
+	w.reading = false
+	for _, r := range m.Records {
+		if r.Version == w.rules.Version()+1 {
+			w.rules = w.rules.Next(r)
+		}
+		w.foundOwn(r)
+	}
+	w.commits.Version = w.rules.Version()
+	w.out = append(w.out, Announce{w.rules})
+}
+
+// foundOwn answers a change that seemed lost but was applied before another node made the next version.
+func (w *Writer) foundOwn(r board.SettingsRecord) {
+	if w.lost == nil || r.Version != w.sealed.Version {
+		return
+	}
+	if found, err := store.EncodeSettings(r); err == nil && bytes.Equal(found, w.lost) {
+		w.answer(w.sealed, nil)
+	}
+	w.lost = nil
+}
+
+// drive commits the next change that is based on the newest version.
+func (w *Writer) drive(wallMs int64) {
+	for w.commits.InFlight == nil && !w.reading && len(w.waiting) > 0 {
+		m := w.waiting[0]
+		if m.Base > w.rules.Version() && m.Base != w.readFor { // made on another node
+			w.readFor = m.Base
+			w.readNewer()
+			return
+		}
+		if m.Base != w.rules.Version() {
+			w.answer(w.rules.Record, board.ErrConflict)
+			continue
+		}
+		next := m.Next
+		next.Version = m.Base + 1
+		next.KeepUnknown(w.rules.Settings())
+		if err := w.rules.Settings().ValidateChange(&next); err != nil {
+			w.answer(board.SettingsRecord{}, err)
+			continue
+		}
+		if err := w.rules.Settings().CheckTimes(&next, wallMs); err != nil {
+			w.answer(board.SettingsRecord{}, fmt.Errorf("actors: change settings: %w: %w", board.ErrRefused, err))
+			continue
+		}
+		w.sealed = board.SettingsRecord{Settings: next, By: m.By, Why: m.Why, AtMs: max(wallMs, w.rules.Record.AtMs)}
+		value, err := store.EncodeSettings(w.sealed)
+		if err != nil {
+			w.answer(board.SettingsRecord{}, err)
+			continue
+		}
+		w.seal(value)
+	}
+	w.driveStep(wallMs)
+}
+
+func (w *Writer) readNewer() {
+	w.reading = true
+	w.out = append(w.out, ReadVersions{From: w.rules.Version() + 1})
+}
+
+func (w *Writer) answer(r board.SettingsRecord, err error) {
+	w.answers = append(w.answers, AnswerChange{Reply: w.waiting[0].Reply, Record: r, Err: err})
+	w.waiting = w.waiting[1:]
+}
+
+// Check returns an error if the writer exceeds its bound (I7).
+func (w *Writer) Check() error {
+	if len(w.waiting) > queueMax {
+		return fmt.Errorf("%d changes wait", len(w.waiting))
+	}
+	return nil
+}

@@ -1,0 +1,45 @@
+package user
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Read-only views of the cores. The simulation checks them after every step.
+
+// Check returns an error if the user exceeds a bound (I7).
+func (u *User) Check() error {
+	replies := 0
+	if u.placing != nil {
+		replies = len(u.placing.replies)
+	}
+	if len(u.waiting) > waitingMax || len(u.sessions) > SessionsMax || replies > repliesMax {
+		return fmt.Errorf("%d waiting requests, %d sessions, %d retries", len(u.waiting), len(u.sessions), replies)
+	}
+	return nil
+}
+
+// Check returns an error if the shard exceeds a bound (I7), or its counts do not add up.
+func (s *Shard) Check() error {
+	open := 0
+	for id, l := range s.blocks {
+		open += l.unapplied
+		if l.unapplied > ShardBlockOpenMax || len(l.tickets) > shardBlockTicketsMax {
+			return fmt.Errorf("block %v has %d placements and %d tickets", id, l.unapplied, len(l.tickets))
+		}
+	}
+	if open != s.unapplied || open > ShardOpenMax || len(s.bans) > shardBansMax {
+		return fmt.Errorf("%d placements by block, %d in total, %d bans", open, s.unapplied, len(s.bans))
+	}
+	return nil
+}
+
+// Active returns the settings version of the shard's last commit. ok is false while the shard is not loaded or yields to another node.
+func (s *Shard) Active(wallMs int64) (version uint64, ok bool) {
+	return s.active, s.loaded && !s.conflict.Yields(wallMs)
+}
+
+// Busy reports whether a placement, a ban or a job is unfinished.
+func (s *Shard) Busy() bool {
+	return len(s.queue)+s.unapplied+len(s.bans)+len(s.outbox) > 0 || slices.ContainsFunc(s.jobs.all, func(j *job) bool { return !j.Done })
+}

@@ -1,0 +1,324 @@
+package user
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Bounds of operators' jobs.
+const (
+	// jobsActiveMax is how many jobs can be unfinished. More are refused.
+	jobsActiveMax = 64
+	// jobsListedMax is how many of the newest jobs are listed, finished ones included.
+	jobsListedMax = 100
+	// chunkAskMs is how long a job waits before it asks for a chunk again, or for a plan after a failure.
+	chunkAskMs = 1000
+	// planAskMs is how long a roll-back waits for a plan before it asks again.
+	planAskMs = 60_000
+	// planMs is how long a plan is used. The next one includes placements made meanwhile.
+	planMs = 1000
+)
+
+// StartJob starts an operator's job. From: the admin API. Reply is called once the job is durable, or with an error.
+type StartJob struct {
+	Job   board.Job
+	Reply func(board.Job, error) // must not block
+}
+
+// GetJobs asks for the jobs, the newest first. From: the admin API.
+type GetJobs struct{ Reply func([]board.Job) }
+
+// ChunkRead brings a chunk's tiles as the node's feed has them. From: the feed.
+type ChunkRead struct {
+	Chunk board.ChunkID
+	Tiles *board.Tiles // nil for a chunk without placements; not changed afterwards
+}
+
+// ChunkPlanned brings what a roll-back has to write in a chunk, from the journals. From: the node.
+type ChunkPlanned struct {
+	Number uint64 // of the job
+	Chunk  board.ChunkID
+	Tiles  []PlannedTile // ascending
+	Failed bool          // the store could not be read
+}
+
+// PlannedTile is a tile that an operator's job writes.
+type PlannedTile struct {
+	Tile   uint16
+	Colour board.Colour
+}
+
+func (StartJob) shardMessage()     {}
+func (GetJobs) shardMessage()      {}
+func (ChunkRead) shardMessage()    {}
+func (ChunkPlanned) shardMessage() {}
+
+// jobs are the operators' writes under way in the ops shard. A job walks the chunks of its rectangle and places every tile
+// that differs. The commit that records the placements also stores the cursor, so a job continues there after a crash.
+type jobs struct {
+	all     []*job
+	forPlan []store.Job // the same jobs, for planning roll-backs; messages share this slice, so it only grows
+}
+
+// cursor is a place in a job's walk: the next tile of the next chunk.
+type cursor struct {
+	Chunk int `json:"chunk"` // index in the walk over the rectangle's chunks, row by row
+	Tile  int `json:"tile"`
+}
+
+type job struct {
+	board.Job
+	number       uint64 // the nonce of its placements
+	at           cursor // of the walk
+	sealed       cursor // after the last placement that is in a commit; this one is stored
+	made         int    // placements handed out
+	queued       int    // of these, not in a commit yet
+	open         int    // of these, in a commit and not on the board yet
+	undoes       uint64 // the number of the job that this one undoes
+	plan         []PlannedTile
+	ready        bool  // the plan belongs to the chunk at the cursor
+	readyMs      int64 // since when
+	retryAtMs    int64 // when to ask for the chunk or plan again
+	retryAfterMs int64 // the length of that wait; 0 if no request is open
+	isDirty      bool
+	reply        func(board.Job, error)
+}
+
+// storedJob is a job's row.
+type storedJob struct {
+	board.Job
+	Cursor cursor `json:"cursor"`
+	Number uint64 `json:"number"`
+	Undoes uint64 `json:"undoes_number,omitempty"`
+}
+
+func (j *job) encode() []byte {
+	b, err := json.Marshal(storedJob{Job: j.view(), Cursor: j.sealed, Number: j.number, Undoes: j.undoes})
+	if err != nil {
+		panic(fmt.Sprintf("actors: encode job: %v", err)) // plain values only
+	}
+	return b
+}
+
+// view returns the job with its counts.
+func (j *job) view() board.Job {
+	v := j.Job
+	v.Charged = j.made - j.queued
+	v.Placed = v.Charged - j.open
+	return v
+}
+
+// chunk returns the chunk at index i of the walk, or false after the last one.
+func (j *job) chunk(i int) (board.ChunkID, bool) {
+	r := j.Rect
+	first := board.Point{X: r.X, Y: r.Y}.Chunk()
+	last := board.Point{X: r.X + r.Width - 1, Y: r.Y + r.Height - 1}.Chunk()
+	cols := last.Col() - first.Col() + 1
+	if i >= cols*(last.Row()-first.Row()+1) {
+		return 0, false
+	}
+	return board.NewChunkID(first.Col()+i%cols, first.Row()+i/cols), true
+}
+
+// load decodes the stored jobs. It skips those that do not decode, and names them in its error.
+func (l *jobs) load(rows []store.Row) error {
+	var errs []error
+	for _, r := range rows {
+		var s storedJob
+		if err := json.Unmarshal(r.Value, &s); err != nil {
+			errs = append(errs, fmt.Errorf("actors: decode job %s: %w: %w", r.Key, store.ErrCorrupt, err))
+			continue
+		}
+		fillUsers(&s.Job)
+		l.all = append(l.all, &job{Job: s.Job, number: s.Number, undoes: s.Undoes, at: s.Cursor, sealed: s.Cursor, made: s.Charged})
+	}
+	slices.SortFunc(l.all, func(a, b *job) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	for _, j := range l.all {
+		l.forPlan = append(l.forPlan, j.forPlan())
+	}
+	return errors.Join(errs...)
+}
+
+// add appends a job. It keeps the times ascending even if nodes' clocks differ, because they define the order of jobs.
+func (l *jobs) add(j *job) {
+	if n := len(l.all); n > 0 {
+		j.AtMs = max(j.AtMs, l.all[n-1].AtMs+1)
+	}
+	l.all, l.forPlan = append(l.all, j), append(l.forPlan, j.forPlan())
+}
+
+func (j *job) forPlan() store.Job {
+	return store.Job{
+		Number: j.number, Undoes: j.undoes, Clears: !j.rollsBack(), Rect: j.Rect, Users: j.Users.Users(), SinceMs: j.SinceMs, AtMs: j.AtMs,
+	}
+}
+
+// adopt gives a pending placement that was found in the head back to its job.
+func (l *jobs) adopt(c *outboxEntry) {
+	for _, j := range l.all {
+		if j.number == c.Nonce {
+			c.job = j
+			j.open++
+		}
+	}
+}
+
+func (l *jobs) start(s *Shard, m StartJob) {
+	active := 0
+	for _, j := range l.all {
+		if !j.Done {
+			active++
+		}
+	}
+	fillUsers(&m.Job)
+	switch err := CheckJob(&m.Job); {
+	case err != nil:
+		m.Reply(m.Job, err)
+	case !s.loaded:
+		m.Reply(m.Job, errors.New("actors: start job: the ops shard is not loaded"))
+	case active >= jobsActiveMax:
+		m.Reply(m.Job, fmt.Errorf("actors: start job: %w: %d jobs are under way already", board.ErrRefused, active))
+	default:
+		j := &job{Job: m.Job, number: s.random(), isDirty: true, reply: m.Reply}
+		if err := l.copyUndone(j); err != nil {
+			m.Reply(m.Job, err)
+			return
+		}
+		j.ID = fmt.Sprintf("%016x", j.number)
+		l.add(j)
+	}
+}
+
+// copyUndone copies the rectangle and the time of the job that j undoes.
+func (l *jobs) copyUndone(j *job) error {
+	if j.Undoes == "" {
+		return nil
+	}
+	for _, o := range l.all {
+		if o.ID == j.Undoes {
+			j.Rect, j.SinceMs, j.undoes = o.Rect, o.AtMs, o.number
+			return nil
+		}
+	}
+	return fmt.Errorf("actors: undo job: %w: there is no job %q", board.ErrRefused, j.Undoes)
+}
+
+// fillUsers completes a job of an older program, which names its only user in User alone.
+func fillUsers(j *board.Job) {
+	if j.Users == "" && j.User != "" {
+		j.Users = board.NewUserList(j.User)
+	}
+}
+
+// CheckJob refuses a job with invalid names, reason or rectangle.
+func CheckJob(j *board.Job) error {
+	if _, err := board.ParseUserID(j.By); err != nil {
+		return fmt.Errorf("actors: start job: %w: by %q: %w", board.ErrRefused, j.By, err)
+	}
+	if len(j.Why) > board.WhyBytesMax {
+		return fmt.Errorf("actors: start job: %w: a reason of %d bytes, at most %d", board.ErrRefused, len(j.Why), board.WhyBytesMax)
+	}
+	users := j.Users.Users()
+	if len(users) > board.JobUsersMax {
+		return fmt.Errorf("actors: start job: %w: %d users, at most %d", board.ErrRefused, len(users), board.JobUsersMax)
+	}
+	for _, user := range users {
+		if _, err := board.ParseUserID(string(user)); err != nil {
+			return fmt.Errorf("actors: start job: %w: user %q: %w", board.ErrRefused, user, err)
+		}
+	}
+	if len(users) > 0 && j.User != users[0] { // older programs know User alone
+		return fmt.Errorf("actors: start job: %w: user %q is not the first of the users", board.ErrRefused, j.User)
+	}
+	if r := j.Rect; !r.Valid() && j.Undoes == "" {
+		return fmt.Errorf("actors: start job: %w: the rectangle (%d,%d %dx%d) does not lie within 0..%d", board.ErrRefused, r.X, r.Y, r.Width, r.Height, board.SideMax-1)
+	}
+	return nil
+}
+
+// errJobUnknown says that a job may or may not have been stored.
+var errJobUnknown = fmt.Errorf("actors: start job: %w: look at the list of jobs", board.ErrUnknown)
+
+// answerUnknown answers "unknown" to everybody who waits for a job to be recorded.
+func (l *jobs) answerUnknown() {
+	for _, j := range l.all {
+		if j.reply != nil {
+			j.reply(j.view(), errJobUnknown)
+		}
+	}
+}
+
+func (l *jobs) list() []board.Job {
+	var out []board.Job
+	for i := len(l.all) - 1; i >= 0 && len(out) < jobsListedMax; i-- {
+		out = append(out, l.all[i].view())
+	}
+	return out
+}
+
+func (l *jobs) dirty() []*job {
+	var out []*job
+	for _, j := range l.all {
+		if j.isDirty {
+			out = append(out, j)
+		}
+	}
+	return out
+}
+
+func (l *jobs) changed() bool {
+	return slices.ContainsFunc(l.all, func(j *job) bool { return j.isDirty })
+}
+
+// applied answers StartJob for jobs that are now durable.
+func (l *jobs) applied(written []*job) {
+	for _, j := range written {
+		if j.reply != nil {
+			j.reply(j.view(), nil)
+			j.reply = nil
+		}
+	}
+}
+
+func (l *jobs) placed(c *outboxEntry) {
+	if c.job != nil {
+		c.job.open--
+	}
+}
+
+// DecodeJobs returns the jobs in the rows of the ops shard, the oldest first. It leaves out rows that do not decode: the shard reports them.
+func DecodeJobs(rows []store.Row) []store.Job {
+	var known jobs
+	_ = known.load(rows)
+	return known.forPlan
+}
+
+// PrepareRollback completes and checks a roll-back without starting it. rows are those of the ops shard, and clip cuts a rectangle to the
+// board. It also returns all jobs of the board, this one last.
+func PrepareRollback(asked board.Job, rows []store.Row, clip func(board.Rect) (board.Rect, error)) (board.Job, []store.Job, error) {
+	j := &job{Job: asked}
+	fillUsers(&j.Job)
+	if j.Undoes == "" && (j.SinceMs <= 0 || j.SinceMs > j.AtMs) {
+		return asked, nil, fmt.Errorf("actors: roll back: %w: since %d ms is not in the past", board.ErrRefused, j.SinceMs)
+	}
+	var known jobs
+	_ = known.load(rows) // as in DecodeJobs
+	err := known.copyUndone(j)
+	if err != nil {
+		return asked, nil, err
+	}
+	if j.Rect, err = clip(j.Rect); err != nil {
+		return asked, nil, err
+	}
+	if err := CheckJob(&j.Job); err != nil {
+		return asked, nil, err
+	}
+	known.add(j)
+	return j.Job, known.forPlan, nil
+}

@@ -1,0 +1,87 @@
+package user
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+)
+
+// A roll-back continues after a crash at any of its commits, as a clear does.
+func TestRollbackGoesOnAfterACrashAtEveryCommit(t *testing.T) {
+	start := func(r *opsRig) {
+		r.run(r.shard.Receive(r.nowMs, StartJob{
+			Job:   board.Job{Kind: "rollback", By: "op", Why: "sim", Rect: clearRect, SinceMs: 1, User: "ann", AtMs: r.nowMs},
+			Reply: func(_ board.Job, err error) { r.answers = append(r.answers, err) },
+		}))
+	}
+	check := func(r *opsRig, j board.Job, what string) {
+		for p, n := range r.written {
+			if n != 1 || !clearRect.Contains(p) {
+				t.Errorf("%s: %v was written %d times", what, p, n)
+			}
+		}
+		for p, c := range r.tiles {
+			if clearRect.Contains(p) && c != 7 {
+				t.Errorf("%s: %v has colour %d", what, p, c)
+			}
+		}
+		if j.Charged != len(r.written) || j.Placed != j.Charged || j.User != "ann" || j.SinceMs != 1 {
+			t.Errorf("%s: job %+v, %d tiles were written", what, j, len(r.written))
+		}
+	}
+	r := newOpsRig(t)
+	r.paint(clearRect)
+	before := r.commits
+	start(r)
+	check(r, r.wait(), "no crash")
+	commits := r.commits - before
+	for stop := before + 1; stop <= before+commits && !t.Failed(); stop++ {
+		for _, lost := range []string{"nothing", "answers", "charges"} {
+			r := newOpsRig(t)
+			r.paint(clearRect)
+			r.stopAt, r.deaf, r.mute = stop, lost == "answers", lost == "charges"
+			start(r)
+			r.deaf, r.mute = false, false
+			check(r, r.wait(), fmt.Sprintf("crash at commit %d of %d, %s lost", stop-before, commits, lost))
+		}
+	}
+}
+
+// A job requests its plan again if planning failed or the plan is old.
+func TestRollbackPlansAgain(t *testing.T) {
+	r := newOpsRig(t)
+	s := r.shard
+	s.Receive(r.nowMs, StartJob{
+		Job: board.Job{Kind: "rollback", By: "op", Rect: clearRect, SinceMs: 1, AtMs: r.nowMs}, Reply: func(board.Job, error) {},
+	})
+	asks := func(effects []ShardEffect) *NeedPlan {
+		for _, e := range effects {
+			if n, ok := e.(NeedPlan); ok {
+				return &n
+			}
+		}
+		return nil
+	}
+	j := s.jobs.all[0]
+	chunk, _ := j.chunk(0)
+	if asks(s.Receive(r.nowMs+planAskMs-1, ShardTick{})) != nil || asks(s.Receive(r.nowMs+planAskMs, ShardTick{})) == nil {
+		t.Fatal("a plan that was not heard of is not asked for again after PlanAskMs")
+	}
+	r.nowMs += planAskMs
+	if asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Failed: true})) != nil ||
+		asks(s.Receive(r.nowMs+chunkAskMs, ShardTick{})) == nil {
+		t.Fatal("a plan that failed is not asked for again after ChunkAskMs")
+	}
+	r.nowMs += chunkAskMs
+	var many []PlannedTile
+	for tile := range uint16(board.ChunkTiles) {
+		many = append(many, PlannedTile{Tile: tile, Colour: 3})
+	}
+	if n := asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Tiles: many})); n != nil {
+		t.Fatalf("asks %+v with a fresh plan that is not written yet", n)
+	}
+	if n := asks(s.Receive(r.nowMs+planMs, ShardTick{})); n == nil || n.Chunk != chunk {
+		t.Fatalf("asks %+v, want the old plan of chunk %v anew", n, chunk)
+	}
+}

@@ -1,0 +1,130 @@
+package user
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// A job walks the chunks of its rectangle, row by row, and makes a plan for each. A clear plans from the feed's copy of the chunk, a roll-back
+// from the journals.
+
+// chunkRead makes a clear's plan: every tile that is not blank yet.
+func (l *jobs) chunkRead(wallMs int64, m ChunkRead) {
+	for _, j := range l.all {
+		chunk, ok := j.chunk(j.at.Chunk)
+		if !ok || j.Done || j.retryAfterMs == 0 || chunk != m.Chunk || j.rollsBack() {
+			continue
+		}
+		j.plan = j.plan[:0]
+		if m.Tiles != nil {
+			for tile, colour := range m.Tiles {
+				if colour != 0 {
+					j.plan = append(j.plan, PlannedTile{Tile: uint16(tile)})
+				}
+			}
+		}
+		j.ready, j.readyMs, j.retryAfterMs = true, wallMs, 0
+	}
+}
+
+func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
+	for _, j := range l.all {
+		chunk, ok := j.chunk(j.at.Chunk)
+		if j.number != m.Number || !ok || j.Done || j.retryAfterMs == 0 || chunk != m.Chunk {
+			continue
+		}
+		if m.Failed {
+			j.awaitPlan(wallMs, chunkAskMs)
+			continue
+		}
+		j.plan, j.ready, j.readyMs, j.retryAfterMs = m.Tiles, true, wallMs, 0
+	}
+}
+
+func (j *job) rollsBack() bool { return j.Kind == board.KindRollback.String() }
+
+// awaitPlan records a request that is repeated after againMs without an answer.
+func (j *job) awaitPlan(wallMs, againMs int64) { j.retryAtMs, j.retryAfterMs = wallMs+againMs, againMs }
+
+// next hands out placements of the oldest job that is not done, as far as there is room.
+func (l *jobs) next(s *Shard, wallMs int64) {
+	for _, j := range l.all {
+		if !j.Done {
+			j.walk(s, wallMs)
+			return
+		}
+	}
+}
+
+func (j *job) walk(s *Shard, wallMs int64) {
+	for {
+		chunk, ok := j.chunk(j.at.Chunk)
+		if !ok {
+			if j.queued == 0 && j.open == 0 {
+				j.Done, j.sealed, j.isDirty = true, j.at, true
+			}
+			return
+		}
+		if j.ready && j.rollsBack() && partition.Elapsed(wallMs, j.readyMs, planMs) {
+			j.ready = false
+		}
+		if !j.ready {
+			j.prepare(s, wallMs, chunk)
+			return
+		}
+		if !j.enqueueTiles(s, chunk) {
+			return // no room: continue when placements have been applied
+		}
+		j.at, j.ready, j.plan = cursor{Chunk: j.at.Chunk + 1}, false, nil
+	}
+}
+
+// prepare requests the plan for a chunk, unless a request is open.
+func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
+	switch {
+	case j.retryAfterMs != 0 && partition.StillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):
+	case j.rollsBack():
+		j.awaitPlan(wallMs, planAskMs)
+		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
+	default:
+		j.awaitPlan(wallMs, chunkAskMs)
+		s.emit(NeedChunk{Chunk: chunk})
+	}
+}
+
+// enqueueTiles queues placements for the planned tiles of the chunk from the cursor on, and reports whether it came to the end.
+func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) bool {
+	kind := board.KindClear
+	if j.rollsBack() {
+		kind = board.KindRollback
+	}
+	from, _ := slices.BinarySearchFunc(j.plan, j.at.Tile, func(t PlannedTile, tile int) int { return int(t.Tile) - tile })
+	for _, t := range j.plan[from:] {
+		p := chunk.Point(int(t.Tile))
+		if !j.Rect.Contains(p) {
+			continue
+		}
+		if !s.hasRoom(p.Block()) {
+			return false
+		}
+		j.made++
+		j.queued++
+		j.at.Tile = int(t.Tile) + 1
+		s.enqueue(&outboxEntry{job: j, cursor: j.at, Pending: store.Pending{
+			User: board.UserID(j.By), Turn: uint64(j.made), Nonce: j.number, At: p, Colour: t.Colour, Kind: kind,
+		}})
+	}
+	return true
+}
+
+// PlannedTiles converts the changes of a roll-back in one chunk.
+func PlannedTiles(changes []store.Change) []PlannedTile {
+	tiles := make([]PlannedTile, len(changes))
+	for i, c := range changes {
+		tiles[i] = PlannedTile{Tile: uint16(c.At.Tile()), Colour: c.Colour}
+	}
+	return tiles
+}

@@ -1,0 +1,383 @@
+package user
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Bounds of a shard.
+const (
+	// ShardOpenMax is how many placements of a shard can be queued, in a commit, or in the outbox. More are refused as busy.
+	ShardOpenMax = 512
+	// ShardBlockOpenMax is the same limit for one block.
+	ShardBlockOpenMax = 32
+	// shardBlockTicketsMax is how many tickets of a shard a block may have to remember. More placements are refused as busy.
+	shardBlockTicketsMax = 256
+	// shardBansMax is how many bans can wait for a commit. More are refused as busy.
+	shardBansMax = 64
+	// ResendMs is how long a shard waits for PlacementsConfirmed before it sends a placement again.
+	ResendMs = 500
+	// unknownMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
+	unknownMs = 3000
+	// overdueMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
+	overdueMs = 1000
+	// RemoveMs is how long an applied placement stays in the outbox if no other commit comes that can remove it.
+	RemoveMs = 1000
+	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
+	storeRetryMs = 1000
+)
+
+// Shard records the placements of the users of one shard. It is the core of the shard actor.
+//
+// It collects requests of its users, commits them together to its outbox, and sends them to their blocks until those answer PlacementsConfirmed. Once a
+// placement is in the outbox, it will reach the board. It can no longer be rejected.
+type Shard struct {
+	index      int
+	node       partition.Node
+	random     func() uint64
+	generation uint64
+	commits    partition.Committer
+	rules      *partition.Rules // newest known
+	refuse     board.Code
+
+	notOwned   bool  // another node owns the shard, as far as this node knows
+	graceToMs  int64 // while away: until when it still serves, because a forwarded message came
+	leaveByMs  int64 // when it leaves this node at the latest
+	handoverMs int64 // when the previous owner reported that it has left
+	loaded     bool
+	loading    bool
+	loadAtMs   int64 // not before
+	conflict   partition.Conflict
+
+	headCheck   partition.HeadCheck
+	reportAgain bool   // the last report counted placements under older settings
+	active      uint64 // settings version of the committed head
+	lastAtMs    int64  // of the committed head
+	queue       []*outboxEntry
+	outbox      []*outboxEntry // of the committed head, in the order of their tickets
+	users       map[board.UserID]*outboxEntry
+	blocks      map[board.BlockID]*blockLoad
+	rowRequests []rowRequest // until the shard is loaded, or the store answers again
+	reads       map[board.UserID]*rowChanges
+	bans        []AskBan
+	sealed      sealedShard
+	unapplied   int // placements that are queued, in a commit, or pending
+	removals    int // applied placements that are still in the outbox
+	removeAt    int64
+	jobs        jobs // ops only
+	out         []ShardEffect
+}
+
+// sealedShard is what the commit in flight will change.
+type sealedShard struct {
+	atMs       int64
+	version    uint64 // of the settings
+	placements []*outboxEntry
+	removals   []*outboxEntry
+	bans       []AskBan
+	jobs       []*job
+}
+
+// NewShard returns the core of a shard that still has to load. random returns attempt IDs and jitter.
+func NewShard(index int, node partition.Node, rules *partition.Rules, random func() uint64) *Shard {
+	// Answers to an earlier core of this shard may still arrive. A random start keeps their generations apart from ours.
+	s := &Shard{index: index, node: node, random: random, rules: rules, generation: random(), headCheck: partition.NewHeadCheck(random)}
+	s.commits = partition.NewCommitter(store.Shard(index), node, random)
+	s.forget()
+	return s
+}
+
+func (s *Shard) forget() {
+	s.commits.Reset()
+	s.loaded, s.loading, s.active, s.lastAtMs = false, false, 0, 0
+	s.queue, s.outbox, s.bans, s.sealed, s.unapplied, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
+	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
+	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockLoad{}, jobs{}
+}
+
+// Generation returns a number that grows each time the shard reloads. Answers to an older generation are ignored.
+func (s *Shard) Generation() uint64 { return s.generation }
+
+// Winner returns the address of the node that won the last conflict, or "" once the shard is loaded again.
+func (s *Shard) Winner() string { return s.conflict.Winner }
+
+// Now returns the shard's clock: the wall clock, but never less than the latest time that the shard has used. So a clock that jumps back can
+// only lengthen cooldowns.
+func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
+
+// Open returns how many placements are queued, in a commit, or in the outbox. For a shard that is leaving this node, it includes those that
+// still have to be removed from the outbox.
+func (s *Shard) Open() int {
+	if s.notOwned {
+		return s.unapplied + s.removals
+	}
+	return s.unapplied
+}
+
+// Receive handles a message of the shard itself at wall time wallMs (Unix milliseconds) and returns what to do. The result
+// is valid until the next call.
+func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
+	s.out = s.out[:0]
+	switch m := message.(type) {
+	case ShardLoaded:
+		s.shardLoaded(wallMs, m)
+	case RowRead:
+		s.rowRead(wallMs, m)
+	case ShardSlotGranted:
+		s.slotGranted(wallMs)
+	case ShardCommitDone:
+		s.commitDone(wallMs, m)
+	case PlacementsConfirmed:
+		s.placementsConfirmed(wallMs, m)
+	case SettingsChanged:
+		if m.Rules.Version() > s.rules.Version() {
+			s.rules = m.Rules
+		}
+	case HealthChanged:
+		s.healthChanged(m.Refuse)
+	case ShardLeft:
+		s.shardLeft(wallMs)
+	case ChunkRead:
+		s.jobs.chunkRead(wallMs, m)
+	case ChunkPlanned:
+		s.jobs.chunkPlanned(wallMs, m)
+	case StartJob:
+		s.jobs.start(s, m)
+	case GetJobs:
+		m.Reply(s.jobs.list())
+	case ShardTick:
+		s.tick(wallMs)
+	}
+	s.leave(wallMs)
+	s.drive(wallMs)
+	return s.out
+}
+
+// ForUser handles a message to a user of this shard.
+func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []ShardEffect {
+	s.out = s.out[:0]
+	s.serveForwarded(wallMs)
+	if s.conflict.Yields(wallMs) {
+		onward, again := MarkForwarded(message)
+		if !again {
+			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: onward})
+			return s.out
+		}
+		s.conflict.TryAgain() // the winner thinks that this node is the owner
+	}
+	s.emit(TellUser{User: user, Message: withRules(message, s.rules)})
+	s.drive(wallMs)
+	return s.out
+}
+
+// FromUser handles a request of a user actor to its shard.
+func (s *Shard) FromUser(wallMs int64, effect Effect) []ShardEffect {
+	s.out = s.out[:0]
+	switch e := effect.(type) {
+	case AskRow:
+		switch {
+		case e.Generation != s.generation:
+		case s.loaded:
+			s.readRow(rowRequest{user: e.User, instance: e.Instance})
+		default:
+			s.rowRequests = append(s.rowRequests, rowRequest{user: e.User, instance: e.Instance})
+		}
+	case RequestPlacement:
+		s.requestPlacement(wallMs, e)
+	case AskBan:
+		s.askBan(e)
+	case Answer, TellStatus, IdleReply: // not for the shard
+	}
+	s.drive(wallMs)
+	return s.out
+}
+
+func (s *Shard) emit(e ShardEffect) { s.out = append(s.out, e) }
+
+func (s *Shard) tell(user board.UserID, m Message) { s.emit(TellUser{User: user, Message: m}) }
+
+// drive takes the next possible step: it loads the shard, or asks for a store slot.
+func (s *Shard) drive(wallMs int64) {
+	switch {
+	case s.conflict.Yields(wallMs) || s.rules == nil:
+	case !s.loaded:
+		if !s.loading && !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs)) && s.serves(wallMs) {
+			s.loading = true
+			s.emit(LoadShard{Generation: s.generation})
+		}
+	default:
+		if s.refuse == board.CodeOK && !s.notOwned {
+			s.jobs.next(s, wallMs)
+		}
+		if s.refuse != board.CodeClock && s.hasWork(wallMs) && s.commits.AskSlot() {
+			s.emit(TakeShardSlot{})
+		}
+	}
+}
+
+func (s *Shard) hasWork(wallMs int64) bool {
+	if s.refuse == board.CodeClock {
+		return false // a commit carries a time, so it waits for a trusted clock
+	}
+	if s.notOwned {
+		return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.removals > 0
+	}
+	return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.jobs.changed() || s.active != s.rules.Version() ||
+		s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAt, RemoveMs) || s.headCheck.Due(wallMs)
+}
+
+// requestPlacement queues a placement, unless the shard has no room or refuses all placements at the moment.
+func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
+	if e.Generation != s.generation {
+		return // the user hears Reload and answers "unknown"
+	}
+	refuse := func(code board.Code, waitMs int64) {
+		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
+	}
+	switch {
+	case !s.loaded:
+		refuse(board.CodeStore, storeRetryMs)
+	case s.refuse != board.CodeOK:
+		refuse(s.refuse, storeRetryMs)
+	case s.users[e.User] != nil && s.users[e.User].state < entryApplied:
+		refuse(board.CodeBusy, BusyRetryMs)
+	case !s.hasRoom(e.At.Block()):
+		refuse(board.CodeBusy, BusyRetryMs)
+	default:
+		s.enqueue(&outboxEntry{before: e.Before, banned: e.Before.Ban, askedMs: wallMs, Pending: store.Pending{
+			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.Before.Newest,
+		}})
+	}
+}
+
+// refuseQueued refuses a placement that was queued but not part of a commit yet.
+func (s *Shard) refuseQueued(c *outboxEntry, code board.Code, waitMs int64) {
+	s.release(c)
+	if s.users[c.User] == c {
+		delete(s.users, c.User)
+		if c.older != nil && c.older.state != entryRemoved {
+			s.users[c.User] = c.older
+		}
+	}
+	s.tell(c.User, PlacementRejected{Turn: c.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
+}
+
+// healthChanged starts or stops refusing placements. Queued ones are refused at once.
+func (s *Shard) healthChanged(refuse board.Code) {
+	s.refuse = refuse
+	if refuse == board.CodeOK {
+		return
+	}
+	queue := s.queue
+	s.queue = nil
+	for _, c := range queue {
+		if c.Kind == board.KindUser {
+			s.refuseQueued(c, refuse, storeRetryMs)
+		} else {
+			s.queue = append(s.queue, c) // a job's placement waits
+		}
+	}
+}
+
+func (e *AskBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
+
+// askBan queues a ban. The next commit writes all queued bans, so the row that the user actor knew is still current then.
+func (s *Shard) askBan(e AskBan) {
+	switch {
+	case e.Generation != s.generation: // the user hears Reload and answers "unknown"
+	case len(s.bans) >= shardBansMax:
+		s.tell(e.User, BanRefused{To: e.To, Code: board.CodeBusy, WaitMs: BusyRetryMs})
+	default:
+		s.bans = append(s.bans, e)
+	}
+}
+
+// slotGranted seals the next commit: bans, removals from the outbox, then new placements. It checks each placement again under the settings
+// that the commit names.
+func (s *Shard) slotGranted(wallMs int64) {
+	if !s.commits.WantsSlot {
+		s.emit(DropShardSlot{}) // an earlier generation asked for it
+		return
+	}
+	s.commits.WantsSlot = false
+	if !s.loaded || s.conflict.Yields(wallMs) || !s.hasWork(wallMs) {
+		s.emit(DropShardSlot{})
+		return
+	}
+	b := newShardBuilder(s, s.Now(wallMs))
+	b.bans()
+	b.removals()
+	b.placements()
+	b.jobs()
+	if b.empty() && !s.headCheck.Due(wallMs) && s.active == s.rules.Version() {
+		s.emit(DropShardSlot{}) // every placement was refused at the last check
+		return
+	}
+	s.sealed = b.sealed
+	s.emit(MakeShardCommit{Commit: s.commits.Seal(s.rules.Version(), b.state(), b.rows), Removes: len(b.sealed.removals) > 0})
+}
+
+func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
+	switch s.commits.Result(m.Attempt, m.Result) {
+	case partition.OutcomeApplied:
+		s.applied(wallMs)
+	case partition.OutcomeConflict:
+		s.lostConflict(wallMs, m.Result.Head)
+	case partition.OutcomeStale, partition.OutcomeUnknown:
+	}
+}
+
+// applied updates the state after the store has accepted the commit.
+func (s *Shard) applied(wallMs int64) {
+	sealed := s.sealed
+	older := s.active
+	s.lastAtMs, s.active = sealed.atMs, sealed.version
+	s.headCheck.Committed(wallMs, s.node.Shared)
+	s.dropRemoved(sealed.removals)
+	for _, ban := range sealed.bans {
+		s.setBanned(ban)
+		if known := s.reads[ban.User]; known != nil {
+			known.row.Ban, known.ban = ban.ban(), true
+		}
+		s.tell(ban.User, BanWritten{UntilMs: ban.UntilMs, Note: ban.Note, To: ban.To, Rules: s.rules})
+	}
+	s.jobs.applied(sealed.jobs)
+	s.sealed = sealedShard{}
+	for _, c := range sealed.placements {
+		c.state, c.recordedAtMs = entryRecorded, wallMs
+		s.addToOutbox(c)
+		if c.Kind == board.KindUser {
+			s.tell(c.User, PlacementRecorded{Row: rowOf(c), Rules: s.rules})
+		}
+	}
+	s.sendPlacements(wallMs, sealed.placements)
+	if s.active != older {
+		s.emit(TellUsers{SettingsChanged{Rules: s.rules}})
+	}
+	if s.active != older || s.reportAgain {
+		s.reportActive()
+	}
+}
+
+// setBanned adds a ban to the pending placements of the user, because they will still write the user's row.
+func (s *Shard) setBanned(ban AskBan) {
+	for _, c := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
+		if c.User == ban.User && c.Kind == board.KindUser {
+			c.banned = ban.ban()
+		}
+	}
+}
+
+func (s *Shard) reportActive() {
+	older := 0
+	for _, c := range s.outbox {
+		if c.state == entryRecorded && c.SettingsVersion < s.active {
+			older++
+		}
+	}
+	s.reportAgain = older > 0
+	s.emit(ShardActive{Shard: s.index, Version: s.active, OpenOlder: older})
+}

@@ -1,0 +1,365 @@
+package user
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// lose lets another node make the next version.
+func (r *shardRig) lose(owner partition.Node) []ShardEffect {
+	c := r.seal()
+	rival := r.store.Rival(store.Shard(r.index), store.Owner{Address: owner.Address, Incarnation: owner.Incarnation, SettingsVersion: 1}, 99)
+	r.store.Commit(rival)
+	return r.apply(c)
+}
+
+func TestShardYields(t *testing.T) {
+	place := func(forwarded bool) PlaceTile {
+		return PlaceTile{Request: board.PlaceRequest{User: alice, Turn: 1}, ReplyTo: ref(1), Forwarded: forwarded}
+	}
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	effects := r.lose(coretest.NodeB)
+	coretest.One[TellUsers](t, effects)
+	coretest.None[LoadShard](t, effects)
+	for _, m := range []Message{
+		place(false), RegisterSession{User: alice}, ForgetSession{User: alice}, SetBan{User: alice},
+	} {
+		forward := coretest.One[ForwardToOwner](t, r.shard.ForUser(r.nowMs, alice, m))
+		if _, again := MarkForwarded(forward.Message); forward.Address != coretest.NodeB.Address || !again {
+			t.Fatalf("forwarded %+v", forward)
+		}
+	}
+	r.nowMs += partition.YieldMsMax
+	coretest.One[LoadShard](t, r.send(ShardTick{}))
+
+	r = newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.lose(coretest.NodeB)
+	effects = slices.Clone(r.shard.ForUser(r.nowMs, alice, place(true)))
+	coretest.One[TellUser](t, effects) // once forwarded it is served
+	r.load(effects)
+
+	r = newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.lose(coretest.NodeB)
+	coretest.One[LoadShard](t, r.shard.ViewChanged(r.nowMs))
+
+	r = newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.lose(coretest.NodeB)
+	r.nowMs -= 3_600_000
+	coretest.One[LoadShard](t, r.send(ShardTick{})) // the clock jumped back: nobody waits an hour
+
+	r = newShardRig(t)
+	r.ask(alice, inBlock(0))
+	coretest.One[LoadShard](t, r.lose(coretest.NodeA)) // an earlier process of this node
+}
+
+// While the outcome of a commit is unknown, the shard seals no other.
+func TestShardWaitsForAnUnknownCommit(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	c := r.seal()
+	if e := r.send(ShardCommitDone{Attempt: c.Head.Attempt, Result: store.Result{}}); len(e) != 0 {
+		t.Fatalf("effects %+v", e)
+	}
+	r.ask(bob, inBlock(0))
+	coretest.None[MakeShardCommit](t, r.send(ShardSlotGranted{}))
+	if made := told[PlacementRecorded](r.apply(c), alice); len(made) != 1 {
+		t.Fatalf("made %+v", made)
+	}
+	if made := told[PlacementRecorded](r.commit(), bob); len(made) != 1 {
+		t.Fatalf("made %+v", made)
+	}
+}
+
+// A user whose placement has waited unknownMs for its commit hears "unknown", once.
+func TestShardReportsUnknownOutcomes(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	c := r.seal() // its answer does not come
+	r.nowMs += 1000
+	r.ask(bob, inBlock(0))
+	r.nowMs += unknownMs - 1001
+	if m := told[OutcomeUnknown](r.send(ShardTick{}), alice); len(m) != 0 {
+		t.Fatal("too early")
+	}
+	r.nowMs++
+	effects := r.send(ShardTick{})
+	if m := told[OutcomeUnknown](effects, alice); len(m) != 1 || m[0].Turn != 1 || len(told[OutcomeUnknown](effects, bob)) != 0 {
+		t.Fatalf("in flight: %+v", effects)
+	}
+	read := coretest.One[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))
+	effects = r.send(RowRead{Generation: read.Generation, User: alice})
+	if loaded, unsure := told[RowLoaded](effects, alice), told[OutcomeUnknown](effects, alice); len(loaded) != 1 || loaded[0].Placing == nil || len(unsure) != 1 {
+		t.Fatalf("a new actor of the user hears %+v", effects)
+	}
+	r.nowMs += 1000
+	effects = r.send(ShardTick{})
+	if m := told[OutcomeUnknown](effects, bob); len(m) != 1 || len(told[OutcomeUnknown](effects, alice)) != 0 {
+		t.Fatalf("queued: %+v", effects)
+	}
+	if m := told[PlacementRecorded](r.apply(c), alice); len(m) != 1 {
+		t.Errorf("made %+v", m)
+	}
+}
+
+func TestShardReportsDelays(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	r.nowMs += overdueMs - 1
+	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
+		t.Fatal("too early")
+	}
+	r.nowMs++
+	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 1 || m[0].Turn != 1 {
+		t.Fatalf("overdue %+v", m)
+	}
+	r.nowMs += overdueMs
+	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
+		t.Fatal("told twice")
+	}
+}
+
+func TestShardLoads(t *testing.T) {
+	r := newShardRig(t)
+	r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs - 5})
+	r.commit()
+	r.ask(alice, inBlock(0))
+	r.commit()
+	lastAt := r.shard.lastAtMs
+
+	r.shard = NewShard(r.index, coretest.NodeB, r.rules, coretest.Random())
+	r.nowMs -= 5000
+	effects := r.load(r.send(ShardTick{}))
+	if sent := coretest.One[SendPlacements](t, effects).Message; len(sent.Placements) != 1 || sent.LowWater != 2 || sent.From != coretest.NodeB.Address {
+		t.Fatalf("sent %+v", sent)
+	}
+	if now := r.shard.Now(r.nowMs); now != lastAt {
+		t.Errorf("the clock stands at %d, the head at %d", now, lastAt)
+	}
+	r.placed(r.open()...)
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	r.commit()
+	if row := r.row(alice); row.BannedUntilMs != coretest.StartMs-5 || row.Sequence != 1 {
+		t.Errorf("the removal wrote %+v", row)
+	}
+
+	t.Run("newer settings are waited for", func(t *testing.T) {
+		newer := coretest.Rules(r.rules, nil)
+		r.send(SettingsChanged{newer})
+		r.commit()
+		late := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
+		load := coretest.One[LoadShard](t, slices.Clone(late.Receive(r.nowMs, ShardTick{})))
+		loaded := ShardLoaded{Generation: load.Generation, Head: r.store.Head(store.Shard(r.index))}
+		coretest.None[LoadShard](t, late.Receive(r.nowMs, loaded))
+		coretest.None[LoadShard](t, late.Receive(r.nowMs+partition.LoadRetryMs-1, ShardTick{}))
+		load = coretest.One[LoadShard](t, slices.Clone(late.Receive(r.nowMs+partition.LoadRetryMs, SettingsChanged{newer})))
+		loaded.Generation = load.Generation
+		if late.Receive(r.nowMs+partition.LoadRetryMs, loaded); !late.loaded {
+			t.Error("not loaded with the settings at hand")
+		}
+	})
+	t.Run("bytes that do not decode are reported", func(t *testing.T) {
+		bad := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
+		load := coretest.One[LoadShard](t, slices.Clone(bad.Receive(r.nowMs, ShardTick{})))
+		head := store.Head{Version: 3, State: []byte{77}}
+		if p := coretest.One[ReportProblem](t, bad.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Head: head})); p.Err == nil || bad.loaded {
+			t.Errorf("report %+v", p)
+		}
+	})
+	t.Run("a store that is away is asked again", func(t *testing.T) {
+		away := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
+		load := coretest.One[LoadShard](t, slices.Clone(away.Receive(r.nowMs, ShardTick{})))
+		away.FromUser(r.nowMs, AskRow{User: alice, Generation: load.Generation, Instance: 7})
+		effects := away.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Failed: true})
+		coretest.None[LoadShard](t, effects)
+		coretest.None[TellUser](t, effects) // one store node may be gone: the next try goes to another
+		coretest.One[LoadShard](t, away.Receive(r.nowMs+partition.LoadRetryMs, ShardTick{}))
+		effects = away.Receive(r.nowMs+partition.LoadRetryMs, ShardLoaded{Generation: load.Generation, Failed: true})
+		if m := told[RowLoaded](effects, alice); len(m) != 1 || !m[0].Failed || m[0].Instance != 7 || m[0].Generation != load.Generation {
+			t.Errorf("whoever waits for the shard hears %+v", m) // and refuses placements, I8
+		}
+		coretest.One[LoadShard](t, away.Receive(r.nowMs+2*partition.LoadRetryMs, ShardTick{}))
+	})
+}
+
+// A shard that may not accept placements refuses them at once. It commits nothing while its clock is not trusted.
+func TestShardHealth(t *testing.T) {
+	for _, code := range []board.Code{board.CodeStore, board.CodeClock, board.CodeDraining} {
+		t.Run(code.String(), func(t *testing.T) {
+			r := newShardRig(t)
+			r.ask(alice, inBlock(0))
+			r.commit()
+			r.ask(bob, inBlock(0))
+			effects := r.send(HealthChanged{Refuse: code})
+			if m := told[PlacementRejected](effects, bob); len(m) != 1 || m[0].Code != code || m[0].WaitMs != storeRetryMs {
+				t.Fatalf("queued: %+v", m)
+			}
+			if m := told[PlacementRejected](r.ask(bob, inBlock(0)), bob); len(m) != 1 || m[0].Code != code {
+				t.Fatalf("new: %+v", m)
+			}
+			effects = r.send(ShardSlotGranted{})
+			coretest.One[DropShardSlot](t, effects)
+			coretest.None[TakeShardSlot](t, effects) // no busy loop
+			r.placed(r.open()...)
+			r.nowMs += RemoveMs
+			if got, want := len(coretest.Only[TakeShardSlot](r.send(ShardTick{}))), 1; code == board.CodeClock && got != 0 || code != board.CodeClock && got != want {
+				t.Fatalf("pending placements land: asked for %d slots", got)
+			}
+			r.send(HealthChanged{})
+			r.turns[bob] = 0
+			coretest.None[TellUser](t, r.ask(bob, inBlock(1)))
+			if made := told[PlacementRecorded](r.commit(), bob); len(made) != 1 {
+				t.Errorf("once all is well: %+v", made)
+			}
+		})
+	}
+}
+
+func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
+	read := func(t *testing.T, r *shardRig) ReadRow {
+		return coretest.One[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))
+	}
+	answer := func(r *shardRig, e ReadRow, row store.UserRow) []ShardEffect {
+		return r.send(RowRead{Generation: e.Generation, User: alice, Row: row})
+	}
+	t.Run("while the removal of its placement becomes durable", func(t *testing.T) {
+		r := newShardRig(t)
+		r.ask(alice, inBlock(0))
+		r.commit()
+		e, row := read(t, r), r.row(alice)
+		r.placed(r.open()...)
+		r.nowMs += RemoveMs
+		r.send(ShardTick{})
+		r.commit()
+		if m := told[RowLoaded](answer(r, e, row), alice); len(m) != 1 || m[0].Row.Sequence != 1 || m[0].Open {
+			t.Fatalf("loaded %+v", m)
+		}
+	})
+	t.Run("with its placement open", func(t *testing.T) {
+		r := newShardRig(t)
+		e := read(t, r)
+		r.ask(alice, inBlock(0))
+		r.commit()
+		r.nowMs += overdueMs
+		r.send(ShardTick{})
+		effects := answer(r, e, store.UserRow{})
+		if m := told[RowLoaded](effects, alice); len(m) != 1 || m[0].Row != r.row(alice) || !m[0].Open {
+			t.Fatalf("loaded %+v", m)
+		}
+		if m := told[PlacementDelayed](effects, alice); len(m) != 1 {
+			t.Error("not told that the placement is overdue")
+		}
+	})
+	t.Run("with its placement in flight", func(t *testing.T) {
+		r := newShardRig(t)
+		r.ask(alice, inBlock(0))
+		r.store.Commit(r.seal()) // the answer is not here yet
+		m := told[RowLoaded](answer(r, read(t, r), r.row(alice)), alice)
+		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].Open || m[0].Placing == nil || m[0].Placing.Turn != 1 {
+			t.Fatalf("loaded %+v", m)
+		}
+	})
+	t.Run("with a ban on its way", func(t *testing.T) {
+		r := newShardRig(t)
+		r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: 5})
+		e := read(t, r)
+		if m := told[RowLoaded](answer(r, e, store.UserRow{}), alice); len(m) != 1 || m[0].Row.BannedUntilMs != 5 {
+			t.Fatalf("queued: %+v", m)
+		}
+		e = read(t, r)
+		r.commit()
+		if m := told[RowLoaded](answer(r, e, store.UserRow{}), alice); len(m) != 1 || m[0].Row.BannedUntilMs != 5 {
+			t.Fatalf("written meanwhile: %+v", m)
+		}
+	})
+	t.Run("from a newer head", func(t *testing.T) {
+		r := newShardRig(t)
+		effects := answer(r, read(t, r), store.UserRow{Turn: 4, Nonce: 1, AtMs: 5})
+		coretest.None[TellUser](t, effects)
+		coretest.One[LoadShard](t, effects)
+	})
+	t.Run("not at all", func(t *testing.T) {
+		r := newShardRig(t)
+		e := read(t, r)
+		coretest.None[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))         // one is on its way
+		coretest.None[TellUser](t, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true})) // one store node may be gone
+		coretest.One[ReadRow](t, r.send(ShardTick{}))
+		if m := told[RowLoaded](r.send(RowRead{Generation: e.Generation, User: alice, Failed: true}), alice); len(m) != 1 || !m[0].Failed {
+			t.Fatalf("loaded %+v", m)
+		}
+		coretest.One[ReadRow](t, r.send(ShardTick{}))
+		if effects := r.send(RowRead{Generation: e.Generation - 1, User: alice}); len(effects) != 0 {
+			t.Errorf("an answer to the life before is passed on: %+v", effects)
+		}
+	})
+	t.Run("once the shard is loaded", func(t *testing.T) {
+		r := newShardRig(t)
+		r.shard = NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
+		effects := r.user(AskRow{User: alice, Generation: r.shard.Generation()})
+		coretest.None[ReadRow](t, effects)
+		coretest.One[ReadRow](t, r.load(effects))
+	})
+}
+
+// A commit of the previous owner may be applied after this one has loaded. Its placement must not be forgotten.
+func TestShardFencesThePreviousOwner(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(bob, inBlock(0))
+	r.commit()
+	r.placed(r.open()...)
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	r.commit()
+	r.ask(alice, inBlock(0))
+	late := r.seal()
+
+	r.restart(coretest.NodeB)
+	r.store.Commit(late)
+	r.nowMs += partition.HeadCheckMs - 1
+	coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
+	r.nowMs += partition.HeadCheckMs / 2
+	coretest.One[TakeShardSlot](t, r.send(ShardTick{}))
+	r.commit()
+	r.nowMs += partition.YieldMsMax
+	if sent := coretest.One[SendPlacements](t, r.load(r.send(ShardTick{}))).Message; len(sent.Placements) != 1 || sent.Placements[0].User != alice {
+		t.Fatalf("sent %+v", sent)
+	}
+	r.nowMs += partition.HeadCheckMs + partition.HeadCheckMs/2
+	coretest.One[TakeShardSlot](t, r.send(ShardTick{}))
+	if c := r.seal(); len(c.Rows) != 0 {
+		t.Errorf("the fence writes %+v", c.Rows)
+	}
+	r.apply(r.sealed)
+	r.nowMs += partition.HeadCheckMs
+	coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
+}
+
+// The shard ignores requests that user actors made before it reloaded.
+func TestShardIgnoresEarlierGenerations(t *testing.T) {
+	r := newShardRig(t)
+	old := r.shard.Generation() - 1
+	for _, e := range []Effect{
+		AskRow{User: alice, Generation: old},
+		RequestPlacement{User: alice, Generation: old, Turn: 1, At: inBlock(0)},
+		AskBan{User: alice, Generation: old, UntilMs: 5},
+	} {
+		if effects := r.user(e); len(effects) != 0 {
+			t.Errorf("%T: %+v", e, effects)
+		}
+	}
+	if NewShard(3, coretest.NodeA, r.rules, coretest.Random()).Generation() == 0 {
+		t.Error("the first generation is the same for every core")
+	}
+	r.commit()
+	coretest.One[DropShardSlot](t, r.send(ShardSlotGranted{})) // requested before the reload
+}

@@ -1,0 +1,119 @@
+package user
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// handoverMs is how long the new owner of a shard waits for the old one to leave it. It is more than LeaveMs, because two owners at once
+	// would take the shard from each other, and users would hear "busy" and "unknown".
+	handoverMs = 1500
+	// LeaveMs is how long a shard waits for its pending placements before it leaves this node, so that users get their answers.
+	LeaveMs = 1000
+)
+
+// SetOwned handles a membership change, and returns what to do. A shard that leaves this node first records its queue, waits for the blocks,
+// and empties its outbox. Then it forgets everything and tells the next owner, which finds remaining placements in the outbox. If a node has
+// died, the shard sends its pending placements again at once, because their regions may have been there.
+func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
+	s.out = s.out[:0]
+	s.conflict.TryAgain()
+	switch {
+	case m.Owned && s.notOwned:
+		s.notOwned = false
+		if s.loaded {
+			s.reportActive() // other nodes have reported it meanwhile
+		} else if !s.loading {
+			s.loadAtMs = wallMs
+			if m.Handover && partition.Elapsed(wallMs, s.handoverMs, handoverMs) {
+				s.loadAtMs += handoverMs
+			}
+		}
+	case !m.Owned && !s.notOwned:
+		s.notOwned, s.graceToMs, s.leaveByMs = true, 0, wallMs+LeaveMs
+		if !s.loaded && !s.loading {
+			s.emit(TellNextOwner{})
+		}
+		s.leave(wallMs)
+	case m.Owned && s.loaded:
+		// A node that has left may have owned this shard too. A commit finds out whether it has recorded placements.
+		s.headCheck.Soon(wallMs, partition.AcquireMs)
+	}
+	if m.Gone {
+		for _, m := range s.groupByBlock(wallMs, s.pendingPlacements()) {
+			m.Forwarded = true
+			s.emit(SendPlacements{m})
+		}
+	}
+	s.drive(wallMs)
+	return s.out
+}
+
+// pendingPlacements returns the outbox entries that no block has confirmed yet.
+func (s *Shard) pendingPlacements() []*outboxEntry {
+	var open []*outboxEntry
+	for _, c := range s.outbox {
+		if c.state == entryRecorded {
+			open = append(open, c)
+		}
+	}
+	return open
+}
+
+// shardLeft ends the wait for the previous owner. Its message may arrive before the membership change.
+func (s *Shard) shardLeft(wallMs int64) {
+	s.handoverMs = wallMs
+	if !s.loaded && !s.loading && !s.notOwned {
+		s.loadAtMs = wallMs
+	}
+}
+
+// Forget makes the shard reload, because the process was paused and other nodes may have taken over.
+func (s *Shard) Forget(wallMs int64) []ShardEffect {
+	s.out = s.out[:0]
+	s.reload(wallMs)
+	s.drive(wallMs)
+	return s.out
+}
+
+// serves reports whether the shard may load and commit on this node.
+func (s *Shard) serves(wallMs int64) bool {
+	return !s.notOwned || partition.StillWaiting(wallMs, s.graceToMs, partition.ForwardedGraceMs)
+}
+
+// serveForwarded lets the shard serve for ForwardedGraceMs although another node owns it.
+func (s *Shard) serveForwarded(wallMs int64) {
+	if s.notOwned {
+		s.graceToMs = wallMs + partition.ForwardedGraceMs
+		s.leaveByMs = s.graceToMs + LeaveMs
+	}
+}
+
+// leave makes the shard leave this node when nothing is pending, or when LeaveMs is over.
+func (s *Shard) leave(wallMs int64) {
+	if s.serves(wallMs) || s.commits.InFlight != nil || !s.loaded && !s.loading && len(s.rowRequests) == 0 {
+		return
+	}
+	if s.unapplied+s.removals+len(s.bans) > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
+		return
+	}
+	queue := s.queue
+	s.queue = nil
+	for _, c := range queue {
+		if c.job == nil {
+			s.refuseQueued(c, board.CodeBusy, BusyRetryMs)
+		}
+	}
+	s.reload(wallMs)
+	s.emit(StopUsers{})
+	s.emit(TellNextOwner{})
+}
+
+// needSettings asks for newer settings if the head names some.
+func (s *Shard) needSettings(head store.Head) {
+	if version := head.Owner.SettingsVersion; version > s.rules.Version() {
+		s.emit(ShardNeedsSettings{Version: version})
+	}
+}

@@ -1,0 +1,94 @@
+package user
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/board"
+)
+
+// TestShardThatNeverLoadedStopsItsUsers: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
+// forward their requests.
+func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+	s.SetOwned(coretest.StartMs, OwnerChanged{})
+	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
+	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, AskRow{User: alice, Generation: s.Generation(), Instance: 1}))
+	coretest.One[StopUsers](t, s.SetOwned(coretest.StartMs+1, OwnerChanged{}))
+	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+2, OwnerChanged{Owned: true, Handover: true}))
+	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{}))
+}
+
+// TestShardHurriesWhenAMemberIsGone: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
+// older view serve them too.
+func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+	s.SetOwned(coretest.StartMs, OwnerChanged{})
+	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Gone: true}))
+
+	r := newShardRig(t)
+	r.ask(alice, board.Point{X: 1, Y: 1})
+	r.commit()
+	coretest.None[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
+	if sent := coretest.One[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true, Gone: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
+		t.Errorf("sent again is %+v", sent.Message)
+	}
+}
+
+// TestShardBecomesOwnedWhileServing: a shard that served forwarded messages reports its settings version again when this node becomes its owner.
+// Another node has reported for it meanwhile.
+func TestShardBecomesOwnedWhileServing(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, board.Point{X: 1, Y: 1})
+	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.One[ShardActive](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
+}
+
+// TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
+// would get "busy" there.
+func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, board.Point{X: 1, Y: 1})
+	r.commit()
+	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.One[TakeShardSlot](t, r.placed(r.open()...))
+	if n := r.shard.Open(); n != 1 {
+		t.Errorf("%d open while a removal is not committed", n)
+	}
+	coretest.One[StopUsers](t, r.commit())
+	if open := r.open(); len(open) != 0 {
+		t.Errorf("open in the head is %+v", open)
+	}
+}
+
+// TestShardIsHandedOver: the new owner loads once it has both ShardLeft and the new view, in either order. Without ShardLeft, it loads after
+// handoverMs.
+func TestShardIsHandedOver(t *testing.T) {
+	mine := OwnerChanged{Owned: true, Handover: true}
+	away := func() *Shard {
+		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+		coretest.One[TellNextOwner](t, s.SetOwned(coretest.StartMs, OwnerChanged{}))
+		return s
+	}
+	s := away()
+	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, mine))
+	coretest.None[LoadShard](t, s.Receive(coretest.StartMs+handoverMs-1, ShardTick{}))
+	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+handoverMs, ShardTick{}))
+
+	s = away()
+	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, mine))
+	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+1, ShardLeft{Shard: alice.Shard()}))
+
+	s = away()
+	coretest.None[LoadShard](t, s.Receive(coretest.StartMs, ShardLeft{Shard: alice.Shard()}))
+	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs+1, mine))
+
+	r := newShardRig(t)
+	coretest.One[TellNextOwner](t, r.shard.SetOwned(r.nowMs, OwnerChanged{}))
+	r = newShardRig(t)
+	r.ask(alice, board.Point{X: 1, Y: 1})
+	coretest.None[TellNextOwner](t, r.shard.SetOwned(r.nowMs, OwnerChanged{}))
+	r.commit()
+	r.placed(r.open()...)
+	coretest.One[TellNextOwner](t, r.commit())
+}

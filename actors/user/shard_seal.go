@@ -1,0 +1,176 @@
+package user
+
+import (
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// shardBuilder builds one commit of a shard from bans, removals, placements and jobs, in this order. A commit has at most one row for each
+// user; a later row replaces an earlier one.
+type shardBuilder struct {
+	s      *Shard
+	sealed sealedShard
+	rows   []store.Row
+	bytes  int
+	at     map[string]int             // index in rows by key
+	banned map[board.UserID]store.Ban // bans of this commit
+}
+
+func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
+	rows := min(s.removals+len(s.queue)+len(s.bans), store.CommitRowsMax)
+	return &shardBuilder{
+		s: s, sealed: sealedShard{atMs: atMs, version: s.rules.Version()}, rows: make([]store.Row, 0, rows), at: make(map[string]int, rows),
+	}
+}
+
+// addRow adds a row to the commit, or returns false if the commit is full.
+func (b *shardBuilder) addRow(key string, value []byte) bool {
+	size := len(key) + len(value)
+	if i, ok := b.at[key]; ok {
+		b.bytes += len(value) - len(b.rows[i].Value)
+		b.rows[i].Value = value
+		return true
+	}
+	if len(b.rows) >= store.CommitRowsMax || b.bytes+size > store.CommitRowBytesMax {
+		return false
+	}
+	b.at[key] = len(b.rows)
+	b.rows = append(b.rows, store.Row{Key: key, Value: value})
+	b.bytes += size
+	return true
+}
+
+// rowBytesLikely is enough for nearly every row without a ban's note.
+const rowBytesLikely = 80
+
+func encoded(row *store.UserRow) []byte { return row.AppendTo(make([]byte, 0, rowBytesLikely)) }
+
+// ban returns the newest ban of a user, including those in this commit.
+func (b *shardBuilder) ban(user board.UserID, known store.Ban) store.Ban {
+	if ban, ok := b.banned[user]; ok {
+		return ban
+	}
+	return known
+}
+
+// bans adds the rows of banned users. Each contains the user's newest recorded placement too.
+func (b *shardBuilder) bans() {
+	for _, ban := range b.s.bans {
+		if b.banned == nil {
+			b.banned = map[board.UserID]store.Ban{}
+		}
+		b.banned[ban.User] = ban.ban()
+		row := ban.Before
+		for _, c := range b.s.outbox {
+			if c.User == ban.User && c.Kind == board.KindUser && c.Turn >= row.Turn {
+				row = rowOf(c)
+			}
+		}
+		row.Ban = ban.ban()
+		b.addRow(string(ban.User), encoded(&row))
+	}
+	b.sealed.bans, b.s.bans = b.s.bans, nil
+}
+
+// removals removes applied placements from the outbox, and writes their sequences into the rows of their users.
+func (b *shardBuilder) removals() {
+	if b.s.removals == 0 {
+		return
+	}
+	for _, c := range b.s.outbox {
+		if c.state != entryApplied {
+			continue
+		}
+		if c.Kind == board.KindUser {
+			row := rowOf(c)
+			row.Ban = b.ban(c.User, c.banned)
+			if !b.addRow(string(c.User), encoded(&row)) {
+				return
+			}
+		}
+		c.state = entryRemoving
+		b.sealed.removals = append(b.sealed.removals, c)
+	}
+}
+
+// jobs adds the rows of operators' jobs, with their progress up to this commit.
+func (b *shardBuilder) jobs() {
+	for _, j := range b.s.jobs.dirty() {
+		if !b.addRow(j.ID, j.encode()) {
+			return
+		}
+		j.isDirty = false
+		b.sealed.jobs = append(b.sealed.jobs, j)
+	}
+}
+
+// placements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
+// waits until the user's previous one is being removed from the outbox, so that the removal cannot overwrite the row of a newer placement.
+func (b *shardBuilder) placements() {
+	s := b.s
+	version := s.commits.Version + 1
+	for len(s.queue) > 0 && s.refuse == board.CodeOK {
+		c := s.queue[0]
+		if c.older != nil && c.older.state < entryRemoving {
+			return // there was no room left for that removal
+		}
+		if c.Kind == board.KindUser {
+			c.banned = b.ban(c.User, c.banned)
+			if code, wait := b.check(c); code != board.CodeOK {
+				s.queue = s.queue[1:]
+				s.refuseQueued(c, code, wait)
+				continue
+			}
+		}
+		c.AtMs, c.SettingsVersion, c.Node = b.sealed.atMs, s.rules.Version(), s.node.ID
+		c.Ticket = board.Ticket{Shard: uint8(s.index), Commit: version, Index: uint16(len(b.sealed.placements))}
+		if len(b.sealed.placements) >= store.CommitRowsMax {
+			return
+		}
+		if c.Kind == board.KindUser {
+			row := rowOf(c)
+			if !b.addRow(string(c.User), encoded(&row)) {
+				return
+			}
+		}
+		if c.job != nil {
+			c.job.sealed, c.job.isDirty = c.cursor, true
+			c.job.queued--
+			c.job.open++
+		}
+		c.state, c.older = entrySealed, nil
+		s.queue = s.queue[1:]
+		b.sealed.placements = append(b.sealed.placements, c)
+	}
+}
+
+// check is the last check. After the commit, nothing can refuse the placement.
+func (b *shardBuilder) check(c *outboxEntry) (board.Code, int64) {
+	if code := b.s.rules.Settings().CheckPlacement(c.At, c.Colour); code != board.CodeOK {
+		return code, 0
+	}
+	row := c.before
+	row.Ban = c.banned
+	return checkRow(b.sealed.atMs, &row, b.s.rules, b.s.node)
+}
+
+func (b *shardBuilder) empty() bool {
+	return len(b.rows) == 0 && len(b.sealed.removals) == 0 && len(b.sealed.placements) == 0
+}
+
+// pendingBytesLikely is enough for nearly every entry of an outbox.
+const pendingBytesLikely = 80
+
+// state encodes the new outbox: the entries that stay, then the new ones.
+func (b *shardBuilder) state() []byte {
+	state := store.ShardState{LastAtMs: b.sealed.atMs, Open: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
+	for _, c := range b.s.outbox {
+		if c.state != entryRemoving {
+			state.Open = append(state.Open, c.Pending)
+		}
+	}
+	for _, c := range b.sealed.placements {
+		state.Open = append(state.Open, c.Pending)
+	}
+	return state.AppendTo(make([]byte, 0, (len(state.Open)+1)*pendingBytesLikely))
+}

@@ -1,0 +1,307 @@
+package user
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+func TestShardLimits(t *testing.T) {
+	t.Run("one block", func(t *testing.T) {
+		r := newShardRig(t)
+		for i := range ShardBlockOpenMax {
+			coretest.None[TellUser](t, r.ask(someone(i), inBlock(0)))
+		}
+		if m := told[PlacementRejected](r.ask(bob, inBlock(0)), bob); len(m) != 1 || m[0].Code != board.CodeBusy || m[0].WaitMs != BusyRetryMs {
+			t.Fatalf("beyond %d placements of a block: %+v", ShardBlockOpenMax, m)
+		}
+		coretest.None[TellUser](t, r.ask(alice, inBlock(1)))
+	})
+	t.Run("the shard", func(t *testing.T) {
+		r := newShardRig(t)
+		for i := range ShardOpenMax {
+			coretest.None[TellUser](t, r.ask(someone(i), inBlock(i/ShardBlockOpenMax)))
+		}
+		if m := told[PlacementRejected](r.ask(bob, inBlock(50)), bob); len(m) != 1 || m[0].Code != board.CodeBusy {
+			t.Fatalf("beyond %d placements: %+v", ShardOpenMax, m)
+		}
+		for len(r.shard.queue) > 0 { // a commit has room for a limited number of rows
+			c := r.seal()
+			if err := c.Validate(); err != nil || len(c.Rows) != store.CommitRowsMax {
+				t.Fatalf("%d rows: %v", len(c.Rows), err)
+			}
+			r.apply(c)
+		}
+		if n := len(r.open()); n != ShardOpenMax {
+			t.Errorf("%d pending placements", n)
+		}
+	})
+	t.Run("one placement a user", func(t *testing.T) {
+		r := newShardRig(t)
+		r.ask(alice, inBlock(0))
+		if m := told[PlacementRejected](r.ask(alice, inBlock(1)), alice); len(m) != 1 || m[0].Code != board.CodeBusy {
+			t.Fatalf("a second placement: %+v", m)
+		}
+	})
+	t.Run("tickets above the low-water mark", func(t *testing.T) {
+		r := newShardRig(t)
+		r.ask(bob, inBlock(0))
+		r.commit() // stays pending and holds the low-water mark down
+		for i := range shardBlockTicketsMax {
+			if refused := told[PlacementRejected](r.ask(someone(i), inBlock(0)), someone(i)); len(refused) > 0 {
+				if tickets := len(r.shard.blocks[0].tickets); i < 200 || tickets+1 > shardBlockTicketsMax {
+					t.Fatalf("refused with %d tickets", tickets)
+				}
+				r.placed(r.open()...)
+				r.nowMs += RemoveMs
+				r.send(ShardTick{})
+				r.commit() // the low-water mark rises above all of them
+				coretest.None[TellUser](t, r.ask(alice, inBlock(0)))
+				return
+			}
+			r.commit()
+			r.placed(r.open()[1:]...)
+		}
+		t.Fatal("no limit")
+	})
+}
+
+// A commit records no placement that its settings or one of its bans forbid.
+func TestShardChecksAgainAtSealing(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		change func(*shardRig)
+		want   board.Code
+	}{
+		{"frozen since", func(r *shardRig) {
+			r.send(SettingsChanged{coretest.Rules(r.rules, func(s *board.Settings) { s.Frozen = true })})
+		}, board.CodeFrozen},
+		{"shrunk since", func(r *shardRig) {
+			r.send(SettingsChanged{coretest.Rules(r.rules, func(s *board.Settings) { s.Width = 50 })})
+		}, board.CodeBounds},
+		{"banned in the same commit", func(r *shardRig) {
+			r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs + 1000})
+		}, board.CodeBanned},
+		{"the shard's clock stands still", func(r *shardRig) { r.nowMs -= 60_000 }, board.CodeOK},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newShardRig(t)
+			r.ask(alice, board.Point{X: 60, Y: 60})
+			c.change(r)
+			effects := r.send(ShardSlotGranted{})
+			refused := told[PlacementRejected](effects, alice)
+			if c.want == board.CodeOK {
+				if coretest.One[MakeShardCommit](t, effects); len(refused) != 0 {
+					t.Fatalf("refused: %+v", refused)
+				}
+				return
+			}
+			if len(refused) != 1 || refused[0].Code != c.want {
+				t.Fatalf("refused: %+v, want %v", refused, c.want)
+			}
+			for _, commit := range coretest.Only[MakeShardCommit](effects) {
+				r.apply(commit.Commit)
+			}
+			if row := r.row(alice); row.Turn != 0 || len(r.open()) != 0 || r.shard.Open() != 0 {
+				t.Errorf("charged: %+v", row)
+			}
+		})
+	}
+}
+
+// A placement is recorded under the settings that are in force when its commit is built, not when it was requested.
+func TestShardCarriesTheSettingsOfTheSealing(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	newer := coretest.Rules(r.rules, func(s *board.Settings) { s.CooldownMs = 5000 })
+	r.send(SettingsChanged{newer})
+	effects := r.commit()
+	made := told[PlacementRecorded](effects, alice)
+	if len(made) != 1 || made[0].Row.SettingsVersion != newer.Version() || made[0].Row != r.row(alice) {
+		t.Fatalf("made %+v, stored %+v", made, r.row(alice))
+	}
+	if r.store.Head(store.Shard(r.index)).Owner.SettingsVersion != newer.Version() {
+		t.Error("the head carries older settings")
+	}
+	if told := coretest.Only[TellUsers](effects); len(told) != 1 {
+		t.Errorf("users hear of the new settings %d times", len(told))
+	}
+}
+
+// Removals come before new placements, and a commit holds only the newest row of each user.
+func TestShardRemovesBeforeItRecords(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	r.placed(r.open()...)
+	r.ask(alice, inBlock(1))
+	c := r.seal()
+	if len(c.Rows) != 1 || c.Rows[0].Key != string(alice) {
+		t.Fatalf("rows %+v", c.Rows)
+	}
+	r.apply(c)
+	if open := r.open(); len(open) != 1 || open[0].Turn != 2 || r.row(alice).Turn != 2 {
+		t.Fatalf("open %+v, row %+v", open, r.row(alice))
+	}
+	for i := range 3 { // another user gets a separate row
+		r.ask(someone(i), inBlock(i))
+	}
+	if c := r.seal(); len(c.Rows) != 3 {
+		t.Errorf("%d rows", len(c.Rows))
+	}
+}
+
+// A placement waits for the removal of the user's last one: otherwise that removal would be written over the newer row.
+func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	r.placed(r.open()...)
+	old := r.shard.outbox[0]
+	r.ask(bob, inBlock(1))
+	r.ask(alice, inBlock(1))
+	old.state = entryRecorded // as if the commit were full before its removal
+	c := r.seal()
+	old.state = entryApplied
+	r.apply(c)
+	if open := r.open(); len(open) != 2 || open[0].Turn != 1 || open[1].User != bob {
+		t.Fatalf("open %+v", open)
+	}
+	r.commit()
+	if open := r.open(); len(open) != 2 || open[1].User != alice || open[1].Turn != 2 || r.row(alice).Turn != 2 {
+		t.Fatalf("open %+v", open)
+	}
+	if c := r.shard.users[alice]; c.older != nil {
+		t.Error("the placements of before are kept")
+	}
+	// The same when the placement between the two was refused.
+	r.placed(r.open()[1])
+	old = r.shard.users[alice]
+	r.ask(alice, inBlock(1))
+	r.send(HealthChanged{Refuse: board.CodeClock})
+	r.send(HealthChanged{})
+	r.turns[alice]--
+	r.ask(alice, inBlock(1))
+	if c := r.shard.users[alice]; c.state != entryQueued || c.older != old {
+		t.Errorf("the applied placement is forgotten: %+v", c)
+	}
+}
+
+func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	effects := r.placed(r.open()...)
+	if m := told[PlacementApplied](effects, alice); len(m) != 1 || m[0].Sequence != 1 {
+		t.Fatalf("placed: %+v", m)
+	}
+	coretest.None[TakeShardSlot](t, effects)
+	r.nowMs += RemoveMs - 1
+	coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
+	r.nowMs++
+	coretest.One[TakeShardSlot](t, r.send(ShardTick{}))
+	r.commit()
+	if row := r.row(alice); len(r.open()) != 0 || row.Sequence != 1 {
+		t.Errorf("open %+v, row %+v", r.open(), row)
+	}
+	coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
+}
+
+func TestShardSendsUntilPlaced(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.ask(bob, inBlock(3))
+	first := coretest.Only[SendPlacements](r.commit())
+	if len(first) != 2 || len(first[0].Message.Placements) != 1 || first[0].Message.LowWater != 1 || first[0].Message.From != coretest.NodeA.Address {
+		t.Fatalf("sent %+v", first)
+	}
+	r.nowMs += ResendMs - 1
+	coretest.None[SendPlacements](t, r.send(ShardTick{}))
+	r.nowMs++
+	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 2 || again[0].Message.Placements[0] != first[0].Message.Placements[0] {
+		t.Fatalf("sent again %+v", again)
+	}
+	r.nowMs -= 3_600_000 // the wall clock jumps back, which must not delay resends
+	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 2 {
+		t.Fatalf("after a jump back: %+v", again)
+	}
+	r.placed(first[0].Message.Placements...)
+	r.nowMs += ResendMs
+	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 1 || again[0].Message.Block != inBlock(3).Block() {
+		t.Errorf("after one is placed: %+v", again)
+	}
+	if e := r.placed(first[0].Message.Placements...); len(coretest.Only[TellUser](e)) != 0 {
+		t.Errorf("placed twice: %+v", e)
+	}
+}
+
+// The low-water mark comes from the committed head. An applied placement holds it down until its removal is durable.
+func TestShardLowWater(t *testing.T) {
+	r := newShardRig(t)
+	lowWater := func() uint64 { return r.shard.lowWater(0) }
+	r.ask(alice, inBlock(0))
+	r.commit() // commit 1
+	r.ask(bob, inBlock(0))
+	r.commit() // commit 2
+	open := r.open()
+	r.placed(open[0])
+	if lowWater() != 1 {
+		t.Fatalf("low-water mark %d with the removal still in memory", lowWater())
+	}
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	c := r.seal()
+	if lowWater() != 1 {
+		t.Fatalf("low-water mark %d with the removal in flight", lowWater())
+	}
+	r.apply(c) // commit 3
+	if lowWater() != 2 {
+		t.Fatalf("low-water mark %d with ticket 2 open", lowWater())
+	}
+	r.placed(open[1])
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	r.commit() // commit 4
+	if lowWater() != 5 || len(r.shard.blocks) != 0 {
+		t.Errorf("low-water mark %d with nothing open, %d blocks remembered", lowWater(), len(r.shard.blocks))
+	}
+}
+
+// If a block reports a pending ticket as settled, another owner has committed.
+func TestShardReloadsWhenSettled(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	before := r.shard.Generation()
+	effects := r.send(PlacementsConfirmed{Shard: r.index, Results: []ConfirmedTicket{{Ticket: r.open()[0].Ticket, Settled: true}}})
+	if m, ok := coretest.One[TellUsers](t, effects).Message.(Reload); !ok || m.Generation != before+1 || r.shard.Generation() != before+1 {
+		t.Fatalf("users hear %+v", effects)
+	}
+	if e := r.send(ShardLoaded{Generation: before}); len(e) != 0 || r.shard.loaded {
+		t.Fatal("an answer to the life before is taken")
+	}
+	coretest.One[LoadShard](t, effects)
+}
+
+func TestShardReportsActiveSettings(t *testing.T) {
+	r := newShardRig(t)
+	r.ask(alice, inBlock(0))
+	r.commit()
+	open := r.open()
+	newer := coretest.Rules(r.rules, nil)
+	coretest.One[TakeShardSlot](t, r.send(SettingsChanged{newer}))
+	if e := coretest.One[ShardActive](t, r.commit()); e.Version != newer.Version() || e.OpenOlder != 1 || e.Shard != r.index {
+		t.Fatalf("report %+v", e)
+	}
+	r.placed(open...)
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	if e := coretest.One[ShardActive](t, r.commit()); e.OpenOlder != 0 {
+		t.Fatalf("report %+v", e)
+	}
+	r.ask(bob, inBlock(0))
+	coretest.None[ShardActive](t, r.commit())
+	coretest.None[TakeShardSlot](t, r.send(SettingsChanged{r.rules})) // older ones change nothing
+}

@@ -1,0 +1,396 @@
+package user
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// Bounds of a user.
+const (
+	// waitingMax is how many requests can wait for the user's row. More are refused as busy.
+	waitingMax = 8
+	// repliesMax is how many retries of one placement can wait for its answer. More are refused as busy.
+	repliesMax = 32
+	// SessionsMax is how many sessions of a user are told about its turns. Beyond that, the oldest one is dropped.
+	SessionsMax = 64
+	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
+	MaxClockSkewMs = 250
+	// bansMax is how many bans of one user can wait for their commit. More are refused as busy.
+	bansMax = 8
+	// BusyRetryMs is the retry hint of a busy answer.
+	BusyRetryMs = 250
+)
+
+// User decides whether one person may place. It is the core of the user actor.
+//
+// Requests arrive as PlaceTile, through the user's shard. User answers retries from what it knows. If nothing forbids a new placement, it asks the
+// shard to record it (RequestPlacement) and answers when the shard reports the result.
+type User struct {
+	id         board.UserID
+	node       partition.Node
+	generation uint64
+	instance   uint64 // of this core, which ignores answers to earlier ones
+
+	loaded            bool
+	rowRequested      bool // for the row
+	fresh             bool // the row was read after the current request had arrived, so it need not be read again
+	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
+	row               store.UserRow
+	placing           *placing
+	waiting           []Message // until the row is loaded
+	sessions          []SessionRef
+	bans              []banWaiter // bans that wait for BanWritten, in order
+	out               []Effect
+}
+
+// placing is the user's unfinished placement.
+type placing struct {
+	turn        uint64
+	nonce       uint64
+	at          board.Point
+	colour      board.Colour
+	recorded    bool // durable
+	toldUnknown bool // clients were told "unknown"
+	toldDelayed bool // clients were told "charged"
+	replies     []SessionRef
+}
+
+// New returns the core of a user that still has to load its row. instance is different for every core of the node.
+func New(id board.UserID, node partition.Node, generation, instance uint64) *User {
+	return &User{id: id, node: node, generation: generation, instance: instance}
+}
+
+// ID returns the user's name.
+func (u *User) ID() board.UserID { return u.id }
+
+// Busy reports whether a placement or a ban of the user is unfinished.
+func (u *User) Busy() bool { return u.placing != nil || len(u.waiting) > 0 || len(u.bans) > 0 }
+
+// Receive handles one message at wall time nowMs (Unix milliseconds) and returns what to do. The result is valid until the next call.
+func (u *User) Receive(nowMs int64, message Message) []Effect {
+	u.out = u.out[:0]
+	switch m := message.(type) {
+	case PlaceTile, SetBan, RegisterSession:
+		if u.loaded {
+			u.serve(nowMs, m)
+		} else {
+			u.wait(m)
+		}
+	case ForgetSession:
+		u.sessions = slices.DeleteFunc(u.sessions, func(s SessionRef) bool { return s == m.Session })
+	case RowLoaded:
+		u.rowLoaded(nowMs, m)
+	case PlacementRejected:
+		u.placementRejected(nowMs, m)
+	case PlacementRecorded:
+		u.placementRecorded(m)
+	case PlacementApplied:
+		u.placementApplied(nowMs, m)
+	case OutcomeUnknown:
+		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.toldUnknown {
+			p.toldUnknown = true
+			u.answerAll(p.unknown())
+		}
+	case PlacementDelayed:
+		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.toldDelayed {
+			p.toldDelayed = true
+			u.answerAll(u.delayedOutcome(nowMs, m.Rules))
+		}
+	case BanWritten:
+		u.banWritten(nowMs, m)
+	case BanRefused:
+		u.banSettled(m.To, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: m.Code, WaitMs: m.WaitMs})
+	case SettingsChanged:
+		if u.loaded {
+			u.tellSessions(nowMs, m.Rules)
+		}
+	case Reload:
+		u.reload(m.Generation)
+	case GetIdle:
+		idle := !u.Busy() && !u.rowRequested && (!u.loaded || u.waitMs(nowMs, m.Rules) == 0)
+		u.emit(IdleReply{User: u.id, Messages: m.Messages, Idle: idle, Sessions: slices.Clone(u.sessions)})
+	}
+	return u.out
+}
+
+func (u *User) emit(e Effect) { u.out = append(u.out, e) }
+
+// wait keeps a message until the row is loaded.
+func (u *User) wait(m Message) {
+	if r, ok := m.(RegisterSession); ok {
+		u.addSession(r.Session) // it gets its status when the row is loaded
+	} else if len(u.waiting) >= waitingMax {
+		u.refuse(m, board.CodeBusy, BusyRetryMs)
+		return
+	} else {
+		u.waiting = append(u.waiting, m)
+	}
+	if !u.rowRequested {
+		u.rowRequested, u.waitingBeforeRead = true, len(u.waiting)
+		u.emit(AskRow{User: u.id, Generation: u.generation, Instance: u.instance})
+	}
+}
+
+func (u *User) serve(nowMs int64, m Message) {
+	switch m := m.(type) {
+	case PlaceTile:
+		u.place(nowMs, m)
+	case RegisterSession:
+		u.addSession(m.Session)
+		u.emit(TellStatus{To: m.Session, Status: u.status(nowMs, m.Rules)})
+	case SetBan:
+		if len(u.bans) >= bansMax {
+			u.refuse(m, board.CodeBusy, BusyRetryMs)
+			return
+		}
+		u.bans = append(u.bans, banWaiter{to: m.ReplyTo, ban: store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}})
+		u.askBans()
+	default: // everything else is handled whether the row is loaded or not
+	}
+}
+
+// endPlacing forgets the finished placement and continues with waiting bans.
+func (u *User) endPlacing() {
+	u.placing = nil
+	u.askBans()
+}
+
+func (u *User) addSession(s SessionRef) {
+	if slices.Contains(u.sessions, s) {
+		return
+	}
+	if len(u.sessions) >= SessionsMax {
+		u.sessions = slices.Delete(u.sessions, 0, 1)
+	}
+	u.sessions = append(u.sessions, s)
+}
+
+// place handles a request for a placement. It answers retries, refuses what the rules forbid, and asks the shard to record the rest.
+func (u *User) place(nowMs int64, m PlaceTile) {
+	r := m.Request
+	if p := u.placing; p != nil && p.nonce == r.Nonce && (r.Turn == 0 || r.Turn == p.turn) {
+		u.joinPlacing(nowMs, m)
+		return
+	}
+	if u.row.Turn > 0 && u.row.Nonce == r.Nonce && (r.Turn == 0 || r.Turn == u.row.Turn) {
+		u.answer(m.ReplyTo, u.acceptedOutcome(nowMs, m.Rules)) // a retry of the last placement gets the same answer (I3)
+		return
+	}
+	code := u.checkTurn(r)
+	if code == board.CodeTurn && u.needsFreshRow(m) {
+		return
+	}
+	if code != board.CodeOK {
+		wait := u.waitMs(nowMs, m.Rules)
+		if code == board.CodeBusy {
+			wait = BusyRetryMs
+		}
+		u.answer(m.ReplyTo, u.refusal(r, code, wait))
+		return
+	}
+	code, wait := u.check(nowMs, r, m.Rules)
+	if code == board.CodeCooldown && r.Turn != 0 && u.needsFreshRow(m) {
+		return
+	}
+	if code != board.CodeOK {
+		u.answer(m.ReplyTo, u.refusal(r, code, wait))
+		return
+	}
+	u.placing = &placing{turn: u.row.Turn + 1, nonce: r.Nonce, at: r.At, colour: r.Colour, replies: []SessionRef{m.ReplyTo}}
+	u.emit(RequestPlacement{
+		User: u.id, Generation: u.generation, Turn: u.row.Turn + 1, Nonce: r.Nonce, At: r.At, Colour: r.Colour, Before: u.row,
+	})
+}
+
+// checkTurn compares the turn of a request with the user's last turn (I3).
+func (u *User) checkTurn(r board.PlaceRequest) board.Code {
+	switch last := u.row.Turn; {
+	case r.Turn != 0 && r.Turn <= last:
+		return board.CodeSuperseded
+	case r.Turn > last+1:
+		return board.CodeTurn
+	case u.placing != nil || len(u.bans) > 0:
+		return board.CodeBusy // another placement or a ban of this user is unfinished
+	}
+	return board.CodeOK
+}
+
+// needsFreshRow reads the row again before a refusal that depends on it. It returns true if the caller must stop, because the request waits
+// for the row. Another node that also acts as owner may have accepted this placement meanwhile, and an acceptance is final (I3).
+func (u *User) needsFreshRow(m PlaceTile) bool {
+	if !u.node.Shared || u.fresh {
+		return false
+	}
+	if u.placing != nil || len(u.bans) > 0 {
+		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // a conflict of the commit in flight will make the shard reload
+		return true
+	}
+	u.loaded = false
+	u.wait(m)
+	return true
+}
+
+// check returns the reason why the settings, a ban or the cooldown forbid a new placement, or CodeOK.
+func (u *User) check(nowMs int64, r board.PlaceRequest, rules *partition.Rules) (board.Code, int64) {
+	if code := rules.Settings().CheckPlacement(r.At, r.Colour); code != board.CodeOK {
+		return code, u.waitMs(nowMs, rules)
+	}
+	return checkRow(nowMs, &u.row, rules, u.node)
+}
+
+// checkRow returns the reason why a ban or the cooldown forbids a placement at atMs, or CodeOK. The user actor calls it for each request, and
+// the shard again when it commits.
+func checkRow(atMs int64, row *store.UserRow, rules *partition.Rules, node partition.Node) (board.Code, int64) {
+	if row.BannedUntilMs > atMs {
+		return board.CodeBanned, row.BannedUntilMs - atMs
+	}
+	if wait := ReadyAtMs(row, rules, node) - atMs; wait > 0 {
+		return board.CodeCooldown, wait
+	}
+	return board.CodeOK, 0
+}
+
+// ReadyAtMs returns when the cooldown ends (I1).
+func ReadyAtMs(row *store.UserRow, rules *partition.Rules, node partition.Node) int64 {
+	if row.Turn == 0 {
+		return 0
+	}
+	ready := rules.Cooldowns.ReadyAtMs(row.AtMs, row.SettingsVersion)
+	if row.Node != node.ID {
+		ready += MaxClockSkewMs
+	}
+	return ready
+}
+
+func (u *User) waitMs(nowMs int64, rules *partition.Rules) int64 {
+	return max(0, ReadyAtMs(&u.row, rules, u.node)-nowMs)
+}
+
+func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
+	p := u.placing
+	switch {
+	case p.toldDelayed:
+		u.answer(m.ReplyTo, u.delayedOutcome(nowMs, m.Rules))
+	case p.toldUnknown && !p.recorded:
+		u.answer(m.ReplyTo, p.unknown())
+	}
+	switch {
+	case slices.Contains(p.replies, m.ReplyTo):
+	case len(p.replies) >= repliesMax:
+		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs))
+	default:
+		p.replies = append(p.replies, m.ReplyTo)
+	}
+}
+
+func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
+	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
+		return
+	}
+	waiting, before := u.waiting, u.waitingBeforeRead
+	u.waiting, u.waitingBeforeRead = nil, 0
+	if m.Failed { // the shard reads the row again; sessions get their status later
+		for _, w := range waiting {
+			u.refuse(w, board.CodeStore, storeRetryMs)
+		}
+		return
+	}
+	u.rowRequested, u.loaded, u.row = false, true, m.Row
+	switch p := m.Placing; {
+	case m.Open:
+		u.placing = placingOf(&u.row)
+	case p != nil:
+		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
+	}
+	for i, w := range waiting {
+		u.fresh = i < before
+		if w = withRules(w, m.Rules); u.loaded {
+			u.serve(nowMs, w)
+		} else {
+			u.wait(w)
+		}
+	}
+	if u.fresh = false; u.loaded {
+		u.tellSessions(nowMs, m.Rules)
+	}
+}
+
+func placingOf(row *store.UserRow) *placing {
+	return &placing{turn: row.Turn, nonce: row.Nonce, at: row.At, colour: row.Colour, recorded: true}
+}
+
+func (u *User) placementRejected(nowMs int64, m PlacementRejected) {
+	p := u.placing
+	if p == nil || p.recorded || p.turn != m.Turn {
+		return
+	}
+	u.answerAll(board.PlaceOutcome{
+		Verdict: board.VerdictRefused, Code: m.Code, Turn: p.turn, Nonce: p.nonce, At: p.at, Colour: p.colour, WaitMs: m.WaitMs, NextTurn: u.row.Turn + 1,
+	})
+	u.endPlacing()
+}
+
+func (u *User) placementRecorded(m PlacementRecorded) {
+	if !u.loaded {
+		return // the row that is being read will include it
+	}
+	u.row = m.Row
+	if p := u.placing; p != nil && p.turn == m.Row.Turn {
+		p.recorded = true
+	} else {
+		u.placing = placingOf(&u.row)
+	}
+}
+
+func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
+	if !u.loaded || u.row.Turn != m.Turn {
+		return
+	}
+	u.row.Sequence, u.row.Newest = m.Sequence, board.Entry{Block: u.row.At.Block(), Version: m.Version}
+	p := u.placing
+	if p == nil || p.turn != m.Turn {
+		return
+	}
+	outcome := u.acceptedOutcome(nowMs, m.Rules)
+	u.answerAll(outcome)
+	for _, s := range u.sessions { // the user's other sessions are told too
+		if !slices.Contains(p.replies, s) {
+			u.answer(s, outcome)
+		}
+	}
+	u.endPlacing()
+}
+
+// reload forgets everything that may be wrong. Requests that wait are answered "unknown" (I8).
+func (u *User) reload(generation uint64) {
+	if p := u.placing; p != nil {
+		u.answerAll(p.unknown())
+	}
+	for _, b := range u.bans {
+		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
+	}
+	waiting, asked := u.waiting, u.rowRequested
+	*u = User{id: u.id, node: u.node, generation: generation, instance: u.instance, sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out}
+	if asked || len(u.sessions) > 0 || len(waiting) > 0 {
+		u.rowRequested = true
+		u.emit(AskRow{User: u.id, Generation: generation, Instance: u.instance})
+	}
+}
+
+// Leave stops the core and returns the waiting requests, for the user's next actor on another node. Requests that were forwarded before are
+// refused, so that none circles for ever.
+func (u *User) Leave() (onward []Message, effects []Effect) {
+	u.out = u.out[:0]
+	for _, m := range u.waiting {
+		if m, again := MarkForwarded(m); !again {
+			onward = append(onward, m)
+		} else {
+			u.refuse(m, board.CodeBusy, BusyRetryMs)
+		}
+	}
+	u.waiting = nil
+	return onward, u.out
+}

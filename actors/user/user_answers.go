@@ -1,0 +1,74 @@
+package user
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+)
+
+// The answers and status messages that a user sends to sessions.
+
+// unknown returns the answer for a placement whose outcome is not known. The client retries it with the same turn and nonce.
+func (p *placing) unknown() board.PlaceOutcome {
+	return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: p.turn, Nonce: p.nonce, At: p.at, Colour: p.colour, WaitMs: BusyRetryMs}
+}
+
+func (u *User) answer(to SessionRef, o board.PlaceOutcome) {
+	u.emit(Answer{To: to, User: u.id, Outcome: o})
+}
+
+func (u *User) answerAll(o board.PlaceOutcome) {
+	for _, to := range u.placing.replies {
+		u.answer(to, o)
+	}
+}
+
+// refuse refuses a request that cannot be handled now.
+func (u *User) refuse(m Message, code board.Code, waitMs int64) {
+	switch m := m.(type) {
+	case PlaceTile:
+		u.answer(m.ReplyTo, u.refusal(m.Request, code, waitMs))
+	case SetBan:
+		u.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, WaitMs: waitMs})
+	default: // nobody waits for an answer
+	}
+}
+
+func (u *User) refusal(r board.PlaceRequest, code board.Code, waitMs int64) board.PlaceOutcome {
+	turn := r.Turn
+	if turn == 0 {
+		turn = u.row.Turn + 1
+	}
+	o := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: waitMs}
+	if u.loaded {
+		o.NextTurn = u.row.Turn + 1
+	}
+	return o
+}
+
+func (u *User) acceptedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOutcome {
+	return board.PlaceOutcome{
+		Verdict: board.VerdictAccepted, Turn: u.row.Turn, Nonce: u.row.Nonce, At: u.row.At, Colour: u.row.Colour,
+		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(nowMs, rules), NextTurn: u.row.Turn + 1,
+	}
+}
+
+func (u *User) delayedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOutcome {
+	o := u.acceptedOutcome(nowMs, rules)
+	o.Verdict, o.Chunk, o.Sequence = board.VerdictCharged, 0, 0
+	return o
+}
+
+func (u *User) status(nowMs int64, rules *partition.Rules) board.UserStatus {
+	s := board.UserStatus{User: u.id, Turn: u.row.Turn + 1, WaitMs: u.waitMs(nowMs, rules)}
+	if u.row.BannedUntilMs > nowMs {
+		s.BannedUntil = u.row.BannedUntilMs
+	}
+	return s
+}
+
+func (u *User) tellSessions(nowMs int64, rules *partition.Rules) {
+	status := u.status(nowMs, rules)
+	for _, s := range u.sessions {
+		u.emit(TellStatus{To: s, Status: status})
+	}
+}

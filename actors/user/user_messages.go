@@ -1,0 +1,246 @@
+package user
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/wire"
+)
+
+// SessionRef is the address for an answer: a session or a waiting HTTP request on a node.
+type SessionRef struct {
+	Node    string // address; "" for this node
+	Session wire.SessionID
+}
+
+// Message is what a user actor understands. All of them come from the user's shard, on the same node; the ones that a
+// session sends pass through the shard, which adds its newest rules.
+//
+//sumtype:decl
+type Message interface{ userMessage() }
+
+// PlaceTile asks for a placement. From: a session. Answer: Answer to ReplyTo. Can come from another node.
+type PlaceTile struct {
+	Request   board.PlaceRequest
+	ReplyTo   SessionRef
+	Forwarded bool             // by a node that does not own the user: handle it or answer busy
+	Rules     *partition.Rules // set by the shard
+}
+
+// RegisterSession subscribes a session to the user's turns. From: a subscriber, again after each membership change. Answer: TellStatus. Can
+// come from another node.
+type RegisterSession struct {
+	User      board.UserID
+	Session   SessionRef
+	Forwarded bool
+	Rules     *partition.Rules
+}
+
+// ForgetSession cancels a registration. From: a subscriber. Can come from another node.
+type ForgetSession struct {
+	User      board.UserID
+	Session   SessionRef
+	Forwarded bool
+}
+
+// SetBan bans a user until a time in Unix milliseconds, or with 0 takes the ban back. From: the admin API. Answer: Answered
+// with VerdictAccepted when it is durable. Can come from another node.
+type SetBan struct {
+	User      board.UserID
+	UntilMs   int64
+	Note      *store.BanNote
+	ReplyTo   SessionRef
+	Forwarded bool
+	Rules     *partition.Rules
+}
+
+// RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
+type RowLoaded struct {
+	Generation uint64
+	Instance   uint64         // of the core that asked. A restarted actor keeps its mailbox, which may hold older answers
+	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
+	Open       bool           // the row's placement is not on the board yet
+	Placing    *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
+	Failed     bool           // the store could not be read; the shard tries again
+	Rules      *partition.Rules
+}
+
+// PlacementRejected says that the shard refused the placement. From: the shard.
+type PlacementRejected struct {
+	Turn   uint64
+	Code   board.Code
+	WaitMs int64
+	Rules  *partition.Rules
+}
+
+// PlacementRecorded says that the placement is in the outbox. Row is the user's new row. From: the shard.
+type PlacementRecorded struct {
+	Row   store.UserRow
+	Rules *partition.Rules
+}
+
+// PlacementApplied says that the placement is on the board. From: the shard.
+type PlacementApplied struct {
+	Turn     uint64
+	Sequence uint64
+	Version  uint64 // commit of the block's journal with the placement
+	Rules    *partition.Rules
+}
+
+// OutcomeUnknown says that the outcome of the commit has been unknown for unknownMs. PlacementRecorded or PlacementRejected follows. From:
+// the shard.
+type OutcomeUnknown struct {
+	Turn  uint64
+	Rules *partition.Rules
+}
+
+// PlacementDelayed says that the placement is recorded, but not on the board after overdueMs. From: the shard.
+type PlacementDelayed struct {
+	Turn  uint64
+	Rules *partition.Rules
+}
+
+// BanWritten says that the user's ban is recorded. From: the shard.
+type BanWritten struct {
+	UntilMs int64
+	Note    *store.BanNote
+	To      SessionRef // of AskBan
+	Rules   *partition.Rules
+}
+
+// BanRefused says that the shard refused a ban. From: the shard.
+type BanRefused struct {
+	To     SessionRef // of AskBan
+	Code   board.Code
+	WaitMs int64
+}
+
+// Reload says that the shard has reloaded, so everything that the user actor knows may be wrong.
+type Reload struct{ Generation uint64 }
+
+// GetIdle asks whether the user actor could be stopped. Answer: IdleReply.
+type GetIdle struct {
+	Messages uint64 // how many messages the shard has sent to this user actor
+	Rules    *partition.Rules
+}
+
+func (PlaceTile) userMessage()         {}
+func (RegisterSession) userMessage()   {}
+func (ForgetSession) userMessage()     {}
+func (SetBan) userMessage()            {}
+func (RowLoaded) userMessage()         {}
+func (PlacementRejected) userMessage() {}
+func (PlacementRecorded) userMessage() {}
+func (PlacementApplied) userMessage()  {}
+func (OutcomeUnknown) userMessage()    {}
+func (PlacementDelayed) userMessage()  {}
+func (BanWritten) userMessage()        {}
+func (BanRefused) userMessage()        {}
+func (SettingsChanged) userMessage()   {}
+func (Reload) userMessage()            {}
+func (GetIdle) userMessage()           {}
+
+// Effect is what a user core wants done.
+//
+//sumtype:decl
+type Effect interface{ userEffect() }
+
+// Answer gives an outcome to one session.
+type Answer struct {
+	To      SessionRef
+	User    board.UserID
+	Outcome board.PlaceOutcome
+}
+
+// TellStatus gives the user's status to one session.
+type TellStatus struct {
+	To     SessionRef
+	Status board.UserStatus
+}
+
+// AskRow asks for the user's row. To: the shard.
+type AskRow struct {
+	User       board.UserID
+	Generation uint64
+	Instance   uint64 // of the user's core
+}
+
+// RequestPlacement asks the shard to record a placement. Before is the user's row as the user actor knows it. To: the shard.
+type RequestPlacement struct {
+	User       board.UserID
+	Generation uint64
+	Turn       uint64
+	Nonce      uint64
+	At         board.Point
+	Colour     board.Colour
+	Before     store.UserRow
+}
+
+// AskBan asks the shard to record a ban. To: the shard.
+type AskBan struct {
+	User       board.UserID
+	Generation uint64
+	UntilMs    int64
+	Note       *store.BanNote
+	To         SessionRef // who waits for it
+	Before     store.UserRow
+}
+
+// IdleReply answers GetIdle. If Idle is set and no message has followed, the shard stops the actor. It keeps the sessions for the user's next
+// actor. To: the shard.
+type IdleReply struct {
+	User     board.UserID
+	Messages uint64
+	Idle     bool
+	Sessions []SessionRef
+}
+
+func (Answer) userEffect()           {}
+func (TellStatus) userEffect()       {}
+func (AskRow) userEffect()           {}
+func (RequestPlacement) userEffect() {}
+func (AskBan) userEffect()           {}
+func (IdleReply) userEffect()        {}
+
+// withRules returns the message with the newest settings.
+func withRules(m Message, rules *partition.Rules) Message {
+	switch m := m.(type) {
+	case PlaceTile:
+		m.Rules = rules
+		return m
+	case RegisterSession:
+		m.Rules = rules
+		return m
+	case SetBan:
+		m.Rules = rules
+		return m
+	default:
+		return m
+	}
+}
+
+// MarkForwarded returns the message marked as forwarded, and whether it was marked already. Messages are forwarded once at most.
+func MarkForwarded(m Message) (onward Message, again bool) {
+	switch m := m.(type) {
+	case PlaceTile:
+		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, again
+	case RegisterSession:
+		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, again
+	case ForgetSession:
+		again, m.Forwarded = m.Forwarded, true
+		return m, again
+	case SetBan:
+		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, again
+	default:
+		return m, true // never leaves its node
+	}
+}
+
+// Addressed is a message for a user actor on its way through the shard.
+type Addressed struct {
+	User    board.UserID
+	Message Message
+}

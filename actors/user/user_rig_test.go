@@ -1,0 +1,90 @@
+package user
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/wire"
+)
+
+const alice, bob board.UserID = "alice", "bob"
+
+func ref(session int) SessionRef {
+	return SessionRef{Node: "a:1", Session: wire.SessionID(session)}
+}
+
+// userRig is a user core with the time and the rules of its messages.
+type userRig struct {
+	t     *testing.T
+	user  *User
+	nowMs int64
+	rules *partition.Rules
+}
+
+func newUserRig(t *testing.T) *userRig {
+	return &userRig{t: t, user: New(alice, coretest.NodeA, 7, 0), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
+}
+
+// loadedRig is a user whose row is loaded.
+func loadedRig(t *testing.T, row store.UserRow) *userRig {
+	r := newUserRig(t)
+	r.send(RegisterSession{User: alice, Session: ref(9)})
+	r.send(RowLoaded{Generation: 7, Row: row, Rules: r.rules})
+	return r
+}
+
+func (r *userRig) send(m Message) []Effect { return slices.Clone(r.user.Receive(r.nowMs, m)) }
+
+func (r *userRig) place(session int, turn, nonce uint64) []Effect {
+	return r.placeAt(session, turn, nonce, board.Point{X: 5, Y: 6}, 3)
+}
+
+func (r *userRig) placeAt(session int, turn, nonce uint64, at board.Point, colour board.Colour) []Effect {
+	return r.send(PlaceTile{
+		Request: board.PlaceRequest{User: alice, Turn: turn, Nonce: nonce, At: at, Colour: colour}, ReplyTo: ref(session), Rules: r.rules,
+	})
+}
+
+// recorded places a tile up to the moment when the shard has recorded it, and returns the user's new row.
+func (r *userRig) recorded(session int, turn, nonce uint64) store.UserRow {
+	r.t.Helper()
+	ask := coretest.One[RequestPlacement](r.t, r.place(session, turn, nonce))
+	row := store.UserRow{
+		Turn: ask.Turn, Nonce: ask.Nonce, At: ask.At, Colour: ask.Colour, AtMs: r.nowMs, SettingsVersion: r.rules.Version(), Node: coretest.NodeA.ID,
+		Ban: ask.Before.Ban,
+	}
+	r.send(PlacementRecorded{Row: row, Rules: r.rules})
+	return row
+}
+
+// accepted brings a placement onto the board.
+func (r *userRig) accepted(session int, turn, nonce, sequence uint64) {
+	r.t.Helper()
+	row := r.recorded(session, turn, nonce)
+	r.send(PlacementApplied{Turn: row.Turn, Sequence: sequence, Rules: r.rules})
+}
+
+func wantAnswer(t *testing.T, effects []Effect, session int, verdict board.Verdict, code board.Code) board.PlaceOutcome {
+	t.Helper()
+	for _, a := range coretest.Only[Answer](effects) {
+		if a.To == ref(session) {
+			if a.Outcome.Verdict != verdict || a.Outcome.Code != code {
+				t.Fatalf("session %d hears %v %v, want %v %v", session, a.Outcome.Verdict, a.Outcome.Code, verdict, code)
+			}
+			return a.Outcome
+		}
+	}
+	t.Fatalf("session %d hears nothing in %+v", session, effects)
+	return board.PlaceOutcome{}
+}
+
+// lastRow is the row of a user who placed its third tile at the start.
+func lastRow() store.UserRow {
+	return store.UserRow{
+		Turn: 3, Nonce: 33, At: board.Point{X: 1, Y: 1}, Colour: 2, AtMs: coretest.StartMs, SettingsVersion: 1, Node: coretest.NodeA.ID, Sequence: 8,
+	}
+}

@@ -1,0 +1,4 @@
+package user
+
+// IgnoreRoom makes shards accept more placements than their limits allow. It is set before the actors start.
+var IgnoreRoom bool
