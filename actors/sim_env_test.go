@@ -131,6 +131,9 @@ func (a *simActor) receive(m any) {
 	w.running = outer
 	w.check.handled(a)
 	a.stopPoisoned()
+	if request, ok := m.(user.RequestPlacement); ok && w.happens(w.odds.stale) {
+		w.repeatAfterReload(a, request)
+	}
 }
 
 // stopPoisoned lets poisoned children finish before their parent's next message, as the inline dispatcher does.

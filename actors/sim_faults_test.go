@@ -214,6 +214,15 @@ func (w *world) forgetSome(n *simNode) {
 	s.receive(forgetAll{})
 }
 
+// repeatAfterReload gives a shard a request of an earlier generation. A very slow user actor does the same, but only in one of thousands of seeds.
+func (w *world) repeatAfterReload(shard *simActor, request user.RequestPlacement) {
+	shard.n.later(w.between(100, 8000), "stale request", func() {
+		if shard.shell.(*shardActor).core.Generation() != request.Generation {
+			shard.box.put(request)
+		}
+	})
+}
+
 // pauseNode pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
 func (w *world) pauseNode(n *simNode) {
 	n.standsToMs = w.nowMs + w.between(50, 8000)

@@ -21,6 +21,7 @@ type simMirror struct {
 	positioned  bool // the positions are those of the incarnation
 	loading     bool
 	asked       bool
+	askedMs     int64
 	hashing     bool
 	healed      int
 }
@@ -230,8 +231,12 @@ func (m *simMirror) next() {
 			behind = append(behind, wire.ChunkAt{Chunk: id, Sequence: c.held})
 		}
 	})
-	if len(behind) > 0 {
-		m.asked = true
+	switch w := m.s.c.w; {
+	case len(behind) == 0:
+	case m.askedMs == w.nowMs: // a restarted feed cannot help before its next frame, so time has to pass
+		w.after(1, "client asks again", m.next)
+	default:
+		m.asked, m.askedMs = true, w.nowMs
 		m.s.say(&wire.Repair{Chunks: behind})
 	}
 }

@@ -92,8 +92,8 @@ var mutants = map[string][]patch{
 	}; OLD`}},
 }
 
-// simMutantSeeds is how many seeds the simulation gets to catch a mutant.
-const simMutantSeeds = 5000
+// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim shows that these seeds pass without one.
+const simMutantSeeds = 3000
 
 // caught matches what report prints for a seed that has failed twice.
 var caught = regexp.MustCompile(`seed \d+: (\w+): .*`)

@@ -54,6 +54,7 @@ type odds struct {
 	job, idle, snapshot          float64 // per step
 	stall, reconnect             float64 // per step
 	crowd                        float64 // of batches: the subscriber reports a crowd
+	stale                        float64 // of requests of users to their shard
 	retire, health               float64 // per step
 	slow                         float64 // of actors
 	leap                         float64 // per step: seconds pass
@@ -374,7 +375,7 @@ func (w *world) drawOdds() odds {
 		crash: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
 		forget: p(0.01), clock: p(0.01), settings: p(0.02), ban: p(0.01),
 		job: p(0.005), idle: p(0.05), snapshot: p(0.02),
-		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), crowd: p(1), retire: p(0.02), health: p(0.01), slow: p(0.4),
+		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), crowd: p(1), stale: p(0.5), retire: p(0.02), health: p(0.01), slow: p(0.4),
 	}
 }
 
