@@ -43,9 +43,9 @@ func (s *System) Painters(ctx context.Context, rect board.Rect, sinceMs int64) (
 
 // RollbackFilter returns store.RollbackFilter for the board's jobs. Like Painters, it reads the store in the caller's goroutine.
 func (s *System) RollbackFilter(ctx context.Context, rect board.Rect) (func(*board.Placement) bool, error) {
-	jobs, err := s.storedJobs(ctx)
+	rows, err := s.jobRows(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return store.RollbackFilter(jobs.forPlan, rect), nil
+	return store.RollbackFilter(user.DecodeJobs(rows), rect), nil
 }
