@@ -10,6 +10,8 @@ async function visit(page, provider, answer) {
   await page.getByRole("link", { name: answer, exact: true }).click();
 }
 
+let desktop;
+
 check("an account keeps its name, and failures at the provider are put into words", async () => {
   const room = await adminApi("room", "POST", { on: true });
   const phone = await open(PHONE, "", undefined, new URL(room.link).hash);
@@ -25,10 +27,11 @@ check("an account keeps its name, and failures at the provider are put into word
   await signedInAs(phone, "Ann Lee");
   await ready(phone);
 
-  const desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
+  desktop = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
   await desktop.click("#account");
   await visit(desktop, "oidc", "Yes");
   await signedInAs(desktop, "Ann Lee");
-  await hostAs(desktop, "Ann Lee", { links: true });
-  await finish(new RegExp(`^asked ${process.env.PLACED_PROVIDER_URL}/`), phone, desktop);
+  await finish(new RegExp(`^asked ${process.env.PLACED_PROVIDER_URL}/`), phone);
 });
+
+check("an account can host", () => hostAs(desktop, "Ann Lee", { links: true }));
