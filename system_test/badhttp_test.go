@@ -70,7 +70,7 @@ func (b *badBoard) refused(url string, c badRequest) {
 			Title string `json:"title"`
 		}
 		if err := json.Unmarshal(a.body, &p); err != nil || p.Title == "" {
-			t.Errorf("the answer has no sentence for people: %s", a.body)
+			t.Errorf("the answer has no readable message: %s", a.body)
 		}
 	})
 }
@@ -112,7 +112,7 @@ func TestBadInputOverHTTP(t *testing.T) {
 		c.method, c.path = http.MethodPost, "/api/v1/placements"
 		b.refused(b.node.url, c)
 	}
-	for _, c := range badQuestions() {
+	for _, c := range badQueries() {
 		b.refused(b.node.url, c)
 	}
 	for _, c := range badSettings() {
@@ -125,7 +125,7 @@ func TestBadInputOverHTTP(t *testing.T) {
 		}
 		b.refused(b.node.adminURL, c)
 	}
-	b.operatorsDoor()
+	b.adminToken()
 	b.end()
 }
 
@@ -203,7 +203,7 @@ func badPlacements() []badRequest {
 	}
 }
 
-func badQuestions() []badRequest {
+func badQueries() []badRequest {
 	get := func(path string, status int, code string) badRequest {
 		return badRequest{name: path, method: http.MethodGet, path: path, status: status, code: code}
 	}
@@ -286,8 +286,8 @@ func badSettings() []badRequest {
 	return list
 }
 
-// operatorsDoor checks that the admin API refuses requests without the token, and rate limits them.
-func (b *badBoard) operatorsDoor() {
+// adminToken checks that the admin API refuses requests without the token, and rate limits them.
+func (b *badBoard) adminToken() {
 	const denied = `placed_admin_requests_total{result="denied"}`
 	for name, headers := range map[string]string{
 		"no token": "", "a wrong token": "Authorization: Bearer " + strings.Repeat("0", 64), "a user's token": "as bad",

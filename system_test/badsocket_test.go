@@ -204,7 +204,7 @@ func (b *badBoard) placements() {
 				t.Errorf("answered %+v, want the refusal %v", o, c.want)
 			}
 			if c.want == board.CodeTurn && o.NextTurn != 2 {
-				t.Errorf("the right turn is 2, told was %d", o.NextTurn)
+				t.Errorf("the next turn is %d, want 2", o.NextTurn)
 			}
 		})
 	}
@@ -225,7 +225,7 @@ func (b *badBoard) undecodable() {
 		"an empty message":      {},
 		"type 0":                {0},
 		"an unknown type":       {0x7f, 1, 2, 3},
-		"a message of nodes":    {0x82, 1},
+		"a server message":      {0x82, 1},
 		"a truncated placement": whole[:len(whole)-1],
 		"half a placement":      whole[:len(whole)/2],
 		"a byte too many":       append(append([]byte{}, whole...), 0),
@@ -267,12 +267,12 @@ func (b *badBoard) brokenFrames() {
 	}{
 		{"a text message", func(r *raw) { r.frame(final|opText, []byte("hello")) }, wire.CloseText, "text"},
 		{"1025 bytes", func(r *raw) { r.frame(final|opBinary, make([]byte, wire.ClientMessageBytesMax+1)) }, wire.CloseTooBig, "too_big"},
-		{"the length of a film", func(r *raw) { r.bytes(append(header(final|opBinary, 0x80, 1<<40), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
+		{"a length of 1 TiB", func(r *raw) { r.bytes(append(header(final|opBinary, 0x80, 1<<40), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
 		{"a negative length", func(r *raw) { r.bytes(append(header(final|opBinary, 0x80, 1<<63), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
 		{"an unmasked frame", func(r *raw) { r.unmasked(final|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
 		{"a reserved bit", func(r *raw) { r.frame(final|reservedBit|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
 		{"a reserved opcode", func(r *raw) { r.frame(final|opReserved, hashes) }, wire.CloseProtocol, "websocket"},
-		{"a continuation of nothing", func(r *raw) { r.frame(final|opContinuation, hashes) }, wire.CloseProtocol, "websocket"},
+		{"a continuation without a first frame", func(r *raw) { r.frame(final|opContinuation, hashes) }, wire.CloseProtocol, "websocket"},
 		{"a fragmented ping", func(r *raw) { r.frame(opPing, nil) }, wire.CloseProtocol, "websocket"},
 		{"a ping of 126 bytes", func(r *raw) { r.frame(final|opPing, make([]byte, 126)) }, wire.CloseProtocol, "websocket"},
 	} {
@@ -299,7 +299,7 @@ func (b *badBoard) fragments() {
 		r.frame(final|opContinuation, hashes[3:])
 		awaitMessage[*wire.ChunkHashes](r)
 	})
-	b.try("too much in pieces", []string{badMessages("too_big"), closes(wire.CloseTooBig)}, func(t *testing.T) {
+	b.try("fragments that exceed the limit", []string{badMessages("too_big"), closes(wire.CloseTooBig)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		r.frame(opBinary, make([]byte, 500))
 		for range 10 {
@@ -309,7 +309,7 @@ func (b *badBoard) fragments() {
 			t.Errorf("closed with %d", code)
 		}
 	})
-	b.try("nothing in endless pieces", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
+	b.try("endless empty fragments", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		r.frame(opBinary, nil)
 		var many []byte

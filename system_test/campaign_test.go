@@ -28,7 +28,7 @@ type campaignReport struct {
 	failed  int
 	skipped int
 	rows    []string // of the table of scenarios
-	parts   []string // one a scenario
+	parts   []string // one per scenario
 }
 
 // shortWithin is how long the scenarios of `go test` may take together, on a busy machine too.
@@ -38,7 +38,7 @@ func newCampaignReport(t *testing.T) *campaignReport {
 	return &campaignReport{t: t, path: os.Getenv("PLACED_SYSTEM_REPORT"), began: time.Now()}
 }
 
-// invariants are those that a trial can be judged by.
+// invariants are the promises of ARCHITECTURE.md that a trial checks.
 var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9"}
 
 // add records a finished trial.
@@ -102,8 +102,8 @@ func verdict(f *trial, l *recorder, short bool) string {
 		switch n := len(l.violations[i]); {
 		case n > 0:
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
-		case !f.judged:
-			all = append(all, i+" not judged")
+		case !f.checked:
+			all = append(all, i+" not checked")
 		case i == "I7" && !f.bounded: // not checked
 		case !short:
 			all = append(all, i+" holds")
@@ -114,8 +114,8 @@ func verdict(f *trial, l *recorder, short bool) string {
 		return "I1 to I9 hold"
 	case len(all) == 0:
 		return "I1 to I6, I8 and I9 hold"
-	case !f.judged && len(l.violations) == 0 && short:
-		return "not judged"
+	case !f.checked && len(l.violations) == 0 && short:
+		return "not checked"
 	}
 	return strings.Join(all, ", ")
 }
@@ -137,7 +137,7 @@ func (r *campaignReport) write() {
 	}
 }
 
-// summary is what became of all scenarios so far, with a table.
+// summary returns a table of the results so far.
 func (r *campaignReport) summary() string {
 	return fmt.Sprintf("%d scenarios in %v, %d failed, %d skipped.\n\n", len(r.rows), time.Since(r.began).Round(time.Second), r.failed, r.skipped) +
 		"| scenario | outcome | took | placements sent | accepted | unknown | faults | longest without an acceptance | invariants |\n" +
@@ -170,15 +170,15 @@ func (f *trial) progress() (stop func()) {
 			case <-done:
 				return
 			case <-tick.C:
-				f.tell()
+				f.logProgress()
 			}
 		}
 	})
 	return func() { close(done); told.Wait() }
 }
 
-// tell prints the trial's progress.
-func (f *trial) tell() {
+// logProgress prints the trial's progress.
+func (f *trial) logProgress() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var lasting []string

@@ -41,13 +41,13 @@ var clusterKills = func() int {
 	return 1
 }()
 
-// nodesOfBoard are the nodes that serve one board. Without hosts, the first has the embedded store and the others are its edges.
-type nodesOfBoard struct {
+// testCluster are the nodes that serve one board. Without hosts, the first has the embedded store and the others are its edges.
+type testCluster struct {
 	t        *testing.T
 	hosts    []string // of Cassandra
 	keyspace string
 	setup    setup
-	gossip   []string // of all nodes that there ever were
+	gossip   []string // addresses of all nodes, including stopped ones
 	list     []*node
 }
 
@@ -87,13 +87,13 @@ func sharedHost(t *testing.T) string {
 }
 
 // startNodes starts nodes of a board on the Cassandra that tests share.
-func startNodes(t *testing.T, flags ...string) *nodesOfBoard {
+func startNodes(t *testing.T, flags ...string) *testCluster {
 	t.Helper()
 	return startCluster(t, setup{flags: flags})
 }
 
 // startCluster starts a cluster's nodes one at a time. The first creates the board.
-func startCluster(t *testing.T, o setup) *nodesOfBoard {
+func startCluster(t *testing.T, o setup) *testCluster {
 	t.Helper()
 	if len(o.hosts) == 0 {
 		o.hosts = []string{sharedHost(t)}
@@ -101,7 +101,7 @@ func startCluster(t *testing.T, o setup) *nodesOfBoard {
 	if mutant, ok := os.LookupEnv("PLACED_SYSTEM_MUTANT"); ok && o.binary == nil {
 		o.binary, o.env = mutated, append(slices.Clone(o.env), "PLACED_MUTANT="+mutant)
 	}
-	c := &nodesOfBoard{t: t, hosts: o.hosts, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
+	c := &testCluster{t: t, hosts: o.hosts, keyspace: fmt.Sprintf("t%016x", rand.Uint64()), setup: o}
 	nodes := cmp.Or(o.nodes, clusterNodes)
 	for range nodes {
 		c.gossip = append(c.gossip, freeAddress(t))
@@ -110,13 +110,13 @@ func startCluster(t *testing.T, o setup) *nodesOfBoard {
 		c.startNode(gossip, c.gossip)
 	}
 	for _, n := range c.list {
-		c.sees(n, nodes)
+		c.awaitMembers(n, nodes)
 	}
 	return c
 }
 
 // join starts one more node and returns it when it serves.
-func (c *nodesOfBoard) join() *node {
+func (c *testCluster) join() *node {
 	c.t.Helper()
 	gossip := freeAddress(c.t)
 	c.gossip = append(c.gossip, gossip)
@@ -124,13 +124,13 @@ func (c *nodesOfBoard) join() *node {
 }
 
 // outsider starts one more node on the same keyspace. It knows no other node, and no other node knows it.
-func (c *nodesOfBoard) outsider() *node {
+func (c *testCluster) outsider() *node {
 	c.t.Helper()
 	gossip := freeAddress(c.t)
 	return c.startNode(gossip, []string{gossip})
 }
 
-func (c *nodesOfBoard) startNode(gossip string, join []string) *node {
+func (c *testCluster) startNode(gossip string, join []string) *node {
 	c.t.Helper()
 	n := newNode(c.t, append([]string{
 		"--store", "cassandra", "--cassandra-hosts", strings.Join(c.hosts, ","), "--cassandra-keyspace", c.keyspace, "--create-schema",
@@ -153,12 +153,12 @@ func (c *nodesOfBoard) startNode(gossip string, join []string) *node {
 }
 
 // running returns the nodes whose process runs.
-func (c *nodesOfBoard) running() []*node {
+func (c *testCluster) running() []*node {
 	return slices.DeleteFunc(slices.Clone(c.list), func(n *node) bool { return !n.running() })
 }
 
-// sees waits until a node checks that many serving members.
-func (c *nodesOfBoard) sees(n *node, members int) {
+// awaitMembers waits until a node counts that many serving members.
+func (c *testCluster) awaitMembers(n *node, members int) {
 	c.t.Helper()
 	eventually(c.t, takeOverWithin, fmt.Sprintf("%d members", members), func() bool {
 		if n.metrics()[`placed_cluster_members{state="serving"}`] == float64(members) {
@@ -170,7 +170,7 @@ func (c *nodesOfBoard) sees(n *node, members int) {
 }
 
 // usersOf returns the users who do not place through the given node.
-func (c *nodesOfBoard) usersOf(s *storm, without *node) []*user {
+func (c *testCluster) usersOf(s *storm, without *node) []*user {
 	var users []*user
 	for _, u := range s.users {
 		if u.first.HTTP().URL != without.url {
@@ -180,18 +180,18 @@ func (c *nodesOfBoard) usersOf(s *storm, without *node) []*user {
 	return users
 }
 
-// judge ends a scenario as storm.judge does, for every node that runs. It returns the journals.
-func (c *nodesOfBoard) judge(s *storm) *journals {
+// finish ends a scenario as storm.finish does, for every node that runs. It returns the journals.
+func (c *testCluster) finish(s *storm) *journals {
 	c.t.Helper()
 	s.stop()
 	nodes := c.running()
 	if len(nodes) == 0 {
-		c.t.Fatal("no node runs that could be judged")
+		c.t.Fatal("no node is running")
 	}
 	s.node = nodes[0]
 	s.settle()
 	for _, n := range nodes {
-		eventually(c.t, moreWithin, "every placement to be placed", func() bool { return n.status().OpenCharges == 0 })
+		eventually(c.t, moreWithin, "the outboxes to be empty", func() bool { return n.status().OpenCharges == 0 })
 	}
 	report := s.verify(s.node)
 	body := s.converged(report.Placements)
@@ -207,7 +207,7 @@ func (c *nodesOfBoard) judge(s *storm) *journals {
 		n.stop()
 	}
 	j := c.journals()
-	j.judge(c.t, s.ledger, body)
+	j.check(c.t, s.ledger, body)
 	c.t.Logf("%d placements on the board, answers %v", len(j.placements), s.ledger.answers)
 	return j
 }
@@ -224,7 +224,7 @@ func unlike(n *node, body *wire.BoardBody) string {
 	return ledger.Divergence(chunksOf(n.t, other), chunksOf(n.t, body))
 }
 
-func (c *nodesOfBoard) journals() *journals {
+func (c *testCluster) journals() *journals {
 	c.t.Helper()
 	if c.hosts == nil {
 		return readJournals(c.t, c.list[0].dir)
@@ -250,35 +250,35 @@ func TestClusterInAStorm(t *testing.T) {
 	c := startNodes(t, "--width", "300", "--height", "250", "--cooldown", "200ms")
 	first, second, third := c.list[0], c.list[1], c.list[2]
 	s := startStormOn(t, c.list, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
-	s.everyone()
+	s.awaitEveryone()
 
 	var outages []time.Duration
 	for range clusterKills {
 		begin := time.Now()
 		third.kill()
-		s.all(c.usersOf(s, third))
+		s.awaitUsers(c.usersOf(s, third))
 		outages = append(outages, time.Since(begin).Round(time.Millisecond))
-		c.sees(first, 2)
+		c.awaitMembers(first, 2)
 		third.start()
-		c.sees(first, 3)
-		s.everyone()
+		c.awaitMembers(first, 3)
+		s.awaitEveryone()
 	}
 	slices.Sort(outages)
 	t.Logf("killed: everybody on the other nodes had placed again after %v, median %v", outages, outages[len(outages)/2])
 
 	second.signal(syscall.SIGSTOP)
-	c.sees(first, 2)
-	s.all(c.usersOf(s, second))
+	c.awaitMembers(first, 2)
+	s.awaitUsers(c.usersOf(s, second))
 	second.signal(syscall.SIGCONT)
-	c.sees(second, 3)
-	s.everyone()
+	c.awaitMembers(second, 3)
+	s.awaitEveryone()
 	if second.metrics()["placed_cluster_pauses_total"] == 0 {
 		t.Error("the node did not notice that it was paused")
 	}
 
 	for _, size := range []string{"200", "100"} {
 		c.list[len(size)%2].set("--region-size", size)
-		s.more(50)
+		s.awaitAccepted(50)
 	}
 
 	c.report(s)
@@ -289,18 +289,18 @@ func TestClusterInAStorm(t *testing.T) {
 	if n := s.ledger.answered("draining"); n > 0 {
 		t.Errorf("%d placements were refused while others could place them", n)
 	}
-	s.all(c.usersOf(s, third))
+	s.awaitUsers(c.usersOf(s, third))
 	third.start()
-	c.sees(first, 3)
-	s.everyone()
-	c.judge(s)
+	c.awaitMembers(first, 3)
+	s.awaitEveryone()
+	c.finish(s)
 }
 
 // report checks that every node reports the same members and regions.
-func (c *nodesOfBoard) report(s *storm) {
+func (c *testCluster) report(s *storm) {
 	c.t.Helper()
 	for _, n := range c.list {
-		eventually(c.t, moreWithin, "everybody to have told of itself", func() bool {
+		eventually(c.t, moreWithin, "every member to report its status", func() bool {
 			var report board.ClusterReport
 			n.ctl(&report, "cluster", "status")
 			shards, heard := 0, 0

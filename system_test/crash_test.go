@@ -37,7 +37,7 @@ func newCrashingNode(t *testing.T, flags ...string) *node {
 	n := newNode(t, flags...)
 	n.binary = binary
 	n.start()
-	eventually(t, readyWithin, "every shard to have the settings in force", func() bool { return n.status().InForce })
+	eventually(t, readyWithin, "the settings to be active on every shard", func() bool { return n.status().InForce })
 	n.stop()
 	return n
 }
@@ -76,7 +76,7 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 		recorded := point != actors.CrashBeforeShardCommit
 		n.crashAt(point)
 		n.start()
-		lone := newLoner(t, n, told, fmt.Sprintf("loner %d", i), board.Point{X: 7 * i, Y: 60})
+		lone := newSingleSender(t, n, told, fmt.Sprintf("singleSender %d", i), board.Point{X: 7 * i, Y: 60})
 		lone.send()
 		n.awaitCrash(point)
 		if answered := lone.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
@@ -85,20 +85,20 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 		n.noCrash()
 		n.start()
 		lone.awaitOutcome(point, recorded)
-		lone.awaitTheOneAnswer(point)
+		lone.retryUntilAccepted(point)
 		body = (&storm{t: t, node: n, ledger: told}).converged(n.verify().Placements)
 		_ = lone.session.Close()
 		n.stop()
 	}
 	j := readJournals(t, n.dir)
-	j.judge(t, told, body)
+	j.check(t, told, body)
 	if len(j.placements) != len(placementPoints) {
 		t.Errorf("%d placements, want %d", len(j.placements), len(placementPoints))
 	}
 }
 
-// loner is a user whose only placement is sent once, without automatic retries.
-type loner struct {
+// singleSender is a user whose only placement is sent once, without automatic retries.
+type singleSender struct {
 	t        *testing.T
 	node     *node
 	told     *recorder
@@ -109,11 +109,11 @@ type loner struct {
 	accepted atomic.Pointer[board.PlaceOutcome] // the first acceptance
 }
 
-const lonerColour = 5
+const singleColour = 5
 
-func newLoner(t *testing.T, n *node, told *recorder, name string, at board.Point) *loner {
+func newSingleSender(t *testing.T, n *node, told *recorder, name string, at board.Point) *singleSender {
 	t.Helper()
-	l := &loner{t: t, node: n, told: told, name: board.UserID(name), nonce: rand.Uint64(), at: at}
+	l := &singleSender{t: t, node: n, told: told, name: board.UserID(name), nonce: rand.Uint64(), at: at}
 	l.session = n.connect(client.Options{Name: name, Hooks: client.Hooks{OnPlaced: func(o board.PlaceOutcome) {
 		if o.Verdict == board.VerdictAccepted {
 			l.accepted.CompareAndSwap(nil, &o)
@@ -123,17 +123,17 @@ func newLoner(t *testing.T, n *node, told *recorder, name string, at board.Point
 	return l
 }
 
-func (l *loner) send() {
+func (l *singleSender) send() {
 	l.t.Helper()
-	l.told.sent(l.name, 1, l.nonce, l.at, lonerColour)
-	if err := l.session.PlaceAs(1, l.nonce, l.at, lonerColour); err != nil {
+	l.told.sent(l.name, 1, l.nonce, l.at, singleColour)
+	if err := l.session.PlaceAs(1, l.nonce, l.at, singleColour); err != nil {
 		l.t.Fatal(err)
 	}
 }
 
 // awaitOutcome waits until the placement is on the board without anybody's help, or, if it was not recorded, checks that the user
 // still has the first turn.
-func (l *loner) awaitOutcome(point string, recorded bool) {
+func (l *singleSender) awaitOutcome(point string, recorded bool) {
 	l.t.Helper()
 	eventually(l.t, moreWithin, "every accepted placement to be on the board", func() bool { return l.node.status().OpenCharges == 0 })
 	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
@@ -149,23 +149,23 @@ func (l *loner) awaitOutcome(point string, recorded bool) {
 	}
 }
 
-// awaitTheOneAnswer resends the placement and checks that the acceptance matches the board.
-func (l *loner) awaitTheOneAnswer(point string) {
+// retryUntilAccepted resends the placement and checks that the acceptance matches the board.
+func (l *singleSender) retryUntilAccepted(point string) {
 	l.t.Helper()
 	was := l.told.answered("accepted")
 	var again time.Time
 	eventually(l.t, moreWithin, "the retry to be accepted", func() bool {
 		if now := time.Now(); now.After(again) {
 			again = now.Add(retryAfter)
-			l.told.sent(l.name, 1, l.nonce, l.at, lonerColour)
-			_ = l.session.PlaceAs(1, l.nonce, l.at, lonerColour) // until there is a connection
+			l.told.sent(l.name, 1, l.nonce, l.at, singleColour)
+			_ = l.session.PlaceAs(1, l.nonce, l.at, singleColour) // until there is a connection
 		}
 		return l.told.answered("accepted") > was
 	})
 	o := l.accepted.Load()
 	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
 	if err != nil || tile.User != l.name || tile.Sequence != o.Sequence || o.Turn != 1 || o.NextTurn != 2 {
-		l.t.Errorf("died at %s: accepted was %+v, on the board is %+v (%v)", point, o, tile, err)
+		l.t.Errorf("died at %s: the answer was %+v, the board has %+v (%v)", point, o, tile, err)
 	}
 }
 
@@ -174,8 +174,8 @@ func TestCrashAtEveryPointInAStorm(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
 	n.start()
-	s := startStorm(t, n, stormy())
-	s.everyone()
+	s := startStorm(t, n, singleNodeLoad())
+	s.awaitEveryone()
 	n.kill()
 	random := rand.New(rand.NewPCG(seed, 2))
 	for _, point := range placementPoints {
@@ -186,8 +186,8 @@ func TestCrashAtEveryPointInAStorm(t *testing.T) {
 	}
 	n.noCrash()
 	n.start()
-	s.everyone()
-	s.judge()
+	s.awaitEveryone()
+	s.finish()
 }
 
 // TestCrashAroundASettingsCommit checks that an unacknowledged change is applied fully or not at all, and that a client can tell which

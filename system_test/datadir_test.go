@@ -33,7 +33,7 @@ func (n *node) awaitRefusal(words ...string) {
 	}
 	for _, word := range words {
 		if !strings.Contains(said, word) {
-			n.t.Errorf("%q does not speak of %q", said, word)
+			n.t.Errorf("%q does not mention %q", said, word)
 		}
 	}
 }
@@ -46,13 +46,13 @@ func TestSecondProcessOnTheSameData(t *testing.T) {
 	second := newNode(t)
 	second.dir = n.dir
 	second.awaitRefusal(n.dir, "another placed uses the data")
-	s.everyone()
-	s.judge()
+	s.awaitEveryone()
+	s.finish()
 }
 
-// smallLoad is for tests about something else than load.
+// smallLoad is for tests that need only a little traffic.
 func smallLoad() workload {
-	l := stormy()
+	l := singleNodeLoad()
 	l.users, l.mirrors, l.area.Width, l.area.Height = 8, 2, 100, 100
 	return l
 }
@@ -62,8 +62,8 @@ func TestNewerDataIsRefused(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "100", "--height", "100", "--cooldown", "50ms")
 	s := startStorm(t, n, smallLoad())
-	s.more(50)
-	s.judge()
+	s.awaitAccepted(50)
+	s.finish()
 	path := filepath.Join(n.dir, "board", "FORMAT")
 	ours, err := os.ReadFile(path)
 	if err != nil {
@@ -123,10 +123,10 @@ func TestCorruptSnapshots(t *testing.T) {
 	load := smallLoad()
 	load.area.Width = 200
 	s := startStorm(t, n, load)
-	s.more(500)
+	s.awaitAccepted(500)
 	n.stop() // writes snapshots
 	n.start()
-	s.more(500)
+	s.awaitAccepted(500)
 	want := s.freeze()
 	n.stop()
 	for _, keep := range []int{1, 0} { // the older of two snapshots, then none
@@ -139,15 +139,15 @@ func TestCorruptSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !sameBoard(got, want) {
-			t.Errorf("with %d snapshots a block left the board is another one", keep)
+			t.Errorf("the board differs with %d intact snapshots per block", keep)
 		}
 		n.verify()
 		n.stop()
 	}
 	n.start()
 	n.set("--no-frozen")
-	s.everyone()
-	s.judge()
+	s.awaitEveryone()
+	s.finish()
 }
 
 // freeze stops all placing on the board, while the users go on trying, and returns the board.

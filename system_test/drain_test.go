@@ -35,11 +35,11 @@ const (
 func TestTermInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
-	s := startStorm(t, n, stormy())
+	s := startStorm(t, n, singleNodeLoad())
 	w := startWatch(t, s)
-	s.everyone()
+	s.awaitEveryone()
 	for range 2 {
-		s.more(100)
+		s.awaitAccepted(100)
 		held := holdRequest(t, n)
 		began := time.Now()
 		n.signal(syscall.SIGTERM)
@@ -51,15 +51,15 @@ func TestTermInAStorm(t *testing.T) {
 		}
 		n.start()
 		w.away(began)
-		s.everyone()
-		s.back()
+		s.awaitEveryone()
+		s.awaitReconnected()
 	}
 	w.stop()
 	if w.sockets == 0 || w.requests == 0 {
 		t.Errorf("%d answers on sockets and %d over HTTP were watched", w.sockets, w.requests)
 	}
-	s.keptBoards()
-	s.judge()
+	s.checkNoRefetch()
+	s.finish()
 }
 
 // heldRequest is a placement by POST whose body is on its way while the node is told to end.

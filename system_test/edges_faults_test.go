@@ -27,7 +27,7 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 	s := startStormOn(t, edges, edgeLoad())
 	s.node = o.node
 	for _, end := range []func(){o.stop, o.kill} {
-		s.everyone()
+		s.awaitEveryone()
 		end()
 		for _, edge := range edges {
 			edge.awaitOwnerLost()
@@ -44,10 +44,10 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 		}
 		o.start()
 	}
-	s.everyone()
+	s.awaitEveryone()
 	o.awaitEdges(2)
 	s.stayedConnected()
-	s.judge()
+	s.finish()
 }
 
 // awaitOwnerLost waits until an edge reports that it cannot reach its owner. The edge must not start serving in its place.
@@ -66,22 +66,22 @@ func TestEdgeIsKilledAndPaused(t *testing.T) {
 	o := startOwner(t)
 	edge := o.startEdge()
 	s := startStormOn(t, []*node{o.node, edge}, edgeLoad())
-	s.everyone()
+	s.awaitEveryone()
 	edge.kill()
 	o.awaitEdges(0)
-	s.more(20)
+	s.awaitAccepted(20)
 	edge.start()
-	s.everyone()
+	s.awaitEveryone()
 
 	edge.signal(syscall.SIGSTOP)
 	o.awaitEdges(0)
 	version := o.set("--announcement", "while the edge slept").Version
-	s.more(20)
+	s.awaitAccepted(20)
 	edge.signal(syscall.SIGCONT)
 	o.awaitEdges(1)
-	s.everyone()
+	s.awaitEveryone()
 	eventually(t, moreWithin, "the edge to get the settings", func() bool { return edge.status().SettingsVersion == version })
-	s.judge()
+	s.finish()
 }
 
 // TestEdgesWithWrongClocks: edges whose clocks jump, as after sleep, stay ready. They neither outvote the owner nor run planned changes early.
@@ -222,7 +222,7 @@ func TestEdgeFindsAnotherBoard(t *testing.T) {
 	o.kill()
 	o.dir, o.env = filepath.Join(t.TempDir(), "other"), nil
 	o.start()
-	if code := edge.awaitEnd(moreWithin); code != 1 || !edge.says("that board has another session key") {
+	if code := edge.awaitEnd(moreWithin); code != 1 || !edge.logged("that board has another session key") {
 		t.Errorf("exit code %d, want 1 and an error about the session key", code)
 	}
 	o.awaitEdges(0)

@@ -196,7 +196,7 @@ func TestEdgeTakesOperatorsCommands(t *testing.T) {
 	o := startOwner(t)
 	edge := o.startEdge()
 	s := startStormOn(t, []*node{edge, o.node, o.startEdge()}, edgeLoad())
-	s.everyone()
+	s.awaitEveryone()
 	s.ban(s.users[1])
 	if bans, err := edge.admin().Bans(t.Context()); err != nil || len(bans) != 1 {
 		t.Errorf("bans: %+v, %v", bans, err)
@@ -207,7 +207,7 @@ func TestEdgeTakesOperatorsCommands(t *testing.T) {
 	for _, session := range s.sessions() {
 		eventually(t, moreWithin, "every session to get the settings", func() bool { return session.Settings().Version == version })
 	}
-	s.everyone()
+	s.awaitEveryone()
 	s.stop()
 	s.verify(edge)
 	_, backupErr := edge.admin().Backup(t.Context())
@@ -218,11 +218,11 @@ func TestEdgeTakesOperatorsCommands(t *testing.T) {
 	}
 	o.awaitEdges(2)
 	s.node = o.node
-	s.judge()
+	s.finish()
 }
 
 func edgeLoad() workload {
-	l := stormy()
+	l := singleNodeLoad()
 	l.users = 12
 	return l
 }

@@ -27,7 +27,7 @@ func (f *trial) startEdges() (*network, *owner) {
 	w, keys := newNetwork(f.t, spareMachine+1), slices.Concat(clusterKeys(f.t, "01"))
 	o := newOwner(f.t, keys...)
 	o.remote = w.listen(0, w.host(0, o.node))
-	f.c = &nodesOfBoard{t: f.t, list: []*node{o.node, w.host(1, newEdge(f.t, o.remote, keys...)), w.host(2, newEdge(f.t, o.remote, keys...))}}
+	f.c = &testCluster{t: f.t, list: []*node{o.node, w.host(1, newEdge(f.t, o.remote, keys...)), w.host(2, newEdge(f.t, o.remote, keys...))}}
 	for _, n := range f.c.list {
 		n.start()
 	}
@@ -61,7 +61,7 @@ func edgesCutOff(f *trial) {
 		over := f.fault("%s", what)
 		w.cut(drops...)
 		meanwhile()
-		f.s.all(f.c.usersOf(f.s, edge))
+		f.s.awaitUsers(f.c.usersOf(f.s, edge))
 		f.healEdges(w, o)
 		over()
 	}
@@ -81,7 +81,7 @@ func edgesCutOff(f *trial) {
 		o.awaitEdges(1)
 		edge.signal(syscall.SIGCONT)
 	})
-	f.judge()
+	f.finish()
 }
 
 // edgesWithoutOwner turns the owner's machine off for minutes. Unlike a killed process on loopback, it closes no connections. The edges must
@@ -103,7 +103,7 @@ func edgesWithoutOwner(f *trial) {
 	over()
 	f.c.list[1].set("--announcement", "the owner is back")
 	f.s.stayedConnected()
-	f.judge()
+	f.finish()
 }
 
 // healEdges heals the network, and waits until both edges are connected and all users have placed again.
@@ -112,7 +112,7 @@ func (f *trial) healEdges(w *network, o *owner) {
 	w.cut()
 	healed := time.Now()
 	o.awaitEdges(2)
-	f.s.everyone()
+	f.s.awaitEveryone()
 	for _, edge := range f.c.list[1:] {
 		eventually(f.t, moreWithin, "the edge to reach its owner", func() bool { return edge.metrics()["placed_edge_connected"] == 1 })
 	}

@@ -29,105 +29,105 @@ const (
 	gossipPort, messagePort = "7946", "7947"
 )
 
-// cutting describes a network partition of three nodes.
-type cutting struct {
+// partition describes a network partition of three nodes.
+type partition struct {
 	what  string
 	drops func(w *network) []drop
 	// members are how many each node sees serve afterwards, itself included; 0: not looked at.
 	members [clusterNodes]int
-	// goOn lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
-	goOn  []int
-	times int // how often to cut and heal; 0 means once
+	// available lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
+	available []int
+	times     int // how often to cut and heal; 0 means once
 }
 
 // Partitions that isolate a node isolate the third.
 var (
-	minority = cutting{
+	minority = partition{
 		what:  "the third node is cut off from both others",
-		drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", true, true) }, members: [...]int{2, 2, 1}, goOn: []int{0, 1},
+		drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", true, true) }, members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	apart = cutting{
+	apart = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
 			return slices.Concat(w.between(2, []int{0, 1}, "", true, true), w.between(0, []int{1}, "", true, true))
 		},
-		members: [...]int{1, 1, 1}, goOn: []int{0, 1, 2},
+		members: [...]int{1, 1, 1}, available: []int{0, 1, 2},
 	}
-	triangle = cutting{
+	triangle = partition{
 		what: "the first two nodes are cut off from each other, the third reaches both", drops: func(w *network) []drop { return w.between(0, []int{1}, "", true, true) },
-		goOn: []int{0, 1, 2},
+		available: []int{0, 1, 2},
 	}
-	deaf = cutting{
+	deaf = partition{
 		what: "the third node hears neither of the others", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", true, false) },
-		members: [...]int{2, 2, 1}, goOn: []int{0, 1},
+		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	mute = cutting{
+	mute = partition{
 		what: "neither of the others hears the third node", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", false, true) },
-		members: [...]int{2, 2, 1}, goOn: []int{0, 1},
+		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	gossipOnly = cutting{
+	gossipOnly = partition{
 		what: "the third node's gossip is cut, messages pass", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, true, true) },
-		members: [...]int{2, 2, 1}, goOn: []int{0, 1},
+		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	messagesOnly = cutting{
+	messagesOnly = partition{
 		what: "the third node's messages are cut, gossip passes", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort, true, true) },
-		members: [...]int{2, 2, 2}, goOn: []int{0, 1},
+		members: [...]int{2, 2, 2}, available: []int{0, 1},
 	}
-	noMessages = cutting{
+	noMessages = partition{
 		what: "all messages are cut, gossip passes",
 		drops: func(w *network) []drop {
 			return slices.Concat(w.between(2, []int{0, 1}, messagePort, true, true), w.between(0, []int{1}, messagePort, true, true))
 		},
-		goOn: []int{0}, // the first of them serves alone
+		available: []int{0}, // the first of them serves alone
 	}
-	noStore = cutting{
+	noStore = partition{
 		what: "the third node is cut off from Cassandra alone", drops: func(w *network) []drop { return w.fromStore(2) },
-		members: [...]int{2, 2, 2}, // that serve
-		goOn:    []int{0, 1, 2},
+		members:   [...]int{2, 2, 2}, // that serve
+		available: []int{0, 1, 2},
 	}
-	flapping = cutting{
+	flapping = partition{
 		what:  "the third node is cut off from both others for a moment, again and again",
-		drops: minority.drops, goOn: []int{0, 1}, times: 6,
+		drops: minority.drops, available: []int{0, 1}, times: 6,
 	}
 )
 
 // cuts lets people place on three nodes with an address each, and cuts and heals their network in several ways.
-func (f *trial) cuts(ways ...cutting) {
+func (f *trial) cuts(ways ...partition) {
 	w := newNetwork(f.t, clusterNodes)
 	f.begin(w.setup(f.t), usual())
 	f.resizing(time.Second)
 	for _, way := range ways {
 		f.cut(w, way)
 	}
-	f.judge()
+	f.finish()
 }
 
 // cut partitions the network and checks that the expected users can place. Then it heals the network and checks all users.
-func (f *trial) cut(w *network, way cutting) {
+func (f *trial) cut(w *network, way partition) {
 	f.t.Helper()
 	for range max(way.times, 1) {
 		over := f.fault("%s", way.what)
 		w.cut(way.drops(w)...)
 		begin := time.Now()
-		f.s.all(f.usersOn(way.goOn))
+		f.s.awaitUsers(f.usersOn(way.available))
 		placedAgain := time.Since(begin)
 		for i, n := range f.c.list {
 			if way.members[i] > 0 {
-				f.c.sees(n, way.members[i])
+				f.c.awaitMembers(n, way.members[i])
 			}
 		}
 		seen := time.Since(begin)
-		f.s.all(f.usersOn(way.goOn)) // in the view that the cut leads to
+		f.s.awaitUsers(f.usersOn(way.available)) // in the view that the cut leads to
 		settled := time.Since(begin)
 		w.cut()
 		over()
 		healed := time.Now()
 		for _, n := range f.c.list {
-			f.c.sees(n, clusterNodes)
+			f.c.awaitMembers(n, clusterNodes)
 		}
-		f.s.everyone()
+		f.s.awaitEveryone()
 		round := func(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
-		f.note("%s: those who go on had placed again after %v, with the members known (%v) after %v; healed: everybody after %v",
+		f.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
 			way.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
 	}
 }

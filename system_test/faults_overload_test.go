@@ -19,11 +19,11 @@ var overloadScenarios = []scenario{{name: "overload", run: overload}}
 
 // Sizes of an overload.
 const (
-	overloadUsers = 200 // users of one shard who all place in one block
-	overloadFor   = 15 * time.Second
-	overloadLooks = 50 * time.Millisecond // sampling interval
-	overloadTries = 3                     // to have a time in which no shard changes owners
-	residentMax   = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
+	overloadUsers       = 200 // users of one shard who all place in one block
+	overloadFor         = 15 * time.Second
+	overloadSampleEvery = 50 * time.Millisecond // sampling interval
+	overloadTries       = 3                     // attempts to sample while no shard changes owners
+	residentMax         = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
 )
 
 // neighbours are names of users who fall into the same shard.
@@ -53,11 +53,11 @@ func overload(f *trial) {
 		f.must(session.Live(f.t.Context()))
 		s.mirrors = append(s.mirrors, session)
 	}
-	readersOver := f.fault("%d readers of each node stand still", slowReaders)
+	readersOver := f.fault("%d readers on each node stop reading", slowReaders)
 	asleep.Stop()
 	fillSockets(f.t, f.c.list...)
 
-	storeOver := f.fault("every word to and from the store takes %v, and %d users place in one block", storeSlowBy, overloadUsers)
+	storeOver := f.fault("traffic to and from the store is delayed by %v, and %d users place in one block", storeSlowBy, overloadUsers)
 	each(proxies, func(p *testproxy.Proxy) {
 		p.Delay(testproxy.ToServer, storeSlowBy)
 		p.Delay(testproxy.ToClient, storeSlowBy)
@@ -66,13 +66,13 @@ func overload(f *trial) {
 	for i, session := range healthy {
 		frames[i] = session.Stats().Frames
 	}
-	f.openCharges()
+	f.samplePending()
 	if busy = s.ledger.answered(board.CodeBusy.String()) - busy; busy == 0 {
-		f.t.Error("nobody heard busy: that was no overload")
+		f.t.Error("no placement was refused as busy, so the board was not overloaded")
 	}
 	for i, session := range healthy {
 		if got := session.Stats().Frames - frames[i]; got < uint64(overloadFor/time.Second) {
-			s.violated("I7", "a reader got %d frames in %v beside others who did not read", got, overloadFor)
+			s.violated("I7", "a reader got %d frames in %v while others were stalled", got, overloadFor)
 		}
 	}
 	for _, n := range f.c.list {
@@ -88,17 +88,17 @@ func overload(f *trial) {
 	storeOver()
 	asleep.Resume()
 	readersOver()
-	f.judge()
+	f.finish()
 	f.bounded = true
 }
 
-// openCharges samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
+// samplePending samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
 // within actors.OpenWait.
-func (f *trial) openCharges() {
+func (f *trial) samplePending() {
 	f.t.Helper()
 	for range overloadTries {
 		views, most, looks, late := f.viewChanges(), 0, 0, 0
-		tick := time.NewTicker(overloadLooks)
+		tick := time.NewTicker(overloadSampleEvery)
 		for end := time.Now().Add(overloadFor); time.Now().Before(end); <-tick.C {
 			for _, n := range f.c.list {
 				asked := time.Now()
@@ -112,12 +112,12 @@ func (f *trial) openCharges() {
 			}
 		}
 		tick.Stop()
-		f.note("At most %d placements were open, in %d looks; %d more took too long.", most, looks, late)
+		f.note("At most %d placements were pending in %d samples; %d more took too long.", most, looks, late)
 		if looks == 0 || f.viewChanges() != views {
 			continue
 		}
 		if most > user.ShardBlockOpenMax {
-			f.s.violated("I7", "%d placements of a shard were open for one block, at most %d may be", most, user.ShardBlockOpenMax)
+			f.s.violated("I7", "%d placements of a shard were pending for one block, want at most %d", most, user.ShardBlockOpenMax)
 		}
 		return
 	}

@@ -31,17 +31,17 @@ var processScenarios = []scenario{
 	{name: "long storm", run: longStorm},
 }
 
-// polite is a load without invalid placements, for scenarios in which none may fail.
-func polite() workload {
+// validLoad is a load without invalid placements, for scenarios in which none may fail.
+func validLoad() workload {
 	l := usual()
-	l.attack, l.hasty = 0, 0
+	l.attack, l.impatient = 0, 0
 	return l
 }
 
 // processesInARow runs the process faults one after another on one cluster.
 func processesInARow(f *trial) {
 	f.begin(setup{binary: crashing}, usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	f.killed(f.c.list[2])
 	f.crashed(f.c.list[1], actors.CrashAfterShardCommit)
 	f.crashed(f.c.list[0], actors.CrashAfterBlockCommit)
@@ -49,19 +49,19 @@ func processesInARow(f *trial) {
 	f.c.list[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
 	f.allKilled()
 	f.drained(f.c.list[2])
-	calm()
-	f.judge()
+	stopResizing()
+	f.finish()
 }
 
 // killedNode is kill -9 of each node in turn.
 func killedNode(f *trial) {
 	f.begin(setup{}, usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	for _, n := range f.c.list {
 		f.killed(n)
 	}
-	calm()
-	f.judge()
+	stopResizing()
+	f.finish()
 }
 
 // killed kills a node with kill -9, waits until the others place, and starts it again.
@@ -69,23 +69,23 @@ func (f *trial) killed(n *node) {
 	f.t.Helper()
 	over := f.fault("kill -9 of node %d", f.number(n))
 	n.kill()
-	f.s.all(f.c.usersOf(f.s, n))
+	f.s.awaitUsers(f.c.usersOf(f.s, n))
 	n.start()
 	over()
-	f.together()
+	f.awaitRecovery()
 }
 
 // number is a node's place in the cluster.
 func (f *trial) number(n *node) int { return slices.Index(f.c.list, n) + 1 }
 
-// together waits until all nodes that run see each other, and everybody places.
-func (f *trial) together() {
+// awaitRecovery waits until all nodes that run see each other, and everybody places.
+func (f *trial) awaitRecovery() {
 	f.t.Helper()
 	nodes := f.c.running()
 	for _, n := range nodes {
-		f.c.sees(n, len(nodes))
+		f.c.awaitMembers(n, len(nodes))
 	}
-	f.s.everyone()
+	f.s.awaitEveryone()
 }
 
 // restartsWith stops a node gracefully and launches it with an extra environment variable, without waiting. back removes the variable.
@@ -105,20 +105,20 @@ func (f *trial) crashed(n *node, point string) {
 	back := f.restartsWith(n, fmt.Sprintf("PLACED_CRASH_AT=%s:%d", point, 1+rand.IntN(40)))
 	n.awaitCrash(point)
 	back()
-	f.s.all(f.c.usersOf(f.s, n))
+	f.s.awaitUsers(f.c.usersOf(f.s, n))
 	n.start()
 	over()
-	f.together()
+	f.awaitRecovery()
 }
 
 func crashPointsOfNodes(f *trial) {
 	f.begin(setup{binary: crashing}, usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	for i, point := range placementPoints {
 		f.crashed(f.c.list[i%clusterNodes], point)
 		f.crashed(f.c.list[(i+1)%clusterNodes], point)
 	}
-	calm()
+	stopResizing()
 	for i, point := range []string{actors.CrashBeforeSettingsCommit, actors.CrashAfterSettingsCommit} {
 		n, other := f.c.list[i], f.c.list[2]
 		before := other.settings()
@@ -132,30 +132,30 @@ func crashPointsOfNodes(f *trial) {
 		back()
 		n.start()
 		over()
-		f.together()
+		f.awaitRecovery()
 		want := before.Version + uint64(i) // the version advances only if the crash follows the commit
 		for _, n := range f.c.list {
 			if got := n.settings(); got.Version != want || (got.Announcement == point) != (i > 0) {
-				f.t.Errorf("%s after a death at %s: version %d with announcement %q, want %d", n.url, point, got.Version, got.Announcement, want)
+				f.t.Errorf("%s after a crash at %s: version %d with announcement %q, want %d", n.url, point, got.Version, got.Announcement, want)
 			}
 		}
 	}
-	f.judge()
+	f.finish()
 }
 
 // paused suspends a node for d. It resumes believing that it still owns its partitions.
 func (f *trial) paused(n *node, d time.Duration) {
 	f.t.Helper()
-	over := f.fault("node %d stands still for %v", f.number(n), d)
+	over := f.fault("node %d is paused for %v", f.number(n), d)
 	awake := time.After(d)
 	n.signal(syscall.SIGSTOP)
 	if d >= 10*time.Second {
-		f.s.all(f.c.usersOf(f.s, n))
+		f.s.awaitUsers(f.c.usersOf(f.s, n))
 	}
 	<-awake
 	n.signal(syscall.SIGCONT)
 	over()
-	f.together()
+	f.awaitRecovery()
 	if d > time.Second && n.metrics()["placed_cluster_pauses_total"] == 0 {
 		f.t.Errorf("node %d did not notice that it was paused for %v", f.number(n), d)
 	}
@@ -164,12 +164,12 @@ func (f *trial) paused(n *node, d time.Duration) {
 func pausedFor(d time.Duration) func(*trial) {
 	return func(f *trial) {
 		f.begin(setup{}, usual())
-		calm := f.resizing(time.Second)
+		stopResizing := f.resizing(time.Second)
 		for _, n := range f.c.list {
 			f.paused(n, d)
 		}
-		calm()
-		f.judge()
+		stopResizing()
+		f.finish()
 	}
 }
 
@@ -191,17 +191,17 @@ func (f *trial) allKilled() {
 		n.awaitReady()
 	}
 	over()
-	f.together()
+	f.awaitRecovery()
 }
 
 func allKilledAtOnce(f *trial) {
 	f.begin(setup{}, usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	for range 3 {
 		f.allKilled()
 	}
-	calm()
-	f.judge()
+	stopResizing()
+	f.finish()
 }
 
 // drained stops a node gracefully while the others serve, and starts it again.
@@ -212,10 +212,10 @@ func (f *trial) drained(n *node) {
 	if code := n.awaitEnd(stopWithin); code != 0 {
 		f.t.Errorf("a drained node ended with code %d:\n%s", code, tail(n.stderr.String(), 4000))
 	}
-	f.s.all(f.c.usersOf(f.s, n))
+	f.s.awaitUsers(f.c.usersOf(f.s, n))
 	n.start()
 	over()
-	f.together()
+	f.awaitRecovery()
 }
 
 // noneFailed checks that every placement was accepted eventually. Cooldown refusals from clock differences are allowed.
@@ -229,40 +229,40 @@ func (f *trial) noneFailed() {
 }
 
 func rollingRestart(f *trial) {
-	f.begin(setup{}, polite())
-	calm := f.resizing(time.Second)
+	f.begin(setup{}, validLoad())
+	stopResizing := f.resizing(time.Second)
 	for range 2 {
 		for _, n := range f.c.list {
 			f.drained(n)
 		}
 	}
-	calm()
-	f.judge()
+	stopResizing()
+	f.finish()
 	f.noneFailed()
 }
 
 func joinAndDrain(f *trial) {
-	f.begin(setup{}, polite())
-	calm := f.resizing(time.Second)
+	f.begin(setup{}, validLoad())
+	stopResizing := f.resizing(time.Second)
 	over := f.fault("a fourth node joins")
 	fourth := f.c.join()
 	over()
-	f.together()
+	f.awaitRecovery()
 	f.drained(f.c.list[0])
 	f.drained(fourth)
 	over = f.fault("the fourth node leaves for good")
 	fourth.stop()
 	over()
-	f.together()
-	calm()
-	f.judge()
+	f.awaitRecovery()
+	stopResizing()
+	f.finish()
 	f.noneFailed()
 }
 
 // flappingNode starts a node again and again and kills it before or soon after it serves.
 func flappingNode(f *trial) {
 	f.begin(setup{}, usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	n := f.c.list[2]
 	over := f.fault("node 3 comes and goes")
 	n.kill()
@@ -273,14 +273,14 @@ func flappingNode(f *trial) {
 			f.t.Fatalf("the node ended by itself:\n%s", tail(n.stderr.String(), 4000))
 		}
 		n.kill()
-		f.s.all(f.c.usersOf(f.s, n))
+		f.s.awaitUsers(f.c.usersOf(f.s, n))
 	}
 	n.start()
 	over()
-	f.together()
-	calm()
-	f.judge()
+	f.awaitRecovery()
+	stopResizing()
+	f.finish()
 }
 
-// says reports whether a node's log has a text.
-func (n *node) says(text string) bool { return strings.Contains(n.stderr.String(), text) }
+// logged reports whether a node's log has a text.
+func (n *node) logged(text string) bool { return strings.Contains(n.stderr.String(), text) }

@@ -19,10 +19,10 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// operatorWaits is how long an operator waits for a node to change the size of the regions before asking the next one.
-const operatorWaits = 3 * time.Second
+// resizeTimeout is how long an operator waits for a node to change the size of the regions before asking the next one.
+const resizeTimeout = 3 * time.Second
 
-// resizing periodically changes the region size through any node that answers, until stop or judge is called. Refusals and timeouts are
+// resizing periodically changes the region size through any node that answers, until stop or finish is called. Refusals and timeouts are
 // tolerated, since a node or the store may be down.
 func (f *trial) resizing(every time.Duration) (stop func()) {
 	f.t.Helper()
@@ -33,7 +33,7 @@ func (f *trial) resizing(every time.Duration) (stop func()) {
 	sizes := []int{200, 300, 1000, 500, 100}
 	changed, done := 0, make(chan struct{})
 	change := func(a *client.Admin) error {
-		ctx, cancel := context.WithTimeout(f.t.Context(), operatorWaits)
+		ctx, cancel := context.WithTimeout(f.t.Context(), resizeTimeout)
 		defer cancel()
 		now, err := a.Settings(ctx)
 		if err == nil {
@@ -58,7 +58,7 @@ func (f *trial) resizing(every time.Duration) (stop func()) {
 			}
 		}
 	})
-	f.calm = sync.OnceFunc(func() {
+	f.stopResizing = sync.OnceFunc(func() {
 		f.t.Helper()
 		close(done)
 		operator.Wait()
@@ -67,30 +67,30 @@ func (f *trial) resizing(every time.Duration) (stop func()) {
 			f.t.Error("nobody could change the size of the regions")
 		}
 	})
-	return f.calm
+	return f.stopResizing
 }
 
 // regionSizes checks that changing the region size causes no refusals and little extra latency.
 func regionSizes(f *trial) {
 	const phase = 20 * time.Second
-	f.begin(setup{}, polite())
+	f.begin(setup{}, validLoad())
 	from := time.Now()
 	<-time.After(phase)
-	f.s.everyone()
-	calmly := f.slowest(from, time.Now())
+	f.s.awaitEveryone()
+	baseline := f.slowest(from, time.Now())
 	from = time.Now()
 	over := f.fault("the size of the regions changes twice a second")
-	calm := f.resizing(500 * time.Millisecond)
+	stopResizing := f.resizing(500 * time.Millisecond)
 	<-time.After(phase)
-	f.s.everyone()
-	calm()
+	f.s.awaitEveryone()
+	stopResizing()
 	over()
 	changing := f.slowest(from, time.Now())
-	f.note("The slowest placement took %v, and %v while the size of the regions changed.", calmly, changing)
-	if limit := calmly + time.Second; changing > limit {
-		f.t.Errorf("I9: while the size of the regions changed a placement took %v, before at most %v: over %v", changing, calmly, limit)
+	f.note("The slowest placement took %v, and %v while the size of the regions changed.", baseline, changing)
+	if limit := baseline + time.Second; changing > limit {
+		f.t.Errorf("I9: while the size of the regions changed a placement took %v, before at most %v: over %v", changing, baseline, limit)
 	}
-	f.judge()
+	f.finish()
 	f.noneFailed()
 }
 
@@ -151,7 +151,7 @@ func twoOperators(f *trial) {
 		slices.SortFunc(history, func(p, q board.SettingsRecord) int { return cmp.Compare(p.Version, q.Version) })
 		for i, r := range history {
 			if r.Version != uint64(i+1) {
-				f.t.Errorf("version %d at place %d of the history", r.Version, i+1)
+				f.t.Errorf("version %d at position %d of the history", r.Version, i+1)
 			}
 			made[r.By]++
 		}
@@ -159,7 +159,7 @@ func twoOperators(f *trial) {
 			f.t.Errorf("the history has %v, the operators were told %v", made, wins)
 		}
 	}
-	f.judge()
+	f.finish()
 }
 
 // clockErrors are the constant clock offsets of the nodes. They are within the tolerated skew.
@@ -195,52 +195,52 @@ func wrongClocks(f *trial) {
 	k := &clocks{f: f}
 	flags := []string{"--width", "300", "--height", "250", "--cooldown", "2s"}
 	f.use(startCluster(f.t, setup{binary: crashing, arrange: k.arrange, flags: flags}), usual())
-	calm := f.resizing(time.Second)
+	stopResizing := f.resizing(time.Second)
 	first, second, third := f.c.list[0], f.c.list[1], f.c.list[2]
 
 	over := f.fault("node 3 starts with a clock ten minutes ahead")
 	third.stop()
 	k.set(2, 10*time.Minute)
 	third.launch()
-	f.odd(third, 600)
+	f.awaitClockError(third, 600)
 	k.set(2, 0)
 	over()
-	f.together()
+	f.awaitRecovery()
 
-	over = f.fault("node 2 leaps ten minutes ahead")
+	over = f.fault("node 2 jumps ten minutes ahead")
 	k.set(1, 10*time.Minute)
-	f.odd(second, 600)
-	eventually(f.t, 2*time.Minute, "the leap to be believed", func() bool { return !strings.Contains(second.reasons(), "leapt ahead") })
-	f.odd(second, 600)
+	f.awaitClockError(second, 600)
+	eventually(f.t, 2*time.Minute, "the node to trust the new time", func() bool { return !strings.Contains(second.reasons(), "leapt ahead") })
+	f.awaitClockError(second, 600)
 	k.set(1, 0)
 	over()
-	f.together()
+	f.awaitRecovery()
 
 	over = f.fault("node 1 jumps ten minutes back")
 	k.set(0, -10*time.Minute)
-	f.odd(first, -600)
+	f.awaitClockError(first, -600)
 	k.set(0, 0) // the node sees its clock jump; the others keep serving
-	f.s.everyone()
-	eventually(f.t, 2*time.Minute, "the node to believe its clock", first.isReady)
+	f.s.awaitEveryone()
+	eventually(f.t, 2*time.Minute, "the node to trust its clock", first.isReady)
 	over()
-	f.together()
-	calm()
-	f.judge()
+	f.awaitRecovery()
+	stopResizing()
+	f.finish()
 }
 
-// odd waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can place.
-func (f *trial) odd(n *node, ahead float64) {
+// awaitClockError waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can place.
+func (f *trial) awaitClockError(n *node, ahead float64) {
 	f.t.Helper()
 	eventually(f.t, takeOverWithin, "the node to say that its clock is wrong", func() bool { return strings.Contains(n.reasons(), "owns nothing") })
 	for _, other := range f.c.list {
 		if other != n {
-			f.c.sees(other, clusterNodes-1)
+			f.c.awaitMembers(other, clusterNodes-1)
 		}
 	}
 	if got := n.metrics()["placed_clock_ahead_seconds"]; got < ahead-1 || got > ahead+1 {
 		f.t.Errorf("node %d says that its clock is %v s ahead, it is %v", f.number(n), got, ahead)
 	}
-	if !n.says("clock_off=true") {
+	if !n.logged("clock_off=true") {
 		f.t.Errorf("node %d does not log that its clock is wrong", f.number(n))
 	}
 	var report board.ClusterReport
@@ -250,7 +250,7 @@ func (f *trial) odd(n *node, ahead float64) {
 			f.t.Errorf("node %d owns %d shards with a wrong clock", f.number(n), m.Shards)
 		}
 	}
-	f.s.everyone()
+	f.s.awaitEveryone()
 }
 
 // reasons returns why a node is not ready.
@@ -268,7 +268,7 @@ var stormLength = func() time.Duration {
 func longStorm(f *trial) {
 	c := startCluster(f.t, setup{flags: []string{"--width", "300", "--height", "250", "--cooldown", "1s"}})
 	f.use(c, usual())
-	f.together()
+	f.awaitRecovery()
 	f.resizing(time.Second)
 	const views, dead = "placed_cluster_view_changes_total", `placed_cluster_suspicions_total{step="dead"}`
 	before := map[*node]map[string]float64{}
@@ -288,14 +288,14 @@ func longStorm(f *trial) {
 	for _, n := range c.list {
 		now := n.metrics()
 		grown := func(name string) float64 { return now[name] - before[n][name] }
-		f.note("Node %d: %v suspicions of others, %v suspicions against itself refuted, %v members taken for dead, %v for gone, %v pauses, %v changes of the view.",
+		f.note("Node %d: %v suspicions of others, %v suspicions against itself refuted, %v members declared dead, %v found gone, %v pauses, %v changes of the view.",
 			f.number(n), grown(`placed_cluster_suspicions_total{step="suspected"}`), grown(`placed_cluster_suspicions_total{step="refuted"}`),
 			grown(dead), grown("placed_cluster_gone_total"), grown("placed_cluster_pauses_total"), grown(views))
 		if grown(dead)+grown(views)+grown("placed_cluster_gone_total") > 0 {
-			f.t.Errorf("node %d lost sight of a member that was well", f.number(n))
+			f.t.Errorf("node %d dropped a healthy member", f.number(n))
 		}
 	}
-	f.judge()
+	f.finish()
 }
 
 // burn keeps a core busy.

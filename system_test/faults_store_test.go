@@ -34,13 +34,13 @@ var storeScenarios = []scenario{
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	ringWithin    = 6 * time.Minute        // for three Cassandra nodes to be up
-	storeSlowBy   = 150 * time.Millisecond // each way
-	storeTimeout  = time.Second            // --cassandra-timeout behind proxies
-	storeToldIn   = 20 * time.Second       // until a node says that its store is away
-	onlookerWaits = 10 * time.Second       // for an answer, while the store is away
-	stutterFor    = 1500 * time.Millisecond
-	stutterTimes  = 6
+	ringWithin          = 6 * time.Minute        // for three Cassandra nodes to be up
+	storeSlowBy         = 150 * time.Millisecond // each way
+	storeTimeout        = time.Second            // --cassandra-timeout behind proxies
+	storeReportedWithin = 20 * time.Second       // until a node says that its store is down
+	idleUserTimeout     = 10 * time.Second       // for an answer, while the store is down
+	stutterFor          = 1500 * time.Millisecond
+	stutterTimes        = 6
 )
 
 // proxiedSetup is a board whose nodes each reach the shared Cassandra through a proxy of their own.
@@ -65,12 +65,12 @@ func slowAndSilentStore(f *trial) {
 	f.resizing(time.Second)
 	first, second := f.c.list[0], f.c.list[1]
 
-	over := f.fault("every word to and from the store takes %v", storeSlowBy)
+	over := f.fault("traffic to and from the store is delayed by %v", storeSlowBy)
 	each(proxies, func(p *testproxy.Proxy) {
 		p.Delay(testproxy.ToServer, storeSlowBy)
 		p.Delay(testproxy.ToClient, storeSlowBy)
 	})
-	f.s.everyone()
+	f.s.awaitEveryone()
 	each(proxies, func(p *testproxy.Proxy) { p.Delay(testproxy.ToServer, 0); p.Delay(testproxy.ToClient, 0) })
 	over()
 
@@ -81,38 +81,38 @@ func slowAndSilentStore(f *trial) {
 		way   testproxy.Direction
 	}{
 		{"answers of the store to a node are held back: commits time out although applied", second, proxies[1], testproxy.ToClient},
-		{"what a node says to the store is held back: commits time out and are applied late", first, proxies[0], testproxy.ToServer},
+		{"a node's requests to the store are held back: commits time out and are applied late", first, proxies[0], testproxy.ToServer},
 	} {
 		unknown := unknownCommits(fault.node)
 		over := f.fault("%s", fault.what)
 		fault.proxy.Hold(fault.way)
 		eventually(f.t, moreWithin, "commits of unknown outcome", func() bool { return unknownCommits(fault.node) > unknown })
-		f.tells(fault.node)
+		f.awaitStoreDown(fault.node)
 		fault.proxy.Release(fault.way)
 		over()
-		f.s.everyone()
+		f.s.awaitEveryone()
 	}
 
 	over = f.fault("all connections to the store break, twice")
 	for range 2 {
 		each(proxies, (*testproxy.Proxy).Cut)
-		f.s.more(20)
+		f.s.awaitAccepted(20)
 	}
 	over()
-	f.s.everyone()
+	f.s.awaitEveryone()
 
-	onlookers := f.onlookers()
+	idleUsers := f.idleUsers()
 	over = f.fault("no node reaches the store")
 	each(proxies, func(p *testproxy.Proxy) { p.Hold(testproxy.ToServer) })
 	for _, n := range f.c.list {
-		f.tells(n)
+		f.awaitStoreDown(n)
 	}
-	f.refuses(onlookers)
+	f.checkStoreRefusals(idleUsers)
 	each(proxies, func(p *testproxy.Proxy) { p.Release(testproxy.ToServer) })
 	over()
-	f.s.everyone()
+	f.s.awaitEveryone()
 	f.resent()
-	f.judge()
+	f.finish()
 }
 
 func each(proxies *[clusterNodes]*testproxy.Proxy, do func(*testproxy.Proxy)) {
@@ -144,14 +144,14 @@ func (f *trial) resent() {
 	}
 	f.note("%v commits of unknown outcome were sent again", count)
 	if count == 0 {
-		f.t.Error("no commit was sent again: the faults met nothing")
+		f.t.Error("no commit was retried, so the faults had no effect")
 	}
 }
 
-// tells waits until a node's readyz reports the store as unavailable.
-func (f *trial) tells(n *node) {
+// awaitStoreDown waits until a node's readyz reports the store as unavailable.
+func (f *trial) awaitStoreDown(n *node) {
 	f.t.Helper()
-	why := awaitThat(storeToldIn, func() string {
+	why := awaitThat(storeReportedWithin, func() string {
 		reasons := readyReasons(f.t, n)
 		for _, reason := range reasons {
 			if strings.HasPrefix(reason, "store: ") {
@@ -161,16 +161,16 @@ func (f *trial) tells(n *node) {
 		return fmt.Sprintf("readyz of %s says %q", n.url, reasons)
 	})
 	if why != "" {
-		f.s.violated("I8", "the store is away for %v and %s", storeToldIn, why)
+		f.s.violated("I8", "the store has been down for %v, but %s", storeReportedWithin, why)
 	}
 }
 
-// onlookers are users with a turn and nothing under way, one on every node.
-func (f *trial) onlookers() []*user {
+// idleUsers are users with a turn and nothing under way, one on every node.
+func (f *trial) idleUsers() []*user {
 	f.t.Helper()
 	var users []*user
 	for i := range f.c.list {
-		u := &user{name: board.UserID(fmt.Sprintf("onlooker %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}
+		u := &user{name: board.UserID(fmt.Sprintf("idle user %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}
 		u.first = f.s.dialUser(u, client.Options{})
 		ctx, cancel := context.WithTimeout(f.t.Context(), moreWithin)
 		err := u.first.WaitReady(ctx)
@@ -181,8 +181,8 @@ func (f *trial) onlookers() []*user {
 	return users
 }
 
-// refuses has each user send one placement while the store is down, and checks that it is refused for that reason.
-func (f *trial) refuses(users []*user) {
+// checkStoreRefusals has each user send one placement while the store is down, and checks that it is refused for that reason.
+func (f *trial) checkStoreRefusals(users []*user) {
 	f.t.Helper()
 	sent, begin := map[*user]attempt{}, time.Now()
 	for _, u := range users {
@@ -193,7 +193,7 @@ func (f *trial) refuses(users []*user) {
 		f.must(u.first.PlaceAs(turn, sent[u].nonce, at, 1))
 	}
 	heard := map[string]int{}
-	_ = awaitThat(onlookerWaits, func() string {
+	_ = awaitThat(idleUserTimeout, func() string {
 		clear(heard)
 		for _, key := range sent {
 			heard[outcome(f.s.ledger.placement(key))]++
@@ -203,13 +203,13 @@ func (f *trial) refuses(users []*user) {
 		}
 		return ""
 	})
-	f.note("Onlookers placed once while the store was away and heard after %v: %v", time.Since(begin).Round(time.Millisecond), heard)
+	f.note("Idle users placed once while the store was down. Their answers after %v: %v", time.Since(begin).Round(time.Millisecond), heard)
 	if heard[board.CodeStore.String()] != len(users) {
-		f.s.violated("I8", "the store was away and %d onlookers heard %v", len(users), heard)
+		f.s.violated("I8", "the store was down, but %d idle users got the answers %v", len(users), heard)
 	}
 }
 
-// readyReasons are what readyz gives; none when the node is ready.
+// readyReasons returns the reasons from /readyz; a ready node has none.
 func readyReasons(t testing.TB, n *node) []string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
@@ -257,7 +257,7 @@ func (f *trial) onRing() *cassandratest.Ring {
 	return ring
 }
 
-// ringLoad is what three Cassandra nodes on one small machine take.
+// ringLoad is light enough for three Cassandra nodes on one small machine.
 func ringLoad() workload {
 	l := usual()
 	l.users, l.mirrors, l.patience = 12, 3, ringWithin
@@ -280,8 +280,8 @@ func (f *trial) must(err error) {
 	}
 }
 
-// unnoticed checks that do causes no store refusals. It ignores "busy", which duplicate turns get anyway.
-func (f *trial) unnoticed(do func()) {
+// withoutStoreRefusals checks that do causes no store refusals. It ignores "busy", which duplicate turns get anyway.
+func (f *trial) withoutStoreRefusals(do func()) {
 	f.t.Helper()
 	noticed := []string{board.CodeStore.String(), board.CodeLoading.String()}
 	before := map[string]int{}
@@ -291,37 +291,37 @@ func (f *trial) unnoticed(do func()) {
 	do()
 	for _, answer := range noticed {
 		if n := f.s.ledger.answered(answer) - before[answer]; n > 0 {
-			f.t.Errorf("%d placements were answered %q although two copies of three were up", n, answer)
+			f.t.Errorf("%d placements were answered %q although two of three replicas were up", n, answer)
 			for _, node := range f.c.list {
-				f.t.Logf("node %d says:\n%s", f.number(node), strings.Join(node.saying("store health changed", "the store failed"), ""))
+				f.t.Logf("node %d says:\n%s", f.number(node), strings.Join(node.logLines("store health changed", "the store failed"), ""))
 			}
 		}
 	}
 }
 
-// saying returns the lines of a node's log that have one of some texts.
-func (n *node) saying(texts ...string) []string {
+// logLines returns the lines of a node's log that have one of some texts.
+func (n *node) logLines(texts ...string) []string {
 	return slices.DeleteFunc(slices.Collect(strings.Lines(n.stderr.String())), func(line string) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
 	})
 }
 
-// cassandraNodeKilled kills one Cassandra node after the other: placements go on with two copies of three.
+// cassandraNodeKilled kills one Cassandra node after the other: placements go on with two of three replicas.
 func cassandraNodeKilled(f *trial) {
 	ring := f.onRing()
 	for i, n := range ring.Nodes {
-		f.unnoticed(func() {
+		f.withoutStoreRefusals(func() {
 			over := f.fault("kill -9 of Cassandra node %d of 3", i+1)
 			f.must(n.Kill())
-			f.s.everyone()
+			f.s.awaitEveryone()
 			f.must(ring.Await(f.t.Context(), cassandratest.RingNodes-1))
-			f.s.everyone()
+			f.s.awaitEveryone()
 			f.must(ring.Restart(f.t.Context()))
 			over()
 		})
-		f.s.everyone()
+		f.s.awaitEveryone()
 	}
-	f.judge()
+	f.finish()
 }
 
 // cassandraNodePaused suspends each Cassandra node in turn. Its connections stay open but get no replies.
@@ -331,42 +331,42 @@ func cassandraNodePaused(f *trial) {
 		over := f.fault("SIGSTOP of Cassandra node %d of 3", i+1)
 		f.must(n.Pause())
 		for range 3 {
-			f.s.everyone()
+			f.s.awaitEveryone()
 		}
 		f.must(n.Resume())
 		over()
 		f.must(ring.Await(f.t.Context(), cassandratest.RingNodes))
-		f.s.everyone()
+		f.s.awaitEveryone()
 	}
 	f.resent()
-	f.judge()
+	f.finish()
 }
 
 // twoCassandraNodesDown leaves one replica of three. Nodes must report that, refuse placements without recording them, and recover when
 // a replica returns.
 func twoCassandraNodesDown(f *trial) {
 	ring := f.onRing()
-	onlookers := f.onlookers()
+	idleUsers := f.idleUsers()
 	over := f.fault("kill -9 of two Cassandra nodes of 3")
 	f.must(ring.Nodes[1].Kill())
 	f.must(ring.Nodes[2].Kill())
 	for _, n := range f.c.list {
-		f.tells(n)
+		f.awaitStoreDown(n)
 	}
-	f.refuses(onlookers)
+	f.checkStoreRefusals(idleUsers)
 	accepted := f.s.ledger.acceptances()
 	for _, n := range f.c.list {
 		if _, err := n.api().Board(f.t.Context()); err != nil {
 			f.t.Errorf("the board is no longer shown: %v", err)
 		}
 	}
-	f.note("%d placements were accepted with one copy of three", f.s.ledger.acceptances()-accepted)
+	f.note("%d placements were accepted with one of three replicas", f.s.ledger.acceptances()-accepted)
 	f.must(ring.Nodes[1].Restart(f.t.Context()))
 	f.must(ring.Await(f.t.Context(), cassandratest.RingNodes-1))
-	f.s.everyone()
+	f.s.awaitEveryone()
 	f.must(ring.Restart(f.t.Context()))
 	over()
-	f.judge()
+	f.finish()
 }
 
 // cassandraRestarted kills all three nodes at once and brings them back.
@@ -375,19 +375,19 @@ func cassandraRestarted(f *trial) {
 	over := f.fault("kill -9 of all Cassandra nodes")
 	f.must(ring.Kill())
 	for _, n := range f.c.list {
-		f.tells(n)
+		f.awaitStoreDown(n)
 	}
 	f.must(ring.Restart(f.t.Context()))
 	over()
-	f.s.everyone()
+	f.s.awaitEveryone()
 	f.resent()
-	f.judge()
+	f.finish()
 }
 
 // cassandraStutters briefly pauses each Cassandra node in turn, like a long garbage collection.
 func cassandraStutters(f *trial) {
 	ring := f.onRing()
-	over := f.fault("each Cassandra node stands still for %v in turn, %d times", stutterFor, stutterTimes)
+	over := f.fault("each Cassandra node is paused for %v in turn, %d times", stutterFor, stutterTimes)
 	for i := range stutterTimes * cassandratest.RingNodes {
 		n := ring.Nodes[i%cassandratest.RingNodes]
 		f.must(n.Pause())
@@ -395,6 +395,6 @@ func cassandraStutters(f *trial) {
 		f.must(n.Resume())
 	}
 	over()
-	f.s.everyone()
-	f.judge()
+	f.s.awaitEveryone()
+	f.finish()
 }

@@ -32,20 +32,20 @@ var (
 // trial is one run of a scenario.
 //
 // A scenario starts with begin, or with use if it builds its own cluster. It injects each fault between f.fault and the function that
-// this returns, checks progress with f.s.all or f.s.everyone, and ends with judge.
+// this returns, checks progress with awaitUsers or awaitEveryone, and ends with finish.
 type trial struct {
-	t     *testing.T
-	name  string
-	c     *nodesOfBoard
-	s     *storm // set under mu, by stormOn
-	began time.Time
-	calm  func() // ends what resizing does; nil: nothing
+	t            *testing.T
+	name         string
+	c            *testCluster
+	s            *storm // set under mu by stormOn
+	began        time.Time
+	stopResizing func() // set by resizing; may be nil
 
-	mu     sync.Mutex // guards what follows
-	faults []faultNote
-	notes  []string
-	judged bool
-	// bounded is whether the trial also looked at what grows under load (I7); judge does not.
+	mu      sync.Mutex // guards what follows
+	faults  []faultNote
+	notes   []string
+	checked bool
+	// bounded is whether the trial also looked at what grows under load (I7); finish does not.
 	bounded bool
 }
 
@@ -57,7 +57,7 @@ type faultNote struct {
 
 // usual is the load of most scenarios, for a board made with usualFlags.
 func usual() workload {
-	return workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1, meet: 6, hasty: 0.1}
+	return workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1, contested: 6, impatient: 0.1}
 }
 
 // usualFlags make a board of nine blocks on which people place often.
@@ -71,7 +71,7 @@ func (f *trial) begin(o setup, l workload) {
 }
 
 // use lets people place on a cluster that runs, and returns when everybody has.
-func (f *trial) use(c *nodesOfBoard, l workload) {
+func (f *trial) use(c *testCluster, l workload) {
 	f.t.Helper()
 	f.c = c
 	f.stormOn(c.list, l)
@@ -84,7 +84,7 @@ func (f *trial) stormOn(nodes []*node, l workload) {
 	f.mu.Lock()
 	f.s = s
 	f.mu.Unlock()
-	s.everyone()
+	s.awaitEveryone()
 }
 
 // fault records the start of a fault. Calling end records its end.
@@ -109,20 +109,20 @@ func (f *trial) note(format string, a ...any) {
 	f.t.Log(f.notes[len(f.notes)-1])
 }
 
-// judge ends the trial. Every user must place again (I9), and every running node must agree with the answers that users got.
-func (f *trial) judge() {
+// finish ends the trial. Every user must place again (I9), and every running node must agree with the answers that users got.
+func (f *trial) finish() {
 	f.t.Helper()
-	if f.calm != nil {
-		f.calm()
+	if f.stopResizing != nil {
+		f.stopResizing()
 	}
-	f.s.everyone()
-	f.linear(f.c.judge(f.s))
-	f.judged = true
+	f.s.awaitEveryone()
+	f.linear(f.c.finish(f.s))
+	f.checked = true
 }
 
 // checkAborted checks the journals of a trial that gave up, for example because a user was stuck. They often show the cause.
 func (f *trial) checkAborted() {
-	if f.judged || f.s == nil {
+	if f.checked || f.s == nil {
 		return
 	}
 	f.s.loop()
@@ -132,8 +132,8 @@ func (f *trial) checkAborted() {
 		n.kill()
 	}
 	j := f.c.journals()
-	j.told(f.t, f.s.ledger)
-	j.throttle(f.t, f.s.ledger)
+	j.checkAnswers(f.t, f.s.ledger)
+	j.checkCooldowns(f.t, f.s.ledger)
 }
 
 // linear checks the histories of the trial.
@@ -182,8 +182,8 @@ func TestFaults(t *testing.T) {
 			defer f.progress()()
 			defer f.checkAborted()
 			s.run(f)
-			if !f.judged {
-				t.Error("the scenario ends without a judgement")
+			if !f.checked {
+				t.Error("the scenario did not call finish")
 			}
 		})
 	}

@@ -74,7 +74,7 @@ func (b *badBoard) connections() {
 			open = append(open, r)
 			if response.StatusCode == http.StatusTooManyRequests {
 				if response.Header.Get("Retry-After") == "" {
-					t.Error("nobody says when to try again")
+					t.Error("the response has no Retry-After")
 				}
 				return
 			}

@@ -25,16 +25,16 @@ const (
 func TestFullDisk(t *testing.T) {
 	disk, ok := smalldisk.Mount(t, smallDiskBytes)
 	if !ok {
-		t.Skip("no right to mount a small disk: TestShortagesHeal of store/pebble has a simulated one")
+		t.Skip("no permission to mount a small disk: TestShortagesHeal of store/pebble has a simulated one")
 	}
 	t.Parallel()
 	n := newNode(t, "--width", "300", "--height", "250", "--cooldown", "50ms")
 	n.dir = filepath.Join(disk, "data")
 	n.start()
-	load := stormy()
+	load := singleNodeLoad()
 	load.attack = 0 // transient refusals would hide those of this test
 	s := startStorm(t, n, load)
-	s.everyone()
+	s.awaitEveryone()
 	filler := filepath.Join(disk, "filler")
 	giveBack := func() {
 		if err := os.Remove(filler); err != nil {
@@ -46,7 +46,7 @@ func TestFullDisk(t *testing.T) {
 		s.storeRefuses()
 		n.awaitNotReady("store: ")
 		giveBack()
-		s.everyone()
+		s.awaitEveryone()
 		n.awaitReady()
 	}
 	takeSpace(t, filler, 0)
@@ -59,8 +59,8 @@ func TestFullDisk(t *testing.T) {
 	}
 	giveBack()
 	n.start()
-	s.everyone()
-	s.judge()
+	s.awaitEveryone()
+	s.finish()
 }
 
 // takeSpace makes a file that leaves so many bytes, 0 for none at all.
@@ -121,7 +121,7 @@ func (s *storm) storeRefuses() {
 // awaitNotReady waits until readyz says why placements are refused.
 func (n *node) awaitNotReady(words string) {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "readyz to speak of "+words, func() bool {
+	eventually(n.t, moreWithin, "readyz to mention "+words, func() bool {
 		request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, n.url+"/readyz", nil)
 		if err != nil {
 			n.t.Fatal(err)

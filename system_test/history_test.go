@@ -50,7 +50,7 @@ func (s *storm) reader(loop context.Context, api *client.API, random *rand.Rand)
 			s.readBoard(loop, api)
 		}
 		for range readsOfRound {
-			s.readTile(loop, api, s.meeting(random))
+			s.readTile(loop, api, s.contestedTile(random))
 		}
 		pause(loop, readPause)
 	}
@@ -76,7 +76,7 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 	}
 	chunks := chunksOf(s.t, body)
 	var reads []tileRead
-	for at := range s.meetings() {
+	for at := range s.contestedTiles() {
 		r := tileRead{at: at, whole: true, called: called, returned: returned}
 		if c := chunks[at.Chunk()]; c != nil {
 			r.sequence, r.colour = c.Sequence, c.Tiles[at.Tile()]
@@ -86,13 +86,13 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 	s.ledger.read(nil, reads...)
 }
 
-// meetings yields the contested tiles.
-func (s *storm) meetings() func(yield func(board.Point) bool) {
+// contestedTiles yields the contested tiles.
+func (s *storm) contestedTiles() func(yield func(board.Point) bool) {
 	return func(yield func(board.Point) bool) {
 		a := s.load.area
 		for y := a.Y; y < a.Y+a.Height; y++ {
 			for x := a.X; x < a.X+a.Width; x++ {
-				if x%board.BlockSize < s.load.meet && y%board.BlockSize < s.load.meet && !yield(board.Point{X: x, Y: y}) {
+				if x%board.BlockSize < s.load.contested && y%board.BlockSize < s.load.contested && !yield(board.Point{X: x, Y: y}) {
 					return
 				}
 			}
@@ -176,7 +176,7 @@ func (h *histories) addUsers(l *recorder, j *journals) {
 	}
 	for _, c := range l.claims {
 		at := h.ns(c.at)
-		h.users[c.user] = append(h.users[c.user], porcupine.Operation{Input: turnTold(c.nextTurn), Call: at, Return: at})
+		h.users[c.user] = append(h.users[c.user], porcupine.Operation{Input: turnNamed(c.nextTurn), Call: at, Return: at})
 	}
 	for user := range h.users {
 		last := porcupine.Operation{Input: turnsAtEnd(count[user]), Call: h.end + 1, Return: h.end + 1}
@@ -229,7 +229,7 @@ func (h *histories) tile(writes []tileWrite, reads []tileRead, onBoard int, faul
 		if exact {
 			after++
 		} else if !r.whole && r.sequence > 0 {
-			seen.ofNobody = true
+			seen.unknownWrite = true
 		}
 		saw[after] = append(saw[after], seen)
 	}

@@ -36,8 +36,8 @@ func historyLines(rows int) []string {
 	return lines
 }
 
-// TestKilledImportGoesOn kills an import several times. Rerunning the command must complete it with every row.
-func TestKilledImportGoesOn(t *testing.T) {
+// TestKilledImportResumes kills an import several times. Rerunning the command must complete it with every row.
+func TestKilledImportResumes(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
 	lines := historyLines(importedRows)
@@ -52,7 +52,7 @@ func TestKilledImportGoesOn(t *testing.T) {
 		}
 	}
 	if killed == 0 {
-		t.Error("no import was killed: the test says nothing")
+		t.Error("no import was killed: the test proves nothing")
 	}
 	n.launch()
 	if code := n.awaitEnd(stopWithin); code != 1 || !strings.Contains(n.stderr.String(), "has not ended") {
@@ -69,7 +69,7 @@ func TestKilledImportGoesOn(t *testing.T) {
 	slices.Sort(back)
 	slices.Sort(lines)
 	if got := back[1 : len(back)-1]; !slices.Equal(got, lines) { // without the header and what follows the last line end
-		t.Errorf("%d rows came back of %d, or others", len(got), len(lines))
+		t.Errorf("the %d exported rows differ from the %d imported ones", len(got), len(lines))
 	}
 	n.stop()
 }
@@ -137,7 +137,7 @@ func TestExportInAStorm(t *testing.T) {
 	s := startStorm(t, n, workload{users: 20, mirrors: 2, area: board.Rect{Width: 200, Height: 200}, colours: 16})
 	before := 0
 	for i := range exportsInAStorm {
-		s.more(100)
+		s.awaitAccepted(100)
 		path := filepath.Join(t.TempDir(), "export.csv.gz")
 		n.tool("export", "-o", path, "--admin", n.adminURL, "--data-dir", n.dir)
 		out := n.tool("import", "--quiet", "--data-dir", filepath.Join(t.TempDir(), "imported"), "--width", "200", "--height", "200", path)
@@ -147,5 +147,5 @@ func TestExportInAStorm(t *testing.T) {
 		}
 		before = placements
 	}
-	s.judge()
+	s.finish()
 }

@@ -26,13 +26,13 @@ import (
 
 // Limits of the final checks.
 const (
-	equalWithin   = 30 * time.Second // from the last answer until all boards are equal
-	detailsLooked = 25               // tiles whose details are asked for
+	equalWithin    = 30 * time.Second // from the last answer until all boards are equal
+	detailsChecked = 25               // tiles whose details are asked for
 )
 
-// judge ends a scenario. It stops the storm, waits for all boards to converge, runs verify and stops the node. Then it compares the
+// finish ends a scenario. It stops the storm, waits for all boards to converge, runs verify and stops the node. Then it compares the
 // journals with the answers that users got.
-func (s *storm) judge() {
+func (s *storm) finish() {
 	s.t.Helper()
 	s.stop()
 	s.settle()
@@ -42,14 +42,14 @@ func (s *storm) judge() {
 	s.closeSessions()
 	s.node.stop()
 	j := readJournals(s.t, s.node.dir)
-	j.judge(s.t, s.ledger, body)
+	j.check(s.t, s.ledger, body)
 	if int(report.Placements) != len(j.placements) {
 		s.t.Errorf("ctl verify counts %d placements, the journals hold %d", report.Placements, len(j.placements))
 	}
 	s.t.Logf("%d placements on the board, answers %v", len(j.placements), s.ledger.answers)
 }
 
-// verify is placed ctl verify on a node, which has to find nothing.
+// verify runs placed ctl verify on a node, and records the violations.
 func (s *storm) verify(n *node) board.VerifyReport {
 	s.t.Helper()
 	report := n.verify()
@@ -64,7 +64,7 @@ func (s *storm) closeSessions() {
 	s.t.Helper()
 	for _, session := range s.sessions() {
 		if stats := session.Stats(); stats.Undecodable > 0 || stats.Divergences > 0 {
-			s.violated("I5", "a session of %q met %d undecodable messages and %d divergences", session.User(), stats.Undecodable, stats.Divergences)
+			s.violated("I5", "a session of %q had %d undecodable messages and %d divergences", session.User(), stats.Undecodable, stats.Divergences)
 		}
 		_ = session.Close()
 	}
@@ -95,10 +95,10 @@ func (s *storm) settle() {
 			return s.ledger.placement(attempt{u.name, nonce}).Refused()
 		})
 	}
-	eventually(s.t, moreWithin, "every placement to be placed", func() bool { return s.node.status().OpenCharges == 0 })
+	eventually(s.t, moreWithin, "the outboxes to be empty", func() bool { return s.node.status().OpenCharges == 0 })
 }
 
-// converged waits until the board as it is fetched shows so many placements and every mirror equals it, and returns it.
+// converged waits until the fetched board has that many placements and every mirror equals it. It returns that board.
 func (s *storm) converged(placements uint64) *wire.BoardBody {
 	s.t.Helper()
 	var body *wire.BoardBody
@@ -152,7 +152,7 @@ func (s *storm) details() {
 	s.t.Helper()
 	looked := 0
 	for at, key := range s.ledger.newest() {
-		if looked++; looked > detailsLooked {
+		if looked++; looked > detailsChecked {
 			return
 		}
 		want := s.ledger.placement(key)
@@ -208,7 +208,7 @@ func journalsOf(t testing.TB, st store.Store) *journals {
 				err = take(entry.Value)
 			}
 			if version++; err != nil || entry.Version != version {
-				t.Fatalf("journal of %v: commit %d at place %d: %v", p, entry.Version, version, err)
+				t.Fatalf("journal of %v: commit %d at position %d: %v", p, entry.Version, version, err)
 			}
 		}
 	}
@@ -232,11 +232,11 @@ func journalsOf(t testing.TB, st store.Store) *journals {
 	return j
 }
 
-// judge compares the journals with what the users were told (I2, I3), with themselves (I1, I4), and with the board (I5).
-func (j *journals) judge(t testing.TB, l *recorder, body *wire.BoardBody) {
+// check compares the journals with what the users were told (I2, I3), with themselves (I1, I4), and with the board (I5).
+func (j *journals) check(t testing.TB, l *recorder, body *wire.BoardBody) {
 	t.Helper()
-	j.told(t, l)
-	j.throttle(t, l)
+	j.checkAnswers(t, l)
+	j.checkCooldowns(t, l)
 	shown := chunksOf(t, body)
 	j.replay(t, l, shown)
 	l.Cooldown = time.Duration(leastCooldown(j.settings, 0, 1<<62)) * time.Millisecond
@@ -247,8 +247,8 @@ func (j *journals) judge(t testing.TB, l *recorder, body *wire.BoardBody) {
 	}
 }
 
-// told compares every placement with the answers that it got.
-func (j *journals) told(t testing.TB, l *recorder) {
+// checkAnswers compares every placement with the answers that it got.
+func (j *journals) checkAnswers(t testing.TB, l *recorder) {
 	found := map[attempt]bool{}
 	for i := range j.placements {
 		p := &j.placements[i]
@@ -259,7 +259,7 @@ func (j *journals) told(t testing.TB, l *recorder) {
 		sent, ok := l.Account(p.User).Placement(p.Nonce)
 		switch {
 		case !ok:
-			l.violated(t, "I3", "user %s: nobody asked for the placement %+v", p.User, *p)
+			l.violated(t, "I3", "user %s: the journal has a placement that was never sent: %+v", p.User, *p)
 		case found[key]:
 			l.violated(t, "I3", "user %s: turn %d nonce %x is on the board twice", p.User, p.Turn, p.Nonce)
 		case p.Point() != sent.At || p.Colour != sent.Colour || sent.Turn != 0 && p.Turn != sent.Turn || sent.Accepted() && p.Sequence != sent.Sequence:
@@ -278,8 +278,8 @@ func (j *journals) told(t testing.TB, l *recorder) {
 	}
 }
 
-// throttle checks that each user's turns have no gaps, and are at least the smallest applicable cooldown apart.
-func (j *journals) throttle(t testing.TB, l *recorder) {
+// checkCooldowns checks that each user's turns have no gaps, and are at least the smallest applicable cooldown apart.
+func (j *journals) checkCooldowns(t testing.TB, l *recorder) {
 	byUser := map[board.UserID][]*board.Placement{}
 	for i := range j.placements {
 		if p := &j.placements[i]; p.Kind == board.KindUser {
@@ -290,7 +290,7 @@ func (j *journals) throttle(t testing.TB, l *recorder) {
 		slices.SortFunc(turns, func(a, b *board.Placement) int { return cmp.Compare(a.Turn, b.Turn) })
 		for i, p := range turns {
 			if p.Turn != uint64(i+1) {
-				l.violated(t, "I1", "user %s: turn %d where %d is due", user, p.Turn, i+1)
+				l.violated(t, "I1", "user %s: turn %d, want %d", user, p.Turn, i+1)
 				break
 			}
 			if i == 0 {

@@ -12,8 +12,8 @@ import (
 // kills is how often a node is killed in one storm.
 const kills = 4
 
-// stormy is the usual load.
-func stormy() workload {
+// singleNodeLoad is the usual load.
+func singleNodeLoad() workload {
 	return workload{users: 32, mirrors: 5, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.15}
 }
 
@@ -21,16 +21,16 @@ func stormy() workload {
 func TestKillInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
-	s := startStorm(t, n, stormy())
+	s := startStorm(t, n, singleNodeLoad())
 	random := rand.New(rand.NewPCG(seed, 1))
-	s.everyone()
+	s.awaitEveryone()
 	for range kills {
-		s.more(1 + random.IntN(300))
+		s.awaitAccepted(1 + random.IntN(300))
 		n.kill()
 		n.start()
-		s.everyone()
-		s.back()
+		s.awaitEveryone()
+		s.awaitReconnected()
 	}
-	s.keptBoards()
-	s.judge()
+	s.checkNoRefetch()
+	s.finish()
 }

@@ -13,28 +13,30 @@ import (
 	"github.com/placed-board/placed/internal/load/ledger"
 )
 
-// made is a history made by hand: what clients saw, and what the journals hold. Times are seconds since its begin.
-type made struct {
+// fakeHistory is input for the checker: what clients saw, and what the journals hold. Times are seconds since its start.
+type fakeHistory struct {
 	l      *recorder
 	j      *journals
 	faults []span
 	nonce  uint64
 }
 
-const madeCooldown = 10 // s
+const fakeCooldown = 10 // s
 
-func newMade() *made {
+func newFakeHistory() *fakeHistory {
 	settings := board.SettingsRecord{}
-	settings.Version, settings.CooldownMs = 1, madeCooldown*1000
-	m := &made{l: newRecorder(), j: &journals{settings: []board.SettingsRecord{settings}}}
+	settings.Version, settings.CooldownMs = 1, fakeCooldown*1000
+	m := &fakeHistory{l: newRecorder(), j: &journals{settings: []board.SettingsRecord{settings}}}
 	m.l.began = time.Now().Add(-2 * time.Hour)
 	return m
 }
 
-func (m *made) at(s float64) time.Time { return m.l.began.Add(time.Duration(s * float64(time.Second))) }
+func (m *fakeHistory) at(s float64) time.Time {
+	return m.l.began.Add(time.Duration(s * float64(time.Second)))
+}
 
 // took adds a placement with its send and acceptance times. If heard is 0, it was never answered.
-func (m *made) took(user string, turn, sequence uint64, at board.Point, sent, heard float64, onBoard bool) {
+func (m *fakeHistory) took(user string, turn, sequence uint64, at board.Point, sent, heard float64, onBoard bool) {
 	m.nonce++
 	colour := board.Colour(1 + m.nonce%15)
 	p := ledger.Placement{Turn: turn, Nonce: m.nonce, At: at, Colour: colour, Sent: m.at(sent).Sub(m.l.began)}
@@ -51,7 +53,7 @@ func (m *made) took(user string, turn, sequence uint64, at board.Point, sent, he
 }
 
 // saw adds a read that shows a tile after the given number of placements.
-func (m *made) saw(at board.Point, placements int, called, returned float64) {
+func (m *fakeHistory) saw(at board.Point, placements int, called, returned float64) {
 	r := tileRead{at: at, called: m.at(called), returned: m.at(returned)}
 	for i := range m.j.placements {
 		if p := &m.j.placements[i]; p.Point() == at && placements > 0 {
@@ -62,15 +64,15 @@ func (m *made) saw(at board.Point, placements int, called, returned float64) {
 	m.l.reads = append(m.l.reads, r)
 }
 
-// TestHistoriesAreJudged runs the checker on valid and invalid histories.
-func TestHistoriesAreJudged(t *testing.T) {
+// TestLinearizabilityChecker runs the checker on valid and invalid histories.
+func TestLinearizabilityChecker(t *testing.T) {
 	t.Parallel()
 	here := board.Point{X: 3, Y: 4}
 	for name, c := range map[string]struct {
-		make func(m *made)
+		make func(m *fakeHistory)
 		want string // of the reason; "" for none
 	}{
-		"in order": {func(m *made) {
+		"in order": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("b", 1, 2, here, 102, 103, true)
 			m.took("a", 2, 3, here, 110, 112, true)
@@ -78,81 +80,81 @@ func TestHistoriesAreJudged(t *testing.T) {
 			m.saw(here, 3, 113, 114)
 			m.l.claims = append(m.l.claims, claim{"a", 3, m.at(112)})
 		}, ""},
-		"unknown, and on the board later than the next": {func(m *made) {
+		"unknown, and on the board later than the next": {func(m *fakeHistory) {
 			m.took("a", 1, 2, here, 100, 0, true)
 			m.took("b", 1, 1, here, 101, 102, true)
 			m.took("c", 1, 3, here, 150, 0, false)
 			m.saw(here, 1, 120, 121)
 			m.saw(here, 2, 130, 131)
 		}, ""},
-		"old, while a fault lasts": {func(m *made) {
+		"old, while a fault lasts": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.saw(here, 0, 150, 151)
 			m.faults = []span{{m.at(100), m.at(145)}}
 		}, ""},
-		"lost acknowledgement": {func(m *made) {
+		"lost acknowledgement": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("a", 2, 2, here, 120, 121, false)
 		}, "user a"},
-		"lost acknowledgement of a tile": {func(m *made) {
+		"lost acknowledgement of a tile": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, false)
 			m.saw(here, 0, 100, 100.5)
 		}, "tile (3,4)"},
-		"double turn": {func(m *made) {
+		"double turn": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("a", 1, 2, here, 100, 101, true)
 		}, "user a"},
-		"turn left out": {func(m *made) {
+		"turn left out": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("a", 3, 2, here, 120, 121, true)
 		}, "user a"},
-		"too early": {func(m *made) {
+		"too early": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("a", 2, 2, here, 101, 109, true)
 		}, "user a"},
-		"too early by three turns": {func(m *made) {
+		"too early by three turns": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("a", 2, 2, here, 101, 111, true)
 			m.took("a", 3, 3, here, 111, 119, true)
 		}, "user a"},
-		"turns out of order": {func(m *made) {
+		"turns out of order": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 200, 201, true)
 			m.took("a", 2, 2, here, 100, 101, true)
 		}, "user a"},
-		"told of a turn before the one before": {func(m *made) {
+		"told of a turn before the one before": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.l.claims = append(m.l.claims, claim{"a", 2, m.at(99)})
 		}, "user a"},
-		"stale read": {func(m *made) {
+		"stale read": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.took("b", 1, 2, here, 102, 103, true)
 			m.saw(here, 1, 150, 151)
 		}, "tile (3,4)"},
-		"read of what nobody had sent": {func(m *made) {
+		"read of what nobody had sent": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.saw(here, 1, 98, 99)
 		}, "tile (3,4)"},
-		"read of what is not on the board": {func(m *made) {
+		"read of what is not on the board": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.l.reads = append(m.l.reads, tileRead{at: here, sequence: 7, colour: 1, called: m.at(102), returned: m.at(103)})
 		}, "tile (3,4)"},
-		"another colour": {func(m *made) {
+		"another colour": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.saw(here, 1, 102, 103)
 			m.l.reads[0].colour++
 		}, "tile (3,4)"},
-		"sequences against the times": {func(m *made) {
+		"sequences against the times": {func(m *fakeHistory) {
 			m.took("a", 1, 2, here, 100, 101, true)
 			m.took("b", 1, 1, here, 102, 103, true)
 			m.saw(here, 1, 104, 105)
 		}, "tile (3,4)"},
-		"board older than it says": {func(m *made) {
+		"board older than it says": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.l.reads = append(m.l.reads, tileRead{at: here, whole: true, sequence: 1, called: m.at(102), returned: m.at(103)})
 		}, "tile (3,4)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := newMade()
+			m := newFakeHistory()
 			c.make(m)
 			wrong, _ := historiesOf(m.l, m.j, m.faults).check(linearWithin)
 			var why []string
@@ -166,29 +168,29 @@ func TestHistoriesAreJudged(t *testing.T) {
 	}
 }
 
-// TestLargeHistoriesAreJudged checks tens of thousands of operations, many open at once, and finds the one that is wrong.
-func TestLargeHistoriesAreJudged(t *testing.T) {
+// TestLinearizabilityOfLargeHistories checks tens of thousands of operations, many open at once, and finds the one that is wrong.
+func TestLinearizabilityOfLargeHistories(t *testing.T) {
 	t.Parallel()
 	for _, wrong := range []bool{false, true} {
-		m := newMade()
+		m := newFakeHistory()
 		random := rand.New(rand.NewPCG(1, 2))
 		sequences := map[board.ChunkID]uint64{}
 		for turn := range 400 {
 			for user := range 50 {
 				at := board.Point{X: random.IntN(10), Y: random.IntN(10)}
 				sequences[at.Chunk()]++
-				heard := float64(turn*madeCooldown) + 9
+				heard := float64(turn*fakeCooldown) + 9
 				if random.IntN(20) == 0 {
 					heard = 0
 				}
-				sent := float64(turn*madeCooldown) + float64(user)/10
+				sent := float64(turn*fakeCooldown) + float64(user)/10
 				if wrong && turn == 200 && user == 7 {
-					sent = 399 * madeCooldown
+					sent = 399 * fakeCooldown
 				}
 				m.took(fmt.Sprint("user ", user), uint64(turn+1), sequences[at.Chunk()], at, sent, heard, true)
 				r := &m.j.placements[len(m.j.placements)-1]
 				m.l.reads = append(m.l.reads, tileRead{
-					at: at, sequence: r.Sequence, colour: r.Colour, called: m.at(float64(turn * madeCooldown)), returned: m.at(float64(turn*madeCooldown) + 9.5),
+					at: at, sequence: r.Sequence, colour: r.Colour, called: m.at(float64(turn * fakeCooldown)), returned: m.at(float64(turn*fakeCooldown) + 9.5),
 				})
 			}
 		}
@@ -202,7 +204,7 @@ func TestLargeHistoriesAreJudged(t *testing.T) {
 // TestUncheckedHistoriesAreWrong: what could not be checked in time does not pass.
 func TestUncheckedHistoriesAreWrong(t *testing.T) {
 	t.Parallel()
-	m := newMade()
+	m := newFakeHistory()
 	here := board.Point{}
 	m.took("a", 1, 1, here, 100, 101, true)
 	m.saw(here, 1, 102, 103)

@@ -24,8 +24,8 @@ type turnTaken struct {
 	call, ret int64  // ns
 }
 
-// turnTold is an answer that named the user's next turn.
-type turnTold uint64
+// turnNamed is an answer that named the user's next turn.
+type turnNamed uint64
 
 // turnsAtEnd is how many turns the journals show.
 type turnsAtEnd uint64
@@ -48,7 +48,7 @@ var userModel = porcupine.Model{
 				earliest = max(earliest, s.at+o.wait)
 			}
 			return o.turn == s.next && o.ret >= earliest, userState{next: s.next + 1, at: earliest}
-		case turnTold:
+		case turnNamed:
 			return s.next >= uint64(o), s
 		case turnsAtEnd:
 			return s.next == uint64(o)+1, s
@@ -68,7 +68,7 @@ type tileWrite struct {
 // tileSeen is a read that showed the tile after so many writes; rank is its position among the reads that saw the same write.
 type tileSeen struct {
 	colour       board.Colour
-	ofNobody     bool // it names a placement that is not on the board
+	unknownWrite bool // it names a placement that is not on the board
 	writes, rank int
 	call, ret    int64 // ns
 }
@@ -94,7 +94,7 @@ var tileModel = porcupine.Model{
 			ok := o.writes == s.writes && o.reads == s.reads && o.sequence > s.sequence
 			return ok, tileState{writes: s.writes + 1, sequence: o.sequence, colour: o.colour}
 		case tileSeen:
-			ok := !o.ofNobody && o.writes == s.writes && o.rank == s.reads && o.colour == s.colour
+			ok := !o.unknownWrite && o.writes == s.writes && o.rank == s.reads && o.colour == s.colour
 			s.reads++
 			return ok, s
 		case tileAtEnd:
@@ -151,8 +151,8 @@ func linear(model porcupine.Model, ops []porcupine.Operation, within time.Durati
 	left := slices.DeleteFunc(slices.Clone(ops), func(o porcupine.Operation) bool { return slices.Contains(inOrder, o) })
 	slices.SortFunc(left, func(a, b porcupine.Operation) int { return cmp.Compare(a.Return, b.Return) })
 	if len(left) == 0 || len(inOrder) == 0 {
-		return "nothing can be the first operation"
+		return "no operation can be linearized first"
 	}
-	return fmt.Sprintf("%d of %d operations have an order, the last of them %T%+v; after that comes no %T%+v", longest, len(ops),
+	return fmt.Sprintf("%d of %d operations are linearizable, ending with %T%+v; %T%+v cannot follow", longest, len(ops),
 		inOrder[longest-1].Input, inOrder[longest-1].Input, left[0].Input, left[0].Input)
 }

@@ -58,9 +58,9 @@ func TestListenersHearEverything(t *testing.T) {
 	}
 	placing.Wait()
 	for name, heard := range map[string]*atomic.Int64{"whole board": all, "all chunks": some} {
-		eventually(t, moreWithin, name+": every placement to be heard of", func() bool { return heard.Load() >= users*each })
+		eventually(t, moreWithin, name+": every placement to arrive", func() bool { return heard.Load() >= users*each })
 		if got := heard.Load(); got != users*each {
-			t.Errorf("%s: heard of %d placements, there were %d", name, got, users*each)
+			t.Errorf("%s: received %d placements, want %d", name, got, users*each)
 		}
 	}
 	t.Logf("connections: %d and %d", whole.Stats().Connects, part.Stats().Connects)

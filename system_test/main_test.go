@@ -4,7 +4,7 @@
 // network between them, and stops the store. Then it checks every promise of ARCHITECTURE.md.
 //
 // The fault campaign (TestFaults) has a function for each scenario, in faults_*_test.go. A scenario calls begin, injects faults between fault and
-// the function that this returns, and ends with judge: everybody places again, all boards are equal to a replay of the journals, `placed ctl verify`
+// the function that this returns, and ends with finish: everybody places again, all boards are equal to a replay of the journals, `placed ctl verify`
 // finds nothing, and porcupine finds what users saw linearizable. Short scenarios run in `make test`, all of them in `make system-test`, which
 // writes a report to results/system-test.md.
 //

@@ -17,14 +17,14 @@ import (
 func TestModerationInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "50ms")
-	s := startStorm(t, n, stormy())
-	s.everyone()
-	s.more(300)
+	s := startStorm(t, n, singleNodeLoad())
+	s.awaitEveryone()
+	s.awaitAccepted(300)
 	from, to := s.ban(s.users[3])
 	cleared := s.protectAndClear(board.Rect{Width: 20, Height: 20})
 	cleared += s.killWhileClearing(board.Rect{X: 20, Y: 0, Width: 280, Height: 250})
-	s.everyone()
-	s.judge()
+	s.awaitEveryone()
+	s.finish()
 	byKind := map[board.Kind]int{}
 	for _, p := range readJournals(t, n.dir).placements {
 		byKind[p.Kind]++
@@ -33,18 +33,18 @@ func TestModerationInAStorm(t *testing.T) {
 		}
 	}
 	if byKind[board.KindClear] != cleared || cleared == 0 {
-		t.Errorf("the jobs have placed %d tiles, in the journals are %v", cleared, byKind)
+		t.Errorf("the jobs have placed %d tiles, the journals have %v", cleared, byKind)
 	}
 }
 
-// ban bans a user, sees what that does, and lifts the ban. It returns between which times the user was banned for sure.
+// ban bans a user, checks the effect, and lifts the ban. It returns an interval in which the user was certainly banned.
 func (s *storm) ban(u *user) (fromMs, toMs int64) {
 	s.t.Helper()
 	s.node.ctl(nil, "ban", string(u.name), "--why", "system test")
 	fromMs = time.Now().UnixMilli()
 	was := s.ledger.answered("banned")
 	eventually(s.t, moreWithin, "the banned user to be refused", func() bool { return s.ledger.answered("banned") >= was+2 })
-	s.more(100)
+	s.awaitAccepted(100)
 	if me, err := u.first.HTTP().Me(s.t.Context()); err != nil || me.BannedUntilMs != board.BannedForever {
 		s.t.Errorf("a banned user is told %+v, %v", me, err)
 	}
@@ -55,27 +55,27 @@ func (s *storm) ban(u *user) (fromMs, toMs int64) {
 	return fromMs, toMs
 }
 
-// protectAndClear protects the corner where everybody meets, clears it, checks that it stays clear, and gives it back. It
+// protectAndClear protects the contested corner, clears it, checks that it stays clear, and unprotects it. It
 // returns how many tiles were cleared.
 func (s *storm) protectAndClear(area board.Rect) int {
 	s.t.Helper()
 	s.node.set("--protect", rectText(area))
-	eventually(s.t, moreWithin, "the protection to be in force", func() bool { return s.node.status().InForce })
+	eventually(s.t, moreWithin, "the protection to be active", func() bool { return s.node.status().InForce })
 	was := s.ledger.answered("protected")
 	var job board.Job
 	s.node.ctl(&job, "clear", rectText(area), "--wait", "--why", "system test")
 	if !job.Done || job.Placed == 0 || job.Placed != job.Charged || job.Rect != area {
 		s.t.Errorf("clearing %v: %+v", area, job)
 	}
-	s.more(100)
+	s.awaitAccepted(100)
 	eventually(s.t, moreWithin, "somebody to be refused", func() bool { return s.ledger.answered("protected") > was })
 	s.isClear(area)
 	s.node.set("--no-protect")
-	s.everyone()
+	s.awaitEveryone()
 	return job.Placed
 }
 
-// isClear sees on the board and in the details that nothing is left of users in an area.
+// isClear checks that the board and the tile details show an area as cleared.
 func (s *storm) isClear(area board.Rect) {
 	s.t.Helper()
 	if why := awaitThat(moreWithin, func() string { return s.painted(area) }); why != "" {

@@ -32,20 +32,20 @@ func ownersChange(f *trial) {
 	for range 2 {
 		over := f.fault("SIGSTOP of a node until the others have its share")
 		third.signal(syscall.SIGSTOP)
-		f.c.sees(first, clusterNodes-1)
-		f.s.all(f.c.usersOf(f.s, third))
+		f.c.awaitMembers(first, clusterNodes-1)
+		f.s.awaitUsers(f.c.usersOf(f.s, third))
 		third.signal(syscall.SIGCONT)
-		f.c.sees(third, clusterNodes)
+		f.c.awaitMembers(third, clusterNodes)
 		over()
-		f.s.everyone()
+		f.s.awaitEveryone()
 	}
 	over := f.fault("kill -9 of a node")
 	third.kill()
-	f.s.all(f.c.usersOf(f.s, third))
+	f.s.awaitUsers(f.c.usersOf(f.s, third))
 	third.start()
 	over()
-	f.c.sees(first, clusterNodes)
-	f.judge()
+	f.c.awaitMembers(first, clusterNodes)
+	f.finish()
 }
 
 // unknownNodes runs two nodes that share a store but no cluster, so each believes that it owns everything. Then one restarts as a
@@ -57,13 +57,13 @@ func unknownNodes(f *trial) {
 	l := usual()
 	l.attack = 0.3
 	f.use(c, l)
-	f.s.more(placementsOfUnknownNodes)
+	f.s.awaitAccepted(placementsOfUnknownNodes)
 	second.stop()
 	second.flags[slices.Index(second.flags, "--join")+1] = c.gossip[0]
 	second.start()
-	c.sees(first, 2)
+	c.awaitMembers(first, 2)
 	over()
-	f.judge()
+	f.finish()
 }
 
 // placementsOfUnknownNodes is the length of that conflict, in placements.
@@ -105,7 +105,7 @@ func TestMutants(t *testing.T) {
 			found, passed, output := tryMutant(t, host, m.name, m.scenario)
 			caught := slices.ContainsFunc(found, func(i string) bool { return slices.Contains(m.violated, i) })
 			if passed || !caught {
-				t.Errorf("survived: passed is %v, violated are %v, one of %v should be:\n%s", passed, found, m.violated, tail(output, 4000))
+				t.Errorf("the mutant survived: passed is %v, violated %v, want one of %v:\n%s", passed, found, m.violated, tail(output, 4000))
 			}
 			t.Logf("scenario %q found violated: %s", m.scenario, strings.Join(found, ", "))
 		})

@@ -21,9 +21,9 @@ import (
 
 // Bounds of a network of namespaces.
 const (
-	networksMax  = 256              // on one machine at a time: each has 198.18.N.0/24, of the range that is kept for tests
-	hostFirst    = 11               // last byte of the address of the first node
-	commandUntil = 20 * time.Second // of one call of ip or iptables
+	networksMax   = 256              // on one machine at a time: each has 198.18.N.0/24, of the range that is kept for tests
+	hostFirst     = 11               // last byte of the address of the first node
+	commandWithin = 20 * time.Second // of one call of ip or iptables
 )
 
 // Capabilities of the kernel, by their bits.
@@ -49,10 +49,10 @@ type network struct {
 func newNetwork(t testing.TB, nodes int) *network {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("no network of namespaces: they are a thing of Linux")
+		t.Skip("network namespaces need Linux")
 	}
 	if lacks := missingCapabilities(t); lacks != "" {
-		t.Skipf("no network of namespaces: this process lacks %s; run it as root", lacks)
+		t.Skipf("network namespaces need %s: run the test as root", lacks)
 	}
 	for _, program := range []string{"ip", "iptables-restore"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -155,7 +155,7 @@ func (w *network) cut(drops ...drop) {
 }
 
 // The names of networks, of their namespaces and of the devices in this one.
-var networkThings = regexp.MustCompile(`\bplnet(\d+)(hub|n\d+)?\b`)
+var networkNames = regexp.MustCompile(`\bplnet(\d+)(hub|n\d+)?\b`)
 
 func networkName(number int) string { return "plnet" + strconv.Itoa(number) }
 
@@ -164,12 +164,12 @@ func claimNetwork(number int) (net.Listener, error) {
 	return net.Listen("unix", "@placed-test-network-"+strconv.Itoa(number))
 }
 
-// clearNetworks takes away what killed tests have left behind.
+// clearNetworks removes what killed tests have left behind.
 func clearNetworks(t testing.TB) {
 	t.Helper()
 	left := map[int]bool{}
 	for _, list := range []string{command(t, "", "ip", "netns", "list"), command(t, "", "ip", "-o", "link", "show")} {
-		for _, found := range networkThings.FindAllStringSubmatch(list, -1) {
+		for _, found := range networkNames.FindAllStringSubmatch(list, -1) {
 			if number, err := strconv.Atoi(found[1]); err == nil {
 				left[number] = true
 			}
@@ -186,7 +186,7 @@ func clearNetworks(t testing.TB) {
 // removeNetwork deletes whatever remains of a network.
 func removeNetwork(t testing.TB, number int) {
 	t.Helper()
-	for _, found := range networkThings.FindAllStringSubmatch(command(t, "", "ip", "netns", "list"), -1) {
+	for _, found := range networkNames.FindAllStringSubmatch(command(t, "", "ip", "netns", "list"), -1) {
 		if found[1] == strconv.Itoa(number) {
 			command(t, "", "ip", "netns", "delete", found[0]) // its devices go with it, and their other ends
 		}
@@ -216,7 +216,7 @@ func command(t testing.TB, stdin, name string, args ...string) string {
 }
 
 func tryCommand(stdin, name string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), commandUntil)
+	ctx, cancel := context.WithTimeout(context.Background(), commandWithin)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Stdin = strings.NewReader(stdin)
@@ -259,26 +259,26 @@ func heldCapabilities(status string) (uint64, error) {
 	return 0, errors.New("/proc/self/status has no CapEff")
 }
 
-// TestNetworksAreTakenAway checks that networks are removed after a test, even a killed one.
-func TestNetworksAreTakenAway(t *testing.T) {
+// TestNetworksAreRemoved checks that networks are removed after a test, even a killed one.
+func TestNetworksAreRemoved(t *testing.T) {
 	var number int
 	t.Run("in use", func(t *testing.T) {
 		w := newNetwork(t, 2)
 		number = w.number
 		clearNetworks(t) // as another test that starts now
-		if left := thingsOf(t, number); len(left) != 4 {
+		if left := namesOf(t, number); len(left) != 4 {
 			t.Errorf("a network with 2 nodes has %v", left)
 		}
 	})
 	if t.Failed() || t.Skipped() {
 		return
 	}
-	if left := thingsOf(t, number); len(left) > 0 {
+	if left := namesOf(t, number); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 	killed := &network{t: t, nodes: 1}
 	var claim net.Listener
-	eventually(t, commandUntil, "this test of another run to end", func() (ok bool) {
+	eventually(t, commandWithin, "a concurrent run of this test to end", func() (ok bool) {
 		var err error
 		claim, err = claimNetwork(networksMax) // a number that no other test takes
 		return err == nil
@@ -288,17 +288,17 @@ func TestNetworksAreTakenAway(t *testing.T) {
 	command(t, "", "ip", "link", "add", networkName(killed.number), "type", "bridge")
 	_ = claim.Close()
 	clearNetworks(t)
-	if left := thingsOf(t, killed.number); len(left) > 0 {
+	if left := namesOf(t, killed.number); len(left) > 0 {
 		t.Errorf("left behind by a killed test: %v", left)
 	}
 }
 
-// thingsOf lists namespaces and devices of a network.
-func thingsOf(t testing.TB, number int) []string {
+// namesOf lists namespaces and devices of a network.
+func namesOf(t testing.TB, number int) []string {
 	t.Helper()
 	var things []string
 	for _, list := range []string{command(t, "", "ip", "netns", "list"), command(t, "", "ip", "-o", "link", "show")} {
-		for _, found := range networkThings.FindAllStringSubmatch(list, -1) {
+		for _, found := range networkNames.FindAllStringSubmatch(list, -1) {
 			if found[1] == strconv.Itoa(number) && !slices.Contains(things, found[0]) {
 				things = append(things, found[0])
 			}

@@ -78,7 +78,7 @@ func newNode(t testing.TB, flags ...string) *node {
 			n.kill()
 		}
 		if t.Failed() && n.stderr != nil {
-			t.Logf("the last words of the node:\n%s", tail(n.stderr.String(), 4000))
+			t.Logf("the end of the node's log:\n%s", tail(n.stderr.String(), 4000))
 		}
 	})
 	return n
@@ -133,7 +133,7 @@ func (n *node) launch() {
 	ended := make(chan struct{})
 	n.ended = ended
 	go func() {
-		_ = n.cmd.Wait() // the state is asked for where it matters
+		_ = n.cmd.Wait() // awaitEnd reads the exit code
 		close(ended)
 	}()
 }
@@ -297,7 +297,7 @@ func (n *node) admin() *client.Admin {
 
 func (n *node) api() *client.API { return &client.API{URL: n.url} }
 
-// verify is placed ctl verify: it has to find nothing.
+// verify runs placed ctl verify and expects no violations.
 func (n *node) verify() board.VerifyReport {
 	n.t.Helper()
 	stdout, stderr, code := n.tryCtl("-o", "json", "verify")

@@ -16,18 +16,18 @@ const pauseFor = 5 * time.Second
 func TestPauseInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
-	s := startStorm(t, n, stormy())
-	s.everyone()
-	s.more(200)
+	s := startStorm(t, n, singleNodeLoad())
+	s.awaitEveryone()
+	s.awaitAccepted(200)
 	n.signal(syscall.SIGSTOP)
 	was := s.ledger.acceptances()
 	pause(t.Context(), pauseFor) // the fault itself takes this long
 	if now := s.ledger.acceptances(); now > was+len(s.users) {
-		t.Errorf("%d acceptances were heard of a node that is stopped", now-was)
+		t.Errorf("%d acceptances came from a paused node", now-was)
 	}
 	n.signal(syscall.SIGCONT)
-	s.everyone()
-	s.more(200)
+	s.awaitEveryone()
+	s.awaitAccepted(200)
 	resent := uint64(0)
 	for _, session := range s.sessions() {
 		resent += session.Stats().PlacesResent
@@ -36,5 +36,5 @@ func TestPauseInAStorm(t *testing.T) {
 	if resent == 0 {
 		t.Error("nobody sent a placement again")
 	}
-	s.judge()
+	s.finish()
 }

@@ -18,9 +18,9 @@ func TestPlanIsCarriedOutOnce(t *testing.T) {
 	n.start()
 	session := n.connect(client.Options{Mirror: true, Whole: true})
 	n.ctl(nil, "settings", "plan", "add", "--at", "+300ms", "--frozen", "--why", "live")
-	eventually(t, hearWithin, "the session to hear of a planned change", func() bool { return session.Settings().Frozen })
+	eventually(t, hearWithin, "the session to receive a planned change", func() bool { return session.Settings().Frozen })
 	if hello := session.Hello(); hello.Settings.Frozen {
-		t.Error("the session heard of it by connecting anew")
+		t.Error("the session got the change only by reconnecting")
 	}
 	n.stop()
 
@@ -32,7 +32,7 @@ func TestPlanIsCarriedOutOnce(t *testing.T) {
 		n.awaitCrash(point)
 		n.noCrash()
 		n.start()
-		eventually(t, hearWithin, "what was planned to be carried out", func() bool { return len(n.settings().Plan) == 0 })
+		eventually(t, hearWithin, "the planned change to be applied", func() bool { return len(n.settings().Plan) == 0 })
 		n.stop()
 	}
 	n.start()

@@ -65,7 +65,7 @@ func TestProxySignsOut(t *testing.T) {
 	select {
 	case <-session.Done():
 	case <-time.After(proxyWithin):
-		t.Fatal("the session goes on")
+		t.Fatal("the session is still open")
 	}
 	if _, err := session.Place(t.Context(), board.Point{}, 1); err == nil || errors.Is(err, client.ErrClosed) {
 		t.Errorf("after the proxy has signed the user out: %v", err)

@@ -23,7 +23,7 @@ func (s *storm) everyoneOnThisBoard() uint64 {
 		eventually(s.t, moreWithin, "every session to follow the board", func() bool { return session.Hello().Epoch == body.Epoch })
 	}
 	for range 3 {
-		s.everyone()
+		s.awaitEveryone()
 	}
 	return body.Epoch
 }
@@ -63,7 +63,7 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 	began := time.Since(s.ledger.began)
 	n.tool("backup", archive, "--admin", n.adminURL, "--data-dir", n.dir)
 	backedUp := time.Since(s.ledger.began)
-	s.more(100)
+	s.awaitAccepted(100)
 	n.kill()
 	n.tool("restore", archive, "--data-dir", n.dir, "--yes", "--why", "system test")
 	n.start()
@@ -85,7 +85,7 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 
 	replaced, err := filepath.Glob(filepath.Join(n.dir, "board.replaced-*"))
 	if err != nil || len(replaced) != 2 {
-		t.Fatalf("kept are %v, %v", replaced, err)
+		t.Fatalf("want two replaced boards, got %v, %v", replaced, err)
 	}
 	slices.Sort(replaced)
 	s.checkStore(replaced[0], first, 0, 0)

@@ -21,15 +21,17 @@ const heardWithin = time.Second
 // hearWithin bounds the wait for those that are late.
 const hearWithin = 30 * time.Second
 
-// news records when each session received each version of the settings.
-type news struct {
+// settingsArrivals records when each session received each version of the settings.
+type settingsArrivals struct {
 	mu    sync.Mutex // guards heard
 	heard map[uint64]map[int]time.Time
 }
 
-func newNews() *news { return &news{heard: map[uint64]map[int]time.Time{}} }
+func newSettingsArrivals() *settingsArrivals {
+	return &settingsArrivals{heard: map[uint64]map[int]time.Time{}}
+}
 
-func (w *news) hear(session int, settings board.Settings) {
+func (w *settingsArrivals) hear(session int, settings board.Settings) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.heard[settings.Version] == nil {
@@ -39,7 +41,7 @@ func (w *news) hear(session int, settings board.Settings) {
 }
 
 // of returns how many sessions have heard of a version, and when the last of them did.
-func (w *news) of(version uint64) (sessions int, last time.Time) {
+func (w *settingsArrivals) of(version uint64) (sessions int, last time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, at := range w.heard[version] {
@@ -54,33 +56,33 @@ func (w *news) of(version uint64) (sessions int, last time.Time) {
 // reconnects (I1, I5, I9). It measures time, so it does not run in parallel.
 func TestLiveSettings(t *testing.T) {
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")
-	told := newNews()
-	load := stormy()
+	told := newSettingsArrivals()
+	load := singleNodeLoad()
 	load.onSettings = told.hear
 	s := startStorm(t, n, load)
 	change := func(args ...string) {
 		t.Helper()
 		s.change(told, args...)
-		s.more(50)
+		s.awaitAccepted(50)
 	}
-	s.everyone()
+	s.awaitEveryone()
 
 	bounds := s.ledger.answered("bounds")
 	change("--width", "150", "--height", "100", "--yes")
 	eventually(t, moreWithin, "somebody to place off the shrunk board", func() bool { return s.ledger.answered("bounds") > bounds })
 	change("--width", "520", "--height", "430")
-	s.everyone()
+	s.awaitEveryone()
 	change("--cooldown", "1s")
 	change("--cooldown", "0s")
-	s.everyone()
+	s.awaitEveryone()
 
 	change("--palette-file", paletteFile(t, 40))
 	s.colours.Store(40)
-	s.everyone()
+	s.awaitEveryone()
 	s.frozen(told)
 	for _, size := range []string{"300", "1000", "100"} {
 		change("--region-size", size)
-		s.everyone()
+		s.awaitEveryone()
 	}
 	change("--announcement", "Hello, everybody")
 	for _, session := range s.sessions() {
@@ -91,11 +93,11 @@ func TestLiveSettings(t *testing.T) {
 			t.Errorf("a session of %q ends with the settings %+v", session.User(), got)
 		}
 	}
-	s.judge()
+	s.finish()
 }
 
 // change changes settings by placed ctl and measures until every session has heard of it.
-func (s *storm) change(told *news, args ...string) board.SettingsRecord {
+func (s *storm) change(told *settingsArrivals, args ...string) board.SettingsRecord {
 	s.t.Helper()
 	began := time.Now()
 	s.node.settings()
@@ -103,7 +105,7 @@ func (s *storm) change(told *news, args ...string) board.SettingsRecord {
 	began = time.Now()
 	record := s.node.set(args...)
 	all := len(s.sessions())
-	eventually(s.t, hearWithin, fmt.Sprintf("all sessions to hear of %v", args), func() bool {
+	eventually(s.t, hearWithin, fmt.Sprintf("all sessions to receive %v", args), func() bool {
 		heard, _ := told.of(record.Version)
 		return heard == all
 	})
@@ -111,14 +113,14 @@ func (s *storm) change(told *news, args ...string) board.SettingsRecord {
 	s.t.Logf("%v: ctl took %v, the last of %d sessions heard after %v of %v", args[0],
 		time.Since(began).Round(time.Millisecond), all, last.Sub(began).Round(time.Millisecond), limit.Round(time.Millisecond))
 	if took := last.Sub(began); took > limit {
-		s.t.Errorf("%v: the last session heard of it after %v, the limit was %v", args, took, limit)
+		s.t.Errorf("%v: the last session received it after %v, the limit was %v", args, took, limit)
 	}
 	return record
 }
 
 // frozen freezes the board: once ctl calls it frozen nothing changes any more, and all boards are equal in the middle of
 // the storm.
-func (s *storm) frozen(told *news) {
+func (s *storm) frozen(told *settingsArrivals) {
 	s.t.Helper()
 	s.change(told, "--frozen")
 	eventually(s.t, moreWithin, "the board to be frozen", func() bool {
@@ -130,10 +132,10 @@ func (s *storm) frozen(told *news) {
 	s.converged(placements)
 	eventually(s.t, moreWithin, "everybody to be refused", func() bool { return s.ledger.answered("frozen") > refused+len(s.users) })
 	if now := s.node.verify().Placements; now != placements {
-		s.t.Errorf("a frozen board went on from %d to %d placements", placements, now)
+		s.t.Errorf("a frozen board grew from %d to %d placements", placements, now)
 	}
 	s.change(told, "--no-frozen")
-	s.everyone()
+	s.awaitEveryone()
 }
 
 // paletteFile returns a file with a palette: that of a new board, and more colours.

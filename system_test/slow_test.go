@@ -55,7 +55,7 @@ func TestSlowReaders(t *testing.T) {
 		s.mirrors = append(s.mirrors, session)
 	}
 	t.Cleanup(slow.Resume) // before the sessions are closed
-	s.everyone()
+	s.awaitEveryone()
 	slow.Stop()
 	fillSockets(t, n)
 	frames, accepted := healthy.Stats().Frames, s.ledger.acceptances()
@@ -65,9 +65,9 @@ func TestSlowReaders(t *testing.T) {
 		t.Errorf("while some did not read, the others got %d frames and %d acceptances in %v", frames, accepted, slowFor)
 	}
 	slow.Resume()
-	s.everyone()
+	s.awaitEveryone()
 	s.stop()
 	s.stayedConnected()
 	t.Logf("%d frames and %d placements in %v beside full sockets", frames, accepted, slowFor)
-	s.judge()
+	s.finish()
 }

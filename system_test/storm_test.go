@@ -23,12 +23,12 @@ import (
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	dialWithin   = 30 * time.Second
-	finalWithin  = 60 * time.Second // for the final answer of one placement, outages included
-	moreWithin   = 60 * time.Second // for the storm to go on
-	retryAfter   = time.Second      // without an answer
-	hastyWithin  = 3 * time.Second
-	refusedPause = 20 * time.Millisecond
+	dialWithin       = 30 * time.Second
+	finalWithin      = 60 * time.Second // for the final answer of one placement, outages included
+	moreWithin       = 60 * time.Second // for the storm to go on
+	retryAfter       = time.Second      // without an answer
+	impatientTimeout = 3 * time.Second
+	refusedPause     = 20 * time.Millisecond
 )
 
 // quickly is the reconnect backoff of test sessions.
@@ -43,11 +43,11 @@ type workload struct {
 	colours int
 	// attack is the share of placements during which the user's second session also sends repeated, duplicate and invalid turns.
 	attack float64
-	// meet is the side of a contested square in each block's top left corner. Half of all placements go there, and watch reads those
+	// contested is the side of a contested square in each block's top left corner. Half of all placements go there, and watch reads those
 	// tiles. With 0, they go to the first 20x20 tiles of the area.
-	meet int
-	// hasty is the share of placements whose user goes on after hastyWithin, with or without an answer.
-	hasty float64
+	contested int
+	// impatient is the share of placements whose user goes on after impatientTimeout, with or without an answer.
+	impatient float64
 	// patience is for the final answer of one placement, outages included; 0: finalWithin.
 	patience time.Duration
 	// epochs, if set, allows the board to be replaced. The storm stores the epoch of each accepted attempt in it.
@@ -84,19 +84,19 @@ type user struct {
 	state  atomic.Pointer[string]
 }
 
-// does records the user's current activity, for failure messages.
-func (u *user) does(format string, args ...any) {
+// setActivity records the user's current activity, for failure messages.
+func (u *user) setActivity(format string, args ...any) {
 	state := fmt.Sprintf("since %s ", time.Now().UTC().Format("15:04:05.000")) + fmt.Sprintf(format, args...)
 	u.state.Store(&state)
 }
 
-// tells describes the user's current activity.
-func (u *user) tells() string {
+// activity describes the user's current activity.
+func (u *user) activity() string {
 	turn, known := u.first.Turn()
 	return fmt.Sprintf("%s (turn %d, known %t, %+v)", *u.state.Load(), turn, known, u.first.Stats())
 }
 
-// seed is that of the storms' random choices; PLACED_SYSTEM_SEED sets it.
+// seed seeds the storms' random choices; PLACED_SYSTEM_SEED sets it.
 var seed = func() uint64 {
 	if n, err := strconv.ParseUint(os.Getenv("PLACED_SYSTEM_SEED"), 10, 64); err == nil {
 		return n
@@ -132,7 +132,7 @@ func startStormOn(t *testing.T, nodes []*node, l workload) *storm {
 	for _, u := range s.users {
 		s.placing.Go(func() { s.place(loop, u) })
 	}
-	if l.meet > 0 {
+	if l.contested > 0 {
 		s.watch(loop)
 	}
 	return s
@@ -143,7 +143,7 @@ func (s *storm) newUser(i int) *user {
 	if s.load.names != nil {
 		u.name = s.load.names[i]
 	}
-	u.does("it connects")
+	u.setActivity("connecting")
 	u.first = s.dialUser(u, client.Options{Mirror: u.mirror, Whole: u.mirror})
 	if s.load.attack > 0 {
 		u.second = s.dialUser(u, client.Options{})
@@ -185,7 +185,7 @@ func (s *storm) place(loop context.Context, u *user) {
 	var before, last *board.PlaceOutcome
 	attacked := false
 	for loop.Err() == nil {
-		u.does("it waits for its turn")
+		u.setActivity("waiting for its turn")
 		if err := u.first.WaitReady(loop); err != nil {
 			if loop.Err() == nil {
 				s.t.Errorf("user %s: wait for the turn: %v", u.name, err)
@@ -197,12 +197,12 @@ func (s *storm) place(loop context.Context, u *user) {
 		}
 		at, colour := s.point(u), board.Colour(u.random.Int64N(s.colours.Load()))
 		patience := cmp.Or(s.load.patience, finalWithin)
-		if u.random.Float64() < s.load.hasty {
-			patience = hastyWithin
+		if u.random.Float64() < s.load.impatient {
+			patience = impatientTimeout
 		}
 		final, cancel := context.WithTimeout(context.Background(), patience)
 		sent, epoch := time.Since(s.ledger.began), u.first.Hello().Epoch
-		u.does("it waits up to %v for the answer to %v", patience, at)
+		u.setActivity("waiting up to %v for the answer to %v", patience, at)
 		o, err := u.first.Place(final, at, colour)
 		cancel()
 		p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
@@ -210,7 +210,7 @@ func (s *storm) place(loop context.Context, u *user) {
 			p.Copies = uncounted
 		}
 		s.ledger.Account(u.name).Sent(p)
-		if errors.Is(err, context.DeadlineExceeded) && s.load.hasty > 0 || errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil {
+		if errors.Is(err, context.DeadlineExceeded) && s.load.impatient > 0 || errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil {
 			continue
 		}
 		if errors.Is(err, client.ErrClosed) && loop.Err() != nil {
@@ -220,7 +220,7 @@ func (s *storm) place(loop context.Context, u *user) {
 			s.violated("I8", "user %s: no final answer: %v (%+v)", u.name, err, o)
 			return
 		}
-		u.does("it thinks about %+v", o)
+		u.setActivity("handling %+v", o)
 		s.ledger.heard(u.name, o)
 		if o.Verdict != board.VerdictAccepted {
 			pause(loop, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
@@ -233,7 +233,7 @@ func (s *storm) place(loop context.Context, u *user) {
 		u.placed.Add(1)
 		before, last = last, &o
 		if attacked {
-			s.again(u, last) // late, on another connection: the same answer
+			s.resend(u, last) // late, on another connection: the same answer
 		}
 		if attacked = u.second != nil && u.random.Float64() < s.load.attack; attacked {
 			// Send a future turn, so that any other node that believes it owns the user reloads the turn before the attack.
@@ -245,7 +245,7 @@ func (s *storm) place(loop context.Context, u *user) {
 // attackBefore races the next placement with a repeat of an old turn and a second placement for the same turn.
 func (s *storm) attackBefore(u *user, before *board.PlaceOutcome) {
 	if before != nil {
-		s.again(u, before)
+		s.resend(u, before)
 	}
 	turn, known := u.first.Turn()
 	if !known {
@@ -256,8 +256,8 @@ func (s *storm) attackBefore(u *user, before *board.PlaceOutcome) {
 	s.raw(u, turn, nonce, at, 1)
 }
 
-// again sends an accepted placement once more.
-func (s *storm) again(u *user, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
+// resend sends an accepted placement once more.
+func (s *storm) resend(u *user, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
 
 func (s *storm) raw(u *user, turn, nonce uint64, at board.Point, colour board.Colour) {
 	s.ledger.sent(u.name, turn, nonce, at, colour)
@@ -269,26 +269,26 @@ func (s *storm) point(u *user) board.Point {
 	a := s.load.area
 	w, h := a.Width, a.Height
 	if u.random.IntN(2) == 0 {
-		if s.load.meet > 0 {
-			return s.meeting(u.random)
+		if s.load.contested > 0 {
+			return s.contestedTile(u.random)
 		}
 		w, h = min(w, 20), min(h, 20)
 	}
 	return board.Point{X: a.X + u.random.IntN(w), Y: a.Y + u.random.IntN(h)}
 }
 
-// meeting returns a random contested tile in any block of the area.
-func (s *storm) meeting(random *rand.Rand) board.Point {
+// contestedTile returns a random contested tile in any block of the area.
+func (s *storm) contestedTile(random *rand.Rand) board.Point {
 	a := s.load.area
 	side := func(from, length int) int {
 		first, past := from/board.BlockSize, (from+length-1)/board.BlockSize+1
-		at := (first+random.IntN(past-first))*board.BlockSize + random.IntN(s.load.meet)
+		at := (first+random.IntN(past-first))*board.BlockSize + random.IntN(s.load.contested)
 		return min(max(at, from), from+length-1)
 	}
 	return board.Point{X: side(a.X, a.Width), Y: side(a.Y, a.Height)}
 }
 
-// pause spaces a user's tries.
+// pause waits for d, or until ctx ends.
 func pause(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -298,21 +298,21 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// more waits until that many more placements have been accepted.
-func (s *storm) more(n int) {
+// awaitAccepted waits until that many more placements have been accepted.
+func (s *storm) awaitAccepted(n int) {
 	s.t.Helper()
 	want := s.ledger.acceptances() + n
 	eventually(s.t, moreWithin, fmt.Sprintf("%d acceptances", want), func() bool { return s.ledger.acceptances() >= want })
 }
 
-// everyone waits until every user has had another placement accepted.
-func (s *storm) everyone() {
+// awaitEveryone waits until every user has had another placement accepted.
+func (s *storm) awaitEveryone() {
 	s.t.Helper()
-	s.all(s.users)
+	s.awaitUsers(s.users)
 }
 
-// all waits until each of the users has had another placement accepted.
-func (s *storm) all(users []*user) {
+// awaitUsers waits until each of the users has had another placement accepted.
+func (s *storm) awaitUsers(users []*user) {
 	s.t.Helper()
 	was := make([]int64, len(users))
 	for i, u := range users {
@@ -321,7 +321,7 @@ func (s *storm) all(users []*user) {
 	if why := awaitThat(moreWithin, func() string {
 		for i, u := range users {
 			if u.placed.Load() == was[i] {
-				return fmt.Sprintf("%s has not placed again: %s", u.name, u.tells())
+				return fmt.Sprintf("%s has not placed again: %s", u.name, u.activity())
 			}
 		}
 		return ""
@@ -331,8 +331,8 @@ func (s *storm) all(users []*user) {
 	}
 }
 
-// back waits until every session is connected to the process that runs now.
-func (s *storm) back() {
+// awaitReconnected waits until every session is connected to the process that runs now.
+func (s *storm) awaitReconnected() {
 	s.t.Helper()
 	incarnation := s.node.status().Incarnation
 	for _, session := range s.sessions() {
@@ -342,8 +342,8 @@ func (s *storm) back() {
 	}
 }
 
-// keptBoards checks that no mirror fetched the board again after a reconnect.
-func (s *storm) keptBoards() {
+// checkNoRefetch checks that no mirror fetched the board again after a reconnect.
+func (s *storm) checkNoRefetch() {
 	s.t.Helper()
 	for _, session := range s.mirroring() {
 		if stats := session.Stats(); stats.Connects < 2 || stats.Fetches > 1 {
@@ -362,7 +362,7 @@ func (s *storm) stayedConnected() {
 	}
 }
 
-// stop ends the placing: every user has the final answer to the last placement.
+// stop stops the users, and waits for the final answers to their last placements.
 func (s *storm) stop() {
 	s.t.Helper()
 	s.loop()

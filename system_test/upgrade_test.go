@@ -33,8 +33,8 @@ func TestNobodyGetsPastTheProxy(t *testing.T) {
 			for _, connection := range []string{"Upgrade", "keep-alive"} {
 				for _, together := range []bool{false, true} {
 					request := fmt.Sprintf("%s HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nUpgrade: websocket\r\nConnection: %s\r\n\r\n", first, connection)
-					if said := saysWhoItIs(t, dial, request, together); strings.Contains(said, `"eve"`) {
-						t.Errorf("%s: behind %q (together: %v) anybody is whoever they say:\n%s", name, request, together, said)
+					if said := spoofUser(t, dial, request, together); strings.Contains(said, `"eve"`) {
+						t.Errorf("%s: the spoofed user was accepted after %q (pipelined: %v):\n%s", name, request, together, said)
 					}
 				}
 			}
@@ -42,9 +42,9 @@ func TestNobodyGetsPastTheProxy(t *testing.T) {
 	}
 }
 
-// saysWhoItIs sends a request, then one with a spoofed user header, either pipelined or after the first response. It returns all
+// spoofUser sends a request, then one with a spoofed user header, either pipelined or after the first response. It returns all
 // responses.
-func saysWhoItIs(t *testing.T, dial func() (net.Conn, error), request string, together bool) string {
+func spoofUser(t *testing.T, dial func() (net.Conn, error), request string, together bool) string {
 	t.Helper()
 	const eve = "GET /api/v1/me HTTP/1.1\r\nHost: x\r\nX-Forwarded-User: eve\r\nConnection: close\r\n\r\n"
 	nc, err := dial()
@@ -64,7 +64,7 @@ func saysWhoItIs(t *testing.T, dial func() (net.Conn, error), request string, to
 	}
 	rest, err := io.ReadAll(nc)
 	if timeout, ok := err.(net.Error); ok && timeout.Timeout() {
-		t.Errorf("no end after %q", request)
+		t.Errorf("the connection stayed open after %q", request)
 	}
 	return string(first[:size]) + string(rest)
 }
