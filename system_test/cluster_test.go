@@ -335,7 +335,7 @@ func TestEmbeddedStoreJoinsNobody(t *testing.T) {
 		"cannot join others":           {"--gossip-listen", "127.0.0.1:0", "--join", "127.0.0.1:7946"},
 		"through --store cassandra":    {"--join", "127.0.0.1:7946"},
 		"--join needs --gossip-listen": {"--store", "cassandra", "--join", "127.0.0.1:7946"},
-		"belong together":              {"--store", "cassandra", "--gossip-listen", "127.0.0.1:0", "--cluster-cert", "x"},
+		"must be given together":       {"--store", "cassandra", "--gossip-listen", "127.0.0.1:0", "--cluster-cert", "x"},
 	} {
 		n := newNode(t, flags...)
 		n.launch()

@@ -110,7 +110,7 @@ func (f *cassandraFlags) open(ctx context.Context, config cassandra.Config) (*ca
 	}
 	st, err := cassandra.Open(ctx, config)
 	if err != nil && strings.Contains(err.Error(), "connection refused") {
-		err = fmt.Errorf("%w. Is Cassandra running? --cassandra-hosts names where", err)
+		err = fmt.Errorf("%w. Is Cassandra running? Set its address with --cassandra-hosts", err)
 	}
 	return st, err
 }

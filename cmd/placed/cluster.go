@@ -45,11 +45,11 @@ type clusterFlags struct {
 func (c *clusterFlags) checkCluster(storeName string) error {
 	switch {
 	case len(c.Join) > 0 && storeName != "cassandra":
-		return usageError{fmt.Errorf("--store %s keeps a board for one node alone, so it cannot join others: add edges with --edge-of, or share a board through --store cassandra", storeName)}
+		return usageError{fmt.Errorf("--store %s belongs to a single node, so it cannot join others: add edges with --edge-of, or share a board through --store cassandra", storeName)}
 	case len(c.Join) > 0 && c.GossipListen == "":
-		return usageError{errors.New("--join needs --gossip-listen, the address under which this node gossips itself")}
+		return usageError{errors.New("--join needs --gossip-listen, this node's own gossip address")}
 	case (c.ClusterCert == "") != (c.ClusterKey == "") || (c.ClusterCert == "") != (c.ClusterCA == ""):
-		return usageError{errors.New("--cluster-cert, --cluster-key and --cluster-ca belong together")}
+		return usageError{errors.New("--cluster-cert, --cluster-key and --cluster-ca must be given together")}
 	}
 	return nil
 }

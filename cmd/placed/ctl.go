@@ -55,7 +55,7 @@ func (c *ctlCommand) admin() (*client.Admin, error) {
 func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, usageError{fmt.Errorf("--admin %q is no URL: write it like http://localhost:8081", address)}
+		return nil, usageError{fmt.Errorf("--admin %q is not a URL: write it like http://localhost:8081", address)}
 	}
 	httpClient, err := trust.client(u.Hostname())
 	if err != nil {

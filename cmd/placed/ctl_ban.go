@@ -36,7 +36,7 @@ func (c *banAdd) Run(ctx context.Context, root *commands, s *streams) error {
 	until, end := board.BannedForever, "without end"
 	if c.For != nil {
 		if *c.For <= 0 {
-			return usageError{fmt.Errorf("--for %v: a ban lasts longer than that, as 1h", *c.For)}
+			return usageError{fmt.Errorf("--for %v: give a longer time, such as 1h", *c.For)}
 		}
 		until = time.Now().Add(*c.For).UnixMilli()
 		end = "until " + at(until)

@@ -44,7 +44,7 @@ func (c *boardReset) Run(ctx context.Context, root *commands, s *streams) error 
 	}
 	path, _, err := saveArchive(c.Backup, archiveOf(ctx, admin))
 	if err != nil {
-		return explain(fmt.Errorf("the board is not reset, since it could not be backed up: %w", err))
+		return explain(fmt.Errorf("the board was not reset, because the backup failed: %w", err))
 	}
 	fmt.Fprintf(s.err, "backed up to %s\n", path)
 	if err := admin.Reset(ctx, status.Epoch, c.Why); err != nil {
@@ -70,7 +70,7 @@ func awaitBoard(ctx context.Context, a *client.Admin, before string) (epoch stri
 		}
 		select {
 		case <-ctx.Done():
-			return "", errors.Join(errors.New("the board is reset, but the node has not come back with it: look at its log"), err)
+			return "", errors.Join(errors.New("the board was reset, but the node is not serving it yet: check its log"), err)
 		case <-time.After(resetPause):
 		}
 	}

@@ -98,5 +98,5 @@ func TestProtectOneArea(t *testing.T) {
 		t.Errorf("8 operators protected an area each, and %d areas are protected: %v", len(got), got)
 	}
 	s.ctl("settings", "set", "--no-protect")
-	failsWith(t, s.ctl("settings", "set", "--protect-remove", "2,2,2,2"), "no area is")
+	failsWith(t, s.ctl("settings", "set", "--protect-remove", "2,2,2,2"), "no protected areas")
 }

@@ -115,7 +115,7 @@ func (c *inviteCreate) taken() error {
 			continue
 		}
 		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
-			return fmt.Errorf("%s exists: name another file, or say --force to write over it; `placed ctl invite list --html FILE` prints all links in one", path)
+			return fmt.Errorf("%s exists: name another file, or add --force to overwrite it; `placed ctl invite list --html FILE` prints all links in one", path)
 		}
 	}
 	return nil
@@ -124,7 +124,7 @@ func (c *inviteCreate) taken() error {
 // roomFor returns an error if the invites would exceed the board's limit, or if a name already has one.
 func roomFor(count int, wanted []string, before []client.Invitation) error {
 	if room := invites.CountMax - len(before); count > room {
-		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in all, with those taken back)", count, room, invites.CountMax)
+		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, invites.CountMax)
 	}
 	known := names.NewIndex()
 	for i := range before {

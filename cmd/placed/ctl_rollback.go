@@ -64,7 +64,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 	r := client.RollbackRequest{Undo: c.Undo, Why: c.Why}
 	if c.Undo != "" {
 		if len(c.User) > 0 || c.Rect != "" || c.Since != "" {
-			return r, errors.New("--undo takes back what a job wrote, whatever --user, --rect and --since say: leave them out")
+			return r, errors.New("--undo reverts a whole job: leave out --user, --rect and --since")
 		}
 		return r, nil
 	}

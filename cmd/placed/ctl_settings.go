@@ -262,7 +262,7 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 	for _, r := range removed {
 		if !slices.Contains(next, r) {
 			if len(areas) == 0 {
-				return nil, fmt.Errorf("the area %s is not protected: no area is", rect(r))
+				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas", rect(r))
 			}
 			return nil, fmt.Errorf("the area %s is not protected. These are: %s", rect(r), rects(areas))
 		}
@@ -344,7 +344,7 @@ func parseRect(text string) (board.Rect, error) {
 	var rest string
 	n, _ := fmt.Sscanf(text+" ", "%d,%d,%d,%d%s", &r.X, &r.Y, &r.Width, &r.Height, &rest)
 	if n != 4 || r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 {
-		return r, fmt.Errorf("%q is no area: write it as X,Y,WIDTH,HEIGHT in tiles, like 10,20,100,50", text)
+		return r, fmt.Errorf("%q is not an area: write it as X,Y,WIDTH,HEIGHT in tiles, like 10,20,100,50", text)
 	}
 	return r, nil
 }

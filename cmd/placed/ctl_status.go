@@ -62,7 +62,7 @@ func (verifyCommand) Run(ctx context.Context, root *commands, s *streams) error 
 		}
 	})
 	if err == nil && report.Count > 0 {
-		return fmt.Errorf("the board breaks its own rules %d times: keep a backup and the log, and report it", report.Count)
+		return fmt.Errorf("the stored board has %d inconsistencies: keep a backup and the log, and report it", report.Count)
 	}
 	return err
 }

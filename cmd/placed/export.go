@@ -109,7 +109,7 @@ func (c *exportCommand) format() (archive.Format, error) {
 	if c.Out == "-" {
 		return archive.FormatCSV, nil
 	}
-	return "", usageError{fmt.Errorf("%s has no known ending: end it in .csv, .ndjson, .png or .gif, or add --format", c.Out)}
+	return "", usageError{fmt.Errorf("%s has an unknown extension: use .csv, .ndjson, .png or .gif, or add --format", c.Out)}
 }
 
 // config builds the export configuration from the flags.
@@ -127,7 +127,7 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 			return config, err
 		}
 		if c.From != "" || c.To != "" {
-			return config, usageError{errors.New("--at stands alone: --from and --to make a span")}
+			return config, usageError{errors.New("--at cannot be combined with --from or --to")}
 		}
 		config.Span.ToMs = atMs + 1
 	}
@@ -141,11 +141,11 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 			return config, fmt.Errorf("pseudonym key: %w", err)
 		}
 		if c.Names {
-			return config, usageError{errors.New("--names and --pseudonym-key-file: it is one or the other")}
+			return config, usageError{errors.New("give --names or --pseudonym-key-file, not both")}
 		}
 	}
 	if c.Films.Frames < 2 || c.Films.Frames > archive.FramesMax || c.Films.Every < 0 || c.Films.Fps < 1 || c.Films.Fps > 50 {
-		return config, usageError{fmt.Errorf("--frames is 2 to %d, --every a time above 0, --fps 1 to 50", archive.FramesMax)}
+		return config, usageError{fmt.Errorf("--frames must be 2 to %d, --every must be positive, and --fps must be 1 to 50", archive.FramesMax)}
 	}
 	if err := config.Validate(); err != nil {
 		return config, usageError{err}
@@ -313,7 +313,7 @@ func (c *exportCommand) source(s *streams) (exportSource, error) {
 	}
 	st, err := openEmbedded(c.DataDir, s)
 	if errors.Is(err, store.ErrLocked) {
-		return nil, fmt.Errorf("a placed runs with the data in %s. To export from it, name it: --admin http://localhost:8081", c.DataDir)
+		return nil, fmt.Errorf("a running placed is using the data in %s. To export from it, add --admin http://localhost:8081", c.DataDir)
 	}
 	if err != nil {
 		return nil, err

@@ -37,7 +37,7 @@ func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings,
 		return board.Settings{}, errors.New("the store holds no board")
 	}
 	if newest := records[len(records)-1].Settings; newest.State == board.StateLoading {
-		return newest, errors.New("an import of this board has not ended: nothing is exported")
+		return newest, errors.New("an import of this board is unfinished: finish it before you export")
 	}
 	return settingsBefore(records, toMs), nil
 }

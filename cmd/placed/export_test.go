@@ -225,11 +225,11 @@ func TestExportRefuses(t *testing.T) {
 		"--format xml":                          {2, "--format"},
 		"--from tomorrow":                       {2, "--from"},
 		"--from 1491000000 --to 1491000000":     {2, "the end is before the start"},
-		"--at 1491000000 --to 1491000009":       {2, "--at stands alone"},
+		"--at 1491000000 --to 1491000009":       {2, "--at cannot be combined"},
 		"--rect 1,2,3":                          {2, "1,2,3"},
 		"--frames 1":                            {2, "--frames"},
 		"--pseudonym-key-file " + short:         {2, "shorter than 16"},
-		"--names --pseudonym-key-file " + short: {2, "one or the other"},
+		"--names --pseudonym-key-file " + short: {2, "not both"},
 		"--admin nowhere":                       {2, "--admin"},
 		"--admin http://127.0.0.1:1":            {1, "no admin token"},
 	} {

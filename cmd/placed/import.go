@@ -69,7 +69,7 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 		list := bufio.NewWriter(file) // keeps its first error for Flush
 		defer func() {
 			if failed := errors.Join(list.Flush(), file.Close()); failed != nil {
-				err = errors.Join(err, fmt.Errorf("not all rows that were left out are in the file for bad rows: %w", failed))
+				err = errors.Join(err, fmt.Errorf("the file for bad rows is incomplete: %w", failed))
 			}
 		}()
 		config.BadRow = badRows(bar, s.err, list)
@@ -104,9 +104,9 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 func (c *importCommand) explain(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("%w: interrupted: the same command goes on; placed import --discard takes back what is written", err)
+		return fmt.Errorf("%w: interrupted: run the same command to resume, or placed import --discard to remove the partial import", err)
 	case errors.Is(err, archive.ErrOtherImport):
-		return fmt.Errorf("%w: end that one with its files and flags, or remove it: placed import --discard --data-dir %s", err, c.DataDir)
+		return fmt.Errorf("%w: finish that import with the same files and flags, or remove it: placed import --discard --data-dir %s", err, c.DataDir)
 	case errors.Is(err, archive.ErrBoardExists):
 		return fmt.Errorf("%w: give an empty --data-dir (%s has a board)", err, c.DataDir)
 	case errors.Is(err, archive.ErrBadRows):
@@ -154,7 +154,7 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 		layout.Origin.X, errX = strconv.Atoi(strings.TrimSpace(x))
 		layout.Origin.Y, errY = strconv.Atoi(strings.TrimSpace(y))
 		if far := 10 * board.SideMax; !ok || errX != nil || errY != nil || max(layout.Origin.X, layout.Origin.Y, -layout.Origin.X, -layout.Origin.Y) > far {
-			return usageError{fmt.Errorf("--origin %q is no point: write it like --origin=-1500,-1000", c.Origin)}
+			return usageError{fmt.Errorf("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)}
 		}
 	}
 	if c.Width != 0 {

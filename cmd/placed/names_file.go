@@ -31,7 +31,7 @@ func readNames(path string) (list []string, saved textfile.Encoding, err error) 
 	}
 	guests, err := guestsOf(string(text))
 	if err == nil && len(guests) == 0 {
-		err = errors.New("there are no names in it: write one a line")
+		err = errors.New("there are no names in it: write one name per line")
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
@@ -56,7 +56,7 @@ func readNames(path string) (list []string, saved textfile.Encoding, err error) 
 		list = append(list, string(user))
 	}
 	if len(wrong) > 0 {
-		return nil, "", fmt.Errorf("%s: names that nobody can have: %s", path, fewOf(wrong))
+		return nil, "", fmt.Errorf("%s: invalid names: %s", path, fewOf(wrong))
 	}
 	if len(doubles) > 0 {
 		return nil, "", fmt.Errorf("%s: duplicate names, or names that look alike: %s", path, fewOf(doubles))

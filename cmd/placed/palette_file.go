@@ -92,7 +92,7 @@ func paletteEntry(value any) (board.PaletteEntry, error) {
 	}
 	fields, ok := value.(map[string]any)
 	if !ok {
-		return board.PaletteEntry{}, fmt.Errorf(`%v is no entry: write it as {"name": "red", "rgb": "#FF0000"}`, value)
+		return board.PaletteEntry{}, fmt.Errorf(`%v is not a palette entry: write it as {"name": "red", "rgb": "#FF0000"}`, value)
 	}
 	var name string
 	var closed, found bool
@@ -121,7 +121,7 @@ func paletteEntry(value any) (board.PaletteEntry, error) {
 		}
 	}
 	if !found {
-		return board.PaletteEntry{}, fmt.Errorf(`%sit says no colour: add one, like "rgb": "#FF0000"`, label(fields))
+		return board.PaletteEntry{}, fmt.Errorf(`%sit has no colour: add one, like "rgb": "#FF0000"`, label(fields))
 	}
 	entry := named(name, rgb)
 	entry.Closed = closed
@@ -139,7 +139,7 @@ func label(fields map[string]any) string {
 // parseColour reads a number below 0x1000000, a hexadecimal colour as "#F00", "#FF0000" or "FF0000", or a list of red, green and blue.
 func parseColour(value any) (uint32, error) {
 	shown, _ := json.Marshal(value) // cannot fail for a string or a decoded JSON value
-	fault := fmt.Errorf(`%s is no colour: write it like "#FF0000"`, shown)
+	fault := fmt.Errorf(`%s is not a colour: write it like "#FF0000"`, shown)
 	switch v := value.(type) {
 	case float64:
 		if v >= 0 && v <= 0xffffff && v == math.Trunc(v) {

@@ -118,7 +118,7 @@ func listenError(flag, address string, err error) error {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
 		return fmt.Errorf("this machine does not have the address %s. Choose another one with %s; :8080 stands for all of them", address, flag)
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the port of %s is for the administrator alone. Choose one above 1023 with %s", address, flag)
+		return fmt.Errorf("the port of %s needs administrator rights. Choose one above 1023 with %s", address, flag)
 	}
 	return fmt.Errorf("%w. Choose another address with %s", err, flag)
 }

@@ -234,7 +234,7 @@ func (a *addresses) UnmarshalText(text []byte) error {
 		return nil
 	}
 	if err := a.Prefix.UnmarshalText(text); err != nil {
-		return fmt.Errorf("%q is no address: write it like 10.0.0.1, or 10.0.0.0/8 for all that begin with 10", text)
+		return fmt.Errorf("%q is not an address: write it like 10.0.0.1, or 10.0.0.0/8 for a whole network", text)
 	}
 	return nil
 }
@@ -258,7 +258,7 @@ func (c *serveCommand) checkAddresses() error {
 			_, err = net.LookupPort("tcp", port)
 		}
 		if err != nil {
-			return usageError{fmt.Errorf("%s %s has no port that exists: write it like localhost:8080, or :8080 for all addresses of this machine", a.flag, a.address)}
+			return usageError{fmt.Errorf("%s %s has no valid port: write it like localhost:8080, or :8080 for all addresses of this machine", a.flag, a.address)}
 		}
 	}
 	if _, port, _ := net.SplitHostPort(c.Listen); c.Listen == c.AdminListen && port != "0" {

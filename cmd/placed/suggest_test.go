@@ -42,7 +42,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 		"ctl rollback --rect 0,0,9,9 --since -5m":               "--since=-5m",
 		"serve --store postgres":                                "pebble, cassandra, mem",
 		"serve --create-schema=perhaps":                         "neither yes nor no",
-		"ctl settings set --width 1,000":                        `"1,000" is no whole number`,
+		"ctl settings set --width 1,000":                        `"1,000" is not a whole number`,
 		"ctl settings set --frozen --frozen-until 1h --width 5": "--frozen and --frozen-until",
 	} {
 		r := callLine(canceled(t), strings.Fields(line)...)

@@ -69,7 +69,7 @@ func parseDuration(text string) (time.Duration, error) {
 	case clockLike.MatchString(text):
 		return 0, fmt.Errorf("%q may mean hours or minutes: write it like 1h30m or 1m30s", text)
 	case text == "" || rest != "":
-		return 0, fmt.Errorf("%q is no duration: write it like 30s, 90m, 24h or 7d", text)
+		return 0, fmt.Errorf("%q is not a duration: write it like 30s, 90m, 24h or 7d", text)
 	case sum >= math.MaxInt64:
 		return 0, fmt.Errorf("%q is too long", text)
 	}
@@ -131,7 +131,7 @@ func parseWhen(text string, now time.Time) (when, error) {
 	if day := dayWord.FindStringSubmatch(lower); day != nil {
 		clock, ok := parseClock(day[2])
 		if !ok {
-			return when{}, fmt.Errorf("%q: %q is no time of day, as 22:00", text, day[2])
+			return when{}, fmt.Errorf("%q: %q is not a time of day, such as 22:00", text, day[2])
 		}
 		days := map[string]int{"yesterday": -1, "tomorrow": 1}[day[1]]
 		return when{at: onDay(now, days, clock)}, nil

@@ -90,7 +90,7 @@ func TestTimes(t *testing.T) {
 		}
 	}
 	for text, says := range map[string]string{
-		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "no time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
+		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "not a time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
 	} {
 		if w, err := parseWhen(text, now); err == nil || !strings.Contains(err.Error(), says) {

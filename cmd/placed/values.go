@@ -62,7 +62,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 				return choice, nil
 			}
 		}
-		return "", fmt.Errorf("%q is none of %s", text, strings.Trim(strings.Join(value.EnumSlice(), ", "), ", "))
+		return "", fmt.Errorf("%q is not one of %s", text, strings.Trim(strings.Join(value.EnumSlice(), ", "), ", "))
 	case value.IsSlice() && value.Flag != nil && value.Tag.Sep == ',': // items such as addresses, which contain no spaces
 		return strings.Join(strings.FieldsFunc(trimmed, func(r rune) bool { return strings.ContainsRune(", ;\t\r\n", r) }), ","), nil
 	case kind.Kind() == reflect.Bool:
@@ -76,7 +76,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 	case kind.PkgPath() == "" && kind.Kind() >= reflect.Int && kind.Kind() <= reflect.Uint64:
 		number := leadingZeros.ReplaceAllString(trimmed, "$1$2") // a leading zero would mean octal
 		if _, err := strconv.ParseInt(number, 0, 64); err != nil {
-			return "", fmt.Errorf("%q is no whole number: write it like 500", text)
+			return "", fmt.Errorf("%q is not a whole number: write it like 500", text)
 		}
 		return number, nil
 	case kind == reflect.TypeFor[time.Duration](), kind == reflect.TypeFor[when]():
