@@ -3,6 +3,7 @@
 package system_test
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -11,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/testcert"
-	"github.com/placed-board/placed/internal/testproxy"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // networkScenarios cut nodes off from each other and from the store.
@@ -178,10 +179,17 @@ func (w *network) fromStore(node int) []drop {
 	}
 }
 
-// setup makes the shared Cassandra reachable from the network, and runs each node in its namespace.
+// setup runs each node in its namespace, with keys. It starts another Cassandra, because the shared one advertises a loopback address.
 func (w *network) setup(t *testing.T) setup {
 	t.Helper()
-	store := testproxy.NewOn(t, w.home(), sharedHost(t)).Addr()
+	ctx, cancel := context.WithTimeout(t.Context(), cassandraWithin)
+	defer cancel()
+	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: t.TempDir(), ListenAddress: w.home()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = server.Kill() })
+	store := server.Addr()
 	_, w.storePort, _ = net.SplitHostPort(store)
 	var join []string
 	for i := range w.nodes {

@@ -42,7 +42,7 @@ type network struct {
 	number int
 	nodes  int
 
-	storePort string // of the proxy in front of Cassandra; set by setup
+	storePort string // of Cassandra; set by setup
 }
 
 // newNetwork removes leftover networks and creates one for that many nodes. It is removed when the test ends.

@@ -36,13 +36,7 @@ type Proxy struct {
 // New starts a proxy on a free port of 127.0.0.1, until the test ends.
 func New(t testing.TB, target string) *Proxy {
 	t.Helper()
-	return NewOn(t, "127.0.0.1", target)
-}
-
-// NewOn is like New, for another address of this machine.
-func NewOn(t testing.TB, host, target string) *Proxy {
-	t.Helper()
-	l, err := net.Listen("tcp4", net.JoinHostPort(host, "0"))
+	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
