@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +69,9 @@ func (o *output) String() string {
 	return o.b.String()
 }
 
+// crashReport matches the first lines of a Go crash, which the end of a log may lack.
+var crashReport = regexp.MustCompile(`(?m)^(panic|fatal error): (.*\n){1,40}`)
+
 // newNode returns a node that is not running yet. flags are those of placed serve, beyond addresses and data directory.
 func newNode(t testing.TB, flags ...string) *node {
 	t.Helper()
@@ -78,7 +82,10 @@ func newNode(t testing.TB, flags ...string) *node {
 			n.kill()
 		}
 		if t.Failed() && n.stderr != nil {
-			t.Logf("the end of the node's log:\n%s", tail(n.stderr.String(), 4000))
+			t.Logf("the end of the log of %s (%v):\n%s", n.url, n.cmd.ProcessState, tail(n.stderr.String(), 4000))
+			if crash := crashReport.FindString(n.stderr.String()); crash != "" {
+				t.Logf("the node crashed:\n%s", crash)
+			}
 		}
 	})
 	return n
