@@ -170,8 +170,8 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 }
 
 // usersOf returns the users who do not place through the given node.
-func (c *testCluster) usersOf(s *storm, without *node) []*user {
-	var users []*user
+func (c *testCluster) usersOf(s *storm, without *node) []*painter {
+	var users []*painter
 	for _, u := range s.users {
 		if u.first.HTTP().URL != without.url {
 			users = append(users, u)

@@ -134,8 +134,8 @@ func (f *trial) cut(w *network, way partition) {
 }
 
 // usersOn returns the users who place through some of the nodes.
-func (f *trial) usersOn(nodes []int) []*user {
-	return slices.DeleteFunc(slices.Clone(f.s.users), func(u *user) bool {
+func (f *trial) usersOn(nodes []int) []*painter {
+	return slices.DeleteFunc(slices.Clone(f.s.users), func(u *painter) bool {
 		return !slices.ContainsFunc(nodes, func(i int) bool { return f.c.list[i].url == u.first.HTTP().URL })
 	})
 }

@@ -166,11 +166,11 @@ func (f *trial) awaitStoreDown(n *node) {
 }
 
 // idleUsers are users with a turn and nothing under way, one on every node.
-func (f *trial) idleUsers() []*user {
+func (f *trial) idleUsers() []*painter {
 	f.t.Helper()
-	var users []*user
+	var users []*painter
 	for i := range f.c.list {
-		u := &user{name: board.UserID(fmt.Sprintf("idle user %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}
+		u := &painter{name: board.UserID(fmt.Sprintf("idle user %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}
 		u.first = f.s.dialUser(u, client.Options{})
 		ctx, cancel := context.WithTimeout(f.t.Context(), moreWithin)
 		err := u.first.WaitReady(ctx)
@@ -182,9 +182,9 @@ func (f *trial) idleUsers() []*user {
 }
 
 // checkStoreRefusals has each user send one placement while the store is down, and checks that it is refused for that reason.
-func (f *trial) checkStoreRefusals(users []*user) {
+func (f *trial) checkStoreRefusals(users []*painter) {
 	f.t.Helper()
-	sent, begin := map[*user]attempt{}, time.Now()
+	sent, begin := map[*painter]attempt{}, time.Now()
 	for _, u := range users {
 		turn, _ := u.first.Turn()
 		sent[u] = attempt{u.name, u.random.Uint64()}

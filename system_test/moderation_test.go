@@ -38,7 +38,7 @@ func TestModerationInAStorm(t *testing.T) {
 }
 
 // ban bans a user, checks the effect, and lifts the ban. It returns an interval in which the user was certainly banned.
-func (s *storm) ban(u *user) (fromMs, toMs int64) {
+func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 	s.t.Helper()
 	s.node.ctl(nil, "ban", string(u.name), "--why", "system test")
 	fromMs = time.Now().UnixMilli()

@@ -65,15 +65,15 @@ type storm struct {
 	load    workload
 	ledger  *recorder
 	colours atomic.Int64 // that users place
-	users   []*user
+	users   []*painter
 	mirrors []*client.Session
 	dialled int
 	loop    context.CancelFunc // ends the users' loops
 	placing sync.WaitGroup
 }
 
-// user is one placing user with two sessions.
-type user struct {
+// painter is a user who places tiles, with two sessions.
+type painter struct {
 	name   board.UserID
 	first  *client.Session
 	second *client.Session // nil without attacks
@@ -85,13 +85,13 @@ type user struct {
 }
 
 // setActivity records the user's current activity, for failure messages.
-func (u *user) setActivity(format string, args ...any) {
+func (u *painter) setActivity(format string, args ...any) {
 	state := fmt.Sprintf("since %s ", time.Now().UTC().Format("15:04:05.000")) + fmt.Sprintf(format, args...)
 	u.state.Store(&state)
 }
 
 // activity describes the user's current activity.
-func (u *user) activity() string {
+func (u *painter) activity() string {
 	turn, known := u.first.Turn()
 	return fmt.Sprintf("%s (turn %d, known %t, %+v)", *u.state.Load(), turn, known, u.first.Stats())
 }
@@ -138,8 +138,8 @@ func startStormOn(t *testing.T, nodes []*node, l workload) *storm {
 	return s
 }
 
-func (s *storm) newUser(i int) *user {
-	u := &user{name: board.UserID(fmt.Sprintf("painter %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i))), mirror: i%8 == 0}
+func (s *storm) newUser(i int) *painter {
+	u := &painter{name: board.UserID(fmt.Sprintf("painter %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i))), mirror: i%8 == 0}
 	if s.load.names != nil {
 		u.name = s.load.names[i]
 	}
@@ -154,7 +154,7 @@ func (s *storm) newUser(i int) *user {
 	return u
 }
 
-func (s *storm) dialUser(u *user, o client.Options) *client.Session {
+func (s *storm) dialUser(u *painter, o client.Options) *client.Session {
 	o.Name = string(u.name)
 	account := s.ledger.Account(u.name)
 	o.Hooks.OnPlaced = func(a board.PlaceOutcome) {
@@ -181,7 +181,7 @@ func (s *storm) dial(o client.Options) *client.Session {
 }
 
 // place places tiles until loop ends, and records what it sends and hears.
-func (s *storm) place(loop context.Context, u *user) {
+func (s *storm) place(loop context.Context, u *painter) {
 	var before, last *board.PlaceOutcome
 	attacked := false
 	for loop.Err() == nil {
@@ -243,7 +243,7 @@ func (s *storm) place(loop context.Context, u *user) {
 }
 
 // attackBefore races the next placement with a repeat of an old turn and a second placement for the same turn.
-func (s *storm) attackBefore(u *user, before *board.PlaceOutcome) {
+func (s *storm) attackBefore(u *painter, before *board.PlaceOutcome) {
 	if before != nil {
 		s.resend(u, before)
 	}
@@ -257,15 +257,15 @@ func (s *storm) attackBefore(u *user, before *board.PlaceOutcome) {
 }
 
 // resend sends an accepted placement once more.
-func (s *storm) resend(u *user, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
+func (s *storm) resend(u *painter, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
 
-func (s *storm) raw(u *user, turn, nonce uint64, at board.Point, colour board.Colour) {
+func (s *storm) raw(u *painter, turn, nonce uint64, at board.Point, colour board.Colour) {
 	s.ledger.sent(u.name, turn, nonce, at, colour)
 	_ = u.second.PlaceAs(turn, nonce, at, colour) // not connected: it was not sent, which is as good as lost
 }
 
 // point returns a random tile, which is a contested one half of the time.
-func (s *storm) point(u *user) board.Point {
+func (s *storm) point(u *painter) board.Point {
 	a := s.load.area
 	w, h := a.Width, a.Height
 	if u.random.IntN(2) == 0 {
@@ -312,7 +312,7 @@ func (s *storm) awaitEveryone() {
 }
 
 // awaitUsers waits until each of the users has had another placement accepted.
-func (s *storm) awaitUsers(users []*user) {
+func (s *storm) awaitUsers(users []*painter) {
 	s.t.Helper()
 	was := make([]int64, len(users))
 	for i, u := range users {
