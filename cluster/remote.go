@@ -31,6 +31,10 @@ const (
 	packetType   = "google.protobuf.BytesValue"
 )
 
+// windowBytes is gRPC's flow-control window. It is fixed, because gRPC tunes a dynamic one with a ping for nearly every packet. That would triple
+// the writes between nodes.
+const windowBytes = 1 << 20
+
 // startRemote opens the listener for messages and sets the node's address.
 func (c *Cluster) startRemote() (err error) {
 	defer func() {
@@ -99,7 +103,7 @@ func freePort(host string) (int, error) {
 
 func (c *Cluster) serverOptions() []grpc.ServerOption {
 	options := []grpc.ServerOption{
-		grpc.MaxRecvMsgSize(messageBytesMax),
+		grpc.MaxRecvMsgSize(messageBytesMax), grpc.StaticStreamWindowSize(windowBytes), grpc.StaticConnWindowSize(windowBytes),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveEvery / 2, PermitWithoutStream: true}),
 		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.checkCall), grpc.UnknownServiceHandler(c.handleCall),
@@ -116,7 +120,7 @@ func dialOptions(tls *TLS) []grpc.DialOption {
 		creds = tls.client()
 	}
 	return []grpc.DialOption{
-		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(),
+		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithStaticStreamWindowSize(windowBytes), grpc.WithStaticConnWindowSize(windowBytes),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff: backoff.Config{BaseDelay: redialMin, Multiplier: 2, MaxDelay: redialMax}, MinConnectTimeout: joinTimeout,
