@@ -3,7 +3,7 @@ package wire
 import "encoding/binary"
 
 // Sealed is a message with its websocket header, ready to write to a socket. It is encoded once and shared by all
-// sessions, so it must not be modified.
+// sessions, so it must not be modified. Several may be concatenated to share one write.
 type Sealed []byte
 
 // SealRoom is how many bytes Seal needs in front of a message.
@@ -61,4 +61,20 @@ func (s Sealed) Me() (*Me, bool) {
 	m, err := DecodeServer(s[header:])
 	me, ok := m.(*Me)
 	return me, ok && err == nil
+}
+
+// Count returns the number of concatenated messages.
+func (s Sealed) Count() int {
+	count := 0
+	for ; len(s) >= 2; count++ {
+		size := 2 + uint64(s[1])
+		switch {
+		case s[1] == 126 && len(s) >= 4:
+			size = 4 + uint64(binary.BigEndian.Uint16(s[2:]))
+		case s[1] == 127 && len(s) >= SealRoom:
+			size = SealRoom + uint64(binary.BigEndian.Uint32(s[6:])) // no message reaches 4 GiB
+		}
+		s = s[min(size, uint64(len(s))):]
+	}
+	return count
 }

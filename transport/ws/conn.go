@@ -64,10 +64,10 @@ func (c *conn) Send(m wire.Sealed) wire.WriteStatus {
 	c.mu.Unlock()
 	switch status {
 	case wire.WriteDone:
-		c.metrics.sent.Inc()
+		c.metrics.sent.Add(float64(m.Count()))
 		c.metrics.sentBytes.Add(float64(len(m)))
 	case wire.WriteKept:
-		c.metrics.sent.Inc()
+		c.metrics.sent.Add(float64(m.Count()))
 		c.metrics.sentBytes.Add(float64(len(m)))
 		c.metrics.kept.Inc()
 	case wire.WriteBusy:
