@@ -125,7 +125,7 @@ func measureFrames(ctx context.Context, st *stage, flags stormFlags, sinks *base
 		}
 	}
 	return framesRun{
-		cpu: run.serverCPU, frames: tickFrames(after) - tickFrames(before), bytes: after.Bytes - before.Bytes, placements: run.result.InWindow,
+		cpu: run.serverCPU, frames: after.Deliveries - before.Deliveries, bytes: after.Bytes - before.Bytes, placements: run.result.InWindow,
 	}, nil
 }
 

@@ -66,7 +66,7 @@ type crowdRun struct {
 }
 
 // traffic is what sinks have received.
-type traffic struct{ frames, messages, bytes int64 }
+type traffic struct{ deliveries, bytes int64 }
 
 func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := c.validate(); err != nil {
@@ -183,10 +183,7 @@ func (r *crowdRun) placeInCrowd(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	r.received = traffic{frames: tickFrames(after) - tickFrames(before), bytes: after.Bytes - before.Bytes}
-	for kind, n := range after.Frames {
-		r.received.messages += n - before.Frames[kind]
-	}
+	r.received = traffic{deliveries: after.Deliveries - before.Deliveries, bytes: after.Bytes - before.Bytes}
 	r.check(measure.Zero("sessions lost in the crowd", after.Closed+r.crowded.lost, ""))
 	r.reportPlacements()
 	return nil
@@ -206,14 +203,15 @@ func (r *crowdRun) measureMemory(ctx context.Context) error {
 	return nil
 }
 
-// compareWithRaw measures a bare loop of sends, with messages of the size that the crowd got.
+// compareWithRaw measures a bare loop of sends, of the size and at the interval that the crowd got.
 func (r *crowdRun) compareWithRaw(ctx context.Context) error {
-	if r.received.frames == 0 {
+	if r.received.deliveries == 0 {
 		r.check(measure.NotMeasured("cost of a delivery", "some frames", "no frame arrived within the measured time: raise --duration"))
 		return nil
 	}
 	raw, err := baseline.Fanout(ctx, baseline.FanoutConfig{
-		Connections: min(r.Sessions, rawSocketsMax), FrameBytes: int(r.received.bytes / r.received.messages), Bursts: rawBursts,
+		Connections: min(r.Sessions, rawSocketsMax), FrameBytes: int(r.received.bytes / r.received.deliveries), Bursts: rawBursts,
+		Every: r.Duration * time.Duration(r.Sessions) / time.Duration(r.received.deliveries),
 	}, selfSink...)
 	if err != nil {
 		return err

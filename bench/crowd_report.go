@@ -55,7 +55,7 @@ func (r *crowdRun) reportPlacements() {
 	quiet, crowded := r.quiet.latencies.Response.Summary(), r.crowded.latencies.Response.Summary()
 	sessionSeconds := float64(r.Sessions) * r.Duration.Seconds()
 	r.total("placementsPerSecond", "accepted placements/s", r.crowded.result.PerSecond)
-	r.total("secondsBetweenFrames", "seconds between frames", quotient(sessionSeconds, float64(r.received.frames)))
+	r.total("secondsBetweenFrames", "seconds between deliveries to a session", quotient(sessionSeconds, float64(r.received.deliveries)))
 	r.total("bytesPerSessionSecond", "bytes/s to a session", float64(r.received.bytes)/sessionSeconds)
 	r.total("quietCores", "cores used by all nodes, no crowd", quotient(r.quiet.serverCPU, r.Window))
 	r.total("crowdCores", "cores used by all nodes, crowd", quotient(r.crowded.serverCPU, r.Duration))
@@ -65,13 +65,13 @@ func (r *crowdRun) reportPlacements() {
 	r.atMost("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99), crowdAckP99Max)
 }
 
-// reportDeliveries charges all processor time that the crowd adds to the frames and heartbeats that it got.
+// reportDeliveries charges all processor time that the crowd adds to its deliveries.
 func (r *crowdRun) reportDeliveries(rawNs float64) {
 	addedNs := float64(r.crowded.serverCPU) - float64(r.quiet.serverCPU)*quotient(r.Duration, r.Window)
-	deliveryNs, roundNs := addedNs/float64(r.received.messages), rawNs*float64(r.Sessions)
+	deliveryNs, roundNs := addedNs/float64(r.received.deliveries), rawNs*float64(r.Sessions)
 	r.total("deliveryUs", "processor time of a delivery, us", deliveryNs/1e3)
 	// Busy nodes batch their other work and get cheaper at it, so the difference above is a lower bound. This is the upper one.
-	r.total("deliveryAllInUs", "the same with all other work of the nodes, us", float64(r.crowded.serverCPU)/float64(r.received.messages)/1e3)
+	r.total("deliveryAllInUs", "the same with all other work of the nodes, us", float64(r.crowded.serverCPU)/float64(r.received.deliveries)/1e3)
 	r.total("rawSendUs", "processor time of a raw send, us", rawNs/1e3)
 	r.total("rawRoundSeconds", "seconds of a raw round over all sessions", roundNs/1e9)
 	r.atMost("screenRatio", "placement to screen p99 / raw round", quotient(float64(r.crowded.fanout.P99), roundNs), crowdScreenMax)

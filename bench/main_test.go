@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/internal/measure"
 	"github.com/placed-board/placed/wire"
@@ -163,22 +162,6 @@ func TestClientFrameIsASubscribeThatTheServerReads(t *testing.T) {
 	if frame[0] != 0x82 || frame[1] != 0x80|byte(len(message)) || !bytes.Equal(frame[2:6], make([]byte, 4)) || !bytes.Equal(frame[6:], message) {
 		t.Errorf("frame % x of message % x", frame, message)
 	}
-}
-
-func TestTickFramesLeavesOtherMessagesOut(t *testing.T) {
-	frame := wire.AppendServer(nil, &wire.Frame{Tick: 1})
-	heartbeat := wire.AppendServer(nil, &wire.Heartbeat{Tick: 1})
-	stats := baseline.SinkStats{Frames: map[string]int64{}}
-	stats.Frames[decimal(frame[0])] += 5
-	stats.Frames[decimal(heartbeat[0])] += 3
-	if got := tickFrames(stats); got != 5 {
-		t.Errorf("%d tick frames, want 5", got)
-	}
-}
-
-func decimal(b byte) string {
-	text, _ := json.Marshal(b)
-	return string(text)
 }
 
 // TestStormAgainstARealNode runs the commands that verify a board end to end against one node.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 	"sync/atomic"
 
@@ -66,15 +65,4 @@ func signIn(ctx context.Context, st *stage, n int, name string) ([]string, error
 		return nil, fmt.Errorf("sign in: %w", err)
 	}
 	return tokens, nil
-}
-
-// tickFrames counts the frames of ticks among what sinks received; the rest are hellos, bases and heartbeats.
-func tickFrames(stats baseline.SinkStats) int64 {
-	total := int64(0)
-	for kind, n := range stats.Frames {
-		if first, err := strconv.Atoi(kind); err == nil && wire.IsFrame([]byte{byte(first)}) {
-			total += n
-		}
-	}
-	return total
 }

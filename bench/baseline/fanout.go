@@ -34,8 +34,9 @@ func (b BurstResult) PerDelivery() float64 {
 type FanoutConfig struct {
 	Connections int
 	FrameBytes  int
-	Bursts      int  // after one that is not counted
-	Paused      bool // the receivers stop reading during a burst and catch up after it: steadier, and a little cheaper
+	Bursts      int           // after one that is not counted
+	Every       time.Duration // between bursts; at least fanoutEvery
+	Paused      bool          // the receivers stop reading during a burst and catch up after it: steadier, and a little cheaper
 }
 
 // FanoutResult is a series of bursts.
@@ -67,7 +68,7 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 	}
 	want := before.Bytes
 	for burst := range config.Bursts + 1 {
-		next := time.Now().Add(fanoutEvery)
+		next := time.Now().Add(max(fanoutEvery, config.Every))
 		if config.Paused {
 			if err := sinks.StopReading(ctx, sinkSocketsMax); err != nil {
 				return result, err

@@ -2,7 +2,6 @@ package baseline
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"sync"
 	"time"
@@ -34,20 +33,18 @@ type sinkCommand struct {
 
 // SinkStats counts what the sockets of a sink, or of several, received so far.
 type SinkStats struct {
-	Connected int              `json:"connected"` // sockets open now
-	Closed    int              `json:"closed"`    // sockets that the other side ended
-	Bytes     int64            `json:"bytes"`     // everything after the handshake, framing included
-	Frames    map[string]int64 `json:"frames"`    // data frames by the first byte of their payload, in decimal; only with a Path
-	Error     string           `json:"error"`     // a fatal error; empty if there is none
+	Connected  int    `json:"connected"`  // sockets open now
+	Closed     int    `json:"closed"`     // sockets that the other side ended
+	Bytes      int64  `json:"bytes"`      // everything after the handshake, framing included
+	Deliveries int64  `json:"deliveries"` // reads with at least one data frame; one write of the server may hold several
+	Error      string `json:"error"`      // a fatal error; empty if there is none
 }
 
 func (s *SinkStats) add(other SinkStats) {
 	s.Connected += other.Connected
 	s.Closed += other.Closed
 	s.Bytes += other.Bytes
-	for kind, n := range other.Frames {
-		s.Frames[kind] += n
-	}
+	s.Deliveries += other.Deliveries
 	if s.Error == "" {
 		s.Error = other.Error
 	}
@@ -115,7 +112,7 @@ func (s *Sinks) ask(ctx context.Context, question any) (SinkStats, error) {
 		waits.Go(func() { errs[i] = child.Ask(ctx, question, &parts[i]) })
 	}
 	waits.Wait()
-	all := SinkStats{Frames: map[string]int64{}}
+	var all SinkStats
 	for i, part := range parts {
 		if errs[i] != nil {
 			return all, errs[i]
@@ -157,15 +154,4 @@ func (s *Sinks) Close() error {
 		}
 	}
 	return first
-}
-
-func encodeStats(stats SinkStats, kinds *[256]int64) ([]byte, error) {
-	stats.Frames = map[string]int64{}
-	for kind, n := range kinds {
-		if n > 0 {
-			stats.Frames[fmt.Sprint(kind)] = n
-		}
-	}
-	line, err := json.Marshal(stats)
-	return append(line, '\n'), err
 }

@@ -17,7 +17,7 @@ const (
 	sinkReadBytes = 64 << 10
 	sinkEvents    = 512
 	// sinkReadEvery lets messages collect. Waking up for each one would take as much processor time from the server as sending it.
-	sinkReadEvery = 20 * time.Millisecond
+	sinkReadEvery = 50 * time.Millisecond
 )
 
 // pongFrame answers a ping: final, masked with a mask of zeros, no payload.
@@ -28,11 +28,11 @@ type sink struct {
 	config SinkConfig
 	epoll  int
 
-	mu      sync.Mutex        // guards the fields below, since reconnects add sockets
-	sockets map[int32]*socket // by descriptor
-	bytes   int64
-	closed  int
-	kinds   [256]int64
+	mu         sync.Mutex        // guards the fields below, since reconnects add sockets
+	sockets    map[int32]*socket // by descriptor
+	bytes      int64
+	deliveries int64
+	closed     int
 }
 
 type socket struct {
@@ -57,9 +57,7 @@ func RunSink(in *os.File, out io.Writer) error {
 		return fmt.Errorf("sink: epoll: %w", err)
 	}
 	if err := s.connectAll(); err != nil {
-		line, encodeErr := encodeStats(SinkStats{Error: err.Error()}, &s.kinds)
-		_, writeErr := out.Write(line)
-		return errors.Join(err, encodeErr, writeErr)
+		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
 	}
 	if err := s.obey(sinkCommand{Do: "stats"}, out); err != nil {
 		return err
@@ -129,12 +127,7 @@ func (s *sink) obey(command sinkCommand, out io.Writer) error {
 }
 
 func (s *sink) answer(out io.Writer) error {
-	line, err := encodeStats(SinkStats{Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes}, &s.kinds)
-	if err != nil {
-		return fmt.Errorf("sink: %w", err)
-	}
-	_, err = out.Write(line)
-	return err
+	return json.NewEncoder(out).Encode(SinkStats{Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes, Deliveries: s.deliveries})
 }
 
 func (s *sink) read(fd int32, buffer []byte) {
@@ -158,9 +151,13 @@ func (s *sink) received(socket *socket, p []byte) {
 	if s.config.Path == "" {
 		return
 	}
+	delivered := false
 	closed := socket.frames.feed(p,
-		func(first byte) { s.kinds[first]++ },
+		func(byte) { delivered = true },
 		func() { _, _ = unix.Write(socket.fd, pongFrame) }) // if the send buffer is full, the next ping will do
+	if delivered {
+		s.deliveries++
+	}
 	if closed {
 		s.drop(socket)
 	}
