@@ -50,7 +50,7 @@ func (p *process) Spawn(name string, producer actor.Producer) *actor.PID {
 
 func (p *process) Send(to *actor.PID, message any) { p.actors.Root.Send(to, message) }
 func (*process) After(d time.Duration, f func())   { time.AfterFunc(d, f) }
-func (*process) Go(f func())                       { go f() }
+func (p *process) Go(f func())                     { p.workers.Schedule(f) }
 func (*process) Random() uint64                    { return rand.Uint64() }
 
 func (p *process) Sleep(d time.Duration) bool {

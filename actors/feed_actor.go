@@ -10,24 +10,22 @@ import (
 // feedPoll asks the feed to check whether a frame is due. From: the feed's timer.
 type feedPoll struct{}
 
-// batchEnd follows the messages of a Batch. It is a message of its own, so that a subscriber that panics over a frame still answers after its
-// restart. From: the feed. Answer: batchDone.
-type batchEnd struct{}
+// writeSlotWanted asks for a write slot. From: a subscriber. Answer: feed.WriteSlotGranted.
+type writeSlotWanted struct{ subscriber int }
 
-// batchDone says that a subscriber has handled its Batch, and how many subscribed sessions it has. From: a subscriber.
-type batchDone struct{ sessions int }
+// writeSlotFreed says that a subscriber has written its backlog. From: that subscriber.
+type writeSlotFreed struct{ subscriber int }
 
 // watchFeed asks the feed to tell every placement. From: System.WatchPlacements.
 type watchFeed struct{}
 
 // feedActor is the shell around Feed and Fanout.
 type feedActor struct {
-	sys     *System
-	core    *feed.Feed
-	fanout  *feed.Fanout    // outlives a panic of the actor, so that the running round ends
-	askedMs int64           // monotonic time of the last feed.AskAgain
-	heard   []board.BlockID // blocks whose images the next frame shows for the first time
-	rates   blockRates
+	sys    *System
+	core   *feed.Feed
+	fanout *feed.Fanout    // outlives a panic of the actor, so that no write slot is lost
+	heard  []board.BlockID // blocks whose images the next frame shows for the first time
+	rates  blockRates
 }
 
 // Receive implements actor.Actor.
@@ -45,12 +43,16 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	case watchFeed:
 		a.core.Watch()
 	case feedPoll:
-		a.poll(wallMs)
-	case batchDone:
-		if roundMs, ended := a.fanout.Done(a.monoMs(), m.sessions); ended {
-			a.sys.metrics.roundSeconds.Observe(float64(roundMs) / 1000)
+		if a.fanout.Poll(a.monoMs()) {
+			a.tick(wallMs)
 		}
-		a.sendBatches()
+		a.grantSlots()
+	case writeSlotWanted:
+		a.fanout.Ask(a.monoMs(), m.subscriber)
+		a.grantSlots()
+	case writeSlotFreed:
+		a.fanout.Done(a.monoMs(), m.subscriber)
+		a.grantSlots()
 	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
 		a.do(a.core.Receive(wallMs, m))
@@ -72,17 +74,6 @@ func (a *feedActor) monoMs() int64 {
 // second returns the monotonic time in seconds.
 func (a *feedActor) second() int64 { return a.monoMs() / 1000 }
 
-// poll makes a frame if one is due. New settings and requests for missing placements do not wait for the longer interval of a crowd.
-func (a *feedActor) poll(wallMs int64) {
-	switch nowMs := a.monoMs(); {
-	case a.fanout.Poll(nowMs, a.core.HasNewSettings()):
-		a.tick(wallMs)
-	case nowMs-a.askedMs >= feed.TickMs:
-		a.askedMs = nowMs
-		a.do(a.core.Receive(wallMs, feed.AskAgain{}))
-	}
-}
-
 func (a *feedActor) tick(wallMs int64) {
 	effects := a.core.Receive(wallMs, feed.Tick{})
 	a.sys.frameMade(a.core.Tick(), a.core) // before the frame goes out: a client that has it must not get an older board
@@ -93,12 +84,9 @@ func (a *feedActor) tick(wallMs int64) {
 	a.heard = a.heard[:0]
 }
 
-func (a *feedActor) sendBatches() {
-	for _, batch := range a.fanout.Release() {
-		for _, m := range batch.Messages {
-			a.sys.router.toSubscriber(batch.Subscriber, m)
-		}
-		a.sys.env.Send(a.sys.router.subscribers[batch.Subscriber], batchEnd{})
+func (a *feedActor) grantSlots() {
+	for _, subscriber := range a.fanout.Grant(a.monoMs()) {
+		a.sys.router.toSubscriber(subscriber, feed.WriteSlotGranted{})
 	}
 }
 
@@ -109,16 +97,13 @@ func (a *feedActor) do(effects []feed.Effect) {
 			if _, ok := e.Message.(feed.FrameMade); ok {
 				a.sys.metrics.frames.Inc()
 			}
-			a.fanout.Broadcast(e.Message)
+			a.sys.router.toSubscribers(e.Message)
 		case feed.ToSubscriber:
-			if !a.fanout.Hold(e.Subscriber, e.Message) {
-				a.sys.router.toSubscriber(e.Subscriber, e.Message)
-			}
+			a.sys.router.toSubscriber(e.Subscriber, e.Message)
 		case feed.AskBlock:
 			a.sys.router.pull(e.Block)
 		case feed.TellWatchers:
 			a.sys.watchers.tell(e)
 		}
 	}
-	a.sendBatches()
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// slowConn takes a millisecond for a frame, so a round over a crowd of them takes over a second.
+// slowConn takes a millisecond for a frame.
 type slowConn struct {
 	frames atomic.Int64
 	broken atomic.Bool // the next frame panics
@@ -35,7 +35,7 @@ func (c *slowConn) Close(int, string) {}
 
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		crowd := make([]slowConn, 2*feed.CrowdSessions)
+		crowd := make([]slowConn, 2*feed.SubscriberCrowd*n.config.Subscribers)
 		for i := range crowd {
 			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
 		}

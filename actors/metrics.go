@@ -82,7 +82,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		dropped:      prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_charges_dropped_total", Help: "Placements that a block had no room for; their shards send them again."}),
 		problems:     prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_stored_data_problems_total", Help: "Stored data that could not be used."}),
 		frames:       prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_frames_total", Help: "Frames made."}),
-		roundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "placed_fanout_round_seconds", Help: "Time to write a frame to all sessions of the node.", Buckets: buckets}),
+		roundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "placed_fanout_round_seconds", Help: "Time a subscriber took to write a frame to its sessions.", Buckets: buckets}),
 	}
 	r.MustRegister(m.envelopes, m.placements, m.commits, m.resent, m.commitSeconds, m.commitRows, m.storeErrors, m.restarts, m.reloads, m.undeliverable,
 		m.plan, m.resends, m.dropped, m.problems, m.frames, m.roundSeconds)

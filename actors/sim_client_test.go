@@ -198,7 +198,7 @@ func (c *simConn) Send(m wire.Sealed) wire.WriteStatus {
 		c.tail = m
 		return wire.WriteKept
 	}
-	c.s.box.put(m)
+	c.deliver(m)
 	return wire.WriteDone
 }
 
@@ -210,10 +210,16 @@ func (c *simConn) Flush() wire.WriteStatus {
 	case c.stalled:
 		return wire.WriteKept
 	default:
-		c.s.box.put(c.tail)
+		c.deliver(c.tail)
 		c.tail = nil
 	}
 	return wire.WriteDone
+}
+
+func (c *simConn) deliver(written wire.Sealed) {
+	for _, m := range coretest.Split(written) {
+		c.s.box.put(m)
+	}
 }
 
 func (c *simConn) Close(int, string) { c.closed = true }

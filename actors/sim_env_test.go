@@ -65,11 +65,6 @@ func (e simEnv) Send(to *actor.PID, message any) {
 		if !slices.Contains(w.shards, m.Shard) {
 			return
 		}
-	case batchDone:
-		if w.happens(w.odds.crowd) {
-			m.sessions += feed.CrowdSessions + 1
-			message = m
-		}
 	}
 	a.box.put(message)
 }

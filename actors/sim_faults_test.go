@@ -95,13 +95,13 @@ func (w *world) crashOne(n *simNode) {
 	}
 }
 
-// crash restarts an actor. It may also lose its waiting messages, except those that return a store slot or end a fan-out round.
+// crash restarts an actor. It may also lose its waiting messages, except those that pass a store slot or a write slot.
 func (w *world) crash(a *simActor) {
 	keep := w.chance(0.55)
 	w.log("crash of %s, keeps its mailbox: %v", a.box.name, keep)
 	a.box.queue = slices.DeleteFunc(a.box.queue, func(m any) bool {
 		switch m.(type) {
-		case user.ShardSlotGranted, region.SlotGranted, batchEnd, batchDone:
+		case user.ShardSlotGranted, region.SlotGranted, feed.WriteSlotGranted, writeSlotWanted, writeSlotFreed:
 			return false
 		}
 		return !keep

@@ -66,6 +66,7 @@ var mutants = map[string][]patch{
 		"feed/feed.go", "c := f.chunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.head { c.head, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
+	"reply overtakes the backlog":           {{"feed/subscriber_backlog.go", "if x != nil {", "if x != nil && !MUTANT {"}},
 	"lag repaired from the node's position": {{"feed/subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 

@@ -57,7 +57,7 @@ func (n *simNode) start() {
 	n.actors, n.view = map[*actor.PID]*simActor{}, cluster.NewView(1, []cluster.Member{n.member()})
 	config := Config{
 		Node: n.node, Store: simStore{mem.Open(w.core), n}, Ownership: Alone{n.node.Address}, Clock: simClock{n},
-		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.odds.subscribers, CrashPoint: func(string) {},
+		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.odds.subscribers, SubscriberCrowd: w.odds.crowd, CrashPoint: func(string) {},
 	}
 	if w.odds.nodes > 1 {
 		config.Network, config.Ownership = n, newClusterOwnership(n)

@@ -38,6 +38,7 @@ type odds struct {
 	steps       int
 	slotsMax    int
 	subscribers int
+	crowd       int // Config.SubscriberCrowd
 	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
 	lose, repeat, late float64 // of messages between actors that may live on different nodes
@@ -53,7 +54,6 @@ type odds struct {
 	forget, clock, settings, ban float64 // per step
 	job, idle, snapshot          float64 // per step
 	stall, reconnect             float64 // per step
-	crowd                        float64 // of batches: the subscriber reports a crowd
 	stale                        float64 // of requests of users to their shard
 	retire, health               float64 // per step
 	slow                         float64 // of actors
@@ -369,13 +369,14 @@ func (w *world) drawOdds() odds {
 	}
 	return odds{
 		nodes: []int{1, 1, 1, 2, 2, 3, 3, 4}[w.rand.IntN(8)], users: 2 + w.rand.IntN(5), steps: 150 + w.rand.IntN(600), slotsMax: 1 + w.rand.IntN(4),
-		lose: p(0.2), repeat: p(0.2), late: p(0.2), older: p(0.02), subscribers: 1 + w.rand.IntN(2), speed: []int{5, 15, 40}[w.rand.IntN(3)],
+		lose: p(0.2), repeat: p(0.2), late: p(0.2), older: p(0.02), subscribers: 1 + w.rand.IntN(2),
+		crowd: w.rand.IntN(6), speed: []int{5, 15, 40}[w.rand.IntN(3)],
 		view: p(0.03), cut: p(0.004), drain: p(0.004), still: p(0.006), apart: p(0.2),
 		storeUnknown: p(0.2), storeLate: p(0.2), storeRival: p(0.03), storeSlow: p(0.3), storeFail: p(0.1), outage: p(0.004),
 		crash: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
 		forget: p(0.01), clock: p(0.01), settings: p(0.02), ban: p(0.01),
 		job: p(0.005), idle: p(0.05), snapshot: p(0.02),
-		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), crowd: p(1), stale: p(0.5), retire: p(0.02), health: p(0.01), slow: p(0.4),
+		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), stale: p(0.5), retire: p(0.02), health: p(0.01), slow: p(0.4),
 	}
 }
 

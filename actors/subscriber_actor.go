@@ -1,6 +1,8 @@
 package actors
 
 import (
+	"time"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
@@ -32,13 +34,25 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 	case feed.SessionClosed:
 		delete(a.conns.open, m.Session)
 		a.do(a.core.Receive(wallMs, m))
-	case batchEnd:
-		a.sys.env.Send(a.sys.router.feed, batchDone{sessions: a.core.Subscribed()})
+	case feed.FrameMade:
+		a.write(wallMs, m)
+	case feed.WriteSlotGranted:
+		defer a.sys.env.Send(a.sys.router.feed, writeSlotFreed{a.index}) // even after a panic, or no other subscriber would write again
+		a.write(wallMs, m)
 	case feed.SubscriberTick:
 		a.do(a.core.Receive(wallMs, m))
 		a.sys.subscriberCounted(a.index, a.core)
 	case feed.SubscriberMessage:
 		a.do(a.core.Receive(wallMs, m))
+	}
+}
+
+// write handles a message that may cause a write to every session, and records how long that takes.
+func (a *subscriberActor) write(wallMs int64, m feed.SubscriberMessage) {
+	start, sends := time.Now(), a.core.Counters().Sends
+	a.do(a.core.Receive(wallMs, m))
+	if a.core.Counters().Sends > sends {
+		a.sys.metrics.roundSeconds.Observe(time.Since(start).Seconds())
 	}
 }
 
@@ -49,13 +63,15 @@ func (a *subscriberActor) start() {
 		delete(a.conns.open, id)
 	}
 	a.core = feed.NewSubscriber(a.index, a.sys.node, feed.NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
-		a.sys.router.rules.Load(), 0)
+		a.sys.router.rules.Load(), a.sys.config.SubscriberCrowd)
 	a.sys.router.toFeed(feed.GetTable{Subscriber: a.index})
 }
 
 func (a *subscriberActor) do(effects []feed.SubscriberEffect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
+		case feed.AskWriteSlot:
+			a.sys.env.Send(a.sys.router.feed, writeSlotWanted{a.index})
 		case feed.ToFeed:
 			a.sys.router.toFeed(e.Message)
 		case feed.ToShard:

@@ -40,6 +40,8 @@ type Config struct {
 	Version     string // of the program, for the status
 	Subscribers int    // subscriber actors, 1 to 1024
 	TickMs      int    // interval at which shards check for overdue placements, 10 to 1000
+	// SubscriberCrowd is the number of sessions above which a subscriber waits for write slots.
+	SubscriberCrowd int
 	// Board holds the settings of a new board.
 	Board board.Settings
 	// CrashPoint is called at each of CrashPoints, so that tests can end the process there. It may be nil.
@@ -63,7 +65,10 @@ const subscribersDefault = 32
 
 // DefaultConfig returns a Config with every default set.
 func DefaultConfig() Config {
-	return Config{Clock: NewSystemClock(), Subscribers: max(subscribersDefault, runtime.GOMAXPROCS(0)), TickMs: shardTickMs, Board: board.DefaultSettings()}
+	return Config{
+		Clock: NewSystemClock(), Subscribers: max(subscribersDefault, runtime.GOMAXPROCS(0)), SubscriberCrowd: feed.SubscriberCrowd,
+		TickMs: shardTickMs, Board: board.DefaultSettings(),
+	}
 }
 
 // Validate returns what is missing or impossible.
@@ -220,7 +225,7 @@ func (s *System) spawn(processors int) {
 	r := s.router
 	s.userProps = actor.PropsFromProducer(s.newUserActor, actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(inline{}))
 	r.settings = s.env.Spawn("settings", func() actor.Actor { return &settingsActor{sys: s} })
-	fanout := feed.NewFanout(s.config.Subscribers, processors, s.env.Random)
+	fanout := feed.NewFanout(s.config.Subscribers, processors)
 	r.feed = s.env.Spawn("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers {
 		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
@@ -253,16 +258,21 @@ func (s *System) startTimers() {
 			}
 		})
 	}
-	every(s.config.TickMs, func() {
-		for _, pid := range s.router.shards {
-			s.env.Send(pid, user.ShardTick{})
+	if s.config.Role != RoleEdge { // an edge runs no partitions, and every wakeup costs processor time
+		every(s.config.TickMs, func() {
+			for _, pid := range s.router.shards {
+				s.env.Send(pid, user.ShardTick{})
+			}
+		})
+		every(regionTickMs, func() {
+			for _, pid := range s.router.allRegions() {
+				s.env.Send(pid, regionTick{})
+			}
+		})
+		if s.config.Network != nil {
+			every(deltaMs, s.router.flushDeltas)
 		}
-	})
-	every(regionTickMs, func() {
-		for _, pid := range s.router.allRegions() {
-			s.env.Send(pid, regionTick{})
-		}
-	})
+	}
 	polls := 0
 	every(feed.PollMs, func() {
 		s.env.Send(s.router.feed, feedPoll{})
@@ -272,7 +282,6 @@ func (s *System) startTimers() {
 	every(settings.TickMs, func() { s.env.Send(s.router.settings, settings.Tick{}) })
 	every(healthMs, s.checkHealth)
 	if s.config.Network != nil {
-		every(deltaMs, s.router.flushDeltas)
 		s.timers.Go(s.sendStatusLoop)
 		s.timers.Go(s.awaitBlocks)
 	}

@@ -1,7 +1,7 @@
 // Package feed sends committed placements to everybody who watches.
 //
-// Begin with feed.go: [Feed] keeps the node's copy of the board, and encodes the changes of a tick once. [Fanout] decides when each subscriber
-// gets that frame. A [Subscriber] writes it to its sessions, and later repairs those whose sockets were full.
+// Begin with feed.go: [Feed] keeps the node's copy of the board, and encodes the changes of a tick once. A [Subscriber] writes that frame to its
+// sessions, and later repairs those whose sockets were full. In a crowd, [Fanout] decides when each subscriber may write.
 //
 // These cores read no clock. Their only I/O is [wire.Conn], which never blocks. Their shells are actors/feed_actor.go and
 // actors/subscriber_actor.go.

@@ -2,103 +2,95 @@ package feed
 
 import "slices"
 
-// CrowdSessions is the number of subscribed sessions above which a node paces its fan-out. Writing to this many takes about 10 ms, which
-// delays nobody.
-const CrowdSessions = 1000
+// Bounds of the pace of a crowd.
+const (
+	// PollMs is the time between checks whether a frame or a write slot is due.
+	PollMs = 25
+	// roundMsMax limits the pauses: all subscribers get a slot within this time, unless the writing itself takes longer.
+	roundMsMax = 4000
+	// framesPerWrite is how many frames the feed makes while a subscriber waits. Fewer would add delay, and more would add bytes.
+	framesPerWrite = 8
 
-// Fanout decides when the feed makes a frame and when each subscriber gets it. It is a core of the feed actor.
+	// A poll is late if it comes pollLateMs after its time. The share of late polls is a moving average over about latePolls polls.
+	pollLateMs = 5
+	latePolls  = 200
+	// Slots are spaced by a multiple of the time that they take: spacingIdle, plus spacingLate times the share of late polls.
+	spacingIdle = 2
+	spacingLate = 20
+)
+
+// Fanout paces the writes to a crowd, so that processors stay free for placements. It is a core of the feed actor.
 //
-// A round gives one frame to all subscribers. In a crowd, only a few subscribers write at a time, so processors stay free for placements.
-// The next frame waits for the end of the round, so frames never pile up in mailboxes in front of answers.
+// A subscriber with many sessions collects frames and asks for a write slot. Fanout grants the slots in order, with pauses in between. Late
+// polls show that the machine is busy, and lengthen the pauses. Writes then become fewer and larger. That saves time, because a write costs
+// nearly the same at any size.
 type Fanout struct {
-	writersMax int                   // subscribers that write at a time in a crowd
-	held       [][]SubscriberMessage // by subscriber: its batch for this round, in the feed's order; nil once it is sent
-	waiting    []int                 // subscribers whose batch is held, in the order in which they get it
-	writing    int                   // subscribers that have a batch and have not finished it
-	sessions   int                   // subscribed sessions, counted during this round
-	crowded    bool                  // the last round counted more than CrowdSessions
-	startMs    int64                 // when the newest frame was due
-	intervalMs int64                 // from startMs to the next frame
-	pace       pace
-	random     func() uint64
+	writersMax int
+	gapMsMax   float64 // between two slots
+
+	waiting   []slotRequest // at most one for each subscriber
+	writing   map[int]int64 // when each subscriber that is writing got its slot
+	nextMs    float64       // no slot is granted before
+	frameMs   int64         // when the newest frame was due
+	polledMs  int64
+	lateShare float64
 }
 
-// Batch is one subscriber's part of a round. The shell sends the messages, and calls Fanout.Done when the subscriber has handled them.
-type Batch struct {
-	Subscriber int
-	Messages   []SubscriberMessage
+type slotRequest struct {
+	subscriber int
+	sinceMs    int64
 }
 
-// NewFanout returns a Fanout that lets a crowd use half of the processors. All its times are monotonic milliseconds.
-func NewFanout(subscribers, processors int, random func() uint64) *Fanout {
-	return &Fanout{writersMax: max(1, processors/2), held: make([][]SubscriberMessage, subscribers), intervalMs: TickMs, pace: newPace(), random: random}
+// NewFanout returns a Fanout that lets half of the processors write at a time. All its times are monotonic milliseconds.
+func NewFanout(subscribers, processors int) *Fanout {
+	return &Fanout{writersMax: max(1, processors/2), gapMsMax: roundMsMax / float64(subscribers), writing: map[int]int64{}}
 }
 
-// Poll reports whether a frame is due. Call it every PollMs. An urgent frame waits for the running round, but not for the longer
-// interval of a crowd.
-func (f *Fanout) Poll(nowMs int64, urgent bool) bool {
-	f.pace.poll(nowMs)
-	intervalMs := f.intervalMs
-	if urgent {
-		intervalMs = TickMs
+// Poll reports whether a frame is due. Call it every PollMs.
+func (f *Fanout) Poll(nowMs int64) bool {
+	late := 0.0
+	if f.polledMs != 0 && nowMs-f.polledMs > PollMs+pollLateMs {
+		late = 1
 	}
-	if f.running() || nowMs-f.startMs < intervalMs {
+	f.lateShare += (late - f.lateShare) / latePolls
+	f.polledMs = nowMs
+
+	tickMs := int64(TickMs)
+	if len(f.waiting) > 0 {
+		tickMs = max(tickMs, min(nowMs-f.waiting[0].sinceMs, roundMsMax)/framesPerWrite)
+	}
+	if nowMs-f.frameMs < tickMs-PollMs/2 { // the nearest poll counts
 		return false
 	}
-	f.startMs, f.intervalMs = nowMs, TickMs // if nothing has changed, no round follows, and the next change need not wait
+	f.frameMs = nowMs
 	return true
 }
 
-func (f *Fanout) running() bool { return f.writing > 0 || len(f.waiting) > 0 }
+// Ask queues a subscriber for a slot, unless it is queued already.
+func (f *Fanout) Ask(nowMs int64, subscriber int) {
+	if !slices.ContainsFunc(f.waiting, func(r slotRequest) bool { return r.subscriber == subscriber }) {
+		f.waiting = append(f.waiting, slotRequest{subscriber, nowMs})
+	}
+}
 
-// Broadcast adds a message to the batch of every subscriber.
-func (f *Fanout) Broadcast(m SubscriberMessage) {
-	for i := range f.held {
-		if f.held[i] == nil {
-			f.waiting = append(f.waiting, i)
+// Grant returns the subscribers that may write now. Call Done for each of them.
+func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
+	for len(f.waiting) > 0 && len(f.writing) < f.writersMax && float64(nowMs) >= f.nextMs {
+		next := f.waiting[0].subscriber
+		if _, busy := f.writing[next]; busy {
+			break
 		}
-		f.held[i] = append(f.held[i], m)
+		f.waiting, f.writing[next] = f.waiting[1:], nowMs
+		subscribers = append(subscribers, next)
 	}
+	return subscribers
 }
 
-// Hold keeps a reply of the feed from overtaking a frame. If the subscriber's batch is still held, Hold appends the reply and reports true.
-// A session waits for the reply, so that subscriber goes next.
-func (f *Fanout) Hold(subscriber int, reply SubscriberMessage) bool {
-	i := slices.Index(f.waiting, subscriber)
-	if i < 0 {
-		return false
-	}
-	f.held[subscriber] = append(f.held[subscriber], reply)
-	f.waiting = slices.Insert(slices.Delete(f.waiting, i, i+1), 0, subscriber)
-	return true
-}
-
-// Release returns the batches to send now.
-func (f *Fanout) Release() []Batch {
-	var batches []Batch
-	for len(f.waiting) > 0 && (!f.crowded || f.writing < f.writersMax) {
-		i := f.waiting[0]
-		batches = append(batches, Batch{Subscriber: i, Messages: f.held[i]})
-		f.waiting, f.held[i] = f.waiting[1:], nil
-		f.writing++
-	}
-	return batches
-}
-
-// Done records that a subscriber with so many subscribed sessions has finished its batch. If that ends the round, Done returns how long the
-// round took.
-func (f *Fanout) Done(nowMs int64, sessions int) (roundMs int64, ended bool) {
-	f.writing--
-	f.sessions += sessions
-	if f.running() {
-		return 0, false
-	}
-	roundMs = nowMs - f.startMs
-	f.crowded, f.sessions = f.sessions > CrowdSessions, 0
-	if f.crowded {
-		f.intervalMs = max(TickMs, roundMs+f.pace.pauseAfter(roundMs, f.random()))
-	} else {
-		f.pace = newPace()
-	}
-	return roundMs, true
+// Done frees a subscriber's slot, and delays the next one in proportion to the time that this one took.
+func (f *Fanout) Done(nowMs int64, subscriber int) {
+	grantedMs := f.writing[subscriber]
+	delete(f.writing, subscriber)
+	gapMs := float64(nowMs-grantedMs) * (spacingIdle + spacingLate*f.lateShare) / float64(f.writersMax)
+	// A slot may have waited for a poll. That time counts as part of the gap.
+	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, f.gapMsMax)
 }

@@ -12,7 +12,7 @@ import (
 
 // Bounds of a feed.
 const (
-	// TickMs is the time between frames. In a crowd it grows to some seconds (see Fanout).
+	// TickMs is the time between frames. In a crowd it grows (see Fanout).
 	TickMs = 100
 	// ringMs and ringBytesMax limit the recent frames that are kept for clients that reconnect.
 	ringMs       = 60_000
@@ -73,9 +73,6 @@ func (f *Feed) Tick() uint64 { return f.tick }
 // SettingsVersion returns the version of the settings that frames follow.
 func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
 
-// HasNewSettings reports whether settings wait for the next tick.
-func (f *Feed) HasNewSettings() bool { return f.next != nil }
-
 // Chunks returns how many chunks the replica holds.
 func (f *Feed) Chunks() int { return len(f.chunks) }
 
@@ -90,8 +87,6 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		f.blockImages(m)
 	case Tick:
 		f.makeFrame(wallMs)
-	case AskAgain:
-		f.askAgain(wallMs)
 	case SettingsChanged:
 		if m.Rules.Version() > max(f.rules.Version(), f.next.Version()) {
 			f.next = m.Rules

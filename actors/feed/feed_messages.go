@@ -33,9 +33,6 @@ func (CountBlocks) feedMessage()   {}
 // Tick asks for the next frame. From: the feed's shell.
 type Tick struct{}
 
-// AskAgain repeats unanswered requests for missing placements between two ticks. From: the feed's shell.
-type AskAgain struct{}
-
 // GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairMade.
 type GetRepair struct {
 	Subscriber int
@@ -71,7 +68,6 @@ type GetTiles struct {
 
 func (PlacementsPublished) feedMessage() {}
 func (BlockImages) feedMessage()         {}
-func (AskAgain) feedMessage()            {}
 func (Tick) feedMessage()                {}
 func (SettingsChanged) feedMessage()     {}
 func (GetRepair) feedMessage()           {}

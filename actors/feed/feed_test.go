@@ -133,7 +133,7 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	coretest.One[AskBlock](t, r.send(Tick{})) // nobody answers: asked again, without a new placement
 	r.image(chunk0, 3, t3(5, 1), t3(9, 1), t3(6, 1))
 	r.nowMs += askBlockMs
-	coretest.One[AskBlock](t, r.send(AskAgain{})) // the image was older than the gap
+	coretest.One[AskBlock](t, r.send(Tick{})) // the image was older than the gap
 	r.image(chunk0, 4, t3(5, 1), t3(9, 1), t3(6, 1), t3(7, 1))
 	r.applied(chunk0, 5, t3(5, 15))
 	sections = r.tick()

@@ -19,6 +19,8 @@ const (
 	sessionRepliesMax = 16
 	// feedAnswerMs is how long a session waits for an answer of the feed before it asks again or continues without it.
 	feedAnswerMs = 1000
+	// SubscriberCrowd is the usual number of sessions above which a subscriber waits for write slots and spreads registrations.
+	SubscriberCrowd = 32
 )
 
 // NodeHello is the part of Hello that is the same for all sessions of a node.
@@ -45,6 +47,9 @@ type Subscriber struct {
 	sessions     map[wire.SessionID]*session
 	order        []*session // writes start at a rotating place, so that nobody is always last
 	firstSession int        // index in order at which the next round of writes begins
+	backlog      []update
+	joined       map[span]wire.Sealed // frames of the backlog, concatenated
+	crowd        int                  // see SubscriberCrowd
 	online       int
 	asks         uint64 // numbers the questions to the feed
 	counters     SubscriberCounters
@@ -53,10 +58,10 @@ type Subscriber struct {
 
 // NewSubscriber returns the core of the subscriber with the given index on its node. It answers nobody's Subscribe before
 // TableMade, or new settings, have told where every chunk stands: whoever makes it asks the feed (GetTable).
-func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, tick uint64) *Subscriber {
+func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, crowd int) *Subscriber {
 	return &Subscriber{
-		index: index, node: node, hello: hello, rules: rules, tick: tick,
-		table: map[board.ChunkID]ChunkMark{}, sessions: map[wire.SessionID]*session{},
+		index: index, node: node, hello: hello, rules: rules, crowd: crowd,
+		table: map[board.ChunkID]ChunkMark{}, sessions: map[wire.SessionID]*session{}, joined: map[span]wire.Sealed{},
 	}
 }
 
@@ -70,21 +75,23 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	case SessionClosed:
 		s.closed(m.Session)
 	case SessionSent:
-		if x := s.sessions[m.Session]; x != nil {
+		if x := s.current(wallMs, m.Session); x != nil {
 			s.sent(wallMs, x, m.Message)
 		}
 	case FrameMade:
 		s.frame(wallMs, m)
 	case SettingsPublished:
 		s.settings(wallMs, m)
+	case WriteSlotGranted:
+		s.writeBacklog(wallMs)
 	case TableMade:
 		s.start(wallMs, m)
 	case RepairMade:
 		s.repaired(wallMs, m)
 	case ResumeMade:
-		s.resumed(m)
+		s.resumed(wallMs, m)
 	case Answered:
-		if x := s.sessions[m.Session]; x != nil {
+		if x := s.current(wallMs, m.Session); x != nil {
 			s.answered(x, m)
 		}
 	case StatusChanged:
@@ -105,6 +112,7 @@ func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
 
 // start stores the sequence of every chunk, and lets waiting sessions begin.
 func (s *Subscriber) start(wallMs int64, m TableMade) {
+	s.writeBacklog(wallMs)
 	s.ready, s.tick, s.rules, s.hashes = true, m.Tick, m.Rules, m.Hashes
 	s.wholeBase = nil
 	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
@@ -119,7 +127,7 @@ func (s *Subscriber) start(wallMs int64, m TableMade) {
 }
 
 func (s *Subscriber) open(wallMs int64, m SessionOpened) {
-	x := &session{id: m.Session, conn: m.Conn, user: m.User, beatMs: wallMs, place: len(s.order)}
+	x := &session{id: m.Session, conn: m.Conn, user: m.User, beatMs: wallMs, place: len(s.order), written: len(s.backlog)}
 	s.sessions[m.Session] = x
 	s.order = append(s.order, x)
 	s.reply(x, wire.SealServer(&wire.Hello{
@@ -219,8 +227,8 @@ func (s *Subscriber) base(x *session) {
 }
 
 // resumed sends a returning client the frames that it missed. If they are not available, the client starts like a new one.
-func (s *Subscriber) resumed(m ResumeMade) {
-	x := s.sessions[m.Session]
+func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
+	x := s.current(wallMs, m.Session)
 	if x == nil || x.state != sessionResuming {
 		return
 	}
@@ -255,29 +263,13 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	return h
 }
 
-// frame writes a tick to every session: the whole frame, or the part to which the session subscribes.
+// frame moves on to the next tick.
 func (s *Subscriber) frame(wallMs int64, m FrameMade) {
 	s.tick, s.hashes, s.wholeBase = m.Tick, m.Hashes, nil
 	for _, mark := range m.Marks {
 		s.table[mark.Chunk] = mark
 	}
-	s.each(func(x *session) {
-		if x.state != sessionLive {
-			return
-		}
-		if x.lagging {
-			x.miss(m.Marks)
-			s.catchUp(wallMs, x)
-			return
-		}
-		sealed := m.Whole
-		if !x.whole {
-			sealed = x.part(m)
-		}
-		if sealed != nil && s.write(x, sealed) == wire.WriteBusy {
-			x.miss(m.Marks)
-		}
-	})
+	s.addToBacklog(wallMs, update{frame: m})
 }
 
 // each visits the sessions, from a place that moves on.
@@ -305,14 +297,7 @@ func (s *Subscriber) settings(wallMs int64, m SettingsPublished) {
 			added = append(added, mark)
 		}
 	}
-	s.each(func(x *session) {
-		if x.lagging || s.write(x, m.Sealed) == wire.WriteBusy {
-			x.stale = true
-		}
-		if x.state == sessionLive && (!x.whole || s.rules.Settings().Whole()) {
-			s.addChunks(wallMs, x, added)
-		}
-	})
+	s.addToBacklog(wallMs, update{settings: &m, added: added})
 }
 
 // timePassed retries lagging sessions and sends heartbeats. transport sends the pings.
@@ -324,6 +309,9 @@ func (s *Subscriber) timePassed(wallMs int64) {
 	s.registerDue(wallMs)
 	var shared wire.Sealed
 	s.each(func(x *session) {
+		if x.lagging || x.state == sessionResuming || partition.Elapsed(wallMs, x.beatMs, HeartbeatMs) {
+			s.flush(wallMs, x, false)
+		}
 		if x.lagging {
 			s.catchUp(wallMs, x)
 		}

@@ -24,17 +24,6 @@ func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
 // Sessions returns how many sessions the subscriber owns.
 func (s *Subscriber) Sessions() int { return len(s.order) }
 
-// Subscribed returns how many sessions get frames.
-func (s *Subscriber) Subscribed() int {
-	n := 0
-	for _, x := range s.order {
-		if x.state == sessionLive {
-			n++
-		}
-	}
-	return n
-}
-
 // Lagging returns how many sessions wait for their sockets.
 func (s *Subscriber) Lagging() int {
 	n := 0

@@ -96,6 +96,9 @@ type StatusChanged struct {
 // actor that started again.
 type RegisterAgain struct{ Shard int }
 
+// WriteSlotGranted lets the subscriber write its backlog. From: the feed.
+type WriteSlotGranted struct{}
+
 // SubscriberTick reports that time has passed. From: the subscriber's timer.
 type SubscriberTick struct{ Online int }
 
@@ -110,6 +113,7 @@ func (ResumeMade) subscriberMessage()        {}
 func (Answered) subscriberMessage()          {}
 func (StatusChanged) subscriberMessage()     {}
 func (RegisterAgain) subscriberMessage()     {}
+func (WriteSlotGranted) subscriberMessage()  {}
 func (SubscriberTick) subscriberMessage()    {}
 
 // SubscriberEffect is what a subscriber core wants done.
@@ -126,5 +130,9 @@ type ToShard struct {
 	Message user.Message
 }
 
-func (ToFeed) subscriberEffect()  {}
-func (ToShard) subscriberEffect() {}
+// AskWriteSlot asks the feed for WriteSlotGranted.
+type AskWriteSlot struct{}
+
+func (AskWriteSlot) subscriberEffect() {}
+func (ToFeed) subscriberEffect()       {}
+func (ToShard) subscriberEffect()      {}

@@ -8,12 +8,9 @@ import (
 // A signed-in session registers with its user's actor, to hear of bans and of placements from the user's other sessions. Its own placements
 // are answered without that.
 
-// A new owner knows no sessions, and each registration costs it a read from the store. So a subscriber with more than registerAtOnceMax
-// sessions spreads them over up to registerSpreadMs, and placements do not queue behind a whole crowd.
-const (
-	registerAtOnceMax = 32
-	registerSpreadMs  = 120_000
-)
+// registerSpreadMs is the time over which a crowd registers with a new owner. Each registration costs the owner a read from the store, and
+// placements must not queue behind all of them.
+const registerSpreadMs = 120_000
 
 // registration is the state of one session's registration.
 type registration struct {
@@ -42,7 +39,7 @@ func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 
 // spreads reports whether a session's registration has to wait for its share of a tick. A client that does not know its turn never waits.
 func (s *Subscriber) spreads(x *session) bool {
-	return x.registration.answered && len(s.order) > registerAtOnceMax
+	return x.registration.answered && s.crowded()
 }
 
 // registerDue sends this tick's share of forgotten registrations, and retries those without an answer.

@@ -27,6 +27,7 @@ type session struct {
 	basesOwed int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
 	replies   []wire.Sealed            // answers that wait for the socket
 	beatMs    int64
+	written   int // entries of the backlog that the session has got
 
 	registration registration
 }
@@ -46,6 +47,9 @@ func (x *session) sees(c board.ChunkID) bool {
 
 // part encodes the sections that the session subscribes to; nil when there are none.
 func (x *session) part(m FrameMade) wire.Sealed {
+	if x.whole {
+		return m.Whole
+	}
 	var sections []wire.Section
 	for i := range m.Sections {
 		if x.sees(m.Sections[i].Chunk) {
@@ -184,7 +188,7 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 
 // repaired sends a repair that the client asked for, or that ends a lag.
 func (s *Subscriber) repaired(wallMs int64, m RepairMade) {
-	x := s.sessions[m.Session]
+	x := s.current(wallMs, m.Session)
 	switch {
 	case x == nil:
 		return
@@ -205,21 +209,4 @@ func (s *Subscriber) repaired(wallMs int64, m RepairMade) {
 	}
 	x.ask = 0
 	s.catchUp(wallMs, x)
-}
-
-// addChunks marks chunks that a larger board shows as missing, so that the next repair contains them.
-func (s *Subscriber) addChunks(wallMs int64, x *session, added []ChunkMark) {
-	for _, mark := range added {
-		if !x.sees(mark.Chunk) {
-			continue
-		}
-		if x.missed == nil {
-			x.missed = map[board.ChunkID]uint64{}
-		}
-		x.missed[mark.Chunk] = 0
-	}
-	if len(x.missed) > 0 {
-		s.lag(x)
-		s.catchUp(wallMs, x)
-	}
 }

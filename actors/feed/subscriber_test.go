@@ -49,7 +49,7 @@ func (c *testConn) Close(code int, _ string) { c.closed = code }
 func (c *testConn) take(t *testing.T) []wire.ServerMessage {
 	t.Helper()
 	var out []wire.ServerMessage
-	for _, m := range c.sent {
+	for _, m := range coretest.Split(slices.Concat(c.sent...)) {
 		decoded, err := wire.DecodeServer(coretest.Payload(m))
 		if err != nil {
 			t.Fatal(err)
@@ -69,7 +69,7 @@ type subscriberRig struct {
 
 func newSubscriberRig(t *testing.T) *subscriberRig {
 	r := &subscriberRig{feedRig: *newFeedRig(t)}
-	r.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, r.rules, 0)
+	r.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, r.rules, SubscriberCrowd)
 	r.ask(GetTable{})
 	return r
 }
@@ -628,7 +628,7 @@ func TestSubscriberStartsLate(t *testing.T) {
 	r := newSubscriberRig(t)
 	r.frame(chunk0, 1, t3(1, 1))
 	r.change(func(s *board.Settings) { s.Announcement = "hello" })
-	r.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, r.rules, 0)
+	r.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, r.rules, SubscriberCrowd)
 	c := r.open(1, "")
 	only1[*wire.Hello](t, c.take(t))
 	r.mute = true

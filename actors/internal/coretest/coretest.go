@@ -77,3 +77,18 @@ func Payload(m wire.Sealed) []byte {
 	}
 	return m[2:]
 }
+
+// Split returns the messages of one write.
+func Split(b wire.Sealed) (messages []wire.Sealed) {
+	for len(b) > 0 {
+		header, size := len(b)-len(Payload(b)), int(b[1])
+		if header > 2 {
+			size = 0
+			for _, digit := range b[2:header] {
+				size = size<<8 | int(digit)
+			}
+		}
+		messages, b = append(messages, b[:header+size]), b[header+size:]
+	}
+	return messages
+}

@@ -1,0 +1,91 @@
+package feed
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+func newCrowdRig(t *testing.T) *subscriberRig {
+	r := newSubscriberRig(t)
+	r.sub.crowd = 0
+	return r
+}
+
+func TestCrowdGetsFramesAndHeartbeatInOneWrite(t *testing.T) {
+	r := newCrowdRig(t)
+	c := r.live(1)
+	r.frame(chunk0, 1, t3(1, 1))
+	r.frame(chunk0, 2, t3(2, 1))
+	if len(c.sent) != 0 {
+		t.Fatal("the subscriber wrote without a slot")
+	}
+	r.nowMs += HeartbeatMs / 2
+	r.tell(WriteSlotGranted{})
+	r.nowMs += HeartbeatMs / 2
+	r.tell(SubscriberTick{})
+	if len(c.sent) != 1 || c.sent[0].Count() != 3 {
+		t.Fatalf("want one write with three messages, got %x", c.sent)
+	}
+	if beat := only1[*wire.Heartbeat](t, c.take(t)[2:]); beat.Tick != 2 {
+		t.Errorf("the heartbeat has tick %d, want 2", beat.Tick)
+	}
+}
+
+func TestBacklogIsBounded(t *testing.T) {
+	r := newCrowdRig(t)
+	c := r.live(1)
+	for i := range uint64(backlogMax) {
+		r.frame(chunk0, i+1, t3(1, 1))
+	}
+	if got := len(coretest.Only[*wire.Frame](c.take(t))); got != backlogMax {
+		t.Errorf("got %d frames without a slot, want %d", got, backlogMax)
+	}
+}
+
+// A repair or a base that overtook a frame would put tiles on a client's board twice.
+func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		steps := rapid.SliceOfN(rapid.IntRange(0, 99), 20, 45).Draw(rt, "steps") // too few for a heartbeat
+		play := func(r *subscriberRig) []*testConn {
+			conns, sequence := []*testConn{r.live(0)}, uint64(0)
+			for _, step := range steps {
+				id := wire.SessionID(step / 10 % len(conns))
+				send := func(m wire.ClientMessage) { r.tell(SessionSent{Session: id, Message: m}) }
+				switch step % 10 {
+				case 0:
+					r.tell(WriteSlotGranted{})
+				case 1:
+					conns = append(conns, r.live(wire.SessionID(len(conns))))
+				case 2:
+					send(&wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0}}})
+				case 3:
+					send(&wire.Subscribe{Chunks: wire.ChunkRect{Col: step / 50, Cols: 1, Rows: 1}})
+				case 4:
+					send(&wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: sequence / 2}})
+				case 5:
+					r.tell(Answered{Session: id, Outcome: board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeCooldown}})
+				case 6:
+					r.change(func(s *board.Settings) { s.CooldownMs++ })
+				default:
+					sequence++
+					r.frame(chunk0, sequence, t3(1, 1))
+				}
+			}
+			r.tell(WriteSlotGranted{})
+			return conns
+		}
+		want, got := play(newSubscriberRig(t)), play(newCrowdRig(t))
+		for i := range want {
+			if !bytes.Equal(slices.Concat(got[i].sent...), slices.Concat(want[i].sent...)) {
+				rt.Fatalf("session %d got %x in a crowd, and %x without one", i, got[i].sent, want[i].sent)
+			}
+		}
+	})
+}
