@@ -1,0 +1,56 @@
+package actors
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// coldStore takes 100 commits a second, one at a time, like a Cassandra that has just started on a busy machine.
+type coldStore struct {
+	store.Store
+	busy    chan struct{}
+	commits atomic.Int64
+}
+
+func (s *coldStore) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
+	s.busy <- struct{}{}
+	<-time.After(10 * time.Millisecond)
+	<-s.busy
+	s.commits.Add(1)
+	return s.Store.Commit(ctx, c)
+}
+
+// With commits of their own, 333 placements a second would need 666 commits, and the wait would grow without end.
+func TestASlowStoreGetsLargerCommitsInsteadOfAQueue(t *testing.T) {
+	var cold coldStore
+	bubble(t, mem.New(), func(c *Config) { cold.Store, cold.busy, c.Store = c.Store, make(chan struct{}, 1), &cold }, func(n *node) {
+		waits := make([]time.Duration, 3000)
+		var users sync.WaitGroup
+		for i := range waits {
+			<-time.After(3 * time.Millisecond)
+			users.Go(func() {
+				start := time.Now()
+				if o := n.place(fmt.Sprint("user", i), 1, 1, i*7%300, i*101%300); o.Verdict != board.VerdictAccepted {
+					t.Errorf("placement %d: %v %v", i, o.Verdict, o.Code)
+				}
+				waits[i] = time.Since(start)
+			})
+		}
+		users.Wait()
+		if early, late := slices.Max(waits[:1500]), slices.Max(waits[1500:]); late > early*5/4 {
+			t.Errorf("the longest wait grew from %v to %v", early, late)
+		}
+		if commits := cold.commits.Load(); commits > int64(len(waits))/2 {
+			t.Errorf("%d placements took %d commits", len(waits), commits)
+		}
+	})
+}
