@@ -10,14 +10,14 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Role says which shards and regions a node may own. A cluster has either only peers, or one owner and its edges.
+// Role says which shards and regions a node may own. A cluster has either only peers, or a sole owner and its edges.
 type Role uint8
 
 const (
 	// RolePeer owns a share of the board, and gives it up while its clock or its connection to the store is worse than the others'.
 	RolePeer Role = iota
-	// RoleOwner has the store inside its process. It always owns everything, because no other node could take over.
-	RoleOwner
+	// RoleSoleOwner has the store inside its process. It always owns everything, because no other node could take over.
+	RoleSoleOwner
 	// RoleEdge owns nothing. It holds sessions and a copy of the board, and forwards placements to the owner.
 	RoleEdge
 )

@@ -304,7 +304,7 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 	if c.EdgeOf != "" {
 		return asStore(c.openOwnerStore(ctx, log, sessionKey))
 	}
-	shared := c.role() == actors.RoleOwner // edges write invites, too
+	shared := c.role() == actors.RoleSoleOwner // edges write invites, too
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	switch c.Store {
