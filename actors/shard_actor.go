@@ -23,7 +23,7 @@ const (
 	userIdleMs  = 10_000
 )
 
-// shardActor is the shell around Shard: it carries messages in, and effects out. It is the parent of the user actors.
+// shardActor is the shell around user.Shard: it carries messages in, and effects out. It is the parent of the user actors.
 type shardActor struct {
 	index int
 	sys   *System

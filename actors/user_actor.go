@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// userActor is the shell around User.
+// userActor is the shell around user.User.
 type userActor struct {
 	sys  *System
 	core *user.User

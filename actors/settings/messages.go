@@ -58,7 +58,7 @@ type ReadVersions struct{ From uint64 }
 // Announce gives newer settings to every shard, region and feed of the node.
 type Announce struct{ Rules *partition.Rules }
 
-// AnswerChange answers ChangeSettings. It follows Announce, so the caller already sees the new settings on this node.
+// AnswerChange answers Change. It follows Announce, so the caller already sees the new settings on this node.
 type AnswerChange struct {
 	Reply  func(board.SettingsRecord, error)
 	Record board.SettingsRecord
