@@ -39,7 +39,12 @@ func TestASlowStoreGetsLargerCommitsInsteadOfAQueue(t *testing.T) {
 			<-time.After(3 * time.Millisecond)
 			users.Go(func() {
 				start := time.Now()
-				if o := n.place(fmt.Sprint("user", i), 1, 1, i*7%300, i*101%300); o.Verdict != board.VerdictAccepted {
+				place := func() board.PlaceOutcome { return n.place(fmt.Sprint("user", i), 1, 1, i*7%300, i*101%300) }
+				o := place()
+				for ; o.Verdict == board.VerdictCharged; o = place() {
+					<-time.After(20 * time.Millisecond)
+				}
+				if o.Verdict != board.VerdictAccepted {
 					t.Errorf("placement %d: %v %v", i, o.Verdict, o.Code)
 				}
 				waits[i] = time.Since(start)
