@@ -6,7 +6,7 @@ import { StillBoard } from "../src/engine/past.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
 import { packBoard, storeBoard, storedBoard, unpackBoard } from "../src/page/stored.ts";
 
-const SETTINGS = parseSettings({ version: 9, width: 120, height: 60, palette: [{ name: "grün", rgb: 5 }, { name: "b", rgb: 6, closed: true }], cooldown_ms: 7, frozen: true, announcement: "a\nb", state: "open" });
+const SETTINGS = parseSettings({ version: 9, width: 120, height: 60, palette: [{ name: "grün", rgb: 5 }, { name: "b", rgb: 6, closed: true }], cooldown_ms: 7, frozen: true, protected: [{ x: 1, y: 2, width: 3, height: 4 }], announcement: "a\nb", state: "open" });
 
 function board(): StillBoard {
   const still = new StillBoard();

@@ -53,7 +53,7 @@ export class Renderer {
   setSettings(s: Settings): void {
     this.#settings = s;
     this.scene.board = { width: s.width, height: s.height };
-    this.scene.protectedAreas = s.protected ?? []; // boards that an older page saved lack the field
+    this.scene.protectedAreas = s.protected;
     const colours = s.palette.map((e) => display(e.rgb, this.#mode));
     const shown = colours.join();
     if (shown === this.#shown) return;

@@ -27,7 +27,7 @@ export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array
   }
   const settings = {
     version: s.version, width: s.width, height: s.height, palette: s.palette, cooldown_ms: s.cooldownMs, frozen: s.frozen,
-    announcement: s.announcement, state: s.loading ? "loading" : "open",
+    protected: s.protected, announcement: s.announcement, state: s.loading ? "loading" : "open",
   };
   const head = new TextEncoder().encode(`${JSON.stringify({ version: VERSION, atMs, settings, chunks })}\n`);
   const out = new Uint8Array(head.length + chunks.length * CHUNK_TILES);
