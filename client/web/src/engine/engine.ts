@@ -136,7 +136,7 @@ export class Engine {
     this.#due = true;
     queueMicrotask(() => {
       this.#due = false;
-      this.#painter.follow();
+      this.#painter.follow(this.#session.hasBoard);
       const happened = this.#happened;
       const news = happened.length > 0 || (this.#all && this.#changes.lacking.length > 0);
       const tiles = this.#changes.take(this.#all);

@@ -11,11 +11,11 @@ const FOLLOW_MS = 250;
 export class MinimapLayer {
   readonly #canvas: AnyCanvas;
   readonly #scene: Scene;
-  readonly #board: () => Picture;
+  readonly #board: () => Picture | null;
   #timer = 0;
 
-  /** board gives what is drawn at the moment. */
-  constructor(canvas: AnyCanvas, scene: Scene, board: () => Picture) {
+  /** board returns the board on screen, or null while it loads. */
+  constructor(canvas: AnyCanvas, scene: Scene, board: () => Picture | null) {
     this.#canvas = canvas;
     this.#scene = scene;
     this.#board = board;
@@ -34,8 +34,8 @@ export class MinimapLayer {
     else this.#timer = setTimeout(() => requestAnimationFrame(paint), FOLLOW_MS) as unknown as number; // hidden tabs get no animation frames
   }
 
-  #paint({ map, board: size, colours, overview, ready }: Scene, board: Picture): void {
-    if (map === null || size === null || !ready) return;
+  #paint({ map, board: size, colours, overview }: Scene, board: Picture | null): void {
+    if (map === null || size === null) return;
     const { width, height } = map;
     const ctx = contextOf(this.#canvas);
     if (this.#canvas.width !== width || this.#canvas.height !== height) {
@@ -43,6 +43,7 @@ export class MinimapLayer {
       this.#canvas.height = height;
     }
     if (overview !== null) return ctx.drawImage(overview, 0, 0, width, height);
+    if (board === null) return;
     const image = new ImageData(width, height);
     const pixels = new Uint32Array(image.data.buffer);
     const words = Uint32Array.from(colours.words);

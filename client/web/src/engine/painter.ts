@@ -49,6 +49,7 @@ export class Painter {
   readonly #ctx: Context2D;
   readonly #scene = emptyScene();
   readonly #live: Painting;
+  #loaded = false; // the live board has arrived
   #still: Painting<Mirror> | null = null; // a past or saved board, drawn instead of the live one
   readonly #template = new TemplateLayer();
   readonly #protected = new ProtectedLayer();
@@ -66,7 +67,12 @@ export class Painter {
     this.#live = new Painting(live);
     this.#canvas = canvas;
     this.#ctx = contextOf(canvas, { alpha: false });
-    this.#map = new MinimapLayer(map, this.#scene, () => (this.#still ?? this.#live).board);
+    this.#map = new MinimapLayer(map, this.#scene, () => (this.#ready ? (this.#still ?? this.#live).board : null));
+  }
+
+  /** Whether there is a board to show. */
+  get #ready(): boolean {
+    return this.#loaded || this.#still !== null;
   }
 
   take(d: Drawing): void {
@@ -110,9 +116,10 @@ export class Painter {
     this.#due();
   }
 
-  /** Redraws if the live board's scope has changed. */
-  follow(): void {
-    if (this.#live.follow()) this.#stale();
+  /** Redraws if the live board has arrived, was discarded, or has another scope. */
+  follow(loaded: boolean): void {
+    if (this.#live.follow() || loaded !== this.#loaded) this.#stale();
+    this.#loaded = loaded;
   }
 
   #change(change: Partial<Scene>): void {
@@ -124,7 +131,7 @@ export class Painter {
     if (templates !== undefined) this.#template.take(templates);
     if (board !== undefined && board !== null) this.#heatLayer.setSize(board.width, board.height);
     if (heat !== undefined) this.#heatLayer.on = heat;
-    if ([change.map, board, change.overview, change.ready, colours].some((v) => v !== undefined)) this.#map.stale(true);
+    if ([change.map, board, change.overview, colours].some((v) => v !== undefined)) this.#map.stale(true);
     if (device === undefined) return this.#due();
     this.#canvas.width = device.width;
     this.#canvas.height = device.height;
@@ -157,7 +164,7 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, ready, grid, symbols, theme, sight, colours, rings } = this.#scene;
+    const { board, grid, symbols, theme, sight, colours, rings } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
@@ -166,7 +173,7 @@ export class Painter {
     const shown = this.#still ?? this.#live;
     this.#drawBackground(board, shown.board);
     const by = reductionFor(sight.view.zoom * sight.ratio);
-    if (!ready) return shown.pages.prepare(this.#view, by);
+    if (!this.#ready) return shown.pages.prepare(this.#view, by);
     if (this.#drawPages(board, shown.pages, by, nowMs)) this.#due();
     if (this.#warm) this.#drawHeat(board);
     this.#template.draw(ctx, this.#scene);
@@ -189,7 +196,7 @@ export class Painter {
 
   /** Draws the board's border and background, and the overview if loaded tiles do not cover the view. */
   #drawBackground({ width, height }: Size, board: Picture): void {
-    const { sight, theme, ready, overview } = this.#scene;
+    const { sight, theme, overview } = this.#scene;
     const ctx = this.#ctx;
     const [x0, y0, x1, y1] = [sight.deviceX(0), sight.deviceY(0), sight.deviceX(width), sight.deviceY(height)];
     const edge = Math.max(1, Math.round(sight.ratio));
@@ -197,7 +204,7 @@ export class Painter {
     ctx.fillRect(x0 - edge, y0 - edge, x1 - x0 + 2 * edge, y1 - y0 + 2 * edge);
     ctx.fillStyle = theme.unknown;
     ctx.fillRect(x0, y0, x1 - x0, y1 - y0);
-    if (overview === null || (ready && sameRect(rectWithin(this.#view, board.scope), this.#view))) return;
+    if (overview === null || (this.#ready && sameRect(rectWithin(this.#view, board.scope), this.#view))) return;
     ctx.imageSmoothingEnabled = true;
     ctx.drawImage(overview, x0, y0, x1 - x0, y1 - y0);
   }

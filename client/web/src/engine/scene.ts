@@ -43,7 +43,6 @@ export interface Scene {
   board: Size | null; // tiles; null: not known yet
   colours: Colours;
   theme: Theme;
-  ready: boolean; // there is a board to show
   overview: ImageBitmap | null; // a scaled-down board, shown where tiles are not loaded
   heat: boolean; // show the heat map
   templates: readonly ImageData[]; // one pixel per tile; the last is on top
@@ -65,7 +64,7 @@ export interface Scene {
 export function emptyScene(): Scene {
   return {
     sight: new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1), device: { width: 1, height: 1 }, board: null, colours: { css: [], words: [], light: [] },
-    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, ready: false, overview: null, heat: false, templates: [], overlay: null, map: null, rings: [],
+    theme: { backdrop: "#000", unknown: "#000", edge: "#000" }, overview: null, heat: false, templates: [], overlay: null, map: null, rings: [],
     protectedAreas: [], painting: false,
     grid: true, symbols: false, pending: [], armed: null, hover: null, cursor: null, selected: null, aim: null,
   };

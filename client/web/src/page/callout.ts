@@ -5,6 +5,7 @@ import type { Stage } from "./stage.ts";
 
 /** Moves a .callout element above a tile. Hides it if the tile is null or off screen. */
 export function pointAt(callout: HTMLElement, stage: Stage, tile: Point | null): void {
+  if (tile === null && callout.hidden) return;
   const { sight, ratio, width, height } = stage.camera;
   const [px, py] = tile === null ? [-1, -1] : [sight.deviceX(tile.x + 0.5) / ratio, sight.deviceY(tile.y) / ratio];
   if (callout.toggleAttribute("hidden", px < 0 || py < 0 || px > width || py > height)) return;

@@ -55,6 +55,11 @@ export function usesTouch(): boolean {
   return matchMedia("(pointer: coarse)").matches;
 }
 
+/** Returns an event's position on the canvas, which is fixed to the viewport's top left corner. */
+function positionOf(e: MouseEvent): Finger {
+  return { px: e.clientX, py: e.clientY };
+}
+
 export class Input {
   readonly #canvas: HTMLCanvasElement;
   readonly #camera: Camera;
@@ -62,7 +67,6 @@ export class Input {
   readonly #fingers = new Map<number, Finger>();
   readonly #keys = new Set<string>();
   readonly #glide = new Glide();
-  #box = { left: 0, top: 0 }; // of the canvas
   #down: Finger = { px: 0, py: 0 };
   #tapping = false; // the gesture may still be a tap
   #pinched = false;
@@ -122,14 +126,8 @@ export class Input {
     return true;
   }
 
-  /** Returns an event's position on the canvas. During a drag it reuses the cached bounds to avoid a layout. */
-  #at(e: MouseEvent, moves = false): Finger {
-    if (!moves) this.#box = this.#canvas.getBoundingClientRect();
-    return { px: e.clientX - this.#box.left, py: e.clientY - this.#box.top };
-  }
-
   #pointerDown(e: PointerEvent): void {
-    const at = this.#at(e);
+    const at = positionOf(e);
     this.#canvas.setPointerCapture(e.pointerId);
     this.#fingers.set(e.pointerId, at);
     this.#glide.stop();
@@ -148,7 +146,7 @@ export class Input {
 
   #pointerMove(e: PointerEvent): void {
     const before = this.#fingers.get(e.pointerId);
-    const at = this.#at(e, before !== undefined);
+    const at = positionOf(e);
     if (before === undefined) {
       if (e.pointerType !== "touch") this.#events.hover(at);
       return;
@@ -157,7 +155,7 @@ export class Input {
     if (this.#tapping && Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= slack) return;
     if (this.#tapping) this.#events.hover(null);
     this.#tapping = false;
-    const other = [...this.#fingers].find(([id]) => id !== e.pointerId)?.[1];
+    const other = this.#fingers.size === 1 ? undefined : [...this.#fingers].find(([id]) => id !== e.pointerId)?.[1];
     this.#fingers.set(e.pointerId, at);
     if (other === undefined) {
       this.#camera.panBy(at.px - before.px, at.py - before.py);
@@ -185,7 +183,7 @@ export class Input {
     }
     this.#events.moved();
     const touch = e.pointerType === "touch";
-    if (!touch) this.#events.hover(this.#at(e));
+    if (!touch) this.#events.hover(positionOf(e));
     if (!this.#tapping || !meant) return;
     this.#tapping = false;
     if (e.button !== 0 && e.button !== 2) return;
@@ -207,7 +205,7 @@ export class Input {
 
   #press(e: PointerEvent): void {
     if (e.pointerType === "mouse") this.#pressed = null;
-    else this.#pressed = this.#followsTap(this.#at(e), e.timeStamp) ? this.#canvas : (e.target as Node);
+    else this.#pressed = this.#followsTap(positionOf(e), e.timeStamp) ? this.#canvas : (e.target as Node);
   }
 
   /**
@@ -226,7 +224,7 @@ export class Input {
   #wheel(e: WheelEvent): void {
     e.preventDefault();
     this.#glide.stop();
-    const { px, py } = this.#at(e);
+    const { px, py } = positionOf(e);
     const lines = e.deltaMode === WheelEvent.DOM_DELTA_LINE ? 33 : e.deltaMode === WheelEvent.DOM_DELTA_PAGE ? 300 : 1;
     const delta = e.deltaY * lines;
     if (delta === 0) return;
@@ -254,7 +252,7 @@ export class Input {
     e.preventDefault();
     if (e.type === "gesturestart") this.#gestureZoom = this.#camera.view.zoom;
     if (this.#fingers.size > 0 || !Number.isFinite(e.clientX)) return; // on a touch screen, pointer events do the zooming
-    const { px, py } = this.#at(e);
+    const { px, py } = positionOf(e);
     if (e.type === "gestureend") this.#camera.settle(px, py);
     else this.#camera.zoomAt(px, py, this.#gestureZoom * e.scale);
     this.#events.moved();

@@ -184,12 +184,6 @@ class Page {
     if (linked && !this.#linked) this.#arrived();
     this.#askConfig(linked);
     this.#visits.update();
-    const scene = this.#stage.renderer.scene;
-    const ready = this.#session.hasBoard || this.#offline.shown !== null;
-    if (scene.ready !== ready) {
-      scene.ready = ready;
-      this.#stage.draw();
-    }
     this.#showMe();
   }
 
@@ -229,6 +223,7 @@ class Page {
     this.#extras.setSettings(s);
     this.#placing.within(s.width, s.height);
     this.#stage.moved();
+    this.#stage.flush(); // the painter prepares its canvases while the page lays out its panels
   }
 
   #showMe(): void {

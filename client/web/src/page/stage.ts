@@ -88,12 +88,12 @@ export class Stage {
       this.onFrame();
       if (flying || walking) this.moved();
       if (this.#moved) this.#tellMoved();
-      this.#tell();
+      this.flush();
     });
   }
 
-  /** Sends the current view and scene to the painter. */
-  #tell(): void {
+  /** Sends the current view and scene to the painter, without waiting for a frame. */
+  flush(): void {
     this.renderer.scene.sight = this.camera.sight;
     this.renderer.draw();
   }
@@ -205,7 +205,7 @@ export class Stage {
       if (exact !== undefined) this.#resize(exact.inlineSize, exact.blockSize);
       this.measure(exact === undefined);
       this.moved();
-      this.#tell(); // this runs after the frame's callbacks and before it is shown
+      this.flush(); // this runs after the frame's callbacks and before it is shown
     });
     try {
       observer.observe(this.canvas, { box: "device-pixel-content-box" });
