@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { api, BLUE, check, faults, live, open, placeAs, RED, settings, WAIT, waitPixel, world } from "./harness.mjs";
 import { MOUSE, onEveryScreen, says } from "./screens.mjs";
 
+const NAME = "W".repeat(32); // the widest name
 let page;
 const requests = [];
 const requested = (part) => requests.filter((url) => url.includes(part)).length;
@@ -19,18 +20,18 @@ async function until(condition) {
   for (const end = Date.now() + WAIT.timeout; !(await condition()); await page.evaluate(() => window.frame_())) assert.ok(Date.now() < end, String(condition));
 }
 
-/** Places ada's tiles, and waits until her history lists them. */
+/** Places the player's tiles, and waits until her history lists them. */
 async function paint(tiles) {
   let last;
-  for (last of tiles) await placeAs("ada", ...last);
-  const newest = async () => (await api("/api/v1/users/ada/history?limit=1")).items[0];
+  for (last of tiles) await placeAs(NAME, ...last);
+  const newest = async () => (await api(`/api/v1/users/${NAME}/history?limit=1`)).items[0];
   await until(async () => [await newest()].some((p) => p?.x === last[0] && p.y === last[1]));
   return newest();
 }
 
 check("a newcomer loads nothing of it, and has an empty list", async () => {
   await settings({ cooldown_ms: 0 });
-  page = world.pages.back = await open({ ...MOUSE, hasTouch: true }, "ada", (p) => p.on("request", (r) => requests.push(r.url())), "#200,200,24");
+  page = world.pages.back = await open({ ...MOUSE, hasTouch: true }, NAME, (p) => p.on("request", (r) => requests.push(r.url())), "#200,200,24");
   await page.route("**/history?*", (route) => route.continue()); // turns the browser's cache off
   assert.equal(requested("my-tiles") + requested("/history"), 0);
   await openList();

@@ -1,8 +1,8 @@
 // A newcomer's way to the first tile. Run by player_test.go.
 
 import assert from "node:assert/strict";
-import { api, check, open, placeAs, ready, settings, WAIT, world } from "./harness.mjs";
-import { MOUSE, onEveryScreen, says, TOUCH } from "./screens.mjs";
+import { api, check, goTo, open, placeAs, ready, settings, shot, tapUntil, WAIT, world } from "./harness.mjs";
+import { MOUSE, onEveryScreen, resize, says, TOUCH } from "./screens.mjs";
 
 let phone;
 
@@ -20,6 +20,16 @@ check("an empty board shows where to begin, and three hints", async () => {
   await says(phone, "#coords", "(500, 500) 12×");
   assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Zoom in and tap a tile", "Place one tile every 5 min"]);
   await onEveryScreen(phone, "first");
+});
+
+check("on the smallest phone, a newcomer who taps the board first still sees the next step", async () => {
+  await resize(phone, 320, 568);
+  await tapUntil(phone, 160, 284, () => !document.getElementById("tile").hidden);
+  await says(phone, "#step", "Pick a colour");
+  await shot(phone, "first-card-320x568");
+  await phone.click("#tile-close");
+  await resize(phone, 390, 844);
+  await goTo(phone, 500, 500, 12);
 });
 
 check("three taps on the pill place a tile, and the hints go away for good", async () => {

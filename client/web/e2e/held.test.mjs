@@ -81,7 +81,10 @@ check("a tile can be queued minutes ahead, cancelled and replaced", async () => 
   await Promise.all([says(page, "#toasts", "replaces your tile at (109, 100)"), page.click("#place")]);
   await says(page, "#timer", /Places in [45]:/);
   await goTo(page, 107, 101);
-  await onEveryScreen(page, "queued");
+  await onEveryScreen(page, "queued", async (what) => {
+    const [cancel, banners] = [await page.locator("#undo button").boundingBox(), await page.locator(".banners").boundingBox()];
+    assert.ok(cancel.y >= banners.y + banners.height, `${what}: a banner covers Cancel`);
+  });
 });
 
 check("the queued tile outlasts a crash of the node and is placed once", async () => {

@@ -51,11 +51,11 @@ export async function onEveryScreen(page, selector, more = () => {}) {
   }
 }
 
-/** Draws rows of letters (red, blue, yellow, black) as a PNG data URL. A dot is transparent. */
+/** Draws rows of letters (red, blue, yellow, black, and a navy that the palette lacks) as a PNG data URL. A dot is transparent. */
 export const art = (page, ...rows) => page.evaluate((lines) => {
   const pen = Object.assign(document.createElement("canvas"), { width: lines[0].length, height: lines.length }).getContext("2d");
   lines.forEach((line, y) => [...line].forEach((letter, x) => {
-    pen.fillStyle = { r: "#e50000", b: "#0000ea", y: "#e5d900", k: "#222222", ".": "#0000" }[letter];
+    pen.fillStyle = { r: "#e50000", b: "#0000ea", y: "#e5d900", k: "#222222", n: "#1818c8", ".": "#0000" }[letter];
     pen.fillRect(x, y, 1, 1);
   }));
   return pen.canvas.toDataURL();

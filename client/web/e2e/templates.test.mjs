@@ -79,6 +79,17 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
   assert.equal((await api("/api/v1/tiles/303/300")).placed, false, "a tile out of sight is not placed");
 });
 
+check("the pill leads to the template, whose colours of another palette become the nearest ones", async () => {
+  await follow(`#800,800,2${param(await art(page, "n"), 350, 350)}`);
+  await ringed(350, 350);
+  await page.getByRole("radio").first().check(); // no colour
+  for (const step of ["Pick a colour", "Tap a tile", "Place blue"]) {
+    await says(page, "#step", step);
+    await page.tap("#step");
+  }
+  await says(page, "#spoken", "Placed blue at 350, 350.");
+});
+
 check("a photo is scaled, estimated, and positioned by mouse, finger and keys", async () => {
   await settings({ cooldown_ms: 300_000 });
   await page.context().clearCookies(); // a new player has no cooldown to wait for

@@ -1,7 +1,7 @@
 // Leads players to their next tile. The pill names the next step and performs it. Until the first tile, three hints explain the steps.
 
 import type { Point } from "../protocol/grid.ts";
-import { isProtected } from "../protocol/settings.ts";
+import { isProtected, type Settings } from "../protocol/settings.ts";
 import { element, setText } from "./dom.ts";
 import type { PageParts } from "./extras.ts";
 import { t } from "./i18n.ts";
@@ -65,9 +65,9 @@ export class NextStep {
     const { session: { settings }, palette, placing } = this.#page;
     if (this.#state === "signedOut") return { hint: -1, text: t("timer.signedOut"), perform: this.#signIn };
     if (this.#state !== "ready" || settings === null) return null;
-    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => palette.pick(suggestedColour(settings.palette)) };
+    if (palette.colour === null) return { hint: 0, text: t("step.colour"), perform: () => this.#pickColour(settings) };
     if (placing.selected === null || isProtected(settings, placing.selected)) {
-      return { hint: 1, text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offer(nearestFreeTile(settings, this.#middle())) };
+      return { hint: 1, text: usesTouch() ? t("step.tap") : t("step.click"), perform: () => this.#offerTile(settings) };
     }
     return { hint: 2, text: t("place.place", { colour: palette.name(palette.colour) }), perform: () => placing.press() };
   }
@@ -78,7 +78,18 @@ export class NextStep {
     return camera.fitted && settings !== null ? { x: settings.width >> 1, y: settings.height >> 1 } : camera.spot;
   }
 
-  #offer(tile: Point | null): void {
+  /** Selects the colour of the template's next tile, or else a bright one. */
+  #pickColour(settings: Settings): void {
+    const { palette, placing: { guide, selected } } = this.#page;
+    if (guide?.target && selected === null) guide.present();
+    else palette.pick(suggestedColour(settings.palette));
+  }
+
+  /** Selects the template's next tile, or else one in the middle. */
+  #offerTile(settings: Settings): void {
+    const { guide } = this.#page.placing;
+    guide?.present();
+    const tile = guide?.target ?? nearestFreeTile(settings, this.#middle());
     if (tile === null) return this.#page.ui.toast(t("refusal.protected"));
     this.#page.placing.offer(tile);
     if (this.#button.offsetParent === null) element("place", HTMLButtonElement).focus(); // on small screens the card replaces the pill
