@@ -86,12 +86,16 @@ check("while one tile waits for the cooldown another can be chosen in its place,
   await page.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting" && document.getElementById("disarm").hidden, null, WAIT);
   const user = async (at) => (await api(`/api/v1/tiles/${at.replace(",", "/")}`)).user ?? "";
   assert.deepEqual([await user(first), await user(second)], ["", "later"]);
+  await settings({ cooldown_ms: 0 });
   await ready(page);
+  await settings({ cooldown_ms: 300_000 });
   await waits();
   const third = await choose(150, 260);
   await page.locator("#disarm").tap();
   await page.waitForFunction(() => document.getElementById("timer-text").textContent.startsWith("Nächstes Feld in"), null, WAIT);
+  await settings({ cooldown_ms: 0 });
   await ready(page);
+  await settings({ cooldown_ms: 6000 });
   assert.equal(await user(third), "");
   await page.context().close();
 });

@@ -20,6 +20,7 @@ const (
 // TestPageInChromium runs each script against a server of its own, as many at a time as there are processors: see there
 // for what they check.
 func TestPageInChromium(t *testing.T) {
+	t.Parallel()
 	for _, script := range []string{"people.test.mjs", "cards.test.mjs", "ways.test.mjs", "page.test.mjs", "storm.test.mjs", "past.test.mjs", "away.test.mjs", "touch.test.mjs"} {
 		t.Run(strings.TrimSuffix(script, ".test.mjs"), func(t *testing.T) {
 			t.Parallel()

@@ -1,7 +1,7 @@
 // Helpers of the template and sharing tests: pictures to work with, and a check of a panel on every screen.
 
 import assert from "node:assert/strict";
-import { accessible, drawn, pixel, shot, WAIT } from "./harness.mjs";
+import { accessible, drawn, shot, WAIT } from "./harness.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true };
 export const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
@@ -9,12 +9,6 @@ const SCREENS = [[1440, 900, "light"], [1280, 640, "dark"], [390, 844, "dark"], 
 
 /** Waits until an element's text matches a string exactly, or a pattern. */
 export const says = (page, selector, want) => page.locator(selector).and(page.getByText(want, { exact: true })).first().waitFor(WAIT);
-
-/** Waits until the board shows a colour at a point of the viewport. */
-export async function shows(page, x, y, colour) {
-  const deadline = Date.now() + WAIT.timeout;
-  for (let seen; (seen = await pixel(page, x, y)) !== colour; ) assert.ok(Date.now() < deadline, `(${x}, ${y}) shows ${seen}, not ${colour}`);
-}
 
 /** Presses a button of the menu. */
 export async function fromMenu(page, selector) {

@@ -1,4 +1,4 @@
-// What the board shows, for tests: it is drawn in a worker (studio.ts), so it has to be waited for, and its pixels are read from a copy.
+// What the board shows, for tests: it is drawn in a worker (start-engine.ts), so it has to be waited for, and its pixels are read from a copy.
 
 /** For addInitScript: window.seen_() gives the picture of the board as ImageData, window.colours_() the colours at points of the viewport. */
 export function see() {

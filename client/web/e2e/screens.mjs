@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { accessible, apart, shot, WAIT } from "./harness.mjs";
+import { speak } from "./panels.mjs";
 
 export const TOUCH = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: "reduce" };
 export const MOUSE = { viewport: { width: 1280, height: 640 }, reducedMotion: "reduce" };
@@ -15,11 +16,6 @@ export async function resize(page, width, height) {
   await page.setViewportSize({ width, height });
   await page.waitForFunction((w) => document.documentElement.clientWidth === w, width, WAIT);
   await page.evaluate(() => window.frame_().then(window.frame_));
-}
-
-async function speak(page, language) {
-  await page.evaluate((value) => Object.assign(document.getElementById("language"), { value }).dispatchEvent(new Event("change")), language);
-  await page.waitForFunction((l) => document.documentElement.lang === l, language, WAIT);
 }
 
 /** Fails if panels overlap, or if a text or a colour is cut off. */

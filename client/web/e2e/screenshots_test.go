@@ -21,6 +21,7 @@ const (
 // TestScreenshots takes the screenshots of README.md into the folder that PLACED_SCREENSHOTS names (`make screenshots`): a board
 // with the picture of testdata/board.png on it, imported as a history of one placement a tile.
 func TestScreenshots(t *testing.T) {
+	t.Parallel()
 	folder := os.Getenv("PLACED_SCREENSHOTS")
 	if folder == "" {
 		folder = t.ArtifactDir()

@@ -1,10 +1,6 @@
 package e2e
 
 import (
-	"context"
-	"os"
-	"os/exec"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,11 +10,7 @@ import (
 
 // TestPageOverTLS runs secure.test.mjs against a server that speaks TLS itself.
 func TestPageOverTLS(t *testing.T) {
-	node := program(t, "Node.js", "node")
-	chromium := os.Getenv("PLACED_CHROMIUM")
-	if chromium == "" {
-		chromium = program(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
-	}
+	t.Parallel()
 	s := startServer(t, 0)
 	if err := s.stop(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -29,15 +21,5 @@ func TestPageOverTLS(t *testing.T) {
 	if err := s.start(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, s.log)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), scriptTimeout)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, node, "--test", "--test-reporter=spec", "secure.test.mjs")
-	cmd.Env = append(os.Environ(), "PLACED_URL="+s.url, "PLACED_CHROMIUM="+chromium)
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("the page failed: %v\n%s", err, out)
-	}
-	if !regexp.MustCompile(`(?m)^. pass [1-9]\d*$`).Match(out) || !regexp.MustCompile(`(?m)^. skipped 0$`).Match(out) {
-		t.Fatalf("not every check ran:\n%s", out)
-	}
+	runScript(t, s, "secure.test.mjs", t.ArtifactDir())
 }

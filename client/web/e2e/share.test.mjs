@@ -2,8 +2,8 @@
 // share sheet, permission prompt or install prompt, so the tests record the page's calls to them.
 
 import assert from "node:assert/strict";
-import { apart, BLUE, check, live, open, placeAs, ready, RED, settings, WAIT, WHITE, WIFI, world } from "./harness.mjs";
-import { CLIPBOARD, fits, fromMenu, onEveryScreen, says, shows, speak, TOUCH } from "./panels.mjs";
+import { apart, BLUE, check, live, open, placeAs, ready, RED, settings, WAIT, waitPixel, WHITE, WIFI, world } from "./harness.mjs";
+import { CLIPBOARD, fits, fromMenu, onEveryScreen, says, speak, TOUCH } from "./panels.mjs";
 
 const { PLACED_URL } = process.env;
 const HEART = [".rr.rr.", "rrrrrrr", "rrrrrrr", ".rrrrr.", "..rrr..", "...r..."];
@@ -52,7 +52,7 @@ check("the stream view has no controls, shows people and the time, and follows t
   await page.keyboard.press("m");
   assert.equal(await page.locator(":is(button, input, dialog):visible").count(), 0);
   await placeAs("star", 805, 205, 13);
-  await shows(page, 195 + 3, 422 + 3, BLUE);
+  await waitPixel(page, 195 + 3, 422 + 3, BLUE);
   await says(page, "#stream strong", new URL(WIFI.url).host);
   await onEveryScreen(page, "#stream");
   await inEveryLanguage(page, () => fits(page, "#stream"));
@@ -67,7 +67,7 @@ check("a spot is shared as a picture, a ten-second film, and a link with a previ
     await Promise.all([...row].map((tile, x) => tile === "r" && placeAs(`painter${x}`, 297 + x, 398 + y, 5)));
   }
   await visit("?at=300,400,24");
-  await shows(page, 195, 422, RED);
+  await waitPixel(page, 195, 422, RED);
   assert.deepEqual((await decode(await page.getAttribute('meta[property="og:image"]', "content"))).colours, [RED]);
   await fromMenu(page, "#share-open");
   await page.tap("#share-send");

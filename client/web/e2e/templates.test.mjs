@@ -1,8 +1,8 @@
 // Templates, on a board without a cooldown. All checks share one page, which has a mouse, a keyboard and a touch screen.
 
 import assert from "node:assert/strict";
-import { apart, api, BLUE, check, DESKTOP, live, open, placeAs, ready, RED, settings, shot, still, WAIT, world } from "./harness.mjs";
-import { art, CLIPBOARD, fits, fromMenu, onEveryScreen, photo, says, shows, speak, TOUCH } from "./panels.mjs";
+import { apart, api, BLUE, check, DESKTOP, live, open, placeAs, ready, RED, settings, shot, still, WAIT, waitPixel, world } from "./harness.mjs";
+import { art, CLIPBOARD, fits, fromMenu, onEveryScreen, photo, says, speak, TOUCH } from "./panels.mjs";
 
 const DONE = "100 % · all tiles are right";
 const FACE = ["bbbyyyybbb", "byyyyyyyyb", "byyyyyyyyb", "yyykyykyyy", "yyykyykyyy", "yyyyyyyyyy", "yyryyyyryy", "byyrrrryyb", "byyyyyyyyb", "bbbyyyybbb"];
@@ -138,7 +138,7 @@ check("the panels fit every screen and language, with the longest name", async (
   assert.deepEqual(await names(), ["W".repeat(40), "<b>Smile</b>"]);
   await onEveryScreen(page, "#template");
   await page.keyboard.press("Escape");
-  await page.waitForSelector(".toast", { state: "detached", ...WAIT });
+  await page.evaluate(() => document.getElementById("toasts").replaceChildren());
   await onEveryScreen(page, "#template-bar", async () => {
     await page.tap("#template-skip");
     await apart(page, `the template bar at ${page.viewportSize().width}`);
@@ -165,7 +165,7 @@ check("a friend's link adds to the template that an older version stored, and on
   const old = JSON.stringify({ src: await art(page, "rrr"), x: 600, y: 600, opacity: 100, dots: false, shown: true });
   const link = `#600,600,24&template=${encodeURIComponent(await art(page, "bb"))}&tx=599&ty=600`;
   await visit(DESKTOP, link, { "placed.template": old });
-  await shows(page, 646, 400, BLUE);
+  await waitPixel(page, 646, 400, BLUE);
   await page.waitForFunction(() => location.hash === "#600,600,24", null, WAIT);
   await follow(link);
   await page.reload(WAIT);
@@ -176,9 +176,9 @@ check("a friend's link adds to the template that an older version stored, and on
   await page.fill("#template-name", "Mine");
   await page.press("#template-up", "Enter");
   await says(page, "#template-row-0 span", "0 % · 3 to go");
-  await shows(page, 646, 400, RED);
+  await waitPixel(page, 646, 400, RED);
   await page.uncheck("#template-shown-0");
-  await shows(page, 646, 400, BLUE);
+  await waitPixel(page, 646, 400, BLUE);
   await page.check("#template-shown-0");
   await page.click("#template-share-all");
   await says(page, ".toast", /^Link copied/);

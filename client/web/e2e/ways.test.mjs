@@ -3,20 +3,28 @@
 
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
-import { accessible, BLUE, check, DESKTOP, faults, goTo, live, open, pixel, placeAs, ready, RED, shot, still, text, WAIT, waitPixel } from "./harness.mjs";
+import { accessible, BLUE, check, COOLDOWN_MS, DESKTOP, faults, goTo, live, open, pixel, placeAs, ready, RED, settings, shot, still, text, WAIT, waitPixel } from "./harness.mjs";
 import { everywhere, painterOf } from "./picture.mjs";
 
 const { PLACED_URL } = process.env;
 
-/** Has somebody place, and waits until all their tabs have seen the cooldown's end and one has rung. */
-async function cooldownOf(name, x, tabs) {
+/** Ends all running cooldowns, and waits until the tabs have noticed. */
+async function skipCooldown(tabs) {
+  await settings({ cooldown_ms: 0 });
+  for (const tab of tabs) await ready(tab);
+  await settings({ cooldown_ms: COOLDOWN_MS });
+}
+
+/** Has somebody place, and waits until all their tabs have seen the cooldown's end and one has rung. With skip, it ends early. */
+async function cooldownOf(name, x, tabs, { skip = false } = {}) {
   const before = await tabs[0].evaluate(() => localStorage.getItem("placed.rang"));
   await placeAs(name, x, 20, 5);
   for (const tab of tabs) await tab.waitForSelector('#timer[data-state="waiting"]', WAIT);
+  if (skip) await skipCooldown(tabs);
   for (const tab of tabs) await ready(tab);
   await tabs[0].waitForFunction((b) => localStorage.getItem("placed.rang") !== b, before, { ...WAIT, polling: 50 });
   // The other tab decides within half a second; it has by the time that its own timers of a second have run.
-  for (const tab of tabs) await tab.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1000)));
+  await Promise.all(tabs.map((tab) => tab.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1000)))));
 }
 
 check("of two tabs one tells that the next tile is ready", async () => {
@@ -39,7 +47,7 @@ check("of two tabs one tells that the next tile is ready", async () => {
   await ready(other);
   const tabs = [page, other];
   for (const tab of tabs) await tab.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
-  await cooldownOf("ringer", 20, tabs);
+  await cooldownOf("ringer", 20, tabs, { skip: true });
   const told = async () => (await Promise.all(tabs.map((tab) => tab.evaluate(() => window.told_)))).flat();
   assert.deepEqual(await told(), ["placed: Your next tile is ready."]);
   await page.context().close();
@@ -61,6 +69,8 @@ check("a phone, which takes no notifications from pages, shows them by the servi
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
   await placeAs("phoner", 23, 20, 5);
+  await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
+  await skipCooldown([page]);
   await page.waitForFunction(() => window.told_.length > 0, null, { ...WAIT, polling: 50 });
   assert.deepEqual(await page.evaluate(() => window.told_), ["placed: Your next tile is ready."]);
   await page.context().close();
@@ -84,7 +94,7 @@ check("of two tabs one chimes, and none that browsers keep silent takes its plac
   const tabs = [page, other];
   const tones = () => Promise.all(tabs.map((tab) => tab.evaluate(() => window.tones_)));
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true })); // the other one decides first
-  await cooldownOf("chimer", 21, tabs);
+  await cooldownOf("chimer", 21, tabs, { skip: true });
   assert.deepEqual(await tones(), [2, 0], "nobody has touched the other one");
   await other.keyboard.press("ArrowRight");
   await cooldownOf("chimer", 22, tabs);
