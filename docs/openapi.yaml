@@ -84,8 +84,8 @@ paths:
       operationId: getPreview
       summary: The picture in a link's preview
       description: >-
-        The board around a tile, at most 1200x630 pixels. Counts as twenty requests. The node draws one at a time, and answers busy (503)
-        to requests for other spots meanwhile.
+        The board around a tile, at most 1200x630 pixels. Counts as twenty requests. The node draws one at a time.
+        Up to 32 other spots wait, for at most five seconds; further ones get 503 busy.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0}}
         - {name: "y", in: path, required: true, schema: {type: integer, minimum: 0}}
@@ -109,7 +109,7 @@ paths:
         - {$ref: "#/components/parameters/IfNoneMatch"}
       responses:
         "200":
-          description: The image (protocol.md, section 3).
+          description: The image (protocol.md, section 1).
           headers:
             ETag: {$ref: "#/components/headers/ETag"}
             Cache-Control: {$ref: "#/components/headers/CacheBoard"}

@@ -10,15 +10,14 @@ import (
 
 // Bounds of a pastCache.
 const (
-	pastSlots   = 1                // responses computed at once; further requests get "busy"
 	pastKept    = 24               // cached responses; the least recently used is evicted
 	pastFresh   = 10 * time.Second // lifetime of a response that may still change
 	pastTimeout = 2 * time.Minute  // to compute one response
 	pastRetryMs = 2000             // retry hint in a "busy" response
 )
 
-// errPastBusy says that every slot is taken.
-var errPastBusy = errors.New("transport: other answers about the past are being made")
+// errPastBusy says that a response is being computed and the queue is full.
+var errPastBusy = errors.New("transport: busy computing other responses")
 
 // pastKey names an answer about the past.
 type pastKey struct {
@@ -42,11 +41,14 @@ type pastAnswer struct {
 
 // pastCache caches responses about the past.
 // Reading journals may take seconds, so concurrent requests share one computation, which continues if they disconnect.
-// At most pastSlots computations run at once.
+// One computation runs at a time.
 type pastCache struct {
+	queueMax int        // computations that may wait for the running one; further requests get "busy"
+	running  sync.Mutex // held during a computation
+
 	mu      sync.Mutex // guards the fields below
 	answers []*pastAnswer
-	making  int
+	making  int // computations that run or wait
 }
 
 // get returns a cached response or computes it. The error is that of maker or ctx, or errPastBusy.
@@ -54,7 +56,7 @@ func (c *pastCache) get(ctx context.Context, key pastKey, maker pastMaker) (*pas
 	c.mu.Lock()
 	a := c.find(key, time.Now())
 	if a == nil {
-		if c.making >= pastSlots {
+		if c.making > c.queueMax {
 			c.mu.Unlock()
 			return nil, errPastBusy
 		}
@@ -94,8 +96,10 @@ func (c *pastCache) find(key pastKey, now time.Time) *pastAnswer {
 	return a
 }
 
-// fill makes an answer.
+// fill waits for its turn and computes a response.
 func (c *pastCache) fill(a *pastAnswer, maker pastMaker) {
+	c.running.Lock()
+	defer c.running.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
 	defer cancel()
 	a.body, a.settled, a.err = maker(ctx)

@@ -28,6 +28,9 @@ const (
 	previewZoomSpot    = 2  // links from farther away preview the whole board
 )
 
+// previewQueueMax is how many previews may wait while one is drawn, because messengers do not retry. Further ones get "busy".
+const previewQueueMax = 32
+
 // previews caches what messengers fetch to show a link.
 type previews struct {
 	pictures pastCache // draws one at a time, and keeps each for a few seconds

@@ -2,11 +2,14 @@ package transport
 
 import (
 	"bytes"
+	"fmt"
 	"image"
 	"image/png"
+	"net/http"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/placed-board/placed/board"
 )
@@ -84,6 +87,48 @@ func TestPreviewShowsTheTiles(t *testing.T) {
 	for _, spot := range []string{"1/1/3", "1/1/65", "1/1/x", "-1/1/8", "99999/1/8"} {
 		if res := h.do("GET", "/api/v1/previews/"+spot, ""); res.StatusCode/100 != 4 {
 			t.Errorf("%s: status %d, want a refusal", spot, res.StatusCode)
+		}
+	}
+}
+
+// stalledBoard returns no chunk until resume is closed.
+type stalledBoard struct {
+	BoardReader
+	resume chan struct{}
+}
+
+func (b stalledBoard) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, bool) {
+	<-b.resume
+	return b.BoardReader.ChunkImage(c)
+}
+
+// Messengers do not retry, so a link whose preview is refused stays without a picture.
+func TestPreviewsWaitInABoundedQueue(t *testing.T) {
+	resume := make(chan struct{})
+	h := startWith(t, func(cfg *Config) { cfg.ReadTimeout = time.Minute }, func(deps *Deps) {
+		deps.Board = stalledBoard{oneTile{BoardReader: deps.Board}, resume}
+	})
+	const admitted = 1 + previewQueueMax
+	statuses := make(chan int, admitted+1)
+	for x := range admitted + 1 {
+		go func() {
+			res, err := testClient.Get(fmt.Sprintf("%s/api/v1/previews/%d/0/4", h.url, x))
+			if err != nil {
+				t.Error(err)
+				statuses <- 0
+				return
+			}
+			res.Body.Close()
+			statuses <- res.StatusCode
+		}()
+	}
+	if status := <-statuses; status != http.StatusServiceUnavailable {
+		t.Errorf("with a full queue: status %d, want 503", status)
+	}
+	close(resume)
+	for range admitted {
+		if status := <-statuses; status != http.StatusOK {
+			t.Errorf("after waiting: status %d, want 200", status)
 		}
 	}
 }

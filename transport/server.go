@@ -143,6 +143,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, errors.New("transport: a dependency is missing")
 	}
 	s := &Server{cfg: cfg, deps: deps, log: deps.Log, origins: map[string]bool{}}
+	s.previews.pictures.queueMax = previewQueueMax
 	err := s.assemble()
 	if err != nil {
 		return nil, err
