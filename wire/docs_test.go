@@ -17,10 +17,10 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// tables returns the rows of every table of docs/protocol.md by the table's header, cells trimmed.
-func tables(t *testing.T) map[string][][]string {
+// tables returns the rows of every table of a page in docs by the table's header, cells trimmed.
+func tables(t *testing.T, page string) map[string][][]string {
 	t.Helper()
-	b, err := os.ReadFile("../docs/protocol.md")
+	b, err := os.ReadFile("../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestDocumentedRefusals(t *testing.T) {
 	for _, r := range board.Refusals {
 		want = append(want, []string{strconv.Itoa(int(r.Code)), r.Label, strconv.Itoa(r.Status), r.Sentence})
 	}
-	sameRows(t, "refusals", tables(t)["| code | label | status | for people |"], want)
+	sameRows(t, "refusals", tables(t, "protocol.md")["| code | label | status | for people |"], want)
 }
 
 // constants returns the integer constants of a file whose names begin with prefix, in their order.
@@ -94,7 +94,7 @@ func TestDocumentedCloseCodes(t *testing.T) {
 	for _, c := range constants(t, "close.go", "Close") {
 		want = append(want, []string{c[1], c[0]})
 	}
-	sameRows(t, "close codes", tables(t)["| code | name | why | what a client does |"], want)
+	sameRows(t, "close codes", tables(t, "protocol.md")["| code | name | why | what a client does |"], want)
 }
 
 func TestDocumentedTypes(t *testing.T) {
@@ -108,7 +108,7 @@ func TestDocumentedTypes(t *testing.T) {
 			want[c[1]] = name + " from " + from
 		}
 	}
-	rows := tables(t)["| type | message | from |"]
+	rows := tables(t, "protocol.md")["| type | message | from |"]
 	if len(rows) != len(want) {
 		t.Errorf("%d types are documented, there are %d", len(rows), len(want))
 	}
@@ -138,7 +138,7 @@ func TestDocumentedLimits(t *testing.T) {
 	} {
 		want = append(want, []string{"`" + c.name + "`", grouped(c.value)})
 	}
-	sameRows(t, "limits", tables(t)["| constant | value | of |"], want)
+	sameRows(t, "limits", tables(t, "protocol.md")["| constant | value | of |"], want)
 }
 
 // grouped writes a number with a comma in front of each three digits.
@@ -149,7 +149,7 @@ func grouped(n int) string {
 	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
 }
 
-// TestDocumentedValues compares what docs/protocol.md says of the values in golden.json with these values, name by name.
+// TestDocumentedValues compares what docs/test-vectors.md says of the values in golden.json with these values, name by name.
 func TestDocumentedValues(t *testing.T) {
 	want := map[string]map[string]bool{}
 	for _, c := range goldenCases() {
@@ -163,7 +163,7 @@ func TestDocumentedValues(t *testing.T) {
 		}
 		addNames(want[kind], plain)
 	}
-	rows := tables(t)["| type | fields of `value` |"]
+	rows := tables(t, "test-vectors.md")["| type | fields of `value` |"]
 	if len(rows) != len(want) {
 		t.Errorf("%d types are documented, there are %d", len(rows), len(want))
 	}
@@ -175,7 +175,7 @@ func TestDocumentedValues(t *testing.T) {
 			}
 		}
 		if !maps.Equal(documented, want[kind]) {
-			t.Errorf("%s: docs/protocol.md names %v, the golden values have %v", kind, slices.Sorted(maps.Keys(documented)), slices.Sorted(maps.Keys(want[kind])))
+			t.Errorf("%s: docs/test-vectors.md names %v, the golden values have %v", kind, slices.Sorted(maps.Keys(documented)), slices.Sorted(maps.Keys(want[kind])))
 		}
 	}
 }
@@ -201,13 +201,13 @@ func TestDocumentedExamples(t *testing.T) {
 	for _, c := range goldenCases() {
 		byName[c.name] = hex.EncodeToString(encodeAny(c.message))
 	}
-	rows := tables(t)["| message | bytes |"]
+	rows := tables(t, "test-vectors.md")["| message | bytes |"]
 	if len(rows) < 5 {
 		t.Errorf("%d examples", len(rows))
 	}
 	for _, row := range rows {
 		if got := strings.Trim(row[1], "`"); byName[row[0]] != got || got == "" {
-			t.Errorf("example %q: docs/protocol.md says %s, the golden message is %s", row[0], got, byName[row[0]])
+			t.Errorf("example %q: docs/test-vectors.md says %s, the golden message is %s", row[0], got, byName[row[0]])
 		}
 	}
 }
