@@ -7,6 +7,7 @@ import { sameWord } from "../protocol/hash.ts";
 import type { Timers } from "./timers.ts";
 import { HASHES_CHUNKS_MAX, type ChunkHashes, type Heartbeat } from "../protocol/wire.ts";
 
+const HASH_START_MS = 200; // lets the painter draw the first picture
 const HASH_PAUSE_MS = 30;
 const HASH_CHUNKS = 40; // hashed per pause: a few milliseconds
 /** An audit starts when chunks are ahead of their frames for this many heartbeats in a row. */
@@ -30,11 +31,11 @@ export class Audit {
   }
 
   /** Hashes a newly loaded board in small batches, so that the first heartbeat does not cause a long task. */
-  begin(): void {
+  begin(afterMs = HASH_START_MS): void {
     this.#hashing = true;
-    this.#timers.after("hash", HASH_PAUSE_MS, () => {
+    this.#timers.after("hash", afterMs, () => {
       this.#hashing = this.#board.hashSome(HASH_CHUNKS);
-      if (this.#hashing) this.begin();
+      if (this.#hashing) this.begin(HASH_PAUSE_MS);
     });
   }
 

@@ -10,10 +10,13 @@ import { ChangeTracker } from "./mirror.ts";
 import type { Answer, Call, EngineEvent, Command, Report, Status } from "./worker-messages.ts";
 import { Painter } from "./painter.ts";
 import { Session } from "./session.ts";
+import { chunksToFollow } from "./subscription.ts";
 import type { AnyCanvas } from "./canvas.ts";
 
 /** The longest delay of the page's copy of the board. Changes near the selected tile or the cursor are sent at once. */
 const COPY_MS = 1000;
+/** The shortest interval between two changes of the subscription. */
+const FOLLOW_PAUSE_MS = 250;
 
 export class Engine {
   readonly #session: Session;
@@ -24,6 +27,7 @@ export class Engine {
   #due = false; // a report is scheduled
   #all = false; // that report includes all changed chunks
   #copied = true; // false while the COPY_MS timer runs
+  #followDue = false; // an update of the subscription is scheduled
 
   /** Takes the canvases of the board and the minimap. base is the page's URL. */
   constructor(canvas: AnyCanvas, map: AnyCanvas, base: string, report: (r: Report) => void) {
@@ -78,13 +82,28 @@ export class Engine {
     for (const o of commands) {
       if (o.kind === "call") this.#call(o.call);
       else this.#painter.take(o);
-      if (o.kind === "scene" && (o.change.selected !== undefined || o.change.cursor !== undefined) && this.#changes.waits) this.#soon(true);
+      if (o.kind !== "scene") continue;
+      if (o.change.sight !== undefined || o.change.overview !== undefined) this.#followView();
+      if ((o.change.selected !== undefined || o.change.cursor !== undefined) && this.#changes.waits) this.#soon(true);
     }
+  }
+
+  /** Schedules a subscription to the chunks in view. */
+  #followView(): void {
+    if (this.#followDue) return;
+    this.#followDue = true;
+    browserClock.after(FOLLOW_PAUSE_MS, () => {
+      this.#followDue = false;
+      const before = this.#session.board.scope;
+      this.#session.follow(chunksToFollow(this.#painter.scene));
+      if (!sameRect(before, this.#session.board.scope)) this.#soon(true);
+    });
   }
 
   /** Reports whether a chunk is near the selected tile or the cursor. */
   #close(chunk: number): boolean {
-    return this.#painter.chosen.some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
+    const { selected, cursor } = this.#painter.scene;
+    return [selected, cursor].some((at) => at !== null && isNear(chunk, at, LOUPE_REACH));
   }
 
   #later(): void {
@@ -111,12 +130,6 @@ export class Engine {
         return s.wake(c.sleptMs);
       case "disarm":
         return s.disarm();
-      case "follow": {
-        const before = s.board.scope;
-        s.follow(c.chunks);
-        if (!sameRect(before, s.board.scope)) this.#soon(true);
-        return;
-      }
       case "hottest":
         return this.#answer(c.ask, this.#painter.heat.hottest(c.from, browserClock.now()));
       case "place":

@@ -236,9 +236,9 @@ export class Pages {
     const words = this.#words;
     const side = CHUNK_SIZE / by;
     const half = by >> 1;
-    for (let y = 0; y < side; y++) {
+    const stride = PAGE_SIZE / by;
+    for (let y = 0, to = (topOf(chunk) * stride + leftOf(chunk)) / by; y < side; y++, to += stride) {
       const from = (y * by + half) * CHUNK_SIZE + half;
-      const to = (topOf(chunk) / by + y) * p.canvas.width + leftOf(chunk) / by;
       for (let x = 0; x < side; x++) pixels[to + x] = words[colours[from + x * by]!]!;
     }
   }
@@ -294,7 +294,7 @@ export class Pages {
     const n = by * by;
     const half = n >> 1; // rounds to nearest, since bit operations truncate
     const word = 0xff000000 | ((((even >> 16) + half) / n) << 16) | (((odd + half) / n) << 8) | (((even & 0xffff) + half) / n);
-    p.pixels[(topOf(chunk) / by + y) * p.canvas.width + leftOf(chunk) / by + x] = word;
+    p.pixels[(topOf(chunk) / by + y) * (PAGE_SIZE / by) + leftOf(chunk) / by + x] = word;
   }
 }
 

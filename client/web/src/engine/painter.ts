@@ -4,7 +4,7 @@
 import { HeatLayer } from "./heat-layer.ts";
 import { ZOOM_AIM } from "./camera.ts";
 import { browserClock } from "./clock.ts";
-import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect, type Point } from "../protocol/grid.ts";
+import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect } from "../protocol/grid.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
 import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { drawGrid, drawMarks, drawRings, drawSymbols } from "./marks.ts";
@@ -101,9 +101,9 @@ export class Painter {
     if (tiles === null || rectHas(this.#view, chunk)) this.#due();
   }
 
-  /** The selected tile and the keyboard's cursor. */
-  get chosen(): readonly (Point | null)[] {
-    return [this.#scene.selected, this.#scene.cursor];
+  /** The scene as the page last described it. */
+  get scene(): Readonly<Scene> {
+    return this.#scene;
   }
 
   #takeHeat(picture: ImageData | null): void {

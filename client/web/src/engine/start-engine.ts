@@ -35,7 +35,10 @@ export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, re
       worker.onmessage = (e: MessageEvent<Report>) => report(e.data);
       const canvases = [board.transferControlToOffscreen(), map.transferControlToOffscreen()] as const;
       worker.postMessage({ canvases, base: document.baseURI } satisfies Opening, [...canvases]);
-      opened((commands) => worker.postMessage(commands, commands.flatMap(buffers)));
+      opened((commands) => {
+        if (commands.some((c) => c.kind === "chunks")) worker.postMessage(commands, commands.flatMap(buffers));
+        else worker.postMessage(commands); // once per frame; even an empty transfer list takes time
+      });
     };
   };
   try {

@@ -36,7 +36,6 @@ export type Drawing =
 export type Call =
   | { readonly name: "connect" | "relink" | "retryNow" | "park" | "disarm" }
   | { readonly name: "wake"; readonly sleptMs: number }
-  | { readonly name: "follow"; readonly chunks: ChunkRect }
   | { readonly name: "hottest"; readonly ask: number; readonly from: Point }
   | { readonly name: "place"; readonly ask: number; readonly x: number; readonly y: number; readonly colour: number; readonly holdMs: number };
 

@@ -27,8 +27,8 @@ import type { Stage } from "./stage.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import type { UI } from "./ui.ts";
 
-/** The URL is updated after the view has been still for this long. */
-const ADDRESS_PAUSE_MS = 400;
+/** The URL is updated once the view has been still for one whole interval of this length. */
+const ADDRESS_PAUSE_MS = 250;
 /** How often the camera moves while it follows the action. */
 const FOLLOW_EVERY_MS = 5000;
 /** The minimum zoom while following the action. */
@@ -76,7 +76,7 @@ export class Extras {
   #still = false; // a past or saved board is shown
   #settings: Settings | null = null;
   #addressTimer = 0;
-  #movedMs = 0; // when the view moved last
+  #moved = false; // since the last tick of that timer
   #addressed = false; // a view has been read from or written to the URL
   #followTimer = 0;
 
@@ -143,10 +143,8 @@ export class Extras {
     const { renderer } = this.#stage;
     const before = renderer.scene.overview;
     renderer.scene.overview = picture;
-    this.#stage.overviewScale = picture === null || this.#settings === null ? 0 : Math.max(1, Math.round(this.#settings.width / picture.width));
     renderer.draw(); // the painter must release the old image before it is closed
     before?.close();
-    this.#stage.moved();
   }
 
   /** Called once per frame. */
@@ -157,15 +155,19 @@ export class Extras {
   /** Call this when the view moves. Once it stops, the URL is updated without a new history entry. */
   moved(): void {
     this.templates.update();
-    this.#movedMs = performance.now();
-    if (this.#addressTimer === 0 && !this.#stream) this.#addressTimer = window.setTimeout(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
+    this.#moved = true;
+    if (this.#addressTimer === 0 && !this.#stream) this.#addressTimer = window.setInterval(() => this.#writeAddress(), ADDRESS_PAUSE_MS);
   }
 
   #writeAddress(): void {
-    const leftMs = this.#movedMs + ADDRESS_PAUSE_MS - performance.now();
-    this.#addressTimer = leftMs > 1 ? window.setTimeout(() => this.#writeAddress(), leftMs) : 0;
+    if (this.#moved) {
+      this.#moved = false;
+      return;
+    }
+    clearInterval(this.#addressTimer);
+    this.#addressTimer = 0;
     if (this.#settings === null) return; // keep the linked view until the settings arrive
-    if (this.#addressTimer !== 0 || (this.#stage.camera.fitted && !this.#addressed)) return;
+    if (this.#stage.camera.fitted && !this.#addressed) return;
     this.#addressed = true;
     const address = addressAt(this.#stage.camera.spot, location.href);
     if (address !== location.href) history.replaceState(history.state, "", address);

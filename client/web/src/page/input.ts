@@ -29,6 +29,8 @@ export interface Tap {
 export interface InputEvents {
   /** The camera has moved. */
   moved(): void;
+  /** Like moved, for a step of a drag with one pointer. */
+  dragged(): void;
   tap(tap: Tap): void;
   /** A finger tapped twice. */
   doubleTap(px: number, py: number): void;
@@ -151,22 +153,27 @@ export class Input {
       if (e.pointerType !== "touch") this.#events.hover(at);
       return;
     }
-    const slack = e.pointerType === "touch" ? TAP_PX_TOUCH : TAP_PX_MOUSE;
-    if (this.#tapping && Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= slack) return;
-    if (this.#tapping) this.#events.hover(null);
-    this.#tapping = false;
-    const other = this.#fingers.size === 1 ? undefined : [...this.#fingers].find(([id]) => id !== e.pointerId)?.[1];
-    this.#fingers.set(e.pointerId, at);
-    if (other === undefined) {
-      this.#camera.panBy(at.px - before.px, at.py - before.py);
-      if (!this.#pinched) this.#glide.sample(at.px, at.py, e.timeStamp);
-    } else {
-      const middle = (f: Finger) => ({ px: (f.px + other.px) / 2, py: (f.py + other.py) / 2 });
-      const spread = (f: Finger) => Math.max(1, Math.hypot(f.px - other.px, f.py - other.py));
-      const to = middle(at);
-      this.#camera.panBy(to.px - middle(before).px, to.py - middle(before).py);
-      this.#camera.zoomAt(to.px, to.py, (this.#camera.view.zoom * spread(at)) / spread(before));
+    if (this.#tapping) {
+      const slack = e.pointerType === "touch" ? TAP_PX_TOUCH : TAP_PX_MOUSE;
+      if (Math.hypot(at.px - this.#down.px, at.py - this.#down.py) <= slack) return;
+      this.#tapping = false;
+      this.#events.hover(null);
     }
+    this.#fingers.set(e.pointerId, at);
+    if (this.#fingers.size > 1) return this.#pinch(before, at);
+    this.#camera.panBy(at.px - before.px, at.py - before.py);
+    if (!this.#pinched) this.#glide.sample(at.px, at.py, e.timeStamp);
+    this.#events.dragged();
+  }
+
+  /** One of several fingers has moved. */
+  #pinch(before: Finger, at: Finger): void {
+    const other = [...this.#fingers.values()].find((f) => f !== at)!;
+    const middle = (f: Finger) => ({ px: (f.px + other.px) / 2, py: (f.py + other.py) / 2 });
+    const spread = (f: Finger) => Math.max(1, Math.hypot(f.px - other.px, f.py - other.py));
+    const to = middle(at);
+    this.#camera.panBy(to.px - middle(before).px, to.py - middle(before).py);
+    this.#camera.zoomAt(to.px, to.py, (this.#camera.view.zoom * spread(at)) / spread(before));
     this.#events.moved();
   }
 
@@ -176,12 +183,13 @@ export class Input {
     this.#fingers.delete(e.pointerId);
     clearTimeout(this.#restTimer);
     const glides = !this.#tapping && !this.#pinched && meant && this.#events.glides();
-    if (!(glides && this.#glide.release(e.timeStamp))) this.#glide.stop();
+    if (glides && this.#glide.release(e.timeStamp)) this.#events.moved();
+    else this.#glide.stop();
     if (this.#pinched && this.#fingers.size <= 1) {
       this.#pinched = this.#fingers.size === 1; // the remaining finger must not start a glide
       this.#camera.settle(at.px, at.py);
+      this.#events.moved();
     }
-    this.#events.moved();
     const touch = e.pointerType === "touch";
     if (!touch) this.#events.hover(positionOf(e));
     if (!this.#tapping || !meant) return;

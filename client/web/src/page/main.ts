@@ -73,7 +73,6 @@ class Page {
         this.#placing.tap(tap, tile);
       },
       key: (key) => this.#key(key),
-      follow: (chunks) => this.#session.follow(chunks),
     });
     this.#ui = new UI({
       retry: () => this.#session.retryNow(),

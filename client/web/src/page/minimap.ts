@@ -8,6 +8,7 @@ import type { Scene } from "../engine/scene.ts";
 /** The longer side, px. */
 const SIDE_PX = 132;
 const SIDE_PX_MIN = 8;
+const FRAME_PX_MIN = 3;
 
 export class Minimap {
   readonly #box = element("minimap", HTMLElement);
@@ -16,7 +17,7 @@ export class Minimap {
   readonly #scene: Scene;
   readonly #camera: Camera;
   #shown = false;
-  readonly #placed: Record<string, string> = {}; // where the frame is
+  #placed = { x: 0, y: 0, width: 0, height: 0 }; // the frame, px
 
   /** goTo receives the board position that was pressed. */
   constructor(scene: Scene, camera: Camera, goTo: (x: number, y: number) => void) {
@@ -53,24 +54,30 @@ export class Minimap {
       return;
     }
     const ratio = SIDE_PX / Math.max(board.width, board.height);
-    const [width, height] = [Math.max(SIDE_PX_MIN, Math.round(board.width * ratio)), Math.max(SIDE_PX_MIN, Math.round(board.height * ratio))];
+    const width = Math.max(SIDE_PX_MIN, Math.round(board.width * ratio));
+    const height = Math.max(SIDE_PX_MIN, Math.round(board.height * ratio));
     if (scene.map === null || scene.map.width !== 2 * width || scene.map.height !== 2 * height) {
       scene.map = { width: 2 * width, height: 2 * height };
       this.#picture.style.width = `${width}px`;
       this.#picture.style.height = `${height}px`;
       this.#box.hidden = false;
     }
-    const from = c.toBoard(0, 0);
-    const to = c.toBoard(c.width, c.height);
-    const size = (px: number) => `${Math.max(3, px * ratio).toFixed(1)}px`;
-    this.#place("transform", `translate(${(from.x * ratio).toFixed(1)}px,${(from.y * ratio).toFixed(1)}px)`);
-    this.#place("width", size(to.x - from.x));
-    this.#place("height", size(to.y - from.y));
+    this.#moveFrame(ratio);
   }
 
-  #place(property: "transform" | "width" | "height", value: string): void {
-    if (this.#placed[property] === value) return;
-    this.#placed[property] = value;
-    this.#frame.style[property] = value;
+  /** scale is px per tile. The frame snaps to whole px, so that slow panning rarely changes its style. */
+  #moveFrame(scale: number): void {
+    const { sight } = this.#camera;
+    const corner = sight.toBoard(0, 0);
+    const before = this.#placed;
+    const { x, y, width, height } = (this.#placed = {
+      x: Math.round(corner.x * scale),
+      y: Math.round(corner.y * scale),
+      width: Math.max(FRAME_PX_MIN, (sight.width / sight.view.zoom) * scale),
+      height: Math.max(FRAME_PX_MIN, (sight.height / sight.view.zoom) * scale),
+    });
+    if (x !== before.x || y !== before.y) this.#frame.style.transform = `translate(${x}px,${y}px)`;
+    if (width !== before.width) this.#frame.style.width = `${width}px`;
+    if (height !== before.height) this.#frame.style.height = `${height}px`;
   }
 }

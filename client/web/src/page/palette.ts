@@ -129,14 +129,12 @@ export class Palette {
     chip.className = css === null ? "chip look" : "chip";
     if (css !== null) chip.style.backgroundColor = css;
     else chip.append(eye());
-    const text = document.createElement("span");
-    text.className = "unseen";
-    text.textContent = name;
+    input.setAttribute("aria-label", name);
     label.title = name;
     if (this.#symbols && css !== null) chip.dataset["symbol"] = symbolOf(Number(value));
     const key = value === LOOK ? undefined : COLOUR_KEYS[Number(value)];
     if (key !== undefined) input.setAttribute("aria-keyshortcuts", key);
-    label.append(input, chip, text);
+    label.append(input, chip);
     return label;
   }
 

@@ -50,6 +50,7 @@ export class Placing {
   #cursor: Point | null = null;
   #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
   #queuedToast = ""; // the message about the tile that waits
+  #forbidden = false; // the player aims at a protected tile
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
@@ -220,7 +221,7 @@ export class Placing {
     this.#cursor = tile;
     this.#stage.renderer.scene.cursor = tile;
     this.aim();
-    this.#stage.draw();
+    this.#stage.moved(); // the coordinates follow the cursor
   }
 
   /** Shows where the selected colour would go. */
@@ -229,7 +230,7 @@ export class Placing {
     this.guide?.aim(at);
     const colour = this.#off ? null : this.#palette.colour;
     const forbidden = colour !== null && this.#protected(at);
-    this.#stage.canvas.classList.toggle("forbidden", forbidden);
+    if (forbidden !== this.#forbidden) this.#forbidden = this.#stage.canvas.classList.toggle("forbidden", forbidden);
     this.#stage.renderer.scene.painting = colour !== null;
     this.#stage.renderer.scene.aim = at === null || colour === null || forbidden ? null : { ...at, colour };
   }

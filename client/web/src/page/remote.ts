@@ -3,7 +3,7 @@
 
 import type { Clock } from "../engine/clock.ts";
 import { Cooldown } from "../engine/cooldown.ts";
-import { rectHas, type ChunkRect, type Point } from "../protocol/grid.ts";
+import { rectHas, type Point } from "../protocol/grid.ts";
 import type { Word } from "../protocol/hash.ts";
 import { Mirror, runsOf } from "../engine/mirror.ts";
 import type { Answer, Call, EngineEvent, Report, Status } from "../engine/worker-messages.ts";
@@ -128,11 +128,6 @@ export class RemoteSession {
     this.#send({ name: "wake", sleptMs });
   }
 
-  /** Says which chunks are in view. */
-  follow(chunks: ChunkRect): void {
-    this.#send({ name: "follow", chunks });
-  }
-
   /** Cancels the armed placement. */
   disarm(): void {
     this.#send({ name: "disarm" });
@@ -161,7 +156,7 @@ export class RemoteSession {
       if (o.kind === "chunks") {
         this.board.replace(o);
         const anew = new Set(o.anew);
-        for (const chunk of [...o.ids, ...o.blank]) this.onChange(chunk, anew.has(chunk) ? null : []);
+        o.ids.concat(o.blank).forEach((chunk) => this.onChange(chunk, anew.has(chunk) ? null : []));
       } else {
         for (const [chunk, placed] of runsOf(o.runs)) {
           this.board.place(chunk, placed);

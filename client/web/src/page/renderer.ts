@@ -7,8 +7,6 @@ import type { Picture } from "../engine/past.ts";
 import { emptyScene, type Scene, type Theme } from "../engine/scene.ts";
 import type { Settings } from "../protocol/settings.ts";
 
-const SCENE = Object.keys(emptyScene()) as readonly (keyof Scene)[];
-
 export class Renderer {
   readonly scene: Scene = emptyScene();
   readonly #live: Picture;
@@ -18,7 +16,7 @@ export class Renderer {
   #shown = ""; // the scene's current palette, to detect changes
 
   readonly #tell: (drawings: readonly Drawing[]) => void;
-  readonly #told: Partial<Scene> = {};
+  readonly #told: Record<string, unknown> = {}; // the scene as the painter knows it
 
   /** live is the page's copy of the live board. tell sends commands to the painter. */
   constructor(live: Picture, tell: (drawings: readonly Drawing[]) => void) {
@@ -75,16 +73,15 @@ export class Renderer {
 
   /** Sends the fields of the scene that changed since the last call. */
   draw(): void {
-    const change: Partial<Scene> = {};
+    const change: Record<string, unknown> = {};
     let changed = false;
-    for (const name of SCENE) {
-      if (this.#told[name] === this.scene[name]) continue;
+    for (const name in this.scene) {
+      const value = this.scene[name as keyof Scene];
+      if (this.#told[name] === value) continue;
+      this.#told[name] = change[name] = value;
       changed = true;
-      Object.assign(change, { [name]: this.scene[name] });
     }
-    if (!changed) return;
-    Object.assign(this.#told, change);
-    this.#tell([{ kind: "scene", change }]);
+    if (changed) this.#tell([{ kind: "scene", change }]);
   }
 }
 

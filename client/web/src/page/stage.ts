@@ -3,38 +3,31 @@
 
 import { Camera, ZOOM_AIM } from "../engine/camera.ts";
 import { element } from "./dom.ts";
-import { CHUNK_SIZE, type ChunkRect, type Point } from "../protocol/grid.ts";
+import type { Point } from "../protocol/grid.ts";
 import { Input, type Tap } from "./input.ts";
 import type { Key } from "./keys.ts";
 import type { Renderer } from "./renderer.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { View } from "../engine/viewport.ts";
-import { SUBSCRIBE_CHUNKS_MAX } from "../protocol/wire.ts";
 import { ZOOM_STEP } from "./zoom.ts";
 
 const FLIGHT_MS = 220;
-const FOLLOW_PAUSE_MS = 250;
 /** A mouse may look at tiles from this zoom on without going closer first. */
 export const ZOOM_LOOK = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
-const NO_CHUNKS: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
 
 export interface StageEvents {
   /** The view or what the mouse is over has changed; middle: the tile in the middle of the view. */
   moved(hover: Point | null, middle: Point): void;
   tap(tap: Tap, tile: Point | null): void;
   key(key: Key): void;
-  /** The chunks that are to be followed on a board that is not sent whole. */
-  follow(chunks: ChunkRect): void;
 }
 
 export class Stage {
   readonly camera = new Camera();
   readonly renderer: Renderer;
   readonly canvas = element("board", HTMLCanvasElement);
-  /** Tiles per side of a pixel of the overview image, 0 without one. */
-  overviewScale = 0;
   /** Called once per frame, before it is drawn. */
   onFrame: () => void = () => {};
 
@@ -44,7 +37,6 @@ export class Stage {
   readonly #top = document.querySelector<HTMLElement>(".top")!;
   readonly #banners = document.querySelector<HTMLElement>(".banners")!;
   readonly #calm = matchMedia("(prefers-reduced-motion: reduce)");
-  #followTimer = 0;
   #asked = false; // an animation frame is requested
   #moved = false; // since the last frame
   #mouse: { px: number; py: number } | null = null; // where it is over the board
@@ -55,9 +47,11 @@ export class Stage {
     this.renderer = renderer;
     this.#input = new Input(this.canvas, this.camera, {
       moved: () => this.moved(),
+      dragged: () => this.#dragged(),
       tap: (tap) => events.tap(tap, this.camera.tileAt(tap.px, tap.py)),
       doubleTap: (px, py) => this.zoomAt(px, py, 2),
       hover: (at) => {
+        if (at === this.#mouse) return; // both are null
         this.#mouse = at;
         this.moved();
       },
@@ -84,12 +78,21 @@ export class Stage {
       this.#asked = false;
       const flying = this.camera.flying; // read before step, so that the final position is reported too
       this.camera.step(now);
-      const walking = this.#input.step(now);
-      this.onFrame();
-      if (flying || walking) this.moved();
-      if (this.#moved) this.#tellMoved();
-      this.flush();
+      if (this.#input.step(now) || flying) this.moved();
+      this.#frame();
     });
+  }
+
+  #frame(): void {
+    this.onFrame();
+    if (this.#moved) this.#tellMoved();
+    this.flush();
+  }
+
+  /** Browsers report a drag once per frame already, so the painter need not wait for an animation frame. */
+  #dragged(): void {
+    this.#moved = true;
+    if (!this.#asked) this.#frame();
   }
 
   /** Sends the current view and scene to the painter, without waiting for a frame. */
@@ -98,16 +101,10 @@ export class Stage {
     this.renderer.draw();
   }
 
-  /** Call this when the camera or the mouse moves. It schedules a redraw and an update of the subscription. */
+  /** Call this when the camera or the mouse moves. It schedules a redraw. */
   moved(): void {
     this.#moved = true;
     this.draw();
-    if (this.#followTimer === 0) {
-      this.#followTimer = window.setTimeout(() => {
-        this.#followTimer = 0;
-        this.#events.follow(this.#chunksInView());
-      }, FOLLOW_PAUSE_MS);
-    }
   }
 
   #tellMoved(): void {
@@ -123,7 +120,7 @@ export class Stage {
     const first = this.renderer.settings === null;
     this.renderer.setSettings(s);
     this.camera.setBoard(s.width, s.height);
-    this.measure();
+    if (!first) this.measure(); // a layout would delay the first picture, and the resize observer measures soon
     if (first || this.camera.fitted) this.camera.fit();
     this.moved();
   }
@@ -177,25 +174,6 @@ export class Stage {
 
   get closeEnough(): boolean {
     return this.camera.view.zoom >= ZOOM_AIM;
-  }
-
-  /**
-   * Returns the chunks to subscribe to: those in view plus a margin of one, cropped around the centre to the protocol's limit. Returns
-   * none if the overview is detailed enough at this zoom.
-   */
-  #chunksInView(): ChunkRect {
-    if (this.overviewScale > 0 && this.camera.view.zoom * this.camera.ratio * this.overviewScale <= 1.5) return NO_CHUNKS;
-    const side = Math.floor(Math.sqrt(SUBSCRIBE_CHUNKS_MAX));
-    const from = this.camera.toBoard(0, 0);
-    const to = this.camera.toBoard(this.camera.width, this.camera.height);
-    const span = (a: number, b: number): [number, number] => {
-      const first = Math.floor(a / CHUNK_SIZE) - 1;
-      const count = Math.ceil(b / CHUNK_SIZE) + 1 - first;
-      return count <= side ? [first, count] : [Math.floor((a + b) / 2 / CHUNK_SIZE - side / 2), side];
-    };
-    const [col, cols] = span(from.x, to.x);
-    const [row, rows] = span(from.y, to.y);
-    return { col, row, cols, rows };
   }
 
   /** Tracks the canvas's size, in exact device pixels if the browser reports them. */

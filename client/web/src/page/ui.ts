@@ -34,7 +34,7 @@ export class UI {
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
   #closedAnnouncement = "";
-  #coordsWords = ""; // not written yet while the timer runs
+  #position: { at: Point | null; zoom: number } | null = null; // not shown yet
   #coordsTimer = 0;
 
   constructor(events: UIEvents) {
@@ -85,15 +85,23 @@ export class UI {
   }
 
   setCoords(at: Point | null, zoom: number): void {
-    const times = zoom >= 10 ? Math.round(zoom).toString() : zoom.toFixed(zoom < 1 ? 2 : 1).replace(/\.?0+$/, "");
-    this.#coordsWords = at === null ? `${times}×` : `(${at.x}, ${at.y}) ${times}×`;
-    if (this.#coordsTimer === 0) this.#writeCoords();
+    this.#position = { at, zoom };
+    if (this.#coordsTimer !== 0 || !this.#writeCoords()) return;
+    this.#coordsTimer = window.setInterval(() => {
+      if (this.#writeCoords()) return;
+      clearInterval(this.#coordsTimer);
+      this.#coordsTimer = 0;
+    }, COORDS_PAUSE_MS);
   }
 
-  #writeCoords(): void {
-    const changed = this.#coords.textContent !== this.#coordsWords;
-    setText(this.#coords, this.#coordsWords);
-    this.#coordsTimer = changed ? window.setTimeout(() => this.#writeCoords(), COORDS_PAUSE_MS) : 0;
+  /** Returns false if there was nothing new to show. */
+  #writeCoords(): boolean {
+    if (this.#position === null) return false;
+    const { at, zoom } = this.#position;
+    this.#position = null;
+    const times = Number(zoom.toFixed(zoom >= 10 ? 0 : zoom >= 1 ? 1 : 2));
+    setText(this.#coords, at === null ? `${times}×` : `(${at.x}, ${at.y}) ${times}×`);
+    return true;
   }
 
   /** Shows a sentence for a few seconds. */

@@ -1,0 +1,26 @@
+// Chooses the chunks to subscribe to on a board that is too large to load whole.
+
+import { CHUNK_SIZE, type ChunkRect } from "../protocol/grid.ts";
+import { SUBSCRIBE_CHUNKS_MAX } from "../protocol/wire.ts";
+import type { Scene } from "./scene.ts";
+
+const NO_CHUNKS: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
+/** The overview is detailed enough while one of its pixels covers at most this many device pixels. */
+const OVERVIEW_ZOOM_MAX = 1.5;
+
+/** Returns the chunks in view plus a margin of one, cropped around the centre to the protocol's limit. Returns none if the overview is enough. */
+export function chunksToFollow({ sight, board, overview }: Scene): ChunkRect {
+  if (board === null) return NO_CHUNKS;
+  if (overview !== null && sight.view.zoom * sight.ratio * Math.round(board.width / overview.width) <= OVERVIEW_ZOOM_MAX) return NO_CHUNKS;
+  const side = Math.floor(Math.sqrt(SUBSCRIBE_CHUNKS_MAX));
+  const from = sight.toBoard(0, 0);
+  const to = sight.toBoard(sight.width, sight.height);
+  const span = (a: number, b: number): [number, number] => {
+    const first = Math.floor(a / CHUNK_SIZE) - 1;
+    const count = Math.ceil(b / CHUNK_SIZE) + 1 - first;
+    return count <= side ? [first, count] : [Math.floor((a + b) / 2 / CHUNK_SIZE - side / 2), side];
+  };
+  const [col, cols] = span(from.x, to.x);
+  const [row, rows] = span(from.y, to.y);
+  return { col, row, cols, rows };
+}
