@@ -82,7 +82,7 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
 check("the pill leads to the template, whose colours of another palette become the nearest ones", async () => {
   await follow(`#800,800,2${param(await art(page, "n"), 350, 350)}`);
   await ringed(350, 350);
-  await page.getByRole("radio").first().check(); // no colour
+  await page.tap('label[title="Look at tiles"]');
   for (const step of ["Pick a colour", "Tap a tile", "Place blue"]) {
     await says(page, "#step", step);
     await page.tap("#step");

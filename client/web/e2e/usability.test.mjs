@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { api, check, coords, goTo, open, placeAs, ready, settings, shot, still, tapUntil, WAIT, WHITE, zoomOf } from "./harness.mjs";
+import { fits, speak } from "./panels.mjs";
 import { MOUSE, onEveryScreen, resize, says } from "./screens.mjs";
 
 let page;
@@ -103,4 +104,12 @@ check("32 colours and a card with the longest name fit on every screen", async (
   await says(page, "#tile-whose", "WWW");
   await shot(page, "card-inspected");
   await closeInCorner("without the loupe");
+});
+
+check("the menu fits the smallest phone in every language", async () => {
+  await page.click("#menu-open");
+  for (const language of ["de", "es", "fr", "pl", "en"]) {
+    await speak(page, language);
+    await fits(page, "#menu");
+  }
 });
