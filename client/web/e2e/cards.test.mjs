@@ -74,6 +74,7 @@ check("while one tile waits for the cooldown another can be chosen in its place,
     return at;
   };
   const waits = async () => {
+    await settings({ cooldown_ms: 300_000 }); // it lasts until the test ends it
     await placeAs("later", 230, 730, 5);
     await page.waitForSelector('#timer[data-state="waiting"]', WAIT);
   };
@@ -83,12 +84,11 @@ check("while one tile waits for the cooldown another can be chosen in its place,
   const [timer, cancel] = [await page.locator("#timer").boundingBox(), await page.locator("#disarm").boundingBox()];
   assert.ok(timer.x >= 8 && cancel.x + cancel.width <= timer.x + timer.width, `cut off: ${JSON.stringify([timer, cancel])}`);
   await shot(page, "phone-armed");
-  await page.waitForFunction(() => document.getElementById("timer").dataset.state === "waiting" && document.getElementById("disarm").hidden, null, WAIT);
+  await settings({ cooldown_ms: 0 });
+  await page.waitForSelector("#disarm", { state: "hidden", ...WAIT });
+  await ready(page);
   const user = async (at) => (await api(`/api/v1/tiles/${at.replace(",", "/")}`)).user ?? "";
   assert.deepEqual([await user(first), await user(second)], ["", "later"]);
-  await settings({ cooldown_ms: 0 });
-  await ready(page);
-  await settings({ cooldown_ms: 300_000 });
   await waits();
   const third = await choose(150, 260);
   await page.locator("#disarm").tap();
