@@ -97,6 +97,9 @@ func (a *feedActor) do(effects []feed.Effect) {
 			if _, ok := e.Message.(feed.FrameMade); ok {
 				a.sys.metrics.frames.Inc()
 			}
+			if _, ok := e.Message.(feed.SettingsPublished); ok {
+				a.fanout.Hurry()
+			}
 			a.sys.router.toSubscribers(e.Message)
 		case feed.ToSubscriber:
 			a.sys.router.toSubscriber(e.Subscriber, e.Message)

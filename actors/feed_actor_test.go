@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -34,6 +35,7 @@ func (c *slowConn) Flush() wire.WriteStatus { return wire.WriteDone }
 func (c *slowConn) Close(int, string) {}
 
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // so that there is only one write slot
 	bubble(t, mem.New(), nil, func(n *node) {
 		crowd := make([]slowConn, 2*feed.SubscriberCrowd*n.config.Subscribers)
 		for i := range crowd {

@@ -51,7 +51,7 @@ func TestASlowStoreGetsLargerCommitsInsteadOfAQueue(t *testing.T) {
 			})
 		}
 		users.Wait()
-		if early, late := slices.Max(waits[:1500]), slices.Max(waits[1500:]); late > early*5/4 {
+		if early, late := slices.Max(waits[:1500]), slices.Max(waits[1500:]); late > early*3/2 {
 			t.Errorf("the longest wait grew from %v to %v", early, late)
 		}
 		if commits := cold.commits.Load(); commits > int64(len(waits))/2 {

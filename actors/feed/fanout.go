@@ -25,12 +25,12 @@ const (
 // polls show that the machine is busy, and lengthen the pauses. Writes then become fewer and larger. That saves time, because a write costs
 // nearly the same at any size.
 type Fanout struct {
-	writersMax int
-	gapMsMax   float64 // between two slots
+	subscribers, writersMax int
 
 	waiting   []slotRequest // at most one for each subscriber
 	writing   map[int]int64 // when each subscriber that is writing got its slot
 	nextMs    float64       // no slot is granted before
+	hurried   int           // so many further slots follow each other without a pause
 	frameMs   int64         // when the newest frame was due
 	polledMs  int64
 	lateShare float64
@@ -43,7 +43,7 @@ type slotRequest struct {
 
 // NewFanout returns a Fanout that lets half of the processors write at a time. All its times are monotonic milliseconds.
 func NewFanout(subscribers, processors int) *Fanout {
-	return &Fanout{writersMax: max(1, processors/2), gapMsMax: roundMsMax / float64(subscribers), writing: map[int]int64{}}
+	return &Fanout{subscribers: subscribers, writersMax: max(1, processors/2), writing: map[int]int64{}}
 }
 
 // Poll reports whether a frame is due. Call it every PollMs.
@@ -73,6 +73,9 @@ func (f *Fanout) Ask(nowMs int64, subscriber int) {
 	}
 }
 
+// Hurry skips the pauses for one round, so that everybody learns of new settings at nearly the same time.
+func (f *Fanout) Hurry() { f.hurried = f.subscribers }
+
 // Grant returns the subscribers that may write now. Call Done for each of them.
 func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
 	for len(f.waiting) > 0 && len(f.writing) < f.writersMax && float64(nowMs) >= f.nextMs {
@@ -90,7 +93,11 @@ func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
 func (f *Fanout) Done(nowMs int64, subscriber int) {
 	grantedMs := f.writing[subscriber]
 	delete(f.writing, subscriber)
+	if f.hurried > 0 {
+		f.hurried--
+		return
+	}
 	gapMs := float64(nowMs-grantedMs) * (spacingIdle + spacingLate*f.lateShare) / float64(f.writersMax)
 	// A slot may have waited for a poll. That time counts as part of the gap.
-	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, f.gapMsMax)
+	f.nextMs = max(f.nextMs, float64(grantedMs-PollMs)) + min(gapMs, roundMsMax/float64(f.subscribers))
 }

@@ -66,3 +66,20 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 		}
 	}
 }
+
+func TestFanoutSkipsPausesForNewSettings(t *testing.T) {
+	f := NewFanout(4, 2)
+	f.Hurry()
+	granted := 0
+	for nowMs := int64(0); nowMs < 1000; nowMs += 100 {
+		f.Ask(nowMs, granted%4)
+		if len(f.Grant(nowMs)) == 0 {
+			break
+		}
+		f.Done(nowMs+100, granted%4)
+		granted++
+	}
+	if granted != 5 {
+		t.Errorf("%d slots came without a pause, want a round of 4 and the next one", granted)
+	}
+}

@@ -60,6 +60,11 @@ func (s *Subscriber) current(wallMs int64, id wire.SessionID) *session {
 
 // flush writes a session's part of the backlog.
 func (s *Subscriber) flush(wallMs int64, x *session, heartbeat bool) {
+	if x.lagging && x.owedNothing() && x.conn.Flush() == wire.WriteDone {
+		// The last write was only larger than the socket's buffer. The session needs no repair.
+		x.lagging = false
+		s.counters.Recoveries++
+	}
 	retry := x.lagging && x.written < len(s.backlog)
 	for x.written < len(s.backlog) {
 		from := x.written

@@ -89,3 +89,18 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 		}
 	})
 }
+
+// Otherwise the feed would make a repair for every session of a crowd, round after round.
+func TestALargeWriteCausesNoRepair(t *testing.T) {
+	r := newCrowdRig(t)
+	c := r.live(1)
+	r.mute, c.stalled = true, true
+	r.frame(chunk0, 1, t3(1, 1))
+	r.tell(WriteSlotGranted{})
+	r.frame(chunk0, 2, t3(2, 1))
+	c.stalled = false
+	r.tell(SubscriberTick{})
+	if frames := coretest.Only[*wire.Frame](c.take(t)); len(frames) != 2 {
+		t.Errorf("got %d of 2 frames without the feed's help", len(frames))
+	}
+}

@@ -45,6 +45,11 @@ func (x *session) sees(c board.ChunkID) bool {
 	return x.whole || c.Col() >= r.Col && c.Col() < r.Col+r.Cols && c.Row() >= r.Row && c.Row() < r.Row+r.Rows
 }
 
+// owedNothing reports whether the session has skipped no message.
+func (x *session) owedNothing() bool {
+	return len(x.missed) == 0 && len(x.replies) == 0 && x.basesOwed == 0 && x.ask == 0 && !x.stale
+}
+
 // part encodes the sections that the session subscribes to; nil when there are none.
 func (x *session) part(m FrameMade) wire.Sealed {
 	if x.whole {
