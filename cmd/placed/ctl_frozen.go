@@ -73,7 +73,7 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board
 	next, ok := r.NextTurn()
 	asked := c.FrozenUntil.set() && next.AtMs >= c.FrozenUntil.ms(now)
 	switch {
-	case !r.Frozen || asked || !c.Frozen && !c.FrozenUntil.set() && !c.CancelOpening:
+	case !r.Frozen || asked || !c.Frozen && !c.Paused && !c.FrozenUntil.set() && !c.CancelOpening:
 	case ok:
 		why := ""
 		if next.Why != "" {

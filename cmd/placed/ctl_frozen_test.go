@@ -100,3 +100,14 @@ func TestProtectOneArea(t *testing.T) {
 	s.ctl("settings", "set", "--no-protect")
 	failsWith(t, s.ctl("settings", "set", "--protect-remove", "2,2,2,2"), "no protected areas")
 }
+
+func TestOperatorsPauseOrClose(t *testing.T) {
+	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
+	for _, flag := range []string{"--paused", "--frozen", "--paused", "--no-frozen"} {
+		var r board.SettingsRecord
+		decode(t, s.ctl("-o", "json", "settings", "set", flag), &r)
+		if r.Frozen != (flag != "--no-frozen") || r.Paused != (flag == "--paused") {
+			t.Errorf("after %s: frozen %v, paused %v", flag, r.Frozen, r.Paused)
+		}
+	}
+}

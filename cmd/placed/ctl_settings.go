@@ -37,6 +37,9 @@ func printSettings(w *tabwriter.Writer, r board.SettingsRecord) {
 func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	fmt.Fprintf(w, "version\t%d\nsize\t%dx%d\ncooldown\t%v\nregion size\t%d\nfrozen\t%v\n", r.Version, r.Width, r.Height,
 		milliseconds(r.CooldownMs), r.RegionSize, r.Frozen)
+	if r.Paused {
+		fmt.Fprint(w, "paused\ttrue\n")
+	}
 	until := ""
 	if r.AnnouncementUntilMs != 0 {
 		until = " (until " + at(r.AnnouncementUntilMs) + ")"
@@ -91,7 +94,8 @@ type patchFlags struct {
 	Height       *int           `env:"-" help:"Height in tiles."`
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
 	RegionSize   *int           `env:"-" help:"Side of a region in tiles, a multiple of 100."`
-	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements."`
+	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
+	Paused       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
 	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
 	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
 	Protect      []string       `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protected areas; replaces the list. May be repeated."`
@@ -287,6 +291,9 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 	}
 	if c.Frozen || c.NoFrozen {
 		p.Frozen = &c.Frozen
+	}
+	if c.Paused {
+		p.Frozen, p.Paused = &c.Paused, &c.Paused
 	}
 	if c.AnnouncementUntil.set() {
 		ms := c.AnnouncementUntil.ms(start)

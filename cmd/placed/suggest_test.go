@@ -21,7 +21,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 		"ctl ban ann --message x":     "Did you mean --reason?",
 		"ctl settings set --message":  "Did you mean --announcement?",
 		"ctl settings set --announce": "Did you mean --announcement?",
-		"ctl settings set --pause":    "Did you mean --frozen?",
+		"ctl settings set --pause":    "Did you mean --paused?",
 		"ctl settings set --frozzen":  "Did you mean --frozen?",
 		"ctl settings set --resume":   "Did you mean --no-frozen?",
 		"ctl settings set frozen":     "Did you mean --frozen?",
