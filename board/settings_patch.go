@@ -1,0 +1,69 @@
+package board
+
+// SettingsPatch names settings to change; nil fields stay as they are. Lists are replaced as a whole.
+type SettingsPatch struct {
+	Width        *int           `json:"width,omitempty"`
+	Height       *int           `json:"height,omitempty"`
+	Palette      []PaletteEntry `json:"palette,omitempty"`
+	CooldownMs   *int64         `json:"cooldown_ms,omitempty"`
+	RegionSize   *int           `json:"region_size,omitempty"`
+	Frozen       *bool          `json:"frozen,omitempty"`
+	Protected    *[]Rect        `json:"protected,omitempty"`
+	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is removed
+	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
+	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
+	// Paused makes a freeze a pause. Frozen without Paused closes the board, even during a pause.
+	Paused *bool `json:"paused,omitempty"`
+
+	KeepNames      *bool  `json:"keep_names,omitempty"`
+	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
+
+	// The limits of one network address; 0 leaves a limit to the node's flags.
+	ConnectionsPerAddress *int `json:"connections_per_address,omitempty"`
+	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`
+	SignInsPerHour        *int `json:"sign_ins_per_hour,omitempty"`
+
+	unknown document // changes to settings that only newer versions know
+}
+
+// Empty reports whether the patch changes nothing.
+func (p *SettingsPatch) Empty() bool {
+	return p.Width == nil && p.Height == nil && p.Palette == nil && p.CooldownMs == nil && p.RegionSize == nil && p.Frozen == nil &&
+		p.Protected == nil && p.Announcement == nil && p.AnnouncementUntilMs == nil && p.KeepNames == nil && p.NewcomerWaitMs == nil &&
+		p.Paused == nil && p.ConnectionsPerAddress == nil && p.RequestsPerSecond == nil && p.SignInsPerHour == nil && len(p.unknown) == 0
+}
+
+// Apply returns a copy of s with the patch applied.
+func (p *SettingsPatch) Apply(s Settings) Settings {
+	set(&s.Width, p.Width)
+	set(&s.Height, p.Height)
+	set(&s.CooldownMs, p.CooldownMs)
+	set(&s.RegionSize, p.RegionSize)
+	if p.Frozen != nil {
+		s.Frozen, s.Paused = *p.Frozen, false
+	}
+	if p.Paused != nil {
+		s.Paused = *p.Paused && s.Frozen
+	}
+	set(&s.Protected, p.Protected)
+	if p.Palette != nil {
+		s.Palette = p.Palette
+	}
+	if p.Announcement != nil {
+		s.Announcement, s.AnnouncementUntilMs = *p.Announcement, 0
+	}
+	set(&s.AnnouncementUntilMs, p.AnnouncementUntilMs)
+	set(&s.KeepNames, p.KeepNames)
+	set(&s.NewcomerWaitMs, p.NewcomerWaitMs)
+	set(&s.ConnectionsPerAddress, p.ConnectionsPerAddress)
+	set(&s.RequestsPerSecond, p.RequestsPerSecond)
+	set(&s.SignInsPerHour, p.SignInsPerHour)
+	s.setUnknown(p.unknown)
+	return s
+}
+
+func set[T any](field, value *T) {
+	if value != nil {
+		*field = *value
+	}
+}
