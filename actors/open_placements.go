@@ -58,15 +58,15 @@ func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome)
 	return outcome
 }
 
-// orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. With again, it
+// orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. With includeResent, it
 // includes those that were sent a second time.
-func (o *openPlacements) orphans(r Ownership, again bool) []user.PlaceTile {
+func (o *openPlacements) orphans(r Ownership, includeResent bool) []user.PlaceTile {
 	var orphans []user.PlaceTile
 	for i := range o {
 		part := &o[i]
 		part.mu.Lock()
 		for _, open := range part.list {
-			if !r.Alive(open.to) || again && open.resent {
+			if !r.Alive(open.to) || includeResent && open.resent {
 				open.to, open.resent = r.ShardOwner(open.message.Request.User.Shard()), true
 				orphans = append(orphans, open.message)
 			}
@@ -93,10 +93,10 @@ func (r *router) place(m user.PlaceTile) {
 	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: user.BusyRetryMs})
 }
 
-// resendOrphans sends placements whose node has left to the current owners. With again, it repeats those that it has sent before. The new owner
+// resendOrphans sends placements whose node has left to the current owners. With includeResent, it repeats those that it has sent before. The new owner
 // handles them even if it does not know yet that it is the owner.
-func (r *router) resendOrphans(again bool) {
-	for _, m := range r.open.orphans(r.ownership, again) {
+func (r *router) resendOrphans(includeResent bool) {
+	for _, m := range r.open.orphans(r.ownership, includeResent) {
 		m.Forwarded = true
 		r.toUser(m.Request.User, m)
 	}

@@ -29,7 +29,7 @@ type regionActor struct {
 	blocks    []*region.Block // in the order of first use, so that a simulated run repeats exactly
 	byID      map[board.BlockID]*region.Block
 	retired   bool
-	onSettled []func() // wait until every block is settled
+	onFlushed []func() // wait until every block is settled
 	usedMs    int64    // when it last got work
 	slots     *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
@@ -51,7 +51,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		for _, b := range a.blocks {
 			a.do(ctx, b.Tick(wallMs))
 		}
-		a.checkSettled()
+		a.checkFlushed()
 		a.retireIfUnused(ctx, wallMs)
 	case viewChanged:
 		for _, b := range a.blocks {
@@ -64,11 +64,11 @@ func (a *regionActor) Receive(ctx actor.Context) {
 	case retireRegion:
 		a.retire(ctx)
 	case region.SnapshotBlocks:
-		a.onSettled = append(a.onSettled, m.Reply)
+		a.onFlushed = append(a.onFlushed, m.Reply)
 		for _, b := range a.blocks {
 			a.do(ctx, b.Receive(wallMs, m))
 		}
-		a.checkSettled()
+		a.checkFlushed()
 	case region.Message:
 		a.receive(ctx, wallMs, m)
 	}
@@ -105,7 +105,7 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 	if a.retired {
 		a.retire(ctx)
 	}
-	a.checkSettled()
+	a.checkFlushed()
 }
 
 // isWork reports whether a message is new work, not an answer to the region.
@@ -204,17 +204,17 @@ func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
 	a.retire(ctx)
 }
 
-func (a *regionActor) checkSettled() {
-	if len(a.onSettled) == 0 {
+func (a *regionActor) checkFlushed() {
+	if len(a.onFlushed) == 0 {
 		return
 	}
 	for _, b := range a.blocks {
-		if !b.Settled() {
+		if !b.Flushed() {
 			return
 		}
 	}
-	for _, reply := range a.onSettled {
+	for _, reply := range a.onFlushed {
 		reply()
 	}
-	a.onSettled = nil
+	a.onFlushed = nil
 }

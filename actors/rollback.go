@@ -20,7 +20,7 @@ type rollbackPlan struct {
 }
 
 // planChunk returns what a roll-back has to write in a chunk.
-func (s *storeIO) planChunk(e user.NeedPlan) user.ChunkPlanned {
+func (s *storeIO) planChunk(e user.NeedRollbackPlan) user.ChunkPlanned {
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
 	r := &s.rollback

@@ -129,8 +129,8 @@ func (r *router) tellNextOwner(shard int) {
 func (r *router) receiveForUser(f user.Addressed) {
 	shard := f.User.Shard()
 	owner := r.ownership.ShardOwner(shard)
-	if onward, again := user.MarkForwarded(f.Message); owner != r.node.Address && !again {
-		r.send(owner, "shard", user.Addressed{User: f.User, Message: onward})
+	if marked, wasForwarded := user.MarkForwarded(f.Message); owner != r.node.Address && !wasForwarded {
+		r.send(owner, "shard", user.Addressed{User: f.User, Message: marked})
 		return
 	}
 	r.env.Send(r.shards[shard], f)
@@ -142,11 +142,11 @@ func (r *router) passOn(shard int, f user.Addressed) bool {
 	if owner == r.node.Address {
 		return false
 	}
-	onward, again := user.MarkForwarded(f.Message)
-	if !again {
-		r.toShardAt(owner, shard, user.Addressed{User: f.User, Message: onward})
+	marked, wasForwarded := user.MarkForwarded(f.Message)
+	if !wasForwarded {
+		r.toShardAt(owner, shard, user.Addressed{User: f.User, Message: marked})
 	}
-	return !again
+	return !wasForwarded
 }
 
 // ask registers a request to another node and returns the address for its answer. The request times out after askTimeout.

@@ -63,14 +63,14 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.sys.users.Add(-int64(len(a.users))) // children end with their parent
 	case user.OwnerChanged:
 		a.ownershipChanged(ctx, wallMs, m)
-	case forgetAll:
-		a.do(ctx, wallMs, a.core.Forget(wallMs))
+	case processPaused:
+		a.do(ctx, wallMs, a.core.ProcessPaused(wallMs))
 	case user.Addressed:
 		a.updateHealth(ctx, wallMs, trusted)
 		if a.sys.router.passOn(a.index, m) {
 			return
 		}
-		if a.users[m.User] == nil && a.withoutActor(ctx, m) {
+		if a.users[m.User] == nil && a.handleWithoutActor(ctx, m) {
 			return
 		}
 		a.do(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
@@ -79,7 +79,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case getOpen:
 		m.reply(a.core.Open())
 	case user.IdleReply:
-		a.idle(ctx, m)
+		a.stopIfIdle(ctx, m)
 	case user.Effect:
 		a.updateHealth(ctx, wallMs, trusted)
 		a.do(ctx, wallMs, a.core.FromUser(wallMs, m))
@@ -87,7 +87,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweep(ctx, wallMs)
 		effects := a.core.Receive(wallMs, m)
-		a.sys.metrics.resends.Add(float64(placements(effects))) // a tick only resends
+		a.sys.metrics.resends.Add(float64(countSent(effects))) // a tick only resends
 		a.do(ctx, wallMs, effects)
 	case user.ShardMessage:
 		a.updateHealth(ctx, wallMs, trusted)
@@ -109,8 +109,8 @@ func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.Ow
 	}
 }
 
-// placements counts the placements that go to regions.
-func placements(effects []user.ShardEffect) int {
+// countSent counts the placements that go to regions.
+func countSent(effects []user.ShardEffect) int {
 	n := 0
 	for _, effect := range effects {
 		if e, ok := effect.(user.SendPlacements); ok {
@@ -174,14 +174,14 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 			clear(a.parked)
 		case user.TellNextOwner:
 			sys.router.tellNextOwner(a.index)
-		case user.ShardActive:
-			sys.recordShardActive(e)
+		case user.ShardObeys:
+			sys.recordShardObeys(e)
 		case user.NeedChunk:
 			if sys.blocksLoading() > 0 {
 				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
 			}
 			sys.router.toFeed(feed.GetTiles{Chunk: e.Chunk, Reply: func(i region.ChunkImage) { env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
-		case user.NeedPlan:
+		case user.NeedRollbackPlan:
 			env.Go(func() { env.Send(self, sys.storeIO.planChunk(e)) })
 		case user.ReportProblem:
 			sys.reportProblem(e.What, e.Err)
@@ -230,8 +230,8 @@ func (a *shardActor) sweep(ctx actor.Context, wallMs int64) {
 	}
 }
 
-// idle stops a user actor that is idle, unless a message has been sent to it since it was asked.
-func (a *shardActor) idle(ctx actor.Context, m user.IdleReply) {
+// stopIfIdle stops a user actor that is idle, unless a message has been sent to it since it was asked.
+func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.Messages {
 		if len(m.Sessions) > 0 {
 			a.parked[m.User] = m.Sessions
@@ -247,8 +247,8 @@ type parkedRow struct {
 	read    user.RowRead
 }
 
-// withoutActor handles messages that need no actor: a session of an idle user that starts or ends.
-func (a *shardActor) withoutActor(ctx actor.Context, m user.Addressed) bool {
+// handleWithoutActor handles messages that need no actor: a session of an idle user that starts or ends.
+func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) bool {
 	switch message := m.Message.(type) {
 	case user.ForgetSession:
 		a.unpark(m.User, message.Session)

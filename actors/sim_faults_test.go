@@ -211,7 +211,7 @@ func (w *world) moveSessions(n *simNode) {
 func (w *world) forgetSome(n *simNode) {
 	s := w.pick(n.shards)
 	w.log("%s forgets", s.box.name)
-	s.receive(forgetAll{})
+	s.receive(processPaused{})
 }
 
 // repeatAfterReload gives a shard a request of an earlier generation. A very slow user actor does the same, but only in one of thousands of seeds.

@@ -29,9 +29,9 @@ var mutants = map[string][]patch{
 		"user/user.go", "u.emit(RequestPlacement{",
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
-	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(c.At, c.Colour);", "OLD !MUTANT &&"}},
-	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "c.older != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(c.User, c.banned)", "if MUTANT { c.banned = store.Ban{} }; OLD"}},
+	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
+	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "entry.older != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(entry.User, entry.banned)", "if MUTANT { entry.banned = store.Ban{} }; OLD"}},
 	"clock follows the wall":         {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
 	"row read taken as it is":        {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
 	"stale generation accepted": {
@@ -41,16 +41,16 @@ var mutants = map[string][]patch{
 		{"user/shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
 	},
 	"refund of a placement": {
-		{"user/shard_deliver.go", "c.overdue = true", "OLD; if MUTANT { s.confirm(wallMs, c, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"user/shard_deliver.go", "entry.toldDelayed = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
 		{"user/user.go", "p.toldDelayed = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
-	"removed while the placement is under way": {{"user/shard_deliver.go", "again = append(again, c)", "OLD; if MUTANT { s.confirm(wallMs, c, 1, 1) }"}},
-	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, l.head[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
+	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, part.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
 	"low-water mark from uncommitted state": {
-		{"user/shard_outbox.go", "return l.head[0].Ticket.Commit", "for _, c := range l.head { if MUTANT && c.state == entryRecorded { return c.Ticket.Commit } }; OLD"},
-		{"user/shard_deliver.go", "if r.Settled {", "OLD if MUTANT { continue }"},
+		{"user/shard_outbox.go", "return part.entries[0].Ticket.Commit", "for _, entry := range part.entries { if MUTANT && entry.state == entryRecorded { return entry.Ticket.Commit } }; OLD"},
+		{"user/shard_deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
 	},
-	"shard kept although another node owns it": {{"user/shard_owned.go", "&& !s.notOwned:", "&& !(MUTANT && s.loaded) OLD"}},
+	"shard kept although another node owns it": {{"user/shard_owned.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
 
 	// Blocks.
 	"no ticket check": {{"region/block.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
@@ -74,7 +74,7 @@ var mutants = map[string][]patch{
 	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
 	"sessions counted from one in every run": {{"system.go", "s.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
-		{"router.go", "&& !again {", "&& (!again || MUTANT) {"},
+		{"router.go", "&& !wasForwarded {", "&& (!wasForwarded || MUTANT) {"},
 		{"router.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},

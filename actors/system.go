@@ -368,7 +368,7 @@ func (s *System) blockReady(b board.BlockID) {
 	delete(s.state.blocks, b)
 }
 
-func (s *System) recordShardActive(e user.ShardActive) {
+func (s *System) recordShardObeys(e user.ShardObeys) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	s.state.shards[e.Shard], s.state.older[e.Shard] = e.Version, e.OpenOlder

@@ -31,9 +31,9 @@ func (a *userActor) Receive(ctx actor.Context) {
 		shard, _ := userOf(ctx.Self().GetId())
 		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 	case *actor.Stopping:
-		onward, effects := a.core.Leave()
+		toForward, effects := a.core.Leave()
 		a.do(ctx, effects)
-		for _, m := range onward {
+		for _, m := range toForward {
 			a.sys.router.toUser(a.core.ID(), m)
 		}
 	case user.Message:

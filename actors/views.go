@@ -140,8 +140,8 @@ func (s *System) othersServing() (n int) {
 	return n
 }
 
-// forgetAll tells a shard that the process was paused. From: the system.
-type forgetAll struct{}
+// processPaused tells a shard that the process was paused. From: the system.
+type processPaused struct{}
 
 // ViewChanged adapts the actors to a membership change. They give up shards and regions that another node owns now, load new ones, and
 // register sessions again whose users have moved. The cluster calls it after every change.
@@ -226,7 +226,7 @@ func (s *System) Paused(time.Duration) {
 	if s.config.Role != RolePeer {
 		return
 	}
-	s.forgetOwned()
+	s.reloadOwned()
 	s.Rejoined()
 	s.env.Go(func() { s.takeOver(false) })
 }
@@ -241,10 +241,10 @@ func (s *System) Rejoined() {
 	})
 }
 
-// forgetOwned makes every shard and region of this node reload from the store.
-func (s *System) forgetOwned() {
+// reloadOwned makes every shard and region of this node reload from the store.
+func (s *System) reloadOwned() {
 	for _, pid := range s.router.shards {
-		s.env.Send(pid, forgetAll{})
+		s.env.Send(pid, processPaused{})
 	}
 	for id, pid := range s.router.allRegions() {
 		s.router.forgetRegion(id)

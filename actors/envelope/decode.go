@@ -260,7 +260,7 @@ func (d *reader) placed() any {
 	m := user.PlacementsConfirmed{Shard: d.shard(), Block: d.block()}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		t := board.Ticket{Shard: uint8(m.Shard), Commit: d.uint(), Index: uint16(d.upTo(1<<16 - 1))}
-		m.Results = append(m.Results, user.ConfirmedTicket{Ticket: t, Sequence: d.uint(), Version: d.uint(), Settled: d.flag()})
+		m.Results = append(m.Results, user.ConfirmedTicket{Ticket: t, Sequence: d.uint(), Version: d.uint(), BelowLowWater: d.flag()})
 	}
 	return m
 }

@@ -226,7 +226,7 @@ func (e *writer) placed(m user.PlacementsConfirmed) {
 		e.uint(uint64(r.Ticket.Index))
 		e.uint(r.Sequence)
 		e.uint(r.Version)
-		e.flag(r.Settled)
+		e.flag(r.BelowLowWater)
 	}
 }
 

@@ -55,7 +55,7 @@ func envelopeCases() map[string]any {
 		"status":  ToSession{To: 5, Message: feed.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
 		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", Forwarded: true, Placements: []store.Pending{pending(64, 8, tile), pending(64, 9, tile)}},
 		"placed": user.PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []user.ConfirmedTicket{
-			{Ticket: board.Ticket{Shard: 5, Commit: 8, Index: 1}, Sequence: 300, Version: 7}, {Ticket: board.Ticket{Shard: 5, Commit: 9}, Settled: true},
+			{Ticket: board.Ticket{Shard: 5, Commit: 8, Index: 1}, Sequence: 300, Version: 7}, {Ticket: board.Ticket{Shard: 5, Commit: 9}, BelowLowWater: true},
 		}},
 		"applied": PublishedBatches{Batches: []feed.PlacementsPublished{
 			{Block: tile.Block(), Version: 3, Tiles: []region.PublishedTile{{Chunk: chunk, Tile: 2499, Colour: 3, Kind: board.KindUser, Sequence: 9, User: "ann"}}},

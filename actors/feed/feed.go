@@ -82,7 +82,7 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 	f.out = f.out[:0]
 	switch m := message.(type) {
 	case PlacementsPublished:
-		f.tilesApplied(wallMs, m)
+		f.placementsPublished(wallMs, m)
 	case BlockImages:
 		f.blockImages(m)
 	case Tick:
@@ -131,8 +131,8 @@ func (f *Feed) touch(c *chunkCopy) {
 	}
 }
 
-// tilesApplied keeps placements for the next frame. If some are missing, it asks for the block's images.
-func (f *Feed) tilesApplied(wallMs int64, m PlacementsPublished) {
+// placementsPublished keeps placements for the next frame. If some are missing, it asks for the block's images.
+func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 	for i := range m.Tiles {
 		t := &m.Tiles[i]
 		c := f.chunk(t.Chunk)

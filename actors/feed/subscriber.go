@@ -75,7 +75,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	case SessionClosed:
 		s.closed(m.Session)
 	case SessionSent:
-		if x := s.current(wallMs, m.Session); x != nil {
+		if x := s.flushSession(wallMs, m.Session); x != nil {
 			s.sent(wallMs, x, m.Message)
 		}
 	case FrameMade:
@@ -91,7 +91,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	case ResumeMade:
 		s.resumed(wallMs, m)
 	case Answered:
-		if x := s.current(wallMs, m.Session); x != nil {
+		if x := s.flushSession(wallMs, m.Session); x != nil {
 			s.answered(x, m)
 		}
 	case StatusChanged:
@@ -228,7 +228,7 @@ func (s *Subscriber) base(x *session) {
 
 // resumed sends a returning client the frames that it missed. If they are not available, the client starts like a new one.
 func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
-	x := s.current(wallMs, m.Session)
+	x := s.flushSession(wallMs, m.Session)
 	if x == nil || x.state != sessionResuming {
 		return
 	}

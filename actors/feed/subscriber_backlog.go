@@ -49,8 +49,8 @@ func (s *Subscriber) writeBacklog(wallMs int64) {
 	clear(s.joined)
 }
 
-// current brings one session up to date and returns it. It returns nil if the session has ended.
-func (s *Subscriber) current(wallMs int64, id wire.SessionID) *session {
+// flushSession brings one session up to date and returns it. It returns nil if the session has ended.
+func (s *Subscriber) flushSession(wallMs int64, id wire.SessionID) *session {
 	x := s.sessions[id]
 	if x != nil {
 		s.flush(wallMs, x, false)

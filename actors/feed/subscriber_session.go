@@ -193,7 +193,7 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 
 // repaired sends a repair that the client asked for, or that ends a lag.
 func (s *Subscriber) repaired(wallMs int64, m RepairMade) {
-	x := s.current(wallMs, m.Session)
+	x := s.flushSession(wallMs, m.Session)
 	switch {
 	case x == nil:
 		return

@@ -17,8 +17,8 @@ const (
 	// blockEarlyMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
 	blockEarlyMax = 4 * board.Shards
-	// blockTilesMax is how many GetTile can wait until a block is loaded. More are answered as not known.
-	blockTilesMax = 64
+	// blockTileRequestsMax is how many GetTile can wait until a block is loaded. More are answered as not known.
+	blockTileRequestsMax = 64
 	// snapshotPlacements is the number of placements after which a block writes a snapshot.
 	snapshotPlacements = 1000
 	// snapshotMs is the time after which a changed block writes a snapshot.
@@ -55,7 +55,7 @@ type Block struct {
 	flushing        bool // the node stops, so every change must get into a snapshot
 	sinceSnapshot   int
 	changedAtMs     int64 // of the first placement since the newest snapshot; 0: none
-	tiles           []GetTile
+	tileRequests    []GetTile
 	early           []ApplyPlacements // until the block is loaded
 	dropped         int               // see Dropped
 	out             []Effect
@@ -73,11 +73,11 @@ func NewBlock(id board.BlockID, node partition.Node, rules *partition.Rules, ran
 	// Answers to an earlier core of this block may still arrive. A random start keeps their generations apart from ours.
 	b := &Block{id: id, node: node, random: random, rules: rules, generation: random(), headCheck: partition.NewHeadCheck(random)}
 	b.commits = partition.NewCommitter(store.Block(id), node, random)
-	b.forget()
+	b.reset()
 	return b
 }
 
-func (b *Block) forget() {
+func (b *Block) reset() {
 	b.commits.Reset()
 	b.loaded, b.loading, b.state = false, false, nil
 	b.queue, b.arrivals, b.sealed = nil, nil, store.BlockCommit{}
@@ -114,8 +114,8 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	case GetTile:
 		if b.loaded {
 			m.Reply(b.tile(m.At))
-		} else if len(b.tiles) < blockTilesMax {
-			b.tiles = append(b.tiles, m)
+		} else if len(b.tileRequests) < blockTileRequestsMax {
+			b.tileRequests = append(b.tileRequests, m)
 		} else {
 			m.Reply(TileKnown{})
 		}
@@ -198,7 +198,7 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	var results []user.ConfirmedTicket
 	for _, c := range m.Placements {
 		if c.Ticket.Commit < known.LowWater {
-			results = append(results, user.ConfirmedTicket{Ticket: c.Ticket, Settled: true})
+			results = append(results, user.ConfirmedTicket{Ticket: c.Ticket, BelowLowWater: true})
 			continue
 		}
 		if seen, ok := known.Seen[store.SeenTicket{Commit: c.Ticket.Commit, Index: c.Ticket.Index}]; ok {
@@ -275,15 +275,15 @@ func (b *Block) placement(a *arrival) board.Placement {
 func (b *Block) commitDone(wallMs int64, m CommitDone) {
 	switch b.commits.Result(m.Attempt, m.Result) {
 	case partition.OutcomeApplied:
-		b.applied(wallMs)
+		b.committed(wallMs)
 	case partition.OutcomeConflict:
 		b.lostConflict(wallMs, m.Result.Head)
 	case partition.OutcomeStale, partition.OutcomeUnknown:
 	}
 }
 
-// applied updates the state after the store has accepted the commit. It answers the shards and publishes the placements.
-func (b *Block) applied(wallMs int64) {
+// committed updates the state after the store has accepted the commit. It answers the shards and publishes the placements.
+func (b *Block) committed(wallMs int64) {
 	if err := b.state.Apply(b.commits.Version, &b.sealed); err != nil {
 		panic(err) // a bug: the commit does not follow from the state
 	}
@@ -342,10 +342,10 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 	}
 	b.sinceSnapshot = int(b.state.Version - b.snapshotVersion) // each commit has at least one placement
 	b.publishImages("")
-	for _, t := range b.tiles {
+	for _, t := range b.tileRequests {
 		t.Reply(b.tile(t.At))
 	}
-	b.tiles = nil
+	b.tileRequests = nil
 	early := b.early
 	b.early = nil
 	for _, p := range early {

@@ -118,7 +118,7 @@ func TestBlockAppliesTicketsOnce(t *testing.T) {
 	}
 
 	settled := coretest.One[AnswerShard](t, r.place(6, a)).Message.Results
-	if len(settled) != 1 || !settled[0].Settled || settled[0].Ticket != a.Ticket {
+	if len(settled) != 1 || !settled[0].BelowLowWater || settled[0].Ticket != a.Ticket {
 		t.Fatalf("below the low-water mark: %+v", settled)
 	}
 	if coretest.One[AnswerShard](t, r.place(1, a)); r.block.state.Shard(7).LowWater != 6 {
@@ -129,7 +129,7 @@ func TestBlockAppliesTicketsOnce(t *testing.T) {
 	r.place(6, r.pending(6, 0, tile, 3))
 	r.commit()
 	r.restart(coretest.NodeB)
-	if again := coretest.One[AnswerShard](t, r.place(1, a, r.pending(6, 0, tile, 3))).Message.Results; !again[0].Settled || again[1].Sequence != 2 {
+	if again := coretest.One[AnswerShard](t, r.place(1, a, r.pending(6, 0, tile, 3))).Message.Results; !again[0].BelowLowWater || again[1].Sequence != 2 {
 		t.Fatalf("after a takeover: %+v", again)
 	}
 }
@@ -219,11 +219,11 @@ func TestBlockSnapshots(t *testing.T) {
 			t.Fatalf("snapshot of version %d: %v", e.Snapshot.Version, err)
 		}
 		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // one is being written
-		if r.block.Settled() {
+		if r.block.Flushed() {
 			t.Error("settled before the snapshot is written")
 		}
 		r.send(SnapshotDone{Version: e.Snapshot.Version})
-		if !r.block.Settled() {
+		if !r.block.Flushed() {
 			t.Error("not settled after it")
 		}
 		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // nothing has changed
@@ -265,11 +265,11 @@ func TestBlockLoads(t *testing.T) {
 	r.block = NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
 	load := r.place(1, r.pending(2, 0, tile, 8)) // waits until the block is loaded
 	var known []TileKnown
-	for range blockTilesMax + 1 {
+	for range blockTileRequestsMax + 1 {
 		r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
 	}
 	if len(known) != 1 || known[0].OK {
-		t.Fatalf("beyond %d questions: %+v", blockTilesMax, known)
+		t.Fatalf("beyond %d questions: %+v", blockTileRequestsMax, known)
 	}
 	for range blockEarlyMax {
 		r.place(1, r.pending(3, 0, tile, 7))
@@ -282,7 +282,7 @@ func TestBlockLoads(t *testing.T) {
 		t.Fatalf("images %+v", images)
 	}
 	coretest.One[TakeSlot](t, effects)
-	if last := known[len(known)-1]; len(known) != blockTilesMax+1 || !last.OK || last.Colour != 9 {
+	if last := known[len(known)-1]; len(known) != blockTileRequestsMax+1 || !last.OK || last.Colour != 9 {
 		t.Fatalf("%d answers, the last %+v", len(known), last)
 	}
 	coretest.One[PublishImages](t, r.send(PullBlock{}))

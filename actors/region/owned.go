@@ -27,7 +27,7 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 func (b *Block) reload(wallMs int64) {
 	early := b.takeQueued()
 	b.generation++
-	b.forget()
+	b.reset()
 	b.loadAtMs = wallMs
 	for len(early) > blockEarlyMax {
 		last := len(early) - 1
@@ -80,9 +80,9 @@ func (b *Block) ViewChanged(wallMs int64) []Effect {
 // Retire stops the block. It returns the queued placements for the next owner, and reports whether a commit or a store slot is still on its
 // way. Waiting GetTile are answered as not known.
 func (b *Block) Retire() (unplaced []ApplyPlacements, busy bool) {
-	for _, t := range b.tiles {
+	for _, t := range b.tileRequests {
 		t.Reply(TileKnown{})
 	}
-	b.tiles = nil
+	b.tileRequests = nil
 	return b.takeQueued(), b.commits.InFlight != nil || b.commits.WantsSlot
 }

@@ -4,8 +4,8 @@ import "github.com/placed-board/placed/store"
 
 // Snapshots let a block load without replaying its whole journal.
 
-// Settled reports whether the newest snapshot contains everything, and no commit is in flight.
-func (b *Block) Settled() bool {
+// Flushed reports whether the newest snapshot contains everything, and no commit is in flight.
+func (b *Block) Flushed() bool {
 	return !b.loaded || len(b.queue) == 0 && b.commits.InFlight == nil && b.snapshotVersion == b.state.Version
 }
 

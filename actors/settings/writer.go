@@ -69,7 +69,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 		case partition.OutcomeStale, partition.OutcomeUnknown:
 		}
 	case VersionsRead:
-		w.read(m)
+		w.versionsRead(m)
 	case Tick:
 		w.nowMs = wallMs
 	case NewerExists:
@@ -81,8 +81,8 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 	return append(w.out, w.answers...)
 }
 
-// read takes over versions that another node made, after this node lost a conflict.
-func (w *Writer) read(m VersionsRead) {
+// versionsRead takes over versions that another node made, after this node lost a conflict.
+func (w *Writer) versionsRead(m VersionsRead) {
 	if !w.reading {
 		return // a duplicate answer
 	}
@@ -95,14 +95,14 @@ func (w *Writer) read(m VersionsRead) {
 		if r.Version == w.rules.Version()+1 {
 			w.rules = w.rules.Next(r)
 		}
-		w.foundOwn(r)
+		w.answerIfApplied(r)
 	}
 	w.commits.Version = w.rules.Version()
 	w.out = append(w.out, Announce{w.rules})
 }
 
-// foundOwn answers a change that seemed lost but was applied before another node made the next version.
-func (w *Writer) foundOwn(r board.SettingsRecord) {
+// answerIfApplied answers a change that seemed lost but was applied before another node made the next version.
+func (w *Writer) answerIfApplied(r board.SettingsRecord) {
 	if w.lost == nil || r.Version != w.sealed.Version {
 		return
 	}

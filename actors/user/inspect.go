@@ -22,10 +22,10 @@ func (u *User) Check() error {
 // Check returns an error if the shard exceeds a bound (I7), or its counts do not add up.
 func (s *Shard) Check() error {
 	open := 0
-	for id, l := range s.blocks {
-		open += l.unapplied
-		if l.unapplied > ShardBlockOpenMax || len(l.tickets) > shardBlockTicketsMax {
-			return fmt.Errorf("block %v has %d placements and %d tickets", id, l.unapplied, len(l.tickets))
+	for id, part := range s.blocks {
+		open += part.unapplied
+		if part.unapplied > ShardBlockOpenMax || len(part.tickets) > shardBlockTicketsMax {
+			return fmt.Errorf("block %v has %d placements and %d tickets", id, part.unapplied, len(part.tickets))
 		}
 	}
 	if open != s.unapplied || open > ShardOpenMax || len(s.bans) > shardBansMax {
@@ -34,9 +34,9 @@ func (s *Shard) Check() error {
 	return nil
 }
 
-// Active returns the settings version of the shard's last commit. ok is false while the shard is not loaded or yields to another node.
-func (s *Shard) Active(wallMs int64) (version uint64, ok bool) {
-	return s.active, s.loaded && !s.conflict.Yields(wallMs)
+// Obeys returns the settings version of the shard's last commit. ok is false while the shard is not loaded or yields to another node.
+func (s *Shard) Obeys(wallMs int64) (version uint64, ok bool) {
+	return s.obeyedVersion, s.loaded && !s.conflict.Yields(wallMs)
 }
 
 // Busy reports whether a placement, a ban or a job is unfinished.

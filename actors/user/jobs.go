@@ -160,10 +160,10 @@ func (j *job) forPlan() store.Job {
 }
 
 // adopt gives a pending placement that was found in the head back to its job.
-func (l *jobs) adopt(c *outboxEntry) {
+func (l *jobs) adopt(entry *outboxEntry) {
 	for _, j := range l.all {
-		if j.number == c.Nonce {
-			c.job = j
+		if j.number == entry.Nonce {
+			entry.job = j
 			j.open++
 		}
 	}
@@ -276,8 +276,8 @@ func (l *jobs) changed() bool {
 	return slices.ContainsFunc(l.all, func(j *job) bool { return j.isDirty })
 }
 
-// applied answers StartJob for jobs that are now durable.
-func (l *jobs) applied(written []*job) {
+// committed answers StartJob for jobs that are now durable.
+func (l *jobs) committed(written []*job) {
 	for _, j := range written {
 		if j.reply != nil {
 			j.reply(j.view(), nil)
@@ -286,9 +286,9 @@ func (l *jobs) applied(written []*job) {
 	}
 }
 
-func (l *jobs) placed(c *outboxEntry) {
-	if c.job != nil {
-		c.job.open--
+func (l *jobs) placed(entry *outboxEntry) {
+	if entry.job != nil {
+		entry.job.open--
 	}
 }
 

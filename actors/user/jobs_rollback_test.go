@@ -55,9 +55,9 @@ func TestRollbackPlansAgain(t *testing.T) {
 	s.Receive(r.nowMs, StartJob{
 		Job: board.Job{Kind: "rollback", By: "op", Rect: clearRect, SinceMs: 1, AtMs: r.nowMs}, Reply: func(board.Job, error) {},
 	})
-	asks := func(effects []ShardEffect) *NeedPlan {
+	asks := func(effects []ShardEffect) *NeedRollbackPlan {
 		for _, e := range effects {
-			if n, ok := e.(NeedPlan); ok {
+			if n, ok := e.(NeedRollbackPlan); ok {
 				return &n
 			}
 		}

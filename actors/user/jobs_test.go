@@ -69,7 +69,7 @@ func (r *opsRig) run(effects []ShardEffect) {
 			more(ShardCommitDone{Attempt: e.Commit.Head.Attempt, Result: result})
 		case SendPlacements:
 			r.place(e.Message, more)
-		case NeedPlan:
+		case NeedRollbackPlan:
 			more(ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: r.planned(e.Chunk)})
 		case NeedChunk:
 			more(ChunkRead{Chunk: e.Chunk, Tiles: r.chunk(e.Chunk)})

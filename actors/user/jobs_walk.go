@@ -88,7 +88,7 @@ func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
 	case j.retryAfterMs != 0 && partition.StillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):
 	case j.rollsBack():
 		j.awaitPlan(wallMs, planAskMs)
-		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
+		s.emit(NeedRollbackPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
 	default:
 		j.awaitPlan(wallMs, chunkAskMs)
 		s.emit(NeedChunk{Chunk: chunk})

@@ -22,8 +22,8 @@ const (
 	ResendMs = 500
 	// unknownMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
 	unknownMs = 3000
-	// overdueMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
-	overdueMs = 1000
+	// delayedMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
+	delayedMs = 1000
 	// RemoveMs is how long an applied placement stays in the outbox if no other commit comes that can remove it.
 	RemoveMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
@@ -43,32 +43,32 @@ type Shard struct {
 	rules      *partition.Rules // newest known
 	refuse     board.Code
 
-	notOwned   bool  // another node owns the shard, as far as this node knows
-	graceToMs  int64 // while away: until when it still serves, because a forwarded message came
-	leaveByMs  int64 // when it leaves this node at the latest
-	handoverMs int64 // when the previous owner reported that it has left
-	loaded     bool
-	loading    bool
-	loadAtMs   int64 // not before
-	conflict   partition.Conflict
+	ownedElsewhere bool  // another node owns the shard, as far as this node knows
+	graceUntilMs   int64 // while away: until when it still serves, because a forwarded message came
+	leaveByMs      int64 // when it leaves this node at the latest
+	ownerLeftAtMs  int64 // when the previous owner reported that it has left
+	loaded         bool
+	loading        bool
+	loadAtMs       int64 // not before
+	conflict       partition.Conflict
 
-	headCheck   partition.HeadCheck
-	reportAgain bool   // the last report counted placements under older settings
-	active      uint64 // settings version of the committed head
-	lastAtMs    int64  // of the committed head
-	queue       []*outboxEntry
-	outbox      []*outboxEntry // of the committed head, in the order of their tickets
-	users       map[board.UserID]*outboxEntry
-	blocks      map[board.BlockID]*blockLoad
-	rowRequests []rowRequest // until the shard is loaded, or the store answers again
-	reads       map[board.UserID]*rowChanges
-	bans        []AskBan
-	sealed      sealedShard
-	unapplied   int // placements that are queued, in a commit, or pending
-	removals    int // applied placements that are still in the outbox
-	removeAt    int64
-	jobs        jobs // ops only
-	out         []ShardEffect
+	headCheck     partition.HeadCheck
+	reportAgain   bool   // the last report counted placements under older settings
+	obeyedVersion uint64 // settings version of the committed head
+	lastAtMs      int64  // of the committed head
+	queue         []*outboxEntry
+	outbox        []*outboxEntry // of the committed head, in the order of their tickets
+	users         map[board.UserID]*outboxEntry
+	blocks        map[board.BlockID]*blockOutbox
+	rowRequests   []rowRequest // until the shard is loaded, or the store answers again
+	reads         map[board.UserID]*rowChanges
+	bans          []AskBan
+	sealed        sealedShard
+	unapplied     int // placements that are queued, in a commit, or pending
+	removals      int // applied placements that are still in the outbox
+	removeAt      int64
+	jobs          jobs // ops only
+	out           []ShardEffect
 }
 
 // sealedShard is what the commit in flight will change.
@@ -86,16 +86,16 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 	// Answers to an earlier core of this shard may still arrive. A random start keeps their generations apart from ours.
 	s := &Shard{index: index, node: node, random: random, rules: rules, generation: random(), headCheck: partition.NewHeadCheck(random)}
 	s.commits = partition.NewCommitter(store.Shard(index), node, random)
-	s.forget()
+	s.reset()
 	return s
 }
 
-func (s *Shard) forget() {
+func (s *Shard) reset() {
 	s.commits.Reset()
-	s.loaded, s.loading, s.active, s.lastAtMs = false, false, 0, 0
+	s.loaded, s.loading, s.obeyedVersion, s.lastAtMs = false, false, 0, 0
 	s.queue, s.outbox, s.bans, s.sealed, s.unapplied, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
-	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockLoad{}, jobs{}
+	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
 
 // Generation returns a number that grows each time the shard reloads. Answers to an older generation are ignored.
@@ -111,7 +111,7 @@ func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.seale
 // Open returns how many placements are queued, in a commit, or in the outbox. For a shard that is leaving this node, it includes those that
 // still have to be removed from the outbox.
 func (s *Shard) Open() int {
-	if s.notOwned {
+	if s.ownedElsewhere {
 		return s.unapplied + s.removals
 	}
 	return s.unapplied
@@ -161,9 +161,9 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 	s.out = s.out[:0]
 	s.serveForwarded(wallMs)
 	if s.conflict.Yields(wallMs) {
-		onward, again := MarkForwarded(message)
-		if !again {
-			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: onward})
+		marked, wasForwarded := MarkForwarded(message)
+		if !wasForwarded {
+			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}
 		s.conflict.TryAgain() // the winner thinks that this node is the owner
@@ -209,7 +209,7 @@ func (s *Shard) drive(wallMs int64) {
 			s.emit(LoadShard{Generation: s.generation})
 		}
 	default:
-		if s.refuse == board.CodeOK && !s.notOwned {
+		if s.refuse == board.CodeOK && !s.ownedElsewhere {
 			s.jobs.next(s, wallMs)
 		}
 		if s.refuse != board.CodeClock && s.hasWork(wallMs) && s.commits.AskSlot() {
@@ -222,10 +222,10 @@ func (s *Shard) hasWork(wallMs int64) bool {
 	if s.refuse == board.CodeClock {
 		return false // a commit carries a time, so it waits for a trusted clock
 	}
-	if s.notOwned {
+	if s.ownedElsewhere {
 		return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.removals > 0
 	}
-	return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.jobs.changed() || s.active != s.rules.Version() ||
+	return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.jobs.changed() || s.obeyedVersion != s.rules.Version() ||
 		s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAt, RemoveMs) || s.headCheck.Due(wallMs)
 }
 
@@ -254,15 +254,15 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 }
 
 // refuseQueued refuses a placement that was queued but not part of a commit yet.
-func (s *Shard) refuseQueued(c *outboxEntry, code board.Code, waitMs int64) {
-	s.release(c)
-	if s.users[c.User] == c {
-		delete(s.users, c.User)
-		if c.older != nil && c.older.state != entryRemoved {
-			s.users[c.User] = c.older
+func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) {
+	s.release(entry)
+	if s.users[entry.User] == entry {
+		delete(s.users, entry.User)
+		if entry.older != nil && entry.older.state != entryRemoved {
+			s.users[entry.User] = entry.older
 		}
 	}
-	s.tell(c.User, PlacementRejected{Turn: c.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
+	s.tell(entry.User, PlacementRejected{Turn: entry.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
 }
 
 // healthChanged starts or stops refusing placements. Queued ones are refused at once.
@@ -273,11 +273,11 @@ func (s *Shard) healthChanged(refuse board.Code) {
 	}
 	queue := s.queue
 	s.queue = nil
-	for _, c := range queue {
-		if c.Kind == board.KindUser {
-			s.refuseQueued(c, refuse, storeRetryMs)
+	for _, entry := range queue {
+		if entry.Kind == board.KindUser {
+			s.refuseQueued(entry, refuse, storeRetryMs)
 		} else {
-			s.queue = append(s.queue, c) // a job's placement waits
+			s.queue = append(s.queue, entry) // a job's placement waits
 		}
 	}
 }
@@ -312,7 +312,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 	b.removals()
 	b.placements()
 	b.jobs()
-	if b.empty() && !s.headCheck.Due(wallMs) && s.active == s.rules.Version() {
+	if b.empty() && !s.headCheck.Due(wallMs) && s.obeyedVersion == s.rules.Version() {
 		s.emit(DropShardSlot{}) // every placement was refused at the last check
 		return
 	}
@@ -323,18 +323,18 @@ func (s *Shard) slotGranted(wallMs int64) {
 func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 	switch s.commits.Result(m.Attempt, m.Result) {
 	case partition.OutcomeApplied:
-		s.applied(wallMs)
+		s.committed(wallMs)
 	case partition.OutcomeConflict:
 		s.lostConflict(wallMs, m.Result.Head)
 	case partition.OutcomeStale, partition.OutcomeUnknown:
 	}
 }
 
-// applied updates the state after the store has accepted the commit.
-func (s *Shard) applied(wallMs int64) {
+// committed updates the state after the store has accepted the commit.
+func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
-	older := s.active
-	s.lastAtMs, s.active = sealed.atMs, sealed.version
+	older := s.obeyedVersion
+	s.lastAtMs, s.obeyedVersion = sealed.atMs, sealed.version
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
@@ -344,40 +344,40 @@ func (s *Shard) applied(wallMs int64) {
 		}
 		s.tell(ban.User, BanWritten{UntilMs: ban.UntilMs, Note: ban.Note, To: ban.To, Rules: s.rules})
 	}
-	s.jobs.applied(sealed.jobs)
+	s.jobs.committed(sealed.jobs)
 	s.sealed = sealedShard{}
-	for _, c := range sealed.placements {
-		c.state, c.recordedAtMs = entryRecorded, wallMs
-		s.addToOutbox(c)
-		if c.Kind == board.KindUser {
-			s.tell(c.User, PlacementRecorded{Row: rowOf(c), Rules: s.rules})
+	for _, entry := range sealed.placements {
+		entry.state, entry.recordedAtMs = entryRecorded, wallMs
+		s.addToOutbox(entry)
+		if entry.Kind == board.KindUser {
+			s.tell(entry.User, PlacementRecorded{Row: rowOf(entry), Rules: s.rules})
 		}
 	}
 	s.sendPlacements(wallMs, sealed.placements)
-	if s.active != older {
+	if s.obeyedVersion != older {
 		s.emit(TellUsers{SettingsChanged{Rules: s.rules}})
 	}
-	if s.active != older || s.reportAgain {
-		s.reportActive()
+	if s.obeyedVersion != older || s.reportAgain {
+		s.reportObeyed()
 	}
 }
 
 // setBanned adds a ban to the pending placements of the user, because they will still write the user's row.
 func (s *Shard) setBanned(ban AskBan) {
-	for _, c := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
-		if c.User == ban.User && c.Kind == board.KindUser {
-			c.banned = ban.ban()
+	for _, entry := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
+		if entry.User == ban.User && entry.Kind == board.KindUser {
+			entry.banned = ban.ban()
 		}
 	}
 }
 
-func (s *Shard) reportActive() {
+func (s *Shard) reportObeyed() {
 	older := 0
-	for _, c := range s.outbox {
-		if c.state == entryRecorded && c.SettingsVersion < s.active {
+	for _, entry := range s.outbox {
+		if entry.state == entryRecorded && entry.SettingsVersion < s.obeyedVersion {
 			older++
 		}
 	}
 	s.reportAgain = older > 0
-	s.emit(ShardActive{Shard: s.index, Version: s.active, OpenOlder: older})
+	s.emit(ShardObeys{Shard: s.index, Version: s.obeyedVersion, OpenOlder: older})
 }

@@ -19,9 +19,9 @@ func (s *Shard) sendPlacements(wallMs int64, placements []*outboxEntry) {
 // groupByBlock groups placements into one message for each block.
 func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery {
 	var messages []Delivery // a few, one a block
-	for _, c := range placements {
-		c.sentAtMs = wallMs
-		b := c.At.Block()
+	for _, entry := range placements {
+		entry.sentAtMs = wallMs
+		b := entry.At.Block()
 		i := slices.IndexFunc(messages, func(m Delivery) bool { return m.Block == b })
 		if i < 0 {
 			i = len(messages)
@@ -29,44 +29,44 @@ func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery
 				Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address,
 			})
 		}
-		messages[i].Placements = append(messages[i].Placements, c.Pending)
+		messages[i].Placements = append(messages[i].Placements, entry.Pending)
 	}
 	return messages
 }
 
 // placementsConfirmed handles the answer of a block: these placements are on the board.
 func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
-	l := s.blocks[m.Block]
-	if !s.loaded || l == nil {
+	part := s.blocks[m.Block]
+	if !s.loaded || part == nil {
 		return
 	}
 	for _, r := range m.Results {
-		i := slices.IndexFunc(l.head, func(c *outboxEntry) bool { return c.Ticket == r.Ticket })
-		if i < 0 || l.head[i].state != entryRecorded {
+		i := slices.IndexFunc(part.entries, func(entry *outboxEntry) bool { return entry.Ticket == r.Ticket })
+		if i < 0 || part.entries[i].state != entryRecorded {
 			continue // a duplicate answer
 		}
-		if r.Settled {
+		if r.BelowLowWater {
 			// The block knows a low-water mark above a ticket that is pending here, so another owner has committed.
 			s.reload(wallMs)
 			return
 		}
-		s.confirm(wallMs, l.head[i], r.Sequence, r.Version)
+		s.confirm(wallMs, part.entries[i], r.Sequence, r.Version)
 	}
 }
 
 // confirm marks a placement as applied, which ends its wait, and tells its user or job.
-func (s *Shard) confirm(wallMs int64, c *outboxEntry, sequence, version uint64) {
-	c.state, c.sequence, c.version = entryApplied, sequence, version
+func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
+	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
 	if s.removals == 0 {
 		s.removeAt = wallMs + RemoveMs
 	}
 	s.removals++
-	s.release(c)
-	if c.Kind == board.KindUser {
-		s.tell(c.User, PlacementApplied{Turn: c.Turn, Sequence: sequence, Version: version, Rules: s.rules})
+	s.release(entry)
+	if entry.Kind == board.KindUser {
+		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
 		return
 	}
-	s.jobs.placed(c)
+	s.jobs.placed(entry)
 }
 
 // tick repeats placements that no block has answered, and tells users about delays.
@@ -80,29 +80,29 @@ func (s *Shard) tick(wallMs int64) {
 		s.readRow(asked)
 	}
 	s.tellUnknown(wallMs)
-	var again []*outboxEntry
-	for _, c := range s.outbox {
-		if c.state != entryRecorded {
+	var resend []*outboxEntry
+	for _, entry := range s.outbox {
+		if entry.state != entryRecorded {
 			continue
 		}
-		if partition.Elapsed(wallMs, c.sentAtMs, ResendMs) {
-			again = append(again, c)
+		if partition.Elapsed(wallMs, entry.sentAtMs, ResendMs) {
+			resend = append(resend, entry)
 		}
-		if !c.overdue && partition.Elapsed(wallMs, c.recordedAtMs, overdueMs) && c.Kind == board.KindUser {
-			c.overdue = true
-			s.tell(c.User, PlacementDelayed{Turn: c.Turn, Rules: s.rules})
+		if !entry.toldDelayed && partition.Elapsed(wallMs, entry.recordedAtMs, delayedMs) && entry.Kind == board.KindUser {
+			entry.toldDelayed = true
+			s.tell(entry.User, PlacementDelayed{Turn: entry.Turn, Rules: s.rules})
 		}
 	}
-	s.sendPlacements(wallMs, again)
+	s.sendPlacements(wallMs, resend)
 }
 
 // tellUnknown tells users whose placements have waited longer than unknownMs for their commit.
 func (s *Shard) tellUnknown(wallMs int64) {
 	for _, waiting := range [][]*outboxEntry{s.sealed.placements, s.queue} {
-		for _, c := range waiting {
-			if c.Kind == board.KindUser && !c.toldUnknown && partition.Elapsed(wallMs, c.askedMs, unknownMs) {
-				c.toldUnknown = true
-				s.tell(c.User, OutcomeUnknown{Turn: c.Turn, Rules: s.rules})
+		for _, entry := range waiting {
+			if entry.Kind == board.KindUser && !entry.toldUnknown && partition.Elapsed(wallMs, entry.askedMs, unknownMs) {
+				entry.toldUnknown = true
+				s.tell(entry.User, OutcomeUnknown{Turn: entry.Turn, Rules: s.rules})
 			}
 		}
 	}

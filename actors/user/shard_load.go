@@ -33,20 +33,20 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	s.loaded = true
 	s.headCheck.Soon(wallMs, partition.HeadCheckMs)
 	s.conflict.Loaded()
-	s.commits.Version, s.active, s.lastAtMs = m.Head.Version, m.Head.Owner.SettingsVersion, state.LastAtMs
+	s.commits.Version, s.obeyedVersion, s.lastAtMs = m.Head.Version, m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
 	for i := range state.Open {
-		c := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
-		c.banned = m.Rows[c.User].Ban
+		entry := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
+		entry.banned = m.Rows[entry.User].Ban
 		s.unapplied++
-		s.loadOf(c.At.Block()).unapplied++
-		s.addToOutbox(c)
-		if c.Kind == board.KindUser {
-			s.users[c.User] = c
+		s.outboxOf(entry.At.Block()).unapplied++
+		s.addToOutbox(entry)
+		if entry.Kind == board.KindUser {
+			s.users[entry.User] = entry
 		} else {
-			s.jobs.adopt(c)
+			s.jobs.adopt(entry)
 		}
 	}
 	for _, asked := range s.rowRequests {
@@ -54,7 +54,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	}
 	s.rowRequests = nil
 	s.sendPlacements(wallMs, slices.Clone(s.outbox))
-	s.reportActive()
+	s.reportObeyed()
 }
 
 // rowRequest is a request of a user actor for its row.
@@ -125,9 +125,9 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		*row = known.row
 	}
 	var newest *outboxEntry
-	for _, c := range s.outbox {
-		if c.User == m.User && c.Kind == board.KindUser && c.Turn >= row.Turn {
-			newest, *row = c, rowOf(c)
+	for _, entry := range s.outbox {
+		if entry.User == m.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
+			newest, *row = entry, rowOf(entry)
 		}
 	}
 	loaded.Open = newest != nil && newest.state == entryRecorded
@@ -145,7 +145,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	if loaded.Placing != nil && pending.toldUnknown {
 		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn, Rules: s.rules})
 	}
-	if newest != nil && newest.overdue {
+	if newest != nil && newest.toldDelayed {
 		s.tell(m.User, PlacementDelayed{Turn: newest.Turn, Rules: s.rules})
 	}
 }
@@ -162,7 +162,7 @@ func (s *Shard) lostConflict(wallMs int64, head store.Head) {
 func (s *Shard) reload(wallMs int64) {
 	s.generation++
 	s.jobs.answerUnknown()
-	s.forget()
+	s.reset()
 	s.loadAtMs = wallMs
 	s.emit(TellUsers{Reload{Generation: s.generation}})
 }

@@ -47,10 +47,10 @@ type PlacementsConfirmed struct {
 
 // ConfirmedTicket is one result of PlacementsConfirmed.
 type ConfirmedTicket struct {
-	Ticket   board.Ticket
-	Sequence uint64 // in the chunk
-	Version  uint64 // the block's commit with the placement
-	Settled  bool   // the ticket lies below the low-water mark: it was applied long ago, and Sequence and Version are not known
+	Ticket        board.Ticket
+	Sequence      uint64 // in the chunk
+	Version       uint64 // the block's commit with the placement
+	BelowLowWater bool   // the ticket lies below the low-water mark: it was applied long ago, and Sequence and Version are not known
 }
 
 // SettingsChanged contains newer settings. From: the settings actor. The shard passes it on to its users once it obeys these settings.
@@ -120,8 +120,8 @@ type ForwardToOwner struct {
 	Message Message
 }
 
-// ShardActive reports which version of the settings the shard obeys.
-type ShardActive struct {
+// ShardObeys reports which version of the settings the shard obeys.
+type ShardObeys struct {
 	Shard   int
 	Version uint64
 	// OpenOlder counts pending placements that were accepted under older settings.
@@ -145,8 +145,8 @@ func (StopUsers) shardEffect()     {}
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.
 type NeedChunk struct{ Chunk board.ChunkID }
 
-// NeedPlan asks what a roll-back has to write in a chunk. Answer: ChunkPlanned.
-type NeedPlan struct {
+// NeedRollbackPlan asks what a roll-back has to write in a chunk. Answer: ChunkPlanned.
+type NeedRollbackPlan struct {
 	Jobs   []store.Job // all of the board
 	Number uint64      // of the roll-back
 	Chunk  board.ChunkID
@@ -158,19 +158,19 @@ type ReportProblem struct {
 	Err  error
 }
 
-func (ReportProblem) shardEffect()   {}
-func (TellUser) shardEffect()        {}
-func (TellUsers) shardEffect()       {}
-func (SendPlacements) shardEffect()  {}
-func (LoadShard) shardEffect()       {}
-func (ReadRow) shardEffect()         {}
-func (TakeShardSlot) shardEffect()   {}
-func (MakeShardCommit) shardEffect() {}
-func (DropShardSlot) shardEffect()   {}
-func (ForwardToOwner) shardEffect()  {}
-func (ShardActive) shardEffect()     {}
-func (NeedChunk) shardEffect()       {}
-func (NeedPlan) shardEffect()        {}
+func (ReportProblem) shardEffect()    {}
+func (TellUser) shardEffect()         {}
+func (TellUsers) shardEffect()        {}
+func (SendPlacements) shardEffect()   {}
+func (LoadShard) shardEffect()        {}
+func (ReadRow) shardEffect()          {}
+func (TakeShardSlot) shardEffect()    {}
+func (MakeShardCommit) shardEffect()  {}
+func (DropShardSlot) shardEffect()    {}
+func (ForwardToOwner) shardEffect()   {}
+func (ShardObeys) shardEffect()       {}
+func (NeedChunk) shardEffect()        {}
+func (NeedRollbackPlan) shardEffect() {}
 
 // Delivery contains placements from a shard's outbox for one block. The shard repeats it until it gets PlacementsConfirmed.
 type Delivery struct {

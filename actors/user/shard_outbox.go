@@ -22,8 +22,8 @@ type outboxEntry struct {
 	sentAtMs     int64
 	askedMs      int64 // by the wall clock of this node, for unknownMs
 	toldUnknown  bool  // the user was told "unknown"
-	recordedAtMs int64 // for overdueMs
-	overdue      bool
+	recordedAtMs int64 // for delayedMs
+	toldDelayed  bool
 	job          *job   // ops only
 	cursor       cursor // ops only: after this placement
 }
@@ -39,55 +39,55 @@ const (
 	entryRemoved
 )
 
-// blockLoad counts the placements of a shard for one block.
-type blockLoad struct {
+// blockOutbox counts the placements of a shard for one block.
+type blockOutbox struct {
 	unapplied int
-	head      []*outboxEntry // of the committed head, in the order of their tickets
+	entries   []*outboxEntry // of the committed head, in the order of their tickets
 	tickets   []uint64       // commits of the tickets that the block has to remember
 }
 
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
-	load := s.blocks[b]
+	part := s.blocks[b]
 	return s.unapplied < ShardOpenMax &&
-		(load == nil || load.unapplied < ShardBlockOpenMax && len(load.tickets)+load.unapplied < shardBlockTicketsMax)
+		(part == nil || part.unapplied < ShardBlockOpenMax && len(part.tickets)+part.unapplied < shardBlockTicketsMax)
 }
 
-func (s *Shard) enqueue(c *outboxEntry) {
-	s.queue = append(s.queue, c)
+func (s *Shard) enqueue(entry *outboxEntry) {
+	s.queue = append(s.queue, entry)
 	s.unapplied++
-	s.loadOf(c.At.Block()).unapplied++
-	if c.Kind == board.KindUser {
-		c.older = s.users[c.User]
-		s.users[c.User] = c
+	s.outboxOf(entry.At.Block()).unapplied++
+	if entry.Kind == board.KindUser {
+		entry.older = s.users[entry.User]
+		s.users[entry.User] = entry
 	}
 }
 
-func (s *Shard) loadOf(b board.BlockID) *blockLoad {
-	l := s.blocks[b]
-	if l == nil {
-		l = new(blockLoad)
-		s.blocks[b] = l
+func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
+	part := s.blocks[b]
+	if part == nil {
+		part = new(blockOutbox)
+		s.blocks[b] = part
 	}
-	return l
+	return part
 }
 
 // release stops counting a placement.
-func (s *Shard) release(c *outboxEntry) {
+func (s *Shard) release(entry *outboxEntry) {
 	s.unapplied--
-	b := c.At.Block()
-	l := s.blocks[b]
-	l.unapplied--
-	if l.unapplied == 0 && len(l.head) == 0 && len(l.tickets) == 0 {
+	b := entry.At.Block()
+	part := s.blocks[b]
+	part.unapplied--
+	if part.unapplied == 0 && len(part.entries) == 0 && len(part.tickets) == 0 {
 		delete(s.blocks, b)
 	}
 }
 
-func (s *Shard) addToOutbox(c *outboxEntry) {
-	s.outbox = append(s.outbox, c)
-	l := s.loadOf(c.At.Block())
-	l.head = append(l.head, c)
-	l.tickets = append(l.tickets, c.Ticket.Commit)
+func (s *Shard) addToOutbox(entry *outboxEntry) {
+	s.outbox = append(s.outbox, entry)
+	part := s.outboxOf(entry.At.Block())
+	part.entries = append(part.entries, entry)
+	part.tickets = append(part.tickets, entry.Ticket.Commit)
 }
 
 // dropRemoved forgets entries that a commit has removed from the outbox, and raises the low-water marks of their blocks.
@@ -95,25 +95,25 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	if len(removals) == 0 {
 		return
 	}
-	gone := func(c *outboxEntry) bool { return c.state >= entryRemoving }
+	gone := func(entry *outboxEntry) bool { return entry.state >= entryRemoving }
 	s.outbox = slices.DeleteFunc(s.outbox, gone)
-	for _, c := range removals {
-		b := c.At.Block()
-		if l := s.blocks[b]; l != nil {
-			l.head = slices.DeleteFunc(l.head, gone)
+	for _, entry := range removals {
+		b := entry.At.Block()
+		if part := s.blocks[b]; part != nil {
+			part.entries = slices.DeleteFunc(part.entries, gone)
 			lowWater := s.lowWater(b)
-			l.tickets = slices.DeleteFunc(l.tickets, func(commit uint64) bool { return commit < lowWater })
-			if l.unapplied == 0 && len(l.head) == 0 && len(l.tickets) == 0 {
+			part.tickets = slices.DeleteFunc(part.tickets, func(commit uint64) bool { return commit < lowWater })
+			if part.unapplied == 0 && len(part.entries) == 0 && len(part.tickets) == 0 {
 				delete(s.blocks, b)
 			}
 		}
-		c.state = entryRemoved
-		if s.users[c.User] == c {
-			delete(s.users, c.User)
+		entry.state = entryRemoved
+		if s.users[entry.User] == entry {
+			delete(s.users, entry.User)
 		}
-		if known := s.reads[c.User]; known != nil && c.Turn >= known.row.Turn {
+		if known := s.reads[entry.User]; known != nil && entry.Turn >= known.row.Turn {
 			banned := known.row.Ban
-			known.row, known.placement = rowOf(c), true
+			known.row, known.placement = rowOf(entry), true
 			known.row.Ban = banned
 		}
 	}
@@ -123,20 +123,20 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 // lowWater returns the commit of the oldest pending ticket for the block, or of the next commit. All older tickets are on the board. It must
 // follow from the COMMITTED outbox: otherwise a crash could bring back a placement that the block takes for applied.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
-	if l := s.blocks[b]; l != nil && len(l.head) > 0 {
-		return l.head[0].Ticket.Commit
+	if part := s.blocks[b]; part != nil && len(part.entries) > 0 {
+		return part.entries[0].Ticket.Commit
 	}
 	return s.commits.Version + 1
 }
 
 // rowOf returns the user's row after the placement.
-func rowOf(c *outboxEntry) store.UserRow {
-	newest := c.UserPrevious
-	if c.sequence != 0 {
-		newest = board.Entry{Block: c.At.Block(), Version: c.version}
+func rowOf(entry *outboxEntry) store.UserRow {
+	newest := entry.UserPrevious
+	if entry.sequence != 0 {
+		newest = board.Entry{Block: entry.At.Block(), Version: entry.version}
 	}
 	return store.UserRow{
-		Turn: c.Turn, Nonce: c.Nonce, At: c.At, Colour: c.Colour, AtMs: c.AtMs, SettingsVersion: c.SettingsVersion,
-		Node: c.Node, Sequence: c.sequence, Newest: newest, Ban: c.banned,
+		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,
+		Node: entry.Node, Sequence: entry.sequence, Newest: newest, Ban: entry.banned,
 	}
 }

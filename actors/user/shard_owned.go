@@ -21,18 +21,18 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
 	s.conflict.TryAgain()
 	switch {
-	case m.Owned && s.notOwned:
-		s.notOwned = false
+	case m.Owned && s.ownedElsewhere:
+		s.ownedElsewhere = false
 		if s.loaded {
-			s.reportActive() // other nodes have reported it meanwhile
+			s.reportObeyed() // other nodes have reported it meanwhile
 		} else if !s.loading {
 			s.loadAtMs = wallMs
-			if m.Handover && partition.Elapsed(wallMs, s.handoverMs, handoverMs) {
+			if m.Handover && partition.Elapsed(wallMs, s.ownerLeftAtMs, handoverMs) {
 				s.loadAtMs += handoverMs
 			}
 		}
-	case !m.Owned && !s.notOwned:
-		s.notOwned, s.graceToMs, s.leaveByMs = true, 0, wallMs+LeaveMs
+	case !m.Owned && !s.ownedElsewhere:
+		s.ownedElsewhere, s.graceUntilMs, s.leaveByMs = true, 0, wallMs+LeaveMs
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
@@ -54,9 +54,9 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 // pendingPlacements returns the outbox entries that no block has confirmed yet.
 func (s *Shard) pendingPlacements() []*outboxEntry {
 	var open []*outboxEntry
-	for _, c := range s.outbox {
-		if c.state == entryRecorded {
-			open = append(open, c)
+	for _, entry := range s.outbox {
+		if entry.state == entryRecorded {
+			open = append(open, entry)
 		}
 	}
 	return open
@@ -64,14 +64,14 @@ func (s *Shard) pendingPlacements() []*outboxEntry {
 
 // shardLeft ends the wait for the previous owner. Its message may arrive before the membership change.
 func (s *Shard) shardLeft(wallMs int64) {
-	s.handoverMs = wallMs
-	if !s.loaded && !s.loading && !s.notOwned {
+	s.ownerLeftAtMs = wallMs
+	if !s.loaded && !s.loading && !s.ownedElsewhere {
 		s.loadAtMs = wallMs
 	}
 }
 
-// Forget makes the shard reload, because the process was paused and other nodes may have taken over.
-func (s *Shard) Forget(wallMs int64) []ShardEffect {
+// ProcessPaused makes the shard reload, because the process was paused and other nodes may have taken over.
+func (s *Shard) ProcessPaused(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
 	s.reload(wallMs)
 	s.drive(wallMs)
@@ -80,14 +80,14 @@ func (s *Shard) Forget(wallMs int64) []ShardEffect {
 
 // serves reports whether the shard may load and commit on this node.
 func (s *Shard) serves(wallMs int64) bool {
-	return !s.notOwned || partition.StillWaiting(wallMs, s.graceToMs, partition.ForwardedGraceMs)
+	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
 // serveForwarded lets the shard serve for ForwardedGraceMs although another node owns it.
 func (s *Shard) serveForwarded(wallMs int64) {
-	if s.notOwned {
-		s.graceToMs = wallMs + partition.ForwardedGraceMs
-		s.leaveByMs = s.graceToMs + LeaveMs
+	if s.ownedElsewhere {
+		s.graceUntilMs = wallMs + partition.ForwardedGraceMs
+		s.leaveByMs = s.graceUntilMs + LeaveMs
 	}
 }
 
@@ -101,9 +101,9 @@ func (s *Shard) leave(wallMs int64) {
 	}
 	queue := s.queue
 	s.queue = nil
-	for _, c := range queue {
-		if c.job == nil {
-			s.refuseQueued(c, board.CodeBusy, BusyRetryMs)
+	for _, entry := range queue {
+		if entry.job == nil {
+			s.refuseQueued(entry, board.CodeBusy, BusyRetryMs)
 		}
 	}
 	s.reload(wallMs)

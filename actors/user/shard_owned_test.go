@@ -41,7 +41,7 @@ func TestShardBecomesOwnedWhileServing(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
 	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
-	coretest.One[ShardActive](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
+	coretest.One[ShardObeys](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
 }
 
 // TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users

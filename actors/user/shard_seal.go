@@ -61,9 +61,9 @@ func (b *shardBuilder) bans() {
 		}
 		b.banned[ban.User] = ban.ban()
 		row := ban.Before
-		for _, c := range b.s.outbox {
-			if c.User == ban.User && c.Kind == board.KindUser && c.Turn >= row.Turn {
-				row = rowOf(c)
+		for _, entry := range b.s.outbox {
+			if entry.User == ban.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
+				row = rowOf(entry)
 			}
 		}
 		row.Ban = ban.ban()
@@ -77,19 +77,19 @@ func (b *shardBuilder) removals() {
 	if b.s.removals == 0 {
 		return
 	}
-	for _, c := range b.s.outbox {
-		if c.state != entryApplied {
+	for _, entry := range b.s.outbox {
+		if entry.state != entryApplied {
 			continue
 		}
-		if c.Kind == board.KindUser {
-			row := rowOf(c)
-			row.Ban = b.ban(c.User, c.banned)
-			if !b.addRow(string(c.User), encoded(&row)) {
+		if entry.Kind == board.KindUser {
+			row := rowOf(entry)
+			row.Ban = b.ban(entry.User, entry.banned)
+			if !b.addRow(string(entry.User), encoded(&row)) {
 				return
 			}
 		}
-		c.state = entryRemoving
-		b.sealed.removals = append(b.sealed.removals, c)
+		entry.state = entryRemoving
+		b.sealed.removals = append(b.sealed.removals, entry)
 	}
 }
 
@@ -110,47 +110,47 @@ func (b *shardBuilder) placements() {
 	s := b.s
 	version := s.commits.Version + 1
 	for len(s.queue) > 0 && s.refuse == board.CodeOK {
-		c := s.queue[0]
-		if c.older != nil && c.older.state < entryRemoving {
+		entry := s.queue[0]
+		if entry.older != nil && entry.older.state < entryRemoving {
 			return // there was no room left for that removal
 		}
-		if c.Kind == board.KindUser {
-			c.banned = b.ban(c.User, c.banned)
-			if code, wait := b.check(c); code != board.CodeOK {
+		if entry.Kind == board.KindUser {
+			entry.banned = b.ban(entry.User, entry.banned)
+			if code, wait := b.check(entry); code != board.CodeOK {
 				s.queue = s.queue[1:]
-				s.refuseQueued(c, code, wait)
+				s.refuseQueued(entry, code, wait)
 				continue
 			}
 		}
-		c.AtMs, c.SettingsVersion, c.Node = b.sealed.atMs, s.rules.Version(), s.node.ID
-		c.Ticket = board.Ticket{Shard: uint8(s.index), Commit: version, Index: uint16(len(b.sealed.placements))}
+		entry.AtMs, entry.SettingsVersion, entry.Node = b.sealed.atMs, s.rules.Version(), s.node.ID
+		entry.Ticket = board.Ticket{Shard: uint8(s.index), Commit: version, Index: uint16(len(b.sealed.placements))}
 		if len(b.sealed.placements) >= store.CommitRowsMax {
 			return
 		}
-		if c.Kind == board.KindUser {
-			row := rowOf(c)
-			if !b.addRow(string(c.User), encoded(&row)) {
+		if entry.Kind == board.KindUser {
+			row := rowOf(entry)
+			if !b.addRow(string(entry.User), encoded(&row)) {
 				return
 			}
 		}
-		if c.job != nil {
-			c.job.sealed, c.job.isDirty = c.cursor, true
-			c.job.queued--
-			c.job.open++
+		if entry.job != nil {
+			entry.job.sealed, entry.job.isDirty = entry.cursor, true
+			entry.job.queued--
+			entry.job.open++
 		}
-		c.state, c.older = entrySealed, nil
+		entry.state, entry.older = entrySealed, nil
 		s.queue = s.queue[1:]
-		b.sealed.placements = append(b.sealed.placements, c)
+		b.sealed.placements = append(b.sealed.placements, entry)
 	}
 }
 
 // check is the last check. After the commit, nothing can refuse the placement.
-func (b *shardBuilder) check(c *outboxEntry) (board.Code, int64) {
-	if code := b.s.rules.Settings().CheckPlacement(c.At, c.Colour); code != board.CodeOK {
+func (b *shardBuilder) check(entry *outboxEntry) (board.Code, int64) {
+	if code := b.s.rules.Settings().CheckPlacement(entry.At, entry.Colour); code != board.CodeOK {
 		return code, 0
 	}
-	row := c.before
-	row.Ban = c.banned
+	row := entry.before
+	row.Ban = entry.banned
 	return checkRow(b.sealed.atMs, &row, b.s.rules, b.s.node)
 }
 
@@ -164,13 +164,13 @@ const pendingBytesLikely = 80
 // state encodes the new outbox: the entries that stay, then the new ones.
 func (b *shardBuilder) state() []byte {
 	state := store.ShardState{LastAtMs: b.sealed.atMs, Open: make([]store.Pending, 0, len(b.s.outbox)+len(b.sealed.placements))}
-	for _, c := range b.s.outbox {
-		if c.state != entryRemoving {
-			state.Open = append(state.Open, c.Pending)
+	for _, entry := range b.s.outbox {
+		if entry.state != entryRemoving {
+			state.Open = append(state.Open, entry.Pending)
 		}
 	}
-	for _, c := range b.sealed.placements {
-		state.Open = append(state.Open, c.Pending)
+	for _, entry := range b.sealed.placements {
+		state.Open = append(state.Open, entry.Pending)
 	}
 	return state.AppendTo(make([]byte, 0, (len(state.Open)+1)*pendingBytesLikely))
 }

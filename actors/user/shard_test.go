@@ -275,7 +275,7 @@ func TestShardReloadsWhenSettled(t *testing.T) {
 	r.ask(alice, inBlock(0))
 	r.commit()
 	before := r.shard.Generation()
-	effects := r.send(PlacementsConfirmed{Shard: r.index, Results: []ConfirmedTicket{{Ticket: r.open()[0].Ticket, Settled: true}}})
+	effects := r.send(PlacementsConfirmed{Shard: r.index, Results: []ConfirmedTicket{{Ticket: r.open()[0].Ticket, BelowLowWater: true}}})
 	if m, ok := coretest.One[TellUsers](t, effects).Message.(Reload); !ok || m.Generation != before+1 || r.shard.Generation() != before+1 {
 		t.Fatalf("users hear %+v", effects)
 	}
@@ -292,16 +292,16 @@ func TestShardReportsActiveSettings(t *testing.T) {
 	open := r.open()
 	newer := coretest.Rules(r.rules, nil)
 	coretest.One[TakeShardSlot](t, r.send(SettingsChanged{newer}))
-	if e := coretest.One[ShardActive](t, r.commit()); e.Version != newer.Version() || e.OpenOlder != 1 || e.Shard != r.index {
+	if e := coretest.One[ShardObeys](t, r.commit()); e.Version != newer.Version() || e.OpenOlder != 1 || e.Shard != r.index {
 		t.Fatalf("report %+v", e)
 	}
 	r.placed(open...)
 	r.nowMs += RemoveMs
 	r.send(ShardTick{})
-	if e := coretest.One[ShardActive](t, r.commit()); e.OpenOlder != 0 {
+	if e := coretest.One[ShardObeys](t, r.commit()); e.OpenOlder != 0 {
 		t.Fatalf("report %+v", e)
 	}
 	r.ask(bob, inBlock(0))
-	coretest.None[ShardActive](t, r.commit())
+	coretest.None[ShardObeys](t, r.commit())
 	coretest.None[TakeShardSlot](t, r.send(SettingsChanged{r.rules})) // older ones change nothing
 }

@@ -102,7 +102,7 @@ func (u *User) Receive(nowMs int64, message Message) []Effect {
 	case BanWritten:
 		u.banWritten(nowMs, m)
 	case BanRefused:
-		u.banSettled(m.To, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: m.Code, WaitMs: m.WaitMs})
+		u.answerBan(m.To, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: m.Code, WaitMs: m.WaitMs})
 	case SettingsChanged:
 		if u.loaded {
 			u.tellSessions(nowMs, m.Rules)
@@ -180,7 +180,7 @@ func (u *User) place(nowMs int64, m PlaceTile) {
 		return
 	}
 	code := u.checkTurn(r)
-	if code == board.CodeTurn && u.needsFreshRow(m) {
+	if code == board.CodeTurn && u.rereadBeforeRefusing(m) {
 		return
 	}
 	if code != board.CodeOK {
@@ -192,7 +192,7 @@ func (u *User) place(nowMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(nowMs, r, m.Rules)
-	if code == board.CodeCooldown && r.Turn != 0 && u.needsFreshRow(m) {
+	if code == board.CodeCooldown && r.Turn != 0 && u.rereadBeforeRefusing(m) {
 		return
 	}
 	if code != board.CodeOK {
@@ -218,9 +218,9 @@ func (u *User) checkTurn(r board.PlaceRequest) board.Code {
 	return board.CodeOK
 }
 
-// needsFreshRow reads the row again before a refusal that depends on it. It returns true if the caller must stop, because the request waits
+// rereadBeforeRefusing reads the row again before a refusal that depends on it. It returns true if the caller must stop, because the request waits
 // for the row. Another node that also acts as owner may have accepted this placement meanwhile, and an acceptance is final (I3).
-func (u *User) needsFreshRow(m PlaceTile) bool {
+func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
 	if !u.node.Shared || u.fresh {
 		return false
 	}
@@ -382,15 +382,15 @@ func (u *User) reload(generation uint64) {
 
 // Leave stops the core and returns the waiting requests, for the user's next actor on another node. Requests that were forwarded before are
 // refused, so that none circles for ever.
-func (u *User) Leave() (onward []Message, effects []Effect) {
+func (u *User) Leave() (toForward []Message, effects []Effect) {
 	u.out = u.out[:0]
 	for _, m := range u.waiting {
-		if m, again := MarkForwarded(m); !again {
-			onward = append(onward, m)
+		if m, wasForwarded := MarkForwarded(m); !wasForwarded {
+			toForward = append(toForward, m)
 		} else {
 			u.refuse(m, board.CodeBusy, BusyRetryMs)
 		}
 	}
 	u.waiting = nil
-	return onward, u.out
+	return toForward, u.out
 }

@@ -35,12 +35,12 @@ func (u *User) banWritten(nowMs int64, m BanWritten) {
 		return // the row that is being read will include it
 	}
 	u.row.Ban = store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}
-	u.banSettled(m.To, board.PlaceOutcome{Verdict: board.VerdictAccepted})
+	u.answerBan(m.To, board.PlaceOutcome{Verdict: board.VerdictAccepted})
 	u.tellSessions(nowMs, m.Rules)
 }
 
-// banSettled answers the request for a ban. Answers arrive in the order of the requests; some may belong to an earlier actor of this user.
-func (u *User) banSettled(to SessionRef, o board.PlaceOutcome) {
+// answerBan answers the request for a ban. Answers arrive in the order of the requests; some may belong to an earlier actor of this user.
+func (u *User) answerBan(to SessionRef, o board.PlaceOutcome) {
 	if len(u.bans) > 0 && u.bans[0].asked && u.bans[0].to == to {
 		u.answer(to, o)
 		u.bans = slices.Delete(u.bans, 0, 1)

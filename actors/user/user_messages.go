@@ -94,7 +94,7 @@ type OutcomeUnknown struct {
 	Rules *partition.Rules
 }
 
-// PlacementDelayed says that the placement is recorded, but not on the board after overdueMs. From: the shard.
+// PlacementDelayed says that the placement is recorded, but not on the board after delayedMs. From: the shard.
 type PlacementDelayed struct {
 	Turn  uint64
 	Rules *partition.Rules
@@ -220,20 +220,20 @@ func withRules(m Message, rules *partition.Rules) Message {
 }
 
 // MarkForwarded returns the message marked as forwarded, and whether it was marked already. Messages are forwarded once at most.
-func MarkForwarded(m Message) (onward Message, again bool) {
+func MarkForwarded(m Message) (marked Message, wasForwarded bool) {
 	switch m := m.(type) {
 	case PlaceTile:
-		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
-		return m, again
+		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, wasForwarded
 	case RegisterSession:
-		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
-		return m, again
+		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, wasForwarded
 	case ForgetSession:
-		again, m.Forwarded = m.Forwarded, true
-		return m, again
+		wasForwarded, m.Forwarded = m.Forwarded, true
+		return m, wasForwarded
 	case SetBan:
-		again, m.Forwarded, m.Rules = m.Forwarded, true, nil
-		return m, again
+		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		return m, wasForwarded
 	default:
 		return m, true // never leaves its node
 	}
