@@ -34,21 +34,21 @@ func (c *SystemClock) Read() (wallMs, monoMs int64) {
 }
 
 // clockGuard notices when the wall clock jumps ahead of the monotonic clock. Shards then commit nothing until the clock has stayed there for
-// ClockStayMs, or comes back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
+// ClockStayMs, or is set back. A clock that jumps back needs no guard, because a shard never uses a time before its latest one.
 type clockGuard struct {
 	clock Clock
 
 	steady atomic.Int64 // wall minus monotonic while trusted; noOffset otherwise. Read without the lock.
 
 	mu      sync.Mutex // guards the fields below
-	known   bool
-	offset  int64 // wall minus monotonic, trusted
-	leapt   int64 // offset after the leap, when distrusted
-	sinceMs int64 // monotonic time of the leap
+	known   bool       // the clock has been read at least once
+	offset  int64      // wall minus monotonic time, at the last trusted reading
+	leapt   int64      // offset after the leap, when distrusted
+	sinceMs int64      // monotonic time of the leap
 	trusted bool
 }
 
-// noOffset says that now has to take the lock.
+// noOffset is the value of steady that makes clockGuard.now take the lock.
 const noOffset = math.MinInt64
 
 func newClockGuard(c Clock) *clockGuard {

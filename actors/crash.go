@@ -7,18 +7,19 @@ import "github.com/placed-board/placed/store"
 const (
 	// CrashBeforeShardCommit: nothing is durable. The client's retry is a new placement.
 	CrashBeforeShardCommit = "before-shard-commit"
-	// CrashAfterShardCommit: the placement is in the outbox, and nobody knows it. The shard's next owner finds it there and sends it to its
-	// block. The client's retry joins it and hears "accepted".
+	// CrashAfterShardCommit: the placement is in the outbox, but the shard has not heard the store's answer. Its next owner finds the
+	// placement and sends it to its block. The client's retry joins it and hears "accepted".
 	CrashAfterShardCommit = "after-shard-commit"
 	// CrashBeforeBlockCommit: the placement has reached its region, but only in memory. The outbox still has it, as above.
 	CrashBeforeBlockCommit = "before-block-commit"
-	// CrashAfterBlockCommit: the placement is on the board, and nobody knows it. The shard sends it again, and the block recognises its ticket.
+	// CrashAfterBlockCommit: the placement is on the board, but the block has not confirmed it. The shard sends it again,
+	// and the block recognises its ticket.
 	CrashAfterBlockCommit = "after-block-commit"
 	// CrashBeforeRemoval: the placement is on the board and may be answered, but is still in the outbox. The shard sends it again, as above.
 	CrashBeforeRemoval = "before-removal"
 	// CrashBeforeSettingsCommit: the change of settings is not durable. The old settings stay in force.
 	CrashBeforeSettingsCommit = "before-settings-commit"
-	// CrashAfterSettingsCommit: the change is durable, and nobody knows it. All nodes read it when they start.
+	// CrashAfterSettingsCommit: the change is durable, but has not been announced. All nodes read it when they start.
 	CrashAfterSettingsCommit = "after-settings-commit"
 )
 

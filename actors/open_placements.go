@@ -58,8 +58,8 @@ func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome)
 	return outcome
 }
 
-// orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. With includeResent, it
-// includes those that were sent a second time.
+// orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. If
+// includeResent is set, it also returns those that were resent earlier and still have no final answer.
 func (o *openPlacements) orphans(r Ownership, includeResent bool) []user.PlaceTile {
 	var orphans []user.PlaceTile
 	for i := range o {
@@ -93,8 +93,8 @@ func (r *router) place(m user.PlaceTile) {
 	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: user.BusyRetryMs})
 }
 
-// resendOrphans sends placements whose node has left to the current owners. With includeResent, it repeats those that it has sent before. The new owner
-// handles them even if it does not know yet that it is the owner.
+// resendOrphans sends the result of orphans to the current owners. It sets Forwarded, so a new owner handles the placements even if it has
+// not heard of the membership change yet.
 func (r *router) resendOrphans(includeResent bool) {
 	for _, m := range r.open.orphans(r.ownership, includeResent) {
 		m.Forwarded = true

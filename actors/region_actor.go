@@ -29,7 +29,7 @@ type regionActor struct {
 	blocks    []*region.Block // in the order of first use, so that a simulated run repeats exactly
 	byID      map[board.BlockID]*region.Block
 	retired   bool
-	onFlushed []func() // wait until every block is settled
+	onFlushed []func() // called once every block is in its snapshot
 	usedMs    int64    // when it last got work
 	slots     *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
@@ -143,7 +143,7 @@ func blockOf(message region.Message) board.BlockID {
 	return 0
 }
 
-// do carries out an effect of a block's core.
+// do carries out the effects of a block's core.
 func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {

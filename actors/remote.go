@@ -84,13 +84,13 @@ func (s *System) reportMalformed(from string, err error) {
 // and their shards retry them.
 const AwaitingSettingsMax = 1024
 
-// awaitingSettings are placements that were accepted under newer settings than this node has read.
+// awaitingSettings are placements that were recorded under newer settings than this node has read.
 type awaitingSettings struct {
 	mu   sync.Mutex // guards list
 	list []region.ApplyPlacements
 }
 
-// receivePlacements passes placements from another node's shard to their region. If they were accepted under newer settings, it reads these
+// receivePlacements passes placements from another node's shard to their region. If they were recorded under newer settings, it reads these
 // first: they may have moved the block to another region.
 func (s *System) receivePlacements(m region.ApplyPlacements) {
 	p := s.router

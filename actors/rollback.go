@@ -11,15 +11,15 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// rollbackPlan is the plan of the roll-back that the ops shard works on. It remembers what it has read of users' histories, so that a job
+// rollbackPlan is the plan of the rollback that the ops shard works on. It remembers what it has read of users' histories, so that a job
 // reads them once and not for each chunk.
 type rollbackPlan struct {
 	mu     sync.Mutex // held while planning; guards the fields below
-	number uint64     // of the job
+	number uint64     // identifies the job
 	plan   *store.Rollback
 }
 
-// planChunk returns what a roll-back has to write in a chunk.
+// planChunk returns what a rollback has to write in a chunk.
 func (s *storeIO) planChunk(e user.NeedRollbackPlan) user.ChunkPlanned {
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()

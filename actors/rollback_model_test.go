@@ -42,7 +42,7 @@ func (m *moderated) active(j modelJob) bool {
 	return !slices.ContainsFunc(m.jobs, func(o modelJob) bool { return o.Undoes == j.ID && m.active(o) })
 }
 
-// counts: a layer counts unless its clear was undone, or an active roll-back takes it back.
+// counts: a layer counts unless its clear was undone, or an active rollback takes it back.
 func (m *moderated) counts(at board.Point, l layer) bool {
 	return !slices.ContainsFunc(m.jobs, func(j modelJob) bool {
 		switch {
@@ -173,7 +173,7 @@ func (m *moderated) check(t *rapid.T) {
 }
 
 // Whatever users place and operators clear, roll back and undo, in any order: each tile shows its newest placement that was not
-// taken back. When this fails, vandals' tiles survive their roll-back or other people lose theirs.
+// taken back. When this fails, vandals' tiles survive their rollback or other people lose theirs.
 func TestRollbacksAgreeWithANaiveModel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var n *node

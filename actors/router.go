@@ -17,7 +17,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Ownership tells which node owns a shard or a region. Ownership only makes things fast: the store decides which write wins.
+// Ownership tells which node owns a shard or a region. A wrong answer only costs time: the store decides which write wins.
 type Ownership interface {
 	// ShardOwner returns the address of the node that owns a shard.
 	ShardOwner(shard int) string
@@ -50,14 +50,15 @@ type waiter struct {
 	jobs    func(envelope.JobsReply)
 }
 
-// router delivers messages to actors. Only this file knows whether an actor runs on this node or on another one.
+// router delivers messages to actors, on this node or on another one. It routes placements in open_placements.go, and publishes them in
+// publish.go.
 type router struct {
 	env       environment
 	node      Node
 	ownership Ownership
 	network   Network // nil: no other nodes
 	metrics   *metrics
-	rules     atomic.Pointer[partition.Rules] // the newest of this node
+	rules     atomic.Pointer[partition.Rules] // the newest settings that this node has read
 
 	shards      []*actor.PID
 	feed        *actor.PID
@@ -136,7 +137,7 @@ func (r *router) receiveForUser(f user.Addressed) {
 	r.env.Send(r.shards[shard], f)
 }
 
-// passOn forwards a user's message from the shard on this node to the shard's new owner, unless the message was forwarded before.
+// passOn forwards a user's message if another node owns the shard, unless the message was forwarded before. It reports whether it did.
 func (r *router) passOn(shard int, f user.Addressed) bool {
 	owner := r.ownership.ShardOwner(shard)
 	if owner == r.node.Address {

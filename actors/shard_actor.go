@@ -33,8 +33,8 @@ type shardActor struct {
 	parked map[board.UserID][]user.SessionRef
 
 	spawned uint64     // user actors so far
-	refused board.Code // what the core was told last
-	sweptMs int64
+	refused board.Code // the code of the last HealthChanged that the core got
+	sweptMs int64      // when sweep last looked for idle user actors
 }
 
 // child is a running user actor. messages counts the messages to it, so that it is never stopped while one is on its way.
@@ -109,7 +109,7 @@ func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.Ow
 	}
 }
 
-// countSent counts the placements that go to regions.
+// countSent counts the placements that the effects send to regions.
 func countSent(effects []user.ShardEffect) int {
 	n := 0
 	for _, effect := range effects {
@@ -269,7 +269,8 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 	return false
 }
 
-// parkedRow sends a session its user's status. A user with a running cooldown gets an actor, which reports when it ends.
+// parkedRow sends a session its user's status. A user with a running cooldown or a ban gets an actor, which sends the status
+// instead, and again when the settings change.
 func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
 	if !slices.Contains(a.parked[m.user], m.session) {
 		return // it has left, or an actor knows it now

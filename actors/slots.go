@@ -8,7 +8,7 @@ type slots struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int
 	taken   int
-	waiting []func() // grants, in the order in which they were asked for: at most one a partition
+	waiting []func() // grants, in the order in which they were asked for: at most one per partition
 }
 
 // SlotsMin is the least number of slots of a node, however many nodes share the store.

@@ -32,16 +32,16 @@ const (
 type storeIO struct {
 	store    store.Store
 	env      environment
-	slots    *slots // of commits
-	loads    *slots // of reads and snapshots of blocks
-	rows     *slots // of reads of users' rows
+	slots    *slots // the store slots, which limit concurrent commits
+	loads    *slots // limits concurrent reads and snapshots of blocks
+	rows     *slots // limits concurrent reads of users' rows
 	metrics  *metrics
 	log      *slog.Logger
 	crash    func(point string) // Config.CrashPoint, never nil
 	ctx      context.Context    // ends when the node stops
 	loggedMs atomic.Int64       // when a failure was logged last, Unix milliseconds
 
-	rollback rollbackPlan // of the ops shard
+	rollback rollbackPlan // cache for the rollback that is running
 }
 
 // failureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
@@ -111,6 +111,7 @@ func (s *storeIO) loadShard(index int, generation uint64) user.ShardLoaded {
 	return loaded
 }
 
+// openRows adds the rows that a shard needs to start: those of the users in its outbox, or all jobs for the ops shard.
 func (s *storeIO) openRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
 	if p.Index == board.OpsShard {
 		for row, err := range s.store.Rows(ctx, p) {

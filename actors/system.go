@@ -31,13 +31,13 @@ type Node = partition.Node
 type Config struct {
 	Node        Node
 	Store       store.Store
-	Ownership   Ownership // nil: that of Network, or Alone
+	Ownership   Ownership // if nil, it is derived from Network, or is Alone without one
 	Network     Network   // nil: no other nodes
-	Role        Role      // in the Network
-	Clock       Clock     // nil: the machine's
+	Role        Role      // what this node may own in a cluster
+	Clock       Clock     // if nil, the machine's clock
 	Logger      *slog.Logger
 	Metrics     prometheus.Registerer
-	Version     string // of the program, for the status
+	Version     string // the program's version, shown in the status
 	Subscribers int    // subscriber actors, 1 to 1024
 	TickMs      int    // interval at which shards check for overdue placements, 10 to 1000
 	// SubscriberCrowd is the number of sessions above which a subscriber waits for write slots.
@@ -112,18 +112,18 @@ type System struct {
 	regionInstances atomic.Uint64 // regions spawned so far
 	people          people
 	userProps       *actor.Props
-	instances       atomic.Uint64               // of user cores
+	instances       atomic.Uint64               // user cores made so far
 	generations     [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
 	users           atomic.Int64                // user actors alive
 	blocks          atomic.Int64                // blocks of the running regions
-	tick            atomic.Uint64
+	tick            atomic.Uint64               // number of the newest frame
 	body            bodyCache
 	watchers        watchers
 	bodyRules       atomic.Uint64 // settings version of the feed
-	refuse          atomic.Uint32 // board.Code
+	refuse          atomic.Uint32 // the board.Code with which the node refuses placements, or CodeOK
 	draining        atomic.Bool
 	state           systemState
-	counted         []atomic.Pointer[feed.SubscriberCounters]
+	counted         []atomic.Pointer[feed.SubscriberCounters] // the newest counters of each subscriber
 
 	viewMu           sync.Mutex // held during ViewChanged
 	peers            peers
@@ -143,7 +143,7 @@ type System struct {
 type systemState struct {
 	mu     sync.Mutex             // guards the fields below
 	blocks map[board.BlockID]bool // blocks with placements that the feed has not received yet
-	shards [board.Shards]uint64   // active settings version
+	shards [board.Shards]uint64   // the settings version that each shard obeys
 	older  [board.Shards]int      // pending placements under older settings
 	health store.Health
 }

@@ -21,8 +21,8 @@ func (s *System) SettingsHistory(ctx context.Context) ([]board.SettingsRecord, e
 	return readSettings(ctx, s.store, 1)
 }
 
-// ChangeSettings makes a new version on top of version base: board.ErrConflict with the newest record when base is not the
-// newest, or what is wrong with next.
+// ChangeSettings stores next as the version after base. If base is not the newest version, it returns the newest record and
+// board.ErrConflict. If next is invalid, the error says why.
 func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error) {
 	if s.ownerAway() {
 		return board.SettingsRecord{}, errOwnerAway
@@ -43,8 +43,8 @@ func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Set
 	}
 }
 
-// Ban bans a user, or lifts the ban with an UntilMs of 0. The ban is kept in the user's row, with the time of now. Placements that are
-// pending already still land.
+// Ban bans a user, or lifts the ban with an UntilMs of 0. The ban is kept in the user's row, with the current time. Placements that are
+// already recorded still reach the board.
 func (s *System) Ban(ctx context.Context, ban board.Ban) error {
 	if s.ownerAway() {
 		return errOwnerAway
@@ -101,7 +101,7 @@ func (s *System) banReason(ctx context.Context, userID board.UserID) string {
 	return row.BanNote.Reason
 }
 
-// bansListedMax is how many bans, lifted and ended ones included, a listing names: the newest.
+// bansListedMax is how many bans Bans returns. It leaves out the oldest ones.
 const bansListedMax = 10_000
 
 // Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
@@ -122,7 +122,7 @@ func (s *System) Bans(ctx context.Context) ([]board.Ban, error) {
 	return out[:min(len(out), bansListedMax)], nil
 }
 
-// Clear starts a job that sets every tile of the rectangle that differs to colour 0.
+// Clear starts a job that sets every tile of the rectangle to colour 0.
 func (s *System) Clear(ctx context.Context, rect board.Rect, by, why string) (board.Job, error) {
 	job, err := s.clearJob(rect, by, why)
 	if err != nil {
@@ -226,7 +226,7 @@ func (s *System) Status(context.Context) board.Status {
 	return st
 }
 
-// Verify replays every block's journal and checks I1 to I6 by formula, against the settings' versions, the shards' rows and
+// Verify replays every block's journal and checks I1 to I6 against the settings' versions, the shards' rows and
 // the board that this node serves.
 func (s *System) Verify(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error) {
 	return store.Verify(ctx, s.store, store.VerifyOptions{

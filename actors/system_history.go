@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// TileHistory returns placements of a tile, the newest first: at most limit of them, from a cursor on (the zero one: from the
-// newest), and the cursor behind them. Errors: ErrBounds; board.ErrCursor for a cursor that is not of this history.
+// TileHistory returns up to limit placements of a tile, newest first, and the cursor of the next page. The zero cursor starts at the newest
+// placement. It returns ErrBounds for a tile off the board, and board.ErrCursor for a cursor of another history.
 func (s *System) TileHistory(ctx context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
 	if from.End() {
 		known, err := s.tileKnown(ctx, p)

@@ -91,7 +91,7 @@ func (s *System) chunk(ctx context.Context, c board.ChunkID) (region.ChunkImage,
 	return region.ChunkImage{}, false
 }
 
-// ChunkImage returns a chunk's sequence and packed image; false when the chunk does not meet the board or the feed does not
+// ChunkImage returns a chunk's sequence and packed image; false when the chunk is off the board or the feed does not
 // answer.
 func (s *System) ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool) {
 	settings := s.router.rules.Load().Settings()

@@ -92,8 +92,8 @@ func (s *System) precheck(userID board.UserID, colour int) board.Code {
 	return board.CodeOK
 }
 
-// Place asks for a placement and waits for its answer: accepted or refused, charged once it is overdue, unknown when ctx
-// ends first.
+// Place asks for a placement and waits until it is accepted or refused. The verdict is "charged" if the placement is recorded but slow to
+// reach the board, and "unknown" if ctx ends first.
 func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
 	if code := s.precheck(r.User, int(r.Colour)); code != board.CodeOK {
 		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: r.Turn, Nonce: r.Nonce, At: r.At}

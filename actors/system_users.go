@@ -25,7 +25,7 @@ func (s *System) KnownUser(ctx context.Context, user board.UserID) (bool, error)
 	return true, nil
 }
 
-// FindUsers returns known users that match, at most limit of them. It reads the keys of every user's row: for operators.
+// FindUsers returns known users that match, at most limit of them. It reads the keys of every user's row, so only operators may use it.
 func (s *System) FindUsers(ctx context.Context, match func(board.UserID) bool, limit int) ([]board.UserID, error) {
 	found := s.people.find(match, limit)
 	seen := map[board.UserID]bool{}

@@ -67,7 +67,8 @@ const (
 	askTimeout = 5 * time.Second
 )
 
-// clusterOwnership implements Ownership for a cluster. It looks up each owner once per view.
+// clusterOwnership implements Ownership for a cluster. It looks up each owner once per view, which is one version of the
+// list of members.
 type clusterOwnership struct {
 	network Network
 	known   atomic.Pointer[owners]

@@ -84,7 +84,8 @@ func (s *Settings) Public() Settings {
 	return out
 }
 
-// NextTurn returns the planned change that next opens a frozen board, or closes an open one; false if none does.
+// NextTurn returns the next planned change that flips Frozen, so that the board opens or closes. It returns false if there is none. The name
+// has nothing to do with a user's turn.
 func (s *Settings) NextTurn() (PlannedChange, bool) {
 	for at := *s; len(at.Plan) > 0; {
 		step, ok := at.Step(at.Plan[0].AtMs)
@@ -154,6 +155,7 @@ func (s *Settings) validatePlanOf(next *Settings) error {
 	return errors.Join(errs...)
 }
 
+// plans reports whether the plan has a change with this ID.
 func (s *Settings) plans(id string) bool {
 	return slices.ContainsFunc(s.Plan, func(c PlannedChange) bool { return c.ID == id })
 }

@@ -36,10 +36,11 @@ const (
 type PaletteEntry struct {
 	Name   string `json:"name"`
 	RGB    uint32 `json:"rgb"`              // 0xRRGGBB
-	Closed bool   `json:"closed,omitempty"` // shown, but no longer placed
+	Closed bool   `json:"closed,omitempty"` // still shown, but users can no longer choose it
 }
 
-// Settings is what operators change live: one versioned document.
+// Settings is the board's configuration, stored as one versioned document. Operators change it while the board runs. The program itself sets
+// Version, State, SignIn, OpensMs and ClosesMs.
 type Settings struct {
 	Version      uint64         `json:"version"`
 	Width        int            `json:"width"`       // tiles
@@ -47,8 +48,8 @@ type Settings struct {
 	Palette      []PaletteEntry `json:"palette"`     // 2 to 256 entries; an entry's index is its Colour
 	CooldownMs   int64          `json:"cooldown_ms"` // 0 to 24 h
 	RegionSize   int            `json:"region_size"` // tiles; a multiple of 100
-	Frozen       bool           `json:"frozen"`
-	Protected    []Rect         `json:"protected"`
+	Frozen       bool           `json:"frozen"`      // users cannot place; operators can still clear and roll back
+	Protected    []Rect         `json:"protected"`   // areas in which users cannot place
 	Announcement string         `json:"announcement"`
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds; 0: when it is removed.
 	AnnouncementUntilMs int64 `json:"announcement_until_ms,omitempty"`
@@ -117,7 +118,7 @@ func DefaultPalette() []PaletteEntry {
 // Bounds returns the board's tiles as a rectangle.
 func (s *Settings) Bounds() Rect { return Rect{0, 0, s.Width, s.Height} }
 
-// ColourWidth returns the width of a colour in images and runs under these settings.
+// ColourWidth returns the number of bits that encode a colour under these settings.
 func (s *Settings) ColourWidth() Width { return WidthFor(len(s.Palette)) }
 
 // Whole reports whether the board is small enough to be sent whole.

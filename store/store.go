@@ -1,6 +1,6 @@
 // Package store declares how placed keeps a board. Begin with Store and Commit.
 //
-// Shards, blocks, the settings and the invites are partitions. Each has a version, and only numbered conditional commits change it. So if two
+// The store consists of partitions, which Class lists. Each has a version, and only numbered conditional commits change it. So if two
 // nodes believe that they own a partition, only one of them can make its next version (I1, I2, I4). Snapshots are derived data, and plain
 // writes may replace them.
 //
@@ -16,15 +16,15 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Class is the class of a partition.
+// Class says what a partition holds.
 type Class uint8
 
 // The classes of partitions.
 const (
-	ClassShard    Class = 1 // rows by user (ops: by job), replaced in place
-	ClassBlock    Class = 2 // a journal: one row a commit, kept for ever
+	ClassShard    Class = 1 // one row per user (in the operators' shard, per job), replaced in place
+	ClassBlock    Class = 2 // a journal: one row per commit, kept for ever
 	ClassSettings Class = 3 // a journal of settings versions
-	ClassInvites  Class = 4 // a journal of invites: made, taken, revoked
+	ClassInvites  Class = 4 // a journal of events about people, such as invites, names, accounts and roles
 
 	ClassCheckpoints Class = 5 // a journal of a block's past states, derived from the block's journal
 	ClassBanIndex    Class = 6 // a journal of the users who may have a ban
@@ -76,8 +76,8 @@ func (p Partition) String() string {
 // Owner identifies the process that made a commit.
 type Owner struct {
 	Address         string // where the owner's node is reached; at most 128 bytes
-	Incarnation     uint64 // of the owner's process
-	SettingsVersion uint64 // active when the commit was made
+	Incarnation     uint64 // random ID of the owner's process
+	SettingsVersion uint64 // the settings that the commit obeyed
 }
 
 // Head is the newest state of a partition, which every commit replaces. A partition without commits has the zero Head.
@@ -85,12 +85,12 @@ type Head struct {
 	Version uint64 // number of the newest commit, from 1
 	Attempt uint64 // random ID of the commit, the same in each retry; never 0
 	Owner   Owner
-	State   []byte // a shard: its encoded ShardState; a block and settings: empty
+	State   []byte // for a shard, its encoded ShardState; empty for a block and the settings
 }
 
 // Row is one row of a commit.
 type Row struct {
-	Key   string // a shard: the user or the job; a journal: empty
+	Key   string // in a shard, the user's name or the job's ID; empty in a journal
 	Value []byte
 }
 
@@ -103,7 +103,7 @@ const (
 	BucketCommits     = 4096      // commits of a journal in one partition of Cassandra
 	OwnerAddressMax   = 128
 	SnapshotBytesMax  = 1 << 20
-	FormatVersion     = 2 // of everything stored; a store with another one is refused
+	FormatVersion     = 2 // version of the storage format; a store with another one is refused
 )
 
 // Commit is a conditional write. It makes version Head.Version of a partition if the current one is Head.Version-1. Its bytes and its attempt
@@ -111,13 +111,13 @@ const (
 type Commit struct {
 	Partition Partition
 	Head      Head
-	Rows      []Row // a journal: exactly one
+	Rows      []Row // exactly one for a journal
 }
 
 // Result is the known outcome of a commit.
 type Result struct {
 	Applied bool
-	Head    Head // when not applied: the head found, which may carry this very attempt
+	Head    Head // if not Applied, the current head. If it has this commit's Attempt, an earlier send was applied
 }
 
 // NewerFormat returns the error for data of a newer placed. The argument what describes the data, such as "user row of record version".

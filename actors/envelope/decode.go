@@ -20,7 +20,7 @@ var errMalformed = errors.New("actors: malformed envelope")
 // Limits of an envelope. Larger values fail to decode.
 const (
 	textMax  = 1 << 20 // bytes of a list of jobs
-	countMax = 1 << 16 // of anything else
+	countMax = 1 << 16 // items of any other list
 )
 
 // Decode reads a message of another node; an error wraps errMalformed. Nothing of the result aliases b.

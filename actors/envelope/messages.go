@@ -21,7 +21,7 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 // NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type NodeStatus struct {
 	SettingsVersion uint64
-	WallMs          int64 // of its clock
+	WallMs          int64 // the sender's wall clock, in Unix milliseconds
 	Whole           bool  // false: only SettingsVersion and Blocks are set
 	Online          int
 	Sessions        int
@@ -30,15 +30,15 @@ type NodeStatus struct {
 	Users           int
 	OpenCharges     int
 	Ready           bool
-	Shards          []ShardStatus     // those that it owns
-	Blocks          []feed.BlockCount // of blocks that it owns
+	Shards          []ShardStatus     // the shards that the sender owns
+	Blocks          []feed.BlockCount // placement counts of blocks that the sender owns
 }
 
 // ShardStatus reports which settings a shard obeys.
 type ShardStatus struct {
 	Shard     int
 	Version   uint64
-	OpenOlder int
+	OpenOlder int // pending placements that were recorded under older settings
 }
 
 // TileRequest is GetTile for a block on another node. Answer: TileReply.
@@ -65,7 +65,7 @@ type JobsReply struct {
 	To      user.SessionRef
 	Jobs    []board.Job
 	Failure failure
-	Text    string // of the error
+	Text    string // the error message
 }
 
 // failure is the kind of an error in a message to another node.

@@ -2,7 +2,7 @@ package feed
 
 import "slices"
 
-// Bounds of the pace of a crowd.
+// Timing of the writes to a crowd.
 const (
 	// PollMs is the time between checks whether a frame or a write slot is due.
 	PollMs = 25
@@ -29,7 +29,7 @@ type Fanout struct {
 
 	waiting   []slotRequest // at most one for each subscriber
 	writing   map[int]int64 // when each subscriber that is writing got its slot
-	nextMs    float64       // no slot is granted before
+	nextMs    float64       // earliest time of the next slot
 	hurried   int           // so many further slots follow each other without a pause
 	frameMs   int64         // when the newest frame was due
 	polledMs  int64

@@ -31,20 +31,20 @@ type Feed struct {
 	epoch       uint64
 	incarnation uint64
 	rules       *partition.Rules
-	next        *partition.Rules // active from the next frame
+	next        *partition.Rules // newer settings that apply from the next frame on, or nil
 	tick        uint64
 	resumable   uint64 // the oldest tick that a client may resume from
 	restarted   bool   // an earlier feed of this process has sent frames, so clients may be ahead of this one
 	chunks      map[board.ChunkID]*chunkCopy
-	dirty       []*chunkCopy // with placements or an image since the newest frame
-	gaps        map[board.BlockID]int64
-	hashes      board.Hashes // of the chunks that meet the board
-	ring        []ringEntry
+	dirty       []*chunkCopy            // chunks that have changed since the newest frame
+	gaps        map[board.BlockID]int64 // blocks with missing placements, and when their images were last requested
+	hashes      board.Hashes            // combined hashes of all chunks on the board
+	ring        []ringEntry             // recent frames, for clients that reconnect
 	ringBytes   int
 	sections    []wire.Section
 	watched     bool
-	placed      []board.PlacedTile // since the newest frame, for those who watch
-	lost        bool               // more than placed says
+	placed      []board.PlacedTile // placements since the newest frame, collected only after Watch
+	lost        bool               // placed is incomplete
 	out         []Effect
 }
 
@@ -73,7 +73,7 @@ func (f *Feed) Tick() uint64 { return f.tick }
 // SettingsVersion returns the version of the settings that frames follow.
 func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
 
-// Chunks returns how many chunks the replica holds.
+// Chunks returns how many chunks the feed holds.
 func (f *Feed) Chunks() int { return len(f.chunks) }
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the
@@ -152,6 +152,7 @@ func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 	}
 }
 
+// gap asks for the images of a block with missing placements, at most once per askBlockMs.
 func (f *Feed) gap(wallMs int64, b board.BlockID) {
 	if asked, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, asked, askBlockMs) {
 		f.gaps[b] = wallMs
@@ -213,7 +214,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		before, hash := c.sequence, c.hash
 		section := c.apply()
 		if before == 0 && f.restarted {
-			section = c.setSection() // its clients may stand further than 0
+			section = c.setSection() // its clients may already have a later sequence
 		}
 		c.isDirty = false
 		if !f.rules.Settings().HasChunk(c.id) {
@@ -237,7 +238,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 // Watch makes the feed report every placement from now on, by TellWatchers.
 func (f *Feed) Watch() { f.watched = true }
 
-// watchImage reports how an image differs from what watchers know of the chunk. After a restart of the feed, nobody knows what they know.
+// watchImage reports how an image differs from what watchers know of the chunk. A restarted feed cannot tell, so it reports a loss.
 func (f *Feed) watchImage(c *chunkCopy, image *board.Tiles) {
 	switch {
 	case !f.watched:

@@ -1,6 +1,6 @@
 package feed
 
-// One chunk of the feed's replica: what clients have of it, what waits for the next frame, and how that frame says it.
+// One chunk of the feed's copy of the board: what clients have of it, what waits for the next frame, and how that frame encodes it.
 
 import (
 	"slices"
@@ -9,20 +9,20 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// chunkCopy is the replica of one chunk.
+// chunkCopy is the feed's copy of one chunk.
 type chunkCopy struct {
 	id       board.ChunkID
 	sequence uint64 // as of the newest frame
 	tiles    board.Tiles
-	hash     uint64       // of tiles
+	hash     uint64       // the hash of tiles
 	recent   []wire.Tile  // the last placements up to sequence, oldest first
-	image    []byte       // packed tiles; nil: pack again
-	width    board.Width  // of image
-	head     uint64       // sequence with what waits for the next frame
-	heard    uint64       // the highest sequence heard of: above head there is a gap
-	waiting  []wire.Tile  // sequence+1 .. head, unless set
-	set      *board.Tiles // an image that waits for the next frame, at setAt
-	setAt    uint64
+	image    []byte       // tiles in packed form; nil if outdated
+	width    board.Width  // bits per colour in image
+	head     uint64       // the sequence that the chunk will have after the next frame
+	heard    uint64       // the highest sequence seen; if it is above head, placements are missing
+	waiting  []wire.Tile  // placements for the next frame; they follow set if there is one
+	set      *board.Tiles // an image that replaces tiles in the next frame, or nil
+	setAt    uint64       // the sequence of that image
 	isDirty  bool
 }
 
@@ -41,7 +41,7 @@ func (c *chunkCopy) apply() wire.Section {
 		c.waiting = c.waiting[:0]
 		return c.setSection()
 	}
-	tiles := slices.Clone(c.waiting) // sessions of some chunks encode it later
+	tiles := slices.Clone(c.waiting) // subscribers encode it later, for sessions that follow a part of the board
 	c.waiting = c.waiting[:0]
 	c.applyTiles(tiles)
 	section.Kind, section.Tiles, section.Width = wire.SectionRun, tiles, widthOf(tiles)

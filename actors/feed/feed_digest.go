@@ -6,8 +6,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// placements returns the sum of the sequences of a block's chunks, with what waits for the next frame. It only grows, so
-// whoever has less than a block's owner lacks something.
+// placements returns how many placements of a block the feed has received. If the block's owner has more, some are missing here.
 func (f *Feed) placements(b board.BlockID) uint64 {
 	sum := uint64(0)
 	for _, id := range b.Chunks() {
@@ -27,7 +26,7 @@ func (f *Feed) compare(wallMs int64, blocks []BlockCount) {
 	}
 }
 
-// Counts returns the digests of all blocks with placements, ascending.
+// Counts returns the placement count of each block that has any, in order of block ID.
 func (f *Feed) Counts() []BlockCount {
 	sums := map[board.BlockID]uint64{}
 	for id, c := range f.chunks {

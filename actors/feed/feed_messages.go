@@ -21,10 +21,10 @@ type BlockImages region.Images
 // SettingsChanged contains newer settings. From: the settings actor.
 type SettingsChanged struct{ Rules *partition.Rules }
 
-// BlocksCounted contains digests of blocks of another node. From: that node, once a second. What is missing is pulled.
+// BlocksCounted contains the placement counts of another node's blocks. The feed fetches what it lacks. From: that node, once a second.
 type BlocksCounted struct{ Blocks []BlockCount }
 
-// CountBlocks asks for digests of the blocks that this node owns. From: the system, once a second.
+// CountBlocks asks for the placement counts of all blocks. From: the system, once a second.
 type CountBlocks struct{ Reply func([]BlockCount) }
 
 func (BlocksCounted) feedMessage() {}
@@ -37,7 +37,7 @@ type Tick struct{}
 type GetRepair struct {
 	Subscriber int
 	Session    wire.SessionID
-	Ask        uint64 // the subscriber's number of this question; 0: the client asks
+	Ask        uint64 // identifies the subscriber's request; 0 if the client asked for the repair
 	Chunks     []wire.ChunkAt
 }
 
@@ -51,7 +51,7 @@ type GetResume struct {
 // GetTable asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: TableMade.
 type GetTable struct{ Subscriber int }
 
-// GetColour asks to fill the true colour of its tile into a refusal. From: a subscriber. Answer: Answered.
+// GetColour asks the feed to add the tile's current colour to a refusal. From: a subscriber. Answer: Answered.
 type GetColour struct {
 	Subscriber int
 	Answered   Answered
@@ -97,10 +97,10 @@ type ToSubscriber struct {
 	Message    SubscriberMessage
 }
 
-// TellWatchers gives what the newest frame shows to those who watch every placement.
+// TellWatchers passes the placements of the newest frame to the callbacks of System.WatchPlacements.
 type TellWatchers struct {
 	Placed []board.PlacedTile // valid until the core's next message
-	Lost   bool               // more has happened than Placed says: look at the board
+	Lost   bool               // Placed is incomplete, so watchers must read the whole board again
 }
 
 // AskBlock asks the region that runs a block for its images. Answer: BlockImages.

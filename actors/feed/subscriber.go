@@ -38,11 +38,11 @@ type Subscriber struct {
 	node         partition.Node
 	hello        NodeHello
 	rules        *partition.Rules
-	ready        bool  // the feed has told where every chunk stands
-	tableMs      int64 // when it was asked again
+	ready        bool  // the feed has sent table
+	tableMs      int64 // when GetTable was last retried
 	tick         uint64
 	hashes       board.Hashes
-	table        map[board.ChunkID]ChunkMark // every chunk that meets the board and has placements
+	table        map[board.ChunkID]ChunkMark // every chunk on the board that has placements
 	wholeBase    wire.Sealed                 // table as a wire.Base; nil until a session needs it
 	sessions     map[wire.SessionID]*session
 	order        []*session // writes start at a rotating place, so that nobody is always last
@@ -51,13 +51,13 @@ type Subscriber struct {
 	joined       map[span]wire.Sealed // frames of the backlog, concatenated
 	crowd        int                  // see SubscriberCrowd
 	online       int
-	asks         uint64 // numbers the questions to the feed
+	asks         uint64 // repair requests sent to the feed so far
 	counters     SubscriberCounters
 	out          []SubscriberEffect
 }
 
-// NewSubscriber returns the core of the subscriber with the given index on its node. It answers nobody's Subscribe before
-// TableMade, or new settings, have told where every chunk stands: whoever makes it asks the feed (GetTable).
+// NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetTable to the feed.
+// Subscriptions wait until TableMade or SettingsPublished has brought the sequence of every chunk.
 func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, crowd int) *Subscriber {
 	return &Subscriber{
 		index: index, node: node, hello: hello, rules: rules, crowd: crowd,
@@ -272,7 +272,7 @@ func (s *Subscriber) frame(wallMs int64, m FrameMade) {
 	s.addToBacklog(wallMs, update{frame: m})
 }
 
-// each visits the sessions, from a place that moves on.
+// each visits all sessions, starting at a different one each time.
 func (s *Subscriber) each(visit func(*session)) {
 	n := len(s.order)
 	if n == 0 {

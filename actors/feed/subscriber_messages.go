@@ -33,16 +33,16 @@ type SessionSent struct {
 type FrameMade struct {
 	Tick     uint64
 	Whole    wire.Sealed    // for sessions of the whole board
-	Sections []wire.Section // for the others
+	Sections []wire.Section // for sessions that follow a part of the board
 	Marks    []ChunkMark    // the chunks of the frame, ascending
-	Hashes   board.Hashes   // of the whole board
+	Hashes   board.Hashes   // the hashes of the whole board after the frame
 }
 
-// ChunkMark tells where a chunk of a frame stands.
+// ChunkMark describes a chunk before and after a frame.
 type ChunkMark struct {
 	Chunk    board.ChunkID
 	Before   uint64 // sequence before the frame
-	Sequence uint64 // and after
+	Sequence uint64 // sequence after the frame
 	Tiles    uint64 // hash of its tiles
 }
 
@@ -51,7 +51,7 @@ type SettingsPublished struct {
 	Tick   uint64
 	Rules  *partition.Rules
 	Sealed wire.Sealed
-	Table  []ChunkMark // every chunk that meets the new board and has placements
+	Table  []ChunkMark // every chunk on the new board that has placements
 	Hashes board.Hashes
 }
 
@@ -66,7 +66,7 @@ type TableMade struct {
 // RepairMade answers GetRepair: a frame that brings the chunks to the newest frame. From: the feed.
 type RepairMade struct {
 	Session wire.SessionID
-	Ask     uint64 // of GetRepair
+	Ask     uint64 // copied from GetRepair
 	Chunks  []wire.ChunkAt
 	Sealed  wire.Sealed // empty: nothing to repair
 }
@@ -83,7 +83,7 @@ type ResumeMade struct {
 type Answered struct {
 	Session  wire.SessionID
 	Outcome  board.PlaceOutcome
-	Coloured bool // the feed was asked for the true colour of a refusal; it may know none
+	Coloured bool // the feed was asked for the current colour of a refused tile, so do not ask again
 }
 
 // StatusChanged contains the user's turn and cooldown. From: a user actor.

@@ -15,19 +15,19 @@ type session struct {
 	id        wire.SessionID
 	conn      wire.Conn
 	user      board.UserID
-	place     int // in order
+	place     int // index in Subscriber.order
 	state     sessionState
-	chunks    wire.ChunkRect // when not whole
-	whole     bool
-	lagging   bool                     // the socket kept a tail, or chunks are missed
+	chunks    wire.ChunkRect           // the subscribed chunks, unless whole is set
+	whole     bool                     // the session subscribes to the whole board
+	lagging   bool                     // a message is only partly sent, or frames were skipped
 	missed    map[board.ChunkID]uint64 // sequence that the client holds of each chunk that it misses
-	ask       uint64                   // the question for the missed chunks that waits for the feed's answer; 0: none
+	ask       uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	askMs     int64                    // when the feed was asked last
 	stale     bool                     // the settings changed while the socket was full
 	basesOwed int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
 	replies   []wire.Sealed            // answers that wait for the socket
-	beatMs    int64
-	written   int // entries of the backlog that the session has got
+	beatMs    int64                    // when the last heartbeat was sent
+	written   int                      // entries of the backlog that the session has got
 
 	registration registration
 }
@@ -126,7 +126,7 @@ func (s *Subscriber) write(x *session, m wire.Sealed) wire.WriteStatus {
 		s.lag(x)
 	case wire.WriteBusy:
 		s.lag(x)
-	case wire.WriteClosed: // transport tells: SessionClosed
+	case wire.WriteClosed: // transport will send SessionClosed
 	}
 	return status
 }
@@ -197,13 +197,13 @@ func (s *Subscriber) repaired(wallMs int64, m RepairMade) {
 	switch {
 	case x == nil:
 		return
-	case m.Ask == 0: // the client's own
+	case m.Ask == 0: // the client asked for this repair
 		if m.Sealed != nil && (x.lagging || s.write(x, m.Sealed) == wire.WriteBusy) {
 			x.want(m.Chunks)
 		}
 		return
 	case m.Ask != x.ask:
-		return // of an earlier subscription, or late: another answer is on its way
+		return // it is late, or belongs to an earlier subscription; another answer is on its way
 	}
 	if m.Sealed == nil || s.write(x, m.Sealed) != wire.WriteBusy {
 		for _, c := range m.Chunks {

@@ -22,7 +22,7 @@ const (
 type Committer struct {
 	partition store.Partition
 	owner     store.Owner
-	random    func() uint64 // attempt ids
+	random    func() uint64 // returns attempt IDs
 
 	Version   uint64        // the newest commit known to be applied
 	InFlight  *store.Commit // sealed, outcome not known
@@ -43,7 +43,7 @@ func (c *Committer) AskSlot() bool {
 	return true
 }
 
-// Seal fixes the next commit.
+// Seal builds the next commit and marks it as in flight. Its bytes do not change afterwards.
 func (c *Committer) Seal(settingsVersion uint64, state []byte, rows []store.Row) *store.Commit {
 	if c.InFlight != nil {
 		panic(fmt.Sprintf("actors: %v sealed a commit while one is in flight", c.partition))

@@ -29,10 +29,10 @@ func (r *Rules) Next(record board.SettingsRecord) *Rules {
 	return next
 }
 
-// Node says who a core acts for.
+// Node identifies the node and process on which a core runs.
 type Node struct {
-	ID          uint64 // of the node's address; stored with every placement
+	ID          uint64 // a hash of the node's address; stored with every placement
 	Address     string // where other nodes reach this one
-	Incarnation uint64 // of this process
+	Incarnation uint64 // random ID of this process
 	Shared      bool   // other nodes may serve the same board
 }

@@ -17,7 +17,7 @@ const (
 	// blockEarlyMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
 	blockEarlyMax = 4 * board.Shards
-	// blockTileRequestsMax is how many GetTile can wait until a block is loaded. More are answered as not known.
+	// blockTileRequestsMax is how many GetTile requests can wait until a block is loaded. More are answered with OK set to false.
 	blockTileRequestsMax = 64
 	// snapshotPlacements is the number of placements after which a block writes a snapshot.
 	snapshotPlacements = 1000
@@ -39,24 +39,24 @@ type Block struct {
 
 	loaded    bool
 	loading   bool
-	loadAtMs  int64
+	loadAtMs  int64 // earliest time of the next load
 	conflict  partition.Conflict
 	headCheck partition.HeadCheck
 
 	state     *store.BlockState
 	queue     []*arrival
 	waiting   map[board.Ticket]*arrival // queued or in flight
-	lowWaters map[uint8]uint64          // those that have risen since the last commit
-	sealed    store.BlockCommit
-	arrivals  []*arrival // in flight
+	lowWaters map[uint8]uint64          // by shard, the low-water marks that have risen since the last commit
+	sealed    store.BlockCommit         // the content of the commit in flight
+	arrivals  []*arrival                // the placements in that commit
 
-	snapshotVersion uint64 // of the newest snapshot written
+	snapshotVersion uint64 // the block's version in its newest snapshot
 	snapshotBusy    bool
-	flushing        bool // the node stops, so every change must get into a snapshot
-	sinceSnapshot   int
-	changedAtMs     int64 // of the first placement since the newest snapshot; 0: none
-	tileRequests    []GetTile
-	early           []ApplyPlacements // until the block is loaded
+	flushing        bool              // the node stops, so every change must get into a snapshot
+	sinceSnapshot   int               // placements since the newest snapshot
+	changedAtMs     int64             // time of the first placement since the newest snapshot; 0 if there is none
+	tileRequests    []GetTile         // requests that wait until the block is loaded
+	early           []ApplyPlacements // deliveries that wait until the block is loaded
 	dropped         int               // see Dropped
 	out             []Effect
 }
@@ -64,7 +64,7 @@ type Block struct {
 // arrival is a placement that waits for its commit.
 type arrival struct {
 	store.Pending
-	from      string // whom to answer
+	from      string // address of the node that gets the confirmation
 	forwarded bool
 }
 
@@ -77,6 +77,7 @@ func NewBlock(id board.BlockID, node partition.Node, rules *partition.Rules, ran
 	return b
 }
 
+// reset puts the block into the state before loading.
 func (b *Block) reset() {
 	b.commits.Reset()
 	b.loaded, b.loading, b.state = false, false, nil
@@ -127,7 +128,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	return b.out
 }
 
-// Tick lets time pass.
+// Tick starts the snapshots, head checks and loads that are due.
 func (b *Block) Tick(wallMs int64) []Effect {
 	b.out = b.out[:0]
 	if b.changedAtMs != 0 && partition.Elapsed(wallMs, b.changedAtMs, snapshotMs) {
@@ -159,6 +160,7 @@ func (b *Block) Dropped() int { return b.dropped }
 
 func (b *Block) emit(e Effect) { b.out = append(b.out, e) }
 
+// drive takes the next possible step: it loads the block, or asks for a store slot.
 func (b *Block) drive(wallMs int64) {
 	switch {
 	case b.conflict.Yields(wallMs):
@@ -287,7 +289,7 @@ func (b *Block) committed(wallMs int64) {
 	if err := b.state.Apply(b.commits.Version, &b.sealed); err != nil {
 		panic(err) // a bug: the commit does not follow from the state
 	}
-	var answers []AnswerShard // a few, one a shard
+	var answers []AnswerShard // one per shard; few enough for a linear search
 	for n, a := range b.arrivals {
 		delete(b.waiting, a.Ticket)
 		i := slices.IndexFunc(answers, func(e AnswerShard) bool { return e.To == a.from && e.Message.Shard == int(a.Ticket.Shard) })

@@ -166,7 +166,7 @@ func (ForwardPlacements) regionEffect() {}
 type Committed struct {
 	Block   board.BlockID
 	Version uint64
-	Tiles   []PublishedTile // each chunk's ascending by sequence
+	Tiles   []PublishedTile // in order of sequence within each chunk
 }
 
 // PublishedTile is one committed placement as the feed needs it.

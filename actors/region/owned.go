@@ -39,7 +39,7 @@ func (b *Block) reload(wallMs int64) {
 
 // takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
 func (b *Block) takeQueued() []ApplyPlacements {
-	unplaced, waiting := b.early, b.queue // never both
+	unplaced, waiting := b.early, b.queue // one is empty: early fills before loading, queue after it
 	if b.commits.InFlight == nil {
 		waiting = slices.Concat(b.arrivals, b.queue)
 	}
@@ -61,7 +61,7 @@ func (b *Block) takeQueued() []ApplyPlacements {
 
 // lostConflict handles a conflict: another node has committed the version that this one tried to make.
 func (b *Block) lostConflict(wallMs int64, head store.Head) {
-	if head.Owner.SettingsVersion >= b.rules.Version() { // a winner with outdated settings will yield itself (ADR 0017)
+	if head.Owner.SettingsVersion >= b.rules.Version() { // never yield to a winner with outdated settings: it is about to stop (ADR 0017)
 		b.conflict.Lost(wallMs, head, b.node.Address, b.random)
 	}
 	b.needSettings(head)
@@ -78,7 +78,7 @@ func (b *Block) ViewChanged(wallMs int64) []Effect {
 }
 
 // Retire stops the block. It returns the queued placements for the next owner, and reports whether a commit or a store slot is still on its
-// way. Waiting GetTile are answered as not known.
+// way. Waiting GetTile requests are answered with OK set to false.
 func (b *Block) Retire() (unplaced []ApplyPlacements, busy bool) {
 	for _, t := range b.tileRequests {
 		t.Reply(TileKnown{})

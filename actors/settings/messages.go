@@ -26,7 +26,7 @@ type CommitDone struct {
 	Result  store.Result
 }
 
-// VersionsRead contains versions from the store after a lost ownership conflict. From: the store.
+// VersionsRead answers ReadVersions. From: the store.
 type VersionsRead struct {
 	Records []board.SettingsRecord
 	Failed  bool

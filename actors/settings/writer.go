@@ -19,14 +19,14 @@ var errBusy = fmt.Errorf("actors: change settings: %w: too many changes at once:
 type Writer struct {
 	commits partition.Committer
 	rules   *partition.Rules
-	sealed  board.SettingsRecord
-	value   []byte          // sealed, encoded
-	lost    []byte          // bytes of the change that lost a conflict, to recognise it if it was applied after all
-	waiting []Change        // the first is in flight, unless step is
-	step    *board.PlanStep // in flight; nil: none
-	nowMs   int64           // the newest time that is trusted
-	reading bool
-	readFor uint64 // the Base that caused the last read
+	sealed  board.SettingsRecord // the record in the newest commit of this writer
+	value   []byte               // the encoding of sealed
+	lost    []byte               // bytes of the change that lost a conflict, to recognise it if it was applied after all
+	waiting []Change             // operators' changes, oldest first. If step is nil, the commit in flight is for the first one
+	step    *board.PlanStep      // the planned change that is being committed, or nil
+	nowMs   int64                // the newest time that is trusted
+	reading bool                 // ReadVersions has no answer yet
+	readFor uint64               // the Base that caused the last read
 	out     []Effect
 	answers []Effect // appended to out at the end
 }
@@ -81,7 +81,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 	return append(w.out, w.answers...)
 }
 
-// versionsRead takes over versions that another node made, after this node lost a conflict.
+// versionsRead adopts versions that other nodes made. The writer reads them after it loses a conflict, or hears of a newer version.
 func (w *Writer) versionsRead(m VersionsRead) {
 	if !w.reading {
 		return // a duplicate answer

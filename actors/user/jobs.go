@@ -19,7 +19,7 @@ const (
 	jobsListedMax = 100
 	// chunkAskMs is how long a job waits before it asks for a chunk again, or for a plan after a failure.
 	chunkAskMs = 1000
-	// planAskMs is how long a roll-back waits for a plan before it asks again.
+	// planAskMs is how long a rollback waits for a plan before it asks again.
 	planAskMs = 60_000
 	// planMs is how long a plan is used. The next one includes placements made meanwhile.
 	planMs = 1000
@@ -37,12 +37,12 @@ type GetJobs struct{ Reply func([]board.Job) }
 // ChunkRead brings a chunk's tiles as the node's feed has them. From: the feed.
 type ChunkRead struct {
 	Chunk board.ChunkID
-	Tiles *board.Tiles // nil for a chunk without placements; not changed afterwards
+	Tiles *board.Tiles // nil for a chunk without placements; not changed after sending
 }
 
-// ChunkPlanned brings what a roll-back has to write in a chunk, from the journals. From: the node.
+// ChunkPlanned brings what a rollback has to write in a chunk, from the journals. From: the store.
 type ChunkPlanned struct {
-	Number uint64 // of the job
+	Number uint64 // identifies the job
 	Chunk  board.ChunkID
 	Tiles  []PlannedTile // ascending
 	Failed bool          // the store could not be read
@@ -60,7 +60,7 @@ func (ChunkRead) shardMessage()    {}
 func (ChunkPlanned) shardMessage() {}
 
 // jobs are the operators' writes under way in the ops shard. A job walks the chunks of its rectangle and places every tile
-// that differs. The commit that records the placements also stores the cursor, so a job continues there after a crash.
+// that has to change. The commit that records the placements also stores the cursor, so a job continues there after a crash.
 type jobs struct {
 	all     []*job
 	forPlan []store.Job // the same jobs, for planning roll-backs; messages share this slice, so it only grows
@@ -74,19 +74,19 @@ type cursor struct {
 
 type job struct {
 	board.Job
-	number       uint64 // the nonce of its placements
-	at           cursor // of the walk
-	sealed       cursor // after the last placement that is in a commit; this one is stored
-	made         int    // placements handed out
-	queued       int    // of these, not in a commit yet
-	open         int    // of these, in a commit and not on the board yet
-	undoes       uint64 // the number of the job that this one undoes
-	plan         []PlannedTile
-	ready        bool  // the plan belongs to the chunk at the cursor
-	readyMs      int64 // since when
-	retryAtMs    int64 // when to ask for the chunk or plan again
-	retryAfterMs int64 // the length of that wait; 0 if no request is open
-	isDirty      bool
+	number       uint64        // the nonce of its placements
+	at           cursor        // the next tile to queue
+	sealed       cursor        // after the last placement that is in a commit; this one is stored
+	made         int           // placements made so far
+	queued       int           // placements that are not in a commit yet
+	open         int           // placements that are in a commit, but not on the board yet
+	undoes       uint64        // the number of the job that this one undoes
+	plan         []PlannedTile // the tiles to write in the current chunk
+	ready        bool          // the plan belongs to the chunk at the cursor
+	readyMs      int64         // when the plan arrived
+	retryAtMs    int64         // when to ask for the chunk or plan again
+	retryAfterMs int64         // the length of that wait; 0 if no request is open
+	isDirty      bool          // the job's row has to be written
 	reply        func(board.Job, error)
 }
 
@@ -299,7 +299,7 @@ func DecodeJobs(rows []store.Row) []store.Job {
 	return known.forPlan
 }
 
-// PrepareRollback completes and checks a roll-back without starting it. rows are those of the ops shard, and clip cuts a rectangle to the
+// PrepareRollback completes and checks a rollback without starting it. rows are those of the ops shard, and clip cuts a rectangle to the
 // board. It also returns all jobs of the board, this one last.
 func PrepareRollback(asked board.Job, rows []store.Row, clip func(board.Rect) (board.Rect, error)) (board.Job, []store.Job, error) {
 	j := &job{Job: asked}

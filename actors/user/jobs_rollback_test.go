@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// A roll-back continues after a crash at any of its commits, as a clear does.
+// A rollback continues after a crash at any of its commits, as a clear does.
 func TestRollbackGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	start := func(r *opsRig) {
 		r.run(r.shard.Receive(r.nowMs, StartJob{

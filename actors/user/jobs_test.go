@@ -110,7 +110,7 @@ func (r *opsRig) chunk(id board.ChunkID) *board.Tiles {
 	return tiles
 }
 
-// planned is what a roll-back of everything to colour 7 would write.
+// planned is what a rollback of everything to colour 7 would write.
 func (r *opsRig) planned(id board.ChunkID) []PlannedTile {
 	var tiles []PlannedTile
 	for p, c := range r.tiles {

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A job walks the chunks of its rectangle, row by row, and makes a plan for each. A clear plans from the feed's copy of the chunk, a roll-back
+// A job walks the chunks of its rectangle, row by row, and makes a plan for each. A clear plans from the feed's copy of the chunk, a rollback
 // from the journals.
 
 // chunkRead makes a clear's plan: every tile that is not blank yet.
@@ -49,7 +49,7 @@ func (j *job) rollsBack() bool { return j.Kind == board.KindRollback.String() }
 // awaitPlan records a request that is repeated after againMs without an answer.
 func (j *job) awaitPlan(wallMs, againMs int64) { j.retryAtMs, j.retryAfterMs = wallMs+againMs, againMs }
 
-// next hands out placements of the oldest job that is not done, as far as there is room.
+// next queues placements of the oldest unfinished job, until the shard's limits are reached.
 func (l *jobs) next(s *Shard, wallMs int64) {
 	for _, j := range l.all {
 		if !j.Done {
@@ -120,7 +120,7 @@ func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) bool {
 	return true
 }
 
-// PlannedTiles converts the changes of a roll-back in one chunk.
+// PlannedTiles converts the changes of a rollback in one chunk.
 func PlannedTiles(changes []store.Change) []PlannedTile {
 	tiles := make([]PlannedTile, len(changes))
 	for i, c := range changes {

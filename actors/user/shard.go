@@ -10,7 +10,7 @@ import (
 
 // Bounds of a shard.
 const (
-	// ShardOpenMax is how many placements of a shard can be queued, in a commit, or in the outbox. More are refused as busy.
+	// ShardOpenMax is how many placements of a shard can be unconfirmed: queued, in a commit, or pending. More are refused as busy.
 	ShardOpenMax = 512
 	// ShardBlockOpenMax is the same limit for one block.
 	ShardBlockOpenMax = 32
@@ -40,41 +40,41 @@ type Shard struct {
 	random     func() uint64
 	generation uint64
 	commits    partition.Committer
-	rules      *partition.Rules // newest known
-	refuse     board.Code
+	rules      *partition.Rules // the newest settings that the shard knows
+	refuse     board.Code       // why new placements are refused, or CodeOK
 
 	ownedElsewhere bool  // another node owns the shard, as far as this node knows
-	graceUntilMs   int64 // while away: until when it still serves, because a forwarded message came
-	leaveByMs      int64 // when it leaves this node at the latest
+	graceUntilMs   int64 // if ownedElsewhere, the shard still serves until then, because a forwarded message came
+	leaveByMs      int64 // if ownedElsewhere, when the shard stops waiting for its pending placements
 	ownerLeftAtMs  int64 // when the previous owner reported that it has left
 	loaded         bool
 	loading        bool
-	loadAtMs       int64 // not before
+	loadAtMs       int64 // earliest time of the next load
 	conflict       partition.Conflict
 
 	headCheck     partition.HeadCheck
-	reportAgain   bool   // the last report counted placements under older settings
-	obeyedVersion uint64 // settings version of the committed head
-	lastAtMs      int64  // of the committed head
-	queue         []*outboxEntry
-	outbox        []*outboxEntry // of the committed head, in the order of their tickets
-	users         map[board.UserID]*outboxEntry
+	reportAgain   bool                          // the last report counted placements under older settings
+	obeyedVersion uint64                        // settings version of the committed head
+	lastAtMs      int64                         // time of the newest commit
+	queue         []*outboxEntry                // placements that wait for a commit
+	outbox        []*outboxEntry                // the committed outbox, in ticket order
+	users         map[board.UserID]*outboxEntry // the newest entry of each user
 	blocks        map[board.BlockID]*blockOutbox
-	rowRequests   []rowRequest // until the shard is loaded, or the store answers again
-	reads         map[board.UserID]*rowChanges
+	rowRequests   []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
+	reads         map[board.UserID]*rowChanges // users whose rows are being read
 	bans          []AskBan
 	sealed        sealedShard
-	unapplied     int // placements that are queued, in a commit, or pending
-	removals      int // applied placements that are still in the outbox
-	removeAt      int64
-	jobs          jobs // ops only
+	unapplied     int   // placements that are queued, in a commit, or pending
+	removals      int   // applied placements that are still in the outbox
+	removeAt      int64 // when those removals get a commit of their own
+	jobs          jobs  // empty except in the ops shard
 	out           []ShardEffect
 }
 
 // sealedShard is what the commit in flight will change.
 type sealedShard struct {
 	atMs       int64
-	version    uint64 // of the settings
+	version    uint64 // the settings version that the commit obeys
 	placements []*outboxEntry
 	removals   []*outboxEntry
 	bans       []AskBan
@@ -90,6 +90,7 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 	return s
 }
 
+// reset puts the shard into the state before loading.
 func (s *Shard) reset() {
 	s.commits.Reset()
 	s.loaded, s.loading, s.obeyedVersion, s.lastAtMs = false, false, 0, 0
@@ -108,8 +109,8 @@ func (s *Shard) Winner() string { return s.conflict.Winner }
 // only lengthen cooldowns.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
-// Open returns how many placements are queued, in a commit, or in the outbox. For a shard that is leaving this node, it includes those that
-// still have to be removed from the outbox.
+// Open returns how many placements no block has confirmed yet. For a shard that is leaving this node, it adds the confirmed ones that still
+// have to be removed from the outbox.
 func (s *Shard) Open() int {
 	if s.ownedElsewhere {
 		return s.unapplied + s.removals
@@ -218,6 +219,7 @@ func (s *Shard) drive(wallMs int64) {
 	}
 }
 
+// hasWork reports whether the shard has a reason to commit now.
 func (s *Shard) hasWork(wallMs int64) bool {
 	if s.refuse == board.CodeClock {
 		return false // a commit carries a time, so it waits for a trusted clock
@@ -371,6 +373,7 @@ func (s *Shard) setBanned(ban AskBan) {
 	}
 }
 
+// reportObeyed tells the node which settings the shard obeys, and how many pending placements were recorded under older ones.
 func (s *Shard) reportObeyed() {
 	older := 0
 	for _, entry := range s.outbox {

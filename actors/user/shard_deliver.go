@@ -18,7 +18,7 @@ func (s *Shard) sendPlacements(wallMs int64, placements []*outboxEntry) {
 
 // groupByBlock groups placements into one message for each block.
 func (s *Shard) groupByBlock(wallMs int64, placements []*outboxEntry) []Delivery {
-	var messages []Delivery // a few, one a block
+	var messages []Delivery // one per block; few enough for a linear search
 	for _, entry := range placements {
 		entry.sentAtMs = wallMs
 		b := entry.At.Block()
@@ -69,7 +69,7 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	s.jobs.placed(entry)
 }
 
-// tick repeats placements that no block has answered, and tells users about delays.
+// tick retries failed reads, resends unconfirmed placements, and tells users about delays.
 func (s *Shard) tick(wallMs int64) {
 	if !s.loaded {
 		return

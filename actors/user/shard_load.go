@@ -60,8 +60,8 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 // rowRequest is a request of a user actor for its row.
 type rowRequest struct {
 	user     board.UserID
-	instance uint64
-	failed   bool // an earlier read has failed
+	instance uint64 // identifies the user core that asks
+	failed   bool   // an earlier read has failed
 }
 
 // rowReadFailed handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
@@ -78,7 +78,7 @@ type rowChanges struct {
 	row       store.UserRow
 	placement bool   // row contains a newer placement
 	ban       bool   // row.Ban is newer
-	instance  uint64 // of the newest user actor that asks
+	instance  uint64 // identifies the newest user core that asked
 	failed    bool   // the previous read has failed
 }
 

@@ -17,7 +17,7 @@ type ShardLoaded struct {
 	Generation uint64
 	Head       store.Head
 	Rows       map[board.UserID]store.UserRow
-	Jobs       []store.Row // ops only
+	Jobs       []store.Row // empty except for the ops shard
 	Failed     bool
 }
 
@@ -48,9 +48,9 @@ type PlacementsConfirmed struct {
 // ConfirmedTicket is one result of PlacementsConfirmed.
 type ConfirmedTicket struct {
 	Ticket        board.Ticket
-	Sequence      uint64 // in the chunk
+	Sequence      uint64 // the placement's number in its chunk
 	Version       uint64 // the block's commit with the placement
-	BelowLowWater bool   // the ticket lies below the low-water mark: it was applied long ago, and Sequence and Version are not known
+	BelowLowWater bool   // the block has applied the ticket and forgotten it since, so Sequence and Version are not known
 }
 
 // SettingsChanged contains newer settings. From: the settings actor. The shard passes it on to its users once it obeys these settings.
@@ -124,7 +124,7 @@ type ForwardToOwner struct {
 type ShardObeys struct {
 	Shard   int
 	Version uint64
-	// OpenOlder counts pending placements that were accepted under older settings.
+	// OpenOlder counts pending placements that were recorded under older settings.
 	OpenOlder int
 }
 
@@ -145,10 +145,10 @@ func (StopUsers) shardEffect()     {}
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.
 type NeedChunk struct{ Chunk board.ChunkID }
 
-// NeedRollbackPlan asks what a roll-back has to write in a chunk. Answer: ChunkPlanned.
+// NeedRollbackPlan asks what a rollback has to write in a chunk. Answer: ChunkPlanned.
 type NeedRollbackPlan struct {
-	Jobs   []store.Job // all of the board
-	Number uint64      // of the roll-back
+	Jobs   []store.Job // all jobs of the board
+	Number uint64      // identifies the rollback among Jobs
 	Chunk  board.ChunkID
 }
 
@@ -180,10 +180,10 @@ type Delivery struct {
 	Placements      []store.Pending
 	SettingsVersion uint64
 	From            string // address of the shard's node
-	Forwarded       bool   // by a node that does not own the block
+	Forwarded       bool   // the receiver must not forward it again, even if it does not own the block
 }
 
-// OwnerChanged tells a shard of a change of the view. From: the system.
+// OwnerChanged tells a shard of a membership change. From: the system.
 type OwnerChanged struct {
 	Owned    bool // this node owns the shard now
 	Gone     bool // a member is gone

@@ -17,32 +17,33 @@ type outboxEntry struct {
 	older        *outboxEntry  // the user's previous placement, if it was still in the outbox
 	banned       store.Ban     // the user's ban, which the removal writes again
 	state        entryState
-	sequence     uint64 // in its chunk; 0 until the block has answered
+	sequence     uint64 // the placement's number in its chunk; 0 until the block has confirmed it
 	version      uint64 // commit of the block's journal with the placement
-	sentAtMs     int64
-	askedMs      int64 // by the wall clock of this node, for unknownMs
-	toldUnknown  bool  // the user was told "unknown"
-	recordedAtMs int64 // for delayedMs
-	toldDelayed  bool
-	job          *job   // ops only
-	cursor       cursor // ops only: after this placement
+	sentAtMs     int64  // when it was last sent to its block
+	askedMs      int64  // when the user actor asked for it; unknownMs counts from here
+	toldUnknown  bool   // the user was told "unknown"
+	recordedAtMs int64  // when it was recorded or loaded; delayedMs counts from here
+	toldDelayed  bool   // the user was told "charged"
+	job          *job   // the job that made the placement; nil for a user's placement
+	cursor       cursor // where that job continues after this placement
 }
 
+// entryState is how far a placement has come. An entry passes through the states in this order.
 type entryState uint8
 
 const (
-	entryQueued entryState = iota
-	entrySealed
-	entryRecorded
-	entryApplied
-	entryRemoving // its removal is in flight
-	entryRemoved
+	entryQueued   entryState = iota // waits for a commit, and can still be refused
+	entrySealed                     // is part of the commit in flight
+	entryRecorded                   // is in the committed outbox, and waits for its block
+	entryApplied                    // is on the board, but still in the outbox
+	entryRemoving                   // is being removed by the commit in flight
+	entryRemoved                    // has left the outbox
 )
 
-// blockOutbox counts the placements of a shard for one block.
+// blockOutbox is the part of a shard's outbox that goes to one block.
 type blockOutbox struct {
-	unapplied int
-	entries   []*outboxEntry // of the committed head, in the order of their tickets
+	unapplied int            // placements that the block has not confirmed, including queued ones
+	entries   []*outboxEntry // the block's entries in the committed outbox, in ticket order
 	tickets   []uint64       // commits of the tickets that the block has to remember
 }
 
@@ -72,7 +73,7 @@ func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
 	return part
 }
 
-// release stops counting a placement.
+// release stops counting a confirmed or refused placement against the shard's limits.
 func (s *Shard) release(entry *outboxEntry) {
 	s.unapplied--
 	b := entry.At.Block()
@@ -120,8 +121,9 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.removals -= len(removals)
 }
 
-// lowWater returns the commit of the oldest pending ticket for the block, or of the next commit. All older tickets are on the board. It must
-// follow from the COMMITTED outbox: otherwise a crash could bring back a placement that the block takes for applied.
+// lowWater returns the commit of the block's oldest ticket in the committed outbox, or the next commit if there is none. All older tickets
+// are on the board. A confirmed ticket counts until its removal is committed: after a crash the shard sends it again, and the block must
+// still remember it.
 func (s *Shard) lowWater(b board.BlockID) uint64 {
 	if part := s.blocks[b]; part != nil && len(part.entries) > 0 {
 		return part.entries[0].Ticket.Commit

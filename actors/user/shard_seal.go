@@ -13,7 +13,7 @@ type shardBuilder struct {
 	rows   []store.Row
 	bytes  int
 	at     map[string]int             // index in rows by key
-	banned map[board.UserID]store.Ban // bans of this commit
+	banned map[board.UserID]store.Ban // the bans that this commit writes
 }
 
 func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
@@ -144,7 +144,7 @@ func (b *shardBuilder) placements() {
 	}
 }
 
-// check is the last check. After the commit, nothing can refuse the placement.
+// check repeats the checks of settings, ban and cooldown. After the commit, nothing can refuse the placement.
 func (b *shardBuilder) check(entry *outboxEntry) (board.Code, int64) {
 	if code := b.s.rules.Settings().CheckPlacement(entry.At, entry.Colour); code != board.CodeOK {
 		return code, 0

@@ -31,16 +31,16 @@ const (
 type User struct {
 	id         board.UserID
 	node       partition.Node
-	generation uint64
-	instance   uint64 // of this core, which ignores answers to earlier ones
+	generation uint64 // the shard's generation; see Shard.Generation
+	instance   uint64 // tells this core from earlier ones of the same user, whose answers it ignores
 
 	loaded            bool
-	rowRequested      bool // for the row
+	rowRequested      bool // AskRow was sent, and the row has not arrived yet
 	fresh             bool // the row was read after the current request had arrived, so it need not be read again
 	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
 	row               store.UserRow
-	placing           *placing
-	waiting           []Message // until the row is loaded
+	placing           *placing  // nil if no placement is unfinished
+	waiting           []Message // requests that wait until the row is loaded
 	sessions          []SessionRef
 	bans              []banWaiter // bans that wait for BanWritten, in order
 	out               []Effect
@@ -52,10 +52,10 @@ type placing struct {
 	nonce       uint64
 	at          board.Point
 	colour      board.Colour
-	recorded    bool // durable
-	toldUnknown bool // clients were told "unknown"
-	toldDelayed bool // clients were told "charged"
-	replies     []SessionRef
+	recorded    bool         // it is in the shard's committed outbox
+	toldUnknown bool         // clients were told "unknown"
+	toldDelayed bool         // clients were told "charged"
+	replies     []SessionRef // the sessions that wait for the answer
 }
 
 // New returns the core of a user that still has to load its row. instance is different for every core of the node.
@@ -169,6 +169,9 @@ func (u *User) addSession(s SessionRef) {
 }
 
 // place handles a request for a placement. It answers retries, refuses what the rules forbid, and asks the shard to record the rest.
+//
+// Turns count from 1. A request with Turn 0 names no turn: it takes the next one, and only its nonce identifies a retry.
+// A row with Turn 0 belongs to a user who has never placed.
 func (u *User) place(nowMs int64, m PlaceTile) {
 	r := m.Request
 	if p := u.placing; p != nil && p.nonce == r.Nonce && (r.Turn == 0 || r.Turn == p.turn) {
@@ -218,8 +221,9 @@ func (u *User) checkTurn(r board.PlaceRequest) board.Code {
 	return board.CodeOK
 }
 
-// rereadBeforeRefusing reads the row again before a refusal that depends on it. It returns true if the caller must stop, because the request waits
-// for the row. Another node that also acts as owner may have accepted this placement meanwhile, and an acceptance is final (I3).
+// rereadBeforeRefusing keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
+// meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
+// queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
 func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
 	if !u.node.Shared || u.fresh {
 		return false
@@ -269,6 +273,7 @@ func (u *User) waitMs(nowMs int64, rules *partition.Rules) int64 {
 	return max(0, ReadyAtMs(&u.row, rules, u.node)-nowMs)
 }
 
+// joinPlacing lets a retry wait for the unfinished placement, and repeats any provisional answer.
 func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
 	p := u.placing
 	switch {
@@ -364,7 +369,8 @@ func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
 	u.endPlacing()
 }
 
-// reload forgets everything that may be wrong. Requests that wait are answered "unknown" (I8).
+// reload forgets the row, which may be outdated. An unfinished placement and unfinished bans are answered "unknown" (I8). Requests that wait
+// for the row are kept, and handled once it is read again.
 func (u *User) reload(generation uint64) {
 	if p := u.placing; p != nil {
 		u.answerAll(p.unknown())

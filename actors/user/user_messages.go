@@ -23,7 +23,7 @@ type Message interface{ userMessage() }
 type PlaceTile struct {
 	Request   board.PlaceRequest
 	ReplyTo   SessionRef
-	Forwarded bool             // by a node that does not own the user: handle it or answer busy
+	Forwarded bool             // the receiver must not forward it again: it handles the request or answers "busy"
 	Rules     *partition.Rules // set by the shard
 }
 
@@ -43,7 +43,7 @@ type ForgetSession struct {
 	Forwarded bool
 }
 
-// SetBan bans a user until a time in Unix milliseconds, or with 0 takes the ban back. From: the admin API. Answer: Answered
+// SetBan bans a user until a time in Unix milliseconds, or with 0 takes the ban back. From: the admin API. Answer: Answer
 // with VerdictAccepted when it is durable. Can come from another node.
 type SetBan struct {
 	User      board.UserID
@@ -57,7 +57,7 @@ type SetBan struct {
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
 type RowLoaded struct {
 	Generation uint64
-	Instance   uint64         // of the core that asked. A restarted actor keeps its mailbox, which may hold older answers
+	Instance   uint64         // copied from AskRow. A restarted actor keeps its mailbox, which may hold older answers
 	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
 	Open       bool           // the row's placement is not on the board yet
 	Placing    *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
@@ -104,13 +104,13 @@ type PlacementDelayed struct {
 type BanWritten struct {
 	UntilMs int64
 	Note    *store.BanNote
-	To      SessionRef // of AskBan
+	To      SessionRef // copied from AskBan
 	Rules   *partition.Rules
 }
 
 // BanRefused says that the shard refused a ban. From: the shard.
 type BanRefused struct {
-	To     SessionRef // of AskBan
+	To     SessionRef // copied from AskBan
 	Code   board.Code
 	WaitMs int64
 }
@@ -162,7 +162,7 @@ type TellStatus struct {
 type AskRow struct {
 	User       board.UserID
 	Generation uint64
-	Instance   uint64 // of the user's core
+	Instance   uint64 // identifies the user core that asks
 }
 
 // RequestPlacement asks the shard to record a placement. Before is the user's row as the user actor knows it. To: the shard.

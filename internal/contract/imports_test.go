@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// mayImport lists the other top-level folders that each one may import. It is the table "Packages" of ARCHITECTURE.md.
+// mayImport lists the other top-level folders that each one may import. "Packages" in ARCHITECTURE.md gives the rough order.
 var mayImport = map[string]string{
 	"board":     "",
 	"wire":      "board",
