@@ -29,7 +29,7 @@ import (
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	readyWithin = 30 * time.Second
+	readyWithin = 90 * time.Second // the first node on a cold Cassandra also creates the schema
 	stopWithin  = 15 * time.Second
 	ctlWithin   = 30 * time.Second
 )
