@@ -65,7 +65,7 @@ func message(m wire.Sealed) []byte {
 
 func (p *player) place() {
 	p.n++
-	p.sys.Receive(p.id, &wire.Place{Turn: p.turn, Nonce: uint64(p.n), X: (p.n*37 + int(p.id)*101) % 1000, Y: (p.n*61 + int(p.id)*7) % 1000, Colour: p.n % 16})
+	p.sys.Receive(p.id, &wire.Place{Turn: p.turn, Nonce: uint64(p.n), X: (p.n*37 + int(p.id%1000)*101) % 1000, Y: (p.n*61 + int(p.id%1000)*7) % 1000, Colour: p.n % 16})
 }
 
 func (p *player) Flush() wire.WriteStatus { return wire.WriteDone }
