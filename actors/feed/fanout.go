@@ -30,7 +30,7 @@ type Fanout struct {
 	waiting   []slotRequest // at most one for each subscriber
 	writing   map[int]int64 // when each subscriber that is writing got its slot
 	nextMs    float64       // earliest time of the next slot
-	hurried   int           // so many further slots follow each other without a pause
+	hurried   int           // how many more slots are granted without a pause
 	frameMs   int64         // when the newest frame was due
 	polledMs  int64
 	lateShare float64

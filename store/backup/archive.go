@@ -79,7 +79,7 @@ func (m *Manifest) At() time.Time { return time.UnixMilli(m.AtMs).UTC() }
 var ErrDamaged = errors.New("damaged archive")
 
 // ErrUnable means that placed cannot back up this kind of store.
-var ErrUnable = errors.New("placed can back up only its built-in database; for Cassandra use its own tools (docs/cluster.md)")
+var ErrUnable = errors.New("placed can back up only its embedded store; for Cassandra use its own tools (docs/cluster.md)")
 
 // Write writes the current board into an archive while placements continue. If the store has no checkpoints, it writes
 // nothing and returns an error that wraps ErrUnable.
