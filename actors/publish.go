@@ -18,8 +18,8 @@ type deltas struct {
 	tiles   int
 }
 
-// publish sends committed placements to the feed of every node. The other nodes come first, so that no status of this node mentions
-// placements that they were not sent.
+// publish sends committed placements to the feed of every node. It queues them for the other nodes first. Otherwise this node's status
+// could count a placement that they have not received, and they would fetch the whole block.
 func (r *router) publish(m feed.PlacementsPublished) {
 	if r.network != nil {
 		r.deltas.mu.Lock()

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// getOpen asks for Shard.Open.
-type getOpen struct{ reply func(int) }
+// getUnfinished asks for Shard.Unfinished.
+type getUnfinished struct{ reply func(int) }
 
 // idleSweepMs is the time between two searches for idle user actors. userIdleMs is how long an actor must be unused before it may be stopped.
 const (
@@ -76,8 +76,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.do(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
 	case parkedRow:
 		a.parkedRow(ctx, wallMs, m)
-	case getOpen:
-		m.reply(a.core.Open())
+	case getUnfinished:
+		m.reply(a.core.Unfinished())
 	case user.IdleReply:
 		a.stopIfIdle(ctx, m)
 	case user.Effect:

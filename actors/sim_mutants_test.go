@@ -61,10 +61,10 @@ var mutants = map[string][]patch{
 	"sequence of the block, not of the chunk": {{"region/block.go", "p.Sequence, p.PreviousVersion =", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
 
 	// Feed, subscribers and settings.
-	"gap in the feed ignored": {{"feed/feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.head = max(c.head, t.Sequence-1) }"}},
+	"gap in the feed ignored": {{"feed/feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.received = max(c.received, t.Sequence-1) }"}},
 	"image of an old owner taken": {{
 		"feed/feed.go", "c := f.chunk(image.Chunk)",
-		"OLD; if MUTANT && image.Sequence < c.head { c.head, c.sequence = image.Sequence-1, image.Sequence-1 }",
+		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
 	"reply overtakes the backlog":           {{"feed/subscriber_backlog.go", "if x != nil {", "if x != nil && !MUTANT {"}},
 	"lag repaired from the node's position": {{"feed/subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},

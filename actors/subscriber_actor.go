@@ -80,10 +80,10 @@ func (a *subscriberActor) do(effects []feed.SubscriberEffect) {
 	}
 }
 
-// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscribeMs. They are staggered, so that
+// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscriberTickMs. They are staggered, so that
 // the heartbeats of a crowd do not occupy all processors at once.
 func (s *System) tickSubscribers(poll int) {
-	const groups = feed.SubscribeMs / feed.PollMs
+	const groups = feed.SubscriberTickMs / feed.PollMs
 	for i := poll % groups; i < s.config.Subscribers; i += groups {
 		s.router.toSubscriber(i, feed.SubscriberTick{Online: s.Online()})
 	}

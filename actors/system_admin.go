@@ -221,7 +221,7 @@ func (s *System) Status(context.Context) board.Status {
 	total := s.subscriberTotals()
 	st.Counters["sends"], st.Counters["send_bytes"] = total.Sends, total.SendBytes
 	st.Counters["lags"], st.Counters["recoveries"] = total.Lags, total.Recoveries
-	st.Counters["notes_dropped"], st.Counters["repairs"] = total.NotesDropped, total.Repairs
+	st.Counters["notes_dropped"], st.Counters["repairs"] = total.RepliesDropped, total.Repairs
 	st.Counters["resumes"], st.Counters["ticks"] = total.Resumes, int64(s.tick.Load())
 	return st
 }
@@ -283,7 +283,7 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().Lagging) })
 	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c feed.SubscriberCounters) int64 { return c.Lags })
 	counter("placed_ws_recoveries_total", "Times that a lagging session was brought back to date.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
-	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.NotesDropped })
+	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.RepliesDropped })
 	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Repairs })
 	counter("placed_resumes_total", "Resumes asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Resumes })
 }

@@ -170,7 +170,7 @@ func offer[T any](c chan T, v T) {
 func (s *System) pendingPlacements() int {
 	answers := make(chan int, len(s.router.shards))
 	for shard := range s.router.shards {
-		s.env.Send(s.router.shards[shard], getOpen{func(n int) { offer(answers, n) }})
+		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
 	}
 	open := 0
 	late := time.NewTimer(OpenWait)

@@ -59,7 +59,7 @@ func (f *Fanout) Poll(nowMs int64) bool {
 	if len(f.waiting) > 0 {
 		tickMs = max(tickMs, min(nowMs-f.waiting[0].sinceMs, roundMsMax)/framesPerWrite)
 	}
-	if nowMs-f.frameMs < tickMs-PollMs/2 { // the nearest poll counts
+	if nowMs-f.frameMs < tickMs-PollMs/2 { // round to the nearest poll
 		return false
 	}
 	f.frameMs = nowMs

@@ -26,7 +26,7 @@ const (
 // Feed holds the node's copy of the board and makes one frame a tick. It is the core of the feed actor.
 //
 // Regions send PlacementsPublished. Feed applies them at the next tick, encodes the changes once, and gives the frame to all subscribers. If a message is
-// missing, it holds back the changes of that chunk and asks the region for an image.
+// missing, it drops the later placements of that chunk and asks the region for an image.
 type Feed struct {
 	epoch       uint64
 	incarnation uint64
@@ -137,16 +137,16 @@ func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 		t := &m.Tiles[i]
 		c := f.chunk(t.Chunk)
 		switch {
-		case t.Sequence <= c.head:
-		case t.Sequence == c.head+1:
-			c.head++
+		case t.Sequence <= c.received:
+		case t.Sequence == c.received+1:
+			c.received++
 			c.waiting = append(c.waiting, wire.Tile{Index: t.Tile, Colour: t.Colour})
 			f.touch(c)
 			if f.watched {
 				f.placed = append(f.placed, board.PlacedTile{At: t.Chunk.Point(int(t.Tile)), Colour: t.Colour, Kind: t.Kind, User: t.User})
 			}
 		default:
-			c.heard = max(c.heard, t.Sequence)
+			c.highestSeen = max(c.highestSeen, t.Sequence)
 			f.gap(wallMs, m.Block)
 		}
 	}
@@ -173,7 +173,7 @@ func (f *Feed) askAgain(wallMs int64) {
 
 func (f *Feed) hasGap(b board.BlockID) bool {
 	for _, id := range b.Chunks() {
-		if c := f.chunks[id]; c != nil && c.heard > c.head {
+		if c := f.chunks[id]; c != nil && c.highestSeen > c.received {
 			return true
 		}
 	}
@@ -184,11 +184,11 @@ func (f *Feed) hasGap(b board.BlockID) bool {
 func (f *Feed) blockImages(m BlockImages) {
 	for _, image := range m.Chunks {
 		c := f.chunk(image.Chunk)
-		if image.Sequence <= c.head {
+		if image.Sequence <= c.received {
 			continue
 		}
 		f.watchImage(c, image.Tiles)
-		c.head, c.set, c.setAt, c.waiting = image.Sequence, image.Tiles, image.Sequence, c.waiting[:0]
+		c.received, c.replacement, c.replacementSequence, c.waiting = image.Sequence, image.Tiles, image.Sequence, c.waiting[:0]
 		f.touch(c)
 	}
 	if !f.hasGap(m.Block) {
@@ -214,7 +214,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		before, hash := c.sequence, c.hash
 		section := c.apply()
 		if before == 0 && f.restarted {
-			section = c.setSection() // its clients may already have a later sequence
+			section = c.imageSection() // its clients may already have a later sequence
 		}
 		c.isDirty = false
 		if !f.rules.Settings().HasChunk(c.id) {
@@ -223,7 +223,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 		f.hashes.Tiles ^= hash ^ c.hash
 		f.hashes.Sequences ^= board.SequenceHash(c.id, before) ^ board.SequenceHash(c.id, c.sequence)
 		sections = append(sections, section)
-		marks = append(marks, ChunkMark{Chunk: c.id, Before: before, Sequence: c.sequence, Tiles: c.hash})
+		marks = append(marks, ChunkMark{Chunk: c.id, Before: before, Sequence: c.sequence, TilesHash: c.hash})
 	}
 	f.dirty = f.dirty[:0]
 	if len(sections) == 0 {
@@ -243,7 +243,7 @@ func (f *Feed) watchImage(c *chunkCopy, image *board.Tiles) {
 	switch {
 	case !f.watched:
 		return
-	case f.restarted && c.head == 0:
+	case f.restarted && c.received == 0:
 		f.lost = true
 		return
 	}
@@ -262,7 +262,7 @@ func (f *Feed) tellWatchers() {
 	f.placed, f.lost = f.placed[:0], false
 }
 
-// table returns the sequence of every used chunk, in order, and the hashes of the board.
+// table returns the sequence of every used chunk inside the board, in order, and the hashes of the board.
 func (f *Feed) table() ([]ChunkMark, board.Hashes) {
 	var table []ChunkMark
 	var hashes board.Hashes
@@ -272,7 +272,7 @@ func (f *Feed) table() ([]ChunkMark, board.Hashes) {
 		}
 		hashes.Tiles ^= c.hash
 		hashes.Sequences ^= board.SequenceHash(id, c.sequence)
-		table = append(table, ChunkMark{Chunk: id, Before: c.sequence, Sequence: c.sequence, Tiles: c.hash})
+		table = append(table, ChunkMark{Chunk: id, Before: c.sequence, Sequence: c.sequence, TilesHash: c.hash})
 	}
 	slices.SortFunc(table, func(a, b ChunkMark) int { return int(a.Chunk) - int(b.Chunk) })
 	return table, hashes
@@ -284,7 +284,7 @@ func (f *Feed) takeSettings(wallMs int64) {
 	var table []ChunkMark
 	table, f.hashes = f.table()
 	sealed := wire.SealServer(&wire.SettingsChanged{Tick: f.tick, Settings: f.rules.Record.Public()})
-	f.ring, f.ringBytes = nil, 0 // a client that missed the change compares its chunks with Base instead
+	f.ring, f.ringBytes = nil, 0 // a client that missed the change cannot resume, and starts like a new one
 	f.resumable = f.tick + 1
 	f.emit(ToSubscribers{SettingsPublished{Tick: f.tick, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
 }
@@ -319,8 +319,8 @@ func (f *Feed) resume(m GetResume) ResumeMade {
 	return r
 }
 
-// repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them and they
-// are few, otherwise an image.
+// repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them,
+// otherwise an image.
 func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 	chunks = slices.Clone(chunks)
 	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return int(a.Chunk) - int(b.Chunk) })
@@ -339,7 +339,7 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 			})
 			continue
 		}
-		sections = append(sections, c.setSection())
+		sections = append(sections, c.imageSection())
 	}
 	f.sections = sections
 	if len(sections) == 0 {
@@ -386,9 +386,9 @@ func (f *Feed) body() PublishedBody {
 // tilesNow returns a chunk with everything received, waiting placements included.
 func (f *Feed) tilesNow(id board.ChunkID) region.ChunkImage {
 	c := f.chunks[id]
-	if c == nil || c.head == 0 {
+	if c == nil || c.received == 0 {
 		return region.ChunkImage{Chunk: id}
 	}
 	tiles := c.now()
-	return region.ChunkImage{Chunk: id, Sequence: c.head, Tiles: &tiles}
+	return region.ChunkImage{Chunk: id, Sequence: c.received, Tiles: &tiles}
 }

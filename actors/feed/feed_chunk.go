@@ -11,35 +11,35 @@ import (
 
 // chunkCopy is the feed's copy of one chunk.
 type chunkCopy struct {
-	id       board.ChunkID
-	sequence uint64 // as of the newest frame
-	tiles    board.Tiles
-	hash     uint64       // the hash of tiles
-	recent   []wire.Tile  // the last placements up to sequence, oldest first
-	image    []byte       // tiles in packed form; nil if outdated
-	width    board.Width  // bits per colour in image
-	head     uint64       // the sequence that the chunk will have after the next frame
-	heard    uint64       // the highest sequence seen; if it is above head, placements are missing
-	waiting  []wire.Tile  // placements for the next frame; they follow set if there is one
-	set      *board.Tiles // an image that replaces tiles in the next frame, or nil
-	setAt    uint64       // the sequence of that image
-	isDirty  bool
+	id                  board.ChunkID
+	sequence            uint64 // as of the newest frame
+	tiles               board.Tiles
+	hash                uint64       // the hash of tiles
+	recent              []wire.Tile  // the last placements up to sequence, oldest first
+	image               []byte       // tiles in packed form; nil if outdated
+	width               board.Width  // bits per colour in image
+	received            uint64       // the sequence that the chunk will have after the next frame
+	highestSeen         uint64       // if this sequence is above received, placements are missing
+	waiting             []wire.Tile  // placements for the next frame; they follow the replacement if there is one
+	replacement         *board.Tiles // an image that replaces tiles in the next frame, or nil
+	replacementSequence uint64       // the sequence of that image
+	isDirty             bool
 }
 
-// apply brings the chunk to its head and returns the section that does the same to a client.
+// apply applies what the chunk has received, and returns the section that does the same to a client.
 func (c *chunkCopy) apply() wire.Section {
 	section := wire.Section{Chunk: c.id, Width: board.Width4}
-	if c.set != nil {
-		c.tiles = *c.set
+	if c.replacement != nil {
+		c.tiles = *c.replacement
 		c.hash = c.tiles.Hash(c.id)
-		c.sequence, c.recent = c.setAt, c.recent[:0]
-		c.set, c.image = nil, nil
+		c.sequence, c.recent = c.replacementSequence, c.recent[:0]
+		c.replacement, c.image = nil, nil
 		if len(c.waiting) == 0 {
-			return c.setSection()
+			return c.imageSection()
 		}
 		c.applyTiles(c.waiting)
 		c.waiting = c.waiting[:0]
-		return c.setSection()
+		return c.imageSection()
 	}
 	tiles := slices.Clone(c.waiting) // subscribers encode it later, for sessions that follow a part of the board
 	c.waiting = c.waiting[:0]
@@ -49,7 +49,7 @@ func (c *chunkCopy) apply() wire.Section {
 		section.Kind, section.Tiles, section.Advance = wire.SectionPatch, last, uint64(len(tiles))
 	}
 	if len(section.Tiles)*2 > board.ChunkTiles/2 {
-		return c.setSection()
+		return c.imageSection()
 	}
 	return section
 }
@@ -68,7 +68,7 @@ func (c *chunkCopy) applyTiles(tiles []wire.Tile) {
 	}
 }
 
-func (c *chunkCopy) setSection() wire.Section {
+func (c *chunkCopy) imageSection() wire.Section {
 	c.pack()
 	return wire.Section{Chunk: c.id, Kind: wire.SectionSet, Width: c.width, Sequence: c.sequence, Image: c.image}
 }
@@ -85,11 +85,11 @@ func (c *chunkCopy) pack() {
 	c.image = c.tiles.AppendImage(make([]byte, 0, c.width.ImageBytes()), c.width)
 }
 
-// now returns the chunk's tiles at its head.
+// now returns the chunk's tiles, including those that wait for the next frame.
 func (c *chunkCopy) now() board.Tiles {
 	tiles := c.tiles
-	if c.set != nil {
-		tiles = *c.set
+	if c.replacement != nil {
+		tiles = *c.replacement
 	}
 	for _, t := range c.waiting {
 		tiles[t.Index] = t.Colour

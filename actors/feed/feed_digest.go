@@ -11,7 +11,7 @@ func (f *Feed) placements(b board.BlockID) uint64 {
 	sum := uint64(0)
 	for _, id := range b.Chunks() {
 		if c := f.chunks[id]; c != nil {
-			sum += c.head
+			sum += c.received
 		}
 	}
 	return sum
@@ -30,8 +30,8 @@ func (f *Feed) compare(wallMs int64, blocks []BlockCount) {
 func (f *Feed) Counts() []BlockCount {
 	sums := map[board.BlockID]uint64{}
 	for id, c := range f.chunks {
-		if c.head > 0 {
-			sums[id.Block()] += c.head
+		if c.received > 0 {
+			sums[id.Block()] += c.received
 		}
 	}
 	list := make([]BlockCount, 0, len(sums))

@@ -15,7 +15,8 @@ type Message interface{ feedMessage() }
 // PlacementsPublished contains committed placements of a block. From: a region. Can come from another node.
 type PlacementsPublished region.Committed
 
-// BlockImages contains the chunks of a block. From: a region, once it has loaded the block or was asked. Can come from another node.
+// BlockImages contains the chunks of a block. From: a region, once it has loaded the block or was asked. Can come from another node,
+// or from the system, which reads the store.
 type BlockImages region.Images
 
 // SettingsChanged contains newer settings. From: the settings actor.

@@ -320,7 +320,7 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 		t.Fatalf("body %+v", b)
 	}
 	told = r.adopt(func(s *board.Settings) { s.Width = 120 })
-	if len(told.Table) != 2 || told.Table[1].Sequence != 2 || told.Table[1].Tiles != r.feed.chunks[far].tiles.Hash(far) {
+	if len(told.Table) != 2 || told.Table[1].Sequence != 2 || told.Table[1].TilesHash != r.feed.chunks[far].tiles.Hash(far) {
 		t.Fatalf("grown: %+v", told.Table)
 	}
 	if b := body(t, r); len(b.Chunks) != 2 || b.Chunks[1].Sequence != 2 || b.Epoch != 77 || b.Incarnation != 88 {

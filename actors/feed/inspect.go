@@ -12,8 +12,8 @@ import (
 // Check returns an error if a chunk is left out of the next frame, or a running hash differs from the tiles (I5). It reads the whole board.
 func (f *Feed) Check() error {
 	for id, c := range f.chunks {
-		if !c.isDirty && c.sequence != c.head || c.hash != c.tiles.Hash(id) {
-			return fmt.Errorf("chunk %v has sequence %d of %d, and hash %x for %x", id, c.sequence, c.head, c.hash, c.tiles.Hash(id))
+		if !c.isDirty && c.sequence != c.received || c.hash != c.tiles.Hash(id) {
+			return fmt.Errorf("chunk %v has sequence %d of %d, and hash %x for %x", id, c.sequence, c.received, c.hash, c.tiles.Hash(id))
 		}
 	}
 	if _, hashes := f.table(); hashes != f.hashes {

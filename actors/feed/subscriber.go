@@ -11,15 +11,15 @@ import (
 
 // Bounds of a session.
 const (
-	// SubscribeMs is the time between two SubscriberTick messages.
-	SubscribeMs = 250
+	// SubscriberTickMs is the time between two SubscriberTick messages.
+	SubscriberTickMs = 250
 	// HeartbeatMs is the time between heartbeats of a session.
 	HeartbeatMs = 10_000
 	// sessionRepliesMax is how many answers can wait for a full socket. Beyond that, the oldest one is dropped and counted; its client retries.
 	sessionRepliesMax = 16
 	// feedAnswerMs is how long a session waits for an answer of the feed before it asks again or continues without it.
 	feedAnswerMs = 1000
-	// SubscriberCrowd is the usual number of sessions above which a subscriber waits for write slots and spreads registrations.
+	// SubscriberCrowd is the default number of sessions above which a subscriber waits for write slots and spreads registrations.
 	SubscriberCrowd = 32
 )
 
@@ -32,13 +32,13 @@ type NodeHello struct {
 // Subscriber writes frames and answers to a part of the node's sessions. It is the core of a subscriber actor. It calls wire.Conn, which never
 // blocks.
 //
-// A session whose socket is full has no queue. It notes which chunks it misses, and gets one repair when the socket accepts bytes again.
+// A session whose socket is full queues no frames. It notes which chunks it misses, and gets one repair when the socket accepts bytes again.
 type Subscriber struct {
 	index        int
 	node         partition.Node
 	hello        NodeHello
 	rules        *partition.Rules
-	ready        bool  // the feed has sent table
+	ready        bool  // the sequences of all chunks have arrived
 	tableMs      int64 // when GetTable was last retried
 	tick         uint64
 	hashes       board.Hashes
@@ -76,7 +76,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.closed(m.Session)
 	case SessionSent:
 		if x := s.flushSession(wallMs, m.Session); x != nil {
-			s.sent(wallMs, x, m.Message)
+			s.handleClientMessage(wallMs, x, m.Message)
 		}
 	case FrameMade:
 		s.frame(wallMs, m)
@@ -127,7 +127,7 @@ func (s *Subscriber) start(wallMs int64, m TableMade) {
 }
 
 func (s *Subscriber) open(wallMs int64, m SessionOpened) {
-	x := &session{id: m.Session, conn: m.Conn, user: m.User, beatMs: wallMs, place: len(s.order), written: len(s.backlog)}
+	x := &session{id: m.Session, conn: m.Conn, user: m.User, beatMs: wallMs, orderIndex: len(s.order), written: len(s.backlog)}
 	s.sessions[m.Session] = x
 	s.order = append(s.order, x)
 	s.reply(x, wire.SealServer(&wire.Hello{
@@ -160,7 +160,7 @@ func (s *Subscriber) closed(id wire.SessionID) {
 	}
 	delete(s.sessions, id)
 	last := s.order[len(s.order)-1]
-	s.order[x.place], last.place = last, x.place
+	s.order[x.orderIndex], last.orderIndex = last, x.orderIndex
 	s.order[len(s.order)-1] = nil
 	s.order = s.order[:len(s.order)-1]
 	if x.user != "" {
@@ -168,8 +168,8 @@ func (s *Subscriber) closed(id wire.SessionID) {
 	}
 }
 
-// sent handles a client's message.
-func (s *Subscriber) sent(wallMs int64, x *session, message wire.ClientMessage) {
+// handleClientMessage handles every message of a client but wire.Place.
+func (s *Subscriber) handleClientMessage(wallMs int64, x *session, message wire.ClientMessage) {
 	switch m := message.(type) {
 	case *wire.Subscribe:
 		s.subscribe(wallMs, x, m)
@@ -210,11 +210,11 @@ func (s *Subscriber) subscribe(wallMs int64, x *session, m *wire.Subscribe) {
 		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: x.id, Tick: r.Tick}})
 		return
 	}
-	s.base(x)
+	s.sendBase(x)
 }
 
-// base starts a session at the newest tick, as soon as its socket accepts bytes.
-func (s *Subscriber) base(x *session) {
+// sendBase starts a session at the newest tick, as soon as its socket accepts bytes.
+func (s *Subscriber) sendBase(x *session) {
 	x.state = sessionLive
 	x.missed, x.ask = nil, 0
 	if !s.ready {
@@ -233,13 +233,13 @@ func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
 		return
 	}
 	if !m.OK {
-		s.base(x)
+		s.sendBase(x)
 		return
 	}
 	x.state = sessionLive
 	for _, sealed := range m.Messages {
 		if x.lagging || s.write(x, sealed) == wire.WriteBusy {
-			s.base(x) // the socket is full in the middle: the client compares the rest with a base
+			s.sendBase(x) // the socket is full in the middle: the client compares the rest with a base
 			return
 		}
 	}
@@ -247,7 +247,7 @@ func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
 		x.basesOwed--
 	}
 	if x.basesOwed > 0 {
-		s.base(x)
+		s.sendBase(x)
 	}
 }
 
@@ -256,7 +256,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	view := session{chunks: r}
 	for id, mark := range s.table {
 		if view.sees(id) && len(h.Chunks) < wire.HashesChunksMax {
-			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: mark.Sequence, Tiles: mark.Tiles})
+			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: mark.Sequence, Tiles: mark.TilesHash})
 		}
 	}
 	slices.SortFunc(h.Chunks, func(p, q wire.ChunkHash) int { return int(p.Chunk) - int(q.Chunk) })
@@ -316,7 +316,7 @@ func (s *Subscriber) timePassed(wallMs int64) {
 			s.catchUp(wallMs, x)
 		}
 		if x.state == sessionResuming && partition.Elapsed(wallMs, x.askMs, feedAnswerMs) {
-			s.base(x)
+			s.sendBase(x)
 		}
 		if x.lagging || x.state != sessionLive || !partition.Elapsed(wallMs, x.beatMs, HeartbeatMs) {
 			return
@@ -341,7 +341,7 @@ func (s *Subscriber) partHashes(x *session) board.Hashes {
 	var h board.Hashes
 	for id, mark := range s.table {
 		if x.sees(id) {
-			h.Tiles ^= mark.Tiles
+			h.Tiles ^= mark.TilesHash
 			h.Sequences ^= board.SequenceHash(id, mark.Sequence)
 		}
 	}

@@ -123,7 +123,7 @@ func (s *Subscriber) join(wallMs int64, x *session, frames span) wire.Sealed {
 // writeSettings sends new settings. It marks chunks that a larger board shows as missing, so that the next repair contains them.
 func (s *Subscriber) writeSettings(x *session, u *update) {
 	if x.lagging || s.write(x, u.settings.Sealed) == wire.WriteBusy {
-		x.stale = true
+		x.settingsOwed = true
 	}
 	if x.state != sessionLive || x.whole && !u.settings.Rules.Settings().Whole() {
 		return

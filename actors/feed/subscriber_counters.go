@@ -2,8 +2,8 @@ package feed
 
 // SubscriberCounters counts what a subscriber did since it was made.
 type SubscriberCounters struct {
-	Sends, SendBytes, Lags, Recoveries, NotesDropped, Repairs, Resumes int64
-	Lagging                                                            int64 // at the moment
+	Sends, SendBytes, Lags, Recoveries, RepliesDropped, Repairs, Resumes int64
+	Lagging                                                              int64 // at the moment
 }
 
 // Add adds the counters of another subscriber.
@@ -12,7 +12,7 @@ func (t *SubscriberCounters) Add(c *SubscriberCounters) {
 	t.SendBytes += c.SendBytes
 	t.Lags += c.Lags
 	t.Recoveries += c.Recoveries
-	t.NotesDropped += c.NotesDropped
+	t.RepliesDropped += c.RepliesDropped
 	t.Repairs += c.Repairs
 	t.Resumes += c.Resumes
 	t.Lagging += c.Lagging

@@ -40,10 +40,10 @@ type FrameMade struct {
 
 // ChunkMark describes a chunk before and after a frame.
 type ChunkMark struct {
-	Chunk    board.ChunkID
-	Before   uint64 // sequence before the frame
-	Sequence uint64 // sequence after the frame
-	Tiles    uint64 // hash of its tiles
+	Chunk     board.ChunkID
+	Before    uint64 // sequence before the frame
+	Sequence  uint64 // sequence after the frame
+	TilesHash uint64 // hash of its tiles
 }
 
 // SettingsPublished contains new settings, in force for frames after Tick. From: the feed.
@@ -93,7 +93,7 @@ type StatusChanged struct {
 }
 
 // RegisterAgain asks to register the sessions of a shard's users again: their actors have forgotten them. From: a shard or user
-// actor that started again.
+// actor that restarted, or the system after a change of owners.
 type RegisterAgain struct{ Shard int }
 
 // WriteSlotGranted lets the subscriber write its backlog. From: the feed.

@@ -37,14 +37,14 @@ func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 	}
 }
 
-// spreads reports whether a session's registration has to wait for its share of a tick. A client that does not know its turn never waits.
+// spreads reports whether a session's registration is rate-limited. Its first registration never is.
 func (s *Subscriber) spreads(x *session) bool {
 	return x.registration.answered && s.crowded()
 }
 
 // registerDue sends this tick's share of forgotten registrations, and retries those without an answer.
 func (s *Subscriber) registerDue(wallMs int64) {
-	share := 1 + len(s.order)*SubscribeMs/registerSpreadMs
+	share := 1 + len(s.order)*SubscriberTickMs/registerSpreadMs
 	s.each(func(x *session) {
 		r := x.registration
 		due := r.forgotten || r.sentMs != 0 && partition.Elapsed(wallMs, r.sentMs, HeartbeatMs)

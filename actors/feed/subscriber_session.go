@@ -12,22 +12,22 @@ import (
 
 // session is one websocket connection.
 type session struct {
-	id        wire.SessionID
-	conn      wire.Conn
-	user      board.UserID
-	place     int // index in Subscriber.order
-	state     sessionState
-	chunks    wire.ChunkRect           // the subscribed chunks, unless whole is set
-	whole     bool                     // the session subscribes to the whole board
-	lagging   bool                     // a message is only partly sent, or frames were skipped
-	missed    map[board.ChunkID]uint64 // sequence that the client holds of each chunk that it misses
-	ask       uint64                   // identifies the unanswered GetRepair; 0 if there is none
-	askMs     int64                    // when the feed was asked last
-	stale     bool                     // the settings changed while the socket was full
-	basesOwed int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
-	replies   []wire.Sealed            // answers that wait for the socket
-	beatMs    int64                    // when the last heartbeat was sent
-	written   int                      // entries of the backlog that the session has got
+	id           wire.SessionID
+	conn         wire.Conn
+	user         board.UserID
+	orderIndex   int // index in Subscriber.order
+	state        sessionState
+	chunks       wire.ChunkRect           // the subscribed chunks, unless whole is set
+	whole        bool                     // the session subscribes to the whole board
+	lagging      bool                     // a message is only partly sent, or frames were skipped
+	missed       map[board.ChunkID]uint64 // sequence that the client holds of each chunk that it misses
+	ask          uint64                   // identifies the unanswered GetRepair; 0 if there is none
+	askMs        int64                    // when the feed was asked last
+	settingsOwed bool                     // the settings changed while the socket was full
+	basesOwed    int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
+	replies      []wire.Sealed            // answers that wait for the socket
+	beatMs       int64                    // when the last heartbeat was sent
+	written      int                      // entries of the backlog that the session has got
 
 	registration registration
 }
@@ -47,7 +47,7 @@ func (x *session) sees(c board.ChunkID) bool {
 
 // owedNothing reports whether the session has skipped no message.
 func (x *session) owedNothing() bool {
-	return len(x.missed) == 0 && len(x.replies) == 0 && x.basesOwed == 0 && x.ask == 0 && !x.stale
+	return len(x.missed) == 0 && len(x.replies) == 0 && x.basesOwed == 0 && x.ask == 0 && !x.settingsOwed
 }
 
 // part encodes the sections that the session subscribes to; nil when there are none.
@@ -145,7 +145,7 @@ func (s *Subscriber) reply(x *session, m wire.Sealed) {
 	}
 	if len(x.replies) >= sessionRepliesMax {
 		x.replies = slices.Delete(x.replies, 0, 1)
-		s.counters.NotesDropped++
+		s.counters.RepliesDropped++
 	}
 	x.replies = append(x.replies, m)
 }
@@ -155,14 +155,14 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 	if x.conn.Flush() != wire.WriteDone {
 		return
 	}
-	if x.stale {
+	if x.settingsOwed {
 		if s.write(x, wire.SealServer(&wire.SettingsChanged{Tick: s.tick, Settings: s.rules.Record.Public()})) == wire.WriteBusy {
 			return
 		}
-		x.stale = false
+		x.settingsOwed = false
 	}
 	if x.basesOwed > 0 && x.state == sessionLive {
-		if s.base(x); x.basesOwed > 0 {
+		if s.sendBase(x); x.basesOwed > 0 {
 			return
 		}
 	}

@@ -364,8 +364,8 @@ func TestSubscriberKeepsFewNotes(t *testing.T) {
 	for i := range sessionRepliesMax + 3 {
 		r.tell(Answered{Session: 1, Outcome: board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: uint64(i)}})
 	}
-	if n := len(r.sub.sessions[1].replies); n != sessionRepliesMax || r.sub.Counters().NotesDropped != 2 { // one is in the socket
-		t.Fatalf("%d notes, %d dropped", n, r.sub.Counters().NotesDropped)
+	if n := len(r.sub.sessions[1].replies); n != sessionRepliesMax || r.sub.Counters().RepliesDropped != 2 { // one is in the socket
+		t.Fatalf("%d notes, %d dropped", n, r.sub.Counters().RepliesDropped)
 	}
 	c.stalled = false
 	r.tell(SubscriberTick{})
@@ -533,8 +533,8 @@ func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 	}
 	r.tell(StatusChanged{Session: crowd})
 	registered := map[wire.SessionID]bool{}
-	for tick := range registerSpreadMs / SubscribeMs {
-		r.nowMs += SubscribeMs
+	for tick := range registerSpreadMs / SubscriberTickMs {
+		r.nowMs += SubscriberTickMs
 		sent := r.tell(SubscriberTick{})
 		if len(sent) > 2 {
 			t.Fatalf("%d registrations in tick %d", len(sent), tick)

@@ -2,7 +2,7 @@ package partition
 
 import "github.com/placed-board/placed/store"
 
-// yieldMs is how long the loser of a conflict leaves a partition alone. Up to half of it is added at random, so that two losers do not return
+// yieldMs is how long the loser of a conflict leaves a partition alone. Jitter adds up to 50%, so that two losers do not return
 // together.
 const (
 	yieldMs    = 1000

@@ -246,7 +246,7 @@ func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	}
 	r.deaf = true
 	r.start(rect)
-	if open := r.shard.Open(); open > ShardOpenMax || open < ShardBlockOpenMax {
+	if open := r.shard.Unfinished(); open > ShardOpenMax || open < ShardBlockOpenMax {
 		t.Fatalf("%d placements open", open)
 	}
 	for b, l := range r.shard.blocks {

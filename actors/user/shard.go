@@ -109,9 +109,9 @@ func (s *Shard) Winner() string { return s.conflict.Winner }
 // only lengthen cooldowns.
 func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.sealed.atMs) }
 
-// Open returns how many placements no block has confirmed yet. For a shard that is leaving this node, it adds the confirmed ones that still
+// Unfinished returns how many placements no block has confirmed yet. For a shard that is leaving this node, it adds the confirmed ones that still
 // have to be removed from the outbox.
-func (s *Shard) Open() int {
+func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
 		return s.unapplied + s.removals
 	}
@@ -364,7 +364,7 @@ func (s *Shard) committed(wallMs int64) {
 	}
 }
 
-// setBanned adds a ban to the pending placements of the user, because they will still write the user's row.
+// setBanned adds a ban to the user's queued placements and outbox entries, because they will still write the user's row.
 func (s *Shard) setBanned(ban AskBan) {
 	for _, entry := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
 		if entry.User == ban.User && entry.Kind == board.KindUser {

@@ -52,7 +52,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	r.commit()
 	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
 	coretest.One[TakeShardSlot](t, r.placed(r.open()...))
-	if n := r.shard.Open(); n != 1 {
+	if n := r.shard.Unfinished(); n != 1 {
 		t.Errorf("%d open while a removal is not committed", n)
 	}
 	coretest.One[StopUsers](t, r.commit())

@@ -104,7 +104,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 			for _, commit := range coretest.Only[MakeShardCommit](effects) {
 				r.apply(commit.Commit)
 			}
-			if row := r.row(alice); row.Turn != 0 || len(r.open()) != 0 || r.shard.Open() != 0 {
+			if row := r.row(alice); row.Turn != 0 || len(r.open()) != 0 || r.shard.Unfinished() != 0 {
 				t.Errorf("charged: %+v", row)
 			}
 		})

@@ -208,7 +208,7 @@ func (u *User) place(nowMs int64, m PlaceTile) {
 	})
 }
 
-// checkTurn compares the turn of a request with the user's last turn (I3).
+// checkTurn compares the turn of a request with the user's last turn (I3). It answers busy while a placement or ban is unfinished.
 func (u *User) checkTurn(r board.PlaceRequest) board.Code {
 	switch last := u.row.Turn; {
 	case r.Turn != 0 && r.Turn <= last:
