@@ -69,7 +69,7 @@ func (n *testNet) start(t *testing.T, core *mem.Core, address string, change fun
 	n.mu.Unlock()
 	s.Join()
 	m.node.until("the others to know of it", s.joined.Load)
-	m.node.until("ready", func() bool { return s.Readiness().Ready || s.clockOff.Load() })
+	m.node.until("ready", func() bool { return s.Readiness().Ready || s.clockWrong.Load() })
 	return m
 }
 

@@ -41,7 +41,7 @@ func (o *openPlacements) forget(id wire.SessionID) {
 	delete(part.list, id)
 }
 
-// answered removes a placement when its answer is final, and returns the answer for the client. A refusal is only valid for the copy that it
+// answered removes a placement on any answer but "charged", and returns the answer for the client. A refusal is only valid for the copy that it
 // answers (I3). If this node has sent more than one copy, the client hears "unknown" instead and retries.
 func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	part := &o[id%wire.SessionID(len(o))]
@@ -93,7 +93,7 @@ func (r *router) place(m user.PlaceTile) {
 	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: user.BusyRetryMs})
 }
 
-// resendOrphans sends the result of orphans to the current owners. It sets Forwarded, so a new owner handles the placements even if it has
+// resendOrphans resends placements whose node has left. It sets Forwarded, so a new owner handles the placements even if it has
 // not heard of the membership change yet.
 func (r *router) resendOrphans(includeResent bool) {
 	for _, m := range r.open.orphans(r.ownership, includeResent) {

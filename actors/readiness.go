@@ -64,7 +64,7 @@ func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	} else if health.Tight {
 		say(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
 	}
-	off := s.clockOff.Load()
+	off := s.clockWrong.Load()
 	switch _, trusted := s.guard.now(); {
 	case !trusted && off:
 		say(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet: this node owns nothing until then")
@@ -73,7 +73,7 @@ func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	case off:
 		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", user.MaxClockSkewMs)
 	}
-	if s.storeOff.Load() {
+	if s.storeFailing.Load() {
 		say(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
 	}
 	if s.isCutOff() {

@@ -42,22 +42,22 @@ func (s *System) announceServing() {
 	case s.draining.Load():
 		s.config.Network.Serve(false)
 	case s.joined.Load():
-		s.config.Network.Serve(!s.clockOff.Load() && !s.storeOff.Load())
+		s.config.Network.Serve(!s.clockWrong.Load() && !s.storeFailing.Load())
 	}
 }
 
 // updateServing makes the node give up what it owns while its clock is wrong (more than user.MaxClockSkewMs from the median of the members), or while
 // the other nodes reach the store and this one does not.
 func (s *System) updateServing() {
-	clockOff, storeOff := s.checkClock(), s.checkStore()
+	clockWrong, storeFailing := s.checkClock(), s.checkStore()
 	if s.config.Role != RolePeer {
 		return // edges cannot take over, so they must not outvote the owner
 	}
-	clockWas, storeWas := s.clockOff.Swap(clockOff), s.storeOff.Swap(storeOff)
-	if clockWas == clockOff && storeWas == storeOff {
+	clockWas, storeWas := s.clockWrong.Swap(clockWrong), s.storeFailing.Swap(storeFailing)
+	if clockWas == clockWrong && storeWas == storeFailing {
 		return
 	}
-	s.log.Warn("this node starts or stops owning shards and regions", "may_own", !clockOff && !storeOff, "clock_off", clockOff, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeOff)
+	s.log.Warn("this node starts or stops owning shards and regions", "may_own", !clockWrong && !storeFailing, "clock_off", clockWrong, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeFailing)
 	s.announceServing()
 }
 

@@ -123,7 +123,7 @@ func countSent(effects []user.ShardEffect) int {
 // updateHealth tells the core when the node starts or stops accepting placements.
 func (a *shardActor) updateHealth(ctx actor.Context, wallMs int64, trusted bool) {
 	refuse := a.sys.refusing()
-	if !trusted || a.sys.clockOff.Load() {
+	if !trusted || a.sys.clockWrong.Load() {
 		refuse = board.CodeClock
 	}
 	if refuse != a.refused {

@@ -121,7 +121,7 @@ func (k *checker) shardApplied(c *store.Commit) {
 	if err != nil {
 		w.fail("I2", "%v: %v", c.Partition, err)
 	}
-	if len(state.Open) > user.ShardOpenMax {
+	if len(state.Open) > user.ShardUnconfirmedMax {
 		w.fail("I7", "%v: %d pending placements in the head", c.Partition, len(state.Open))
 	}
 	if state.LastAtMs < seen.state.LastAtMs || c.Head.Owner.SettingsVersion < seen.version {

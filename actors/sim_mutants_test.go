@@ -41,8 +41,8 @@ var mutants = map[string][]patch{
 		{"user/shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
 	},
 	"refund of a placement": {
-		{"user/shard_deliver.go", "entry.toldDelayed = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
-		{"user/user.go", "p.toldDelayed = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
+		{"user/shard_deliver.go", "entry.toldCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"user/user.go", "p.toldCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
 	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
 	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, part.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
@@ -54,7 +54,7 @@ var mutants = map[string][]patch{
 
 	// Blocks.
 	"no ticket check": {{"region/block.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
-	"block acknowledges before its commit": {{"region/block.go", "latest[a.At] = true", `OLD; if MUTANT {
+	"block acknowledges before its commit": {{"region/block.go", "placedInCommit[a.At] = true", `OLD; if MUTANT {
 		results := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: p.Sequence, Version: version}}
 		b.emit(AnswerShard{a.from, user.PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: results}})
 	}`}},

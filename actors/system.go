@@ -131,9 +131,9 @@ type System struct {
 	servingMu        sync.Mutex    // guards calls of Network.Serve, so that they keep their order
 	statusDue        chan struct{} // capacity 1: makes sendStatusLoop send at once
 	joined           atomic.Bool   // Join has compared the clocks
-	clockOff         atomic.Bool
+	clockWrong       atomic.Bool
 	aheadMs          atomic.Int64 // how far this node's clock is ahead of the median of all members
-	storeOff         atomic.Bool
+	storeFailing     atomic.Bool
 	failingMs        atomic.Int64 // when the store began to fail, monotonic; 0 while it works
 	nonMemberMs      atomic.Int64 // when a node outside the cluster last committed, monotonic
 	nonMemberAddress atomic.Pointer[string]

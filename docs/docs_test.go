@@ -82,7 +82,7 @@ func TestNamesExist(t *testing.T) {
 func TestNamesThatDoNotExist(t *testing.T) {
 	tree := readTree(t)
 	for _, name := range []string{
-		"actors/nobody.go", "actors/*_nothing.go", "Nobody", "Shard.Nobody", "actors.Nobody", "board.ShardOpenMax", "Feed.FeedTickMs",
+		"actors/nobody.go", "actors/*_nothing.go", "Nobody", "Shard.Nobody", "actors.Nobody", "board.ShardUnconfirmedMax", "Feed.FeedTickMs",
 		"--nobody", "make nobody", "go run ./cmd/nobody", "GET /api/v1/nobody", "/nobody", "PLACED_NOBODY", "github.com/nobody/nothing",
 		"placed nobody", "pebble.Nobody", "placed ctl settings set --nobody 1m",
 	} {

@@ -51,7 +51,7 @@ func (n *BanNote) Texts() string {
 // SetTexts sets Why and Reason from what Texts returned.
 func (n *BanNote) SetTexts(texts string) { n.Why, n.Reason, _ = strings.Cut(texts, reasonMark) }
 
-// Pending is a placement that was recorded and is not on the board yet: an entry of the outbox.
+// Pending is an entry of an outbox: a placement on its way to the board: an entry of the outbox.
 type Pending struct {
 	Ticket          board.Ticket
 	User            board.UserID

@@ -116,8 +116,8 @@ func (f *trial) samplePending() {
 		if looks == 0 || f.viewChanges() != views {
 			continue
 		}
-		if most > user.ShardBlockOpenMax {
-			f.s.violated("I7", "%d placements of a shard were pending for one block, want at most %d", most, user.ShardBlockOpenMax)
+		if most > user.ShardBlockUnconfirmedMax {
+			f.s.violated("I7", "%d placements of a shard were pending for one block, want at most %d", most, user.ShardBlockUnconfirmedMax)
 		}
 		return
 	}

@@ -15,7 +15,7 @@ import (
 // mutantPatches are the changes that call the mutants of testdata/mutants from the product's code.
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tregistry.MustRegister(collectors.NewGoCollector()", "\tst = mutantStore(st)\n\tregistry.MustRegister(collectors.NewGoCollector()"},
-	{"actors/user/shard_outbox.go", "\treturn s.unapplied < ShardOpenMax &&", "\treturn IgnoreRoom || s.unapplied < ShardOpenMax &&"},
+	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.head = max(c.head, t.Sequence-1) }"},
 }
 

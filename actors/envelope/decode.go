@@ -243,7 +243,7 @@ func (d *reader) placements() any {
 	}
 	state, err := store.DecodeShardState(m.Shard, d.b)
 	d.b = nil
-	if err != nil || len(state.Open) > user.ShardOpenMax {
+	if err != nil || len(state.Open) > user.ShardUnconfirmedMax {
 		d.fail()
 		return nil
 	}

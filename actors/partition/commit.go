@@ -11,10 +11,10 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	OutcomeStale    Outcome = iota // the answer belongs to an earlier commit
-	OutcomeApplied                 // the store holds it
-	OutcomeConflict                // another node made this version, so the core must reload
-	OutcomeUnknown                 // retry the same bytes
+	OutcomeStale     Outcome = iota // the answer belongs to an earlier commit
+	OutcomeCommitted                // the store holds it
+	OutcomeConflict                 // the store has a newer head from another commit, so the core must reload
+	OutcomeUnknown                  // retry the same bytes
 )
 
 // Committer makes the commits of one partition, one at a time. A sealed commit keeps its bytes and its attempt id, so it can be retried
@@ -72,7 +72,7 @@ func (c *Committer) Result(attempt uint64, r store.Result) Outcome {
 	case r.Applied || r.Head.Attempt == attempt:
 		c.InFlight = nil
 		c.Version = sealed.Head.Version
-		return OutcomeApplied
+		return OutcomeCommitted
 	case r.Head.Version < sealed.Head.Version:
 		return OutcomeUnknown // nothing has taken this version yet
 	}

@@ -14,8 +14,8 @@ func TestCommitterResult(t *testing.T) {
 		result func(own uint64) store.Result
 		want   Outcome
 	}{
-		{"applied", func(uint64) store.Result { return store.Result{Applied: true} }, OutcomeApplied},
-		{"applied before, the answer was lost", func(own uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: own}} }, OutcomeApplied},
+		{"applied", func(uint64) store.Result { return store.Result{Applied: true} }, OutcomeCommitted},
+		{"applied before, the answer was lost", func(own uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: own}} }, OutcomeCommitted},
 		{"somebody else made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: 1}} }, OutcomeConflict},
 		{"somebody else went on", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 9, Attempt: 1}} }, OutcomeConflict},
 		{"nobody has made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 4, Attempt: 1}} }, OutcomeUnknown},
@@ -37,7 +37,7 @@ func TestCommitterResult(t *testing.T) {
 				t.Fatalf("outcome %v, want %v", got, c.want)
 			}
 			wantVersion := uint64(4)
-			if c.want == OutcomeApplied {
+			if c.want == OutcomeCommitted {
 				wantVersion = 5
 			}
 			if k.Version != wantVersion || (k.InFlight != nil) != (c.want == OutcomeUnknown) {

@@ -13,7 +13,7 @@ import (
 const (
 	// blockQueueMax is how many placements of a block can wait for a commit. More are dropped and counted, and their shards retry them. The
 	// limits of the shards allow no more than this.
-	blockQueueMax = board.Shards * user.ShardBlockOpenMax
+	blockQueueMax = board.Shards * user.ShardBlockUnconfirmedMax
 	// blockEarlyMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
 	blockEarlyMax = 4 * board.Shards
@@ -245,16 +245,16 @@ func (b *Block) slotGranted(wallMs int64) {
 	clear(b.lowWaters)
 	version := b.commits.Version + 1
 	var sequences [board.BlockChunks]uint64
-	latest := make(map[board.Point]bool, take)
+	placedInCommit := make(map[board.Point]bool, take)
 	for _, a := range b.queue[:take] {
 		p := b.placement(a)
 		slot := p.Chunk.Slot()
 		sequences[slot]++
 		p.Sequence += sequences[slot]
-		if latest[a.At] {
+		if placedInCommit[a.At] {
 			p.PreviousVersion = version // an earlier record of the same commit
 		}
-		latest[a.At] = true
+		placedInCommit[a.At] = true
 		commit.Placements = append(commit.Placements, p)
 	}
 	b.arrivals, b.queue, b.sealed = b.queue[:take:take], b.queue[take:], commit
@@ -276,7 +276,7 @@ func (b *Block) placement(a *arrival) board.Placement {
 
 func (b *Block) commitDone(wallMs int64, m CommitDone) {
 	switch b.commits.Result(m.Attempt, m.Result) {
-	case partition.OutcomeApplied:
+	case partition.OutcomeCommitted:
 		b.committed(wallMs)
 	case partition.OutcomeConflict:
 		b.lostConflict(wallMs, m.Result.Head)
@@ -370,7 +370,7 @@ func (b *Block) needSettings(head store.Head) {
 	}
 }
 
-// publishImages sends the chunks to the feed of the node to; "" is this node.
+// publishImages sends the chunks to the feed of the node at the given address; "" is this node.
 func (b *Block) publishImages(to string) {
 	b.emit(PublishImages{To: to, Message: ImagesOf(b.id, b.state)})
 }

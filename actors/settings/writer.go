@@ -26,7 +26,7 @@ type Writer struct {
 	step    *board.PlanStep      // the planned change that is being committed, or nil
 	nowMs   int64                // the newest time that is trusted
 	reading bool                 // ReadVersions has no answer yet
-	readFor uint64               // the Base that caused the last read
+	readFor uint64               // the last Change.Base that was newer than our version; it causes only one read
 	out     []Effect
 	answers []Effect // appended to out at the end
 }
@@ -51,7 +51,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 		w.waiting = append(w.waiting, m)
 	case CommitDone:
 		switch w.commits.Result(m.Attempt, m.Result) {
-		case partition.OutcomeApplied:
+		case partition.OutcomeCommitted:
 			w.rules = w.rules.Next(w.sealed)
 			w.out = append(w.out, Announce{w.rules})
 			if w.step != nil {

@@ -23,13 +23,13 @@ func (u *User) Check() error {
 func (s *Shard) Check() error {
 	open := 0
 	for id, part := range s.blocks {
-		open += part.unapplied
-		if part.unapplied > ShardBlockOpenMax || len(part.tickets) > shardBlockTicketsMax {
-			return fmt.Errorf("block %v has %d placements and %d tickets", id, part.unapplied, len(part.tickets))
+		open += part.unconfirmed
+		if part.unconfirmed > ShardBlockUnconfirmedMax || len(part.ticketVersions) > shardBlockTicketsMax {
+			return fmt.Errorf("block %v has %d placements and %d tickets", id, part.unconfirmed, len(part.ticketVersions))
 		}
 	}
-	if open != s.unapplied || open > ShardOpenMax || len(s.bans) > shardBansMax {
-		return fmt.Errorf("%d placements by block, %d in total, %d bans", open, s.unapplied, len(s.bans))
+	if open != s.unconfirmed || open > ShardUnconfirmedMax || len(s.bans) > shardBansMax {
+		return fmt.Errorf("%d placements by block, %d in total, %d bans", open, s.unconfirmed, len(s.bans))
 	}
 	return nil
 }
@@ -41,5 +41,5 @@ func (s *Shard) Obeys(wallMs int64) (version uint64, ok bool) {
 
 // Busy reports whether a placement, a ban or a job is unfinished.
 func (s *Shard) Busy() bool {
-	return len(s.queue)+s.unapplied+len(s.bans)+len(s.outbox) > 0 || slices.ContainsFunc(s.jobs.all, func(j *job) bool { return !j.Done })
+	return len(s.queue)+s.unconfirmed+len(s.bans)+len(s.outbox) > 0 || slices.ContainsFunc(s.jobs.all, func(j *job) bool { return !j.Done })
 }

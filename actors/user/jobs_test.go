@@ -246,12 +246,12 @@ func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	}
 	r.deaf = true
 	r.start(rect)
-	if open := r.shard.Unfinished(); open > ShardOpenMax || open < ShardBlockOpenMax {
+	if open := r.shard.Unfinished(); open > ShardUnconfirmedMax || open < ShardBlockUnconfirmedMax {
 		t.Fatalf("%d placements open", open)
 	}
 	for b, l := range r.shard.blocks {
-		if l.unapplied > ShardBlockOpenMax {
-			t.Fatalf("block %v has %d open", b, l.unapplied)
+		if l.unconfirmed > ShardBlockUnconfirmedMax {
+			t.Fatalf("block %v has %d open", b, l.unconfirmed)
 		}
 	}
 	r.deaf = false

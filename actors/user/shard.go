@@ -10,10 +10,10 @@ import (
 
 // Bounds of a shard.
 const (
-	// ShardOpenMax is how many placements of a shard can be unconfirmed: queued, in a commit, or pending. More are refused as busy.
-	ShardOpenMax = 512
-	// ShardBlockOpenMax is the same limit for one block.
-	ShardBlockOpenMax = 32
+	// ShardUnconfirmedMax is how many placements of a shard can be unconfirmed: queued, in a commit, or pending. More are refused as busy.
+	ShardUnconfirmedMax = 512
+	// ShardBlockUnconfirmedMax is the same limit for one block.
+	ShardBlockUnconfirmedMax = 32
 	// shardBlockTicketsMax is how many tickets of a shard a block may have to remember. More placements are refused as busy.
 	shardBlockTicketsMax = 256
 	// shardBansMax is how many bans can wait for a commit. More are refused as busy.
@@ -22,8 +22,8 @@ const (
 	ResendMs = 500
 	// unknownMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
 	unknownMs = 3000
-	// delayedMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
-	delayedMs = 1000
+	// chargedAfterMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
+	chargedAfterMs = 1000
 	// RemoveMs is how long an applied placement stays in the outbox if no other commit comes that can remove it.
 	RemoveMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
@@ -53,7 +53,7 @@ type Shard struct {
 	conflict       partition.Conflict
 
 	headCheck     partition.HeadCheck
-	reportAgain   bool                          // the last report counted placements under older settings
+	reportAgain   bool                          // send ShardObeys again after the next commit
 	obeyedVersion uint64                        // settings version of the committed head
 	lastAtMs      int64                         // time of the newest commit
 	queue         []*outboxEntry                // placements that wait for a commit
@@ -64,7 +64,7 @@ type Shard struct {
 	reads         map[board.UserID]*rowChanges // users whose rows are being read
 	bans          []AskBan
 	sealed        sealedShard
-	unapplied     int   // placements that are queued, in a commit, or pending
+	unconfirmed   int   // placements that are queued, in a commit, or pending
 	removals      int   // applied placements that are still in the outbox
 	removeAt      int64 // when those removals get a commit of their own
 	jobs          jobs  // empty except in the ops shard
@@ -73,12 +73,12 @@ type Shard struct {
 
 // sealedShard is what the commit in flight will change.
 type sealedShard struct {
-	atMs       int64
-	version    uint64 // the settings version that the commit obeys
-	placements []*outboxEntry
-	removals   []*outboxEntry
-	bans       []AskBan
-	jobs       []*job
+	atMs            int64
+	settingsVersion uint64
+	placements      []*outboxEntry
+	removals        []*outboxEntry
+	bans            []AskBan
+	jobs            []*job
 }
 
 // NewShard returns the core of a shard that still has to load. random returns attempt IDs and jitter.
@@ -94,7 +94,7 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 func (s *Shard) reset() {
 	s.commits.Reset()
 	s.loaded, s.loading, s.obeyedVersion, s.lastAtMs = false, false, 0, 0
-	s.queue, s.outbox, s.bans, s.sealed, s.unapplied, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
+	s.queue, s.outbox, s.bans, s.sealed, s.unconfirmed, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
 	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
@@ -113,9 +113,9 @@ func (s *Shard) Now(wallMs int64) int64 { return max(wallMs, s.lastAtMs, s.seale
 // have to be removed from the outbox.
 func (s *Shard) Unfinished() int {
 	if s.ownedElsewhere {
-		return s.unapplied + s.removals
+		return s.unconfirmed + s.removals
 	}
-	return s.unapplied
+	return s.unconfirmed
 }
 
 // Receive handles a message of the shard itself at wall time wallMs (Unix milliseconds) and returns what to do. The result
@@ -160,7 +160,7 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 // ForUser handles a message to a user of this shard.
 func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []ShardEffect {
 	s.out = s.out[:0]
-	s.serveForwarded(wallMs)
+	s.extendGrace(wallMs)
 	if s.conflict.Yields(wallMs) {
 		marked, wasForwarded := MarkForwarded(message)
 		if !wasForwarded {
@@ -286,7 +286,7 @@ func (s *Shard) healthChanged(refuse board.Code) {
 
 func (e *AskBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// askBan queues a ban. The next commit writes all queued bans, so the row that the user actor knew is still current then.
+// askBan queues a ban. The next commit writes all queued bans, so e.Before is still current when the ban is written.
 func (s *Shard) askBan(e AskBan) {
 	switch {
 	case e.Generation != s.generation: // the user hears Reload and answers "unknown"
@@ -324,7 +324,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 
 func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 	switch s.commits.Result(m.Attempt, m.Result) {
-	case partition.OutcomeApplied:
+	case partition.OutcomeCommitted:
 		s.committed(wallMs)
 	case partition.OutcomeConflict:
 		s.lostConflict(wallMs, m.Result.Head)
@@ -336,7 +336,7 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
 	older := s.obeyedVersion
-	s.lastAtMs, s.obeyedVersion = sealed.atMs, sealed.version
+	s.lastAtMs, s.obeyedVersion = sealed.atMs, sealed.settingsVersion
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {

@@ -88,8 +88,8 @@ func (s *Shard) tick(wallMs int64) {
 		if partition.Elapsed(wallMs, entry.sentAtMs, ResendMs) {
 			resend = append(resend, entry)
 		}
-		if !entry.toldDelayed && partition.Elapsed(wallMs, entry.recordedAtMs, delayedMs) && entry.Kind == board.KindUser {
-			entry.toldDelayed = true
+		if !entry.toldCharged && partition.Elapsed(wallMs, entry.recordedAtMs, chargedAfterMs) && entry.Kind == board.KindUser {
+			entry.toldCharged = true
 			s.tell(entry.User, PlacementDelayed{Turn: entry.Turn, Rules: s.rules})
 		}
 	}

@@ -40,8 +40,8 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	for i := range state.Open {
 		entry := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
 		entry.banned = m.Rows[entry.User].Ban
-		s.unapplied++
-		s.outboxOf(entry.At.Block()).unapplied++
+		s.unconfirmed++
+		s.outboxOf(entry.At.Block()).unconfirmed++
 		s.addToOutbox(entry)
 		if entry.Kind == board.KindUser {
 			s.users[entry.User] = entry
@@ -145,7 +145,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	if loaded.Placing != nil && pending.toldUnknown {
 		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn, Rules: s.rules})
 	}
-	if newest != nil && newest.toldDelayed {
+	if newest != nil && newest.toldCharged {
 		s.tell(m.User, PlacementDelayed{Turn: newest.Turn, Rules: s.rules})
 	}
 }

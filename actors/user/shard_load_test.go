@@ -114,7 +114,7 @@ func TestShardReportsDelays(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	r.commit()
-	r.nowMs += delayedMs - 1
+	r.nowMs += chargedAfterMs - 1
 	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
 		t.Fatal("too early")
 	}
@@ -122,7 +122,7 @@ func TestShardReportsDelays(t *testing.T) {
 	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 1 || m[0].Turn != 1 {
 		t.Fatalf("overdue %+v", m)
 	}
-	r.nowMs += delayedMs
+	r.nowMs += chargedAfterMs
 	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
 		t.Fatal("told twice")
 	}
@@ -250,7 +250,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		e := read(t, r)
 		r.ask(alice, inBlock(0))
 		r.commit()
-		r.nowMs += delayedMs
+		r.nowMs += chargedAfterMs
 		r.send(ShardTick{})
 		effects := answer(r, e, store.UserRow{})
 		if m := told[RowLoaded](effects, alice); len(m) != 1 || m[0].Row != r.row(alice) || !m[0].Open {

@@ -22,8 +22,8 @@ type outboxEntry struct {
 	sentAtMs     int64  // when it was last sent to its block
 	askedMs      int64  // when the user actor asked for it; unknownMs counts from here
 	toldUnknown  bool   // the user was told "unknown"
-	recordedAtMs int64  // when it was recorded or loaded; delayedMs counts from here
-	toldDelayed  bool   // the user was told "charged"
+	recordedAtMs int64  // when it was recorded or loaded; chargedAfterMs counts from here
+	toldCharged  bool   // the user was told "charged"
 	job          *job   // the job that made the placement; nil for a user's placement
 	cursor       cursor // where that job continues after this placement
 }
@@ -42,22 +42,22 @@ const (
 
 // blockOutbox is the part of a shard's outbox that goes to one block.
 type blockOutbox struct {
-	unapplied int            // placements that the block has not confirmed, including queued ones
-	entries   []*outboxEntry // the block's entries in the committed outbox, in ticket order
-	tickets   []uint64       // commits of the tickets that the block has to remember
+	unconfirmed    int            // placements that the block has not confirmed, including queued ones
+	entries        []*outboxEntry // the block's entries in the committed outbox, in ticket order
+	ticketVersions []uint64       // the shard version of each ticket that the block has to remember
 }
 
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
 	part := s.blocks[b]
-	return s.unapplied < ShardOpenMax &&
-		(part == nil || part.unapplied < ShardBlockOpenMax && len(part.tickets)+part.unapplied < shardBlockTicketsMax)
+	return s.unconfirmed < ShardUnconfirmedMax &&
+		(part == nil || part.unconfirmed < ShardBlockUnconfirmedMax && len(part.ticketVersions)+part.unconfirmed < shardBlockTicketsMax)
 }
 
 func (s *Shard) enqueue(entry *outboxEntry) {
 	s.queue = append(s.queue, entry)
-	s.unapplied++
-	s.outboxOf(entry.At.Block()).unapplied++
+	s.unconfirmed++
+	s.outboxOf(entry.At.Block()).unconfirmed++
 	if entry.Kind == board.KindUser {
 		entry.older = s.users[entry.User]
 		s.users[entry.User] = entry
@@ -75,11 +75,11 @@ func (s *Shard) outboxOf(b board.BlockID) *blockOutbox {
 
 // release stops counting a confirmed or refused placement against the shard's limits.
 func (s *Shard) release(entry *outboxEntry) {
-	s.unapplied--
+	s.unconfirmed--
 	b := entry.At.Block()
 	part := s.blocks[b]
-	part.unapplied--
-	if part.unapplied == 0 && len(part.entries) == 0 && len(part.tickets) == 0 {
+	part.unconfirmed--
+	if part.unconfirmed == 0 && len(part.entries) == 0 && len(part.ticketVersions) == 0 {
 		delete(s.blocks, b)
 	}
 }
@@ -88,7 +88,7 @@ func (s *Shard) addToOutbox(entry *outboxEntry) {
 	s.outbox = append(s.outbox, entry)
 	part := s.outboxOf(entry.At.Block())
 	part.entries = append(part.entries, entry)
-	part.tickets = append(part.tickets, entry.Ticket.Commit)
+	part.ticketVersions = append(part.ticketVersions, entry.Ticket.Commit)
 }
 
 // dropRemoved forgets entries that a commit has removed from the outbox, and raises the low-water marks of their blocks.
@@ -103,8 +103,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 		if part := s.blocks[b]; part != nil {
 			part.entries = slices.DeleteFunc(part.entries, gone)
 			lowWater := s.lowWater(b)
-			part.tickets = slices.DeleteFunc(part.tickets, func(commit uint64) bool { return commit < lowWater })
-			if part.unapplied == 0 && len(part.entries) == 0 && len(part.tickets) == 0 {
+			part.ticketVersions = slices.DeleteFunc(part.ticketVersions, func(commit uint64) bool { return commit < lowWater })
+			if part.unconfirmed == 0 && len(part.entries) == 0 && len(part.ticketVersions) == 0 {
 				delete(s.blocks, b)
 			}
 		}
@@ -121,7 +121,7 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	s.removals -= len(removals)
 }
 
-// lowWater returns the commit of the block's oldest ticket in the committed outbox, or the next commit if there is none. All older tickets
+// lowWater returns the shard version of the block's oldest ticket in the committed outbox, or the next commit if there is none. All older tickets
 // are on the board. A confirmed ticket counts until its removal is committed: after a crash the shard sends it again, and the block must
 // still remember it.
 func (s *Shard) lowWater(b board.BlockID) uint64 {

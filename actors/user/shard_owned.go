@@ -24,7 +24,7 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	case m.Owned && s.ownedElsewhere:
 		s.ownedElsewhere = false
 		if s.loaded {
-			s.reportObeyed() // other nodes have reported it meanwhile
+			s.reportObeyed() // replaces the previous owner's report
 		} else if !s.loading {
 			s.loadAtMs = wallMs
 			if m.Handover && partition.Elapsed(wallMs, s.ownerLeftAtMs, handoverMs) {
@@ -83,8 +83,8 @@ func (s *Shard) serves(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
-// serveForwarded lets the shard serve for ForwardedGraceMs although another node owns it.
-func (s *Shard) serveForwarded(wallMs int64) {
+// extendGrace lets the shard serve for ForwardedGraceMs although another node owns it.
+func (s *Shard) extendGrace(wallMs int64) {
 	if s.ownedElsewhere {
 		s.graceUntilMs = wallMs + partition.ForwardedGraceMs
 		s.leaveByMs = s.graceUntilMs + LeaveMs
@@ -96,7 +96,7 @@ func (s *Shard) leave(wallMs int64) {
 	if s.serves(wallMs) || s.commits.InFlight != nil || !s.loaded && !s.loading && len(s.rowRequests) == 0 {
 		return
 	}
-	if s.unapplied+s.removals+len(s.bans) > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
+	if s.unconfirmed+s.removals+len(s.bans) > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
 		return
 	}
 	queue := s.queue

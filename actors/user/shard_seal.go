@@ -19,7 +19,7 @@ type shardBuilder struct {
 func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
 	rows := min(s.removals+len(s.queue)+len(s.bans), store.CommitRowsMax)
 	return &shardBuilder{
-		s: s, sealed: sealedShard{atMs: atMs, version: s.rules.Version()}, rows: make([]store.Row, 0, rows), at: make(map[string]int, rows),
+		s: s, sealed: sealedShard{atMs: atMs, settingsVersion: s.rules.Version()}, rows: make([]store.Row, 0, rows), at: make(map[string]int, rows),
 	}
 }
 

@@ -11,21 +11,21 @@ import (
 func TestShardLimits(t *testing.T) {
 	t.Run("one block", func(t *testing.T) {
 		r := newShardRig(t)
-		for i := range ShardBlockOpenMax {
+		for i := range ShardBlockUnconfirmedMax {
 			coretest.None[TellUser](t, r.ask(someone(i), inBlock(0)))
 		}
 		if m := told[PlacementRejected](r.ask(bob, inBlock(0)), bob); len(m) != 1 || m[0].Code != board.CodeBusy || m[0].WaitMs != BusyRetryMs {
-			t.Fatalf("beyond %d placements of a block: %+v", ShardBlockOpenMax, m)
+			t.Fatalf("beyond %d placements of a block: %+v", ShardBlockUnconfirmedMax, m)
 		}
 		coretest.None[TellUser](t, r.ask(alice, inBlock(1)))
 	})
 	t.Run("the shard", func(t *testing.T) {
 		r := newShardRig(t)
-		for i := range ShardOpenMax {
-			coretest.None[TellUser](t, r.ask(someone(i), inBlock(i/ShardBlockOpenMax)))
+		for i := range ShardUnconfirmedMax {
+			coretest.None[TellUser](t, r.ask(someone(i), inBlock(i/ShardBlockUnconfirmedMax)))
 		}
 		if m := told[PlacementRejected](r.ask(bob, inBlock(50)), bob); len(m) != 1 || m[0].Code != board.CodeBusy {
-			t.Fatalf("beyond %d placements: %+v", ShardOpenMax, m)
+			t.Fatalf("beyond %d placements: %+v", ShardUnconfirmedMax, m)
 		}
 		for len(r.shard.queue) > 0 { // a commit has room for a limited number of rows
 			c := r.seal()
@@ -34,7 +34,7 @@ func TestShardLimits(t *testing.T) {
 			}
 			r.apply(c)
 		}
-		if n := len(r.open()); n != ShardOpenMax {
+		if n := len(r.open()); n != ShardUnconfirmedMax {
 			t.Errorf("%d pending placements", n)
 		}
 	})
@@ -51,7 +51,7 @@ func TestShardLimits(t *testing.T) {
 		r.commit() // stays pending and holds the low-water mark down
 		for i := range shardBlockTicketsMax {
 			if refused := told[PlacementRejected](r.ask(someone(i), inBlock(0)), someone(i)); len(refused) > 0 {
-				if tickets := len(r.shard.blocks[0].tickets); i < 200 || tickets+1 > shardBlockTicketsMax {
+				if tickets := len(r.shard.blocks[0].ticketVersions); i < 200 || tickets+1 > shardBlockTicketsMax {
 					t.Fatalf("refused with %d tickets", tickets)
 				}
 				r.placed(r.open()...)

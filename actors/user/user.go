@@ -54,7 +54,7 @@ type placing struct {
 	colour      board.Colour
 	recorded    bool         // it is in the shard's committed outbox
 	toldUnknown bool         // clients were told "unknown"
-	toldDelayed bool         // clients were told "charged"
+	toldCharged bool         // clients were told "charged"
 	replies     []SessionRef // the sessions that wait for the answer
 }
 
@@ -95,8 +95,8 @@ func (u *User) Receive(nowMs int64, message Message) []Effect {
 			u.answerAll(p.unknown())
 		}
 	case PlacementDelayed:
-		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.toldDelayed {
-			p.toldDelayed = true
+		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.toldCharged {
+			p.toldCharged = true
 			u.answerAll(u.delayedOutcome(nowMs, m.Rules))
 		}
 	case BanWritten:
@@ -277,7 +277,7 @@ func (u *User) waitMs(nowMs int64, rules *partition.Rules) int64 {
 func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
 	p := u.placing
 	switch {
-	case p.toldDelayed:
+	case p.toldCharged:
 		u.answer(m.ReplyTo, u.delayedOutcome(nowMs, m.Rules))
 	case p.toldUnknown && !p.recorded:
 		u.answer(m.ReplyTo, p.unknown())

@@ -94,7 +94,7 @@ type OutcomeUnknown struct {
 	Rules *partition.Rules
 }
 
-// PlacementDelayed says that the placement is recorded, but not on the board after delayedMs. From: the shard.
+// PlacementDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
 type PlacementDelayed struct {
 	Turn  uint64
 	Rules *partition.Rules
