@@ -53,10 +53,10 @@ type Service struct {
 	cancel context.CancelFunc
 	ended  chan struct{}
 
-	mu         sync.RWMutex // guards the fields below; only the service's goroutine changes them
-	book       *Book
-	onRevoked  []watcher
-	onPromoted []watcher
+	mu        sync.RWMutex // guards the fields below; only the service's goroutine changes them
+	book      *Book
+	onRevoked []watcher
+	onRoles   []watcher
 }
 
 // decision returns the event to commit, or nil for none. It is called again if events of other nodes came first.
@@ -219,8 +219,8 @@ func (s *Service) commit(value []byte) (bool, error) {
 
 // read applies the events that came since, and reports whether one of them has the bytes of value.
 func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) {
-	var gone, promoted []board.UserID
-	defer func() { s.notify(gone, promoted) }() // also after an error: no later read returns these events again
+	var gone, reassigned []board.UserID
+	defer func() { s.notify(gone, reassigned) }() // also after an error: no later read returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.book.version+1) {
 		if err != nil {
 			return own, fmt.Errorf("invites: read: %w", err)
@@ -236,8 +236,8 @@ func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) 
 			return own, err
 		}
 		gone = append(gone, revoked...)
-		if e.Role != board.RoleNone && (e.Kind == kindRole || e.External) {
-			promoted = append(promoted, s.book.byID[e.IDs[0]].Name)
+		if e.Kind == kindRole || (e.External && e.Role != board.RoleNone) {
+			reassigned = append(reassigned, s.book.byID[e.IDs[0]].Name)
 		}
 		own = own || bytes.Equal(entry.Value, value)
 	}

@@ -13,19 +13,19 @@ func (s *Service) WatchRevoked(f func([]board.UserID)) {
 	s.onRevoked = append(s.onRevoked, f)
 }
 
-// WatchPromoted is like WatchRevoked, for users who get a role without a new link.
-func (s *Service) WatchPromoted(f func([]board.UserID)) {
+// WatchRoles is like WatchRevoked, for users who get or lose a role without a new link.
+func (s *Service) WatchRoles(f func([]board.UserID)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.onPromoted = append(s.onPromoted, f)
+	s.onRoles = append(s.onRoles, f)
 }
 
-func (s *Service) notify(revoked, promoted []board.UserID) {
+func (s *Service) notify(revoked, reassigned []board.UserID) {
 	s.mu.RLock()
-	onRevoked, onPromoted := s.onRevoked, s.onPromoted
+	onRevoked, onRoles := s.onRevoked, s.onRoles
 	s.mu.RUnlock()
 	notifyAll(onRevoked, revoked)
-	notifyAll(onPromoted, promoted)
+	notifyAll(onRoles, reassigned)
 }
 
 func notifyAll(watchers []watcher, users []board.UserID) {

@@ -68,8 +68,8 @@ type Book interface {
 	desk.Records
 	// WatchRevoked registers f to be called with the users whose sign-ins are revoked from now on.
 	WatchRevoked(f func([]board.UserID))
-	// WatchPromoted does the same for users who get a role.
-	WatchPromoted(f func([]board.UserID))
+	// WatchRoles does the same for users who get or lose a role.
+	WatchRoles(f func([]board.UserID))
 }
 
 // Deps are the dependencies of a Server. Only Exporter and LegacyAPI are optional.
@@ -171,7 +171,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.routes, s.ops = s.publicRoutes(), s.adminRoutes()
 	errorLog := slog.NewLogLogger(deps.Log.Handler(), slog.LevelDebug)
 	deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
-	deps.Invites.WatchPromoted(s.sessions.Reconnect) // the page asks for its role whenever it connects
+	deps.Invites.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
 	s.public = &http.Server{
 		Handler:           s,
 		ReadHeaderTimeout: cfg.HeaderTimeout,

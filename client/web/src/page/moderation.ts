@@ -30,7 +30,7 @@ export class Moderation {
   readonly #report = element("tile-report", HTMLButtonElement);
   #user = "";
   #linked = false;
-  #removeDesk = () => {};
+  #desk: Desk.DeskHandle | undefined;
 
   constructor(page: DeskPage) {
     this.#page = page;
@@ -40,15 +40,18 @@ export class Moderation {
     });
   }
 
-  /** Shows the tools that a user may use; "" is nobody. The node asks a promoted player to reconnect, so each connection checks the role. */
+  /** Shows the tools that a user may use; "" is nobody. The node asks a player whose role changes to reconnect, so each connection checks the role. */
   show(user: string): void {
     const linked = isLinked(this.#page.session.state);
     const reconnected = linked && !this.#linked;
     this.#linked = linked;
-    if (user === this.#user && (!reconnected || document.getElementById("desk-open"))) return;
+    if (user === this.#user) {
+      if (!reconnected) return;
+      if (document.getElementById("desk-open")) return this.#desk?.refresh();
+    }
     this.#user = user;
     this.#report.hidden = user === "";
-    this.#removeDesk();
+    this.#desk?.remove();
     // Inside a frame, the outer page could trick a moderator into clicking.
     if (linked && isNamed(user) && window.top === window) void this.#loadDesk(user);
   }
@@ -60,8 +63,8 @@ export class Moderation {
       if (!((await r.json()) as { role?: string }).role) return;
       const { addDesk } = await loadFeature<typeof Desk>("desk");
       if (user !== this.#user) return;
-      this.#removeDesk();
-      this.#removeDesk = addDesk(this.#page);
+      this.#desk?.remove();
+      this.#desk = addDesk(this.#page);
     } catch {
       setTimeout(() => user === this.#user && this.#loadDesk(user), RETRY_MS);
     }

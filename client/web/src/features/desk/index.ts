@@ -14,8 +14,14 @@ const POLL_MS = 5000;
 
 let overlay: Overlay | undefined;
 
-/** Adds the desk to the page, and returns a function that removes it. */
-export function addDesk(page: DeskPage): () => void {
+export interface DeskHandle {
+  /** Fetches the role and the summary now. If the role is gone, the desk says so and removes itself. */
+  refresh(): void;
+  remove(): void;
+}
+
+/** Adds the desk to the page. */
+export function addDesk(page: DeskPage): DeskHandle {
   const server = new Server();
   const desk = new Desk(page, server, (overlay ??= new Overlay(page.stage)));
   let panel: Panel | undefined;
@@ -46,7 +52,7 @@ export function addDesk(page: DeskPage): () => void {
     explainLockout(why);
   };
   poll();
-  return remove;
+  return { refresh: poll, remove };
 }
 
 function explainLockout(why: string): void {
