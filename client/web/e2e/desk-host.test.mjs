@@ -44,13 +44,17 @@ check("the host opens the first link, plans the evening in local time, extends i
   await plan("Closes", `${day}T23:00`);
   await agree(host);
   await press(host, "+10 min");
-  await agree(host);
+  await sees(host, "The board now closes at");
+  assert.equal(await host.getByLabel("Opens").inputValue(), "", "no opening is planned");
   await plan("Opens", `${day}T20:00`);
   await agree(host);
   await sees(host, "The board is closed");
   assert.deepEqual((await stored()).plan.map((p) => [p.at_ms, p.patch.frozen]), [[Date.parse(`${day}T20:00+09:00`), false], [Date.parse(`${day}T23:10+09:00`), true]]);
   await inspect(host, "schedule");
   await press(host, "Open now");
+  await sees(host, "Open now?");
+  assert.equal(await host.getByRole("button", { name: "Open now" }).count(), 1);
+  await inspect(host, "question");
   await agree(host);
   assert.equal((await stored()).plan.length, 1, "the closing stays planned");
   await press(host, "Pause");
@@ -136,6 +140,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await section(host, "Link for guests");
   assert.ok((await host.getByLabel("Link", { exact: true }).inputValue()).endsWith(`#room=${code.replace("-", "")}`));
   await host.waitForSelector(".desk-qr");
+  await sees(host, `--listen :${new URL(host.url()).port}.`);
   await inspect(host, "link");
   await section(host, "Newcomers’ wait");
   await host.getByLabel("Wait before").selectOption({ label: "2 min" });
@@ -207,6 +212,21 @@ check("a role is removed in the middle of a job: the desk says so, and the job f
   await tab(host, "log");
   await inspect(host, "host-log");
   forgive(/403|409/);
+});
+
+check("a moderator is not offered Open now, and loses the desk without waiting for a poll", async () => {
+  await settings({ frozen: true });
+  const { link } = await adminApi("moderators", "POST", { name: "Mo", role: "moderator" });
+  const stopPolling = (page) => page.addInitScript(() => (window.setInterval = () => 0));
+  const page = (world.pages.Mo = await open(DESKTOP, "", stopPolling, new URL(link).hash));
+  await press(page, "Desk");
+  await sees(page, "The board is closed");
+  assert.equal(await page.locator(".desk-strip button").count(), 0);
+  await adminApi("moderators", "POST", { name: "Mo", role: "" });
+  await sees(page, "You can no longer use the desk", "#desk-locked");
+  await leave("Mo");
+  await settings({ frozen: false });
+  forgive(/403/);
 });
 
 check("the desk speaks German on a small phone", async () => {

@@ -82,15 +82,16 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   const { palette } = await stored();
   assert.deepEqual(await previewed(page, tilesOf(logo).map((tile) => at(...tile))), clean.map((colour) => palette[colour].rgb));
   assert.deepEqual(await coloursOf(logo), spoiled, "a preview changes nothing");
-  await timed("ban and roll back three", () => agree(page), () => sees(page, "11 tiles restored"));
+  await timed("ban and roll back three", () => agree(page), () => sees(page, "Tiles rolled back: 11. Their tiles outside this area stay."));
   assert.deepEqual(await coloursOf(logo), clean);
   assert.deepEqual(await coloursOf({ x: x + 20, y: 60, width: 1, height: 1 }), [3], "tiles outside the area stay");
   await sees(guest, REASON, "#frozen");
+  assert.equal(await guest.isHidden("#coords"), isPhone(guest), "on a phone, the ban needs the whole row");
   for (const troll of trolls) await assert.rejects(placeAs(troll, 0, 0, 3), /403/);
 
   for (const [label, want] of [["Undo tiles, keep bans", spoiled], ["Undo", clean]]) {
     await timed("preview an undo", () => press(page, label), () => sees(page, "11 tiles will change"));
-    await timed("undo", () => agree(page));
+    await timed("undo", () => agree(page), () => sees(page, "Undone. Tiles changed back: 11."));
     assert.deepEqual(await coloursOf(logo), want);
   }
 });
@@ -124,8 +125,7 @@ check("a lifted ban, a pause and a protected logo reach the players, and the log
   await timed("lift a ban", () => agree(page));
   await timed("pause", () => press(page, "Pause"), () => sees(page, `Paused by ${moderator}`), () => sees(guest, "The board is paused", "#frozen"));
   await inspect(page, "paused");
-  await press(page, "Resume");
-  await timed("resume", () => agree(page), () => guest.waitForSelector('#timer[data-state="ready"]'));
+  await timed("resume", () => press(page, "Resume"), () => sees(page, "Resumed."), () => guest.waitForSelector('#timer[data-state="ready"]'));
   await openCard(guest, x + 3, 47);
   await sees(guest, "Report", "#tile"); // of a restored tile
   await leave("guest");

@@ -28,6 +28,7 @@ test("a change collides only with other changes of the same settings", () => {
   assert.ok(!collides({ patch: { frozen: true } }, seen, { ...board(), width: 20 }), "nothing else holds up a pause");
   assert.ok(!collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true, paused: true }), "two people may pause at once");
   assert.ok(collides({ patch: { frozen: true, paused: true } }, seen, { ...seen, frozen: true }), "a closed board stays closed");
+  assert.ok(collides({ patch: { frozen: false } }, { ...seen, frozen: true, paused: true }, { ...seen, frozen: true }), "also after a late Resume");
   assert.ok(collides({ patch: { width: 30 } }, seen, { ...seen, width: 20 }));
   assert.ok(collides(planAt(seen, true, 300), seen, board({ ...closes, at_ms: 300 })), "two hosts do not extend twice");
 });

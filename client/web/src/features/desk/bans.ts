@@ -5,7 +5,7 @@ import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import type { Ban } from "./types.ts";
-import { duration, field, hint, item, list, moment, names, section, select, stack, type Part } from "./widgets.ts";
+import { duration, field, hint, item, list, moment, names, question, section, select, stack, type Part } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
 /** A ban that ends after this time is permanent. */
@@ -73,7 +73,7 @@ export function askBan(desk: Desk, users: readonly string[]): void {
     desk.say("good", form.outcome);
   };
   desk.openStep({
-    title: t("desk.banTitle", { users: names(users) }),
+    title: question(t("desk.banTitle", { users: names(users) })),
     body: [hint(t("desk.banEffect")), form.element],
     action: { label: t("desk.ban"), look: "danger", run },
   });
@@ -86,7 +86,7 @@ export function liftButton(desk: Desk, user: string): HTMLElement {
     desk.say("good", t("desk.saved"));
   };
   const label = t("desk.lift");
-  return desk.button(label, () => desk.openStep({ title: label, body: [t("desk.liftEffect", { user: userWords(user) })], action: { label, run } }));
+  return desk.button(label, () => desk.openStep({ title: question(label), body: [t("desk.liftEffect", { user: userWords(user) })], action: { label, run } }));
 }
 
 export function bansSection(desk: Desk): Part {

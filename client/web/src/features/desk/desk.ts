@@ -5,7 +5,7 @@ import type { DeskPage } from "../../page/moderation.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
 import type { Settings, SettingsChange } from "./types.ts";
-import { hint, stack, type Child } from "./widgets.ts";
+import { hint, question, stack, type Child } from "./widgets.ts";
 
 type Look = "" | "main" | "danger";
 
@@ -148,6 +148,6 @@ export class Desk {
   /** Explains what a change of the settings will do, and makes it once the moderator agrees. */
   confirm(label: string, effect: string, change: SettingsChange, marks: Marks = {}): void {
     const seen = this.settings;
-    this.openStep({ title: label, body: [h("p", {}, effect)], marks, action: { label, run: () => this.save(change, seen) } });
+    this.openStep({ title: question(label), body: [h("p", {}, effect)], marks, action: { label, run: () => this.save(change, seen) } });
   }
 }

@@ -46,10 +46,8 @@ function schedule(desk: Desk): Child[] {
 /** The form that plans the closing or the opening, in the browser's time zone. */
 function timeForm(desk: Desk, closes: boolean): HTMLElement {
   const [opening, closing] = [nextOpening(desk.settings), nextClosing(desk.settings)];
-  // Propose an opening in an hour, or halfway to a planned closing if that is sooner, and a closing an hour later.
-  const opensMs = opening?.at_ms ?? Math.min(desk.nowMs + 60 * MINUTE_MS, (desk.nowMs + (closing?.at_ms ?? Infinity)) / 2);
-  const proposedMs = closes ? (closing?.at_ms ?? opensMs + 60 * MINUTE_MS) : opensMs;
-  const value = new Date(proposedMs - new Date(proposedMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
+  const savedMs = (closes ? closing : opening)?.at_ms;
+  const value = savedMs ? new Date(savedMs - new Date(savedMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16) : "";
   const time = h("input", { type: "datetime-local", required: true, value });
   const plan = () => {
     const atMs = new Date(time.value).getTime();
@@ -57,6 +55,7 @@ function timeForm(desk: Desk, closes: boolean): HTMLElement {
     if (closes ? desk.settings.frozen && opening && atMs <= opening.at_ms : closing && atMs >= closing.at_ms) throw new Refused(t("desk.order"), "");
     const when = { time: moment(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) };
     const change = planAt(desk.settings, closes, atMs);
+    time.value = value; // if the host cancels, the new time must not look saved
     if (closes) desk.confirm(t("desk.plan"), t("desk.closingEffect", when), change);
     else desk.confirm(t("desk.plan"), t("desk.openingEffect", when), { ...change, patch: { frozen: true } });
   };

@@ -10,6 +10,7 @@ import { field, hint, stack, type Child } from "./widgets.ts";
 const MODULE_PX = 6;
 
 const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+const portOf = ({ port, protocol }: URL) => port || (protocol === "https:" ? "443" : "80");
 
 /** Returns a link as other devices can open it. The address of this page is known to work, unless it is a local one. */
 export function shareable(desk: Desk, link = ""): string {
@@ -42,7 +43,7 @@ export function linkView(desk: Desk, link: string): Child[] {
   const code = stack();
   qrCode(link).then((image) => code.append(image), (err) => code.append(hint(messageOf(err))));
   return [
-    isLocal(link) ? h("p", { class: "desk-warning" }, t("desk.localOnly")) : "",
+    isLocal(link) ? h("p", { class: "desk-warning" }, t("desk.localOnly", { port: portOf(new URL(link)) })) : "",
     h("div", { class: "desk-inline desk-link" }, field(t("desk.link"), text), desk.button(t("desk.copy"), copy)),
     code,
   ];

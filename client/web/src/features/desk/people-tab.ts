@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import { inviteName, linkView, printCards, shareable, showPersonalLink } from "./links.ts";
 import { codeOf } from "./server.ts";
 import type { Invite } from "./types.ts";
-import { duration, durationSelect, field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
+import { duration, durationSelect, field, group, hint, item, list, numberInput, question, row, section, select, type Child, type Part } from "./widgets.ts";
 
 /** The server creates at most this many invites at once. */
 const INVITES_MAX = 250;
@@ -44,7 +44,7 @@ function askButton(desk: Desk, label: string, effect: string, path: string, body
     await desk.server.send("POST", path, body);
     desk.say("good", t("desk.saved"));
   };
-  return desk.button(`${label}…`, () => desk.openStep({ title: label, body: [h("p", {}, effect)], action: { label, run } }));
+  return desk.button(`${label}…`, () => desk.openStep({ title: question(label), body: [h("p", {}, effect)], action: { label, run } }));
 }
 
 const linkButton = (desk: Desk, invite: Invite) => (invite.link ? desk.button(t("desk.link"), () => showPersonalLink(desk, invite)) : "");

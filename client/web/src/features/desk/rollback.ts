@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import type { Marks } from "./overlay.ts";
 import { delay, messageOf } from "./server.ts";
 import type { Job, Rect, RollbackPlan } from "./types.ts";
-import { hint, moment, names, rectText, type Child } from "./widgets.ts";
+import { hint, moment, names, question, rectText, type Child } from "./widgets.ts";
 
 /** The earliest time that the server accepts. */
 export const BEGINNING_MS = 1;
@@ -21,9 +21,11 @@ export interface Selection {
 
 type Request = Selection | { readonly undo: string };
 
+const isWholeBoard = ({ settings }: Desk, rect: Rect) => rect.width === settings.width && rect.height === settings.height;
+
 /** Says where and since when a job applies. */
 export function scopeText(desk: Desk, { rect, since_ms, undoes }: Job): string {
-  const where = rect.width === desk.settings.width && rect.height === desk.settings.height ? t("desk.wholeBoard") : rectText(rect);
+  const where = isWholeBoard(desk, rect) ? t("desk.wholeBoard") : rectText(rect);
   if (!since_ms || undoes) return where;
   return `${where} · ${since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: moment(since_ms) })}`;
 }
@@ -49,6 +51,7 @@ async function ask(desk: Desk, request: Request, title: string, extra: Child, ba
   if (plan.tiles === 0 && !undoes) return desk.say("busy", t("desk.nothing"));
   const image = plan.png ? await createImageBitmap(new Blob([Uint8Array.from(atob(plan.png), (c) => c.charCodeAt(0))])) : undefined;
   const marks: Marks = { area: plan.job.rect, picture: image && { rect: plan.picture, image } };
+  const outside = !undoes && request.users.length > 0 && !isWholeBoard(desk, plan.job.rect) ? t("desk.outsideStays") : "";
   const listening = new AbortController();
   const run = async () => {
     await bans?.run(); // first, so that nobody keeps painting meanwhile
@@ -59,13 +62,14 @@ async function ask(desk: Desk, request: Request, title: string, extra: Child, ba
     if (job === null) return desk.say("busy", `${t("desk.nothing")} ${banned}`);
     const { placed } = await finish(desk, job);
     const kept = placed < plan.tiles ? t("desk.kept", { n: plan.tiles - placed }) : "";
-    desk.say("good", `${t("desk.restored", { n: placed })} ${kept} ${banned}`, undoButton(desk, job.id, banned ? t("desk.undoKeepBans") : t("desk.undo")));
+    const done = undoes ? t("desk.undone", { n: placed }) : t("desk.rolledBack", { n: placed });
+    desk.say("good", `${done} ${kept} ${outside} ${banned}`, undoButton(desk, job.id, banned ? t("desk.undoKeepBans") : t("desk.undo")));
   };
   desk.page.placing.select(null);
   desk.openStep({
-    title,
+    title: question(title),
     body: [
-      h("div", {}, h("p", {}, t("desk.changes", { n: plan.tiles })), hint(scopeText(desk, plan.job))),
+      h("div", {}, h("p", {}, `${t("desk.changes", { n: plan.tiles })} ${outside}`), hint(scopeText(desk, plan.job))),
       image ? beforeAfter(desk, marks, listening.signal) : hint(t("desk.noPreview")),
       extra,
     ],

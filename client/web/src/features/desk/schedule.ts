@@ -35,6 +35,7 @@ export function collides(change: SettingsChange, seen: Settings, current: Settin
   const differ = (a: unknown, b: unknown) => JSON.stringify(a || null) !== JSON.stringify(b || null); // the server omits zero values
   if (change.plan_remove !== undefined && differ(seen.plan, current.plan)) return true;
   const patch = change.patch ?? {};
-  if (patch.paused && current.frozen && !current.paused) return true; // a late Pause must not turn a closed board into a paused one
+  const resumes = seen.paused && patch.frozen === false;
+  if ((patch.paused || resumes) && current.frozen && !current.paused) return true; // a late Pause or Resume leaves a closed board closed
   return (Object.keys(patch) as (keyof Patch)[]).some((key) => differ(current[key], seen[key]) && differ(current[key], patch[key]));
 }

@@ -15,8 +15,9 @@ export function strip(desk: Desk): Part {
   const element = h("div", { class: "desk-strip" }, state.element, controls.element);
   const update = () => {
     element.dataset["board"] = desk.server.reachable && desk.server.summary.ready ? stateOf(desk) : "failing";
-    // A pause may take effect late, or somebody else may resume. Then the notice about it is wrong.
-    if (desk.notice.textContent.startsWith(desk.settings.frozen ? t("desk.pauseFailed") : t("desk.pauseDone"))) desk.notice.replaceChildren();
+    // A pause may take effect late, or somebody else may pause or resume. Then the notice about it is wrong.
+    const outdated = desk.settings.frozen ? [t("desk.pauseFailed"), t("desk.resumeDone")] : [t("desk.pauseDone")];
+    if (outdated.some((text) => desk.notice.textContent.startsWith(text))) desk.notice.replaceChildren();
     state.update();
     controls.update();
   };
@@ -42,19 +43,28 @@ function nextText(desk: Desk): string {
 
 function buttons(desk: Desk): Child[] {
   const state = stateOf(desk);
-  const label = state === "closed" ? t("desk.openNow") : t("desk.resume");
-  const resume = () => desk.confirm(label, t("desk.resumeEffect"), desk.isHost ? openNow(desk.settings) : { patch: { frozen: false } });
-  const first = state === "open" ? desk.button(t("desk.pause"), () => pause(desk)) : desk.button(label, resume, "main");
-  if (!desk.isHost || state === "closed") return [first];
+  if (state === "closed") {
+    const open = () => desk.confirm(t("desk.openNow"), t("desk.openEffect"), openNow(desk.settings));
+    return desk.isHost ? [desk.button(t("desk.openNow"), open, "main")] : [];
+  }
+  const first = state === "open" ? desk.button(t("desk.pause"), () => pause(desk)) : desk.button(t("desk.resume"), () => resume(desk), "main");
+  if (!desk.isHost) return [first];
   const closing = nextClosing(desk.settings);
-  const extend = (fromMs: number) => {
-    const toMs = fromMs + EXTENSION_MS;
-    const opening = desk.settings.plan?.find((p) => p.patch.frozen === false && p.at_ms >= fromMs);
-    if (opening && opening.at_ms <= toMs) throw new Refused(t("desk.order"), "");
-    desk.confirm(t("desk.extend"), t("desk.extendEffect", { from: moment(fromMs), to: moment(toMs) }), planAt(desk.settings, true, toMs));
-  };
   const close = () => desk.confirm(t("desk.closeBoard"), t("desk.closeEffect"), closeNow(desk.settings));
-  return [first, closing ? desk.button(t("desk.extend"), () => extend(closing.at_ms)) : "", desk.button(t("desk.closeBoard"), close)];
+  return [first, closing ? desk.button(t("desk.extend"), () => extend(desk, closing.at_ms)) : "", desk.button(t("desk.closeBoard"), close)];
+}
+
+async function extend(desk: Desk, fromMs: number): Promise<void> {
+  const toMs = fromMs + EXTENSION_MS;
+  const opening = desk.settings.plan?.find((p) => p.patch.frozen === false && p.at_ms >= fromMs);
+  if (opening && opening.at_ms <= toMs) throw new Refused(t("desk.order"), "");
+  await desk.server.changeSettings(desk.settings, planAt(desk.settings, true, toMs));
+  desk.say("good", t("desk.extendDone", { from: moment(fromMs), to: moment(toMs) }));
+}
+
+async function resume(desk: Desk): Promise<void> {
+  await desk.server.changeSettings(desk.settings, desk.isHost ? openNow(desk.settings) : { patch: { frozen: false } });
+  desk.say("good", t("desk.resumeDone"));
 }
 
 /** Pauses without asking: it is urgent, and Resume takes it back. */
