@@ -16,9 +16,10 @@ async function startsNear(x, y) {
 
 check("an empty board shows where to begin, and three hints", async () => {
   phone = world.pages.phone = await open(TOUCH, "");
+  await phone.waitForSelector("#loading", { state: "detached", ...WAIT });
   await says(phone, "#begin", "start here");
   await says(phone, "#coords", "(500, 500) 12×");
-  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Zoom in and tap a tile", "Place one tile every 5 min"]);
+  assert.deepEqual(await phone.locator("#hints li:visible").allInnerTexts(), ["Pick a colour below", "Tap a tile", "Place one tile every 5 min"]);
   await onEveryScreen(phone, "first");
 });
 
@@ -33,7 +34,7 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
 });
 
 check("three taps on the pill place a tile, and the hints go away for good", async () => {
-  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "tap"], ["Place red", "every"]]) {
+  for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "every"]]) {
     await says(phone, "#step", step);
     await says(phone, '#hints [aria-current="step"]', hint);
     await phone.tap("#step");
@@ -73,6 +74,7 @@ check("on a huge board a phone finds the drawing in the overview", async () => {
 check("the pill works by mouse and keyboard, and avoids protected tiles", async () => {
   await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
   const page = await open(MOUSE, "");
+  await says(page, "#hints", "Zoom in and click a tile");
   await page.click("#hints-close");
   assert.ok(await page.isHidden("#hints"));
   await page.click("#step");

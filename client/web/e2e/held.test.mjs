@@ -48,7 +48,7 @@ check("a freeze cancels the held tile and says so", async () => {
 });
 
 check("closing the page sends nothing, and the next visit offers the tile again", async () => {
-  await choose(105);
+  await Promise.all([says(page, "#toasts", "Keep this page open"), choose(105)]);
   await page.reload(WAIT);
   await says(page, "#toasts", "The page closed before your tile at (105, 100) was placed.");
   await says(page, '#tile[data-at="105,100"] #place', "Place red");

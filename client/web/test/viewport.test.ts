@@ -86,6 +86,7 @@ test("of several tabs one rings", () => {
 });
 
 test("by default, tiles are held only where a mistake costs a long wait", () => {
-  assert.deepEqual([0, 9999, 10_000].map((cooldownMs) => holdMs(DEFAULT_PREFS, cooldownMs)), [0, 0, 3000]);
+  assert.deepEqual([0, 9999, 10_000].map((cooldownMs) => holdMs({ ...DEFAULT_PREFS, hasPlaced: true }, cooldownMs)), [0, 0, 3000]);
+  assert.equal(holdMs(DEFAULT_PREFS, 10_000), 0, "the first tile is sent at once");
   assert.equal(holdMs({ ...DEFAULT_PREFS, holdS: 5 }, 0), 5000);
 });

@@ -64,6 +64,7 @@ export class Engine {
     );
     const { board } = this.#session;
     this.#painter = new Painter(canvas, map, board);
+    this.#painter.onFirstDraw = () => happened({ kind: "drawn" });
     this.#changes = new ChangeTracker(board);
     board.onChange = (chunk, tiles) => {
       this.#painter.changed(chunk, tiles);

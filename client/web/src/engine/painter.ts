@@ -62,6 +62,9 @@ export class Painter {
   #asked = false; // an animation frame is requested
   #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // drawn last; a view that moves is drawn again anyway
 
+  /** Called once, when the first board has been drawn. */
+  onFirstDraw: (() => void) | null = null;
+
   /** Takes the canvases of the board and the minimap. */
   constructor(canvas: AnyCanvas, map: AnyCanvas, live: Picture) {
     this.#live = new Painting(live);
@@ -183,6 +186,8 @@ export class Painter {
     drawRings(ctx, sight, board, rings);
     drawMarks(ctx, this.#scene);
     drawTarget(ctx, this.#scene);
+    this.onFirstDraw?.();
+    this.onFirstDraw = null;
   }
 
   #chunksInView({ width, height }: Size): ChunkRect {

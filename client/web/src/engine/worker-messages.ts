@@ -46,7 +46,7 @@ export type Answer = PlaceResult | Point | null;
 
 /** An event of the session (see SessionEvents), or the answer to a call. */
 export type EngineEvent =
-  | { readonly kind: "state" | "me" | "pending" }
+  | { readonly kind: "state" | "me" | "pending" | "drawn" }
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
   | { readonly kind: "accepted"; readonly tile: Mark }

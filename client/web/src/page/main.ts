@@ -156,11 +156,13 @@ class Page {
         this.#ui.setOnline(h.people);
         document.documentElement.dataset["divergences"] = String(this.#session.divergences);
         return;
+      case "drawn":
+        return element("loading", HTMLElement).remove();
       case "pending":
         return this.#showPending();
       case "accepted": {
         const { x, y, colour } = h.tile;
-        this.#nextStep.endHints();
+        this.#nextStep.placed();
         this.#visits.placed();
         this.#extras.offers.placed(this.#session.settings?.cooldownMs ?? 0);
         return this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
@@ -239,6 +241,7 @@ class Page {
     const seen = !this.#history.on && this.#offline.shown === null; // pending tiles belong to the live board
     scene.pending = seen ? pending.map(({ x, y, colour }) => ({ x, y, colour })) : [];
     scene.armed = seen && armed !== null ? { x: armed.x, y: armed.y, colour: armed.colour } : null;
+    if (armed === null) this.#ui.dismiss(t("place.keepOpen"));
     this.#stage.canvas.dataset["pending"] = String(pending.length);
     this.#countdowns.show();
     this.#stage.draw();
@@ -275,6 +278,7 @@ class Page {
     const { zoom } = this.#stage.camera.view;
     this.#ui.setCoords(this.#placing.cursor ?? hover ?? this.#placing.selected ?? (this.#stage.closeEnough ? middle : null), zoom);
     this.#extras.moved();
+    this.#nextStep.moved();
   }
 
   #zoom(step: "in" | "out" | "fit"): void {

@@ -23,6 +23,7 @@ export class NextStep {
   readonly #button = element("step", HTMLButtonElement);
   readonly #hints = element("hints", HTMLElement);
   #state: TimerWords["state"] = "unknown";
+  #zoomedIn = false; // when the hints were last written
 
   constructor(page: PageParts, prefs: Prefs, signIn: () => void) {
     this.#page = page;
@@ -30,14 +31,25 @@ export class NextStep {
     this.#signIn = signIn;
     this.#button.addEventListener("click", () => this.#step()?.perform());
     element("hints-close", HTMLButtonElement).addEventListener("click", () => {
-      this.endHints();
+      this.#endHints();
       this.#button.focus();
     });
   }
 
+  /** Call this when a tile was accepted. */
+  placed(): void {
+    if (this.#prefs.hasPlaced) return;
+    this.#prefs.hasPlaced = true;
+    this.#endHints();
+  }
+
+  /** Call this when the view has moved. */
+  moved(): void {
+    if (!this.#hints.hidden && this.#zoomedIn !== this.#page.stage.closeEnough) this.show();
+  }
+
   /** Removes the hints from this browser for good. */
-  endHints(): void {
-    if (!this.#prefs.hints) return;
+  #endHints(): void {
     this.#prefs.hints = false;
     savePrefs(this.#prefs);
     this.show();
@@ -54,7 +66,9 @@ export class NextStep {
     setText(this.#button, step.text);
     if (this.#hints.hidden) return;
     const cooldownMs = this.#page.session.settings?.cooldownMs ?? 0;
-    const texts = [t("hint.colour"), usesTouch() ? t("hint.tap") : t("hint.click"), cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely")];
+    this.#zoomedIn = this.#page.stage.closeEnough;
+    const [near, far] = usesTouch() ? [t("step.tap"), t("hint.tap")] : [t("step.click"), t("hint.click")];
+    const texts = [t("hint.colour"), this.#zoomedIn ? near : far, cooldownMs > 0 ? t("hint.place", { time: leftWords(cooldownMs) }) : t("hint.placeFreely")];
     this.#hints.querySelectorAll("li").forEach((item, i) => {
       setText(item, texts[i]!);
       item.setAttribute("aria-current", i === step.hint ? "step" : "false");

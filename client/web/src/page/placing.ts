@@ -206,7 +206,10 @@ export class Placing {
     }
     if (earlier !== null && !same(earlier, tile)) this.#toastQueued(t("place.replaced", { x: String(earlier.x), y: String(earlier.y) }));
     else if (result.armed && this.#session.cooldown.leftMs() > 0) this.#toastQueued(t("place.armed"));
-    else if (result.armed) this.#ui.say(t("place.held"));
+    else if (result.armed) {
+      this.#toastQueued(t("place.keepOpen"));
+      this.#ui.say(t("place.held"));
+    }
     if (selected !== null && this.#selected === selected) this.select(null);
     return true;
   }

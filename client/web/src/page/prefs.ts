@@ -12,6 +12,7 @@ export interface Prefs {
   sound: boolean;
   notify: boolean;
   hints: boolean; // false after the first tile
+  hasPlaced: boolean; // a tile from this browser was accepted
   holdS: number; // the time to undo, one of HOLD_CHOICES
 }
 
@@ -21,15 +22,15 @@ const AUTOMATIC_HOLD_MS = 3000;
 /** With a shorter cooldown a mistake costs little, and holding tiles would slow players down. */
 const AUTOMATIC_COOLDOWN_MS_MIN = 10_000;
 
-/** Returns how long a tile is held before it is sent. */
-export function holdMs({ holdS }: Prefs, cooldownMs: number): number {
+/** Returns how long a tile is held before it is sent. A newcomer does not expect a delay, so by default the first tile has none. */
+export function holdMs({ holdS, hasPlaced }: Prefs, cooldownMs: number): number {
   if (holdS !== HOLD_AUTOMATIC) return holdS * 1000;
-  return cooldownMs >= AUTOMATIC_COOLDOWN_MS_MIN ? AUTOMATIC_HOLD_MS : 0;
+  return hasPlaced && cooldownMs >= AUTOMATIC_COOLDOWN_MS_MIN ? AUTOMATIC_HOLD_MS : 0;
 }
 
 export const DEFAULT_PREFS: Readonly<Prefs> = {
   language: "", grid: true, heat: false, symbols: false, minimap: true, colours: "painted", sound: false, notify: false,
-  hints: true, holdS: HOLD_AUTOMATIC,
+  hints: true, hasPlaced: false, holdS: HOLD_AUTOMATIC,
 };
 
 const KEY = "placed.prefs";
