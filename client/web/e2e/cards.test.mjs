@@ -119,7 +119,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
   await tapUntil(page, 200, 300, () => !document.getElementById("tile").hidden);
   const says = (words) => page.waitForFunction((w) => new RegExp(w).test(document.getElementById("place").textContent) && document.getElementById("place").disabled, words, WAIT);
   await settings({ frozen: true });
-  await says("^Gelé");
+  await says("^Fermé");
   await settings({ frozen: false });
   const reason = "Vous avez recouvert le drapeau.";
   await adminApi("bans", "POST", { user: "tôt", until_ms: Date.now() + 40 * 86_400_000, by: "e2e", why: "a note", reason });

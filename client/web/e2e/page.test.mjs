@@ -200,7 +200,7 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   await settings({ announcement: "Tonight <b>we</b> paint stars", frozen: true });
   await desktop.waitForSelector("#announcement:not([hidden])", WAIT);
   assert.equal(await text(desktop, "#announcement-text"), "Tonight <b>we</b> paint stars");
-  assert.match(await text(desktop, "#frozen"), /frozen/);
+  assert.match(await text(desktop, "#frozen"), /closed/);
   await shot(phone, "phone-frozen");
   await desktop.click('label[title="red"]');
   await desktop.mouse.click(500, 300);
