@@ -12,8 +12,9 @@ import (
 // sends the placement to the next owner at once; clients retry only after seconds. The table is split so that sessions rarely wait for each
 // other.
 type openPlacements [64]struct {
-	mu   sync.Mutex // guards list
-	list map[wire.SessionID]*openPlacement
+	mu           sync.Mutex // guards the maps
+	list         map[wire.SessionID]*openPlacement
+	acceptedTurn map[wire.SessionID]uint64 // the newest one, for each session that has used another node
 }
 
 type openPlacement struct {
@@ -28,9 +29,12 @@ func (o *openPlacements) add(m user.PlaceTile, to string) {
 	part.mu.Lock()
 	defer part.mu.Unlock()
 	if part.list == nil {
-		part.list = map[wire.SessionID]*openPlacement{}
+		part.list, part.acceptedTurn = map[wire.SessionID]*openPlacement{}, map[wire.SessionID]uint64{}
 	}
 	part.list[m.ReplyTo.Session] = &openPlacement{message: m, to: to}
+	if _, ok := part.acceptedTurn[m.ReplyTo.Session]; !ok {
+		part.acceptedTurn[m.ReplyTo.Session] = 0
+	}
 }
 
 // forget removes the placement of a session or request that has ended.
@@ -39,23 +43,35 @@ func (o *openPlacements) forget(id wire.SessionID) {
 	part.mu.Lock()
 	defer part.mu.Unlock()
 	delete(part.list, id)
+	delete(part.acceptedTurn, id)
 }
 
 // answered removes a placement on any answer but "charged", and returns the answer for the client. A refusal is only valid for the copy that it
-// answers (I3). If this node has sent more than one copy, the client hears "unknown" instead and retries.
+// answers (I3). If this node has sent more than one copy, the client hears "unknown" instead and retries. The same holds for a refusal that
+// the network has delayed until another owner accepted that turn.
 func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	part := &o[id%wire.SessionID(len(o))]
 	part.mu.Lock()
 	defer part.mu.Unlock()
+	switch turn, ok := part.acceptedTurn[id]; {
+	case ok && outcome.Verdict == board.VerdictAccepted:
+		part.acceptedTurn[id] = max(turn, outcome.Turn)
+	case outcome.Verdict == board.VerdictRefused && outcome.NextTurn != 0 && max(outcome.Turn, outcome.NextTurn) <= turn:
+		outcome = unknownInsteadOf(outcome, outcome.Colour)
+	}
 	open := part.list[id]
 	if open == nil || open.message.Request.Nonce != outcome.Nonce || outcome.Verdict == board.VerdictCharged {
 		return outcome
 	}
 	delete(part.list, id)
 	if outcome.Verdict == board.VerdictRefused && open.resent && outcome.Code != board.CodeSuperseded {
-		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: outcome.Turn, Nonce: outcome.Nonce, At: outcome.At, Colour: open.message.Request.Colour, WaitMs: min(outcome.WaitMs, user.BusyRetryMs)}
+		return unknownInsteadOf(outcome, open.message.Request.Colour)
 	}
 	return outcome
+}
+
+func unknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.PlaceOutcome {
+	return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour, WaitMs: min(refusal.WaitMs, user.BusyRetryMs)}
 }
 
 // orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. If
