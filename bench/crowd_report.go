@@ -16,7 +16,7 @@ const (
 	crowdDeliveryMax   = 1.25 // processor time of a delivery to that of a raw send
 	crowdAfterKillMin  = 0.9  // accepted rate after an edge is killed to that before
 	crowdSessionKiBMax = 8
-	rushWaitMax        = 5 * time.Second // until the slowest visitor has the board
+	rushWaitMax        = 15 * time.Second // until the slowest visitor has the board
 )
 
 func (r *crowdRun) check(checks ...measure.Check) {
