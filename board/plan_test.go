@@ -228,7 +228,7 @@ func TestPatchHasEverySetting(t *testing.T) {
 		if patch.Empty() {
 			t.Errorf("Empty ignores %s", field.Name)
 		}
-		changed := patch.Apply(Settings{})
+		changed := patch.Apply(Settings{Frozen: field.Name == "Paused"}) // only a frozen board can be paused
 		if reflect.ValueOf(changed).FieldByName(field.Name).IsZero() {
 			t.Errorf("Apply ignores %s", field.Name)
 		}
