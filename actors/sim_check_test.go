@@ -172,12 +172,10 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	if row.BannedUntilMs == old.BannedUntilMs {
 		return
 	}
-	for i, b := range w.bans {
-		if b.user == userID && b.untilMs == row.BannedUntilMs && !b.applied {
+	if row.BanNote != nil {
+		if b := w.bans[row.BanNote.AtMs-1]; b.user == userID && b.untilMs == row.BannedUntilMs && b.copies > 0 {
 			b.applied = true
-			if row.BanNote == nil || b.untilMs != w.bans[row.BanNote.AtMs-1].untilMs {
-				w.fail("ban", "row of %s: banned until %d with the note %+v, ban %d", userID, row.BannedUntilMs, row.BanNote, i)
-			}
+			b.copies--
 			return
 		}
 	}

@@ -122,6 +122,9 @@ func (a *simActor) receive(m any) {
 	}
 	w, outer := a.n.w, a.n.w.running
 	w.running, a.message = a, m
+	if ban, ok := m.(user.SetBan); ok {
+		w.bans[ban.ReplyTo.Session-simBanSession].copies++
+	}
 	a.shell.Receive(a)
 	w.running = outer
 	w.check.handled(a)

@@ -20,7 +20,9 @@ type simBan struct {
 	user    board.UserID
 	untilMs int64
 	applied bool // durable
-	earlier int  // rows of the user in commits when it was asked for
+	// copies have reached a user actor and may each be written once. The simulated network repeats messages; nodes never resend a ban.
+	copies  int
+	earlier int // rows of the user in commits when it was asked for
 }
 
 // simJob is an operator's job.
