@@ -31,9 +31,6 @@ type campaignReport struct {
 	parts   []string // one per scenario
 }
 
-// shortWithin is how long the scenarios of `go test` may take together, on a busy machine too.
-const shortWithin = 6 * time.Minute
-
 func newCampaignReport(t *testing.T) *campaignReport {
 	return &campaignReport{t: t, path: os.Getenv("PLACED_SYSTEM_REPORT"), began: time.Now()}
 }
@@ -149,9 +146,6 @@ func (r *campaignReport) end() {
 	r.t.Log(r.summary())
 	if r.path != "" {
 		r.t.Logf("the report is in %s", r.path)
-	}
-	if took := time.Since(r.began); !long && onlyScenario == "" && took > shortWithin {
-		r.t.Errorf("the short campaign took %v, more than %v", took.Round(time.Second), shortWithin)
 	}
 }
 

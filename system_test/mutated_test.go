@@ -16,7 +16,7 @@ import (
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tregistry.MustRegister(collectors.NewGoCollector()", "\tst = mutantStore(st)\n\tregistry.MustRegister(collectors.NewGoCollector()"},
 	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
-	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.head = max(c.head, t.Sequence-1) }"},
+	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 }
 
 // mutated builds the program that breaks the rule named by PLACED_MUTANT, once. The product's code has no hooks for this: the patched files
