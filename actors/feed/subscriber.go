@@ -49,6 +49,7 @@ type Subscriber struct {
 	firstSession int        // index in order at which the next round of writes begins
 	backlog      []update
 	joined       map[span]wire.Sealed // frames of the backlog, concatenated
+	viewers      int                  // sessions that have subscribed
 	crowd        int                  // see SubscriberCrowd
 	online       int
 	asks         uint64 // repair requests sent to the feed so far
@@ -159,6 +160,9 @@ func (s *Subscriber) closed(id wire.SessionID) {
 		return
 	}
 	delete(s.sessions, id)
+	if x.state != sessionIdle {
+		s.viewers--
+	}
 	last := s.order[len(s.order)-1]
 	s.order[x.orderIndex], last.orderIndex = last, x.orderIndex
 	s.order[len(s.order)-1] = nil
@@ -199,6 +203,9 @@ func (s *Subscriber) subscribe(wallMs int64, x *session, m *wire.Subscribe) {
 	case !m.Whole && m.Chunks.Cols*m.Chunks.Rows > wire.SubscribeChunksMax:
 		s.reply(x, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "too many chunks in one subscription"}))
 		return
+	}
+	if x.state == sessionIdle {
+		s.viewers++
 	}
 	x.whole, x.chunks = m.Whole, m.Chunks
 	x.basesOwed = min(x.basesOwed+1, sessionRepliesMax)

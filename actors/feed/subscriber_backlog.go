@@ -28,7 +28,7 @@ type span struct {
 	heartbeat bool
 }
 
-func (s *Subscriber) crowded() bool { return len(s.order) > s.crowd }
+func (s *Subscriber) crowded() bool { return s.viewers > s.crowd }
 
 func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 	s.backlog = append(s.backlog, u)

@@ -104,3 +104,14 @@ func TestALargeWriteCausesNoRepair(t *testing.T) {
 		t.Errorf("got %d of 2 frames without the feed's help", len(frames))
 	}
 }
+
+func TestOnlyViewersMakeACrowd(t *testing.T) {
+	r := newSubscriberRig(t)
+	r.sub.crowd = 1
+	c := r.live(1)
+	r.open(2, "")
+	r.live(3)
+	r.tell(SessionClosed{Session: 3})
+	r.frame(chunk0, 1, t3(1, 1))
+	only1[*wire.Frame](t, c.take(t))
+}

@@ -39,7 +39,7 @@ func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 
 // spreads reports whether a session's registration is rate-limited. Its first registration never is.
 func (s *Subscriber) spreads(x *session) bool {
-	return x.registration.answered && s.crowded()
+	return x.registration.answered && len(s.order) > s.crowd
 }
 
 // registerDue sends this tick's share of forgotten registrations, and retries those without an answer.
