@@ -291,13 +291,6 @@ func (s *System) startTimers() {
 // checkHealth decides whether the whole node refuses new placements.
 func (s *System) checkHealth() {
 	h := s.store.Health(s.ctx)
-	s.state.mu.Lock()
-	before := s.state.health
-	s.state.health = h
-	s.state.mu.Unlock()
-	if (before.Err == nil) != (h.Err == nil) || before.Tight != h.Tight {
-		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.Tight, "error", h.Err)
-	}
 	code := board.CodeOK
 	switch {
 	case s.draining.Load() && !s.OthersServe():
@@ -305,7 +298,14 @@ func (s *System) checkHealth() {
 	case h.Err != nil || h.Tight:
 		code = board.CodeStore
 	}
-	s.refuse.Store(uint32(code))
+	s.state.mu.Lock()
+	before := s.state.health
+	s.state.health = h
+	s.refuse.Store(uint32(code)) // under the lock, so that readiness and refusals change together
+	s.state.mu.Unlock()
+	if (before.Err == nil) != (h.Err == nil) || before.Tight != h.Tight {
+		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.Tight, "error", h.Err)
+	}
 }
 
 // refusing returns why the node accepts no placements at the moment, or CodeOK.
