@@ -1,4 +1,4 @@
-# `make help` lists the targets. `make test` proves the project; .ci/run calls it.
+# `make help` lists the targets. `make test` runs all tests; .ci/run calls it.
 
 SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
@@ -13,7 +13,7 @@ TOOL := $(GO) tool -modfile=tools.mod
 # all others, and not a second time under the race detector. `make race-cassandra` does that for the Cassandra store.
 HEAVY := /(cmd|bench|internal/load|internal/measure|system_test|client/web|store/cassandra|deploy/packaging)(/|$$)
 quick = $$($(GO) list ./... | grep -vE '$(HEAVY)')
-# Those that look at documents and configurations have nothing that runs side by side.
+# The tests of documents and configurations have no concurrency to check.
 racing = $$($(GO) list ./... | grep -vE '$(HEAVY)|/(docs|deploy)$$')
 # In reverse order, the two longest ones start first.
 heavy = $$($(GO) list ./... | grep -E '$(HEAVY)' | grep -v /client/web/e2e | sort -r)
@@ -22,7 +22,7 @@ PAGE_SHOTS := $(CURDIR)/results/page
 
 # What `make test` does, cheapest first.
 STEPS := deps check test-overlapped test-race fuzz-short
-# It is to end within TEST_MINUTES on two cores and says so when it does not; over TEST_MINUTES_MAX it hangs, and is ended.
+# It warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
 TEST_MINUTES := 25
 TEST_MINUTES_MAX := 60
 
@@ -45,11 +45,11 @@ package-test: ## build all packages, check what is in them, and serve boards fro
 	PLACED_ALL_PACKAGES=1 $(GO) test -count=1 -v -timeout 60m ./deploy/packaging
 
 .PHONY: cross
-cross: ## build for darwin and windows, without optimizing, and throw it away
+cross: ## check that the code compiles for macOS and Windows
 	for os in darwin windows; do echo "build for $$os"; CGO_ENABLED=0 GOOS=$$os $(GO) build -gcflags='all=-N -l' -o /dev/null ./...; done
 
 .PHONY: test
-test: ## everything that proves the project, installing what that needs
+test: ## install what the tests need, then run all of them
 	@timeout -k 30 $(TEST_MINUTES_MAX)m $(MAKE) test-steps || { code=$$?; \
 		if [ $$code -eq 124 ]; then echo 'make test: over $(TEST_MINUTES_MAX) minutes'; fi; exit $$code; }
 
@@ -87,13 +87,12 @@ test-go: ## all Go tests but the simulation (make sim), those that need a Cassan
 	mkdir -p '$(PAGE_SHOTS)'
 	$(GO) test -count=1 -timeout 25m -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
 
-# Long tests that do the same again and again, in code that others run with many goroutines too: the race detector would make them ten
-# times as long and find nothing new.
-AGAIN := ^(TestSimMutants|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading)$$
+# These tests are too slow under the race detector. Shorter tests cover the same code.
+SKIP_RACE := ^(TestSimMutants|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading)$$
 
 .PHONY: test-race
-test-race: ## all tests that run our code in their own process, under the race detector, with few seeds of the simulation
-	PLACED_SIM_SEEDS=100 GORACE="suppressions=$(CURDIR)/.ci/race.supp" $(GO) test -race -skip '$(AGAIN)' -count=1 -timeout 15m $(racing)
+test-race: ## run the in-process tests under the race detector
+	PLACED_SIM_SEEDS=100 GORACE="suppressions=$(CURDIR)/.ci/race.supp" $(GO) test -race -skip '$(SKIP_RACE)' -count=1 -timeout 15m $(racing)
 
 .PHONY: system-test
 system-test: ## the long fault campaign over real processes and a real Cassandra, with a report; SCENARIO='killed node' runs one
@@ -102,7 +101,7 @@ system-test: ## the long fault campaign over real processes and a real Cassandra
 		$(GO) test -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
 
 .PHONY: system-mutants
-system-mutants: ## prove that the campaign can fail: programs with one rule broken each have to be caught
+system-mutants: ## check that the fault campaign catches deliberate bugs
 	@PLACED_SYSTEM_MUTANTS=1 $(GO) test -count=1 -v -timeout 2h -run '^TestMutants$$' ./system_test
 
 .PHONY: race-cassandra
@@ -110,11 +109,11 @@ race-cassandra: ## the tests of the Cassandra store under the race detector
 	$(GO) test -race -count=1 -timeout 15m ./store/cassandra
 
 .PHONY: fuzz-short
-fuzz-short: ## change the seeds of every fuzz target at random, FUZZTIME (50000x) times
+fuzz-short: ## run every fuzz target on FUZZTIME (50000x) random inputs
 	.ci/fuzz
 
 .PHONY: fuzz
-fuzz: ## every fuzz target with FUZZTIME (2000000x) inputs, guided by coverage, for which everything is built anew
+fuzz: ## run every fuzz target on FUZZTIME (2000000x) inputs, guided by coverage; rebuilds everything
 	.ci/fuzz guided
 
 .PHONY: sim
@@ -141,7 +140,7 @@ edges: build ## an owner and two edges on this machine until Ctrl-C; OWNER='--co
 	@exec .ci/edges $(OWNER)
 
 .PHONY: bench-storm
-bench-storm: build ## a placement storm against a server of its own; STORM='--duration 10s ...'
+bench-storm: build ## a placement storm against a temporary server; STORM='--duration 10s ...'
 	.ci/bench-storm $(STORM)
 
 .PHONY: web

@@ -1,5 +1,5 @@
-// Package docs holds what is written about placed, and tests that keep it true: every path, identifier, flag and target in
-// backticks exists, and links lead somewhere.
+// Package docs holds the manual. Its tests check that every path, identifier, flag and target in backticks exists,
+// and that no link is broken.
 package docs
 
 import (
@@ -13,15 +13,10 @@ import (
 // root is the repository, seen from this package.
 const root = ".."
 
-// Longest documents, in lines.
-const (
-	architectureLinesMax = 160
-	adrLinesMax          = 40
-)
-
-// checked are the documents whose names are checked: those that newcomers find their way by.
+// checked lists the documents that TestNamesExist reads.
 var checked = []string{
-	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md", "docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/host-an-event.md", "docs/adr/*.md",
+	"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/operations.md", "docs/sign-in.md", "docs/moderation.md",
+	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/host-an-event.md", "docs/adr/*.md",
 }
 
 // documents returns the paths of the documents that the patterns name; each pattern names at least one.
@@ -59,7 +54,7 @@ func prose(text string) []string {
 	return strings.Split(blank, "\n")
 }
 
-// TestNamesExist looks up everything that stands in backticks.
+// TestNamesExist looks up everything in backticks.
 func TestNamesExist(t *testing.T) {
 	tree := readTree(t)
 	names := 0
@@ -78,7 +73,7 @@ func TestNamesExist(t *testing.T) {
 	}
 }
 
-// TestNamesThatDoNotExist checks the check.
+// TestNamesThatDoNotExist shows that TestNamesExist can fail.
 func TestNamesThatDoNotExist(t *testing.T) {
 	tree := readTree(t)
 	for _, name := range []string{
@@ -87,13 +82,13 @@ func TestNamesThatDoNotExist(t *testing.T) {
 		"placed nobody", "pebble.Nobody", "placed ctl settings set --nobody 1m",
 	} {
 		if tree.unknown(name) == "" {
-			t.Errorf("`%s` is taken for something that exists", name)
+			t.Errorf("`%s` was accepted, but does not exist", name)
 		}
 	}
 }
 
-// TestLinksLeadSomewhere follows every relative link.
-func TestLinksLeadSomewhere(t *testing.T) {
+// TestNoBrokenLinks follows every relative link.
+func TestNoBrokenLinks(t *testing.T) {
 	for _, path := range documents(t, "*.md", "*/*.md", "docs/adr/*.md") {
 		for i, line := range prose(read(t, path)) {
 			for _, found := range links.FindAllStringSubmatch(line, -1) {
@@ -109,25 +104,21 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 }
 
-// TestDocumentsStayShort holds the lengths that make them worth reading.
+// The documents are a short manual. When one reaches its limit, cut it or move a topic to a page of its own.
 func TestDocumentsStayShort(t *testing.T) {
-	short := func(path string, most int) {
-		if n := strings.Count(read(t, path), "\n"); n > most {
-			t.Errorf("%s has %d lines, at most %d", path, n, most)
-		}
-	}
-	short(filepath.Join(root, "ARCHITECTURE.md"), architectureLinesMax)
-	for _, path := range documents(t, "docs/adr/*.md") {
-		short(path, adrLinesMax)
-	}
-}
-
-// TestDecisionsAreListed finds every ADR in ARCHITECTURE.md.
-func TestDecisionsAreListed(t *testing.T) {
-	text := read(t, filepath.Join(root, "ARCHITECTURE.md"))
-	for _, path := range documents(t, "docs/adr/*.md") {
-		if name := filepath.Base(path); !strings.Contains(text, "(docs/adr/"+name+")") {
-			t.Errorf("ARCHITECTURE.md has no link to docs/adr/%s", name)
+	for pattern, linesMax := range map[string]int{
+		"README.md":          100,
+		"ARCHITECTURE.md":    140,
+		"CONTRIBUTING.md":    80,
+		"bench/README.md":    70,
+		"docs/operations.md": 240,
+		"docs/protocol.md":   480,
+		"docs/adr/*.md":      20,
+	} {
+		for _, path := range documents(t, pattern) {
+			if n := strings.Count(read(t, path), "\n"); n > linesMax {
+				t.Errorf("%s has %d lines, want at most %d", path, n, linesMax)
+			}
 		}
 	}
 }

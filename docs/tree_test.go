@@ -15,7 +15,7 @@ import (
 	"unicode"
 )
 
-// tree is what exists: declarations, literals, and targets of the Makefile.
+// tree is an index of the repository's declarations, string literals and Makefile targets.
 type tree struct {
 	packages map[string]bool            // names of packages
 	declared map[string]map[string]bool // by package name: top-level names
@@ -29,7 +29,7 @@ type tree struct {
 	modules  string                     // go.mod
 }
 
-// skipped are folders that hold nothing of ours.
+// skipped lists the folders without sources of this project.
 var skipped = map[string]bool{"node_modules": true, ".git": true, ".cache": true, "bin": true, "placed-data": true}
 
 func readTree(t *testing.T) *tree {
@@ -80,7 +80,7 @@ func tags(f *ast.File) string {
 	return ""
 }
 
-// file takes in one Go file.
+// file indexes one Go file.
 func (x *tree) file(name string, f *ast.File) {
 	pkg := f.Name.Name
 	if pkg == "main" { // cmd/placed, bench: known by their folders
@@ -189,7 +189,7 @@ func (x *tree) typeMembers(s *ast.TypeSpec) {
 
 var words = regexp.MustCompile(`[A-Za-z0-9_][A-Za-z0-9_.-]*[A-Za-z0-9_]`)
 
-// literal takes in a string; those of tests only as far as they look like names.
+// literal indexes a string. From tests it takes only routes and words that look like names.
 func (x *tree) literal(l *ast.BasicLit, inTest bool) {
 	if l.Kind != token.STRING {
 		return
@@ -232,14 +232,14 @@ var (
 	verb       = regexp.MustCompile(`^(GET|POST|PUT|DELETE|HEAD) (/\S*)$`)
 )
 
-// outside are names of things that are not ours: programs, their settings, forms of text.
+// outside lists the names that the sources do not declare, such as other programs and their settings.
 var outside = map[string]bool{
-	"kill -9": true, "ulimit -n": true, "sendto": true, "/tmp/bot.go": true, "go run /tmp/bot.go": true, "Pdeathsig": true, "%w": true,
-	"//sumtype:decl": true, "package: what it does": true, "commitlog_sync": true, "batch": true, "group": true, "paxos_variant: v2": true,
+	"kill -9": true, "ulimit -n": true, "sendto": true,
+	"package: what it does": true, "commitlog_sync": true, "batch": true, "group": true, "paxos_variant: v2": true,
 	"-o json": true, "./placed-data": true, "placed-data/admin-token": true, // made at the first start
 }
 
-// unknown says why what stands in backticks does not exist; "" when it does.
+// unknown returns why a name in backticks was not found, or "" if it exists.
 func (x *tree) unknown(name string) string {
 	name = strings.TrimSuffix(name, "()")
 	switch {
@@ -302,10 +302,10 @@ func (x *tree) unknownName(name string) string {
 	return "declared nowhere"
 }
 
-// programs are what commands begin with.
+// programs lists the allowed first words of a command.
 var programs = map[string]bool{"go": true, "make": true, "placed": true, "ctl": true, "bench": true, "git": true, "curl": true, "nodetool": true}
 
-// unknownCommand looks at the words of a command: flags, paths, and what kinds of subcommands there are.
+// unknownCommand looks up the flags, paths and subcommands of a command.
 func (x *tree) unknownCommand(command string) string {
 	list := strings.Fields(command)
 	ours := list[0] == "placed" || list[0] == "ctl" || list[0] == "bench" || strings.HasPrefix(command, "go run ")

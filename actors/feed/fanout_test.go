@@ -2,15 +2,15 @@ package feed
 
 import "testing"
 
-// fanoutRig runs a Fanout of 32 subscribers on four processors. Every subscriber asks for a slot at every frame.
-type fanoutRig struct {
+// fanoutFixture runs a Fanout of 32 subscribers on four processors. Every subscriber asks for a slot at every frame.
+type fanoutFixture struct {
 	*Fanout
 	nowMs  int64
 	doneMs map[int]int64
 }
 
 // run lets a minute pass. It returns the mean time between the writes of the last subscriber, and between frames.
-func (r *fanoutRig) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickMs int64) {
+func (r *fanoutFixture) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickMs int64) {
 	const minuteMs = 60_000
 	var writes, frames int64
 	for range minuteMs {
@@ -47,7 +47,7 @@ func (r *fanoutRig) run(t *testing.T, writeMs, pollMs int64) (roundMs, tickMs in
 // The cases run in order on one node, so each also shows that the node recovers from the one before.
 func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 	const onTime, late = PollMs, 2 * PollMs
-	r := fanoutRig{Fanout: NewFanout(32, 4), doneMs: map[int]int64{}}
+	r := fanoutFixture{Fanout: NewFanout(32, 4), doneMs: map[int]int64{}}
 	for _, c := range []struct {
 		name            string
 		writeMs, pollMs int64
