@@ -42,3 +42,6 @@ func SequenceHash(c ChunkID, sequence uint64) uint64 {
 	}
 	return hashPair(0x80000000|uint32(c), uint32(sequence)^mix32(uint32(sequence>>32)))
 }
+
+// Hashes lets a client check its copy of the board: one hash of all tiles, one of all chunk sequences.
+type Hashes struct{ Tiles, Sequences uint64 }

@@ -39,3 +39,15 @@ func (p *Placement) HistoryItem() HistoryItem {
 	at := p.Point()
 	return HistoryItem{X: at.X, Y: at.Y, Colour: p.Colour, User: p.User, AtMs: p.AtMs, Kind: p.Kind.String(), Sequence: p.Sequence}
 }
+
+// TileDetails describes who placed a tile and when.
+type TileDetails struct {
+	X        int    `json:"x"`
+	Y        int    `json:"y"`
+	Colour   Colour `json:"colour"`
+	Placed   bool   `json:"placed"` // false: nobody has placed this tile
+	User     UserID `json:"user,omitempty"`
+	AtMs     int64  `json:"at_ms,omitempty"`
+	Kind     string `json:"kind,omitempty"`
+	Sequence uint64 `json:"sequence,omitempty"` // of the placement in its chunk
+}

@@ -3,7 +3,6 @@ package board
 import (
 	"errors"
 	"fmt"
-	"strings"
 )
 
 // Invite reserves a name for one person. The person's link is a secret derived from the ID, and is stored nowhere.
@@ -57,9 +56,6 @@ type Claim struct {
 	Account  string // the person's permanent ID at an account provider, if any. An account gets one name only
 	Password string // the hash of a program's password, if any
 }
-
-// FoldName returns the name in lower case. Names that differ only in case fold to the same string.
-func (u UserID) FoldName() string { return strings.ToLower(string(u)) }
 
 // Errors of invite operations. After any of them, nothing has changed.
 var (

@@ -1,6 +1,9 @@
 package board
 
-import "net/http"
+import (
+	"errors"
+	"net/http"
+)
 
 // Code is the reason for a refusal. The numbers are part of the wire protocol and never change.
 type Code uint8
@@ -78,3 +81,13 @@ func (c Code) Passing() bool {
 
 // String returns the code's label.
 func (c Code) String() string { return c.Refusal().Label }
+
+// Errors of operators' requests, shared by all layers.
+var (
+	// ErrConflict means that settings were changed by somebody else since the version that a change was based on.
+	ErrConflict = errors.New("settings were changed since: read them again")
+	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
+	ErrRefused = errors.New("refused")
+	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
+	ErrUnknown = errors.New("outcome unknown: look at the status and ask again")
+)

@@ -51,18 +51,3 @@ type PlaceOutcome struct {
 	WaitMs     int64   // until the user's next placement may be accepted, or until a retry makes sense
 	NextTurn   uint64  // the user's next turn; 0 when not known
 }
-
-// UserStatus is a user's next turn, remaining cooldown and ban.
-type UserStatus struct {
-	User        UserID
-	Turn        uint64 // of the next placement
-	WaitMs      int64  // until it may be accepted
-	BannedUntil int64  // Unix milliseconds; 0: not banned; BannedForever: permanent
-	BanReason   string // shown to the user; set in replies to status queries, not in updates to sessions
-}
-
-// BannedForever is the end time of a permanent ban.
-const BannedForever int64 = 1<<53 - 1
-
-// Hashes lets a client check its copy of the board: one hash of all tiles, one of all chunk sequences.
-type Hashes struct{ Tiles, Sequences uint64 }

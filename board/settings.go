@@ -1,11 +1,6 @@
 package board
 
-import (
-	"errors"
-	"fmt"
-	"slices"
-	"unicode/utf8"
-)
+import "slices"
 
 // Limits of settings.
 const (
@@ -130,96 +125,6 @@ func (s *Settings) HasChunk(c ChunkID) bool { return c.Rect().Meets(s.Bounds()) 
 // HasBlock reports whether the block overlaps the board.
 func (s *Settings) HasBlock(b BlockID) bool { return b.Rect().Meets(s.Bounds()) }
 
-// Validate returns every invalid value, joined into one error.
-func (s *Settings) Validate() error {
-	var errs []error
-	fail := func(format string, a ...any) { errs = append(errs, fmt.Errorf(format, a...)) }
-	if s.Width < 1 || s.Width > SideMax {
-		fail("width %d is not possible: a board has 1 to %d tiles a side", s.Width, SideMax)
-	}
-	if s.Height < 1 || s.Height > SideMax {
-		fail("height %d is not possible: a board has 1 to %d tiles a side", s.Height, SideMax)
-	}
-	if s.CooldownMs < 0 || s.CooldownMs > CooldownMsMax {
-		fail("a cooldown of %g hours is not possible: use 0 to 24", float64(s.CooldownMs)/(60*60*1000))
-	}
-	if s.RegionSize < BlockSize || s.RegionSize > SideMax || s.RegionSize%BlockSize != 0 {
-		fail("region size %d is not possible: use a multiple of %d, up to %d", s.RegionSize, BlockSize, SideMax)
-	}
-	if n := len(s.Palette); n < PaletteMin || n > PaletteMax {
-		fail("palette of %d colours is not within %d..%d", n, PaletteMin, PaletteMax)
-	}
-	for i, e := range s.Palette {
-		if e.RGB > 0xffffff {
-			fail("palette entry %d: colour %#x is not within 0..0xffffff", i, e.RGB)
-		}
-		if e.Name == "" || len(e.Name) > PaletteNameBytesMax || !utf8.ValidString(e.Name) {
-			fail("palette entry %d: name must have 1..%d bytes of UTF-8", i, PaletteNameBytesMax)
-		}
-	}
-	if len(s.Palette) > 0 && !slices.ContainsFunc(s.Palette, func(e PaletteEntry) bool { return !e.Closed }) {
-		fail("every palette entry is closed: freeze the board instead")
-	}
-	if len(s.Protected) > ProtectedMax {
-		fail("%d protected areas are more than %d", len(s.Protected), ProtectedMax)
-	}
-	for _, r := range s.Protected {
-		if !r.Valid() {
-			fail("the protected area %d,%d,%d,%d is empty, or reaches beyond the %d tiles of the largest board's side", r.X, r.Y, r.Width, r.Height, SideMax)
-		}
-	}
-	if n := len(s.Announcement) - AnnouncementBytesMax; n > 0 {
-		fail("the announcement is %d bytes too long, at most %d are possible", n, AnnouncementBytesMax)
-	}
-	if !utf8.ValidString(s.Announcement) {
-		fail("the announcement is not UTF-8")
-	}
-	if s.AnnouncementUntilMs < 0 || s.AnnouncementUntilMs > 0 && s.Announcement == "" {
-		fail("there is no announcement that could end at that time: give one too")
-	}
-	if s.OpensMs != 0 || s.ClosesMs != 0 {
-		fail("opens_ms and closes_ms follow from the plan and cannot be set: plan a change of frozen instead")
-	}
-	if s.NewcomerWaitMs < 0 || s.NewcomerWaitMs > CooldownMsMax {
-		fail("the newcomers' wait must be between 0 and 24 hours")
-	}
-	if len(s.SignIn) > SignInBytesMax {
-		fail("the sign-in mode has %d bytes, at most %d are allowed", len(s.SignIn), SignInBytesMax)
-	}
-	for _, limit := range []struct {
-		name  string
-		value int
-	}{
-		{"connections per address", s.ConnectionsPerAddress},
-		{"requests per second", s.RequestsPerSecond},
-		{"sign-ins per hour", s.SignInsPerHour},
-	} {
-		if limit.value < 0 || limit.value > AddressLimitMax {
-			fail("%s: %d is not within 0..%d", limit.name, limit.value, AddressLimitMax)
-		}
-	}
-	if err := s.validatePlan(); err != nil {
-		errs = append(errs, err)
-	}
-	if s.State != StateOpen && s.State != StateLoading {
-		fail("state %q is neither %q nor %q", s.State, StateOpen, StateLoading)
-	}
-	return errors.Join(errs...)
-}
-
-// ValidateChange checks next as the successor of s: valid by itself, without removing a palette entry. Changes that it plans must still be
-// valid when they are due.
-func (s *Settings) ValidateChange(next *Settings) error {
-	err := next.Validate()
-	if len(next.Palette) < len(s.Palette) {
-		err = errors.Join(err, fmt.Errorf("palette shrinks from %d to %d colours: close entries instead", len(s.Palette), len(next.Palette)))
-	}
-	if fault := s.validatePlanOf(next); fault != nil {
-		err = errors.Join(err, fault)
-	}
-	return err
-}
-
 // CheckPlacement checks a user's placement against the settings, and returns a refusal or CodeOK.
 func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	switch {
@@ -237,12 +142,17 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	return CodeOK
 }
 
-// Errors of operators' requests, shared by all layers.
-var (
-	// ErrConflict means that settings were changed by somebody else since the version that a change was based on.
-	ErrConflict = errors.New("settings were changed since: read them again")
-	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
-	ErrRefused = errors.New("refused")
-	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
-	ErrUnknown = errors.New("outcome unknown: look at the status and ask again")
-)
+// Public returns the settings that everybody may see. The plan, which names operators, is replaced by the time at which it opens or
+// closes the board. The rules of sign-in and the limits of an address are left out.
+func (s *Settings) Public() Settings {
+	out := *s
+	out.Plan, out.SignIn, out.KeepNames, out.NewcomerWaitMs = nil, "", false, 0
+	out.ConnectionsPerAddress, out.RequestsPerSecond, out.SignInsPerHour = 0, 0, 0
+	turn, _ := s.NextTurn() // AtMs is 0 if there is none
+	if s.Frozen {
+		out.OpensMs = turn.AtMs
+	} else {
+		out.ClosesMs = turn.AtMs
+	}
+	return out
+}

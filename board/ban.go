@@ -1,0 +1,29 @@
+package board
+
+import "fmt"
+
+// Ban is the newest ban of a user, or its lifting.
+type Ban struct {
+	User    UserID `json:"user"`
+	UntilMs int64  `json:"until_ms"`         // Unix milliseconds; 0: lifted; BannedForever: permanent
+	By      UserID `json:"by"`               // "" for bans made by older versions
+	Why     string `json:"why"`              // the moderators' own note
+	Reason  string `json:"reason,omitempty"` // what the banned user reads
+	AtMs    int64  `json:"at_ms"`
+}
+
+// BannedForever is the end time of a permanent ban.
+const BannedForever int64 = 1<<53 - 1
+
+// CheckTexts returns an error if Why and Reason are too long to be kept: together they have at most WhyBytesMax bytes, less one that
+// separates them.
+func (b *Ban) CheckTexts() error {
+	n, most := len(b.Why), WhyBytesMax
+	if b.Reason != "" {
+		n, most = n+len(b.Reason), most-1
+	}
+	if n > most {
+		return fmt.Errorf("the reason and the note (why) have %d bytes together, %d too many: shorten them", n, n-most)
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package board
+
+// Readiness says whether a node is serving, and if not, why.
+type Readiness struct {
+	Ready   bool     `json:"ready"`
+	Reasons []string `json:"reasons"`
+}
+
+// Status is an operator's view of one node.
+type Status struct {
+	Version         string           `json:"version"`
+	Epoch           string           `json:"epoch"` // hexadecimal
+	Incarnation     string           `json:"incarnation"`
+	Store           string           `json:"store"`
+	Readiness       Readiness        `json:"readiness"`
+	Sessions        int              `json:"sessions"`
+	Online          int              `json:"online"` // people
+	SettingsVersion uint64           `json:"settings_version"`
+	InForce         bool             `json:"in_force"`        // every shard has committed the newest settings
+	FrozenFully     bool             `json:"frozen_fully"`    // every shard is frozen, and no earlier placement is pending
+	ShardsInForce   []uint64         `json:"shards_in_force"` // settings version per shard, ops last
+	OpenCharges     int              `json:"open_charges"`    // placements in the outboxes
+	Regions         int              `json:"regions"`
+	Blocks          int              `json:"blocks"` // loaded
+	Users           int              `json:"users"`  // user actors alive
+	Counters        map[string]int64 `json:"counters"`
+	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
+}
+
+// Violation is one broken invariant found by verify.
+type Violation struct {
+	Invariant string `json:"invariant"` // "I1" .. "I6"
+	What      string `json:"what"`
+}
+
+// VerifyReport is the outcome of a replay of all journals.
+type VerifyReport struct {
+	Blocks     int         `json:"blocks"`
+	Commits    uint64      `json:"commits"`
+	Placements uint64      `json:"placements"`
+	Users      int         `json:"users"`
+	Violations []Violation `json:"violations"` // at most 100 kept
+	Count      int         `json:"violation_count"`
+	ElapsedMs  int64       `json:"elapsed_ms"`
+}
+
+// ClusterReport lists the nodes of a board as one of them sees them.
+type ClusterReport struct {
+	Node    string       `json:"node"` // address of the reporting node
+	Members []NodeReport `json:"members"`
+}
+
+// NodeReport is what is known of one node.
+type NodeReport struct {
+	Address         string `json:"address"` // where other nodes reach it
+	Incarnation     string `json:"incarnation"`
+	Serving         bool   `json:"serving"`        // may own shards and regions
+	Edge            bool   `json:"edge,omitempty"` // only holds sessions, and never serves
+	Heard           bool   `json:"heard"`          // its status is recent; otherwise the fields below are zero
+	Ready           bool   `json:"ready"`
+	SkewMs          int64  `json:"skew_ms"`  // clock offset from the reporting node
+	Sessions        int    `json:"sessions"` // websockets
+	Online          int    `json:"online"`   // people
+	Shards          int    `json:"shards"`   // that it owns
+	Regions         int    `json:"regions"`  // running actors
+	Blocks          int    `json:"blocks"`   // loaded
+	Users           int    `json:"users"`    // running actors
+	SettingsVersion uint64 `json:"settings_version"`
+}
+
+// RegionReport describes one region of the board, at the current region size.
+type RegionReport struct {
+	Col        int     `json:"col"`
+	Row        int     `json:"row"`
+	Rect       Rect    `json:"rect"`
+	Owner      string  `json:"owner"`      // address of a node, "" when nobody serves
+	Placements uint64  `json:"placements"` // so far
+	PerSecond  float64 `json:"per_second"` // averaged over the last few seconds
+}

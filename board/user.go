@@ -1,0 +1,94 @@
+package board
+
+import (
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// UserID is a user's name as it is stored: 1 to 48 bytes of UTF-8. Names are compared byte by byte, so another spelling
+// of the same name is another user.
+type UserID string
+
+// UserBytesMax is the longest user name in bytes of UTF-8.
+const UserBytesMax = 48
+
+// Errors of ParseUserID.
+var (
+	ErrUserEmpty = errors.New("user name is empty")
+	ErrUserLong  = fmt.Errorf("user name is longer than %d bytes", UserBytesMax)
+	ErrUserChars = errors.New("user name has invisible characters, invalid UTF-8 or outer spaces")
+)
+
+// ParseUserID validates a user name. It rejects control and format characters, except the joiners that some scripts
+// need. It allows only plain and wide spaces, and not at either end. An error that wraps ErrUserLong states the excess.
+func ParseUserID(name string) (UserID, error) {
+	switch {
+	case name == "":
+		return "", ErrUserEmpty
+	case !utf8.ValidString(name):
+		return "", ErrUserChars
+	case len(name) > UserBytesMax:
+		return "", tooLong(name)
+	}
+	for i, r := range name {
+		first, last := i == 0, i+utf8.RuneLen(r) == len(name)
+		switch r {
+		case '\u3000': // the wide space of Chinese and Japanese
+		case '\u200c', '\u200d': // zero-width non-joiner and joiner
+			if first {
+				return "", ErrUserChars
+			}
+		default:
+			if !unicode.IsPrint(r) {
+				return "", ErrUserChars
+			}
+		}
+		if (first || last) && unicode.IsSpace(r) {
+			return "", ErrUserChars
+		}
+	}
+	return UserID(name), nil
+}
+
+// tooLong returns an ErrUserLong that says how many bytes and trailing characters to remove.
+func tooLong(name string) error {
+	over, characters := len(name)-UserBytesMax, 0
+	for kept := name; len(kept) > UserBytesMax; characters++ {
+		_, size := utf8.DecodeLastRuneInString(kept)
+		kept = kept[:len(kept)-size]
+	}
+	return fmt.Errorf("%w, by %d: leave out %d of its characters", ErrUserLong, over, characters)
+}
+
+// FoldName returns the name in lower case. Names that differ only in case fold to the same string.
+func (u UserID) FoldName() string { return strings.ToLower(string(u)) }
+
+// UserShards is the number of user shards of a board, fixed when the board is created.
+const UserShards = 64
+
+// OpsShard is the index of the extra shard that carries operators' writes.
+const OpsShard = UserShards
+
+// Shards counts all shards: the users' and ops.
+const Shards = UserShards + 1
+
+// Shard returns the user's shard, 0..63.
+func (u UserID) Shard() int {
+	// This hash must never change: stored boards depend on each user's shard.
+	return int(mix32(crc32.Checksum([]byte(u), castagnoli)) % UserShards)
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// UserStatus is a user's next turn, remaining cooldown and ban.
+type UserStatus struct {
+	User        UserID
+	Turn        uint64 // of the next placement
+	WaitMs      int64  // until it may be accepted
+	BannedUntil int64  // Unix milliseconds; 0: not banned; BannedForever: permanent
+	BanReason   string // shown to the user; set in replies to status queries, not in updates to sessions
+}
