@@ -18,12 +18,12 @@ const BannedForever int64 = 1<<53 - 1
 // CheckTexts returns an error if Why and Reason are too long to be kept: together they have at most WhyBytesMax bytes, less one that
 // separates them.
 func (b *Ban) CheckTexts() error {
-	n, most := len(b.Why), WhyBytesMax
+	n, limit := len(b.Why), WhyBytesMax
 	if b.Reason != "" {
-		n, most = n+len(b.Reason), most-1
+		n, limit = n+len(b.Reason), limit-1
 	}
-	if n > most {
-		return fmt.Errorf("the reason and the note (why) have %d bytes together, %d too many: shorten them", n, n-most)
+	if n > limit {
+		return fmt.Errorf("the reason and the note (why) have %d bytes together, %d too many: shorten them", n, n-limit)
 	}
 	return nil
 }

@@ -26,12 +26,12 @@ func (n naiveCooldowns) minSince(version uint64) int64 {
 
 func TestCooldownsAgreeWithANaiveModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var c, early Cooldowns
-		var n, nEarly naiveCooldowns
+		var c, copied Cooldowns
+		var n, copiedModel naiveCooldowns
 		version := uint64(0)
 		for range rapid.IntRange(0, 40).Draw(t, "changes") {
 			if rapid.IntRange(0, 9).Draw(t, "copy") == 0 {
-				early, nEarly = c, n[:len(n):len(n)]
+				copied, copiedModel = c, n[:len(n):len(n)]
 			}
 			added := version + rapid.Uint64Range(0, 3).Draw(t, "step")
 			ms := rapid.Int64Range(0, 6).Draw(t, "cooldown")
@@ -48,8 +48,8 @@ func TestCooldownsAgreeWithANaiveModel(t *testing.T) {
 			if got, want := c.MinSince(v), n.minSince(v); got != want {
 				t.Fatalf("since version %d: %d ms, want %d, of %v", v, got, want, n)
 			}
-			if got, want := early.MinSince(v), nEarly.minSince(v); got != want {
-				t.Fatalf("the copy, since version %d: %d ms, want %d, of %v", v, got, want, nEarly)
+			if got, want := copied.MinSince(v), copiedModel.minSince(v); got != want {
+				t.Fatalf("the copy, since version %d: %d ms, want %d, of %v", v, got, want, copiedModel)
 			}
 			if got, want := c.ReadyAtMs(1000, v), 1000+n.minSince(v); got != want {
 				t.Fatalf("ready at %d, want %d", got, want)
@@ -68,7 +68,7 @@ func TestCooldownsStaySmall(t *testing.T) {
 	}
 }
 
-func TestCutsShortenAndRaisesDoNotLengthen(t *testing.T) {
+func TestRunningCooldownsOnlyGetShorter(t *testing.T) {
 	var c Cooldowns
 	c.Add(1, 300_000)
 	c.Add(2, 600_000)

@@ -142,7 +142,7 @@ func TestRectsMeet(t *testing.T) {
 	})
 }
 
-func TestKeysAsText(t *testing.T) {
+func TestRegionAndPointStrings(t *testing.T) {
 	if got := NewBlockID(6, 14).Region(200).String(); got != "200/3/7" {
 		t.Errorf("region %q", got)
 	}

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestHashFollowsEveryChange(t *testing.T) {
+func TestIncrementalHashEqualsFullHash(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := drawPoint(t).Chunk()
 		tiles := drawTiles(t, 256)
@@ -40,8 +40,8 @@ func TestBlankTilesHashToZero(t *testing.T) {
 	}
 }
 
-// distinct fails the test if a hash occurs twice.
-func distinct(t *testing.T, what string, hashes []uint64) {
+// requireDistinct fails the test if a hash occurs twice.
+func requireDistinct(t *testing.T, what string, hashes []uint64) {
 	t.Helper()
 	slices.Sort(hashes)
 	for i := 1; i < len(hashes); i++ {
@@ -73,9 +73,9 @@ func TestHashesDiffer(t *testing.T) {
 		}
 	}
 	sequences = append(sequences, tiles...)
-	distinct(t, "tiles", tiles)
-	distinct(t, "swapped neighbours", swaps)
-	distinct(t, "sequences and tiles", sequences)
+	requireDistinct(t, "tiles", tiles)
+	requireDistinct(t, "swapped neighbours", swaps)
+	requireDistinct(t, "sequences and tiles", sequences)
 }
 
 // TestHashBitsSpread changes a tile and a sequence by as little as possible: about half of all bits of the hash must
@@ -89,11 +89,11 @@ func TestHashBitsSpread(t *testing.T) {
 		"sequence": func(i int) uint64 { return SequenceHash(5, uint64(i)+2) ^ SequenceHash(5, uint64(i)+3) },
 		"high":     func(i int) uint64 { return SequenceHash(5, uint64(i+1)<<32) ^ SequenceHash(5, uint64(i+2)<<32) },
 	} {
-		turned := 0
+		flipped := 0
 		for i := range runs {
-			turned += bits.OnesCount64(change(i))
+			flipped += bits.OnesCount64(change(i))
 		}
-		if mean := float64(turned) / runs; mean < 31 || mean > 33 {
+		if mean := float64(flipped) / runs; mean < 31 || mean > 33 {
 			t.Errorf("%s: %.2f of 64 bits turn, want 32", name, mean)
 		}
 	}

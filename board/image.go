@@ -42,11 +42,11 @@ func (t *Tiles) AppendImage(dst []byte, w Width) []byte {
 
 // Max returns the highest colour on the chunk.
 func (t *Tiles) Max() Colour {
-	var most Colour
+	var highest Colour
 	for _, c := range t {
-		most = max(most, c)
+		highest = max(highest, c)
 	}
-	return most
+	return highest
 }
 
 // SetImage fills the chunk from a packed image.

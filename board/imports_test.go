@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestImportsAreOfTheStandardLibrary keeps this package at the bottom: its paths have no dot in their first element.
-func TestImportsAreOfTheStandardLibrary(t *testing.T) {
+// TestImportsOnlyPureStandardPackages keeps this package at the bottom: its paths have no dot in their first element.
+func TestImportsOnlyPureStandardPackages(t *testing.T) {
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)

@@ -41,14 +41,14 @@ type RollbackPlan struct {
 // the empty list.
 type UserList string
 
-// userListEnd ends each name in a UserList. No name has it: ParseUserID refuses control characters.
-const userListEnd = "\n"
+// userTerminator ends each name in a UserList. No name has it: ParseUserID refuses control characters.
+const userTerminator = "\n"
 
 // NewUserList returns the list of these users, in this order.
 func NewUserList(users ...UserID) UserList {
 	var b strings.Builder
 	for _, u := range users {
-		b.WriteString(string(u) + userListEnd)
+		b.WriteString(string(u) + userTerminator)
 	}
 	return UserList(b.String())
 }
@@ -57,7 +57,7 @@ func NewUserList(users ...UserID) UserList {
 func (l UserList) Users() []UserID {
 	var users []UserID
 	for name := range strings.Lines(string(l)) {
-		users = append(users, UserID(strings.TrimSuffix(name, userListEnd)))
+		users = append(users, UserID(strings.TrimSuffix(name, userTerminator)))
 	}
 	return users
 }
@@ -74,7 +74,7 @@ func (l *UserList) UnmarshalJSON(b []byte) error {
 		return err
 	}
 	for _, u := range users {
-		if strings.Contains(string(u), userListEnd) {
+		if strings.Contains(string(u), userTerminator) {
 			return fmt.Errorf("board: user name %q has a line break", u)
 		}
 	}

@@ -47,12 +47,12 @@ type PlanStep struct {
 
 // Step returns the earliest step that is due at nowMs (Unix milliseconds); false when none is.
 func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
-	ends := s.Announcement != "" && s.AnnouncementUntilMs != 0 && s.AnnouncementUntilMs <= nowMs
-	due := len(s.Plan) > 0 && s.Plan[0].AtMs <= nowMs
+	announcementDue := s.Announcement != "" && s.AnnouncementUntilMs != 0 && s.AnnouncementUntilMs <= nowMs
+	changeDue := len(s.Plan) > 0 && s.Plan[0].AtMs <= nowMs
 	switch {
-	case s.State != StateOpen || !ends && !due:
+	case s.State != StateOpen || !announcementDue && !changeDue:
 		return PlanStep{}, false
-	case ends && (!due || s.AnnouncementUntilMs < s.Plan[0].AtMs):
+	case announcementDue && (!changeDue || s.AnnouncementUntilMs < s.Plan[0].AtMs):
 		next := *s
 		next.Announcement, next.AnnouncementUntilMs = "", 0
 		return PlanStep{Next: next}, true
@@ -70,12 +70,12 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 // NextTurn returns the next planned change that flips Frozen, so that the board opens or closes. It returns false if there is none. The name
 // has nothing to do with a user's turn.
 func (s *Settings) NextTurn() (PlannedChange, bool) {
-	for at := *s; len(at.Plan) > 0; {
-		step, ok := at.Step(at.Plan[0].AtMs)
+	for future := *s; len(future.Plan) > 0; {
+		step, ok := future.Step(future.Plan[0].AtMs)
 		if !ok {
 			break // a board that is being loaded carries out no planned change
 		}
-		if at = step.Next; at.Frozen != s.Frozen {
+		if future = step.Next; future.Frozen != s.Frozen {
 			return step.Change, true
 		}
 	}

@@ -13,12 +13,12 @@ func planned(id string, atMs int64, change func(*SettingsPatch)) PlannedChange {
 	return c
 }
 
-func cooldown(ms int64) func(*SettingsPatch) { return func(p *SettingsPatch) { p.CooldownMs = &ms } }
+func setCooldown(ms int64) func(*SettingsPatch) { return func(p *SettingsPatch) { p.CooldownMs = &ms } }
 
-func frozen(yes bool) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Frozen = &yes } }
+func setFrozen(yes bool) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Frozen = &yes } }
 
-// steps applies the plan up to nowMs and returns the IDs of the changes. Dropped ones start with "-".
-func steps(s Settings, nowMs int64) (Settings, string) {
+// runPlan applies the plan up to nowMs and returns the IDs of the changes. Dropped ones start with "-".
+func runPlan(s Settings, nowMs int64) (Settings, string) {
 	var out []string
 	for {
 		step, ok := s.Step(nowMs)
@@ -39,9 +39,9 @@ func steps(s Settings, nowMs int64) (Settings, string) {
 
 func TestPublicSettingsSayWhenTheBoardOpens(t *testing.T) {
 	s := DefaultSettings()
-	s.AddPlan(planned("fast", 20, cooldown(7)))
-	s.AddPlan(planned("open", 30, frozen(false)))
-	s.AddPlan(planned("again", 40, frozen(true)))
+	s.AddPlan(planned("fast", 20, setCooldown(7)))
+	s.AddPlan(planned("open", 30, setFrozen(false)))
+	s.AddPlan(planned("again", 40, setFrozen(true)))
 	for name, c := range map[string]struct {
 		change func(*Settings)
 		want   int64
@@ -73,11 +73,11 @@ func TestPublicSettingsSayWhenTheBoardOpens(t *testing.T) {
 	}
 }
 
-func TestPeopleAreToldWhenTheBoardCloses(t *testing.T) {
+func TestPublicSettingsSayWhenTheBoardCloses(t *testing.T) {
 	s := DefaultSettings()
 	s.SignIn, s.ConnectionsPerAddress, s.RequestsPerSecond, s.SignInsPerHour = "invite", 5, 6, 7
-	s.AddPlan(planned("close", 10, frozen(true)))
-	s.AddPlan(planned("open", 20, frozen(false)))
+	s.AddPlan(planned("close", 10, setFrozen(true)))
+	s.AddPlan(planned("open", 20, setFrozen(false)))
 	want := DefaultSettings()
 	want.ClosesMs = 10
 	if got := s.Public(); !reflect.DeepEqual(got, want) {
@@ -93,23 +93,23 @@ func TestPeopleAreToldWhenTheBoardCloses(t *testing.T) {
 	}
 }
 
-func TestPlanIsCarriedOutInOrder(t *testing.T) {
+func TestPlanIsAppliedInOrder(t *testing.T) {
 	s := DefaultSettings()
 	text, until := "hello", int64(25)
-	s.AddPlan(planned("open", 30, frozen(false)))
-	s.AddPlan(planned("freeze", 10, frozen(true)))
-	s.AddPlan(planned("fast", 30, cooldown(7)))
+	s.AddPlan(planned("open", 30, setFrozen(false)))
+	s.AddPlan(planned("freeze", 10, setFrozen(true)))
+	s.AddPlan(planned("fast", 30, setCooldown(7)))
 	s.AddPlan(planned("talk", 20, func(p *SettingsPatch) { p.Announcement, p.AnnouncementUntilMs = &text, &until }))
 	first := s
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
 	}
 	for nowMs, want := range map[int64]string{9: "", 10: "freeze", 20: "freeze talk", 24: "freeze talk", 25: "freeze talk end", 29: "freeze talk end", 30: "freeze talk end open fast", 99: "freeze talk end open fast"} {
-		if _, got := steps(s, nowMs); got != want {
+		if _, got := runPlan(s, nowMs); got != want {
 			t.Errorf("until %d: %q, want %q", nowMs, got, want)
 		}
 	}
-	end, _ := steps(s, 99)
+	end, _ := runPlan(s, 99)
 	if end.Frozen || end.CooldownMs != 7 || end.Announcement != "" || end.AnnouncementUntilMs != 0 || len(end.Plan) != 0 {
 		t.Errorf("in the end %+v", end)
 	}
@@ -117,14 +117,14 @@ func TestPlanIsCarriedOutInOrder(t *testing.T) {
 		t.Error("the settings before were touched")
 	}
 	s.State = StateLoading
-	if _, got := steps(s, 99); got != "" {
+	if _, got := runPlan(s, 99); got != "" {
 		t.Errorf("a board that is being filled did %q", got)
 	}
 }
 
-// TestPlanFaults: a change that would be invalid when due is refused. One that becomes invalid later is dropped when
+// TestInvalidPlannedChanges: a change that would be invalid when due is refused. One that becomes invalid later is dropped when
 // due.
-func TestPlanFaults(t *testing.T) {
+func TestInvalidPlannedChanges(t *testing.T) {
 	palette := func(n int) func(*SettingsPatch) {
 		return func(p *SettingsPatch) {
 			p.Palette = slices.Clone(DefaultPalette())
@@ -135,38 +135,38 @@ func TestPlanFaults(t *testing.T) {
 	}
 	width := func(n int) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Width = &n } }
 	s := DefaultSettings()
-	refused := func(why string, plan ...PlannedChange) {
+	wantRefused := func(wantErr string, plan ...PlannedChange) {
 		t.Helper()
 		next := s
 		for _, c := range plan {
 			next.AddPlan(c)
 		}
-		if err := s.ValidateChange(&next); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%q: %v", why, err)
+		if err := s.ValidateChange(&next); err == nil || !strings.Contains(err.Error(), wantErr) {
+			t.Errorf("%q: %v", wantErr, err)
 		}
 	}
-	refused("width 0", planned("a", 5, width(0)))
-	refused("nothing", planned("a", 5, func(*SettingsPatch) {}))
-	refused("its ID", planned("a", 5, width(5)), planned("a", 6, width(6)))
-	refused("its ID", planned("", 5, width(5)))
-	refused("shrinks", planned("b", 6, palette(16)), planned("a", 5, palette(17)))
+	wantRefused("width 0", planned("a", 5, width(0)))
+	wantRefused("nothing", planned("a", 5, func(*SettingsPatch) {}))
+	wantRefused("its ID", planned("a", 5, width(5)), planned("a", 6, width(6)))
+	wantRefused("its ID", planned("", 5, width(5)))
+	wantRefused("shrinks", planned("b", 6, palette(16)), planned("a", 5, palette(17)))
 	var many []PlannedChange
 	for i := range PlanMax + 1 {
 		many = append(many, planned(strings.Repeat("x", 1+i%30)+string(rune('a'+i/30)), 5, width(5)))
 	}
-	refused("more than 64", many...)
+	wantRefused("more than 64", many...)
 
 	s.AddPlan(planned("sixteen", 10, palette(16)))
-	refused("\"sixteen\" would be impossible", planned("early", 5, palette(17)))
+	wantRefused("\"sixteen\" would be impossible", planned("early", 5, palette(17)))
 	next := palette17(s)
 	if err := s.ValidateChange(&next); err != nil {
 		t.Errorf("a change that makes a planned one impossible: %v", err)
 	}
-	if end, got := steps(next, 10); got != "-sixteen" || len(end.Palette) != 17 || len(end.Plan) != 0 {
+	if end, got := runPlan(next, 10); got != "-sixteen" || len(end.Palette) != 17 || len(end.Plan) != 0 {
 		t.Errorf("%q, %d colours", got, len(end.Palette))
 	}
 	again := next
-	again.AddPlan(planned("other", 20, cooldown(1)))
+	again.AddPlan(planned("other", 20, setCooldown(1)))
 	if err := next.ValidateChange(&again); err != nil {
 		t.Errorf("an older fault keeps new changes off the plan: %v", err)
 	}
@@ -183,21 +183,21 @@ func palette17(s Settings) Settings {
 func TestPlanTimes(t *testing.T) {
 	now := int64(1_000_000)
 	text, before := "hello", now+5
-	for why, change := range map[string]func(*Settings){
-		"":             func(s *Settings) { s.AddPlan(planned("a", now+1, cooldown(1))) },
-		"in the past":  func(s *Settings) { s.AddPlan(planned("a", now, cooldown(1))) },
-		"a year ahead": func(s *Settings) { s.AddPlan(planned("a", now+PlanAheadMsMax+1, cooldown(1))) },
+	for wantErr, change := range map[string]func(*Settings){
+		"":             func(s *Settings) { s.AddPlan(planned("a", now+1, setCooldown(1))) },
+		"in the past":  func(s *Settings) { s.AddPlan(planned("a", now, setCooldown(1))) },
+		"a year ahead": func(s *Settings) { s.AddPlan(planned("a", now+PlanAheadMsMax+1, setCooldown(1))) },
 		"before it begins": func(s *Settings) {
 			s.AddPlan(planned("a", now+5, func(p *SettingsPatch) { p.Announcement, p.AnnouncementUntilMs = &text, &before }))
 		},
 		"the announcement: i": func(s *Settings) { s.Announcement, s.AnnouncementUntilMs = "x", now-1 },
 	} {
 		s := DefaultSettings()
-		s.AddPlan(planned("old", 1, cooldown(1))) // overdue, but not added by this change
+		s.AddPlan(planned("old", 1, setCooldown(1))) // overdue, but not added by this change
 		next := s
 		change(&next)
-		if err := s.CheckTimes(&next, now); (err == nil) != (why == "") || err != nil && !strings.Contains(err.Error(), why) {
-			t.Errorf("%q: %v", why, err)
+		if err := s.CheckTimes(&next, now); (err == nil) != (wantErr == "") || err != nil && !strings.Contains(err.Error(), wantErr) {
+			t.Errorf("%q: %v", wantErr, err)
 		}
 	}
 }

@@ -48,7 +48,7 @@ func TestRefusalsAreComplete(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestKindAndVerdictStrings(t *testing.T) {
 	for k, want := range map[Kind]string{KindUser: "user", KindClear: "clear", KindRollback: "rollback", KindRestore: "restore", KindImport: "import", 9: "kind(9)"} {
 		if k.String() != want {
 			t.Errorf("kind %d is called %q", k, k)

@@ -145,14 +145,14 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 // Public returns the settings that everybody may see. The plan, which names operators, is replaced by the time at which it opens or
 // closes the board. The rules of sign-in and the limits of an address are left out.
 func (s *Settings) Public() Settings {
-	out := *s
-	out.Plan, out.SignIn, out.KeepNames, out.NewcomerWaitMs = nil, "", false, 0
-	out.ConnectionsPerAddress, out.RequestsPerSecond, out.SignInsPerHour = 0, 0, 0
-	turn, _ := s.NextTurn() // AtMs is 0 if there is none
+	public := *s
+	public.Plan, public.SignIn, public.KeepNames, public.NewcomerWaitMs = nil, "", false, 0
+	public.ConnectionsPerAddress, public.RequestsPerSecond, public.SignInsPerHour = 0, 0, 0
+	flip, _ := s.NextTurn() // AtMs is 0 if there is none
 	if s.Frozen {
-		out.OpensMs = turn.AtMs
+		public.OpensMs = flip.AtMs
 	} else {
-		out.ClosesMs = turn.AtMs
+		public.ClosesMs = flip.AtMs
 	}
-	return out
+	return public
 }

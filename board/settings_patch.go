@@ -35,34 +35,34 @@ func (p *SettingsPatch) Empty() bool {
 
 // Apply returns a copy of s with the patch applied.
 func (p *SettingsPatch) Apply(s Settings) Settings {
-	set(&s.Width, p.Width)
-	set(&s.Height, p.Height)
-	set(&s.CooldownMs, p.CooldownMs)
-	set(&s.RegionSize, p.RegionSize)
+	setIfGiven(&s.Width, p.Width)
+	setIfGiven(&s.Height, p.Height)
+	setIfGiven(&s.CooldownMs, p.CooldownMs)
+	setIfGiven(&s.RegionSize, p.RegionSize)
 	if p.Frozen != nil {
 		s.Frozen, s.Paused = *p.Frozen, false
 	}
 	if p.Paused != nil {
 		s.Paused = *p.Paused && s.Frozen
 	}
-	set(&s.Protected, p.Protected)
+	setIfGiven(&s.Protected, p.Protected)
 	if p.Palette != nil {
 		s.Palette = p.Palette
 	}
 	if p.Announcement != nil {
 		s.Announcement, s.AnnouncementUntilMs = *p.Announcement, 0
 	}
-	set(&s.AnnouncementUntilMs, p.AnnouncementUntilMs)
-	set(&s.KeepNames, p.KeepNames)
-	set(&s.NewcomerWaitMs, p.NewcomerWaitMs)
-	set(&s.ConnectionsPerAddress, p.ConnectionsPerAddress)
-	set(&s.RequestsPerSecond, p.RequestsPerSecond)
-	set(&s.SignInsPerHour, p.SignInsPerHour)
+	setIfGiven(&s.AnnouncementUntilMs, p.AnnouncementUntilMs)
+	setIfGiven(&s.KeepNames, p.KeepNames)
+	setIfGiven(&s.NewcomerWaitMs, p.NewcomerWaitMs)
+	setIfGiven(&s.ConnectionsPerAddress, p.ConnectionsPerAddress)
+	setIfGiven(&s.RequestsPerSecond, p.RequestsPerSecond)
+	setIfGiven(&s.SignInsPerHour, p.SignInsPerHour)
 	s.setUnknown(p.unknown)
 	return s
 }
 
-func set[T any](field, value *T) {
+func setIfGiven[T any](field, value *T) {
 	if value != nil {
 		*field = *value
 	}

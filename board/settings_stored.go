@@ -27,14 +27,14 @@ func DecodeStored(b []byte) (SettingsRecord, error) {
 	if err := json.Unmarshal(b, &r); err != nil {
 		return r, err
 	}
-	stored, err := documentOf(json.RawMessage(b))
+	stored, err := toDocument(json.RawMessage(b))
 	if err != nil {
 		return r, err
 	}
-	known, err := documentOf(r)
+	known, err := toDocument(r)
 	if err == nil && !reflect.DeepEqual(stored, known) {
 		r.stored = stored
-		r.findUnknown()
+		r.loadUnknownPatches()
 	}
 	return r, err
 }
@@ -52,15 +52,15 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 	if err := json.Unmarshal(b, &before); err != nil {
 		return nil, err
 	}
-	was, err := documentOf(before)
+	base, err := toDocument(before)
 	if err != nil {
 		return nil, err
 	}
-	now, err := documentOf(r)
+	edited, err := toDocument(r)
 	if err != nil {
 		return nil, err
 	}
-	if next := merge(r.stored, was, now); !reflect.DeepEqual(next, any(now)) {
+	if next := merge(r.stored, base, edited); !reflect.DeepEqual(next, any(edited)) {
 		return json.Marshal(next)
 	}
 	return json.Marshal(r)
@@ -69,8 +69,8 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 // KeepUnknown copies the fields that this version does not know from before to s.
 func (s *Settings) KeepUnknown(before *Settings) { s.stored = before.stored }
 
-// documentOf converts a value to a generic JSON object.
-func documentOf(v any) (document, error) {
+// toDocument converts a value to a generic JSON object.
+func toDocument(v any) (document, error) {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return nil, err
@@ -83,48 +83,48 @@ func documentOf(v any) (document, error) {
 
 // merge is a three-way merge. It applies the difference between was and now to stored, and so keeps fields that this
 // version does not know. A modified list element counts as new.
-func merge(stored, was, now any) any {
-	if reflect.DeepEqual(was, now) {
+func merge(stored, base, edited any) any {
+	if reflect.DeepEqual(base, edited) {
 		return stored
 	}
-	switch now := now.(type) {
+	switch edited := edited.(type) {
 	case document:
 		stored, _ := stored.(document)
-		was, _ := was.(document)
+		base, _ := base.(document)
 		next := maps.Clone(stored)
 		if next == nil {
-			return now
+			return edited
 		}
-		for name := range was {
+		for name := range base {
 			delete(next, name)
 		}
-		for name, value := range now {
-			next[name] = merge(stored[name], was[name], value)
+		for name, value := range edited {
+			next[name] = merge(stored[name], base[name], value)
 		}
 		return next
 	case []any:
 		stored, _ := stored.([]any)
-		was, _ := was.([]any)
-		next := slices.Clone(now)
-		for i, element := range now {
-			before := slices.IndexFunc(was, func(e any) bool { return reflect.DeepEqual(e, element) })
+		base, _ := base.([]any)
+		next := slices.Clone(edited)
+		for i, element := range edited {
+			before := slices.IndexFunc(base, func(e any) bool { return reflect.DeepEqual(e, element) })
 			if before >= 0 && before < len(stored) {
 				next[i] = stored[before]
 			}
 		}
 		return next
 	}
-	return now
+	return edited
 }
 
-// findUnknown copies unknown fields of the stored plan into the patches of the planned changes.
-func (s *Settings) findUnknown() {
+// loadUnknownPatches copies unknown fields of the stored plan into the patches of the planned changes.
+func (s *Settings) loadUnknownPatches() {
 	planned, _ := s.stored["plan"].([]any)
 	for i := range min(len(planned), len(s.Plan)) {
 		change, _ := planned[i].(document)
 		patch, _ := change["patch"].(document)
 		for name, value := range patch {
-			if patchNames[name] {
+			if knownPatchFields[name] {
 				continue
 			}
 			if s.Plan[i].Patch.unknown == nil {
@@ -135,8 +135,8 @@ func (s *Settings) findUnknown() {
 	}
 }
 
-// patchNames is the set of JSON field names of SettingsPatch.
-var patchNames = func() map[string]bool {
+// knownPatchFields is the set of JSON field names of SettingsPatch.
+var knownPatchFields = func() map[string]bool {
 	names := map[string]bool{}
 	for field := range reflect.TypeFor[SettingsPatch]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// newer has unknown fields from a later version: at the top level, in a colour, in an area and in a planned change.
-const newer = `{"version":7,"width":300,"height":200,"cooldown_ms":1000,"region_size":100,"frozen":false,"announcement":"","state":"open",
+// newerSettings has unknown fields from a later version: at the top level, in a colour, in an area and in a planned change.
+const newerSettings = `{"version":7,"width":300,"height":200,"cooldown_ms":1000,"region_size":100,"frozen":false,"announcement":"","state":"open",
 	"palette":[{"name":"white","rgb":16777215,"glow":1},{"name":"red","rgb":15007744,"glow":2}],
 	"protected":[{"x":0,"y":0,"width":5,"height":5,"label":"logo"},{"x":9,"y":9,"width":5,"height":5,"label":"flag"}],
 	"plan":[{"id":"a","at_ms":100,"patch":{"frozen":true,"gravity":0},"by":"ada","why":"","made_ms":1},
@@ -67,7 +67,7 @@ func TestNewerSettingsAreKept(t *testing.T) {
 			[]string{`"announcement":"hi"`},
 		},
 	} {
-		r, err := DecodeStored([]byte(newer))
+		r, err := DecodeStored([]byte(newerSettings))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,14 +76,14 @@ func TestNewerSettingsAreKept(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := newer
+		want := newerSettings
 		for i := range c.old {
 			if !strings.Contains(want, c.old[i]) {
 				t.Fatalf("%s: the document has no %s", name, c.old[i])
 			}
 			want = strings.Replace(want, c.old[i], c.new[i], 1)
 		}
-		if !reflect.DeepEqual(plain(t, got), plain(t, []byte(want))) {
+		if !reflect.DeepEqual(parseDocument(t, got), parseDocument(t, []byte(want))) {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, want)
 		}
 		again, err := DecodeStored(got)
@@ -93,9 +93,9 @@ func TestNewerSettingsAreKept(t *testing.T) {
 	}
 }
 
-func plain(t *testing.T, b []byte) document {
+func parseDocument(t *testing.T, b []byte) document {
 	t.Helper()
-	d, err := documentOf(json.RawMessage(b))
+	d, err := toDocument(json.RawMessage(b))
 	if err != nil {
 		t.Fatalf("%v in %s", err, b)
 	}

@@ -92,7 +92,7 @@ func TestValidateSettings(t *testing.T) {
 	}
 }
 
-func TestValidateNamesEveryImpossibleValue(t *testing.T) {
+func TestValidateReportsAllErrors(t *testing.T) {
 	s := DefaultSettings()
 	s.Width, s.CooldownMs, s.RegionSize = 0, -1, 99
 	err := s.Validate()
@@ -126,7 +126,7 @@ func TestValidateChange(t *testing.T) {
 }
 
 func TestCheckPlacement(t *testing.T) {
-	open := func(*Settings) {}
+	unchanged := func(*Settings) {}
 	protect := func(s *Settings) { s.Protected = []Rect{{500, 500, 1, 1}, {10, 20, 5, 5}} }
 	for _, c := range []struct {
 		name   string
@@ -135,15 +135,15 @@ func TestCheckPlacement(t *testing.T) {
 		colour Colour
 		want   Code
 	}{
-		{"upper left", open, Point{0, 0}, 0, CodeOK},
-		{"lower right, last colour", open, Point{999, 749}, 15, CodeOK},
-		{"x 1000", open, Point{1000, 0}, 1, CodeBounds},
-		{"y 750", open, Point{0, 750}, 1, CodeBounds},
-		{"x -1", open, Point{-1, 0}, 1, CodeBounds},
-		{"y -1", open, Point{0, -1}, 1, CodeBounds},
-		{"far away", open, Point{math.MaxInt, math.MinInt}, 1, CodeBounds},
-		{"colour 16", open, Point{1, 1}, 16, CodeColour},
-		{"colour 255", open, Point{1, 1}, 255, CodeColour},
+		{"upper left", unchanged, Point{0, 0}, 0, CodeOK},
+		{"lower right, last colour", unchanged, Point{999, 749}, 15, CodeOK},
+		{"x 1000", unchanged, Point{1000, 0}, 1, CodeBounds},
+		{"y 750", unchanged, Point{0, 750}, 1, CodeBounds},
+		{"x -1", unchanged, Point{-1, 0}, 1, CodeBounds},
+		{"y -1", unchanged, Point{0, -1}, 1, CodeBounds},
+		{"far away", unchanged, Point{math.MaxInt, math.MinInt}, 1, CodeBounds},
+		{"colour 16", unchanged, Point{1, 1}, 16, CodeColour},
+		{"colour 255", unchanged, Point{1, 1}, 255, CodeColour},
 		{"a closed colour", func(s *Settings) { s.Palette[4].Closed = true }, Point{1, 1}, 4, CodeColour},
 		{"beside a closed colour", func(s *Settings) { s.Palette[4].Closed = true }, Point{1, 1}, 5, CodeOK},
 		{"frozen", func(s *Settings) { s.Frozen = true }, Point{1, 1}, 1, CodeFrozen},

@@ -91,7 +91,7 @@ func (s *Settings) ValidateChange(next *Settings) error {
 	if len(next.Palette) < len(s.Palette) {
 		err = errors.Join(err, fmt.Errorf("palette shrinks from %d to %d colours: close entries instead", len(s.Palette), len(next.Palette)))
 	}
-	if fault := s.validatePlanOf(next); fault != nil {
+	if fault := s.validatePlanChange(next); fault != nil {
 		err = errors.Join(err, fault)
 	}
 	return err
@@ -120,41 +120,41 @@ func (s *Settings) validatePlan() error {
 	return errors.Join(errs...)
 }
 
-// planFaults tries the planned changes in order, and returns why each one that would be dropped is not possible, by ID.
-func (s *Settings) planFaults() map[string]error {
-	faults := map[string]error{}
-	for at := *s; len(at.Plan) > 0; {
-		at.Announcement, at.AnnouncementUntilMs, at.State = "", 0, StateOpen
-		step, _ := at.Step(at.Plan[0].AtMs)
+// dryRunPlan tries the planned changes in order, and returns why each one that would be dropped is not possible, by ID.
+func (s *Settings) dryRunPlan() map[string]error {
+	dropped := map[string]error{}
+	for future := *s; len(future.Plan) > 0; {
+		future.Announcement, future.AnnouncementUntilMs, future.State = "", 0, StateOpen
+		step, _ := future.Step(future.Plan[0].AtMs)
 		if step.Dropped != nil {
-			faults[step.Change.ID] = step.Dropped
+			dropped[step.Change.ID] = step.Dropped
 		}
-		at = step.Next
+		future = step.Next
 	}
-	return faults
+	return dropped
 }
 
-// validatePlanOf returns an error if a change that next adds to the plan would not be possible when it is due, or would make another planned
+// validatePlanChange returns an error if a change that next adds to the plan would not be possible when it is due, or would make another planned
 // change impossible. A change that has become impossible otherwise is dropped when its time comes.
-func (s *Settings) validatePlanOf(next *Settings) error {
-	added := slices.ContainsFunc(next.Plan, func(c PlannedChange) bool { return !s.plans(c.ID) })
+func (s *Settings) validatePlanChange(next *Settings) error {
+	added := slices.ContainsFunc(next.Plan, func(c PlannedChange) bool { return !s.hasPlanned(c.ID) })
 	if !added || next.validatePlan() != nil {
 		return nil // nothing new, or Validate reports the error
 	}
-	before := s.planFaults()
+	droppedBefore := s.dryRunPlan()
 	var errs []error
-	faults := next.planFaults()
+	dropped := next.dryRunPlan()
 	for i := range next.Plan {
 		id := next.Plan[i].ID
-		if err := faults[id]; err != nil && before[id] == nil {
+		if err := dropped[id]; err != nil && droppedBefore[id] == nil {
 			errs = append(errs, fmt.Errorf("planned change %q would be impossible by then: %w", id, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// plans reports whether the plan has a change with this ID.
-func (s *Settings) plans(id string) bool {
+// hasPlanned reports whether the plan has a change with this ID.
+func (s *Settings) hasPlanned(id string) bool {
 	return slices.ContainsFunc(s.Plan, func(c PlannedChange) bool { return c.ID == id })
 }
 
@@ -171,7 +171,7 @@ func (s *Settings) CheckTimes(next *Settings, nowMs int64) error {
 		}
 	}
 	for i := range next.Plan {
-		if c := &next.Plan[i]; !s.plans(c.ID) {
+		if c := &next.Plan[i]; !s.hasPlanned(c.ID) {
 			check(fmt.Sprintf("planned change %q", c.ID), c.AtMs)
 			if until := c.Patch.AnnouncementUntilMs; until != nil && *until != 0 && *until <= c.AtMs {
 				errs = append(errs, fmt.Errorf("planned change %q: its announcement would end before it begins", c.ID))

@@ -32,7 +32,7 @@ func ParseUserID(name string) (UserID, error) {
 	case !utf8.ValidString(name):
 		return "", ErrUserChars
 	case len(name) > UserBytesMax:
-		return "", tooLong(name)
+		return "", userTooLongError(name)
 	}
 	for i, r := range name {
 		first, last := i == 0, i+utf8.RuneLen(r) == len(name)
@@ -54,14 +54,14 @@ func ParseUserID(name string) (UserID, error) {
 	return UserID(name), nil
 }
 
-// tooLong returns an ErrUserLong that says how many bytes and trailing characters to remove.
-func tooLong(name string) error {
-	over, characters := len(name)-UserBytesMax, 0
+// userTooLongError returns an ErrUserLong that says how many bytes and trailing characters to remove.
+func userTooLongError(name string) error {
+	excess, characters := len(name)-UserBytesMax, 0
 	for kept := name; len(kept) > UserBytesMax; characters++ {
 		_, size := utf8.DecodeLastRuneInString(kept)
 		kept = kept[:len(kept)-size]
 	}
-	return fmt.Errorf("%w, by %d: leave out %d of its characters", ErrUserLong, over, characters)
+	return fmt.Errorf("%w, by %d: leave out %d of its characters", ErrUserLong, excess, characters)
 }
 
 // FoldName returns the name in lower case. Names that differ only in case fold to the same string.
