@@ -12,12 +12,13 @@ const (
 	ActionRoomOff ActionKind = "room_off"
 )
 
-// Action is a change of invites, roles or the room code by a host or an operator, for the moderators' log.
+// Action is an entry of the moderators' log: a host or an operator changed invites, a role or the room code.
+// The room code is a shared password that new players need to join.
 type Action struct {
 	Kind    ActionKind
 	AtMs    int64 // Unix milliseconds
 	By, Why string
-	Count   int    // entries changed
-	Name    UserID // of the first entry, if it has one
+	Count   int    // how many invites changed
+	Name    UserID // the name on the first of these invites, if it has one
 	Role    Role   // with ActionRole: the new role
 }

@@ -2,7 +2,7 @@ package board
 
 import "fmt"
 
-// Ban is the newest ban of a user, or its lifting.
+// Ban records the latest time that a user was banned or unbanned.
 type Ban struct {
 	User    UserID `json:"user"`
 	UntilMs int64  `json:"until_ms"`         // Unix milliseconds; 0: lifted; BannedForever: permanent
@@ -15,12 +15,12 @@ type Ban struct {
 // BannedForever is the end time of a permanent ban.
 const BannedForever int64 = 1<<53 - 1
 
-// CheckTexts returns an error if Why and Reason are too long to be kept: together they have at most WhyBytesMax bytes, less one that
-// separates them.
+// CheckTexts returns an error if Why and Reason are too long. They are stored together in WhyBytesMax bytes, with a separator byte.
 func (b *Ban) CheckTexts() error {
 	n, limit := len(b.Why), WhyBytesMax
 	if b.Reason != "" {
-		n, limit = n+len(b.Reason), limit-1
+		n += len(b.Reason)
+		limit-- // the separator
 	}
 	if n > limit {
 		return fmt.Errorf("the reason and the note (why) have %d bytes together, %d too many: shorten them", n, n-limit)

@@ -1,11 +1,14 @@
 package board
 
-import "sort"
+import (
+	"slices"
+	"sort"
+)
 
-// Cooldowns keeps the cooldowns of all settings versions. A placement's cooldown is the shortest one that was active
-// since it was recorded (I1).
+// Cooldowns tracks the cooldown setting across settings versions. After a placement, a user waits for the shortest cooldown that has been
+// active since. So lowering the setting shortens running waits, and raising it never extends them (I1).
 //
-// A version is dropped when a later one has the same or a shorter cooldown, so a thousand changes need only a few entries.
+// It forgets a version once a later one has the same or a shorter cooldown, because that version can no longer be the minimum.
 type Cooldowns struct {
 	steps  []cooldownStep // ascending versions, ascending cooldowns
 	newest uint64
@@ -26,17 +29,15 @@ func (c *Cooldowns) Add(version uint64, cooldownMs int64) {
 		n--
 	}
 	// Copy, because earlier copies of c share the array.
-	steps := make([]cooldownStep, n, n+1)
-	copy(steps, c.steps[:n])
-	c.steps = append(steps, cooldownStep{version, cooldownMs})
+	c.steps = append(slices.Clone(c.steps[:n]), cooldownStep{version, cooldownMs})
 	c.newest = version
 }
 
 // Newest returns the newest version added, 0 for none.
 func (c *Cooldowns) Newest() uint64 { return c.newest }
 
-// MinSince returns the smallest cooldown in milliseconds of the versions from version to the newest. A version above the
-// newest counts as the newest.
+// MinSince returns the shortest cooldown of the given settings version and all later ones, in milliseconds.
+// For a version that has not been added yet, it returns the newest cooldown.
 func (c *Cooldowns) MinSince(version uint64) int64 {
 	if len(c.steps) == 0 {
 		return 0

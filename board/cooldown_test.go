@@ -46,10 +46,10 @@ func TestCooldownsAgreeWithANaiveModel(t *testing.T) {
 		}
 		for v := range version + 3 {
 			if got, want := c.MinSince(v), n.minSince(v); got != want {
-				t.Fatalf("since version %d: %d ms, want %d, of %v", v, got, want, n)
+				t.Fatalf("since version %d: %d ms, want %d; history %v", v, got, want, n)
 			}
 			if got, want := copied.MinSince(v), copiedModel.minSince(v); got != want {
-				t.Fatalf("the copy, since version %d: %d ms, want %d, of %v", v, got, want, copiedModel)
+				t.Fatalf("the copy, since version %d: %d ms, want %d; history %v", v, got, want, copiedModel)
 			}
 			if got, want := c.ReadyAtMs(1000, v), 1000+n.minSince(v); got != want {
 				t.Fatalf("ready at %d, want %d", got, want)
@@ -64,7 +64,7 @@ func TestCooldownsStaySmall(t *testing.T) {
 		c.Add(v+1, int64(v%7)*1000)
 	}
 	if len(c.steps) > 7 {
-		t.Errorf("%d entries for seven cooldowns", len(c.steps))
+		t.Errorf("got %d entries, want at most 7", len(c.steps))
 	}
 }
 
@@ -73,15 +73,15 @@ func TestRunningCooldownsOnlyGetShorter(t *testing.T) {
 	c.Add(1, 300_000)
 	c.Add(2, 600_000)
 	if got := c.MinSince(1); got != 300_000 {
-		t.Errorf("a raise changed a running cooldown to %d ms", got)
+		t.Errorf("running cooldown after raising the setting: got %d ms, want 300000", got)
 	}
 	if got := c.MinSince(2); got != 600_000 {
-		t.Errorf("a new placement waits %d ms", got)
+		t.Errorf("new cooldown: got %d ms, want 600000", got)
 	}
 	c.Add(3, 60_000)
 	for v := range uint64(4) {
 		if got := c.MinSince(v); got != 60_000 {
-			t.Errorf("after a cut a placement of version %d waits %d ms", v, got)
+			t.Errorf("after lowering the setting: MinSince(%d) = %d, want 60000", v, got)
 		}
 	}
 }

@@ -1,6 +1,12 @@
-// Package board defines the basic types and rules of a pixel board: points and grids, colours and images, hashes,
-// settings, cooldowns, users, placements and refusals. Begin with Placement and Settings.
+// Package board defines the values and rules that all other packages share. Read it in this order:
 //
-// Everything here is a pure value or a pure function: no goroutine, no clock, no context, no log, standard library only. Times are Unix
-// milliseconds (int64), durations are milliseconds (int64), and their names end with Ms, except UserStatus.BannedUntil and BannedForever.
+//   - geometry.go divides the board into tiles, chunks, blocks and regions.
+//   - request.go has a user's request to place a tile, and the reply. refusal.go lists the reasons to refuse it.
+//   - placement.go has the event that an accepted request becomes.
+//   - settings.go and cooldown.go decide where and when a user may place. plan.go schedules changes of the settings.
+//
+// Most other files declare data that the HTTP APIs exchange.
+//
+// The package does no I/O, reads no clock and imports only the standard library. Times are Unix milliseconds, and durations are milliseconds.
+// Fields named By and Why record who made a change and for what reason. I1 to I9 are the invariants in ARCHITECTURE.md.
 package board

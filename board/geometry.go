@@ -4,13 +4,13 @@ import "fmt"
 
 // Sizes of the fixed grids. They are part of the wire protocol and of the stored data and never change.
 const (
-	// ChunkSize is the side of a chunk in tiles: the unit of the wire and of images.
+	// ChunkSize is the side of a chunk in tiles. Clients subscribe to chunks, and each chunk numbers its own placements.
 	ChunkSize = 50
-	// ChunkTiles is the number of tiles of a chunk.
+	// ChunkTiles is the number of tiles in a chunk.
 	ChunkTiles = ChunkSize * ChunkSize
-	// BlockSize is the side of a block in tiles: the unit of order, storage and ownership.
+	// BlockSize is the side of a block in tiles. Each block has its own journal in the store.
 	BlockSize = 100
-	// BlockChunks is the number of chunks of a block.
+	// BlockChunks is the number of chunks in a block.
 	BlockChunks = (BlockSize / ChunkSize) * (BlockSize / ChunkSize)
 	// SideMax is the largest width and height of a board in tiles.
 	SideMax = 10_000
@@ -24,16 +24,16 @@ type Point struct{ X, Y int }
 // String returns "(x,y)".
 func (p Point) String() string { return fmt.Sprintf("(%d,%d)", p.X, p.Y) }
 
-// ChunkID names a chunk: row*256 + column, in chunks. It does not depend on the board's size.
+// ChunkID identifies a chunk: row*256 + column, in chunks. It does not depend on the board's size.
 type ChunkID uint16
 
-// BlockID names a block: row*256 + column, in blocks. It does not depend on the board's size or the size of regions.
+// BlockID identifies a block: row*256 + column, in blocks. It does not depend on the board's size or the size of regions.
 type BlockID uint16
 
-// NewChunkID returns the id of the chunk in column col and row row, both 0..199.
+// NewChunkID returns the ID of the chunk at a column and row, both 0..199.
 func NewChunkID(col, row int) ChunkID { return ChunkID(row<<8 | col) }
 
-// NewBlockID returns the id of the block in column col and row row, both 0..99.
+// NewBlockID returns the ID of the block at a column and row, both 0..99.
 func NewBlockID(col, row int) BlockID { return BlockID(row<<8 | col) }
 
 // Col returns the chunk's column.
@@ -58,7 +58,7 @@ func (c ChunkID) Slot() int {
 	return (c.Row()%chunksPerBlockSide)*chunksPerBlockSide + c.Col()%chunksPerBlockSide
 }
 
-// Point returns the tile of the chunk with the index tile, 0..2499, row by row.
+// Point returns the board position of one of the chunk's tiles. tile is its index, 0..2499, row by row.
 func (c ChunkID) Point(tile int) Point {
 	o := c.Origin()
 	return Point{o.X + tile%ChunkSize, o.Y + tile/ChunkSize}
@@ -80,7 +80,7 @@ func (b BlockID) Origin() Point { return Point{b.Col() * BlockSize, b.Row() * Bl
 func (b BlockID) Chunks() [BlockChunks]ChunkID {
 	var out [BlockChunks]ChunkID
 	for slot := range out {
-		out[slot] = NewChunkID(b.Col()*chunksPerBlockSide+slot%chunksPerBlockSide, b.Row()*chunksPerBlockSide+slot/chunksPerBlockSide)
+		out[slot] = b.Chunk(slot)
 	}
 	return out
 }
@@ -99,13 +99,13 @@ func (p Point) Tile() int { return (p.Y%ChunkSize)*ChunkSize + p.X%ChunkSize }
 // Block returns the block that holds the tile. The point must lie within 0..9999.
 func (p Point) Block() BlockID { return NewBlockID(p.X/BlockSize, p.Y/BlockSize) }
 
-// RegionID names the region that runs a block: its size in tiles, and its column and row in regions.
+// RegionID identifies a region, a square of blocks that one actor runs. Size is its side in tiles. Col and Row count regions.
 type RegionID struct{ Size, Col, Row int }
 
 // String returns the region's key, as "100/3/7": size, column, row.
 func (r RegionID) String() string { return fmt.Sprintf("%d/%d/%d", r.Size, r.Col, r.Row) }
 
-// Region returns the region of the given size (a multiple of 100 tiles) that runs the block.
+// Region returns the region of the given size (a multiple of 100 tiles) that contains the block.
 func (b BlockID) Region(size int) RegionID {
 	blocks := size / BlockSize
 	return RegionID{Size: size, Col: b.Col() / blocks, Row: b.Row() / blocks}
@@ -119,7 +119,7 @@ type Rect struct {
 	Height int `json:"height"`
 }
 
-// Valid reports whether the rectangle has tiles and lies on the largest possible board. No sum here can overflow.
+// Valid reports whether the rectangle is not empty and fits on the largest possible board. It subtracts, because adding could overflow.
 func (r Rect) Valid() bool {
 	return r.X >= 0 && r.Y >= 0 && r.X < SideMax && r.Y < SideMax &&
 		r.Width >= 1 && r.Height >= 1 && r.Width <= SideMax-r.X && r.Height <= SideMax-r.Y
@@ -130,7 +130,7 @@ func (r Rect) Contains(p Point) bool {
 	return p.X >= r.X && p.Y >= r.Y && p.X < r.X+r.Width && p.Y < r.Y+r.Height
 }
 
-// Meets reports whether the rectangles share a tile.
+// Meets reports whether the rectangles overlap.
 func (r Rect) Meets(o Rect) bool {
 	return max(r.X, o.X) < min(r.X+r.Width, o.X+o.Width) && max(r.Y, o.Y) < min(r.Y+r.Height, o.Y+o.Height)
 }
@@ -141,13 +141,13 @@ func (r Rect) Meet(o Rect) Rect {
 	return Rect{x, y, min(r.X+r.Width, o.X+o.Width) - x, min(r.Y+r.Height, o.Y+o.Height) - y}
 }
 
-// Rect returns the tiles of the chunk.
+// Rect returns the area that the chunk covers.
 func (c ChunkID) Rect() Rect {
 	o := c.Origin()
 	return Rect{o.X, o.Y, ChunkSize, ChunkSize}
 }
 
-// Rect returns the tiles of the block.
+// Rect returns the area that the block covers.
 func (b BlockID) Rect() Rect {
 	o := b.Origin()
 	return Rect{o.X, o.Y, BlockSize, BlockSize}

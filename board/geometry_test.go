@@ -33,7 +33,7 @@ func TestGridsAgree(t *testing.T) {
 		}
 		placement := Placement{Chunk: c, Tile: uint16(p.Tile())}
 		if placement.Point() != p {
-			t.Fatalf("a placement on %v says %v", p, placement.Point())
+			t.Fatalf("Placement.Point() = %v, want %v", placement.Point(), p)
 		}
 	})
 }
@@ -87,7 +87,7 @@ func TestOnlyIDsOfTheLargestBoardAreValid(t *testing.T) {
 		}
 	}
 	if chunks != 200*200 || blocks != 100*100 {
-		t.Errorf("%d chunks and %d blocks are valid", chunks, blocks)
+		t.Errorf("%d chunks and %d blocks are valid, want 40000 and 10000", chunks, blocks)
 	}
 	for _, id := range []ChunkID{200, 200 << 8, 1<<16 - 1} {
 		if id.Valid() {
@@ -115,7 +115,7 @@ func TestChunkGridCoversTheBoard(t *testing.T) {
 		}
 		for _, inner := range p.Block().Chunks() {
 			if s.HasChunk(inner) && !s.HasBlock(p.Block()) {
-				t.Fatalf("chunk %d meets the board, its block does not", inner)
+				t.Fatalf("chunk %d overlaps the board, its block does not", inner)
 			}
 		}
 	})
@@ -144,9 +144,9 @@ func TestRectsMeet(t *testing.T) {
 
 func TestRegionAndPointStrings(t *testing.T) {
 	if got := NewBlockID(6, 14).Region(200).String(); got != "200/3/7" {
-		t.Errorf("region %q", got)
+		t.Errorf("got %q, want 200/3/7", got)
 	}
 	if got := (Point{-1, 1000}).String(); got != "(-1,1000)" {
-		t.Errorf("point %q", got)
+		t.Errorf("got %q, want (-1,1000)", got)
 	}
 }

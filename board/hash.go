@@ -1,7 +1,7 @@
 package board
 
-// mix32 spreads every bit of h over the result. It uses only 32-bit operations, so that a browser computes the same
-// without big integers.
+// mix32 is the finaliser of MurmurHash3. It uses only 32-bit operations, so that a browser computes the same hashes
+// without BigInt.
 func mix32(h uint32) uint32 {
 	h ^= h >> 16
 	h *= 0x85ebca6b
@@ -19,7 +19,7 @@ const (
 
 func hashHalf(seed, a, b uint32) uint32 {
 	h := mix32(seed ^ a)
-	return mix32(h + 0x9e3779b1 ^ b)
+	return mix32((h + 0x9e3779b1) ^ b)
 }
 
 func hashPair(a, b uint32) uint64 {
@@ -27,7 +27,7 @@ func hashPair(a, b uint32) uint64 {
 }
 
 // TileHash returns the 64-bit hash of one tile. A tile of colour 0 has hash 0, so an untouched board has hash 0.
-// A board's hash is the XOR over its tiles; a change of one tile changes it by TileHash(old) ^ TileHash(new).
+// A board's hash is the XOR of its tiles' hashes. To update it for one tile, XOR it with TileHash(old) ^ TileHash(new).
 func TileHash(p Point, c Colour) uint64 {
 	if c == 0 {
 		return 0

@@ -20,7 +20,7 @@ func TestIncrementalHashEqualsFullHash(t *testing.T) {
 			tiles[i] = colour
 		}
 		if full := tiles.Hash(c); full != hash {
-			t.Fatalf("step by step %x, at once %x", hash, full)
+			t.Fatalf("incremental hash %x, want %x", hash, full)
 		}
 	})
 }
@@ -29,14 +29,14 @@ func TestBlankTilesHashToZero(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := drawPoint(t)
 		if TileHash(p, 0) != 0 || SequenceHash(p.Chunk(), 0) != 0 {
-			t.Fatalf("%v untouched has a hash", p)
+			t.Fatalf("blank tile %v has a non-zero hash", p)
 		}
 		if TileHash(p, Colour(rapid.IntRange(1, 255).Draw(t, "colour"))) == 0 {
-			t.Fatalf("%v painted has no hash", p)
+			t.Fatalf("painted tile %v has hash 0", p)
 		}
 	})
 	if new(Tiles).Hash(NewChunkID(3, 4)) != 0 {
-		t.Error("an untouched chunk has a hash")
+		t.Error("a blank chunk has a non-zero hash")
 	}
 }
 
@@ -94,7 +94,7 @@ func TestHashBitsSpread(t *testing.T) {
 			flipped += bits.OnesCount64(change(i))
 		}
 		if mean := float64(flipped) / runs; mean < 31 || mean > 33 {
-			t.Errorf("%s: %.2f of 64 bits turn, want 32", name, mean)
+			t.Errorf("%s: %.2f of 64 bits flip, want 32", name, mean)
 		}
 	}
 }

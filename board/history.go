@@ -1,34 +1,37 @@
 package board
 
-import "errors"
+import (
+	"errors"
+	"math"
+)
 
 // ErrCursor means that a cursor does not belong to the history.
-var ErrCursor = errors.New("no such place in this history")
+var ErrCursor = errors.New("the cursor does not belong to this history")
 
 // HistoryItem is one placement in the history of a tile or of a user.
 type HistoryItem struct {
 	X        int    `json:"x"`
 	Y        int    `json:"y"`
 	Colour   Colour `json:"colour"`
-	User     UserID `json:"user"` // of a clear or a roll-back: the operator
+	User     UserID `json:"user"` // who placed it; for a clear or a rollback, the operator
 	AtMs     int64  `json:"at_ms"`
 	Kind     string `json:"kind"`
-	Sequence uint64 `json:"sequence"` // of the placement in its chunk
+	Sequence uint64 `json:"sequence"` // the placement's number in its chunk
 }
 
-// HistoryCursor is a position in a history: the last placement of the tile or user in a commit, up to an index. The zero value means the end.
-// Passed in, it means the newest placement.
+// HistoryCursor says where the next page of a history starts. Histories are read from newest to oldest.
+// In a request, the zero value asks for the first page. In a reply, it means that no page follows.
 type HistoryCursor struct {
-	Entry
-	Index uint16
+	Entry        // the commit to read next
+	Index uint16 // skip that commit's placements with a higher index
 }
 
-// NewestIn returns the cursor at the newest record of an entry.
+// NewestIn returns a cursor that starts at the last placement of a commit. The zero Entry gives the zero cursor.
 func NewestIn(e Entry) HistoryCursor {
 	if e.Version == 0 {
 		return HistoryCursor{}
 	}
-	return HistoryCursor{Entry: e, Index: 1<<16 - 1}
+	return HistoryCursor{Entry: e, Index: math.MaxUint16}
 }
 
 // End reports whether the cursor is past the oldest placement.
@@ -49,5 +52,5 @@ type TileDetails struct {
 	User     UserID `json:"user,omitempty"`
 	AtMs     int64  `json:"at_ms,omitempty"`
 	Kind     string `json:"kind,omitempty"`
-	Sequence uint64 `json:"sequence,omitempty"` // of the placement in its chunk
+	Sequence uint64 `json:"sequence,omitempty"` // the placement's number in its chunk
 }

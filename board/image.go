@@ -2,7 +2,7 @@ package board
 
 import "fmt"
 
-// Width is how many bits a colour takes in images and runs: 4 for palettes of up to 16 colours, else 8.
+// Width is the number of bits that encode a colour: 4 for palettes of up to 16 colours, otherwise 8.
 type Width uint8
 
 // The two widths.
@@ -25,8 +25,8 @@ func (w Width) ImageBytes() int { return ChunkTiles * int(w) / 8 }
 // Tiles are the colours of one chunk, row by row.
 type Tiles [ChunkTiles]Colour
 
-// AppendImage appends the packed image of the chunk: with Width4 two tiles a byte, the left one in the high bits.
-// Colours of 16 and more do not fit Width4 and are cut to their low bits: callers choose the width by WidthFor and Max.
+// AppendImage appends the chunk's packed image to dst. Width4 packs two tiles into a byte, the left one in the high bits.
+// It truncates colours above 15, so callers must choose a sufficient width (see WidthFor and Max).
 func (t *Tiles) AppendImage(dst []byte, w Width) []byte {
 	if w == Width8 {
 		for _, c := range t {

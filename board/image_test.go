@@ -30,7 +30,7 @@ func TestImagesRoundTrip(t *testing.T) {
 		}
 		var again Tiles
 		if err := again.SetImage(image[len(prefix):], w); err != nil || again != *tiles {
-			t.Fatalf("the image does not give the tiles back: %v", err)
+			t.Fatalf("tiles differ after a round trip; error %v", err)
 		}
 	})
 }
@@ -82,7 +82,7 @@ func FuzzSetImage(f *testing.F) {
 			return
 		}
 		if got := tiles.AppendImage(nil, Width(width)); !bytes.Equal(got, image) {
-			t.Errorf("another image came out")
+			t.Error("the image differs after a round trip")
 		}
 	})
 }

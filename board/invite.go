@@ -5,7 +5,8 @@ import (
 	"fmt"
 )
 
-// Invite reserves a name for one person. The person's link is a secret derived from the ID, and is stored nowhere.
+// Invite reserves a name for one person. A host creates it, or the person does with a Claim.
+// The person signs in with a secret link, which is derived from the ID and stored nowhere.
 type Invite struct {
 	ID        string `json:"id"`             // 16 hexadecimal digits
 	Name      UserID `json:"name,omitempty"` // set when the invite is created, or chosen at its first use
@@ -16,13 +17,13 @@ type Invite struct {
 	UsedMs    int64  `json:"used_ms,omitempty"`    // its first use; 0: not used
 	RevokedMs int64  `json:"revoked_ms,omitempty"` // 0: not revoked
 	Role      Role   `json:"role,omitempty"`
-	HadRole   bool   `json:"-"`                 // it has a role or has ever had one
-	WaitMs    int64  `json:"wait_ms,omitempty"` // the newcomers' wait, counted from AtMs
-	// SignIn is the sign-in mode in which the name was claimed; the entry is valid only in that mode. It is "" for a host's invite.
+	HadRole   bool   `json:"-"`                 // stays true after the role is removed
+	WaitMs    int64  `json:"wait_ms,omitempty"` // how long after AtMs the person may place a first tile
+	// SignIn is the sign-in mode in which the name was claimed; the invite is valid only in that mode. It is "" for a host's invite.
 	SignIn string `json:"sign_in,omitempty"`
 }
 
-// State returns the invite's state at a time: "revoked", "expired", "used" or "open".
+// State returns the invite's state at a time: "revoked", "expired", "used" or "open" (not used yet).
 func (i *Invite) State(nowMs int64) string {
 	switch {
 	case i.RevokedMs != 0:
@@ -46,15 +47,15 @@ type InviteRequest struct {
 	By, Why   string
 }
 
-// Claim asks for a name without an invite.
+// Claim asks to reserve a name for somebody who was not invited. The result is an Invite.
 type Claim struct {
-	// ID is the new entry's ID; "" picks a random one. An ID gets one name only, and a retry with the same ID returns the same entry.
+	// ID is the new invite's ID; "" picks a random one. An ID gets one name only, and a retry with the same ID returns the same invite.
 	ID       string
 	Name     UserID
 	SinceMs  int64  // when the person arrived, in Unix milliseconds; 0: now
-	WaitMs   int64  // the newcomers' wait at that time
+	WaitMs   int64  // Settings.NewcomerWaitMs at that time
 	Account  string // the person's permanent ID at an account provider, if any. An account gets one name only
-	Password string // the hash of a program's password, if any
+	Password string // the hash of a bot's password, if any
 }
 
 // Errors of invite operations. After any of them, nothing has changed.
@@ -64,12 +65,12 @@ var (
 	// ErrInviteRevoked means that the invite was revoked.
 	ErrInviteRevoked = errors.New("the invite was taken back")
 	// ErrInviteExpired means that the invite has expired.
-	ErrInviteExpired = errors.New("the invite's time is over")
+	ErrInviteExpired = errors.New("the invite has expired")
 	// ErrNameNeeded means that the invite has no name yet and none was chosen.
 	ErrNameNeeded = errors.New("the invite has no name yet: choose one")
 	// ErrNameTaken means that another invite has that name.
 	ErrNameTaken = errors.New("somebody else has that name")
-	// ErrInvitesFull means that no more invites can be kept.
+	// ErrInvitesFull means that the board has reached its limit of invites.
 	ErrInvitesFull = errors.New("there are too many invites")
 	// ErrInvitesBusy means that too many changes are waiting. It wraps ErrRefused.
 	ErrInvitesBusy = fmt.Errorf("%w: too many changes at once: try again", ErrRefused)

@@ -6,42 +6,41 @@ import (
 	"strings"
 )
 
-// Job is an operator's bulk write: a clear, a roll-back or an undo.
+// Job is an operator's bulk write: a clear, a rollback or an undo.
 type Job struct {
 	ID      string `json:"id"`
 	Kind    string `json:"kind"`
 	By      string `json:"by"`
 	Why     string `json:"why"`
 	Rect    Rect   `json:"rect"`
-	User    UserID `json:"user,omitempty"`     // roll-back: the first of Users; "" reverts everybody's placements
-	SinceMs int64  `json:"since_ms,omitempty"` // roll-back: placements from this time to AtMs are reverted
+	User    UserID `json:"user,omitempty"`     // rollback: the first name in Users; "" reverts everybody's placements
+	SinceMs int64  `json:"since_ms,omitempty"` // rollback: placements from this time to AtMs are reverted
 	Undoes  string `json:"undoes,omitempty"`   // undo: the ID of the job that it reverts
 	AtMs    int64  `json:"at_ms"`
-	Charged int    `json:"charged"` // placements recorded so far
-	Placed  int    `json:"placed"`  // tiles on the board so far
+	Charged int    `json:"charged"` // placements added to the outbox so far
+	Placed  int    `json:"placed"`  // placements applied to the board so far
 	Done    bool   `json:"done"`
-	// Users are those whose placements a roll-back reverts, at most JobUsersMax. A program that does not know this field
-	// reverts only what User placed.
+	// Users lists whose placements a rollback reverts, at most JobUsersMax. An older node ignores this field, and reverts only those of User.
 	Users UserList `json:"users,omitempty"`
 }
 
-// JobUsersMax is how many users a roll-back may name; more are refused.
+// JobUsersMax is how many users a rollback may name; more are refused.
 const JobUsersMax = 50
 
-// RollbackPlan is what a roll-back would do.
+// RollbackPlan is the result of a dry run of a rollback or a clear.
 type RollbackPlan struct {
-	Job        Job      `json:"job"` // as it would start
-	Tiles      int      `json:"tiles"`
-	Placements int      `json:"placements"` // how many are reverted
-	Picture    Rect     `json:"picture"`    // the area of Colours; empty if it is too large for a picture
-	Colours    []Colour `json:"-"`          // the result, row by row
+	Job        Job      `json:"job"`        // the job that would run
+	Tiles      int      `json:"tiles"`      // how many would change
+	Placements int      `json:"placements"` // how many would be reverted
+	Picture    Rect     `json:"picture"`    // the area that Colours covers; empty if it is too large to preview
+	Colours    []Colour `json:"-"`          // a preview of the result, row by row
 }
 
 // UserList is a list of users. It is a string, because Job must stay comparable with ==. In JSON it is an array of names. The zero value is
 // the empty list.
 type UserList string
 
-// userTerminator ends each name in a UserList. No name has it: ParseUserID refuses control characters.
+// userTerminator ends each name in a UserList. No name contains it: ParseUserID refuses control characters.
 const userTerminator = "\n"
 
 // NewUserList returns the list of these users, in this order.

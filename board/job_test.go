@@ -17,7 +17,7 @@ func TestJobOfSeveralUsers(t *testing.T) {
 	}
 	var back Job
 	if err := json.Unmarshal(b, &back); err != nil || back != job || !slices.Equal(back.Users.Users(), users) {
-		t.Errorf("%s comes back as %+v, %v", b, back, err)
+		t.Errorf("%s decodes to %+v, %v", b, back, err)
 	}
 	var older struct {
 		User UserID `json:"user"`
@@ -31,19 +31,19 @@ func TestUserListInJSON(t *testing.T) {
 	for text, want := range map[string]UserList{`[]`: "", `null`: "", `["ann"]`: NewUserList("ann"), `["ann","bob"]`: NewUserList("ann", "bob")} {
 		got := NewUserList("somebody")
 		if err := json.Unmarshal([]byte(text), &got); err != nil || got != want {
-			t.Errorf("%s is %q, %v", text, got, err)
+			t.Errorf("%s: got %q, %v; want %q", text, got, err, want)
 		}
 	}
 	for _, text := range []string{`"ann"`, `[1]`, `["ann\nbob"]`} {
 		var got UserList
 		if err := json.Unmarshal([]byte(text), &got); err == nil {
-			t.Errorf("%s is taken as %q", text, got)
+			t.Errorf("%s decodes to %q, want an error", text, got)
 		}
 	}
 	if b, err := json.Marshal(UserList("")); string(b) != "[]" || err != nil {
-		t.Errorf("no users are %s, %v", b, err)
+		t.Errorf("the empty list encodes to %s, %v; want []", b, err)
 	}
 	if got := UserList("").Users(); got != nil {
-		t.Errorf("no users are %q", got)
+		t.Errorf("the empty list has users %q, want nil", got)
 	}
 }

@@ -1,6 +1,6 @@
 package board
 
-// PaintersMax is how many people a Painters lists. Beyond it, More is set.
+// PaintersMax limits the length of Painters.People.
 const PaintersMax = 500
 
 // Painters lists who has painted in a rectangle since some time.
@@ -10,10 +10,10 @@ type Painters struct {
 	More       bool      `json:"more"`       // more people have painted than are listed
 }
 
-// Painter is one person's share of a Painters. Times are Unix milliseconds.
+// Painter summarises one person's placements in the rectangle. Times are Unix milliseconds.
 type Painter struct {
 	User          UserID `json:"user"`
-	Tiles         int    `json:"tiles"`      // placements that still show
+	Tiles         int    `json:"tiles"`      // placements that are still visible
 	Placements    int    `json:"placements"` // including those that were painted over or rolled back
 	FirstMs       int64  `json:"first_ms"`
 	LastMs        int64  `json:"last_ms"`

@@ -1,9 +1,9 @@
 package board
 
-// PastBoard is a board with all placements up to and including some time.
+// PastBoard is the board as it was at a given time, including placements made at exactly that time.
 type PastBoard struct {
 	Settings Settings    // active at that time, or else the first version
-	Chunks   []PastChunk // those with placements by then, ascending
+	Chunks   []PastChunk // the chunks that had placements by then, sorted by ID
 	// Settled is true if the board is final: no placement of that time can still arrive.
 	Settled bool
 }
@@ -11,11 +11,11 @@ type PastBoard struct {
 // PastChunk is a chunk of a PastBoard.
 type PastChunk struct {
 	Chunk    ChunkID
-	Sequence uint64 // the highest among the placements by then
+	Sequence uint64 // the chunk's highest sequence number at that time
 	Tiles    *Tiles
 }
 
-// Heat counts users' placements per tile over a period.
+// Heat is a heat map. It counts users' placements per tile over a period.
 type Heat struct {
 	Width, Height int
 	Counts        []uint32 // row by row

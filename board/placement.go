@@ -2,22 +2,24 @@ package board
 
 import "fmt"
 
-// Placement is one event of the board: a user put a colour on a tile.
+// Placement records that somebody put a colour on a tile. The board is the result of all placements in the blocks' journals.
 type Placement struct {
 	Chunk           ChunkID
-	Sequence        uint64 // counts the chunk's placements from 1 (I4)
+	Sequence        uint64 // the placement's number in its chunk: 1, 2, 3, ... without gaps (I4)
 	Tile            uint16 // index in the chunk, 0..2499
 	Colour          Colour
 	Kind            Kind
 	User            UserID
-	Turn            uint64
-	Nonce           uint64
-	AtMs            int64  // when the shard recorded it: Unix milliseconds of the shard's clock
-	SettingsVersion uint64 // under which it was recorded
+	Turn            uint64 // the placement's number among those of its user; see PlaceRequest
+	Nonce           uint64 // from the PlaceRequest
+	AtMs            int64  // when the user's shard recorded it, by the shard's clock
+	SettingsVersion uint64 // the settings that were active then
 	Node            uint64 // ID of the node that recorded it
 	Ticket          Ticket
-	PreviousVersion uint64 // the block's commit with the tile's previous placement, 0 for none. A tile's history follows these links
-	UserPrevious    Entry  // the commit with the user's previous placement of kind user or import. A user's history follows these links
+
+	// Histories are linked lists through the journals. These two fields are the links, and are zero at the end of a list.
+	PreviousVersion uint64 // the commit of this block that has the tile's previous placement
+	UserPrevious    Entry  // the commit that has the user's previous placement (KindUser or KindImport)
 }
 
 // Point returns the placement's tile on the board.
@@ -31,11 +33,11 @@ type Kind uint8
 
 // The kinds of a placement.
 const (
-	KindUser Kind = iota
-	KindClear
-	KindRollback
-	KindRestore
-	KindImport
+	KindUser     Kind = iota // a user placed the tile
+	KindClear                // an operator cleared an area
+	KindRollback             // an operator reverted placements
+	KindRestore              // reserved: restoring a backup keeps the original kinds
+	KindImport               // read from an imported history
 )
 
 // String returns the kind's name.
@@ -55,17 +57,17 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
 
-// Ticket identifies an outbox entry: its shard, the shard's commit that recorded it, and the index in that commit.
+// Ticket is the ID of a placement in a shard's outbox. A shard may send a placement several times, so blocks deduplicate by ticket.
 type Ticket struct {
 	Shard  uint8
-	Commit uint64
-	Index  uint16
+	Commit uint64 // version of the shard's commit that recorded the placement
+	Index  uint16 // position in that commit
 }
 
-// Entry names a commit of a block's journal; the zero value names none.
+// Entry identifies a commit in a block's journal. The zero value means no commit.
 type Entry struct {
 	Block   BlockID
-	Version uint64 // from 1
+	Version uint64 // the first commit has version 1
 }
 
 // PlacedTile is what viewers need to know of a placement.

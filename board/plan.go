@@ -12,7 +12,7 @@ const (
 	PlanAheadMsMax = 366 * 24 * 60 * 60 * 1000
 )
 
-// PlannedChange is a scheduled change of settings. It is applied once, by the commit that removes it from the plan.
+// PlannedChange is a scheduled change of settings. One commit both applies it and removes it from Settings.Plan, so it is applied once.
 type PlannedChange struct {
 	ID     string        `json:"id"`
 	AtMs   int64         `json:"at_ms"` // Unix milliseconds
@@ -22,30 +22,30 @@ type PlannedChange struct {
 	MadeMs int64         `json:"made_ms"` // when it was planned
 }
 
-// AddPlan adds a change to the plan, after others with the same time. It copies the plan, so other copies of s do not change.
+// AddPlan schedules a change, after any others with the same time. It copies the plan, so other copies of s do not change.
 func (s *Settings) AddPlan(c PlannedChange) {
 	s.Plan = append(slices.Clone(s.Plan), c)
 	slices.SortStableFunc(s.Plan, func(a, b PlannedChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
 }
 
-// RemovePlan takes a change off the plan, and reports whether it was there.
+// RemovePlan cancels a planned change, and reports whether it existed.
 func (s *Settings) RemovePlan(id string) bool {
 	i := slices.IndexFunc(s.Plan, func(c PlannedChange) bool { return c.ID == id })
 	if i < 0 {
 		return false
 	}
-	s.Plan = slices.Concat(s.Plan[:i:i], s.Plan[i+1:])
+	s.Plan = slices.Concat(s.Plan[:i], s.Plan[i+1:])
 	return true
 }
 
-// PlanStep is one change of settings that is due: a planned change, applied or dropped, or the end of an announcement.
+// PlanStep is the result of one scheduled event: a planned change falls due, or the announcement expires.
 type PlanStep struct {
-	Next    Settings
-	Change  PlannedChange // zero: the announcement has ended
-	Dropped error         // why the change is no longer valid; Next then omits it
+	Next    Settings      // the settings after the event
+	Change  PlannedChange // the change that fell due; zero if the announcement expired
+	Dropped error         // if not nil, the change was invalid, and was removed without being applied
 }
 
-// Step returns the earliest step that is due at nowMs (Unix milliseconds); false when none is.
+// Step computes the earliest event that is due at nowMs, without modifying s. It returns false if none is due.
 func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	announcementDue := s.Announcement != "" && s.AnnouncementUntilMs != 0 && s.AnnouncementUntilMs <= nowMs
 	changeDue := len(s.Plan) > 0 && s.Plan[0].AtMs <= nowMs
@@ -67,15 +67,19 @@ func (s *Settings) Step(nowMs int64) (PlanStep, bool) {
 	return PlanStep{Next: next, Change: change}, true
 }
 
-// NextTurn returns the next planned change that flips Frozen, so that the board opens or closes. It returns false if there is none. The name
-// has nothing to do with a user's turn.
+// NextTurn returns the next planned opening or closing of the board, or false if there is none. That is the first valid change in the plan
+// that flips Frozen: it opens a frozen board, or freezes an open one.
+//
+// Read "turn" as "turning point" here. It is unrelated to PlaceOutcome.NextTurn, which numbers a user's placements.
 func (s *Settings) NextTurn() (PlannedChange, bool) {
-	for future := *s; len(future.Plan) > 0; {
+	future := *s
+	for len(future.Plan) > 0 {
 		step, ok := future.Step(future.Plan[0].AtMs)
 		if !ok {
-			break // a board that is being loaded carries out no planned change
+			break // the plan does not run while the board is loading
 		}
-		if future = step.Next; future.Frozen != s.Frozen {
+		future = step.Next
+		if future.Frozen != s.Frozen {
 			return step.Change, true
 		}
 	}

@@ -3,6 +3,7 @@ package board
 import (
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -49,10 +50,10 @@ func TestPublicSettingsSayWhenTheBoardOpens(t *testing.T) {
 		"an open board":        {func(*Settings) {}, 0},
 		"a frozen one":         {func(s *Settings) { s.Frozen = true }, 30},
 		"without a plan":       {func(s *Settings) { s.Frozen, s.Plan = true, nil }, 0},
-		"frozen for good":      {func(s *Settings) { s.Frozen = true; s.RemovePlan("open") }, 0},
+		"no planned opening":   {func(s *Settings) { s.Frozen = true; s.RemovePlan("open") }, 0},
 		"while it is loading":  {func(s *Settings) { s.Frozen, s.State = true, StateLoading }, 0},
-		"a message ends first": {func(s *Settings) { s.Frozen, s.Announcement, s.AnnouncementUntilMs = true, "hello", 25 }, 30},
-		"one that is dropped": {func(s *Settings) {
+		"announcement expires": {func(s *Settings) { s.Frozen, s.Announcement, s.AnnouncementUntilMs = true, "hello", 25 }, 30},
+		"an invalid opening is skipped": {func(s *Settings) {
 			s.Frozen = true
 			s.AddPlan(planned("never", 25, func(p *SettingsPatch) { p.Frozen, p.Palette = new(false), DefaultPalette()[:2] }))
 		}, 30},
@@ -64,12 +65,12 @@ func TestPublicSettingsSayWhenTheBoardOpens(t *testing.T) {
 			t.Errorf("%s: opens at %d, want %d; plan %v", name, got.OpensMs, c.want, got.Plan)
 		}
 		if s.OpensMs != 0 {
-			t.Errorf("%s: the settings themselves were changed", name)
+			t.Errorf("%s: Public modified its receiver", name)
 		}
 	}
 	s.OpensMs = 30
 	if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "opens_ms") {
-		t.Errorf("set by hand: %v", err)
+		t.Errorf("got %v, want an error about opens_ms", err)
 	}
 }
 
@@ -99,40 +100,42 @@ func TestPlanIsAppliedInOrder(t *testing.T) {
 	s.AddPlan(planned("open", 30, setFrozen(false)))
 	s.AddPlan(planned("freeze", 10, setFrozen(true)))
 	s.AddPlan(planned("fast", 30, setCooldown(7)))
-	s.AddPlan(planned("talk", 20, func(p *SettingsPatch) { p.Announcement, p.AnnouncementUntilMs = &text, &until }))
+	s.AddPlan(planned("announce", 20, func(p *SettingsPatch) { p.Announcement, p.AnnouncementUntilMs = &text, &until }))
 	first := s
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	for nowMs, want := range map[int64]string{9: "", 10: "freeze", 20: "freeze talk", 24: "freeze talk", 25: "freeze talk end", 29: "freeze talk end", 30: "freeze talk end open fast", 99: "freeze talk end open fast"} {
+	for nowMs, want := range map[int64]string{
+		9:  "",
+		10: "freeze",
+		20: "freeze announce",
+		24: "freeze announce",
+		25: "freeze announce end",
+		29: "freeze announce end",
+		30: "freeze announce end open fast",
+		99: "freeze announce end open fast",
+	} {
 		if _, got := runPlan(s, nowMs); got != want {
 			t.Errorf("until %d: %q, want %q", nowMs, got, want)
 		}
 	}
 	end, _ := runPlan(s, 99)
 	if end.Frozen || end.CooldownMs != 7 || end.Announcement != "" || end.AnnouncementUntilMs != 0 || len(end.Plan) != 0 {
-		t.Errorf("in the end %+v", end)
+		t.Errorf("wrong settings after the whole plan: %+v", end)
 	}
 	if !slices.EqualFunc(s.Plan, first.Plan, func(a, b PlannedChange) bool { return a.ID == b.ID }) || len(s.Plan) != 4 {
-		t.Error("the settings before were touched")
+		t.Error("Step modified the original plan")
 	}
 	s.State = StateLoading
 	if _, got := runPlan(s, 99); got != "" {
-		t.Errorf("a board that is being filled did %q", got)
+		t.Errorf("a loading board ran the steps %q, want none", got)
 	}
 }
 
 // TestInvalidPlannedChanges: a change that would be invalid when due is refused. One that becomes invalid later is dropped when
 // due.
 func TestInvalidPlannedChanges(t *testing.T) {
-	palette := func(n int) func(*SettingsPatch) {
-		return func(p *SettingsPatch) {
-			p.Palette = slices.Clone(DefaultPalette())
-			for len(p.Palette) < n {
-				p.Palette = append(p.Palette, PaletteEntry{Name: "more", RGB: 1})
-			}
-		}
-	}
+	colours := func(n int) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Palette = palette(n) } }
 	width := func(n int) func(*SettingsPatch) { return func(p *SettingsPatch) { p.Width = &n } }
 	s := DefaultSettings()
 	wantRefused := func(wantErr string, plan ...PlannedChange) {
@@ -142,42 +145,38 @@ func TestInvalidPlannedChanges(t *testing.T) {
 			next.AddPlan(c)
 		}
 		if err := s.ValidateChange(&next); err == nil || !strings.Contains(err.Error(), wantErr) {
-			t.Errorf("%q: %v", wantErr, err)
+			t.Errorf("got error %v, want %q", err, wantErr)
 		}
 	}
 	wantRefused("width 0", planned("a", 5, width(0)))
 	wantRefused("nothing", planned("a", 5, func(*SettingsPatch) {}))
 	wantRefused("its ID", planned("a", 5, width(5)), planned("a", 6, width(6)))
 	wantRefused("its ID", planned("", 5, width(5)))
-	wantRefused("shrinks", planned("b", 6, palette(16)), planned("a", 5, palette(17)))
+	wantRefused("shrinks", planned("b", 6, colours(16)), planned("a", 5, colours(17)))
 	var many []PlannedChange
 	for i := range PlanMax + 1 {
-		many = append(many, planned(strings.Repeat("x", 1+i%30)+string(rune('a'+i/30)), 5, width(5)))
+		many = append(many, planned(strconv.Itoa(i), 5, width(5)))
 	}
 	wantRefused("more than 64", many...)
 
-	s.AddPlan(planned("sixteen", 10, palette(16)))
-	wantRefused("\"sixteen\" would be impossible", planned("early", 5, palette(17)))
-	next := palette17(s)
+	s.AddPlan(planned("sixteen", 10, colours(16)))
+	wantRefused("\"sixteen\" would be impossible", planned("early", 5, colours(17)))
+	next := s
+	next.Palette = palette(17)
 	if err := s.ValidateChange(&next); err != nil {
-		t.Errorf("a change that makes a planned one impossible: %v", err)
+		t.Errorf("an immediate change was refused because it invalidates a planned one: %v", err)
 	}
 	if end, got := runPlan(next, 10); got != "-sixteen" || len(end.Palette) != 17 || len(end.Plan) != 0 {
-		t.Errorf("%q, %d colours", got, len(end.Palette))
+		t.Errorf("got steps %q and %d colours, want -sixteen and 17", got, len(end.Palette))
 	}
 	again := next
 	again.AddPlan(planned("other", 20, setCooldown(1)))
 	if err := next.ValidateChange(&again); err != nil {
-		t.Errorf("an older fault keeps new changes off the plan: %v", err)
+		t.Errorf("a change that was already invalid blocks new ones: %v", err)
 	}
 	if !again.RemovePlan("sixteen") || again.RemovePlan("sixteen") || len(again.Plan) != 1 || len(next.Plan) != 1 {
 		t.Errorf("after the removal: %+v", again.Plan)
 	}
-}
-
-func palette17(s Settings) Settings {
-	s.Palette = append(slices.Clone(s.Palette), PaletteEntry{Name: "night", RGB: 2})
-	return s
 }
 
 func TestPlanTimes(t *testing.T) {
@@ -190,14 +189,14 @@ func TestPlanTimes(t *testing.T) {
 		"before it begins": func(s *Settings) {
 			s.AddPlan(planned("a", now+5, func(p *SettingsPatch) { p.Announcement, p.AnnouncementUntilMs = &text, &before }))
 		},
-		"the announcement: i": func(s *Settings) { s.Announcement, s.AnnouncementUntilMs = "x", now-1 },
+		"end of the announcement": func(s *Settings) { s.Announcement, s.AnnouncementUntilMs = "x", now-1 },
 	} {
 		s := DefaultSettings()
 		s.AddPlan(planned("old", 1, setCooldown(1))) // overdue, but not added by this change
 		next := s
 		change(&next)
 		if err := s.CheckTimes(&next, now); (err == nil) != (wantErr == "") || err != nil && !strings.Contains(err.Error(), wantErr) {
-			t.Errorf("%q: %v", wantErr, err)
+			t.Errorf("got error %v, want %q", err, wantErr)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 // Code is the reason for a refusal. The numbers are part of the wire protocol and never change.
 type Code uint8
 
-// The codes.
+// The codes. Refusals has a sentence that explains each.
 const (
 	CodeOK         Code = 0
 	CodeCooldown   Code = 1
@@ -17,8 +17,8 @@ const (
 	CodeFrozen     Code = 4
 	CodeProtected  Code = 5
 	CodeBanned     Code = 6
-	CodeSuperseded Code = 7
-	CodeTurn       Code = 8
+	CodeSuperseded Code = 7 // the request's turn is already used
+	CodeTurn       Code = 8 // the request's turn is beyond the user's next one
 	CodeBusy       Code = 9
 	CodeStore      Code = 10
 	CodeSignIn     Code = 11
@@ -29,15 +29,15 @@ const (
 	CodeClock      Code = 16
 )
 
-// Refusal is how one code appears in each API, in metrics and to people.
+// Refusal describes how a Code appears in HTTP responses, in metrics and to users.
 type Refusal struct {
 	Code     Code
 	Label    string // metric label and problem type
 	Status   int    // HTTP status
-	Sentence string // for people
+	Sentence string // the message that users see
 }
 
-// Refusals is the one table of all codes, in their order.
+// Refusals describes every code. It is indexed by Code.
 var Refusals = [...]Refusal{
 	{CodeOK, "ok", http.StatusOK, "Placed."},
 	{CodeCooldown, "cooldown", http.StatusTooManyRequests, "Your next tile is not ready yet."},
@@ -66,8 +66,8 @@ func (c Code) Refusal() Refusal {
 	return Refusals[CodeBusy]
 }
 
-// Passing reports whether a refusal is temporary: the same placement may be accepted later, or by another node.
-// It is false for CodeCooldown.
+// Passing reports whether a refusal is transient, so that a retry may succeed soon or on another node.
+// It is false for CodeCooldown, and for CodeOK: "passing" does not mean "successful".
 func (c Code) Passing() bool {
 	switch c {
 	case CodeBusy, CodeStore, CodeRate, CodeLoading, CodeDraining, CodeClock:
@@ -76,7 +76,7 @@ func (c Code) Passing() bool {
 		CodeBadMessage:
 		return false
 	}
-	return CodeBusy.Passing() // the code of a newer node
+	return CodeBusy.Passing() // an unknown code, from a newer node
 }
 
 // String returns the code's label.
@@ -84,10 +84,10 @@ func (c Code) String() string { return c.Refusal().Label }
 
 // Errors of operators' requests, shared by all layers.
 var (
-	// ErrConflict means that settings were changed by somebody else since the version that a change was based on.
+	// ErrConflict means that a change was based on an outdated version of the settings.
 	ErrConflict = errors.New("settings were changed since: read them again")
 	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
 	ErrRefused = errors.New("refused")
 	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
-	ErrUnknown = errors.New("outcome unknown: look at the status and ask again")
+	ErrUnknown = errors.New("outcome unknown: check the status before you retry")
 )

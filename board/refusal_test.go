@@ -40,7 +40,7 @@ func TestRefusalsAreComplete(t *testing.T) {
 			t.Errorf("%s has the status %d", r.Label, r.Status)
 		}
 		if r.Code.Refusal() != r || r.Code.String() != r.Label {
-			t.Errorf("code %d finds %v", r.Code, r.Code.Refusal())
+			t.Errorf("Code(%d).Refusal() = %v, want %v", r.Code, r.Code.Refusal(), r)
 		}
 	}
 	if newer := Code(len(Refusals)); newer.Refusal().Code != CodeBusy || !newer.Passing() {
@@ -51,12 +51,12 @@ func TestRefusalsAreComplete(t *testing.T) {
 func TestKindAndVerdictStrings(t *testing.T) {
 	for k, want := range map[Kind]string{KindUser: "user", KindClear: "clear", KindRollback: "rollback", KindRestore: "restore", KindImport: "import", 9: "kind(9)"} {
 		if k.String() != want {
-			t.Errorf("kind %d is called %q", k, k)
+			t.Errorf("kind %d: got %q, want %q", k, k, want)
 		}
 	}
 	for v, want := range map[Verdict]string{VerdictAccepted: "accepted", VerdictCharged: "charged", VerdictUnknown: "unknown", VerdictRefused: "refused", 9: "verdict(9)"} {
 		if v.String() != want {
-			t.Errorf("verdict %d is called %q", v, v)
+			t.Errorf("verdict %d: got %q, want %q", v, v, want)
 		}
 	}
 }

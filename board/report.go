@@ -12,7 +12,7 @@ const (
 	ReportDismissed ReportState = "dismissed" // a moderator found nothing wrong
 )
 
-// Report is a complaint by one or more players about what somebody painted. Place, reason and text come from the first of them.
+// Report is a complaint by one or more players about what somebody painted. X, Y, Reason and Text come from the first reporter.
 type Report struct {
 	ID        string      `json:"id"`
 	X         int         `json:"x"`

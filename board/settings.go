@@ -14,17 +14,17 @@ const (
 	SignInBytesMax       = 16
 	// AddressLimitMax bounds ConnectionsPerAddress, RequestsPerSecond and SignInsPerHour.
 	AddressLimitMax = 1_000_000
-	// WholeBoardTilesMax is the largest board that is sent whole; above it sessions subscribe to the chunks in view.
+	// WholeBoardTilesMax is the largest board that clients can follow in full. On larger boards, they subscribe to the chunks in view.
 	WholeBoardTilesMax = 4_000_000
 )
 
-// State says whether the board is open or still loading.
+// State says whether the board's data is ready. It is independent of Settings.Frozen.
 type State string
 
 // The states of a board.
 const (
 	StateOpen    State = "open"
-	StateLoading State = "loading" // import or restore fills the board; no shard or region starts
+	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 
 // PaletteEntry is one colour of the palette. Entries are renamed, recoloured or closed, never removed.
@@ -46,30 +46,30 @@ type Settings struct {
 	Frozen       bool           `json:"frozen"`      // users cannot place; operators can still clear and roll back
 	Protected    []Rect         `json:"protected"`   // areas in which users cannot place
 	Announcement string         `json:"announcement"`
-	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds; 0: when it is removed.
+	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds; 0: it stays until it is removed.
 	AnnouncementUntilMs int64 `json:"announcement_until_ms,omitempty"`
 	// Plan lists the scheduled changes, earliest first.
 	Plan  []PlannedChange `json:"plan,omitempty"`
 	State State           `json:"state"`
-	// OpensMs is when a frozen board opens by its plan, in Unix milliseconds; 0: no opening is planned. Only Public sets it, from the plan.
+	// OpensMs is when a frozen board is planned to open; 0: no opening is planned. It is never stored: Public derives it from Plan.
 	OpensMs int64 `json:"opens_ms,omitempty"`
-	// ClosesMs is when an open board closes by its plan. It works like OpensMs.
+	// ClosesMs is the same for the planned closing of a board that is not frozen.
 	ClosesMs int64 `json:"closes_ms,omitempty"`
-	// Paused tells players that a frozen board has only stopped for a while. A frozen board without it is closed.
+	// Paused changes only what players read while the board is frozen: "paused" instead of "closed".
 	Paused bool `json:"paused,omitempty"`
 
-	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it when it starts; "": the board is older than this field.
+	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.
 	SignIn string `json:"sign_in,omitempty"`
 	// KeepNames makes a name chosen in open sign-in belong to whoever took it first. Without it, several people can use one name.
 	KeepNames bool `json:"keep_names,omitempty"`
 	// NewcomerWaitMs is how long a new identity waits before its first tile, 0 to 24 h. Invited guests do not wait.
 	NewcomerWaitMs int64 `json:"newcomer_wait_ms,omitempty"`
-	// The limits of one network address; 0: the node's flags decide.
+	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests
-	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new guests
+	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new identities
 
-	stored document // the stored JSON, if it has fields that this version does not know; otherwise nil
+	stored document // the stored JSON, if it has fields from a newer release; see settings_stored.go
 }
 
 // SettingsRecord is one version of the settings, with who made it, when and why.
@@ -80,7 +80,7 @@ type SettingsRecord struct {
 	AtMs int64  `json:"at_ms"`
 }
 
-// DefaultSettings returns the settings of a new board: 1000x1000 tiles, the 16 colours of 2017, five minutes.
+// DefaultSettings returns the settings of a new board: 1000x1000 tiles, the default palette and a cooldown of five minutes.
 func DefaultSettings() Settings {
 	return Settings{
 		Version: 1, Width: 1000, Height: 1000, Palette: DefaultPalette(), CooldownMs: 5 * 60 * 1000,
@@ -88,7 +88,7 @@ func DefaultSettings() Settings {
 	}
 }
 
-// DefaultPalette returns the 16 colours of 2017.
+// DefaultPalette returns the 16 colours of r/place in 2017.
 func DefaultPalette() []PaletteEntry {
 	return []PaletteEntry{
 		{Name: "white", RGB: 0xffffff},
@@ -116,7 +116,7 @@ func (s *Settings) Bounds() Rect { return Rect{0, 0, s.Width, s.Height} }
 // ColourWidth returns the number of bits that encode a colour under these settings.
 func (s *Settings) ColourWidth() Width { return WidthFor(len(s.Palette)) }
 
-// Whole reports whether the board is small enough to be sent whole.
+// Whole reports whether the board is small enough for clients to follow all of it (WholeBoardTilesMax).
 func (s *Settings) Whole() bool { return s.Width*s.Height <= WholeBoardTilesMax }
 
 // HasChunk reports whether the chunk overlaps the board.
@@ -130,7 +130,7 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	switch {
 	case s.State != StateOpen:
 		return CodeLoading
-	case p.X < 0 || p.Y < 0 || p.X >= s.Width || p.Y >= s.Height:
+	case !s.Bounds().Contains(p):
 		return CodeBounds
 	case int(c) >= len(s.Palette) || s.Palette[c].Closed:
 		return CodeColour
@@ -142,13 +142,14 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	return CodeOK
 }
 
-// Public returns the settings that everybody may see. The plan, which names operators, is replaced by the time at which it opens or
-// closes the board. The rules of sign-in and the limits of an address are left out.
+// Public returns the settings that everybody may see. It omits the sign-in rules, the limits per address, and the plan, which names operators.
+// It reveals only the time of the next planned opening or closing.
 func (s *Settings) Public() Settings {
 	public := *s
-	public.Plan, public.SignIn, public.KeepNames, public.NewcomerWaitMs = nil, "", false, 0
+	public.Plan = nil
+	public.SignIn, public.KeepNames, public.NewcomerWaitMs = "", false, 0
 	public.ConnectionsPerAddress, public.RequestsPerSecond, public.SignInsPerHour = 0, 0, 0
-	flip, _ := s.NextTurn() // AtMs is 0 if there is none
+	flip, _ := s.NextTurn() // the next opening or closing; AtMs is 0 if there is none
 	if s.Frozen {
 		public.OpensMs = flip.AtMs
 	} else {

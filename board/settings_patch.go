@@ -1,6 +1,6 @@
 package board
 
-// SettingsPatch names settings to change; nil fields stay as they are. Lists are replaced as a whole.
+// SettingsPatch is a partial update of Settings; nil fields stay as they are. Lists are replaced as a whole.
 type SettingsPatch struct {
 	Width        *int           `json:"width,omitempty"`
 	Height       *int           `json:"height,omitempty"`
@@ -12,18 +12,18 @@ type SettingsPatch struct {
 	Announcement *string        `json:"announcement,omitempty"` // without AnnouncementUntilMs it stays until it is removed
 	// AnnouncementUntilMs is when the announcement ends, in Unix milliseconds.
 	AnnouncementUntilMs *int64 `json:"announcement_until_ms,omitempty"`
-	// Paused makes a freeze a pause. Frozen without Paused closes the board, even during a pause.
+	// Paused applies only to a frozen board. A patch that sets Frozen and omits Paused clears Settings.Paused.
 	Paused *bool `json:"paused,omitempty"`
 
 	KeepNames      *bool  `json:"keep_names,omitempty"`
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
 
-	// The limits of one network address; 0 leaves a limit to the node's flags.
+	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress *int `json:"connections_per_address,omitempty"`
 	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`
 	SignInsPerHour        *int `json:"sign_ins_per_hour,omitempty"`
 
-	unknown document // changes to settings that only newer versions know
+	unknown document // changes to settings that only newer releases know
 }
 
 // Empty reports whether the patch changes nothing.

@@ -50,7 +50,7 @@ func TestPauseEndsWithTheNextOpeningOrClosing(t *testing.T) {
 		"open but paused": {SettingsPatch{Frozen: new(false), Paused: new(true)}, false, false},
 	} {
 		if s := c.patch.Apply(pause.Apply(DefaultSettings())); s.Frozen != c.frozen || s.Paused != c.paused {
-			t.Errorf("%s: frozen %v, paused %v", name, s.Frozen, s.Paused)
+			t.Errorf("%s: got frozen %t, paused %t; want %t, %t", name, s.Frozen, s.Paused, c.frozen, c.paused)
 		}
 	}
 }

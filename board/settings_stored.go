@@ -9,19 +9,19 @@ import (
 	"strings"
 )
 
-// Nodes of two versions may share a board, and a newer version may know settings that this one does not. They must survive when this version
-// stores the settings again. So Settings keeps the JSON that it was decoded from, if that has unknown fields.
+// During an upgrade, nodes of two releases share a board. The newer release may store settings that this one does not know, and they must
+// survive when this node changes other settings. So Settings keeps the JSON that it was decoded from, if that has unknown fields.
 
 // document is a JSON object. It must not be modified once it is shared.
 type document = map[string]any
 
-// DecodeStored decodes the output of Stored, from any version of placed.
+// DecodeStored decodes the output of Stored, from any release of placed.
 func DecodeStored(b []byte) (SettingsRecord, error) {
 	var r SettingsRecord
 	strict := json.NewDecoder(bytes.NewReader(b))
 	strict.DisallowUnknownFields()
 	if strict.Decode(&r) == nil && !strict.More() {
-		return r, nil // the usual case: this version knows everything
+		return r, nil // the usual case: no unknown fields
 	}
 	r = SettingsRecord{}
 	if err := json.Unmarshal(b, &r); err != nil {
@@ -39,7 +39,7 @@ func DecodeStored(b []byte) (SettingsRecord, error) {
 	return r, err
 }
 
-// Stored returns the settings as JSON for the store. It preserves fields that only a newer version of placed knows.
+// Stored returns the settings as JSON for the store. It preserves fields that only a newer release of placed knows.
 func (r SettingsRecord) Stored() ([]byte, error) {
 	if r.stored == nil {
 		return json.Marshal(r)
@@ -66,7 +66,7 @@ func (r SettingsRecord) Stored() ([]byte, error) {
 	return json.Marshal(r)
 }
 
-// KeepUnknown copies the fields that this version does not know from before to s.
+// KeepUnknown copies the fields that this release does not know from before to s.
 func (s *Settings) KeepUnknown(before *Settings) { s.stored = before.stored }
 
 // toDocument converts a value to a generic JSON object.
@@ -77,12 +77,12 @@ func toDocument(v any) (document, error) {
 	}
 	var d document
 	decoder := json.NewDecoder(bytes.NewReader(b))
-	decoder.UseNumber() // numbers of 64 bits stay exact
+	decoder.UseNumber() // 64-bit numbers stay exact
 	return d, decoder.Decode(&d)
 }
 
-// merge is a three-way merge. It applies the difference between was and now to stored, and so keeps fields that this
-// version does not know. A modified list element counts as new.
+// merge is a three-way merge of JSON values. stored is the original, base is stored without its unknown fields, and edited is base after a
+// change. The result is stored with that change. A modified list element counts as new, so it loses its unknown fields.
 func merge(stored, base, edited any) any {
 	if reflect.DeepEqual(base, edited) {
 		return stored
@@ -145,7 +145,7 @@ var knownPatchFields = func() map[string]bool {
 	return names
 }()
 
-// setUnknown changes settings that this version does not know. A patch has the same names for them as the settings.
+// setUnknown changes settings that this release does not know. It relies on patches and settings having the same JSON field names.
 func (s *Settings) setUnknown(values document) {
 	if len(values) > 0 {
 		next := document{}

@@ -28,7 +28,7 @@ func TestNewerSettingsAreKept(t *testing.T) {
 			[]string{`"cooldown_ms":1000`, `"version":7`},
 			[]string{`"cooldown_ms":2000`, `"version":8`},
 		},
-		"one that was not there": {
+		"a setting that was omitted": {
 			func(r *SettingsRecord) { r.SignIn = "invite" },
 			[]string{`"version":7`},
 			[]string{`"version":7,"sign_in":"invite"`},
@@ -38,12 +38,12 @@ func TestNewerSettingsAreKept(t *testing.T) {
 			[]string{`"name":"white","rgb":16777215,"glow":1`},
 			[]string{`"name":"snow","rgb":16777215`},
 		},
-		"an area that goes": {
+		"a removed area": {
 			func(r *SettingsRecord) { r.Protected = r.Protected[1:] },
 			[]string{`{"x":0,"y":0,"width":5,"height":5,"label":"logo"},`},
 			[]string{``},
 		},
-		"a planned change whose time comes": {
+		"a planned change that falls due": {
 			func(r *SettingsRecord) {
 				step, ok := r.Step(150)
 				if !ok || step.Dropped != nil {
@@ -111,9 +111,9 @@ func TestKnownSettingsAreStoredPlainly(t *testing.T) {
 	}
 	back, err := DecodeStored(want)
 	if err != nil || !reflect.DeepEqual(back, r) {
-		t.Errorf("%+v, %v", back, err)
+		t.Errorf("DecodeStored = %+v, %v; want %+v", back, err, r)
 	}
 	if got, err := back.Stored(); err != nil || string(got) != string(want) {
-		t.Errorf("%s, %v", got, err)
+		t.Errorf("Stored = %s, %v; want %s", got, err, want)
 	}
 }

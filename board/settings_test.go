@@ -50,7 +50,7 @@ func TestValidateSettings(t *testing.T) {
 		{"palette of 2", func(s *Settings) { s.Palette = palette(2) }, ""},
 		{"palette of 256", func(s *Settings) { s.Palette = palette(256) }, ""},
 		{"palette of none", func(s *Settings) { s.Palette = nil }, "palette of 0 colours"},
-		{"palette of 1", func(s *Settings) { s.Palette = palette(1) }, "palette of 1 colours is not within 2..256"},
+		{"palette of 1", func(s *Settings) { s.Palette = palette(1) }, "palette of 1 colours is not possible: use 2 to 256"},
 		{"palette of 257", func(s *Settings) { s.Palette = palette(257) }, "palette of 257 colours"},
 		{"palette of 300", func(s *Settings) { s.Palette = palette(300) }, "palette of 300 colours"},
 		{"colour of 25 bits", func(s *Settings) { s.Palette[2].RGB = 0x1000000 }, "palette entry 2: colour"},
@@ -71,10 +71,10 @@ func TestValidateSettings(t *testing.T) {
 		{"protected without height", func(s *Settings) { s.Protected = []Rect{{0, 0, 1, 0}} }, "the protected area "},
 		{"protected too far right", func(s *Settings) { s.Protected = []Rect{{9999, 0, 2, 1}} }, "the protected area "},
 		{"protected too far down", func(s *Settings) { s.Protected = []Rect{{0, 9999, 1, 2}} }, "the protected area "},
-		{"protected beyond all numbers", func(s *Settings) { s.Protected = []Rect{{math.MaxInt, 0, 1, 1}} }, "the protected area "},
-		{"protected wider than all numbers", func(s *Settings) { s.Protected = []Rect{{1, 1, math.MaxInt, 1}} }, "the protected area "},
-		{"protected higher than all numbers", func(s *Settings) { s.Protected = []Rect{{1, 1, 1, math.MaxInt}} }, "the protected area "},
-		{"protected areas, the most", func(s *Settings) { s.Protected = slices.Repeat([]Rect{{0, 0, 1, 1}}, ProtectedMax) }, ""},
+		{"protected x overflows", func(s *Settings) { s.Protected = []Rect{{math.MaxInt, 0, 1, 1}} }, "the protected area "},
+		{"protected width overflows", func(s *Settings) { s.Protected = []Rect{{1, 1, math.MaxInt, 1}} }, "the protected area "},
+		{"protected height overflows", func(s *Settings) { s.Protected = []Rect{{1, 1, 1, math.MaxInt}} }, "the protected area "},
+		{"protected areas, at the limit", func(s *Settings) { s.Protected = slices.Repeat([]Rect{{0, 0, 1, 1}}, ProtectedMax) }, ""},
 		{"protected areas, too many", func(s *Settings) { s.Protected = slices.Repeat([]Rect{{0, 0, 1, 1}}, ProtectedMax+1) }, "257 protected areas"},
 		{"longest announcement", func(s *Settings) { s.Announcement = strings.Repeat("é", AnnouncementBytesMax/2) }, ""},
 		{"long announcement", func(s *Settings) { s.Announcement = strings.Repeat("a", AnnouncementBytesMax+1) }, "announcement"},
@@ -98,7 +98,7 @@ func TestValidateReportsAllErrors(t *testing.T) {
 	err := s.Validate()
 	for _, part := range []string{"width", "cooldown", "region size"} {
 		if err == nil || !strings.Contains(err.Error(), part) {
-			t.Errorf("%v does not speak of the %s", err, part)
+			t.Errorf("error %v does not mention the %s", err, part)
 		}
 	}
 }
@@ -149,8 +149,8 @@ func TestCheckPlacement(t *testing.T) {
 		{"frozen", func(s *Settings) { s.Frozen = true }, Point{1, 1}, 1, CodeFrozen},
 		{"protected, first tile", protect, Point{10, 20}, 1, CodeProtected},
 		{"protected, last tile", protect, Point{14, 24}, 1, CodeProtected},
-		{"right of the protected", protect, Point{15, 24}, 1, CodeOK},
-		{"below the protected", protect, Point{14, 25}, 1, CodeOK},
+		{"right of a protected area", protect, Point{15, 24}, 1, CodeOK},
+		{"below a protected area", protect, Point{14, 25}, 1, CodeOK},
 		{"loading", func(s *Settings) { s.State, s.Frozen = StateLoading, true }, Point{-1, 0}, 99, CodeLoading},
 		{"off a frozen board", func(s *Settings) { s.Frozen = true }, Point{1000, 0}, 1, CodeBounds},
 		{"unknown colour on a frozen board", func(s *Settings) { s.Frozen = true }, Point{1, 1}, 16, CodeColour},
@@ -171,7 +171,7 @@ func TestWholeBoards(t *testing.T) {
 		want          bool
 	}{{1000, 1000, true}, {2000, 2000, true}, {2001, 2000, false}, {10_000, 400, true}, {10_000, 10_000, false}} {
 		if s := (&Settings{Width: c.width, Height: c.height}); s.Whole() != c.want {
-			t.Errorf("%dx%d whole: %v", c.width, c.height, s.Whole())
+			t.Errorf("%dx%d Whole() = %t, want %t", c.width, c.height, s.Whole(), c.want)
 		}
 	}
 }
@@ -210,7 +210,7 @@ func FuzzSettings(f *testing.F) {
 			t.Errorf("%v in colour %d is allowed by %s", p, colour, b)
 		}
 		r := p.Block().Region(s.RegionSize)
-		if (Rect{r.Col * r.Size, r.Row * r.Size, r.Size, r.Size}).Contains(p) == false {
+		if !(Rect{r.Col * r.Size, r.Row * r.Size, r.Size, r.Size}).Contains(p) {
 			t.Errorf("%v does not lie in its region %v", p, r)
 		}
 		for _, area := range s.Protected {

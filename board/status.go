@@ -14,20 +14,20 @@ type Status struct {
 	Store           string           `json:"store"`
 	Readiness       Readiness        `json:"readiness"`
 	Sessions        int              `json:"sessions"`
-	Online          int              `json:"online"` // people
+	Online          int              `json:"online"` // people, however many sessions each has
 	SettingsVersion uint64           `json:"settings_version"`
-	InForce         bool             `json:"in_force"`        // every shard has committed the newest settings
+	InForce         bool             `json:"in_force"`        // the newest settings are active: every shard has committed them
 	FrozenFully     bool             `json:"frozen_fully"`    // every shard is frozen, and no earlier placement is pending
-	ShardsInForce   []uint64         `json:"shards_in_force"` // settings version per shard, ops last
-	OpenCharges     int              `json:"open_charges"`    // placements in the outboxes
-	Regions         int              `json:"regions"`
-	Blocks          int              `json:"blocks"` // loaded
-	Users           int              `json:"users"`  // user actors alive
+	ShardsInForce   []uint64         `json:"shards_in_force"` // the active settings version of each shard; OpsShard is last
+	OpenCharges     int              `json:"open_charges"`    // pending placements in the outboxes
+	Regions         int              `json:"regions"`         // running actors
+	Blocks          int              `json:"blocks"`          // loaded
+	Users           int              `json:"users"`           // running actors
 	Counters        map[string]int64 `json:"counters"`
 	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
 }
 
-// Violation is one broken invariant found by verify.
+// Violation is one broken invariant found by "placed ctl verify".
 type Violation struct {
 	Invariant string `json:"invariant"` // "I1" .. "I6"
 	What      string `json:"what"`
@@ -39,7 +39,7 @@ type VerifyReport struct {
 	Commits    uint64      `json:"commits"`
 	Placements uint64      `json:"placements"`
 	Users      int         `json:"users"`
-	Violations []Violation `json:"violations"` // at most 100 kept
+	Violations []Violation `json:"violations"` // at most 100; Count has the total
 	Count      int         `json:"violation_count"`
 	ElapsedMs  int64       `json:"elapsed_ms"`
 }
@@ -50,18 +50,18 @@ type ClusterReport struct {
 	Members []NodeReport `json:"members"`
 }
 
-// NodeReport is what is known of one node.
+// NodeReport describes one node of the cluster.
 type NodeReport struct {
 	Address         string `json:"address"` // where other nodes reach it
 	Incarnation     string `json:"incarnation"`
 	Serving         bool   `json:"serving"`        // may own shards and regions
-	Edge            bool   `json:"edge,omitempty"` // only holds sessions, and never serves
-	Heard           bool   `json:"heard"`          // its status is recent; otherwise the fields below are zero
+	Edge            bool   `json:"edge,omitempty"` // only holds sessions, and never owns shards or regions
+	Heard           bool   `json:"heard"`          // it has sent its status recently; otherwise the fields below are zero
 	Ready           bool   `json:"ready"`
 	SkewMs          int64  `json:"skew_ms"`  // clock offset from the reporting node
 	Sessions        int    `json:"sessions"` // websockets
-	Online          int    `json:"online"`   // people
-	Shards          int    `json:"shards"`   // that it owns
+	Online          int    `json:"online"`   // people, however many sessions each has
+	Shards          int    `json:"shards"`   // owned by this node
 	Regions         int    `json:"regions"`  // running actors
 	Blocks          int    `json:"blocks"`   // loaded
 	Users           int    `json:"users"`    // running actors
@@ -73,7 +73,7 @@ type RegionReport struct {
 	Col        int     `json:"col"`
 	Row        int     `json:"row"`
 	Rect       Rect    `json:"rect"`
-	Owner      string  `json:"owner"`      // address of a node, "" when nobody serves
-	Placements uint64  `json:"placements"` // so far
+	Owner      string  `json:"owner"`      // address of a node, "" if no node is serving
+	Placements uint64  `json:"placements"` // total
 	PerSecond  float64 `json:"per_second"` // averaged over the last few seconds
 }

@@ -9,8 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// UserID is a user's name as it is stored: 1 to 48 bytes of UTF-8. Names are compared byte by byte, so another spelling
-// of the same name is another user.
+// UserID is a user's name: 1 to 48 bytes of UTF-8. IDs are compared byte by byte, so "Ada" and "ada" are different IDs.
 type UserID string
 
 // UserBytesMax is the longest user name in bytes of UTF-8.
@@ -24,7 +23,7 @@ var (
 )
 
 // ParseUserID validates a user name. It rejects control and format characters, except the joiners that some scripts
-// need. It allows only plain and wide spaces, and not at either end. An error that wraps ErrUserLong states the excess.
+// need. It allows only plain and wide spaces, and not at either end. An error that wraps ErrUserLong says how much too long the name is.
 func ParseUserID(name string) (UserID, error) {
 	switch {
 	case name == "":
@@ -61,19 +60,19 @@ func userTooLongError(name string) error {
 		_, size := utf8.DecodeLastRuneInString(kept)
 		kept = kept[:len(kept)-size]
 	}
-	return fmt.Errorf("%w, by %d: leave out %d of its characters", ErrUserLong, excess, characters)
+	return fmt.Errorf("%w, by %d: remove %d of its characters", ErrUserLong, excess, characters)
 }
 
 // FoldName returns the name in lower case. Names that differ only in case fold to the same string.
 func (u UserID) FoldName() string { return strings.ToLower(string(u)) }
 
-// UserShards is the number of user shards of a board, fixed when the board is created.
+// UserShards is the number of shards into which users are grouped. Stored boards depend on it.
 const UserShards = 64
 
 // OpsShard is the index of the extra shard that carries operators' writes.
 const OpsShard = UserShards
 
-// Shards counts all shards: the users' and ops.
+// Shards is the number of all shards, including OpsShard.
 const Shards = UserShards + 1
 
 // Shard returns the user's shard, 0..63.
@@ -87,8 +86,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // UserStatus is a user's next turn, remaining cooldown and ban.
 type UserStatus struct {
 	User        UserID
-	Turn        uint64 // of the next placement
-	WaitMs      int64  // until it may be accepted
+	Turn        uint64 // the turn to send in the next PlaceRequest
+	WaitMs      int64  // the remaining cooldown
 	BannedUntil int64  // Unix milliseconds; 0: not banned; BannedForever: permanent
 	BanReason   string // shown to the user; set in replies to status queries, not in updates to sessions
 }

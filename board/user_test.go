@@ -55,12 +55,12 @@ func TestParseUserID(t *testing.T) {
 	}
 }
 
-// TestTooLongNamesSayByHowMuch: people count characters, records count bytes.
+// TestTooLongNamesSayByHowMuch: the limit is in bytes, but people count characters.
 func TestTooLongNamesSayByHowMuch(t *testing.T) {
 	for name, want := range map[string]string{
-		strings.Repeat("x", 53):           "by 5: leave out 5 of",
-		strings.Repeat("名", 17):           "by 3: leave out 1 of",
-		strings.Repeat("x", 46) + "ééééé": "by 8: leave out 4 of",
+		strings.Repeat("x", 53):           "by 5: remove 5 of",
+		strings.Repeat("名", 17):           "by 3: remove 1 of",
+		strings.Repeat("x", 46) + "ééééé": "by 8: remove 4 of",
 	} {
 		if _, err := ParseUserID(name); !errors.Is(err, ErrUserLong) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", name, err, want)
@@ -76,13 +76,13 @@ func FuzzParseUserID(f *testing.F) {
 		u, err := ParseUserID(name)
 		if err != nil {
 			if u != "" {
-				t.Errorf("%q and %v", u, err)
+				t.Errorf("got user %q together with error %v", u, err)
 			}
 			return
 		}
 		if string(u) != name || name == "" || len(name) > UserBytesMax || !utf8.ValidString(name) || strings.TrimSpace(name) != name ||
 			strings.ContainsFunc(name, unicode.IsControl) {
-			t.Errorf("%q was taken as %q", name, u)
+			t.Errorf("invalid name %q was accepted as %q", name, u)
 		}
 		if s := u.Shard(); s < 0 || s >= UserShards {
 			t.Errorf("%q has shard %d", u, s)
