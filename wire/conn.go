@@ -28,30 +28,6 @@ func Seal(b []byte) Sealed {
 	}
 }
 
-// WriteStatus is the result of a non-blocking write.
-type WriteStatus uint8
-
-// The statuses.
-const (
-	WriteDone   WriteStatus = iota // the kernel accepted every byte
-	WriteKept                      // the socket is full: the connection buffers the unsent tail; Flush before the next Send
-	WriteBusy                      // the socket is full and a tail is still buffered: the message was not accepted
-	WriteClosed                    // the connection is gone
-)
-
-// SessionID names a session on its node; it is never used twice in a process.
-type SessionID uint64
-
-// Conn is the write half of a session's socket. Only the session's subscriber calls it. No method blocks.
-type Conn interface {
-	// Send writes one message, after the buffered tail if there is one.
-	Send(m Sealed) WriteStatus
-	// Flush tries again to write the buffered tail.
-	Flush() WriteStatus
-	// Close ends the connection with a websocket close code and reason. It may be called more than once.
-	Close(code int, reason string)
-}
-
 // Me returns a copy of the message if it is a Me. It decodes no other message.
 func (s Sealed) Me() (*Me, bool) {
 	const header = 2 // bytes, for a message as short as Me
@@ -77,4 +53,28 @@ func (s Sealed) Count() int {
 		s = s[min(size, uint64(len(s))):]
 	}
 	return count
+}
+
+// WriteStatus is the result of a non-blocking write.
+type WriteStatus uint8
+
+// The statuses.
+const (
+	WriteDone   WriteStatus = iota // the kernel accepted every byte
+	WriteKept                      // the socket is full: the connection buffers the unsent tail; Flush before the next Send
+	WriteBusy                      // the socket is full and a tail is still buffered: the message was not accepted
+	WriteClosed                    // the connection is gone
+)
+
+// SessionID names a session on its node; it is never used twice in a process.
+type SessionID uint64
+
+// Conn is the write half of a session's socket. Only the session's subscriber calls it. No method blocks.
+type Conn interface {
+	// Send writes one message, after the buffered tail if there is one.
+	Send(m Sealed) WriteStatus
+	// Flush tries again to write the buffered tail.
+	Flush() WriteStatus
+	// Close ends the connection with a websocket close code and reason. It may be called more than once.
+	Close(code int, reason string)
 }

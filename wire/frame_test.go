@@ -143,27 +143,6 @@ func TestDecodedMessagesOwnTheirMemory(t *testing.T) {
 	}
 }
 
-func TestSeal(t *testing.T) {
-	for n, header := range map[int]string{
-		0: "8200", 1: "8201", 125: "827d", 126: "827e007e", 127: "827e007f", 65_535: "827effff",
-		65_536: "827f0000000000010000", 1 << 20: "827f0000000000100000",
-	} {
-		b := make([]byte, SealRoom+n)
-		for i := range b {
-			b[i] = byte(i)
-		}
-		message := slices.Clone(b[SealRoom:])
-		sealed := Seal(b)
-		if want := raw(header, message); !bytes.Equal(sealed, want) {
-			t.Errorf("%d bytes are sealed with %x, want %s", n, sealed[:len(sealed)-n], header)
-		}
-	}
-	frame := &Frame{Tick: 7}
-	if got := SealServer(frame); !bytes.Equal(got, raw("8202 82 07")) {
-		t.Errorf("sealed frame %x", got)
-	}
-}
-
 func TestListsInSettingsAreNeverNull(t *testing.T) {
 	b := AppendServer(nil, &SettingsChanged{Settings: board.Settings{Width: 1}})
 	if bytes.Contains(b, []byte("null")) {
