@@ -51,11 +51,11 @@ func AppendBoard(dst []byte, body *BoardBody) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, body.Tick)
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(body.Width))
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(body.Height))
-	count := len(dst)
+	countOffset := len(dst)
 	dst = binary.LittleEndian.AppendUint32(dst, 0)
 	written := uint32(0)
 	bounds := board.Rect{Width: body.Width, Height: body.Height}
-	for _, c := range ascending(body.Chunks, func(c *BodyChunk) board.ChunkID { return c.Chunk }) {
+	for _, c := range sortedByChunk(body.Chunks, func(c *BodyChunk) board.ChunkID { return c.Chunk }) {
 		if c.Sequence == 0 || !c.Chunk.Rect().Meets(bounds) {
 			continue
 		}
@@ -67,7 +67,7 @@ func AppendBoard(dst []byte, body *BoardBody) []byte {
 		dst = append(dst, c.Image...)
 		written++
 	}
-	binary.LittleEndian.PutUint32(dst[count:], written)
+	binary.LittleEndian.PutUint32(dst[countOffset:], written)
 	return dst
 }
 

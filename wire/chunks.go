@@ -12,8 +12,8 @@ import (
 // Lists of chunks are strictly ascending on the wire, and decoders reject any other order. Encoders sort a copy if
 // necessary, and panic on a duplicate chunk.
 
-// ascending returns a copy of list sorted by chunk, or list itself if it is already sorted.
-func ascending[T any](list []T, chunk func(*T) board.ChunkID) []T {
+// sortedByChunk returns a copy of list sorted by chunk, or list itself if it is already sorted.
+func sortedByChunk[T any](list []T, chunk func(*T) board.ChunkID) []T {
 	sorted := true
 	for i := 1; i < len(list); i++ {
 		sorted = sorted && chunk(&list[i-1]) < chunk(&list[i])
@@ -35,7 +35,7 @@ func ascending[T any](list []T, chunk func(*T) board.ChunkID) []T {
 func chunkDelta(previous, chunk board.ChunkID) uint64 { return uint64(chunk - previous) }
 
 func appendChunksAt(dst []byte, list []ChunkAt) []byte {
-	list = ascending(list, func(c *ChunkAt) board.ChunkID { return c.Chunk })
+	list = sortedByChunk(list, func(c *ChunkAt) board.ChunkID { return c.Chunk })
 	dst = binary.AppendUvarint(dst, uint64(len(list)))
 	previous := board.ChunkID(0)
 	for _, c := range list {
@@ -65,7 +65,7 @@ func decodeChunksAt(r *reader, chunksMax int) []ChunkAt {
 }
 
 func appendChunkHashes(dst []byte, list []ChunkHash) []byte {
-	list = ascending(list, func(c *ChunkHash) board.ChunkID { return c.Chunk })
+	list = sortedByChunk(list, func(c *ChunkHash) board.ChunkID { return c.Chunk })
 	dst = binary.AppendUvarint(dst, uint64(len(list)))
 	previous := board.ChunkID(0)
 	for _, c := range list {

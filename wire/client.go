@@ -21,8 +21,8 @@ const (
 	subscribeResume byte = 1 << 1
 )
 
-// chunkSide is how many chunks lie along the side of the largest board.
-const chunkSide = board.SideMax / board.ChunkSize
+// chunksPerSideMax is how many chunks lie along the side of the largest board.
+const chunksPerSideMax = board.SideMax / board.ChunkSize
 
 // AppendClient appends the encoded message to dst and returns the longer slice. Values beyond the limits of a message
 // are encoded as they are and refused by the decoder on the other side. It panics on a duplicate chunk in a Repair.
@@ -60,7 +60,7 @@ func DecodeClient(b []byte) (ClientMessage, error) {
 	case typePlace:
 		m = &Place{
 			Turn: r.uvarint(), Nonce: r.u64(), X: r.zigzag(), Y: r.zigzag(),
-			Colour: int(r.limited(math.MaxInt32, "a colour above 31 bits")),
+			Colour: int(r.uvarintUpTo(math.MaxInt32, "a colour above 31 bits")),
 		}
 	case typeRepair:
 		m = &Repair{Chunks: decodeChunksAt(r, RepairChunksMax)}
@@ -117,10 +117,10 @@ func appendChunkRect(dst []byte, c ChunkRect) []byte {
 func decodeChunkRect(r *reader, chunksMax int) ChunkRect {
 	var v [4]int
 	for i := range v {
-		v[i] = int(r.limited(chunkSide, "a rectangle beyond the largest board"))
+		v[i] = int(r.uvarintUpTo(chunksPerSideMax, "a rectangle beyond the largest board"))
 	}
 	c := ChunkRect{Col: v[0], Row: v[1], Cols: v[2], Rows: v[3]}
-	if c.Col+c.Cols > chunkSide || c.Row+c.Rows > chunkSide {
+	if c.Col+c.Cols > chunksPerSideMax || c.Row+c.Rows > chunksPerSideMax {
 		r.fail("a rectangle beyond the largest board")
 	}
 	if c.Cols*c.Rows > chunksMax {

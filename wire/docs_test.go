@@ -45,8 +45,8 @@ func tables(t *testing.T, page string) map[string][][]string {
 	return all
 }
 
-// sameRows compares rows with the wanted ones, in order.
-func sameRows(t *testing.T, what string, got, want [][]string) {
+// checkRows compares rows with the wanted ones, in order.
+func checkRows(t *testing.T, what string, got, want [][]string) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Errorf("%s: %d rows in docs/protocol.md, %d in the code", what, len(got), len(want))
@@ -63,7 +63,7 @@ func TestDocumentedRefusals(t *testing.T) {
 	for _, r := range board.Refusals {
 		want = append(want, []string{strconv.Itoa(int(r.Code)), r.Label, strconv.Itoa(r.Status), r.Sentence})
 	}
-	sameRows(t, "refusals", tables(t, "protocol.md")["| code | label | status | for people |"], want)
+	checkRows(t, "refusals", tables(t, "protocol.md")["| code | label | status | for people |"], want)
 }
 
 // constants returns the integer constants of a file whose names begin with prefix, in their order.
@@ -94,7 +94,7 @@ func TestDocumentedCloseCodes(t *testing.T) {
 	for _, c := range constants(t, "close.go", "Close") {
 		want = append(want, []string{c[1], c[0]})
 	}
-	sameRows(t, "close codes", tables(t, "protocol.md")["| code | name | why | what a client does |"], want)
+	checkRows(t, "close codes", tables(t, "protocol.md")["| code | name | why | what a client does |"], want)
 }
 
 func TestDocumentedTypes(t *testing.T) {
@@ -136,17 +136,17 @@ func TestDocumentedLimits(t *testing.T) {
 		{"PaletteMax", board.PaletteMax},
 		{"WholeBoardTilesMax", board.WholeBoardTilesMax},
 	} {
-		want = append(want, []string{"`" + c.name + "`", grouped(c.value)})
+		want = append(want, []string{"`" + c.name + "`", withCommas(c.value)})
 	}
-	sameRows(t, "limits", tables(t, "protocol.md")["| constant | value | of |"], want)
+	checkRows(t, "limits", tables(t, "protocol.md")["| constant | value | of |"], want)
 }
 
-// grouped writes a number with a comma in front of each three digits.
-func grouped(n int) string {
+// withCommas writes a number with a comma in front of each three digits.
+func withCommas(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
 	}
-	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
+	return fmt.Sprintf("%s,%03d", withCommas(n/1000), n%1000)
 }
 
 // TestDocumentedValues compares what docs/test-vectors.md says of the values in golden.json with these values, name by name.

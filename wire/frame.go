@@ -43,7 +43,7 @@ func appendFrame(dst []byte, f *Frame) []byte {
 		dst = append(dst, typeFrame)
 	}
 	dst = binary.AppendUvarint(dst, f.Tick)
-	sections := ascending(f.Sections, func(s *Section) board.ChunkID { return s.Chunk })
+	sections := sortedByChunk(f.Sections, func(s *Section) board.ChunkID { return s.Chunk })
 	previous := board.ChunkID(0)
 	for i := range sections {
 		dst = appendSection(dst, previous, &sections[i], f.Repair)
@@ -130,35 +130,35 @@ func (s *Section) check() error {
 	return nil
 }
 
-// frameScratch holds the reusable buffers of DecodeFrame.
-type frameScratch struct {
+// frameDecoder holds the reusable buffers of DecodeFrame.
+type frameDecoder struct {
 	r       reader
 	section Section
 	tiles   []Tile
 }
 
-// scratchTilesMax bounds the tiles that a scratch keeps between frames: 64 KiB.
-const scratchTilesMax = 16 * 1024
+// pooledTilesMax bounds the tiles that a scratch keeps between frames: 64 KiB.
+const pooledTilesMax = 16 * 1024
 
-var frameScratches = sync.Pool{New: func() any { return &frameScratch{tiles: make([]Tile, 0, 256)} }}
+var frameDecoders = sync.Pool{New: func() any { return &frameDecoder{tiles: make([]Tile, 0, 256)} }}
 
 // DecodeFrame decodes a Frame and calls visit for each section in turn, ascending by chunk. The section, its tiles and
 // its image are valid during the call only: the section and the tiles are reused, the image aliases b. Sections before
 // a malformed one have been visited when the error is found. An error of visit ends the decoding and is returned as it
 // is; every other error wraps ErrMalformed. DecodeFrame does not allocate once its buffers have grown.
 func DecodeFrame(b []byte, visit func(*Section) error) (tick uint64, repair bool, err error) {
-	s := frameScratches.Get().(*frameScratch)
-	s.r = reader{b: b}
-	tick, repair, err = s.decode(visit)
-	s.r, s.section = reader{}, Section{}
-	if cap(s.tiles) <= scratchTilesMax {
-		frameScratches.Put(s)
+	d := frameDecoders.Get().(*frameDecoder)
+	d.r = reader{b: b}
+	tick, repair, err = d.decode(visit)
+	d.r, d.section = reader{}, Section{}
+	if cap(d.tiles) <= pooledTilesMax {
+		frameDecoders.Put(d)
 	}
 	return tick, repair, err
 }
 
-func (s *frameScratch) decode(visit func(*Section) error) (tick uint64, repair bool, err error) {
-	r := &s.r
+func (d *frameDecoder) decode(visit func(*Section) error) (tick uint64, repair bool, err error) {
+	r := &d.r
 	switch r.byte() {
 	case typeFrame:
 	case typeRepairFrame:
@@ -170,22 +170,22 @@ func (s *frameScratch) decode(visit func(*Section) error) (tick uint64, repair b
 	previous, first := board.ChunkID(0), true
 	for len(r.b) > 0 {
 		head := r.uvarint()
-		s.section = Section{Chunk: r.chunkAfter(previous, first, head>>1), Width: board.Width4}
+		d.section = Section{Chunk: r.chunkAfter(previous, first, head>>1), Width: board.Width4}
 		switch {
 		case head&sectionExtended != 0:
-			s.decodeExtended(r, repair)
+			d.decodeExtended(r, repair)
 		case repair:
 			r.fail("a repair that does not say where it begins")
 		default:
-			s.decodeTiles(r, 1)
+			d.decodeTiles(r, 1)
 		}
 		if r.err != nil {
 			break
 		}
-		if err := visit(&s.section); err != nil {
+		if err := visit(&d.section); err != nil {
 			return tick, repair, err
 		}
-		previous, first = s.section.Chunk, false
+		previous, first = d.section.Chunk, false
 	}
 	if r.err != nil {
 		return 0, false, r.err
@@ -193,20 +193,20 @@ func (s *frameScratch) decode(visit func(*Section) error) (tick uint64, repair b
 	return tick, repair, nil
 }
 
-func (s *frameScratch) decodeExtended(r *reader, repair bool) {
+func (d *frameDecoder) decodeExtended(r *reader, repair bool) {
 	descriptor := r.byte()
-	s.section.Kind = SectionKind(descriptor & descriptorKind)
+	d.section.Kind = SectionKind(descriptor & descriptorKind)
 	if descriptor&descriptorWide != 0 {
-		s.section.Width = board.Width8
+		d.section.Width = board.Width8
 	}
 	n := uint64(descriptor >> descriptorCountShift)
-	switch s.section.Kind {
+	switch d.section.Kind {
 	case SectionSet:
 		if n != 0 {
 			r.fail("an image with a count of tiles")
 		}
-		s.section.Sequence = r.uvarint()
-		s.section.Image = r.take(s.section.Width.ImageBytes())
+		d.section.Sequence = r.uvarint()
+		d.section.Image = r.take(d.section.Width.ImageBytes())
 		return
 	case SectionRun, SectionPatch:
 	default:
@@ -218,27 +218,27 @@ func (s *frameScratch) decodeExtended(r *reader, repair bool) {
 			r.fail("a count of tiles that belongs into the descriptor")
 		}
 	}
-	if s.section.Kind == SectionPatch {
-		if s.section.Advance = r.uvarint(); s.section.Advance < n {
+	if d.section.Kind == SectionPatch {
+		if d.section.Advance = r.uvarint(); d.section.Advance < n {
 			r.fail("a patch that advances by less than its tiles")
 		}
-	} else if n == 1 && s.section.Width == board.Width4 && !repair {
+	} else if n == 1 && d.section.Width == board.Width4 && !repair {
 		r.fail("a single tile that needs no descriptor")
 	}
 	if repair {
-		s.section.Sequence = r.uvarint()
+		d.section.Sequence = r.uvarint()
 	}
-	s.decodeTiles(r, n)
+	d.decodeTiles(r, n)
 }
 
-func (s *frameScratch) decodeTiles(r *reader, n uint64) {
-	size := tileBytes(s.section.Width)
+func (d *frameDecoder) decodeTiles(r *reader, n uint64) {
+	size := tileBytes(d.section.Width)
 	if n > uint64(len(r.b)/size) {
 		r.fail("a count beyond the end")
 		return
 	}
 	b := r.take(int(n) * size)
-	tiles := slices.Grow(s.tiles[:0], int(n))[:n]
+	tiles := slices.Grow(d.tiles[:0], int(n))[:n]
 	highest := uint16(0)
 	for i := range tiles {
 		if size == 2 {
@@ -252,7 +252,7 @@ func (s *frameScratch) decodeTiles(r *reader, n uint64) {
 	if highest >= board.ChunkTiles {
 		r.fail("a tile beyond its chunk")
 	}
-	s.tiles, s.section.Tiles = tiles, tiles
+	d.tiles, d.section.Tiles = tiles, tiles
 }
 
 // decodeFrame decodes a Frame without aliasing b.
@@ -260,9 +260,9 @@ func decodeFrame(b []byte) (*Frame, error) {
 	f := &Frame{}
 	var err error
 	f.Tick, f.Repair, err = DecodeFrame(b, func(s *Section) error {
-		own := *s
-		own.Tiles, own.Image = slices.Clone(s.Tiles), slices.Clone(s.Image)
-		f.Sections = append(f.Sections, own)
+		clone := *s
+		clone.Tiles, clone.Image = slices.Clone(s.Tiles), slices.Clone(s.Image)
+		f.Sections = append(f.Sections, clone)
 		return nil
 	})
 	if err != nil {

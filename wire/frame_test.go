@@ -95,7 +95,7 @@ func TestEncoderPanicsOnInvalidMessages(t *testing.T) {
 	}
 }
 
-func TestVisitorsErrorEndsTheFrame(t *testing.T) {
+func TestVisitErrorStopsDecoding(t *testing.T) {
 	b := AppendServer(nil, &Frame{Tick: 9, Sections: []Section{
 		{Chunk: 1, Width: board.Width4, Tiles: []Tile{{1, 1}}}, {Chunk: 2, Width: board.Width4, Tiles: []Tile{{1, 1}}},
 	}})
@@ -107,7 +107,7 @@ func TestVisitorsErrorEndsTheFrame(t *testing.T) {
 	}
 }
 
-func TestFramesInsideAVisit(t *testing.T) {
+func TestDecodeFrameIsReentrant(t *testing.T) {
 	b := AppendServer(nil, &Frame{Sections: []Section{{Chunk: 1, Width: board.Width4, Tiles: []Tile{{1, 1}, {2, 2}}}}})
 	other := AppendServer(nil, &Frame{Sections: []Section{{Chunk: 2, Width: board.Width4, Tiles: []Tile{{3, 3}, {4, 4}}}}})
 	_, _, err := DecodeFrame(b, func(s *Section) error {

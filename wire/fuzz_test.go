@@ -139,8 +139,8 @@ func drawMessage(t *rapid.T, direction string) any {
 	return genBody(t)
 }
 
-// TestDecodersAllocateWhatTheInputJustifies sends short messages that claim huge counts.
-func TestDecodersAllocateWhatTheInputJustifies(t *testing.T) {
+// TestHugeCountsAllocateLittle sends short messages that claim huge counts.
+func TestHugeCountsAllocateLittle(t *testing.T) {
 	huge := "ffffffffffffffff7f"
 	for _, b := range [][]byte{
 		raw("03", huge, "0001"), raw("81 01 00", huge, "0001"), raw("82 01 01 00", huge, "0001"), raw("82 01 01 04", huge, "0001"),

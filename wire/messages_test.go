@@ -12,30 +12,30 @@ import (
 // Generators of every message, in the form that a decoder returns (nil for an empty list, cut or clamped values in range).
 
 func genChunk(t *rapid.T) board.ChunkID {
-	return board.NewChunkID(rapid.IntRange(0, chunkSide-1).Draw(t, "col"), rapid.IntRange(0, chunkSide-1).Draw(t, "row"))
+	return board.NewChunkID(rapid.IntRange(0, chunksPerSideMax-1).Draw(t, "col"), rapid.IntRange(0, chunksPerSideMax-1).Draw(t, "row"))
 }
 
 // genChunks draws chunks that ascend, at most most of them, nil for none.
-func genChunks(t *rapid.T, most int) []board.ChunkID {
-	drawn := rapid.SliceOfNDistinct(rapid.Custom(genChunk), 0, most, rapid.ID).Draw(t, "chunks")
+func genChunks(t *rapid.T, limit int) []board.ChunkID {
+	drawn := rapid.SliceOfNDistinct(rapid.Custom(genChunk), 0, limit, rapid.ID).Draw(t, "chunks")
 	if len(drawn) == 0 {
 		return nil
 	}
-	return ascending(drawn, func(c *board.ChunkID) board.ChunkID { return *c })
+	return sortedByChunk(drawn, func(c *board.ChunkID) board.ChunkID { return *c })
 }
 
-func genChunksAt(t *rapid.T, most int) []ChunkAt {
+func genChunksAt(t *rapid.T, limit int) []ChunkAt {
 	var list []ChunkAt
-	for _, c := range genChunks(t, most) {
+	for _, c := range genChunks(t, limit) {
 		list = append(list, ChunkAt{c, rapid.Uint64().Draw(t, "sequence")})
 	}
 	return list
 }
 
 func genRect(t *rapid.T, chunksMax int) ChunkRect {
-	r := ChunkRect{Col: rapid.IntRange(0, chunkSide).Draw(t, "col"), Row: rapid.IntRange(0, chunkSide).Draw(t, "row")}
-	r.Cols = rapid.IntRange(0, chunkSide-r.Col).Draw(t, "cols")
-	rowsMax := chunkSide - r.Row
+	r := ChunkRect{Col: rapid.IntRange(0, chunksPerSideMax).Draw(t, "col"), Row: rapid.IntRange(0, chunksPerSideMax).Draw(t, "row")}
+	r.Cols = rapid.IntRange(0, chunksPerSideMax-r.Col).Draw(t, "cols")
+	rowsMax := chunksPerSideMax - r.Row
 	if r.Cols > 0 {
 		rowsMax = min(rowsMax, chunksMax/r.Cols)
 	}
@@ -47,7 +47,7 @@ func genWidth(t *rapid.T) board.Width {
 	return rapid.SampledFrom([]board.Width{board.Width4, board.Width8}).Draw(t, "width")
 }
 
-func genTiles(t *rapid.T, w board.Width, most int) []Tile {
+func genTiles(t *rapid.T, w board.Width, limit int) []Tile {
 	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) Tile {
 		colours := 16
 		if w == board.Width8 {
@@ -57,7 +57,7 @@ func genTiles(t *rapid.T, w board.Width, most int) []Tile {
 			Index:  uint16(rapid.IntRange(0, board.ChunkTiles-1).Draw(t, "tile")),
 			Colour: board.Colour(rapid.IntRange(0, colours-1).Draw(t, "colour")),
 		}
-	}), 1, most).Draw(t, "tiles")
+	}), 1, limit).Draw(t, "tiles")
 }
 
 func genImage(t *rapid.T, w board.Width) []byte {
@@ -213,7 +213,7 @@ func genBody(t *rapid.T) *BoardBody {
 	return b
 }
 
-func TestClientMessagesSurviveTheWire(t *testing.T) {
+func TestClientMessagesRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := genClient(t)
 		got, err := DecodeClient(AppendClient(nil, m))
@@ -223,7 +223,7 @@ func TestClientMessagesSurviveTheWire(t *testing.T) {
 	})
 }
 
-func TestServerMessagesSurviveTheWire(t *testing.T) {
+func TestServerMessagesRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := genServer(t)
 		got, err := DecodeServer(AppendServer(nil, m))
@@ -233,7 +233,7 @@ func TestServerMessagesSurviveTheWire(t *testing.T) {
 	})
 }
 
-func TestBoardsSurviveTheWire(t *testing.T) {
+func TestBoardsRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := genBody(t)
 		b := AppendBoard(nil, m)

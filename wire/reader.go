@@ -82,10 +82,10 @@ func (r *reader) uvarint() uint64 {
 	return v
 }
 
-// limited reads a number that must not be above most.
-func (r *reader) limited(most uint64, what string) uint64 {
+// uvarintUpTo reads a number that must not be above most.
+func (r *reader) uvarintUpTo(limit uint64, what string) uint64 {
 	v := r.uvarint()
-	if v > most {
+	if v > limit {
 		r.fail(what)
 		return 0
 	}
@@ -93,7 +93,7 @@ func (r *reader) limited(most uint64, what string) uint64 {
 }
 
 // ms reads a time or duration in milliseconds.
-func (r *reader) ms() int64 { return int64(r.limited(math.MaxInt64, "a time above 63 bits")) }
+func (r *reader) ms() int64 { return int64(r.uvarintUpTo(math.MaxInt64, "a time above 63 bits")) }
 
 // zigzag reads a signed number.
 func (r *reader) zigzag() int {

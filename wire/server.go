@@ -67,7 +67,7 @@ func AppendServer(dst []byte, m ServerMessage) []byte {
 		return appendChunkHashes(dst, m.Chunks)
 	case *Notice:
 		dst = appendMs(append(dst, typeNotice, byte(m.Code)), m.RetryMs)
-		return appendString(dst, cutDetail(m.Detail))
+		return appendString(dst, truncateDetail(m.Detail))
 	case *Move:
 		return appendMs(append(dst, typeMove), m.WithinMs)
 	}
@@ -145,8 +145,8 @@ func decodeString(r *reader, bytesMax int) string {
 	return string(b)
 }
 
-// cutDetail truncates s to valid UTF-8 of at most NoticeDetailBytesMax bytes.
-func cutDetail(s string) string {
+// truncateDetail truncates s to valid UTF-8 of at most NoticeDetailBytesMax bytes.
+func truncateDetail(s string) string {
 	s = strings.ToValidUTF8(s, "?")
 	if len(s) <= NoticeDetailBytesMax {
 		return s
@@ -172,7 +172,7 @@ func appendHello(dst []byte, m *Hello) []byte {
 }
 
 func decodeHello(r *reader) *Hello {
-	m := &Hello{Protocol: int(r.limited(math.MaxInt32, "a protocol version above 31 bits"))}
+	m := &Hello{Protocol: int(r.uvarintUpTo(math.MaxInt32, "a protocol version above 31 bits"))}
 	if m.Protocol != Protocol {
 		r.fail(fmt.Sprintf("protocol version %d, this program speaks %d", m.Protocol, Protocol))
 	}

@@ -64,11 +64,11 @@ func TestGoldenHashes(t *testing.T) { golden(t, "hashes.json", hashVectors()) }
 
 // cooldownVector is one history of cooldowns with the waits that it gives to placements.
 type cooldownVector struct {
-	CooldownsMs []string     `json:"cooldownsMs"` // of the settings versions 1, 2, ...
-	Charges     []chargeCase `json:"charges"`
+	CooldownsMs []string        `json:"cooldownsMs"` // of the settings versions 1, 2, ...
+	Placements  []placementCase `json:"charges"`
 }
 
-type chargeCase struct {
+type placementCase struct {
 	Version uint64 `json:"version"`
 	AtMs    string `json:"atMs"`
 	MinMs   string `json:"minMs"`
@@ -95,7 +95,7 @@ func TestGoldenCooldowns(t *testing.T) {
 			v.CooldownsMs = append(v.CooldownsMs, i64(ms))
 		}
 		for version := uint64(1); version <= uint64(len(cooldowns))+1; version++ {
-			v.Charges = append(v.Charges, chargeCase{version, i64(at), i64(c.MinSince(version)), i64(c.ReadyAtMs(at, version))})
+			v.Placements = append(v.Placements, placementCase{version, i64(at), i64(c.MinSince(version)), i64(c.ReadyAtMs(at, version))})
 		}
 		list = append(list, v)
 	}
