@@ -24,14 +24,14 @@ const (
 type BoardBody struct {
 	Epoch       uint64
 	Incarnation uint64
-	Tick        uint64 // of the node's newest frame that is in the images
+	Tick        uint64 // the newest frame that the images include
 	Width       int    // tiles
 	Height      int    // tiles
 	ColourWidth board.Width
 	Chunks      []BodyChunk // ascending by chunk
 }
 
-// BodyChunk is one chunk of a BoardBody. A chunk that is not there has sequence 0 and only tiles of colour 0.
+// BodyChunk is one chunk of a BoardBody. An omitted chunk has sequence 0 and only tiles of colour 0.
 type BodyChunk struct {
 	Chunk    board.ChunkID
 	Sequence uint64

@@ -23,12 +23,8 @@ func TestBytesPerPlacement(t *testing.T) {
 	for step := range seconds * ticksPerSecond {
 		tick++
 		due := (step + 1) * perSecond / ticksPerSecond
-		frame := &Frame{Tick: tick}
-		for ; placements < due; placements++ {
-			p := board.Point{X: random.IntN(1000), Y: random.IntN(1000)}
-			frame.Sections = addTile(frame.Sections, p, board.Colour(random.IntN(16)))
-		}
-		slices.SortFunc(frame.Sections, func(a, b Section) int { return cmp.Compare(a.Chunk, b.Chunk) })
+		frame := randomFrame(random, tick, due-placements)
+		placements = due
 		sealed := SealServer(frame)
 		bytesSent += len(sealed)
 		if _, _, err := DecodeFrame(sealed[len(sealed)-len(AppendServer(nil, frame)):], func(s *Section) error {
@@ -44,7 +40,7 @@ func TestBytesPerPlacement(t *testing.T) {
 		}
 	}
 	if seen != placements || placements != seconds*perSecond {
-		t.Fatalf("%d tiles came out of %d placements", seen, placements)
+		t.Fatalf("decoded %d tiles, want %d", seen, placements)
 	}
 	got := float64(bytesSent) / float64(placements)
 	t.Logf("%d placements in %d bytes: %.3f bytes per placement", placements, bytesSent, got)
@@ -84,11 +80,15 @@ func BenchmarkDecodeFrame(b *testing.B) {
 	}
 }
 
-// busyFrame is a tenth of a second of 30,000 placements a second.
+// busyFrame returns one tick's frame at 30,000 placements a second.
 func busyFrame() *Frame {
-	random := rand.New(rand.NewPCG(3, 4))
-	frame := &Frame{Tick: 1 << 24}
-	for range 3000 {
+	return randomFrame(rand.New(rand.NewPCG(3, 4)), 1<<24, 3000)
+}
+
+// randomFrame returns a frame with placements all over a board of 1000x1000 tiles.
+func randomFrame(random *rand.Rand, tick uint64, placements int) *Frame {
+	frame := &Frame{Tick: tick}
+	for range placements {
 		p := board.Point{X: random.IntN(1000), Y: random.IntN(1000)}
 		frame.Sections = addTile(frame.Sections, p, board.Colour(random.IntN(16)))
 	}

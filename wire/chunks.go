@@ -47,7 +47,7 @@ func appendChunksAt(dst []byte, list []ChunkAt) []byte {
 }
 
 func decodeChunksAt(r *reader, chunksMax int) []ChunkAt {
-	n := r.count(2)
+	n := r.count(2) // two varints
 	if n > chunksMax {
 		r.fail("too many chunks")
 	}
@@ -78,7 +78,7 @@ func appendChunkHashes(dst []byte, list []ChunkHash) []byte {
 }
 
 func decodeChunkHashes(r *reader) []ChunkHash {
-	n := r.count(10)
+	n := r.count(10) // two varints and a hash
 	if n == 0 || r.err != nil {
 		return nil
 	}

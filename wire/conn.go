@@ -9,20 +9,27 @@ type Sealed []byte
 // SealRoom is how many bytes Seal needs in front of a message.
 const SealRoom = 10
 
+// Values in a websocket frame header (RFC 6455, section 5.2).
+const (
+	finalBinaryFrame = 0x82
+	length16         = 126 // a 16-bit length follows; smaller values are the length itself
+	length64         = 127 // a 64-bit length follows
+)
+
 // Seal puts the header of one unmasked, unfragmented binary websocket frame in front of the message at b[SealRoom:] and
 // returns the part of b that goes to the socket.
 func Seal(b []byte) Sealed {
 	n := len(b) - SealRoom
 	switch {
-	case n < 126:
-		b[SealRoom-2], b[SealRoom-1] = 0x82, byte(n)
+	case n < length16:
+		b[SealRoom-2], b[SealRoom-1] = finalBinaryFrame, byte(n)
 		return Sealed(b[SealRoom-2:])
 	case n < 1<<16:
-		b[SealRoom-4], b[SealRoom-3] = 0x82, 126
+		b[SealRoom-4], b[SealRoom-3] = finalBinaryFrame, length16
 		binary.BigEndian.PutUint16(b[SealRoom-2:], uint16(n))
 		return Sealed(b[SealRoom-4:])
 	default:
-		b[0], b[1] = 0x82, 127
+		b[0], b[1] = finalBinaryFrame, length64
 		binary.BigEndian.PutUint64(b[2:], uint64(n))
 		return Sealed(b)
 	}
@@ -31,7 +38,7 @@ func Seal(b []byte) Sealed {
 // Me returns a copy of the message if it is a Me. It decodes no other message.
 func (s Sealed) Me() (*Me, bool) {
 	const header = 2 // bytes, for a message as short as Me
-	if len(s) <= header || s[1] >= 126 || s[header] != typeMe {
+	if len(s) <= header || s[1] >= length16 || s[header] != typeMe {
 		return nil, false
 	}
 	m, err := DecodeServer(s[header:])
@@ -45,9 +52,9 @@ func (s Sealed) Count() int {
 	for ; len(s) >= 2; count++ {
 		size := 2 + uint64(s[1])
 		switch {
-		case s[1] == 126 && len(s) >= 4:
+		case s[1] == length16 && len(s) >= 4:
 			size = 4 + uint64(binary.BigEndian.Uint16(s[2:]))
-		case s[1] == 127 && len(s) >= SealRoom:
+		case s[1] == length64 && len(s) >= SealRoom:
 			size = SealRoom + uint64(binary.BigEndian.Uint32(s[6:])) // no message reaches 4 GiB
 		}
 		s = s[min(size, uint64(len(s))):]
@@ -66,7 +73,7 @@ const (
 	WriteClosed                    // the connection is gone
 )
 
-// SessionID names a session on its node; it is never used twice in a process.
+// SessionID identifies a session on its node; it is never used twice in a process.
 type SessionID uint64
 
 // Conn is the write half of a session's socket. Only the session's subscriber calls it. No method blocks.

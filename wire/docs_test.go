@@ -141,7 +141,7 @@ func TestDocumentedLimits(t *testing.T) {
 	checkRows(t, "limits", tables(t, "protocol.md")["| constant | value | of |"], want)
 }
 
-// withCommas writes a number with a comma in front of each three digits.
+// withCommas formats a number with thousands separators.
 func withCommas(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
@@ -203,7 +203,7 @@ func TestDocumentedExamples(t *testing.T) {
 	}
 	rows := tables(t, "test-vectors.md")["| message | bytes |"]
 	if len(rows) < 5 {
-		t.Errorf("%d examples", len(rows))
+		t.Errorf("got %d examples, want at least 5", len(rows))
 	}
 	for _, row := range rows {
 		if got := strings.Trim(row[1], "`"); byName[row[0]] != got || got == "" {

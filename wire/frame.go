@@ -137,15 +137,16 @@ type frameDecoder struct {
 	tiles   []Tile
 }
 
-// pooledTilesMax bounds the tiles that a scratch keeps between frames: 64 KiB.
+// pooledTilesMax bounds the tiles that a pooled decoder keeps between frames: 64 KiB.
 const pooledTilesMax = 16 * 1024
 
 var frameDecoders = sync.Pool{New: func() any { return &frameDecoder{tiles: make([]Tile, 0, 256)} }}
 
-// DecodeFrame decodes a Frame and calls visit for each section in turn, ascending by chunk. The section, its tiles and
-// its image are valid during the call only: the section and the tiles are reused, the image aliases b. Sections before
-// a malformed one have been visited when the error is found. An error of visit ends the decoding and is returned as it
-// is; every other error wraps ErrMalformed. DecodeFrame does not allocate once its buffers have grown.
+// DecodeFrame decodes a Frame and calls visit for each section, in chunk order. A section is valid only during the call: its tiles are
+// reused, and its image aliases b. DecodeFrame does not allocate once its buffers have grown.
+//
+// It stops at the first error, so it may have visited a part of a malformed frame. It returns an error from visit unchanged.
+// Every other error wraps ErrMalformed.
 func DecodeFrame(b []byte, visit func(*Section) error) (tick uint64, repair bool, err error) {
 	d := frameDecoders.Get().(*frameDecoder)
 	d.r = reader{b: b}

@@ -2,15 +2,15 @@ package wire
 
 import (
 	"bytes"
-	"encoding/hex"
 	"errors"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/board"
 	"pgregory.net/rapid"
+
+	"github.com/placed-board/placed/board"
 )
 
 func TestFrameBytes(t *testing.T) {
@@ -54,7 +54,7 @@ func TestEncoderSortsACopy(t *testing.T) {
 			t.Fatalf("another order of sections gives %x", got)
 		}
 		if !reflect.DeepEqual(mixed.Sections, kept) {
-			t.Fatalf("the caller's sections were moved")
+			t.Fatalf("the caller's sections were reordered")
 		}
 	})
 }
@@ -72,7 +72,7 @@ func TestEncoderPanicsOnInvalidMessages(t *testing.T) {
 		"a short image": func() {
 			AppendServer(nil, one(Section{Kind: SectionSet, Width: board.Width8, Image: make([]byte, 1250)}))
 		},
-		"a patch short of steps": func() { AppendServer(nil, one(Section{Kind: SectionPatch, Width: board.Width4, Tiles: tile})) },
+		"a patch without Advance": func() { AppendServer(nil, one(Section{Kind: SectionPatch, Width: board.Width4, Tiles: tile})) },
 		"a chunk twice in a frame": func() {
 			s := Section{Width: board.Width4, Tiles: tile}
 			AppendServer(nil, &Frame{Sections: []Section{s, s}})
@@ -138,7 +138,7 @@ func TestDecodedMessagesOwnTheirMemory(t *testing.T) {
 			b[i] = 0xaa
 		}
 		if !reflect.DeepEqual(m, c.message) {
-			t.Errorf("%s: changed with the bytes that it came from", c.name)
+			t.Errorf("%s: the decoded message aliases its input", c.name)
 		}
 	}
 }
@@ -146,7 +146,7 @@ func TestDecodedMessagesOwnTheirMemory(t *testing.T) {
 func TestListsInSettingsAreNeverNull(t *testing.T) {
 	b := AppendServer(nil, &SettingsChanged{Settings: board.Settings{Width: 1}})
 	if bytes.Contains(b, []byte("null")) {
-		t.Errorf("%s", b)
+		t.Errorf("settings contain null: %s", b)
 	}
 }
 
@@ -166,20 +166,20 @@ func TestDetailIsCutAtARune(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := m.(*Notice).Detail; got != "x"+strings.Repeat("é", 99) {
-		t.Errorf("detail of %d bytes: %s", len(got), hex.EncodeToString([]byte(got)))
+		t.Errorf("got a detail of %d bytes, want 199: %q", len(got), got)
 	}
 }
 
 func TestNegativeTimesBecomeZero(t *testing.T) {
 	m, err := DecodeServer(AppendServer(nil, &Me{Turn: 1, WaitMs: -5, BannedUntilMs: -1}))
 	if err != nil || !reflect.DeepEqual(m, &Me{Turn: 1}) {
-		t.Errorf("%+v, %v", m, err)
+		t.Errorf("got %+v, %v; want both times 0", m, err)
 	}
 }
 
-// TestLargestClientMessages keeps the limits of lists within the limit of a message.
+// TestLargestClientMessages checks that the longest Repair fits in ClientMessageBytesMax.
 func TestLargestClientMessages(t *testing.T) {
-	// The worst deltas: 200 rows are at most 51,143 ids apart in all, so few of a hundred deltas take three bytes.
+	// Spread the chunks over the whole board, so that their deltas are large.
 	var m Repair
 	for i := range RepairChunksMax {
 		m.Chunks = append(m.Chunks, ChunkAt{board.NewChunkID(199*(i%2), 2*i), counterMax})

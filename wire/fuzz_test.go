@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Every decoder: no panic, errors of one kind, and no two encodings of one message.
+// These tests check that no decoder panics, that every error wraps ErrMalformed, and that each message has only one encoding.
 
 func addSeeds(f *testing.F, direction string) {
 	for _, c := range goldenCases() {
@@ -25,13 +25,9 @@ func addSeeds(f *testing.F, direction string) {
 	}
 }
 
-// checkDecoder decodes b and, when it is a message, encodes it again: the same bytes must come out, unless it holds settings,
-// whose JSON may be written in many ways; then the second message must equal the first.
-func checkDecoder(t interface {
-	Helper()
-	Fatalf(string, ...any)
-}, direction string, b []byte,
-) {
+// checkDecoder checks that a valid message encodes back to b. Settings are JSON, which has many spellings, so messages with settings
+// need only be stable from the second round trip on.
+func checkDecoder(t rapid.TB, direction string, b []byte) {
 	t.Helper()
 	before := bytes.Clone(b)
 	m, err := decodeAny(direction, b)
@@ -40,7 +36,7 @@ func checkDecoder(t interface {
 	}
 	if err != nil {
 		if !errors.Is(err, ErrMalformed) {
-			t.Fatalf("%x: error %v", b, err)
+			t.Fatalf("%x: got %v, want ErrMalformed", b, err)
 		}
 		return
 	}
@@ -84,13 +80,13 @@ func FuzzDecodeFrame(f *testing.F) {
 			return nil
 		})
 		if err != nil && !errors.Is(err, ErrMalformed) {
-			t.Fatalf("%x: error %v", b, err)
+			t.Fatalf("%x: got %v, want ErrMalformed", b, err)
 		}
 		if 3*sections > len(b) {
 			t.Fatalf("%x: %d sections of %d bytes", b, sections, len(b))
 		}
 		if err == nil && !IsFrame(b) {
-			t.Fatalf("%x is a frame that IsFrame does not know", b)
+			t.Fatalf("%x decodes as a frame, but IsFrame is false", b)
 		}
 	})
 }
@@ -153,7 +149,7 @@ func TestHugeCountsAllocateLittle(t *testing.T) {
 	body := AppendBoard(nil, &BoardBody{Width: 1, Height: 1, ColourWidth: board.Width4})
 	body[40], body[41] = 0xff, 0xff
 	if got := allocated(func() { _, _ = DecodeBoard(body) }); got > 2048 {
-		t.Errorf("%d bytes allocated for a board that is not there", got)
+		t.Errorf("%d bytes allocated for a board with a false chunk count", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -196,9 +197,5 @@ func bodyCases() []goldenCase {
 }
 
 func goldenCases() []goldenCase {
-	var all []goldenCase
-	for _, part := range [][]goldenCase{clientCases(), nodeCases(), frameCases(), bodyCases()} {
-		all = append(all, part...)
-	}
-	return all
+	return slices.Concat(clientCases(), nodeCases(), frameCases(), bodyCases())
 }

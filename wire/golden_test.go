@@ -6,16 +6,15 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
-
-	"github.com/placed-board/placed/board"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 type goldenEntry struct {
 	Name      string          `json:"name"`
@@ -57,18 +56,17 @@ func plainJSON(t *testing.T, v any) []byte {
 	return bytes.TrimSpace(buf.Bytes())
 }
 
-// golden compares the list with the file of testdata, one entry a line, or writes it when asked to.
+// golden compares the list with the file of testdata, one entry a line, and returns the file's entries. -update rewrites the file first.
 func golden[T any](t *testing.T, file string, list []T) []T {
 	t.Helper()
-	var buf bytes.Buffer
-	for i, entry := range list {
-		buf.WriteString(map[bool]string{true: "[\n", false: ",\n"}[i == 0])
-		buf.Write(plainJSON(t, entry))
+	var lines [][]byte
+	for _, entry := range list {
+		lines = append(lines, plainJSON(t, entry))
 	}
-	buf.WriteString("\n]\n")
+	content := fmt.Appendf(nil, "[\n%s\n]\n", bytes.Join(lines, []byte(",\n")))
 	path := filepath.Join("testdata", file)
 	if *update {
-		if err := os.WriteFile(path, buf.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile(path, content, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -76,8 +74,8 @@ func golden[T any](t *testing.T, file string, list []T) []T {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(b, buf.Bytes()) {
-		t.Errorf("%s does not say what this program says: a change of the protocol needs a new version (-update writes it anew)", path)
+	if !bytes.Equal(b, content) {
+		t.Errorf("%s differs from the code's output: a change of the protocol needs a new version (-update rewrites the file)", path)
 	}
 	var read []T
 	if err := json.Unmarshal(b, &read); err != nil {
@@ -132,7 +130,7 @@ func TestGoldenCoversEverything(t *testing.T) {
 		case *Frame:
 			seen["repair frame"] = seen["repair frame"] || m.Repair
 			for _, s := range m.Sections {
-				seen[sectionValue(&s, false)["kind"].(string)+map[board.Width]string{4: "4", 8: "8"}[s.Width]] = true
+				seen[fmt.Sprintf("%s%d", sectionValue(&s, false)["kind"], s.Width)] = true
 			}
 		case *Placed:
 			seen[m.Verdict.String()] = true

@@ -1,38 +1,21 @@
 package wire
 
 import (
-	"go/parser"
-	"go/token"
-	"path/filepath"
+	"go/build"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// TestImportsGoDown keeps this package above board and the standard library only.
-func TestImportsGoDown(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
+func TestImportsOnlyBoardAndStandardLibrary(t *testing.T) {
+	const boardPath = "github.com/placed-board/placed/board"
+	pkg, err := build.ImportDir(".", 0)
+	if err != nil || !slices.Contains(pkg.Imports, boardPath) {
+		t.Fatalf("got imports %v, %v; want board among them", pkg.Imports, err)
 	}
-	ours := 0
-	for _, file := range files {
-		if strings.HasSuffix(file, "_test.go") {
-			continue
+	for _, path := range pkg.Imports {
+		if path != boardPath && strings.Contains(path, ".") {
+			t.Errorf("wire must not import %s", path)
 		}
-		f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ImportsOnly)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, imported := range f.Imports {
-			path := strings.Trim(imported.Path.Value, `"`)
-			if path == "github.com/placed-board/placed/board" {
-				ours++
-			} else if first, _, _ := strings.Cut(path, "/"); strings.Contains(first, ".") {
-				t.Errorf("%s imports %s", file, path)
-			}
-		}
-	}
-	if ours == 0 {
-		t.Error("nothing imports board: were the files read?")
 	}
 }

@@ -1,8 +1,9 @@
 // Package wire encodes and decodes the binary websocket protocol of placed, both ways, and the packed board body of HTTP.
 // docs/protocol.md describes every byte; wire/testdata holds golden messages that the Go and the TypeScript tests share.
+// Begin with the types in messages.go. client.go, server.go and frame.go encode them.
 //
-// A message is one websocket binary frame. Its first byte is its type. Numbers are unsigned LEB128 varints unless said
-// otherwise, fixed-width numbers are little-endian.
+// A message is one websocket binary frame. Its first byte is its type. Numbers are unsigned LEB128 varints unless stated
+// otherwise. Fixed-width numbers are little-endian.
 package wire
 
 import "github.com/placed-board/placed/board"
@@ -27,7 +28,7 @@ const (
 //sumtype:decl
 type ClientMessage interface{ clientMessage() }
 
-// ChunkRect is a rectangle of chunks: column and row of the first, columns and rows.
+// ChunkRect is a rectangle of chunks: Col and Row are its upper left chunk, Cols and Rows its size.
 type ChunkRect struct{ Col, Row, Cols, Rows int }
 
 // Subscribe asks for frames of the whole board or of a rectangle of chunks. It replaces the session's subscription. The
@@ -47,14 +48,14 @@ type Resume struct {
 
 // Place asks for a placement. The user is the session's. X and Y are signed on the wire so that a client's -1 arrives as -1.
 type Place struct {
-	Turn   uint64 // 0: the user's current turn
+	Turn   uint64 // 0: the user's next turn; see board.PlaceRequest
 	Nonce  uint64
 	X, Y   int
 	Colour int // 0..255; larger values are refused as an unknown colour
 }
 
-// Repair names chunks that are behind Base, with the sequence that the client holds of each. The answer is Frame messages
-// with runs or images that bring each chunk to where the session's next frames continue.
+// Repair asks for missed placements. It lists the chunks that are behind, each with the sequence that the client has.
+// The node replies with repair frames, which bring these chunks up to date.
 type Repair struct{ Chunks []ChunkAt }
 
 // GetHashes asks for the hashes of chunks, to find where a board differs. An empty rectangle asks for none.
@@ -82,7 +83,7 @@ type Hello struct {
 	Protocol     int
 	Epoch        uint64
 	Incarnation  uint64
-	Tick         uint64 // of the newest frame
+	Tick         uint64 // the number of the newest frame
 	ServerTimeMs int64
 	HeartbeatMs  int64
 	Settings     board.Settings
@@ -92,8 +93,8 @@ type Hello struct {
 	WaitMs       int64
 }
 
-// Base answers Subscribe: frames after Tick follow, and Chunks has each chunk's sequence at Tick. Chunks without
-// placements are left out.
+// Base answers Subscribe with the starting point for the frames that follow: each chunk's sequence at Tick.
+// It omits chunks without placements.
 type Base struct {
 	Tick    uint64
 	Resumed bool // the frames after Resume.Tick have been sent: nothing to fetch or repair
@@ -107,7 +108,7 @@ type SectionKind uint8
 const (
 	SectionRun   SectionKind = 0 // every placement in order: the sequence advances by the number of tiles
 	SectionPatch SectionKind = 1 // only the last colour of each tile: the sequence advances by Advance
-	SectionSet   SectionKind = 2 // the whole chunk at Sequence
+	SectionSet   SectionKind = 2 // an image of the whole chunk at Sequence
 )
 
 // Tile is one tile of a section: index in the chunk and colour.
@@ -120,14 +121,14 @@ type Tile struct {
 type Section struct {
 	Chunk    board.ChunkID
 	Kind     SectionKind
-	Width    board.Width // of the colours in this section
+	Width    board.Width // bits per colour
 	Tiles    []Tile      // run and patch
-	Advance  uint64      // patch
-	Sequence uint64      // set: of the image; run and patch in a repair frame: the chunk's sequence before them
+	Advance  uint64      // patch: how many placements it covers
+	Sequence uint64      // set: the image's sequence; run or patch in a repair frame: the sequence that it starts from
 	Image    []byte      // set: Width.ImageBytes() bytes
 }
 
-// Frame is what happened in one tick; a Frame with Repair set answers a repair and belongs to no tick of its own.
+// Frame carries the changes of one tick. With Repair set, it carries changes that the client has missed, and starts no new tick.
 type Frame struct {
 	Tick     uint64
 	Repair   bool
@@ -142,7 +143,7 @@ type Heartbeat struct {
 	Hashes       board.Hashes
 }
 
-// Me tells a session its user's turn and how long until it may be used.
+// Me tells a session its user's next turn, remaining cooldown and ban.
 type Me struct {
 	Turn          uint64
 	WaitMs        int64
@@ -171,14 +172,14 @@ type ChunkHashes struct {
 	Chunks []ChunkHash
 }
 
-// Notice says that the last message was not acted on.
+// Notice says that the node ignored the client's last message, and why.
 type Notice struct {
 	Code    board.Code
 	RetryMs int64
 	Detail  string // for developers, at most 200 bytes
 }
 
-// Move asks the client to connect to another node within a time.
+// Move asks the client to connect to another node within WithinMs.
 type Move struct{ WithinMs int64 }
 
 func (*Hello) serverMessage()           {}

@@ -15,7 +15,7 @@ func genChunk(t *rapid.T) board.ChunkID {
 	return board.NewChunkID(rapid.IntRange(0, chunksPerSideMax-1).Draw(t, "col"), rapid.IntRange(0, chunksPerSideMax-1).Draw(t, "row"))
 }
 
-// genChunks draws chunks that ascend, at most most of them, nil for none.
+// genChunks draws up to limit chunks in ascending order, or nil.
 func genChunks(t *rapid.T, limit int) []board.ChunkID {
 	drawn := rapid.SliceOfNDistinct(rapid.Custom(genChunk), 0, limit, rapid.ID).Draw(t, "chunks")
 	if len(drawn) == 0 {

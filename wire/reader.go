@@ -82,7 +82,7 @@ func (r *reader) uvarint() uint64 {
 	return v
 }
 
-// uvarintUpTo reads a number that must not be above most.
+// uvarintUpTo reads a number that must not exceed limit. what is the error text if it does.
 func (r *reader) uvarintUpTo(limit uint64, what string) uint64 {
 	v := r.uvarint()
 	if v > limit {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 )
@@ -21,7 +23,7 @@ func raw(parts ...any) []byte {
 	for _, p := range parts {
 		switch p := p.(type) {
 		case string:
-			b, err := hex.DecodeString(string(bytes.ReplaceAll([]byte(p), []byte(" "), nil)))
+			b, err := hex.DecodeString(strings.ReplaceAll(p, " ", ""))
 			if err != nil {
 				panic(err)
 			}
@@ -53,11 +55,7 @@ const (
 )
 
 func rejectCases() []rejectCase {
-	var all []rejectCase
-	for _, part := range [][]rejectCase{clientRejects(), nodeRejects(), frameRejects(), bodyRejects()} {
-		all = append(all, part...)
-	}
-	return all
+	return slices.Concat(clientRejects(), nodeRejects(), frameRejects(), bodyRejects())
 }
 
 func clientRejects() []rejectCase {

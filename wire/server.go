@@ -33,7 +33,7 @@ const (
 	placedTrueColour byte = 1 << 2
 )
 
-// NoticeDetailBytesMax is the longest Notice.Detail; AppendServer cuts a longer one.
+// NoticeDetailBytesMax is the longest Notice.Detail; AppendServer truncates a longer one.
 const NoticeDetailBytesMax = 200
 
 // AppendServer appends the encoded message to dst and returns the longer slice. Negative durations are written as 0.

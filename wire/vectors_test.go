@@ -80,8 +80,8 @@ func TestGoldenCooldowns(t *testing.T) {
 	var list []cooldownVector
 	for _, cooldowns := range [][]int64{
 		{300_000},
-		{300_000, 60_000, 600_000},       // a cut shortens running cooldowns, a raise lengthens none
-		{300_000, 600_000, 60_000},       // a raise followed by a cut
+		{300_000, 60_000, 600_000},       // lowered, then raised
+		{300_000, 600_000, 60_000},       // raised, then lowered
 		{0, 300_000},                     // none at first
 		{300_000, 0},                     // turned off
 		{50, 50, 50},                     // unchanged
