@@ -1,13 +1,8 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"net"
-	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -88,59 +83,6 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return c, nil
 }
 
-func (c *Cluster) startGossip() error {
-	m := memberlist.DefaultLANConfig()
-	host, port, err := net.SplitHostPort(c.config.GossipListen)
-	if err != nil {
-		return err
-	}
-	if m.BindPort, err = strconv.Atoi(port); err != nil {
-		return err
-	}
-	bind, err := resolveOne(host)
-	if err != nil {
-		return err
-	}
-	m.Name, m.BindAddr, m.AdvertisePort = c.address, bind, m.BindPort
-	if c.config.Advertise != "" {
-		if m.AdvertiseAddr, err = resolveOne(c.config.Advertise); err != nil {
-			return err
-		}
-	}
-	m.ProbeInterval, m.ProbeTimeout, m.GossipInterval = c.config.ProbeInterval, c.config.ProbeTimeout, c.config.GossipInterval
-	m.SuspicionMult, m.SuspicionMaxTimeoutMult, m.TCPTimeout = c.config.SuspicionMult, 2, joinTimeout
-	m.GossipToTheDeadTime, m.DeadNodeReclaimTime, m.PushPullInterval = gossipToDeadFor, reclaimAfter, pushPullEvery
-	if len(c.config.Keys) > 0 {
-		if c.keyring, err = memberlist.NewKeyring(c.config.Keys, c.config.Keys[0]); err != nil {
-			return fmt.Errorf("cluster: gossip keys: %w", err)
-		}
-		m.Keyring = c.keyring
-	}
-	d := delegate{c}
-	m.Delegate, m.Events, m.Alive, m.Merge, m.Conflict = d, d, d, d, d
-	m.Logger = newGossipLog(c)
-	if c.list, err = memberlist.Create(m); err != nil {
-		return fmt.Errorf("cluster: listen for gossip on %s: %w", c.config.GossipListen, err)
-	}
-	c.gossip = c.list.LocalNode().Address()
-	return nil
-}
-
-// resolveOne returns an IP address of a host; "" stands for every interface.
-func resolveOne(host string) (string, error) {
-	if host == "" {
-		return "0.0.0.0", nil
-	}
-	if net.ParseIP(host) != nil {
-		return host, nil
-	}
-	ip, err := net.ResolveIPAddr("ip", host)
-	if err != nil {
-		return "", fmt.Errorf("cluster: %w", err)
-	}
-	return ip.String(), nil
-}
-
 // Address returns the address at which other nodes reach this one. It is also the node's name.
 func (c *Cluster) Address() string { return c.address }
 
@@ -187,29 +129,6 @@ func (c *Cluster) announceState(ctx context.Context) {
 	if err := c.list.UpdateNode(timeout); err != nil {
 		c.config.Logger.Warn("announcing this node's state timed out", "state", c.ownState().String(), "error", err)
 	}
-}
-
-// SetKeys replaces the gossip keys. The first one encrypts, all of them decrypt. A cluster that started without keys cannot get any.
-func (c *Cluster) SetKeys(keys [][]byte) error {
-	if c.keyring == nil || len(keys) == 0 {
-		return errors.New("cluster: gossip keys cannot come or go while the node runs: restart it")
-	}
-	for _, key := range keys {
-		if err := c.keyring.AddKey(key); err != nil {
-			return fmt.Errorf("cluster: gossip key: %w", err)
-		}
-	}
-	if err := c.keyring.UseKey(keys[0]); err != nil {
-		return fmt.Errorf("cluster: gossip key: %w", err)
-	}
-	for _, old := range c.keyring.GetKeys() {
-		if !slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Equal(key, old) }) {
-			if err := c.keyring.RemoveKey(old); err != nil {
-				return fmt.Errorf("cluster: gossip key: %w", err)
-			}
-		}
-	}
-	return nil
 }
 
 // Leave announces that this node leaves, and stops. The caller must have handed over its share before.

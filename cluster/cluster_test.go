@@ -297,3 +297,30 @@ func TestAddressesInUse(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+// TestNobodyToJoin: a node that reaches nobody logs it, serves alone, and joins the others when they start.
+func TestNobodyToJoin(t *testing.T) {
+	first := startNode(t)
+	gossip := first.GossipAddress()
+	first.close()
+	log := &logged{}
+	a := startWith(t, func(c *Config) {
+		log.into(c)
+		c.Join = []string{gossip, "nowhere.invalid:7946"}
+	})
+	eventually(t, "both to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 2 })
+	if a.View().Owner("key") != a.Address() {
+		t.Error("a node alone does not serve")
+	}
+	for _, what := range []string{"join " + gossip, "join nowhere.invalid:7946"} {
+		if log.count(what) == 0 {
+			t.Errorf("the log does not name %q", what)
+		}
+	}
+	if n := log.count("some nodes to join did not answer"); n != 1 {
+		t.Errorf("said %d times at once", n)
+	}
+	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
+	awaitView(t, a, b)
+	eventually(t, "one to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 1 })
+}

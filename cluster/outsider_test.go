@@ -3,12 +3,10 @@ package cluster
 import (
 	"context"
 	"crypto/rand"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -258,28 +256,6 @@ func TestReadKeys(t *testing.T) {
 	}
 }
 
-// logged is what a node has written to its log.
-type logged struct {
-	mu   sync.Mutex // guards text
-	text strings.Builder
-}
-
-// Write implements io.Writer.
-func (l *logged) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *logged) count(what string) int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Count(l.text.String(), what)
-}
-
-// into makes a node log into l.
-func (l *logged) into(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
-
 // TestDropsAreLogged floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
 func TestDropsAreLogged(t *testing.T) {
 	log := &logged{}
@@ -320,33 +296,6 @@ func TestDropsAreLogged(t *testing.T) {
 			t.Errorf("%s is said %d times of %d", c.reason, n, flood)
 		}
 	}
-}
-
-// TestNobodyToJoin: a node that reaches nobody logs it, serves alone, and joins the others when they start.
-func TestNobodyToJoin(t *testing.T) {
-	first := startNode(t)
-	gossip := first.GossipAddress()
-	first.close()
-	log := &logged{}
-	a := startWith(t, func(c *Config) {
-		log.into(c)
-		c.Join = []string{gossip, "nowhere.invalid:7946"}
-	})
-	eventually(t, "both to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 2 })
-	if a.View().Owner("key") != a.Address() {
-		t.Error("a node alone does not serve")
-	}
-	for _, what := range []string{"join " + gossip, "join nowhere.invalid:7946"} {
-		if log.count(what) == 0 {
-			t.Errorf("the log does not name %q", what)
-		}
-	}
-	if n := log.count("some nodes to join did not answer"); n != 1 {
-		t.Errorf("said %d times at once", n)
-	}
-	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
-	awaitView(t, a, b)
-	eventually(t, "one to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 1 })
 }
 
 // TestSameNameTwice starts a node that advertises the message address of another one.

@@ -4,12 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/base64"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 
 	"google.golang.org/grpc/credentials"
 
@@ -114,31 +111,4 @@ func (c *countedCredentials) ClientHandshake(ctx context.Context, authority stri
 // Clone implements credentials.TransportCredentials.
 func (c *countedCredentials) Clone() credentials.TransportCredentials {
 	return &countedCredentials{c.TransportCredentials.Clone(), c.cluster}
-}
-
-// ReadKeys reads gossip keys from a file, one a line, in base64 or hexadecimal. It ignores empty lines and lines that begin with #.
-func ReadKeys(file string) ([][]byte, error) {
-	text, err := textfile.ReadSecret(file)
-	if err != nil {
-		return nil, fmt.Errorf("cluster: gossip keys: %w", err)
-	}
-	var keys [][]byte
-	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		key, err := hex.DecodeString(line)
-		if err != nil {
-			key, err = base64.StdEncoding.DecodeString(line)
-		}
-		if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 {
-			return nil, fmt.Errorf("cluster: %s, line %d: not 16, 24 or 32 bytes in base64 or hexadecimal", file, i+1)
-		}
-		keys = append(keys, key)
-	}
-	if len(keys) == 0 {
-		return nil, fmt.Errorf("cluster: %s holds no gossip key", file)
-	}
-	return keys, nil
 }
