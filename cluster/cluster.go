@@ -27,9 +27,9 @@ type Cluster struct {
 	cut            atomic.Bool   // this node reaches too few members to own anything
 	view           atomic.Pointer[View]
 	membersChanged chan struct{}              // capacity 1: triggers updateView
-	dropped        map[string]*rateLimitedLog // by reason; never changed
-	refused        map[string]*rateLimitedLog // by what was refused; never changed
-	unreachable    rateLimitedLog             // of addresses to join
+	dropLogs       map[string]*rateLimitedLog // by reason; never changed
+	refusalLogs    map[string]*rateLimitedLog // by what was refused; never changed
+	joinLog        rateLimitedLog             // of addresses to join
 	ctx            context.Context
 	stop           context.CancelFunc
 	running        sync.WaitGroup
@@ -42,10 +42,10 @@ type Cluster struct {
 	links   *links
 	routes  atomic.Pointer[map[string]string] // next hop for each member, by address
 
-	mu      sync.Mutex          // guards the fields below
-	others  map[string]Member   // copies of memberlist's live members, by name
-	seen    map[string]sighting // gossip addresses of members and of former ones
-	probing map[string]bool     // members that probeMember is checking
+	mu             sync.Mutex               // guards the fields below
+	others         map[string]Member        // copies of memberlist's live members, by name
+	knownAddresses map[string]addressRecord // gossip addresses of members and of former ones
+	probing        map[string]bool          // members that probeMember is checking
 }
 
 // Start opens the listeners and joins the other nodes. This node owns nothing yet (Joining). If no other node answers, Start succeeds and the
@@ -56,9 +56,9 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		config: config, metrics: newMetrics(config.Metrics), membersChanged: make(chan struct{}, 1),
-		seen: map[string]sighting{}, others: map[string]Member{}, probing: map[string]bool{},
+		knownAddresses: map[string]addressRecord{}, others: map[string]Member{}, probing: map[string]bool{},
 	}
-	c.dropped, c.refused, c.unreachable.every = rateLimitedLogs(dropReasons), rateLimitedLogs(refusals), joinLogEvery
+	c.dropLogs, c.refusalLogs, c.joinLog.every = rateLimitedLogs(dropReasons), rateLimitedLogs(refusalStages), joinLogEvery
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	c.view.Store(&View{})
 	c.routes.Store(&map[string]string{})
@@ -76,8 +76,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		return nil, err
 	}
 	c.updateView()
-	c.running.Go(c.watch)
-	c.running.Go(c.rejoin)
+	c.running.Go(c.updateViewLoop)
+	c.running.Go(c.rejoinLoop)
 	c.running.Go(c.detectPauses)
 	c.running.Go(c.sendHeartbeats)
 	return c, nil
@@ -161,8 +161,8 @@ func (c *Cluster) close() {
 	}
 }
 
-// watch updates the view after every event, and every viewEvery.
-func (c *Cluster) watch() {
+// updateViewLoop updates the view after every event, and every viewEvery.
+func (c *Cluster) updateViewLoop() {
 	ticker := time.NewTicker(viewEvery)
 	defer ticker.Stop()
 	for {

@@ -36,7 +36,7 @@ func TestNodesFindEachOther(t *testing.T) {
 	})
 	b.Leave()
 	awaitView(t, a, c)
-	if a.Send(b.Address(), []byte("x")) || a.counted(t, "placed_cluster_dropped_total", dropUnknown) != 1 {
+	if a.Send(b.Address(), []byte("x")) || a.metric(t, "placed_cluster_dropped_total", dropUnknown) != 1 {
 		t.Error("a message for a node that has left was not dropped and counted")
 	}
 
@@ -53,19 +53,19 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	if n := len(second.View().Members); n != 1 {
 		t.Fatalf("%d members", n)
 	}
-	again := startWith(t, func(c *Config) { c.GossipListen, c.RemoteListen = gossip, remote })
-	awaitView(t, again, second)
-	exchange(t, again, second)
+	restarted := startWith(t, func(c *Config) { c.GossipListen, c.RemoteListen = gossip, remote })
+	awaitView(t, restarted, second)
+	exchange(t, restarted, second)
 
 	// A killed process restarts before anybody has noticed. The others see its new incarnation.
-	run := second.View().Member(remote).Incarnation
-	again.close()
+	incarnation := second.View().Member(remote).Incarnation
+	restarted.close()
 	third := startWith(t, func(c *Config) {
 		c.GossipListen, c.RemoteListen, c.Join = gossip, remote, []string{second.GossipAddress()}
 	})
 	eventually(t, "the new run to be known", func() bool {
 		m := second.View().Member(remote)
-		return m != nil && m.Incarnation != run
+		return m != nil && m.Incarnation != incarnation
 	})
 	awaitView(t, third, second)
 	exchange(t, third, second)
@@ -78,11 +78,11 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	first.close()
 	a := startNode(t, gossip)
 	b := startNode(t, a.GossipAddress())
-	leaves := startWith(t, func(c *Config) { c.GossipListen, c.Join = gossip, []string{a.GossipAddress()} })
-	dies := startNode(t, a.GossipAddress())
-	awaitView(t, a, b, leaves, dies)
-	leaves.Leave()
-	awaitView(t, a, b, dies)
+	leaving := startWith(t, func(c *Config) { c.GossipListen, c.Join = gossip, []string{a.GossipAddress()} })
+	dying := startNode(t, a.GossipAddress())
+	awaitView(t, a, b, leaving, dying)
+	leaving.Leave()
+	awaitView(t, a, b, dying)
 	for what, n := range map[string]*testNode{"that joins it": a, "that does not": b} {
 		if err := n.joinMissing(t.Context()); err != nil {
 			t.Errorf("a node %s misses the one that has left: %v", what, err)
@@ -91,43 +91,43 @@ func TestDeadMembersAreRetried(t *testing.T) {
 			t.Errorf("a node %s goes on trying where one has left", what)
 		}
 	}
-	again := startWith(t, func(c *Config) { c.GossipListen = gossip }) // it joins nobody, but the node that remembers its address finds it
-	awaitView(t, a, b, dies, again)
+	restarted := startWith(t, func(c *Config) { c.GossipListen = gossip }) // it joins nobody, but the node that remembers its address finds it
+	awaitView(t, a, b, dying, restarted)
 
-	address := dies.GossipAddress()
-	dies.close()
-	awaitView(t, a, b, again)
-	eventually(t, "gossip to notice the death", func() bool { return !b.seenAt(address).goneAt.IsZero() })
-	if err := b.joinMissing(t.Context()); err == nil || b.counted(t, "placed_cluster_unreachable", "") != 1 {
+	address := dying.GossipAddress()
+	dying.close()
+	awaitView(t, a, b, restarted)
+	eventually(t, "gossip to notice the death", func() bool { return !b.recordOf(address).goneAt.IsZero() })
+	if err := b.joinMissing(t.Context()); err == nil || b.metric(t, "placed_cluster_unreachable", "") != 1 {
 		t.Errorf("the one that died is not missed: %v", err)
 	}
 	if !slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor-time.Minute)), address) {
 		t.Error("the one that died is given up too soon")
 	}
-	if slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor+time.Minute)), address) || b.seenAt(address) != (sighting{}) {
+	if slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor+time.Minute)), address) || b.recordOf(address) != (addressRecord{}) {
 		t.Error("the one that died is tried for ever")
 	}
 }
 
-func (n *testNode) seenAt(address string) sighting {
+func (n *testNode) recordOf(address string) addressRecord {
 	n.Cluster.mu.Lock()
 	defer n.Cluster.mu.Unlock()
-	return n.seen[address]
+	return n.knownAddresses[address]
 }
 
-// TestAddressesAreBounded: a node remembers only the newest seenMax addresses.
+// TestAddressesAreBounded: a node remembers only the newest knownAddressesMax addresses.
 func TestAddressesAreBounded(t *testing.T) {
 	a := startNode(t)
 	a.Cluster.mu.Lock()
 	defer a.Cluster.mu.Unlock()
 	now := time.Now()
-	for i := range 3 * seenMax {
+	for i := range 3 * knownAddressesMax {
 		address := fmt.Sprint("node", i)
-		a.recordSighting(address)
-		if _, known := a.seen[address]; !known || len(a.seen) > seenMax {
-			t.Fatalf("address %d: known %t, %d in all", i, known, len(a.seen))
+		a.rememberAddress(address)
+		if _, known := a.knownAddresses[address]; !known || len(a.knownAddresses) > knownAddressesMax {
+			t.Fatalf("address %d: known %t, %d in all", i, known, len(a.knownAddresses))
 		}
-		a.seen[address] = sighting{goneAt: now.Add(time.Duration(i)), left: i%2 == 0}
+		a.knownAddresses[address] = addressRecord{goneAt: now.Add(time.Duration(i)), left: i%2 == 0}
 	}
 }
 
@@ -139,13 +139,13 @@ func TestJoinByName(t *testing.T) {
 	awaitView(t, a, b)
 }
 
-// names is a Resolver of one name, whose addresses change.
-type names struct {
+// fakeResolver is a Resolver of one name, whose addresses change.
+type fakeResolver struct {
 	mu        sync.Mutex // guards addresses
 	addresses []string
 }
 
-func (n *names) LookupHost(_ context.Context, host string) ([]string, error) {
+func (n *fakeResolver) LookupHost(_ context.Context, host string) ([]string, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if host != "placed.internal" || len(n.addresses) == 0 {
@@ -154,9 +154,9 @@ func (n *names) LookupHost(_ context.Context, host string) ([]string, error) {
 	return n.addresses, nil
 }
 
-// TestJoinByNameOfSeveral joins by a DNS name that has no addresses at first. Later it has several, including this node's and a dead one.
-func TestJoinByNameOfSeveral(t *testing.T) {
-	resolver := &names{}
+// TestJoinByNameWithSeveralAddresses joins by a DNS name that has no addresses at first. Later it has several, including this node's and a dead one.
+func TestJoinByNameWithSeveralAddresses(t *testing.T) {
+	resolver := &fakeResolver{}
 	var nodes []*testNode
 	port := "0"
 	for _, host := range []string{"127.0.0.11", "127.0.0.12", "127.0.0.13"} {
@@ -183,7 +183,7 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 		"it serves another board: board-1, this node serves board-2":              func(c *Config) { c.Board = "board-2" },
 		"it speaks another version of the protocol between nodes: 1, this node 2": func(c *Config) { c.Protocol = 2 },
 	} {
-		_, err := tryNode(t, func(c *Config) {
+		_, err := tryStart(t, func(c *Config) {
 			c.Join = []string{a.GossipAddress()}
 			change(c)
 		})
@@ -196,8 +196,8 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 	}
 }
 
-// TestPacketsOfOthersAreDropped sends packets that a stale or foreign process would.
-func TestPacketsOfOthersAreDropped(t *testing.T) {
+// TestForeignPacketsAreDropped sends packets that a stale or foreign process would.
+func TestForeignPacketsAreDropped(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
@@ -208,13 +208,13 @@ func TestPacketsOfOthersAreDropped(t *testing.T) {
 	} {
 		head := packet{board: "board-1", protocol: 1, from: b.Address(), fromIncarnation: b.config.Incarnation, toIncarnation: a.config.Incarnation}
 		change(&head)
-		sendRaw(t, a.Address(), appendBytes(head.appendHead(nil), "x"))
-		eventually(t, reason, func() bool { return a.counted(t, "placed_cluster_dropped_total", reason) == 1 })
+		sendRaw(t, a.Address(), appendBytes(head.appendHeader(nil), "x"))
+		eventually(t, reason, func() bool { return a.metric(t, "placed_cluster_dropped_total", reason) == 1 })
 	}
 	sendRaw(t, a.Address(), []byte("nonsense"))
-	eventually(t, "malformed", func() bool { return a.counted(t, "placed_cluster_dropped_total", dropMalformed) == 1 })
+	eventually(t, "malformed", func() bool { return a.metric(t, "placed_cluster_dropped_total", dropMalformed) == 1 })
 	exchange(t, a, b)
-	if a.got(b.Address() + " x") {
+	if a.hasReceived(b.Address() + " x") {
 		t.Error("a packet of another board or run was delivered")
 	}
 }
@@ -235,7 +235,7 @@ func TestSendQueueIsBounded(t *testing.T) {
 	if sent < 60 || sent > 65 {
 		t.Errorf("%d messages of 1000 bytes fit into 65536", sent)
 	}
-	if a.counted(t, "placed_cluster_dropped_total", dropFull) != 1 {
+	if a.metric(t, "placed_cluster_dropped_total", dropFull) != 1 {
 		t.Error("the message that did not fit was not counted")
 	}
 }
@@ -246,7 +246,7 @@ func TestMessagesAreBatched(t *testing.T) {
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	exchange(t, a, b)
-	before, begin := a.counted(t, "placed_cluster_sent_packets_total", ""), time.Now()
+	before, begin := a.metric(t, "placed_cluster_sent_packets_total", ""), time.Now()
 	const messages = 150
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
@@ -254,13 +254,13 @@ func TestMessagesAreBatched(t *testing.T) {
 		<-tick.C
 		a.Send(b.Address(), fmt.Appendf(nil, "apart %d", i))
 	}
-	eventually(t, "the last message", func() bool { return b.got(fmt.Sprintf("%s apart %d", a.Address(), messages-1)) })
-	packets := a.counted(t, "placed_cluster_sent_packets_total", "") - before
-	if most := float64(time.Since(begin)/a.config.PacketEvery) + 1; packets > most {
-		t.Errorf("%d messages left in %v packets, want %v at most", messages, packets, most)
+	eventually(t, "the last message", func() bool { return b.hasReceived(fmt.Sprintf("%s apart %d", a.Address(), messages-1)) })
+	packets := a.metric(t, "placed_cluster_sent_packets_total", "") - before
+	if limit := float64(time.Since(begin)/a.config.PacketEvery) + 1; packets > limit {
+		t.Errorf("%d messages left in %v packets, want %v at most", messages, packets, limit)
 	}
 	for i := range messages {
-		if !b.got(fmt.Sprintf("%s apart %d", a.Address(), i)) {
+		if !b.hasReceived(fmt.Sprintf("%s apart %d", a.Address(), i)) {
 			t.Errorf("message %d is lost", i)
 		}
 	}
@@ -280,7 +280,7 @@ func TestConfigIsChecked(t *testing.T) {
 		"suspicion multiplier":                func(c *Config) { c.SuspicionMult = 0 },
 		"probe interval":                      func(c *Config) { c.ProbeTimeout = time.Second },
 	} {
-		_, err := tryNode(t, change)
+		_, err := tryStart(t, change)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)
 		}
@@ -290,10 +290,10 @@ func TestConfigIsChecked(t *testing.T) {
 // TestAddressesInUse: the error names the listener that cannot be opened.
 func TestAddressesInUse(t *testing.T) {
 	a := startNode(t)
-	if _, err := tryNode(t, func(c *Config) { c.RemoteListen = a.Address() }); err == nil || !strings.Contains(err.Error(), "listen for messages on "+a.Address()) {
+	if _, err := tryStart(t, func(c *Config) { c.RemoteListen = a.Address() }); err == nil || !strings.Contains(err.Error(), "listen for messages on "+a.Address()) {
 		t.Errorf("error %v", err)
 	}
-	if _, err := tryNode(t, func(c *Config) { c.GossipListen = a.GossipAddress() }); err == nil || !strings.Contains(err.Error(), "listen for gossip on "+a.GossipAddress()) {
+	if _, err := tryStart(t, func(c *Config) { c.GossipListen = a.GossipAddress() }); err == nil || !strings.Contains(err.Error(), "listen for gossip on "+a.GossipAddress()) {
 		t.Errorf("error %v", err)
 	}
 }
@@ -303,12 +303,12 @@ func TestNobodyToJoin(t *testing.T) {
 	first := startNode(t)
 	gossip := first.GossipAddress()
 	first.close()
-	log := &logged{}
+	log := &logBuffer{}
 	a := startWith(t, func(c *Config) {
-		log.into(c)
+		log.attach(c)
 		c.Join = []string{gossip, "nowhere.invalid:7946"}
 	})
-	eventually(t, "both to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 2 })
+	eventually(t, "both to be missed", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 2 })
 	if a.View().Owner("key") != a.Address() {
 		t.Error("a node alone does not serve")
 	}
@@ -322,5 +322,5 @@ func TestNobodyToJoin(t *testing.T) {
 	}
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
 	awaitView(t, a, b)
-	eventually(t, "one to be missed", func() bool { return a.counted(t, "placed_cluster_unreachable", "") == 1 })
+	eventually(t, "one to be missed", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 1 })
 }

@@ -69,27 +69,27 @@ type Resolver interface {
 
 // Limits and intervals that need no configuration.
 const (
-	boardBytesMax   = 64                     // of a board's name
-	addressBytesMax = 128                    // of a node's address
-	joinMax         = 64                     // addresses to join
-	joinTimeout     = 2 * time.Second        // of one address
-	leaveTimeout    = 2 * time.Second        // until the others must have heard a leave
-	pauseTick       = 100 * time.Millisecond // how often the process checks whether it was paused
-	viewEvery       = 2 * time.Second        // how often the view is rebuilt without an event
-	seenMax         = 64                     // gossip addresses of members and former ones that are remembered
-	retryDeadFor    = 24 * time.Hour         // how long a member that died is tried again
-	gossipLogEvery  = time.Second            // between log lines about gossip errors
-	joinLogEvery    = 30 * time.Second       // between log lines about failed joins
-	messageBytesMax = 64 << 20               // of one gRPC message
-	writerBatch     = 4                      // packets of one gRPC message
-	writerQueue     = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
-	keepaliveEvery  = 5 * time.Second        // between pings on an idle connection
-	keepaliveWait   = 3 * time.Second        // for the answer to one, before the connection is closed
-	gossipToDeadFor = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
-	reclaimAfter    = time.Millisecond       // after this, a node that restarts at another address can use its old name
-	pushPullEvery   = 10 * time.Second       // between full state exchanges with a random member
-	redialMin       = 50 * time.Millisecond  // between tries to connect to a node, doubling
-	redialMax       = time.Second
+	boardBytesMax     = 64                     // of a board's name
+	addressBytesMax   = 128                    // of a node's address
+	joinMax           = 64                     // addresses to join
+	joinTimeout       = 2 * time.Second        // of one address
+	leaveTimeout      = 2 * time.Second        // until the others must have heard a leave
+	pauseTick         = 100 * time.Millisecond // how often the process checks whether it was paused
+	viewEvery         = 2 * time.Second        // how often the view is rebuilt without an event
+	knownAddressesMax = 64                     // gossip addresses of members and former ones that are remembered
+	retryDeadFor      = 24 * time.Hour         // how long a member that died is tried again
+	gossipLogEvery    = time.Second            // between log lines about gossip errors
+	joinLogEvery      = 30 * time.Second       // between log lines about failed joins
+	messageBytesMax   = 64 << 20               // of one gRPC message
+	writerBatch       = 4                      // packets of one gRPC message
+	writerQueue       = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
+	keepaliveEvery    = 5 * time.Second        // between pings on an idle connection
+	keepaliveTimeout  = 3 * time.Second        // for the answer to one, before the connection is closed
+	gossipToDeadFor   = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
+	reclaimAfter      = time.Millisecond       // after this, a node that restarts at another address can use its old name
+	pushPullEvery     = 10 * time.Second       // between full state exchanges with a random member
+	redialMin         = 50 * time.Millisecond  // between tries to connect to a node, doubling
+	redialMax         = time.Second
 )
 
 // DefaultConfig returns a Config with the shipped settings (docs/adr/0011-use-memberlist-and-our-own-packets.md).
@@ -104,29 +104,29 @@ func DefaultConfig() Config {
 // Validate returns what is missing, impossible or unsafe.
 func (c *Config) Validate() error {
 	var errs []error
-	fault := func(broken bool, format string, args ...any) {
-		if broken {
+	failIf := func(invalid bool, format string, args ...any) {
+		if invalid {
 			errs = append(errs, fmt.Errorf(format, args...))
 		}
 	}
-	fault(c.Logger == nil || c.Metrics == nil || c.Receive == nil, "logger, metrics and receive must be set")
-	fault(c.Board == "" || len(c.Board) > boardBytesMax, "the board's name must have 1..%d bytes", boardBytesMax)
-	fault(c.Protocol == 0 || c.Incarnation == 0, "protocol and incarnation must not be 0")
-	fault(c.SoleOwner && c.EdgeOf != "", "a node cannot be both the sole owner and an edge")
-	fault(len(c.Join) > joinMax, "%d addresses to join, at most %d", len(c.Join), joinMax)
+	failIf(c.Logger == nil || c.Metrics == nil || c.Receive == nil, "logger, metrics and receive must be set")
+	failIf(c.Board == "" || len(c.Board) > boardBytesMax, "the board's name must have 1..%d bytes", boardBytesMax)
+	failIf(c.Protocol == 0 || c.Incarnation == 0, "protocol and incarnation must not be 0")
+	failIf(c.SoleOwner && c.EdgeOf != "", "a node cannot be both the sole owner and an edge")
+	failIf(len(c.Join) > joinMax, "%d addresses to join, at most %d", len(c.Join), joinMax)
 	for _, address := range c.Join {
 		if err := CheckAddress(address); err != nil {
 			errs = append(errs, fmt.Errorf("join %q: %w", address, err))
 		}
 	}
 	for _, key := range c.Keys {
-		fault(len(key) != 16 && len(key) != 24 && len(key) != 32, "a gossip key of %d bytes: 16, 24 or 32", len(key))
+		failIf(len(key) != 16 && len(key) != 24 && len(key) != 32, "a gossip key of %d bytes: 16, 24 or 32", len(key))
 	}
-	fault(c.ProbeInterval < 10*time.Millisecond || c.ProbeTimeout <= 0 || c.ProbeTimeout > c.ProbeInterval,
+	failIf(c.ProbeInterval < 10*time.Millisecond || c.ProbeTimeout <= 0 || c.ProbeTimeout > c.ProbeInterval,
 		"probe interval %v must be at least 10ms, and the probe timeout %v within it", c.ProbeInterval, c.ProbeTimeout)
-	fault(c.SuspicionMult < 1 || c.SuspicionMult > 20, "suspicion multiplier %d is not within 1..20", c.SuspicionMult)
-	fault(c.GossipInterval <= 0 || c.RejoinEvery <= 0 || c.PausedAfter < 2*pauseTick, "gossip and rejoin intervals must be above 0, a pause at least %v", 2*pauseTick)
-	fault(c.Linger < 0 || c.PacketEvery < 0 || c.PeerBytesMax < 1<<16 || c.PeerBytesMax > messageBytesMax/writerBatch-1<<16,
+	failIf(c.SuspicionMult < 1 || c.SuspicionMult > 20, "suspicion multiplier %d is not within 1..20", c.SuspicionMult)
+	failIf(c.GossipInterval <= 0 || c.RejoinEvery <= 0 || c.PausedAfter < 2*pauseTick, "gossip and rejoin intervals must be above 0, a pause at least %v", 2*pauseTick)
+	failIf(c.Linger < 0 || c.PacketEvery < 0 || c.PeerBytesMax < 1<<16 || c.PeerBytesMax > messageBytesMax/writerBatch-1<<16,
 		"linger and the time between packets must not be negative, bytes of a peer within %d..%d", 1<<16, messageBytesMax/writerBatch-1<<16)
 	return errors.Join(append(errs, c.checkListeners()...)...)
 }

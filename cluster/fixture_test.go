@@ -33,8 +33,8 @@ func testConfig() Config {
 	return c
 }
 
-// tryNode starts a node; change changes its settings first.
-func tryNode(t testing.TB, change func(*Config)) (*testNode, error) {
+// tryStart starts a node; change changes its settings first.
+func tryStart(t testing.TB, change func(*Config)) (*testNode, error) {
 	t.Helper()
 	n := &testNode{registry: prometheus.NewRegistry()}
 	c := testConfig()
@@ -67,7 +67,7 @@ func startNode(t testing.TB, join ...string) *testNode {
 
 func startWith(t testing.TB, change func(*Config)) *testNode {
 	t.Helper()
-	n, err := tryNode(t, change)
+	n, err := tryStart(t, change)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,14 +75,14 @@ func startWith(t testing.TB, change func(*Config)) *testNode {
 	return n
 }
 
-func (n *testNode) got(message string) bool {
+func (n *testNode) hasReceived(message string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Contains(n.received, message)
 }
 
-// counted returns the value of a counter, or of one label value of it.
-func (n *testNode) counted(t testing.TB, name, label string) float64 {
+// metric returns the value of a counter, or of one label value of it.
+func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	t.Helper()
 	families, err := n.registry.Gather()
 	if err != nil {
@@ -102,12 +102,12 @@ func (n *testNode) counted(t testing.TB, name, label string) float64 {
 func value(m *dto.Metric) float64 { return m.GetCounter().GetValue() + m.GetGauge().GetValue() }
 
 // eventually waits until something holds, for as long as a loaded machine may need.
-func eventually(t testing.TB, what string, holds func() bool) {
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
 	end := time.Now().Add(30 * time.Second)
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	for !holds() {
+	for !condition() {
 		if time.Now().After(end) {
 			t.Fatalf("waited in vain for %s", what)
 		}
@@ -144,7 +144,7 @@ func exchange(t testing.TB, nodes ...*testNode) {
 			}
 			eventually(t, "a message", func() bool {
 				from.Send(to.Address(), []byte("hello"))
-				return to.got(from.Address() + " hello")
+				return to.hasReceived(from.Address() + " hello")
 			})
 		}
 	}
@@ -164,24 +164,24 @@ func (a *authority) load(name string) (*TLS, error) {
 	return LoadTLS(cert, key, a.File, "placed")
 }
 
-// logged is what a node has written to its log.
-type logged struct {
+// logBuffer is what a node has written to its log.
+type logBuffer struct {
 	mu   sync.Mutex // guards text
 	text strings.Builder
 }
 
 // Write implements io.Writer.
-func (l *logged) Write(b []byte) (int, error) {
+func (l *logBuffer) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(b)
 }
 
-func (l *logged) count(what string) int {
+func (l *logBuffer) count(what string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return strings.Count(l.text.String(), what)
 }
 
-// into makes a node log into l.
-func (l *logged) into(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
+// attach makes a node log into l.
+func (l *logBuffer) attach(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }

@@ -11,10 +11,10 @@ import (
 // When a process dies, its machine refuses new connections. So a refused connection reveals a dead process at once, while gossip needs more
 // than a second. A paused process and one behind a broken network do not refuse connections; gossip finds those.
 const (
-	goneTries = 2                      // refused connections in a row after which a process counts as gone
-	gonePause = 20 * time.Millisecond  // between them
-	goneDial  = 200 * time.Millisecond // of one connection
-	backAfter = 3                      // successful connections in a row, a ProbeInterval apart, after which it counts as back
+	goneTries       = 2                      // refused connections in a row after which a process counts as gone
+	gonePause       = 20 * time.Millisecond  // between them
+	goneDialTimeout = 200 * time.Millisecond // of one connection
+	recoveryTries   = 3                      // successful connections in a row, a ProbeInterval apart, after which it counts as back
 )
 
 // disconnected starts probing a member after the connection to it has ended.
@@ -41,7 +41,7 @@ func (c *Cluster) probeMember(m Member) {
 		delete(c.probing, m.Address)
 	}()
 	for range goneTries {
-		if !c.refuses(m.Address) || !c.sleep(gonePause) {
+		if !c.refusesConnections(m.Address) || !c.sleep(gonePause) {
 			return
 		}
 	}
@@ -50,21 +50,21 @@ func (c *Cluster) probeMember(m Member) {
 	}
 	c.metrics.gone.Inc()
 	c.config.Logger.Info("connections to a member are refused: its process is gone", "node", m.Address)
-	for back := 0; back < backAfter; back++ {
+	for successes := 0; successes < recoveryTries; successes++ {
 		if !c.sleep(c.config.ProbeInterval) || !c.isGone(m) {
 			return
 		}
-		if c.refuses(m.Address) {
-			back = -1
+		if c.refusesConnections(m.Address) {
+			successes = -1
 		}
 	}
 	c.setGone(m, false)
 	c.config.Logger.Warn("a member accepts connections again", "node", m.Address)
 }
 
-// refuses reports whether a connection to an address is refused.
-func (c *Cluster) refuses(address string) bool {
-	ctx, cancel := context.WithTimeout(c.ctx, goneDial)
+// refusesConnections reports whether a connection to an address is refused.
+func (c *Cluster) refusesConnections(address string) bool {
+	ctx, cancel := context.WithTimeout(c.ctx, goneDialTimeout)
 	defer cancel()
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)

@@ -21,15 +21,15 @@ func TestGoneProcess(t *testing.T) {
 	c.close()
 	awaitView(t, a, b)
 	for _, n := range []*testNode{a, b} {
-		if gone := n.counted(t, "placed_cluster_gone_total", ""); gone != 1 {
+		if gone := n.metric(t, "placed_cluster_gone_total", ""); gone != 1 {
 			t.Errorf("%v members were found gone", gone)
 		}
 	}
-	again := startWith(t, func(c *Config) {
+	restarted := startWith(t, func(c *Config) {
 		c.GossipListen, c.RemoteListen, c.Join = gossip, address, []string{a.GossipAddress()}
 	})
-	awaitView(t, a, b, again)
-	exchange(t, a, b, again)
+	awaitView(t, a, b, restarted)
+	exchange(t, a, b, restarted)
 }
 
 // TestListenerComesBack: a member that still gossips leaves the view while it refuses connections, and returns afterwards.
@@ -53,7 +53,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	a := startNode(t)
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
-	if n := a.counted(t, "placed_cluster_suspicions_total", ""); n != 0 {
+	if n := a.metric(t, "placed_cluster_suspicions_total", ""); n != 0 {
 		t.Errorf("%v suspicions of members that are well", n)
 	}
 	if err := b.list.Shutdown(); err != nil { // stops gossiping, but still accepts connections
@@ -61,7 +61,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	}
 	awaitView(t, a)
 	for _, step := range []string{"suspected", "dead"} {
-		if n := a.counted(t, "placed_cluster_suspicions_total", step); n < 1 {
+		if n := a.metric(t, "placed_cluster_suspicions_total", step); n < 1 {
 			t.Errorf("%v times %s", n, step)
 		}
 	}
@@ -70,14 +70,14 @@ func TestSuspicionsAreCounted(t *testing.T) {
 // TestClosedConnectionIsNotLost: if a connection that this node has closed were reported as lost, that would close its successor too. A
 // busy node would then reconnect in a loop and lose messages.
 func TestClosedConnectionIsNotLost(t *testing.T) {
-	var log logged
-	a := startWith(t, log.into)
+	var log logBuffer
+	a := startWith(t, log.attach)
 	b := startNode(t, a.GossipAddress())
 	for _, message := range []string{"1", "2", "3", "4", "5"} {
 		a.system.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: b.Address()})
 		eventually(t, "a message on a new connection", func() bool {
 			a.Send(b.Address(), []byte(message))
-			return b.got(a.Address() + " " + message)
+			return b.hasReceived(a.Address() + " " + message)
 		})
 	}
 	if n := log.count("client connection is closing"); n > 0 {

@@ -163,7 +163,7 @@ func (d delegate) changed() {
 }
 
 // NotifyAlive implements memberlist.AliveDelegate. It rejects incompatible nodes.
-func (d delegate) NotifyAlive(n *memberlist.Node) error { return d.c.check(n) }
+func (d delegate) NotifyAlive(n *memberlist.Node) error { return d.c.checkMember(n) }
 
 // NotifyMerge implements memberlist.MergeDelegate: a join that would mix two boards is refused on both sides.
 func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
@@ -171,7 +171,7 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 		if n.State == memberlist.StateDead || n.State == memberlist.StateLeft {
 			continue
 		}
-		if err := d.c.check(n); err != nil {
+		if err := d.c.checkMember(n); err != nil {
 			return err
 		}
 	}
@@ -183,8 +183,8 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 	d.c.reportOutsider("gossip", fmt.Errorf("%s and %s both say that their messages go to %s", existing.Address(), other.Address(), existing.Name))
 }
 
-// check returns why a node cannot be a member.
-func (c *Cluster) check(n *memberlist.Node) error {
+// checkMember returns why a node cannot be a member.
+func (c *Cluster) checkMember(n *memberlist.Node) error {
 	m, err := decodeMeta(n.Meta)
 	if err == nil {
 		err = m.checkCompatible(c.ownMeta())

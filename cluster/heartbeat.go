@@ -57,14 +57,14 @@ func (c *Cluster) route(member string) string { return (*c.routes.Load())[member
 func (c *Cluster) relay(b []byte) error {
 	to, inner, ok := cutBytes(b, addressBytesMax)
 	if !ok {
-		return errPacket
+		return errMalformedPacket
 	}
 	p := c.packetWriter.peer(string(to))
 	if p == nil || c.route(string(to)) != string(to) || p.queued.Load().Load()+int64(len(inner)) > int64(c.config.PeerBytesMax) {
 		c.metrics.dropped.WithLabelValues(dropUnreachable).Inc()
 		return nil
 	}
-	c.metrics.passedOn.Inc()
+	c.metrics.relayed.Inc()
 	p.send(append([]byte(nil), inner...))
 	return nil
 }

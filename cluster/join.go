@@ -16,13 +16,13 @@ import (
 // Join exchanges the lists of members with the node at a gossip address, once.
 func (c *Cluster) Join(address string) error {
 	if _, err := c.list.Join([]string{address}); err != nil {
-		return asRefusal(address, err)
+		return joinError(address, err)
 	}
 	return nil
 }
 
-// rejoin keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
-func (c *Cluster) rejoin() {
+// rejoinLoop keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
+func (c *Cluster) rejoinLoop() {
 	ticker := time.NewTicker(c.config.RejoinEvery)
 	defer ticker.Stop()
 	for {
@@ -40,8 +40,8 @@ func (c *Cluster) rejoin() {
 // joinMissing tries to join every missing address at the same time, because some may not answer at all. It returns the errors, except for
 // members that have left on purpose.
 func (c *Cluster) joinMissing(ctx context.Context) error {
-	addresses, errs := c.missing(ctx)
-	addresses = addresses[:min(len(addresses), joinMax+seenMax)]
+	addresses, errs := c.missingAddresses(ctx)
+	addresses = addresses[:min(len(addresses), joinMax+knownAddressesMax)]
 	failed := make([]error, len(addresses))
 	var all sync.WaitGroup
 	if ctx.Err() != nil || c.ctx.Err() != nil {
@@ -49,7 +49,7 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	}
 	for i, address := range addresses {
 		all.Go(func() {
-			if err := c.Join(address); isIncompatible(err) || !c.leftOnPurpose(address) {
+			if err := c.Join(address); isIncompatible(err) || !c.leftGracefully(address) {
 				failed[i] = err
 			}
 		})
@@ -59,17 +59,17 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	c.metrics.unreachable.Set(float64(len(errs)))
 	switch {
 	case len(errs) == 0:
-		c.unreachable.loggedAt.Store(0) // log the next failure at once
-	case c.unreachable.due():
+		c.joinLog.loggedAt.Store(0) // log the next failure at once
+	case c.joinLog.allow():
 		c.config.Logger.Warn("some nodes to join did not answer; will keep trying",
 			"members", len(c.View().Members), "error", errors.Join(errs...))
 	}
 	return errors.Join(errs...)
 }
 
-// missing returns the addresses of Config.Join and of dead members at which there is no member now. Its error names DNS names without an
+// missingAddresses returns the addresses of Config.Join and of dead members at which there is no member now. Its error names DNS names without an
 // address.
-func (c *Cluster) missing(ctx context.Context) (addresses []string, errs []error) {
+func (c *Cluster) missingAddresses(ctx context.Context) (addresses []string, errs []error) {
 	present := map[string]bool{}
 	for _, m := range c.View().Members {
 		present[m.Gossip] = true
@@ -96,8 +96,8 @@ func (c *Cluster) missing(ctx context.Context) (addresses []string, errs []error
 	return addresses, errs
 }
 
-// sighting records when a member was last seen at a gossip address.
-type sighting struct {
+// addressRecord records when a member was last seen at a gossip address.
+type addressRecord struct {
 	goneAt time.Time // when the member died or left; zero while it is alive
 	left   bool      // it announced that it leaves
 }
@@ -107,11 +107,11 @@ type sighting struct {
 func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for address, s := range c.seen {
+	for address, s := range c.knownAddresses {
 		switch {
 		case s.left:
 		case !s.goneAt.IsZero() && now.Sub(s.goneAt) > retryDeadFor:
-			delete(c.seen, address)
+			delete(c.knownAddresses, address)
 		default:
 			addresses = append(addresses, address)
 		}
@@ -119,28 +119,28 @@ func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	return addresses
 }
 
-// leftOnPurpose reports whether the last member at a gossip address announced that it leaves.
-func (c *Cluster) leftOnPurpose(address string) bool {
+// leftGracefully reports whether the last member at a gossip address announced that it leaves.
+func (c *Cluster) leftGracefully(address string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.seen[address].left
+	return c.knownAddresses[address].left
 }
 
-// recordSighting records a member at a gossip address. If there are too many, it forgets the one that has been gone longest. The caller holds mu.
-func (c *Cluster) recordSighting(address string) {
-	if _, known := c.seen[address]; !known && len(c.seen) >= seenMax {
+// rememberAddress records a member at a gossip address. If there are too many, it forgets the one that has been gone longest. The caller holds mu.
+func (c *Cluster) rememberAddress(address string) {
+	if _, known := c.knownAddresses[address]; !known && len(c.knownAddresses) >= knownAddressesMax {
 		oldest := ""
-		for a, s := range c.seen {
-			if !s.goneAt.IsZero() && (oldest == "" || s.goneAt.Before(c.seen[oldest].goneAt)) {
+		for a, s := range c.knownAddresses {
+			if !s.goneAt.IsZero() && (oldest == "" || s.goneAt.Before(c.knownAddresses[oldest].goneAt)) {
 				oldest = a
 			}
 		}
 		if oldest == "" {
 			return
 		}
-		delete(c.seen, oldest)
+		delete(c.knownAddresses, oldest)
 	}
-	c.seen[address] = sighting{}
+	c.knownAddresses[address] = addressRecord{}
 }
 
 // lookUp returns every host:port that a host:port stands for.
@@ -180,10 +180,10 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 		Address: n.Name, Gossip: address, Incarnation: m.Incarnation, State: m.State, gone: before.gone && before.Incarnation == m.Incarnation,
 	}
 	if before.Gossip != address {
-		delete(c.seen, before.Gossip)
+		delete(c.knownAddresses, before.Gossip)
 	}
 	if c.soleOwner() == "" { // edges come and go, and find their owner themselves
-		c.recordSighting(address)
+		c.rememberAddress(address)
 	}
 }
 
@@ -192,8 +192,8 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 func (c *Cluster) removeMember(n *memberlist.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, known := c.seen[n.Address()]; known {
-		c.seen[n.Address()] = sighting{goneAt: time.Now(), left: c.others[n.Name].State == Draining}
+	if _, known := c.knownAddresses[n.Address()]; known {
+		c.knownAddresses[n.Address()] = addressRecord{goneAt: time.Now(), left: c.others[n.Name].State == Draining}
 	}
 	delete(c.others, n.Name)
 }
@@ -203,8 +203,8 @@ func isIncompatible(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }
 
-// asRefusal recognises our own errors in the text that memberlist makes of them.
-func asRefusal(address string, err error) error {
+// joinError recognises our own errors in the text that memberlist makes of them.
+func joinError(address string, err error) error {
 	for _, reason := range []error{ErrOtherBoard, ErrOtherProtocol, ErrOtherOwner} {
 		if strings.Contains(err.Error(), reason.Error()) {
 			return fmt.Errorf("cluster: join %s: %w (%w)", address, reason, err)

@@ -27,47 +27,47 @@ const (
 
 // links records which members can reach each other. It has no clock and no lock of its own.
 type links struct {
-	self    string
-	members []string // by address, ascending, this node included
-	of      map[string]*linkTo
+	self     string
+	members  []string // by address, ascending, this node included
+	byMember map[string]*link
 }
 
-// linkTo describes the link to a member.
-type linkTo struct {
-	since  time.Time        // when the member joined, or its last heartbeat arrived
-	faults map[string]fault // from its newest heartbeat
+// link describes the link to a member.
+type link struct {
+	lastHeartbeat time.Time        // when the member joined, or its last heartbeat arrived
+	faults        map[string]fault // from its newest heartbeat
 }
 
-func newLinks(self string) *links { return &links{self: self, of: map[string]*linkTo{}} }
+func newLinks(self string) *links { return &links{self: self, byMember: map[string]*link{}} }
 
 // setMembers takes over the members of a new view. A new member gets linkTimeout for its first heartbeat.
 func (l *links) setMembers(now time.Time, v *View) {
 	l.members = l.members[:0]
-	old := l.of
-	l.of = map[string]*linkTo{}
+	old := l.byMember
+	l.byMember = map[string]*link{}
 	for i := range v.Members {
 		m := &v.Members[i]
 		l.members = append(l.members, m.Address)
 		if m.Address == l.self {
 			continue
 		}
-		if l.of[m.Address] = old[m.Address]; l.of[m.Address] == nil {
-			l.of[m.Address] = &linkTo{since: now}
+		if l.byMember[m.Address] = old[m.Address]; l.byMember[m.Address] == nil {
+			l.byMember[m.Address] = &link{lastHeartbeat: now}
 		}
 	}
 }
 
 // heartbeatReceived handles a member's heartbeat.
 func (l *links) heartbeatReceived(now time.Time, from string, faults map[string]fault) {
-	if to := l.of[from]; to != nil {
-		to.since, to.faults = now, faults
+	if to := l.byMember[from]; to != nil {
+		to.lastHeartbeat, to.faults = now, faults
 	}
 }
 
 // fault returns the problem with this node's link to a member.
 func (l *links) fault(now time.Time, member string) fault {
-	switch to := l.of[member]; {
-	case to == nil || now.Sub(to.since) > linkTimeout:
+	switch to := l.byMember[member]; {
+	case to == nil || now.Sub(to.lastHeartbeat) > linkTimeout:
 		return faultSilent
 	case to.faults[l.self] == faultSilent:
 		return faultOneWay
@@ -98,7 +98,7 @@ func (l *links) route(now time.Time, member string) string {
 		if via == l.self || via == member || l.fault(now, via) != faultNone {
 			continue
 		}
-		if l.of[via].faults[member] == faultNone {
+		if l.byMember[via].faults[member] == faultNone {
 			return via
 		}
 	}
@@ -151,7 +151,7 @@ func decodeFaults(b []byte) (map[string]fault, error) {
 		f := fault(b[0])
 		address, rest, ok := cutBytes(b[1:], addressBytesMax)
 		if !ok || f == faultNone || f > faultOneWay {
-			return nil, errPacket
+			return nil, errMalformedPacket
 		}
 		faults[string(address)] = f
 		b = rest

@@ -53,35 +53,35 @@ func (m *mesh) advance(d time.Duration) {
 	}
 }
 
-func (m *mesh) both(a, b string) { m.cut[[2]string{a, b}], m.cut[[2]string{b, a}] = true, true }
+func (m *mesh) disconnect(a, b string) { m.cut[[2]string{a, b}], m.cut[[2]string{b, a}] = true, true }
 
 // TestLinks cuts links, and checks which nodes serve and how messages are routed.
 func TestLinks(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		cut    func(*mesh)
-		serves string
-		routes map[string]string // "from to": via
+		name    string
+		cut     func(*mesh)
+		serving string
+		routes  map[string]string // "from to": via
 	}{
 		{"whole", func(*mesh) {}, "abc", map[string]string{"ab": "b", "ca": "a"}},
-		{"one cable out", func(m *mesh) { m.both("a", "b") }, "abc", map[string]string{"ab": "c", "ba": "c", "ac": "c", "cb": "b"}},
+		{"one cable out", func(m *mesh) { m.disconnect("a", "b") }, "abc", map[string]string{"ab": "c", "ba": "c", "ac": "c", "cb": "b"}},
 		{"one cable out, one way", func(m *mesh) { m.cut[[2]string{"a", "b"}] = true }, "abc", map[string]string{"ab": "c", "ba": "c"}},
-		{"one apart", func(m *mesh) { m.both("a", "b"); m.both("a", "c") }, "bc", map[string]string{"ab": "", "ba": "", "bc": "c"}},
+		{"one apart", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c") }, "bc", map[string]string{"ab": "", "ba": "", "bc": "c"}},
 		{"one hears nobody", func(m *mesh) { m.cut[[2]string{"b", "a"}], m.cut[[2]string{"c", "a"}] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
 		{"nobody hears one", func(m *mesh) { m.cut[[2]string{"a", "b"}], m.cut[[2]string{"a", "c"}] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
-		{"all apart", func(m *mesh) { m.both("a", "b"); m.both("a", "c"); m.both("b", "c") }, "a", map[string]string{"ab": "", "cb": ""}},
+		{"all apart", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c"); m.disconnect("b", "c") }, "a", map[string]string{"ab": "", "cb": ""}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newMesh("a", "b", "c")
 			m.advance(time.Second)
 			c.cut(m)
 			m.advance(linkTimeout - time.Second)
-			if serves := m.serves(); serves != "abc" {
-				t.Errorf("%s serve before anybody can know", serves)
+			if serving := m.serving(); serving != "abc" {
+				t.Errorf("%s serve before anybody can know", serving)
 			}
 			m.advance(4 * time.Second)
-			if serves := m.serves(); serves != c.serves {
-				t.Errorf("%s serve, want %s", serves, c.serves)
+			if serving := m.serving(); serving != c.serving {
+				t.Errorf("%s serve, want %s", serving, c.serving)
 			}
 			for pair, via := range c.routes {
 				if got := m.nodes[pair[:1]].route(m.now, pair[1:]); got != via {
@@ -90,30 +90,30 @@ func TestLinks(t *testing.T) {
 			}
 			clear(m.cut)
 			m.advance(2 * time.Second)
-			if serves := m.serves(); serves != "abc" {
-				t.Errorf("%s serve after all was mended", serves)
+			if serving := m.serving(); serving != "abc" {
+				t.Errorf("%s serve after all was mended", serving)
 			}
 		})
 	}
 }
 
-func (m *mesh) serves() string {
-	var serves strings.Builder
+func (m *mesh) serving() string {
+	var serving strings.Builder
 	for i := range m.view.Members {
 		if m.view.Members[i].State == Serving {
-			serves.WriteString(m.view.Members[i].Address)
+			serving.WriteString(m.view.Members[i].Address)
 		}
 	}
-	return serves.String()
+	return serving.String()
 }
 
-// TestTwoNodesApart: if two nodes cannot reach each other, the one with the first address keeps serving.
-func TestTwoNodesApart(t *testing.T) {
+// TestTwoNodesPartitioned: if two nodes cannot reach each other, the one with the first address keeps serving.
+func TestTwoNodesPartitioned(t *testing.T) {
 	m := newMesh("a", "b")
-	m.both("a", "b")
+	m.disconnect("a", "b")
 	m.advance(linkTimeout + 2*time.Second)
-	if serves := m.serves(); serves != "a" {
-		t.Errorf("%q serve", serves)
+	if serving := m.serving(); serving != "a" {
+		t.Errorf("%q serve", serving)
 	}
 }
 
@@ -126,13 +126,13 @@ func TestPacketsAreRelayed(t *testing.T) {
 	inner := packet{kind: packetRelayed, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: b.config.Incarnation}
 	outer := packet{kind: packetToRelay, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: c.config.Incarnation}
 	send := func(to string) {
-		sendRaw(t, c.Address(), append(appendBytes(outer.appendHead(nil), to), appendBytes(inner.appendHead(nil), "round")...))
+		sendRaw(t, c.Address(), append(appendBytes(outer.appendHeader(nil), to), appendBytes(inner.appendHeader(nil), "round")...))
 	}
 	send(b.Address())
-	eventually(t, "the packet to arrive", func() bool { return b.got(a.Address() + " round") })
+	eventually(t, "the packet to arrive", func() bool { return b.hasReceived(a.Address() + " round") })
 	send("192.0.2.1:1")
-	eventually(t, "the packet to be dropped", func() bool { return c.counted(t, "placed_cluster_dropped_total", dropUnreachable) == 1 })
-	if n := c.counted(t, "placed_cluster_passed_on_total", ""); n != 1 {
+	eventually(t, "the packet to be dropped", func() bool { return c.metric(t, "placed_cluster_dropped_total", dropUnreachable) == 1 })
+	if n := c.metric(t, "placed_cluster_passed_on_total", ""); n != 1 {
 		t.Errorf("%v packets passed on", n)
 	}
 }

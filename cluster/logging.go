@@ -20,14 +20,14 @@ func (q warningsOnly) Enabled(ctx context.Context, level slog.Level) bool {
 }
 
 // suspicionSteps are the beginnings of memberlist's log lines about suspicions. It has no other way to report them.
-var suspicionSteps = []struct{ label, begins string }{
+var suspicionSteps = []struct{ label, prefix string }{
 	{"suspected", "[INFO] memberlist: Suspect "},
 	{"refuted", "[WARN] memberlist: Refuting a "},
 	{"dead", "[INFO] memberlist: Marking "},
 }
 
-// nonMemberLines are the beginnings of memberlist's log lines about gossip with a wrong key or none. The rest of the line names the sender.
-var nonMemberLines = []string{
+// wrongKeyPrefixes are the beginnings of memberlist's log lines about gossip with a wrong key or none. The rest of the line names the sender.
+var wrongKeyPrefixes = []string{
 	"[ERR] memberlist: Decrypt packet failed: ",
 	"[ERR] memberlist: failed to receive: no installed keys could decrypt the message",
 	"[ERR] memberlist: failed to receive: encryption is configured but remote state is not encrypted",
@@ -51,14 +51,14 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 	c := g.cluster
 	text := string(bytes.TrimSpace(line))
 	for _, step := range suspicionSteps {
-		if strings.HasPrefix(text, step.begins) {
+		if strings.HasPrefix(text, step.prefix) {
 			c.metrics.suspicions.WithLabelValues(step.label).Inc()
 		}
 	}
-	for _, begins := range nonMemberLines {
-		if said, ok := strings.CutPrefix(text, begins); ok {
+	for _, prefix := range wrongKeyPrefixes {
+		if rest, ok := strings.CutPrefix(text, prefix); ok {
 			c.metrics.gossipErrors.Inc()
-			c.reportOutsider("gossip", errors.New(strings.TrimPrefix(begins, "[ERR] memberlist: ")+said))
+			c.reportOutsider("gossip", errors.New(strings.TrimPrefix(prefix, "[ERR] memberlist: ")+rest))
 			return len(line), nil
 		}
 	}
@@ -78,7 +78,7 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 // drop counts a packet that this node cannot use, and logs each reason now and then.
 func (c *Cluster) drop(reason string, err error) {
 	c.metrics.dropped.WithLabelValues(reason).Inc()
-	if c.dropped[reason].due() {
+	if c.dropLogs[reason].allow() {
 		c.config.Logger.Warn("a packet was dropped", "reason", reason, "error", err)
 	}
 }
@@ -97,7 +97,7 @@ func rateLimitedLogs(names []string) map[string]*rateLimitedLog {
 	return m
 }
 
-func (s *rateLimitedLog) due() bool {
+func (s *rateLimitedLog) allow() bool {
 	now, logged := time.Now().UnixNano(), s.loggedAt.Load()
 	return (now-logged >= int64(s.every) || now < logged) && s.loggedAt.CompareAndSwap(logged, now)
 }
@@ -105,7 +105,7 @@ func (s *rateLimitedLog) due() bool {
 // reportOutsider counts a refused contact from outside the cluster, and logs one now and then.
 func (c *Cluster) reportOutsider(what string, err error) {
 	c.metrics.refused.WithLabelValues(what).Inc()
-	if c.refused[what].due() {
+	if c.refusalLogs[what].allow() {
 		c.config.Logger.Warn("refused a contact from outside the cluster", "what", what, "error", err)
 	}
 }

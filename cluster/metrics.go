@@ -15,8 +15,8 @@ const (
 
 var dropReasons = []string{dropFull, dropUnknown, dropUnreachable, dropMalformed, dropBoard, dropProtocol, dropIncarnation}
 
-// refusals are the points at which a node from outside the cluster can be refused.
-var refusals = []string{"handshake", "message", "gossip"}
+// refusalStages are the points at which a node from outside the cluster can be refused.
+var refusalStages = []string{"handshake", "message", "gossip"}
 
 // metrics are the cluster's counters. Every label value is exported from the start, with 0.
 type metrics struct {
@@ -30,7 +30,7 @@ type metrics struct {
 	pauses       prometheus.Counter
 	gone         prometheus.Counter
 	suspicions   *prometheus.CounterVec
-	passedOn     prometheus.Counter
+	relayed      prometheus.Counter
 	gossipErrors prometheus.Counter
 	unreachable  prometheus.Gauge
 	refused      *prometheus.CounterVec
@@ -60,13 +60,13 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		suspicions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, refuted a suspicion of itself, or declared a suspect dead.",
 		}, []string{"step"}),
-		passedOn:     counter("placed_cluster_passed_on_total", "Packets passed on between two nodes that have no link."),
+		relayed:      counter("placed_cluster_passed_on_total", "Packets passed on between two nodes that have no link."),
 		gossipErrors: counter("placed_cluster_gossip_errors_total", "Errors and warnings that memberlist reported."),
 	}
 	m.unreachable = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, that did not answer the last attempt.",
 	})
-	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received, m.views, m.pauses, m.gone, m.suspicions, m.passedOn, m.gossipErrors)
+	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received, m.views, m.pauses, m.gone, m.suspicions, m.relayed, m.gossipErrors)
 	for _, reason := range dropReasons {
 		m.dropped.WithLabelValues(reason)
 	}
@@ -76,7 +76,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	for _, step := range suspicionSteps {
 		m.suspicions.WithLabelValues(step.label)
 	}
-	for _, what := range refusals {
+	for _, what := range refusalStages {
 		m.refused.WithLabelValues(what)
 	}
 	return m

@@ -60,23 +60,23 @@ func sendRaw(t testing.TB, address string, b []byte) {
 
 // TestMessagesFromOutside sends messages that protoactor would obey, forward or crash on. The node must refuse them.
 func TestMessagesFromOutside(t *testing.T) {
-	log := &logged{}
-	a := startWith(t, log.into)
+	log := &logBuffer{}
+	a := startWith(t, log.attach)
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
-	packetWriter := actor.NewPID(a.Address(), receiverName)
+	receiver := actor.NewPID(a.Address(), receiverName)
 	for what, message := range map[string]*remote.RemoteMessage{
-		"a type that nobody knows": batch(packetWriter, "evil.Message", nil, nil),
-		"a system message":         batch(packetWriter, "actor.Stop", nil, nil),
+		"a type that nobody knows": batch(receiver, "evil.Message", nil, nil),
+		"a system message":         batch(receiver, "actor.Stop", nil, nil),
 		"another actor":            batch(actor.NewPID(a.Address(), "activator"), packetType, nil, nil),
 		"another node":             batch(actor.NewPID(b.Address(), receiverName), packetType, nil, nil),
-		"no such target":           batch(packetWriter, packetType, nil, func(e *remote.MessageEnvelope) { e.Target = 7 }),
-		"no such type":             batch(packetWriter, packetType, nil, func(e *remote.MessageEnvelope) { e.TypeId = -1 }),
-		"no such sender":           batch(packetWriter, packetType, nil, func(e *remote.MessageEnvelope) { e.Sender = 3 }),
-		"another serializer":       batch(packetWriter, packetType, nil, func(e *remote.MessageEnvelope) { e.SerializerId = 1 }),
-		"a header":                 batch(packetWriter, packetType, nil, func(e *remote.MessageEnvelope) { e.MessageHeader = &remote.MessageHeader{} }),
+		"no such target":           batch(receiver, packetType, nil, func(e *remote.MessageEnvelope) { e.Target = 7 }),
+		"no such type":             batch(receiver, packetType, nil, func(e *remote.MessageEnvelope) { e.TypeId = -1 }),
+		"no such sender":           batch(receiver, packetType, nil, func(e *remote.MessageEnvelope) { e.Sender = 3 }),
+		"another serializer":       batch(receiver, packetType, nil, func(e *remote.MessageEnvelope) { e.SerializerId = 1 }),
+		"a header":                 batch(receiver, packetType, nil, func(e *remote.MessageEnvelope) { e.MessageHeader = &remote.MessageHeader{} }),
 	} {
-		before := a.counted(t, "placed_cluster_refused_total", "message")
+		before := a.metric(t, "placed_cluster_refused_total", "message")
 		stream := dial(t, a.Address(), insecure.NewCredentials())
 		if err := stream.Send(message); err != nil {
 			t.Fatal(err)
@@ -84,7 +84,7 @@ func TestMessagesFromOutside(t *testing.T) {
 		if _, err := stream.Recv(); err == nil {
 			t.Errorf("%s: the stream goes on", what)
 		}
-		if after := a.counted(t, "placed_cluster_refused_total", "message"); after != before+1 {
+		if after := a.metric(t, "placed_cluster_refused_total", "message"); after != before+1 {
 			t.Errorf("%s: %v refused contacts counted", what, after-before)
 		}
 	}
@@ -140,7 +140,7 @@ func TestGossipKeys(t *testing.T) {
 	awaitView(t, a, b)
 	c := startWith(t, keyed(a.GossipAddress(), next))
 	d := startWith(t, keyed(a.GossipAddress()))
-	eventually(t, "the contacts to be noticed", func() bool { return a.counted(t, "placed_cluster_gossip_errors_total", "") > 0 })
+	eventually(t, "the contacts to be noticed", func() bool { return a.metric(t, "placed_cluster_gossip_errors_total", "") > 0 })
 	if len(a.View().Members) != 2 || len(c.View().Members) != 1 || len(d.View().Members) != 1 {
 		t.Error("a node without the key became a member")
 	}
@@ -162,21 +162,21 @@ func TestGossipWithoutTheKey(t *testing.T) {
 	ours, theirs := make([]byte, 32), []byte("0123456789abcdef0123456789abcdef")
 	for what, c := range map[string]struct {
 		own, others [][]byte
-		says        string
+		wantLog     string
 	}{
 		"another key": {[][]byte{ours}, [][]byte{theirs}, "no installed keys could decrypt the message"},
 		"no key":      {[][]byte{ours}, nil, "remote state is not encrypted"},
 		"a key":       {nil, [][]byte{theirs}, "remote state is encrypted"},
 	} {
-		log := &logged{}
+		log := &logBuffer{}
 		a := startWith(t, func(config *Config) {
-			log.into(config)
+			log.attach(config)
 			config.Keys = c.own
 		})
 		startWith(t, func(config *Config) { config.Keys, config.Join = c.others, []string{a.GossipAddress()} })
 		eventually(t, what+" to be counted and named", func() bool {
-			return a.counted(t, "placed_cluster_refused_total", "gossip") > 0 &&
-				log.count("refused a contact from outside the cluster") > 0 && log.count(c.says) > 0 && log.count("from=127.0.0.1:") > 0
+			return a.metric(t, "placed_cluster_refused_total", "gossip") > 0 &&
+				log.count("refused a contact from outside the cluster") > 0 && log.count(c.wantLog) > 0 && log.count("from=127.0.0.1:") > 0
 		})
 	}
 }
@@ -208,7 +208,7 @@ func TestMutualTLS(t *testing.T) {
 	for what, creds := range map[string]credentials.TransportCredentials{
 		"plain text": insecure.NewCredentials(), "another authority": foreign.client(), "another name": wrongName.client(),
 	} {
-		before := a.counted(t, "placed_cluster_refused_total", "handshake")
+		before := a.metric(t, "placed_cluster_refused_total", "handshake")
 		if stream := dial(t, a.Address(), creds); stream != nil {
 			if _, err := stream.Recv(); err == nil {
 				t.Errorf("%s: the node answers", what)
@@ -216,7 +216,7 @@ func TestMutualTLS(t *testing.T) {
 		}
 		eventually(t, what, func() bool {
 			// A client of another authority aborts the handshake itself, and the node counts that.
-			return a.counted(t, "placed_cluster_refused_total", "handshake") > before
+			return a.metric(t, "placed_cluster_refused_total", "handshake") > before
 		})
 	}
 	exchange(t, a, b)
@@ -258,8 +258,8 @@ func TestReadKeys(t *testing.T) {
 
 // TestDropsAreLogged floods a node with packets that it drops. It counts each, and logs each reason at a limited rate.
 func TestDropsAreLogged(t *testing.T) {
-	log := &logged{}
-	a := startWith(t, log.into)
+	log := &logBuffer{}
+	a := startWith(t, log.attach)
 	own := a.identity()
 	to := Member{Address: own.Address, Incarnation: own.Incarnation}
 	from := func(change func(*Identity)) *Identity {
@@ -274,8 +274,8 @@ func TestDropsAreLogged(t *testing.T) {
 	stream := dial(t, a.Address(), insecure.NewCredentials())
 	const flood = 50
 	for _, c := range []struct {
-		packet         []byte
-		reason, saying string
+		packet          []byte
+		reason, wantLog string
 	}{
 		{from(func(i *Identity) { i.Board = "board-2" }).Pack(&to), dropBoard, "is of another board"},
 		{from(func(i *Identity) { i.Protocol = 9 }).Pack(&to), dropProtocol, "another version of the protocol"},
@@ -291,8 +291,8 @@ func TestDropsAreLogged(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		eventually(t, c.reason, func() bool { return a.counted(t, "placed_cluster_dropped_total", c.reason) == flood })
-		if n := log.count(c.saying); n == 0 || n > flood/2 {
+		eventually(t, c.reason, func() bool { return a.metric(t, "placed_cluster_dropped_total", c.reason) == flood })
+		if n := log.count(c.wantLog); n == 0 || n > flood/2 {
 			t.Errorf("%s is said %d times of %d", c.reason, n, flood)
 		}
 	}
@@ -300,25 +300,25 @@ func TestDropsAreLogged(t *testing.T) {
 
 // TestSameNameTwice starts a node that advertises the message address of another one.
 func TestSameNameTwice(t *testing.T) {
-	log := &logged{}
-	a := startWith(t, log.into)
+	log := &logBuffer{}
+	a := startWith(t, log.attach)
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	_, port, err := net.SplitHostPort(a.Address())
 	if err != nil {
 		t.Fatal(err)
 	}
-	double, err := tryNode(t, func(c *Config) {
+	duplicate, err := tryStart(t, func(c *Config) {
 		c.RemoteListen, c.Advertise, c.Join = "127.0.0.2:"+port, "127.0.0.1", []string{b.GossipAddress()}
 	})
 	if err != nil {
 		t.Skipf("no second loopback address here: %v", err) // this address exists on Linux
 	}
-	if double.Address() != a.Address() {
-		t.Fatalf("%s and %s", double.Address(), a.Address())
+	if duplicate.Address() != a.Address() {
+		t.Fatalf("%s and %s", duplicate.Address(), a.Address())
 	}
-	eventually(t, "the double to be noticed", func() bool { return b.counted(t, "placed_cluster_refused_total", "gossip") > 0 })
-	double.close()
+	eventually(t, "the double to be noticed", func() bool { return b.metric(t, "placed_cluster_refused_total", "gossip") > 0 })
+	duplicate.close()
 	awaitView(t, a, b)
 	exchange(t, a, b)
 }

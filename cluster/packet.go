@@ -24,7 +24,7 @@ type packet struct {
 	from            string
 	fromIncarnation uint64
 	toIncarnation   uint64
-	messages        []byte // encoded
+	body            []byte // encoded
 }
 
 var packetMagic = []byte{'P', 'C', 2}
@@ -40,11 +40,11 @@ const (
 	packetKinds
 )
 
-// errPacket says that bytes are not a valid packet.
-var errPacket = errors.New("cluster: malformed packet")
+// errMalformedPacket says that bytes are not a valid packet.
+var errMalformedPacket = errors.New("cluster: malformed packet")
 
-// appendHead appends the head; encoded messages follow.
-func (p *packet) appendHead(dst []byte) []byte {
+// appendHeader appends the head; encoded messages follow.
+func (p *packet) appendHeader(dst []byte) []byte {
 	dst = append(append(dst, packetMagic...), byte(p.kind))
 	dst = appendBytes(dst, p.board)
 	dst = binary.AppendUvarint(dst, uint64(p.protocol))
@@ -61,22 +61,22 @@ func appendBytes[B ~string | ~[]byte](dst []byte, b B) []byte {
 func decodePacket(b []byte) (packet, error) {
 	var p packet
 	if len(b) <= len(packetMagic) || string(b[:len(packetMagic)]) != string(packetMagic) || b[len(packetMagic)] >= byte(packetKinds) {
-		return p, errPacket
+		return p, errMalformedPacket
 	}
 	p.kind = packetKind(b[len(packetMagic)])
 	b = b[len(packetMagic)+1:]
 	board, b, ok := cutBytes(b, boardBytesMax)
 	protocol, n := binary.Uvarint(b)
 	if !ok || n <= 0 || protocol > 1<<16-1 {
-		return p, errPacket
+		return p, errMalformedPacket
 	}
 	from, b, ok := cutBytes(b[n:], addressBytesMax)
 	if !ok || len(b) < 16 {
-		return p, errPacket
+		return p, errMalformedPacket
 	}
 	p.board, p.protocol, p.from = string(board), uint16(protocol), string(from)
 	p.fromIncarnation, p.toIncarnation = binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
-	p.messages = b[16:]
+	p.body = b[16:]
 	return p, nil
 }
 
@@ -90,35 +90,35 @@ type Identity struct {
 
 // Pack returns the packet that carries messages to a member.
 func (i *Identity) Pack(to *Member, messages ...[]byte) []byte {
-	b := i.head(packetMessages, to, 64)
+	b := i.header(packetMessages, to, 64)
 	for _, m := range messages {
 		b = appendBytes(b, m)
 	}
 	return b
 }
 
-// head returns the head of a packet to a member, with room for so many bytes of messages.
-func (i *Identity) head(kind packetKind, to *Member, room int) []byte {
+// header returns the head of a packet to a member, with room for so many bytes of messages.
+func (i *Identity) header(kind packetKind, to *Member, bodyBytes int) []byte {
 	p := packet{kind: kind, board: i.Board, protocol: i.Protocol, from: i.Address, fromIncarnation: i.Incarnation, toIncarnation: to.Incarnation}
-	return p.appendHead(make([]byte, 0, room+256))
+	return p.appendHeader(make([]byte, 0, bodyBytes+256))
 }
 
 // Unpack calls visit with each message of a packet; the messages alias it. If the packet is not for this process, or not from the process
 // that v knows, it returns a reason (a label of placed_cluster_dropped_total) and an error. From a truncated packet it returns the complete
 // messages first.
 func (i *Identity) Unpack(b []byte, v *View, visit func(from string, message []byte)) (reason string, err error) {
-	p, reason, err := i.open(b, v)
+	p, reason, err := i.decodeAndCheck(b, v)
 	if err != nil {
 		return reason, err
 	}
-	if err := p.each(func(message []byte) { visit(p.from, message) }); err != nil {
+	if err := p.eachMessage(func(message []byte) { visit(p.from, message) }); err != nil {
 		return dropMalformed, fmt.Errorf("a packet of %q is cut short: %w", p.from, err)
 	}
 	return "", nil
 }
 
-// open decodes and checks the head of a packet for Unpack.
-func (i *Identity) open(b []byte, v *View) (p packet, reason string, err error) {
+// decodeAndCheck decodes and checks the head of a packet for Unpack.
+func (i *Identity) decodeAndCheck(b []byte, v *View) (p packet, reason string, err error) {
 	if p, err = decodePacket(b); err != nil {
 		return p, dropMalformed, err
 	}
@@ -135,12 +135,12 @@ func (i *Identity) open(b []byte, v *View) (p packet, reason string, err error) 
 	return p, "", nil
 }
 
-// each visits the messages; they alias the packet.
-func (p *packet) each(visit func([]byte)) error {
-	for rest := p.messages; len(rest) > 0; {
+// eachMessage visits the messages; they alias the packet.
+func (p *packet) eachMessage(visit func([]byte)) error {
+	for rest := p.body; len(rest) > 0; {
 		message, after, ok := cutBytes(rest, len(rest))
 		if !ok {
-			return errPacket
+			return errMalformedPacket
 		}
 		visit(message)
 		rest = after
@@ -149,9 +149,9 @@ func (p *packet) each(visit func([]byte)) error {
 }
 
 // cutBytes reads a length-prefixed string of at most limit bytes.
-func cutBytes(b []byte, most int) (cut, rest []byte, ok bool) {
+func cutBytes(b []byte, limit int) (cut, rest []byte, ok bool) {
 	n, size := binary.Uvarint(b)
-	if size <= 0 || n > uint64(most) || n > uint64(len(b)-size) {
+	if size <= 0 || n > uint64(limit) || n > uint64(len(b)-size) {
 		return nil, nil, false
 	}
 	return b[size : size+int(n)], b[size+int(n):], true

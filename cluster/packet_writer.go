@@ -168,8 +168,8 @@ func (p *peer) flush() {
 	case p.member.Address:
 		p.send(p.packet(packetMessages, messages))
 	default:
-		passed := appendBytes(nil, p.member.Address)
-		if other := p.packetWriter.peer(via); other == nil || !other.sendForRelay(append(passed, p.packet(packetRelayed, messages)...)) {
+		body := appendBytes(nil, p.member.Address)
+		if other := p.packetWriter.peer(via); other == nil || !other.sendForRelay(append(body, p.packet(packetRelayed, messages)...)) {
 			c.metrics.dropped.WithLabelValues(dropUnreachable).Add(float64(count))
 		}
 	}
@@ -177,7 +177,7 @@ func (p *peer) flush() {
 
 // packet returns a packet for the peer.
 func (p *peer) packet(kind packetKind, body []byte) []byte {
-	return append(p.packetWriter.cluster.identity().head(kind, &p.member, len(body)), body...)
+	return append(p.packetWriter.cluster.identity().header(kind, &p.member, len(body)), body...)
 }
 
 // send passes a packet to protoactor.
@@ -191,11 +191,11 @@ func (p *peer) send(b []byte) {
 }
 
 // sendForRelay asks the peer to pass on a packet, unless too many bytes are waiting for it.
-func (p *peer) sendForRelay(passed []byte) bool {
-	if p.queued.Load().Load()+int64(len(passed)) > int64(p.packetWriter.cluster.config.PeerBytesMax) {
+func (p *peer) sendForRelay(body []byte) bool {
+	if p.queued.Load().Load()+int64(len(body)) > int64(p.packetWriter.cluster.config.PeerBytesMax) {
 		return false
 	}
-	p.send(p.packet(packetToRelay, passed))
+	p.send(p.packet(packetToRelay, body))
 	return true
 }
 

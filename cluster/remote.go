@@ -75,7 +75,7 @@ func (c *Cluster) startRemote() (err error) {
 		}
 	})
 	dial := append(dialOptions(c.config.TLS), grpc.WithStreamInterceptor(openMessageStream))
-	config := remote.Configure(hostOf(host), port,
+	config := remote.Configure(bracketIPv6(host), port,
 		remote.WithAdvertisedHost(address), remote.WithEndpointWriterQueueSize(writerQueue), remote.WithEndpointWriterBatchSize(writerBatch),
 		remote.WithEndpointManagerQueueSize(writerQueue), remote.WithServerOptions(c.serverOptions()...), remote.WithDialOptions(dial...))
 	config.MaxRetryCount = 1 // every further retry leaks a connection
@@ -84,8 +84,8 @@ func (c *Cluster) startRemote() (err error) {
 	return nil
 }
 
-// hostOf returns the host of a listener as protoactor wants it.
-func hostOf(host string) string {
+// bracketIPv6 returns the host of a listener as protoactor wants it.
+func bracketIPv6(host string) string {
 	if ip := net.ParseIP(host); ip != nil && ip.To4() == nil {
 		return "[" + host + "]"
 	}
@@ -104,9 +104,9 @@ func freePort(host string) (int, error) {
 func (c *Cluster) serverOptions() []grpc.ServerOption {
 	options := []grpc.ServerOption{
 		grpc.MaxRecvMsgSize(messageBytesMax), grpc.StaticStreamWindowSize(windowBytes), grpc.StaticConnWindowSize(windowBytes),
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveTimeout}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveEvery / 2, PermitWithoutStream: true}),
-		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.checkCall), grpc.UnknownServiceHandler(c.handleCall),
+		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.refuseUnaryCall), grpc.UnknownServiceHandler(c.handleCall),
 	}
 	if c.config.TLS != nil {
 		options = append(options, grpc.Creds(c.countRefused(c.config.TLS.server())))
@@ -121,7 +121,7 @@ func dialOptions(tls *TLS) []grpc.DialOption {
 	}
 	return []grpc.DialOption{
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithStaticStreamWindowSize(windowBytes), grpc.WithStaticConnWindowSize(windowBytes),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveEvery, Timeout: keepaliveWait}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveEvery, Timeout: keepaliveTimeout}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff: backoff.Config{BaseDelay: redialMin, Multiplier: 2, MaxDelay: redialMax}, MinConnectTimeout: joinTimeout,
 		}),
@@ -176,8 +176,8 @@ func (c *Cluster) checkStream(srv any, stream grpc.ServerStream, _ *grpc.StreamS
 	return next(srv, &checkedStream{ServerStream: stream, cluster: c})
 }
 
-// checkCall refuses all unary calls. protoactor does not implement them yet.
-func (c *Cluster) checkCall(ctx context.Context, _ any, call *grpc.UnaryServerInfo, _ grpc.UnaryHandler) (any, error) {
+// refuseUnaryCall refuses all unary calls. protoactor does not implement them yet.
+func (c *Cluster) refuseUnaryCall(ctx context.Context, _ any, call *grpc.UnaryServerInfo, _ grpc.UnaryHandler) (any, error) {
 	c.reportOutsider("message", fmt.Errorf("%s: a call of %s", sender(ctx), call.FullMethod))
 	return nil, status.Error(codes.Unimplemented, "not served here")
 }
@@ -241,7 +241,7 @@ func (c *Cluster) receive(ctx actor.Context) {
 	if !ok {
 		return
 	}
-	p, reason, err := c.identity().open(value.Value, c.View())
+	p, reason, err := c.identity().decodeAndCheck(value.Value, c.View())
 	if err != nil {
 		c.drop(reason, err)
 		return
@@ -260,7 +260,7 @@ func (c *Cluster) identity() *Identity {
 func (c *Cluster) handlePacket(p *packet) error {
 	switch p.kind {
 	case packetHeartbeat:
-		faults, err := decodeFaults(p.messages)
+		faults, err := decodeFaults(p.body)
 		if err != nil {
 			return err
 		}
@@ -269,9 +269,9 @@ func (c *Cluster) handlePacket(p *packet) error {
 		c.links.heartbeatReceived(time.Now(), p.from, faults)
 		return nil
 	case packetToRelay:
-		return c.relay(p.messages)
+		return c.relay(p.body)
 	default:
-		return p.each(func(message []byte) {
+		return p.eachMessage(func(message []byte) {
 			c.metrics.received.Inc()
 			c.config.Receive(p.from, message)
 		})
