@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,8 +29,8 @@ type Cluster struct {
 	view           atomic.Pointer[View]
 	membersChanged chan struct{}              // capacity 1: triggers updateView
 	dropLogs       map[string]*rateLimitedLog // by reason; never changed
-	refusalLogs    map[string]*rateLimitedLog // by what was refused; never changed
-	joinLog        rateLimitedLog             // of addresses to join
+	refusalLogs    map[string]*rateLimitedLog // by stage; never changed
+	joinLog        rateLimitedLog             // for failed joins
 	ctx            context.Context
 	stop           context.CancelFunc
 	running        sync.WaitGroup
@@ -58,7 +59,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		config: config, metrics: newMetrics(config.Metrics), membersChanged: make(chan struct{}, 1),
 		knownAddresses: map[string]addressRecord{}, others: map[string]Member{}, probing: map[string]bool{},
 	}
-	c.dropLogs, c.refusalLogs, c.joinLog.every = rateLimitedLogs(dropReasons), rateLimitedLogs(refusalStages), joinLogEvery
+	c.dropLogs, c.refusalLogs = rateLimitedLogs(dropReasons), rateLimitedLogs(refusalStages)
+	c.joinLog.every = joinLogEvery
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	c.view.Store(&View{})
 	c.routes.Store(&map[string]string{})
@@ -131,7 +133,7 @@ func (c *Cluster) announceState(ctx context.Context) {
 	}
 }
 
-// Leave announces that this node leaves, and stops. The caller must have handed over its share before.
+// Leave announces that this node leaves, and stops. The caller must have handed over its keys first.
 func (c *Cluster) Leave() {
 	c.SetState(context.Background(), Draining) // it may still be joining
 	if err := c.list.Leave(leaveTimeout); err != nil {
@@ -191,7 +193,7 @@ func (c *Cluster) updateView() {
 	c.mu.Unlock()
 	old := c.View()
 	v := NewView(old.Number+1, members)
-	if v.same(old) {
+	if slices.Equal(v.Members, old.Members) {
 		return
 	}
 	c.view.Store(v)
@@ -200,6 +202,14 @@ func (c *Cluster) updateView() {
 	c.linksMu.Unlock()
 	c.reroute()
 	c.packetWriter.viewChanged(v)
+	c.reportView(v)
+	if c.config.Changed != nil {
+		c.config.Changed(v)
+	}
+}
+
+// reportView logs a new view and updates its metrics.
+func (c *Cluster) reportView(v *View) {
 	c.metrics.views.Inc()
 	counts := map[State]int{}
 	for i := range v.Members {
@@ -208,11 +218,8 @@ func (c *Cluster) updateView() {
 	for _, state := range States {
 		c.metrics.members.WithLabelValues(state.String()).Set(float64(counts[state]))
 	}
-	c.config.Logger.Info("members changed", "view", v.Number, "serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Cut],
-		"edges", counts[Edge])
-	if c.config.Changed != nil {
-		c.config.Changed(v)
-	}
+	c.config.Logger.Info("members changed", "view", v.Number,
+		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], "cut", counts[Cut], "edges", counts[Edge])
 }
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was suspended or overloaded.
@@ -230,7 +237,7 @@ func (c *Cluster) detectPauses() {
 		// The monotonic clock stands still while a machine is suspended, the wall clock does not.
 		gap := max(now.Sub(last), now.Round(0).Sub(last.Round(0))) - pauseTick
 		last = now
-		if gap < c.config.PausedAfter {
+		if gap < pauseMin {
 			continue
 		}
 		c.metrics.pauses.Inc()

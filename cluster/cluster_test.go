@@ -26,7 +26,7 @@ func TestNodesFindEachOther(t *testing.T) {
 	}
 
 	b.SetState(context.Background(), Draining)
-	eventually(t, "nothing to belong to a node that drains", func() bool {
+	eventually(t, "the draining node to own no keys", func() bool {
 		for i := range 200 {
 			if o := a.View().Owner(fmt.Sprint(i)); o == b.Address() {
 				return false
@@ -51,7 +51,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	first.close()
 	second := startNode(t, gossip)
 	if n := len(second.View().Members); n != 1 {
-		t.Fatalf("%d members", n)
+		t.Fatalf("got %d members, want 1", n)
 	}
 	restarted := startWith(t, func(c *Config) { c.GossipListen, c.RemoteListen = gossip, remote })
 	awaitView(t, restarted, second)
@@ -63,7 +63,7 @@ func TestRejoinAfterFullStop(t *testing.T) {
 	third := startWith(t, func(c *Config) {
 		c.GossipListen, c.RemoteListen, c.Join = gossip, remote, []string{second.GossipAddress()}
 	})
-	eventually(t, "the new run to be known", func() bool {
+	eventually(t, "the new incarnation to appear", func() bool {
 		m := second.View().Member(remote)
 		return m != nil && m.Incarnation != incarnation
 	})
@@ -83,12 +83,12 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	awaitView(t, a, b, leaving, dying)
 	leaving.Leave()
 	awaitView(t, a, b, dying)
-	for what, n := range map[string]*testNode{"that joins it": a, "that does not": b} {
+	for what, n := range map[string]*testNode{"listed in Config.Join": a, "not listed": b} {
 		if err := n.joinMissing(t.Context()); err != nil {
-			t.Errorf("a node %s misses the one that has left: %v", what, err)
+			t.Errorf("%s: the member that left is reported as unreachable: %v", what, err)
 		}
 		if missed := n.addressesToRetry(time.Now()); slices.Contains(missed, gossip) {
-			t.Errorf("a node %s goes on trying where one has left", what)
+			t.Errorf("%s: the member that left is still retried", what)
 		}
 	}
 	restarted := startWith(t, func(c *Config) { c.GossipListen = gossip }) // it joins nobody, but the node that remembers its address finds it
@@ -99,13 +99,13 @@ func TestDeadMembersAreRetried(t *testing.T) {
 	awaitView(t, a, b, restarted)
 	eventually(t, "gossip to notice the death", func() bool { return !b.recordOf(address).goneAt.IsZero() })
 	if err := b.joinMissing(t.Context()); err == nil || b.metric(t, "placed_cluster_unreachable", "") != 1 {
-		t.Errorf("the one that died is not missed: %v", err)
+		t.Errorf("the dead member is not reported as unreachable: %v", err)
 	}
 	if !slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor-time.Minute)), address) {
-		t.Error("the one that died is given up too soon")
+		t.Error("the dead member is forgotten before retryDeadFor")
 	}
 	if slices.Contains(b.addressesToRetry(time.Now().Add(retryDeadFor+time.Minute)), address) || b.recordOf(address) != (addressRecord{}) {
-		t.Error("the one that died is tried for ever")
+		t.Error("the dead member is still retried after retryDeadFor")
 	}
 }
 
@@ -131,7 +131,7 @@ func TestAddressesAreBounded(t *testing.T) {
 	}
 }
 
-// TestJoinByName joins by a name that stands for several addresses.
+// TestJoinByName joins by a host name, with the default resolver.
 func TestJoinByName(t *testing.T) {
 	a := startNode(t)
 	port := a.GossipAddress()[strings.LastIndex(a.GossipAddress(), ":"):]
@@ -167,7 +167,7 @@ func TestJoinByNameWithSeveralAddresses(t *testing.T) {
 		_, port, _ = net.SplitHostPort(nodes[0].GossipAddress())
 	}
 	if n := len(nodes[2].View().Members); n != 1 {
-		t.Fatalf("%d members by a name that stands for nobody", n)
+		t.Fatalf("got %d members while the name has no addresses, want 1", n)
 	}
 	resolver.mu.Lock()
 	resolver.addresses = []string{"127.0.0.11", "127.0.0.12", "127.0.0.13", "127.0.0.14"}
@@ -252,15 +252,15 @@ func TestMessagesAreBatched(t *testing.T) {
 	defer tick.Stop()
 	for i := range messages {
 		<-tick.C
-		a.Send(b.Address(), fmt.Appendf(nil, "apart %d", i))
+		a.Send(b.Address(), fmt.Appendf(nil, "message %d", i))
 	}
-	eventually(t, "the last message", func() bool { return b.hasReceived(fmt.Sprintf("%s apart %d", a.Address(), messages-1)) })
+	eventually(t, "the last message", func() bool { return b.hasReceived(fmt.Sprintf("%s message %d", a.Address(), messages-1)) })
 	packets := a.metric(t, "placed_cluster_sent_packets_total", "") - before
 	if limit := float64(time.Since(begin)/a.config.PacketEvery) + 1; packets > limit {
 		t.Errorf("%d messages left in %v packets, want %v at most", messages, packets, limit)
 	}
 	for i := range messages {
-		if !b.hasReceived(fmt.Sprintf("%s apart %d", a.Address(), i)) {
+		if !b.hasReceived(fmt.Sprintf("%s message %d", a.Address(), i)) {
 			t.Errorf("message %d is lost", i)
 		}
 	}
@@ -271,7 +271,7 @@ func TestConfigIsChecked(t *testing.T) {
 	for want, change := range map[string]func(*Config){
 		"not on the loopback interface":       func(c *Config) { c.RemoteListen = "192.0.2.1:7947" },
 		"listener \"0.0.0.0:7946\" is not on": func(c *Config) { c.GossipListen, c.Advertise = "0.0.0.0:7946", "192.0.2.1"; c.Keys = [][]byte{key} },
-		"say under which host":                func(c *Config) { c.GossipListen, c.Insecure = ":7946", true },
+		"set the host":                        func(c *Config) { c.GossipListen, c.Insecure = ":7946", true },
 		"a gossip key of 5 bytes":             func(c *Config) { c.Keys = [][]byte{[]byte("short")} },
 		"join \"nowhere\"":                    func(c *Config) { c.Join = []string{"nowhere"} },
 		"port \"x\"":                          func(c *Config) { c.RemoteListen = "127.0.0.1:x" },
@@ -291,10 +291,10 @@ func TestConfigIsChecked(t *testing.T) {
 func TestAddressesInUse(t *testing.T) {
 	a := startNode(t)
 	if _, err := tryStart(t, func(c *Config) { c.RemoteListen = a.Address() }); err == nil || !strings.Contains(err.Error(), "listen for messages on "+a.Address()) {
-		t.Errorf("error %v", err)
+		t.Errorf("got %v, want an error that names the listener", err)
 	}
 	if _, err := tryStart(t, func(c *Config) { c.GossipListen = a.GossipAddress() }); err == nil || !strings.Contains(err.Error(), "listen for gossip on "+a.GossipAddress()) {
-		t.Errorf("error %v", err)
+		t.Errorf("got %v, want an error that names the listener", err)
 	}
 }
 
@@ -308,7 +308,7 @@ func TestNobodyToJoin(t *testing.T) {
 		log.attach(c)
 		c.Join = []string{gossip, "nowhere.invalid:7946"}
 	})
-	eventually(t, "both to be missed", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 2 })
+	eventually(t, "two unreachable addresses", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 2 })
 	if a.View().Owner("key") != a.Address() {
 		t.Error("a node alone does not serve")
 	}
@@ -318,9 +318,9 @@ func TestNobodyToJoin(t *testing.T) {
 		}
 	}
 	if n := log.count("some nodes to join did not answer"); n != 1 {
-		t.Errorf("said %d times at once", n)
+		t.Errorf("the warning was logged %d times, want 1", n)
 	}
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
 	awaitView(t, a, b)
-	eventually(t, "one to be missed", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 1 })
+	eventually(t, "one unreachable address", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 1 })
 }

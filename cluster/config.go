@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hashicorp/memberlist"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -20,12 +21,12 @@ type Config struct {
 	Advertise string
 	// Join lists the gossip addresses (host:port) of other nodes. A DNS name stands for all its addresses and is looked up before every try.
 	Join []string
-	// Resolver looks up the names of Join; nil: the machine's.
+	// Resolver looks up the names of Join; nil: net.DefaultResolver.
 	Resolver Resolver
 
 	Board       string // name of the board, at most boardBytesMax bytes; nodes with another one are refused
 	Protocol    uint16 // version of the payloads; members with another one are refused
-	Incarnation uint64 // random, of this run of the process
+	Incarnation uint64 // a random ID of this process
 
 	// SoleOwner says that only this node can own keys. It accepts no members but its edges.
 	SoleOwner bool
@@ -39,15 +40,13 @@ type Config struct {
 	// Insecure permits listeners off the loopback interface without Keys or TLS.
 	Insecure bool
 
-	ProbeInterval  time.Duration // between probes of a random member; a missing answer makes it suspect
-	ProbeTimeout   time.Duration // of one probe
-	SuspicionMult  int           // a suspect is declared dead after about this many ProbeIntervals
-	GossipInterval time.Duration
-	RejoinEvery    time.Duration // between attempts to join missing nodes
-	PausedAfter    time.Duration // a gap between two clock readings that counts as a pause
-	Linger         time.Duration // how long a message waits so that others can share its packet
-	PacketEvery    time.Duration // minimum time between two packets to the same node
-	PeerBytesMax   int           // bytes that wait for one node; further messages are dropped and counted
+	ProbeInterval time.Duration // between probes of a random member; a missing answer makes it suspect
+	ProbeTimeout  time.Duration // of one probe
+	SuspicionMult int           // a suspect is declared dead after about this many ProbeIntervals
+	RejoinEvery   time.Duration // between attempts to join missing nodes
+	Linger        time.Duration // how long a message waits so that others can share its packet
+	PacketEvery   time.Duration // minimum time between two packets to the same node
+	PeerBytesMax  int           // bytes that wait for one node; further messages are dropped and counted
 
 	Logger  *slog.Logger
 	Metrics prometheus.Registerer
@@ -69,22 +68,24 @@ type Resolver interface {
 
 // Limits and intervals that need no configuration.
 const (
-	boardBytesMax     = 64                     // of a board's name
-	addressBytesMax   = 128                    // of a node's address
+	boardBytesMax     = 64                     // length of a board's name
+	addressBytesMax   = 128                    // length of a node's address
 	joinMax           = 64                     // addresses to join
-	joinTimeout       = 2 * time.Second        // of one address
-	leaveTimeout      = 2 * time.Second        // until the others must have heard a leave
+	joinTimeout       = 2 * time.Second        // for joining one address
+	leaveTimeout      = 2 * time.Second        // for announcing a leave or a new state
 	pauseTick         = 100 * time.Millisecond // how often the process checks whether it was paused
+	pauseMin          = time.Second            // the shortest gap between two checks that counts as a pause
+	gossipEvery       = 50 * time.Millisecond  // between rounds of gossip
 	viewEvery         = 2 * time.Second        // how often the view is rebuilt without an event
 	knownAddressesMax = 64                     // gossip addresses of members and former ones that are remembered
 	retryDeadFor      = 24 * time.Hour         // how long a member that died is tried again
 	gossipLogEvery    = time.Second            // between log lines about gossip errors
 	joinLogEvery      = 30 * time.Second       // between log lines about failed joins
-	messageBytesMax   = 64 << 20               // of one gRPC message
-	writerBatch       = 4                      // packets of one gRPC message
+	messageBytesMax   = 64 << 20               // size of one gRPC message
+	writerBatch       = 4                      // packets per gRPC message
 	writerQueue       = 64                     // packets that a new connection has room for without growing; PeerBytesMax bounds it
 	keepaliveEvery    = 5 * time.Second        // between pings on an idle connection
-	keepaliveTimeout  = 3 * time.Second        // for the answer to one, before the connection is closed
+	keepaliveTimeout  = 3 * time.Second        // an unanswered ping closes the connection after this time
 	gossipToDeadFor   = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
 	reclaimAfter      = time.Millisecond       // after this, a node that restarts at another address can use its old name
 	pushPullEvery     = 10 * time.Second       // between full state exchanges with a random member
@@ -92,16 +93,16 @@ const (
 	redialMax         = time.Second
 )
 
-// DefaultConfig returns a Config with the shipped settings (docs/adr/0011-use-memberlist-and-our-own-packets.md).
+// DefaultConfig returns a Config with the default values (docs/adr/0011-use-memberlist-and-our-own-packets.md).
 func DefaultConfig() Config {
 	return Config{
 		GossipListen: "127.0.0.1:7946", RemoteListen: "127.0.0.1:7947",
-		ProbeInterval: 300 * time.Millisecond, ProbeTimeout: 200 * time.Millisecond, SuspicionMult: 3, GossipInterval: 50 * time.Millisecond,
-		RejoinEvery: 2 * time.Second, PausedAfter: time.Second, Linger: time.Millisecond, PacketEvery: 15 * time.Millisecond, PeerBytesMax: 8 << 20,
+		ProbeInterval: 300 * time.Millisecond, ProbeTimeout: 200 * time.Millisecond, SuspicionMult: 3,
+		RejoinEvery: 2 * time.Second, Linger: time.Millisecond, PacketEvery: 15 * time.Millisecond, PeerBytesMax: 8 << 20,
 	}
 }
 
-// Validate returns what is missing, impossible or unsafe.
+// Validate returns an error for every missing, invalid or unsafe value.
 func (c *Config) Validate() error {
 	var errs []error
 	failIf := func(invalid bool, format string, args ...any) {
@@ -120,14 +121,15 @@ func (c *Config) Validate() error {
 		}
 	}
 	for _, key := range c.Keys {
-		failIf(len(key) != 16 && len(key) != 24 && len(key) != 32, "a gossip key of %d bytes: 16, 24 or 32", len(key))
+		failIf(memberlist.ValidateKey(key) != nil, "a gossip key of %d bytes: 16, 24 or 32", len(key))
 	}
 	failIf(c.ProbeInterval < 10*time.Millisecond || c.ProbeTimeout <= 0 || c.ProbeTimeout > c.ProbeInterval,
 		"probe interval %v must be at least 10ms, and the probe timeout %v within it", c.ProbeInterval, c.ProbeTimeout)
 	failIf(c.SuspicionMult < 1 || c.SuspicionMult > 20, "suspicion multiplier %d is not within 1..20", c.SuspicionMult)
-	failIf(c.GossipInterval <= 0 || c.RejoinEvery <= 0 || c.PausedAfter < 2*pauseTick, "gossip and rejoin intervals must be above 0, a pause at least %v", 2*pauseTick)
-	failIf(c.Linger < 0 || c.PacketEvery < 0 || c.PeerBytesMax < 1<<16 || c.PeerBytesMax > messageBytesMax/writerBatch-1<<16,
-		"linger and the time between packets must not be negative, bytes of a peer within %d..%d", 1<<16, messageBytesMax/writerBatch-1<<16)
+	failIf(c.RejoinEvery <= 0, "the rejoin interval must be positive")
+	failIf(c.Linger < 0 || c.PacketEvery < 0, "Linger and PacketEvery must not be negative")
+	const lowest, highest = 1 << 16, messageBytesMax/writerBatch - 1<<16 // a batch of full packets must fit in one gRPC message
+	failIf(c.PeerBytesMax < lowest || c.PeerBytesMax > highest, "PeerBytesMax must be within %d..%d", lowest, highest)
 	return errors.Join(append(errs, c.checkListeners()...)...)
 }
 
@@ -143,17 +145,17 @@ func (c *Config) checkListeners() []error {
 			continue
 		}
 		if ip := net.ParseIP(host); c.Advertise == "" && (host == "" || ip != nil && ip.IsUnspecified()) {
-			errs = append(errs, fmt.Errorf("%s listener %q is on every interface: say under which host others reach it (advertise)", l.what, l.address))
+			errs = append(errs, fmt.Errorf("%s listener %q is on every interface: set the host at which other nodes reach it (advertise)", l.what, l.address))
 		}
 		if !c.Insecure && (len(c.Keys) == 0 || c.TLS == nil) {
 			errs = append(errs, fmt.Errorf("%s listener %q is not on the loopback interface: it needs a gossip key and TLS for the messages between nodes, "+
-				"or the explicit permission to go without (insecure)", l.what, l.address))
+				"or explicit permission to run without them (insecure)", l.what, l.address))
 		}
 	}
 	return errs
 }
 
-// CheckAddress returns what is wrong with a host:port.
+// CheckAddress validates a host:port.
 func CheckAddress(address string) error {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -13,7 +13,7 @@ func TestOnlyOneSoleOwner(t *testing.T) {
 	eventually(t, "the edge to join", func() bool { return edge.Join(owner.GossipAddress()) == nil })
 	exchange(t, owner, edge)
 	if m := owner.View().Member(edge.Address()); m != nil && m.State != Edge {
-		t.Errorf("an edge that asks to serve is %v", m.State)
+		t.Errorf("edge after SetState(Serving): got state %v, want edge", m.State)
 	}
 	second := startWith(t, func(c *Config) { c.SoleOwner = true })
 	for _, n := range []*testNode{owner, edge} {
@@ -41,7 +41,7 @@ func TestCalls(t *testing.T) {
 		t.Errorf("a call without a handler: %v", err)
 	}
 	n.Leave()
-	eventually(t, "calls to fail unsent", func() bool {
+	eventually(t, "ErrNoConnection", func() bool {
 		_, err := client.Call(t.Context(), "echo", nil)
 		return errors.Is(err, ErrNoConnection) && !errors.Is(err, ErrHandshake)
 	})

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	dto "github.com/prometheus/client_model/go"
 
 	"github.com/placed-board/placed/internal/testcert"
 )
@@ -28,12 +26,12 @@ type testNode struct {
 func testConfig() Config {
 	c := DefaultConfig()
 	c.GossipListen, c.RemoteListen, c.Board, c.Protocol = "127.0.0.1:0", "127.0.0.1:0", "board-1", 1
-	c.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
+	c.Logger = slog.New(slog.DiscardHandler)
 	c.RejoinEvery = 100 * time.Millisecond
 	return c
 }
 
-// tryStart starts a node; change changes its settings first.
+// tryStart starts a node with testConfig, modified by change.
 func tryStart(t testing.TB, change func(*Config)) (*testNode, error) {
 	t.Helper()
 	n := &testNode{registry: prometheus.NewRegistry()}
@@ -44,9 +42,7 @@ func tryStart(t testing.TB, change func(*Config)) (*testNode, error) {
 		defer n.mu.Unlock()
 		n.received = append(n.received, from+" "+string(payload))
 	}
-	if change != nil {
-		change(&c)
-	}
+	change(&c)
 	var err error
 	n.Cluster, err = Start(context.Background(), c)
 	if err == nil {
@@ -81,7 +77,7 @@ func (n *testNode) hasReceived(message string) bool {
 	return slices.Contains(n.received, message)
 }
 
-// metric returns the value of a counter, or of one label value of it.
+// metric returns the value of a counter or gauge. label selects a series; "" selects the first.
 func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	t.Helper()
 	families, err := n.registry.Gather()
@@ -91,7 +87,7 @@ func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
 			if f.GetName() == name && (label == "" || m.GetLabel()[0].GetValue() == label) {
-				return value(m)
+				return m.GetCounter().GetValue() + m.GetGauge().GetValue()
 			}
 		}
 	}
@@ -99,9 +95,7 @@ func (n *testNode) metric(t testing.TB, name, label string) float64 {
 	return 0
 }
 
-func value(m *dto.Metric) float64 { return m.GetCounter().GetValue() + m.GetGauge().GetValue() }
-
-// eventually waits until something holds, for as long as a loaded machine may need.
+// eventually waits until a condition holds, for as long as a loaded machine may need.
 func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
 	end := time.Now().Add(30 * time.Second)
@@ -109,7 +103,7 @@ func eventually(t testing.TB, what string, condition func() bool) {
 	defer tick.Stop()
 	for !condition() {
 		if time.Now().After(end) {
-			t.Fatalf("waited in vain for %s", what)
+			t.Fatalf("timed out waiting for %s", what)
 		}
 		<-tick.C
 	}
@@ -118,7 +112,7 @@ func eventually(t testing.TB, what string, condition func() bool) {
 // awaitView waits until every node's view has exactly these nodes, all serving.
 func awaitView(t testing.TB, nodes ...*testNode) {
 	t.Helper()
-	eventually(t, "everybody to see everybody", func() bool {
+	eventually(t, "all views to agree", func() bool {
 		for _, n := range nodes {
 			v := n.View()
 			if len(v.Members) != len(nodes) {

@@ -13,8 +13,8 @@ import (
 const (
 	goneTries       = 2                      // refused connections in a row after which a process counts as gone
 	gonePause       = 20 * time.Millisecond  // between them
-	goneDialTimeout = 200 * time.Millisecond // of one connection
-	recoveryTries   = 3                      // successful connections in a row, a ProbeInterval apart, after which it counts as back
+	goneDialTimeout = 200 * time.Millisecond // for one connection attempt
+	recoveryTries   = 3                      // successful connections in a row, a ProbeInterval apart, after which it counts as alive again
 )
 
 // disconnected starts probing a member after the connection to it has ended.
@@ -50,12 +50,14 @@ func (c *Cluster) probeMember(m Member) {
 	}
 	c.metrics.gone.Inc()
 	c.config.Logger.Info("connections to a member are refused: its process is gone", "node", m.Address)
-	for successes := 0; successes < recoveryTries; successes++ {
+	for successes := 0; successes < recoveryTries; {
 		if !c.sleep(c.config.ProbeInterval) || !c.isGone(m) {
 			return
 		}
 		if c.refusesConnections(m.Address) {
-			successes = -1
+			successes = 0
+		} else {
+			successes++
 		}
 	}
 	c.setGone(m, false)
@@ -74,7 +76,7 @@ func (c *Cluster) refusesConnections(address string) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// sleep waits, and reports whether this node is still a member.
+// sleep waits for d. It returns false if this node stops first.
 func (c *Cluster) sleep(d time.Duration) bool {
 	select {
 	case <-c.ctx.Done():
@@ -93,7 +95,7 @@ func (c *Cluster) setGone(m Member, gone bool) bool {
 		c.others[m.Address] = other
 	}
 	c.mu.Unlock()
-	delegate{c}.changed()
+	c.requestViewUpdate()
 	return known
 }
 

@@ -22,7 +22,7 @@ func TestGoneProcess(t *testing.T) {
 	awaitView(t, a, b)
 	for _, n := range []*testNode{a, b} {
 		if gone := n.metric(t, "placed_cluster_gone_total", ""); gone != 1 {
-			t.Errorf("%v members were found gone", gone)
+			t.Errorf("got %v gone members, want 1", gone)
 		}
 	}
 	restarted := startWith(t, func(c *Config) {
@@ -54,7 +54,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	b := startNode(t, a.GossipAddress())
 	awaitView(t, a, b)
 	if n := a.metric(t, "placed_cluster_suspicions_total", ""); n != 0 {
-		t.Errorf("%v suspicions of members that are well", n)
+		t.Errorf("got %v suspicions of healthy members, want 0", n)
 	}
 	if err := b.list.Shutdown(); err != nil { // stops gossiping, but still accepts connections
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func TestSuspicionsAreCounted(t *testing.T) {
 	awaitView(t, a)
 	for _, step := range []string{"suspected", "dead"} {
 		if n := a.metric(t, "placed_cluster_suspicions_total", step); n < 1 {
-			t.Errorf("%v times %s", n, step)
+			t.Errorf("step %s was counted %v times, want at least 1", step, n)
 		}
 	}
 }

@@ -35,9 +35,14 @@ func (c *Cluster) startGossip() error {
 			return err
 		}
 	}
-	m.ProbeInterval, m.ProbeTimeout, m.GossipInterval = c.config.ProbeInterval, c.config.ProbeTimeout, c.config.GossipInterval
-	m.SuspicionMult, m.SuspicionMaxTimeoutMult, m.TCPTimeout = c.config.SuspicionMult, 2, joinTimeout
-	m.GossipToTheDeadTime, m.DeadNodeReclaimTime, m.PushPullInterval = gossipToDeadFor, reclaimAfter, pushPullEvery
+	m.ProbeInterval, m.ProbeTimeout = c.config.ProbeInterval, c.config.ProbeTimeout
+	m.GossipInterval = gossipEvery
+	m.SuspicionMult = c.config.SuspicionMult
+	m.SuspicionMaxTimeoutMult = 2
+	m.TCPTimeout = joinTimeout
+	m.GossipToTheDeadTime = gossipToDeadFor
+	m.DeadNodeReclaimTime = reclaimAfter
+	m.PushPullInterval = pushPullEvery
 	if len(c.config.Keys) > 0 {
 		if c.keyring, err = memberlist.NewKeyring(c.config.Keys, c.config.Keys[0]); err != nil {
 			return fmt.Errorf("cluster: gossip keys: %w", err)
@@ -72,7 +77,7 @@ func resolveOne(host string) (string, error) {
 // SetKeys replaces the gossip keys. The first one encrypts, all of them decrypt. A cluster that started without keys cannot get any.
 func (c *Cluster) SetKeys(keys [][]byte) error {
 	if c.keyring == nil || len(keys) == 0 {
-		return errors.New("cluster: gossip keys cannot come or go while the node runs: restart it")
+		return errors.New("cluster: gossip keys cannot be turned on or off while the node runs: restart it")
 	}
 	for _, key := range keys {
 		if err := c.keyring.AddKey(key); err != nil {
@@ -108,7 +113,7 @@ func ReadKeys(file string) ([][]byte, error) {
 		if err != nil {
 			key, err = base64.StdEncoding.DecodeString(line)
 		}
-		if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 {
+		if err != nil || memberlist.ValidateKey(key) != nil {
 			return nil, fmt.Errorf("cluster: %s, line %d: not 16, 24 or 32 bytes in base64 or hexadecimal", file, i+1)
 		}
 		keys = append(keys, key)
@@ -140,24 +145,25 @@ func (delegate) MergeRemoteState([]byte, bool) {}
 // NotifyJoin implements memberlist.EventDelegate. It runs under memberlist's lock.
 func (d delegate) NotifyJoin(n *memberlist.Node) {
 	d.c.addMember(n)
-	d.changed()
+	d.c.requestViewUpdate()
 }
 
 // NotifyLeave implements memberlist.EventDelegate.
 func (d delegate) NotifyLeave(n *memberlist.Node) {
 	d.c.removeMember(n)
-	d.changed()
+	d.c.requestViewUpdate()
 }
 
 // NotifyUpdate implements memberlist.EventDelegate.
 func (d delegate) NotifyUpdate(n *memberlist.Node) {
 	d.c.addMember(n)
-	d.changed()
+	d.c.requestViewUpdate()
 }
 
-func (d delegate) changed() {
+// requestViewUpdate wakes updateViewLoop without blocking.
+func (c *Cluster) requestViewUpdate() {
 	select {
-	case d.c.membersChanged <- struct{}{}:
+	case c.membersChanged <- struct{}{}:
 	default:
 	}
 }
@@ -180,7 +186,7 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 
 // NotifyConflict implements memberlist.ConflictDelegate.
 func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
-	d.c.reportOutsider("gossip", fmt.Errorf("%s and %s both say that their messages go to %s", existing.Address(), other.Address(), existing.Name))
+	d.c.reportOutsider("gossip", fmt.Errorf("%s and %s both advertise the message address %s", existing.Address(), other.Address(), existing.Name))
 }
 
 // checkMember returns why a node cannot be a member.

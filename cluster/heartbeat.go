@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // sendHeartbeats sends heartbeats to every member over the message connections, and evaluates those that arrive.
 func (c *Cluster) sendHeartbeats() {
@@ -32,9 +35,9 @@ func (c *Cluster) sendHeartbeats() {
 	}
 }
 
-// sendHeartbeats sends a heartbeat directly to the peer, unless many bytes are already waiting.
+// sendHeartbeat sends a heartbeat directly to the peer, unless many bytes are already waiting.
 func (p *peer) sendHeartbeat(heartbeat []byte) {
-	if p.queued.Load().Load() <= heartbeatBacklogMax {
+	if p.queuedBytes() <= heartbeatBacklogMax {
 		p.send(p.packet(packetHeartbeat, heartbeat))
 	}
 }
@@ -50,7 +53,7 @@ func (c *Cluster) reroute() {
 	c.routes.Store(&routes)
 }
 
-// route returns the member to which messages for a member are sent, or "".
+// route returns the next hop towards a member, or "" if there is none.
 func (c *Cluster) route(member string) string { return (*c.routes.Load())[member] }
 
 // relay sends a packet from another node directly to its receiver.
@@ -60,11 +63,11 @@ func (c *Cluster) relay(b []byte) error {
 		return errMalformedPacket
 	}
 	p := c.packetWriter.peer(string(to))
-	if p == nil || c.route(string(to)) != string(to) || p.queued.Load().Load()+int64(len(inner)) > int64(c.config.PeerBytesMax) {
+	if p == nil || c.route(string(to)) != string(to) || !p.hasRoom(len(inner)) {
 		c.metrics.dropped.WithLabelValues(dropUnreachable).Inc()
 		return nil
 	}
 	c.metrics.relayed.Inc()
-	p.send(append([]byte(nil), inner...))
+	p.send(slices.Clone(inner))
 	return nil
 }

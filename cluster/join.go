@@ -38,7 +38,7 @@ func (c *Cluster) rejoinLoop() {
 }
 
 // joinMissing tries to join every missing address at the same time, because some may not answer at all. It returns the errors, except for
-// members that have left on purpose.
+// members that have left gracefully.
 func (c *Cluster) joinMissing(ctx context.Context) error {
 	addresses, errs := c.missingAddresses(ctx)
 	addresses = addresses[:min(len(addresses), joinMax+knownAddressesMax)]
@@ -67,8 +67,8 @@ func (c *Cluster) joinMissing(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// missingAddresses returns the addresses of Config.Join and of dead members at which there is no member now. Its error names DNS names without an
-// address.
+// missingAddresses returns the gossip addresses that should have a member but do not: those in Config.Join, and those of dead members.
+// errs has the failed DNS lookups.
 func (c *Cluster) missingAddresses(ctx context.Context) (addresses []string, errs []error) {
 	present := map[string]bool{}
 	for _, m := range c.View().Members {
@@ -96,10 +96,10 @@ func (c *Cluster) missingAddresses(ctx context.Context) (addresses []string, err
 	return addresses, errs
 }
 
-// addressRecord records when a member was last seen at a gossip address.
+// addressRecord says what became of the last member at a gossip address.
 type addressRecord struct {
 	goneAt time.Time // when the member died or left; zero while it is alive
-	left   bool      // it announced that it leaves
+	left   bool      // it announced its departure
 }
 
 // addressesToRetry returns the addresses of members, and of those that died within retryDeadFor. A dead member may only be disconnected, and may have
@@ -119,7 +119,7 @@ func (c *Cluster) addressesToRetry(now time.Time) (addresses []string) {
 	return addresses
 }
 
-// leftGracefully reports whether the last member at a gossip address announced that it leaves.
+// leftGracefully reports whether the last member at a gossip address announced its departure.
 func (c *Cluster) leftGracefully(address string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -203,7 +203,7 @@ func isIncompatible(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }
 
-// joinError recognises our own errors in the text that memberlist makes of them.
+// joinError wraps an error from memberlist. memberlist flattens our errors to text, so this restores them for errors.Is.
 func joinError(address string, err error) error {
 	for _, reason := range []error{ErrOtherBoard, ErrOtherProtocol, ErrOtherOwner} {
 		if strings.Contains(err.Error(), reason.Error()) {

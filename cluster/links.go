@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -40,7 +41,7 @@ type link struct {
 
 func newLinks(self string) *links { return &links{self: self, byMember: map[string]*link{}} }
 
-// setMembers takes over the members of a new view. A new member gets linkTimeout for its first heartbeat.
+// setMembers adopts the members of a new view. A new member gets linkTimeout for its first heartbeat.
 func (l *links) setMembers(now time.Time, v *View) {
 	l.members = l.members[:0]
 	old := l.byMember
@@ -89,7 +90,7 @@ func (l *links) faults(now time.Time) map[string]fault {
 	return faults
 }
 
-// route returns the member to which messages for a member are sent: itself, or one with links to both. It returns "" if there is none.
+// route returns the next hop towards a member: the member itself, or a relay with links to both nodes. It returns "" if there is none.
 func (l *links) route(now time.Time, member string) string {
 	if l.fault(now, member) == faultNone {
 		return member
@@ -124,8 +125,7 @@ func (l *links) cut(now time.Time, v *View) bool {
 		}
 		othersServe = othersServe || m.State == Serving && m.Address != l.self
 	}
-	switch {
-	case 2*reached > count, 2*reached == count && withFirst:
+	if 2*reached > count || 2*reached == count && withFirst {
 		return false
 	}
 	return othersServe || first != l.self
@@ -133,12 +133,7 @@ func (l *links) cut(now time.Time, v *View) bool {
 
 // appendFaults appends the body of a heartbeat: a fault and an address for each faulty link.
 func appendFaults(dst []byte, faults map[string]fault) []byte {
-	addresses := make([]string, 0, len(faults))
-	for address := range faults {
-		addresses = append(addresses, address)
-	}
-	slices.Sort(addresses)
-	for _, address := range addresses {
+	for _, address := range slices.Sorted(maps.Keys(faults)) {
 		dst = appendBytes(append(dst, byte(faults[address])), address)
 	}
 	return dst

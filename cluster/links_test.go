@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,11 +13,11 @@ type mesh struct {
 	now   time.Time
 	view  *View
 	nodes map[string]*links
-	cut   map[[2]string]bool // from, to: nothing arrives
+	cut   map[string]bool // "ab": nothing from a arrives at b
 }
 
 func newMesh(addresses ...string) *mesh {
-	m := &mesh{now: time.Unix(1000, 0), nodes: map[string]*links{}, cut: map[[2]string]bool{}}
+	m := &mesh{now: time.Unix(1000, 0), nodes: map[string]*links{}, cut: map[string]bool{}}
 	var members []Member
 	for _, a := range addresses {
 		members = append(members, Member{Address: a, State: Serving})
@@ -38,12 +39,12 @@ func (m *mesh) advance(d time.Duration) {
 				panic(err)
 			}
 			for to, other := range m.nodes {
-				if from != to && !m.cut[[2]string{from, to}] {
+				if from != to && !m.cut[from+to] {
 					other.heartbeatReceived(m.now, from, maps.Clone(faults))
 				}
 			}
 		}
-		next := NewView(m.view.Number+1, append([]Member(nil), m.view.Members...))
+		next := NewView(m.view.Number+1, slices.Clone(m.view.Members))
 		for i := range next.Members {
 			if next.Members[i].State = Serving; m.nodes[next.Members[i].Address].cut(m.now, m.view) {
 				next.Members[i].State = Cut
@@ -53,7 +54,7 @@ func (m *mesh) advance(d time.Duration) {
 	}
 }
 
-func (m *mesh) disconnect(a, b string) { m.cut[[2]string{a, b}], m.cut[[2]string{b, a}] = true, true }
+func (m *mesh) disconnect(a, b string) { m.cut[a+b], m.cut[b+a] = true, true }
 
 // TestLinks cuts links, and checks which nodes serve and how messages are routed.
 func TestLinks(t *testing.T) {
@@ -61,15 +62,15 @@ func TestLinks(t *testing.T) {
 		name    string
 		cut     func(*mesh)
 		serving string
-		routes  map[string]string // "from to": via
+		routes  map[string]string // "ab": the next hop from a to b
 	}{
-		{"whole", func(*mesh) {}, "abc", map[string]string{"ab": "b", "ca": "a"}},
-		{"one cable out", func(m *mesh) { m.disconnect("a", "b") }, "abc", map[string]string{"ab": "c", "ba": "c", "ac": "c", "cb": "b"}},
-		{"one cable out, one way", func(m *mesh) { m.cut[[2]string{"a", "b"}] = true }, "abc", map[string]string{"ab": "c", "ba": "c"}},
-		{"one apart", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c") }, "bc", map[string]string{"ab": "", "ba": "", "bc": "c"}},
-		{"one hears nobody", func(m *mesh) { m.cut[[2]string{"b", "a"}], m.cut[[2]string{"c", "a"}] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
-		{"nobody hears one", func(m *mesh) { m.cut[[2]string{"a", "b"}], m.cut[[2]string{"a", "c"}] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
-		{"all apart", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c"); m.disconnect("b", "c") }, "a", map[string]string{"ab": "", "cb": ""}},
+		{"all links up", func(*mesh) {}, "abc", map[string]string{"ab": "b", "ca": "a"}},
+		{"one link down", func(m *mesh) { m.disconnect("a", "b") }, "abc", map[string]string{"ab": "c", "ba": "c", "ac": "c", "cb": "b"}},
+		{"one link down, one way", func(m *mesh) { m.cut["ab"] = true }, "abc", map[string]string{"ab": "c", "ba": "c"}},
+		{"one isolated", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c") }, "bc", map[string]string{"ab": "", "ba": "", "bc": "c"}},
+		{"one cannot receive", func(m *mesh) { m.cut["ba"], m.cut["ca"] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
+		{"one cannot send", func(m *mesh) { m.cut["ab"], m.cut["ac"] = true, true }, "bc", map[string]string{"ab": "", "ba": ""}},
+		{"all isolated", func(m *mesh) { m.disconnect("a", "b"); m.disconnect("a", "c"); m.disconnect("b", "c") }, "a", map[string]string{"ab": "", "cb": ""}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newMesh("a", "b", "c")
@@ -77,7 +78,7 @@ func TestLinks(t *testing.T) {
 			c.cut(m)
 			m.advance(linkTimeout - time.Second)
 			if serving := m.serving(); serving != "abc" {
-				t.Errorf("%s serve before anybody can know", serving)
+				t.Errorf("before the links time out: %s serve, want abc", serving)
 			}
 			m.advance(4 * time.Second)
 			if serving := m.serving(); serving != c.serving {
@@ -91,7 +92,7 @@ func TestLinks(t *testing.T) {
 			clear(m.cut)
 			m.advance(2 * time.Second)
 			if serving := m.serving(); serving != "abc" {
-				t.Errorf("%s serve after all was mended", serving)
+				t.Errorf("after the links recover: %s serve, want abc", serving)
 			}
 		})
 	}
@@ -113,7 +114,7 @@ func TestTwoNodesPartitioned(t *testing.T) {
 	m.disconnect("a", "b")
 	m.advance(linkTimeout + 2*time.Second)
 	if serving := m.serving(); serving != "a" {
-		t.Errorf("%q serve", serving)
+		t.Errorf("%q serve, want a", serving)
 	}
 }
 
@@ -126,21 +127,21 @@ func TestPacketsAreRelayed(t *testing.T) {
 	inner := packet{kind: packetRelayed, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: b.config.Incarnation}
 	outer := packet{kind: packetToRelay, board: "board-1", protocol: 1, from: a.Address(), fromIncarnation: a.config.Incarnation, toIncarnation: c.config.Incarnation}
 	send := func(to string) {
-		sendRaw(t, c.Address(), append(appendBytes(outer.appendHeader(nil), to), appendBytes(inner.appendHeader(nil), "round")...))
+		sendRaw(t, c.Address(), append(appendBytes(outer.appendHeader(nil), to), appendBytes(inner.appendHeader(nil), "relayed")...))
 	}
 	send(b.Address())
-	eventually(t, "the packet to arrive", func() bool { return b.hasReceived(a.Address() + " round") })
+	eventually(t, "the packet to arrive", func() bool { return b.hasReceived(a.Address() + " relayed") })
 	send("192.0.2.1:1")
 	eventually(t, "the packet to be dropped", func() bool { return c.metric(t, "placed_cluster_dropped_total", dropUnreachable) == 1 })
 	if n := c.metric(t, "placed_cluster_passed_on_total", ""); n != 1 {
-		t.Errorf("%v packets passed on", n)
+		t.Errorf("got %v relayed packets, want 1", n)
 	}
 }
 
 func TestDecodeFaults(t *testing.T) {
 	for _, b := range [][]byte{{0, 1, 'a'}, {3, 1, 'a'}, {1}, {1, 2, 'a'}} {
 		if faults, err := decodeFaults(b); err == nil {
-			t.Errorf("%v: %v", b, faults)
+			t.Errorf("decodeFaults(%v) = %v, want an error", b, faults)
 		}
 	}
 }

@@ -19,14 +19,14 @@ func (q warningsOnly) Enabled(ctx context.Context, level slog.Level) bool {
 	return level >= slog.LevelWarn && q.Handler.Enabled(ctx, level)
 }
 
-// suspicionSteps are the beginnings of memberlist's log lines about suspicions. It has no other way to report them.
+// suspicionSteps are the prefixes of memberlist's log lines about suspicions. It has no other way to report them.
 var suspicionSteps = []struct{ label, prefix string }{
 	{"suspected", "[INFO] memberlist: Suspect "},
 	{"refuted", "[WARN] memberlist: Refuting a "},
 	{"dead", "[INFO] memberlist: Marking "},
 }
 
-// wrongKeyPrefixes are the beginnings of memberlist's log lines about gossip with a wrong key or none. The rest of the line names the sender.
+// wrongKeyPrefixes are the prefixes of memberlist's log lines about gossip with a wrong key or none. The rest of the line names the sender.
 var wrongKeyPrefixes = []string{
 	"[ERR] memberlist: Decrypt packet failed: ",
 	"[ERR] memberlist: failed to receive: no installed keys could decrypt the message",
@@ -38,12 +38,11 @@ var wrongKeyPrefixes = []string{
 // gossipLogEvery.
 type gossipLog struct {
 	cluster  *Cluster
-	loggedAt atomic.Int64 // monotonic, since the start
-	start    time.Time
+	warnings rateLimitedLog
 }
 
 func newGossipLog(c *Cluster) *log.Logger {
-	return log.New(&gossipLog{cluster: c, start: time.Now()}, "", 0)
+	return log.New(&gossipLog{cluster: c, warnings: rateLimitedLog{every: gossipLogEvery}}, "", 0)
 }
 
 // Write implements io.Writer.
@@ -63,11 +62,9 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 		}
 	}
 	level := slog.LevelDebug
-	switch {
-	case bytes.HasPrefix(line, []byte("[ERR]")), bytes.HasPrefix(line, []byte("[WARN]")):
+	if strings.HasPrefix(text, "[ERR]") || strings.HasPrefix(text, "[WARN]") {
 		c.metrics.gossipErrors.Inc()
-		now, logged := int64(time.Since(g.start)), g.loggedAt.Load()
-		if (logged == 0 || now-logged >= int64(gossipLogEvery)) && g.loggedAt.CompareAndSwap(logged, max(now, 1)) {
+		if g.warnings.allow() {
 			level = slog.LevelWarn
 		}
 	}
@@ -75,7 +72,7 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// drop counts a packet that this node cannot use, and logs each reason now and then.
+// drop counts a packet that this node cannot use, and logs each reason at a limited rate.
 func (c *Cluster) drop(reason string, err error) {
 	c.metrics.dropped.WithLabelValues(reason).Inc()
 	if c.dropLogs[reason].allow() {
@@ -97,12 +94,13 @@ func rateLimitedLogs(names []string) map[string]*rateLimitedLog {
 	return m
 }
 
+// allow reports whether the line may be written now. If so, the next interval starts.
 func (s *rateLimitedLog) allow() bool {
 	now, logged := time.Now().UnixNano(), s.loggedAt.Load()
 	return (now-logged >= int64(s.every) || now < logged) && s.loggedAt.CompareAndSwap(logged, now)
 }
 
-// reportOutsider counts a refused contact from outside the cluster, and logs one now and then.
+// reportOutsider counts a refused contact from outside the cluster, and logs it at a limited rate.
 func (c *Cluster) reportOutsider(what string, err error) {
 	c.metrics.refused.WithLabelValues(what).Inc()
 	if c.refusalLogs[what].allow() {

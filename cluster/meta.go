@@ -12,9 +12,9 @@ type State uint8
 // States of a member.
 const (
 	Joining  State = iota // started, not serving yet
-	Serving               // owns its share
-	Draining              // gives up what it owns, is about to leave
-	Cut                   // would serve, but messages reach too few of the others
+	Serving               // owns a share of the keys
+	Draining              // hands over its keys before it leaves
+	Cut                   // cut off: owns nothing, because it reaches too few of the others
 	Edge                  // never serves (Config.EdgeOf)
 )
 
@@ -59,7 +59,7 @@ func (m meta) encode() []byte {
 func decodeMeta(b []byte) (meta, error) {
 	var m meta
 	if err := json.Unmarshal(b, &m); err != nil {
-		return m, fmt.Errorf("metadata that is not of placed: %w", err)
+		return m, fmt.Errorf("not the metadata of a placed node: %w", err)
 	}
 	if m.Board == "" || len(m.Board) > boardBytesMax || m.Protocol == 0 || m.Incarnation == 0 || m.State > Edge {
 		return m, errors.New("not the metadata of a placed node")
@@ -74,7 +74,7 @@ var (
 	ErrOtherOwner    = errors.New("it serves another copy of this board")
 )
 
-// checkCompatible returns an error if a node with this metadata cannot be in the same cluster as one with own.
+// checkCompatible returns an error if the node that sent m cannot join this node, whose metadata is own.
 func (m meta) checkCompatible(own meta) error {
 	switch {
 	case m.Board != own.Board:

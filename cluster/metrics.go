@@ -8,8 +8,8 @@ const (
 	dropUnknown     = "unknown"     // no member at that address
 	dropUnreachable = "unreachable" // no direct or indirect link to the member
 	dropMalformed   = "malformed"   // not a valid packet
-	dropBoard       = "board"       // of another board
-	dropProtocol    = "protocol"    // of another version
+	dropBoard       = "board"       // the sender serves another board
+	dropProtocol    = "protocol"    // the sender uses another protocol version
 	dropIncarnation = "incarnation" // from or for another run of the process
 )
 
@@ -66,7 +66,8 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m.unreachable = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "placed_cluster_unreachable", Help: "Addresses to join, and of former members, that did not answer the last attempt.",
 	})
-	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received, m.views, m.pauses, m.gone, m.suspicions, m.relayed, m.gossipErrors)
+	r.MustRegister(m.unreachable, m.dropped, m.members, m.refused, m.sentPackets, m.sentMessages, m.sentBytes, m.received,
+		m.views, m.pauses, m.gone, m.suspicions, m.relayed, m.gossipErrors)
 	for _, reason := range dropReasons {
 		m.dropped.WithLabelValues(reason)
 	}

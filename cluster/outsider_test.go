@@ -82,7 +82,7 @@ func TestMessagesFromOutside(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := stream.Recv(); err == nil {
-			t.Errorf("%s: the stream goes on", what)
+			t.Errorf("%s: the stream stays open", what)
 		}
 		if after := a.metric(t, "placed_cluster_refused_total", "message"); after != before+1 {
 			t.Errorf("%s: %v refused contacts counted", what, after-before)
@@ -153,7 +153,7 @@ func TestGossipKeys(t *testing.T) {
 	}
 	awaitView(t, a, b, c) // it has had the new key from the start, and keeps trying
 	if d.SetKeys([][]byte{next}) == nil {
-		t.Error("a node without keys got some")
+		t.Error("SetKeys succeeded on a node that started without keys")
 	}
 }
 
@@ -246,12 +246,12 @@ func TestReadKeys(t *testing.T) {
 	write("\ufeff# the new one first\r\n000102030405060708090a0b0c0d0e0f\n\nAAECAwQFBgcICQoLDA0ODw==\n")
 	keys, err := ReadKeys(file)
 	if err != nil || len(keys) != 2 || string(keys[0]) != string(keys[1]) || keys[0][15] != 15 {
-		t.Errorf("%v, %v", keys, err)
+		t.Errorf("got %v, %v; want the same 16-byte key twice", keys, err)
 	}
 	for text, want := range map[string]string{"": "no gossip key", "\nabc\n": "line 2"} {
 		write(text)
 		if _, err := ReadKeys(file); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("%q: got error %v, want %q", text, err, want)
 		}
 	}
 }
@@ -277,10 +277,10 @@ func TestDropsAreLogged(t *testing.T) {
 		packet          []byte
 		reason, wantLog string
 	}{
-		{from(func(i *Identity) { i.Board = "board-2" }).Pack(&to), dropBoard, "is of another board"},
+		{from(func(i *Identity) { i.Board = "board-2" }).Pack(&to), dropBoard, "is for another board"},
 		{from(func(i *Identity) { i.Protocol = 9 }).Pack(&to), dropProtocol, "another version of the protocol"},
 		{from(func(*Identity) {}).Pack(&older), dropIncarnation, "for another run of the process"},
-		{whole[:len(whole)-1], dropMalformed, "is cut short"},
+		{whole[:len(whole)-1], dropMalformed, "is truncated"},
 	} {
 		data, err := proto.Marshal(wrapperspb.Bytes(c.packet))
 		if err != nil {
@@ -293,7 +293,7 @@ func TestDropsAreLogged(t *testing.T) {
 		}
 		eventually(t, c.reason, func() bool { return a.metric(t, "placed_cluster_dropped_total", c.reason) == flood })
 		if n := log.count(c.wantLog); n == 0 || n > flood/2 {
-			t.Errorf("%s is said %d times of %d", c.reason, n, flood)
+			t.Errorf("%s was logged %d times for %d packets, want a few", c.reason, n, flood)
 		}
 	}
 }
@@ -315,9 +315,9 @@ func TestSameNameTwice(t *testing.T) {
 		t.Skipf("no second loopback address here: %v", err) // this address exists on Linux
 	}
 	if duplicate.Address() != a.Address() {
-		t.Fatalf("%s and %s", duplicate.Address(), a.Address())
+		t.Fatalf("the duplicate has address %s, want %s", duplicate.Address(), a.Address())
 	}
-	eventually(t, "the double to be noticed", func() bool { return b.metric(t, "placed_cluster_refused_total", "gossip") > 0 })
+	eventually(t, "the duplicate to be noticed", func() bool { return b.metric(t, "placed_cluster_refused_total", "gossip") > 0 })
 	duplicate.close()
 	awaitView(t, a, b)
 	exchange(t, a, b)

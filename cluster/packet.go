@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 )
 
 // A packet carries messages from one node to another. Its header names the sending and the
@@ -15,8 +17,7 @@ import (
 //	protocol  uvarint
 //	from      uvarint length, address; 8 bytes incarnation
 //	to        8 bytes incarnation
-//	messages  each: uvarint length, bytes; of a heartbeat: the faults of the sender's links; of a packet to pass on: uvarint length and
-//	          address of the node that it is for, and the packet for that node
+//	body      depends on the kind
 type packet struct {
 	kind            packetKind
 	board           string
@@ -24,7 +25,7 @@ type packet struct {
 	from            string
 	fromIncarnation uint64
 	toIncarnation   uint64
-	body            []byte // encoded
+	body            []byte
 }
 
 var packetMagic = []byte{'P', 'C', 2}
@@ -33,17 +34,17 @@ var packetMagic = []byte{'P', 'C', 2}
 type packetKind byte
 
 const (
-	packetMessages packetKind = iota // messages, from the sender itself
-	packetRelayed                    // messages that another node has passed on
-	packetHeartbeat
-	packetToRelay // a packet for another node
-	packetKinds
+	packetMessages  packetKind = iota // body: messages, each with a uvarint length
+	packetRelayed                     // the same, but delivered through a relay
+	packetHeartbeat                   // body: the sender's faulty links (appendFaults)
+	packetToRelay                     // body: an address with a uvarint length, then the packet to relay to it
+	packetKinds                       // the number of kinds
 )
 
 // errMalformedPacket says that bytes are not a valid packet.
 var errMalformedPacket = errors.New("cluster: malformed packet")
 
-// appendHeader appends the head; encoded messages follow.
+// appendHeader appends everything but the body.
 func (p *packet) appendHeader(dst []byte) []byte {
 	dst = append(append(dst, packetMagic...), byte(p.kind))
 	dst = appendBytes(dst, p.board)
@@ -57,17 +58,17 @@ func appendBytes[B ~string | ~[]byte](dst []byte, b B) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(b))), b...)
 }
 
-// decodePacket reads the head. messages aliases b.
+// decodePacket decodes the header. The body aliases b.
 func decodePacket(b []byte) (packet, error) {
 	var p packet
-	if len(b) <= len(packetMagic) || string(b[:len(packetMagic)]) != string(packetMagic) || b[len(packetMagic)] >= byte(packetKinds) {
+	b, ok := bytes.CutPrefix(b, packetMagic)
+	if !ok || len(b) == 0 || b[0] >= byte(packetKinds) {
 		return p, errMalformedPacket
 	}
-	p.kind = packetKind(b[len(packetMagic)])
-	b = b[len(packetMagic)+1:]
-	board, b, ok := cutBytes(b, boardBytesMax)
+	p.kind = packetKind(b[0])
+	board, b, ok := cutBytes(b[1:], boardBytesMax)
 	protocol, n := binary.Uvarint(b)
-	if !ok || n <= 0 || protocol > 1<<16-1 {
+	if !ok || n <= 0 || protocol > math.MaxUint16 {
 		return p, errMalformedPacket
 	}
 	from, b, ok := cutBytes(b[n:], addressBytesMax)
@@ -97,7 +98,7 @@ func (i *Identity) Pack(to *Member, messages ...[]byte) []byte {
 	return b
 }
 
-// header returns the head of a packet to a member, with room for so many bytes of messages.
+// header returns the header of a packet to a member, with spare capacity for the body.
 func (i *Identity) header(kind packetKind, to *Member, bodyBytes int) []byte {
 	p := packet{kind: kind, board: i.Board, protocol: i.Protocol, from: i.Address, fromIncarnation: i.Incarnation, toIncarnation: to.Incarnation}
 	return p.appendHeader(make([]byte, 0, bodyBytes+256))
@@ -112,25 +113,25 @@ func (i *Identity) Unpack(b []byte, v *View, visit func(from string, message []b
 		return reason, err
 	}
 	if err := p.eachMessage(func(message []byte) { visit(p.from, message) }); err != nil {
-		return dropMalformed, fmt.Errorf("a packet of %q is cut short: %w", p.from, err)
+		return dropMalformed, fmt.Errorf("a packet from %q is truncated: %w", p.from, err)
 	}
 	return "", nil
 }
 
-// decodeAndCheck decodes and checks the head of a packet for Unpack.
+// decodeAndCheck decodes a packet, and checks its sender and receiver as Unpack describes.
 func (i *Identity) decodeAndCheck(b []byte, v *View) (p packet, reason string, err error) {
 	if p, err = decodePacket(b); err != nil {
 		return p, dropMalformed, err
 	}
 	switch from := v.Member(p.from); {
 	case p.board != i.Board:
-		return p, dropBoard, fmt.Errorf("a packet of %q is of another board: %q, this node serves %q", p.from, p.board, i.Board)
+		return p, dropBoard, fmt.Errorf("a packet from %q is for another board: %q, this node serves %q", p.from, p.board, i.Board)
 	case p.protocol != i.Protocol:
-		return p, dropProtocol, fmt.Errorf("a packet of %q is of another version of the protocol between nodes: %d, this node speaks %d", p.from, p.protocol, i.Protocol)
+		return p, dropProtocol, fmt.Errorf("a packet from %q uses another version of the protocol: %d, this node speaks %d", p.from, p.protocol, i.Protocol)
 	case p.toIncarnation != i.Incarnation:
-		return p, dropIncarnation, fmt.Errorf("a packet of %q is for another run of the process at this address", p.from)
+		return p, dropIncarnation, fmt.Errorf("a packet from %q is for another run of the process at this address", p.from)
 	case from != nil && from.Incarnation != p.fromIncarnation:
-		return p, dropIncarnation, fmt.Errorf("a packet of %q is of another run of that process than the one that gossips", p.from)
+		return p, dropIncarnation, fmt.Errorf("a packet from %q comes from a process that is not the current member at that address", p.from)
 	}
 	return p, "", nil
 }

@@ -32,7 +32,15 @@ type peer struct {
 	count int
 
 	// queued counts the bytes that protoactor has not sent yet on the current connection. Its own queue has no limit.
+	// Each connection gets a new counter, so packets that were lost with the old one do not count.
 	queued atomic.Pointer[atomic.Int64]
+}
+
+func (p *peer) queuedBytes() int64 { return p.queued.Load().Load() }
+
+// hasRoom reports whether n more bytes keep the queue within Config.PeerBytesMax.
+func (p *peer) hasRoom(n int) bool {
+	return p.queuedBytes()+int64(n) <= int64(p.packetWriter.cluster.config.PeerBytesMax)
 }
 
 func newPacketWriter(c *Cluster) *packetWriter {
@@ -51,7 +59,7 @@ func (w *packetWriter) send(to string, message []byte) bool {
 		return false
 	}
 	p.mu.Lock()
-	if int64(len(p.buf)+len(message))+p.queued.Load().Load() > int64(w.cluster.config.PeerBytesMax) {
+	if !p.hasRoom(len(p.buf) + len(message)) {
 		p.mu.Unlock()
 		w.cluster.metrics.dropped.WithLabelValues(dropFull).Inc()
 		return false
@@ -151,7 +159,7 @@ func (p *peer) run() {
 	}
 }
 
-// flush sends the waiting messages as one packet, to their node or to one that passes it on.
+// flush sends the waiting messages as one packet, to their node or to one that relays it.
 func (p *peer) flush() {
 	c := p.packetWriter.cluster
 	p.mu.Lock()
@@ -169,7 +177,8 @@ func (p *peer) flush() {
 		p.send(p.packet(packetMessages, messages))
 	default:
 		body := appendBytes(nil, p.member.Address)
-		if other := p.packetWriter.peer(via); other == nil || !other.sendForRelay(append(body, p.packet(packetRelayed, messages)...)) {
+		body = append(body, p.packet(packetRelayed, messages)...)
+		if relay := p.packetWriter.peer(via); relay == nil || !relay.sendForRelay(body) {
 			c.metrics.dropped.WithLabelValues(dropUnreachable).Add(float64(count))
 		}
 	}
@@ -190,9 +199,9 @@ func (p *peer) send(b []byte) {
 	c.system.Root.Send(p.pid, &outgoing{bytes: b, queued: queued})
 }
 
-// sendForRelay asks the peer to pass on a packet, unless too many bytes are waiting for it.
+// sendForRelay asks the peer to relay a packet, unless too many bytes are waiting for it.
 func (p *peer) sendForRelay(body []byte) bool {
-	if p.queued.Load().Load()+int64(len(body)) > int64(p.packetWriter.cluster.config.PeerBytesMax) {
+	if !p.hasRoom(len(body)) {
 		return false
 	}
 	p.send(p.packet(packetToRelay, body))

@@ -27,7 +27,7 @@ import (
 // receiverName is the only actor that other nodes may address, and packetType the only type that they may send. protoactor does not
 // authenticate senders, and a message of an unknown type would end the process.
 const (
-	receiverName = "gate" // an older name, kept because nodes of different versions send to it
+	receiverName = "gate" // part of the protocol between nodes: do not rename
 	packetType   = "google.protobuf.BytesValue"
 )
 
@@ -38,7 +38,7 @@ const windowBytes = 1 << 20
 // startRemote opens the listener for messages and sets the node's address.
 func (c *Cluster) startRemote() (err error) {
 	defer func() {
-		if r := recover(); r != nil { // protoactor's way to say that it cannot listen
+		if r := recover(); r != nil { // protoactor panics if it cannot listen
 			err = fmt.Errorf("cluster: listen for messages on %s: %v", c.config.RemoteListen, r)
 		}
 	}()
@@ -84,7 +84,7 @@ func (c *Cluster) startRemote() (err error) {
 	return nil
 }
 
-// bracketIPv6 returns the host of a listener as protoactor wants it.
+// bracketIPv6 puts an IPv6 address in brackets, as protoactor requires.
 func bracketIPv6(host string) string {
 	if ip := net.ParseIP(host); ip != nil && ip.To4() == nil {
 		return "[" + host + "]"
@@ -109,7 +109,7 @@ func (c *Cluster) serverOptions() []grpc.ServerOption {
 		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.refuseUnaryCall), grpc.UnknownServiceHandler(c.handleCall),
 	}
 	if c.config.TLS != nil {
-		options = append(options, grpc.Creds(c.countRefused(c.config.TLS.server())))
+		options = append(options, grpc.Creds(&countedCredentials{c.config.TLS.server(), c}))
 	}
 	return options
 }
@@ -229,7 +229,7 @@ func (c *Cluster) checkBatch(batch *remote.MessageBatch) error {
 	for _, e := range batch.Envelopes {
 		if e == nil || e.TypeId < 0 || int(e.TypeId) >= len(batch.TypeNames) || e.Target < 0 || int(e.Target) >= len(batch.Targets) ||
 			e.Sender != 0 || e.SerializerId != 0 || e.MessageHeader != nil || e.TargetRequestId != 0 {
-			return errors.New("an impossible envelope")
+			return errors.New("an invalid envelope")
 		}
 	}
 	return nil
@@ -247,7 +247,7 @@ func (c *Cluster) receive(ctx actor.Context) {
 		return
 	}
 	if err := c.handlePacket(&p); err != nil {
-		c.drop(dropMalformed, fmt.Errorf("a packet of %q is cut short: %w", p.from, err))
+		c.drop(dropMalformed, fmt.Errorf("a packet from %q is truncated: %w", p.from, err))
 	}
 }
 

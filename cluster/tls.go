@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -36,7 +35,7 @@ func LoadTLS(certFile, keyFile, caFile, name string) (*TLS, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cluster: certificate: %w", err)
 	}
-	chain := make([]*x509.Certificate, len(pair.Certificate)) // as a handshake shows it
+	chain := make([]*x509.Certificate, len(pair.Certificate)) // as other nodes will receive it
 	for i, der := range pair.Certificate {
 		if chain[i], err = x509.ParseCertificate(der); err != nil {
 			return nil, fmt.Errorf("cluster: %s, certificate %d: %w", certFile, i+1, err)
@@ -84,11 +83,7 @@ func (t *TLS) client() credentials.TransportCredentials {
 	})
 }
 
-// countRefused counts handshakes that fail.
-func (c *Cluster) countRefused(creds credentials.TransportCredentials) credentials.TransportCredentials {
-	return &countedCredentials{creds, c}
-}
-
+// countedCredentials reports incoming handshakes that fail.
 type countedCredentials struct {
 	credentials.TransportCredentials
 	cluster *Cluster
@@ -101,11 +96,6 @@ func (c *countedCredentials) ServerHandshake(conn net.Conn) (net.Conn, credentia
 		c.cluster.reportOutsider("handshake", fmt.Errorf("%v: %w", conn.RemoteAddr(), err))
 	}
 	return secured, info, err
-}
-
-// ClientHandshake implements credentials.TransportCredentials.
-func (c *countedCredentials) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	return c.TransportCredentials.ClientHandshake(ctx, authority, conn)
 }
 
 // Clone implements credentials.TransportCredentials.

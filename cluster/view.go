@@ -7,7 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Member is a node that another one considers alive.
+// Member is a node that this node considers alive.
 type Member struct {
 	Address     string // where it gets messages; the member's name
 	Gossip      string // host:port
@@ -32,9 +32,6 @@ func NewView(number uint64, members []Member) *View {
 	}
 	return &View{Number: number, Members: members}
 }
-
-// same reports whether the two views hold the same members in the same states.
-func (v *View) same(other *View) bool { return slices.Equal(v.Members, other.Members) }
 
 // Member returns the member at an address, nil when there is none.
 func (v *View) Member(address string) *Member {

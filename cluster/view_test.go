@@ -42,15 +42,15 @@ func TestOwners(t *testing.T) {
 func TestOnlyServingMembersOwn(t *testing.T) {
 	v := NewView(1, []Member{{Address: "b:1", State: Draining}, {Address: "a:1", State: Joining}})
 	if owner := v.Owner("x"); owner != "" {
-		t.Errorf("%s owns, and nobody serves", owner)
+		t.Errorf("got owner %q, want none", owner)
 	}
 	v = NewView(1, []Member{{Address: "b:1", State: Serving}, {Address: "a:1", State: Draining}})
 	for i := range 100 {
 		if owner := v.Owner(fmt.Sprint(i)); owner != "b:1" {
-			t.Fatalf("%q owns", owner)
+			t.Fatalf("got owner %q, want b:1", owner)
 		}
 	}
 	if v.Member("a:1") == nil || v.Member("c:1") != nil {
-		t.Error("members are looked up wrongly")
+		t.Error("Member must find a:1 and not c:1")
 	}
 }
