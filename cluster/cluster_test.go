@@ -148,6 +148,9 @@ type fakeResolver struct {
 func (n *fakeResolver) LookupHost(_ context.Context, host string) ([]string, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if net.ParseIP(host) != nil {
+		return []string{host}, nil
+	}
 	if host != "placed.internal" || len(n.addresses) == 0 {
 		return nil, fmt.Errorf("no such host %s", host)
 	}
@@ -280,10 +283,15 @@ func TestConfigIsChecked(t *testing.T) {
 		"suspicion multiplier":                func(c *Config) { c.SuspicionMult = 0 },
 		"probe interval":                      func(c *Config) { c.ProbeTimeout = time.Second },
 	} {
-		_, err := tryStart(t, change)
-		if err == nil || !strings.Contains(err.Error(), want) {
+		config := testConfig()
+		config.Incarnation = 1
+		change(&config)
+		if err := config.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)
 		}
+	}
+	if _, err := tryStart(t, func(c *Config) { c.SuspicionMult = 0 }); err == nil {
+		t.Error("Start accepted an invalid Config")
 	}
 }
 
@@ -306,7 +314,7 @@ func TestNobodyToJoin(t *testing.T) {
 	log := &logBuffer{}
 	a := startWith(t, func(c *Config) {
 		log.attach(c)
-		c.Join = []string{gossip, "nowhere.invalid:7946"}
+		c.Join, c.Resolver = []string{gossip, "nowhere.invalid:7946"}, &fakeResolver{}
 	})
 	eventually(t, "two unreachable addresses", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 2 })
 	if a.View().Owner("key") != a.Address() {

@@ -131,7 +131,7 @@ func TestPacketsAreRelayed(t *testing.T) {
 	}
 	send(b.Address())
 	eventually(t, "the packet to arrive", func() bool { return b.hasReceived(a.Address() + " relayed") })
-	send("192.0.2.1:1")
+	send(startNode(t).Address()) // not a member
 	eventually(t, "the packet to be dropped", func() bool { return c.metric(t, "placed_cluster_dropped_total", dropUnreachable) == 1 })
 	if n := c.metric(t, "placed_cluster_passed_on_total", ""); n != 1 {
 		t.Errorf("got %v relayed packets, want 1", n)
