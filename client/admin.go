@@ -69,59 +69,6 @@ func (a *Admin) Change(ctx context.Context, change SettingsChange) (board.Settin
 	return out, conflict(err)
 }
 
-// BanRequest says whom to ban, until when and why.
-type BanRequest struct {
-	User    board.UserID `json:"user"`
-	UntilMs int64        `json:"until_ms"`         // Unix milliseconds; board.BannedForever has no end
-	Why     string       `json:"why"`              // the moderators' own note
-	Reason  string       `json:"reason,omitempty"` // what the banned user reads
-	Unseen  bool         `json:"unseen,omitempty"` // allow a user that the board has never seen; without it, that is refused
-}
-
-// BanUser stops a user from placing, and returns the user's full name. Pending placements still reach the board. An
-// anonymous user's short name, such as "anon xk67", works if it matches exactly one user.
-func (a *Admin) BanUser(ctx context.Context, r BanRequest) (board.UserID, error) {
-	var out banSet
-	err := a.json(ctx, http.MethodPost, "/admin/v1/bans", struct {
-		BanRequest
-		By string `json:"by,omitempty"`
-	}{r, a.By}, &out)
-	return out.User, err
-}
-
-// Ban bans a user that the board has seen, without a reason for the user to read.
-func (a *Admin) Ban(ctx context.Context, user board.UserID, untilMs int64, why string) (board.UserID, error) {
-	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why})
-}
-
-// BanUnseen is like Ban, but also accepts a user that the board has never seen.
-func (a *Admin) BanUnseen(ctx context.Context, user board.UserID, untilMs int64, why string) (board.UserID, error) {
-	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why, Unseen: true})
-}
-
-// banSet is the answer to a ban, and to lifting one.
-type banSet struct {
-	User board.UserID `json:"user"`
-}
-
-// Unban lifts a ban. It accepts the same names as Ban.
-func (a *Admin) Unban(ctx context.Context, user board.UserID, why string) (board.UserID, error) {
-	query := url.Values{"why": {why}}
-	if a.By != "" {
-		query.Set("by", a.By)
-	}
-	var out banSet
-	err := a.json(ctx, http.MethodDelete, "/admin/v1/bans/"+pathName(string(user))+"?"+query.Encode(), nil, &out)
-	return out.User, err
-}
-
-// Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
-func (a *Admin) Bans(ctx context.Context) ([]board.Ban, error) {
-	var out []board.Ban
-	err := a.json(ctx, http.MethodGet, "/admin/v1/bans", nil, &out)
-	return out, err
-}
-
 // Clear starts a job that sets every tile of a rectangle to colour 0. Jobs reports its progress.
 func (a *Admin) Clear(ctx context.Context, rect board.Rect, why string) (board.Job, error) {
 	var out board.Job

@@ -7,7 +7,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"sync"
 	"time"
 
@@ -33,40 +32,6 @@ func (e *refusedError) Unwrap() error { return e.err }
 // final reports whether an HTTP status means that retrying cannot help.
 func final(status int) bool {
 	return status >= 400 && status < 500 && status != http.StatusTooManyRequests && status != http.StatusRequestTimeout
-}
-
-// identify signs in as the options require.
-func (s *Session) identify(ctx context.Context) error {
-	if s.o.TokenFile == "" || s.o.Token != "" {
-		return s.signIn(ctx)
-	}
-	return s.signInWithFile(ctx)
-}
-
-func (s *Session) signIn(ctx context.Context) error {
-	var err error
-	switch {
-	case s.o.Token != "":
-	case s.o.Invite != "":
-		_, err = s.api.UseInvite(ctx, s.o.Invite, s.o.Name)
-	case s.o.Name != "":
-		_, err = s.api.Login(ctx, s.o.Name)
-	case s.o.Anonymous:
-		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token stays who it is
-	}
-	return err
-}
-
-// signInAgain renews the token of a session that began with a name or an invite, and reports whether to keep
-// reconnecting. Other identities cannot be renewed. After a temporary failure it returns true, and the next attempt
-// uses the old token.
-func (s *Session) signInAgain() bool {
-	if s.o.Token != "" || s.o.Name == "" && s.o.Invite == "" {
-		return false
-	}
-	err := s.identify(s.ctx)
-	p, refused := errors.AsType[*Problem](err)
-	return !refused || !final(p.Status)
 }
 
 // connect dials, upgrades, and reads the hello.
@@ -365,13 +330,4 @@ func (s *Session) send(m wire.ClientMessage) error {
 		return fmt.Errorf("client: send: %w", err)
 	}
 	return nil
-}
-
-// retryAfterHeader reads a Retry-After header in seconds.
-func retryAfterHeader(h http.Header) time.Duration {
-	seconds, err := strconv.Atoi(h.Get("Retry-After"))
-	if err != nil || seconds < 0 {
-		return 0
-	}
-	return time.Duration(seconds) * time.Second
 }

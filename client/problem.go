@@ -7,6 +7,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -112,4 +113,13 @@ func conflict(err error) error {
 		return fmt.Errorf("%w (%w)", board.ErrConflict, err)
 	}
 	return err
+}
+
+// retryAfterHeader reads a Retry-After header in seconds.
+func retryAfterHeader(h http.Header) time.Duration {
+	seconds, err := strconv.Atoi(h.Get("Retry-After"))
+	if err != nil || seconds < 0 {
+		return 0
+	}
+	return time.Duration(seconds) * time.Second
 }

@@ -11,6 +11,40 @@ import (
 	"strings"
 )
 
+// identify signs in as the options require.
+func (s *Session) identify(ctx context.Context) error {
+	if s.o.TokenFile == "" || s.o.Token != "" {
+		return s.signIn(ctx)
+	}
+	return s.signInWithFile(ctx)
+}
+
+func (s *Session) signIn(ctx context.Context) error {
+	var err error
+	switch {
+	case s.o.Token != "":
+	case s.o.Invite != "":
+		_, err = s.api.UseInvite(ctx, s.o.Invite, s.o.Name)
+	case s.o.Name != "":
+		_, err = s.api.Login(ctx, s.o.Name)
+	case s.o.Anonymous:
+		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token stays who it is
+	}
+	return err
+}
+
+// signInAgain renews the token of a session that began with a name or an invite, and reports whether to keep
+// reconnecting. Other identities cannot be renewed. After a temporary failure it returns true, and the next attempt
+// uses the old token.
+func (s *Session) signInAgain() bool {
+	if s.o.Token != "" || s.o.Name == "" && s.o.Invite == "" {
+		return false
+	}
+	err := s.identify(s.ctx)
+	p, refused := errors.AsType[*Problem](err)
+	return !refused || !final(p.Status)
+}
+
 // signInWithFile signs in with the token in Options.TokenFile, and replaces it with the fresh one.
 func (s *Session) signInWithFile(ctx context.Context) error {
 	path := s.o.TokenFile

@@ -1,0 +1,150 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/wire"
+)
+
+// TestSessionWatchdog: a connection that is silent for two and a half heartbeats is closed.
+func TestSessionWatchdog(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		n.quiet = true
+		s := n.session(everything)
+		n.settle(s)
+		pass(fakeHeartbeat*5/2 - time.Second)
+		if st := s.Stats(); st.Losses != 0 {
+			t.Fatal("given up too early")
+		}
+		pass(3 * time.Second)
+		if st := s.Stats(); st.Losses != 1 || st.Connects != 2 {
+			t.Fatalf("%+v", st)
+		}
+	})
+}
+
+func TestSessionBacksOff(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		var states []State
+		o := everything
+		o.Hooks.OnState = func(s State) { states = append(states, s) }
+		s := n.session(o)
+		n.settle(s)
+		dials := 0
+		n.do(func() { n.down, dials = true, n.dials })
+		n.kick()
+		pass(10 * time.Minute)
+		tries := 0
+		n.do(func() { tries = n.dials - dials })
+		if tries < 20 || tries > 120 {
+			t.Errorf("%d attempts in ten minutes, want one in 15 s on average", tries)
+		}
+		n.do(func() { n.down = false })
+		pass(DefaultBackoff.Max + time.Second)
+		n.settle(s)
+		if states[len(states)-1] != StateLive {
+			t.Errorf("states %v", states)
+		}
+	})
+}
+
+func TestBackoff(t *testing.T) {
+	b := Backoff{Base: time.Second, Max: 10 * time.Second}
+	for n, most := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 10 * time.Second, 10 * time.Second} {
+		var longest, shortest time.Duration = 0, most
+		for range 1000 {
+			d := b.delay(n)
+			longest, shortest = max(longest, d), min(shortest, d)
+		}
+		if longest > most || longest < most*9/10 || shortest > most/10 {
+			t.Errorf("attempt %d waits %s to %s, want 0 to %s", n, shortest, longest, most)
+		}
+	}
+	if d := b.delay(1000); d > b.Max || d < 0 {
+		t.Errorf("attempt 1000 waits %s", d)
+	}
+}
+
+func TestSessionMoves(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		o, waited := everything, false
+		o.Hooks.OnState = func(s State) { waited = waited || s == StateWaiting }
+		s := n.session(o)
+		n.settle(s)
+		n.do(func() {
+			for f := range n.sessions {
+				f.send(&wire.Move{WithinMs: 3000})
+			}
+		})
+		pass(3100 * time.Millisecond)
+		n.settle(s)
+		if waited {
+			t.Error("waits although it moved at a moment of its own choice")
+		}
+		if st := s.Stats(); st.Connects != 2 || st.Resumes != 1 {
+			t.Errorf("%+v", st)
+		}
+	})
+}
+
+func TestSessionRefused(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		n.refuse = http.StatusServiceUnavailable
+		if _, err := n.try(everything); err == nil {
+			t.Fatal("let in")
+		} else if p, ok := errors.AsType[*Problem](err); !ok || p.Status != 503 {
+			t.Fatalf("%v", err)
+		}
+		n.refuse = 0
+		s := n.session(everything)
+		n.do(func() { n.refuse = http.StatusServiceUnavailable })
+		n.kick()
+		dials := 0
+		n.do(func() { dials = n.dials })
+		pass(10 * time.Minute)
+		if s.State() == StateClosed {
+			t.Fatal("given up although it may pass")
+		}
+		n.do(func() {
+			if tries := n.dials - dials; tries > 7 {
+				t.Errorf("%d attempts in ten minutes, the node said to wait 100 s each time", tries)
+			}
+		})
+		n.do(func() { n.refuse = http.StatusForbidden })
+		pass(3 * time.Minute)
+		select {
+		case <-s.Done():
+		default:
+			t.Fatalf("still %s", s.State())
+		}
+		if p, ok := errors.AsType[*Problem](s.Err()); !ok || p.Status != 403 {
+			t.Fatalf("ended by %v", s.Err())
+		}
+		if err := s.Live(context.Background()); err == nil {
+			t.Fatal("waits for a session that has ended")
+		}
+	})
+}
+
+func TestSessionCloses(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		s := n.session(everything)
+		n.settle(s)
+		if err := s.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if s.State() != StateClosed || !errors.Is(s.Err(), ErrClosed) {
+			t.Fatalf("%s, %v", s.State(), s.Err())
+		}
+		if err := s.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if st := s.Stats(); st.Losses != 0 {
+			t.Fatalf("%+v", st)
+		}
+	})
+}
