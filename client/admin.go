@@ -66,7 +66,7 @@ func (a *Admin) Change(ctx context.Context, change SettingsChange) (board.Settin
 	var out board.SettingsRecord
 	change.By = a.By
 	err := a.json(ctx, http.MethodPut, "/admin/v1/settings", change, &out)
-	return out, conflict(err)
+	return out, wrapConflict(err)
 }
 
 // Clear starts a job that sets every tile of a rectangle to colour 0. Jobs reports its progress.

@@ -25,17 +25,17 @@ type ExportQuery struct {
 
 // Export streams an export to w and returns the number of placements (0 for a picture). After an error, the output may
 // be incomplete.
-func (a *Admin) Export(ctx context.Context, ask ExportQuery, w io.Writer) (int64, error) {
-	query := url.Values{"format": {ask.Format}, "from": {strconv.FormatInt(ask.FromMs, 10)}, "to": {strconv.FormatInt(ask.ToMs, 10)}}
-	if r := ask.Rect; r != nil {
+func (a *Admin) Export(ctx context.Context, q ExportQuery, w io.Writer) (int64, error) {
+	query := url.Values{"format": {q.Format}, "from": {strconv.FormatInt(q.FromMs, 10)}, "to": {strconv.FormatInt(q.ToMs, 10)}}
+	if r := q.Rect; r != nil {
 		query.Set("rect", fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height))
 	}
-	if ask.Names {
+	if q.Names {
 		query.Set("names", "1")
 	}
 	header := a.header()
-	if len(ask.Key) > 0 {
-		header.Set("Placed-Pseudonym-Key", hex.EncodeToString(ask.Key))
+	if len(q.Key) > 0 {
+		header.Set("Placed-Pseudonym-Key", hex.EncodeToString(q.Key))
 	}
 	api := a.api()
 	hc := *api.HTTPClient

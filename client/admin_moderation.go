@@ -77,7 +77,7 @@ type BanRequest struct {
 // BanUser stops a user from placing, and returns the user's full name. Pending placements still reach the board. An
 // anonymous user's short name, such as "anon xk67", works if it matches exactly one user.
 func (a *Admin) BanUser(ctx context.Context, r BanRequest) (board.UserID, error) {
-	var out banSet
+	var out banReply
 	err := a.json(ctx, http.MethodPost, "/admin/v1/bans", struct {
 		BanRequest
 		By string `json:"by,omitempty"`
@@ -95,8 +95,8 @@ func (a *Admin) BanUnseen(ctx context.Context, user board.UserID, untilMs int64,
 	return a.BanUser(ctx, BanRequest{User: user, UntilMs: untilMs, Why: why, Unseen: true})
 }
 
-// banSet is the answer to a ban, and to lifting one.
-type banSet struct {
+// banReply is the answer to a ban, and to lifting one.
+type banReply struct {
 	User board.UserID `json:"user"`
 }
 
@@ -106,8 +106,8 @@ func (a *Admin) Unban(ctx context.Context, user board.UserID, why string) (board
 	if a.By != "" {
 		query.Set("by", a.By)
 	}
-	var out banSet
-	err := a.json(ctx, http.MethodDelete, "/admin/v1/bans/"+pathName(string(user))+"?"+query.Encode(), nil, &out)
+	var out banReply
+	err := a.json(ctx, http.MethodDelete, "/admin/v1/bans/"+pathSegment(string(user))+"?"+query.Encode(), nil, &out)
 	return out.User, err
 }
 

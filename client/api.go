@@ -90,9 +90,9 @@ type SignedIn struct {
 	ExpiresMs int64        `json:"expires_ms"` // Unix milliseconds
 }
 
-// pathName returns a name as one segment of a path. Servers and proxies normalize ".", ".." and "/" away, so these get
+// pathSegment returns a name as one segment of a path. Servers and proxies normalize ".", ".." and "/" away, so these get
 // a trailing space, which nodes ignore.
-func pathName(name string) string {
+func pathSegment(name string) string {
 	if name == "." || name == ".." || name == "/" {
 		name += " "
 	}
@@ -101,7 +101,7 @@ func pathName(name string) string {
 
 // Login signs in under a name; the token is kept and sent with later requests. If the name has an owner, the token in use has to be theirs.
 func (a *API) Login(ctx context.Context, name string) (SignedIn, error) {
-	path := "/api/login/" + pathName(name)
+	path := "/api/login/" + pathSegment(name)
 	in, err := a.signIn(ctx, path, nil) // with an anonymous token, the name would replace that identity
 	if p, ok := errors.AsType[*Problem](err); ok && p.Status == http.StatusConflict && a.Token() != "" {
 		return a.signInWith(ctx, a.Token(), path, nil)

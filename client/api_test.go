@@ -16,17 +16,17 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// recorded is one request as it arrived.
-type recorded struct {
+// recordedRequest is one request as it arrived.
+type recordedRequest struct {
 	line, auth, body, key string
 }
 
-// answers serves fixed answers, by method and path, and records what arrives.
-func answers(t *testing.T, byLine map[string]string) (*httptest.Server, func() recorded) {
-	var last recorded
+// stubServer serves fixed answers, by method and path, and records what arrives.
+func stubServer(t *testing.T, byLine map[string]string) (*httptest.Server, func() recordedRequest) {
+	var last recordedRequest
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		last = recorded{r.Method + " " + r.URL.RequestURI(), r.Header.Get("Authorization"), string(body), r.Header.Get("Idempotency-Key")}
+		last = recordedRequest{r.Method + " " + r.URL.RequestURI(), r.Header.Get("Authorization"), string(body), r.Header.Get("Idempotency-Key")}
 		answer, ok := byLine[last.line]
 		if len(body) > 0 && r.Header.Get("Content-Type") != "application/json" {
 			t.Errorf("%s: a body of type %q", last.line, r.Header.Get("Content-Type"))
@@ -45,11 +45,11 @@ func answers(t *testing.T, byLine map[string]string) (*httptest.Server, func() r
 		_, _ = io.WriteString(w, answer)
 	}))
 	t.Cleanup(s.Close)
-	return s, func() recorded { return last }
+	return s, func() recordedRequest { return last }
 }
 
 func TestAPI(t *testing.T) {
-	s, last := answers(t, map[string]string{
+	s, last := stubServer(t, map[string]string{
 		"POST /api/login/ada%20l%2F": `{"user":"ada l/","token":"T1","expires_ms":5}`,
 		"POST /api/v1/anonymous":     `{"user":"anon-x","anonymous":true,"token":"T2"}`,
 		"GET /api/v1/me":             `{"user":"ada","turn":7,"wait_ms":20,"banned_until_ms":3}`,
@@ -87,7 +87,7 @@ func TestAPI(t *testing.T) {
 }
 
 func TestAdmin(t *testing.T) {
-	s, last := answers(t, map[string]string{
+	s, last := stubServer(t, map[string]string{
 		"GET /admin/v1/settings":                       `{"version":3,"width":640,"by":"eve","at_ms":5}`,
 		"GET /admin/v1/settings/history":               `[{"version":1},{"version":2,"why":"more room"}]`,
 		"PUT /admin/v1/settings":                       `{"version":4,"width":700,"by":"ada"}`,
@@ -148,7 +148,7 @@ func TestVerify(t *testing.T) {
 	for _, c := range []struct {
 		name, answer string
 		progress     []int
-		fault        string // part of the error; "": the report
+		wantErr      string // part of the error; "": the report
 	}{
 		{"report", "{\"done\":0,\"total\":4}\n\n{\"done\":4,\"total\":4}\n" + report + "\n", []int{0, 4}, ""},
 		{"error", "{\"done\":1,\"total\":4}\n{\"error\":\"the store is down\"}\n", []int{1}, "the store is down"},
@@ -156,21 +156,21 @@ func TestVerify(t *testing.T) {
 		{"no JSON", "<html>\n", nil, "invalid character"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, _ := answers(t, map[string]string{"POST /admin/v1/verify": c.answer})
+			s, _ := stubServer(t, map[string]string{"POST /admin/v1/verify": c.answer})
 			var progress []int
 			got, err := (&Admin{URL: s.URL}).Verify(context.Background(), func(done, total int) { progress = append(progress, done) })
 			if !slices.Equal(progress, c.progress) {
 				t.Errorf("progress %v, want %v", progress, c.progress)
 			}
 			switch {
-			case c.fault == "" && (err != nil || got.Count != 1 || got.Violations[0].Invariant != "I4"):
+			case c.wantErr == "" && (err != nil || got.Count != 1 || got.Violations[0].Invariant != "I4"):
 				t.Errorf("%+v, %v", got, err)
-			case c.fault != "" && (err == nil || !strings.Contains(err.Error(), c.fault)):
-				t.Errorf("%v, want %q", err, c.fault)
+			case c.wantErr != "" && (err == nil || !strings.Contains(err.Error(), c.wantErr)):
+				t.Errorf("%v, want %q", err, c.wantErr)
 			}
 		})
 	}
-	s, _ := answers(t, map[string]string{"POST /admin/v1/verify": report})
+	s, _ := stubServer(t, map[string]string{"POST /admin/v1/verify": report})
 	if _, err := (&Admin{URL: s.URL}).Verify(context.Background(), nil); err != nil {
 		t.Error(err)
 	}
@@ -221,10 +221,10 @@ func TestProblem(t *testing.T) {
 				t.Fatalf("%v", err)
 			}
 			c.want.Status = c.status
-			have, _ := json.Marshal(p)
+			got, _ := json.Marshal(p)
 			want, _ := json.Marshal(c.want)
-			if string(have) != string(want) || p.Error() != c.text {
-				t.Errorf("%s %q\nwant %s %q", have, p.Error(), want, c.text)
+			if string(got) != string(want) || p.Error() != c.text {
+				t.Errorf("%s %q\nwant %s %q", got, p.Error(), want, c.text)
 			}
 			if code, ok := p.Refusal(); code != c.refusal || ok != (c.refusal != 0) {
 				t.Errorf("refusal %s, %t", code, ok)
@@ -237,13 +237,13 @@ func TestProblem(t *testing.T) {
 }
 
 func TestConflict(t *testing.T) {
-	s, _ := answers(t, map[string]string{"PUT /admin/v1/settings": `409 problem {"code":"conflict","newest":{"version":8}}`})
+	s, _ := stubServer(t, map[string]string{"PUT /admin/v1/settings": `409 problem {"code":"conflict","newest":{"version":8}}`})
 	_, err := (&Admin{URL: s.URL}).ChangeSettings(context.Background(), 3, SettingsPatch{}, "")
 	p, _ := errors.AsType[*Problem](err)
 	if !errors.Is(err, board.ErrConflict) || p == nil || p.Newest.Version != 8 {
 		t.Errorf("%v, %+v", err, p)
 	}
-	s, _ = answers(t, map[string]string{"PUT /admin/v1/settings": `422 problem {"code":"settings"}`})
+	s, _ = stubServer(t, map[string]string{"PUT /admin/v1/settings": `422 problem {"code":"settings"}`})
 	if _, err = (&Admin{URL: s.URL}).ChangeSettings(context.Background(), 3, SettingsPatch{}, ""); err == nil || errors.Is(err, board.ErrConflict) {
 		t.Errorf("%v", err)
 	}

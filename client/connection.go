@@ -21,16 +21,16 @@ import (
 
 // refusedError is a handshake that the node answered with an HTTP status.
 type refusedError struct {
-	status int
-	after  time.Duration
-	err    error
+	status     int
+	retryAfter time.Duration
+	err        error
 }
 
 func (e *refusedError) Error() string { return e.err.Error() }
 func (e *refusedError) Unwrap() error { return e.err }
 
-// final reports whether an HTTP status means that retrying cannot help.
-func final(status int) bool {
+// isPermanent reports whether an HTTP status means that retrying cannot help.
+func isPermanent(status int) bool {
 	return status >= 400 && status < 500 && status != http.StatusTooManyRequests && status != http.StatusRequestTimeout
 }
 
@@ -68,8 +68,8 @@ func (s *Session) connect(ctx context.Context) (*websocket.Conn, *wire.Hello, er
 	return conn, hello, nil
 }
 
-// begin adopts a new connection.
-func (s *Session) begin(conn *websocket.Conn, hello *wire.Hello) {
+// attach adopts a new connection.
+func (s *Session) attach(conn *websocket.Conn, hello *wire.Hello) {
 	now := time.Now()
 	conn.SetPingHandler(func(data string) error {
 		_ = conn.SetReadDeadline(s.deadline(time.Now()))
@@ -80,25 +80,25 @@ func (s *Session) begin(conn *websocket.Conn, hello *wire.Hello) {
 		return err
 	})
 	s.mu.Lock()
-	replaced := s.gotHello && s.hello.Epoch != hello.Epoch
+	epochChanged := s.gotHello && s.hello.Epoch != hello.Epoch
 	s.conn, s.connID, s.moveAt = conn, s.connID+1, time.Time{}
-	s.hello, s.gotHello, s.current = *hello, true, hello.Settings
+	s.hello, s.gotHello, s.settings = *hello, true, hello.Settings
 	s.stats.Connects++
 	s.turn.hello(hello, now)
 	if s.pending != nil {
-		s.pending.connected(replaced)
+		s.pending.connected(epochChanged)
 	}
 	s.mu.Unlock()
-	if f := s.o.Hooks.OnHello; f != nil {
+	if f := s.options.Hooks.OnHello; f != nil {
 		f(hello)
 	}
 	if s.sync != nil {
-		_ = s.synchronise(func(y *syncer) { y.hello(hello) })
+		_ = s.withSyncer(func(y *syncer) { y.hello(hello) })
 		return
 	}
 	s.mu.Lock()
-	subscribe, state := &wire.Subscribe{Whole: s.o.Whole, Chunks: s.o.Chunks}, StateSubscribing
-	if !subscribes(s.o.Whole, s.o.Chunks) {
+	subscribe, state := &wire.Subscribe{Whole: s.options.Whole, Chunks: s.options.Chunks}, StateSubscribing
+	if !subscribes(s.options.Whole, s.options.Chunks) {
 		state = StateLive
 	}
 	tooLarge := s.tooLarge()
@@ -121,7 +121,9 @@ func tooLarge(whole bool, chunks wire.ChunkRect, s *board.Settings) bool {
 }
 
 // tooLarge reports whether the node refuses this session's subscription; mu is held.
-func (s *Session) tooLarge() bool { return s.gotHello && tooLarge(s.o.Whole, s.o.Chunks, &s.current) }
+func (s *Session) tooLarge() bool {
+	return s.gotHello && tooLarge(s.options.Whole, s.options.Chunks, &s.settings)
+}
 
 // run is the session's goroutine.
 func (s *Session) run(conn *websocket.Conn) {
@@ -129,7 +131,7 @@ func (s *Session) run(conn *websocket.Conn) {
 	for attempt := 0; ; {
 		since := time.Now()
 		err := s.read(conn)
-		moved := s.end(conn)
+		moved := s.detach(conn)
 		if s.ctx.Err() != nil {
 			s.finish(ErrClosed)
 			return
@@ -151,20 +153,20 @@ func (s *Session) run(conn *websocket.Conn) {
 
 // reconnect tries until there is a connection. It returns an error when the session is over.
 func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
-	var after time.Duration
+	var retryAfter time.Duration
 	for {
 		if !now {
 			s.setState(StateWaiting)
-			if err := wait(s.ctx, max(after, s.o.Backoff.delay(*attempt))); err != nil {
+			if err := sleep(s.ctx, max(retryAfter, s.options.Backoff.delay(*attempt))); err != nil {
 				return nil, ErrClosed
 			}
 			*attempt++
 		}
-		now, after = false, 0
+		now, retryAfter = false, 0
 		s.setState(StateConnecting)
 		conn, hello, err := s.connect(s.ctx)
 		if err == nil {
-			s.begin(conn, hello)
+			s.attach(conn, hello)
 			if s.ctx.Err() != nil {
 				_ = conn.Close() // Close ran meanwhile and saw no connection
 			}
@@ -175,11 +177,11 @@ func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
 		}
 		s.log.Debug("cannot connect", "err", err)
 		if refused, ok := errors.AsType[*refusedError](err); ok {
-			after = refused.after
+			retryAfter = refused.retryAfter
 			if refused.status == http.StatusUnauthorized && s.signInAgain() {
 				continue // the token had expired
 			}
-			if final(refused.status) {
+			if isPermanent(refused.status) {
 				return nil, err
 			}
 		}
@@ -188,14 +190,14 @@ func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
 
 // delay returns a random wait before attempt n, from 0.
 func (b Backoff) delay(n int) time.Duration {
-	most := b.Max
-	if n < 30 && b.Base<<n < most {
-		most = b.Base << n
+	limit := b.Max
+	if n < 30 && b.Base<<n < limit {
+		limit = b.Base << n
 	}
-	return time.Duration(rand.Int64N(int64(max(most, 1))))
+	return time.Duration(rand.Int64N(int64(max(limit, 1))))
 }
 
-func wait(ctx context.Context, d time.Duration) error {
+func sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -206,19 +208,19 @@ func wait(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// end closes a connection and reports whether a Move caused that.
-func (s *Session) end(conn *websocket.Conn) (moved bool) {
+// detach closes a connection and reports whether a Move caused that.
+func (s *Session) detach(conn *websocket.Conn) (moved bool) {
 	_ = conn.Close()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	moved = !s.moveAt.IsZero() && !time.Now().Before(s.moveAt)
 	s.conn = nil
-	if s.connEnd != nil {
-		s.connEnd()
-		s.connEnd = nil
+	if s.cancelFetch != nil {
+		s.cancelFetch()
+		s.cancelFetch = nil
 	}
 	if s.sync != nil {
-		s.sync.lost()
+		s.sync.disconnected()
 	}
 	if s.ctx.Err() == nil {
 		s.stats.Losses++
@@ -236,11 +238,11 @@ func (s *Session) finish(err error) {
 // setState changes the state and notifies waiters and OnState.
 func (s *Session) setState(state State) {
 	s.mu.Lock()
-	was := s.state
+	previous := s.state
 	s.state = state
-	s.announce()
+	s.wakeWaiters()
 	s.mu.Unlock()
-	if f := s.o.Hooks.OnState; f != nil && was != state {
+	if f := s.options.Hooks.OnState; f != nil && previous != state {
 		f(state)
 	}
 }
@@ -251,7 +253,7 @@ func (s *Session) deadline(now time.Time) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	timeout := watchdogDefault
-	if ms := s.hello.HeartbeatMs; ms > 0 && subscribes(s.o.Whole, s.o.Chunks) && !s.tooLarge() {
+	if ms := s.hello.HeartbeatMs; ms > 0 && subscribes(s.options.Whole, s.options.Chunks) && !s.tooLarge() {
 		timeout = max(time.Duration(ms)*time.Millisecond*5/2, watchdogMin)
 	}
 	at := now.Add(timeout)
@@ -261,11 +263,11 @@ func (s *Session) deadline(now time.Time) time.Time {
 	return at
 }
 
-// buffers pools read buffers. A session holds one only while it handles a message.
-var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 4096); return &b }}
+// readBuffers pools read buffers. A session holds one only while it handles a message.
+var readBuffers = sync.Pool{New: func() any { b := make([]byte, 0, 4096); return &b }}
 
-// bufferKeptBytesMax is the largest buffer that goes back into the pool.
-const bufferKeptBytesMax = 1 << 20
+// pooledBufferBytesMax is the largest buffer that goes back into the pool.
+const pooledBufferBytesMax = 1 << 20
 
 // read handles messages until the connection ends.
 func (s *Session) read(conn *websocket.Conn) error {
@@ -281,13 +283,13 @@ func (s *Session) read(conn *websocket.Conn) error {
 		if kind != websocket.BinaryMessage {
 			return errors.New("client: unexpected text message")
 		}
-		buffer := buffers.Get().(*[]byte)
+		buffer := readBuffers.Get().(*[]byte)
 		b, err := readAll(r, (*buffer)[:0])
 		if err == nil {
 			err = s.receive(b)
 		}
-		if *buffer = b; cap(b) <= bufferKeptBytesMax {
-			buffers.Put(buffer)
+		if *buffer = b; cap(b) <= pooledBufferBytesMax {
+			readBuffers.Put(buffer)
 		}
 		if err != nil {
 			return err
@@ -322,8 +324,8 @@ func (s *Session) send(m wire.ClientMessage) error {
 	}
 	var buf [256]byte
 	b := wire.AppendClient(buf[:0], m)
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	_ = conn.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if err := conn.WriteMessage(websocket.BinaryMessage, b); err != nil {
 		_ = conn.Close() // the reader notices

@@ -13,14 +13,14 @@ import (
 // TestSessionWatchdog: a connection that is silent for two and a half heartbeats is closed.
 func TestSessionWatchdog(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.quiet = true
-		s := n.session(everything)
-		n.settle(s)
-		pass(fakeHeartbeat*5/2 - time.Second)
+		n.noHeartbeats = true
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
+		advance(fakeHeartbeat*5/2 - time.Second)
 		if st := s.Stats(); st.Losses != 0 {
 			t.Fatal("given up too early")
 		}
-		pass(3 * time.Second)
+		advance(3 * time.Second)
 		if st := s.Stats(); st.Losses != 1 || st.Connects != 2 {
 			t.Fatalf("%+v", st)
 		}
@@ -30,22 +30,22 @@ func TestSessionWatchdog(t *testing.T) {
 func TestSessionBacksOff(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		var states []State
-		o := everything
+		o := mirrorAll
 		o.Hooks.OnState = func(s State) { states = append(states, s) }
 		s := n.session(o)
-		n.settle(s)
+		n.awaitSynced(s)
 		dials := 0
 		n.do(func() { n.down, dials = true, n.dials })
-		n.kick()
-		pass(10 * time.Minute)
+		n.disconnectAll()
+		advance(10 * time.Minute)
 		tries := 0
 		n.do(func() { tries = n.dials - dials })
 		if tries < 20 || tries > 120 {
 			t.Errorf("%d attempts in ten minutes, want one in 15 s on average", tries)
 		}
 		n.do(func() { n.down = false })
-		pass(DefaultBackoff.Max + time.Second)
-		n.settle(s)
+		advance(DefaultBackoff.Max + time.Second)
+		n.awaitSynced(s)
 		if states[len(states)-1] != StateLive {
 			t.Errorf("states %v", states)
 		}
@@ -54,14 +54,14 @@ func TestSessionBacksOff(t *testing.T) {
 
 func TestBackoff(t *testing.T) {
 	b := Backoff{Base: time.Second, Max: 10 * time.Second}
-	for n, most := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 10 * time.Second, 10 * time.Second} {
-		var longest, shortest time.Duration = 0, most
+	for n, limit := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 10 * time.Second, 10 * time.Second} {
+		var longest, shortest time.Duration = 0, limit
 		for range 1000 {
 			d := b.delay(n)
 			longest, shortest = max(longest, d), min(shortest, d)
 		}
-		if longest > most || longest < most*9/10 || shortest > most/10 {
-			t.Errorf("attempt %d waits %s to %s, want 0 to %s", n, shortest, longest, most)
+		if longest > limit || longest < limit*9/10 || shortest > limit/10 {
+			t.Errorf("attempt %d waits %s to %s, want 0 to %s", n, shortest, longest, limit)
 		}
 	}
 	if d := b.delay(1000); d > b.Max || d < 0 {
@@ -71,17 +71,17 @@ func TestBackoff(t *testing.T) {
 
 func TestSessionMoves(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		o, waited := everything, false
+		o, waited := mirrorAll, false
 		o.Hooks.OnState = func(s State) { waited = waited || s == StateWaiting }
 		s := n.session(o)
-		n.settle(s)
+		n.awaitSynced(s)
 		n.do(func() {
 			for f := range n.sessions {
 				f.send(&wire.Move{WithinMs: 3000})
 			}
 		})
-		pass(3100 * time.Millisecond)
-		n.settle(s)
+		advance(3100 * time.Millisecond)
+		n.awaitSynced(s)
 		if waited {
 			t.Error("waits although it moved at a moment of its own choice")
 		}
@@ -93,19 +93,19 @@ func TestSessionMoves(t *testing.T) {
 
 func TestSessionRefused(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.refuse = http.StatusServiceUnavailable
-		if _, err := n.try(everything); err == nil {
+		n.refuseStatus = http.StatusServiceUnavailable
+		if _, err := n.trySession(mirrorAll); err == nil {
 			t.Fatal("let in")
 		} else if p, ok := errors.AsType[*Problem](err); !ok || p.Status != 503 {
 			t.Fatalf("%v", err)
 		}
-		n.refuse = 0
-		s := n.session(everything)
-		n.do(func() { n.refuse = http.StatusServiceUnavailable })
-		n.kick()
+		n.refuseStatus = 0
+		s := n.session(mirrorAll)
+		n.do(func() { n.refuseStatus = http.StatusServiceUnavailable })
+		n.disconnectAll()
 		dials := 0
 		n.do(func() { dials = n.dials })
-		pass(10 * time.Minute)
+		advance(10 * time.Minute)
 		if s.State() == StateClosed {
 			t.Fatal("given up although it may pass")
 		}
@@ -114,8 +114,8 @@ func TestSessionRefused(t *testing.T) {
 				t.Errorf("%d attempts in ten minutes, the node said to wait 100 s each time", tries)
 			}
 		})
-		n.do(func() { n.refuse = http.StatusForbidden })
-		pass(3 * time.Minute)
+		n.do(func() { n.refuseStatus = http.StatusForbidden })
+		advance(3 * time.Minute)
 		select {
 		case <-s.Done():
 		default:
@@ -132,8 +132,8 @@ func TestSessionRefused(t *testing.T) {
 
 func TestSessionCloses(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		s := n.session(everything)
-		n.settle(s)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}

@@ -30,7 +30,7 @@ func Example_bot() {
 	for y, row := range picture {
 		for x, c := range row {
 			at := board.Point{X: 100 + x, Y: 100 + y}
-			if have, _ := s.Tile(at); c != 'X' || have == red {
+			if got, _ := s.Tile(at); c != 'X' || got == red {
 				continue
 			}
 			if err := s.WaitReady(ctx); err != nil { // the cooldown

@@ -26,29 +26,29 @@ type fakeNode struct {
 	conns  chan net.Conn // dialled, not accepted yet
 	closed chan struct{}
 
-	mu           sync.Mutex // guards what follows
-	b            *modelBoard
-	sessions     map[*fakeSession]bool
-	users        map[board.UserID]*fakeUser
-	down         bool          // nobody can connect
-	refuse       int           // HTTP status of handshakes, 0: let in
-	body         []byte        // served instead of the board, as a cache would
-	bodies       int           // how often the board was asked for
-	slowBody     time.Duration // how long an answer takes
-	badBody      int           // how many answers to that are 503
-	expired      bool          // handshakes are refused until somebody signs in
-	badLogins    int           // how many sign-ins are answered by 503
-	wrong        bool          // heartbeats carry wrong hashes
-	quiet        bool          // no heartbeats
-	dials        int
-	hold         bool // placements are carried out and not answered
-	lose         bool // the next placement is delayed inside the node by 10 s
-	drop         int  // placements answered by a notice only
-	unknownTurns bool // hellos omit the turn
-	shaky        bool // a placement is carried out, and then the connection breaks in the middle of the answer
-	placed       int  // placements carried out
-	places       int  // messages
-	script       func(*wire.Place) (board.PlaceOutcome, bool)
+	mu            sync.Mutex // guards what follows
+	b             *modelBoard
+	sessions      map[*fakeSession]bool
+	users         map[board.UserID]*fakeUser
+	down          bool          // nobody can connect
+	refuseStatus  int           // HTTP status of handshakes, 0: let in
+	body          []byte        // served instead of the board, as a cache would
+	boardFetches  int           // how often the board was asked for
+	fetchDelay    time.Duration // how long an answer takes
+	failedFetches int           // how many answers to that are 503
+	expired       bool          // handshakes are refused until somebody signs in
+	failedLogins  int           // how many sign-ins are answered by 503
+	wrongHashes   bool          // heartbeats carry wrong hashes
+	noHeartbeats  bool          // no heartbeats
+	dials         int
+	omitReplies   bool // placements are carried out and not answered
+	delayNext     bool // the next placement is delayed inside the node by 10 s
+	rateLimited   int  // placements answered by a notice only
+	unknownTurns  bool // hellos omit the turn
+	breakReplies  bool // a placement is carried out, and then the connection breaks in the middle of the answer
+	applied       int  // placements carried out
+	placeMessages int  // messages
+	script        func(*wire.Place) (board.PlaceOutcome, bool)
 }
 
 type fakeUser struct {
@@ -71,7 +71,7 @@ func withNode(t *testing.T, test func(t *testing.T, n *fakeNode)) {
 			_ = n.server.Serve(n)
 		}()
 		test(t, n)
-		n.kick()
+		n.disconnectAll()
 		_ = n.server.Close()
 		<-served
 		synctest.Wait()
@@ -123,14 +123,14 @@ func (n *fakeNode) dial(context.Context, string, string) (net.Conn, error) {
 // session dials with the options and closes the session at the end of the test.
 func (n *fakeNode) session(o Options) *Session {
 	n.t.Helper()
-	s, err := n.try(o)
+	s, err := n.trySession(o)
 	if err != nil {
 		n.t.Fatal(err)
 	}
 	return s
 }
 
-func (n *fakeNode) try(o Options) (*Session, error) {
+func (n *fakeNode) trySession(o Options) (*Session, error) {
 	transport := &http.Transport{DialContext: n.dial, DisableKeepAlives: true}
 	o.Dial, o.HTTPClient = n.dial, &http.Client{Transport: transport}
 	s, err := Dial(context.Background(), "http://node", o)
@@ -143,8 +143,8 @@ func (n *fakeNode) try(o Options) (*Session, error) {
 func (n *fakeNode) login(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.badLogins > 0 {
-		n.badLogins--
+	if n.failedLogins > 0 {
+		n.failedLogins--
 		http.Error(w, "not now", http.StatusServiceUnavailable)
 		return
 	}
@@ -162,7 +162,7 @@ func (n *fakeNode) board(w http.ResponseWriter, r *http.Request) {
 		n.t.Error("a token was sent for the public board")
 	}
 	n.mu.Lock()
-	slow := n.slowBody
+	slow := n.fetchDelay
 	n.mu.Unlock()
 	select {
 	case <-time.After(slow):
@@ -170,9 +170,9 @@ func (n *fakeNode) board(w http.ResponseWriter, r *http.Request) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.bodies++
-	if n.badBody > 0 {
-		n.badBody--
+	n.boardFetches++
+	if n.failedFetches > 0 {
+		n.failedFetches--
 		w.Header().Set("Retry-After", "60")
 		http.Error(w, "not now", http.StatusServiceUnavailable)
 		return
@@ -186,16 +186,16 @@ func (n *fakeNode) board(w http.ResponseWriter, r *http.Request) {
 
 func (n *fakeNode) serveWS(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
-	refuse := n.refuse
+	refuseStatus := n.refuseStatus
 	if n.expired && r.Header.Get("Authorization") != "" {
-		refuse = http.StatusUnauthorized
+		refuseStatus = http.StatusUnauthorized
 	}
 	n.mu.Unlock()
-	if refuse != 0 {
+	if refuseStatus != 0 {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.Header().Set("Retry-After", "100")
-		w.WriteHeader(refuse)
-		_ = json.NewEncoder(w).Encode(Problem{Status: refuse, Code: "busy", Title: "no"})
+		w.WriteHeader(refuseStatus)
+		_ = json.NewEncoder(w).Encode(Problem{Status: refuseStatus, Code: "busy", Title: "no"})
 		return
 	}
 	upgrader := websocket.Upgrader{Subprotocols: []string{Subprotocol}}
@@ -218,7 +218,7 @@ func (n *fakeNode) serveWS(w http.ResponseWriter, r *http.Request) {
 	s.send(h)
 	s.flush()
 	n.mu.Unlock()
-	go s.beat(done)
+	go s.sendHeartbeats(done)
 	s.read()
 	close(done)
 	n.mu.Lock()
@@ -257,8 +257,8 @@ func (n *fakeNode) tick(colour board.Colour, points ...board.Point) {
 	})
 }
 
-// everywhere is one tile of every chunk.
-func (n *fakeNode) everywhere() (points []board.Point) {
+// onePerChunk is one tile of every chunk.
+func (n *fakeNode) onePerChunk() (points []board.Point) {
 	for y := 0; y < n.b.settings.Height; y += board.ChunkSize {
 		for x := 0; x < n.b.settings.Width; x += board.ChunkSize {
 			points = append(points, board.Point{X: x, Y: y})
@@ -267,8 +267,8 @@ func (n *fakeNode) everywhere() (points []board.Point) {
 	return points
 }
 
-// kick breaks every connection.
-func (n *fakeNode) kick() {
+// disconnectAll breaks every connection.
+func (n *fakeNode) disconnectAll() {
 	n.do(func() {
 		for s := range n.sessions {
 			s.queue <- nil
@@ -276,14 +276,14 @@ func (n *fakeNode) kick() {
 	})
 }
 
-// pass advances virtual time by d and waits until all goroutines are blocked.
-func pass(d time.Duration) {
+// advance advances virtual time by d and waits until all goroutines are blocked.
+func advance(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-// settle waits until the session is live and checks its mirror against the board, bit for bit.
-func (n *fakeNode) settle(s *Session) {
+// awaitSynced waits until the session is live and checks its mirror against the board, bit for bit.
+func (n *fakeNode) awaitSynced(s *Session) {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()

@@ -74,7 +74,7 @@ func (s *fakeSession) write(done chan struct{}) {
 	}
 }
 
-func (s *fakeSession) beat(done chan struct{}) {
+func (s *fakeSession) sendHeartbeats(done chan struct{}) {
 	t := time.NewTicker(fakeHeartbeat)
 	defer t.Stop()
 	for {
@@ -83,10 +83,10 @@ func (s *fakeSession) beat(done chan struct{}) {
 			return
 		case <-t.C:
 			s.n.mu.Lock()
-			if !s.n.quiet {
+			if !s.n.noHeartbeats {
 				s.heartbeat()
 			}
-			if s.n.wrong && len(s.out) > 0 {
+			if s.n.wrongHashes && len(s.out) > 0 {
 				s.out = nil
 				s.send(&wire.Heartbeat{Tick: s.n.b.tick, Hashes: board.Hashes{Tiles: 1}})
 			}
@@ -99,14 +99,14 @@ func (s *fakeSession) beat(done chan struct{}) {
 // place carries out a placement, once for a turn and nonce. n.mu is held.
 func (s *fakeSession) place(m *wire.Place) {
 	n := s.n
-	n.places++
-	if n.drop > 0 {
-		n.drop--
+	n.placeMessages++
+	if n.rateLimited > 0 {
+		n.rateLimited--
 		s.send(&wire.Notice{Code: board.CodeRate, RetryMs: 300})
 		return
 	}
-	if n.lose {
-		n.lose = false
+	if n.delayNext {
+		n.delayNext = false
 		time.AfterFunc(10*time.Second, func() { n.do(func() { n.script = nil; s.place(m) }) })
 		return
 	}
@@ -128,14 +128,14 @@ func (s *fakeSession) place(m *wire.Place) {
 			}
 		}
 		n.b.place(o.At, o.Colour)
-		n.placed++
+		n.applied++
 		u.turn, u.nonce = u.turn+1, m.Nonce
 		o.NextTurn, o.Chunk, o.Sequence = u.turn, o.At.Chunk(), n.b.sequence(o.At.Chunk())+uint64(len(n.b.waiting[o.At.Chunk()]))
 		u.outcome = o
 	}
-	if n.hold {
+	if n.omitReplies {
 		return
 	}
-	s.half = s.half || n.shaky
+	s.half = s.half || n.breakReplies
 	s.send(&wire.Placed{PlaceOutcome: o})
 }

@@ -27,7 +27,7 @@ func (a *API) TileHistory(ctx context.Context, x, y int, page string, limit int)
 // UserHistory is like TileHistory, for a user's own placements. A placement of a moment ago may be missing for a
 // second.
 func (a *API) UserHistory(ctx context.Context, user board.UserID, page string, limit int) (HistoryPage, error) {
-	return a.history(ctx, "/api/v1/users/"+pathName(string(user))+"/history", page, limit)
+	return a.history(ctx, "/api/v1/users/"+pathSegment(string(user))+"/history", page, limit)
 }
 
 func (a *API) history(ctx context.Context, path, page string, limit int) (HistoryPage, error) {

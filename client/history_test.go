@@ -11,7 +11,7 @@ import (
 )
 
 func TestHistory(t *testing.T) {
-	s, _ := answers(t, map[string]string{
+	s, _ := stubServer(t, map[string]string{
 		"GET /api/v1/tiles/3/4/history":                       `{"items":[{"x":3,"y":4,"colour":5,"user":"bob","at_ms":9,"kind":"user","sequence":2}],"next":"P1"}`,
 		"GET /api/v1/users/ada%20l%2F/history?limit=7&page=P": `{"items":[]}`,
 	})
@@ -28,7 +28,7 @@ func TestHistory(t *testing.T) {
 
 func TestPast(t *testing.T) {
 	body := wire.AppendBoard(nil, &wire.BoardBody{Epoch: 9, Width: 60, Height: 60, ColourWidth: board.Width4})
-	s, _ := answers(t, map[string]string{
+	s, _ := stubServer(t, map[string]string{
 		"GET /api/v1/past/00ff/board?at_ms=5000":     string(body),
 		"GET /api/v1/past/00ff/board.png?at_ms=5000": "picture",
 		"GET /api/v1/past/00ff/board?at_ms=6000":     `503 problem {"code":"busy","retry_after_ms":2000}`,

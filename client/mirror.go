@@ -22,7 +22,7 @@ type Mirror struct {
 	epoch         uint64
 	settings      board.Settings
 	watched       wire.ChunkRect // what was subscribed to, unless everything was
-	everything    bool
+	whole         bool
 	area          wire.ChunkRect // watched chunks that overlap the board
 	chunks        []mirrorChunk  // of area, row by row
 	tick          uint64
@@ -34,54 +34,54 @@ type Mirror struct {
 	unsettled   int // chunks with held != sent, of unknown position or dirty
 	needsRepair int // chunks that Behind would return
 	unknown     int // chunks of unknown position
-	asked       int // chunks returned by Behind whose repair is pending
+	requested   int // chunks returned by Behind whose repair is pending
 	repeats     uint64
 }
 
 type mirrorChunk struct {
-	tiles   *board.Tiles // nil: blank
-	held    uint64
-	sent    uint64
-	tick    uint64 // of the last section
-	askedAt uint64 // the sequence that Behind returned
-	known   bool   // sent is known
-	begun   bool   // held is set; with sequencesOnly it starts at the node's sequence, not at 0
-	asked   bool
-	dirty   bool // the tiles are wrong: only a repair from sequence 0 or an image helps
-	stalled bool // a repair left it behind; Behind skips it until Retry
+	tiles         *board.Tiles // nil: blank
+	held          uint64
+	sent          uint64
+	tick          uint64 // of the last section
+	requestedFrom uint64 // the sequence that Behind returned
+	known         bool   // sent is known
+	started       bool   // held is set; with sequencesOnly it starts at the node's sequence, not at 0
+	requested     bool
+	dirty         bool // the tiles are wrong: only a repair from sequence 0 or an image helps
+	stalled       bool // a repair left it behind; Behind skips it until Retry
 }
 
 func (c *mirrorChunk) unsettled() bool { return !c.known || c.held != c.sent || c.dirty }
 
 func (c *mirrorChunk) needsRepair() bool {
-	return c.known && (c.held < c.sent || c.dirty) && !c.asked && !c.stalled
+	return c.known && (c.held < c.sent || c.dirty) && !c.requested && !c.stalled
 }
 
 // NewMirror returns an empty mirror of a whole board.
 func NewMirror(epoch uint64, s *board.Settings) *Mirror {
-	m := &Mirror{everything: true}
+	m := &Mirror{whole: true}
 	m.Reset(epoch, s)
 	return m
 }
 
 // Reset forgets everything and starts again with another epoch.
 func (m *Mirror) Reset(epoch uint64, s *board.Settings) {
-	*m = Mirror{epoch: epoch, settings: *s, watched: m.watched, everything: m.everything, sequencesOnly: m.sequencesOnly, repeats: m.repeats}
-	m.regrid()
+	*m = Mirror{epoch: epoch, settings: *s, watched: m.watched, whole: m.whole, sequencesOnly: m.sequencesOnly, repeats: m.repeats}
+	m.resize()
 }
 
 // Watch changes what is mirrored: the whole board, or a rectangle of chunks. Chunks in both the old and the new area
 // keep their state.
 func (m *Mirror) Watch(whole bool, rect wire.ChunkRect) {
-	m.everything, m.watched = whole, rect
-	m.regrid()
+	m.whole, m.watched = whole, rect
+	m.resize()
 }
 
 // ApplySettings adopts new settings. It drops chunks outside the board and adds new ones. Their position is unknown
 // until a Base, an image or ChunkHashes gives it; see Unknown.
 func (m *Mirror) ApplySettings(s *board.Settings) {
 	m.settings = *s
-	m.regrid()
+	m.resize()
 }
 
 // Settings returns the settings that apply at Tick.
@@ -189,13 +189,13 @@ func (m *Mirror) ApplySection(tick uint64, repair bool, s *wire.Section) {
 	m.count(c, -1)
 	switch {
 	case s.Kind == wire.SectionSet:
-		m.set(s.Chunk, c, s, repair)
+		m.applySet(s.Chunk, c, s, repair)
 	case repair:
-		m.repair(s.Chunk, c, s)
+		m.applyRepair(s.Chunk, c, s)
 	case c.known:
 		start := c.sent
-		c.sent += length(s)
-		m.extend(s.Chunk, c, start, s)
+		c.sent += placementCount(s)
+		m.applyTiles(s.Chunk, c, start, s)
 	}
 	c.tick = max(c.tick, tick) // a repair carries the tick of the newest frame that it replaces
 	m.count(c, +1)
@@ -206,7 +206,7 @@ func (m *Mirror) ApplyBase(b *wire.Base) {
 	for i := range m.chunks {
 		c := &m.chunks[i]
 		m.count(c, -1)
-		c.tick, c.asked, c.stalled = b.Tick, false, false
+		c.tick, c.requested, c.stalled = b.Tick, false, false
 		if !b.Resumed {
 			c.known, c.sent = true, 0
 		}
@@ -220,7 +220,7 @@ func (m *Mirror) ApplyBase(b *wire.Base) {
 		}
 	}
 	m.tick, m.complete = b.Tick, b.Tick
-	m.begin()
+	m.startNewChunks()
 }
 
 // ApplyBody adopts every chunk of a fetched board that is newer than what is held. It returns ErrEpoch for another board.
@@ -235,8 +235,8 @@ func (m *Mirror) ApplyBody(b *wire.BoardBody) error {
 			continue
 		}
 		m.count(c, -1)
-		if m.image(from.Chunk, c, from.Image, b.ColourWidth) {
-			m.hold(from.Chunk, c, from.Sequence)
+		if m.setTiles(from.Chunk, c, from.Image, b.ColourWidth) {
+			m.setHeld(from.Chunk, c, from.Sequence)
 			c.dirty = false
 		}
 		m.count(c, +1)
@@ -257,7 +257,7 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 		if m.sequencesOnly {
 			c.known, c.sent, c.tick = true, want.Sequence, max(c.tick, h.Tick)
 			if c.held > c.sent {
-				m.hold(id, c, c.sent)
+				m.setHeld(id, c, c.sent)
 			}
 			m.count(c, +1)
 			return
@@ -275,13 +275,13 @@ func (m *Mirror) ApplyHashes(rect wire.ChunkRect, h *wire.ChunkHashes) (differen
 			c.dirty = true
 		}
 		if c.dirty && want.Sequence == 0 {
-			m.blank(id, c)
-			m.hold(id, c, 0)
+			m.clearTiles(id, c)
+			m.setHeld(id, c, 0)
 			c.dirty = false
 		}
 		m.count(c, +1)
 	})
-	m.begin()
+	m.startNewChunks()
 	return different
 }
 
@@ -298,12 +298,12 @@ func (m *Mirror) Behind(limit int) []wire.ChunkAt {
 			continue
 		}
 		m.count(c, -1)
-		c.asked, c.askedAt = true, c.held
+		c.requested, c.requestedFrom = true, c.held
 		if c.dirty {
-			c.askedAt = 0
+			c.requestedFrom = 0
 		}
 		m.count(c, +1)
-		list = append(list, wire.ChunkAt{Chunk: m.id(i), Sequence: c.askedAt})
+		list = append(list, wire.ChunkAt{Chunk: m.id(i), Sequence: c.requestedFrom})
 	}
 	return list
 }

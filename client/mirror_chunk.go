@@ -21,8 +21,8 @@ func (m *Mirror) count(c *mirrorChunk, by int) {
 	if !c.known {
 		m.unknown += by
 	}
-	if c.asked {
-		m.asked += by
+	if c.requested {
+		m.requested += by
 	}
 }
 
@@ -50,11 +50,11 @@ func (m *Mirror) each(rect wire.ChunkRect, f func(board.ChunkID, *mirrorChunk)) 
 	}
 }
 
-// regrid resizes m.chunks to the watched part of the board. Chunks that remain keep their state.
-func (m *Mirror) regrid() {
+// resize resizes m.chunks to the watched part of the board. Chunks that remain keep their state.
+func (m *Mirror) resize() {
 	cols, rows := board.ChunkGrid(m.settings.Width, m.settings.Height)
 	area := wire.ChunkRect{Cols: cols, Rows: rows}
-	if !m.everything {
+	if !m.whole {
 		area = intersect(m.watched, area)
 	}
 	if area == m.area && m.chunks != nil {
@@ -62,7 +62,7 @@ func (m *Mirror) regrid() {
 	}
 	old := *m
 	m.area, m.chunks = area, make([]mirrorChunk, area.Cols*area.Rows)
-	m.hashes, m.unsettled, m.needsRepair, m.unknown, m.asked = board.Hashes{}, 0, 0, 0, 0
+	m.hashes, m.unsettled, m.needsRepair, m.unknown, m.requested = board.Hashes{}, 0, 0, 0, 0
 	for i := range m.chunks {
 		c, id := &m.chunks[i], m.id(i)
 		if was := old.at(id); was != nil {
@@ -91,23 +91,23 @@ func (c *mirrorChunk) tileHash(id board.ChunkID) uint64 {
 	return c.tiles.Hash(id)
 }
 
-// length returns by how much a run or patch moves its chunk's sequence.
-func length(s *wire.Section) uint64 {
+// placementCount returns by how much a run or patch moves its chunk's sequence.
+func placementCount(s *wire.Section) uint64 {
 	if s.Kind == wire.SectionPatch {
 		return s.Advance
 	}
 	return uint64(len(s.Tiles))
 }
 
-// extend applies the tiles of a run or patch that begins after the sequence start, skipping those already held. A patch
+// applyTiles applies the tiles of a run or patch that begins after the sequence start, skipping those already held. A patch
 // whose first part is held already is applied whole: it has the last colour of every tile that it touches.
-func (m *Mirror) extend(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.Section) {
-	end := start + length(s)
+func (m *Mirror) applyTiles(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.Section) {
+	end := start + placementCount(s)
 	if c.held < start || c.held >= end {
 		return
 	}
 	if m.sequencesOnly {
-		m.hold(id, c, end)
+		m.setHeld(id, c, end)
 		return
 	}
 	tiles := s.Tiles
@@ -124,53 +124,53 @@ func (m *Mirror) extend(id board.ChunkID, c *mirrorChunk, start uint64, s *wire.
 			c.tiles[t.Index] = t.Colour
 		}
 	}
-	m.hold(id, c, end)
+	m.setHeld(id, c, end)
 }
 
-// set applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives
+// applySet applies an image of the chunk. The next frames continue from its sequence. An answer to a repair that arrives
 // later is not needed any more. Repairs may overlap, so a repair never moves a chunk back.
-func (m *Mirror) set(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair bool) {
+func (m *Mirror) applySet(id board.ChunkID, c *mirrorChunk, s *wire.Section, repair bool) {
 	if !repair || !c.known || s.Sequence > c.sent {
 		c.known, c.sent = true, s.Sequence
 	}
-	c.asked = false
+	c.requested = false
 	if c.held > s.Sequence && !c.dirty {
 		return
 	}
-	if m.image(id, c, s.Image, s.Width) {
-		m.hold(id, c, s.Sequence)
+	if m.setTiles(id, c, s.Image, s.Width) {
+		m.setHeld(id, c, s.Sequence)
 		c.dirty = false
 	}
 }
 
-// repair applies a run or patch of a repair frame. The node sends these on request, and on its own after a session has
+// applyRepair applies a run or patch of a repair frame. The node sends these on request, and on its own after a session has
 // lagged. The two may overlap, so a repair never moves a chunk back.
-func (m *Mirror) repair(id board.ChunkID, c *mirrorChunk, s *wire.Section) {
-	if c.asked && s.Sequence == c.askedAt {
-		c.asked = false
+func (m *Mirror) applyRepair(id board.ChunkID, c *mirrorChunk, s *wire.Section) {
+	if c.requested && s.Sequence == c.requestedFrom {
+		c.requested = false
 	}
 	if c.dirty && s.Sequence == 0 {
-		m.blank(id, c)
-		m.hold(id, c, 0)
+		m.clearTiles(id, c)
+		m.setHeld(id, c, 0)
 		c.dirty = false
 	}
-	m.extend(id, c, s.Sequence, s)
-	if end := s.Sequence + length(s); end > c.sent || !c.known {
+	m.applyTiles(id, c, s.Sequence, s)
+	if end := s.Sequence + placementCount(s); end > c.sent || !c.known {
 		c.known, c.sent = true, end
 	}
-	c.stalled = !c.asked && c.held < c.sent
+	c.stalled = !c.requested && c.held < c.sent
 }
 
-// begin starts new chunks of a sequencesOnly mirror at the node's position, so that older placements are not repaired.
-func (m *Mirror) begin() {
+// startNewChunks starts new chunks of a sequencesOnly mirror at the node's position, so that older placements are not repaired.
+func (m *Mirror) startNewChunks() {
 	if !m.sequencesOnly {
 		return
 	}
 	for i := range m.chunks {
 		c := &m.chunks[i]
-		if c.known && !c.begun {
+		if c.known && !c.started {
 			m.count(c, -1)
-			m.hold(m.id(i), c, c.sent)
+			m.setHeld(m.id(i), c, c.sent)
 			m.count(c, +1)
 		}
 	}
@@ -191,7 +191,7 @@ func (m *Mirror) trimToNew(tick uint64, repair bool, s *wire.Section) bool {
 	if repair {
 		start = s.Sequence
 	}
-	end := start + length(s)
+	end := start + placementCount(s)
 	if c.held < start || c.held >= end {
 		return false
 	}
@@ -206,14 +206,14 @@ func (m *Mirror) trimToNew(tick uint64, repair bool, s *wire.Section) bool {
 	return true
 }
 
-// hold sets a chunk's held sequence and updates the hash.
-func (m *Mirror) hold(id board.ChunkID, c *mirrorChunk, sequence uint64) {
+// setHeld sets a chunk's held sequence and updates the hash.
+func (m *Mirror) setHeld(id board.ChunkID, c *mirrorChunk, sequence uint64) {
 	m.hashes.Sequences ^= board.SequenceHash(id, c.held) ^ board.SequenceHash(id, sequence)
-	c.held, c.begun = sequence, true
+	c.held, c.started = sequence, true
 }
 
-// image replaces a chunk's tiles with a packed image. It returns false if the image is invalid.
-func (m *Mirror) image(id board.ChunkID, c *mirrorChunk, image []byte, w board.Width) bool {
+// setTiles replaces a chunk's tiles with a packed image. It returns false if the image is invalid.
+func (m *Mirror) setTiles(id board.ChunkID, c *mirrorChunk, image []byte, w board.Width) bool {
 	if m.sequencesOnly {
 		return true
 	}
@@ -234,7 +234,7 @@ func (m *Mirror) image(id board.ChunkID, c *mirrorChunk, image []byte, w board.W
 	return true
 }
 
-func (m *Mirror) blank(id board.ChunkID, c *mirrorChunk) {
+func (m *Mirror) clearTiles(id board.ChunkID, c *mirrorChunk) {
 	m.hashes.Tiles ^= c.tileHash(id)
 	c.tiles = nil
 }

@@ -110,8 +110,8 @@ func TestMirrorSections(t *testing.T) {
 				t.Errorf("held %d, sent %d; want %d, %d", k.held, k.sent, c.held, c.sent)
 			}
 			for x, want := range c.colours {
-				if have, ok := m.Tile(board.Point{X: x}); !ok || have != want {
-					t.Errorf("tile (%d,0) is %d, want %d", x, have, want)
+				if got, ok := m.Tile(board.Point{X: x}); !ok || got != want {
+					t.Errorf("tile (%d,0) is %d, want %d", x, got, want)
 				}
 			}
 			checkHashes(t, m)
@@ -125,10 +125,10 @@ func TestMirrorSections(t *testing.T) {
 // checkHashes compares the incremental hashes with recomputed ones.
 func checkHashes(t *testing.T, m *Mirror) {
 	t.Helper()
-	have := m.Hashes()
+	got := m.Hashes()
 	m.rehash()
-	if have != m.hashes {
-		t.Errorf("hashes %x, computed anew %x", have, m.hashes)
+	if got != m.hashes {
+		t.Errorf("hashes %x, computed anew %x", got, m.hashes)
 	}
 }
 
@@ -266,9 +266,9 @@ func TestMirrorBody(t *testing.T) {
 
 func TestSplit(t *testing.T) {
 	for _, c := range []struct {
-		rect wire.ChunkRect
-		most int
-		want []wire.ChunkRect
+		rect  wire.ChunkRect
+		limit int
+		want  []wire.ChunkRect
 	}{
 		{wire.ChunkRect{Cols: 20, Rows: 20}, 400, []wire.ChunkRect{{Cols: 20, Rows: 20}}},
 		{wire.ChunkRect{Col: 1, Row: 2, Cols: 40, Rows: 25}, 400, []wire.ChunkRect{
@@ -276,7 +276,7 @@ func TestSplit(t *testing.T) {
 		}},
 		{wire.ChunkRect{}, 400, nil},
 	} {
-		if got := split(c.rect, c.most); !slices.Equal(got, c.want) {
+		if got := split(c.rect, c.limit); !slices.Equal(got, c.want) {
 			t.Errorf("split(%v): %v, want %v", c.rect, got, c.want)
 		}
 	}

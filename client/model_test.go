@@ -106,20 +106,20 @@ func (b *modelBoard) hashes(sees func(board.ChunkID) bool) (h board.Hashes) {
 
 // modelSession is a node's side of one session. Everything goes through the codec.
 type modelSession struct {
-	b          *modelBoard
-	user       board.UserID
-	whole      bool
-	rect       wire.ChunkRect
-	subscribed bool
-	lagging    bool
-	crossed    bool                     // something was answered during the lag
-	stale      *wire.SettingsChanged    // not sent yet
-	missed     map[board.ChunkID]uint64 // of a lagging session: where its frames stopped
-	pick       func(n int) int          // a choice, 0..n-1
-	out        [][]byte
-	repairs    int // chunks repaired
-	bases      int
-	resumes    int
+	b              *modelBoard
+	user           board.UserID
+	whole          bool
+	rect           wire.ChunkRect
+	subscribed     bool
+	lagging        bool
+	repliedInLag   bool                     // something was answered during the lag
+	unsentSettings *wire.SettingsChanged    // not sent yet
+	missed         map[board.ChunkID]uint64 // of a lagging session: where its frames stopped
+	pick           func(n int) int          // a choice, 0..n-1
+	out            [][]byte
+	repairs        int // chunks repaired
+	bases          int
+	resumes        int
 }
 
 func (s *modelSession) sees(id board.ChunkID) bool {
@@ -192,16 +192,16 @@ func (s *modelSession) lag() {
 	}
 }
 
-// recover ends a lag, with partial frames of the newest tick or with unrequested repairs. If a request was answered
+// endLag ends a lag, with partial frames of the newest tick or with unrequested repairs. If a request was answered
 // during the lag, only repairs work, because they carry their start sequence.
-func (s *modelSession) recover() {
+func (s *modelSession) endLag() {
 	if !s.lagging {
 		return
 	}
-	if s.stale != nil {
-		s.send(s.stale)
+	if s.unsentSettings != nil {
+		s.send(s.unsentSettings)
 	}
-	repair := s.crossed || s.stale != nil || s.pick(2) == 0
+	repair := s.repliedInLag || s.unsentSettings != nil || s.pick(2) == 0
 	f := &wire.Frame{Tick: s.b.tick, Repair: repair}
 	for _, id := range slices.Sorted(maps.Keys(s.missed)) {
 		if to := s.b.sequence(id); s.sees(id) && s.b.settings.HasChunk(id) && s.missed[id] < to {
@@ -218,7 +218,7 @@ func (s *modelSession) recover() {
 	if len(f.Sections) > 0 {
 		s.send(f)
 	}
-	s.lagging, s.crossed, s.stale, s.missed = false, false, nil, nil
+	s.lagging, s.repliedInLag, s.unsentSettings, s.missed = false, false, nil, nil
 }
 
 func (s *modelSession) heartbeat() {
@@ -233,7 +233,7 @@ func (s *modelSession) resize(c wire.SettingsChanged, before board.Settings) {
 	if !s.lagging {
 		s.send(&c)
 	} else {
-		s.stale = &c
+		s.unsentSettings = &c
 	}
 	if !s.subscribed || s.pick(2) == 0 {
 		return
@@ -248,9 +248,9 @@ func (s *modelSession) resize(c wire.SettingsChanged, before board.Settings) {
 		maps.Copy(s.missed, added)
 		return
 	}
-	s.lagging, s.crossed, s.missed = true, true, added
+	s.lagging, s.repliedInLag, s.missed = true, true, added
 	if s.pick(2) == 0 {
-		s.recover()
+		s.endLag()
 	}
 }
 
@@ -270,7 +270,7 @@ func (s *modelSession) receive(b []byte) {
 		clear(s.missed)
 		s.base(m.Resume)
 	case *wire.Repair:
-		s.crossed = s.crossed || s.lagging
+		s.repliedInLag = s.repliedInLag || s.lagging
 		f := &wire.Frame{Tick: s.b.tick, Repair: true}
 		for _, at := range m.Chunks {
 			if to := s.b.sequence(at.Chunk); at.Sequence < to && s.sees(at.Chunk) && s.b.settings.HasChunk(at.Chunk) {
@@ -286,7 +286,7 @@ func (s *modelSession) receive(b []byte) {
 			s.send(f)
 		}
 	case *wire.GetHashes:
-		s.crossed = s.crossed || s.lagging
+		s.repliedInLag = s.repliedInLag || s.lagging
 		h := &wire.ChunkHashes{Tick: s.b.tick}
 		view := modelSession{rect: m.Chunks}
 		for _, id := range s.b.chunks() {

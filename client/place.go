@@ -57,11 +57,11 @@ type pendingPlace struct {
 	notices     chan time.Duration      // buffered; the retry delay of a Notice
 }
 
-func (p *pendingPlace) connected(replaced bool) {
+func (p *pendingPlace) connected(epochChanged bool) {
 	select {
-	case p.reconnects <- replaced:
+	case p.reconnects <- epochChanged:
 	default:
-		if replaced {
+		if epochChanged {
 			<-p.reconnects
 			p.reconnects <- true
 		}
@@ -106,7 +106,7 @@ func (s *Session) WaitReady(ctx context.Context) error {
 		spectator, left := false, time.Duration(0)
 		var changed <-chan struct{}
 		err := s.await(ctx, func() bool {
-			spectator, left, changed = s.spectating(), time.Until(s.turn.readyAt), s.changing()
+			spectator, left, changed = s.spectating(), time.Until(s.turn.readyAt), s.nextChange()
 			return s.turn.known || spectator
 		})
 		switch {
@@ -148,12 +148,12 @@ func (s *Session) Place(ctx context.Context, at board.Point, colour board.Colour
 	}
 	last := board.PlaceOutcome{Verdict: board.VerdictUnknown, Nonce: p.nonce, At: at, Colour: colour}
 	select {
-	case s.placer <- struct{}{}:
-		defer func() { <-s.placer }()
+	case s.placeSlot <- struct{}{}:
+		defer func() { <-s.placeSlot }()
 	case <-ctx.Done():
 		return last, fmt.Errorf("client: place: %w", ctx.Err())
 	case <-s.done:
-		return last, s.ended()
+		return last, s.closeReason()
 	}
 	spectator := false
 	err := s.await(ctx, func() bool {
@@ -175,53 +175,53 @@ func (s *Session) Place(ctx context.Context, at board.Point, colour board.Colour
 		s.pending = nil
 		s.mu.Unlock()
 	}()
-	return s.settle(ctx, p, last)
+	return s.sendUntilFinal(ctx, p, last)
 }
 
-// settle sends a placement until its answer is final. last is the outcome to return if no answer comes.
-func (s *Session) settle(ctx context.Context, p *pendingPlace, last board.PlaceOutcome) (board.PlaceOutcome, error) {
+// sendUntilFinal sends a placement until its answer is final. last is the outcome to return if no answer comes.
+func (s *Session) sendUntilFinal(ctx context.Context, p *pendingPlace, last board.PlaceOutcome) (board.PlaceOutcome, error) {
 	at, colour := last.At, last.Colour // an answer need not repeat them
 	resend := time.NewTimer(0)
 	defer resend.Stop()
-	for copies := 0; ; {
+	for attempts := 0; ; {
 		select {
 		case <-ctx.Done():
 			return last, fmt.Errorf("client: place: %w", ctx.Err())
 		case <-s.done:
-			return last, s.ended()
-		case replaced := <-p.reconnects:
-			if replaced {
+			return last, s.closeReason()
+		case epochChanged := <-p.reconnects:
+			if epochChanged {
 				return last, ErrEpochChanged
 			}
 			resend.Reset(0)
 		case after := <-p.notices:
-			resend.Reset(min(max(after, retryAfterMin), s.o.RetryAfter))
+			resend.Reset(min(max(after, retryAfterMin), s.options.RetryAfter))
 		case <-resend.C:
 			if s.PlaceAs(p.turn, p.nonce, at, colour) == nil {
-				if copies++; copies > 1 {
+				if attempts++; attempts > 1 {
 					s.mu.Lock()
 					s.stats.PlacesResent++
 					s.mu.Unlock()
 				}
 			}
-			resend.Reset(s.o.RetryAfter)
+			resend.Reset(s.options.RetryAfter)
 		case o := <-p.outcomes:
 			switch o.Verdict {
 			case board.VerdictAccepted:
 				return o, nil
 			case board.VerdictRefused:
-				if copies <= 1 || !o.Code.Passing() {
+				if attempts <= 1 || !o.Code.Passing() {
 					return o, nil
 				}
-				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.o.RetryAfter))
+				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.options.RetryAfter))
 			case board.VerdictCharged:
 				last = o
-				resend.Reset(s.o.RetryAfter)
+				resend.Reset(s.options.RetryAfter)
 			case board.VerdictUnknown:
 				if last.Verdict != board.VerdictCharged {
 					last = o
 				}
-				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.o.RetryAfter))
+				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.options.RetryAfter))
 			}
 		}
 	}
@@ -241,9 +241,9 @@ func (s *Session) receivePlaced(m *wire.Placed) {
 	if p := s.pending; p != nil && p.turn == o.Turn && p.nonce == o.Nonce {
 		p.answered(o)
 	}
-	s.announce()
+	s.wakeWaiters()
 	s.mu.Unlock()
-	if f := s.o.Hooks.OnPlaced; f != nil {
+	if f := s.options.Hooks.OnPlaced; f != nil {
 		f(o)
 	}
 }
@@ -251,9 +251,9 @@ func (s *Session) receivePlaced(m *wire.Placed) {
 func (s *Session) receiveMe(m *wire.Me) {
 	s.mu.Lock()
 	s.turn.set(m.Turn, m.WaitMs, time.Now())
-	s.announce()
+	s.wakeWaiters()
 	s.mu.Unlock()
-	if f := s.o.Hooks.OnMe; f != nil {
+	if f := s.options.Hooks.OnMe; f != nil {
 		f(*m)
 	}
 }
@@ -267,7 +267,7 @@ func (s *Session) receiveNotice(m *wire.Notice) {
 		}
 	}
 	s.mu.Unlock()
-	if f := s.o.Hooks.OnNotice; f != nil {
+	if f := s.options.Hooks.OnNotice; f != nil {
 		f(*m)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-var somewhere = board.Point{X: 3, Y: 4}
+var testPoint = board.Point{X: 3, Y: 4}
 
 func TestPlace(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
@@ -20,7 +20,7 @@ func TestPlace(t *testing.T) {
 		if s.User() != "ada" {
 			t.Fatalf("signed in as %q", s.User())
 		}
-		o, err := s.Place(context.Background(), somewhere, 5)
+		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Sequence != 1 || o.Turn != 1 {
 			t.Fatalf("%+v, %v", o, err)
 		}
@@ -29,7 +29,7 @@ func TestPlace(t *testing.T) {
 		}
 		n.tick(0)
 		synctest.Wait()
-		if c, _ := s.Tile(somewhere); c != 5 {
+		if c, _ := s.Tile(testPoint); c != 5 {
 			t.Errorf("tile is %d", c)
 		}
 	})
@@ -38,33 +38,33 @@ func TestPlace(t *testing.T) {
 // TestPlaceSurvivesLostAnswers: whatever happens to the answer, the placement is carried out once and accepted.
 func TestPlaceSurvivesLostAnswers(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		break_ func(*fakeNode)
-		mend   func(*fakeNode)
-		within time.Duration
-		retry  time.Duration
+		name    string
+		fail    func(*fakeNode)
+		restore func(*fakeNode)
+		within  time.Duration
+		retry   time.Duration
 	}{
-		{"no answer", func(n *fakeNode) { n.hold = true }, func(n *fakeNode) { n.hold = false }, 2*retryAfterDefault + time.Second, 0},
-		{"broken answer", func(n *fakeNode) { n.shaky = true }, func(n *fakeNode) { n.shaky = false }, time.Minute, time.Hour},
-		{"no node", func(n *fakeNode) { n.shaky, n.down = true, true }, func(n *fakeNode) { n.shaky, n.down = false, false }, time.Minute, time.Hour},
+		{"no answer", func(n *fakeNode) { n.omitReplies = true }, func(n *fakeNode) { n.omitReplies = false }, 2*retryAfterDefault + time.Second, 0},
+		{"broken answer", func(n *fakeNode) { n.breakReplies = true }, func(n *fakeNode) { n.breakReplies = false }, time.Minute, time.Hour},
+		{"no node", func(n *fakeNode) { n.breakReplies, n.down = true, true }, func(n *fakeNode) { n.breakReplies, n.down = false, false }, time.Minute, time.Hour},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			withNode(t, func(t *testing.T, n *fakeNode) {
 				s := n.session(Options{Name: "ada", RetryAfter: c.retry})
-				n.do(func() { c.break_(n) })
-				mend := time.AfterFunc(7*time.Second, func() { n.do(func() { c.mend(n) }) })
-				defer mend.Stop()
+				n.do(func() { c.fail(n) })
+				restore := time.AfterFunc(7*time.Second, func() { n.do(func() { c.restore(n) }) })
+				defer restore.Stop()
 				ctx, cancel := context.WithTimeout(context.Background(), c.within)
 				defer cancel()
-				o, err := s.Place(ctx, somewhere, 5)
+				o, err := s.Place(ctx, testPoint, 5)
 				if err != nil || o.Verdict != board.VerdictAccepted {
 					t.Fatalf("%+v, %v", o, err)
 				}
-				if n.placed != 1 || n.places < 2 {
-					t.Errorf("carried out %d times, sent %d times", n.placed, n.places)
+				if n.applied != 1 || n.placeMessages < 2 {
+					t.Errorf("carried out %d times, sent %d times", n.applied, n.placeMessages)
 				}
-				if st := s.Stats(); st.PlacesResent != uint64(n.places-1) {
-					t.Errorf("%d sent again, the node got %d", st.PlacesResent, n.places)
+				if st := s.Stats(); st.PlacesResent != uint64(n.placeMessages-1) {
+					t.Errorf("%d sent again, the node got %d", st.PlacesResent, n.placeMessages)
 				}
 			})
 		})
@@ -76,26 +76,26 @@ func TestPlaceCharged(t *testing.T) {
 		n.script = func(*wire.Place) (board.PlaceOutcome, bool) {
 			return board.PlaceOutcome{Verdict: board.VerdictCharged, NextTurn: 2, WaitMs: 60_000}, true
 		}
-		var heard []board.Verdict
-		s := n.session(Options{Name: "ada", Hooks: Hooks{OnPlaced: func(o board.PlaceOutcome) { heard = append(heard, o.Verdict) }}})
+		var received []board.Verdict
+		s := n.session(Options{Name: "ada", Hooks: Hooks{OnPlaced: func(o board.PlaceOutcome) { received = append(received, o.Verdict) }}})
 		ctx, cancel := context.WithTimeout(context.Background(), 8*time.Second)
 		defer cancel()
-		o, err := s.Place(ctx, somewhere, 5)
+		o, err := s.Place(ctx, testPoint, 5)
 		synctest.Wait()
 		if !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictCharged {
 			t.Fatalf("%+v, %v", o, err)
 		}
-		if n.places != 2 || s.ReadyIn() == 0 {
-			t.Errorf("sent %d times in 8 s, ready in %s", n.places, s.ReadyIn())
+		if n.placeMessages != 2 || s.ReadyIn() == 0 {
+			t.Errorf("sent %d times in 8 s, ready in %s", n.placeMessages, s.ReadyIn())
 		}
 		n.do(func() { n.users["ada"].turn = 2; n.script = nil })
-		o, err = s.Place(context.Background(), somewhere, 5) // turn 2
+		o, err = s.Place(context.Background(), testPoint, 5) // turn 2
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Turn != 2 {
 			t.Fatalf("%+v, %v", o, err)
 		}
 		synctest.Wait() // the hook may run after Place has returned
-		if len(heard) != 3 || heard[0] != board.VerdictCharged {
-			t.Errorf("heard %v", heard)
+		if len(received) != 3 || received[0] != board.VerdictCharged {
+			t.Errorf("heard %v", received)
 		}
 	})
 }
@@ -109,29 +109,29 @@ func TestPlaceRefused(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
 		n.script = refusal(board.CodeCooldown, 60_000)
-		o, err := s.Place(context.Background(), somewhere, 5)
+		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Verdict != board.VerdictRefused || o.Code != board.CodeCooldown {
 			t.Fatalf("%+v, %v", o, err)
 		}
 		if left := s.ReadyIn(); left != time.Minute {
 			t.Errorf("ready in %s", left)
 		}
-		began := time.Now()
-		if err := s.WaitReady(context.Background()); err != nil || time.Since(began) != time.Minute {
-			t.Errorf("waited %s, %v", time.Since(began), err)
+		start := time.Now()
+		if err := s.WaitReady(context.Background()); err != nil || time.Since(start) != time.Minute {
+			t.Errorf("waited %s, %v", time.Since(start), err)
 		}
 		n.script = refusal(board.CodeBusy, 50)
-		if o, err = s.Place(context.Background(), somewhere, 5); err != nil || o.Code != board.CodeBusy || n.places != 2 {
+		if o, err = s.Place(context.Background(), testPoint, 5); err != nil || o.Code != board.CodeBusy || n.placeMessages != 2 {
 			t.Fatalf("the first copy's refusal is an answer: %+v, %v", o, err)
 		}
 		if s.ReadyIn() != 0 {
 			t.Errorf("busy is no cooldown: ready in %s", s.ReadyIn())
 		}
 		// A temporary refusal of a retry says nothing about the first attempt, which is still in flight.
-		n.lose = true
-		o, err = s.Place(context.Background(), somewhere, 5)
-		if err != nil || o.Verdict != board.VerdictAccepted || n.placed != 1 {
-			t.Fatalf("%+v, %v, carried out %d times", o, err, n.placed)
+		n.delayNext = true
+		o, err = s.Place(context.Background(), testPoint, 5)
+		if err != nil || o.Verdict != board.VerdictAccepted || n.applied != 1 {
+			t.Fatalf("%+v, %v, carried out %d times", o, err, n.applied)
 		}
 	})
 }
@@ -140,12 +140,12 @@ func TestPlaceUnknown(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
 		n.script = func(*wire.Place) (board.PlaceOutcome, bool) {
-			return board.PlaceOutcome{Verdict: board.VerdictUnknown, WaitMs: 1000}, n.places < 4
+			return board.PlaceOutcome{Verdict: board.VerdictUnknown, WaitMs: 1000}, n.placeMessages < 4
 		}
-		began := time.Now()
-		o, err := s.Place(context.Background(), somewhere, 5) // the unknown outcomes do not repeat the colour
-		if err != nil || o.Verdict != board.VerdictAccepted || o.Colour != 5 || n.places != 4 || time.Since(began) != 3*time.Second {
-			t.Fatalf("%+v, %v, after %s and %d messages", o, err, time.Since(began), n.places)
+		start := time.Now()
+		o, err := s.Place(context.Background(), testPoint, 5) // the unknown outcomes do not repeat the colour
+		if err != nil || o.Verdict != board.VerdictAccepted || o.Colour != 5 || n.placeMessages != 4 || time.Since(start) != 3*time.Second {
+			t.Fatalf("%+v, %v, after %s and %d messages", o, err, time.Since(start), n.placeMessages)
 		}
 	})
 }
@@ -155,17 +155,17 @@ func TestPlaceStaysCharged(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
 		n.script = func(*wire.Place) (board.PlaceOutcome, bool) {
-			if n.places == 1 {
+			if n.placeMessages == 1 {
 				return board.PlaceOutcome{Verdict: board.VerdictCharged, NextTurn: 2}, true
 			}
 			return board.PlaceOutcome{Verdict: board.VerdictUnknown, WaitMs: 1000}, true
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		defer cancel()
-		o, err := s.Place(ctx, somewhere, 5)
+		o, err := s.Place(ctx, testPoint, 5)
 		synctest.Wait()
-		if !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictCharged || n.places < 10 {
-			t.Fatalf("%+v, %v, after %d messages", o, err, n.places)
+		if !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictCharged || n.placeMessages < 10 {
+			t.Fatalf("%+v, %v, after %d messages", o, err, n.placeMessages)
 		}
 	})
 }
@@ -173,13 +173,13 @@ func TestPlaceStaysCharged(t *testing.T) {
 // TestPlaceRetriesAfterNotice: after a Notice, Place retries with the Notice's delay.
 func TestPlaceRetriesAfterNotice(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		var heard []wire.Notice
-		s := n.session(Options{Name: "ada", Hooks: Hooks{OnNotice: func(m wire.Notice) { heard = append(heard, m) }}})
-		n.drop = 1
-		began := time.Now()
-		o, err := s.Place(context.Background(), somewhere, 5)
-		if took := time.Since(began); err != nil || o.Verdict != board.VerdictAccepted || took != 300*time.Millisecond || len(heard) != 1 {
-			t.Fatalf("%+v, %v, after %s and %v", o, err, took, heard)
+		var received []wire.Notice
+		s := n.session(Options{Name: "ada", Hooks: Hooks{OnNotice: func(m wire.Notice) { received = append(received, m) }}})
+		n.rateLimited = 1
+		start := time.Now()
+		o, err := s.Place(context.Background(), testPoint, 5)
+		if took := time.Since(start); err != nil || o.Verdict != board.VerdictAccepted || took != 300*time.Millisecond || len(received) != 1 {
+			t.Fatalf("%+v, %v, after %s and %v", o, err, took, received)
 		}
 	})
 }
@@ -188,7 +188,7 @@ func TestPlaceRetriesAfterNotice(t *testing.T) {
 func TestPlaceIgnoresOtherSessions(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		s := n.session(Options{Name: "ada"})
-		n.hold = true
+		n.omitReplies = true
 		time.AfterFunc(time.Second, func() {
 			n.do(func() {
 				for f := range n.sessions {
@@ -199,7 +199,7 @@ func TestPlaceIgnoresOtherSessions(t *testing.T) {
 		})
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 		defer cancel()
-		if o, err := s.Place(ctx, somewhere, 5); !errors.Is(err, context.DeadlineExceeded) {
+		if o, err := s.Place(ctx, testPoint, 5); !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("%+v, %v", o, err)
 		}
 		if turn, _ := s.Turn(); turn != 3 {
@@ -211,38 +211,38 @@ func TestPlaceIgnoresOtherSessions(t *testing.T) {
 func TestPlaceErrors(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		spectator := n.session(Options{Whole: true, Mirror: true})
-		if _, err := spectator.Place(context.Background(), somewhere, 5); !errors.Is(err, ErrNotSignedIn) {
+		if _, err := spectator.Place(context.Background(), testPoint, 5); !errors.Is(err, ErrNotSignedIn) {
 			t.Errorf("a spectator: %v", err)
 		}
-		n.hold = true
+		n.omitReplies = true
 		s := n.session(Options{Anonymous: true})
 		if s.User() != "anon-1" || s.Token() == "" {
 			t.Errorf("anonymous: %q, token %q", s.User(), s.Token())
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		if o, err := s.Place(ctx, somewhere, 5); !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictUnknown {
+		if o, err := s.Place(ctx, testPoint, 5); !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictUnknown {
 			t.Errorf("no answer: %+v, %v", o, err)
 		}
 		var done sync.WaitGroup
 		done.Go(func() {
-			if o, err := s.Place(context.Background(), somewhere, 5); !errors.Is(err, ErrEpochChanged) {
+			if o, err := s.Place(context.Background(), testPoint, 5); !errors.Is(err, ErrEpochChanged) {
 				t.Errorf("another board: %+v, %v", o, err)
 			}
 		})
 		synctest.Wait()
 		n.do(func() { n.b.epoch++ })
-		n.kick()
+		n.disconnectAll()
 		done.Wait()
 		done.Go(func() {
-			if o, err := s.Place(context.Background(), somewhere, 5); !errors.Is(err, ErrClosed) {
+			if o, err := s.Place(context.Background(), testPoint, 5); !errors.Is(err, ErrClosed) {
 				t.Errorf("closed: %+v, %v", o, err)
 			}
 		})
 		synctest.Wait()
 		_ = s.Close()
 		done.Wait()
-		if err := s.PlaceAs(1, 1, somewhere, 5); !errors.Is(err, ErrNotConnected) {
+		if err := s.PlaceAs(1, 1, testPoint, 5); !errors.Is(err, ErrNotConnected) {
 			t.Errorf("PlaceAs after Close: %v", err)
 		}
 	})
@@ -262,8 +262,8 @@ func TestPlaceQueues(t *testing.T) {
 			})
 		}
 		all.Wait()
-		if turn, _ := s.Turn(); turn != 21 || n.places != 20 {
-			t.Errorf("turn %d after %d messages", turn, n.places)
+		if turn, _ := s.Turn(); turn != 21 || n.placeMessages != 20 {
+			t.Errorf("turn %d after %d messages", turn, n.placeMessages)
 		}
 	})
 }
@@ -271,8 +271,8 @@ func TestPlaceQueues(t *testing.T) {
 // TestPlaceAs: the same turn and nonce from two sessions is one placement; another nonce is superseded.
 func TestPlaceAs(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		var heard []board.PlaceOutcome
-		hooks := Hooks{OnPlaced: func(o board.PlaceOutcome) { heard = append(heard, o) }}
+		var received []board.PlaceOutcome
+		hooks := Hooks{OnPlaced: func(o board.PlaceOutcome) { received = append(received, o) }}
 		a := n.session(Options{Name: "ada", Hooks: hooks})
 		b := n.session(Options{Token: a.Token(), Hooks: hooks})
 		if b.User() != "ada" {
@@ -282,13 +282,13 @@ func TestPlaceAs(t *testing.T) {
 			s     *Session
 			nonce uint64
 		}{{a, 7}, {b, 7}, {a, 8}} {
-			if err := send.s.PlaceAs(1, send.nonce, somewhere, 5); err != nil {
+			if err := send.s.PlaceAs(1, send.nonce, testPoint, 5); err != nil {
 				t.Fatal(err)
 			}
 			synctest.Wait()
 		}
-		if len(heard) != 3 || heard[0] != heard[1] || heard[2].Code != board.CodeSuperseded || n.placed != 1 {
-			t.Errorf("%+v", heard)
+		if len(received) != 3 || received[0] != received[1] || received[2].Code != board.CodeSuperseded || n.applied != 1 {
+			t.Errorf("%+v", received)
 		}
 	})
 }
@@ -309,7 +309,7 @@ func TestTurnComesLater(t *testing.T) {
 				}
 			})
 		})
-		o, err := s.Place(context.Background(), somewhere, 5)
+		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Turn != 9 || o.Verdict != board.VerdictAccepted {
 			t.Fatalf("%+v, %v", o, err)
 		}

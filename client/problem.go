@@ -107,8 +107,8 @@ func readProblem(resp *http.Response) *Problem {
 	return p
 }
 
-// conflict adds board.ErrConflict to a conflict of settings.
-func conflict(err error) error {
+// wrapConflict adds board.ErrConflict to a conflict of settings.
+func wrapConflict(err error) error {
 	if p, ok := errors.AsType[*Problem](err); ok && (p.Status == http.StatusConflict || p.Status == http.StatusPreconditionFailed) {
 		return fmt.Errorf("%w (%w)", board.ErrConflict, err)
 	}

@@ -39,7 +39,7 @@ func (s *Session) receive(b []byte) error {
 			s.setState(StateLive)
 			return nil
 		}
-		return s.synchronise(func(y *syncer) { y.base(m) })
+		return s.withSyncer(func(y *syncer) { y.base(m) })
 	case *wire.Heartbeat:
 		return s.receiveHeartbeat(m)
 	case *wire.Me:
@@ -50,7 +50,7 @@ func (s *Session) receive(b []byte) error {
 		return s.receiveSettings(m)
 	case *wire.ChunkHashes:
 		if s.sync != nil {
-			return s.synchronise(func(y *syncer) { y.hashes(m) })
+			return s.withSyncer(func(y *syncer) { y.hashes(m) })
 		}
 	case *wire.Notice:
 		s.receiveNotice(m)
@@ -64,7 +64,7 @@ func (s *Session) receive(b []byte) error {
 }
 
 func (s *Session) receiveFrame(b []byte) error {
-	h := &s.o.Hooks
+	h := &s.options.Hooks
 	if h.OnFrame != nil || h.OnSection != nil {
 		f := FrameInfo{Bytes: len(b), At: time.Now()}
 		var err error
@@ -73,7 +73,7 @@ func (s *Session) receiveFrame(b []byte) error {
 		}
 		if err == nil && h.OnSection != nil {
 			_, _, _ = wire.DecodeFrame(b, func(section *wire.Section) error {
-				if s.o.Mirror || s.trimToNew(f, section) {
+				if s.options.Mirror || s.trimToNew(f, section) {
 					h.OnSection(f, section)
 				}
 				return nil
@@ -83,7 +83,7 @@ func (s *Session) receiveFrame(b []byte) error {
 	if s.sync == nil {
 		return nil
 	}
-	return s.synchronise(func(y *syncer) { _ = y.frame(b) })
+	return s.withSyncer(func(y *syncer) { _ = y.frame(b) })
 }
 
 // trimToNew removes the placements that OnSection has already seen from a section, and reports whether any are left.
@@ -94,7 +94,7 @@ func (s *Session) trimToNew(f FrameInfo, section *wire.Section) bool {
 }
 
 func (s *Session) receiveHeartbeat(m *wire.Heartbeat) error {
-	if f := s.o.Hooks.OnHeartbeat; f != nil {
+	if f := s.options.Hooks.OnHeartbeat; f != nil {
 		f(*m)
 	}
 	s.mu.Lock()
@@ -104,10 +104,10 @@ func (s *Session) receiveHeartbeat(m *wire.Heartbeat) error {
 		return nil
 	}
 	diverged, have := false, m.Hashes
-	err := s.synchronise(func(y *syncer) { have, diverged = y.heartbeat(m) })
-	if diverged && s.o.Mirror {
+	err := s.withSyncer(func(y *syncer) { have, diverged = y.heartbeat(m) })
+	if diverged && s.options.Mirror {
 		s.log.Warn("the mirror differs from the node's board", "tick", m.Tick, "want", m.Hashes, "have", have)
-		if f := s.o.Hooks.OnDivergence; f != nil {
+		if f := s.options.Hooks.OnDivergence; f != nil {
 			f(m.Hashes, have)
 		}
 	}
@@ -116,36 +116,36 @@ func (s *Session) receiveHeartbeat(m *wire.Heartbeat) error {
 
 func (s *Session) receiveSettings(m *wire.SettingsChanged) error {
 	s.mu.Lock()
-	if m.Settings.Version > s.current.Version {
-		s.current = m.Settings
+	if m.Settings.Version > s.settings.Version {
+		s.settings = m.Settings
 	}
 	s.mu.Unlock()
 	var err error
 	if s.sync != nil {
-		err = s.synchronise(func(y *syncer) { y.settingsChanged(m) })
+		err = s.withSyncer(func(y *syncer) { y.settingsChanged(m) })
 	}
-	if f := s.o.Hooks.OnSettings; f != nil {
+	if f := s.options.Hooks.OnSettings; f != nil {
 		f(m.Settings)
 	}
 	return err
 }
 
-// synchronise passes an event to the syncer and performs the resulting actions. An error ends the connection.
-func (s *Session) synchronise(event func(*syncer)) error {
+// withSyncer passes an event to the syncer and performs the resulting actions. An error ends the connection.
+func (s *Session) withSyncer(event func(*syncer)) error {
 	s.mu.Lock()
 	event(s.sync)
-	a := s.sync.take()
-	state, was := s.sync.state(), s.state
+	a := s.sync.takeActions()
+	state, previous := s.sync.state(), s.state
 	if s.conn == nil {
-		state = was
+		state = previous
 	}
-	if state != was {
+	if state != previous {
 		s.state = state
-		s.announce()
+		s.wakeWaiters()
 	}
 	var ctx context.Context
 	if a.fetch {
-		ctx, s.connEnd = context.WithCancel(s.ctx)
+		ctx, s.cancelFetch = context.WithCancel(s.ctx)
 	}
 	id := s.connID
 	s.mu.Unlock()
@@ -155,11 +155,11 @@ func (s *Session) synchronise(event func(*syncer)) error {
 	if a.fetch {
 		go s.fetch(ctx, id)
 	}
-	if f := s.o.Hooks.OnState; f != nil && state != was {
+	if f := s.options.Hooks.OnState; f != nil && state != previous {
 		f(state)
 	}
-	if a.fault != "" {
-		return errors.New("client: " + a.fault)
+	if a.closeReason != "" {
+		return errors.New("client: " + a.closeReason)
 	}
 	return nil
 }
@@ -170,35 +170,35 @@ const fetchAttemptsMax = 4
 // fetch gets the board over HTTP and hands it to the mirror, unless the connection that needed it has ended.
 func (s *Session) fetch(ctx context.Context, id uint64) {
 	for attempt := range fetchAttemptsMax {
-		buffer := boards.Get().(*[]byte)
+		buffer := boardBuffers.Get().(*[]byte)
 		b, body, err := s.api.board(ctx, (*buffer)[:0], attempt > 0)
 		if err == nil {
-			_ = s.synchronise(func(y *syncer) {
+			_ = s.withSyncer(func(y *syncer) {
 				if s.connID == id {
 					err = y.body(body)
 				}
 			})
 		}
 		*buffer = b
-		boards.Put(buffer)
+		boardBuffers.Put(buffer)
 		if err == nil || ctx.Err() != nil {
 			return
 		}
 		s.log.Debug("cannot fetch the board", "err", err)
-		pause := s.o.Backoff.delay(attempt)
+		pause := s.options.Backoff.delay(attempt)
 		if p, ok := errors.AsType[*Problem](err); ok {
 			pause = max(pause, p.RetryAfter())
 		}
-		if wait(ctx, pause) != nil {
+		if sleep(ctx, pause) != nil {
 			return
 		}
 	}
-	_ = s.synchronise(func(y *syncer) {
+	_ = s.withSyncer(func(y *syncer) {
 		if s.connID == id {
-			y.noBody()
+			y.fetchFailed()
 		}
 	})
 }
 
-// boards pools buffers for board bodies.
-var boards = sync.Pool{New: func() any { return new([]byte) }}
+// boardBuffers pools buffers for board bodies.
+var boardBuffers = sync.Pool{New: func() any { return new([]byte) }}

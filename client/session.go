@@ -19,34 +19,34 @@ import (
 // Session is one user's (or spectator's) connection to the board, kept up across lost connections and restarts until Close.
 // Its methods may be called from any goroutine.
 type Session struct {
-	o      Options
-	api    API
-	wsURL  string
-	dialer websocket.Dialer
-	log    *slog.Logger
-	ctx    context.Context // ends with Close
-	cancel context.CancelFunc
-	done   chan struct{}
-	placer chan struct{} // holds one token: one Place at a time
+	options   Options
+	api       API
+	wsURL     string
+	dialer    websocket.Dialer
+	log       *slog.Logger
+	ctx       context.Context // ends with Close
+	cancel    context.CancelFunc
+	done      chan struct{}
+	placeSlot chan struct{} // holds one token: one Place at a time
 
-	writing sync.Mutex // held while a message is written to conn
+	writeMu sync.Mutex // held while a message is written to conn
 
-	mu       sync.Mutex      // guards what follows
-	conn     *websocket.Conn // nil while not connected
-	connID   uint64
-	connEnd  context.CancelFunc // cancels this connection's board fetch
-	state    State
-	changed  chan struct{} // closed when state, conn or turn change; nil while nobody waits for it
-	err      error
-	hello    wire.Hello
-	gotHello bool
-	current  board.Settings
-	online   uint64
-	turn     turnState
-	pending  *pendingPlace
-	sync     *syncer // nil without a mirror and without Hooks.OnSection
-	moveAt   time.Time
-	stats    Stats
+	mu          sync.Mutex      // guards what follows
+	conn        *websocket.Conn // nil while not connected
+	connID      uint64
+	cancelFetch context.CancelFunc // cancels this connection's board fetch
+	state       State
+	changed     chan struct{} // closed when state, conn or turn change; nil while nobody waits for it
+	err         error
+	hello       wire.Hello
+	gotHello    bool
+	settings    board.Settings
+	online      uint64
+	turn        turnState
+	pending     *pendingPlace
+	sync        *syncer // nil without a mirror and without Hooks.OnSection
+	moveAt      time.Time
+	stats       Stats
 }
 
 // Dial signs in when asked to, connects, and returns once the node has said hello; it tries once. From then on the session
@@ -57,7 +57,7 @@ func Dial(ctx context.Context, base string, o Options) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.identify(ctx); err != nil {
+	if err := s.authenticate(ctx); err != nil {
 		s.cancel()
 		return nil, fmt.Errorf("client: sign in: %w", err)
 	}
@@ -66,7 +66,7 @@ func Dial(ctx context.Context, base string, o Options) (*Session, error) {
 		s.cancel()
 		return nil, fmt.Errorf("client: connect: %w", err)
 	}
-	s.begin(conn, hello)
+	s.attach(conn, hello)
 	go s.run(conn)
 	return s, nil
 }
@@ -98,12 +98,12 @@ func newSession(base string, o Options) (*Session, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Session{
-		o: o, log: o.Logger, wsURL: ws.JoinPath("/api/v1/ws").String(),
+		options: o, log: o.Logger, wsURL: ws.JoinPath("/api/v1/ws").String(),
 		api:  API{URL: u.String(), HTTPClient: o.HTTPClient, Room: o.Room},
-		done: make(chan struct{}), placer: make(chan struct{}, 1),
+		done: make(chan struct{}), placeSlot: make(chan struct{}, 1),
 	}
 	if o.TLS != nil && o.HTTPClient == nil {
-		s.api.HTTPClient = httpOver(o.TLS)
+		s.api.HTTPClient = newTLSClient(o.TLS)
 	}
 	s.api.SetToken(o.Token)
 	s.dialer = websocket.Dialer{
@@ -117,15 +117,15 @@ func newSession(base string, o Options) (*Session, error) {
 	return s, nil
 }
 
-// httpOver returns an HTTP client with the same TLS configuration as the websocket.
-func httpOver(config *tls.Config) *http.Client {
+// newTLSClient returns an HTTP client with the same TLS configuration as the websocket.
+func newTLSClient(config *tls.Config) *http.Client {
 	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.TLSClientConfig, t.MaxIdleConnsPerHost, t.IdleConnTimeout = config.Clone(), 1, requestIdle
+	t.TLSClientConfig, t.MaxIdleConnsPerHost, t.IdleConnTimeout = config.Clone(), 1, idleConnTimeout
 	return &http.Client{Transport: t, Timeout: 2 * time.Minute}
 }
 
-// requestIdle is how long such a client keeps a connection for the next request.
-const requestIdle = 5 * time.Second
+// idleConnTimeout is how long such a client keeps a connection for the next request.
+const idleConnTimeout = 5 * time.Second
 
 // writeBuffers pools write buffers: an idle session holds none.
 var writeBuffers sync.Pool
@@ -189,7 +189,7 @@ func (s *Session) User() board.UserID {
 func (s *Session) Settings() board.Settings {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.current
+	return s.settings
 }
 
 // Online returns how many people are online, as of the last heartbeat.
@@ -232,38 +232,38 @@ func (s *Session) Live(ctx context.Context) error {
 func (s *Session) await(ctx context.Context, ok func() bool) error {
 	for {
 		s.mu.Lock()
-		over, fine, changed := s.err, ok(), s.changing()
+		err, done, changed := s.err, ok(), s.nextChange()
 		s.mu.Unlock()
-		if over != nil || fine {
-			return over
+		if err != nil || done {
+			return err
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-s.done:
-			return s.ended()
+			return s.closeReason()
 		}
 	}
 }
 
-// changing returns the channel that is closed at the next change; mu is held.
-func (s *Session) changing() <-chan struct{} {
+// nextChange returns the channel that is closed at the next change; mu is held.
+func (s *Session) nextChange() <-chan struct{} {
 	if s.changed == nil {
 		s.changed = make(chan struct{})
 	}
 	return s.changed
 }
 
-// announce wakes all waiters; mu is held.
-func (s *Session) announce() {
+// wakeWaiters wakes all waiters; mu is held.
+func (s *Session) wakeWaiters() {
 	if s.changed != nil {
 		close(s.changed)
 		s.changed = nil
 	}
 }
 
-func (s *Session) ended() error {
+func (s *Session) closeReason() error {
 	if err := s.Err(); err != nil {
 		return err
 	}
@@ -274,11 +274,11 @@ func (s *Session) ended() error {
 // that is more than a node sends.
 func (s *Session) Subscribe(whole bool, chunks wire.ChunkRect) error {
 	s.mu.Lock()
-	if tooLarge(whole, chunks, &s.current) {
+	if tooLarge(whole, chunks, &s.settings) {
 		s.mu.Unlock()
 		return ErrTooLarge
 	}
-	s.o.Whole, s.o.Chunks = whole, chunks
+	s.options.Whole, s.options.Chunks = whole, chunks
 	if s.sync == nil {
 		conn := s.conn
 		s.mu.Unlock()
@@ -288,7 +288,7 @@ func (s *Session) Subscribe(whole bool, chunks wire.ChunkRect) error {
 		return s.send(&wire.Subscribe{Whole: whole, Chunks: chunks})
 	}
 	s.mu.Unlock()
-	s.synchronise(func(y *syncer) { y.watch(whole, chunks) })
+	s.withSyncer(func(y *syncer) { y.watch(whole, chunks) })
 	return nil
 }
 
@@ -297,7 +297,7 @@ func (s *Session) Subscribe(whole bool, chunks wire.ChunkRect) error {
 func (s *Session) View(f func(*Mirror)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.o.Mirror || s.sync.mirror == nil {
+	if !s.options.Mirror || s.sync.mirror == nil {
 		return ErrNotMirrored
 	}
 	f(s.sync.mirror)

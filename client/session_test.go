@@ -10,24 +10,24 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-var everything = Options{Whole: true, Mirror: true}
+var mirrorAll = Options{Whole: true, Mirror: true}
 
 func TestSessionFollowsTheBoard(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		s := n.session(everything)
-		n.settle(s)
+		n.tick(3, n.onePerChunk()...)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		n.tick(4, board.Point{X: 7, Y: 7}, board.Point{X: 499, Y: 499})
-		pass(time.Minute)
-		n.settle(s)
+		advance(time.Minute)
+		n.awaitSynced(s)
 		if c, ok := s.Tile(board.Point{X: 7, Y: 7}); c != 4 || !ok {
 			t.Errorf("tile (7,7) is %d, %t", c, ok)
 		}
 		if st := s.Stats(); st.Fetches != 1 || st.Repairs != 0 || st.Divergences != 0 || st.Losses != 0 || st.Connects != 1 {
 			t.Errorf("%+v", st)
 		}
-		if n.bodies != 1 {
-			t.Errorf("the board was fetched %d times", n.bodies)
+		if n.boardFetches != 1 {
+			t.Errorf("the board was fetched %d times", n.boardFetches)
 		}
 	})
 }
@@ -35,11 +35,11 @@ func TestSessionFollowsTheBoard(t *testing.T) {
 // TestSessionStaleBody: a cache may answer with a board older than the base; what it lacks is repaired.
 func TestSessionStaleBody(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
+		n.tick(3, n.onePerChunk()...)
 		n.body = wire.AppendBoard(nil, n.b.body())
 		n.tick(4, board.Point{X: 60, Y: 0})
-		s := n.session(everything)
-		n.settle(s)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Repairs != 1 {
 			t.Errorf("%d chunks repaired, want 1", st.Repairs)
 		}
@@ -49,29 +49,29 @@ func TestSessionStaleBody(t *testing.T) {
 // TestSessionBodyOfAnotherEpoch: a board from before a restore is discarded and fetched again, bypassing the cache.
 func TestSessionBodyOfAnotherEpoch(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
+		n.tick(3, n.onePerChunk()...)
 		old := n.b.body()
 		old.Epoch++
 		n.body = wire.AppendBoard(nil, old)
-		s := n.session(everything)
-		n.settle(s)
-		if n.bodies != 2 {
-			t.Errorf("the board was fetched %d times, want 2", n.bodies)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
+		if n.boardFetches != 2 {
+			t.Errorf("the board was fetched %d times, want 2", n.boardFetches)
 		}
 	})
 }
 
 func TestSessionBoardFetchFails(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		n.badBody = 100
-		s, began := n.session(everything), time.Now()
-		n.settle(s)
-		if waited := time.Since(began); waited < (fetchAttemptsMax-1)*time.Minute {
+		n.tick(3, n.onePerChunk()...)
+		n.failedFetches = 100
+		s, start := n.session(mirrorAll), time.Now()
+		n.awaitSynced(s)
+		if waited := time.Since(start); waited < (fetchAttemptsMax-1)*time.Minute {
 			t.Errorf("given up after %s, the node said to wait a minute each time", waited)
 		}
-		if st := s.Stats(); n.bodies != fetchAttemptsMax || st.Repairs != 100 {
-			t.Errorf("%d fetches, %d chunks repaired", n.bodies, st.Repairs)
+		if st := s.Stats(); n.boardFetches != fetchAttemptsMax || st.Repairs != 100 {
+			t.Errorf("%d fetches, %d chunks repaired", n.boardFetches, st.Repairs)
 		}
 	})
 }
@@ -79,23 +79,23 @@ func TestSessionBoardFetchFails(t *testing.T) {
 // TestSessionLostWhileLoading: the next connection fetches the board again.
 func TestSessionLostWhileLoading(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		n.slowBody = 20 * time.Second
-		s := n.session(everything)
-		pass(5 * time.Second)
+		n.tick(3, n.onePerChunk()...)
+		n.fetchDelay = 20 * time.Second
+		s := n.session(mirrorAll)
+		advance(5 * time.Second)
 		if s.State() != StateLoading {
 			t.Fatalf("%s", s.State())
 		}
-		n.tick(4, n.everywhere()...)
-		n.kick()
+		n.tick(4, n.onePerChunk()...)
+		n.disconnectAll()
 		n.do(func() { n.b.restart(2, 1) })
-		n.tick(5, n.everywhere()...)
-		pass(5 * time.Second)
+		n.tick(5, n.onePerChunk()...)
+		advance(5 * time.Second)
 		if s.State() != StateLoading {
 			t.Fatalf("%s", s.State())
 		}
-		n.tick(6, n.everywhere()...)
-		n.settle(s)
+		n.tick(6, n.onePerChunk()...)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Fetches != 2 || st.Repairs != 0 || st.Divergences != 0 {
 			t.Errorf("%+v", st)
 		}
@@ -105,19 +105,19 @@ func TestSessionLostWhileLoading(t *testing.T) {
 // TestSessionResumes: a connection that breaks in the middle of a frame resumes where it ended.
 func TestSessionResumes(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		s := n.session(everything)
-		n.settle(s)
+		n.tick(3, n.onePerChunk()...)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		n.do(func() {
 			for f := range n.sessions {
 				f.half = true
 			}
 		})
-		n.tick(4, n.everywhere()...)
+		n.tick(4, n.onePerChunk()...)
 		synctest.Wait()
 		n.tick(5, board.Point{X: 99, Y: 3})
-		pass(time.Minute)
-		n.settle(s)
+		advance(time.Minute)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Resumes != 1 || st.Fetches != 1 || st.Repairs != 0 || st.Losses != 1 || st.Divergences != 0 {
 			t.Errorf("%+v", st)
 		}
@@ -127,14 +127,14 @@ func TestSessionResumes(t *testing.T) {
 // TestSessionRestart: a restarted node cannot resume, but the client's copy of the board is still valid.
 func TestSessionRestart(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		s := n.session(everything)
-		n.settle(s)
+		n.tick(3, n.onePerChunk()...)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		n.do(func() { n.b.restart(2, 0) })
-		n.kick()
+		n.disconnectAll()
 		n.tick(5, board.Point{X: 99, Y: 3})
-		pass(time.Minute)
-		n.settle(s)
+		advance(time.Minute)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Resumes != 0 || st.Fetches != 1 || st.Repairs != 1 {
 			t.Errorf("%+v", st)
 		}
@@ -143,17 +143,17 @@ func TestSessionRestart(t *testing.T) {
 
 func TestSessionNewEpoch(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		s := n.session(everything)
-		n.settle(s)
+		n.tick(3, n.onePerChunk()...)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
 		n.do(func() {
 			n.b.epoch, n.b.log = 8, map[board.ChunkID][]wire.Tile{}
 			n.b.restart(2, 0)
 		})
-		n.tick(6, n.everywhere()[:50]...)
-		n.kick()
-		pass(time.Minute)
-		n.settle(s)
+		n.tick(6, n.onePerChunk()[:50]...)
+		n.disconnectAll()
+		advance(time.Minute)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Fetches != 2 {
 			t.Errorf("%+v", st)
 		}
@@ -163,20 +163,20 @@ func TestSessionNewEpoch(t *testing.T) {
 // TestSessionHeals: the node loses a frame without knowing; the next heartbeat reveals it.
 func TestSessionHeals(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		told := 0
-		o := everything
-		o.Hooks.OnDivergence = func(want, have board.Hashes) { told++ }
+		n.tick(3, n.onePerChunk()...)
+		hookCalls := 0
+		o := mirrorAll
+		o.Hooks.OnDivergence = func(want, got board.Hashes) { hookCalls++ }
 		s := n.session(o)
-		n.settle(s)
+		n.awaitSynced(s)
 		n.do(func() {
 			n.b.place(board.Point{X: 5, Y: 5}, 9)
 			n.b.publish() // without sending the frame
 		})
-		pass(3 * fakeHeartbeat)
-		n.settle(s)
-		if st := s.Stats(); st.Divergences != 1 || told != 1 || st.Losses != 0 {
-			t.Errorf("told %d times, %+v", told, st)
+		advance(3 * fakeHeartbeat)
+		n.awaitSynced(s)
+		if st := s.Stats(); st.Divergences != 1 || hookCalls != 1 || st.Losses != 0 {
+			t.Errorf("told %d times, %+v", hookCalls, st)
 		}
 	})
 }
@@ -184,12 +184,12 @@ func TestSessionHeals(t *testing.T) {
 // TestSessionWrongHashes: wrong heartbeat hashes cause extra requests, but harm neither the mirror nor the connection.
 func TestSessionWrongHashes(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		s := n.session(everything)
-		n.settle(s)
-		n.do(func() { n.wrong = true })
-		pass(5 * fakeHeartbeat)
-		n.settle(s)
+		n.tick(3, n.onePerChunk()...)
+		s := n.session(mirrorAll)
+		n.awaitSynced(s)
+		n.do(func() { n.wrongHashes = true })
+		advance(5 * fakeHeartbeat)
+		n.awaitSynced(s)
 		if st := s.Stats(); st.Divergences < 4 || st.Losses != 0 || st.Repairs != 0 {
 			t.Errorf("%+v", st)
 		}
@@ -198,12 +198,12 @@ func TestSessionWrongHashes(t *testing.T) {
 
 func TestSessionGrowsAndShrinks(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
-		heard := 0
-		o := everything
-		o.Hooks.OnSettings = func(s board.Settings) { heard = s.Width }
+		n.tick(3, n.onePerChunk()...)
+		received := 0
+		o := mirrorAll
+		o.Hooks.OnSettings = func(s board.Settings) { received = s.Width }
 		s := n.session(o)
-		n.settle(s)
+		n.awaitSynced(s)
 		for _, size := range [][2]int{{320, 410}, {601, 500}, {601, 120}, {800, 700}} {
 			n.do(func() {
 				before := n.b.settings
@@ -213,12 +213,12 @@ func TestSessionGrowsAndShrinks(t *testing.T) {
 				}
 			})
 			synctest.Wait()
-			if heard != size[0] || s.Settings().Width != size[0] {
-				t.Fatalf("heard of width %d, want %d", heard, size[0])
+			if received != size[0] || s.Settings().Width != size[0] {
+				t.Fatalf("heard of width %d, want %d", received, size[0])
 			}
-			n.tick(5, n.everywhere()...)
-			pass(2 * fakeHeartbeat)
-			n.settle(s)
+			n.tick(5, n.onePerChunk()...)
+			advance(2 * fakeHeartbeat)
+			n.awaitSynced(s)
 		}
 		if st := s.Stats(); st.Divergences != 0 || st.Losses != 0 {
 			t.Errorf("%+v", st)
@@ -228,27 +228,27 @@ func TestSessionGrowsAndShrinks(t *testing.T) {
 
 func TestSessionChunks(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
+		n.tick(3, n.onePerChunk()...)
 		s := n.session(Options{Chunks: wire.ChunkRect{Col: 2, Row: 2, Cols: 3, Rows: 2}, Mirror: true})
-		n.settleChunks(s, 6)
-		n.tick(4, n.everywhere()...)
-		pass(2 * fakeHeartbeat)
-		n.settleChunks(s, 6)
+		n.awaitChunks(s, 6)
+		n.tick(4, n.onePerChunk()...)
+		advance(2 * fakeHeartbeat)
+		n.awaitChunks(s, 6)
 		if err := s.Subscribe(false, wire.ChunkRect{Col: 4, Row: 3, Cols: 4, Rows: 4}); err != nil {
 			t.Fatal(err)
 		}
-		pass(2 * fakeHeartbeat)
-		n.settleChunks(s, 16)
+		advance(2 * fakeHeartbeat)
+		n.awaitChunks(s, 16)
 		if _, ok := s.Tile(board.Point{X: 100, Y: 100}); ok {
 			t.Error("a tile that is not subscribed to any more")
 		}
-		if st := s.Stats(); n.bodies != 0 || st.Divergences != 0 {
-			t.Errorf("%d boards fetched for a few chunks, %+v", n.bodies, st)
+		if st := s.Stats(); n.boardFetches != 0 || st.Divergences != 0 {
+			t.Errorf("%d boards fetched for a few chunks, %+v", n.boardFetches, st)
 		}
 	})
 }
 
-func (n *fakeNode) settleChunks(s *Session, chunks int) {
+func (n *fakeNode) awaitChunks(s *Session, chunks int) {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -256,9 +256,9 @@ func (n *fakeNode) settleChunks(s *Session, chunks int) {
 		n.t.Fatal(err)
 	}
 	_ = s.View(func(m *Mirror) {
-		have, unsettled, _ := m.Counts()
-		if have != chunks || unsettled != 0 {
-			n.t.Fatalf("%d chunks, %d not settled; want %d", have, unsettled, chunks)
+		got, unsettled, _ := m.Counts()
+		if got != chunks || unsettled != 0 {
+			n.t.Fatalf("%d chunks, %d not settled; want %d", got, unsettled, chunks)
 		}
 		for _, c := range n.b.body().Chunks {
 			var want, tiles board.Tiles
@@ -275,7 +275,7 @@ func (n *fakeNode) settleChunks(s *Session, chunks int) {
 // TestSessionWithoutMirror: hooks see every section, and nothing is fetched.
 func TestSessionWithoutMirror(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
+		n.tick(3, n.onePerChunk()...)
 		tiles, frames := 0, 0
 		s := n.session(Options{Whole: true, Hooks: Hooks{
 			OnSection: func(_ FrameInfo, s *wire.Section) { tiles += len(s.Tiles) },
@@ -288,12 +288,12 @@ func TestSessionWithoutMirror(t *testing.T) {
 		if err := s.Live(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		n.tick(4, n.everywhere()...)
+		n.tick(4, n.onePerChunk()...)
 		synctest.Wait()
 		if tiles != 100 || frames != 1 {
 			t.Errorf("%d tiles in %d frames", tiles, frames)
 		}
-		if n.bodies != 0 {
+		if n.boardFetches != 0 {
 			t.Error("a board was fetched for nothing")
 		}
 		if err := s.View(func(*Mirror) {}); err != ErrNotMirrored {
@@ -303,7 +303,7 @@ func TestSessionWithoutMirror(t *testing.T) {
 			t.Error(err)
 		}
 		synctest.Wait()
-		n.tick(4, n.everywhere()...)
+		n.tick(4, n.onePerChunk()...)
 		synctest.Wait()
 		if tiles != 104 {
 			t.Errorf("%d tiles after a subscription to four chunks", tiles-100)

@@ -26,8 +26,8 @@ func TestSessionThatHasEnded(t *testing.T) {
 		},
 		"refused for good": {
 			func(n *fakeNode, s *Session) {
-				n.do(func() { n.refuse = http.StatusForbidden })
-				n.kick()
+				n.do(func() { n.refuseStatus = http.StatusForbidden })
+				n.disconnectAll()
 				<-s.Done()
 			},
 			func(err error) bool {
@@ -39,12 +39,12 @@ func TestSessionThatHasEnded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withNode(t, func(t *testing.T, n *fakeNode) {
 				s := n.session(Options{Name: "ada", Whole: true, Mirror: true})
-				n.settle(s)
+				n.awaitSynced(s)
 				if err := s.WaitReady(t.Context()); err != nil {
 					t.Fatalf("a user who may place: %v", err)
 				}
 				c.end(n, s)
-				_, placed := s.Place(t.Context(), somewhere, 5)
+				_, placed := s.Place(t.Context(), testPoint, 5)
 				for what, err := range map[string]error{"WaitReady": s.WaitReady(t.Context()), "Live": s.Live(t.Context()), "Place": placed} {
 					if !c.want(err) {
 						t.Errorf("%s returns %v", what, err)
@@ -63,9 +63,9 @@ func TestSessionSignsInAgain(t *testing.T) {
 			withNode(t, func(t *testing.T, n *fakeNode) {
 				s := n.session(o)
 				user := s.User()
-				n.do(func() { n.expired, n.badLogins = true, 2 })
-				n.kick()
-				pass(10 * time.Minute)
+				n.do(func() { n.expired, n.failedLogins = true, 2 })
+				n.disconnectAll()
+				advance(10 * time.Minute)
 				if s.State() != StateLive || s.User() != user || user == "" {
 					t.Errorf("%s as %q, was %q: %v", s.State(), s.User(), user, s.Err())
 				}
@@ -79,7 +79,7 @@ func TestWaitReadyOfASpectator(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		if err := n.session(everything).WaitReady(ctx); !errors.Is(err, ErrNotSignedIn) {
+		if err := n.session(mirrorAll).WaitReady(ctx); !errors.Is(err, ErrNotSignedIn) {
 			t.Errorf("%v, want ErrNotSignedIn", err)
 		}
 	})
@@ -101,10 +101,10 @@ func TestSessionTooLarge(t *testing.T) {
 				if err := s.Live(ctx); !errors.Is(err, ErrTooLarge) {
 					t.Errorf("Live returns %v", err)
 				}
-				if outcome, err := s.Place(ctx, somewhere, 5); err != nil || outcome.Verdict != board.VerdictAccepted {
+				if outcome, err := s.Place(ctx, testPoint, 5); err != nil || outcome.Verdict != board.VerdictAccepted {
 					t.Errorf("%+v, %v", outcome, err)
 				}
-				pass(time.Minute) // a subscribed session would reconnect after 25 s without heartbeats
+				advance(time.Minute) // a subscribed session would reconnect after 25 s without heartbeats
 				if st := s.Stats(); st.Losses != 0 {
 					t.Errorf("%+v", st)
 				}
@@ -125,7 +125,7 @@ func TestSessionTooLarge(t *testing.T) {
 // TestSessionSubscribesLater: a mirror may begin empty.
 func TestSessionSubscribesLater(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
-		n.tick(3, n.everywhere()...)
+		n.tick(3, n.onePerChunk()...)
 		s := n.session(Options{Mirror: true})
 		if err := s.Live(t.Context()); err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func TestSessionSubscribesLater(t *testing.T) {
 		if err := s.Subscribe(false, wire.ChunkRect{Col: 2, Row: 2, Cols: 3, Rows: 2}); err != nil {
 			t.Fatal(err)
 		}
-		n.settleChunks(s, 6)
+		n.awaitChunks(s, 6)
 		if c, ok := s.Tile(board.Point{X: 100, Y: 100}); c != 3 || !ok {
 			t.Errorf("tile (100,100) is %d, %t", c, ok)
 		}

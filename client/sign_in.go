@@ -11,9 +11,9 @@ import (
 	"strings"
 )
 
-// identify signs in as the options require.
-func (s *Session) identify(ctx context.Context) error {
-	if s.o.TokenFile == "" || s.o.Token != "" {
+// authenticate signs in as the options require.
+func (s *Session) authenticate(ctx context.Context) error {
+	if s.options.TokenFile == "" || s.options.Token != "" {
 		return s.signIn(ctx)
 	}
 	return s.signInWithFile(ctx)
@@ -22,12 +22,12 @@ func (s *Session) identify(ctx context.Context) error {
 func (s *Session) signIn(ctx context.Context) error {
 	var err error
 	switch {
-	case s.o.Token != "":
-	case s.o.Invite != "":
-		_, err = s.api.UseInvite(ctx, s.o.Invite, s.o.Name)
-	case s.o.Name != "":
-		_, err = s.api.Login(ctx, s.o.Name)
-	case s.o.Anonymous:
+	case s.options.Token != "":
+	case s.options.Invite != "":
+		_, err = s.api.UseInvite(ctx, s.options.Invite, s.options.Name)
+	case s.options.Name != "":
+		_, err = s.api.Login(ctx, s.options.Name)
+	case s.options.Anonymous:
 		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token stays who it is
 	}
 	return err
@@ -37,18 +37,18 @@ func (s *Session) signIn(ctx context.Context) error {
 // reconnecting. Other identities cannot be renewed. After a temporary failure it returns true, and the next attempt
 // uses the old token.
 func (s *Session) signInAgain() bool {
-	if s.o.Token != "" || s.o.Name == "" && s.o.Invite == "" {
+	if s.options.Token != "" || s.options.Name == "" && s.options.Invite == "" {
 		return false
 	}
-	err := s.identify(s.ctx)
+	err := s.authenticate(s.ctx)
 	p, refused := errors.AsType[*Problem](err)
-	return !refused || !final(p.Status)
+	return !refused || !isPermanent(p.Status)
 }
 
 // signInWithFile signs in with the token in Options.TokenFile, and replaces it with the fresh one.
 func (s *Session) signInWithFile(ctx context.Context) error {
-	path := s.o.TokenFile
-	kept, err := os.ReadFile(path)
+	path := s.options.TokenFile
+	saved, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("client: read the token file: %w", err)
 	}
@@ -59,7 +59,7 @@ func (s *Session) signInWithFile(ctx context.Context) error {
 	}
 	defer os.Remove(next.Name())
 	defer next.Close()
-	s.api.SetToken(cmp.Or(strings.TrimSpace(string(kept)), s.api.Token()))
+	s.api.SetToken(cmp.Or(strings.TrimSpace(string(saved)), s.api.Token()))
 	if err := s.signIn(ctx); err != nil {
 		return err
 	}

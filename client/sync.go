@@ -16,21 +16,21 @@ type syncer struct {
 	incarnation   uint64
 	connected     bool
 
-	basesDue   int // Subscribes without an answer
-	resuming   bool
-	positioned bool // the mirror's positions are valid for this incarnation, so frames can be applied
-	loading    bool // the board is being fetched
-	direct     bool // while loading: the buffer was full, frames go straight to the mirror
-	buffer     []buffered
-	bufferSize int
-	hashesOf   []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
-	hashesSent bool
-	silent     int // heartbeats since the oldest unanswered Subscribe, Repair or GetHashes
-	ahead      int // heartbeats in a row with chunks ahead and nothing else amiss
+	pendingBases int // Subscribes without an answer
+	resuming     bool
+	positioned   bool // the mirror's positions are valid for this incarnation, so frames can be applied
+	loading      bool // the board is being fetched
+	unbuffered   bool // while loading: the buffer was full, frames go straight to the mirror
+	buffer       []buffered
+	bufferSize   int
+	hashQueue    []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
+	hashesSent   bool
+	unanswered   int // heartbeats since the oldest unanswered Subscribe, Repair or GetHashes
+	ahead        int // heartbeats in a row with chunks ahead and nothing else amiss
 
-	out   []wire.ClientMessage
-	fetch bool
-	fault string // why the connection should be closed
+	out         []wire.ClientMessage
+	fetch       bool
+	closeReason string // why the connection should be closed
 
 	fetches, repairs, divergences, resumes uint64
 }
@@ -41,23 +41,23 @@ type buffered struct {
 	settings *wire.SettingsChanged
 }
 
-// Limits in heartbeats. An unanswered request closes the connection after silentHeartbeatsMax. Chunks that stay ahead
+// Limits in heartbeats. An unanswered request closes the connection after unansweredHeartbeatsMax. Chunks that stay ahead
 // of the frames cause a comparison of hashes after aheadHeartbeatsMax.
 const (
-	silentHeartbeatsMax = 2
-	aheadHeartbeatsMax  = 3
+	unansweredHeartbeatsMax = 2
+	aheadHeartbeatsMax      = 3
 )
 
 // actions is what a session does after an event.
 type actions struct {
-	send  []wire.ClientMessage
-	fetch bool   // GET the board and call body
-	fault string // if set, the reason to close the connection
+	send        []wire.ClientMessage
+	fetch       bool   // GET the board and call body
+	closeReason string // if set, the reason to close the connection
 }
 
-func (y *syncer) take() actions {
-	a := actions{y.out, y.fetch, y.fault}
-	y.out, y.fetch, y.fault = nil, false, ""
+func (y *syncer) takeActions() actions {
+	a := actions{y.out, y.fetch, y.closeReason}
+	y.out, y.fetch, y.closeReason = nil, false, ""
 	return a
 }
 
@@ -66,11 +66,11 @@ func (y *syncer) state() State {
 	switch {
 	case !y.connected:
 		return StateConnecting
-	case y.basesDue > 0 || y.tooLarge():
+	case y.pendingBases > 0 || y.tooLarge():
 		return StateSubscribing
 	case y.loading:
 		return StateLoading
-	case y.mirror.needsRepair > 0 || y.mirror.asked > 0 || y.mirror.unknown > 0 || y.hashesSent:
+	case y.mirror.needsRepair > 0 || y.mirror.requested > 0 || y.mirror.unknown > 0 || y.hashesSent:
 		return StateRepairing
 	}
 	return StateLive
@@ -78,12 +78,12 @@ func (y *syncer) state() State {
 
 // hello begins a connection.
 func (y *syncer) hello(h *wire.Hello) {
-	same := y.mirror != nil && y.mirror.Epoch() == h.Epoch
+	sameEpoch := y.mirror != nil && y.mirror.Epoch() == h.Epoch
 	// Missed settings may have shrunk and regrown the board, which frames do not show. So resume only under the same
 	// version.
-	y.positioned = y.positioned && same && y.incarnation == h.Incarnation && h.Settings.Version == y.mirror.settings.Version
-	if !same {
-		y.mirror = &Mirror{everything: y.whole, watched: y.rect, sequencesOnly: y.sequencesOnly}
+	y.positioned = y.positioned && sameEpoch && y.incarnation == h.Incarnation && h.Settings.Version == y.mirror.settings.Version
+	if !sameEpoch {
+		y.mirror = &Mirror{whole: y.whole, watched: y.rect, sequencesOnly: y.sequencesOnly}
 		y.mirror.Reset(h.Epoch, &h.Settings)
 	} else if h.Settings.Version > y.mirror.settings.Version {
 		y.mirror.ApplySettings(&h.Settings)
@@ -113,32 +113,32 @@ func (y *syncer) watch(whole bool, rect wire.ChunkRect) {
 }
 
 func (y *syncer) subscribe(resume *wire.Resume) {
-	y.basesDue++
+	y.pendingBases++
 	y.resuming = resume != nil
-	y.silent = 0
-	y.hashesOf = nil
+	y.unanswered = 0
+	y.hashQueue = nil
 	y.out = append(y.out, &wire.Subscribe{Whole: y.whole, Chunks: y.rect, Resume: resume})
 }
 
-// lost handles the end of a connection. The mirror keeps its content.
-func (y *syncer) lost() {
-	if y.basesDue > 0 && !y.resuming {
+// disconnected handles the end of a connection. The mirror keeps its content.
+func (y *syncer) disconnected() {
+	if y.pendingBases > 0 && !y.resuming {
 		y.positioned = false // a base in between may have been of another rectangle
 	}
-	y.connected, y.loading, y.direct, y.resuming = false, false, false, false
-	y.basesDue, y.silent, y.ahead = 0, 0, 0
+	y.connected, y.loading, y.unbuffered, y.resuming = false, false, false, false
+	y.pendingBases, y.unanswered, y.ahead = 0, 0, 0
 	y.dropBuffer()
-	y.hashesOf, y.hashesSent = nil, false
-	y.out, y.fetch, y.fault = nil, false, ""
+	y.hashQueue, y.hashesSent = nil, false
+	y.out, y.fetch, y.closeReason = nil, false, ""
 }
 
 // base handles the reply to a Subscribe. Frames continue from each Base, even while a newer Subscribe is unanswered.
 func (y *syncer) base(b *wire.Base) {
-	if y.basesDue == 0 {
+	if y.pendingBases == 0 {
 		return
 	}
-	y.basesDue--
-	if y.basesDue > 0 {
+	y.pendingBases--
+	if y.pendingBases > 0 {
 		y.positioned = true
 		y.mirror.ApplyBase(b)
 		return
@@ -146,7 +146,7 @@ func (y *syncer) base(b *wire.Base) {
 	if b.Resumed && y.resuming {
 		y.resumes++
 	}
-	y.resuming, y.positioned, y.silent = false, true, 0
+	y.resuming, y.positioned, y.unanswered = false, true, 0
 	y.mirror.ApplyBase(b)
 	chunks, _, behind := y.mirror.Counts()
 	if y.loading {
@@ -158,7 +158,7 @@ func (y *syncer) base(b *wire.Base) {
 		return
 	}
 	y.mirror.loaded = true
-	y.ask()
+	y.requestMissing()
 }
 
 // frame handles a frame, and does not retain b.
@@ -166,12 +166,12 @@ func (y *syncer) frame(b []byte) error {
 	switch {
 	case !y.positioned:
 		return nil // its start sequences are unknown
-	case y.loading && !y.direct:
-		y.keep(buffered{frame: append(make([]byte, 0, len(b)), b...)}, len(b))
+	case y.loading && !y.unbuffered:
+		y.addToBuffer(buffered{frame: append(make([]byte, 0, len(b)), b...)}, len(b))
 		return nil
 	}
 	err := y.applyFrame(b)
-	y.ask()
+	y.requestMissing()
 	return err
 }
 
@@ -184,18 +184,18 @@ func (y *syncer) applyFrame(b []byte) error {
 	err := y.mirror.Apply(b)
 	if err != nil {
 		y.positioned = false
-		y.fault = "malformed frame: " + err.Error()
+		y.closeReason = "malformed frame: " + err.Error()
 	}
 	return err
 }
 
-// keep buffers a message. When the buffer is full, all messages go straight to the mirror. Chunks that fall behind as a
+// addToBuffer buffers a message. When the buffer is full, all messages go straight to the mirror. Chunks that fall behind as a
 // result are repaired after the fetch.
-func (y *syncer) keep(m buffered, size int) {
+func (y *syncer) addToBuffer(m buffered, size int) {
 	y.buffer = append(y.buffer, m)
 	y.bufferSize += size
 	if y.bufferSize > loadBufferBytesMax {
-		y.direct = true
+		y.unbuffered = true
 		y.replay()
 	}
 }
@@ -222,22 +222,22 @@ func (y *syncer) body(b *wire.BoardBody) error {
 	if err := y.mirror.ApplyBody(b); err != nil {
 		return err
 	}
-	y.loaded()
+	y.finishLoading()
 	return nil
 }
 
-// noBody gives up fetching: everything that is behind is repaired instead.
-func (y *syncer) noBody() {
+// fetchFailed gives up fetching: everything that is behind is repaired instead.
+func (y *syncer) fetchFailed() {
 	if y.loading {
 		y.mirror.loaded = true
-		y.loaded()
+		y.finishLoading()
 	}
 }
 
-func (y *syncer) loaded() {
-	y.loading, y.direct = false, false
+func (y *syncer) finishLoading() {
+	y.loading, y.unbuffered = false, false
 	y.replay()
-	y.ask()
+	y.requestMissing()
 }
 
 // settingsChanged handles new settings. A node sends them between the frames up to their tick and those after it, so
@@ -246,23 +246,23 @@ func (y *syncer) settingsChanged(s *wire.SettingsChanged) {
 	if y.mirror == nil {
 		return
 	}
-	if y.loading && !y.direct {
-		y.keep(buffered{settings: s}, 256)
+	if y.loading && !y.unbuffered {
+		y.addToBuffer(buffered{settings: s}, 256)
 		return
 	}
 	y.newSettings(s)
-	y.ask()
+	y.requestMissing()
 }
 
 // newSettings adopts settings. If versions were skipped, the board may have shrunk and regrown unnoticed, so it
 // resubscribes to get a new Base.
 func (y *syncer) newSettings(s *wire.SettingsChanged) {
-	was := y.mirror.settings.Version
-	if s.Settings.Version <= was {
+	previous := y.mirror.settings.Version
+	if s.Settings.Version <= previous {
 		return
 	}
 	y.mirror.ApplySettings(&s.Settings)
-	if s.Settings.Version > was+1 {
+	if s.Settings.Version > previous+1 {
 		y.subscribe(nil)
 	}
 }
@@ -272,13 +272,13 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	if y.mirror == nil {
 		return have, false
 	}
-	if y.basesDue > 0 || y.mirror.asked > 0 || y.hashesSent {
-		if y.silent++; y.silent > silentHeartbeatsMax {
-			y.fault = "the node did not answer a request"
+	if y.pendingBases > 0 || y.mirror.requested > 0 || y.hashesSent {
+		if y.unanswered++; y.unanswered > unansweredHeartbeatsMax {
+			y.closeReason = "the node did not answer a request"
 		}
 		return have, false
 	}
-	y.silent = 0
+	y.unanswered = 0
 	if y.loading {
 		return have, false
 	}
@@ -286,9 +286,9 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	y.mirror.Retry()
 	if !y.mirror.Settled() {
 		if y.ahead++; y.ahead >= aheadHeartbeatsMax && y.mirror.needsRepair == 0 {
-			y.heal()
+			y.recheckHashes()
 		}
-		y.ask()
+		y.requestMissing()
 		return have, false
 	}
 	y.ahead = 0
@@ -296,17 +296,17 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	if have == h.Hashes || y.sequencesOnly && have.Sequences == h.Hashes.Sequences {
 		return have, false
 	}
-	y.heal()
-	y.ask()
+	y.recheckHashes()
+	y.requestMissing()
 	return have, true
 }
 
-// heal asks for the hashes of everything mirrored.
-func (y *syncer) heal() {
+// recheckHashes asks for the hashes of everything mirrored.
+func (y *syncer) recheckHashes() {
 	y.divergences++
 	y.ahead = 0
 	y.mirror.rehash()
-	y.hashesOf = append(y.hashesOf, split(y.mirror.area, wire.HashesChunksMax)...)
+	y.hashQueue = append(y.hashQueue, split(y.mirror.area, wire.HashesChunksMax)...)
 }
 
 // hashes handles the answer to GetHashes.
@@ -314,32 +314,32 @@ func (y *syncer) hashes(h *wire.ChunkHashes) {
 	if !y.hashesSent {
 		return
 	}
-	y.hashesSent, y.silent = false, 0
-	if len(y.hashesOf) == 0 {
+	y.hashesSent, y.unanswered = false, 0
+	if len(y.hashQueue) == 0 {
 		return // resubscribed meanwhile
 	}
-	rect := y.hashesOf[0]
-	y.hashesOf = y.hashesOf[1:]
+	rect := y.hashQueue[0]
+	y.hashQueue = y.hashQueue[1:]
 	y.mirror.ApplyHashes(rect, h)
-	y.ask()
+	y.requestMissing()
 }
 
-// ask sends the next Repair and GetHashes; one of each may be in flight.
-func (y *syncer) ask() {
-	if !y.connected || y.basesDue > 0 || y.loading {
+// requestMissing sends the next Repair and GetHashes; one of each may be in flight.
+func (y *syncer) requestMissing() {
+	if !y.connected || y.pendingBases > 0 || y.loading {
 		return
 	}
-	if y.mirror.unknown > 0 && len(y.hashesOf) == 0 {
-		y.hashesOf = y.mirror.Unknown(wire.HashesChunksMax)
+	if y.mirror.unknown > 0 && len(y.hashQueue) == 0 {
+		y.hashQueue = y.mirror.Unknown(wire.HashesChunksMax)
 	}
-	if len(y.hashesOf) > 0 && !y.hashesSent {
-		y.hashesSent, y.silent = true, 0
-		y.out = append(y.out, &wire.GetHashes{Chunks: y.hashesOf[0]})
+	if len(y.hashQueue) > 0 && !y.hashesSent {
+		y.hashesSent, y.unanswered = true, 0
+		y.out = append(y.out, &wire.GetHashes{Chunks: y.hashQueue[0]})
 	}
-	if y.mirror.asked == 0 && y.mirror.needsRepair > 0 && !y.hashesSent {
+	if y.mirror.requested == 0 && y.mirror.needsRepair > 0 && !y.hashesSent {
 		list := y.mirror.Behind(wire.RepairChunksMax)
 		y.repairs += uint64(len(list))
-		y.silent = 0
+		y.unanswered = 0
 		y.out = append(y.out, &wire.Repair{Chunks: list})
 	}
 }

@@ -20,7 +20,7 @@ func frameOf(tick uint64, sections ...wire.Section) []byte {
 // sent returns the only message to send, as a T.
 func sent[T wire.ClientMessage](t *testing.T, y *syncer) T {
 	t.Helper()
-	a := y.take()
+	a := y.takeActions()
 	if len(a.send) != 1 {
 		t.Fatalf("%d messages to send, want one: %+v", len(a.send), a)
 	}
@@ -40,7 +40,7 @@ func liveSyncer(t *testing.T) *syncer {
 		t.Fatalf("subscribes %+v", m)
 	}
 	y.base(&wire.Base{Tick: 10})
-	if a := y.take(); len(a.send) > 0 || a.fetch || y.state() != StateLive {
+	if a := y.takeActions(); len(a.send) > 0 || a.fetch || y.state() != StateLive {
 		t.Fatalf("an empty board needs nothing: %+v, %s", a, y.state())
 	}
 	return y
@@ -61,7 +61,7 @@ func TestSyncResume(t *testing.T) {
 		{"other settings", helloOf(1, 1, other), nil, false},
 		{"after a broken frame", helloOf(1, 1, tinySettings), func(y *syncer) {
 			b := frameOf(12, runOf(0, 1), runOf(1, 1, 2))
-			if y.frame(b[:len(b)-1]) == nil || y.take().fault == "" {
+			if y.frame(b[:len(b)-1]) == nil || y.takeActions().closeReason == "" {
 				t.Error("half a frame is taken for one")
 			}
 		}, false},
@@ -77,7 +77,7 @@ func TestSyncResume(t *testing.T) {
 			if c.before != nil {
 				c.before(y)
 			}
-			y.lost()
+			y.disconnected()
 			y.hello(c.hello)
 			m := sent[*wire.Subscribe](t, y)
 			if c.resume != (m.Resume != nil) {
@@ -97,16 +97,16 @@ func TestSyncResume(t *testing.T) {
 	}
 }
 
-// TestSyncBaseBetween: frames continue from every Base, even one for a replaced subscription. That is how a node
+// TestSyncBaseOfReplacedSubscription: frames continue from every Base, even one for a replaced subscription. That is how a node
 // reports skipped frames.
-func TestSyncBaseBetween(t *testing.T) {
+func TestSyncBaseOfReplacedSubscription(t *testing.T) {
 	y := liveSyncer(t)
 	_ = y.frame(frameOf(11, runOf(0, 1)))
 	y.subscribe(nil)
 	y.subscribe(nil)
-	y.take()
+	y.takeActions()
 	y.base(&wire.Base{Tick: 14, Chunks: []wire.ChunkAt{{Chunk: 0, Sequence: 6}}}) // five placements are missed
-	if a := y.take(); len(a.send) > 0 {
+	if a := y.takeActions(); len(a.send) > 0 {
 		t.Fatalf("asks before the last base: %+v", a.send)
 	}
 	_ = y.frame(frameOf(15, runOf(0, 2, 2)))
@@ -125,13 +125,13 @@ func TestSyncBuffer(t *testing.T) {
 	b.publish()
 	y := &syncer{whole: true}
 	y.hello(helloOf(1, 1, b.settings))
-	y.take()
+	y.takeActions()
 	base := &wire.Base{Tick: b.tick}
 	for _, id := range b.chunks() {
 		base.Chunks = append(base.Chunks, wire.ChunkAt{Chunk: id, Sequence: b.sequence(id)})
 	}
 	y.base(base)
-	if a := y.take(); !a.fetch || len(a.send) > 0 || y.state() != StateLoading {
+	if a := y.takeActions(); !a.fetch || len(a.send) > 0 || y.state() != StateLoading {
 		t.Fatalf("%+v, %s", a, y.state())
 	}
 	old := b.body()
@@ -143,7 +143,7 @@ func TestSyncBuffer(t *testing.T) {
 	if err := y.body(old); err != nil {
 		t.Fatal(err)
 	}
-	if a := y.take(); len(a.send) > 0 || y.state() != StateLive || y.repairs > 0 {
+	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive || y.repairs > 0 {
 		t.Fatalf("%+v, %s", a, y.state())
 	}
 	if d := y.mirror.Diff(b.body()); len(d) > 0 {
@@ -151,8 +151,8 @@ func TestSyncBuffer(t *testing.T) {
 	}
 }
 
-// TestSyncBufferEnds: frames buffered on one connection are dropped with it.
-func TestSyncBufferEnds(t *testing.T) {
+// TestSyncDropsBufferOnDisconnect: frames buffered on one connection are dropped with it.
+func TestSyncDropsBufferOnDisconnect(t *testing.T) {
 	y := &syncer{whole: true}
 	s := tinySettings
 	s.Width, s.Height = 250, 250
@@ -163,7 +163,7 @@ func TestSyncBufferEnds(t *testing.T) {
 	y.hello(helloOf(1, 1, s))
 	y.base(base)
 	_ = y.frame(frameOf(11, runOf(0, 1)))
-	y.lost()
+	y.disconnected()
 	y.hello(helloOf(1, 2, s))
 	base.Tick = 3
 	y.base(base)
@@ -181,7 +181,7 @@ func TestSyncRepairs(t *testing.T) {
 	s := board.DefaultSettings()
 	s.Width, s.Height = 3000, 3000 // too large to be fetched
 	y.hello(helloOf(1, 1, s))
-	y.take()
+	y.takeActions()
 	base := &wire.Base{Tick: 10}
 	for row := range 15 {
 		for col := range 16 {
@@ -200,29 +200,29 @@ func TestSyncRepairs(t *testing.T) {
 		}
 		half := &wire.Frame{Tick: 10, Repair: true, Sections: f.Sections[:want/2]}
 		_ = y.frame(wire.AppendServer(nil, half))
-		if a := y.take(); len(a.send) > 0 {
+		if a := y.takeActions(); len(a.send) > 0 {
 			t.Fatalf("the next before the whole answer: %+v", a)
 		}
 		f.Sections = f.Sections[want/2:]
 		_ = y.frame(wire.AppendServer(nil, f))
 	}
-	if a := y.take(); len(a.send) > 0 || y.state() != StateLive {
+	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive {
 		t.Fatalf("%+v, %s", a, y.state())
 	}
 }
 
-// TestSyncSilence: a request that is unanswered for more than two heartbeats closes the connection.
-func TestSyncSilence(t *testing.T) {
+// TestSyncUnansweredRequest: a request that is unanswered for more than two heartbeats closes the connection.
+func TestSyncUnansweredRequest(t *testing.T) {
 	y := &syncer{whole: true}
 	y.hello(helloOf(1, 1, tinySettings))
-	y.take()
+	y.takeActions()
 	for i := range 3 {
-		if a := y.take(); a.fault != "" {
+		if a := y.takeActions(); a.closeReason != "" {
 			t.Fatalf("given up after %d heartbeats", i)
 		}
 		y.heartbeat(&wire.Heartbeat{})
 	}
-	if y.take().fault == "" {
+	if y.takeActions().closeReason == "" {
 		t.Fatal("waits for ever")
 	}
 }
@@ -233,7 +233,7 @@ func TestSyncMissedSettings(t *testing.T) {
 	next := tinySettings
 	next.Version = 2
 	y.settingsChanged(&wire.SettingsChanged{Tick: 10, Settings: next})
-	if a := y.take(); len(a.send) > 0 {
+	if a := y.takeActions(); len(a.send) > 0 {
 		t.Fatalf("%+v", a)
 	}
 	next.Version = 4
@@ -256,7 +256,7 @@ func TestSyncHashesOfAnEarlierSubscription(t *testing.T) {
 	sent[*wire.Subscribe](t, y)
 	y.hashes(&wire.ChunkHashes{Tick: 11, Chunks: []wire.ChunkHash{{Chunk: 0, Sequence: 9}}})
 	y.base(&wire.Base{Tick: 11, Chunks: []wire.ChunkAt{{Chunk: 0, Sequence: 1}}})
-	if a := y.take(); len(a.send) > 0 || y.state() != StateLive {
+	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive {
 		t.Fatalf("%+v, %s", a, y.state())
 	}
 }
@@ -272,7 +272,7 @@ func TestSyncHealsItsOwnHash(t *testing.T) {
 	}
 	sent[*wire.GetHashes](t, y)
 	y.hashes(&wire.ChunkHashes{Tick: 11, Chunks: []wire.ChunkHash{{Chunk: 0, Sequence: 1, Tiles: right.Tiles}}})
-	if a := y.take(); len(a.send) > 0 {
+	if a := y.takeActions(); len(a.send) > 0 {
 		t.Fatalf("repairs what is right: %+v", a)
 	}
 	if _, diverged := y.heartbeat(&wire.Heartbeat{Tick: 11, Hashes: right}); diverged || y.state() != StateLive {

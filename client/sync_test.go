@@ -18,14 +18,14 @@ type failer interface{ Fatalf(string, ...any) }
 
 // link is a syncer and a model session with the messages in flight between them.
 type link struct {
-	t        failer
-	b        *modelBoard
-	s        *modelSession
-	y        *syncer
-	up       [][]byte // from the client
-	fetching bool
-	old      [][]byte // board bodies that a cache may still hold
-	faults   []string // connections that the client gave up
+	t            failer
+	b            *modelBoard
+	s            *modelSession
+	y            *syncer
+	toNode       [][]byte // from the client
+	fetching     bool
+	cachedBodies [][]byte // board bodies that a cache may still hold
+	closeReasons []string // connections that the client gave up
 }
 
 func newLink(t failer, b *modelBoard, pick func(int) int, whole bool, rect wire.ChunkRect) *link {
@@ -34,18 +34,18 @@ func newLink(t failer, b *modelBoard, pick func(int) int, whole bool, rect wire.
 	return l
 }
 
-func (l *link) act() {
-	a := l.y.take()
+func (l *link) performActions() {
+	a := l.y.takeActions()
 	for _, m := range a.send {
 		if r, ok := m.(*wire.Repair); ok && len(r.Chunks) > wire.RepairChunksMax {
 			l.t.Fatalf("a repair of %d chunks", len(r.Chunks))
 		}
-		l.up = append(l.up, wire.AppendClient(nil, m))
+		l.toNode = append(l.toNode, wire.AppendClient(nil, m))
 	}
 	l.fetching = l.fetching || a.fetch
-	if a.fault != "" {
-		l.faults = append(l.faults, a.fault)
-		l.lose()
+	if a.closeReason != "" {
+		l.closeReasons = append(l.closeReasons, a.closeReason)
+		l.disconnect()
 		l.connect()
 	}
 }
@@ -55,18 +55,18 @@ func (l *link) connect() {
 		return
 	}
 	l.y.hello(l.s.hello())
-	l.act()
+	l.performActions()
 }
 
-// lose ends the connection and drops the messages in flight.
-func (l *link) lose() {
-	l.y.lost()
-	l.up, l.fetching = nil, false
+// disconnect ends the connection and drops the messages in flight.
+func (l *link) disconnect() {
+	l.y.disconnected()
+	l.toNode, l.fetching = nil, false
 	l.s = &modelSession{b: l.b, pick: l.s.pick}
 }
 
-// down delivers the next message of the node.
-func (l *link) down() bool {
+// deliverToClient delivers the next message of the node.
+func (l *link) deliverToClient() bool {
 	if !l.y.connected || len(l.s.out) == 0 {
 		return false
 	}
@@ -81,7 +81,7 @@ func (l *link) deliver(b []byte) {
 		if err := l.y.frame(slices.Clone(b)); err != nil {
 			l.t.Fatalf("frame: %v", err)
 		}
-		l.act()
+		l.performActions()
 		return
 	}
 	m, err := wire.DecodeServer(b)
@@ -100,16 +100,16 @@ func (l *link) deliver(b []byte) {
 	default:
 		l.t.Fatalf("unexpected %T", m)
 	}
-	l.act()
+	l.performActions()
 }
 
-// upward delivers the client's next message.
-func (l *link) upward() bool {
-	if len(l.up) == 0 {
+// deliverToNode delivers the client's next message.
+func (l *link) deliverToNode() bool {
+	if len(l.toNode) == 0 {
 		return false
 	}
-	b := l.up[0]
-	l.up = l.up[1:]
+	b := l.toNode[0]
+	l.toNode = l.toNode[1:]
 	l.s.receive(b)
 	return true
 }
@@ -125,14 +125,14 @@ func (l *link) fetched(b []byte) bool {
 	}
 	if l.y.body(body) == nil {
 		l.fetching = false
-		l.act()
+		l.performActions()
 	}
 	return true
 }
 
-// quiet delivers everything until nothing is in flight.
-func (l *link) quiet() {
-	for l.down() || l.upward() || l.fetched(wire.AppendBoard(nil, l.b.body())) {
+// deliverAll delivers everything until nothing is in flight.
+func (l *link) deliverAll() {
+	for l.deliverToClient() || l.deliverToNode() || l.fetched(wire.AppendBoard(nil, l.b.body())) {
 	}
 }
 
@@ -143,10 +143,10 @@ func (l *link) converge() {
 		l.s.published(t)
 	}
 	for range 12 {
-		l.s.recover()
-		l.quiet()
+		l.s.endLag()
+		l.deliverAll()
 		l.s.heartbeat()
-		l.quiet()
+		l.deliverAll()
 	}
 }
 
@@ -162,12 +162,12 @@ func (l *link) check() {
 	if d := m.Diff(want); len(d) > 0 {
 		l.t.Fatalf("chunks differ: %v", d)
 	}
-	if have, h := m.Hashes(), l.b.hashes(l.s.sees); have != h {
-		l.t.Fatalf("hashes %x, want %x", have, h)
+	if got, h := m.Hashes(), l.b.hashes(l.s.sees); got != h {
+		l.t.Fatalf("hashes %x, want %x", got, h)
 	}
-	have := m.Body()
-	have.Incarnation, have.Tick = want.Incarnation, want.Tick
-	if !bytes.Equal(wire.AppendBoard(nil, have), wire.AppendBoard(nil, want)) {
+	got := m.Body()
+	got.Incarnation, got.Tick = want.Incarnation, want.Tick
+	if !bytes.Equal(wire.AppendBoard(nil, got), wire.AppendBoard(nil, want)) {
 		l.t.Fatalf("boards differ")
 	}
 }
@@ -209,24 +209,24 @@ func (s seeded) Fatalf(format string, a ...any) {
 	s.T.Fatalf("seed %d: "+format, append([]any{s.seed}, a...)...)
 }
 
-// run is one random sequence of events for a session.
-type run struct {
+// scenario is one random sequence of events for a session.
+type scenario struct {
 	*link
 	pick func(n int) int
 }
 
 func converge(t failer, pick func(n int) int, steps int, faults bool) {
 	b := newModelBoard(7, 1, 250, 240) // 25 chunks
-	r := &run{newLink(t, b, pick, pick(2) == 0, wire.ChunkRect{Col: 1, Row: 0, Cols: 2, Rows: 3}), pick}
+	r := &scenario{newLink(t, b, pick, pick(2) == 0, wire.ChunkRect{Col: 1, Row: 0, Cols: 2, Rows: 3}), pick}
 	for range pick(40) {
 		r.place()
 	}
 	r.publish()
 	actions := []func(){
-		r.publish, r.publish, r.publish, r.publish, r.heartbeat, r.heartbeat, r.quiet, r.connect, r.connect, r.connect,
-		func() { r.down() }, func() { r.down() }, func() { r.down() }, func() { r.upward() }, func() { r.upward() },
-		r.lose, func() { r.s.lag() }, func() { r.s.lag() }, func() { r.s.recover() }, func() { r.s.recover() },
-		r.cache, r.oldBody, r.oldBody, r.noBody, r.fullBuffer, r.repeat, r.resize, r.subscribe, r.restart, r.newEpoch,
+		r.publish, r.publish, r.publish, r.publish, r.heartbeat, r.heartbeat, r.deliverAll, r.connect, r.connect, r.connect,
+		func() { r.deliverToClient() }, func() { r.deliverToClient() }, func() { r.deliverToClient() }, func() { r.deliverToNode() }, func() { r.deliverToNode() },
+		r.disconnect, func() { r.s.lag() }, func() { r.s.lag() }, func() { r.s.endLag() }, func() { r.s.endLag() },
+		r.cache, r.oldBody, r.oldBody, r.fetchFailed, r.fullBuffer, r.repeat, r.resize, r.subscribe, r.restart, r.newEpoch,
 	}
 	if faults {
 		actions = append(actions, r.drop, r.wrongTile)
@@ -236,18 +236,18 @@ func converge(t failer, pick func(n int) int, steps int, faults bool) {
 	}
 	r.converge()
 	r.check()
-	if !faults && (r.y.divergences > 0 || len(r.faults) > 0) {
-		t.Fatalf("%d heartbeats found another board, connections given up: %q", r.y.divergences, r.faults)
+	if !faults && (r.y.divergences > 0 || len(r.closeReasons) > 0) {
+		t.Fatalf("%d heartbeats found another board, connections given up: %q", r.y.divergences, r.closeReasons)
 	}
 }
 
-func (r *run) place() {
+func (r *scenario) place() {
 	for range 1 + r.pick(8) {
 		r.b.place(board.Point{X: r.pick(6) * 49, Y: r.pick(6) * 47}, board.Colour(r.pick(4)))
 	}
 }
 
-func (r *run) publish() {
+func (r *scenario) publish() {
 	r.place()
 	if tick, ok := r.b.publish(); ok {
 		r.s.published(tick)
@@ -255,76 +255,76 @@ func (r *run) publish() {
 }
 
 // heartbeat first delivers all messages in flight, since real heartbeats are far apart.
-func (r *run) heartbeat() {
-	for r.down() || r.upward() {
+func (r *scenario) heartbeat() {
+	for r.deliverToClient() || r.deliverToNode() {
 	}
 	r.s.heartbeat()
 }
 
 // cache keeps a board body for later.
-func (r *run) cache() {
-	if len(r.old) < 8 {
-		r.old = append(r.old, wire.AppendBoard(nil, r.b.body()))
+func (r *scenario) cache() {
+	if len(r.cachedBodies) < 8 {
+		r.cachedBodies = append(r.cachedBodies, wire.AppendBoard(nil, r.b.body()))
 	}
 }
 
-func (r *run) oldBody() {
-	if len(r.old) > 0 {
-		r.fetched(r.old[r.pick(len(r.old))])
+func (r *scenario) oldBody() {
+	if len(r.cachedBodies) > 0 {
+		r.fetched(r.cachedBodies[r.pick(len(r.cachedBodies))])
 	}
 }
 
-func (r *run) noBody() {
+func (r *scenario) fetchFailed() {
 	if r.fetching {
-		r.y.noBody()
+		r.y.fetchFailed()
 		r.fetching = false
-		r.act()
+		r.performActions()
 	}
 }
 
-func (r *run) fullBuffer() {
-	if r.y.loading && !r.y.direct {
+func (r *scenario) fullBuffer() {
+	if r.y.loading && !r.y.unbuffered {
 		r.y.bufferSize = loadBufferBytesMax
 	}
 }
 
 // repeat duplicates the newest frame in flight.
-func (r *run) repeat() {
+func (r *scenario) repeat() {
 	if n := len(r.s.out); n > 0 && wire.IsFrame(r.s.out[n-1]) {
 		r.s.out = append(r.s.out, r.s.out[n-1])
 	}
 }
 
-func (r *run) resize() {
+func (r *scenario) resize() {
 	before := r.b.settings
 	r.s.resize(r.b.resize(1+r.pick(300), 1+r.pick(300)), before)
 }
 
-func (r *run) subscribe() {
+func (r *scenario) subscribe() {
 	r.y.watch(r.pick(2) == 0, wire.ChunkRect{Col: r.pick(3), Row: r.pick(3), Cols: 1 + r.pick(4), Rows: 1 + r.pick(4)})
-	r.act()
+	r.performActions()
 }
 
-func (r *run) restart() {
+func (r *scenario) restart() {
 	r.b.restart(r.b.incarnation+1, uint64(r.pick(5)))
-	r.lose()
+	r.disconnect()
 }
 
-func (r *run) newEpoch() {
+func (r *scenario) newEpoch() {
 	r.b.epoch++
 	r.b.restart(r.b.incarnation+1, 0)
 	clear(r.b.log)
-	r.lose()
+	r.disconnect()
 }
 
 // drop loses a frame on its way: a fault of the node that only hashes show.
-func (r *run) drop() {
+func (r *scenario) drop() {
 	if n := len(r.s.out); n > 0 && wire.IsFrame(r.s.out[n-1]) {
 		r.s.out = r.s.out[:n-1]
 	}
 }
 
-func (r *run) wrongTile() {
+func (r *scenario) wrongTile() {
 	m := r.y.mirror
 	if m == nil || len(m.chunks) == 0 {
 		return
