@@ -2,6 +2,7 @@ package client
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,16 +43,12 @@ type SettingsChange struct {
 
 // Settings returns the newest version of the settings.
 func (a *Admin) Settings(ctx context.Context) (board.SettingsRecord, error) {
-	var out board.SettingsRecord
-	err := a.json(ctx, http.MethodGet, "/admin/v1/settings", nil, &out)
-	return out, err
+	return adminCall[board.SettingsRecord](ctx, a, http.MethodGet, "/admin/v1/settings", nil)
 }
 
 // SettingsHistory returns every version of the settings, with who, when and why.
 func (a *Admin) SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error) {
-	var out []board.SettingsRecord
-	err := a.json(ctx, http.MethodGet, "/admin/v1/settings/history", nil, &out)
-	return out, err
+	return adminCall[[]board.SettingsRecord](ctx, a, http.MethodGet, "/admin/v1/settings/history", nil)
 }
 
 // ChangeSettings applies a patch to version base. The error wraps board.ErrConflict if base is outdated: read the
@@ -71,31 +68,25 @@ func (a *Admin) Change(ctx context.Context, change SettingsChange) (board.Settin
 
 // Clear starts a job that sets every tile of a rectangle to colour 0. Jobs reports its progress.
 func (a *Admin) Clear(ctx context.Context, rect board.Rect, why string) (board.Job, error) {
-	var out board.Job
-	err := a.json(ctx, http.MethodPost, "/admin/v1/clear", struct {
+	return adminCall[board.Job](ctx, a, http.MethodPost, "/admin/v1/clear", struct {
 		Rect board.Rect `json:"rect"`
 		By   string     `json:"by,omitempty"`
 		Why  string     `json:"why"`
-	}{rect, a.By, why}, &out)
-	return out, err
+	}{rect, a.By, why})
 }
 
 // PlanClear is a dry run of Clear.
 func (a *Admin) PlanClear(ctx context.Context, rect board.Rect) (board.RollbackPlan, error) {
-	var out board.RollbackPlan
-	err := a.json(ctx, http.MethodPost, "/admin/v1/clear", struct {
+	return adminCall[board.RollbackPlan](ctx, a, http.MethodPost, "/admin/v1/clear", struct {
 		Rect   board.Rect `json:"rect"`
 		DryRun bool       `json:"dry_run"`
 		By     string     `json:"by,omitempty"`
-	}{rect, true, a.By}, &out)
-	return out, err
+	}{rect, true, a.By})
 }
 
 // Cluster returns the nodes of the board as this node sees them.
 func (a *Admin) Cluster(ctx context.Context) (board.ClusterReport, error) {
-	var out board.ClusterReport
-	err := a.json(ctx, http.MethodGet, "/admin/v1/cluster", nil, &out)
-	return out, err
+	return adminCall[board.ClusterReport](ctx, a, http.MethodGet, "/admin/v1/cluster", nil)
 }
 
 // DrainNode asks the node to hand over what it owns, close its sessions and exit. It returns at once.
@@ -105,9 +96,7 @@ func (a *Admin) DrainNode(ctx context.Context) error {
 
 // Regions returns every region of the board, row by row.
 func (a *Admin) Regions(ctx context.Context) ([]board.RegionReport, error) {
-	var out []board.RegionReport
-	err := a.json(ctx, http.MethodGet, "/admin/v1/regions", nil, &out)
-	return out, err
+	return adminCall[[]board.RegionReport](ctx, a, http.MethodGet, "/admin/v1/regions", nil)
 }
 
 // Backup returns an archive of the board as it is now; the caller closes it. An archive without its checksums is
@@ -144,7 +133,7 @@ type RollbackRequest struct {
 	Users   board.UserList `json:"users,omitempty"` // in addition to User; at most board.JobUsersMax
 }
 
-// RollbackPlan is what a roll-back would do, with a picture of the result. PNG is empty if the rectangle is too large.
+// RollbackPlan is what a rollback would do, with a picture of the result. PNG is empty if the rectangle is too large.
 type RollbackPlan struct {
 	board.RollbackPlan
 	PNG []byte `json:"png"`
@@ -158,34 +147,26 @@ type rollbackBody struct {
 
 // PlanRollback is a dry run of Rollback.
 func (a *Admin) PlanRollback(ctx context.Context, r RollbackRequest) (RollbackPlan, error) {
-	var out RollbackPlan
-	err := a.json(ctx, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, true, a.By}, &out)
-	return out, err
+	return adminCall[RollbackPlan](ctx, a, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, true, a.By})
 }
 
 // Rollback starts a job that restores tiles to their earlier colours. It keeps tiles that somebody else has painted
 // since.
 func (a *Admin) Rollback(ctx context.Context, r RollbackRequest) (board.Job, error) {
-	var out board.Job
-	err := a.json(ctx, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, false, a.By}, &out)
-	return out, err
+	return adminCall[board.Job](ctx, a, http.MethodPost, "/admin/v1/rollback", rollbackBody{r, false, a.By})
 }
 
 // Jobs returns running and recently finished jobs.
 func (a *Admin) Jobs(ctx context.Context) ([]board.Job, error) {
-	var out []board.Job
-	err := a.json(ctx, http.MethodGet, "/admin/v1/jobs", nil, &out)
-	return out, err
+	return adminCall[[]board.Job](ctx, a, http.MethodGet, "/admin/v1/jobs", nil)
 }
 
 // Status returns the node's status.
 func (a *Admin) Status(ctx context.Context) (board.Status, error) {
-	var out board.Status
-	err := a.json(ctx, http.MethodGet, "/admin/v1/status", nil, &out)
-	return out, err
+	return adminCall[board.Status](ctx, a, http.MethodGet, "/admin/v1/status", nil)
 }
 
-// verifyLineBytesMax bounds a line of verify's answer: a report keeps at most 100 violations.
+// verifyLineBytesMax bounds a line of the response to Verify: a report keeps at most 100 violations.
 const verifyLineBytesMax = 1 << 20
 
 // Verify has the node replay its journals and check the invariants I1-I6. If progress is not nil, it is called with the
@@ -225,17 +206,13 @@ func (a *Admin) Verify(ctx context.Context, progress func(done, total int)) (boa
 	if err := lines.Err(); err != nil {
 		return board.VerifyReport{}, fmt.Errorf("client: verify: %w", err)
 	}
-	return board.VerifyReport{}, errors.New("client: verify: the answer ended without a report")
+	return board.VerifyReport{}, errors.New("client: verify: the response ended without a report")
 }
 
 func (a *Admin) header() http.Header { return http.Header{"Authorization": {"Bearer " + a.Token}} }
 
 func (a *Admin) api() *API {
-	hc := a.HTTPClient
-	if hc == nil {
-		hc = sharedHTTP
-	}
-	return &API{URL: a.URL, HTTPClient: hc}
+	return &API{URL: a.URL, HTTPClient: cmp.Or(a.HTTPClient, sharedHTTP)}
 }
 
 // withoutTimeout returns an API whose HTTP client has no timeout.
@@ -245,6 +222,13 @@ func (a *Admin) withoutTimeout() *API {
 	hc.Timeout = 0
 	api.HTTPClient = &hc
 	return api
+}
+
+// adminCall sends in as JSON, unless it is nil, and decodes the response as a T.
+func adminCall[T any](ctx context.Context, a *Admin, method, path string, in any) (T, error) {
+	var out T
+	err := a.json(ctx, method, path, in, &out)
+	return out, err
 }
 
 func (a *Admin) json(ctx context.Context, method, path string, in, out any) error {

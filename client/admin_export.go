@@ -15,7 +15,7 @@ import (
 
 // ExportQuery says what a node exports.
 type ExportQuery struct {
-	Format string      // csv (the shape of 2017), ndjson or png
+	Format string      // csv (the format of the 2017 data set), ndjson or png
 	FromMs int64       // placements at this time or later, Unix milliseconds
 	ToMs   int64       // before this time; 0: all
 	Rect   *board.Rect // nil: everywhere
@@ -37,11 +37,7 @@ func (a *Admin) Export(ctx context.Context, q ExportQuery, w io.Writer) (int64, 
 	if len(q.Key) > 0 {
 		header.Set("Placed-Pseudonym-Key", hex.EncodeToString(q.Key))
 	}
-	api := a.api()
-	hc := *api.HTTPClient
-	hc.Timeout = 0
-	api.HTTPClient = &hc
-	resp, err := api.do(ctx, http.MethodGet, "/admin/v1/export?"+query.Encode(), header, nil)
+	resp, err := a.withoutTimeout().do(ctx, http.MethodGet, "/admin/v1/export?"+query.Encode(), header, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -51,7 +47,7 @@ func (a *Admin) Export(ctx context.Context, q ExportQuery, w io.Writer) (int64, 
 	}
 	n, err := strconv.ParseInt(resp.Trailer.Get("Placed-Placements"), 10, 64)
 	if err != nil {
-		return 0, errors.New("client: export: the answer ended early")
+		return 0, errors.New("client: export: the response ended early")
 	}
 	return n, nil
 }

@@ -11,38 +11,28 @@ import (
 
 // Painters returns who has painted in a rectangle since a time in Unix milliseconds; 0 means since the beginning.
 func (a *Admin) Painters(ctx context.Context, r board.Rect, sinceMs int64) (board.Painters, error) {
-	var out board.Painters
-	err := a.json(ctx, http.MethodGet, fmt.Sprintf("/admin/v1/painters?rect=%d,%d,%d,%d&since=%d", r.X, r.Y, r.Width, r.Height, sinceMs), nil, &out)
-	return out, err
+	return adminCall[board.Painters](ctx, a, http.MethodGet, fmt.Sprintf("/admin/v1/painters?rect=%d,%d,%d,%d&since=%d", r.X, r.Y, r.Width, r.Height, sinceMs), nil)
 }
 
 // Reports returns players' open reports and then the latest handled ones, each newest first.
 func (a *Admin) Reports(ctx context.Context) ([]board.Report, error) {
-	var out []board.Report
-	err := a.json(ctx, http.MethodGet, "/admin/v1/reports", nil, &out)
-	return out, err
+	return adminCall[[]board.Report](ctx, a, http.MethodGet, "/admin/v1/reports", nil)
 }
 
 // SettleReport closes an open report as settled or dismissed.
 func (a *Admin) SettleReport(ctx context.Context, id string, state board.ReportState) (board.Report, error) {
-	var out board.Report
-	err := a.json(ctx, http.MethodPost, "/admin/v1/reports/"+url.PathEscape(id), map[string]any{"state": state, "by": a.By}, &out)
-	return out, err
+	return adminCall[board.Report](ctx, a, http.MethodPost, "/admin/v1/reports/"+url.PathEscape(id), map[string]any{"state": state, "by": a.By})
 }
 
 // Moderators returns everybody who has a role.
 func (a *Admin) Moderators(ctx context.Context) ([]Invitation, error) {
-	var out []Invitation
-	err := a.json(ctx, http.MethodGet, "/admin/v1/moderators", nil, &out)
-	return out, err
+	return adminCall[[]Invitation](ctx, a, http.MethodGet, "/admin/v1/moderators", nil)
 }
 
 // SetRole gives a name a role or removes it, and returns the name's entry with its personal link. It ignores r.By and uses a.By.
 func (a *Admin) SetRole(ctx context.Context, r board.RoleRequest) (Invitation, error) {
-	var out Invitation
 	r.By = a.By
-	err := a.json(ctx, http.MethodPost, "/admin/v1/moderators", r, &out)
-	return out, err
+	return adminCall[Invitation](ctx, a, http.MethodPost, "/admin/v1/moderators", r)
 }
 
 // Room is what newcomers need to join.
@@ -53,16 +43,12 @@ type Room struct {
 
 // Room returns the current room code.
 func (a *Admin) Room(ctx context.Context) (Room, error) {
-	var out Room
-	err := a.json(ctx, http.MethodGet, "/admin/v1/room", nil, &out)
-	return out, err
+	return adminCall[Room](ctx, a, http.MethodGet, "/admin/v1/room", nil)
 }
 
 // SetRoom makes a new room code, or turns it off.
 func (a *Admin) SetRoom(ctx context.Context, on bool, why string) (Room, error) {
-	var out Room
-	err := a.json(ctx, http.MethodPost, "/admin/v1/room", map[string]any{"on": on, "by": a.By, "why": why}, &out)
-	return out, err
+	return adminCall[Room](ctx, a, http.MethodPost, "/admin/v1/room", map[string]any{"on": on, "by": a.By, "why": why})
 }
 
 // BanRequest says whom to ban, until when and why.
@@ -113,7 +99,5 @@ func (a *Admin) Unban(ctx context.Context, user board.UserID, why string) (board
 
 // Bans returns the newest ban of each user, lifted and ended ones included, the newest first.
 func (a *Admin) Bans(ctx context.Context) ([]board.Ban, error) {
-	var out []board.Ban
-	err := a.json(ctx, http.MethodGet, "/admin/v1/bans", nil, &out)
-	return out, err
+	return adminCall[[]board.Ban](ctx, a, http.MethodGet, "/admin/v1/bans", nil)
 }

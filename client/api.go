@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -66,7 +67,7 @@ type PostRequest struct {
 	X      int    `json:"x"`
 	Y      int    `json:"y"`
 	Colour int    `json:"colour"`
-	Turn   uint64 `json:"turn,omitempty"` // 0: the user's current turn
+	Turn   uint64 `json:"turn,omitempty"` // 0: the user's next turn; see board.PlaceRequest
 }
 
 // PostOutcome answers a placement over HTTP that was not refused.
@@ -76,10 +77,10 @@ type PostOutcome struct {
 	Y        int          `json:"y"`
 	Colour   board.Colour `json:"colour"`
 	Turn     uint64       `json:"turn"`
-	Nonce    string       `json:"nonce"`    // 16 hexadecimal digits: the key, or its hash
-	Sequence uint64       `json:"sequence"` // of an accepted placement in its chunk
-	NextTurn uint64       `json:"next_turn"`
-	WaitMs   int64        `json:"wait_ms"` // until the user's next placement may be accepted
+	Nonce    string       `json:"nonce"`     // 16 hexadecimal digits: the key, or its hash
+	Sequence uint64       `json:"sequence"`  // of an accepted placement in its chunk
+	NextTurn uint64       `json:"next_turn"` // the Turn to send with the user's next new placement
+	WaitMs   int64        `json:"wait_ms"`   // until the user's next placement may be accepted
 }
 
 // SignedIn answers a sign-in.
@@ -102,7 +103,7 @@ func pathSegment(name string) string {
 // Login signs in under a name; the token is kept and sent with later requests. If the name has an owner, the token in use has to be theirs.
 func (a *API) Login(ctx context.Context, name string) (SignedIn, error) {
 	path := "/api/login/" + pathSegment(name)
-	in, err := a.signIn(ctx, path, nil) // with an anonymous token, the name would replace that identity
+	in, err := a.signIn(ctx, path, nil) // first without the token, or the name would replace an anonymous identity
 	if p, ok := errors.AsType[*Problem](err); ok && p.Status == http.StatusConflict && a.Token() != "" {
 		return a.signInWith(ctx, a.Token(), path, nil)
 	}
@@ -120,7 +121,7 @@ func (a *API) signIn(ctx context.Context, path string, in any) (SignedIn, error)
 	return a.signInWith(ctx, "", path, in)
 }
 
-// signInWith is signIn for the holder of a token.
+// signInWith is like signIn, but sends the given token.
 func (a *API) signInWith(ctx context.Context, token, path string, in any) (SignedIn, error) {
 	caller, header := &API{URL: a.URL, HTTPClient: a.HTTPClient}, http.Header{}
 	caller.SetToken(token)
@@ -155,23 +156,17 @@ func (a *API) authorise(header http.Header) {
 
 // Me returns the user's status, or the zero User if nobody is signed in.
 func (a *API) Me(ctx context.Context) (User, error) {
-	var out User
-	err := a.json(ctx, http.MethodGet, "/api/v1/me", nil, nil, &out)
-	return out, err
+	return getJSON[User](ctx, a, "/api/v1/me")
 }
 
 // Config returns the board's epoch, settings and limits.
 func (a *API) Config(ctx context.Context) (Config, error) {
-	var out Config
-	err := a.json(ctx, http.MethodGet, "/api/v1/config", nil, nil, &out)
-	return out, err
+	return getJSON[Config](ctx, a, "/api/v1/config")
 }
 
 // Tile returns who placed a tile and when.
 func (a *API) Tile(ctx context.Context, x, y int) (board.TileDetails, error) {
-	var out board.TileDetails
-	err := a.json(ctx, http.MethodGet, fmt.Sprintf("/api/v1/tiles/%d/%d", x, y), nil, nil, &out)
-	return out, err
+	return getJSON[board.TileDetails](ctx, a, fmt.Sprintf("/api/v1/tiles/%d/%d", x, y))
 }
 
 // PostPlacement places a tile over HTTP. The idempotency key has 1 to 128 printable ASCII characters; 16 hexadecimal
@@ -212,7 +207,14 @@ func (a *API) board(ctx context.Context, buf []byte, fresh bool) ([]byte, *wire.
 	return buf, body, nil
 }
 
-// json makes a request with a JSON body (nil: none) and decodes the answer into out (nil: it is dropped).
+// getJSON fetches a path and decodes the response as a T.
+func getJSON[T any](ctx context.Context, a *API, path string) (T, error) {
+	var out T
+	err := a.json(ctx, http.MethodGet, path, nil, nil, &out)
+	return out, err
+}
+
+// json sends in as JSON, and decodes the response into out. Either may be nil.
 func (a *API) json(ctx context.Context, method, path string, header http.Header, in, out any) error {
 	if header == nil {
 		header = http.Header{}
@@ -251,11 +253,7 @@ func (a *API) do(ctx context.Context, method, path string, header http.Header, i
 	if in != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
-	hc := a.HTTPClient
-	if hc == nil {
-		hc = sharedHTTP
-	}
-	resp, err := hc.Do(req)
+	resp, err := cmp.Or(a.HTTPClient, sharedHTTP).Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}

@@ -164,7 +164,7 @@ func TestVerify(t *testing.T) {
 			}
 			switch {
 			case c.wantErr == "" && (err != nil || got.Count != 1 || got.Violations[0].Invariant != "I4"):
-				t.Errorf("%+v, %v", got, err)
+				t.Errorf("got %+v, %v; want one violation of I4", got, err)
 			case c.wantErr != "" && (err == nil || !strings.Contains(err.Error(), c.wantErr)):
 				t.Errorf("%v, want %q", err, c.wantErr)
 			}
@@ -218,7 +218,7 @@ func TestProblem(t *testing.T) {
 			_, err := (&API{URL: s.URL}).Me(context.Background())
 			p, ok := errors.AsType[*Problem](err)
 			if !ok {
-				t.Fatalf("%v", err)
+				t.Fatalf("got %v, want a *Problem", err)
 			}
 			c.want.Status = c.status
 			got, _ := json.Marshal(p)
@@ -241,10 +241,10 @@ func TestConflict(t *testing.T) {
 	_, err := (&Admin{URL: s.URL}).ChangeSettings(context.Background(), 3, SettingsPatch{}, "")
 	p, _ := errors.AsType[*Problem](err)
 	if !errors.Is(err, board.ErrConflict) || p == nil || p.Newest.Version != 8 {
-		t.Errorf("%v, %+v", err, p)
+		t.Errorf("got %v, %+v; want ErrConflict with version 8", err, p)
 	}
 	s, _ = stubServer(t, map[string]string{"PUT /admin/v1/settings": `422 problem {"code":"settings"}`})
 	if _, err = (&Admin{URL: s.URL}).ChangeSettings(context.Background(), 3, SettingsPatch{}, ""); err == nil || errors.Is(err, board.ErrConflict) {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want an error other than ErrConflict", err)
 	}
 }

@@ -19,22 +19,12 @@ import (
 // Each session has one goroutine, which reads until the connection ends, backs off and reconnects. It passes messages
 // to the mirror (sync.go), to the waiting Place (place.go) and to the hooks.
 
-// refusedError is a handshake that the node answered with an HTTP status.
-type refusedError struct {
-	status     int
-	retryAfter time.Duration
-	err        error
-}
-
-func (e *refusedError) Error() string { return e.err.Error() }
-func (e *refusedError) Unwrap() error { return e.err }
-
 // isPermanent reports whether an HTTP status means that retrying cannot help.
 func isPermanent(status int) bool {
 	return status >= 400 && status < 500 && status != http.StatusTooManyRequests && status != http.StatusRequestTimeout
 }
 
-// connect dials, upgrades, and reads the hello.
+// connect dials, upgrades, and reads the hello. If the node refuses the upgrade, the error is a *Problem.
 func (s *Session) connect(ctx context.Context) (*websocket.Conn, *wire.Hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
@@ -45,8 +35,7 @@ func (s *Session) connect(ctx context.Context) (*websocket.Conn, *wire.Hello, er
 		if resp == nil {
 			return nil, nil, err
 		}
-		p := readProblem(resp)
-		return nil, nil, &refusedError{resp.StatusCode, p.RetryAfter(), p}
+		return nil, nil, readProblem(resp)
 	}
 	conn.SetReadLimit(messageBytesMax)
 	_ = conn.SetReadDeadline(time.Now().Add(handshakeTimeout))
@@ -109,7 +98,7 @@ func (s *Session) attach(conn *websocket.Conn, hello *wire.Hello) {
 	}
 }
 
-// subscribes reports whether a subscription is to any tiles at all.
+// subscribes reports whether a subscription covers any tiles.
 func subscribes(whole bool, chunks wire.ChunkRect) bool { return whole || chunks.Cols*chunks.Rows > 0 }
 
 // tooLarge reports whether a subscription exceeds what a node sends.
@@ -152,17 +141,17 @@ func (s *Session) run(conn *websocket.Conn) {
 }
 
 // reconnect tries until there is a connection. It returns an error when the session is over.
-func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
+func (s *Session) reconnect(attempt *int, immediately bool) (*websocket.Conn, error) {
 	var retryAfter time.Duration
 	for {
-		if !now {
+		if !immediately {
 			s.setState(StateWaiting)
 			if err := sleep(s.ctx, max(retryAfter, s.options.Backoff.delay(*attempt))); err != nil {
 				return nil, ErrClosed
 			}
 			*attempt++
 		}
-		now, retryAfter = false, 0
+		immediately, retryAfter = false, 0
 		s.setState(StateConnecting)
 		conn, hello, err := s.connect(s.ctx)
 		if err == nil {
@@ -176,12 +165,12 @@ func (s *Session) reconnect(attempt *int, now bool) (*websocket.Conn, error) {
 			return nil, ErrClosed
 		}
 		s.log.Debug("cannot connect", "err", err)
-		if refused, ok := errors.AsType[*refusedError](err); ok {
-			retryAfter = refused.retryAfter
-			if refused.status == http.StatusUnauthorized && s.signInAgain() {
+		if refused, ok := errors.AsType[*Problem](err); ok {
+			retryAfter = refused.RetryAfter()
+			if refused.Status == http.StatusUnauthorized && s.signInAgain() {
 				continue // the token had expired
 			}
-			if isPermanent(refused.status) {
+			if isPermanent(refused.Status) {
 				return nil, err
 			}
 		}
@@ -272,8 +261,7 @@ const pooledBufferBytesMax = 1 << 20
 // read handles messages until the connection ends.
 func (s *Session) read(conn *websocket.Conn) error {
 	for {
-		now := time.Now()
-		if err := conn.SetReadDeadline(s.deadline(now)); err != nil {
+		if err := conn.SetReadDeadline(s.deadline(time.Now())); err != nil {
 			return err
 		}
 		kind, r, err := conn.NextReader()
@@ -288,7 +276,8 @@ func (s *Session) read(conn *websocket.Conn) error {
 		if err == nil {
 			err = s.receive(b)
 		}
-		if *buffer = b; cap(b) <= pooledBufferBytesMax {
+		*buffer = b
+		if cap(b) <= pooledBufferBytesMax {
 			readBuffers.Put(buffer)
 		}
 		if err != nil {
@@ -314,11 +303,16 @@ func readAll(r io.Reader, b []byte) ([]byte, error) {
 	}
 }
 
+// currentConn returns the connection, or nil while there is none.
+func (s *Session) currentConn() *websocket.Conn {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.conn
+}
+
 // send writes one message.
 func (s *Session) send(m wire.ClientMessage) error {
-	s.mu.Lock()
-	conn := s.conn
-	s.mu.Unlock()
+	conn := s.currentConn()
 	if conn == nil {
 		return ErrNotConnected
 	}

@@ -18,11 +18,11 @@ func TestSessionWatchdog(t *testing.T) {
 		n.awaitSynced(s)
 		advance(fakeHeartbeat*5/2 - time.Second)
 		if st := s.Stats(); st.Losses != 0 {
-			t.Fatal("given up too early")
+			t.Fatal("the connection timed out too early")
 		}
 		advance(3 * time.Second)
 		if st := s.Stats(); st.Losses != 1 || st.Connects != 2 {
-			t.Fatalf("%+v", st)
+			t.Fatalf("got %+v, want Losses 1, Connects 2", st)
 		}
 	})
 }
@@ -83,10 +83,10 @@ func TestSessionMoves(t *testing.T) {
 		advance(3100 * time.Millisecond)
 		n.awaitSynced(s)
 		if waited {
-			t.Error("waits although it moved at a moment of its own choice")
+			t.Error("the session backed off after a Move, want an immediate reconnect")
 		}
 		if st := s.Stats(); st.Connects != 2 || st.Resumes != 1 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Connects 2, Resumes 1", st)
 		}
 	})
 }
@@ -95,9 +95,9 @@ func TestSessionRefused(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {
 		n.refuseStatus = http.StatusServiceUnavailable
 		if _, err := n.trySession(mirrorAll); err == nil {
-			t.Fatal("let in")
+			t.Fatal("Dial succeeded, want status 503")
 		} else if p, ok := errors.AsType[*Problem](err); !ok || p.Status != 503 {
-			t.Fatalf("%v", err)
+			t.Fatalf("got %v, want status 503", err)
 		}
 		n.refuseStatus = 0
 		s := n.session(mirrorAll)
@@ -107,11 +107,11 @@ func TestSessionRefused(t *testing.T) {
 		n.do(func() { dials = n.dials })
 		advance(10 * time.Minute)
 		if s.State() == StateClosed {
-			t.Fatal("given up although it may pass")
+			t.Fatal("the session ended after a temporary refusal")
 		}
 		n.do(func() {
 			if tries := n.dials - dials; tries > 7 {
-				t.Errorf("%d attempts in ten minutes, the node said to wait 100 s each time", tries)
+				t.Errorf("%d attempts in ten minutes, despite a Retry-After of 100 s", tries)
 			}
 		})
 		n.do(func() { n.refuseStatus = http.StatusForbidden })
@@ -119,13 +119,13 @@ func TestSessionRefused(t *testing.T) {
 		select {
 		case <-s.Done():
 		default:
-			t.Fatalf("still %s", s.State())
+			t.Fatalf("got state %s, want closed", s.State())
 		}
 		if p, ok := errors.AsType[*Problem](s.Err()); !ok || p.Status != 403 {
-			t.Fatalf("ended by %v", s.Err())
+			t.Fatalf("got %v, want status 403", s.Err())
 		}
 		if err := s.Live(context.Background()); err == nil {
-			t.Fatal("waits for a session that has ended")
+			t.Fatal("Live succeeded after the session had ended")
 		}
 	})
 }
@@ -138,13 +138,13 @@ func TestSessionCloses(t *testing.T) {
 			t.Fatal(err)
 		}
 		if s.State() != StateClosed || !errors.Is(s.Err(), ErrClosed) {
-			t.Fatalf("%s, %v", s.State(), s.Err())
+			t.Fatalf("got %s, %v; want closed, ErrClosed", s.State(), s.Err())
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
 		if st := s.Stats(); st.Losses != 0 {
-			t.Fatalf("%+v", st)
+			t.Fatalf("got %+v, want Losses 0", st)
 		}
 	})
 }

@@ -31,23 +31,23 @@ type fakeNode struct {
 	sessions      map[*fakeSession]bool
 	users         map[board.UserID]*fakeUser
 	down          bool          // nobody can connect
-	refuseStatus  int           // HTTP status of handshakes, 0: let in
+	refuseStatus  int           // HTTP status of handshakes, 0: accept them
 	body          []byte        // served instead of the board, as a cache would
-	boardFetches  int           // how often the board was asked for
-	fetchDelay    time.Duration // how long an answer takes
-	failedFetches int           // how many answers to that are 503
+	boardFetches  int           // requests for the board so far
+	fetchDelay    time.Duration // how long each of them takes
+	failedFetches int           // how many of the next ones get 503
 	expired       bool          // handshakes are refused until somebody signs in
 	failedLogins  int           // how many sign-ins are answered by 503
 	wrongHashes   bool          // heartbeats carry wrong hashes
 	noHeartbeats  bool          // no heartbeats
 	dials         int
-	omitReplies   bool // placements are carried out and not answered
+	omitReplies   bool // placements are applied and not answered
 	delayNext     bool // the next placement is delayed inside the node by 10 s
 	rateLimited   int  // placements answered by a notice only
 	unknownTurns  bool // hellos omit the turn
-	breakReplies  bool // a placement is carried out, and then the connection breaks in the middle of the answer
-	applied       int  // placements carried out
-	placeMessages int  // messages
+	breakReplies  bool // a placement is applied, and then the connection breaks in the middle of the answer
+	applied       int  // placements applied
+	placeMessages int  // Place messages received
 	script        func(*wire.Place) (board.PlaceOutcome, bool)
 }
 
@@ -257,7 +257,7 @@ func (n *fakeNode) tick(colour board.Colour, points ...board.Point) {
 	})
 }
 
-// onePerChunk is one tile of every chunk.
+// onePerChunk returns one tile of every chunk.
 func (n *fakeNode) onePerChunk() (points []board.Point) {
 	for y := 0; y < n.b.settings.Height; y += board.ChunkSize {
 		for x := 0; x < n.b.settings.Width; x += board.ChunkSize {

@@ -40,7 +40,7 @@ func (s *fakeSession) read() {
 	}
 }
 
-// flush hands over what the model wants sent; n.mu is held.
+// flush queues the model's outgoing messages; n.mu is held.
 func (s *fakeSession) flush() {
 	for _, b := range s.out {
 		s.queue <- b
@@ -96,7 +96,7 @@ func (s *fakeSession) sendHeartbeats(done chan struct{}) {
 	}
 }
 
-// place carries out a placement, once for a turn and nonce. n.mu is held.
+// place applies a placement, once for a turn and nonce. n.mu is held.
 func (s *fakeSession) place(m *wire.Place) {
 	n := s.n
 	n.placeMessages++

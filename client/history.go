@@ -41,9 +41,7 @@ func (a *API) history(ctx context.Context, path, page string, limit int) (Histor
 	if len(query) > 0 {
 		path += "?" + query.Encode()
 	}
-	var out HistoryPage
-	err := a.json(ctx, http.MethodGet, path, nil, nil, &out)
-	return out, err
+	return getJSON[HistoryPage](ctx, a, path)
 }
 
 // BoardAt returns the board of an epoch (Config.Epoch) as it was at a time in Unix milliseconds, a multiple of 1,000.

@@ -20,33 +20,27 @@ const InvitesAskedMax = 250
 
 // CreateInvites atomically creates one invite for each name, or count invites without names.
 func (a *Admin) CreateInvites(ctx context.Context, count int, names []string, expiresMs int64, why string) ([]Invitation, error) {
-	var out []Invitation
-	err := a.json(ctx, http.MethodPost, "/admin/v1/invites", struct {
+	return adminCall[[]Invitation](ctx, a, http.MethodPost, "/admin/v1/invites", struct {
 		Count     int      `json:"count,omitempty"`
 		Names     []string `json:"names,omitempty"`
 		ExpiresMs int64    `json:"expires_ms,omitempty"`
 		By        string   `json:"by,omitempty"`
 		Why       string   `json:"why"`
-	}{count, names, expiresMs, a.By, why}, &out)
-	return out, err
+	}{count, names, expiresMs, a.By, why})
 }
 
 // Invites returns all invites, in the order in which they were made.
 func (a *Admin) Invites(ctx context.Context) ([]Invitation, error) {
-	var out []Invitation
-	err := a.json(ctx, http.MethodGet, "/admin/v1/invites", nil, &out)
-	return out, err
+	return adminCall[[]Invitation](ctx, a, http.MethodGet, "/admin/v1/invites", nil)
 }
 
 // RevokeInvites atomically revokes invites, given by ID, user or link. It returns those that were still valid.
 func (a *Admin) RevokeInvites(ctx context.Context, names []string, why string) ([]Invitation, error) {
-	var out []Invitation
-	err := a.json(ctx, http.MethodPost, "/admin/v1/invites/revoke", struct {
+	return adminCall[[]Invitation](ctx, a, http.MethodPost, "/admin/v1/invites/revoke", struct {
 		Invites []string `json:"invites"`
 		By      string   `json:"by,omitempty"`
 		Why     string   `json:"why"`
-	}{names, a.By, why}, &out)
-	return out, err
+	}{names, a.By, why})
 }
 
 // UseInvite signs in by an invite's link, or by the code in it; the token is kept and sent with later requests. The

@@ -48,13 +48,13 @@ func TestListenerMissesNothing(t *testing.T) {
 				n.tick(4, testPoint)
 				synctest.Wait()
 				if want := []board.Colour{1, 2, 3, 4}; !slices.Equal(received, want) {
-					t.Errorf("heard of colours %v, want %v", received, want)
+					t.Errorf("got colours %v, want %v", received, want)
 				}
 				if st := s.Stats(); st.Losses != 1 || st.Resumes != c.resumes || st.Divergences != 0 || n.boardFetches != 0 {
 					t.Errorf("%d boards fetched, %+v", n.boardFetches, st)
 				}
 				if err := s.View(func(*Mirror) {}); err != ErrNotMirrored {
-					t.Errorf("the board of a listener: %v", err)
+					t.Errorf("View: got %v, want ErrNotMirrored", err)
 				}
 			})
 		})
@@ -92,11 +92,11 @@ func TestListenerReceivesEveryPlacementOnce(t *testing.T) {
 		l.receiveAll()
 		for _, id := range b.chunks() {
 			if l.s.sees(id) && l.received[id] != b.sequence(id) {
-				l.t.Fatalf("chunk %d has %d placements, heard of %d", id, b.sequence(id), l.received[id])
+				l.t.Fatalf("chunk %d has %d placements, received %d", id, b.sequence(id), l.received[id])
 			}
 		}
 		if l.y.state() != StateLive || l.y.fetches > 0 || l.y.divergences > 0 || len(l.closeReasons) > 0 {
-			l.t.Fatalf("%s, %d fetches, %d divergences, connections given up: %q", l.y.state(), l.y.fetches, l.y.divergences, l.closeReasons)
+			l.t.Fatalf("%s, %d fetches, %d divergences, connections closed: %q", l.y.state(), l.y.fetches, l.y.divergences, l.closeReasons)
 		}
 	}
 }
@@ -144,12 +144,12 @@ func (l *listener) record(s *wire.Section) {
 	if s.Kind == wire.SectionRun {
 		l.received[s.Chunk] += uint64(len(s.Tiles))
 		if !slices.Equal(s.Tiles, l.b.log[s.Chunk][from:l.received[s.Chunk]]) {
-			l.t.Fatalf("chunk %d after %d placements: heard %v", s.Chunk, from, s.Tiles)
+			l.t.Fatalf("chunk %d after %d placements: received %v", s.Chunk, from, s.Tiles)
 		}
 	} else {
 		l.received[s.Chunk] += s.Advance
 	}
 	if l.received[s.Chunk] <= from {
-		l.t.Fatalf("chunk %d after %d placements: heard nothing new", s.Chunk, from)
+		l.t.Fatalf("chunk %d after %d placements: received nothing new", s.Chunk, from)
 	}
 }

@@ -21,21 +21,21 @@ var ErrEpoch = errors.New("client: board of another epoch")
 type Mirror struct {
 	epoch         uint64
 	settings      board.Settings
-	watched       wire.ChunkRect // what was subscribed to, unless everything was
+	watched       wire.ChunkRect // the subscribed chunks, unless whole is set
 	whole         bool
 	area          wire.ChunkRect // watched chunks that overlap the board
-	chunks        []mirrorChunk  // of area, row by row
+	chunks        []mirrorChunk  // the chunks in area, row by row
 	tick          uint64
-	complete      uint64 // every frame up to this tick has been applied; the newest may be partial
-	loaded        bool
+	complete      uint64       // every frame up to this tick has been applied; the newest may be partial
+	loaded        bool         // the initial fetch is over, or was not needed
 	sequencesOnly bool         // tracks sequences but no tiles, for a session with OnSection and no Mirror
 	hashes        board.Hashes // of what is held
 
-	unsettled   int // chunks with held != sent, of unknown position or dirty
-	needsRepair int // chunks that Behind would return
-	unknown     int // chunks of unknown position
-	requested   int // chunks returned by Behind whose repair is pending
-	repeats     uint64
+	unsettled   int    // chunks with held != sent, of unknown position or dirty
+	needsRepair int    // chunks that Behind would return
+	unknown     int    // chunks of unknown position
+	requested   int    // chunks returned by Behind whose repair is pending
+	repeats     uint64 // duplicate sections that were skipped
 }
 
 type mirrorChunk struct {
@@ -122,7 +122,7 @@ func (m *Mirror) Counts() (chunks, unsettled, behind int) {
 
 // Tile returns the colour of a tile; false when the tile is not mirrored or not on the board.
 func (m *Mirror) Tile(p board.Point) (board.Colour, bool) {
-	if p.X < 0 || p.Y < 0 || p.X >= m.settings.Width || p.Y >= m.settings.Height {
+	if !m.settings.Bounds().Contains(p) {
 		return 0, false
 	}
 	c := m.at(p.Chunk())
@@ -149,7 +149,7 @@ func (m *Mirror) Chunk(id board.ChunkID, dst *board.Tiles) (sequence uint64, ok 
 	return c.held, true
 }
 
-// Apply applies an encoded frame. If the frame is malformed, it applies the sections before the fault and returns an
+// Apply applies an encoded frame. If the frame is malformed, it applies the sections before the damage and returns an
 // error.
 func (m *Mirror) Apply(frame []byte) error {
 	tick, repair, err := frameTick(frame)

@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// This file updates single chunks of a Mirror. Every function that changes held, sent or a flag runs between count(c,
-// -1) and count(c, +1).
+// This file updates single chunks of a Mirror. To keep the mirror's counters right, every change of held, sent or a flag happens between
+// count(c, -1) and count(c, +1).
 
 // count adds or subtracts a chunk's share of the mirror's counts.
 func (m *Mirror) count(c *mirrorChunk, by int) {

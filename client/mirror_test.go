@@ -51,7 +51,7 @@ func bodyOf(epoch uint64, sections ...wire.Section) *wire.BoardBody {
 	return b
 }
 
-// TestMirrorSections checks what each kind of section does to a chunk at held 0 or more.
+// TestMirrorSections checks what each kind of section does to a chunk's tiles and sequences.
 func TestMirrorSections(t *testing.T) {
 	type step struct {
 		tick    uint64 // 0: a repair of tick 10
@@ -81,7 +81,7 @@ func TestMirrorSections(t *testing.T) {
 		{"patch behind", 5, nil, []step{{11, patchOf(0, 7, 1, 2)}}, 0, 12, []board.Colour{0, 0}},
 		{"set", 5, nil, []step{{11, setOf(0, 8, 4)}}, 8, 8, []board.Colour{4, 0}},
 		{"set older than the body", 5, body(setOf(0, 9, 9)), []step{{11, setOf(0, 8, 4)}}, 9, 8, []board.Colour{9, 0}},
-		{"unasked repair", 5, body(setOf(0, 5, 9)), []step{{0, from(5, runOf(0, 1, 2))}}, 7, 7, []board.Colour{1, 2}},
+		{"unrequested repair", 5, body(setOf(0, 5, 9)), []step{{0, from(5, runOf(0, 1, 2))}}, 7, 7, []board.Colour{1, 2}},
 		{"repair, then frames", 5, nil, []step{{0, from(0, runOf(0, 1, 2, 3, 4, 5))}, {11, runOf(0, 6)}}, 6, 6, []board.Colour{6, 2}},
 		{"repair beyond", 5, nil, []step{{0, from(4, runOf(0, 1, 2))}}, 0, 6, []board.Colour{0, 0}},
 		{"repair of what is held", 5, body(setOf(0, 5, 9)), []step{{0, from(2, runOf(0, 1, 2, 3))}}, 5, 5, []board.Colour{9, 0}},
@@ -128,7 +128,7 @@ func checkHashes(t *testing.T, m *Mirror) {
 	got := m.Hashes()
 	m.rehash()
 	if got != m.hashes {
-		t.Errorf("hashes %x, computed anew %x", got, m.hashes)
+		t.Errorf("hashes %x, recomputed %x", got, m.hashes)
 	}
 }
 
@@ -142,10 +142,10 @@ func TestMirrorWrongTiles(t *testing.T) {
 		t.Fatalf("%d chunks differ, want 1", n)
 	}
 	if list := m.Behind(10); !slices.Equal(list, []wire.ChunkAt{{Chunk: 0, Sequence: 0}}) {
-		t.Fatalf("asked for %v", list)
+		t.Fatalf("Behind = %v, want chunk 0 from sequence 0", list)
 	}
 	if list := m.Behind(10); len(list) > 0 {
-		t.Fatalf("asked twice: %v", list)
+		t.Fatalf("second Behind = %v, want nothing", list)
 	}
 	repair := runOf(0, 1)
 	repair.Tiles = append(repair.Tiles, wire.Tile{Index: 0, Colour: 1})
@@ -162,7 +162,7 @@ func TestMirrorHashesShowLostRuns(t *testing.T) {
 	m.ApplyFrame(&wire.Frame{Tick: 11, Sections: []wire.Section{runOf(0, 1, 2)}})
 	m.ApplyHashes(wire.ChunkRect{Cols: 1, Rows: 1}, &wire.ChunkHashes{Tick: 12, Chunks: []wire.ChunkHash{{Chunk: 0, Sequence: 5, Tiles: 7}}})
 	if list := m.Behind(10); !slices.Equal(list, []wire.ChunkAt{{Chunk: 0, Sequence: 0}}) {
-		t.Fatalf("asked for %v, want all of it: what came after the lost run was put on the wrong sequence", list)
+		t.Fatalf("Behind = %v, want chunk 0 from sequence 0", list)
 	}
 }
 
@@ -212,7 +212,7 @@ func TestMirrorResize(t *testing.T) {
 		t.Errorf("tile (50,0) is %d, %t", c, ok)
 	}
 	if _, ok := m.Tile(board.Point{X: 60}); ok {
-		t.Error("a tile outside the board")
+		t.Error("Tile found a tile outside the board")
 	}
 	if chunks, unsettled, _ := m.Counts(); chunks != 4 || unsettled != 0 {
 		t.Errorf("%d chunks, %d not settled", chunks, unsettled)
@@ -245,7 +245,7 @@ func TestMirrorBody(t *testing.T) {
 		t.Fatalf("%v, settled %t", err, m.Settled())
 	}
 	if d := m.Diff(body); len(d) > 0 {
-		t.Fatalf("differs from what it was made of: %v", d)
+		t.Fatalf("differs from the applied body: %v", d)
 	}
 	if d := m.Diff(m.Body()); len(d) > 0 {
 		t.Fatalf("differs from itself: %v", d)
@@ -254,7 +254,7 @@ func TestMirrorBody(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c, _ := m.Tile(board.Point{}); c != 1 {
-		t.Fatalf("an older body put %d", c)
+		t.Fatalf("got colour %d after an older body, want 1", c)
 	}
 	if d := m.Diff(bodyOf(1, setOf(0, 2, 9), setOf(1, 4, 2))); !slices.Equal(d, []board.ChunkID{0, 1}) {
 		t.Fatalf("differs in %v, want both", d)

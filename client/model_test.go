@@ -54,7 +54,7 @@ func (b *modelBoard) publish() (modelTick, bool) {
 	return t, true
 }
 
-// restart is a new process over the same journals: ticks begin anew.
+// restart simulates a new process with the same journals and new tick numbers.
 func (b *modelBoard) restart(incarnation, tick uint64) {
 	b.incarnation, b.tick, b.ring = incarnation, tick, nil
 }
@@ -296,7 +296,7 @@ func (s *modelSession) receive(b []byte) {
 		}
 		s.send(h)
 	case *wire.Place:
-		panic("no placements here")
+		panic("modelSession does not handle Place")
 	}
 }
 

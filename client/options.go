@@ -143,13 +143,13 @@ type Stats struct {
 	Messages     uint64
 	Bytes        uint64 // of messages, without websocket and TCP headers
 	Frames       uint64
-	Connects     uint64 // hellos
+	Connects     uint64 // successful connections
 	Losses       uint64 // connections that ended other than by Close
 	Resumes      uint64 // connections that resumed from the last frame
 	Fetches      uint64 // boards fetched over HTTP
-	Repairs      uint64 // chunks asked for
+	Repairs      uint64 // chunks whose repair was requested
 	Repeats      uint64 // sections dropped because they had been applied
-	Divergences  uint64 // heartbeats whose hashes were not the mirror's
+	Divergences  uint64 // heartbeats whose hashes differed from the mirror's
 	Undecodable  uint64 // messages that could not be decoded
 	PlacesResent uint64 // sent again by Place
 }
@@ -187,7 +187,7 @@ const (
 	writeTimeout = 10 * time.Second
 	// watchdogDefault is how long a connection may be silent if the node sends no heartbeats.
 	watchdogDefault = 75 * time.Second
-	// watchdogMin keeps very short heartbeats from cutting connections.
+	// watchdogMin is the shortest read timeout, however frequent the heartbeats are.
 	watchdogMin = time.Second
 	// healthyAfter is how long a connection must last to reset the backoff.
 	healthyAfter = 30 * time.Second

@@ -20,8 +20,7 @@ type turnState struct {
 func (t *turnState) hello(h *wire.Hello, now time.Time) {
 	if h.Known {
 		t.set(h.Turn, h.WaitMs, now)
-	}
-	if !h.Known {
+	} else {
 		t.known = false
 	}
 }
@@ -82,7 +81,7 @@ func (p *pendingPlace) answered(o board.PlaceOutcome) {
 	}
 }
 
-// Turn returns the user's next turn; false until the node has sent it.
+// Turn returns the number of the user's next placement (see board.PlaceRequest); false until the node has sent it.
 func (s *Session) Turn() (turn uint64, known bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -195,7 +194,7 @@ func (s *Session) sendUntilFinal(ctx context.Context, p *pendingPlace, last boar
 			}
 			resend.Reset(0)
 		case after := <-p.notices:
-			resend.Reset(min(max(after, retryAfterMin), s.options.RetryAfter))
+			resend.Reset(s.clampRetry(after))
 		case <-resend.C:
 			if s.PlaceAs(p.turn, p.nonce, at, colour) == nil {
 				if attempts++; attempts > 1 {
@@ -213,7 +212,7 @@ func (s *Session) sendUntilFinal(ctx context.Context, p *pendingPlace, last boar
 				if attempts <= 1 || !o.Code.Passing() {
 					return o, nil
 				}
-				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.options.RetryAfter))
+				resend.Reset(s.clampRetry(time.Duration(o.WaitMs) * time.Millisecond))
 			case board.VerdictCharged:
 				last = o
 				resend.Reset(s.options.RetryAfter)
@@ -221,14 +220,19 @@ func (s *Session) sendUntilFinal(ctx context.Context, p *pendingPlace, last boar
 				if last.Verdict != board.VerdictCharged {
 					last = o
 				}
-				resend.Reset(min(max(time.Duration(o.WaitMs)*time.Millisecond, retryAfterMin), s.options.RetryAfter))
+				resend.Reset(s.clampRetry(time.Duration(o.WaitMs) * time.Millisecond))
 			}
 		}
 	}
 }
 
+// clampRetry keeps a delay that the node suggests between retryAfterMin and Options.RetryAfter.
+func (s *Session) clampRetry(d time.Duration) time.Duration {
+	return min(max(d, retryAfterMin), s.options.RetryAfter)
+}
+
 // PlaceAs sends one placement with any turn and nonce, once, and returns when it is written; answers come to
-// Hooks.OnPlaced. Turn 0 means the user's current turn. It is for tests and load generators, which need double submits
+// Hooks.OnPlaced. Turn 0 means the user's next turn. It is for tests and load generators, which need double submits
 // and old nonces: bots use Place. It returns ErrNotConnected while there is no connection.
 func (s *Session) PlaceAs(turn, nonce uint64, at board.Point, colour board.Colour) error {
 	return s.send(&wire.Place{Turn: turn, Nonce: nonce, X: at.X, Y: at.Y, Colour: int(colour)})

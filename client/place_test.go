@@ -22,20 +22,20 @@ func TestPlace(t *testing.T) {
 		}
 		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Sequence != 1 || o.Turn != 1 {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want accepted, sequence 1, turn 1", o, err)
 		}
 		if turn, ok := s.Turn(); turn != 2 || !ok {
-			t.Errorf("turn %d, %t", turn, ok)
+			t.Errorf("Turn = %d, %t; want 2, true", turn, ok)
 		}
 		n.tick(0)
 		synctest.Wait()
 		if c, _ := s.Tile(testPoint); c != 5 {
-			t.Errorf("tile is %d", c)
+			t.Errorf("got colour %d, want 5", c)
 		}
 	})
 }
 
-// TestPlaceSurvivesLostAnswers: whatever happens to the answer, the placement is carried out once and accepted.
+// TestPlaceSurvivesLostAnswers: whatever happens to the answer, the placement is applied once and accepted.
 func TestPlaceSurvivesLostAnswers(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -58,10 +58,10 @@ func TestPlaceSurvivesLostAnswers(t *testing.T) {
 				defer cancel()
 				o, err := s.Place(ctx, testPoint, 5)
 				if err != nil || o.Verdict != board.VerdictAccepted {
-					t.Fatalf("%+v, %v", o, err)
+					t.Fatalf("got %+v, %v; want accepted", o, err)
 				}
 				if n.applied != 1 || n.placeMessages < 2 {
-					t.Errorf("carried out %d times, sent %d times", n.applied, n.placeMessages)
+					t.Errorf("applied %d times, sent %d times", n.applied, n.placeMessages)
 				}
 				if st := s.Stats(); st.PlacesResent != uint64(n.placeMessages-1) {
 					t.Errorf("%d sent again, the node got %d", st.PlacesResent, n.placeMessages)
@@ -83,7 +83,7 @@ func TestPlaceCharged(t *testing.T) {
 		o, err := s.Place(ctx, testPoint, 5)
 		synctest.Wait()
 		if !errors.Is(err, context.DeadlineExceeded) || o.Verdict != board.VerdictCharged {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want charged, DeadlineExceeded", o, err)
 		}
 		if n.placeMessages != 2 || s.ReadyIn() == 0 {
 			t.Errorf("sent %d times in 8 s, ready in %s", n.placeMessages, s.ReadyIn())
@@ -91,11 +91,11 @@ func TestPlaceCharged(t *testing.T) {
 		n.do(func() { n.users["ada"].turn = 2; n.script = nil })
 		o, err = s.Place(context.Background(), testPoint, 5) // turn 2
 		if err != nil || o.Verdict != board.VerdictAccepted || o.Turn != 2 {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want accepted, turn 2", o, err)
 		}
 		synctest.Wait() // the hook may run after Place has returned
 		if len(received) != 3 || received[0] != board.VerdictCharged {
-			t.Errorf("heard %v", received)
+			t.Errorf("OnPlaced got %v, want three verdicts, the first one charged", received)
 		}
 	})
 }
@@ -111,10 +111,10 @@ func TestPlaceRefused(t *testing.T) {
 		n.script = refusal(board.CodeCooldown, 60_000)
 		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Verdict != board.VerdictRefused || o.Code != board.CodeCooldown {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want refused, code CodeCooldown", o, err)
 		}
 		if left := s.ReadyIn(); left != time.Minute {
-			t.Errorf("ready in %s", left)
+			t.Errorf("ReadyIn = %s, want 1m", left)
 		}
 		start := time.Now()
 		if err := s.WaitReady(context.Background()); err != nil || time.Since(start) != time.Minute {
@@ -122,16 +122,16 @@ func TestPlaceRefused(t *testing.T) {
 		}
 		n.script = refusal(board.CodeBusy, 50)
 		if o, err = s.Place(context.Background(), testPoint, 5); err != nil || o.Code != board.CodeBusy || n.placeMessages != 2 {
-			t.Fatalf("the first copy's refusal is an answer: %+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want busy without a retry", o, err)
 		}
 		if s.ReadyIn() != 0 {
-			t.Errorf("busy is no cooldown: ready in %s", s.ReadyIn())
+			t.Errorf("ReadyIn = %s after busy, want 0", s.ReadyIn())
 		}
 		// A temporary refusal of a retry says nothing about the first attempt, which is still in flight.
 		n.delayNext = true
 		o, err = s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Verdict != board.VerdictAccepted || n.applied != 1 {
-			t.Fatalf("%+v, %v, carried out %d times", o, err, n.applied)
+			t.Fatalf("%+v, %v, applied %d times", o, err, n.applied)
 		}
 	})
 }
@@ -200,10 +200,10 @@ func TestPlaceIgnoresOtherSessions(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 		defer cancel()
 		if o, err := s.Place(ctx, testPoint, 5); !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want DeadlineExceeded", o, err)
 		}
 		if turn, _ := s.Turn(); turn != 3 {
-			t.Errorf("turn %d", turn)
+			t.Errorf("got turn %d, want 3", turn)
 		}
 	})
 }
@@ -257,7 +257,7 @@ func TestPlaceQueues(t *testing.T) {
 			all.Go(func() {
 				o, err := s.Place(context.Background(), board.Point{X: i}, 5)
 				if err != nil || o.Verdict != board.VerdictAccepted {
-					t.Errorf("%+v, %v", o, err)
+					t.Errorf("got %+v, %v; want accepted", o, err)
 				}
 			})
 		}
@@ -276,7 +276,7 @@ func TestPlaceAs(t *testing.T) {
 		a := n.session(Options{Name: "ada", Hooks: hooks})
 		b := n.session(Options{Token: a.Token(), Hooks: hooks})
 		if b.User() != "ada" {
-			t.Fatalf("the token is %q's", b.User())
+			t.Fatalf("signed in as %q, want ada", b.User())
 		}
 		for _, send := range []struct {
 			s     *Session
@@ -288,7 +288,7 @@ func TestPlaceAs(t *testing.T) {
 			synctest.Wait()
 		}
 		if len(received) != 3 || received[0] != received[1] || received[2].Code != board.CodeSuperseded || n.applied != 1 {
-			t.Errorf("%+v", received)
+			t.Errorf("got %+v, want two equal outcomes and then superseded", received)
 		}
 	})
 }
@@ -299,7 +299,7 @@ func TestTurnComesLater(t *testing.T) {
 		n.unknownTurns = true
 		s := n.session(Options{Name: "ada"})
 		if _, known := s.Turn(); known {
-			t.Fatal("knows the turn")
+			t.Fatal("the turn is known before the node has sent it")
 		}
 		time.AfterFunc(3*time.Second, func() {
 			n.do(func() {
@@ -311,7 +311,7 @@ func TestTurnComesLater(t *testing.T) {
 		})
 		o, err := s.Place(context.Background(), testPoint, 5)
 		if err != nil || o.Turn != 9 || o.Verdict != board.VerdictAccepted {
-			t.Fatalf("%+v, %v", o, err)
+			t.Fatalf("got %+v, %v; want accepted, turn 9", o, err)
 		}
 	})
 }

@@ -22,7 +22,7 @@ type Problem struct {
 	Title        string `json:"title"`
 	Detail       string `json:"detail"`
 	RetryAfterMs int64  `json:"retry_after_ms"`
-	// For a refused placement: the user's next turn and the tile's true colour, when the node knows them.
+	// For a refused placement: the turn to send with the next one, and the tile's current colour, if the node knows them.
 	NextTurn   uint64        `json:"next_turn"`
 	TrueColour *board.Colour `json:"true_colour"`
 	// For a banned user's placement: the end of the ban (Unix milliseconds), and the reason if the moderators gave one.
@@ -37,7 +37,7 @@ type Problem struct {
 // Error returns the problem in one line.
 func (p *Problem) Error() string {
 	var out strings.Builder
-	out.WriteString(fmt.Sprintf("%d %s", p.Status, p.Title))
+	fmt.Fprintf(&out, "%d %s", p.Status, p.Title)
 	if p.Code != "" {
 		out.WriteString(" (" + p.Code + ")")
 	}

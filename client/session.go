@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -27,7 +28,7 @@ type Session struct {
 	ctx       context.Context // ends with Close
 	cancel    context.CancelFunc
 	done      chan struct{}
-	placeSlot chan struct{} // holds one token: one Place at a time
+	placeSlot chan struct{} // a semaphore: one Place at a time
 
 	writeMu sync.Mutex // held while a message is written to conn
 
@@ -44,14 +45,15 @@ type Session struct {
 	online      uint64
 	turn        turnState
 	pending     *pendingPlace
-	sync        *syncer // nil without a mirror and without Hooks.OnSection
-	moveAt      time.Time
+	sync        *syncer   // nil without a mirror and without Hooks.OnSection
+	moveAt      time.Time // when to reconnect after a wire.Move; otherwise zero
 	stats       Stats
 }
 
-// Dial signs in when asked to, connects, and returns once the node has said hello; it tries once. From then on the session
-// keeps itself connected until Close. The context bounds Dial only. base is the node's address as http, https, ws or wss URL,
-// with a path when the node is served below one.
+// Dial signs in if the options ask for it, connects, and waits for the node's Hello. It tries only once, within ctx.
+// After that, the session reconnects by itself until Close.
+//
+// base is the node's http, https, ws or wss URL. It may include a path prefix.
 func Dial(ctx context.Context, base string, o Options) (*Session, error) {
 	s, err := newSession(base, o)
 	if err != nil {
@@ -85,15 +87,9 @@ func newSession(base string, o Options) (*Session, error) {
 	default:
 		return nil, fmt.Errorf("client: %q is not an http, https, ws or wss URL", base)
 	}
-	if o.Backoff == (Backoff{}) {
-		o.Backoff = DefaultBackoff
-	}
-	if o.RetryAfter == 0 {
-		o.RetryAfter = retryAfterDefault
-	}
-	if o.ReadBufferBytes == 0 {
-		o.ReadBufferBytes = 1024
-	}
+	o.Backoff = cmp.Or(o.Backoff, DefaultBackoff)
+	o.RetryAfter = cmp.Or(o.RetryAfter, retryAfterDefault)
+	o.ReadBufferBytes = cmp.Or(o.ReadBufferBytes, 1024)
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -137,10 +133,7 @@ const Subprotocol = "placed.v1"
 // has returned; a hook must not call it.
 func (s *Session) Close() error {
 	s.cancel()
-	s.mu.Lock()
-	conn := s.conn
-	s.mu.Unlock()
-	if conn != nil {
+	if conn := s.currentConn(); conn != nil {
 		_ = conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(time.Second))
 		_ = conn.Close()
 	}
@@ -319,10 +312,7 @@ func (s *Session) Hashes() (h board.Hashes, tick uint64, settled bool) {
 // Drop closes the connection as if it had been lost, so that the session reconnects. It is for tests and load
 // generators.
 func (s *Session) Drop() {
-	s.mu.Lock()
-	conn := s.conn
-	s.mu.Unlock()
-	if conn != nil {
+	if conn := s.currentConn(); conn != nil {
 		_ = conn.Close()
 	}
 }

@@ -24,7 +24,7 @@ func TestSessionFollowsTheBoard(t *testing.T) {
 			t.Errorf("tile (7,7) is %d, %t", c, ok)
 		}
 		if st := s.Stats(); st.Fetches != 1 || st.Repairs != 0 || st.Divergences != 0 || st.Losses != 0 || st.Connects != 1 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Fetches 1, Repairs 0, Divergences 0, Losses 0, Connects 1", st)
 		}
 		if n.boardFetches != 1 {
 			t.Errorf("the board was fetched %d times", n.boardFetches)
@@ -68,7 +68,7 @@ func TestSessionBoardFetchFails(t *testing.T) {
 		s, start := n.session(mirrorAll), time.Now()
 		n.awaitSynced(s)
 		if waited := time.Since(start); waited < (fetchAttemptsMax-1)*time.Minute {
-			t.Errorf("given up after %s, the node said to wait a minute each time", waited)
+			t.Errorf("gave up after %s, despite a Retry-After of one minute", waited)
 		}
 		if st := s.Stats(); n.boardFetches != fetchAttemptsMax || st.Repairs != 100 {
 			t.Errorf("%d fetches, %d chunks repaired", n.boardFetches, st.Repairs)
@@ -84,7 +84,7 @@ func TestSessionLostWhileLoading(t *testing.T) {
 		s := n.session(mirrorAll)
 		advance(5 * time.Second)
 		if s.State() != StateLoading {
-			t.Fatalf("%s", s.State())
+			t.Fatalf("got state %s, want loading", s.State())
 		}
 		n.tick(4, n.onePerChunk()...)
 		n.disconnectAll()
@@ -92,12 +92,12 @@ func TestSessionLostWhileLoading(t *testing.T) {
 		n.tick(5, n.onePerChunk()...)
 		advance(5 * time.Second)
 		if s.State() != StateLoading {
-			t.Fatalf("%s", s.State())
+			t.Fatalf("got state %s, want loading", s.State())
 		}
 		n.tick(6, n.onePerChunk()...)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Fetches != 2 || st.Repairs != 0 || st.Divergences != 0 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Fetches 2, Repairs 0, Divergences 0", st)
 		}
 	})
 }
@@ -119,7 +119,7 @@ func TestSessionResumes(t *testing.T) {
 		advance(time.Minute)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Resumes != 1 || st.Fetches != 1 || st.Repairs != 0 || st.Losses != 1 || st.Divergences != 0 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Resumes 1, Fetches 1, Repairs 0, Losses 1, Divergences 0", st)
 		}
 	})
 }
@@ -136,7 +136,7 @@ func TestSessionRestart(t *testing.T) {
 		advance(time.Minute)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Resumes != 0 || st.Fetches != 1 || st.Repairs != 1 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Resumes 0, Fetches 1, Repairs 1", st)
 		}
 	})
 }
@@ -155,7 +155,7 @@ func TestSessionNewEpoch(t *testing.T) {
 		advance(time.Minute)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Fetches != 2 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Fetches 2", st)
 		}
 	})
 }
@@ -176,7 +176,7 @@ func TestSessionHeals(t *testing.T) {
 		advance(3 * fakeHeartbeat)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Divergences != 1 || hookCalls != 1 || st.Losses != 0 {
-			t.Errorf("told %d times, %+v", hookCalls, st)
+			t.Errorf("OnDivergence was called %d times, want 1; stats %+v", hookCalls, st)
 		}
 	})
 }
@@ -191,7 +191,7 @@ func TestSessionWrongHashes(t *testing.T) {
 		advance(5 * fakeHeartbeat)
 		n.awaitSynced(s)
 		if st := s.Stats(); st.Divergences < 4 || st.Losses != 0 || st.Repairs != 0 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Divergences at least 4, Losses 0, Repairs 0", st)
 		}
 	})
 }
@@ -214,14 +214,14 @@ func TestSessionGrowsAndShrinks(t *testing.T) {
 			})
 			synctest.Wait()
 			if received != size[0] || s.Settings().Width != size[0] {
-				t.Fatalf("heard of width %d, want %d", received, size[0])
+				t.Fatalf("got width %d, want %d", received, size[0])
 			}
 			n.tick(5, n.onePerChunk()...)
 			advance(2 * fakeHeartbeat)
 			n.awaitSynced(s)
 		}
 		if st := s.Stats(); st.Divergences != 0 || st.Losses != 0 {
-			t.Errorf("%+v", st)
+			t.Errorf("got %+v, want Divergences 0, Losses 0", st)
 		}
 	})
 }
@@ -240,7 +240,7 @@ func TestSessionChunks(t *testing.T) {
 		advance(2 * fakeHeartbeat)
 		n.awaitChunks(s, 16)
 		if _, ok := s.Tile(board.Point{X: 100, Y: 100}); ok {
-			t.Error("a tile that is not subscribed to any more")
+			t.Error("a tile outside the new subscription is still mirrored")
 		}
 		if st := s.Stats(); n.boardFetches != 0 || st.Divergences != 0 {
 			t.Errorf("%d boards fetched for a few chunks, %+v", n.boardFetches, st)
@@ -281,7 +281,7 @@ func TestSessionWithoutMirror(t *testing.T) {
 			OnSection: func(_ FrameInfo, s *wire.Section) { tiles += len(s.Tiles) },
 			OnFrame: func(f FrameInfo) {
 				if frames++; f.Tick != uint64(1+frames) || f.Bytes == 0 || f.At.IsZero() {
-					t.Errorf("%+v", f)
+					t.Errorf("unexpected frame %+v", f)
 				}
 			},
 		}})
@@ -294,10 +294,10 @@ func TestSessionWithoutMirror(t *testing.T) {
 			t.Errorf("%d tiles in %d frames", tiles, frames)
 		}
 		if n.boardFetches != 0 {
-			t.Error("a board was fetched for nothing")
+			t.Error("a session without a mirror fetched the board")
 		}
 		if err := s.View(func(*Mirror) {}); err != ErrNotMirrored {
-			t.Errorf("%v", err)
+			t.Errorf("View: got %v, want ErrNotMirrored", err)
 		}
 		if err := s.Subscribe(false, wire.ChunkRect{Col: 1, Row: 1, Cols: 2, Rows: 2}); err != nil {
 			t.Error(err)

@@ -24,7 +24,7 @@ func TestSessionThatHasEnded(t *testing.T) {
 			func(_ *fakeNode, s *Session) { _ = s.Close() },
 			func(err error) bool { return errors.Is(err, ErrClosed) },
 		},
-		"refused for good": {
+		"refused permanently": {
 			func(n *fakeNode, s *Session) {
 				n.do(func() { n.refuseStatus = http.StatusForbidden })
 				n.disconnectAll()
@@ -88,9 +88,9 @@ func TestWaitReadyOfASpectator(t *testing.T) {
 // TestSessionTooLarge: a node does not send all of a large board. Live reports that, and placing still works.
 func TestSessionTooLarge(t *testing.T) {
 	for name, o := range map[string]Options{
-		"whole":                {Name: "ada", Whole: true, Mirror: true},
-		"whole, only to hear":  {Name: "ada", Whole: true},
-		"more chunks than fit": {Name: "ada", Chunks: wire.ChunkRect{Cols: 41, Rows: 40}, Mirror: true},
+		"whole":                   {Name: "ada", Whole: true, Mirror: true},
+		"whole, without a mirror": {Name: "ada", Whole: true},
+		"more chunks than fit":    {Name: "ada", Chunks: wire.ChunkRect{Cols: 41, Rows: 40}, Mirror: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withNode(t, func(t *testing.T, n *fakeNode) {
@@ -102,11 +102,11 @@ func TestSessionTooLarge(t *testing.T) {
 					t.Errorf("Live returns %v", err)
 				}
 				if outcome, err := s.Place(ctx, testPoint, 5); err != nil || outcome.Verdict != board.VerdictAccepted {
-					t.Errorf("%+v, %v", outcome, err)
+					t.Errorf("got %+v, %v; want accepted", outcome, err)
 				}
 				advance(time.Minute) // a subscribed session would reconnect after 25 s without heartbeats
 				if st := s.Stats(); st.Losses != 0 {
-					t.Errorf("%+v", st)
+					t.Errorf("got %+v, want Losses 0", st)
 				}
 				if err := s.Subscribe(true, wire.ChunkRect{}); !errors.Is(err, ErrTooLarge) {
 					t.Errorf("Subscribe to the whole board returns %v", err)
@@ -115,7 +115,7 @@ func TestSessionTooLarge(t *testing.T) {
 					t.Error(err)
 				}
 				if err := s.Live(ctx); err != nil {
-					t.Errorf("of four chunks: %v", err)
+					t.Errorf("Live with four chunks: %v", err)
 				}
 			})
 		})

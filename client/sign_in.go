@@ -28,7 +28,7 @@ func (s *Session) signIn(ctx context.Context) error {
 	case s.options.Name != "":
 		_, err = s.api.Login(ctx, s.options.Name)
 	case s.options.Anonymous:
-		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token stays who it is
+		_, err = s.api.signInWith(ctx, s.api.Token(), "/api/v1/anonymous", nil) // a valid token keeps its identity
 	}
 	return err
 }

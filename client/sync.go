@@ -1,13 +1,15 @@
 package client
 
 import (
+	"slices"
+
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
 
 // syncer keeps a mirror up to date. It subscribes, buffers frames while the board is fetched, applies them, requests
 // what is missing and compares hashes. It does no I/O and reads no clock. The Session calls it under its mutex and then
-// acts on take().
+// acts on takeActions.
 type syncer struct {
 	mirror        *Mirror // nil before the first hello
 	sequencesOnly bool    // the mirror keeps no tiles
@@ -26,11 +28,9 @@ type syncer struct {
 	hashQueue    []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
 	hashesSent   bool
 	unanswered   int // heartbeats since the oldest unanswered Subscribe, Repair or GetHashes
-	ahead        int // heartbeats in a row with chunks ahead and nothing else amiss
+	ahead        int // heartbeats in a row at which the mirror was not settled
 
-	out         []wire.ClientMessage
-	fetch       bool
-	closeReason string // why the connection should be closed
+	actions actions // collected until takeActions
 
 	fetches, repairs, divergences, resumes uint64
 }
@@ -56,8 +56,8 @@ type actions struct {
 }
 
 func (y *syncer) takeActions() actions {
-	a := actions{y.out, y.fetch, y.closeReason}
-	y.out, y.fetch, y.closeReason = nil, false, ""
+	a := y.actions
+	y.actions = actions{}
 	return a
 }
 
@@ -117,19 +117,19 @@ func (y *syncer) subscribe(resume *wire.Resume) {
 	y.resuming = resume != nil
 	y.unanswered = 0
 	y.hashQueue = nil
-	y.out = append(y.out, &wire.Subscribe{Whole: y.whole, Chunks: y.rect, Resume: resume})
+	y.actions.send = append(y.actions.send, &wire.Subscribe{Whole: y.whole, Chunks: y.rect, Resume: resume})
 }
 
 // disconnected handles the end of a connection. The mirror keeps its content.
 func (y *syncer) disconnected() {
 	if y.pendingBases > 0 && !y.resuming {
-		y.positioned = false // a base in between may have been of another rectangle
+		y.positioned = false // the last Base may have covered another rectangle
 	}
 	y.connected, y.loading, y.unbuffered, y.resuming = false, false, false, false
 	y.pendingBases, y.unanswered, y.ahead = 0, 0, 0
 	y.dropBuffer()
 	y.hashQueue, y.hashesSent = nil, false
-	y.out, y.fetch, y.closeReason = nil, false, ""
+	y.actions = actions{}
 }
 
 // base handles the reply to a Subscribe. Frames continue from each Base, even while a newer Subscribe is unanswered.
@@ -153,7 +153,7 @@ func (y *syncer) base(b *wire.Base) {
 		return // resubscribed during the fetch
 	}
 	if !y.mirror.loaded && y.mirror.settings.Whole() && behind >= fetchInsteadChunksMin && 4*behind >= chunks {
-		y.loading, y.fetch = true, true
+		y.loading, y.actions.fetch = true, true
 		y.fetches++
 		return
 	}
@@ -167,7 +167,7 @@ func (y *syncer) frame(b []byte) error {
 	case !y.positioned:
 		return nil // its start sequences are unknown
 	case y.loading && !y.unbuffered:
-		y.addToBuffer(buffered{frame: append(make([]byte, 0, len(b)), b...)}, len(b))
+		y.addToBuffer(buffered{frame: slices.Clone(b)}, len(b))
 		return nil
 	}
 	err := y.applyFrame(b)
@@ -184,7 +184,7 @@ func (y *syncer) applyFrame(b []byte) error {
 	err := y.mirror.Apply(b)
 	if err != nil {
 		y.positioned = false
-		y.closeReason = "malformed frame: " + err.Error()
+		y.actions.closeReason = "malformed frame: " + err.Error()
 	}
 	return err
 }
@@ -274,7 +274,7 @@ func (y *syncer) heartbeat(h *wire.Heartbeat) (have board.Hashes, diverged bool)
 	}
 	if y.pendingBases > 0 || y.mirror.requested > 0 || y.hashesSent {
 		if y.unanswered++; y.unanswered > unansweredHeartbeatsMax {
-			y.closeReason = "the node did not answer a request"
+			y.actions.closeReason = "the node did not answer a request"
 		}
 		return have, false
 	}
@@ -334,12 +334,12 @@ func (y *syncer) requestMissing() {
 	}
 	if len(y.hashQueue) > 0 && !y.hashesSent {
 		y.hashesSent, y.unanswered = true, 0
-		y.out = append(y.out, &wire.GetHashes{Chunks: y.hashQueue[0]})
+		y.actions.send = append(y.actions.send, &wire.GetHashes{Chunks: y.hashQueue[0]})
 	}
 	if y.mirror.requested == 0 && y.mirror.needsRepair > 0 && !y.hashesSent {
 		list := y.mirror.Behind(wire.RepairChunksMax)
 		y.repairs += uint64(len(list))
 		y.unanswered = 0
-		y.out = append(y.out, &wire.Repair{Chunks: list})
+		y.actions.send = append(y.actions.send, &wire.Repair{Chunks: list})
 	}
 }

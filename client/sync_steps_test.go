@@ -31,7 +31,7 @@ func sent[T wire.ClientMessage](t *testing.T, y *syncer) T {
 	return m
 }
 
-// liveSyncer is one that has a whole tiny board at tick 10.
+// liveSyncer returns a syncer that is up to date with a tiny board at tick 10.
 func liveSyncer(t *testing.T) *syncer {
 	t.Helper()
 	y := &syncer{whole: true}
@@ -62,7 +62,7 @@ func TestSyncResume(t *testing.T) {
 		{"after a broken frame", helloOf(1, 1, tinySettings), func(y *syncer) {
 			b := frameOf(12, runOf(0, 1), runOf(1, 1, 2))
 			if y.frame(b[:len(b)-1]) == nil || y.takeActions().closeReason == "" {
-				t.Error("half a frame is taken for one")
+				t.Error("a truncated frame was accepted")
 			}
 		}, false},
 		{"between two rectangles", helloOf(1, 1, tinySettings), func(y *syncer) {
@@ -107,12 +107,12 @@ func TestSyncBaseOfReplacedSubscription(t *testing.T) {
 	y.takeActions()
 	y.base(&wire.Base{Tick: 14, Chunks: []wire.ChunkAt{{Chunk: 0, Sequence: 6}}}) // five placements are missed
 	if a := y.takeActions(); len(a.send) > 0 {
-		t.Fatalf("asks before the last base: %+v", a.send)
+		t.Fatalf("sent requests before the last Base: %+v", a.send)
 	}
 	_ = y.frame(frameOf(15, runOf(0, 2, 2)))
 	y.base(&wire.Base{Tick: 15, Chunks: []wire.ChunkAt{{Chunk: 0, Sequence: 8}}})
 	if m := sent[*wire.Repair](t, y); len(m.Chunks) != 1 || m.Chunks[0].Sequence != 1 {
-		t.Fatalf("%+v: the frame between the bases does not follow what is held", m)
+		t.Fatalf("got %+v, want a repair from sequence 1", m)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestSyncBuffer(t *testing.T) {
 	}
 	y.base(base)
 	if a := y.takeActions(); !a.fetch || len(a.send) > 0 || y.state() != StateLoading {
-		t.Fatalf("%+v, %s", a, y.state())
+		t.Fatalf("unexpected actions %+v or state %s", a, y.state())
 	}
 	old := b.body()
 	for range 3 {
@@ -144,7 +144,7 @@ func TestSyncBuffer(t *testing.T) {
 		t.Fatal(err)
 	}
 	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive || y.repairs > 0 {
-		t.Fatalf("%+v, %s", a, y.state())
+		t.Fatalf("unexpected actions %+v or state %s", a, y.state())
 	}
 	if d := y.mirror.Diff(b.body()); len(d) > 0 {
 		t.Fatalf("chunks differ: %v", d)
@@ -201,13 +201,13 @@ func TestSyncRepairs(t *testing.T) {
 		half := &wire.Frame{Tick: 10, Repair: true, Sections: f.Sections[:want/2]}
 		_ = y.frame(wire.AppendServer(nil, half))
 		if a := y.takeActions(); len(a.send) > 0 {
-			t.Fatalf("the next before the whole answer: %+v", a)
+			t.Fatalf("sent a request before the repair was complete: %+v", a)
 		}
 		f.Sections = f.Sections[want/2:]
 		_ = y.frame(wire.AppendServer(nil, f))
 	}
 	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive {
-		t.Fatalf("%+v, %s", a, y.state())
+		t.Fatalf("unexpected actions %+v or state %s", a, y.state())
 	}
 }
 
@@ -218,12 +218,12 @@ func TestSyncUnansweredRequest(t *testing.T) {
 	y.takeActions()
 	for i := range 3 {
 		if a := y.takeActions(); a.closeReason != "" {
-			t.Fatalf("given up after %d heartbeats", i)
+			t.Fatalf("closed the connection after only %d heartbeats", i)
 		}
 		y.heartbeat(&wire.Heartbeat{})
 	}
 	if y.takeActions().closeReason == "" {
-		t.Fatal("waits for ever")
+		t.Fatal("the connection is still open after three heartbeats")
 	}
 }
 
@@ -234,7 +234,7 @@ func TestSyncMissedSettings(t *testing.T) {
 	next.Version = 2
 	y.settingsChanged(&wire.SettingsChanged{Tick: 10, Settings: next})
 	if a := y.takeActions(); len(a.send) > 0 {
-		t.Fatalf("%+v", a)
+		t.Fatalf("got actions %+v, want none", a)
 	}
 	next.Version = 4
 	y.settingsChanged(&wire.SettingsChanged{Tick: 10, Settings: next})
@@ -257,7 +257,7 @@ func TestSyncHashesOfAnEarlierSubscription(t *testing.T) {
 	y.hashes(&wire.ChunkHashes{Tick: 11, Chunks: []wire.ChunkHash{{Chunk: 0, Sequence: 9}}})
 	y.base(&wire.Base{Tick: 11, Chunks: []wire.ChunkAt{{Chunk: 0, Sequence: 1}}})
 	if a := y.takeActions(); len(a.send) > 0 || y.state() != StateLive {
-		t.Fatalf("%+v, %s", a, y.state())
+		t.Fatalf("unexpected actions %+v or state %s", a, y.state())
 	}
 }
 
@@ -268,12 +268,12 @@ func TestSyncHealsItsOwnHash(t *testing.T) {
 	right := y.mirror.Hashes()
 	y.mirror.hashes.Tiles ^= 1
 	if _, diverged := y.heartbeat(&wire.Heartbeat{Tick: 11, Hashes: right}); !diverged {
-		t.Fatal("not noticed")
+		t.Fatal("the wrong hash was not detected")
 	}
 	sent[*wire.GetHashes](t, y)
 	y.hashes(&wire.ChunkHashes{Tick: 11, Chunks: []wire.ChunkHash{{Chunk: 0, Sequence: 1, Tiles: right.Tiles}}})
 	if a := y.takeActions(); len(a.send) > 0 {
-		t.Fatalf("repairs what is right: %+v", a)
+		t.Fatalf("requested a repair of correct tiles: %+v", a)
 	}
 	if _, diverged := y.heartbeat(&wire.Heartbeat{Tick: 11, Hashes: right}); diverged || y.state() != StateLive {
 		t.Fatalf("not healed: %s", y.state())

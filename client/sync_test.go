@@ -25,7 +25,7 @@ type link struct {
 	toNode       [][]byte // from the client
 	fetching     bool
 	cachedBodies [][]byte // board bodies that a cache may still hold
-	closeReasons []string // connections that the client gave up
+	closeReasons []string // why the client closed connections
 }
 
 func newLink(t failer, b *modelBoard, pick func(int) int, whole bool, rect wire.ChunkRect) *link {
@@ -114,7 +114,7 @@ func (l *link) deliverToNode() bool {
 	return true
 }
 
-// fetched hands over a board body, if one is waited for.
+// fetched delivers a board body, if the syncer is waiting for one.
 func (l *link) fetched(b []byte) bool {
 	if !l.fetching {
 		return false
@@ -237,7 +237,7 @@ func converge(t failer, pick func(n int) int, steps int, faults bool) {
 	r.converge()
 	r.check()
 	if !faults && (r.y.divergences > 0 || len(r.closeReasons) > 0) {
-		t.Fatalf("%d heartbeats found another board, connections given up: %q", r.y.divergences, r.closeReasons)
+		t.Fatalf("%d heartbeats found a mismatch, connections closed: %q", r.y.divergences, r.closeReasons)
 	}
 }
 
