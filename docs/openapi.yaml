@@ -9,6 +9,9 @@ info:
 
     Errors are application/problem+json with a machine-readable `code` (schema Problem). Responses that are the same for everybody
     may be cached; all others are marked `private`. HEAD works wherever GET does.
+    In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
+    "Counts as ten requests" refers to the rate limit per address.
+
     transport/openapi_test.go checks that this document and the server agree.
 servers:
   - {url: "http://localhost:8080", description: The public listener.}
@@ -85,7 +88,7 @@ paths:
       summary: The picture in a link's preview
       description: >-
         The board around a tile, at most 1200x630 pixels. Counts as twenty requests. The node draws one at a time.
-        Up to 32 other spots wait, for at most five seconds; further ones get 503 busy.
+        Requests for up to 32 other previews wait, for at most five seconds; further ones get 503 busy.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0}}
         - {name: "y", in: path, required: true, schema: {type: integer, minimum: 0}}
@@ -114,7 +117,7 @@ paths:
             ETag: {$ref: "#/components/headers/ETag"}
             Cache-Control: {$ref: "#/components/headers/CacheBoard"}
             Placed-Sequence: {description: Placements in this chunk so far., required: true, schema: {type: integer, minimum: 0}}
-            Placed-Width: {description: Bits of a colour., required: true, schema: {type: integer, enum: [4, 8]}}
+            Placed-Width: {description: Bits per colour., required: true, schema: {type: integer, enum: [4, 8]}}
             Placed-Epoch: {required: true, schema: {$ref: "#/components/schemas/Hex64"}}
           content:
             application/octet-stream: {}
@@ -130,7 +133,7 @@ paths:
         - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
       responses:
         "200":
-          description: The tile. Outside the board it is 422 bounds.
+          description: The tile. A position outside the board gets 422 bounds.
           headers: {Cache-Control: {schema: {const: "public, max-age=1"}}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/TileDetails"}}
@@ -172,7 +175,7 @@ paths:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
       responses:
         "200":
-          description: The span; zeros when nobody has placed anything.
+          description: The time range. Both times are 0 if nobody has placed anything.
           headers:
             Cache-Control: {required: true, schema: {const: "public, max-age=10"}}
           content:
@@ -314,7 +317,7 @@ paths:
     post:
       tags: [people]
       operationId: postLogin
-      summary: Sign in under a name of one's choice
+      summary: Sign in with a chosen name
       description: >-
         A request with a form body gets a response in the 2017 format (api-2017.md).
         A name with an owner needs the owner's token or the form field passwd.
@@ -398,7 +401,7 @@ paths:
                 text: {type: string, maxLength: 512}
       responses:
         "200":
-          description: The dark modules as an SVG path, in a square of that size with its border.
+          description: The code's dark squares as an SVG path. `size` is the side of the image, including its border.
           content:
             application/json:
               schema:
@@ -413,28 +416,28 @@ paths:
     get:
       tags: [people]
       operationId: getAccount
-      summary: Begin to sign in at a provider
-      description: "With auth accounts; 403 auth elsewhere."
+      summary: Start signing in with an account provider
+      description: "Only with auth accounts; otherwise 403 auth."
       parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
       responses:
-        "303": {description: "To the provider, or to the page with #sign-in=away."}
+        "303": {description: "Redirects to the provider. If that is unreachable, redirects to the page with #sign-in=away."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/accounts/{provider}/back:
     get:
       tags: [people]
       operationId: getAccountBack
-      summary: Where the provider sends the browser back
+      summary: The OAuth callback
       description: "The query has state, and code or error (RFC 6749)."
       parameters: [{name: provider, in: path, required: true, schema: {type: string}}]
       responses:
-        "303": {description: "To the page: signed in, with #name=PROPOSAL for a new account, or with #sign-in= and denied, expired, away, busy or revoked."}
+        "303": {description: "Redirects to the page. A new account gets #name=PROPOSAL. A failure gets #sign-in=REASON, which is denied, expired, away, busy or revoked."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/accounts/name:
     post:
       tags: [people]
       operationId: postAccountName
       summary: Choose the name of a new account
-      description: "409 name_taken; 403 room; 401 token ten minutes after the provider sent the browser back."
+      description: "A name in use gets 409 name_taken, and a wrong room code 403 room. Ten minutes after the callback, requests get 401 token."
       parameters: [{$ref: "#/components/parameters/Room"}]
       requestBody:
         required: true
@@ -908,7 +911,7 @@ paths:
       summary: Change settings
       description: >-
         Send all settings or a patch, with the version that the change is based on.
-        409 conflict includes the newest settings; 422 settings lists every fault.
+        409 conflict includes the newest settings; 422 settings lists every invalid value.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -996,13 +999,13 @@ paths:
                 name: {$ref: "#/components/schemas/UserName"}
                 role: {type: string, enum: [moderator, host, ""], description: Empty removes the role.}
                 existing: {type: boolean, description: The player who has the name gets the role.}
-                new_link: {type: boolean, description: A new link gets the name and the role. The old link and its sign-ins end.}
-                expires_ms: {type: integer, description: "When a new link ends, in Unix milliseconds."}
+                new_link: {type: boolean, description: Issue a new sign-in link for the name. The old link and its sign-ins are revoked.}
+                expires_ms: {type: integer, description: "When the new link expires, in Unix milliseconds."}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
         "200":
-          description: The entry of the name.
+          description: The invite that reserves the name.
           content: {application/json: {schema: {$ref: "#/components/schemas/Invite"}}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/room:
@@ -1019,7 +1022,7 @@ paths:
       tags: [operators]
       operationId: adminPostRoom
       summary: Make a new room code, or turn it off
-      description: "With auth open and accounts; 409 refused elsewhere. People who are signed in stay."
+      description: "Only with auth open or accounts; otherwise 409 refused. Nobody is signed out."
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1055,7 +1058,7 @@ paths:
               required: [invites]
               additionalProperties: false
               properties:
-                invites: {type: array, minItems: 1, maxItems: 250, description: "Ids, users' names or links.", items: {type: string}}
+                invites: {type: array, minItems: 1, maxItems: 250, description: "IDs, users' names or links.", items: {type: string}}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
@@ -1122,7 +1125,7 @@ paths:
       tags: [operators]
       operationId: adminPostClear
       summary: Clear a rectangle
-      description: A job sets every tile of the rectangle that shows another colour to colour 0. An undo by /admin/v1/rollback brings the tiles back.
+      description: Starts a job that sets the rectangle's tiles to colour 0. /admin/v1/rollback can undo it.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -1135,7 +1138,7 @@ paths:
               additionalProperties: false
               properties:
                 rect: {$ref: "#/components/schemas/Rect"}
-                dry_run: {type: boolean, description: "true: say what would happen and do nothing."}
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
@@ -1144,7 +1147,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/RollbackPlan"}}
         "202":
-          description: The job that does it.
+          description: The job has started.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Job"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1218,8 +1221,8 @@ paths:
                 users: {type: array, items: {type: string}, maxItems: 50}
                 rect: {$ref: "#/components/schemas/Rect"}
                 since_ms: {type: integer, description: Unix milliseconds in the past.}
-                undo: {type: string, description: The id of a job.}
-                dry_run: {type: boolean, description: "true: say what would happen and do nothing."}
+                undo: {type: string, description: The ID of the job to revert.}
+                dry_run: {type: boolean, description: "Report what would happen, and change nothing."}
                 by: {type: string}
                 why: {$ref: "#/components/schemas/Why"}
       responses:
@@ -1228,7 +1231,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/RollbackPlan"}}
         "202":
-          description: The job that does it.
+          description: The job has started.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Job"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1481,7 +1484,7 @@ components:
   parameters:
     Room: {name: Placed-Room, in: header, description: Required if the board has a room code. A missing or wrong code gets 403 room., schema: {type: string}}
     IfNoneMatch: {name: If-None-Match, in: header, description: Cached ETags. A match gets 304 without a body., schema: {type: string}}
-    Page: {name: page, in: query, description: "The `next` of the page before.", schema: {type: string}}
+    Page: {name: page, in: query, description: "The `next` of the previous page.", schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 50}}
     Operator: {name: Placed-Operator, in: header, description: "The operator's name for the audit log. `by` takes precedence.", schema: {type: string}}
   headers:
@@ -1608,7 +1611,7 @@ components:
       description: >-
         At most 48 bytes. In a path, it is one percent-encoded segment.
         There, append a space to the names ".", ".." and "/" ("..%20"), which browsers and proxies would treat as path syntax.
-    BannedUntil: {type: integer, description: "Unix milliseconds; 9007199254740991: without end."}
+    BannedUntil: {type: integer, description: "Unix milliseconds; 9007199254740991: permanent."}
     BanReason: {type: string, description: "What the banned user reads about the ban, if the moderators gave a reason."}
     Why: {type: string, description: At most 300 bytes of printable text.}
     Count: {type: integer, minimum: 0}
@@ -1708,7 +1711,7 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        at_ms: {type: integer, description: "When it is carried out, Unix milliseconds."}
+        at_ms: {type: integer, description: "When it is applied, in Unix milliseconds."}
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
@@ -1718,7 +1721,7 @@ components:
       required: [base]
       additionalProperties: false
       properties:
-        base: {type: integer, description: The version that the change was made from.}
+        base: {type: integer, description: The version that the change is based on.}
         settings: {type: object, description: "All settings. The sign-in mode and the limits of an address stay as they are when they are left out."}
         patch: {$ref: "#/components/schemas/SettingsPatch"}
         plan_add:
@@ -1731,7 +1734,7 @@ components:
             properties:
               at_ms: {type: integer, description: Unix milliseconds.}
               patch: {$ref: "#/components/schemas/SettingsPatch"}
-        plan_remove: {type: array, description: Ids of planned changes., items: {type: string}}
+        plan_remove: {type: array, description: IDs of planned changes., items: {type: string}}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
     Config:
@@ -1765,7 +1768,7 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        placed: {type: boolean, description: "false: nobody has placed this tile, and the rest is missing."}
+        placed: {type: boolean, description: "false: nobody has placed this tile, and the fields below are absent."}
         user: {$ref: "#/components/schemas/UserName"}
         at_ms: {type: integer, description: Unix milliseconds.}
         kind: {type: string, enum: [user, clear, rollback, restore, import]}
@@ -1802,13 +1805,13 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        turn: {type: integer, minimum: 0, description: "If 0 or absent, the user's current turn."}
+        turn: {type: integer, minimum: 0, description: "If 0 or absent, the user's next turn. A turn numbers a user's placements, from 1."}
     Placed:
       type: object
       required: [verdict, x, y, colour, turn, nonce, wait_ms]
       additionalProperties: false
       properties:
-        verdict: {type: string, enum: [accepted, charged]}
+        verdict: {type: string, enum: [accepted, charged], description: "accepted: on the board. charged: durable, and on the board in a moment."}
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer}
@@ -1818,7 +1821,7 @@ components:
         row: {type: integer}
         sequence: {type: integer, description: The sequence number in the chunk. Only if accepted.}
         wait_ms: {type: integer}
-        next_turn: {type: integer}
+        next_turn: {type: integer, description: The `turn` to send with the user's next new placement.}
     Readiness:
       type: object
       required: [ready, reasons]
@@ -1840,7 +1843,7 @@ components:
         used_ms: {type: integer, description: The first use.}
         revoked_ms: {type: integer}
         role: {type: string, enum: [moderator, host]}
-        wait_ms: {type: integer, description: "The newcomers' wait, counted from at_ms."}
+        wait_ms: {type: integer, description: "How long after at_ms the person may place a first tile."}
         sign_in: {type: string, description: "The sign-in mode in which the name was claimed; the entry is valid only there. Missing for an invite."}
         state: {type: string, enum: [open, used, expired, revoked]}
         link: {type: string, description: Secret. Anybody who has it can sign in as this person.}
@@ -1850,7 +1853,7 @@ components:
       additionalProperties: false
       properties:
         user: {$ref: "#/components/schemas/UserName"}
-        until_ms: {type: integer, description: "Unix milliseconds; 0: lifted; 9007199254740991: without end."}
+        until_ms: {type: integer, description: "Unix milliseconds; 0: lifted; 9007199254740991: permanent."}
         by: {type: string}
         why: {type: string, description: The moderators' own note. The banned user never reads it.}
         reason: {$ref: "#/components/schemas/BanReason"}
@@ -1951,8 +1954,8 @@ components:
       properties:
         job: {$ref: "#/components/schemas/Job"}
         tiles: {type: integer, description: Tiles that would change.}
-        placements: {type: integer, description: Placements that would be taken back.}
-        picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: What the picture shows.}
+        placements: {type: integer, description: Placements that would be reverted.}
+        picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
         png: {type: string, description: "The result, base64; none when the rectangle is too large."}
     ClusterReport:
       type: object
@@ -1968,8 +1971,8 @@ components:
       properties:
         address: {type: string, description: Where other nodes reach it.}
         incarnation: {type: string}
-        serving: {type: boolean, description: It owns a share.}
-        edge: {type: boolean, description: "It only holds sessions, and never owns a share. Absent if false."}
+        serving: {type: boolean, description: It may own shards and regions.}
+        edge: {type: boolean, description: "It only holds sessions, and never owns shards or regions. Absent if false."}
         heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}
         ready: {type: boolean}
         skew_ms: {type: integer, description: Clock offset from the responding node.}
@@ -2046,20 +2049,20 @@ components:
       required: [type, title, status, code]
       additionalProperties: false
       properties:
-        type: {type: string, description: "urn:placed:problem: and the code."}
+        type: {type: string, description: "The code, prefixed with urn:placed:problem:"}
         title: {type: string, description: One sentence for people.}
         status: {type: integer}
         detail: {type: string}
         code: {$ref: "#/components/schemas/ProblemCode"}
         retry_after_ms: {type: integer, description: When to try again; also as Retry-After.}
-        next_turn: {type: integer, description: The user's next turn after a refused placement.}
+        next_turn: {type: integer, description: "After a refused placement, the `turn` to send with the next one."}
         banned_until_ms: {$ref: "#/components/schemas/BannedUntil"}
         reason: {$ref: "#/components/schemas/BanReason"}
         true_colour: {type: integer, description: The tile's current colour after a refused placement.}
         newest:
           $ref: "#/components/schemas/SettingsRecord"
           description: The newest settings after a conflict.
-        faults: {type: array, description: The faults of invalid settings., items: {type: string}}
+        faults: {type: array, description: One message for each invalid setting., items: {type: string}}
     ProblemCode:
       type: string
       enum:
