@@ -87,7 +87,7 @@ func (c *Cluster) SetKeys(keys [][]byte) error {
 	if err := c.keyring.UseKey(keys[0]); err != nil {
 		return fmt.Errorf("cluster: gossip key: %w", err)
 	}
-	for _, old := range c.keyring.GetKeys() {
+	for _, old := range slices.Clone(c.keyring.GetKeys()) { // RemoveKey shifts the slice that GetKeys returns
 		if !slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Equal(key, old) }) {
 			if err := c.keyring.RemoveKey(old); err != nil {
 				return fmt.Errorf("cluster: gossip key: %w", err)

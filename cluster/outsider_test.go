@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"net"
@@ -154,6 +155,21 @@ func TestGossipKeys(t *testing.T) {
 	awaitView(t, a, b, c) // it has had the new key from the start, and keeps trying
 	if d.SetKeys([][]byte{next}) == nil {
 		t.Error("SetKeys succeeded on a node that started without keys")
+	}
+}
+
+// TestSetKeysRemovesAllOldKeys: a key that stayed installed would still admit whoever has it.
+func TestSetKeysRemovesAllOldKeys(t *testing.T) {
+	var keys [][]byte
+	for i := range byte(4) {
+		keys = append(keys, bytes.Repeat([]byte{i}, 16))
+	}
+	n := startWith(t, func(c *Config) { c.Keys = keys })
+	if err := n.SetKeys(keys[:1]); err != nil {
+		t.Fatal(err)
+	}
+	if got := n.keyring.GetKeys(); len(got) != 1 {
+		t.Errorf("got keys %x, want only %x", got, keys[0])
 	}
 }
 
