@@ -56,15 +56,14 @@ type pendingPlace struct {
 	notices     chan time.Duration      // buffered; the retry delay of a Notice
 }
 
+// connected tells Place about a new connection. It must not block, because the caller holds Session.mu.
 func (p *pendingPlace) connected(epochChanged bool) {
 	select {
-	case p.reconnects <- epochChanged:
+	case unread := <-p.reconnects:
+		epochChanged = epochChanged || unread
 	default:
-		if epochChanged {
-			<-p.reconnects
-			p.reconnects <- true
-		}
 	}
+	p.reconnects <- epochChanged // there is room: nothing else sends
 }
 
 func (p *pendingPlace) answered(o board.PlaceOutcome) {

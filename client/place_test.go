@@ -316,6 +316,26 @@ func TestTurnComesLater(t *testing.T) {
 	})
 }
 
+// TestReconnectSignalNeverBlocks races reconnects with a reader. If one blocked, the session would hang; synctest reports that as a deadlock.
+func TestReconnectSignalNeverBlocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &pendingPlace{reconnects: make(chan bool, 1)}
+		p.connected(true)
+		p.connected(false)
+		if !<-p.reconnects {
+			t.Error("a second reconnect hid the change of epoch")
+		}
+		go func() {
+			for range p.reconnects {
+			}
+		}()
+		for range 200_000 {
+			p.connected(true)
+		}
+		close(p.reconnects)
+	})
+}
+
 func TestTurnState(t *testing.T) {
 	now := time.Now()
 	outcome := func(v board.Verdict, c board.Code, next uint64, waitMs int64) *board.PlaceOutcome {
