@@ -7,6 +7,7 @@
 package mem
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -28,7 +29,6 @@ type Core struct {
 	partitions map[store.Partition]*partition
 	snapshots  map[board.BlockID][]snapshot // ascending versions
 	health     store.Health
-	applied    uint64
 }
 
 type partition struct {
@@ -60,7 +60,7 @@ func (c *Core) Commit(commit *store.Commit) store.Result {
 	defer c.mu.Unlock()
 	p := c.partitions[commit.Partition]
 	if p == nil {
-		p = &partition{}
+		p = &partition{rows: map[string][]byte{}}
 	}
 	if p.head.Version != commit.Head.Version-1 {
 		return store.Result{Head: p.head}
@@ -69,35 +69,12 @@ func (c *Core) Commit(commit *store.Commit) store.Result {
 	p.head = commit.Head.Clone()
 	if commit.Partition.Journal() {
 		p.journal = append(p.journal, slices.Clone(commit.Rows[0].Value))
-	} else if p.rows == nil {
-		p.rows = make(map[string][]byte, len(commit.Rows))
-	}
-	if !commit.Partition.Journal() {
+	} else {
 		for _, r := range commit.Rows {
 			p.rows[r.Key] = slices.Clone(r.Value)
 		}
 	}
-	c.applied++
 	return store.Result{Applied: true}
-}
-
-// Applied returns how many commits have been applied.
-func (c *Core) Applied() uint64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.applied
-}
-
-// Partitions returns every partition that has a commit, by class and index.
-func (c *Core) Partitions() []store.Partition {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.SortedFunc(maps.Keys(c.partitions), func(a, b store.Partition) int {
-		if a.Class != b.Class {
-			return int(a.Class) - int(b.Class)
-		}
-		return int(a.Index) - int(b.Index)
-	})
 }
 
 // Head returns the partition's head, the zero Head when it has no commit.
@@ -153,12 +130,15 @@ func (c *Core) Journal(p store.Partition, from uint64) []store.JournalEntry {
 
 // Blocks returns the blocks that have a commit, in ascending order.
 func (c *Core) Blocks() []board.BlockID {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var out []board.BlockID
-	for _, p := range c.Partitions() {
+	for p := range c.partitions {
 		if p.Class == store.ClassBlock {
 			out = append(out, board.BlockID(p.Index))
 		}
 	}
+	slices.Sort(out)
 	return out
 }
 
@@ -173,12 +153,7 @@ func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
 	kept := slices.DeleteFunc(c.snapshots[b], func(k snapshot) bool { return k.Version == s.Version || !k.valid() })
 	s.Data = slices.Clone(s.Data)
 	kept = append(kept, snapshot{s, crc32.Checksum(s.Data, castagnoli)})
-	slices.SortFunc(kept, func(a, b snapshot) int {
-		if a.Version < b.Version {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(kept, func(a, b snapshot) int { return cmp.Compare(a.Version, b.Version) })
 	if len(kept) > snapshotsKept {
 		kept = slices.Delete(kept, 0, len(kept)-snapshotsKept)
 	}
@@ -251,25 +226,6 @@ func (c *Core) Health() store.Health {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.health
-}
-
-// Clone returns a copy that shares no mutable data with c.
-func (c *Core) Clone() *Core {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	out := NewCore()
-	out.health, out.applied = c.health, c.applied
-	if c.meta != nil {
-		m := *c.meta
-		out.meta = &m
-	}
-	for id, p := range c.partitions {
-		out.partitions[id] = &partition{head: p.head, rows: maps.Clone(p.rows), journal: slices.Clone(p.journal)}
-	}
-	for b, kept := range c.snapshots {
-		out.snapshots[b] = slices.Clone(kept)
-	}
-	return out
 }
 
 // Rival returns a commit by another owner that only advances the partition's version. A shard keeps its state, and a

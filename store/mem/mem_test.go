@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -81,32 +80,19 @@ func TestUnknownNot(t *testing.T) {
 func TestAppliedLate(t *testing.T) {
 	s, p := mem.New(), store.Shard(3)
 	s.SetScript(script(mem.AppliedLate(0), mem.Normal(), mem.AppliedLate(1)))
-	wantUnknown(t, s, commit(p, 1, 7))
+	late := commit(p, 1, 7)
+	wantUnknown(t, s, late)
+	late.Rows[0].Value[1] = 99 // the store keeps a copy
 	wantHead(t, s, p, 0, 0)
 	wantResult(t, s, commit(p, 1, 8), false, 7) // the late one came first
+	if value, _ := s.Core().Row(p, "ada"); value[1] != 7 {
+		t.Fatalf("got the row of attempt %d, want 7", value[1])
+	}
 	wantUnknown(t, s, commit(p, 2, 9))
 	wantResult(t, s, commit(p, 2, 10), true, 0) // overtakes
 	wantResult(t, s, commit(p, 3, 11), true, 0)
 	if rows := s.Core().Rows(p); len(rows) != 1 || rows[0].Value[1] != 11 {
 		t.Fatalf("rows: %v", rows)
-	}
-	if _, late := s.Pending(); late != 0 {
-		t.Fatalf("%d late commits left", late)
-	}
-}
-
-func TestAppliedAtRelease(t *testing.T) {
-	s, p := mem.New(), store.Block(board.NewBlockID(1, 2))
-	s.SetScript(script(mem.AppliedLate(-1), mem.AppliedLate(-1)))
-	sealed := commit(p, 1, 7)
-	wantUnknown(t, s, sealed)
-	sealed.Rows[0].Value[1] = 99 // the store keeps a copy
-	wantUnknown(t, s, commit(p, 1, 8))
-	wantHead(t, s, p, 0, 0)
-	s.Release()
-	wantHead(t, s, p, 1, 7)
-	if j := s.Core().Journal(p, 1); len(j) != 1 || j[0].Value[1] != 7 {
-		t.Fatalf("journal: %v", j)
 	}
 }
 
@@ -123,36 +109,17 @@ func TestConflict(t *testing.T) {
 	}
 }
 
-func TestSlow(t *testing.T) {
+func TestDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, p := mem.New(), store.Shard(3)
-		s.SetScript(script(mem.Slow(), mem.Slow(), mem.Normal().After(time.Hour)))
-		done := make(chan error)
-		go func() {
-			r, err := s.Commit(t.Context(), commit(p, 1, 7))
-			if err == nil && !r.Applied {
-				err = errors.New("conflict")
-			}
-			done <- err
-		}()
-		synctest.Wait()
-		if slow, _ := s.Pending(); slow != 1 {
-			t.Fatalf("%d slow calls", slow)
-		}
-		s.Release()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
+		s.SetScript(func(mem.Call) mem.Outcome { return mem.Normal().After(time.Hour) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if _, err := s.Commit(ctx, commit(p, 2, 8)); !errors.Is(err, store.ErrUnknown) || !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := s.Commit(ctx, commit(p, 1, 8)); !errors.Is(err, store.ErrUnknown) || !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("slow commit past its deadline: %v", err)
 		}
-		wantHead(t, s, p, 1, 7)
-		s.Release()
-		wantHead(t, s, p, 2, 8)
 		start := time.Now()
-		wantResult(t, s, commit(p, 3, 9), true, 0)
+		wantResult(t, s, commit(p, 1, 9), true, 0)
 		if d := time.Since(start); d != time.Hour {
 			t.Fatalf("delayed by %s", d)
 		}
@@ -173,15 +140,5 @@ func TestReadsFail(t *testing.T) {
 	s.Core().SetHealth(store.Health{FreeBytes: 1, Tight: true})
 	if h := s.Health(t.Context()); !h.Tight || h.FreeBytes != 1 {
 		t.Fatalf("health %+v", h)
-	}
-}
-
-func TestCloneIsASeparateCopy(t *testing.T) {
-	c, p := mem.NewCore(), store.Shard(3)
-	c.Commit(commit(p, 1, 7))
-	copied := c.Clone()
-	c.Commit(commit(p, 2, 8))
-	if h := copied.Head(p); h.Version != 1 || copied.Rows(p)[0].Value[1] != 7 || copied.Applied() != 1 {
-		t.Fatalf("the copy moved: %+v", h)
 	}
 }

@@ -25,10 +25,8 @@ const (
 
 // Call describes a call to a Script.
 type Call struct {
-	Number    uint64 // counts the Store's scripted calls from 1
 	Op        Op
 	Partition store.Partition // zero for OpMeta, OpCreate and OpBlocks; the block for snapshots
-	Key       string          // of OpRow
 	Commit    *store.Commit   // of OpCommit; not to be changed or kept
 }
 
@@ -36,8 +34,7 @@ type Call struct {
 // has. A nil Script means Normal for every call.
 type Script func(Call) Outcome
 
-// Outcome is what happens to a call: made by Normal, UnknownApplied, UnknownNot, AppliedLate, Conflict, Slow, Fail
-// and Refuse.
+// Outcome is what happens to a call. The functions below create outcomes.
 type Outcome struct {
 	kind  kind
 	after int
@@ -54,7 +51,6 @@ const (
 	unknownNot
 	appliedLate
 	conflict
-	slow
 	fail
 	refuse
 )
@@ -69,16 +65,12 @@ func UnknownApplied() Outcome { return Outcome{kind: unknownApplied} }
 func UnknownNot() Outcome { return Outcome{kind: unknownNot} }
 
 // AppliedLate returns store.ErrUnknown at once and attempts the commit later. It arrives after n more commits of the
-// same Store, right before the next one, or at Release if that comes first. A negative n waits for Release alone.
+// same Store, right before the next one.
 func AppliedLate(n int) Outcome { return Outcome{kind: appliedLate, after: n} }
 
-// Conflict first applies another owner's commit, so that the call conflicts. With a nil rival it is
-// Core.Rival(partition, RivalOwner, call number | RivalAttempt).
+// Conflict first applies another owner's commit, so that the call conflicts. A nil rival stands for a commit by RivalOwner
+// that only advances the version (see Core.Rival).
 func Conflict(rival *store.Commit) Outcome { return Outcome{kind: conflict, rival: rival} }
-
-// Slow blocks the call until Release or until its context is done. A commit whose context ended first returns
-// store.ErrUnknown, and is attempted at the next Release.
-func Slow() Outcome { return Outcome{kind: slow} }
 
 // Fail returns err. A commit is dropped, and its error also wraps store.ErrUnknown.
 func Fail(err error) Outcome { return Outcome{kind: fail, err: err} }
@@ -96,5 +88,5 @@ func (o Outcome) After(d time.Duration) Outcome {
 // RivalOwner is the owner of the commits that Conflict(nil) makes.
 var RivalOwner = store.Owner{Address: "rival.invalid:1", Incarnation: 0x717a1}
 
-// RivalAttempt is set in the attempt ids of the commits that Conflict(nil) makes.
-const RivalAttempt = 1 << 63
+// rivalAttempt is a bit that is set in the attempt IDs of those commits.
+const rivalAttempt = 1 << 63

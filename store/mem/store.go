@@ -22,30 +22,24 @@ type Store struct {
 	shared bool
 	script atomic.Pointer[Script]
 	calls  atomic.Uint64
+	closed atomic.Bool
 
-	mu     sync.Mutex // guards what follows
-	gate   chan struct{}
-	late   []lateCommit // in the order of their calls
-	slow   int
-	closed bool
+	mu   sync.Mutex   // guards late
+	late []lateCommit // in the order of their calls
 }
 
 type lateCommit struct {
 	commit *store.Commit
-	after  int // further commits to let pass; negative: only at Release
+	after  int // how many more commits overtake it
 }
 
 var _ store.Store = (*Store)(nil)
 
 // New returns an empty Store for a single node.
-func New() *Store { return open(NewCore(), false) }
+func New() *Store { return &Store{core: NewCore()} }
 
 // Open returns a Store over data that other Stores may use too, like the nodes of a cluster.
-func Open(core *Core) *Store { return open(core, true) }
-
-func open(core *Core, shared bool) *Store {
-	return &Store{core: core, shared: shared, gate: make(chan struct{})}
-}
+func Open(core *Core) *Store { return &Store{core: core, shared: true} }
 
 // Core returns the Store's data.
 func (s *Store) Core() *Core { return s.core }
@@ -53,81 +47,33 @@ func (s *Store) Core() *Core { return s.core }
 // SetScript replaces the script; nil injects no faults.
 func (s *Store) SetScript(script Script) { s.script.Store(&script) }
 
-// Release unblocks all slow calls and attempts all late commits, in the order of their calls.
-func (s *Store) Release() {
-	s.mu.Lock()
-	late := s.late
-	s.late = nil
-	close(s.gate)
-	s.gate = make(chan struct{})
-	s.mu.Unlock()
-	for _, l := range late {
-		s.core.Commit(l.commit)
-	}
-}
-
-// Pending returns how many calls wait in Slow and how many commits are late.
-func (s *Store) Pending() (slow, late int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.slow, len(s.late)
-}
-
-// Drop forgets all late commits: they were lost on the way and will never arrive.
-func (s *Store) Drop() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.late = nil
-}
-
 // begin checks that the store is open and ctx is not done, then runs the script.
 func (s *Store) begin(ctx context.Context, c Call) (Outcome, error) {
-	s.mu.Lock()
-	closed := s.closed
-	s.mu.Unlock()
-	if closed {
+	if s.closed.Load() {
 		return Outcome{}, fmt.Errorf("mem: %w", store.ErrClosed)
 	}
 	if err := ctx.Err(); err != nil {
 		return Outcome{}, fmt.Errorf("mem: not started: %w", err)
 	}
-	c.Number = s.calls.Add(1)
+	number := s.calls.Add(1)
 	script := s.script.Load()
 	if script == nil || *script == nil {
 		return Outcome{}, nil
 	}
 	o := (*script)(c)
 	if o.kind == conflict && o.rival == nil {
-		o.rival = s.core.Rival(c.Partition, RivalOwner, c.Number|RivalAttempt)
+		o.rival = s.core.Rival(c.Partition, RivalOwner, number|rivalAttempt)
 	}
 	return o, nil
 }
 
-// wait blocks as the outcome's After and Slow require.
-func (s *Store) wait(ctx context.Context, o Outcome) error {
-	if o.delay > 0 {
-		t := time.NewTimer(o.delay)
-		defer t.Stop()
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	if o.kind != slow {
+// wait sleeps for the delay that After has set.
+func (o Outcome) wait(ctx context.Context) error {
+	if o.delay <= 0 {
 		return nil
 	}
-	s.mu.Lock()
-	gate := s.gate
-	s.slow++
-	s.mu.Unlock()
-	defer func() {
-		s.mu.Lock()
-		s.slow--
-		s.mu.Unlock()
-	}()
 	select {
-	case <-gate:
+	case <-time.After(o.delay):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -140,7 +86,7 @@ func (s *Store) read(ctx context.Context, c Call) error {
 	if err != nil {
 		return err
 	}
-	if err := s.wait(ctx, o); err != nil {
+	if err := o.wait(ctx); err != nil {
 		return fmt.Errorf("mem: %w", err)
 	}
 	switch o.kind {
@@ -150,7 +96,7 @@ func (s *Store) read(ctx context.Context, c Call) error {
 		if c.Op != OpCreate {
 			return fmt.Errorf("mem: outcome of a commit given to a read")
 		}
-	case normal, slow:
+	case normal:
 	}
 	return nil
 }
@@ -165,10 +111,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, err
 	}
 	s.arriveLate()
-	if err := s.wait(ctx, o); err != nil {
-		if o.kind == slow {
-			s.postpone(c, -1)
-		}
+	if err := o.wait(ctx); err != nil {
 		return store.Result{}, fmt.Errorf("mem: commit %d of %s: %w: %w", c.Head.Version, c.Partition, err, store.ErrUnknown)
 	}
 	unknown := fmt.Errorf("mem: commit %d of %s: %w", c.Head.Version, c.Partition, store.ErrUnknown)
@@ -187,7 +130,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, unknown
 	case conflict:
 		s.core.Commit(o.rival)
-	case normal, slow:
+	case normal:
 	}
 	r := s.core.Commit(c)
 	r.Head = r.Head.Clone()
@@ -253,7 +196,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 
 // Row returns a shard's row, or store.ErrNotFound.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	if err := s.read(ctx, Call{Op: OpRow, Partition: p, Key: key}); err != nil {
+	if err := s.read(ctx, Call{Op: OpRow, Partition: p}); err != nil {
 		return nil, err
 	}
 	v, ok := s.core.Row(p, key)
@@ -336,15 +279,8 @@ func (s *Store) Capabilities() store.Capabilities {
 	return store.Capabilities{Name: "mem", Slots: slots, Shared: s.shared}
 }
 
-// Close makes later calls return store.ErrClosed and unblocks slow ones. The Core keeps its content.
+// Close makes later calls return store.ErrClosed. The Core keeps its content.
 func (s *Store) Close() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
-		return nil
-	}
-	s.closed = true
-	close(s.gate)
-	s.gate = make(chan struct{})
+	s.closed.Store(true)
 	return nil
 }
