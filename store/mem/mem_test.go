@@ -142,3 +142,28 @@ func TestReadsFail(t *testing.T) {
 		t.Fatalf("health %+v", h)
 	}
 }
+
+// A scan that is cancelled midway must not look complete.
+func TestCancelledScanReportsTheError(t *testing.T) {
+	s := mem.New()
+	rows := commit(store.Shard(0), 1, 1)
+	rows.Rows = append(rows.Rows, store.Row{Key: "bob"})
+	s.Core().Commit(rows)
+	s.Core().Commit(commit(store.Block(0), 1, 1))
+	s.Core().Commit(commit(store.Block(0), 2, 2))
+
+	var rowsErr, journalErr error
+	rowsCtx, cancelRows := context.WithCancel(t.Context())
+	defer cancelRows()
+	for _, rowsErr = range s.Rows(rowsCtx, store.Shard(0)) {
+		cancelRows()
+	}
+	journalCtx, cancelJournal := context.WithCancel(t.Context())
+	defer cancelJournal()
+	for _, journalErr = range s.Journal(journalCtx, store.Block(0), 1) {
+		cancelJournal()
+	}
+	if !errors.Is(rowsErr, context.Canceled) || !errors.Is(journalErr, context.Canceled) {
+		t.Errorf("Rows ended with %v and Journal with %v, want context.Canceled", rowsErr, journalErr)
+	}
+}

@@ -215,7 +215,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row
 		}
 		for _, r := range s.core.Rows(p) {
 			r.Value = slices.Clone(r.Value)
-			if !yield(r, ctx.Err()) || ctx.Err() != nil {
+			if err := ctx.Err(); !yield(r, err) || err != nil {
 				return
 			}
 		}
@@ -231,7 +231,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 		}
 		for _, e := range s.core.Journal(p, from) {
 			e.Value = slices.Clone(e.Value)
-			if !yield(e, ctx.Err()) || ctx.Err() != nil {
+			if err := ctx.Err(); !yield(e, err) || err != nil {
 				return
 			}
 		}
