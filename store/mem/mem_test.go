@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/storetest"
 )
 
 func commit(p store.Partition, version, attempt uint64) *store.Commit {
@@ -55,6 +56,10 @@ func wantResult(t *testing.T, s store.Store, c *store.Commit, applied bool, atte
 	if err != nil || r.Applied != applied || (!applied && r.Head.Attempt != attempt) {
 		t.Fatalf("commit: %+v, %v, want applied %t or attempt %d", r, err, applied, attempt)
 	}
+}
+
+func TestConformance(t *testing.T) {
+	storetest.Run(t, func(*testing.T) storetest.Opener { return storetest.Memory{Core: mem.NewCore()} })
 }
 
 func TestUnknownApplied(t *testing.T) {

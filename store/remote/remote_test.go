@@ -9,7 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -20,21 +19,15 @@ func connect(st store.Store) (*Store, *Server) {
 	return New("board", server.Handle), server
 }
 
-type opener struct{ core *mem.Core }
+type opener struct{ storetest.Memory }
 
 func (o opener) Open(testing.TB) store.Store {
-	s, _ := connect(mem.Open(o.core))
+	s, _ := connect(mem.Open(o.Core))
 	return s
 }
 
-func (o opener) CorruptSnapshot(t testing.TB, b board.BlockID, version uint64) {
-	if !o.core.CorruptSnapshot(b, version) {
-		t.Fatalf("no snapshot %d of block %d", version, b)
-	}
-}
-
 func TestConformance(t *testing.T) {
-	storetest.Run(t, func(*testing.T) storetest.Opener { return opener{mem.NewCore()} }, mem.NewCore())
+	storetest.Run(t, func(*testing.T) storetest.Opener { return opener{storetest.Memory{Core: mem.NewCore()}} })
 }
 
 // largeCommit returns a commit with one row of the largest size.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
 )
 
 // noise returns n bytes that do not compress.
@@ -146,9 +147,10 @@ func testMemory(t *testing.T, o Opener) {
 	}
 }
 
-// testModel makes random calls and compares every answer with the model's.
-func testModel(t *testing.T, o Opener, model Model) {
+// testModel makes random calls and compares every result with that of a mem.Core.
+func testModel(t *testing.T, o Opener) {
 	const steps = 400
+	model := mem.NewCore()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 1))

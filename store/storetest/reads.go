@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -44,11 +45,7 @@ func testRows(t *testing.T, o Opener) {
 	mustApply(t, s, shardCommit(board.OpsShard-1, 1, 5, store.Row{Key: "zz other", Value: []byte("of another shard")}))
 	mustApply(t, s, shardCommit(0, 1, 5, store.Row{Key: "a other", Value: []byte("of another shard")}))
 
-	keys := make([]string, 0, len(model))
-	for k := range model {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
+	keys := slices.Sorted(maps.Keys(model))
 	for range 2 {
 		got := allRows(t, s, p)
 		if len(got) != len(keys) {

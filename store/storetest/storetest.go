@@ -12,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
 )
 
 // Opener opens stores on one location, such as a directory or keyspace, which starts empty.
@@ -23,18 +24,21 @@ type Opener interface {
 	CorruptSnapshot(t testing.TB, b board.BlockID, version uint64)
 }
 
-// Model is a simple reference implementation, such as store/mem's Core. The suite compares the results of random calls with it.
-type Model interface {
-	Commit(c *store.Commit) store.Result
-	Head(p store.Partition) store.Head
-	Rows(p store.Partition) []store.Row
-	Journal(p store.Partition, from uint64) []store.JournalEntry
-	PutSnapshot(b board.BlockID, s store.Snapshot)
-	Snapshot(b board.BlockID, most uint64) (store.Snapshot, bool)
+// Memory is the Opener of package mem.
+type Memory struct{ Core *mem.Core }
+
+// Open implements Opener.
+func (m Memory) Open(testing.TB) store.Store { return mem.Open(m.Core) }
+
+// CorruptSnapshot implements Opener.
+func (m Memory) CorruptSnapshot(t testing.TB, b board.BlockID, version uint64) {
+	if !m.Core.CorruptSnapshot(b, version) {
+		t.Fatalf("no snapshot %d of block %d", version, b)
+	}
 }
 
-// Run checks everything that store.Store promises. fresh is called once for each part; model is empty.
-func Run(t *testing.T, fresh func(t *testing.T) Opener, model Model) {
+// Run checks everything that store.Store promises. It calls fresh once for each subtest.
+func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T, Opener)
@@ -56,7 +60,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener, model Model) {
 		{"Memory", testMemory},
 		{"Context", testContext},
 		{"Closed", testClosed},
-		{"Model", func(t *testing.T, o Opener) { testModel(t, o, model) }},
+		{"Model", testModel},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.run(t, fresh(t)) })
 	}
