@@ -13,6 +13,7 @@ type Committer interface {
 // Append tries once to write the given version of a journal that has no owner. It returns false if that version exists already.
 // After an error the entry may or may not be in the journal.
 func Append(ctx context.Context, st Committer, p Partition, version uint64, value []byte) (bool, error) {
-	result, err := st.Commit(ctx, &Commit{Partition: p, Head: Head{Version: version, Attempt: rand.Uint64() | 1}, Rows: []Row{{Value: value}}})
+	head := Head{Version: version, Attempt: rand.Uint64() | 1} // never 0
+	result, err := st.Commit(ctx, &Commit{Partition: p, Head: head, Rows: []Row{{Value: value}}})
 	return result.Applied, err
 }

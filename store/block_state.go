@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -68,11 +69,7 @@ func (t *ShardTickets) Raise(commit uint64) {
 		return
 	}
 	t.LowWater = commit
-	for k := range t.Seen {
-		if k.Commit < commit {
-			delete(t.Seen, k)
-		}
-	}
+	maps.DeleteFunc(t.Seen, func(k SeenTicket, _ SeenPlacement) bool { return k.Commit < commit })
 }
 
 // Apply adds one journal entry. It applies every record, because the journal contains no ticket twice.
@@ -145,7 +142,7 @@ func (t *ShardTickets) appendTo(b []byte, version uint64) []byte {
 		v := t.Seen[k]
 		b = binary.AppendUvarint(b, k.Commit)
 		b = binary.AppendUvarint(b, uint64(k.Index))
-		b = append(b, byte(v.Chunk), byte(v.Chunk>>8))
+		b = binary.LittleEndian.AppendUint16(b, uint16(v.Chunk))
 		b = binary.AppendUvarint(b, v.Sequence)
 		b = binary.AppendUvarint(b, version-v.Version)
 	}
@@ -169,8 +166,8 @@ func DecodeBlockState(b []byte) (*BlockState, error) {
 		t := s.Shard(d.shard())
 		t.LowWater = d.uvarint()
 		for m := int(d.upTo(1 << 20)); m > 0 && d.err == nil; m-- {
-			k := SeenTicket{d.uvarint(), uint16(d.upTo(1<<16 - 1))}
-			v := SeenPlacement{board.ChunkID(uint16(d.byte()) | uint16(d.byte())<<8), d.uvarint(), s.Version - d.upTo(s.Version)}
+			k := SeenTicket{Commit: d.uvarint(), Index: uint16(d.upTo(math.MaxUint16))}
+			v := SeenPlacement{Chunk: board.ChunkID(d.fixed16()), Sequence: d.uvarint(), Version: s.Version - d.upTo(s.Version)}
 			if !v.Chunk.Valid() {
 				d.fail("seen chunk outside of every board")
 			}

@@ -22,11 +22,14 @@ func TileHistory(ctx context.Context, st Journals, p board.Point, from board.His
 // UserHistory is like TileHistory, for a user's own and imported placements.
 func UserHistory(ctx context.Context, st Journals, user board.UserID, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
 	return walk(ctx, st, from, limit, chain{
-		has: func(q *board.Placement) bool {
-			return q.User == user && (q.Kind == board.KindUser || q.Kind == board.KindImport)
-		},
+		has:    func(q *board.Placement) bool { return q.User == user && inUserHistory(q) },
 		before: func(q *board.Placement) board.Entry { return q.UserPrevious },
 	})
+}
+
+// inUserHistory reports whether a placement is a user's own or an imported one, as opposed to an operator's write.
+func inUserHistory(p *board.Placement) bool {
+	return p.Kind == board.KindUser || p.Kind == board.KindImport
 }
 
 // chain defines a history: which placements belong to it, and where each one's predecessor is.
@@ -54,7 +57,9 @@ func walk(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c
 	)
 	for first := true; len(found) < limit && !at.End(); first = false {
 		if at.Entry != loaded {
-			if commit, err = readCommit(ctx, st, at.Entry); err != nil && (!first || !errors.Is(err, ErrNotFound)) {
+			commit, err = readCommit(ctx, st, at.Entry)
+			badCursor := first && errors.Is(err, ErrNotFound) // reported below
+			if err != nil && !badCursor {
 				return nil, at, fmt.Errorf("store: history: %w", err)
 			}
 			loaded = at.Entry

@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -74,13 +75,8 @@ func TestHistoryWithinACommit(t *testing.T) {
 					got = append(got, p.Sequence)
 				}
 			}
-			if len(got) != len(want) {
+			if !slices.Equal(got, want) {
 				t.Fatalf("%s in pages of %d: %v, want %v", name, limit, got, want)
-			}
-			for i := range want {
-				if got[i] != want[i] {
-					t.Fatalf("%s in pages of %d: %v, want %v", name, limit, got, want)
-				}
 			}
 		}
 	}

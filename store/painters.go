@@ -55,7 +55,7 @@ func (t *painterTally) addBlock(ctx context.Context, st Past, b board.BlockID) e
 				continue
 			}
 			switch painter := t.add(p); {
-			case !t.rule.counts(p):
+			case !t.rule.counts(p): // the tile keeps its painter
 			case t.rule.cleared(at, p.AtMs):
 				shown[at] = nil
 			default:
@@ -73,7 +73,7 @@ func (t *painterTally) addBlock(ctx context.Context, st Past, b board.BlockID) e
 
 // add counts a placement and returns its painter. It returns nil for older placements and for operators' writes.
 func (t *painterTally) add(p *board.Placement) *board.Painter {
-	if p.AtMs < t.sinceMs || p.Kind != board.KindUser && p.Kind != board.KindImport {
+	if p.AtMs < t.sinceMs || !inUserHistory(p) {
 		return nil
 	}
 	painter := t.people[p.User]

@@ -3,6 +3,7 @@ package store
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -160,6 +161,8 @@ func (d *decoder) shard() uint8 {
 	return v
 }
 
+func (d *decoder) fixed16() uint16 { return uint16(d.byte()) | uint16(d.byte())<<8 }
+
 func (d *decoder) fixed64() uint64 {
 	if len(d.b) < 8 {
 		d.fail("cut short")
@@ -219,7 +222,7 @@ func (d *decoder) entry() board.Entry {
 	if version == 0 {
 		return board.Entry{}
 	}
-	e := board.Entry{Block: board.BlockID(d.upTo(1<<16 - 1)), Version: version}
+	e := board.Entry{Block: board.BlockID(d.upTo(math.MaxUint16)), Version: version}
 	if !e.Block.Valid() {
 		d.fail("entry outside of every board")
 	}
@@ -298,7 +301,7 @@ func DecodeShardState(shard int, b []byte) (ShardState, error) {
 	n := int(d.upTo(1 << 16))
 	for i := 0; i < n && d.err == nil; i++ {
 		c := Pending{Colour: board.Colour(d.byte()), Kind: board.Kind(d.byte())}
-		c.Ticket = board.Ticket{Shard: uint8(shard), Commit: d.uvarint(), Index: uint16(d.upTo(1<<16 - 1))}
+		c.Ticket = board.Ticket{Shard: uint8(shard), Commit: d.uvarint(), Index: uint16(d.upTo(math.MaxUint16))}
 		c.User, c.Turn, c.Nonce, c.At = d.user(), d.uvarint(), d.fixed64(), d.point()
 		c.AtMs, c.SettingsVersion, c.Node = s.LastAtMs-d.varint(), d.uvarint(), d.fixed64()
 		c.UserPrevious = d.entry()
@@ -306,6 +309,9 @@ func DecodeShardState(shard int, b []byte) (ShardState, error) {
 	}
 	return s, d.end()
 }
+
+// sameNodeBit is set in the first byte of an encoded placement if its node is that of the previous one. The other bits hold the kind.
+const sameNodeBit = 0x80
 
 // AppendTo appends the encoded commit. Values that repeat (time, settings version, node) are kept as differences to the
 // placement before.
@@ -322,9 +328,12 @@ func (c *BlockCommit) AppendTo(b []byte) []byte {
 		p := &c.Placements[i]
 		same := byte(0)
 		if p.Node == before.Node {
-			same = 0x80
+			same = sameNodeBit
 		}
-		b = append(b, same|byte(p.Kind), byte(p.Colour), byte(p.Chunk), byte(p.Chunk>>8), byte(p.Tile), byte(p.Tile>>8), p.Ticket.Shard)
+		b = append(b, same|byte(p.Kind), byte(p.Colour))
+		b = binary.LittleEndian.AppendUint16(b, uint16(p.Chunk))
+		b = binary.LittleEndian.AppendUint16(b, p.Tile)
+		b = append(b, p.Ticket.Shard)
 		b = binary.AppendUvarint(b, p.Sequence)
 		b = appendUser(b, p.User)
 		b = binary.AppendUvarint(b, p.Turn)
@@ -363,17 +372,17 @@ func DecodeBlockCommit(b []byte) (BlockCommit, error) {
 
 func (d *decoder) placement(before *board.Placement) board.Placement {
 	first := d.byte()
-	p := board.Placement{Kind: board.Kind(first & 0x7f), Colour: board.Colour(d.byte())}
-	p.Chunk = board.ChunkID(uint16(d.byte()) | uint16(d.byte())<<8)
-	p.Tile = uint16(d.byte()) | uint16(d.byte())<<8
+	p := board.Placement{Kind: board.Kind(first &^ sameNodeBit), Colour: board.Colour(d.byte())}
+	p.Chunk = board.ChunkID(d.fixed16())
+	p.Tile = d.fixed16()
 	p.Ticket.Shard = d.shard()
 	p.Sequence, p.User, p.Turn, p.Nonce = d.uvarint(), d.user(), d.uvarint(), d.fixed64()
 	p.AtMs = before.AtMs + d.varint()
 	p.SettingsVersion = uint64(int64(before.SettingsVersion) + d.varint())
-	if p.Node = before.Node; first&0x80 == 0 {
+	if p.Node = before.Node; first&sameNodeBit == 0 {
 		p.Node = d.fixed64()
 	}
-	p.Ticket.Commit, p.Ticket.Index = d.uvarint(), uint16(d.upTo(1<<16-1))
+	p.Ticket.Commit, p.Ticket.Index = d.uvarint(), uint16(d.upTo(math.MaxUint16))
 	p.PreviousVersion, p.UserPrevious = d.uvarint(), d.entry()
 	if p.Tile >= board.ChunkTiles || !p.Chunk.Valid() {
 		d.fail("placement outside of every board")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"unicode"
@@ -146,12 +147,17 @@ func TestAppendToAppends(t *testing.T) {
 	}
 }
 
-// records are encoded examples with what decodes them.
-func records() map[string]struct {
+// example is an encoded record with its decoder.
+type example struct {
 	encoded []byte
 	decode  func([]byte) error
-} {
-	row := store.UserRow{Turn: 300, Nonce: 7, At: board.Point{X: 999, Y: 1}, Colour: 5, AtMs: 1_700_000_000_000, SettingsVersion: 3, Node: 9, Sequence: 44, Newest: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1}}
+}
+
+func records() map[string]example {
+	row := store.UserRow{
+		Turn: 300, Nonce: 7, At: board.Point{X: 999, Y: 1}, Colour: 5, AtMs: 1_700_000_000_000, SettingsVersion: 3, Node: 9,
+		Sequence: 44, Newest: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
+	}
 	banned := row
 	banned.BanNote = &store.BanNote{By: "operator", Why: "spam", AtMs: 1_700_000_000_001}
 	state := store.ShardState{LastAtMs: 1_700_000_000_000, Open: []store.Pending{{
@@ -166,10 +172,7 @@ func records() map[string]struct {
 	if err := block.Apply(1, &commit); err != nil {
 		panic(err)
 	}
-	return map[string]struct {
-		encoded []byte
-		decode  func([]byte) error
-	}{
+	return map[string]example{
 		"UserRow":     {row.AppendTo(nil), func(b []byte) error { _, err := store.DecodeUserRow(b); return err }},
 		"banned":      {banned.AppendTo(nil), func(b []byte) error { _, err := store.DecodeUserRow(b); return err }},
 		"ShardState":  {state.AppendTo(nil), func(b []byte) error { _, err := store.DecodeShardState(3, b); return err }},
@@ -193,7 +196,7 @@ func TestDamagedRecords(t *testing.T) {
 				t.Errorf("%s: %d of %d bytes: %v, want ErrCorrupt", name, n, len(r.encoded), err)
 			}
 		}
-		if err := r.decode(append(r.encoded[:len(r.encoded):len(r.encoded)], 0)); !errors.Is(err, store.ErrCorrupt) {
+		if err := r.decode(append(slices.Clone(r.encoded), 0)); !errors.Is(err, store.ErrCorrupt) {
 			t.Errorf("%s: a byte too many: %v, want ErrCorrupt", name, err)
 		}
 		older := append([]byte{1}, r.encoded[1:]...)

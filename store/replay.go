@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/placed-board/placed/board"
 )
@@ -18,7 +19,7 @@ type Replayable interface {
 // It skips a snapshot that does not decode: an older one, or the whole journal, gives the same state.
 func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockState, uint64, error) {
 	state, snapshot := NewBlockState(), uint64(0)
-	for most := ^uint64(0); most > 0; {
+	for most := uint64(math.MaxUint64); most > 0; {
 		found, err := st.Snapshot(ctx, id, most)
 		if errors.Is(err, ErrNotFound) {
 			break

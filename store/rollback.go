@@ -221,7 +221,7 @@ func (r *Rollback) affected(ctx context.Context, st Past, b board.BlockID, rect 
 func (r *Rollback) reverts(p *board.Placement) bool {
 	switch {
 	case r.writes != 0:
-		return p.Nonce == r.writes && p.Kind != board.KindUser && p.Kind != board.KindImport
+		return p.Nonce == r.writes && !inUserHistory(p)
 	case p.Kind == board.KindRollback || !r.job.covers(p.Point(), p.AtMs):
 		return false
 	}

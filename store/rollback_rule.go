@@ -81,7 +81,7 @@ func RollbackFilter(jobs []Job, rect board.Rect) func(*board.Placement) bool {
 // counts reports whether a placement counts.
 func (r *rule) counts(p *board.Placement) bool {
 	switch {
-	case p.Kind == board.KindUser || p.Kind == board.KindImport:
+	case inUserHistory(p):
 		return !r.reverted(p.User, p.Point(), p.AtMs)
 	case !r.known[p.Nonce]:
 		return !r.reverted("", p.Point(), p.AtMs)

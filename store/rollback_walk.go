@@ -4,6 +4,7 @@ import (
 	"container/heap"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -55,7 +56,7 @@ func (w *tileWalk) read(ctx context.Context, st Journals, b board.BlockID) error
 	}
 	heap.Init(&w.due)
 	var page []BlockCommit
-	for low, size := ^uint64(0), uint64(1); len(w.tiles) > 0; {
+	for low, size := uint64(math.MaxUint64), uint64(1); len(w.tiles) > 0; {
 		for len(w.due) > 0 && w.due[0] >= low {
 			heap.Pop(&w.due)
 		}
@@ -94,7 +95,8 @@ func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 			if w.reverts(p) {
 				t.reverted++
 			}
-			if t.version, t.above = p.PreviousVersion, true; t.version != 0 {
+			t.version, t.above = p.PreviousVersion, true
+			if t.version != 0 {
 				heap.Push(&w.due, t.version)
 				continue
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -40,6 +41,7 @@ func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport,
 	start := time.Now()
 	o.BufferBytes = cmp.Or(o.BufferBytes, verifyBufferBytes)
 	v := &verifier{store: st, options: o, report: board.VerifyReport{Violations: []board.Violation{}}}
+	v.cooldowns.read = o.Settings
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return v.report, fmt.Errorf("verify: list blocks: %w", err)
@@ -121,36 +123,36 @@ func (v *verifier) block(ctx context.Context, b board.BlockID) error {
 	return nil
 }
 
-// apply checks and replays one commit. It returns false if a sequence number is out of order.
-func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, commit *BlockCommit, served *servedChunks) bool {
+// checkLinks checks that each placement links to the previous one of its tile, and that operators' writes are in no user's history.
+func (v *verifier) checkLinks(state *BlockState, version uint64, commit *BlockCommit) {
 	type place struct {
 		chunk board.ChunkID
 		tile  uint16
 	}
-	var here map[place]bool
-	if len(commit.Placements) > 1 {
-		here = make(map[place]bool, len(commit.Placements))
-	}
+	inCommit := map[place]bool{}
 	for i := range commit.Placements {
 		p := &commit.Placements[i]
 		want := uint64(0)
 		if c := state.Chunks[p.Chunk.Slot()]; c != nil {
 			want = c.Versions.At(int(p.Tile))
 		}
-		if here[place{p.Chunk, p.Tile}] {
+		if inCommit[place{p.Chunk, p.Tile}] {
 			want = version
 		}
 		if p.PreviousVersion != want {
 			v.violate("I6", "chunk %d tile %d sequence %d: previous version %d, want %d", p.Chunk, p.Tile, p.Sequence, p.PreviousVersion, want)
 		}
-		if here != nil {
-			here[place{p.Chunk, p.Tile}] = true
-		}
-		v.report.Placements++
-		if p.Kind != board.KindUser && p.Kind != board.KindImport && p.UserPrevious.Version != 0 {
+		inCommit[place{p.Chunk, p.Tile}] = true
+		if !inUserHistory(p) && p.UserPrevious.Version != 0 {
 			v.violate("I6", "chunk %d sequence %d: a placement of kind %v is in a user's history", p.Chunk, p.Sequence, p.Kind)
 		}
 	}
+}
+
+// apply checks and replays one commit. It returns false if a sequence number is out of order.
+func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, commit *BlockCommit, served *servedChunks) bool {
+	v.report.Placements += uint64(len(commit.Placements))
+	v.checkLinks(state, version, commit)
 	v.checkCycles(b, version, commit)
 	// One placement at a time, so that the board can be compared at every sequence.
 	for i := range commit.Placements {
@@ -217,7 +219,7 @@ func (v *verifier) compareServed(served *servedChunks, p *board.Placement, state
 
 // snapshot returns the newest snapshot of a block, or nil.
 func (v *verifier) snapshot(ctx context.Context, b board.BlockID) (*BlockState, error) {
-	found, err := v.store.Snapshot(ctx, b, ^uint64(0))
+	found, err := v.store.Snapshot(ctx, b, math.MaxUint64)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}

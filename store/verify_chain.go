@@ -91,7 +91,7 @@ func (v *verifier) checkCycles(b board.BlockID, version uint64, commit *BlockCom
 	clear(v.here)
 	for i := range commit.Placements {
 		p := &commit.Placements[i]
-		if p.Kind != board.KindUser && p.Kind != board.KindImport {
+		if !inUserHistory(p) {
 			continue
 		}
 		if v.here[p.User] && p.UserPrevious.Version != 0 && p.UserPrevious != (board.Entry{Block: b, Version: version}) {

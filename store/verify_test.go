@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // verifyBoard is a small valid board: two users, three placements in two blocks, cooldown 1000 ms cut to 500 in version
@@ -73,28 +72,19 @@ func (b *verifyBoard) version(i int) uint64 {
 
 func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyReport {
 	t.Helper()
-	core := mem.NewCore()
-	attempt := uint64(0)
-	commit := func(p store.Partition, row store.Row) {
-		attempt++
-		c := store.Commit{Partition: p, Rows: []store.Row{row}}
-		c.Head = store.Head{Version: core.Head(p).Version + 1, Attempt: attempt, Owner: store.Owner{Address: "n", Incarnation: 1}}
-		if !core.Commit(&c).Applied {
-			t.Fatalf("commit of %v was not applied", p)
-		}
-	}
+	j := newJournals(t)
 	for i := range b.placements {
 		p := &b.placements[i]
 		one := store.BlockCommit{Placements: []board.Placement{*p}}
-		commit(store.Block(p.Chunk.Block()), store.Row{Value: one.AppendTo(nil)})
+		j.commit(store.Block(p.Chunk.Block()), store.Row{Value: one.AppendTo(nil)})
 	}
 	for user, row := range b.rows {
-		commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
+		j.commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
 	}
 	if snapshot != nil {
-		core.PutSnapshot(0, *snapshot)
+		j.st.Core().PutSnapshot(0, *snapshot)
 	}
-	report, err := store.Verify(t.Context(), mem.Open(core), store.VerifyOptions{
+	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{
 		BufferBytes: b.bufferBytes,
 		Settings:    func(context.Context) ([]board.SettingsRecord, error) { return b.settings, nil },
 		Served: func(c board.ChunkID) (uint64, *board.Tiles, bool) {
@@ -119,7 +109,7 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 	for name, c := range map[string]struct {
 		want     string // invariant and a part of the sentence
 		damage   func(*verifyBoard)
-		snapshot func() *store.Snapshot
+		snapshot *store.Snapshot
 	}{
 		"early":              {want: "I1 alice", damage: func(b *verifyBoard) { b.placements[1].AtMs--; b.rows["alice"] = alicesRow(b) }},
 		"raise is no excuse": {want: "I1 alice", damage: func(b *verifyBoard) { b.settings[1].CooldownMs = 700 }},
@@ -140,22 +130,18 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"row behind":         {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Turn = 1; b.rows["alice"] = r }},
 		"row differs":        {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["bob"]; r.Nonce++; b.rows["bob"] = r }},
 		"row missing":        {want: "I6 no row", damage: func(b *verifyBoard) { delete(b.rows, "bob") }},
-		"snapshot differs":   {want: "I6 snapshot", snapshot: wrongSnapshot},
-		"snapshot undecoded": {want: "I6 does not decode", snapshot: func() *store.Snapshot { return &store.Snapshot{Version: 1, Data: []byte{2}} }},
-		"snapshot ahead":     {want: "I6 ahead", snapshot: func() *store.Snapshot { return aheadSnapshot(9) }},
+		"snapshot differs":   {want: "I6 snapshot", snapshot: aheadSnapshot(1)},
+		"snapshot undecoded": {want: "I6 does not decode", snapshot: &store.Snapshot{Version: 1, Data: []byte{2}}},
+		"snapshot ahead":     {want: "I6 ahead", snapshot: aheadSnapshot(9)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newVerifyBoard()
 			if c.damage != nil {
 				c.damage(b)
 			}
-			var snapshot *store.Snapshot
-			if c.snapshot != nil {
-				snapshot = c.snapshot()
-			}
-			report := b.run(t, snapshot)
+			report := b.run(t, c.snapshot)
 			b.bufferBytes = 1
-			if again := b.run(t, snapshot); again.Count != report.Count || again.Users != report.Users {
+			if again := b.run(t, c.snapshot); again.Count != report.Count || again.Users != report.Users {
 				t.Errorf("with a temporary file there are %d violations of %d users, without it %d of %d", again.Count, again.Users, report.Count, report.Users)
 			}
 			invariant, part, _ := strings.Cut(c.want, " ")
@@ -217,8 +203,6 @@ func alicesRow(b *verifyBoard) store.UserRow {
 	return store.UserRow{Turn: p.Turn, Nonce: p.Nonce, At: p.Point(), Colour: p.Colour, AtMs: p.AtMs, SettingsVersion: p.SettingsVersion}
 }
 
-func wrongSnapshot() *store.Snapshot { return aheadSnapshot(1) }
-
 // aheadSnapshot is a snapshot of an empty block that claims to be at a version.
 func aheadSnapshot(version uint64) *store.Snapshot {
 	state := store.NewBlockState()
@@ -248,20 +232,15 @@ func TestVerifyFindsCycles(t *testing.T) {
 		}
 	}
 	first, second := board.Entry{Block: here.Block(), Version: 1}, board.Entry{Block: there.Block(), Version: 1}
-	st := mem.New()
-	commit := func(p store.Partition, key string, value []byte) {
-		t.Helper()
-		c := &store.Commit{Partition: p, Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Key: key, Value: value}}}
-		if r, err := st.Commit(t.Context(), c); err != nil || !r.Applied {
-			t.Fatalf("%+v, %v", r, err)
-		}
+	j := newJournals(t)
+	commit := func(b board.BlockID, placements ...board.Placement) {
+		j.commit(store.Block(b), store.Row{Value: (&store.BlockCommit{Placements: placements}).AppendTo(nil)})
 	}
-	commit(store.Block(here.Block()), "", (&store.BlockCommit{Placements: []board.Placement{place(here, 1, board.Entry{}), place(here, 2, second)}}).AppendTo(nil))
-	commit(store.Block(there.Block()), "", (&store.BlockCommit{Placements: []board.Placement{place(there, 1, first)}}).AppendTo(nil))
-	commit(store.Shard(board.UserID("ada").Shard()), "ada", (&store.UserRow{Newest: first}).AppendTo(nil))
-	report, err := store.Verify(t.Context(), st, store.VerifyOptions{Settings: func(context.Context) ([]board.SettingsRecord, error) {
-		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
-	}})
+	commit(here.Block(), place(here, 1, board.Entry{}), place(here, 2, second))
+	commit(there.Block(), place(there, 1, first))
+	row := store.UserRow{Newest: first}
+	j.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})
+	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{Settings: fortySeconds})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "between them") {
 		t.Fatalf("%+v, %v", report, err)
 	}

@@ -16,9 +16,8 @@ func (v *verifier) users(ctx context.Context, blocks []board.BlockID) error {
 	half := v.options.BufferBytes / 2
 	spool := &turnSpool{bufferBytes: half / board.UserShards}
 	defer spool.close()
-	order := &turnOrder{
-		store: v.store, spool: spool, ahead: max(half/turnBytes/max(len(blocks), 1), turnsAheadMin), journals: map[board.BlockID]*turnReader{},
-	}
+	turnsPerBlock := half / turnBytes / max(len(blocks), 1)
+	order := &turnOrder{store: v.store, spool: spool, ahead: max(turnsPerBlock, turnsAheadMin), journals: map[board.BlockID]*turnReader{}}
 	for i, b := range blocks {
 		head, err := v.store.Head(ctx, Block(b))
 		if err == nil {
@@ -82,7 +81,7 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 	if before.turn+1 == t.turn && t.previous != before.entry {
 		c.violate("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.entry)
 	}
-	least, ok, err := c.cooldowns.least(ctx, c.options.Settings, before.version, t.version)
+	least, ok, err := c.cooldowns.least(ctx, before.version, t.version)
 	switch {
 	case err != nil:
 		return fmt.Errorf("read settings: %w", err)
@@ -134,15 +133,16 @@ func (c *userCheck) compareRow(user board.UserID, r *UserRow, t *turn) {
 
 // cooldownRange computes and caches the smallest cooldown of a range of settings versions.
 type cooldownRange struct {
+	read   func(context.Context) ([]board.SettingsRecord, error)
 	ms     []int64 // by version - 1
 	sought uint64  // the newest version that the settings were read for
 	known  map[[2]uint64]int64
 }
 
 // least returns the smallest cooldown of the versions from..to, in milliseconds; ok is false when there is no such range.
-func (c *cooldownRange) least(ctx context.Context, read func(context.Context) ([]board.SettingsRecord, error), from, to uint64) (ms int64, ok bool, err error) {
+func (c *cooldownRange) least(ctx context.Context, from, to uint64) (ms int64, ok bool, err error) {
 	if to > uint64(len(c.ms)) && to > c.sought {
-		records, err := read(ctx)
+		records, err := c.read(ctx)
 		if err != nil {
 			return 0, false, err
 		}
