@@ -2,7 +2,6 @@ package pebble
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -81,15 +80,7 @@ func (s *Store) Renew(ctx context.Context, epoch uint64) error {
 	s.create.Lock()
 	defer s.create.Unlock()
 	m.Epoch = epoch
-	v, err := json.Marshal(m)
-	if err != nil {
-		return fmt.Errorf("store/pebble: renew: %w", err)
-	}
-	b := s.db.NewBatch()
-	if err = b.Set(metaKey(), v, nil); err == nil {
-		err = s.apply(b, engine.Sync)
-	}
-	if err != nil {
+	if err := s.writeMeta(m); err != nil {
 		return fmt.Errorf("store/pebble: renew: %w", err)
 	}
 	return nil

@@ -80,8 +80,7 @@ const windowsSharing = syscall.Errno(32)
 
 // heldElsewhere reports whether locking failed because the lock is already held.
 func heldElsewhere(err error) bool {
-	var path *fs.PathError
-	if errors.As(err, &path) {
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
 		return false
 	}
 	return errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.EACCES) || errors.Is(err, windowsSharing) ||
@@ -105,27 +104,32 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 		return 0, false, fmt.Errorf("read %s: %w", path, err)
 	}
 	var found format
-	switch err := json.Unmarshal(data, &found); {
-	case err != nil || found.Format < 1:
-		err = fmt.Errorf("%s contains no format (%q): %w", path, data, store.ErrCorrupt)
-		return 0, false, err
-	case found.Format > store.FormatVersion:
-		err = fmt.Errorf("directory %s: %w: format %d, this placed knows up to %d; start the newer placed", dir, store.ErrFormat, found.Format, store.FormatVersion)
-		return 0, false, err
-	case found.Format < store.FormatVersion:
-		err = fmt.Errorf("directory %s: %w: format %d, from before the first release, this placed knows %d; start with an empty directory", dir, store.ErrFormat, found.Format, store.FormatVersion)
-		return 0, false, err
-	case found.Pebble > uint64(engine.FormatNewest):
-		err = fmt.Errorf("directory %s: %w: engine format %d, this placed knows up to %d; start the newer placed", dir, store.ErrFormat, found.Pebble, engine.FormatNewest)
-		return 0, false, err
-	case found.Pebble < uint64(engine.FormatMinSupported):
-		err = fmt.Errorf("directory %s: %w: engine format %d, this placed knows %d and later; start it once with an older version of placed that upgrades the format, then with this one",
-			dir, store.ErrFormat, found.Pebble, engine.FormatMinSupported)
-		return 0, false, err
-	case found.Pebble < uint64(engineFormat):
+	if err := json.Unmarshal(data, &found); err != nil || found.Format < 1 {
+		return 0, false, fmt.Errorf("%s contains no format (%q): %w", path, data, store.ErrCorrupt)
+	}
+	if err := found.checkSupported(); err != nil {
+		return 0, false, fmt.Errorf("directory %s: %w: %w", dir, store.ErrFormat, err)
+	}
+	if found.Pebble < uint64(engineFormat) {
 		return engineFormat, false, raiseFormat(f, dir)
 	}
 	return engine.FormatMajorVersion(found.Pebble), false, nil
+}
+
+// checkSupported returns an error with advice if this version of placed cannot open the format.
+func (f format) checkSupported() error {
+	switch {
+	case f.Format > store.FormatVersion:
+		return fmt.Errorf("format %d, this placed knows up to %d; start the newer placed", f.Format, store.FormatVersion)
+	case f.Format < store.FormatVersion:
+		return fmt.Errorf("format %d, from before the first release, this placed knows %d; start with an empty directory", f.Format, store.FormatVersion)
+	case f.Pebble > uint64(engine.FormatNewest):
+		return fmt.Errorf("engine format %d, this placed knows up to %d; start the newer placed", f.Pebble, engine.FormatNewest)
+	case f.Pebble < uint64(engine.FormatMinSupported):
+		return fmt.Errorf("engine format %d, this placed knows %d and later; "+
+			"start it once with an older version of placed that upgrades the format, then with this one", f.Pebble, engine.FormatMinSupported)
+	}
+	return nil
 }
 
 // raiseFormat replaces the format file atomically, before the engine upgrades its files. After a crash in between, the

@@ -132,10 +132,8 @@ func (g *guard) retry(name string, op func() error) error {
 
 // pause waits for fullRetry; false when the store closes.
 func (g *guard) pause() bool {
-	t := time.NewTimer(fullRetry)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(fullRetry):
 		return true
 	case <-g.stopped:
 		return false

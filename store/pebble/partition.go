@@ -21,17 +21,15 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if err := s.begin(ctx); err != nil {
 		return store.Result{}, err
 	}
+	defer s.calls.Done()
 	if err := s.guard.refusal(); err != nil {
-		s.calls.Done()
 		return store.Result{}, fmt.Errorf("store/pebble: commit %d of %s: %w", c.Head.Version, c.Partition, err)
 	}
 	p, err := s.acquire(ctx, c.Partition)
 	if err != nil {
-		s.calls.Done()
 		return store.Result{}, err
 	}
 	if p.version != c.Head.Version-1 {
-		defer s.calls.Done()
 		defer p.release()
 		found, err := s.readHead(c.Partition)
 		return store.Result{Head: found}, err
@@ -39,7 +37,6 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	batch, err := s.batch(c)
 	if err != nil {
 		p.release()
-		s.calls.Done()
 		return store.Result{}, err
 	}
 	return s.write(ctx, c, p, batch)
@@ -49,10 +46,10 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch *engine.Batch) (store.Result, error) {
 	version, name := c.Head.Version, c.Partition
 	run := func() error {
-		defer s.calls.Done()
 		defer p.release()
 		err := s.apply(batch, engine.Sync)
-		if p.version, p.loaded = version, err == nil; p.loaded {
+		p.version, p.loaded = version, err == nil
+		if p.loaded {
 			p.synced.Store(&version)
 		}
 		return err
@@ -62,7 +59,7 @@ func (s *Store) write(ctx context.Context, c *store.Commit, p *partition, batch 
 		err = run()
 	} else {
 		done := make(chan error, 1)
-		go func() { done <- run() }()
+		s.calls.Go(func() { done <- run() })
 		select {
 		case err = <-done:
 		case <-ctx.Done():

@@ -46,12 +46,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 		return nil // late: both are newer
 	}
 	key := snapshotKey(b, slot)
-	batch := s.db.NewBatch()
-	err = batch.Set(key, encodeSnapshot(key, &snap), nil)
-	if err == nil {
-		err = s.apply(batch, engine.NoSync)
-	}
-	if err != nil {
+	if err := s.set(key, encodeSnapshot(key, &snap), engine.NoSync); err != nil {
 		return fmt.Errorf("store/pebble: snapshot %d of %s: %w", snap.Version, store.Block(b), err)
 	}
 	return nil

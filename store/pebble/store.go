@@ -279,6 +279,15 @@ func (s *Store) get(key []byte) ([]byte, error) {
 	return out, closer.Close()
 }
 
+// set writes one key.
+func (s *Store) set(key, value []byte, how *engine.WriteOptions) error {
+	b := s.db.NewBatch()
+	if err := b.Set(key, value, nil); err != nil {
+		return err
+	}
+	return s.apply(b, how)
+}
+
 // readError wraps a read error of the engine, and maps corruption to store.ErrCorrupt.
 func readError(err error) error {
 	if engine.IsCorruptionError(err) {
@@ -337,18 +346,18 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	} else if v != nil {
 		return fmt.Errorf("store/pebble: %w", store.ErrExists)
 	}
-	v, err := json.Marshal(m)
-	if err != nil {
-		return fmt.Errorf("store/pebble: %w", err)
-	}
-	b := s.db.NewBatch()
-	if err := b.Set(metaKey(), v, nil); err != nil {
-		return fmt.Errorf("store/pebble: %w", err)
-	}
-	if err := s.apply(b, engine.Sync); err != nil {
+	if err := s.writeMeta(m); err != nil {
 		return fmt.Errorf("store/pebble: create: %w", err)
 	}
 	return nil
+}
+
+func (s *Store) writeMeta(m store.Meta) error {
+	value, err := json.Marshal(m)
+	if err != nil {
+		return err
+	}
+	return s.set(metaKey(), value, engine.Sync)
 }
 
 // Health reports how much space is left, and why commits wait.
