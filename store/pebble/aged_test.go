@@ -3,7 +3,6 @@ package pebble
 import (
 	"errors"
 	"fmt"
-	"testing"
 
 	engine "github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -14,14 +13,7 @@ import (
 // oldestFormat is the oldest format of the engine that this version can open.
 const oldestFormat = engine.FormatMinSupported
 
-// makeAged copies the closed store in a directory to another one, in the engine's oldest format.
-func makeAged(t testing.TB, fs vfs.FS, from, to string) {
-	t.Helper()
-	if err := age(fs, from, to); err != nil {
-		t.Fatal(err)
-	}
-}
-
+// age copies a closed store to another directory, in the engine's oldest format.
 func age(fs vfs.FS, from, to string) (err error) {
 	source, err := engine.Open(from, &engine.Options{FS: fs, ReadOnly: true})
 	if err != nil {
@@ -50,17 +42,14 @@ func age(fs vfs.FS, from, to string) (err error) {
 		}
 		half = !half
 	}
-	file, err := fs.Create(fs.PathJoin(to, "FORMAT"), vfs.WriteCategoryUnspecified)
+	return replaceFormatFile(fs, to, fmt.Sprintf(`{"format":%d,"pebble":%d}`, store.FormatVersion, oldestFormat))
+}
+
+func replaceFormatFile(fs vfs.FS, dir, content string) error {
+	file, err := fs.Create(fs.PathJoin(dir, formatFile), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(file, "{\"format\":%d,\"pebble\":%d}\n", store.FormatVersion, oldestFormat)
-	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	dir, err := fs.OpenDir(to)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	_, err = file.Write([]byte(content))
+	return errors.Join(err, file.Sync(), file.Close(), syncDir(fs, dir))
 }

@@ -124,17 +124,7 @@ func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool)
 			return nil, fmt.Errorf("%s: version %d, acknowledged %d, sent %d", p, h.Version, acked[p], sent[p])
 		}
 		found[p] = h.Version
-		if h.Version > 0 {
-			if want := ledgerCommit(p, h.Version).Head; fmt.Sprint(h) != fmt.Sprint(want) {
-				return nil, fmt.Errorf("%s: version %d has another head", p, h.Version)
-			}
-		}
-		if p.Journal() {
-			err = checkJournal(s, p, h.Version)
-		} else {
-			err = checkRows(s, p, h.Version)
-		}
-		if err != nil {
+		if err := checkPartition(s, p, h); err != nil {
 			return nil, fmt.Errorf("%s at version %d: %w", p, h.Version, err)
 		}
 	}
@@ -147,6 +137,17 @@ func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool)
 		return nil, fmt.Errorf("snapshot of version %d with the block at %d, or other data", snap.Version, found[crashPartitions[2]])
 	}
 	return found, nil
+}
+
+// checkPartition checks that the head and the rows are those that ledgerCommit makes up to the head's version.
+func checkPartition(s *Store, p store.Partition, h store.Head) error {
+	if want := ledgerCommit(p, h.Version).Head; h.Version > 0 && fmt.Sprint(h) != fmt.Sprint(want) {
+		return fmt.Errorf("got head %+v, want %+v", h, want)
+	}
+	if p.Journal() {
+		return checkJournal(s, p, h.Version)
+	}
+	return checkRows(s, p, h.Version)
 }
 
 func checkJournal(s *Store, p store.Partition, version uint64) error {
@@ -212,7 +213,7 @@ func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
 	var mu sync.Mutex
 	cuts := 0
 	fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if op.Kind.ReadOrWrite() != errorfs.OpIsWrite || op.Kind == errorfs.OpFileClose {
+		if !isWrite(op) {
 			return nil
 		}
 		mu.Lock()
@@ -286,14 +287,10 @@ func TestSeenAfterRestart(t *testing.T) {
 	}
 	s := mustOpen(t, crashConfig(t, disk))
 	defer mustClose(t, s)
-	if h := mustHead(t, s, p); h.Version != 1 {
-		t.Fatalf("version %d after a restart without a power cut: the test shows nothing", h.Version)
-	}
+	wantVersion(t, s, p, 1)
 	after := mustOpen(t, crashConfig(t, disk.CrashClone(vfs.CrashCloneCfg{})))
 	defer mustClose(t, after)
-	if h := mustHead(t, after, p); h.Version != 1 {
-		t.Fatalf("version %d after the power cut, a reader had seen 1", h.Version)
-	}
+	wantVersion(t, after, p, 1)
 }
 
 func seeded(seed int64) *rand.Rand { return rand.New(rand.NewPCG(uint64(seed), 1)) }

@@ -23,7 +23,12 @@ func logSync(op errorfs.Op) bool {
 	return strings.HasSuffix(op.Path, ".log") && (op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData)
 }
 
-// exits counts what would end the process.
+// isWrite reports whether an operation changes the disk.
+func isWrite(op errorfs.Op) bool {
+	return op.Kind.ReadOrWrite() == errorfs.OpIsWrite && op.Kind != errorfs.OpFileClose
+}
+
+// exits replaces os.Exit, and adds up the exit codes.
 type exits struct{ codes atomic.Int64 }
 
 func (e *exits) exit(code int) { e.codes.Add(int64(code)) }
@@ -67,7 +72,9 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 	if ended.codes.Load() != 1 {
 		t.Fatalf("exit codes sum up to %d, want one exit with 1", ended.codes.Load())
 	}
-	if got := lines.String(); strings.Count(got, "level=ERROR") != 1 || !strings.Contains(got, "the process ends") || !strings.Contains(got, "data/store") || !strings.Contains(got, syscall.EIO.Error()) {
+	got := lines.String()
+	explained := strings.Contains(got, "the process ends") && strings.Contains(got, "data/store") && strings.Contains(got, syscall.EIO.Error())
+	if strings.Count(got, "level=ERROR") != 1 || !explained {
 		t.Fatalf("log:\n%s", got)
 	}
 	broken.Store(false)
@@ -84,9 +91,7 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 	s = mustOpen(t, testConfig(t, disk.CrashClone(vfs.CrashCloneCfg{}), "data/store"))
 	defer mustClose(t, s)
 	for i := range writers {
-		if h := mustHead(t, s, store.Shard(i)); h.Version != 1 {
-			t.Fatalf("shard %d is at version %d, want the acknowledged 1", i, h.Version)
-		}
+		wantVersion(t, s, store.Shard(i), 1)
 	}
 }
 
@@ -101,7 +106,7 @@ func TestErrorAtEveryWrite(t *testing.T) {
 		var failed atomic.Value
 		end := make(chan error, 2)
 		c := crashConfig(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-			if op.Kind.ReadOrWrite() == errorfs.OpIsWrite && op.Kind != errorfs.OpFileClose && writes.Add(1) == fail {
+			if isWrite(op) && writes.Add(1) == fail {
 				failed.Store(fmt.Sprintf("%v of %s", op.Kind, op.Path))
 				return syscall.EIO
 			}
@@ -150,19 +155,6 @@ func TestErrorAtEveryWrite(t *testing.T) {
 }
 
 func TestFormat(t *testing.T) {
-	write := func(t *testing.T, fs vfs.FS, content string) {
-		t.Helper()
-		f, err := fs.Create("data/"+formatFile, vfs.WriteCategoryUnspecified)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := f.Write([]byte(content)); err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(f.Sync(), f.Close()); err != nil {
-			t.Fatal(err)
-		}
-	}
 	for name, want := range map[string]struct {
 		content string
 		err     error
@@ -171,17 +163,20 @@ func TestFormat(t *testing.T) {
 		"newer format":       {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
 		"older format":       {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
 		"newer engine":       {`{"format":2,"pebble":9000}`, store.ErrFormat, "engine format 9000"},
+		"dropped engine":     {fmt.Sprintf(`{"format":2,"pebble":%d}`, oldestFormat-1), store.ErrFormat, "an older version of placed"},
 		"no format":          {`{}`, store.ErrCorrupt, "contains no format"},
 		"something else":     {`hello`, store.ErrCorrupt, "contains no format"},
 		"nothing in it":      {``, store.ErrCorrupt, "contains no format"},
-		"the format of ours": {fmt.Sprintf(`{"format":2,"pebble":%d}`, 20), nil, ""},
+		"the format of ours": {`{"format":2,"pebble":20}`, nil, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			disk := vfs.NewMem()
 			s := mustOpen(t, testConfig(t, disk, "data"))
 			mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
 			mustClose(t, s)
-			write(t, disk, want.content)
+			if err := replaceFormatFile(disk, "data", want.content); err != nil {
+				t.Fatal(err)
+			}
 			s, err := Open(testConfig(t, disk, "data"))
 			if want.err == nil {
 				if err != nil {
@@ -218,9 +213,7 @@ func TestFormat(t *testing.T) {
 		mustClose(t, s)
 		s = mustOpen(t, testConfig(t, disk, "data"))
 		defer mustClose(t, s)
-		if h := mustHead(t, s, store.Shard(0)); h.Version != 1 {
-			t.Fatalf("version %d", h.Version)
-		}
+		wantVersion(t, s, store.Shard(0), 1)
 	})
 }
 
@@ -296,11 +289,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	mustCommit(t, s, testCommit(p, 1, 1, 0))
 	disk.isFull.Store(true)
 	ctx, cancel := context.WithCancel(t.Context())
-	answer := make(chan error)
-	go func() {
-		_, err := s.Commit(ctx, testCommit(p, 2, 2, 0))
-		answer <- err
-	}()
+	answer := startCommit(ctx, s, testCommit(p, 2, 2, 0))
 	await(t, "the disk to be full", s.guard.full)
 	cancel()
 	wantUnknown(t, <-answer)
@@ -330,9 +319,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	mustClose(t, s)
 	s = mustOpen(t, testConfig(t, disk.mem.CrashClone(vfs.CrashCloneCfg{}), "data"))
 	defer mustClose(t, s)
-	if h := mustHead(t, s, p); h.Version != 3 {
-		t.Fatalf("version %d after a restart", h.Version)
-	}
+	wantVersion(t, s, p, 3)
 }
 
 // TestShortageAtEveryFile lets the first write to each file fail, and its creation, while the store commits, flushes and compacts.
@@ -342,7 +329,8 @@ func TestShortageAtEveryFile(t *testing.T) {
 		t.Run(cause.Error(), func(t *testing.T) {
 			var on atomic.Bool
 			var met sync.Map
-			var faults, ended exits
+			var faults atomic.Int64
+			var ended exits
 			kinds := []errorfs.OpKind{errorfs.OpCreate, errorfs.OpReuseForWrite, errorfs.OpFileWrite}
 			if cause == syscall.EMFILE {
 				kinds = []errorfs.OpKind{errorfs.OpCreate, errorfs.OpReuseForWrite, errorfs.OpOpen, errorfs.OpOpenDir}
@@ -354,7 +342,7 @@ func TestShortageAtEveryFile(t *testing.T) {
 				if _, again := met.LoadOrStore(fmt.Sprint(op.Kind, op.Path), true); again {
 					return nil
 				}
-				faults.exit(1)
+				faults.Add(1)
 				return cause
 			})))
 			c.Exit, c.Logger = ended.exit, slog.New(slog.DiscardHandler)
@@ -371,16 +359,14 @@ func TestShortageAtEveryFile(t *testing.T) {
 				}
 			}
 			await(t, "a compaction", func() bool { return s.db.Metrics().Compact.Count > 0 })
-			if ended.codes.Load() != 0 || faults.codes.Load() < 10 {
-				t.Fatalf("the process ended %d times at %d faults", ended.codes.Load(), faults.codes.Load())
+			if ended.codes.Load() != 0 || faults.Load() < 10 {
+				t.Fatalf("the process ended %d times at %d faults", ended.codes.Load(), faults.Load())
 			}
 			on.Store(false)
 			mustClose(t, s)
 			s = mustOpen(t, c)
 			defer mustClose(t, s)
-			if h := mustHead(t, s, p); h.Version != 12 {
-				t.Fatalf("version %d after a restart", h.Version)
-			}
+			wantVersion(t, s, p, 12)
 		})
 	}
 }
@@ -394,11 +380,7 @@ func TestFullDiskAtClose(t *testing.T) {
 	s := mustOpen(t, c)
 	mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
 	disk.isFull.Store(true)
-	answer := make(chan error)
-	go func() {
-		_, err := s.Commit(background, testCommit(store.Shard(0), 2, 2, 0))
-		answer <- err
-	}()
+	answer := startCommit(background, s, testCommit(store.Shard(0), 2, 2, 0))
 	await(t, "the disk to be full", s.guard.full)
 	closed := make(chan error)
 	go func() { closed <- s.Close() }()
@@ -412,9 +394,7 @@ func TestFullDiskAtClose(t *testing.T) {
 	disk.isFull.Store(false)
 	s = mustOpen(t, testConfig(t, disk.mem.CrashClone(vfs.CrashCloneCfg{}), "data"))
 	defer mustClose(t, s)
-	if h := mustHead(t, s, store.Shard(0)); h.Version != 1 {
-		t.Fatalf("version %d", h.Version)
-	}
+	wantVersion(t, s, store.Shard(0), 1)
 }
 
 // TestCompactionsLeaveSpace checks that a compaction waits while little space is left, that commits do not, and that Close
@@ -454,7 +434,5 @@ func TestCompactionsLeaveSpace(t *testing.T) {
 	mustClose(t, s)
 	s = mustOpen(t, c)
 	defer mustClose(t, s)
-	if h := mustHead(t, s, p); h.Version != v {
-		t.Fatalf("version %d, want %d", h.Version, v)
-	}
+	wantVersion(t, s, p, v)
 }

@@ -59,7 +59,5 @@ func TestRealFileLimit(t *testing.T) {
 	s.guard.waiting.Add(1) // ends the writer
 	v := <-landed
 	s.guard.waiting.Add(-1)
-	if h := mustHead(t, s, p); h.Version != v {
-		t.Fatalf("version %d, acknowledged %d", h.Version, v)
-	}
+	wantVersion(t, s, p, v)
 }

@@ -161,17 +161,7 @@ func wantAcked(t testing.TB, s *Store, acked map[store.Partition]uint64) {
 		if h.Version < acked[p] || h.Version > acked[p]+1 {
 			t.Fatalf("%s: version %d, acknowledged %d", p, h.Version, acked[p])
 		}
-		if h.Version == 0 {
-			continue
-		}
-		if want := ledgerCommit(p, h.Version).Head; fmt.Sprint(h) != fmt.Sprint(want) {
-			t.Fatalf("%s: version %d has another head", p, h.Version)
-		}
-		check := checkRows
-		if p.Journal() {
-			check = checkJournal
-		}
-		if err := check(s, p, h.Version); err != nil {
+		if err := checkPartition(s, p, h); err != nil {
 			t.Fatalf("%s at version %d: %v", p, h.Version, err)
 		}
 	}
@@ -179,7 +169,7 @@ func wantAcked(t testing.TB, s *Store, acked map[store.Partition]uint64) {
 
 func TestKilledProcessLosesNothing(t *testing.T) {
 	dir := t.TempDir()
-	acked := map[store.Partition]uint64{} // of all rounds: in one of them a partition may not get its turn
+	acked := map[store.Partition]uint64{} // kept across rounds, because a partition may get no commit in one
 	for round := range 3 {
 		cmd, stderr := child(t, "write", dir)
 		now := readAcks(t, cmd, 400, func() {
@@ -193,6 +183,9 @@ func TestKilledProcessLosesNothing(t *testing.T) {
 		maps.Copy(acked, now)
 		s := mustOpen(t, testConfig(t, vfs.Default, dir))
 		wantAcked(t, s, acked)
+		for _, p := range childPartitions { // the next child starts from these versions
+			acked[p] = mustHead(t, s, p).Version
+		}
 		mustClose(t, s)
 	}
 }

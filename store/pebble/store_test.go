@@ -70,14 +70,10 @@ type opener struct{ config Config }
 
 func (o opener) Open(t testing.TB) store.Store { return mustOpen(t, o.config) }
 
+// CorruptSnapshot flips a bit of a stored snapshot.
 func (o opener) CorruptSnapshot(t testing.TB, b board.BlockID, version uint64) {
 	t.Helper()
-	corruptSnapshot(t, o.config, b, version)
-}
-
-// corruptSnapshot flips a byte of a stored snapshot. No store is open meanwhile.
-func corruptSnapshot(t testing.TB, c Config, b board.BlockID, version uint64) {
-	t.Helper()
+	c := o.config
 	db, err := engine.Open(c.Dir, &engine.Options{FS: c.FS, FormatMajorVersion: engine.FormatNewest, Logger: logger{&Store{config: c}}})
 	if err != nil {
 		t.Fatal(err)
@@ -158,6 +154,23 @@ func mustHead(t testing.TB, s store.Store, p store.Partition) store.Head {
 		t.Fatalf("head of %s: %v", p, err)
 	}
 	return h
+}
+
+func wantVersion(t testing.TB, s store.Store, p store.Partition, want uint64) {
+	t.Helper()
+	if got := mustHead(t, s, p).Version; got != want {
+		t.Fatalf("%s: got version %d, want %d", p, got, want)
+	}
+}
+
+// startCommit commits in the background. The channel receives the error.
+func startCommit(ctx context.Context, s *Store, c *store.Commit) <-chan error {
+	done := make(chan error, 1)
+	go func() {
+		_, err := s.Commit(ctx, c)
+		done <- err
+	}()
+	return done
 }
 
 func TestConfigValidate(t *testing.T) {
@@ -247,11 +260,7 @@ func TestCancelledCommitCompletes(t *testing.T) {
 	p := store.Shard(1)
 	gate.shut()
 	ctx, cancel := context.WithCancel(t.Context())
-	answer := make(chan error)
-	go func() {
-		_, err := s.Commit(ctx, testCommit(p, 1, 1, 0))
-		answer <- err
-	}()
+	answer := startCommit(ctx, s, testCommit(p, 1, 1, 0))
 	gate.waitForSyncs(t, 1)
 	cancel()
 	wantUnknown(t, <-answer)
@@ -278,11 +287,7 @@ func TestJournalWaitsForNoCommit(t *testing.T) {
 	p := store.Block(1)
 	mustCommit(t, s, testCommit(p, 1, 1, 0))
 	gate.shut()
-	second := make(chan error)
-	go func() {
-		_, err := s.Commit(context.Background(), testCommit(p, 2, 2, 0))
-		second <- err
-	}()
+	second := startCommit(context.Background(), s, testCommit(p, 2, 2, 0))
 	gate.waitForSyncs(t, 1)
 	entries := func() (n int) {
 		for _, err := range s.Journal(t.Context(), p, 1) {

@@ -91,9 +91,7 @@ func TestRealFullDisk(t *testing.T) {
 	mustCommit(t, s, testCommit(p, v+2, v+2, 20_000))
 	mustClose(t, s)
 	s = mustOpen(t, c)
-	if h := mustHead(t, s, p); h.Version != v+2 {
-		t.Fatalf("version %d after a restart, acknowledged %d", h.Version, v+2)
-	}
+	wantVersion(t, s, p, v+2)
 	mustClose(t, s)
 }
 

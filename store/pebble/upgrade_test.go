@@ -1,10 +1,8 @@
 package pebble
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"testing"
 
@@ -30,7 +28,9 @@ func powerCutsAtStart(t *testing.T, dir string) {
 		mustCommit(t, young, testCommit(store.Shard(0), v, v, 100))
 	}
 	mustClose(t, young)
-	makeAged(t, disk, "young", "old")
+	if err := age(disk, "young", "old"); err != nil {
+		t.Fatal(err)
+	}
 
 	check := func(disk vfs.FS) error {
 		c := testConfig(t, disk, dir)
@@ -39,7 +39,7 @@ func powerCutsAtStart(t *testing.T, dir string) {
 		if err != nil {
 			return err
 		}
-		defer func() { mustClose(t, s) }()
+		defer mustClose(t, s)
 		if got := s.db.FormatMajorVersion(); got != engineFormat {
 			return fmt.Errorf("the engine's format is %d, want %d", got, engineFormat)
 		}
@@ -54,7 +54,7 @@ func powerCutsAtStart(t *testing.T, dir string) {
 	var mu sync.Mutex // guards cuts: the engine writes from several goroutines
 	cuts := 0
 	err := check(errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if op.Kind.ReadOrWrite() != errorfs.OpIsWrite || op.Kind == errorfs.OpFileClose {
+		if !isWrite(op) {
 			return nil
 		}
 		mu.Lock()
@@ -73,22 +73,5 @@ func powerCutsAtStart(t *testing.T, dir string) {
 	}
 	if err := check(disk); err != nil {
 		t.Fatalf("opened again: %v", err)
-	}
-}
-
-// TestDroppedEngineFormat: a board that nobody started for years needs an older version of placed in between.
-func TestDroppedEngineFormat(t *testing.T) {
-	disk := vfs.NewMem()
-	mustClose(t, mustOpen(t, testConfig(t, disk, "data")))
-	f, err := disk.Create("data/"+formatFile, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, err = fmt.Fprintf(f, `{"format":%d,"pebble":%d}`, store.FormatVersion, oldestFormat-1)
-	if err = errors.Join(err, f.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Open(testConfig(t, disk, "data")); !errors.Is(err, store.ErrFormat) || !strings.Contains(err.Error(), "an older version of placed") {
-		t.Fatalf("%v, want what to do", err)
 	}
 }
