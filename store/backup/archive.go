@@ -136,11 +136,17 @@ type writer struct {
 	sums bytes.Buffer
 }
 
-// entry starts a file in the archive. It returns a writer for the contents, and their running hash.
-func (a *writer) entry(name string, size int64) (io.Writer, hash.Hash, error) {
-	sum := sha256.New()
-	err := a.tar.WriteHeader(&tar.Header{Name: name, Size: size, Mode: 0o600, ModTime: a.at, Format: tar.FormatPAX})
-	return io.MultiWriter(a.tar, sum), sum, err
+// add writes one file to the archive and records its checksum.
+func (a *writer) add(f File, content io.Reader) error {
+	if err := a.tar.WriteHeader(&tar.Header{Name: f.Name, Size: f.Size, Mode: 0o600, ModTime: a.at, Format: tar.FormatPAX}); err != nil {
+		return err
+	}
+	h := sha256.New()
+	if _, err := io.CopyN(io.MultiWriter(a.tar, h), content, f.Size); err != nil {
+		return err
+	}
+	a.sum(f.Name, h)
+	return nil
 }
 
 func (a *writer) sum(name string, h hash.Hash) { fmt.Fprintf(&a.sums, "%x  %s\n", h.Sum(nil), name) }
@@ -150,15 +156,7 @@ func (a *writer) manifest(m *Manifest) error {
 	if err != nil {
 		return err
 	}
-	w, h, err := a.entry(manifestName, int64(len(b)))
-	if err != nil {
-		return err
-	}
-	if _, err := w.Write(b); err != nil {
-		return err
-	}
-	a.sum(manifestName, h)
-	return nil
+	return a.add(File{manifestName, int64(len(b))}, bytes.NewReader(b))
 }
 
 func (a *writer) file(ctx context.Context, path string, f File) error {
@@ -170,15 +168,7 @@ func (a *writer) file(ctx context.Context, path string, f File) error {
 		return err
 	}
 	defer in.Close()
-	w, h, err := a.entry(f.Name, f.Size)
-	if err != nil {
-		return err
-	}
-	if _, err := io.CopyN(w, in, f.Size); err != nil {
-		return err
-	}
-	a.sum(f.Name, h)
-	return nil
+	return a.add(f, in)
 }
 
 func (a *writer) close() error {
@@ -229,28 +219,11 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 		return m, err
 	}
 	t := tar.NewReader(source)
-	sums := map[string]string{}
-	next := func(name string) (*tar.Header, error) {
-		h, err := t.Next()
-		switch {
-		case err != nil:
-			return nil, fmt.Errorf("%w: it ends before %s: %w", ErrDamaged, name, err)
-		case sparse(h):
-			return nil, fmt.Errorf("%w: %s is a sparse file: create the archive without --sparse", ErrDamaged, h.Name)
-		case h.Name != name || h.Typeflag != tar.TypeReg:
-			return nil, fmt.Errorf("%w: %q where %s should be", ErrDamaged, h.Name, name)
-		}
-		return h, nil
-	}
-	h, err := next(manifestName)
+	b, err := readSmall(t, manifestName)
 	if err != nil {
 		return m, err
 	}
-	b, err := readSmall(t, h)
-	if err != nil {
-		return m, err
-	}
-	sums[manifestName] = hexSum(b)
+	sums := map[string]string{manifestName: fmt.Sprintf("%x", sha256.Sum256(b))}
 	if err := json.Unmarshal(b, &m); err != nil {
 		return m, fmt.Errorf("%w: %s: %w", ErrDamaged, manifestName, err)
 	}
@@ -266,7 +239,8 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 		}
 	}
 	for _, f := range m.Files {
-		if h, err = next(f.Name); err != nil {
+		h, err := nextFile(t, f.Name)
+		if err != nil {
 			return m, err
 		}
 		if h.Size != f.Size {
@@ -276,13 +250,24 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 			return m, err
 		}
 	}
-	if h, err = next(sumsName); err != nil {
-		return m, err
-	}
-	if b, err = readSmall(t, h); err != nil {
+	if b, err = readSmall(t, sumsName); err != nil {
 		return m, err
 	}
 	return m, compare(b, sums)
+}
+
+// nextFile advances to the next file, which must be a regular one with this name.
+func nextFile(t *tar.Reader, name string) (*tar.Header, error) {
+	h, err := t.Next()
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%w: it ends before %s: %w", ErrDamaged, name, err)
+	case sparse(h):
+		return nil, fmt.Errorf("%w: %s is a sparse file: create the archive without --sparse", ErrDamaged, h.Name)
+	case h.Name != name || h.Typeflag != tar.TypeReg:
+		return nil, fmt.Errorf("%w: %q where %s should be", ErrDamaged, h.Name, name)
+	}
+	return h, nil
 }
 
 // sparse reports whether a file has holes. Placed writes none, and 10 KB of archive would unpack to any size.
@@ -340,8 +325,12 @@ func (m *Manifest) validate() error {
 	return nil
 }
 
-// readSmall reads a whole file into memory, up to manifestBytesMax.
-func readSmall(t *tar.Reader, h *tar.Header) ([]byte, error) {
+// readSmall reads the next file into memory, up to manifestBytesMax.
+func readSmall(t *tar.Reader, name string) ([]byte, error) {
+	h, err := nextFile(t, name)
+	if err != nil {
+		return nil, err
+	}
 	if h.Size > manifestBytesMax {
 		return nil, fmt.Errorf("%w: %s has %d bytes", ErrDamaged, h.Name, h.Size)
 	}
@@ -379,11 +368,6 @@ func (r *reader) Read(p []byte) (int, error) {
 		r.err = err
 	}
 	return n, err
-}
-
-func hexSum(b []byte) string {
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:])
 }
 
 // compare checks the computed sums against the archive's SHA256SUMS.

@@ -265,12 +265,9 @@ func TestForgedArchives(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range m.Files {
-			w, h, err := a.entry(f.Name, int64(len(content)))
-			if err != nil {
+			if err := a.add(File{f.Name, int64(len(content))}, strings.NewReader(content)); err != nil {
 				t.Fatal(err)
 			}
-			_, _ = io.WriteString(w, content)
-			a.sum(f.Name, h)
 		}
 		if err := a.close(); err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -32,11 +33,7 @@ func writeRow(t testing.TB, st store.Store, user string, row store.UserRow) {
 
 func readRow(t testing.TB, st store.Store, user string) store.UserRow {
 	t.Helper()
-	value, err := st.Row(t.Context(), store.Shard(board.UserID(user).Shard()), user)
-	if err != nil {
-		t.Fatalf("%s: %v", user, err)
-	}
-	row, err := store.DecodeUserRow(value)
+	row, err := store.ReadUserRow(t.Context(), st, board.UserID(user))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,8 +134,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 	defer shut(t, st)
 	for user, p := range users {
 		row := readRow(t, st, user)
-		if row.Turn != 7 || row.Nonce != 8 || row.BannedUntilMs != p.want.BannedUntilMs || (row.BanNote == nil) != (p.want.BanNote == nil) ||
-			row.BanNote != nil && *row.BanNote != *p.want.BanNote {
+		if row.Turn != 7 || row.Nonce != 8 || !reflect.DeepEqual(row.Ban, p.want) {
 			t.Errorf("%s: %+v with %+v, want %+v", user, row, row.BanNote, p.want)
 		}
 	}

@@ -23,7 +23,8 @@ func (h DataDir) KeepPrivate(log *slog.Logger) {
 	for _, e := range entries {
 		path := filepath.Join(h.Dir, e.Name())
 		info, err := e.Info()
-		if err != nil || !e.IsDir() || info.Mode().Perm()&others == 0 || path != h.Board() && !strings.HasPrefix(path, h.Board()+".") {
+		isBoard := path == h.Board() || strings.HasPrefix(path, h.Board()+".")
+		if err != nil || !e.IsDir() || !isBoard || info.Mode().Perm()&others == 0 {
 			continue
 		}
 		if err := os.Chmod(path, 0o700); err != nil {
