@@ -98,11 +98,8 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	// A first commit that ends without effect, here because another head is there already, leaves the block listed: it was
 	// listed before.
 	b, only := board.NewBlockID(3, 1), board.NewBlockID(4, 1)
-	cas := session.Query("UPDATE journals SET head_version = 1, head = ? WHERE journal = ? AND bucket = 0 IF head_version = null",
-		appendHead(nil, &store.Head{Attempt: 5}), store.Block(b).String()).WithContext(t.Context())
-	if applied, err := cas.MapScanCAS(map[string]any{}); err != nil || !applied {
-		t.Fatal(applied, err)
-	}
+	mustExecCAS(t, session, "UPDATE journals SET head_version = 1, head = ? WHERE journal = ? AND bucket = 0 IF head_version = null",
+		appendHead(nil, &store.Head{Attempt: 5}), store.Block(b).String())
 	mustRefuse(t, s, blockCommit(b, 1, 6), 1, 5)
 	if err := s.touch(t.Context(), only); err != nil { // as if a process had died between the two steps
 		t.Fatal(err)
@@ -113,11 +110,11 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 			t.Fatalf("blocks %v, %v, want %v", blocks, err, b)
 		}
 	}
-	if got := seen(t, session, b); !got {
+	if !seen(t, session, b) {
 		t.Error("the note that the block has a commit is missing")
 	}
 	mustApply(t, s, blockCommit(only, 1, 7))
-	if got := seen(t, session, only); !got {
+	if !seen(t, session, only) {
 		t.Error("the note is missing after a first commit")
 	}
 }

@@ -46,7 +46,9 @@ func (s *Store) noteCommit(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
-	if logged := s.failureLoggedMs.Load(); (now-logged >= failureLogEvery.Milliseconds() || now < logged) && s.failureLoggedMs.CompareAndSwap(logged, now) {
+	logged := s.failureLoggedMs.Load()
+	due := now-logged >= failureLogEvery.Milliseconds() || now < logged // the clock may have been set back
+	if due && s.failureLoggedMs.CompareAndSwap(logged, now) {
 		s.log.Warn("a write to Cassandra failed; retrying", "keyspace", s.keyspace, "error", oneLine(err.Error()))
 	}
 }

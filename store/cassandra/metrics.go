@@ -64,7 +64,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	for _, op := range opLabels {
 		m.seconds.WithLabelValues(op)
 		outcomes := []string{outcomeOK}
-		if conditional(op) {
+		if op == opCommit || op == opCreate {
 			outcomes = []string{outcomeApplied, outcomeRefused}
 		}
 		for _, outcome := range append(outcomes, failureLabels...) {
@@ -76,8 +76,6 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	}
 	return m
 }
-
-func conditional(op string) bool { return op == opCommit || op == opCreate }
 
 // RegisterMetrics registers a Store's metrics without opening one, for callers that need only the names.
 func RegisterMetrics(r prometheus.Registerer) { newMetrics(r) }

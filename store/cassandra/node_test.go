@@ -128,6 +128,14 @@ func mustExec(t testing.TB, session *gocql.Session, stmt string, args ...any) {
 	}
 }
 
+// mustExecCAS runs a conditional statement, which must be applied.
+func mustExecCAS(t testing.TB, session *gocql.Session, stmt string, args ...any) {
+	t.Helper()
+	if applied, err := session.Query(stmt, args...).WithContext(t.Context()).MapScanCAS(map[string]any{}); err != nil || !applied {
+		t.Fatalf("%s: not applied: %v", stmt, err)
+	}
+}
+
 // until polls a condition, and fails the test after atMost.
 func until(t testing.TB, what string, atMost time.Duration, ok func() bool) {
 	t.Helper()
@@ -216,6 +224,16 @@ func wantEntries(t testing.TB, s *Store, b board.BlockID, attempts ...uint64) {
 	}
 }
 
+func wantOpenError(t testing.TB, cfg Config, parts ...string) {
+	t.Helper()
+	s, err := Open(t.Context(), cfg)
+	if err == nil {
+		s.Close()
+	}
+	wantOneLine(t, err, parts...)
+}
+
+// wantOneLine checks that err is one line that contains all parts.
 func wantOneLine(t testing.TB, err error, parts ...string) {
 	t.Helper()
 	if err == nil {

@@ -21,35 +21,26 @@ import (
 func TestOpenSaysWhatIsWrong(t *testing.T) {
 	cfg := freshSchema(t)
 	session := rawSession(t, cfg)
-	fails := func(c Config, parts ...string) error {
-		t.Helper()
-		s, err := Open(t.Context(), c)
-		if err == nil {
-			s.Close()
-		}
-		wantOneLine(t, err, parts...)
-		return err
-	}
 	wrong := cfg
 	wrong.Keyspace = "no_such_keyspace"
-	fails(wrong, "keyspace no_such_keyspace does not exist", "--create-schema")
+	wantOpenError(t, wrong, "keyspace no_such_keyspace does not exist", "--create-schema")
 	wrong = cfg
 	wrong.DataCentre = "atlantis"
-	fails(wrong, "no host in data centre atlantis", testDC)
+	wantOpenError(t, wrong, "no host in data centre atlantis", testDC)
 	if err := CreateSchema(t.Context(), wrong); err == nil {
 		t.Error("a schema for a data centre that does not exist")
 	}
 	wrong = cfg
 	wrong.Slots = 0
-	fails(wrong, "0 slots")
+	wantOpenError(t, wrong, "0 slots")
 	wrong = cfg
 	wrong.TLS, wrong.TLSCAFile = true, filepath.Join(t.TempDir(), "ca.pem")
-	fails(wrong, "TLS", "ca.pem")
+	wantOpenError(t, wrong, "TLS", "ca.pem")
 	wrong.TLSCAFile = ""
-	fails(wrong, "--cassandra-tls", "does not use TLS")
+	wantOpenError(t, wrong, "--cassandra-tls", "does not use TLS")
 
 	mustExec(t, session, "DROP TABLE snapshots")
-	fails(cfg, "table "+cfg.Keyspace+".snapshots does not exist", "--create-schema")
+	wantOpenError(t, cfg, "table "+cfg.Keyspace+".snapshots does not exist", "--create-schema")
 	if err := CreateSchema(t.Context(), cfg); err != nil { // it fills the gap
 		t.Fatal(err)
 	}
@@ -59,15 +50,15 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	}
 	for version, advice := range map[int]string{schemaVersion - 1: "the placed that made them", schemaVersion + 1: "a newer placed"} {
 		mustExec(t, session, fmt.Sprintf("ALTER TABLE board WITH comment = '"+schemaComment+"'", version))
-		fails(cfg, fmt.Sprintf("schema %d", version), fmt.Sprintf("knows %d", schemaVersion), advice)
+		wantOpenError(t, cfg, fmt.Sprintf("schema %d", version), fmt.Sprintf("knows %d", schemaVersion), advice)
 	}
 	mustExec(t, session, "ALTER TABLE board WITH comment = ''") // somebody made it by hand
 	mustOpen(t, cfg)
 	mustExec(t, session, "ALTER TABLE snapshots DROP data")
-	fails(cfg, "snapshots has no column data", "another version")
+	wantOpenError(t, cfg, "snapshots has no column data", "another version")
 	mustExec(t, session, "DROP TABLE snapshots")
 	mustExec(t, session, "CREATE TABLE snapshots (block int, slot int, version bigint, data text, PRIMARY KEY (block, slot))")
-	fails(cfg, "column data", "type text and not blob")
+	wantOpenError(t, cfg, "column data", "type text and not blob")
 }
 
 // TestOpenChecksReplication: Open refuses a keyspace that cannot reach a quorum, and warns of too few replicas.
@@ -178,18 +169,10 @@ func TestOpenRefusesTheBoard(t *testing.T) {
 	session := rawSession(t, cfg)
 	set := func(what string, value any) {
 		t.Helper()
-		q := session.Query("UPDATE board SET "+what+" = ? WHERE id = ? IF EXISTS", value, boardID).WithContext(t.Context())
-		if applied, err := q.MapScanCAS(map[string]any{}); err != nil || !applied {
-			t.Fatal(applied, err)
-		}
+		mustExecCAS(t, session, "UPDATE board SET "+what+" = ? WHERE id = ? IF EXISTS", value, boardID)
 	}
 	set("data_centre", "atlantis")
-	if s, err := Open(t.Context(), cfg); err == nil {
-		s.Close()
-		t.Fatal("opened a board of another data centre")
-	} else {
-		wantOneLine(t, err, "data centre atlantis", testDC)
-	}
+	wantOpenError(t, cfg, "data centre atlantis", testDC)
 	set("data_centre", testDC)
 	set("format", store.FormatVersion+1)
 	if _, err := Open(t.Context(), cfg); !errors.Is(err, store.ErrFormat) {
@@ -209,11 +192,7 @@ func TestSerialConsistencyMustMatch(t *testing.T) {
 	all.SerialConsistency = "SERIAL"
 	refused := func(cfg Config, boards string) {
 		t.Helper()
-		s, err := Open(t.Context(), cfg)
-		if err == nil {
-			s.Close()
-		}
-		wantOneLine(t, err, "use the serial consistency "+boards+", this one "+cfg.SerialConsistency, "--cassandra-serial-consistency")
+		wantOpenError(t, cfg, "use the serial consistency "+boards+", this one "+cfg.SerialConsistency, "--cassandra-serial-consistency")
 	}
 	meta := store.Meta{Format: store.FormatVersion, Epoch: 1, Shards: 65}
 	late := mustOpen(t, local) // before there is a board
@@ -226,17 +205,13 @@ func TestSerialConsistencyMustMatch(t *testing.T) {
 
 	session := rawSession(t, local)
 	mustExec(t, session, "ALTER TABLE board DROP serial_consistency") // as an older version of placed made it
-	_, err := Open(t.Context(), local)
-	wantOneLine(t, err, "board was made by an older version of placed", "serial_consistency", "--create-schema")
+	wantOpenError(t, local, "board was made by an older version of placed", "serial_consistency", "--create-schema")
 	if err := CreateSchema(t.Context(), local); err != nil {
 		t.Fatal(err)
 	}
 	mustOpen(t, local) // the first node to connect decides
 	refused(all, "LOCAL_SERIAL")
-	q := session.Query("UPDATE board SET serial_consistency = 'SERIAL' WHERE id = 'board' IF EXISTS").WithContext(t.Context()) // as docs/cluster.md says
-	if applied, err := q.MapScanCAS(map[string]any{}); err != nil || !applied {
-		t.Fatal(applied, err)
-	}
+	mustExecCAS(t, session, "UPDATE board SET serial_consistency = 'SERIAL' WHERE id = 'board' IF EXISTS") // as docs/cluster.md says
 	refused(local, "SERIAL")
 	if m, err := mustOpen(t, all).Meta(t.Context()); err != nil || m.Epoch != 1 {
 		t.Errorf("the board afterwards: %+v, %v", m, err)

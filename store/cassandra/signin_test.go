@@ -74,11 +74,7 @@ func TestPasswordAndTLS(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			wrong := cfg
 			c.set(&wrong)
-			s, err := Open(t.Context(), wrong)
-			if err == nil {
-				s.Close()
-			}
-			wantOneLine(t, err, c.says...)
+			wantOpenError(t, wrong, c.says...)
 		})
 	}
 

@@ -12,6 +12,7 @@
 package cassandra
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,10 +56,6 @@ type Store struct {
 var _ store.Store = (*Store)(nil)
 
 func newStore(session *gocql.Session, cfg *Config, dataCentre string) *Store {
-	log := cfg.Log
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
 	return &Store{
 		session:       session,
 		keyspace:      cfg.Keyspace,
@@ -68,7 +65,7 @@ func newStore(session *gocql.Session, cfg *Config, dataCentre string) *Store {
 		writes:        make(semaphore, cfg.Slots),
 		reads:         make(semaphore, readsInFlightMax),
 		metrics:       newMetrics(cfg.Metrics),
-		log:           log,
+		log:           cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
 		journals:      map[store.Partition]progress{},
 	}
 }

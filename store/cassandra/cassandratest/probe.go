@@ -117,11 +117,11 @@ func (p probe) startup(conn net.Conn) error {
 	body := binary.BigEndian.AppendUint16(nil, 1) // a map of one entry
 	body = appendShort(appendShort(body, "CQL_VERSION"), "3.0.0")
 	a, err := exchange(conn, opStartup, body)
-	if err != nil || !p.password {
-		if err == nil {
-			err = a.want(opReady)
-		}
+	if err != nil {
 		return err
+	}
+	if !p.password {
+		return a.want(opReady)
 	}
 	if err := a.want(opAuthenticate); err != nil {
 		return err

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
-	"net"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -31,9 +29,6 @@ type Ring struct {
 // StartRing brings three nodes up, one after the other, and returns when each of them sees all three. opts.Dir gets a folder
 // for each node; opts.ListenAddress is not used, and each node gets a free JMX port. When it fails, nothing is left running.
 func StartRing(ctx context.Context, opts Options) (*Ring, error) {
-	if opts.Log == nil {
-		opts.Log = slog.New(slog.DiscardHandler)
-	}
 	if opts.Dir == "" {
 		return nil, errors.New("cassandratest: Options.Dir is empty")
 	}
@@ -92,7 +87,7 @@ func ringPort(hosts []string, port *int) error {
 func (r *Ring) Hosts() []string {
 	var hosts []string
 	for _, n := range r.Nodes {
-		hosts = append(hosts, net.JoinHostPort(n.opts.ListenAddress, strconv.Itoa(n.opts.CQLPort)))
+		hosts = append(hosts, n.Addr())
 	}
 	return hosts
 }
