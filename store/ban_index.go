@@ -10,7 +10,7 @@ import (
 )
 
 // The ban index is a journal of the users who may have a ban. The ban itself is in the user's row. A user enters the index before the ban is
-// written, so a crash can leave a name too many, but never one too few. Boards of the first release have bans that are not in the index.
+// written, so a crash can leave an extra name, but never omit one. An upgraded board may have bans that are not in the index.
 // The first listing adds them, and then writes an entry without users, which marks the index as complete.
 
 // banIndexEntryUsers is how many users fit into one entry of the index.
@@ -29,7 +29,7 @@ func IndexBans(ctx context.Context, st Store, users ...board.UserID) error {
 	return nil
 }
 
-// appendToBanIndex writes one entry. It retries while other writers are faster, until ctx ends.
+// appendToBanIndex writes one entry. It retries after each conflict, until ctx ends.
 func appendToBanIndex(ctx context.Context, st Store, users []board.UserID) error {
 	value := []byte{recordVersion}
 	for _, user := range users {

@@ -41,7 +41,7 @@ func TestBansComeFromTheIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	if bans, err := store.Bans(t.Context(), st); err != nil || len(bans) != 1 {
-		t.Fatalf("first list: %v, %v", bans, err)
+		t.Fatalf("first list: got %v, %v, want 1 ban", bans, err)
 	}
 	trolls := []board.UserID{"a", "b", "c", "d", "e", "f"}
 	var moderators sync.WaitGroup
@@ -59,6 +59,6 @@ func TestBansComeFromTheIndex(t *testing.T) {
 	c := &countedRows{counted{Store: st}}
 	bans, err := store.Bans(t.Context(), c)
 	if err != nil || len(bans) != 7 || bans["old troll"].BannedUntilMs != 7 || bans["f"].BannedUntilMs != 9 || c.reads > 20 {
-		t.Errorf("second list, after %d reads: %v, %v", c.reads, bans, err)
+		t.Errorf("second list, after %d reads: got %v, %v, want 7 bans within 20 reads", c.reads, bans, err)
 	}
 }

@@ -19,8 +19,8 @@ func drawJournal(t *rapid.T, block board.BlockID) []store.BlockCommit {
 	journal := make([]store.BlockCommit, rapid.IntRange(1, 12).Draw(t, "commits"))
 	for i := range journal {
 		c := &journal[i]
-		for range rapid.IntRange(0, 2).Draw(t, "floors") {
-			c.LowWaters = append(c.LowWaters, store.LowWater{Shard: rapid.Uint8Range(0, 2).Draw(t, "shard"), Commit: rapid.Uint64Range(0, 30).Draw(t, "floor")})
+		for range rapid.IntRange(0, 2).Draw(t, "low-water marks") {
+			c.LowWaters = append(c.LowWaters, store.LowWater{Shard: rapid.Uint8Range(0, 2).Draw(t, "shard"), Commit: rapid.Uint64Range(0, 30).Draw(t, "low-water mark")})
 		}
 		for range rapid.IntRange(0, 6).Draw(t, "placements") {
 			p := drawPlacement(t)
@@ -43,7 +43,7 @@ func replay(t interface{ Fatalf(string, ...any) }, s *store.BlockState, journal 
 	}
 }
 
-// TestSnapshotAndTail checks that a snapshot at any version with the entries after it is the whole journal (I6).
+// TestSnapshotAndTail checks that a snapshot at any version plus the entries after it gives the state of the whole journal (I6).
 func TestSnapshotAndTail(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		block := board.NewBlockID(rapid.IntRange(0, 99).Draw(t, "col"), rapid.IntRange(0, 99).Draw(t, "row"))
@@ -55,11 +55,11 @@ func TestSnapshotAndTail(t *testing.T) {
 		replay(t, head, journal[:cut], 0)
 		restored, err := store.DecodeBlockState(head.AppendTo(nil))
 		if err != nil || !reflect.DeepEqual(restored, head) {
-			t.Fatalf("snapshot at %d: %v, or it changed", cut, err)
+			t.Fatalf("snapshot at %d does not round-trip (error: %v)", cut, err)
 		}
 		replay(t, restored, journal, cut)
 		if !reflect.DeepEqual(restored, whole) {
-			t.Fatalf("snapshot at %d with its tail is not the whole journal:\n%+v\n%+v", cut, restored, whole)
+			t.Fatalf("snapshot at %d plus its tail:\ngot  %+v\nwant %+v", cut, restored, whole)
 		}
 		if a, b := restored.AppendTo(nil), whole.AppendTo(nil); !bytes.Equal(a, b) {
 			t.Fatal("equal states with different bytes")
@@ -125,7 +125,7 @@ func TestApplyRefusesGaps(t *testing.T) {
 	s := store.NewBlockState()
 	for _, bad := range []struct{ version, sequence uint64 }{{2, 1}, {0, 1}, {1, 2}, {1, 0}} {
 		if err := s.Apply(bad.version, entry(bad.sequence)); !errors.Is(err, store.ErrCorrupt) {
-			t.Fatalf("entry %d with sequence %d on an empty state: %v, want ErrCorrupt", bad.version, bad.sequence, err)
+			t.Fatalf("entry %d with sequence %d on an empty state: got %v, want ErrCorrupt", bad.version, bad.sequence, err)
 		}
 	}
 	if err := store.NewBlockState().Apply(1, entry(1)); err != nil {
@@ -133,9 +133,9 @@ func TestApplyRefusesGaps(t *testing.T) {
 	}
 }
 
-// TestLargestSnapshot checks that a block with everything it can remember fits the store.
+// TestLargestSnapshot checks that the largest possible block state fits into a snapshot.
 func TestLargestSnapshot(t *testing.T) {
-	const ticketsMax = 256 // of a shard for a block at or above its low-water mark
+	const ticketsMax = 256 // per shard and block, at or above the low-water mark
 	s := store.NewBlockState()
 	s.Version = 1 << 40
 	for slot := range s.Chunks {
@@ -155,10 +155,10 @@ func TestLargestSnapshot(t *testing.T) {
 	}
 	b := s.AppendTo(nil)
 	if len(b) > store.SnapshotBytesMax {
-		t.Fatalf("%d bytes, a snapshot may have %d", len(b), store.SnapshotBytesMax)
+		t.Fatalf("got %d bytes, want at most %d", len(b), store.SnapshotBytesMax)
 	}
 	if got, err := store.DecodeBlockState(b); err != nil || !reflect.DeepEqual(got, s) {
-		t.Fatalf("it does not survive its encoding: %v", err)
+		t.Fatalf("the state does not round-trip (error: %v)", err)
 	}
 }
 
@@ -167,7 +167,7 @@ func TestPartitionNames(t *testing.T) {
 		"shard/17": store.Shard(17), "block/3/99": store.Block(board.NewBlockID(3, 99)), "settings": store.Settings(), "class9/1": {Class: 9, Index: 1},
 	} {
 		if got := p.String(); got != want {
-			t.Errorf("%q, want %q", got, want)
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -7,12 +7,12 @@ import (
 )
 
 // Segment describes the commits of a block between two checkpoints. Times are Unix milliseconds.
-// A journal is only nearly in the order of time, because a placement can wait in an outbox while its node is down.
+// A journal is only roughly sorted by time, because a placement can wait in an outbox while its node is down.
 type Segment struct {
 	Version    uint64 // of the segment's last commit
 	EarliestMs int64  // the earliest placement in the segment
 	LatestMs   int64  // the latest placement in the segment or before it
-	LateMs     int64  // the most by which a placement in the segment is older than one before it
+	LateMs     int64  // how far out of order a placement in the segment is, at most
 }
 
 // Checkpoint is one row of the journal Checkpoints: a segment, and the block's tiles at its end.

@@ -19,7 +19,7 @@ func (p Partition) Valid() bool {
 	return false
 }
 
-// Journal reports whether the partition keeps every commit's row for ever instead of rows replaced by key.
+// Journal reports whether the partition keeps every commit's row forever instead of rows replaced by key.
 func (p Partition) Journal() bool {
 	return p.Class >= ClassBlock && p.Class <= ClassBanIndex
 }
@@ -32,6 +32,7 @@ func (c *Commit) Validate() error {
 	return nil
 }
 
+// fault describes the first rule that the commit breaks, or returns "".
 func (c *Commit) fault() string {
 	switch {
 	case !c.Partition.Valid():

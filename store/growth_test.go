@@ -62,7 +62,7 @@ func TestVerifyOfALongHistory(t *testing.T) {
 			}
 		}})
 		if err != nil || report.Count > 0 || report.Placements != uint64(placements) || report.Users != users {
-			t.Fatalf("%+v, %v", report, err)
+			t.Fatalf("got %+v, %v, want %d placements, %d users and no violations", report, err, placements, users)
 		}
 		if most := 2*placements + report.Blocks; st.reads > most {
 			t.Errorf("%d placements take %d reads, want at most %d", placements, st.reads, most)
@@ -81,14 +81,14 @@ func TestVerifyWithoutATemporaryFolder(t *testing.T) {
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
 	c := newCrowd(t, 100, crowdUsers)
 	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds}); err != nil {
-		t.Errorf("a short history needs no file, but: %v", err)
+		t.Errorf("short history: got %v, want success without a temporary file", err)
 	}
 	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1}); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
-		t.Errorf("the error does not say what to do: %v", err)
+		t.Errorf("got %v, want an error that mentions TMPDIR", err)
 	}
 }
 
-// Placements that come while Verify runs break no rule, also on blocks that had none before.
+// Placements that arrive while Verify runs cause no violations, even in new blocks.
 func TestVerifyWhilePeoplePlace(t *testing.T) {
 	c := newCrowd(t, 1000, crowdUsers)
 	report, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1, Progress: func(done, total int) {
@@ -98,6 +98,6 @@ func TestVerifyWhilePeoplePlace(t *testing.T) {
 		c.place(60, 700)
 	}})
 	if err != nil || report.Count > 0 || report.Users != crowdUsers {
-		t.Errorf("%+v, %v", report, err)
+		t.Errorf("got %+v, %v, want %d users and no violations", report, err, crowdUsers)
 	}
 }

@@ -17,9 +17,9 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 		return board.Placement{Chunk: at.Chunk(), Tile: uint16(at.Tile()), Sequence: sequence, User: "ada", PreviousVersion: previous, UserPrevious: before}
 	}
 	for name, p := range map[string]board.Placement{
-		"names itself":      placement(1, 1, board.Entry{Version: 1}),
-		"names the future":  placement(1, 7, board.Entry{Version: 7}),
-		"names another row": placement(1, 2, board.Entry{Version: 2}),
+		"links to itself":           placement(1, 1, board.Entry{Version: 1}),
+		"links to a missing commit": placement(1, 7, board.Entry{Version: 7}),
+		"links to the wrong commit": placement(1, 2, board.Entry{Version: 2}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			core := mem.NewCore()
@@ -33,10 +33,10 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 			}
 			start := board.NewestIn(board.Entry{Version: 1})
 			if _, _, err := store.TileHistory(t.Context(), mem.Open(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
-				t.Errorf("tile: %v", err)
+				t.Errorf("TileHistory: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
 			if _, _, err := store.UserHistory(t.Context(), mem.Open(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
-				t.Errorf("user: %v", err)
+				t.Errorf("UserHistory: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
 		})
 	}
@@ -76,7 +76,7 @@ func TestHistoryWithinACommit(t *testing.T) {
 				}
 			}
 			if !slices.Equal(got, want) {
-				t.Fatalf("%s in pages of %d: %v, want %v", name, limit, got, want)
+				t.Fatalf("%s in pages of %d: got %v, want %v", name, limit, got, want)
 			}
 		}
 	}

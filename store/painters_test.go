@@ -82,6 +82,6 @@ func TestPaintersAreBounded(t *testing.T) {
 	}
 	got, err := store.Painters(t.Context(), j.st, nil, everywhere, 0)
 	if err != nil || !got.More || len(got.People) != board.PaintersMax || got.People[0].User != "vandal" || got.Placements != board.PaintersMax+2 {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("got %+v, %v, want a truncated list that starts with the vandal", got, err)
 	}
 }

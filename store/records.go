@@ -37,8 +37,8 @@ type BanNote struct {
 	AtMs   int64  // Unix milliseconds
 }
 
-// reasonMark separates Why and Reason in the one text that records and messages between nodes have for both. So nodes of the first release,
-// which know only Why, do not lose Reason.
+// reasonMark separates Why and Reason in a single field, both in records and in messages between nodes.
+// Nodes that do not know Reason read it as part of Why, and so preserve it.
 const reasonMark = "\x1f"
 
 // Texts returns Why and Reason as one text, of at most board.WhyBytesMax bytes (board.Ban.CheckTexts).
@@ -52,7 +52,7 @@ func (n *BanNote) Texts() string {
 // SetTexts sets Why and Reason from what Texts returned.
 func (n *BanNote) SetTexts(texts string) { n.Why, n.Reason, _ = strings.Cut(texts, reasonMark) }
 
-// Pending is an entry of an outbox: a placement on its way to the board: an entry of the outbox.
+// Pending is an entry of an outbox: a placement that is recorded and on its way to the board.
 type Pending struct {
 	Ticket          board.Ticket
 	User            board.UserID
@@ -70,7 +70,7 @@ type Pending struct {
 // ShardState is what a shard keeps in its head: its clock and its outbox.
 type ShardState struct {
 	LastAtMs int64     // the latest timestamp that the shard has assigned
-	Open     []Pending // in the order of their tickets
+	Open     []Pending // the outbox, sorted by ticket
 }
 
 // BlockCommit is one row of a block's journal.
@@ -88,7 +88,7 @@ type LowWater struct {
 // recordVersion is the first byte of every encoded record. A record that older versions cannot read gets another one.
 const recordVersion = 2
 
-// decoder reads an encoded record; the first failure sticks.
+// decoder reads an encoded record; after the first error, all reads return zero values.
 type decoder struct {
 	b   []byte
 	err error
@@ -133,6 +133,7 @@ func (d *decoder) uvarint() uint64 {
 	return v
 }
 
+// upTo reads a uvarint and fails if it exceeds limit.
 func (d *decoder) upTo(most uint64) uint64 {
 	v := d.uvarint()
 	if v > most {
@@ -175,7 +176,7 @@ func (d *decoder) fixed64() uint64 {
 
 func (d *decoder) user() board.UserID { return board.UserID(d.text(board.UserBytesMax)) }
 
-// text reads a length-prefixed string and fails if the length exceeds most.
+// text reads a length-prefixed string and fails if the length exceeds limit.
 func (d *decoder) text(most uint64) string {
 	n := int(d.upTo(most))
 	if len(d.b) < n {
@@ -187,6 +188,7 @@ func (d *decoder) text(most uint64) string {
 	return v
 }
 
+// end returns the first error. Unread bytes are an error too.
 func (d *decoder) end() error {
 	if d.err == nil && len(d.b) != 0 {
 		d.fail(fmt.Sprintf("%d bytes too many", len(d.b)))
@@ -268,7 +270,7 @@ func DecodeUserRow(b []byte) (UserRow, error) {
 	return r, d.end()
 }
 
-// AppendTo appends the encoded state. All placements belong to the given shard; times are kept as differences to LastAtMs.
+// AppendTo appends the encoded state. It omits the shard of each ticket, and stores times as differences to LastAtMs.
 func (s *ShardState) AppendTo(b []byte) []byte {
 	b = append(b, recordVersion)
 	b = binary.AppendVarint(b, s.LastAtMs)

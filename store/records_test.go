@@ -60,7 +60,7 @@ func TestOlderNodesKeepReasons(t *testing.T) {
 		t.Errorf("an older node writes\n%x, this one\n%x", got, want)
 	}
 	if back, err := store.DecodeUserRow(older.AppendTo(nil)); err != nil || !reflect.DeepEqual(back, row) {
-		t.Errorf("back comes %+v, %v", back, err)
+		t.Errorf("got %+v, %v, want %+v", back, err, row)
 	}
 }
 
@@ -96,7 +96,7 @@ func drawLowWater(t *rapid.T) store.LowWater {
 	return store.LowWater{Shard: rapid.Uint8Range(0, board.Shards-1).Draw(t, "shard"), Commit: rapid.Uint64().Draw(t, "commit")}
 }
 
-// drawSlice is nil when it is empty, as decoded slices are.
+// drawSlice returns nil for an empty slice, as the decoders do.
 func drawSlice[T any](t *rapid.T, most int, one func(*rapid.T) T) []T {
 	var out []T
 	for range rapid.IntRange(0, most).Draw(t, "length") {
@@ -110,7 +110,7 @@ func TestRecordsSurviveTheirEncoding(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			want := drawUserRow(t)
 			if got, err := store.DecodeUserRow(want.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%+v became %+v, %v", want, got, err)
+				t.Fatalf("got %+v, %v, want %+v", got, err, want)
 			}
 		})
 	})
@@ -119,7 +119,7 @@ func TestRecordsSurviveTheirEncoding(t *testing.T) {
 			shard := rapid.IntRange(0, board.Shards-1).Draw(t, "shard")
 			want := store.ShardState{LastAtMs: rapid.Int64().Draw(t, "last"), Open: drawSlice(t, 8, func(t *rapid.T) store.Pending { return drawPending(t, shard) })}
 			if got, err := store.DecodeShardState(shard, want.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%+v became %+v, %v", want, got, err)
+				t.Fatalf("got %+v, %v, want %+v", got, err, want)
 			}
 		})
 	})
@@ -127,7 +127,7 @@ func TestRecordsSurviveTheirEncoding(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			want := store.BlockCommit{LowWaters: drawSlice(t, 4, drawLowWater), Placements: drawSlice(t, 8, drawPlacement)}
 			if got, err := store.DecodeBlockCommit(want.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%+v became %+v, %v", want, got, err)
+				t.Fatalf("got %+v, %v, want %+v", got, err, want)
 			}
 		})
 	})
@@ -142,7 +142,7 @@ func TestAppendToAppends(t *testing.T) {
 		"BlockState":  store.NewBlockState().AppendTo(before),
 	} {
 		if !strings.HasPrefix(string(got), "before") || len(got) <= len(before) {
-			t.Errorf("%s: %q", name, got)
+			t.Errorf("%s: got %q, want the prefix and then the record", name, got)
 		}
 	}
 }
@@ -181,7 +181,7 @@ func records() map[string]example {
 	}
 }
 
-// TestDamagedRecords cuts, lengthens and renumbers records: each gets ErrCorrupt.
+// TestDamagedRecords expects ErrCorrupt for records that are truncated, too long, or of an obsolete version.
 func TestDamagedRecords(t *testing.T) {
 	for name, r := range records() {
 		if err := r.decode(r.encoded); err != nil {
@@ -193,15 +193,15 @@ func TestDamagedRecords(t *testing.T) {
 		}
 		for n := from; n < len(r.encoded); n++ {
 			if err := r.decode(r.encoded[:n]); !errors.Is(err, store.ErrCorrupt) {
-				t.Errorf("%s: %d of %d bytes: %v, want ErrCorrupt", name, n, len(r.encoded), err)
+				t.Errorf("%s: %d of %d bytes: got %v, want ErrCorrupt", name, n, len(r.encoded), err)
 			}
 		}
 		if err := r.decode(append(slices.Clone(r.encoded), 0)); !errors.Is(err, store.ErrCorrupt) {
-			t.Errorf("%s: a byte too many: %v, want ErrCorrupt", name, err)
+			t.Errorf("%s: a byte too many: got %v, want ErrCorrupt", name, err)
 		}
 		older := append([]byte{1}, r.encoded[1:]...)
 		if err := r.decode(older); !errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "version 1") {
-			t.Errorf("%s: a record version from before the first release: %v, want ErrCorrupt", name, err)
+			t.Errorf("%s: a record version from before the first release: got %v, want ErrCorrupt", name, err)
 		}
 	}
 }
@@ -212,7 +212,7 @@ func TestNewerRecords(t *testing.T) {
 		newer := append([]byte{r.encoded[0] + 1}, "whatever it holds"...)
 		err := r.decode(newer)
 		if !errors.Is(err, store.ErrFormat) || errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "start the newer placed") {
-			t.Errorf("%s: %v, want ErrFormat", name, err)
+			t.Errorf("%s: got %v, want ErrFormat", name, err)
 		}
 	}
 }
@@ -228,20 +228,20 @@ func TestRecordsOutOfRange(t *testing.T) {
 		"chunk":                placement(func(p *board.Placement) { p.Chunk = board.NewChunkID(200, 0) }),
 		"shard":                placement(func(p *board.Placement) { p.Ticket.Shard = board.Shards }),
 		"user":                 placement(func(p *board.Placement) { p.User = board.UserID(strings.Repeat("u", board.UserBytesMax+1)) }),
-		"floor":                (&store.BlockCommit{LowWaters: []store.LowWater{{Shard: board.Shards}}}).AppendTo(nil),
+		"low-water shard":      (&store.BlockCommit{LowWaters: []store.LowWater{{Shard: board.Shards}}}).AppendTo(nil),
 		"many low-water marks": (&store.BlockCommit{LowWaters: make([]store.LowWater, board.Shards+1)}).AppendTo(nil),
 	} {
 		if c, err := store.DecodeBlockCommit(b); !errors.Is(err, store.ErrCorrupt) {
-			t.Errorf("%s: %+v, %v, want ErrCorrupt", name, c, err)
+			t.Errorf("%s: got %+v, %v, want ErrCorrupt", name, c, err)
 		}
 	}
 	row := store.UserRow{Newest: board.Entry{Block: board.NewBlockID(100, 0), Version: 1}}
 	if got, err := store.DecodeUserRow(row.AppendTo(nil)); !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("an entry of a block beyond every board: %+v, %v, want ErrCorrupt", got, err)
+		t.Errorf("an entry of a block beyond every board: got %+v, %v, want ErrCorrupt", got, err)
 	}
 	row = store.UserRow{At: board.Point{X: board.SideMax}}
 	if got, err := store.DecodeUserRow(row.AppendTo(nil)); !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("x beyond every board: %+v, %v, want ErrCorrupt", got, err)
+		t.Errorf("x beyond every board: got %+v, %v, want ErrCorrupt", got, err)
 	}
 }
 
@@ -265,7 +265,7 @@ func TestPlacementBytesMax(t *testing.T) {
 	})
 }
 
-// TestShardStateFitsTheHead fills a shard with as many pending placements as it may have, as large as a board gets in a thousand
+// TestShardStateFitsTheHead fills a shard with a full outbox. The values are as large as they can get in a thousand
 // years: commits up to 2^42, turns up to 2^28, placements up to ten years old.
 func TestShardStateFitsTheHead(t *testing.T) {
 	const openMax, tenYearsMs = 512, 10 * 366 * 24 * 3600 * 1000
@@ -283,12 +283,11 @@ func TestShardStateFitsTheHead(t *testing.T) {
 		t.Fatalf("%d pending placements take %d bytes, a head's state may have %d", openMax, len(b), store.HeadStateBytesMax)
 	}
 	if got, err := store.DecodeShardState(64, b); err != nil || len(got.Open) != openMax {
-		t.Fatalf("%d placements, %v", len(got.Open), err)
+		t.Fatalf("got %d placements, %v, want %d", len(got.Open), err, openMax)
 	}
 }
 
-// fuzzRecord checks that a decoder never panics, calls what it refuses ErrCorrupt or ErrFormat, and that what it accepts survives its own
-// encoding.
+// fuzzRecord checks that a decoder never panics, fails only with ErrCorrupt or ErrFormat, and returns values that round-trip.
 func fuzzRecord[T any](f *testing.F, name string, decode func([]byte) (T, error), encode func(T) []byte) {
 	f.Add(records()[name].encoded)
 	f.Add([]byte{})
@@ -303,7 +302,7 @@ func fuzzRecord[T any](f *testing.F, name string, decode func([]byte) (T, error)
 		}
 		again, err := decode(encode(v))
 		if err != nil || !reflect.DeepEqual(v, again) {
-			t.Fatalf("%+v became %+v, %v", v, again, err)
+			t.Fatalf("round trip: got %+v, %v, want %+v", again, err, v)
 		}
 	})
 }

@@ -29,7 +29,7 @@ const (
 // commits that touched the rectangle since then. Both follow each tile's history back to the placement that it will
 // show.
 type Rollback struct {
-	job    *Job                       // the roll-back or clear whose tiles are affected. An undo of an undo leads to the original job. nil: there is no such job
+	job    *Job                       // the original roll-back or clear, found through any chain of undos; nil if unknown
 	writes uint64                     // for an undo, the number of the job whose writes it reverts
 	unread []userWalk                 // users whose placements are not read yet
 	tiles  map[board.ChunkID]*tileSet // where the job's users have placed; nil if the job lists no users

@@ -10,7 +10,7 @@ import (
 type Job struct {
 	Number  uint64 // the nonce of its writes
 	Undoes  uint64 // the number of the job that it undoes, 0 for none
-	Clears  bool   // it is a clear; else a roll-back or an undo
+	Clears  bool   // true for a clear; false for a roll-back or an undo
 	Rect    board.Rect
 	Users   []board.UserID // whose placements a roll-back reverts; empty means all placements and clears
 	SinceMs int64          // a roll-back reverts placements from SinceMs to AtMs, inclusive

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// journals writes placements as nodes do: one a commit, with the links of tiles' and users' histories, and users' rows.
+// journals writes placements as nodes do: one per commit, with the links of tiles' and users' histories, and users' rows.
 type journals struct {
 	t         *testing.T
 	st        *mem.Store
@@ -100,7 +100,7 @@ func TestRollbackPlans(t *testing.T) {
 	put(1, "eve", 6, 20)
 	put(2, "eve", 6, 2)
 	put(2, "mallory", 5, 20)
-	// What an older program left: both vandals were rolled back, and eve's tile is still there.
+	// A tile with the wrong colour: both vandals were rolled back, but it still shows eve's placement.
 	put(3, "ann", 2, 1)
 	put(3, "eve", 6, 20)
 	put(3, "mallory", 5, 21)
@@ -143,22 +143,22 @@ func TestRollbackPlans(t *testing.T) {
 	} {
 		c.job.Number, c.job.Rect, c.job.AtMs = 10, everywhere, 24*hourMs
 		if got := plan(t, j.st, append(slices.Clone(old), c.job), 10); got != c.want {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}
 	// Eve's blank tile was painted over ann's before the clear: it stays blank until the clear is undone, too.
 	eve := store.Job{Number: 10, Rect: everywhere, Users: []board.UserID{"eve"}, SinceMs: 1, AtMs: 24 * hourMs}
 	undo := store.Job{Number: 11, Undoes: 9, Rect: old[2].Rect, AtMs: 25 * hourMs}
 	if got, want := plan(t, j.st, append(slices.Clone(old), eve, undo), 11), "(5,0) 2, "; got != want {
-		t.Errorf("undo of the clear after a roll-back: %s, want %s", got, want)
+		t.Errorf("undo of the clear after a roll-back: got %s, want %s", got, want)
 	}
 	again := store.Job{Number: 12, Undoes: 11, Rect: old[2].Rect, AtMs: 26 * hourMs}
 	if got := plan(t, j.st, append(slices.Clone(old), eve, undo, again), 12); got != "" {
-		t.Errorf("undo of that undo: %s, want nothing, since the tile is still blank", got)
+		t.Errorf("undo of that undo: got %s, want nothing, since the tile is still blank", got)
 	}
 }
 
-// counted counts what is read of a store.
+// counted counts the reads of a store.
 type counted struct {
 	store.Store
 	reads int
@@ -184,8 +184,8 @@ func (c *counted) Snapshot(ctx context.Context, b board.BlockID, most uint64) (s
 	return c.Store.Snapshot(ctx, b, most)
 }
 
-// A roll-back of a user costs in proportion to what the user has placed, however much others have. One of everybody's placements costs in
-// proportion to those since its time.
+// A roll-back of a user costs in proportion to what the user has placed, however much others have. A roll-back of all users costs in
+// proportion to the placements in its time range.
 func TestRollbackReadsOnlyAffectedHistory(t *testing.T) {
 	reads := func(others, own int, job store.Job) int {
 		j := newJournals(t)
@@ -217,6 +217,6 @@ func TestRollbackReadsOnlyAffectedHistory(t *testing.T) {
 	}
 	since := store.Job{SinceMs: 25 * hourMs}
 	if few, many := reads(500, 40, since), reads(5000, 40, since); many > 2*few {
-		t.Errorf("no placement since a time among 1,000 takes %d reads, among 10,000 %d", few, many)
+		t.Errorf("an empty time range among 1,000 placements takes %d reads, among 10,000 %d", few, many)
 	}
 }

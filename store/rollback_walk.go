@@ -14,10 +14,10 @@ import (
 type Change struct {
 	At         board.Point
 	Colour     board.Colour // the new colour
-	Placements int          // how many placements the job reverts above the one that will show
+	Placements int          // how many of the tile's placements the job reverts
 }
 
-// tileWalk reads the histories of a block's tiles, each from its newest placement back to the one that shows by the rule. It reads
+// tileWalk reads the histories of a block's tiles, each from its newest placement back to the first one that counts (see rule). It reads
 // each commit once for all tiles.
 type tileWalk struct {
 	tiles   map[board.Point]*tile // tiles whose final colour is not known yet

@@ -4,7 +4,10 @@
 // nodes believe that they own a partition, only one of them can make its next version (I1, I2, I4). Snapshots are derived data, and plain
 // writes may replace them.
 //
-// Packages pebble, cassandra and mem implement Store. Package storetest tests all of them in the same way.
+// Packages pebble, cassandra, remote and mem implement Store. Package storetest tests all of them in the same way.
+//
+// A Store sees only bytes; records.go and block_state.go define what they mean. The rest of the package works with any Store:
+// ReplayBlock, TileHistory, UserHistory, Painters, Bans, Rollback and Verify.
 package store
 
 import (
@@ -22,7 +25,7 @@ type Class uint8
 // The classes of partitions.
 const (
 	ClassShard    Class = 1 // one row per user (in the operators' shard, per job), replaced in place
-	ClassBlock    Class = 2 // a journal: one row per commit, kept for ever
+	ClassBlock    Class = 2 // a journal: one row per commit, kept forever
 	ClassSettings Class = 3 // a journal of settings versions
 	ClassInvites  Class = 4 // a journal of events about people, such as invites, names, accounts and roles
 
@@ -85,7 +88,7 @@ type Head struct {
 	Version uint64 // number of the newest commit, from 1
 	Attempt uint64 // random ID of the commit, the same in each retry; never 0
 	Owner   Owner
-	State   []byte // for a shard, its encoded ShardState; empty for a block and the settings
+	State   []byte // for a shard, its encoded ShardState; empty for a journal
 }
 
 // Row is one row of a commit.
@@ -196,7 +199,7 @@ type Store interface {
 	Blocks(ctx context.Context) ([]board.BlockID, error)
 	// PutSnapshot stores a block's snapshot; at least the two newest are kept.
 	PutSnapshot(ctx context.Context, b board.BlockID, s Snapshot) error
-	// Snapshot returns the block's newest valid snapshot with a version <= most, or ErrNotFound. Corrupt ones are skipped.
+	// Snapshot returns the block's newest valid snapshot with a version <= maxVersion, or ErrNotFound. Corrupt ones are skipped.
 	Snapshot(ctx context.Context, b board.BlockID, most uint64) (Snapshot, error)
 
 	// Health reports whether writes can succeed. It must be cheap, since it is called every second.

@@ -23,7 +23,7 @@ func TestTileVersions(t *testing.T) {
 			want[tile] = uint64(i+1)<<shift - uint64(shift)
 		}
 		if got := maps.Collect(v.Placed()); !maps.Equal(got, want) {
-			t.Fatalf("%v, want %v", got, want)
+			t.Fatalf("got %v, want %v", got, want)
 		}
 		before := -1
 		for tile := range v.Placed() {

@@ -237,7 +237,7 @@ func (v *verifier) snapshot(ctx context.Context, b board.BlockID) (*BlockState, 
 	return state, nil
 }
 
-// compareSnapshot compares the chunks. LowWaters and tickets may be ahead of the journal's: they come from messages.
+// compareSnapshot compares the chunks. It ignores low-water marks and tickets, because messages can raise the marks before a commit does.
 func (v *verifier) compareSnapshot(b board.BlockID, snapshot, replayed *BlockState) {
 	for slot := range snapshot.Chunks {
 		x, y := snapshot.Chunks[slot], replayed.Chunks[slot]

@@ -41,8 +41,7 @@ func (k entryKey) mix() uint64 {
 }
 
 // userChain checks a user's history with two sums. Each placement adds its own commit and subtracts the one that it links to. If the links
-// form one chain, only the newest commit is left. This needs two words of
-// memory for each user, however long the history is.
+// form one chain, only the newest commit is left. This needs two words of memory for each user, however long the history is.
 type userChain struct {
 	turned, imported uint64 // sums over the kinds user and import
 	turns            uint64 // placements of kind user

@@ -39,7 +39,7 @@ type turnReader struct {
 	next  uint64 // the first commit that has not been read
 	turns []turn // of the commits that were read last
 	done  int    // how many of them have been spooled
-	busy  bool   // waits for another journal
+	busy  bool   // spoolUpTo is running for this block; prevents endless recursion
 }
 
 // journal returns the reader of a block, or nil if there is no such block.

@@ -10,8 +10,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// verifyBoard is a small valid board: two users, three placements in two blocks, cooldown 1000 ms cut to 500 in version
-// 2.
+// verifyBoard is a small valid board: two users, three placements in two blocks, cooldown 1000 ms lowered to 500 in version 2.
 type verifyBoard struct {
 	placements  []board.Placement
 	rows        map[board.UserID]store.UserRow
@@ -31,7 +30,7 @@ func newVerifyBoard() *verifyBoard {
 		b.settings = append(b.settings, board.SettingsRecord{Settings: s})
 	}
 	b.add("alice", 1, board.Point{X: 3, Y: 4}, 5, 10_000, 1)
-	b.add("alice", 2, board.Point{X: 3, Y: 4}, 6, 10_500, 2) // the cut lets her place after 500 ms
+	b.add("alice", 2, board.Point{X: 3, Y: 4}, 6, 10_500, 2) // the lower cooldown lets her place after 500 ms
 	b.add("bob", 1, board.Point{X: 130, Y: 4}, 7, 10_000, 1)
 	return b
 }
@@ -101,18 +100,18 @@ func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyRe
 func TestVerifyPassesAValidBoard(t *testing.T) {
 	report := newVerifyBoard().run(t, nil)
 	if report.Count != 0 || report.Placements != 3 || report.Users != 2 || report.Blocks != 2 || report.Commits != 3 {
-		t.Errorf("report %+v", report)
+		t.Errorf("got %+v, want no violations, 3 placements, 2 users, 2 blocks and 3 commits", report)
 	}
 }
 
 func TestVerifyFindsEveryViolation(t *testing.T) {
 	for name, c := range map[string]struct {
-		want     string // invariant and a part of the sentence
+		want     string // invariant and a part of the message
 		damage   func(*verifyBoard)
 		snapshot *store.Snapshot
 	}{
 		"early":              {want: "I1 alice", damage: func(b *verifyBoard) { b.placements[1].AtMs--; b.rows["alice"] = alicesRow(b) }},
-		"raise is no excuse": {want: "I1 alice", damage: func(b *verifyBoard) { b.settings[1].CooldownMs = 700 }},
+		"longer cooldown":    {want: "I1 alice", damage: func(b *verifyBoard) { b.settings[1].CooldownMs = 700 }},
 		"version goes back":  {want: "I1 alice", damage: func(b *verifyBoard) { b.placements[0].SettingsVersion = 2; b.placements[1].SettingsVersion = 1 }},
 		"missing turn":       {want: "I2 alice", damage: func(b *verifyBoard) { b.placements[1].Turn = 3; b.rows["alice"] = alicesRow(b) }},
 		"turn twice":         {want: "I3 alice", damage: func(b *verifyBoard) { b.placements[1].Turn = 1 }},
@@ -123,15 +122,15 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"served ahead":       {want: "I5 served", damage: func(b *verifyBoard) { b.sequences[0] = 9 }},
 		"history chain":      {want: "I6 previous", damage: func(b *verifyBoard) { b.placements[1].PreviousVersion = 0 }},
 		"user's chain":       {want: "I6 the user's placement before", damage: func(b *verifyBoard) { b.placements[1].UserPrevious.Version = 7 }},
-		"chain begins":       {want: "I6 walk back", damage: func(b *verifyBoard) { b.placements[0].UserPrevious = b.rows["bob"].Newest }},
+		"first one linked":   {want: "I6 walk back", damage: func(b *verifyBoard) { b.placements[0].UserPrevious = b.rows["bob"].Newest }},
 		"row's chain":        {want: "I6 walk back", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Newest.Version = 1; b.rows["alice"] = r }},
-		"open row's chain":   {want: "I6 placement before turn", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Sequence = 0; b.rows["alice"] = r }},
+		"pending row's link": {want: "I6 placement before turn", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Sequence = 0; b.rows["alice"] = r }},
 		"clear in a chain":   {want: "I6 kind clear", damage: func(b *verifyBoard) { b.placements[1].Kind = board.KindClear }},
 		"row behind":         {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Turn = 1; b.rows["alice"] = r }},
 		"row differs":        {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["bob"]; r.Nonce++; b.rows["bob"] = r }},
 		"row missing":        {want: "I6 no row", damage: func(b *verifyBoard) { delete(b.rows, "bob") }},
 		"snapshot differs":   {want: "I6 snapshot", snapshot: aheadSnapshot(1)},
-		"snapshot undecoded": {want: "I6 does not decode", snapshot: &store.Snapshot{Version: 1, Data: []byte{2}}},
+		"snapshot corrupt":   {want: "I6 does not decode", snapshot: &store.Snapshot{Version: 1, Data: []byte{2}}},
 		"snapshot ahead":     {want: "I6 ahead", snapshot: aheadSnapshot(9)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -178,7 +177,7 @@ func TestVerifyFollowsImports(t *testing.T) {
 		wrong  int
 	}{
 		"with a chain": {func(*verifyBoard) {}, 0},
-		"without": {func(b *verifyBoard) {
+		"without a chain": {func(b *verifyBoard) {
 			for i := range b.placements {
 				b.placements[i].UserPrevious = board.Entry{}
 			}
@@ -192,7 +191,7 @@ func TestVerifyFollowsImports(t *testing.T) {
 			importInto(b)
 			c.change(b)
 			if r := b.run(t, nil); r.Count != c.wrong || r.Users != 2 {
-				t.Errorf("%d violations of %d users: %+v", r.Count, r.Users, r.Violations)
+				t.Errorf("got %d violations and %d users, want %d and 2: %+v", r.Count, r.Users, c.wrong, r.Violations)
 			}
 		})
 	}
@@ -221,7 +220,7 @@ func TestVerifyKeepsItsReportShort(t *testing.T) {
 	}
 }
 
-// TestVerifyFindsCycles: a user's placements here, elsewhere and here again must not share a commit. The history would
+// TestVerifyFindsCycles: a user's two placements must not share a commit if another block has one between them. The history would
 // loop, although the sums of userChain match.
 func TestVerifyFindsCycles(t *testing.T) {
 	here, there := board.Point{X: 1, Y: 1}, board.Point{X: 501, Y: 1}
@@ -242,12 +241,12 @@ func TestVerifyFindsCycles(t *testing.T) {
 	j.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})
 	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{Settings: fortySeconds})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "between them") {
-		t.Fatalf("%+v, %v", report, err)
+		t.Fatalf("got %+v, %v, want one violation for the cycle", report, err)
 	}
 }
 
-// TestVerifyFindsOldTickets: a block forgets tickets below the low-water mark of their shard. One that it applies again all the same is
-// found by the mark.
+// TestVerifyFindsOldTickets: a block forgets tickets below the low-water mark of their shard. Verify must still notice if one of them
+// is applied again.
 func TestVerifyFindsOldTickets(t *testing.T) {
 	j := newJournals(t)
 	b := store.Block(board.Point{}.Block())
@@ -262,6 +261,6 @@ func TestVerifyFindsOldTickets(t *testing.T) {
 	}
 	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{Settings: fortySeconds})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "ticket (64, 4, 0) is on the board twice") {
-		t.Errorf("%+v, %v", report, err)
+		t.Errorf("got %+v, %v, want one violation for the repeated ticket", report, err)
 	}
 }

@@ -125,7 +125,7 @@ func (c *userCheck) compareRow(user board.UserID, r *UserRow, t *turn) {
 	switch {
 	case r.Turn < t.turn:
 		c.violate("I6", "user %q: row at turn %d, the board has turn %d", user, r.Turn, t.turn)
-	case r.Turn > t.turn:
+	case r.Turn > t.turn: // the user has placed since the journals were read
 	case r.Nonce != t.nonce || r.AtMs != t.atMs || r.At != t.at || r.Colour != t.colour:
 		c.violate("I6", "user %q: row and journal differ at turn %d", user, r.Turn)
 	}

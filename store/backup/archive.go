@@ -3,6 +3,8 @@
 // An archive is a tar file. It starts with manifest.json (see Manifest), followed by the store's files. It ends with
 // SHA256SUMS, in the format that sha256sum -c reads; without that file it is truncated. It contains neither the admin
 // token nor the session key.
+//
+// Begin with Write for backups, and with DataDir for restores and resets.
 package backup
 
 import (
@@ -186,7 +188,7 @@ func Check(r io.Reader) (Manifest, error) {
 	return read(r, nil, func(string) (io.WriteCloser, error) { return discard{}, nil })
 }
 
-// extract is like Check, but also writes the files to dir and syncs them. If first is not nil, it gets the manifest
+// extract is like Check, but also writes the files to dir and syncs them. If confirm is not nil, it gets the manifest
 // before any file is written, and can abort with an error.
 func extract(r io.Reader, dir string, first func(*Manifest) error) (Manifest, error) {
 	return read(r, first, func(name string) (io.WriteCloser, error) {

@@ -31,7 +31,7 @@ var quiet = slog.New(slog.DiscardHandler)
 func open(t testing.TB, dir string) *pebble.Store {
 	t.Helper()
 	config := pebble.DefaultConfig(dir)
-	config.Logger, config.MemTableBytes = quiet, 256<<10 // so small that there are tables
+	config.Logger, config.MemTableBytes = quiet, 256<<10 // small, so that the engine writes tables
 	st, err := pebble.Open(config)
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	shut(t, st)
 	m, err := Check(bytes.NewReader(archive.Bytes()))
 	if err != nil || m.Epoch != fmt.Sprintf("%016x", oldEpoch) || m.Version != "test" || m.Bytes() == 0 {
-		t.Fatalf("%+v, %v", m, err)
+		t.Fatalf("Check: got %+v, %v, want the board's manifest", m, err)
 	}
 	if exists(home.Board() + ".checkpoint") {
 		t.Error("the checkpoint is still there")
@@ -134,11 +134,11 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	}
 	back := open(t, other.Board())
 	if got := whole(t, back); got < before || got > most {
-		t.Errorf("%d commits came back, at least %d were answered", got, before)
+		t.Errorf("got %d commits, want %d to %d", got, before, most)
 	}
 	meta, err := back.Meta(t.Context())
 	if err != nil || meta.Epoch == oldEpoch || meta.Shards != board.UserShards {
-		t.Errorf("restored is %+v, %v", meta, err)
+		t.Errorf("got meta %+v, %v, want a new epoch and the same shards", meta, err)
 	}
 	var records []board.SettingsRecord
 	for e, err := range back.Journal(t.Context(), store.Settings(), 1) {
@@ -149,7 +149,7 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		records = append(records, r)
 	}
 	if len(records) != 2 || records[1].Version != 2 || records[1].By != "op" || records[1].Why != "restored" || records[1].Width != 1000 {
-		t.Errorf("the settings are %+v", records)
+		t.Errorf("got settings %+v, want a second version that records the restore", records)
 	}
 	if err := commits(t.Context(), back, whole(t, back)+1, whole(t, back)+5); err != nil {
 		t.Error(err)
@@ -210,15 +210,15 @@ func TestDamagedArchivesChangeNothing(t *testing.T) {
 			at := bytes.Index(archive, content)
 			b := slices.Clone(archive)
 			b[at+len(content)/2] ^= 0x20
-			damaged["a bit of "+name] = b
+			damaged["flipped bit in "+name] = b
 		}
 	}
 	for name, b := range damaged {
 		if err := restore(b); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s: %v, want ErrDamaged", name, err)
+			t.Errorf("%s: got %v, want ErrDamaged", name, err)
 		}
 		if _, err := Check(bytes.NewReader(b)); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s: checked with %v, want ErrDamaged", name, err)
+			t.Errorf("%s: Check returned %v, want ErrDamaged", name, err)
 		}
 	}
 	refused := errors.New("no")
@@ -234,7 +234,7 @@ func TestDamagedArchivesChangeNothing(t *testing.T) {
 	}
 	shut(t, st)
 	if err := restore(archive); err != nil {
-		t.Errorf("the whole archive: %v", err)
+		t.Errorf("intact archive: %v", err)
 	}
 }
 
@@ -284,7 +284,7 @@ func TestForgedArchives(t *testing.T) {
 		archive []byte
 		want    error
 	}{
-		"up and away":     {with(func(m *Manifest) { m.Files = []File{{"../evil", 5}} }), ErrDamaged},
+		"parent folder":   {with(func(m *Manifest) { m.Files = []File{{"../evil", 5}} }), ErrDamaged},
 		"absolute":        {with(func(m *Manifest) { m.Files = []File{{"/tmp/evil", 5}} }), ErrDamaged},
 		"hidden":          {with(func(m *Manifest) { m.Files = []File{{".evil", 5}} }), ErrDamaged},
 		"twice":           {with(func(m *Manifest) { m.Files = []File{{"a", 5}, {"a", 5}} }), ErrDamaged},
@@ -297,7 +297,7 @@ func TestForgedArchives(t *testing.T) {
 		"no store in it":  {with(func(m *Manifest) { m.Files = []File{{"MANIFEST-000001", 5}} }), store.ErrCorrupt},
 	} {
 		if _, err := home.Restore(t.Context(), bytes.NewReader(c.archive), Audit{}, quiet, nil); !errors.Is(err, c.want) {
-			t.Errorf("%s: %v, want %v", name, err, c.want)
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 		if names := home.names(t); len(names) > 0 {
 			t.Errorf("%s: left behind %v", name, names)
@@ -351,26 +351,26 @@ func TestArchivesCannotExpand(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	asked := func(*Manifest) error { t.Error("somebody was asked"); return nil }
+	asked := func(*Manifest) error { t.Error("confirm was called for a damaged archive"); return nil }
 	if _, err := home.Restore(t.Context(), file, Audit{}, quiet, asked); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(promised)) {
-		t.Errorf("a file: %v", err)
+		t.Errorf("from a file: got %v, want ErrDamaged with the claimed size", err)
 	}
 	if _, err := home.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, quiet, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
-		t.Errorf("a stream: %v", err)
+		t.Errorf("from a stream: got %v, want ErrDamaged for a sparse file", err)
 	}
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	_, _ = w.Write(sparse)
 	_ = w.Close()
 	if _, err := home.Restore(t.Context(), &packed, Audit{}, quiet, nil); err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
-		t.Errorf("a compressed one: %v", err)
+		t.Errorf("compressed: got %v, want advice to unpack it", err)
 	}
 	if names := home.names(t); len(names) > 0 {
 		t.Errorf("left behind %v", names)
 	}
 }
 
-// TestInterruptedRestores: a restore that ends anywhere leaves the old board or the new one once the next start has settled.
+// TestInterruptedRestores: wherever a restore is interrupted, the next start finds either the old board or the new one.
 func TestInterruptedRestores(t *testing.T) {
 	archive, _ := smallArchive(t)
 	for name, c := range map[string]struct {
@@ -378,11 +378,11 @@ func TestInterruptedRestores(t *testing.T) {
 		want uint64 // commits of the board afterwards: 1 is the old one, 3 the new
 		kept bool   // the old board is kept
 	}{
-		"while it filled": {func(h DataDir) error {
+		"during extraction": {func(h DataDir) error {
 			return errors.Join(os.Rename(h.restored(), h.restoring()), os.Remove(filepath.Join(h.restoring(), "FORMAT")))
 		}, 1, false},
-		"before it was decided":   {func(h DataDir) error { return os.Rename(h.restored(), h.restoring()) }, 1, false},
-		"after it was decided":    {func(DataDir) error { return nil }, 3, true},
+		"before it was staged":    {func(h DataDir) error { return os.Rename(h.restored(), h.restoring()) }, 1, false},
+		"after it was staged":     {func(DataDir) error { return nil }, 3, true},
 		"between the two renames": {func(h DataDir) error { return os.Rename(h.Board(), h.Board()+".replaced-1") }, 3, true},
 	} {
 		_, home := smallArchive(t)
@@ -392,7 +392,7 @@ func TestInterruptedRestores(t *testing.T) {
 		if err := c.cut(home); err != nil {
 			t.Fatal(err)
 		}
-		for range 2 { // and again
+		for range 2 { // the second call must change nothing
 			if _, err := home.Settle(quiet); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
@@ -404,7 +404,7 @@ func TestInterruptedRestores(t *testing.T) {
 		shut(t, st)
 		kept := slices.ContainsFunc(home.names(t), func(name string) bool { return strings.Contains(name, ".replaced-") })
 		if kept != c.kept || exists(home.restoring()) || exists(home.restored()) {
-			t.Errorf("%s: left are %v", name, home.names(t))
+			t.Errorf("%s: unexpected directory contents %v", name, home.names(t))
 		}
 	}
 }
@@ -417,7 +417,7 @@ func TestBackupErrors(t *testing.T) {
 	}
 	var out bytes.Buffer
 	if err := Write(t.Context(), &out, st, "test"); !errors.Is(err, ErrUnable) || out.Len() > 0 || !strings.Contains(err.Error(), "mem") {
-		t.Errorf("a store in memory: %v, %d bytes", err, out.Len())
+		t.Errorf("memory store: got %v and %d bytes, want ErrUnable and no output", err, out.Len())
 	}
 	p := newBoard(t, filepath.Join(t.TempDir(), "board"))
 	_, release, err := p.Checkpoint(t.Context())
@@ -425,7 +425,7 @@ func TestBackupErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := Write(t.Context(), &out, p, "test"); !errors.Is(err, store.ErrBusy) || out.Len() > 0 {
-		t.Errorf("a second backup at once: %v", err)
+		t.Errorf("concurrent backup: got %v, want ErrBusy", err)
 	}
 	if err := release(); err != nil {
 		t.Error(err)
@@ -433,7 +433,7 @@ func TestBackupErrors(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := Write(ctx, &out, p, "test"); !errors.Is(err, context.Canceled) {
-		t.Errorf("a backup that nobody waits for: %v", err)
+		t.Errorf("cancelled backup: got %v, want context.Canceled", err)
 	}
 	home := DataDir{t.TempDir()}
 	lock, err := home.Lock()
@@ -441,7 +441,7 @@ func TestBackupErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := home.Lock(); !errors.Is(err, store.ErrLocked) {
-		t.Errorf("a second lock: %v", err)
+		t.Errorf("second lock: got %v, want ErrLocked", err)
 	}
 	if err := lock.Close(); err != nil {
 		t.Error(err)
@@ -456,19 +456,19 @@ func TestBoardInUseIsNotReplaced(t *testing.T) {
 	archive, home := smallArchive(t)
 	st := open(t, home.Board())
 	if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{}, quiet, nil); !errors.Is(err, store.ErrLocked) {
-		t.Errorf("restored under a node: %v", err)
+		t.Errorf("restoring an open board: got %v, want ErrLocked", err)
 	}
 	if err := home.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, quiet); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := home.Settle(quiet); !errors.Is(err, store.ErrLocked) {
-		t.Errorf("settled under a node: %v", err)
+		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
 	if n := whole(t, st); n != 1 {
-		t.Errorf("the board has %d commits", n)
+		t.Errorf("got %d commits, want 1", n)
 	}
 	shut(t, st)
 	if settled, err := home.Settle(quiet); err != nil || settled.Replaced == "" {
-		t.Errorf("%+v, %v", settled, err)
+		t.Errorf("got %+v, %v, want a replaced board", settled, err)
 	}
 }

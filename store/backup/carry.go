@@ -61,7 +61,7 @@ func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	return c, err
 }
 
-// bannedAtMs returns when somebody was banned or pardoned. Bans from before notes were kept have no time: they are the oldest.
+// bannedAtMs returns when somebody was banned or pardoned. A ban without a note has no time, and counts as the oldest.
 func bannedAtMs(b store.Ban) int64 {
 	if b.BanNote == nil {
 		return 0

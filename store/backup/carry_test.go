@@ -71,7 +71,7 @@ func readEvents(t testing.TB, st store.Store) string {
 	return string(bytes.Join(events, []byte(" ")))
 }
 
-// replaced restores an archive of one board over another one, and opens what is there then.
+// replaced restores an archive of one board over another one, and opens the result.
 func replaced(t *testing.T, archived, there func(st *pebble.Store), log *slog.Logger, harm func(DataDir)) (*pebble.Store, Settled) {
 	t.Helper()
 	st := newBoard(t, filepath.Join(t.TempDir(), "board"))
@@ -91,7 +91,7 @@ func replaced(t *testing.T, archived, there func(st *pebble.Store), log *slog.Lo
 	}
 	settled, err := home.Settle(log)
 	if err != nil || settled.Replaced == "" {
-		t.Fatalf("%+v, %v", settled, err)
+		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
 	return open(t, home.Board()), settled
 }
@@ -108,7 +108,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		"archive is newer":      {banned(5), pardoned(3), banned(5)},
 		"pardon is in archive":  {pardoned(5), banned(3), pardoned(5)},
 		"ban without a note":    {store.Ban{}, noNote, noNote},
-		"pardon after such one": {pardoned(5), noNote, pardoned(5)},
+		"pardon beats no note":  {pardoned(5), noNote, pardoned(5)},
 		"never":                 {store.Ban{}, store.Ban{}, store.Ban{}},
 	}
 	many := func(st store.Store) { // some shards get several commits
@@ -151,23 +151,23 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		}
 	}
 	if crowd <= bansPerCommit || settled.Bans != crowd+4 {
-		t.Errorf("%d of one shard are banned, and %d users are reported", crowd, settled.Bans)
+		t.Errorf("got %d bans in one shard and %d in all, want over %d and 4 more", crowd, settled.Bans, bansPerCommit)
 	}
 }
 
 // TestRestoreKeepsTheNewerInvites: a revoked link stays revoked, and links that were made since the backup work.
 func TestRestoreKeepsTheNewerInvites(t *testing.T) {
 	for name, c := range map[string]struct{ archived, there, want string }{
-		"more since the backup":  {"made used", "made used revoked made2", "made used revoked made2"},
-		"a newer archive":        {"made used revoked", "made used", "made used revoked"},
-		"none in the archive":    {"", "made revoked", "made revoked"},
-		"none on the board":      {"made revoked", "", "made revoked"},
-		"boards that grew apart": {"made used", "made revoked made2", "made used revoked made2"},
+		"more since the backup": {"made used", "made used revoked made2", "made used revoked made2"},
+		"a newer archive":       {"made used revoked", "made used", "made used revoked"},
+		"none in the archive":   {"", "made revoked", "made revoked"},
+		"none on the board":     {"made revoked", "", "made revoked"},
+		"diverged boards":       {"made used", "made revoked made2", "made used revoked made2"},
 	} {
 		st, settled := replaced(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
 			func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.there)...) }, quiet, func(DataDir) {})
 		if got := readEvents(t, st); got != c.want || settled.Invites != len(strings.Fields(c.want))-len(strings.Fields(c.archived)) {
-			t.Errorf("%s: %q, want %q; %d are reported", name, got, c.want, settled.Invites)
+			t.Errorf("%s: got %q, want %q; %d are reported", name, got, c.want, settled.Invites)
 		}
 		shut(t, st)
 	}
@@ -184,10 +184,10 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 		})
 	defer shut(t, st)
 	if row := readRow(t, st, "eve"); row.BannedUntilMs != board.BannedForever {
-		t.Errorf("restored is %+v", row)
+		t.Errorf("got row %+v, want the archived ban", row)
 	}
 	if !strings.Contains(log.String(), "ban list") {
-		t.Errorf("the log does not tell: %s", log.String())
+		t.Errorf("the log does not mention the ban list: %s", log.String())
 	}
 }
 
@@ -204,7 +204,7 @@ func TestInterruptedCarryOver(t *testing.T) {
 	writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)}) // the node keeps running until it has drained
 	shut(t, st)
 	next := open(t, home.restored())
-	writeEvents(t, next, "made", "used") // as far as it got
+	writeEvents(t, next, "made", "used") // copied before the crash
 	shut(t, next)
 	for range 2 {
 		if _, err := home.carryOver(t.Context(), quiet); err != nil {
@@ -212,22 +212,22 @@ func TestInterruptedCarryOver(t *testing.T) {
 		}
 	}
 	if settled, err := home.Settle(quiet); err != nil || settled.Replaced == "" {
-		t.Fatalf("%+v, %v", settled, err)
+		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
 	st = open(t, home.Board())
 	defer shut(t, st)
 	if events := readEvents(t, st); events != "made used revoked" {
-		t.Errorf("the invites are %q", events)
+		t.Errorf("got events %q, want each of the three once", events)
 	}
 	for _, user := range []string{"eve", "late"} {
 		if row := readRow(t, st, user); row.Turn != 0 || row.BannedUntilMs != board.BannedForever {
-			t.Errorf("%s is %+v", user, row)
+			t.Errorf("%s: got %+v, want a ban and no turn", user, row)
 		}
 	}
 	if n := whole(t, st); n != 0 {
-		t.Errorf("the new board has %d commits", n)
+		t.Errorf("got %d commits, want an empty board", n)
 	}
 	if entries := home.names(t); len(entries) != 2 || !slices.Contains(entries, "board") {
-		t.Errorf("left are %v", entries)
+		t.Errorf("got folders %v, want the new board and the replaced one", entries)
 	}
 }

@@ -24,7 +24,7 @@ import (
 //	board.restoring  incomplete: the next Settle deletes it
 //	board.restored   complete and on the disk: the next Settle puts it in the place of board
 //	board.replaced-* boards that were replaced, for the operator to delete
-//	LOCK             held by the process that works here
+//	LOCK             held by the process that uses the directory
 //
 // Renaming board.restoring to board.restored commits a restore. A crash before the rename keeps the old board; after
 // it, the new one is used.
@@ -68,7 +68,7 @@ func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
 			return s, err
 		}
 		if s.Carried, err = h.carryOver(context.Background(), log); err != nil {
-			return s, fmt.Errorf("take over bans and invites: %w", err)
+			return s, fmt.Errorf("copy bans and invites from the old board: %w", err)
 		}
 		replaced := h.Board() + ".replaced-" + time.Now().UTC().Format("20060102T150405.000")
 		if err := os.Rename(h.Board(), replaced); err != nil {
@@ -112,7 +112,7 @@ func (h DataDir) sync() error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// stage has fill build a store in board.restoring, then renames it to board.restored for Settle. It leaves the current
+// stage calls fill to build a store in board.restoring, then renames it to board.restored for Settle. It leaves the current
 // board untouched.
 func (h DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
 	dir := h.restoring()

@@ -32,7 +32,7 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 		t.Fatal(err)
 	}
 	if old := contents(t, archive)["FORMAT"]; len(old) == 0 || bytes.Equal(old, today) {
-		t.Fatalf("the archive has the format %q, and today's is %q", old, today)
+		t.Fatalf("the archive has the format %q, want one older than %q", old, today)
 	}
 	home := DataDir{t.TempDir()}
 	if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "restored"}, quiet, nil); err != nil {
@@ -47,6 +47,6 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 	back := open(t, home.Board())
 	defer shut(t, back)
 	if got := whole(t, back); got != 5 {
-		t.Errorf("%d commits came back, want 5", got)
+		t.Errorf("got %d commits, want 5", got)
 	}
 }

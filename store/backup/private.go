@@ -31,6 +31,6 @@ func (h DataDir) KeepPrivate(log *slog.Logger) {
 			log.Warn("other users of this machine can read the board: run chmod 700 on its directory", "dir", path, "error", err)
 			continue
 		}
-		log.Info("everybody may enter the data directory, so this board is now closed to other users of the machine", "dir", path)
+		log.Info("the data directory is accessible to all users of this machine, so the board's directory was set to mode 0700", "dir", path)
 	}
 }

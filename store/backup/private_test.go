@@ -30,11 +30,11 @@ func modeOf(t *testing.T, path string) fs.FileMode {
 // TestOthersCannotReadTheBoard: boards in a world-readable data directory become private. Group access is kept.
 func TestOthersCannotReadTheBoard(t *testing.T) {
 	for name, c := range map[string]struct{ home, board, want fs.FileMode }{
-		"made by hand":               {0o755, 0o755, 0o700},
-		"open to write":              {0o777, 0o777, 0o700},
-		"made by placed":             {0o700, 0o755, 0o755},
-		"for a group":                {0o750, 0o755, 0o755},
-		"a group let into the board": {0o755, 0o750, 0o750},
+		"made by hand":             {0o755, 0o755, 0o700},
+		"world-writable":           {0o777, 0o777, 0o700},
+		"made by placed":           {0o700, 0o755, 0o755},
+		"for a group":              {0o750, 0o755, 0o755},
+		"group may read the board": {0o755, 0o750, 0o750},
 	} {
 		home := DataDir{t.TempDir()}
 		boards := []string{home.Board(), home.Board() + ".replaced-1"}
@@ -53,7 +53,7 @@ func TestOthersCannotReadTheBoard(t *testing.T) {
 			}
 		}
 		if modeOf(t, foreign) != c.board || modeOf(t, home.Dir) != c.home {
-			t.Errorf("%s: what is not placed's own has changed", name)
+			t.Errorf("%s: the mode of a folder that is not a board has changed", name)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func TestOthersCannotReadTemporaryBoards(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := modeOf(t, home.Board()+".checkpoint"); got != 0o700 {
-		t.Errorf("the copy has mode %#o", got)
+		t.Errorf("the checkpoint has mode %#o, want 0700", got)
 	}
 	if err := release(); err != nil {
 		t.Fatal(err)
@@ -78,6 +78,6 @@ func TestOthersCannotReadTemporaryBoards(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := modeOf(t, home.restored()); got != 0o700 {
-		t.Errorf("the next board has mode %#o", got)
+		t.Errorf("the staged board has mode %#o, want 0700", got)
 	}
 }

@@ -24,7 +24,7 @@ func TestRestoreNeverOpensAClosedBoard(t *testing.T) {
 	for archived, current := range map[string]string{"open": "invite", "invite": "open"} {
 		st, _ := replaced(t, served(archived), served(current), quiet, func(DataDir) {})
 		if r, err := newestSettings(t.Context(), st); err != nil || r.SignIn != "invite" {
-			t.Errorf("%s restored over %s gives %q (%v)", archived, current, r.SignIn, err)
+			t.Errorf("%s restored over %s: got %q, %v, want invite", archived, current, r.SignIn, err)
 		}
 		shut(t, st)
 	}

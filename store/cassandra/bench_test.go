@@ -14,9 +14,8 @@ import (
 // benchPlacements is how many placements a commit carries.
 const benchPlacements = 16
 
-// BenchmarkCommit measures commits as a storm makes them, 16 in flight against the one node, each with 16 placements: of
-// shards (16 user rows and a head with 16 pending placements) and of blocks (16 placements in one journal row); and, for
-// comparison, a plain conditional insert of 24 bytes by the driver, as many at a time.
+// BenchmarkCommit measures shard and block commits of 16 placements each, with Config.Slots of them in flight against one node.
+// The baseline is a conditional insert of 24 bytes through the bare driver.
 //
 //	go test ./store/cassandra -run '^$' -bench Commit -benchtime 5s
 func BenchmarkCommit(b *testing.B) {

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A journal's commits 1..4096 lie in bucket 0, the next 4096 in bucket 1, and so on. Each bucket is a Cassandra
+// A journal's commits 1..4096 are in bucket 0, the next 4096 in bucket 1, and so on. Each bucket is a Cassandra
 // partition of its own, with its own head columns, and Paxos orders what happens within one bucket only. One rule
 // orders the buckets: a process sends the first commit of a bucket only if it knows that the previous bucket is full.
 // It knows that from an applied commit of its own, or from a serial read. A full bucket stays full, so this can be
@@ -103,7 +103,7 @@ func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, ke
 func (s *Store) searchHead(ctx context.Context, p store.Partition) (store.Head, error) {
 	var newest store.Head // the head of bucket number last
 	last, empty := -1, -1 // the highest bucket seen with a head, the lowest seen without one (-1: none yet)
-	step := 1             // forward
+	step := 1             // doubles with each step forward
 	probe := 0
 	if hint := s.progress(p).hint; hint > 0 {
 		probe = s.bucket(hint)

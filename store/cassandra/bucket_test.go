@@ -28,7 +28,7 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	mustApply(t, s, blockCommit(b, 2, 2))
 	mustRefuse(t, other, blockCommit(b, 4, 91), 2, 2)
 	mustRefuse(t, other, blockCommit(b, 7, 92), 2, 2) // even when it skips a bucket
-	mustRefuse(t, s, blockCommit(b, 4, 93), 2, 2)     // what this process has proved does not suffice either
+	mustRefuse(t, s, blockCommit(b, 4, 93), 2, 2)     // the writer of the first two commits is refused too
 	mustRefuse(t, s, blockCommit(b, 5, 94), 2, 2)     // the middle of a bucket that does not exist
 	session := rawSession(t, cfg)
 	var rows int
@@ -64,7 +64,7 @@ func TestHeadIsFoundFromAnyHint(t *testing.T) {
 				t.Fatalf("from hint %d: head %+v, %v, want version %d", hint, h, err, v)
 			}
 			if got := reader.progress(p); got.proved != v {
-				t.Fatalf("from hint %d: proved %d, want %d", hint, got.proved, v)
+				t.Fatalf("from hint %d: confirmed %d, want %d", hint, got.proved, v)
 			}
 		}
 	}
@@ -84,7 +84,7 @@ func TestSnapshotIsOnlyAHint(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := other.progress(store.Block(b)); got != (progress{proved: 0, hint: 6}) {
-		t.Fatalf("learnt %+v", got)
+		t.Fatalf("got %+v, want hint 6 and nothing confirmed", got)
 	}
 	mustRefuse(t, other, blockCommit(b, 7, 70), 1, 1)
 	mustApply(t, other, blockCommit(b, 2, 2))
@@ -95,8 +95,7 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	cfg := freshSchema(t)
 	s := mustOpen(t, cfg)
 	session := rawSession(t, cfg)
-	// A first commit that ends without effect, here because another head is there already, leaves the block listed: it was
-	// listed before.
+	// The block is listed even if its first commit is refused, here because a head exists already.
 	b, only := board.NewBlockID(3, 1), board.NewBlockID(4, 1)
 	mustExecCAS(t, session, "UPDATE journals SET head_version = 1, head = ? WHERE journal = ? AND bucket = 0 IF head_version = null",
 		appendHead(nil, &store.Head{Attempt: 5}), store.Block(b).String())
@@ -111,11 +110,11 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 		}
 	}
 	if !seen(t, session, b) {
-		t.Error("the note that the block has a commit is missing")
+		t.Error("Blocks did not mark the block as seen")
 	}
 	mustApply(t, s, blockCommit(only, 1, 7))
 	if !seen(t, session, only) {
-		t.Error("the note is missing after a first commit")
+		t.Error("the first commit did not mark the block as seen")
 	}
 }
 

@@ -132,7 +132,7 @@ func refusalColumns(p store.Partition) int {
 	return 3
 }
 
-// send executes a conditional batch; an error leaves its outcome unknown. The driver has traps here: MapExecuteBatchCAS
+// send executes a conditional batch; an error leaves its outcome unknown. The driver has two pitfalls: MapExecuteBatchCAS
 // panics when the answer has other columns than it expects, and ExecuteBatchCAS reports a scan error only from Close.
 func (s *Store) send(b *gocql.Batch, found ...any) (applied bool, err error) {
 	applied, it, err := s.session.ExecuteBatchCAS(b, found...)

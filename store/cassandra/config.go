@@ -21,7 +21,7 @@ const (
 
 	protoVersion       = 4                      // the newest that the driver speaks
 	connectionsPerHost = 2                      // for each Cassandra node
-	reconnectEvery     = 500 * time.Millisecond // between two tries to reach a host that is down
+	reconnectEvery     = 500 * time.Millisecond // between attempts to reach a host that is down
 	connectTries       = 2                      // for one connection, connectPause apart
 	connectPause       = 200 * time.Millisecond
 	schemaAgreeMax     = 30 * time.Second // until all Cassandra nodes know the same tables
@@ -45,7 +45,7 @@ type Config struct {
 	Replication string
 
 	Consistency       string        // of plain statements and of the last step of conditional ones: LOCAL_QUORUM, QUORUM, EACH_QUORUM, ALL
-	SerialConsistency string        // of conditional statements and of reads of guarded tables: LOCAL_SERIAL, SERIAL
+	SerialConsistency string        // of conditional statements and of reads of the tables that they write: LOCAL_SERIAL, SERIAL
 	Timeout           time.Duration // of one request; see TimeoutDefault
 	Slots             int           // conditional writes in flight, 1 to 256; nodes share them
 
@@ -64,7 +64,7 @@ type Config struct {
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
 	requestTimeout time.Duration // of requests other than connecting, if longer than Timeout
-	hosts          *hostList     // of the session that looks for data centres
+	hosts          *hostList     // if set, collects the hosts that the session discovers
 }
 
 // DefaultConfig returns the settings for a cluster on this machine.
@@ -90,7 +90,7 @@ var (
 	serialConsistencies = map[string]gocql.SerialConsistency{"LOCAL_SERIAL": gocql.LocalSerial, "SERIAL": gocql.Serial}
 )
 
-// Validate returns one line that names the first impossible setting. It does no I/O.
+// Validate returns one line that names the first invalid setting. It does no I/O.
 func (c *Config) Validate() error {
 	if fault := c.fault(); fault != "" {
 		return errors.New("cassandra: " + fault)
@@ -131,7 +131,7 @@ func (c *Config) fault() string {
 }
 
 // cluster makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
-// conditional write twice and report only what became of the second.
+// conditional write twice and report only the second result.
 func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, error) {
 	cl := gocql.NewCluster(c.Hosts...)
 	cl.ProtoVersion = protoVersion

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// keyspaceOpener is a keyspace of the node, as storetest wants it.
+// keyspaceOpener is a storetest.Opener for one keyspace.
 type keyspaceOpener struct{ cfg Config }
 
 // inDC1 renames the node's data centre: the suite makes boards in "dc1", and this store refuses all but its own.

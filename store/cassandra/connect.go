@@ -135,7 +135,7 @@ var connectHints = []struct{ says, hint string }{
 }
 
 // resetHint is the advice when a host closes a plaintext connection immediately.
-const resetHint = "if the host speaks TLS, give --cassandra-tls or --cassandra-ca"
+const resetHint = "if the host requires TLS, give --cassandra-tls or --cassandra-ca"
 
 // connectFault strips the driver's prefixes from an error, and adds advice if it has any.
 func (c *Config) connectFault(err error) string {

@@ -30,7 +30,7 @@ const (
 	snapshotWrite    = "INSERT INTO KEYSPACE.snapshots (block, slot, version, data) VALUES (?, ?, ?, ?)"
 )
 
-// touch lists a block before its first commit, so that no block with commits is ever missing from the list.
+// touch adds a block to the table blocks before its first commit, so that no block with commits is ever missing from the list.
 func (s *Store) touch(ctx context.Context, b board.BlockID) error {
 	began := time.Now()
 	err := s.plain(ctx, blockTouch, boardID, int(b)).Exec()
@@ -159,7 +159,7 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (sto
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// snapshotCRC covers the version too: it lies in another column.
+// snapshotCRC covers the version too: it is stored in another column.
 func snapshotCRC(version uint64, data []byte) uint32 {
 	return crc32.Update(crc32.Checksum(binary.LittleEndian.AppendUint64(nil, version), castagnoli), castagnoli, data)
 }

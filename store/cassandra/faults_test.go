@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	faultTimeout     = time.Second           // a request's; pauses last longer
+	faultTimeout     = time.Second           // of one request; pauses last longer
 	faultProgressMax = 60 * time.Second      // until all partitions move, a restart of the node included
 	faultRound       = 6                     // commits of each partition between two faults
 	faultUnknown     = 2                     // unknown outcomes that each fault must cause
@@ -52,8 +52,8 @@ func (o *rivalOwners) commit(version, attempt uint64) *store.Commit {
 	return shardCommit(int(o.p.Index), version, attempt, store.Row{Key: fmt.Sprintf("v%06d", version), Value: value}, store.Row{Key: "last", Value: value})
 }
 
-// write is what one owner does. It ends after the commit in which stop was closed. It reads the head once and learns every later one
-// from its commits, so that nearly all of its time is spent in commits, and a fault meets some of them.
+// write commits as one owner until stop is closed. It reads the head once and learns every later one
+// from its commits, so that nearly all of its time is spent in commits, and a fault hits some of them.
 func (o *rivalOwners) write(ctx context.Context, s *Store, stop <-chan struct{}) error {
 	pause := time.NewTicker(rivalPause)
 	defer pause.Stop()
@@ -131,7 +131,7 @@ func (o *rivalOwners) check(t *testing.T, s *Store) {
 		}
 		stored[attempt] = true
 		if f := o.outcomes[attempt]; f != acknowledged && f != overtaken {
-			t.Errorf("%s: version %d was made by attempt %d, whose owner believes %d", o.p, version, attempt, f)
+			t.Errorf("%s: version %d was made by attempt %d, but its owner saw outcome %d", o.p, version, attempt, f)
 		}
 		if version == h.Version && attempt != h.Attempt {
 			t.Errorf("%s: version %d was made by attempt %d, the head says %d", o.p, version, attempt, h.Attempt)
@@ -181,7 +181,7 @@ func (o *rivalOwners) stored(t *testing.T, s *Store) map[uint64]string {
 	return out
 }
 
-// TestNodeKilledAndPaused lets owners in pairs write shards and blocks while the node is killed (kill -9) and paused in
+// TestNodeKilledAndPaused lets pairs of rival owners write shards and blocks while the node is killed (kill -9) and paused in
 // between. Afterwards no acknowledged commit may be missing, none may be there twice, no version may be missing, and
 // nothing may be stored that its owner believes refused (I2, I3, I4).
 func TestNodeKilledAndPaused(t *testing.T) {
@@ -249,7 +249,7 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	for range 2 * len(pairs) {
 		must(<-errs)
 	}
-	until(t, "a store that was idle through it all reads again", faultProgressMax, func() bool {
+	until(t, "the idle store can read again", faultProgressMax, func() bool {
 		_, err := reader.Head(ctx, pairs[0].p)
 		return err == nil
 	})

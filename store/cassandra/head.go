@@ -10,7 +10,7 @@ import (
 // headFormat is the first byte of the column head.
 const headFormat = 1
 
-// appendHead appends what a head holds besides its version: the attempt id, the owner, and last the state.
+// appendHead appends what a head holds besides its version: the attempt ID, the owner, and last the state.
 func appendHead(b []byte, h *store.Head) []byte {
 	b = append(b, headFormat)
 	b = binary.LittleEndian.AppendUint64(b, h.Attempt)

@@ -20,7 +20,7 @@ func TestHeadRoundTrip(t *testing.T) {
 	} {
 		got, err := decodeHead(int64(h.Version), appendHead(nil, &h))
 		if err != nil || got.Version != h.Version || got.Attempt != h.Attempt || got.Owner != h.Owner || !bytes.Equal(got.State, h.State) {
-			t.Errorf("%+v, %v, want %+v", got, err, h)
+			t.Errorf("got %+v, %v, want %+v", got, err, h)
 		}
 	}
 }
@@ -29,15 +29,15 @@ func TestHeadFaults(t *testing.T) {
 	good := appendHead(nil, &store.Head{Attempt: 1, Owner: store.Owner{Address: "n1", SettingsVersion: 300}})
 	for n := range len(good) {
 		if _, err := decodeHead(1, good[:n]); !errors.Is(err, store.ErrCorrupt) {
-			t.Errorf("%d of %d bytes: %v, want ErrCorrupt", n, len(good), err)
+			t.Errorf("%d of %d bytes: got %v, want ErrCorrupt", n, len(good), err)
 		}
 	}
 	if _, err := decodeHead(-1, good); !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("version -1: %v, want ErrCorrupt", err)
+		t.Errorf("version -1: got %v, want ErrCorrupt", err)
 	}
 	good[0] = headFormat + 1
 	if _, err := decodeHead(1, good); !errors.Is(err, store.ErrFormat) {
-		t.Errorf("a newer head: %v, want ErrFormat", err)
+		t.Errorf("a newer head: got %v, want ErrFormat", err)
 	}
 }
 
@@ -51,7 +51,7 @@ func FuzzDecodeHead(f *testing.F) {
 		}
 		again, err := decodeHead(version, appendHead(nil, &h))
 		if err != nil || again.Attempt != h.Attempt || again.Owner != h.Owner || !bytes.Equal(again.State, h.State) {
-			t.Fatalf("%+v came back as %+v, %v", h, again, err)
+			t.Fatalf("round trip: got %+v, %v, want %+v", again, err, h)
 		}
 	})
 }
@@ -60,7 +60,7 @@ func FuzzOpenSnapshot(f *testing.F) {
 	f.Add(uint64(7), sealSnapshot(&store.Snapshot{Version: 7, Data: []byte("data")}))
 	f.Fuzz(func(t *testing.T, version uint64, b []byte) {
 		if s, ok := openSnapshot(version, b); ok && !bytes.Equal(sealSnapshot(&s), b) {
-			t.Fatalf("snapshot %d does not come back", version)
+			t.Fatalf("snapshot %d does not round-trip", version)
 		}
 	})
 }

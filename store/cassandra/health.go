@@ -16,7 +16,7 @@ const (
 	probeEvery = time.Second
 	// failingFor is how long writes must keep failing before Health reports an error.
 	failingFor = time.Second
-	// failureLogEvery is the least time between two log lines about failed commits. Failures in between are counted by the metrics alone.
+	// failureLogEvery is the minimum time between two log lines about failed commits. Failures in between are counted by the metrics alone.
 	failureLogEvery = time.Second
 )
 

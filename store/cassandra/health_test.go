@@ -46,7 +46,7 @@ func TestHealthConfirmsFailures(t *testing.T) {
 			h.confirm(start+9*patience, streak, lost) // a late result for the previous streak
 			look(start+9*patience, true, true)
 		}},
-		{"a caller gives up", func(h *health, look func(int64, bool, bool) uint64) {
+		{"a caller cancels", func(h *health, look func(int64, bool, bool) uint64) {
 			given, cancel := context.WithCancel(t.Context())
 			cancel()
 			h.noteAt(given, start, lost)
@@ -59,7 +59,7 @@ func TestHealthConfirmsFailures(t *testing.T) {
 				t.Helper()
 				_, streak, err := h.at(nowMs)
 				if (err == nil) != healthy || (streak != 0) != asks {
-					t.Fatalf("after %d ms: %v, asks again: %t; want healthy: %t, asks: %t", nowMs-start, err, streak != 0, healthy, asks)
+					t.Fatalf("after %d ms: got error %v, probe %t; want healthy %t, probe %t", nowMs-start, err, streak != 0, healthy, asks)
 				}
 				return streak
 			})
@@ -113,11 +113,11 @@ func TestSilentHostComesLast(t *testing.T) {
 		}
 		return ids
 	}
-	mark := func(err error) { p.Pick(nil)().Mark(err) } // of the first
+	mark := func(err error) { p.Pick(nil)().Mark(err) } // reports a result for the first host
 	mark(errors.New("overloaded"))
 	mark(nil)
 	if got := order(); got != "abc" {
-		t.Fatalf("order %s", got)
+		t.Fatalf("order %s, want abc", got)
 	}
 	mark(gocql.ErrTimeoutNoResponse)
 	if got := order(); got != "bca" {

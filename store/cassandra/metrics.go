@@ -80,12 +80,12 @@ func newMetrics(r prometheus.Registerer) *metrics {
 // RegisterMetrics registers a Store's metrics without opening one, for callers that need only the names.
 func RegisterMetrics(r prometheus.Registerer) { newMetrics(r) }
 
-// read notes a request that reads, or that writes without a condition.
+// read records a request that reads, or that writes without a condition.
 func (m *metrics) read(ctx context.Context, op string, began time.Time, err error) {
 	m.note(op, began, outcomeOf(ctx, err, outcomeOK))
 }
 
-// cas notes a conditional write.
+// cas records a conditional write.
 func (m *metrics) cas(ctx context.Context, op string, began time.Time, applied bool, err error) {
 	outcome := outcomeRefused
 	if applied {

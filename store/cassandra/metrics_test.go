@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// TestRequestsAreCounted: every operation by its outcome, from zero on, and how long it took.
+// TestRequestsAreCounted: each operation has a histogram, and a counter per outcome that is exported from the start.
 func TestRequestsAreCounted(t *testing.T) {
 	cfg := freshSchema(t)
 	registry := prometheus.NewRegistry()
@@ -45,12 +45,12 @@ func TestRequestsAreCounted(t *testing.T) {
 		_, value := series("placed_cassandra_requests_total", op, outcome)
 		return value
 	}
-	all := len(opLabels)*(len(failureLabels)+1) + 2 // two operations have two successes
+	all := len(opLabels)*(len(failureLabels)+1) + 2 // two operations have applied and refused instead of ok
 	if n, _ := series("placed_cassandra_requests_total"); n != all {
 		t.Errorf("%d series at the start, want %d", n, all)
 	}
 	if got := count(opMeta, outcomeOK); got != 1 {
-		t.Errorf("%v reads of the board's description that there is none, want one, answered", got)
+		t.Errorf("got %v successful meta reads, want 1: not found counts as success", got)
 	}
 	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
 	mustRefuse(t, s, shardCommit(1, 1, 2), 1, 1)
@@ -59,7 +59,7 @@ func TestRequestsAreCounted(t *testing.T) {
 	}
 	for epoch, want := range []error{nil, store.ErrExists} {
 		if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: uint64(epoch)}); !errors.Is(err, want) {
-			t.Fatalf("creation %d: %v, want %v", epoch, err, want)
+			t.Fatalf("creation %d: got %v, want %v", epoch, err, want)
 		}
 	}
 	unknown := count(opCommit, outcomeTimeout)

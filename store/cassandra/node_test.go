@@ -144,7 +144,7 @@ func until(t testing.TB, what string, atMost time.Duration, ok func() bool) {
 	defer tick.Stop()
 	for ; !ok(); <-tick.C {
 		if time.Now().After(deadline) {
-			t.Fatalf("not within %v: %s", atMost, what)
+			t.Fatalf("timed out after %v waiting until %s", atMost, what)
 		}
 	}
 }
@@ -165,13 +165,13 @@ func shardCommit(shard int, version, attempt uint64, rows ...store.Row) *store.C
 	}
 }
 
-// mustApply sends a commit that nothing competes with until it is known; on a busy machine an answer may come too late.
+// mustApply sends a commit that nothing competes with and retries after timeouts, which a busy machine can cause.
 func mustApply(t testing.TB, s *Store, c *store.Commit) {
 	t.Helper()
 	r, unknown, err := settle(t.Context(), s, c)
 	found := unknown > 0 && r.Head.Version == c.Head.Version && r.Head.Attempt == c.Head.Attempt
 	if err != nil || !r.Applied && !found {
-		t.Fatalf("commit %d of %s: %+v, %v, want it applied", c.Head.Version, c.Partition, r, err)
+		t.Fatalf("commit %d of %s: got %+v, %v, want it applied", c.Head.Version, c.Partition, r, err)
 	}
 }
 
@@ -180,7 +180,7 @@ func mustRefuse(t testing.TB, s *Store, c *store.Commit, version, attempt uint64
 	t.Helper()
 	r, _, err := settle(t.Context(), s, c)
 	if err != nil || r.Applied || r.Head.Version != version || r.Head.Attempt != attempt {
-		t.Fatalf("commit %d of %s: %+v, %v, want the head of version %d, attempt %d", c.Head.Version, c.Partition, r, err, version, attempt)
+		t.Fatalf("commit %d of %s: got %+v, %v, want the head of version %d, attempt %d", c.Head.Version, c.Partition, r, err, version, attempt)
 	}
 }
 
@@ -202,7 +202,7 @@ func settle(ctx context.Context, s *Store, c *store.Commit) (r store.Result, unk
 func mustUnknown(t testing.TB, s *Store, c *store.Commit) {
 	t.Helper()
 	if r, err := s.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit %d of %s: %+v, %v, want ErrUnknown", c.Head.Version, c.Partition, r, err)
+		t.Fatalf("commit %d of %s: got %+v, %v, want ErrUnknown", c.Head.Version, c.Partition, r, err)
 	}
 }
 
@@ -241,7 +241,7 @@ func wantOneLine(t testing.TB, err error, parts ...string) {
 	}
 	for _, p := range append(parts, "cassandra: ") {
 		if !strings.Contains(err.Error(), p) {
-			t.Errorf("%q does not say %q", err, p)
+			t.Errorf("%q does not contain %q", err, p)
 		}
 	}
 	if strings.Contains(err.Error(), "\n") {

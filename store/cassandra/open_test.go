@@ -28,7 +28,7 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	wrong.DataCentre = "atlantis"
 	wantOpenError(t, wrong, "no host in data centre atlantis", testDC)
 	if err := CreateSchema(t.Context(), wrong); err == nil {
-		t.Error("a schema for a data centre that does not exist")
+		t.Error("CreateSchema accepted a data centre that does not exist")
 	}
 	wrong = cfg
 	wrong.Slots = 0
@@ -41,18 +41,18 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 
 	mustExec(t, session, "DROP TABLE snapshots")
 	wantOpenError(t, cfg, "table "+cfg.Keyspace+".snapshots does not exist", "--create-schema")
-	if err := CreateSchema(t.Context(), cfg); err != nil { // it fills the gap
+	if err := CreateSchema(t.Context(), cfg); err != nil { // creates the missing table
 		t.Fatal(err)
 	}
 	s := mustOpen(t, cfg)
 	if _, err := s.Meta(t.Context()); !errors.Is(err, store.ErrNotFound) {
-		t.Fatalf("meta: %v, want ErrNotFound: Open creates no board", err)
+		t.Fatalf("meta: got %v, want ErrNotFound: Open creates no board", err)
 	}
 	for version, advice := range map[int]string{schemaVersion - 1: "the placed that made them", schemaVersion + 1: "a newer placed"} {
 		mustExec(t, session, fmt.Sprintf("ALTER TABLE board WITH comment = '"+schemaComment+"'", version))
 		wantOpenError(t, cfg, fmt.Sprintf("schema %d", version), fmt.Sprintf("knows %d", schemaVersion), advice)
 	}
-	mustExec(t, session, "ALTER TABLE board WITH comment = ''") // somebody made it by hand
+	mustExec(t, session, "ALTER TABLE board WITH comment = ''") // like a table created by hand
 	mustOpen(t, cfg)
 	mustExec(t, session, "ALTER TABLE snapshots DROP data")
 	wantOpenError(t, cfg, "snapshots has no column data", "another version")
@@ -69,7 +69,7 @@ func TestOpenChecksReplication(t *testing.T) {
 	cfg.Log = slog.New(slog.NewTextHandler(&said, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	mustOpen(t, cfg)
 	if !strings.Contains(said.String(), "too few replicas") || strings.Contains(said.String(), "commitlog_sync") {
-		t.Errorf("one copy, synced before the answer: %q", said.String())
+		t.Errorf("got log %q, want a warning about replicas and none about syncing", said.String())
 	}
 	for replication, want := range map[string]string{
 		"'NetworkTopologyStrategy', '" + testDC + "': 3":   "3 copies in data centre " + testDC + ", which has 1 nodes",
@@ -78,7 +78,7 @@ func TestOpenChecksReplication(t *testing.T) {
 		"'NetworkTopologyStrategy', '" + testDC + "': '0'": "no copy in data centre " + testDC,
 	} {
 		if err := session.Query("ALTER KEYSPACE " + cfg.Keyspace + " WITH replication = {'class': " + replication + "}").WithContext(t.Context()).Exec(); err != nil {
-			t.Logf("Cassandra does not take %s: %v", replication, err)
+			t.Logf("Cassandra rejects %s: %v", replication, err)
 			continue
 		}
 		_, err := Open(t.Context(), cfg)
@@ -97,28 +97,28 @@ func TestOpenChecksReplication(t *testing.T) {
 	mustOpen(t, other)
 }
 
-// TestDataCentres: which one is local, and what is kept there.
+// TestDataCentres checks the choice of the local data centre and its replication factor.
 func TestDataCentres(t *testing.T) {
 	two := map[string]int{"east": 3, "west": 2}
 	for _, c := range []struct {
-		nodes     map[string]int
-		want, got string
-		says      string
+		nodes      map[string]int
+		flag, want string
+		says       string
 	}{
 		{map[string]int{"east": 3}, "", "east", ""},
 		{two, "west", "west", ""},
 		{two, "", "", "east, west: name the local one with --cassandra-data-centre"},
 		{two, "north", "", "no host in data centre north, there is east, west"},
 	} {
-		dc, err := chooseDC(c.nodes, c.want)
-		if dc.name != c.got || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%v, local %q: %+v, %v", c.nodes, c.want, dc, err)
+		dc, err := chooseDC(c.nodes, c.flag)
+		if dc.name != c.want || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
+			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.says)
 		}
 	}
 	found := &hostList{centres: map[string]string{}}
 	for id, centre := range map[string]string{"a": "east", "b": "east", "c": "west"} {
 		found.add(id, centre)
-		found.add(id, centre) // as the driver does when it looks again
+		found.add(id, centre) // as the driver does when it refreshes its hosts
 	}
 	if got := found.count(); !maps.Equal(got, map[string]int{"east": 2, "west": 1}) {
 		t.Errorf("hosts by data centre: %v", got)
@@ -140,7 +140,7 @@ func TestDataCentres(t *testing.T) {
 	} {
 		copies, err := copiesIn(c.replication, east)
 		if copies != c.copies || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%v: %d, %v", c.replication, copies, err)
+			t.Errorf("%v: got %d, %v, want %d, error %q", c.replication, copies, err, c.copies, c.says)
 		}
 	}
 	for text, want := range map[string]string{
@@ -149,7 +149,7 @@ func TestDataCentres(t *testing.T) {
 		"east:3,west:2": "{'class': 'NetworkTopologyStrategy', 'east': 3, 'west': 2}",
 	} {
 		if got, err := replicationClause(text, east); err != nil || got != want {
-			t.Errorf("replication %q: %s, %v", text, got, err)
+			t.Errorf("replication %q: got %s, %v, want %s", text, got, err, want)
 		}
 	}
 }
@@ -158,13 +158,13 @@ func TestOpenRefusesTheBoard(t *testing.T) {
 	cfg := freshSchema(t)
 	s := mustOpen(t, cfg)
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1 << 63, Shards: 65, DataCentre: "atlantis"}); !errors.Is(err, store.ErrInvalid) {
-		t.Fatalf("a board of another data centre: %v, want ErrInvalid", err)
+		t.Fatalf("a board of another data centre: got %v, want ErrInvalid", err)
 	}
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1 << 63, Shards: 65}); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := s.Meta(t.Context()); err != nil || m.DataCentre != testDC || m.Epoch != 1<<63 {
-		t.Fatalf("%+v, %v, want the local data centre's name in it", m, err)
+		t.Fatalf("got %+v, %v, want the local data centre's name in it", m, err)
 	}
 	session := rawSession(t, cfg)
 	set := func(what string, value any) {
@@ -176,12 +176,12 @@ func TestOpenRefusesTheBoard(t *testing.T) {
 	set("data_centre", testDC)
 	set("format", store.FormatVersion+1)
 	if _, err := Open(t.Context(), cfg); !errors.Is(err, store.ErrFormat) {
-		t.Fatalf("a board of a newer format: %v, want ErrFormat", err)
+		t.Fatalf("a board of a newer format: got %v, want ErrFormat", err)
 	} else {
 		wantOneLine(t, err, fmt.Sprint("format ", store.FormatVersion+1), fmt.Sprint("knows ", store.FormatVersion))
 	}
 	if _, err := s.Meta(t.Context()); !errors.Is(err, store.ErrFormat) {
-		t.Fatalf("meta of a newer format: %v, want ErrFormat", err)
+		t.Fatalf("meta of a newer format: got %v, want ErrFormat", err)
 	}
 }
 
@@ -259,7 +259,7 @@ func TestNobodyAnswers(t *testing.T) {
 	defer cancel()
 	cfg.Timeout = timeoutMax
 	if _, err := Open(ctx, cfg); !errors.Is(err, context.DeadlineExceeded) {
-		t.Fatalf("open under a context that ends: %v", err)
+		t.Fatalf("Open with a deadline: got %v, want DeadlineExceeded", err)
 	}
 	l.Close()
 	_, err = Open(t.Context(), cfg)
@@ -338,7 +338,7 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 		}
 	}
 	if err := it.Close(); err != nil || n < 15 {
-		t.Errorf("%d statements, %v", n, err)
+		t.Errorf("got %d statements, %v, want at least 15", n, err)
 	}
 }
 
@@ -348,18 +348,18 @@ func TestHealthFollowsTheNode(t *testing.T) {
 	s, p := behindProxy(t, cfg)
 	mustApply(t, s, shardCommit(1, 1, 1))
 	if h := s.Health(t.Context()); h.Err != nil {
-		t.Fatalf("health %v", h.Err)
+		t.Fatalf("health: got %v, want nil", h.Err)
 	}
-	for range cap(s.reads) { // reads that hang, behind which others wait
+	for range cap(s.reads) { // take all read slots, as hanging reads would
 		s.reads <- struct{}{}
 	}
 	p.Hold(testproxy.ToServer)
-	until(t, "health reports the silence", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
+	until(t, "health reports the outage", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
 	for range cap(s.reads) {
 		s.reads.release()
 	}
 	p.Release(testproxy.ToServer)
-	until(t, "health reports the return", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
+	until(t, "health reports the recovery", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
 	ctx, cancel := context.WithCancel(t.Context())
 	p.Hold(testproxy.ToServer)
 	ended := make(chan error, 1)
@@ -371,7 +371,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 	cancel()
 	<-ended
 	if h := s.Health(t.Context()); h.Err != nil {
-		t.Errorf("health %v: what a caller gives up says nothing of the node", h.Err)
+		t.Errorf("health after a cancelled commit: got %v, want nil", h.Err)
 	}
 	p.Release(testproxy.ToServer)
 }

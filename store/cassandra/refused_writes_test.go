@@ -41,7 +41,7 @@ func (l *lines) String() string {
 // dataMiB is the size of the data folder at which the strict node refuses writes.
 const dataMiB = 1 << 10
 
-// theStrictNode serves the tests of what operators configure. Cassandra's guardrails apply only to authenticated users
+// theStrictNode has authentication and guardrails. Cassandra's guardrails apply only to authenticated users
 // who are not superusers.
 var theStrictNode testNode
 
@@ -108,7 +108,7 @@ func TestRefusedWrites(t *testing.T) {
 			version++
 			mustApply(t, s, shardCommit(1, version, 1))
 			if h := s.Health(t.Context()); h.Err != nil {
-				t.Fatalf("health %v before", h.Err)
+				t.Fatalf("health before the fault: got %v, want nil", h.Err)
 			}
 			c.refuse()
 			version++
@@ -181,6 +181,6 @@ func TestPeriodicSyncWarning(t *testing.T) {
 		t.Fatal(err)
 	}
 	if said := log.String(); strings.Contains(said, "copies") || !strings.Contains(said, "commitlog_sync") {
-		t.Errorf("three copies, synced every 10 s: %q", said)
+		t.Errorf("got log %q, want a warning about syncing and none about copies", said)
 	}
 }

@@ -84,7 +84,7 @@ func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, 
 		return nil
 	}
 	if copies > dc.nodes {
-		cfg.Log.Warn("the keyspace wants more copies than there are nodes", "keyspace", cfg.Keyspace, "copies", copies, "nodes", dc.nodes)
+		cfg.Log.Warn("the keyspace is configured with more copies than there are nodes", "keyspace", cfg.Keyspace, "copies", copies, "nodes", dc.nodes)
 	}
 	if copies < replicationDefault {
 		cfg.Log.Warn("the board has too few replicas: one failed node can stop placements, one failed disk can lose them",
@@ -110,7 +110,7 @@ func copiesIn(replication map[string]string, dc localDC) (int, error) {
 	default:
 		return 0, fmt.Errorf("has the replication class %q: use NetworkTopologyStrategy", class)
 	}
-	number, _, _ = strings.Cut(number, "/") // transient copies
+	number, _, _ = strings.Cut(number, "/") // ignore the number of transient replicas
 	copies, err := strconv.Atoi(number)
 	if number == "" || err == nil && copies == 0 {
 		return 0, fmt.Errorf("keeps no copy in data centre %s: check --cassandra-data-centre, or change its replication", dc.name)

@@ -29,8 +29,8 @@ type table struct {
 	added   []string // columns that tables of older programs lack: CreateSchema adds them
 }
 
-// The guarded tables (shards, journals, board) get only conditional writes. A plain write, a delete or a TTL there
-// takes its timestamp from a clock and not from the ballot, and could undo or shadow a commit. Their partitions carry
+// The tables shards, journals and board get only conditional writes. A plain write, a delete or a TTL there
+// takes its timestamp from a clock and not from the Paxos ballot, and could undo or shadow a commit. Their partitions carry
 // the head in static columns, so that one batch in one partition moves the head and writes the rows, or does nothing.
 //
 // The other tables are derived or idempotent and see plain writes only.
@@ -52,7 +52,7 @@ var tables = []table{
 		options: "CLUSTERING ORDER BY (version ASC)",
 	},
 	{
-		name:    "blocks", // the blocks that were ever about to get a first commit; seen: it is known to have been applied
+		name:    "blocks", // a row is added before a block's first commit; seen is set once that commit was applied
 		columns: "board text, block int, seen boolean, PRIMARY KEY (board, block)",
 	},
 	{

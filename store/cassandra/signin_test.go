@@ -68,7 +68,7 @@ func TestPasswordAndTLS(t *testing.T) {
 		{"the system's authorities", func(c *Config) { c.TLSCAFile = "" }, []string{"--cassandra-ca"}},
 		{"another name", func(c *Config) { c.TLSServerName = "cassandra.example" }, []string{"--cassandra-server-name"}},
 		{"no certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = "", "" }, []string{"--cassandra-cert"}},
-		{"a stranger's certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = stranger.CertFile, stranger.KeyFile }, []string{"--cassandra-cert"}},
+		{"an untrusted certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = stranger.CertFile, stranger.KeyFile }, []string{"--cassandra-cert"}},
 		{"a key of another certificate", func(c *Config) { c.TLSKeyFile = stranger.KeyFile }, []string{stranger.KeyFile}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestPasswordAndTLS(t *testing.T) {
 	reader.Username, reader.Password = "reader", "reads"
 	r := mustOpen(t, reader)
 	if _, err := r.Commit(t.Context(), shardCommit(1, 2, 2)); err == nil {
-		t.Error("a user who may only read has written")
+		t.Error("a read-only user could commit")
 	}
 	reader.Keyspace = "elsewhere"
 	wantOneLine(t, CreateSchema(t.Context(), reader), "reader")

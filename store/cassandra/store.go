@@ -3,12 +3,14 @@
 // A partition of package store is one Cassandra partition with the head in static columns, and a commit is one
 // conditional batch in it: it moves head_version from n-1 to n and writes the rows, or does nothing, and Paxos orders
 // it among all others. A journal continues in a new Cassandra partition, its next bucket, every store.BucketCommits
-// commits, so that none grows without bound. bucket.go explains why that is safe with two owners. Reads of guarded data
+// commits, so that none grows without bound. bucket.go explains why that is safe with two owners. Reads of partitions
 // are serial reads, linearizable with the commits. Nothing is ever deleted.
 //
 // When a request times out or its connection breaks, the commit may have been applied, or may be later: Commit returns
 // store.ErrUnknown, and the caller sends the same commit again until the outcome is known. The store itself never
 // repeats one.
+//
+// Begin with the tables in schema.go, then read commit.go.
 package cassandra
 
 import (
@@ -140,8 +142,9 @@ func (s *Store) request(ctx context.Context, op, what string, f func() error) er
 	return nil
 }
 
-// cql names the keyspace in a statement. The session's own keyspace would do, but for a while after its start a Cassandra node takes the
-// same text for the same prepared statement in every keyspace (CASSANDRA-15252): a batch could end up on another board, or is refused for ever.
+// cql inserts the keyspace into a statement. The session's keyspace is not enough: for a while after it starts, a Cassandra node
+// confuses prepared statements with the same text in different keyspaces (CASSANDRA-15252). A batch could then reach another board, or
+// fail permanently.
 func (s *Store) cql(stmt string) string { return strings.Replace(stmt, "KEYSPACE.", s.keyspace+".", 1) }
 
 // readSerial prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
@@ -150,6 +153,7 @@ func (s *Store) readSerial(ctx context.Context, stmt string, args ...any) *gocql
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
 }
 
+// plain prepares a statement with the session's default consistency.
 func (s *Store) plain(ctx context.Context, stmt string, args ...any) *gocql.Query {
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx)
 }

@@ -33,13 +33,13 @@ func TestLateCommitIsFound(t *testing.T) {
 	p.Hold(testproxy.ToServer)
 	late := blockCommit(b, 2, 20)
 	mustUnknown(t, slow, late)
-	wantEntries(t, direct, b, 10) // absent now, and that proves nothing
+	wantEntries(t, direct, b, 10) // not applied yet
 	p.Release(testproxy.ToServer)
-	until(t, "the late commit shows", settleMax, func() bool {
+	until(t, "the late commit is applied", settleMax, func() bool {
 		h, err := direct.Head(t.Context(), late.Partition)
 		return err == nil && h.Version == 2 && h.Attempt == 20
 	})
-	mustRefuse(t, slow, late, 2, 20) // it finds itself
+	mustRefuse(t, slow, late, 2, 20) // the retry finds its own attempt in the head
 	wantEntries(t, direct, b, 10, 20)
 }
 
@@ -62,7 +62,7 @@ func TestLateCommitIsFenced(t *testing.T) {
 	mustApply(t, direct, blockCommit(b, 3, 31))
 	wantEntries(t, direct, b, 10, 30, 31)
 	if v, err := direct.Row(t.Context(), store.Shard(3), "ada"); err != nil || string(v) != "30" {
-		t.Fatalf("row: %q, %v, want 30", v, err)
+		t.Fatalf("row: got %q, %v, want 30", v, err)
 	}
 }
 
@@ -90,13 +90,13 @@ func TestLostAnswer(t *testing.T) {
 			})
 			p.Cut()
 			if err := <-ended; !errors.Is(err, store.ErrUnknown) {
-				t.Fatalf("commit over a broken connection: %v, want ErrUnknown", err)
+				t.Fatalf("commit over a broken connection: got %v, want ErrUnknown", err)
 			}
 		} else {
 			mustUnknown(t, slow, blockCommit(b, 2, 20))
 		}
 		p.Release(testproxy.ToClient)
-		mustRefuse(t, slow, blockCommit(b, 2, 20), 2, 20) // it finds itself
+		mustRefuse(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
 		wantEntries(t, slow, b, 10, 20)
 	}
 }

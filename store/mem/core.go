@@ -160,7 +160,7 @@ func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
 	c.snapshots[b] = kept
 }
 
-// Snapshot returns the block's newest valid snapshot with a version <= most; ok is false when there is none.
+// Snapshot returns the block's newest valid snapshot with a version <= maxVersion; ok is false when there is none.
 func (c *Core) Snapshot(b board.BlockID, most uint64) (s store.Snapshot, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

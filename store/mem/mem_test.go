@@ -46,7 +46,7 @@ func wantHead(t *testing.T, s store.Store, p store.Partition, version, attempt u
 func wantUnknown(t *testing.T, s store.Store, c *store.Commit) {
 	t.Helper()
 	if r, err := s.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit: %+v, %v, want unknown", r, err)
+		t.Fatalf("commit: got %+v, %v, want unknown", r, err)
 	}
 }
 
@@ -54,7 +54,7 @@ func wantResult(t *testing.T, s store.Store, c *store.Commit, applied bool, atte
 	t.Helper()
 	r, err := s.Commit(t.Context(), c)
 	if err != nil || r.Applied != applied || (!applied && r.Head.Attempt != attempt) {
-		t.Fatalf("commit: %+v, %v, want applied %t or attempt %d", r, err, applied, attempt)
+		t.Fatalf("commit: got %+v, %v, want applied %t or attempt %d", r, err, applied, attempt)
 	}
 }
 
@@ -72,9 +72,9 @@ func TestUnknownApplied(t *testing.T) {
 
 func TestUnknownNot(t *testing.T) {
 	s, p := mem.New(), store.Shard(3)
-	s.SetScript(script(mem.Refuse(store.ErrFull), mem.UnknownNot(), mem.Fail(errors.New("away"))))
+	s.SetScript(script(mem.Refuse(store.ErrFull), mem.UnknownNot(), mem.Fail(errors.New("unreachable"))))
 	if _, err := s.Commit(t.Context(), commit(p, 1, 7)); !errors.Is(err, store.ErrFull) || errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("%v, want ErrFull alone", err)
+		t.Fatalf("got %v, want ErrFull alone", err)
 	}
 	wantUnknown(t, s, commit(p, 1, 7))
 	wantUnknown(t, s, commit(p, 1, 7))
@@ -97,7 +97,7 @@ func TestAppliedLate(t *testing.T) {
 	wantResult(t, s, commit(p, 2, 10), true, 0) // overtakes
 	wantResult(t, s, commit(p, 3, 11), true, 0)
 	if rows := s.Core().Rows(p); len(rows) != 1 || rows[0].Value[1] != 11 {
-		t.Fatalf("rows: %v", rows)
+		t.Fatalf("got rows %v, want one of attempt 11", rows)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestConflict(t *testing.T) {
 		wantResult(t, s, commit(p, 1, 7), true, 0)
 		r, err := s.Commit(t.Context(), commit(p, 2, 8))
 		if err != nil || r.Applied || r.Head.Version != 2 || r.Head.Owner != mem.RivalOwner {
-			t.Fatalf("%s: %+v, %v", p, r, err)
+			t.Fatalf("%s: got %+v, %v, want a conflict with RivalOwner at version 2", p, r, err)
 		}
 		wantResult(t, s, commit(p, 3, 9), false, 55)
 	}
@@ -121,18 +121,18 @@ func TestDelay(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := s.Commit(ctx, commit(p, 1, 8)); !errors.Is(err, store.ErrUnknown) || !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("slow commit past its deadline: %v", err)
+			t.Fatalf("slow commit past its deadline: got %v, want ErrUnknown and DeadlineExceeded", err)
 		}
 		start := time.Now()
 		wantResult(t, s, commit(p, 1, 9), true, 0)
 		if d := time.Since(start); d != time.Hour {
-			t.Fatalf("delayed by %s", d)
+			t.Fatalf("delayed by %s, want 1h", d)
 		}
 	})
 }
 
 func TestReadsFail(t *testing.T) {
-	s, away := mem.New(), errors.New("away")
+	s, away := mem.New(), errors.New("unreachable")
 	s.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(away) })
 	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, away) {
 		t.Fatalf("head: %v", err)
@@ -144,7 +144,7 @@ func TestReadsFail(t *testing.T) {
 	}
 	s.Core().SetHealth(store.Health{FreeBytes: 1, Tight: true})
 	if h := s.Health(t.Context()); !h.Tight || h.FreeBytes != 1 {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want what SetHealth set", h)
 	}
 }
 

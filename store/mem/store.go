@@ -94,7 +94,7 @@ func (s *Store) read(ctx context.Context, c Call) error {
 		return fmt.Errorf("mem: %w", o.err)
 	case unknownApplied, unknownNot, appliedLate, conflict:
 		if c.Op != OpCreate {
-			return fmt.Errorf("mem: outcome of a commit given to a read")
+			return fmt.Errorf("mem: the script returned an outcome that applies only to commits")
 		}
 	case normal:
 	}

@@ -30,7 +30,7 @@ func age(fs vfs.FS, from, to string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, all.Close()) }()
-	half := false // in tables, the other half in the log
+	half := false // flush after every second key
 	for ok := all.First(); ok; ok = all.Next() {
 		if err := aged.Set(all.Key(), all.Value(), engine.Sync); err != nil {
 			return err

@@ -14,7 +14,7 @@ type Config struct {
 	Dir           string       // the store's own directory; made when it is missing
 	FS            vfs.FS       // the file system; vfs.Default outside of tests
 	CacheBytes    int64        // of the engine's block cache
-	MemTableBytes int64        // written data held in memory before it goes to a table; up to memTables of them
+	MemTableBytes int64        // written data held in memory before it goes to a table; the engine holds up to memTables such buffers
 	LowWaterBytes int64        // below this much free space, Health reports Tight and the engine stops compacting
 	Logger        *slog.Logger // gets the engine's events at level debug, and its warnings and errors
 	Exit          func(int)    // called with 1 when the store cannot continue; os.Exit outside of tests
@@ -47,8 +47,9 @@ func (c Config) Validate() error {
 	fault(c.FS == nil, "FS is missing")
 	fault(c.Logger == nil, "Logger is missing")
 	fault(c.Exit == nil, "Exit is missing")
-	fault(c.CacheBytes < 0 || c.CacheBytes > cacheBytesMax, "CacheBytes is %d, 0 to %d", c.CacheBytes, int64(cacheBytesMax))
-	fault(c.MemTableBytes < memTableBytesMin || c.MemTableBytes > memTableBytesMax, "MemTableBytes is %d, %d to %d", c.MemTableBytes, memTableBytesMin, memTableBytesMax)
+	fault(c.CacheBytes < 0 || c.CacheBytes > cacheBytesMax, "CacheBytes is %d, want 0 to %d", c.CacheBytes, int64(cacheBytesMax))
+	fault(c.MemTableBytes < memTableBytesMin || c.MemTableBytes > memTableBytesMax,
+		"MemTableBytes is %d, want %d to %d", c.MemTableBytes, memTableBytesMin, memTableBytesMax)
 	fault(c.LowWaterBytes < 0, "LowWaterBytes is %d", c.LowWaterBytes)
 	if len(errs) > 0 {
 		return fmt.Errorf("store/pebble: config: %w", errors.Join(errs...))

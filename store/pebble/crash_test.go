@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// ledger records which commits of a store were sent and which were answered. Commit n of a partition is always the same, so that what is
-// found can be compared.
+// ledger records which commits of a store were sent and which were acknowledged. Commit n of a partition always has the same
+// bytes, so that a recovered store can be checked.
 type ledger struct {
 	mu          sync.Mutex
 	acked, sent map[store.Partition]uint64
@@ -98,14 +98,14 @@ func ledgerSnapshot(version uint64) store.Snapshot {
 	return store.Snapshot{Version: version, Data: ledgerCommit(crashPartitions[2], version).Rows[0].Value}
 }
 
-// known returns what has been answered up to now.
+// known returns what has been acknowledged so far.
 func (l *ledger) known() (acked map[store.Partition]uint64, created bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return maps.Clone(l.acked), l.created
 }
 
-// check compares a store after a crash with what was known before it: everything answered is there (I2), heads and rows
+// check compares a store after a crash with what was known before it: everything acknowledged is there (I2), heads and rows
 // belong to the same commit, and nothing is there that was not sent. It returns the versions found.
 func (l *ledger) check(s *Store, acked map[store.Partition]uint64, created bool) (map[store.Partition]uint64, error) {
 	l.mu.Lock()
@@ -223,7 +223,7 @@ func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
 		for _, percent := range []int{0, 10 + random.IntN(90)} {
 			left := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: random})
 			if err := openAfterCrash(t, l, left, acked, created, cuts%16 == 0); err != nil {
-				t.Errorf("power cut %d before %v of %s, %d%% of the unsynced left: %v", cuts, op.Kind, op.Path, percent, err)
+				t.Errorf("power cut %d before %v of %s, %d%% of unsynced data kept: %v", cuts, op.Kind, op.Path, percent, err)
 			}
 		}
 		return nil
@@ -236,12 +236,12 @@ func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
 	m := s.db.Metrics()
 	mustClose(t, s)
 	if m.Flush.Count < 5 || m.Compact.Count < 1 || cuts < 2*rounds {
-		t.Fatalf("%d cuts, %d flushes, %d compactions: too few to mean something", cuts, m.Flush.Count, m.Compact.Count)
+		t.Fatalf("%d cuts, %d flushes, %d compactions: too few for a meaningful test", cuts, m.Flush.Count, m.Compact.Count)
 	}
 	t.Logf("%d power cuts, %d flushes, %d compactions", cuts, m.Flush.Count, m.Compact.Count)
 }
 
-// openAfterCrash checks what a crash left. With again it cuts the power once more, after the store was read: what a reader
+// openAfterCrash checks what a crash left. If crashAgain is set, it cuts the power once more, after the store was read: what a reader
 // saw must survive that too.
 func openAfterCrash(t testing.TB, l *ledger, left *vfs.MemFS, acked map[store.Partition]uint64, created, again bool) error {
 	s, err := Open(crashConfig(t, left))
@@ -267,7 +267,7 @@ func openAfterCrash(t testing.TB, l *ledger, left *vfs.MemFS, acked map[store.Pa
 }
 
 // TestSeenAfterRestart kills the process between the write and the sync of a commit. The next process finds the commit in
-// the kernel's memory; once it has shown it, a power cut must not take it back.
+// the page cache. Once a reader has seen the commit, it must survive a power cut.
 func TestSeenAfterRestart(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	gate := newSyncGate(disk)

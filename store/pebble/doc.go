@@ -1,6 +1,7 @@
 // Package pebble keeps a board in an embedded Pebble store: one process, one directory. It is the default store.
+// "The engine" means the Pebble library. Begin with Open, then read Store.Commit.
 //
-// # Promises
+// # Guarantees
 //
 // Commit returns after its bytes are synced to disk; the engine syncs concurrent commits together. Reads of a partition
 // never return data that a power cut could still lose. A failed sync ends the process with one clear line and nothing

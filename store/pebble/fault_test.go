@@ -75,7 +75,7 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 	got := lines.String()
 	explained := strings.Contains(got, "the process ends") && strings.Contains(got, "data/store") && strings.Contains(got, syscall.EIO.Error())
 	if strings.Count(got, "level=ERROR") != 1 || !explained {
-		t.Fatalf("log:\n%s", got)
+		t.Fatalf("want one error with the directory and the cause, got log:\n%s", got)
 	}
 	broken.Store(false)
 	if _, err := s.Commit(t.Context(), testCommit(store.Shard(40), 1, 1, 0)); err == nil {
@@ -85,7 +85,7 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 		t.Fatalf("a read shows version %d after a failed sync", h.Version)
 	}
 	if h := s.Health(t.Context()); h.Err == nil {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want an error", h)
 	}
 	mustClose(t, s)
 	s = mustOpen(t, testConfig(t, disk.CrashClone(vfs.CrashCloneCfg{}), "data/store"))
@@ -95,8 +95,7 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 	}
 }
 
-// TestErrorAtEveryWrite lets every single operation that writes fail once, one run each, and cuts the power when the store
-// has ended the process or come to its end.
+// TestErrorAtEveryWrite fails one write per run, each in turn. It cuts the power once the store has exited or finished its work.
 func TestErrorAtEveryWrite(t *testing.T) {
 	const rounds = 6
 	survived, ended := 0, 0
@@ -150,7 +149,7 @@ func TestErrorAtEveryWrite(t *testing.T) {
 	}
 	t.Logf("survived %d faults, ended the process at %d", survived, ended)
 	if survived == 0 || ended == 0 {
-		t.Fatalf("survived %d faults, ended the process at %d: one of them was never seen", survived, ended)
+		t.Fatalf("survived %d faults, ended the process at %d: want both outcomes", survived, ended)
 	}
 }
 
@@ -160,14 +159,14 @@ func TestFormat(t *testing.T) {
 		err     error
 		says    string
 	}{
-		"newer format":       {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
-		"older format":       {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
-		"newer engine":       {`{"format":2,"pebble":9000}`, store.ErrFormat, "engine format 9000"},
-		"dropped engine":     {fmt.Sprintf(`{"format":2,"pebble":%d}`, oldestFormat-1), store.ErrFormat, "an older version of placed"},
-		"no format":          {`{}`, store.ErrCorrupt, "contains no format"},
-		"something else":     {`hello`, store.ErrCorrupt, "contains no format"},
-		"nothing in it":      {``, store.ErrCorrupt, "contains no format"},
-		"the format of ours": {`{"format":2,"pebble":20}`, nil, ""},
+		"newer format":   {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
+		"older format":   {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
+		"newer engine":   {`{"format":2,"pebble":9000}`, store.ErrFormat, "engine format 9000"},
+		"dropped engine": {fmt.Sprintf(`{"format":2,"pebble":%d}`, oldestFormat-1), store.ErrFormat, "an older version of placed"},
+		"no format":      {`{}`, store.ErrCorrupt, "contains no format"},
+		"not JSON":       {`hello`, store.ErrCorrupt, "contains no format"},
+		"empty":          {``, store.ErrCorrupt, "contains no format"},
+		"supported":      {`{"format":2,"pebble":20}`, nil, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			disk := vfs.NewMem()
@@ -186,11 +185,11 @@ func TestFormat(t *testing.T) {
 				return
 			}
 			if !errors.Is(err, want.err) || !strings.Contains(err.Error(), want.says) || !strings.Contains(err.Error(), "data") {
-				t.Fatalf("%v, want %v that says %q", err, want.err, want.says)
+				t.Fatalf("got %v, want %v that says %q", err, want.err, want.says)
 			}
 		})
 	}
-	t.Run("a store of somebody else", func(t *testing.T) {
+	t.Run("another program's store", func(t *testing.T) {
 		disk := vfs.NewMem()
 		s := mustOpen(t, testConfig(t, disk, "data"))
 		mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
@@ -199,10 +198,10 @@ func TestFormat(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := Open(testConfig(t, disk, "data")); !errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "not a store of placed") {
-			t.Fatalf("%v, want a refusal", err)
+			t.Fatalf("got %v, want a refusal", err)
 		}
 	})
-	t.Run("a first start cut short", func(t *testing.T) {
+	t.Run("interrupted first start", func(t *testing.T) {
 		disk := vfs.NewMem()
 		mustClose(t, mustOpen(t, testConfig(t, disk, "data")))
 		if err := disk.Rename("data/"+formatFile, "data/"+formatFileFirst); err != nil {
@@ -258,7 +257,7 @@ func TestLowSpaceIsReported(t *testing.T) {
 			t.Fatalf("%d bytes free: health %+v, want tight %t", step.free, h, step.tight)
 		}
 		v := mustHead(t, s, store.Shard(0)).Version + 1
-		mustCommit(t, s, testCommit(store.Shard(0), v, v, 0)) // commits land however little is left
+		mustCommit(t, s, testCommit(store.Shard(0), v, v, 0)) // low space does not block commits
 	}
 }
 
@@ -266,7 +265,7 @@ func TestLowSpaceIsReported(t *testing.T) {
 func TestShortagesHeal(t *testing.T) {
 	for _, c := range []struct {
 		cause      syscall.Errno
-		space      bool // is lacking
+		space      bool // the shortage is one of disk space
 		says, logs string
 	}{
 		{syscall.ENOSPC, true, "no space left", "disk full"},
@@ -295,26 +294,26 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	wantUnknown(t, <-answer)
 	if h := s.Health(t.Context()); h.Err == nil || errors.Is(h.Err, store.ErrFull) != space || h.Tight != space ||
 		!strings.Contains(h.Err.Error(), "data") || !strings.Contains(h.Err.Error(), says) {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want an error with %q", h, says)
 	}
 	if r, err := s.Commit(t.Context(), testCommit(store.Shard(1), 1, 1, 0)); err == nil || errors.Is(err, store.ErrFull) != space || errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit while others wait: %+v, %v, want a refusal", r, err)
+		t.Fatalf("commit while others wait: got %+v, %v, want a refusal", r, err)
 	}
 	if err := s.PutSnapshot(t.Context(), 0, store.Snapshot{Version: 1}); err == nil || errors.Is(err, store.ErrFull) != space {
-		t.Fatalf("snapshot while commits wait: %v, want a refusal", err)
+		t.Fatalf("snapshot while commits wait: got %v, want a refusal", err)
 	}
 	disk.isFull.Store(false)
 	await(t, "the store to resume", func() bool { return !s.guard.full() })
-	if h := mustHead(t, s, p); h.Version != 2 || h.Attempt != 2 { // the one whose outcome was unknown has landed
-		t.Fatalf("head %+v", h)
+	if h := mustHead(t, s, p); h.Version != 2 || h.Attempt != 2 { // the one whose outcome was unknown was applied
+		t.Fatalf("got head %+v, want version 2, attempt 2", h)
 	}
 	mustCommit(t, s, testCommit(p, 3, 3, 0))
 	mustCommit(t, s, testCommit(store.Shard(1), 1, 1, 0))
 	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want a healthy store", h)
 	}
 	if got := lines.String(); strings.Count(got, `msg="`+logs+":") != 1 || strings.Count(got, "accepts writes again") != 1 {
-		t.Fatalf("log:\n%s", got)
+		t.Fatalf("want one line for the shortage and one for its end, got log:\n%s", got)
 	}
 	mustClose(t, s)
 	s = mustOpen(t, testConfig(t, disk.mem.CrashClone(vfs.CrashCloneCfg{}), "data"))
@@ -322,8 +321,8 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	wantVersion(t, s, p, 3)
 }
 
-// TestShortageAtEveryFile lets the first write to each file fail, and its creation, while the store commits, flushes and compacts.
-// A process that ended at one of them would take everybody down for a moment of too many open files.
+// TestShortageAtEveryFile fails the creation of each file and its first write once, while the store commits, flushes and compacts.
+// A brief shortage must never end the process.
 func TestShortageAtEveryFile(t *testing.T) {
 	for _, cause := range []syscall.Errno{syscall.EDQUOT, syscall.EMFILE} {
 		t.Run(cause.Error(), func(t *testing.T) {
@@ -350,7 +349,7 @@ func TestShortageAtEveryFile(t *testing.T) {
 			on.Store(true)
 			p := store.Shard(0)
 			for v := uint64(1); v <= 12; v++ {
-				await(t, "a commit to land", func() bool {
+				await(t, "a commit to be applied", func() bool {
 					r, err := s.Commit(t.Context(), testCommit(p, v, v, 5000))
 					return err == nil && (r.Applied || r.Head.Attempt == v)
 				})
@@ -360,7 +359,7 @@ func TestShortageAtEveryFile(t *testing.T) {
 			}
 			await(t, "a compaction", func() bool { return s.db.Metrics().Compact.Count > 0 })
 			if ended.codes.Load() != 0 || faults.Load() < 10 {
-				t.Fatalf("the process ended %d times at %d faults", ended.codes.Load(), faults.Load())
+				t.Fatalf("got %d exits and %d faults, want no exit and at least 10 faults", ended.codes.Load(), faults.Load())
 			}
 			on.Store(false)
 			mustClose(t, s)

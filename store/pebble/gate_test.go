@@ -22,7 +22,7 @@ func await(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	for start := time.Now(); !holds(); runtime.Gosched() {
 		if time.Since(start) > awaitMax {
-			t.Fatalf("waited %s in vain for %s", awaitMax, what)
+			t.Fatalf("timed out after %s waiting for %s", awaitMax, what)
 		}
 	}
 }
@@ -30,11 +30,11 @@ func await(t testing.TB, what string, holds func() bool) {
 func wantUnknown(t testing.TB, err error) {
 	t.Helper()
 	if !errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("%v, want ErrUnknown", err)
+		t.Fatalf("got %v, want ErrUnknown", err)
 	}
 }
 
-// syncGate is a file system whose syncs of the engine's log count, and wait while the gate is shut.
+// syncGate is a file system that counts the syncs of the engine's log, and blocks them while the gate is shut.
 type syncGate struct {
 	vfs.FS
 	mu      sync.Mutex

@@ -80,7 +80,7 @@ func newGuard(c Config, fs vfs.FS, fail func(cause string)) *guard {
 // stop makes all waiting operations fail. It must be called only once.
 func (g *guard) stop() { close(g.stopped) }
 
-// full reports whether a write waits.
+// full reports whether a write is waiting for a shortage to end.
 func (g *guard) full() bool { return g.waiting.Load() > 0 }
 
 // refusal returns why nothing more may be written at the moment, or nil. It wraps store.ErrFull if space or quota is lacking.
@@ -130,7 +130,7 @@ func (g *guard) retry(name string, op func() error) error {
 	return err
 }
 
-// pause waits for fullRetry; false when the store closes.
+// pause waits for fullRetry. It returns false if the store closes first.
 func (g *guard) pause() bool {
 	select {
 	case <-time.After(fullRetry):
@@ -218,6 +218,7 @@ func (g *guard) Rename(oldname, newname string) error {
 // Unwrap implements vfs.FS.
 func (g *guard) Unwrap() vfs.FS { return g.FS }
 
+// make calls create, with retries, and wraps the file.
 func (g *guard) make(name string, create func() (vfs.File, error)) (f vfs.File, err error) {
 	err = g.retry(name, func() error {
 		f, err = create()

@@ -56,7 +56,7 @@ func TestRealFileLimit(t *testing.T) {
 	if ended.codes.Load() != 0 {
 		t.Fatal("the process ended")
 	}
-	s.guard.waiting.Add(1) // ends the writer
+	s.guard.waiting.Add(1) // fakes a shortage, which stops the writer
 	v := <-landed
 	s.guard.waiting.Add(-1)
 	wantVersion(t, s, p, v)

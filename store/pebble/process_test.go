@@ -78,7 +78,7 @@ func child(t testing.TB, mode, dir string) (*exec.Cmd, *bytes.Buffer) {
 	return cmd, &stderr
 }
 
-// childWrite commits in several partitions without end and prints what was acknowledged.
+// childWrite commits in several partitions forever, and prints what was acknowledged.
 func childWrite(c Config) error {
 	s, err := Open(c)
 	if err != nil {
@@ -125,7 +125,7 @@ func childFail(c Config) error {
 	return childWrite(c)
 }
 
-// readAcks reads a child's acknowledgements until there are enough, calls end, and reads on to the last one.
+// readAcks reads a child's acknowledgements until there are enough, calls kill, and reads the rest.
 func readAcks(t testing.TB, cmd *exec.Cmd, enough int, end func()) map[store.Partition]uint64 {
 	t.Helper()
 	out, err := cmd.StdoutPipe()
@@ -144,7 +144,7 @@ func readAcks(t testing.TB, cmd *exec.Cmd, enough int, end func()) map[store.Par
 			if n < enough {
 				t.Fatalf("line %q: %v", lines.Text(), err)
 			}
-			break // cut short by the end
+			break // truncated by the kill
 		}
 		acked[childPartitions[i]] = v
 		if n == enough {
@@ -178,7 +178,7 @@ func TestKilledProcessLosesNothing(t *testing.T) {
 			}
 		})
 		if err := cmd.Wait(); err == nil || stderr.Len() > 0 {
-			t.Fatalf("round %d: the child ended by itself: %v\n%s", round, err, stderr)
+			t.Fatalf("round %d: the child exited before the kill: %v\n%s", round, err, stderr)
 		}
 		maps.Copy(acked, now)
 		s := mustOpen(t, testConfig(t, vfs.Default, dir))
@@ -200,7 +200,7 @@ func TestFailedSyncEndsARealProcess(t *testing.T) {
 		t.Fatalf("the child ended with %v, want exit code %d\n%s", err, childFailed, stderr)
 	}
 	if got := stderr.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "the process ends") || !strings.Contains(got, dir) {
-		t.Fatalf("the child said:\n%s", got)
+		t.Fatalf("want one line with the directory and the failure, got:\n%s", got)
 	}
 	if len(acked) == 0 {
 		t.Fatal("nothing was acknowledged before the failure")
@@ -220,12 +220,12 @@ func TestSecondProcessIsRefused(t *testing.T) {
 		t.Fatalf("a second process ended with %v, want exit code %d\n%s", err, childLocked, stderr)
 	}
 	if got := stderr.String(); !strings.Contains(got, dir) || !strings.Contains(got, "in use by another process") {
-		t.Fatalf("it said:\n%s", got)
+		t.Fatalf("want an error that the directory is in use, got:\n%s", got)
 	}
 	if other, err := Open(testConfig(t, vfs.Default, dir)); !errors.Is(err, store.ErrLocked) || !strings.Contains(err.Error(), dir) {
-		t.Fatalf("a second store in this process: %v, %v, want ErrLocked", other, err)
+		t.Fatalf("a second store in this process: got %v, %v, want ErrLocked", other, err)
 	}
-	mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0)) // the first one goes on
+	mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0)) // the first store still works
 	mustClose(t, s)
 	cmd, stderr = child(t, "open", dir)
 	if err := cmd.Run(); err != nil {
@@ -239,11 +239,11 @@ func TestUnusableDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s, err := Open(testConfig(t, vfs.Default, file)); err == nil || errors.Is(err, store.ErrLocked) || !strings.Contains(err.Error(), file) {
-		t.Fatalf("a store in a file: %v, %v", s, err)
+		t.Fatalf("Open on a regular file: got %v, %v, want an error with its path", s, err)
 	}
 }
 
-// TestCorruptTable damages the engine's own files: reads say so and the process goes on.
+// TestCorruptTable damages the engine's own files: reads return ErrCorrupt and the process continues.
 func TestCorruptTable(t *testing.T) {
 	dir := t.TempDir()
 	c := testConfig(t, vfs.Default, dir)
@@ -280,12 +280,12 @@ func TestCorruptTable(t *testing.T) {
 	s = mustOpen(t, c)
 	defer mustClose(t, s)
 	if h, err := s.Head(t.Context(), p); !errors.Is(err, store.ErrCorrupt) {
-		t.Fatalf("head from a damaged table: %+v, %v, want ErrCorrupt", h, err)
+		t.Fatalf("head from a damaged table: got %+v, %v, want ErrCorrupt", h, err)
 	}
 	if _, err := s.Commit(t.Context(), testCommit(p, 2, 2, 0)); !errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit over a damaged head: %v, want ErrCorrupt", err)
+		t.Fatalf("commit over a damaged head: got %v, want ErrCorrupt", err)
 	}
 	if snap, err := s.Snapshot(t.Context(), 0, 9); !errors.Is(err, store.ErrNotFound) {
-		t.Fatalf("snapshot from a damaged table: %+v, %v, want ErrNotFound", snap, err)
+		t.Fatalf("snapshot from a damaged table: got %+v, %v, want ErrNotFound", snap, err)
 	}
 }

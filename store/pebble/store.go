@@ -39,15 +39,15 @@ type Store struct {
 	guard   *guard
 	slowFS  io.Closer // stops the detector of slow disk operations
 	failed  atomic.Bool
-	ended   chan struct{} // closed when Exit has returned, which it does in tests alone
+	ended   chan struct{} // closed when Config.Exit has returned; os.Exit never does
 	closing sync.RWMutex  // write-locked to set closed
 	closed  bool
 	calls   sync.WaitGroup // running calls, and commits that outlive their call
 
-	create     sync.Mutex // held by Meta, Create and Renew
-	checkpoint sync.Mutex // held from Checkpoint to its release
-	partitions sync.Map   // store.Partition -> *partition
-	snapshots  [64]sync.Mutex
+	create     sync.Mutex     // held by Meta, Create and Renew
+	checkpoint sync.Mutex     // held from Checkpoint to its release
+	partitions sync.Map       // store.Partition -> *partition
+	snapshots  [64]sync.Mutex // striped by block ID
 }
 
 // partition is what the process knows of a partition. Its lock is a channel, so that waiting for it can be cancelled. A
@@ -113,7 +113,7 @@ func (s *Store) open() (err error) {
 	return nil
 }
 
-// openEngine opens the engine; its panics (at a failed sync of the directory, for one) become errors.
+// openEngine opens the engine; its panics (for example after a failed sync of the directory) become errors.
 func openEngine(dir string, o *engine.Options) (db *engine.DB, err error) {
 	defer func() {
 		if r := recover(); r != nil {

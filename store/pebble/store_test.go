@@ -205,7 +205,7 @@ func TestHeadCodec(t *testing.T) {
 		b := encodeHead(nil, &h)
 		got, err := decodeHead(b)
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(h) {
-			t.Fatalf("%+v became %+v, %v", h, got, err)
+			t.Fatalf("got %+v, %v, want %+v", got, err, h)
 		}
 		for n := range len(b) - len(h.State) {
 			if got, err := decodeHead(b[:n]); err == nil {
@@ -220,7 +220,7 @@ func TestNewerHead(t *testing.T) {
 	b := encodeHead(nil, &store.Head{Version: 7, Attempt: 9})
 	b[0]++
 	if _, err := decodeHead(b); !errors.Is(err, store.ErrFormat) || errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("%v, want ErrFormat", err)
+		t.Errorf("got %v, want ErrFormat", err)
 	}
 }
 
@@ -234,7 +234,7 @@ func FuzzDecodeHead(f *testing.F) {
 		}
 		again, err := decodeHead(encodeHead(nil, &h))
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(h) {
-			t.Fatalf("%+v became %+v, %v", h, again, err)
+			t.Fatalf("round trip: got %+v, %v, want %+v", again, err, h)
 		}
 	})
 }
@@ -246,11 +246,11 @@ func TestRowsSeeOneMomentPerPage(t *testing.T) {
 	mustCommit(t, s, testCommit(p, 1, 1, 0))
 	seen := 0
 	for range s.Rows(t.Context(), p) {
-		mustCommit(t, s, testCommit(p, uint64(seen+2), 1, 0)) // commits go on while a reader is in the middle
+		mustCommit(t, s, testCommit(p, uint64(seen+2), 1, 0)) // a scan must not block commits
 		seen++
 	}
 	if seen != 2 {
-		t.Fatalf("%d rows of the first commit's two", seen)
+		t.Fatalf("got %d rows, want the 2 of the first commit", seen)
 	}
 }
 
@@ -275,12 +275,12 @@ func TestCancelledCommitCompletes(t *testing.T) {
 	}
 	gate.open()
 	if h := mustHead(t, s, p); h.Version != 1 || h.Attempt != 1 {
-		t.Fatalf("head %+v", h)
+		t.Fatalf("got head %+v, want version 1, attempt 1", h)
 	}
 	mustClose(t, s)
 }
 
-// TestJournalWaitsForNoCommit reads what is on the disk while a commit waits for it, and never what is not there yet.
+// TestJournalWaitsForNoCommit checks that Journal returns exactly the synced entries while a commit waits for its sync.
 func TestJournalWaitsForNoCommit(t *testing.T) {
 	gate := newSyncGate(vfs.NewMem())
 	s := mustOpen(t, testConfig(t, gate, "data"))
@@ -299,14 +299,14 @@ func TestJournalWaitsForNoCommit(t *testing.T) {
 		return n
 	}
 	if n := entries(); n != 1 {
-		t.Errorf("%d entries while the second waits for the disk", n)
+		t.Errorf("got %d entries before the second sync, want 1", n)
 	}
 	gate.open()
 	if err := <-second; err != nil {
 		t.Fatal(err)
 	}
 	if n := entries(); n != 2 {
-		t.Errorf("%d entries after two commits", n)
+		t.Errorf("got %d entries, want 2", n)
 	}
 	mustClose(t, s)
 }

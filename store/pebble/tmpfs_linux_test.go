@@ -17,13 +17,13 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// TestRealFullDisk fills a small file system of the kernel to the last byte and makes room again.
+// TestRealFullDisk fills a small tmpfs completely, and then frees space.
 // Where mounting is not allowed TestLowSpaceIsReported and TestShortagesHeal cover this.
 func TestRealFullDisk(t *testing.T) {
 	const diskBytes, lowWater = 24 << 20, 8 << 20
 	mount, ok := smalldisk.Mount(t, diskBytes)
 	if !ok {
-		t.Log("no right to mount: the simulated disk must do")
+		t.Log("no permission to mount; only the simulated disk is tested")
 		return
 	}
 	c := testConfig(t, vfs.Default, filepath.Join(mount, "store"))
@@ -48,15 +48,15 @@ func TestRealFullDisk(t *testing.T) {
 			t.Fatalf("with space left: %v", err)
 		}
 		if v > diskBytes/20_000 {
-			t.Fatal("more written than the disk holds, and it was never tight")
+			t.Fatal("wrote more than the disk holds, but Health never reported low space")
 		}
 	}
 	if h := s.Health(t.Context()); h.Err != nil || h.FreeBytes >= lowWater || h.FreeBytes == 0 {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want low space and no error", h)
 	}
-	for range 32 { // pending placements still land
+	for range 32 { // pending placements are still written
 		if err := commit(); err != nil {
-			t.Fatalf("below the low water mark: %v", err)
+			t.Fatalf("with low space: %v", err)
 		}
 	}
 	filler := fill(t, mount)
@@ -71,10 +71,10 @@ func TestRealFullDisk(t *testing.T) {
 	}()
 	await(t, "the disk to be full", s.guard.full)
 	if h := s.Health(t.Context()); !errors.Is(h.Err, store.ErrFull) || !h.Tight {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want ErrFull", h)
 	}
 	if _, err := s.Commit(t.Context(), testCommit(store.Shard(0), 1, 1, 0)); !errors.Is(err, store.ErrFull) {
-		t.Fatalf("commit on a full disk: %v, want ErrFull", err)
+		t.Fatalf("commit on a full disk: got %v, want ErrFull", err)
 	}
 	cancel()
 	if err := <-answer; !errors.Is(err, store.ErrFull) && !errors.Is(err, context.Canceled) {
@@ -84,7 +84,7 @@ func TestRealFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	await(t, "the store to resume", func() bool { return !s.guard.full() })
-	r, err := s.Commit(t.Context(), testCommit(p, v+1, v+1, 20_000)) // the same again
+	r, err := s.Commit(t.Context(), testCommit(p, v+1, v+1, 20_000)) // a retry
 	if err != nil || (!r.Applied && r.Head.Attempt != v+1) {
 		t.Fatalf("the commit of unknown outcome, sent again: %+v, %v", r, err)
 	}

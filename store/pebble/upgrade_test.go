@@ -15,7 +15,7 @@ import (
 // TestOldEngineFormatIsRaised opens a board in the oldest format that the engine knows, and in the current one, with a
 // power cut before each write. Open must upgrade boards before the engine drops their format.
 func TestOldEngineFormatIsRaised(t *testing.T) {
-	for _, dir := range []string{"old", "young"} {
+	for _, dir := range []string{"old", "current"} {
 		t.Run(dir, func(t *testing.T) { powerCutsAtStart(t, dir) })
 	}
 }
@@ -23,12 +23,12 @@ func TestOldEngineFormatIsRaised(t *testing.T) {
 func powerCutsAtStart(t *testing.T, dir string) {
 	const rows = 9
 	disk := vfs.NewCrashableMem()
-	young := mustOpen(t, testConfig(t, disk, "young"))
+	young := mustOpen(t, testConfig(t, disk, "current"))
 	for v := uint64(1); v <= rows; v++ {
 		mustCommit(t, young, testCommit(store.Shard(0), v, v, 100))
 	}
 	mustClose(t, young)
-	if err := age(disk, "young", "old"); err != nil {
+	if err := age(disk, "current", "old"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -44,7 +44,7 @@ func powerCutsAtStart(t *testing.T, dir string) {
 			return fmt.Errorf("the engine's format is %d, want %d", got, engineFormat)
 		}
 		if version, fresh, err := checkFormat(disk, dir); version != engineFormat || fresh || err != nil {
-			return fmt.Errorf("the format file tells %d, %t, %v", version, fresh, err)
+			return fmt.Errorf("the format file gives %d, %t, %v", version, fresh, err)
 		}
 		if h := mustHead(t, s, store.Shard(0)); h.Version != rows || h.Attempt != rows {
 			return fmt.Errorf("head %+v", h)
@@ -63,13 +63,13 @@ func powerCutsAtStart(t *testing.T, dir string) {
 		for _, percent := range []int{0, 50} {
 			left := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: seeded(int64(cuts))})
 			if err := check(left); err != nil {
-				t.Errorf("power cut %d before %v of %s, %d%% of the unsynced left: %v", cuts, op.Kind, op.Path, percent, err)
+				t.Errorf("power cut %d before %v of %s, %d%% of unsynced data kept: %v", cuts, op.Kind, op.Path, percent, err)
 			}
 		}
 		return nil
 	})))
 	if err != nil || cuts < 10 {
-		t.Fatalf("%d power cuts, %v", cuts, err)
+		t.Fatalf("got %d power cuts, %v, want at least 10 and no error", cuts, err)
 	}
 	if err := check(disk); err != nil {
 		t.Fatalf("opened again: %v", err)

@@ -1,5 +1,7 @@
 // Package remote lets a process use the store of another one. Store sends each call as a request, and Server answers it from a real store.
 // The caller provides the connection between them. Edges use it to reach the embedded store of their owner (docs/edges.md).
+//
+// Begin with Store.call and Server.Handle.
 package remote
 
 import (

@@ -38,7 +38,7 @@ func largeCommit(p store.Partition, version int, key string) *store.Commit {
 	}
 }
 
-// TestRowsOfSeveralPages: otherwise the list of bans of a large board would skip or repeat people.
+// TestRowsOfSeveralPages: paging must neither skip nor repeat rows, or a large board's ban list would be wrong.
 func TestRowsOfSeveralPages(t *testing.T) {
 	const rows = 3 * rowsPageBytes / store.CommitRowBytesMax
 	core := mem.NewCore()
@@ -58,7 +58,7 @@ func TestRowsOfSeveralPages(t *testing.T) {
 	}
 }
 
-// TestGrowingJournalEnds: otherwise an export would never finish while people place.
+// TestGrowingJournalEnds: a scan ignores later commits. Otherwise an export would never finish while people place.
 func TestGrowingJournalEnds(t *testing.T) {
 	const entries = 9
 	core := mem.NewCore()
@@ -91,7 +91,7 @@ func TestCommitWithoutReply(t *testing.T) {
 	} {
 		s := New("board", func(context.Context, []byte) ([]byte, error) { return []byte("garbage"), c.err })
 		if _, err := s.Commit(t.Context(), largeCommit(store.Settings(), 1, "")); err == nil || errors.Is(err, store.ErrUnknown) != c.unknown {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: got %v, want an error (ErrUnknown: %t)", c.name, err, c.unknown)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestReplacedBoard(t *testing.T) {
 	_, server := connect(mem.Open(core))
 	_, err := New("old board", server.Handle).Commit(t.Context(), largeCommit(store.Settings(), 1, ""))
 	if version := core.Head(store.Settings()).Version; !errors.Is(err, store.ErrClosed) || version != 0 {
-		t.Errorf("%v; the settings have version %d", err, version)
+		t.Errorf("got %v and version %d, want ErrClosed and 0", err, version)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestScansAreLimited(t *testing.T) {
 		}
 		synctest.Wait()
 		if err := scan(); !errors.Is(err, store.ErrBusy) {
-			t.Errorf("a scan over the limit: %v", err)
+			t.Errorf("a scan over the limit: got %v, want ErrBusy", err)
 		}
 		for _, err := range s.Journal(t.Context(), store.Block(0), 1) {
 			t.Errorf("a short read: %v", err)

@@ -13,7 +13,7 @@ import (
 func testCreate(t *testing.T, o Opener) {
 	s := open(t, o)
 	if m, err := s.Meta(t.Context()); !errors.Is(err, store.ErrNotFound) {
-		t.Fatalf("meta of a new store: %+v, %v, want ErrNotFound", m, err)
+		t.Fatalf("meta of a new store: got %+v, %v, want ErrNotFound", m, err)
 	}
 	const writers = 8
 	metas := make([]store.Meta, writers)
@@ -32,7 +32,7 @@ func testCreate(t *testing.T, o Opener) {
 		case err == nil:
 			t.Fatalf("creations %d and %d both succeeded", winner, i)
 		case !errors.Is(err, store.ErrExists):
-			t.Fatalf("creation %d: %v, want ErrExists", i, err)
+			t.Fatalf("creation %d: got %v, want ErrExists", i, err)
 		}
 	}
 	if winner < 0 {
@@ -44,14 +44,14 @@ func testCreate(t *testing.T, o Opener) {
 	}
 	// Use a loser's description: a store may treat the winner's as a successful retry.
 	if err := s.Create(t.Context(), metas[(winner+1)%writers]); !errors.Is(err, store.ErrExists) {
-		t.Fatalf("creation of what exists: %v, want ErrExists", err)
+		t.Fatalf("second Create: got %v, want ErrExists", err)
 	}
 	c := s.Capabilities()
 	if c.Name == "" || c.Slots < 1 {
-		t.Fatalf("capabilities %+v", c)
+		t.Fatalf("got capabilities %+v, want a name and at least one slot", c)
 	}
 	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
-		t.Fatalf("health %+v", h)
+		t.Fatalf("got health %+v, want a healthy store", h)
 	}
 }
 
@@ -92,7 +92,7 @@ func testConflict(t *testing.T, o Opener) {
 		t.Helper()
 		r, err := s.Commit(t.Context(), c)
 		if err != nil || r.Applied || !equalHead(r.Head, found) {
-			t.Fatalf("commit %d: %+v, %v, want a conflict with head %+v", c.Head.Version, r, err, found)
+			t.Fatalf("commit %d: got %+v, %v, want a conflict with head %+v", c.Head.Version, r, err, found)
 		}
 		wantHead(t, s, c.Partition, found)
 	}
@@ -114,7 +114,7 @@ func testConflict(t *testing.T, o Opener) {
 	mustApply(t, s, blockCommit(block, 1, 8))
 	refuse(blockCommit(block, 1, 9), blockCommit(block, 1, 8).Head)
 	if got := journal(t, s, store.Block(block), 1); len(got) != 1 || string(got[0].Value) != string(journalValue(1, 8)) {
-		t.Fatalf("journal %v", got)
+		t.Fatalf("got journal %v, want only the winner's entry", got)
 	}
 }
 
@@ -128,7 +128,7 @@ func testSameCommitAgain(t *testing.T, o Opener) {
 		for range 2 {
 			r, err := s.Commit(t.Context(), c)
 			if err != nil || r.Applied || !equalHead(r.Head, c.Head) {
-				t.Fatalf("%s: same commit again: %+v, %v, want its own head", c.Partition, r, err)
+				t.Fatalf("%s: same commit again: got %+v, %v, want its own head", c.Partition, r, err)
 			}
 			s = reopen(t, o, s)
 		}
@@ -221,7 +221,7 @@ func testManyPartitions(t *testing.T, o Opener) {
 		if i%2 == 0 {
 			wantRow(t, s, c.Partition, "ada", fmt.Sprintf("%d/%d", i, versions))
 		} else if got := journal(t, s, c.Partition, versions); len(got) != 1 || string(got[0].Value) != string(c.Rows[0].Value) {
-			t.Fatalf("%s: %v", c.Partition, got)
+			t.Fatalf("%s: got entries %v, want the last commit's", c.Partition, got)
 		}
 	}
 }

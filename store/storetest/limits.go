@@ -37,9 +37,15 @@ func testLimits(t *testing.T, o Opener) {
 	}
 	full.Rows[0].Key = strings.Repeat("k", store.RowKeyBytesMax)
 	mustApply(t, s, full)
-	one := &store.Commit{Partition: store.Shard(63), Head: store.Head{Version: 2, Attempt: 1}, Rows: []store.Row{{Key: "one", Value: noise(r, store.CommitRowBytesMax)}}}
+	one := &store.Commit{
+		Partition: store.Shard(63), Head: store.Head{Version: 2, Attempt: 1},
+		Rows: []store.Row{{Key: "one", Value: noise(r, store.CommitRowBytesMax)}},
+	}
 	mustApply(t, s, one)
-	entry := &store.Commit{Partition: store.Block(board.NewBlockID(99, 99)), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: noise(r, store.CommitRowBytesMax)}}}
+	entry := &store.Commit{
+		Partition: store.Block(board.NewBlockID(99, 99)), Head: store.Head{Version: 1, Attempt: 1},
+		Rows: []store.Row{{Value: noise(r, store.CommitRowBytesMax)}},
+	}
 	mustApply(t, s, entry)
 	if won, found, err := settle(t.Context(), s, full); err != nil || won {
 		t.Fatalf("old full commit again: won %t, %d, %v", won, found.Version, err)
@@ -50,7 +56,7 @@ func testLimits(t *testing.T, o Opener) {
 		wantRow(t, s, store.Shard(63), row.Key, string(row.Value))
 	}
 	if got := journal(t, s, entry.Partition, 1); len(got) != 1 || !bytes.Equal(got[0].Value, entry.Rows[0].Value) {
-		t.Fatalf("%d entries, or another value", len(got))
+		t.Fatalf("got %d entries, want 1 with the committed value", len(got))
 	}
 	again := full.Clone()
 	again.Head.Version, again.Rows = 3, nil
@@ -90,7 +96,7 @@ func testInvalid(t *testing.T, o Opener) {
 		"owner's address too long": {Partition: shard, Head: store.Head{Version: 1, Attempt: 1, Owner: store.Owner{Address: strings.Repeat("a", store.OwnerAddressMax+1)}}},
 	} {
 		if r, err := s.Commit(t.Context(), c); !errors.Is(err, store.ErrInvalid) || errors.Is(err, store.ErrUnknown) {
-			t.Errorf("%s: %+v, %v, want ErrInvalid", name, r, err)
+			t.Errorf("%s: got %+v, %v, want ErrInvalid", name, r, err)
 		}
 	}
 	wantHead(t, s, shard, store.Head{})
@@ -143,7 +149,7 @@ func testMemory(t *testing.T, o Opener) {
 	scribble(got.Data)
 	wantSnapshot(t, s, 1, 1, 1)
 	if got := journal(t, s, store.Block(1), 1); string(got[0].Value) != string(journalValue(1, 1)) {
-		t.Fatalf("journal %v", got)
+		t.Fatalf("got journal %v, want the entry unchanged", got)
 	}
 }
 
@@ -168,16 +174,16 @@ func testModel(t *testing.T, o Opener) {
 				got.Applied, got.Head, err = settle(t.Context(), s, c)
 			}
 			if err != nil || got.Applied != want.Applied || (!want.Applied && !equalHead(got.Head, want.Head)) {
-				t.Fatalf("step %d: commit %d of %s: %+v, %v, want %+v", step, c.Head.Version, p, got, err, want)
+				t.Fatalf("step %d: commit %d of %s: got %+v, %v, want %+v", step, c.Head.Version, p, got, err, want)
 			}
 		case n < 75 && p.Journal():
 			from := uint64(r.IntN(int(model.Head(p).Version) + 3))
 			if got, want := journal(t, s, p, from), model.Journal(p, from); !equalJournal(got, want) {
-				t.Fatalf("step %d: journal of %s from %d: %v, want %v", step, p, from, got, want)
+				t.Fatalf("step %d: journal of %s from %d: got %v, want %v", step, p, from, got, want)
 			}
 		case n < 75:
 			if got, want := allRows(t, s, p), model.Rows(p); !equalRows(got, want) {
-				t.Fatalf("step %d: rows of %s: %q, want %q", step, p, got, want)
+				t.Fatalf("step %d: rows of %s: got %q, want %q", step, p, got, want)
 			}
 		case n < 80:
 			snap := store.Snapshot{Version: 1 + r.Uint64N(40), Data: noise(r, r.IntN(100))}

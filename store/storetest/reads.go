@@ -72,7 +72,7 @@ func testRows(t *testing.T, o Opener) {
 	}
 }
 
-// testJournal crosses the border between two storage partitions of a journal.
+// testJournal crosses the boundary between two buckets (store.BucketCommits).
 func testJournal(t *testing.T, o Opener) {
 	s := open(t, o)
 	b := board.NewBlockID(99, 99)
@@ -126,11 +126,11 @@ func testJournal(t *testing.T, o Opener) {
 			}
 		}
 		if got := journal(t, s, store.Block(neighbour), 0); len(got) != 1 {
-			t.Fatalf("%d entries of the neighbour", len(got))
+			t.Fatalf("got %d entries in the neighbouring block, want 1", len(got))
 		}
 		s = reopen(t, o, s)
 	}
-	// An old version of a full bucket, sent again, must not be made a second time.
+	// An old version of a full bucket, sent again, must not be applied a second time.
 	if r, err := s.Commit(t.Context(), blockCommit(b, store.BucketCommits, attempt(3, store.BucketCommits))); err != nil || r.Applied {
 		t.Fatalf("old commit again: %+v, %v", r, err)
 	}
@@ -199,7 +199,7 @@ func mustPutSnapshot(t testing.TB, s store.Store, b board.BlockID, version uint6
 	}
 }
 
-// wantSnapshot checks the newest snapshot up to most; version 0 stands for ErrNotFound.
+// wantSnapshot checks the newest snapshot up to maxVersion; version 0 stands for ErrNotFound.
 func wantSnapshot(t testing.TB, s store.Store, b board.BlockID, most, version uint64) {
 	t.Helper()
 	got, err := s.Snapshot(t.Context(), b, most)
@@ -239,10 +239,10 @@ func testSnapshots(t *testing.T, o Opener) {
 	wantSnapshot(t, s, a, 1<<62, 70)
 	wantSnapshot(t, s, a, 69, 60)
 	if err := s.PutSnapshot(t.Context(), a, store.Snapshot{Data: []byte("x")}); !errors.Is(err, store.ErrInvalid) {
-		t.Fatalf("snapshot of version 0: %v, want ErrInvalid", err)
+		t.Fatalf("snapshot of version 0: got %v, want ErrInvalid", err)
 	}
 	if err := s.PutSnapshot(t.Context(), a, store.Snapshot{Version: 80, Data: make([]byte, store.SnapshotBytesMax+1)}); !errors.Is(err, store.ErrInvalid) {
-		t.Fatalf("snapshot that is too large: %v, want ErrInvalid", err)
+		t.Fatalf("snapshot that is too large: got %v, want ErrInvalid", err)
 	}
 	large := store.Snapshot{Version: 90, Data: []byte(strings.Repeat("0123456789abcdef", store.SnapshotBytesMax/16))}
 	if err := s.PutSnapshot(t.Context(), a, large); err != nil {
@@ -288,25 +288,25 @@ func testContext(t *testing.T, o Opener) {
 	cancel()
 	p := store.Shard(1)
 	if r, err := s.Commit(ctx, shardCommit(1, 1, 1)); err == nil || errors.Is(err, store.ErrUnknown) || !errors.Is(err, context.Canceled) {
-		t.Fatalf("commit under a context that ended before: %+v, %v, want context.Canceled and not ErrUnknown", r, err)
+		t.Fatalf("commit with a cancelled context: got %+v, %v, want context.Canceled and not ErrUnknown", r, err)
 	}
 	wantHead(t, s, p, store.Head{})
 	if _, err := s.Head(ctx, p); !errors.Is(err, context.Canceled) {
-		t.Fatalf("head under an ended context: %v", err)
+		t.Fatalf("head with a cancelled context: %v", err)
 	}
 	if _, err := s.Row(ctx, p, "ada"); !errors.Is(err, context.Canceled) {
-		t.Fatalf("row under an ended context: %v", err)
+		t.Fatalf("row with a cancelled context: %v", err)
 	}
 	mustApply(t, s, shardCommit(1, 1, 2, store.Row{Key: "ada", Value: []byte("1")}))
 	mustApply(t, s, blockCommit(0, 1, 2))
 	for r, err := range s.Rows(ctx, p) {
 		if !errors.Is(err, context.Canceled) {
-			t.Fatalf("rows under an ended context: %v, %v", r, err)
+			t.Fatalf("rows with a cancelled context: %v, %v", r, err)
 		}
 	}
 	for e, err := range s.Journal(ctx, store.Block(0), 1) {
 		if !errors.Is(err, context.Canceled) {
-			t.Fatalf("journal under an ended context: %v, %v", e, err)
+			t.Fatalf("journal with a cancelled context: %v, %v", e, err)
 		}
 	}
 }
@@ -321,18 +321,18 @@ func testClosed(t *testing.T, o Opener) {
 		t.Fatalf("close again: %v", err)
 	}
 	if r, err := s.Commit(t.Context(), shardCommit(1, 2, 2)); !errors.Is(err, store.ErrClosed) || errors.Is(err, store.ErrUnknown) {
-		t.Fatalf("commit to a closed store: %+v, %v, want ErrClosed", r, err)
+		t.Fatalf("commit to a closed store: got %+v, %v, want ErrClosed", r, err)
 	}
 	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, store.ErrClosed) {
-		t.Fatalf("head of a closed store: %v, want ErrClosed", err)
+		t.Fatalf("head of a closed store: got %v, want ErrClosed", err)
 	}
 	for _, err := range s.Rows(t.Context(), store.Shard(1)) {
 		if !errors.Is(err, store.ErrClosed) {
-			t.Fatalf("rows of a closed store: %v, want ErrClosed", err)
+			t.Fatalf("rows of a closed store: got %v, want ErrClosed", err)
 		}
 	}
 	if err := s.PutSnapshot(t.Context(), 0, snapshotOf(1)); !errors.Is(err, store.ErrClosed) {
-		t.Fatalf("snapshot to a closed store: %v, want ErrClosed", err)
+		t.Fatalf("snapshot to a closed store: got %v, want ErrClosed", err)
 	}
 	s = open(t, o)
 	wantHead(t, s, store.Shard(1), shardCommit(1, 1, 1).Head)

@@ -46,7 +46,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 		{"Create", testCreate},
 		{"CommitsInOrder", testCommitsInOrder},
 		{"Conflict", testConflict},
-		{"SameCommitAgain", testSameCommitAgain},
+		{"Retry", testSameCommitAgain},
 		{"Race", testRace},
 		{"ManyPartitions", testManyPartitions},
 		{"Rows", testRows},
@@ -57,7 +57,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 		{"CorruptSnapshots", testCorruptSnapshots},
 		{"Limits", testLimits},
 		{"Invalid", testInvalid},
-		{"Memory", testMemory},
+		{"NoAliasing", testMemory},
 		{"Context", testContext},
 		{"Closed", testClosed},
 		{"Model", testModel},
@@ -87,7 +87,7 @@ func reopen(t *testing.T, o Opener, s store.Store) store.Store {
 	return open(t, o)
 }
 
-// attempt makes an attempt id that a test can recognise.
+// attempt makes an attempt ID that a test can recognise.
 func attempt(writer int, version uint64) uint64 { return uint64(writer)<<32 | version }
 
 func shardCommit(shard int, version, attemptID uint64, rows ...store.Row) *store.Commit {
@@ -153,7 +153,7 @@ func mustHead(t testing.TB, s store.Store, p store.Partition) store.Head {
 func wantHead(t testing.TB, s store.Store, p store.Partition, want store.Head) {
 	t.Helper()
 	if got := mustHead(t, s, p); !equalHead(got, want) {
-		t.Fatalf("head of %s: %+v, want %+v", p, got, want)
+		t.Fatalf("head of %s: got %+v, want %+v", p, got, want)
 	}
 }
 
@@ -165,14 +165,14 @@ func wantRow(t testing.TB, s store.Store, p store.Partition, key, want string) {
 	t.Helper()
 	got, err := s.Row(t.Context(), p, key)
 	if err != nil || string(got) != want {
-		t.Fatalf("row %q of %s: %q (%v), want %q", key, p, got, err, want)
+		t.Fatalf("row %q of %s: got %q (%v), want %q", key, p, got, err, want)
 	}
 }
 
 func wantNoRow(t testing.TB, s store.Store, p store.Partition, key string) {
 	t.Helper()
 	if got, err := s.Row(t.Context(), p, key); !errors.Is(err, store.ErrNotFound) {
-		t.Fatalf("row %q of %s: %q (%v), want ErrNotFound", key, p, got, err)
+		t.Fatalf("row %q of %s: got %q (%v), want ErrNotFound", key, p, got, err)
 	}
 }
 

@@ -25,8 +25,7 @@ const (
 	heapOfRing   = "384m" // of each node of a ring
 	directMemory = "256m"
 
-	// Free ports are looked for below those that the system gives to outgoing connections, so that a node that is down
-	// finds its port still free when it comes back.
+	// Ports are chosen below the ephemeral range, so that no outgoing connection takes the port of a stopped node.
 	freePortMin   = 20_000
 	freePortMax   = 32_000
 	freePortTries = 100
@@ -56,7 +55,7 @@ func (o Options) Seeds() string {
 	return strings.Join(seeds, ",")
 }
 
-// Path is the place of one of the node's folders or files, for the template.
+// Path returns the path of one of the node's folders or files, for the template.
 func (o Options) Path(name string) string { return filepath.Join(o.Dir, name) }
 
 // writeConfig renders cassandra.yaml and logback.xml into Dir/conf and makes the folders that the JVM needs.
@@ -115,12 +114,12 @@ func javaArgs(o Options, lib string) ([]string, error) {
 		"-Djava.io.tmpdir=" + o.Path("tmp"), "-Djna.tmpdir=" + o.Path("tmp"),
 		"-Dcassandra.storagedir=" + o.Dir,
 		"-Dcassandra-foreground=yes",
-		// All nodes run on this machine, so skip the waits that are meant for a network. Keep the saved ring state: a node that comes back without
-		// takes itself for all copies at first, and decides conditional writes alone.
+		// All nodes run on this machine, so skip the waits that are meant for a network. Keep the saved ring state: without it, a restarted node
+		// at first believes that it is the only replica, and decides conditional writes alone.
 		"-Dcassandra.skip_wait_for_gossip_to_settle=0", "-Dcassandra.ring_delay_ms=1000",
 		"-Dcassandra.superuser_setup_delay_ms=0", "-Dcassandra.disk_usage.monitor_interval_ms=1000",
 	}
-	if len(o.ring) > 0 { // on few cores three optimizing compilers fight for them
+	if len(o.ring) > 0 { // three optimizing compilers would compete for few cores
 		args = append(args, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
 	}
 	if o.JMXPort != 0 {
@@ -151,7 +150,7 @@ func classArgs(o Options, lib string) []string {
 	return append(args, "-cp", classPath)
 }
 
-// javaCandidates lists where a java may be: what JAVA_HOME says, the one on the PATH, and the usual homes of a JDK.
+// javaCandidates lists the java programs in JAVA_HOME, on the PATH, and in the usual install locations.
 func javaCandidates() []string {
 	var found []string
 	if home := os.Getenv("JAVA_HOME"); home != "" {

@@ -78,7 +78,7 @@ func fetchInto(ctx context.Context, cache string, log *slog.Logger) (string, err
 	if err := runMaven(ctx, mvn, work, log); err != nil {
 		return "", err
 	}
-	// Only a whole download gets the final name.
+	// Only a complete download gets the final name.
 	return lib, os.Rename(work, final)
 }
 

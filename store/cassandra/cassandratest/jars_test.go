@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// fakeMaven puts a mvn of the given shell lines alone on the PATH.
+// fakeMaven makes a shell script named mvn the only program on the PATH.
 func fakeMaven(t *testing.T, script string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -27,13 +27,13 @@ func TestFetchWithoutMaven(t *testing.T) {
 	}
 }
 
-// A download that fails shows why and leaves nothing that the next one could take for a whole one.
+// A download that fails shows why and leaves nothing that the next one could mistake for a complete download.
 func TestFetchFails(t *testing.T) {
 	fakeMaven(t, "/bin/mkdir lib; echo half > lib/half.jar; echo 'the registry is down'; exit 3\n")
 	cache := t.TempDir()
 	_, err := fetchInto(t.Context(), cache, slog.New(slog.DiscardHandler))
 	if err == nil || !strings.Contains(err.Error(), "the registry is down") || !strings.Contains(err.Error(), "exit status 3") {
-		t.Fatalf("error %v, want Maven's words and exit status", err)
+		t.Fatalf("error %v, want Maven's output and exit status", err)
 	}
 	left, err := filepath.Glob(filepath.Join(cache, "*", "*"))
 	if err != nil || len(left) != 0 {

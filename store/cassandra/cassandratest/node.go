@@ -1,9 +1,8 @@
 // Package cassandratest runs a real Cassandra on this machine, one node or a ring of three, for tests and for development. The jars come from
-// Maven, and the process is a separate JVM that can be killed, paused, resumed, stopped and started again on the same data, which is what
-// tests of a durable store have to do to it.
+// Maven, and the process is a separate JVM that can be killed, paused, resumed, stopped and started again on the same data.
+// Begin with Start and StartRing.
 //
-// A node never outlives the process that started it (on Linux; elsewhere it is stopped by Stop or Kill only), and
-// is only ever signalled by the process id that Start got: a Cassandra that somebody else runs is left alone.
+// On Linux, a node dies with the process that started it. Elsewhere, call Stop or Kill. The package signals only processes that it started.
 //
 // It needs a JDK 17, and Maven the first time: `make deps` installs both on Debian.
 package cassandratest
@@ -29,17 +28,17 @@ import (
 
 const (
 	readyWaitMax  = 240 * time.Second      // from the start of the process to the answer to a query
-	readyPoll     = 100 * time.Millisecond // between two looks at the CQL port
+	readyPoll     = 100 * time.Millisecond // between probes of the CQL port
 	stopWaitMax   = 60 * time.Second       // from SIGTERM to SIGKILL; an idle node takes 2 to 10 s
 	killWaitMax   = 10 * time.Second       // from SIGKILL to the end of the process
 	logTailLines  = 25                     // of the node's log, in an error
-	logTailBytes  = 16 << 10               // read for them
+	logTailBytes  = 16 << 10               // how much of the log is read to find those lines
 	defaultListen = "127.0.0.1"
 )
 
 // Options say where a node runs. The zero value of each field but Dir is usable.
 type Options struct {
-	// Dir keeps everything of the node: configuration, data, log. It is made if absent, and used again if it holds
+	// Dir holds the node's configuration, data and log. It is created if necessary, and reused if it holds
 	// the data of an earlier run. One node at a time: a second one is refused. Required.
 	Dir string
 	// ListenAddress is an IPv4 address of this machine, for clients and for other nodes; "" is 127.0.0.1.
@@ -48,21 +47,21 @@ type Options struct {
 	CQLPort int
 	// StoragePort is the port for other nodes; 0 picks a free one.
 	StoragePort int
-	// JMXPort lets nodetool in, from this machine only; 0 leaves JMX off.
+	// JMXPort is the local port for nodetool; 0 leaves JMX off.
 	JMXPort int
 	// Password makes the node ask for a user name and a password; at first there is AdminUser with AdminPassword.
 	Password bool
-	// DataMiB is the size of the data folder, in MiB, from which on the node refuses writes, as on a disk that gets full; 0 is no limit.
-	// Cassandra looks once a second, and spares superusers and everybody who need not sign in.
+	// DataMiB is the size of the data folder, in MiB, at which the node refuses writes as if its disk were full; 0 is no limit.
+	// Cassandra checks once a second. The limit applies only to authenticated users who are not superusers.
 	DataMiB int
 	// PeriodicSync makes the node answer before its disk has the data, as Cassandra does by default.
 	PeriodicSync bool
-	// TLS makes the node speak TLS to clients, and nothing else; nil is plain text.
+	// TLS makes the node require TLS from clients; nil is plain text.
 	TLS *TLS
-	// Log hears of downloads and of each start and end; nil is silence. The node's own log is Dir/cassandra.log.
+	// Log receives messages about downloads, starts and stops; nil discards them. The node's own log is Dir/cassandra.log.
 	Log *slog.Logger
 
-	ring     []string // the addresses of all nodes of a ring; empty for a node alone
+	ring     []string // the addresses of all nodes of a ring; empty for a single node
 	token    int64
 	joins    bool   // the node streams its data from a running ring
 	replaces string // the address of the dead node that it replaces
@@ -74,11 +73,11 @@ const (
 	AdminPassword = "cassandra"
 )
 
-// TLS is what a node shows to clients, and asks of them. All files are PEM.
+// TLS configures a node's connections with clients. All files are PEM.
 type TLS struct {
 	PairFile     string      // the private key (PKCS 8) and the certificate in one file
 	ClientCAFile string      // clients must show a certificate of this authority; "" asks for none
-	Probe        *tls.Config // with which Start asks whether the node answers
+	Probe        *tls.Config // the client configuration of Start's readiness probe
 }
 
 // Node is one Cassandra node. Its methods are for one goroutine at a time, except Addr.
@@ -87,7 +86,7 @@ type Node struct {
 	java string // a JDK 17's java
 	lib  string // the folder of the jars
 
-	unlock func() // gives Dir back; nil when it is not held
+	unlock func() // unlocks Dir; nil when it is not locked
 	proc   *process
 }
 
@@ -142,7 +141,7 @@ func (n *Node) PID() int {
 	return n.proc.handle.Pid
 }
 
-// Exited is closed when the present run of the node has ended, for whatever reason.
+// Exited is closed when the current run of the node has ended, for whatever reason.
 func (n *Node) Exited() <-chan struct{} {
 	if n.proc == nil {
 		gone := make(chan struct{})
@@ -152,8 +151,8 @@ func (n *Node) Exited() <-chan struct{} {
 	return n.proc.done
 }
 
-// Kill ends the node at once, as a crash does (SIGKILL), and returns when the process is gone. A node that is down
-// is left so.
+// Kill ends the node at once, as a crash does (SIGKILL), and returns when the process is gone. It does nothing if the
+// node is down.
 func (n *Node) Kill() error {
 	defer n.release()
 	if !n.running() {
@@ -167,7 +166,7 @@ func (n *Node) Kill() error {
 }
 
 // Pause freezes the node (SIGSTOP): its connections stay open and nothing answers. It returns when the process
-// stands still. Linux only.
+// has stopped. Linux only.
 func (n *Node) Pause() error {
 	if !n.running() {
 		return errors.New("cassandratest: pause: the node is down")
@@ -178,7 +177,7 @@ func (n *Node) Pause() error {
 	return nil
 }
 
-// Resume lets a paused node go on (SIGCONT). Linux only.
+// Resume lets a paused node continue (SIGCONT). Linux only.
 func (n *Node) Resume() error {
 	if !n.running() {
 		return errors.New("cassandratest: resume: the node is down")
@@ -189,9 +188,9 @@ func (n *Node) Resume() error {
 	return nil
 }
 
-// Stop ends the node in good order (SIGTERM; a paused node is resumed for it) and returns when the process is gone,
-// which takes up to 10 s. One that has not ended after 60 s is killed, and that is an error. A node that is down is
-// left so; Dir stays as it is.
+// Stop shuts the node down gracefully (SIGTERM; a paused node is resumed for it) and returns when the process is gone,
+// which takes up to 10 s. One that has not ended after 60 s is killed, and that is an error. It does nothing if the
+// node is down. Dir is kept.
 func (n *Node) Stop() error {
 	defer n.release()
 	if !n.running() {
@@ -211,7 +210,7 @@ func (n *Node) Stop() error {
 	}
 }
 
-// Restart brings the node up again on the same data and ports, after Kill, Stop or an end of its own; a running one is
+// Restart brings the node up again on the same data and ports, after Kill, Stop or a crash; a running one is
 // stopped first. It waits and fails as Start does.
 func (n *Node) Restart(ctx context.Context) error {
 	if err := n.Stop(); err != nil {
@@ -242,7 +241,7 @@ func (n *Node) release() {
 	}
 }
 
-// start takes Dir and the ports, runs the JVM and waits until it answers.
+// start locks Dir, reserves the ports, runs the JVM and waits until it answers.
 func (n *Node) start(ctx context.Context) (err error) {
 	if err := os.MkdirAll(n.opts.Dir, 0o755); err != nil {
 		return err
@@ -297,7 +296,7 @@ func (n *Node) waitReady(ctx context.Context) error {
 		}
 		select {
 		case <-n.proc.done:
-			return fmt.Errorf("the process ended by itself: %w", n.proc.err)
+			return fmt.Errorf("the process exited unexpectedly: %w", n.proc.err)
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-tick.C:

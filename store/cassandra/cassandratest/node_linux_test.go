@@ -15,9 +15,8 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// TestNodeSurvivesKill takes one node through all that a store's tests do to it: a conditional insert outlives a crash,
-// a pause stops answers without closing anything, a second node on the same folder is refused, an orderly stop ends
-// the very process, and a restart brings everything back at the same address.
+// TestNodeSurvivesKill kills, restarts, pauses and stops one node. Its data and address must survive the crash, and a second node must
+// not start in the same folder.
 func TestNodeSurvivesKill(t *testing.T) {
 	ctx := t.Context()
 	node, err := Start(ctx, Options{Dir: t.TempDir()})
@@ -49,7 +48,7 @@ func TestNodeSurvivesKill(t *testing.T) {
 	session.Close()
 
 	if _, err := Start(ctx, Options{Dir: node.opts.Dir}); err == nil || !strings.Contains(err.Error(), "another node runs in") {
-		t.Fatalf("a second node in the same folder: %v, want a refusal", err)
+		t.Fatalf("a second node in the same folder: got %v, want a refusal", err)
 	}
 
 	killed := node.PID()
@@ -98,7 +97,7 @@ func pauseAndResume(t *testing.T, node *Node) {
 	err := node.probe().ready(ctx)
 	var timeout net.Error
 	if !errors.As(err, &timeout) || !timeout.Timeout() {
-		t.Fatalf("probe of a paused node: %v, want a timeout", err)
+		t.Fatalf("probe of a paused node: got %v, want a timeout", err)
 	}
 	if err := node.Resume(); err != nil {
 		t.Fatal(err)
@@ -169,7 +168,7 @@ func TestStartSaysWhatIsWrong(t *testing.T) {
 			node, err := Start(t.Context(), c.opts)
 			if err == nil {
 				_ = node.Kill()
-				t.Fatal("it started")
+				t.Fatal("Start succeeded, want an error")
 			}
 			if !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("error %q, want %q in it", err, c.want)
@@ -178,15 +177,15 @@ func TestStartSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// A JVM that ends by itself is reported at once, with the end of its log: here the data folder is a file.
+// A JVM that exits early is reported at once, with the end of its log: here the data folder is a file.
 func TestStartShowsTheLog(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "commitlog"), []byte("not a folder"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	_, err := Start(t.Context(), Options{Dir: dir})
-	if err == nil || !strings.Contains(err.Error(), "the process ended by itself") || !strings.Contains(err.Error(), "commitlog") {
-		t.Fatalf("error %v, want the end of the process and its log", err)
+	if err == nil || !strings.Contains(err.Error(), "the process exited unexpectedly") || !strings.Contains(err.Error(), "commitlog") {
+		t.Fatalf("error %v, want the exit and the log's last lines", err)
 	}
 }
 
@@ -195,7 +194,7 @@ func TestStartCancelled(t *testing.T) {
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	go func() {
-		defer cancel(errors.New("given up"))
+		defer cancel(errors.New("cancelled by the test"))
 		tick := time.NewTicker(10 * time.Millisecond)
 		defer tick.Stop()
 		for ; ctx.Err() == nil; <-tick.C {
@@ -204,7 +203,7 @@ func TestStartCancelled(t *testing.T) {
 			}
 		}
 	}()
-	if _, err := Start(ctx, Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "given up") {
+	if _, err := Start(ctx, Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "cancelled by the test") {
 		t.Fatalf("error %v, want the cause of the cancellation", err)
 	}
 	if n := javaProcesses(t, dir); n != 0 {
@@ -248,9 +247,9 @@ func TestFindJava(t *testing.T) {
 	}
 	_, err = findJava(t.Context(), []string{old, young})
 	if err == nil || !strings.Contains(err.Error(), "make deps") || !strings.Contains(err.Error(), "is version 25") {
-		t.Fatalf("error %v, want the way to get a JDK and what was seen", err)
+		t.Fatalf("error %v, want install advice and the versions found", err)
 	}
 	if _, err := findJava(t.Context(), nil); err == nil {
-		t.Fatal("a JDK was found nowhere")
+		t.Fatal("findJava succeeded without candidates")
 	}
 }

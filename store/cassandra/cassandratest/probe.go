@@ -40,7 +40,7 @@ const (
 	aliveQuery = "SELECT id FROM system_distributed.repair_history WHERE keyspace_name = 'a' AND columnfamily_name = 'b'"
 )
 
-// probe asks a node over a connection of its own.
+// probe queries a node over a connection of its own.
 type probe struct {
 	addr     string
 	password bool

@@ -20,7 +20,7 @@ const (
 	ringPortTries = 20
 )
 
-// Ring is three Cassandra nodes that keep one another's data, on 127.0.0.1, 127.0.0.2 and 127.0.0.3, with the same ports.
+// Ring is three Cassandra nodes that replicate one another's data, on 127.0.0.1, 127.0.0.2 and 127.0.0.3, with the same ports.
 // Linux has these addresses; elsewhere they have to be added to the loopback interface.
 type Ring struct {
 	Nodes []*Node
@@ -57,7 +57,7 @@ func StartRing(ctx context.Context, opts Options) (*Ring, error) {
 	return r, nil
 }
 
-// ringPort finds a port that is free on every address, or sees that the given one is.
+// ringPort finds a port that is free on every address, or checks that the given one is.
 func ringPort(hosts []string, port *int) error {
 	var err error
 	for range ringPortTries {
@@ -92,8 +92,8 @@ func (r *Ring) Hosts() []string {
 	return hosts
 }
 
-// Await returns when every running node takes so many for alive, itself included: what they have heard by gossip decides
-// which requests they accept. A node that died is noticed within about 20 s, one that came back sooner.
+// Await returns when every running node sees the given number of live nodes, itself included. That view, spread by gossip, decides
+// which requests a node accepts. A node that died is noticed within about 20 s, one that came back sooner.
 func (r *Ring) Await(ctx context.Context, alive int) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, agreeWaitMax, fmt.Errorf("not within %v", agreeWaitMax))
 	defer cancel()
@@ -141,7 +141,7 @@ func (r *Ring) Restart(ctx context.Context) error {
 	return r.Await(ctx, RingNodes)
 }
 
-// Stop ends all nodes in good order.
+// Stop shuts all nodes down gracefully.
 func (r *Ring) Stop() error { return r.each((*Node).Stop) }
 
 // Kill ends all nodes at once.

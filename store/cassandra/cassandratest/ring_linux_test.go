@@ -70,8 +70,9 @@ func TestRingWithoutOneNode(t *testing.T) {
 	if err := ring.Restart(ctx); err != nil {
 		t.Fatal(err)
 	}
+	// The driver has lost every host, and reconnects only periodically.
 	err = write(5, gocql.All)
-	for end := time.Now().Add(reconnectsWithin); err != nil && time.Now().Before(end); err = write(5, gocql.All) { // gocql has lost every host, and looks for them now and then
+	for end := time.Now().Add(reconnectsWithin); err != nil && time.Now().Before(end); err = write(5, gocql.All) {
 		<-time.After(100 * time.Millisecond)
 	}
 	if err != nil {

@@ -26,7 +26,7 @@ func main() {
 	flag.IntVar(&opts.StoragePort, "storage-port", 0, "`port` for other nodes, 0 for a free one")
 	flag.IntVar(&opts.JMXPort, "jmx-port", 0, "`port` for nodetool, 0 for none")
 	ring := flag.Bool("ring", false, "three nodes, on 127.0.0.1, 127.0.0.2 and 127.0.0.3")
-	fetchOnly := flag.Bool("fetch", false, "download the jars and end")
+	fetchOnly := flag.Bool("fetch", false, "download the jars and exit")
 	flag.Parse()
 	opts.Log = log
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -57,7 +57,7 @@ func run(ctx context.Context, opts cassandratest.Options) error {
 	case <-ctx.Done():
 		return node.Stop()
 	case <-node.Exited():
-		return fmt.Errorf("the node ended by itself: see %s/cassandra.log", opts.Dir)
+		return fmt.Errorf("the node exited unexpectedly: see %s/cassandra.log", opts.Dir)
 	}
 }
 
@@ -72,7 +72,7 @@ func runRing(ctx context.Context, opts cassandratest.Options) error {
 	for _, n := range ring.Nodes {
 		go func() {
 			<-n.Exited()
-			ended <- fmt.Errorf("the node on %s ended by itself: see the logs in %s", n.Addr(), opts.Dir)
+			ended <- fmt.Errorf("the node on %s exited unexpectedly: see the logs in %s", n.Addr(), opts.Dir)
 		}()
 	}
 	select {
