@@ -21,8 +21,8 @@ func (b Ban) Exists() bool { return b.BanNote != nil || b.BannedUntilMs != 0 }
 
 // IndexBans adds users to the ban index. Call it before their bans are written.
 func IndexBans(ctx context.Context, st Store, users ...board.UserID) error {
-	for some := range slices.Chunk(users, banIndexEntryUsers) {
-		if err := appendToBanIndex(ctx, st, some); err != nil {
+	for batch := range slices.Chunk(users, banIndexEntryUsers) {
+		if err := appendToBanIndex(ctx, st, batch); err != nil {
 			return err
 		}
 	}

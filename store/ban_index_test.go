@@ -12,10 +12,10 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// countedRows also counts the rows of scans.
-type countedRows struct{ counted }
+// scanCountingStore also counts the rows of scans.
+type scanCountingStore struct{ countingStore }
 
-func (c *countedRows) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
+func (c *scanCountingStore) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
 		for row, err := range c.Store.Rows(ctx, p) {
 			if c.reads++; !yield(row, err) {
@@ -56,7 +56,7 @@ func TestBansComeFromTheIndex(t *testing.T) {
 	for _, troll := range trolls {
 		write(troll, 9)
 	}
-	c := &countedRows{counted{Store: st}}
+	c := &scanCountingStore{countingStore{Store: st}}
 	bans, err := store.Bans(t.Context(), c)
 	if err != nil || len(bans) != 7 || bans["old troll"].BannedUntilMs != 7 || bans["f"].BannedUntilMs != 9 || c.reads > 20 {
 		t.Errorf("second list, after %d reads: got %v, %v, want 7 bans within 20 reads", c.reads, bans, err)

@@ -77,8 +77,8 @@ func (s *BlockState) Apply(version uint64, c *BlockCommit) error {
 	if version != s.Version+1 {
 		return fmt.Errorf("store: journal entry %d after %d: %w", version, s.Version, ErrCorrupt)
 	}
-	for _, f := range c.LowWaters {
-		s.Shard(f.Shard).Raise(f.Commit)
+	for _, mark := range c.LowWaters {
+		s.Shard(mark.Shard).Raise(mark.Commit)
 	}
 	for i := range c.Placements {
 		p := &c.Placements[i]

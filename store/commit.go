@@ -26,14 +26,14 @@ func (p Partition) Journal() bool {
 
 // Validate checks a commit's shape and limits. An error wraps ErrInvalid and means a bug in the caller.
 func (c *Commit) Validate() error {
-	if fault := c.fault(); fault != "" {
-		return fmt.Errorf("store: commit %d of %s: %s: %w", c.Head.Version, c.Partition, fault, ErrInvalid)
+	if problem := c.problem(); problem != "" {
+		return fmt.Errorf("store: commit %d of %s: %s: %w", c.Head.Version, c.Partition, problem, ErrInvalid)
 	}
 	return nil
 }
 
-// fault describes the first rule that the commit breaks, or returns "".
-func (c *Commit) fault() string {
+// problem describes the first rule that the commit breaks, or returns "".
+func (c *Commit) problem() string {
 	switch {
 	case !c.Partition.Valid():
 		return "no such partition"
@@ -62,19 +62,19 @@ func (c *Commit) fault() string {
 	if c.Partition.Journal() {
 		return ""
 	}
-	return keysFault(c.Rows)
+	return keyProblem(c.Rows)
 }
 
-// keysFault describes a key that is empty, too long or duplicated. A conditional batch cannot order two writes to one
+// keyProblem describes a key that is empty, too long or duplicated. A conditional batch cannot order two writes to one
 // row.
-func keysFault(rows []Row) string {
+func keyProblem(rows []Row) string {
 	seen := make(map[string]struct{}, len(rows))
 	for i := range rows {
 		key := rows[i].Key
 		if key == "" || len(key) > RowKeyBytesMax {
 			return fmt.Sprintf("row key of %d bytes, 1 to %d", len(key), RowKeyBytesMax)
 		}
-		if _, twice := seen[key]; twice {
+		if _, duplicate := seen[key]; duplicate {
 			return fmt.Sprintf("row %q twice", key)
 		}
 		seen[key] = struct{}{}

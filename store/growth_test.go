@@ -16,7 +16,7 @@ import (
 
 // crowd places one tile a second, all over the board. Its users take turns.
 type crowd struct {
-	*journals
+	*fixture
 	random *rand.Rand
 	users  int
 	placed int
@@ -25,7 +25,7 @@ type crowd struct {
 const crowdUsers = 40
 
 func newCrowd(t *testing.T, placements, users int) *crowd {
-	c := &crowd{journals: newJournals(t), users: users, random: rand.New(rand.NewPCG(1, 2))}
+	c := &crowd{fixture: newFixture(t), users: users, random: rand.New(rand.NewPCG(1, 2))}
 	c.place(placements, 400)
 	return c
 }
@@ -38,7 +38,7 @@ func (c *crowd) place(placements, side int) {
 	}
 }
 
-func fortySeconds(context.Context) ([]board.SettingsRecord, error) {
+func crowdSettings(context.Context) ([]board.SettingsRecord, error) {
 	s := board.DefaultSettings()
 	s.Version, s.CooldownMs = 1, crowdUsers*1000
 	return []board.SettingsRecord{{Settings: s}}, nil
@@ -49,12 +49,12 @@ func TestVerifyOfALongHistory(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	memory := func(placements, users int) (kept uint64) {
-		st := &counted{Store: newCrowd(t, placements, users).st}
+		st := &countingStore{Store: newCrowd(t, placements, users).st}
 		var begin, now runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&begin)
 		measured := 0
-		report, err := store.Verify(t.Context(), st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 32 << 10, Progress: func(done, _ int) {
+		report, err := store.Verify(t.Context(), st, store.VerifyOptions{Settings: crowdSettings, BufferBytes: 32 << 10, Progress: func(done, _ int) {
 			if done > measured {
 				runtime.GC()
 				runtime.ReadMemStats(&now)
@@ -80,10 +80,10 @@ func TestVerifyOfALongHistory(t *testing.T) {
 func TestVerifyWithoutATemporaryFolder(t *testing.T) {
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
 	c := newCrowd(t, 100, crowdUsers)
-	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds}); err != nil {
+	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: crowdSettings}); err != nil {
 		t.Errorf("short history: got %v, want success without a temporary file", err)
 	}
-	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1}); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
+	if _, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: crowdSettings, BufferBytes: 1}); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
 		t.Errorf("got %v, want an error that mentions TMPDIR", err)
 	}
 }
@@ -91,7 +91,7 @@ func TestVerifyWithoutATemporaryFolder(t *testing.T) {
 // Placements that arrive while Verify runs cause no violations, even in new blocks.
 func TestVerifyWhilePeoplePlace(t *testing.T) {
 	c := newCrowd(t, 1000, crowdUsers)
-	report, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: fortySeconds, BufferBytes: 1, Progress: func(done, total int) {
+	report, err := store.Verify(t.Context(), c.st, store.VerifyOptions{Settings: crowdSettings, BufferBytes: 1, Progress: func(done, total int) {
 		if done > total {
 			t.Errorf("%d of %d blocks are done", done, total)
 		}

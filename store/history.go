@@ -13,17 +13,17 @@ import (
 //
 // It costs a read of the journal for each placement.
 func TileHistory(ctx context.Context, st Journals, p board.Point, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-	return walk(ctx, st, from, limit, chain{
-		has:    func(q *board.Placement) bool { return q.Point() == p },
-		before: func(q *board.Placement) board.Entry { return board.Entry{Block: p.Block(), Version: q.PreviousVersion} },
+	return readHistory(ctx, st, from, limit, chain{
+		contains: func(q *board.Placement) bool { return q.Point() == p },
+		previous: func(q *board.Placement) board.Entry { return board.Entry{Block: p.Block(), Version: q.PreviousVersion} },
 	})
 }
 
 // UserHistory is like TileHistory, for a user's own and imported placements.
 func UserHistory(ctx context.Context, st Journals, user board.UserID, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-	return walk(ctx, st, from, limit, chain{
-		has:    func(q *board.Placement) bool { return q.User == user && inUserHistory(q) },
-		before: func(q *board.Placement) board.Entry { return q.UserPrevious },
+	return readHistory(ctx, st, from, limit, chain{
+		contains: func(q *board.Placement) bool { return q.User == user && inUserHistory(q) },
+		previous: func(q *board.Placement) board.Entry { return q.UserPrevious },
 	})
 }
 
@@ -34,21 +34,21 @@ func inUserHistory(p *board.Placement) bool {
 
 // chain defines a history: which placements belong to it, and where each one's predecessor is.
 type chain struct {
-	has    func(*board.Placement) bool
-	before func(*board.Placement) board.Entry
+	contains func(*board.Placement) bool
+	previous func(*board.Placement) board.Entry
 }
 
 // last returns the index of the history's newest placement at or before index, or -1.
 func (c *chain) last(commit *BlockCommit, index int) int {
 	for i := min(index, len(commit.Placements)-1); i >= 0; i-- {
-		if c.has(&commit.Placements[i]) {
+		if c.contains(&commit.Placements[i]) {
 			return i
 		}
 	}
 	return -1
 }
 
-func walk(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c chain) ([]board.Placement, board.HistoryCursor, error) {
+func readHistory(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c chain) ([]board.Placement, board.HistoryCursor, error) {
 	var (
 		found  []board.Placement
 		commit BlockCommit
@@ -73,7 +73,7 @@ func walk(ctx context.Context, st Journals, at board.HistoryCursor, limit int, c
 		}
 		p := &commit.Placements[i]
 		found = append(found, *p)
-		next := board.NewestIn(c.before(p))
+		next := board.NewestIn(c.previous(p))
 		if next.Entry == at.Entry { // an earlier record of the same commit
 			if i == 0 {
 				return nil, at, fmt.Errorf("store: history: %v commit %d links to itself: %w", Block(at.Block), at.Version, ErrCorrupt)

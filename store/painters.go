@@ -13,7 +13,7 @@ import (
 // because a tile that a roll-back has restored belongs to its original painter.
 //
 // It reads the journals of the rectangle's blocks once, from rollbackLateMs before sinceMs.
-func Painters(ctx context.Context, st Past, jobs []Job, rect board.Rect, sinceMs int64) (board.Painters, error) {
+func Painters(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect, sinceMs int64) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("store: list painters: list blocks: %w", err)
@@ -38,7 +38,7 @@ type painterTally struct {
 	people  map[board.UserID]*board.Painter
 }
 
-func (t *painterTally) addBlock(ctx context.Context, st Past, b board.BlockID) error {
+func (t *painterTally) addBlock(ctx context.Context, st HistoryReader, b board.BlockID) error {
 	from, err := firstSince(ctx, st, b, t.sinceMs-rollbackLateMs)
 	if err != nil {
 		return err

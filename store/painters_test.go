@@ -19,7 +19,7 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 		return board.Rect{X: rapid.IntRange(97, 101).Draw(r, "x"), Width: rapid.IntRange(1, 6).Draw(r, "width"), Height: 1}
 	})
 	rapid.Check(t, func(r *rapid.T) {
-		j, stacks, want := newJournals(t), map[board.Point][]board.Placement{}, map[board.UserID]board.Painter{}
+		f, stacks, want := newFixture(t), map[board.Point][]board.Placement{}, map[board.UserID]board.Painter{}
 		rect, sinceMs := rects.Draw(r, "rect"), rapid.Int64Range(0, 30).Draw(r, "since")*hourMs
 		var jobs []store.Job
 		for step := range int64(40) {
@@ -27,7 +27,7 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 			action := rapid.SampledFrom([]string{"place", "place", "place", "place", "roll back", "clear"}).Draw(r, "action")
 			if action == "place" {
 				at, p := board.Point{X: rapid.IntRange(97, 102).Draw(r, "x")}, board.Placement{User: user, Colour: 1, AtMs: nowMs}
-				j.add(p, at)
+				f.add(p, at)
 				stacks[at] = append(stacks[at], p)
 				if w := want[user]; rect.Contains(at) && nowMs >= sinceMs {
 					if w.Placements++; w.Placements == 1 {
@@ -48,7 +48,7 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 					return job.Clears || p.User == user && p.AtMs >= job.SinceMs
 				})
 				if !job.Clears { // a clear covers tiles even without writing them
-					j.add(board.Placement{User: "ops", Kind: board.KindRollback, Nonce: job.Number, AtMs: nowMs, Ticket: board.Ticket{Shard: board.OpsShard}}, at)
+					f.add(board.Placement{User: "ops", Kind: board.KindRollback, Nonce: job.Number, AtMs: nowMs, Ticket: board.Ticket{Shard: board.OpsShard}}, at)
 				}
 			}
 		}
@@ -60,7 +60,7 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 			}
 		}
 
-		found, err := store.Painters(t.Context(), j.st, jobs, rect, sinceMs)
+		found, err := store.Painters(t.Context(), f.st, jobs, rect, sinceMs)
 		got := map[board.UserID]board.Painter{}
 		for _, p := range found.People {
 			got[p.User] = p
@@ -73,14 +73,14 @@ func TestPaintersAgreeWithNaiveReplay(t *testing.T) {
 
 // In a crowd, the list keeps those who cover the most tiles, and says that it is incomplete.
 func TestPaintersAreBounded(t *testing.T) {
-	j := newJournals(t)
+	f := newFixture(t)
 	for i := range board.PaintersMax {
-		j.add(board.Placement{User: board.UserID(fmt.Sprint("guest", i)), AtMs: 1}, board.Point{X: i})
+		f.add(board.Placement{User: board.UserID(fmt.Sprint("guest", i)), AtMs: 1}, board.Point{X: i})
 	}
 	for x := range 2 {
-		j.add(board.Placement{User: "vandal", AtMs: 2}, board.Point{X: x, Y: 1})
+		f.add(board.Placement{User: "vandal", AtMs: 2}, board.Point{X: x, Y: 1})
 	}
-	got, err := store.Painters(t.Context(), j.st, nil, everywhere, 0)
+	got, err := store.Painters(t.Context(), f.st, nil, everywhere, 0)
 	if err != nil || !got.More || len(got.People) != board.PaintersMax || got.People[0].User != "vandal" || got.Placements != board.PaintersMax+2 {
 		t.Errorf("got %+v, %v, want a truncated list that starts with the vandal", got, err)
 	}

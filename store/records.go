@@ -37,20 +37,20 @@ type BanNote struct {
 	AtMs   int64  // Unix milliseconds
 }
 
-// reasonMark separates Why and Reason in a single field, both in records and in messages between nodes.
+// reasonSeparator separates Why and Reason in a single field, both in records and in messages between nodes.
 // Nodes that do not know Reason read it as part of Why, and so preserve it.
-const reasonMark = "\x1f"
+const reasonSeparator = "\x1f"
 
 // Texts returns Why and Reason as one text, of at most board.WhyBytesMax bytes (board.Ban.CheckTexts).
 func (n *BanNote) Texts() string {
 	if n.Reason == "" {
 		return n.Why
 	}
-	return n.Why + reasonMark + n.Reason
+	return n.Why + reasonSeparator + n.Reason
 }
 
 // SetTexts sets Why and Reason from what Texts returned.
-func (n *BanNote) SetTexts(texts string) { n.Why, n.Reason, _ = strings.Cut(texts, reasonMark) }
+func (n *BanNote) SetTexts(texts string) { n.Why, n.Reason, _ = strings.Cut(texts, reasonSeparator) }
 
 // Pending is an entry of an outbox: a placement that is recorded and on its way to the board.
 type Pending struct {
@@ -134,10 +134,10 @@ func (d *decoder) uvarint() uint64 {
 }
 
 // upTo reads a uvarint and fails if it exceeds limit.
-func (d *decoder) upTo(most uint64) uint64 {
+func (d *decoder) upTo(limit uint64) uint64 {
 	v := d.uvarint()
-	if v > most {
-		d.fail(fmt.Sprintf("number %d above %d", v, most))
+	if v > limit {
+		d.fail(fmt.Sprintf("number %d above %d", v, limit))
 		return 0
 	}
 	return v
@@ -177,8 +177,8 @@ func (d *decoder) fixed64() uint64 {
 func (d *decoder) user() board.UserID { return board.UserID(d.text(board.UserBytesMax)) }
 
 // text reads a length-prefixed string and fails if the length exceeds limit.
-func (d *decoder) text(most uint64) string {
-	n := int(d.upTo(most))
+func (d *decoder) text(limit uint64) string {
+	n := int(d.upTo(limit))
 	if len(d.b) < n {
 		d.fail("text cut short")
 		return ""
@@ -259,13 +259,13 @@ func DecodeUserRow(b []byte) (UserRow, error) {
 	r := UserRow{Colour: board.Colour(d.byte()), Turn: d.uvarint(), Nonce: d.fixed64(), At: d.point()}
 	r.AtMs, r.SettingsVersion, r.Node = d.varint(), d.uvarint(), d.fixed64()
 	r.Sequence, r.Newest, r.BannedUntilMs = d.uvarint(), d.entry(), d.varint()
-	switch noted := d.byte(); noted {
+	switch hasNote := d.byte(); hasNote {
 	case 0:
 	case 1:
 		r.BanNote = &BanNote{By: d.user(), AtMs: d.varint()}
 		r.BanNote.SetTexts(d.text(board.WhyBytesMax))
 	default:
-		d.fail(fmt.Sprintf("ban with note %d", noted))
+		d.fail(fmt.Sprintf("ban with note %d", hasNote))
 	}
 	return r, d.end()
 }
@@ -320,16 +320,16 @@ const sameNodeBit = 0x80
 func (c *BlockCommit) AppendTo(b []byte) []byte {
 	b = append(b, recordVersion)
 	b = binary.AppendUvarint(b, uint64(len(c.LowWaters)))
-	for _, f := range c.LowWaters {
-		b = append(b, f.Shard)
-		b = binary.AppendUvarint(b, f.Commit)
+	for _, mark := range c.LowWaters {
+		b = append(b, mark.Shard)
+		b = binary.AppendUvarint(b, mark.Commit)
 	}
 	b = binary.AppendUvarint(b, uint64(len(c.Placements)))
-	var before board.Placement
+	var previous board.Placement
 	for i := range c.Placements {
 		p := &c.Placements[i]
 		same := byte(0)
-		if p.Node == before.Node {
+		if p.Node == previous.Node {
 			same = sameNodeBit
 		}
 		b = append(b, same|byte(p.Kind), byte(p.Colour))
@@ -340,8 +340,8 @@ func (c *BlockCommit) AppendTo(b []byte) []byte {
 		b = appendUser(b, p.User)
 		b = binary.AppendUvarint(b, p.Turn)
 		b = binary.LittleEndian.AppendUint64(b, p.Nonce)
-		b = binary.AppendVarint(b, p.AtMs-before.AtMs)
-		b = binary.AppendVarint(b, int64(p.SettingsVersion)-int64(before.SettingsVersion))
+		b = binary.AppendVarint(b, p.AtMs-previous.AtMs)
+		b = binary.AppendVarint(b, int64(p.SettingsVersion)-int64(previous.SettingsVersion))
 		if same == 0 {
 			b = binary.LittleEndian.AppendUint64(b, p.Node)
 		}
@@ -349,7 +349,7 @@ func (c *BlockCommit) AppendTo(b []byte) []byte {
 		b = binary.AppendUvarint(b, uint64(p.Ticket.Index))
 		b = binary.AppendUvarint(b, p.PreviousVersion)
 		b = appendEntry(b, p.UserPrevious)
-		before = *p
+		previous = *p
 	}
 	return b
 }
@@ -363,25 +363,25 @@ func DecodeBlockCommit(b []byte) (BlockCommit, error) {
 		c.LowWaters = append(c.LowWaters, LowWater{Shard: d.shard(), Commit: d.uvarint()})
 	}
 	n := int(d.upTo(CommitRowBytesMax))
-	var before board.Placement
+	var previous board.Placement
 	for ; n > 0 && d.err == nil; n-- {
-		p := d.placement(&before)
+		p := d.placement(&previous)
 		c.Placements = append(c.Placements, p)
-		before = p
+		previous = p
 	}
 	return c, d.end()
 }
 
-func (d *decoder) placement(before *board.Placement) board.Placement {
+func (d *decoder) placement(previous *board.Placement) board.Placement {
 	first := d.byte()
 	p := board.Placement{Kind: board.Kind(first &^ sameNodeBit), Colour: board.Colour(d.byte())}
 	p.Chunk = board.ChunkID(d.fixed16())
 	p.Tile = d.fixed16()
 	p.Ticket.Shard = d.shard()
 	p.Sequence, p.User, p.Turn, p.Nonce = d.uvarint(), d.user(), d.uvarint(), d.fixed64()
-	p.AtMs = before.AtMs + d.varint()
-	p.SettingsVersion = uint64(int64(before.SettingsVersion) + d.varint())
-	if p.Node = before.Node; first&sameNodeBit == 0 {
+	p.AtMs = previous.AtMs + d.varint()
+	p.SettingsVersion = uint64(int64(previous.SettingsVersion) + d.varint())
+	if p.Node = previous.Node; first&sameNodeBit == 0 {
 		p.Node = d.fixed64()
 	}
 	p.Ticket.Commit, p.Ticket.Index = d.uvarint(), uint16(d.upTo(math.MaxUint16))

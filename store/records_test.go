@@ -59,8 +59,8 @@ func TestOlderNodesKeepReasons(t *testing.T) {
 	if got, want := older.AppendTo(nil), row.AppendTo(nil); !bytes.Equal(got, want) {
 		t.Errorf("an older node writes\n%x, this one\n%x", got, want)
 	}
-	if back, err := store.DecodeUserRow(older.AppendTo(nil)); err != nil || !reflect.DeepEqual(back, row) {
-		t.Errorf("got %+v, %v, want %+v", back, err, row)
+	if got, err := store.DecodeUserRow(older.AppendTo(nil)); err != nil || !reflect.DeepEqual(got, row) {
+		t.Errorf("got %+v, %v, want %+v", got, err, row)
 	}
 }
 
@@ -97,15 +97,15 @@ func drawLowWater(t *rapid.T) store.LowWater {
 }
 
 // drawSlice returns nil for an empty slice, as the decoders do.
-func drawSlice[T any](t *rapid.T, most int, one func(*rapid.T) T) []T {
+func drawSlice[T any](t *rapid.T, maxLen int, one func(*rapid.T) T) []T {
 	var out []T
-	for range rapid.IntRange(0, most).Draw(t, "length") {
+	for range rapid.IntRange(0, maxLen).Draw(t, "length") {
 		out = append(out, one(t))
 	}
 	return out
 }
 
-func TestRecordsSurviveTheirEncoding(t *testing.T) {
+func TestRecordsRoundTrip(t *testing.T) {
 	t.Run("UserRow", func(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			want := drawUserRow(t)
@@ -153,7 +153,7 @@ type example struct {
 	decode  func([]byte) error
 }
 
-func records() map[string]example {
+func examples() map[string]example {
 	row := store.UserRow{
 		Turn: 300, Nonce: 7, At: board.Point{X: 999, Y: 1}, Colour: 5, AtMs: 1_700_000_000_000, SettingsVersion: 3, Node: 9,
 		Sequence: 44, Newest: board.Entry{Block: 7, Version: 300}, Ban: store.Ban{BannedUntilMs: 1},
@@ -183,7 +183,7 @@ func records() map[string]example {
 
 // TestDamagedRecords expects ErrCorrupt for records that are truncated, too long, or of an obsolete version.
 func TestDamagedRecords(t *testing.T) {
-	for name, r := range records() {
+	for name, r := range examples() {
 		if err := r.decode(r.encoded); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -208,7 +208,7 @@ func TestDamagedRecords(t *testing.T) {
 
 // TestNewerRecords: an old placed on a newer board asks for the newer placed, and does not report corruption.
 func TestNewerRecords(t *testing.T) {
-	for name, r := range records() {
+	for name, r := range examples() {
 		newer := append([]byte{r.encoded[0] + 1}, "whatever it holds"...)
 		err := r.decode(newer)
 		if !errors.Is(err, store.ErrFormat) || errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "start the newer placed") {
@@ -268,9 +268,9 @@ func TestPlacementBytesMax(t *testing.T) {
 // TestShardStateFitsTheHead fills a shard with a full outbox. The values are as large as they can get in a thousand
 // years: commits up to 2^42, turns up to 2^28, placements up to ten years old.
 func TestShardStateFitsTheHead(t *testing.T) {
-	const openMax, tenYearsMs = 512, 10 * 366 * 24 * 3600 * 1000
+	const outboxMax, tenYearsMs = 512, 10 * 366 * 24 * 3600 * 1000
 	s := store.ShardState{LastAtMs: 1 << 45}
-	for range openMax {
+	for range outboxMax {
 		s.Open = append(s.Open, store.Pending{
 			Ticket: board.Ticket{Shard: 64, Commit: 1<<42 - 1, Index: math.MaxUint16}, User: board.UserID(strings.Repeat("u", board.UserBytesMax)),
 			Turn: 1<<28 - 1, Nonce: math.MaxUint64, At: board.Point{X: board.SideMax - 1, Y: board.SideMax - 1}, Colour: 255,
@@ -280,16 +280,16 @@ func TestShardStateFitsTheHead(t *testing.T) {
 	}
 	b := s.AppendTo(nil)
 	if len(b) > store.HeadStateBytesMax {
-		t.Fatalf("%d pending placements take %d bytes, a head's state may have %d", openMax, len(b), store.HeadStateBytesMax)
+		t.Fatalf("%d pending placements take %d bytes, a head's state may have %d", outboxMax, len(b), store.HeadStateBytesMax)
 	}
-	if got, err := store.DecodeShardState(64, b); err != nil || len(got.Open) != openMax {
-		t.Fatalf("got %d placements, %v, want %d", len(got.Open), err, openMax)
+	if got, err := store.DecodeShardState(64, b); err != nil || len(got.Open) != outboxMax {
+		t.Fatalf("got %d placements, %v, want %d", len(got.Open), err, outboxMax)
 	}
 }
 
 // fuzzRecord checks that a decoder never panics, fails only with ErrCorrupt or ErrFormat, and returns values that round-trip.
 func fuzzRecord[T any](f *testing.F, name string, decode func([]byte) (T, error), encode func(T) []byte) {
-	f.Add(records()[name].encoded)
+	f.Add(examples()[name].encoded)
 	f.Add([]byte{})
 	f.Add([]byte{1})
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -12,15 +12,15 @@ import (
 // Replayable is what ReplayBlock needs of a Store.
 type Replayable interface {
 	Journals
-	Snapshot(ctx context.Context, b board.BlockID, most uint64) (Snapshot, error)
+	Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (Snapshot, error)
 }
 
 // ReplayBlock returns a block's state from its newest usable snapshot and the journal after it, and the snapshot's version.
 // It skips a snapshot that does not decode: an older one, or the whole journal, gives the same state.
 func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockState, uint64, error) {
 	state, snapshot := NewBlockState(), uint64(0)
-	for most := uint64(math.MaxUint64); most > 0; {
-		found, err := st.Snapshot(ctx, id, most)
+	for maxVersion := uint64(math.MaxUint64); maxVersion > 0; {
+		found, err := st.Snapshot(ctx, id, maxVersion)
 		if errors.Is(err, ErrNotFound) {
 			break
 		}
@@ -31,7 +31,7 @@ func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockSt
 			state, snapshot = decoded, found.Version
 			break
 		}
-		most = found.Version - 1
+		maxVersion = found.Version - 1
 	}
 	for commit, err := range Commits(ctx, st, id, state.Version+1) {
 		if err == nil {

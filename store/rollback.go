@@ -29,26 +29,26 @@ const (
 // commits that touched the rectangle since then. Both follow each tile's history back to the placement that it will
 // show.
 type Rollback struct {
-	job    *Job                       // the original roll-back or clear, found through any chain of undos; nil if unknown
-	writes uint64                     // for an undo, the number of the job whose writes it reverts
-	unread []userWalk                 // users whose placements are not read yet
-	tiles  map[board.ChunkID]*tileSet // where the job's users have placed; nil if the job lists no users
+	job       *Job                       // the original roll-back or clear, found through any chain of undos; nil if unknown
+	undoneJob uint64                     // for an undo, the number of the job whose writes it reverts
+	unread    []userWalk                 // users whose placements are not read yet
+	tiles     map[board.ChunkID]*tileSet // where the job's users have placed; nil if the job lists no users
 }
 
 // tileSet is a set of tiles of a chunk, a bit for each.
 type tileSet [(board.ChunkTiles + 63) / 64]uint64
 
-func (s *tileSet) has(tile int) bool { return s != nil && s[tile/64]&(1<<(tile%64)) != 0 }
+func (s *tileSet) contains(tile int) bool { return s != nil && s[tile/64]&(1<<(tile%64)) != 0 }
 
 // userWalk is a walk through a user's history, from the newest placement back.
 type userWalk struct {
-	user  board.UserID
-	begun bool
-	next  board.HistoryCursor
+	user    board.UserID
+	started bool
+	next    board.HistoryCursor
 }
 
-// Past is what planning a roll-back needs of a Store.
-type Past interface {
+// HistoryReader is what planning a roll-back needs of a Store.
+type HistoryReader interface {
 	Replayable
 	Blocks(ctx context.Context) ([]board.BlockID, error)
 	Head(ctx context.Context, p Partition) (Head, error)
@@ -66,7 +66,7 @@ func NewRollback(jobs []Job, number uint64) *Rollback {
 	}
 	r := &Rollback{job: find(number)}
 	if r.job != nil {
-		r.writes = r.job.Undoes
+		r.undoneJob = r.job.Undoes
 	}
 	for r.job != nil && r.job.Undoes != 0 {
 		r.job = find(r.job.Undoes)
@@ -82,7 +82,7 @@ func NewRollback(jobs []Job, number uint64) *Rollback {
 
 // Plan returns the changes that the job still has to write in rect, sorted by chunk and tile. It needs all jobs of the
 // board, including later ones. It can be retried after an error.
-func (r *Rollback) Plan(ctx context.Context, st Past, jobs []Job, rect board.Rect) ([]Change, error) {
+func (r *Rollback) Plan(ctx context.Context, st HistoryReader, jobs []Job, rect board.Rect) ([]Change, error) {
 	if r.job == nil || !r.job.Rect.Meets(rect) {
 		return nil, nil
 	}
@@ -118,10 +118,10 @@ func (r *Rollback) Plan(ctx context.Context, st Past, jobs []Job, rect board.Rec
 
 // readUsers finds the tiles that the job's users placed in its time range. A user's last placement may not be in a
 // journal yet, so it also reads the user's row.
-func (r *Rollback) readUsers(ctx context.Context, st Past) error {
+func (r *Rollback) readUsers(ctx context.Context, st HistoryReader) error {
 	for len(r.unread) > 0 {
 		w := &r.unread[0]
-		if !w.begun {
+		if !w.started {
 			row, err := ReadUserRow(ctx, st, w.user)
 			if err != nil {
 				return fmt.Errorf("user %q: %w", w.user, err)
@@ -129,7 +129,7 @@ func (r *Rollback) readUsers(ctx context.Context, st Past) error {
 			if row.Turn > 0 {
 				r.add(row.At, row.AtMs)
 			}
-			w.begun, w.next = true, board.NewestIn(row.Newest)
+			w.started, w.next = true, board.NewestIn(row.Newest)
 		}
 		found, next, err := UserHistory(ctx, st, w.user, w.next, rollbackUserPage)
 		if err != nil {
@@ -159,7 +159,7 @@ func (r *Rollback) add(at board.Point, atMs int64) {
 }
 
 // blocks returns the blocks in which the job may change tiles of a rectangle.
-func (r *Rollback) blocks(ctx context.Context, st Past, rect board.Rect) ([]board.BlockID, error) {
+func (r *Rollback) blocks(ctx context.Context, st HistoryReader, rect board.Rect) ([]board.BlockID, error) {
 	var all, blocks []board.BlockID
 	var err error
 	if r.tiles == nil {
@@ -180,7 +180,7 @@ func (r *Rollback) blocks(ctx context.Context, st Past, rect board.Rect) ([]boar
 }
 
 // affected returns the tiles of a block within a rectangle that the job may have to change.
-func (r *Rollback) affected(ctx context.Context, st Past, b board.BlockID, rect board.Rect, rule *rule) (map[board.Point]*tile, error) {
+func (r *Rollback) affected(ctx context.Context, st HistoryReader, b board.BlockID, rect board.Rect, rule *rule) (map[board.Point]*tile, error) {
 	state, _, err := ReplayBlock(ctx, st, b)
 	if err != nil {
 		return nil, err
@@ -205,11 +205,11 @@ func (r *Rollback) affected(ctx context.Context, st Past, b board.BlockID, rect 
 		id := b.Chunk(slot)
 		placed := r.tiles[id]
 		for i, version := range chunk.Versions.Placed() {
-			has := placed.has(i)
+			affected := placed.contains(i)
 			if r.tiles == nil {
-				has = version >= from || blank && chunk.Tiles[i] == 0
+				affected = version >= from || blank && chunk.Tiles[i] == 0
 			}
-			if p := id.Point(i); has && rect.Contains(p) {
+			if p := id.Point(i); affected && rect.Contains(p) {
 				tiles[p] = &tile{shown: chunk.Tiles[i], version: version}
 			}
 		}
@@ -220,8 +220,8 @@ func (r *Rollback) affected(ctx context.Context, st Past, b board.BlockID, rect 
 // reverts reports whether the job selects a placement, or undoes the job that wrote it.
 func (r *Rollback) reverts(p *board.Placement) bool {
 	switch {
-	case r.writes != 0:
-		return p.Nonce == r.writes && !inUserHistory(p)
+	case r.undoneJob != 0:
+		return p.Nonce == r.undoneJob && !inUserHistory(p)
 	case p.Kind == board.KindRollback || !r.job.covers(p.Point(), p.AtMs):
 		return false
 	}
@@ -229,7 +229,7 @@ func (r *Rollback) reverts(p *board.Placement) bool {
 }
 
 // firstSince returns a version of the block's journal near the first commit that was made at a time or later, by binary search.
-func firstSince(ctx context.Context, st Past, b board.BlockID, atMs int64) (uint64, error) {
+func firstSince(ctx context.Context, st HistoryReader, b board.BlockID, atMs int64) (uint64, error) {
 	head, err := st.Head(ctx, Block(b))
 	if err != nil {
 		return 0, err
@@ -241,8 +241,8 @@ func firstSince(ctx context.Context, st Past, b board.BlockID, atMs int64) (uint
 		if err != nil {
 			return 0, err
 		}
-		late := func(p board.Placement) bool { return p.AtMs >= atMs }
-		if slices.ContainsFunc(commit.Placements, late) {
+		recent := func(p board.Placement) bool { return p.AtMs >= atMs }
+		if slices.ContainsFunc(commit.Placements, recent) {
 			high = middle
 		} else {
 			low = middle + 1

@@ -86,8 +86,8 @@ func (r *rule) counts(p *board.Placement) bool {
 	case !r.known[p.Nonce]:
 		return !r.reverted("", p.Point(), p.AtMs)
 	}
-	clear := r.clears[p.Nonce]
-	return clear != nil && !r.reverted("", p.Point(), clear.AtMs)
+	job := r.clears[p.Nonce]
+	return job != nil && !r.reverted("", p.Point(), job.AtMs)
 }
 
 // reverted reports whether an active roll-back selects what a user placed on a tile; the user is "" for operators'

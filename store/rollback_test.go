@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// journals writes placements as nodes do: one per commit, with the links of tiles' and users' histories, and users' rows.
-type journals struct {
+// fixture writes placements as nodes do: one per commit, with the links of tiles' and users' histories, and users' rows.
+type fixture struct {
 	t         *testing.T
 	st        *mem.Store
 	versions  map[board.BlockID]uint64
@@ -24,53 +24,53 @@ type journals struct {
 	turns     map[board.UserID]uint64
 }
 
-func newJournals(t *testing.T) *journals {
-	return &journals{
+func newFixture(t *testing.T) *fixture {
+	return &fixture{
 		t: t, st: mem.New(), versions: map[board.BlockID]uint64{}, sequences: map[board.ChunkID]uint64{},
 		last: map[board.Point]uint64{}, newest: map[board.UserID]board.Entry{}, turns: map[board.UserID]uint64{},
 	}
 }
 
-func (j *journals) add(p board.Placement, at board.Point) {
+func (f *fixture) add(p board.Placement, at board.Point) {
 	p.Chunk, p.Tile = at.Chunk(), uint16(at.Tile())
 	b := p.Chunk.Block()
-	j.versions[b]++
-	j.sequences[p.Chunk]++
-	p.Sequence, p.PreviousVersion, j.last[at] = j.sequences[p.Chunk], j.last[at], j.versions[b]
+	f.versions[b]++
+	f.sequences[p.Chunk]++
+	p.Sequence, p.PreviousVersion, f.last[at] = f.sequences[p.Chunk], f.last[at], f.versions[b]
 	if p.Kind == board.KindUser {
-		p.UserPrevious, j.newest[p.User] = j.newest[p.User], board.Entry{Block: b, Version: j.versions[b]}
-		j.turns[p.User]++
-		p.Turn = j.turns[p.User]
+		p.UserPrevious, f.newest[p.User] = f.newest[p.User], board.Entry{Block: b, Version: f.versions[b]}
+		f.turns[p.User]++
+		p.Turn = f.turns[p.User]
 		shard := store.Shard(p.User.Shard())
-		p.Ticket = board.Ticket{Shard: uint8(p.User.Shard()), Commit: j.st.Core().Head(shard).Version + 1}
-		row := store.UserRow{Turn: p.Turn, At: at, Colour: p.Colour, AtMs: p.AtMs, Sequence: p.Sequence, Newest: j.newest[p.User]}
-		j.commit(shard, store.Row{Key: string(p.User), Value: row.AppendTo(nil)})
+		p.Ticket = board.Ticket{Shard: uint8(p.User.Shard()), Commit: f.st.Core().Head(shard).Version + 1}
+		row := store.UserRow{Turn: p.Turn, At: at, Colour: p.Colour, AtMs: p.AtMs, Sequence: p.Sequence, Newest: f.newest[p.User]}
+		f.commit(shard, store.Row{Key: string(p.User), Value: row.AppendTo(nil)})
 	}
 	commit := store.BlockCommit{Placements: []board.Placement{p}}
-	j.commit(store.Block(b), store.Row{Value: commit.AppendTo(nil)})
+	f.commit(store.Block(b), store.Row{Value: commit.AppendTo(nil)})
 }
 
-func (j *journals) commit(p store.Partition, row store.Row) {
-	version := j.st.Core().Head(p).Version + 1
+func (f *fixture) commit(p store.Partition, row store.Row) {
+	version := f.st.Core().Head(p).Version + 1
 	c := &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: version}, Rows: []store.Row{row}}
-	if r, err := j.st.Commit(j.t.Context(), c); err != nil || !r.Applied {
-		j.t.Fatalf("commit %d of %v: %+v, %v", version, p, r, err)
+	if r, err := f.st.Commit(f.t.Context(), c); err != nil || !r.Applied {
+		f.t.Fatalf("commit %d of %v: %+v, %v", version, p, r, err)
 	}
 }
 
-// snapshots writes a snapshot of each block, as nodes do every thousand placements.
-func (j *journals) snapshots() {
-	for b := range j.versions {
-		state, _, err := store.ReplayBlock(j.t.Context(), j.st, b)
+// writeSnapshots writes a snapshot of each block, as nodes do every thousand placements.
+func (f *fixture) writeSnapshots() {
+	for b := range f.versions {
+		state, _, err := store.ReplayBlock(f.t.Context(), f.st, b)
 		if err != nil {
-			j.t.Fatal(err)
+			f.t.Fatal(err)
 		}
-		j.st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
+		f.st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 	}
 }
 
 // plan returns what a job has to write, as "(3,0) 5, ...".
-func plan(t *testing.T, st store.Past, jobs []store.Job, number uint64) string {
+func plan(t *testing.T, st store.HistoryReader, jobs []store.Job, number uint64) string {
 	t.Helper()
 	changes, err := store.NewRollback(jobs, number).Plan(t.Context(), st, jobs, everywhere)
 	if err != nil {
@@ -89,12 +89,12 @@ const hourMs = 3600 * 1000
 
 // Plans read back past a roll-back's start time, and account for earlier jobs and their writes.
 func TestRollbackPlans(t *testing.T) {
-	j := newJournals(t)
+	f := newFixture(t)
 	put := func(x int, user board.UserID, colour board.Colour, hour int64) {
-		j.add(board.Placement{User: user, Colour: colour, AtMs: hour * hourMs}, board.Point{X: x})
+		f.add(board.Placement{User: user, Colour: colour, AtMs: hour * hourMs}, board.Point{X: x})
 	}
 	write := func(x int, kind board.Kind, job uint64, colour board.Colour, hour int64) {
-		j.add(board.Placement{User: "ops", Colour: colour, AtMs: hour * hourMs, Kind: kind, Nonce: job, Ticket: board.Ticket{Shard: board.OpsShard}}, board.Point{X: x})
+		f.add(board.Placement{User: "ops", Colour: colour, AtMs: hour * hourMs, Kind: kind, Nonce: job, Ticket: board.Ticket{Shard: board.OpsShard}}, board.Point{X: x})
 	}
 	put(1, "ann", 2, 1)
 	put(1, "eve", 6, 20)
@@ -115,8 +115,8 @@ func TestRollbackPlans(t *testing.T) {
 	put(250, "eve", 6, 19)
 	// On the board, but dan's row does not know it yet.
 	put(6, "dan", 4, 23)
-	open := store.UserRow{Turn: 1, At: board.Point{X: 6}, AtMs: 23 * hourMs}
-	j.commit(store.Shard(board.UserID("dan").Shard()), store.Row{Key: "dan", Value: open.AppendTo(nil)})
+	pending := store.UserRow{Turn: 1, At: board.Point{X: 6}, AtMs: 23 * hourMs}
+	f.commit(store.Shard(board.UserID("dan").Shard()), store.Row{Key: "dan", Value: pending.AppendTo(nil)})
 
 	old := []store.Job{
 		{Number: 7, Rect: board.Rect{X: 3, Width: 1, Height: 1}, Users: []board.UserID{"mallory"}, SinceMs: 1, AtMs: 22 * hourMs},
@@ -142,29 +142,29 @@ func TestRollbackPlans(t *testing.T) {
 		{"undo of an unknown job", store.Job{Undoes: 99}, ""},
 	} {
 		c.job.Number, c.job.Rect, c.job.AtMs = 10, everywhere, 24*hourMs
-		if got := plan(t, j.st, append(slices.Clone(old), c.job), 10); got != c.want {
+		if got := plan(t, f.st, append(slices.Clone(old), c.job), 10); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}
 	// Eve's blank tile was painted over ann's before the clear: it stays blank until the clear is undone, too.
 	eve := store.Job{Number: 10, Rect: everywhere, Users: []board.UserID{"eve"}, SinceMs: 1, AtMs: 24 * hourMs}
 	undo := store.Job{Number: 11, Undoes: 9, Rect: old[2].Rect, AtMs: 25 * hourMs}
-	if got, want := plan(t, j.st, append(slices.Clone(old), eve, undo), 11), "(5,0) 2, "; got != want {
+	if got, want := plan(t, f.st, append(slices.Clone(old), eve, undo), 11), "(5,0) 2, "; got != want {
 		t.Errorf("undo of the clear after a roll-back: got %s, want %s", got, want)
 	}
 	again := store.Job{Number: 12, Undoes: 11, Rect: old[2].Rect, AtMs: 26 * hourMs}
-	if got := plan(t, j.st, append(slices.Clone(old), eve, undo, again), 12); got != "" {
+	if got := plan(t, f.st, append(slices.Clone(old), eve, undo, again), 12); got != "" {
 		t.Errorf("undo of that undo: got %s, want nothing, since the tile is still blank", got)
 	}
 }
 
-// counted counts the reads of a store.
-type counted struct {
+// countingStore counts the reads of a store.
+type countingStore struct {
 	store.Store
 	reads int
 }
 
-func (c *counted) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+func (c *countingStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		for e, err := range c.Store.Journal(ctx, p, from) {
 			if c.reads++; !yield(e, err) {
@@ -174,32 +174,32 @@ func (c *counted) Journal(ctx context.Context, p store.Partition, from uint64) i
 	}
 }
 
-func (c *counted) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+func (c *countingStore) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
 	c.reads++
 	return c.Store.Row(ctx, p, key)
 }
 
-func (c *counted) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+func (c *countingStore) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
 	c.reads++
-	return c.Store.Snapshot(ctx, b, most)
+	return c.Store.Snapshot(ctx, b, maxVersion)
 }
 
 // A roll-back of a user costs in proportion to what the user has placed, however much others have. A roll-back of all users costs in
 // proportion to the placements in its time range.
 func TestRollbackReadsOnlyAffectedHistory(t *testing.T) {
 	reads := func(others, own int, job store.Job) int {
-		j := newJournals(t)
+		f := newFixture(t)
 		for i := range others {
-			j.add(board.Placement{User: "crowd", Colour: 1, AtMs: int64(i)}, board.Point{X: i * 7 % 300, Y: i * 3 % 200})
+			f.add(board.Placement{User: "crowd", Colour: 1, AtMs: int64(i)}, board.Point{X: i * 7 % 300, Y: i * 3 % 200})
 		}
 		for i := range own {
-			j.add(board.Placement{User: "vandal", Colour: 2, AtMs: 10*hourMs + int64(i)}, board.Point{X: i * 11 % 300, Y: i * 5 % 200})
+			f.add(board.Placement{User: "vandal", Colour: 2, AtMs: 10*hourMs + int64(i)}, board.Point{X: i * 11 % 300, Y: i * 5 % 200})
 		}
 		for i := range others {
-			j.add(board.Placement{User: "crowd", Colour: 3, AtMs: 20*hourMs + int64(i)}, board.Point{X: 100 + i*7%300, Y: i * 3 % 200})
+			f.add(board.Placement{User: "crowd", Colour: 3, AtMs: 20*hourMs + int64(i)}, board.Point{X: 100 + i*7%300, Y: i * 3 % 200})
 		}
-		j.snapshots()
-		c := &counted{Store: j.st}
+		f.writeSnapshots()
+		c := &countingStore{Store: f.st}
 		job.Number, job.Rect, job.AtMs = 1, everywhere, 30*hourMs
 		plan(t, c, []store.Job{job}, 1)
 		return c.reads

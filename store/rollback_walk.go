@@ -23,26 +23,26 @@ type tileWalk struct {
 	tiles   map[board.Point]*tile // tiles whose final colour is not known yet
 	rule    *rule
 	reverts func(*board.Placement) bool // reports whether the job reverts a placement
-	due     versions                    // commits to read
+	toRead  versionHeap                 // commits to read
 	changes []Change                    // found so far
 }
 
 // tile is a tile whose history is being read.
 type tile struct {
-	shown    board.Colour
-	version  uint64 // of the commit with its newest placement that has not been read yet
-	above    bool   // a newer placement has been read, which does not count
-	reverted int    // reverted placements found so far
+	shown       board.Colour
+	version     uint64 // of the commit with its newest placement that has not been read yet
+	overwritten bool   // a newer placement has been read, which does not count
+	reverted    int    // reverted placements found so far
 }
 
-// versions is a heap of versions, the highest first.
-type versions []uint64
+// versionHeap is a heap of versions, the highest first.
+type versionHeap []uint64
 
-func (v versions) Len() int           { return len(v) }
-func (v versions) Less(i, j int) bool { return v[i] > v[j] }
-func (v versions) Swap(i, j int)      { v[i], v[j] = v[j], v[i] }
-func (v *versions) Push(x any)        { *v = append(*v, x.(uint64)) }
-func (v *versions) Pop() any {
+func (v versionHeap) Len() int           { return len(v) }
+func (v versionHeap) Less(i, j int) bool { return v[i] > v[j] }
+func (v versionHeap) Swap(i, j int)      { v[i], v[j] = v[j], v[i] }
+func (v *versionHeap) Push(x any)        { *v = append(*v, x.(uint64)) }
+func (v *versionHeap) Pop() any {
 	last := len(*v) - 1
 	x := (*v)[last]
 	*v = (*v)[:last]
@@ -52,18 +52,18 @@ func (v *versions) Pop() any {
 // read reads the block's journal until the colours of all tiles are known.
 func (w *tileWalk) read(ctx context.Context, st Journals, b board.BlockID) error {
 	for _, t := range w.tiles {
-		w.due = append(w.due, t.version)
+		w.toRead = append(w.toRead, t.version)
 	}
-	heap.Init(&w.due)
+	heap.Init(&w.toRead)
 	var page []BlockCommit
 	for low, size := uint64(math.MaxUint64), uint64(1); len(w.tiles) > 0; {
-		for len(w.due) > 0 && w.due[0] >= low {
-			heap.Pop(&w.due)
+		for len(w.toRead) > 0 && w.toRead[0] >= low {
+			heap.Pop(&w.toRead)
 		}
-		if len(w.due) == 0 {
+		if len(w.toRead) == 0 {
 			return fmt.Errorf("commit %d or a later one lacks a placement that a newer one links to: %w", low, ErrCorrupt)
 		}
-		high := w.due[0]
+		high := w.toRead[0]
 		if low-high <= size { // histories are dense here: read more commits at once
 			size = min(2*size, rollbackPageMax)
 		} else {
@@ -95,13 +95,13 @@ func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 			if w.reverts(p) {
 				t.reverted++
 			}
-			t.version, t.above = p.PreviousVersion, true
+			t.version, t.overwritten = p.PreviousVersion, true
 			if t.version != 0 {
-				heap.Push(&w.due, t.version)
+				heap.Push(&w.toRead, t.version)
 				continue
 			}
 			colour = 0
-		} else if t.above && w.rule.cleared(at, p.AtMs) {
+		} else if t.overwritten && w.rule.cleared(at, p.AtMs) {
 			colour = 0
 		}
 		delete(w.tiles, at)

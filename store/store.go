@@ -200,7 +200,7 @@ type Store interface {
 	// PutSnapshot stores a block's snapshot; at least the two newest are kept.
 	PutSnapshot(ctx context.Context, b board.BlockID, s Snapshot) error
 	// Snapshot returns the block's newest valid snapshot with a version <= maxVersion, or ErrNotFound. Corrupt ones are skipped.
-	Snapshot(ctx context.Context, b board.BlockID, most uint64) (Snapshot, error)
+	Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (Snapshot, error)
 
 	// Health reports whether writes can succeed. It must be cheap, since it is called every second.
 	Health(ctx context.Context) Health

@@ -48,12 +48,12 @@ func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport,
 	}
 	v.report.Blocks = len(blocks)
 	for i, b := range blocks {
-		if err := v.block(ctx, b); err != nil {
+		if err := v.checkBlock(ctx, b); err != nil {
 			return v.report, fmt.Errorf("verify: %v: %w", Block(b), err)
 		}
 		v.progress(phaseBlocks, i+1, len(blocks))
 	}
-	if err := v.users(ctx, blocks); err != nil {
+	if err := v.checkUsers(ctx, blocks); err != nil {
 		return v.report, fmt.Errorf("verify: %w", err)
 	}
 	v.report.ElapsedMs = time.Since(start).Milliseconds()
@@ -61,11 +61,11 @@ func Verify(ctx context.Context, st Store, o VerifyOptions) (board.VerifyReport,
 }
 
 type verifier struct {
-	store     Store
-	options   VerifyOptions
-	report    board.VerifyReport
-	cooldowns cooldownRange
-	here      map[board.UserID]bool // users seen in the current commit
+	store       Store
+	options     VerifyOptions
+	report      board.VerifyReport
+	cooldowns   cooldownCache
+	commitUsers map[board.UserID]bool // users seen in the current commit
 }
 
 // The phases of Verify. Each counts as an equal share of the work.
@@ -83,18 +83,18 @@ func (v *verifier) progress(phase, done, steps int) {
 	}
 }
 
-// violate adds a violation to the report.
-func (v *verifier) violate(invariant, format string, a ...any) {
+// addViolation adds a violation to the report.
+func (v *verifier) addViolation(invariant, format string, a ...any) {
 	v.report.Count++
 	if len(v.report.Violations) < ViolationsMax {
 		v.report.Violations = append(v.report.Violations, board.Violation{Invariant: invariant, What: fmt.Sprintf(format, a...)})
 	}
 }
 
-// block replays one journal.
-func (v *verifier) block(ctx context.Context, b board.BlockID) error {
-	served := v.served(b)
-	snapshot, err := v.snapshot(ctx, b)
+// checkBlock replays one journal.
+func (v *verifier) checkBlock(ctx context.Context, b board.BlockID) error {
+	served := v.readServed(b)
+	snapshot, err := v.readSnapshot(ctx, b)
 	if err != nil {
 		return err
 	}
@@ -113,11 +113,11 @@ func (v *verifier) block(ctx context.Context, b board.BlockID) error {
 		}
 	}
 	if snapshot != nil {
-		v.violate("I6", "%v: the snapshot of version %d is ahead of the journal's %d", Block(b), snapshot.Version, state.Version)
+		v.addViolation("I6", "%v: the snapshot of version %d is ahead of the journal's %d", Block(b), snapshot.Version, state.Version)
 	}
 	for slot, s := range served {
 		if s.waiting {
-			v.violate("I5", "chunk %d: served at sequence %d, which the journal does not reach", b.Chunk(slot), s.sequence)
+			v.addViolation("I5", "chunk %d: served at sequence %d, which the journal does not reach", b.Chunk(slot), s.sequence)
 		}
 	}
 	return nil
@@ -125,26 +125,26 @@ func (v *verifier) block(ctx context.Context, b board.BlockID) error {
 
 // checkLinks checks that each placement links to the previous one of its tile, and that operators' writes are in no user's history.
 func (v *verifier) checkLinks(state *BlockState, version uint64, commit *BlockCommit) {
-	type place struct {
+	type tileKey struct {
 		chunk board.ChunkID
 		tile  uint16
 	}
-	inCommit := map[place]bool{}
+	inCommit := map[tileKey]bool{}
 	for i := range commit.Placements {
 		p := &commit.Placements[i]
 		want := uint64(0)
 		if c := state.Chunks[p.Chunk.Slot()]; c != nil {
 			want = c.Versions.At(int(p.Tile))
 		}
-		if inCommit[place{p.Chunk, p.Tile}] {
+		if inCommit[tileKey{p.Chunk, p.Tile}] {
 			want = version
 		}
 		if p.PreviousVersion != want {
-			v.violate("I6", "chunk %d tile %d sequence %d: previous version %d, want %d", p.Chunk, p.Tile, p.Sequence, p.PreviousVersion, want)
+			v.addViolation("I6", "chunk %d tile %d sequence %d: previous version %d, want %d", p.Chunk, p.Tile, p.Sequence, p.PreviousVersion, want)
 		}
-		inCommit[place{p.Chunk, p.Tile}] = true
+		inCommit[tileKey{p.Chunk, p.Tile}] = true
 		if !inUserHistory(p) && p.UserPrevious.Version != 0 {
-			v.violate("I6", "chunk %d sequence %d: a placement of kind %v is in a user's history", p.Chunk, p.Sequence, p.Kind)
+			v.addViolation("I6", "chunk %d sequence %d: a placement of kind %v is in a user's history", p.Chunk, p.Sequence, p.Kind)
 		}
 	}
 }
@@ -156,11 +156,11 @@ func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, com
 	v.checkCycles(b, version, commit)
 	// One placement at a time, so that the board can be compared at every sequence.
 	for i := range commit.Placements {
-		v.ticket(state, &commit.Placements[i])
+		v.checkTicket(state, &commit.Placements[i])
 		one := BlockCommit{Placements: commit.Placements[i : i+1]}
 		state.Version = version - 1
 		if err := state.Apply(version, &one); err != nil {
-			v.violate("I4", "%v", err)
+			v.addViolation("I4", "%v", err)
 			return false
 		}
 		v.compareServed(served, &commit.Placements[i], state)
@@ -172,15 +172,15 @@ func (v *verifier) apply(b board.BlockID, state *BlockState, version uint64, com
 	return true
 }
 
-// ticket checks that the block has not applied a placement's ticket before. The block forgets tickets below a shard's low-water mark, but
+// checkTicket checks that the block has not applied a placement's ticket before. The block forgets tickets below a shard's low-water mark, but
 // must not apply them any more.
-func (v *verifier) ticket(state *BlockState, p *board.Placement) {
+func (v *verifier) checkTicket(state *BlockState, p *board.Placement) {
 	known := state.Shards[p.Ticket.Shard]
 	if p.Kind == board.KindImport || known == nil { // imports have no ticket
 		return
 	}
 	if _, seen := known.Seen[SeenTicket{p.Ticket.Commit, p.Ticket.Index}]; seen || p.Ticket.Commit < known.LowWater {
-		v.violate("I3", "ticket (%d, %d, %d) is on the board twice", p.Ticket.Shard, p.Ticket.Commit, p.Ticket.Index)
+		v.addViolation("I3", "ticket (%d, %d, %d) is on the board twice", p.Ticket.Shard, p.Ticket.Commit, p.Ticket.Index)
 	}
 }
 
@@ -193,7 +193,7 @@ type servedChunk struct {
 
 type servedChunks [board.BlockChunks]servedChunk
 
-func (v *verifier) served(b board.BlockID) *servedChunks {
+func (v *verifier) readServed(b board.BlockID) *servedChunks {
 	var out servedChunks
 	if v.options.Served == nil {
 		return &out
@@ -213,12 +213,12 @@ func (v *verifier) compareServed(served *servedChunks, p *board.Placement, state
 	}
 	s.waiting = false
 	if s.tiles == nil || *s.tiles != state.Chunks[p.Chunk.Slot()].Tiles {
-		v.violate("I5", "chunk %d: what is served differs from the journal at sequence %d", p.Chunk, p.Sequence)
+		v.addViolation("I5", "chunk %d: what is served differs from the journal at sequence %d", p.Chunk, p.Sequence)
 	}
 }
 
-// snapshot returns the newest snapshot of a block, or nil.
-func (v *verifier) snapshot(ctx context.Context, b board.BlockID) (*BlockState, error) {
+// readSnapshot returns the newest snapshot of a block, or nil.
+func (v *verifier) readSnapshot(ctx context.Context, b board.BlockID) (*BlockState, error) {
 	found, err := v.store.Snapshot(ctx, b, math.MaxUint64)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
@@ -231,7 +231,7 @@ func (v *verifier) snapshot(ctx context.Context, b board.BlockID) (*BlockState, 
 		return nil, fmt.Errorf("snapshot of version %d: %w", found.Version, err)
 	}
 	if err != nil || state.Version != found.Version {
-		v.violate("I6", "%v: the snapshot of version %d does not decode: %v", Block(b), found.Version, err)
+		v.addViolation("I6", "%v: the snapshot of version %d does not decode: %v", Block(b), found.Version, err)
 		return nil, nil
 	}
 	return state, nil
@@ -242,7 +242,7 @@ func (v *verifier) compareSnapshot(b board.BlockID, snapshot, replayed *BlockSta
 	for slot := range snapshot.Chunks {
 		x, y := snapshot.Chunks[slot], replayed.Chunks[slot]
 		if (x == nil) != (y == nil) || x != nil && !x.Equal(y) {
-			v.violate("I6", "%v: the snapshot of version %d differs from the journal in chunk %d", Block(b), snapshot.Version, b.Chunk(slot))
+			v.addViolation("I6", "%v: the snapshot of version %d differs from the journal in chunk %d", Block(b), snapshot.Version, b.Chunk(slot))
 		}
 	}
 }

@@ -32,8 +32,8 @@ func (k entryKey) String() string {
 	return fmt.Sprintf("%v commit %d", Block(k.block()), k.version())
 }
 
-// mix hashes a key to 64 bits, and 0 to 0. In practice, sums of hashes are equal only for equal sets of keys.
-func (k entryKey) mix() uint64 {
+// hash maps a key to 64 bits, and 0 to 0. In practice, sums of hashes are equal only for equal sets of keys.
+func (k entryKey) hash() uint64 {
 	x := uint64(k)
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
@@ -43,18 +43,18 @@ func (k entryKey) mix() uint64 {
 // userChain checks a user's history with two sums. Each placement adds its own commit and subtracts the one that it links to. If the links
 // form one chain, only the newest commit is left. This needs two words of memory for each user, however long the history is.
 type userChain struct {
-	turned, imported uint64 // sums over the kinds user and import
+	placed, imported uint64 // sums over the kinds user and import
 	turns            uint64 // placements of kind user
 	linked           bool   // an imported placement links to an earlier one
 }
 
 func (c *userChain) add(kind board.Kind, entry, previous entryKey) {
 	if kind == board.KindImport {
-		c.imported += entry.mix() - previous.mix()
+		c.imported += entry.hash() - previous.hash()
 		c.linked = c.linked || previous != 0
 		return
 	}
-	c.turned += entry.mix() - previous.mix()
+	c.placed += entry.hash() - previous.hash()
 	c.turns++
 }
 
@@ -68,14 +68,14 @@ func (v *verifier) compareChain(user board.UserID, r *UserRow, u *userState) {
 	key := keyOf(r.Newest)
 	if r.Turn > 0 && r.Sequence == 0 { // on the board but still in the outbox: the row links to the previous placement
 		if key != newest.previous {
-			v.violate("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
+			v.addViolation("I6", "user %q: the row names %v as the placement before turn %d, the journal %v", user, key, r.Turn, newest.previous)
 		}
 		key = newest.entry
 	}
-	if c.turned+c.imported == key.mix() || !c.linked && c.turned == key.mix() {
+	if c.placed+c.imported == key.hash() || !c.linked && c.placed == key.hash() {
 		return
 	}
-	v.violate("I6", "user %q: a walk back from %v does not find exactly the user's placements", user, key)
+	v.addViolation("I6", "user %q: a walk back from %v does not find exactly the user's placements", user, key)
 }
 
 // checkCycles checks commits with several placements of one user, which imports create. Each but the first must link to
@@ -84,18 +84,18 @@ func (v *verifier) checkCycles(b board.BlockID, version uint64, commit *BlockCom
 	if len(commit.Placements) < 2 {
 		return
 	}
-	if v.here == nil {
-		v.here = map[board.UserID]bool{}
+	if v.commitUsers == nil {
+		v.commitUsers = map[board.UserID]bool{}
 	}
-	clear(v.here)
+	clear(v.commitUsers)
 	for i := range commit.Placements {
 		p := &commit.Placements[i]
 		if !inUserHistory(p) {
 			continue
 		}
-		if v.here[p.User] && p.UserPrevious.Version != 0 && p.UserPrevious != (board.Entry{Block: b, Version: version}) {
-			v.violate("I6", "user %q: %v commit %d has two of the user's placements, and another commit's between them", p.User, Block(b), version)
+		if v.commitUsers[p.User] && p.UserPrevious.Version != 0 && p.UserPrevious != (board.Entry{Block: b, Version: version}) {
+			v.addViolation("I6", "user %q: %v commit %d has two of the user's placements, and another commit's between them", p.User, Block(b), version)
 		}
-		v.here[p.User] = true
+		v.commitUsers[p.User] = true
 	}
 }

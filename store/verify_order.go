@@ -7,8 +7,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// turnsAheadMin is the least number of turns that a turnOrder reads from a block at once.
-const turnsAheadMin = 64
+// readAheadMin is the least number of turns that a turnOrder reads from a block at once.
+const readAheadMin = 64
 
 // turn is the part of a user's placement that a userCheck needs.
 type turn struct {
@@ -27,19 +27,19 @@ type turn struct {
 // turnOrder writes each user's turns to a spool in the order in which they were made. Each placement links to the commit with the user's
 // previous one. turnOrder reads all journals side by side, and spools the linked commit first.
 type turnOrder struct {
-	store    Journals
-	spool    *turnSpool
-	ahead    int // how many turns to read from a block at once
-	journals map[board.BlockID]*turnReader
+	store     Journals
+	spool     *turnSpool
+	readAhead int // how many turns to read from a block at once
+	journals  map[board.BlockID]*turnReader
 }
 
 // turnReader reads the turns of one block.
 type turnReader struct {
-	block board.BlockID
-	next  uint64 // the first commit that has not been read
-	turns []turn // of the commits that were read last
-	done  int    // how many of them have been spooled
-	busy  bool   // spoolUpTo is running for this block; prevents endless recursion
+	block    board.BlockID
+	next     uint64 // the first commit that has not been read
+	turns    []turn // of the commits that were read last
+	done     int    // how many of them have been spooled
+	visiting bool   // spoolUpTo is running for this block; prevents endless recursion
 }
 
 // journal returns the reader of a block, or nil if there is no such block.
@@ -52,18 +52,18 @@ func (o *turnOrder) journal(b board.BlockID) *turnReader {
 	return r
 }
 
-// upTo spools the turns of a block up to a commit. It spools each turn's predecessors first.
-func (o *turnOrder) upTo(ctx context.Context, r *turnReader, version uint64) error {
-	r.busy = true
-	defer func() { r.busy = false }()
+// spoolUpTo spools the turns of a block up to a commit. It spools each turn's predecessors first.
+func (o *turnOrder) spoolUpTo(ctx context.Context, r *turnReader, version uint64) error {
+	r.visiting = true
+	defer func() { r.visiting = false }()
 	for {
-		t, err := o.turn(ctx, r, version)
+		t, err := o.peek(ctx, r, version)
 		if t == nil || err != nil {
 			return err
 		}
 		if t.previous != 0 {
-			if before := o.journal(t.previous.block()); before != nil && !before.busy {
-				if err := o.upTo(ctx, before, t.previous.version()); err != nil {
+			if linked := o.journal(t.previous.block()); linked != nil && !linked.visiting {
+				if err := o.spoolUpTo(ctx, linked, t.previous.version()); err != nil {
 					return err
 				}
 			}
@@ -75,8 +75,8 @@ func (o *turnOrder) upTo(ctx context.Context, r *turnReader, version uint64) err
 	}
 }
 
-// turn returns the block's first turn that has not been spooled, or nil if there is none up to a commit.
-func (o *turnOrder) turn(ctx context.Context, r *turnReader, version uint64) (*turn, error) {
+// peek returns the block's first turn that has not been spooled, or nil if there is none up to a commit.
+func (o *turnOrder) peek(ctx context.Context, r *turnReader, version uint64) (*turn, error) {
 	for r.done == len(r.turns) && r.next <= version {
 		from := r.next
 		if err := o.read(ctx, r); err != nil {
@@ -115,7 +115,7 @@ func (o *turnOrder) read(ctx context.Context, r *turnReader) error {
 			}
 		}
 		r.next = commit.Version + 1
-		if len(r.turns) >= o.ahead {
+		if len(r.turns) >= o.readAhead {
 			break
 		}
 	}

@@ -71,19 +71,19 @@ func (b *verifyBoard) version(i int) uint64 {
 
 func (b *verifyBoard) run(t *testing.T, snapshot *store.Snapshot) board.VerifyReport {
 	t.Helper()
-	j := newJournals(t)
+	f := newFixture(t)
 	for i := range b.placements {
 		p := &b.placements[i]
 		one := store.BlockCommit{Placements: []board.Placement{*p}}
-		j.commit(store.Block(p.Chunk.Block()), store.Row{Value: one.AppendTo(nil)})
+		f.commit(store.Block(p.Chunk.Block()), store.Row{Value: one.AppendTo(nil)})
 	}
 	for user, row := range b.rows {
-		j.commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
+		f.commit(store.Shard(user.Shard()), store.Row{Key: string(user), Value: row.AppendTo(nil)})
 	}
 	if snapshot != nil {
-		j.st.Core().PutSnapshot(0, *snapshot)
+		f.st.Core().PutSnapshot(0, *snapshot)
 	}
-	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{
+	report, err := store.Verify(t.Context(), f.st, store.VerifyOptions{
 		BufferBytes: b.bufferBytes,
 		Settings:    func(context.Context) ([]board.SettingsRecord, error) { return b.settings, nil },
 		Served: func(c board.ChunkID) (uint64, *board.Tiles, bool) {
@@ -129,9 +129,9 @@ func TestVerifyFindsEveryViolation(t *testing.T) {
 		"row behind":         {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["alice"]; r.Turn = 1; b.rows["alice"] = r }},
 		"row differs":        {want: "I6 row", damage: func(b *verifyBoard) { r := b.rows["bob"]; r.Nonce++; b.rows["bob"] = r }},
 		"row missing":        {want: "I6 no row", damage: func(b *verifyBoard) { delete(b.rows, "bob") }},
-		"snapshot differs":   {want: "I6 snapshot", snapshot: aheadSnapshot(1)},
+		"snapshot differs":   {want: "I6 snapshot", snapshot: emptySnapshot(1)},
 		"snapshot corrupt":   {want: "I6 does not decode", snapshot: &store.Snapshot{Version: 1, Data: []byte{2}}},
-		"snapshot ahead":     {want: "I6 ahead", snapshot: aheadSnapshot(9)},
+		"snapshot ahead":     {want: "I6 ahead", snapshot: emptySnapshot(9)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newVerifyBoard()
@@ -173,8 +173,8 @@ func importInto(b *verifyBoard) {
 
 func TestVerifyFollowsImports(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(*verifyBoard)
-		wrong  int
+		change     func(*verifyBoard)
+		violations int
 	}{
 		"with a chain": {func(*verifyBoard) {}, 0},
 		"without a chain": {func(b *verifyBoard) {
@@ -190,8 +190,8 @@ func TestVerifyFollowsImports(t *testing.T) {
 			b := newVerifyBoard()
 			importInto(b)
 			c.change(b)
-			if r := b.run(t, nil); r.Count != c.wrong || r.Users != 2 {
-				t.Errorf("got %d violations and %d users, want %d and 2: %+v", r.Count, r.Users, c.wrong, r.Violations)
+			if r := b.run(t, nil); r.Count != c.violations || r.Users != 2 {
+				t.Errorf("got %d violations and %d users, want %d and 2: %+v", r.Count, r.Users, c.violations, r.Violations)
 			}
 		})
 	}
@@ -202,8 +202,8 @@ func alicesRow(b *verifyBoard) store.UserRow {
 	return store.UserRow{Turn: p.Turn, Nonce: p.Nonce, At: p.Point(), Colour: p.Colour, AtMs: p.AtMs, SettingsVersion: p.SettingsVersion}
 }
 
-// aheadSnapshot is a snapshot of an empty block that claims to be at a version.
-func aheadSnapshot(version uint64) *store.Snapshot {
+// emptySnapshot is a snapshot of an empty block that claims to be at a version.
+func emptySnapshot(version uint64) *store.Snapshot {
 	state := store.NewBlockState()
 	state.Version = version
 	return &store.Snapshot{Version: version, Data: state.AppendTo(nil)}
@@ -231,15 +231,15 @@ func TestVerifyFindsCycles(t *testing.T) {
 		}
 	}
 	first, second := board.Entry{Block: here.Block(), Version: 1}, board.Entry{Block: there.Block(), Version: 1}
-	j := newJournals(t)
+	f := newFixture(t)
 	commit := func(b board.BlockID, placements ...board.Placement) {
-		j.commit(store.Block(b), store.Row{Value: (&store.BlockCommit{Placements: placements}).AppendTo(nil)})
+		f.commit(store.Block(b), store.Row{Value: (&store.BlockCommit{Placements: placements}).AppendTo(nil)})
 	}
 	commit(here.Block(), place(here, 1, board.Entry{}), place(here, 2, second))
 	commit(there.Block(), place(there, 1, first))
 	row := store.UserRow{Newest: first}
-	j.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})
-	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{Settings: fortySeconds})
+	f.commit(store.Shard(board.UserID("ada").Shard()), store.Row{Key: "ada", Value: row.AppendTo(nil)})
+	report, err := store.Verify(t.Context(), f.st, store.VerifyOptions{Settings: crowdSettings})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "between them") {
 		t.Fatalf("got %+v, %v, want one violation for the cycle", report, err)
 	}
@@ -248,7 +248,7 @@ func TestVerifyFindsCycles(t *testing.T) {
 // TestVerifyFindsOldTickets: a block forgets tickets below the low-water mark of their shard. Verify must still notice if one of them
 // is applied again.
 func TestVerifyFindsOldTickets(t *testing.T) {
-	j := newJournals(t)
+	f := newFixture(t)
 	b := store.Block(board.Point{}.Block())
 	for i, again := range []uint64{4, 5, 4} {
 		c := store.BlockCommit{Placements: []board.Placement{{
@@ -257,9 +257,9 @@ func TestVerifyFindsOldTickets(t *testing.T) {
 		if i == 1 {
 			c.LowWaters = []store.LowWater{{Shard: board.OpsShard, Commit: 5}}
 		}
-		j.commit(b, store.Row{Value: c.AppendTo(nil)})
+		f.commit(b, store.Row{Value: c.AppendTo(nil)})
 	}
-	report, err := store.Verify(t.Context(), j.st, store.VerifyOptions{Settings: fortySeconds})
+	report, err := store.Verify(t.Context(), f.st, store.VerifyOptions{Settings: crowdSettings})
 	if err != nil || report.Count != 1 || !strings.Contains(report.Violations[0].What, "ticket (64, 4, 0) is on the board twice") {
 		t.Errorf("got %+v, %v, want one violation for the repeated ticket", report, err)
 	}

@@ -11,17 +11,17 @@ import (
 // turnBytes is roughly the memory of a turn with its user's name.
 const turnBytes = 128
 
-// users groups the placements by their user's shard, and then checks one shard at a time.
-func (v *verifier) users(ctx context.Context, blocks []board.BlockID) error {
+// checkUsers groups the placements by their user's shard, and then checks one shard at a time.
+func (v *verifier) checkUsers(ctx context.Context, blocks []board.BlockID) error {
 	half := v.options.BufferBytes / 2
 	spool := &turnSpool{bufferBytes: half / board.UserShards}
 	defer spool.close()
 	turnsPerBlock := half / turnBytes / max(len(blocks), 1)
-	order := &turnOrder{store: v.store, spool: spool, ahead: max(turnsPerBlock, turnsAheadMin), journals: map[board.BlockID]*turnReader{}}
+	order := &turnOrder{store: v.store, spool: spool, readAhead: max(turnsPerBlock, readAheadMin), journals: map[board.BlockID]*turnReader{}}
 	for i, b := range blocks {
 		head, err := v.store.Head(ctx, Block(b))
 		if err == nil {
-			err = order.upTo(ctx, order.journal(b), head.Version)
+			err = order.spoolUpTo(ctx, order.journal(b), head.Version)
 		}
 		if err != nil {
 			return err
@@ -33,7 +33,7 @@ func (v *verifier) users(ctx context.Context, blocks []board.BlockID) error {
 		if err := spool.each(shard, func(t *turn) error { return c.check(ctx, t) }); err != nil {
 			return err
 		}
-		if err := c.rows(ctx, shard); err != nil {
+		if err := c.checkRows(ctx, shard); err != nil {
 			return err
 		}
 		v.progress(phaseUsers, shard+1, board.UserShards)
@@ -52,7 +52,7 @@ type userCheck struct {
 type userState struct {
 	newest turn // turn 0: the user has only imported placements
 	chain  userChain
-	row    bool // the user has a row
+	hasRow bool
 }
 
 // check checks I1, I2, I3 and the chain of the user's history between a placement and the one before.
@@ -68,34 +68,34 @@ func (c *userCheck) check(ctx context.Context, t *turn) error {
 	}
 	before := u.newest
 	if t.turn <= before.turn {
-		c.violate("I3", "user %q: turn %d is on the board twice", t.user, t.turn)
+		c.addViolation("I3", "user %q: turn %d is on the board twice", t.user, t.turn)
 		return nil
 	}
 	u.newest = *t
 	if t.turn != before.turn+1 {
-		c.violate("I2", "user %q: turn %d follows turn %d: placements between are not on the board", t.user, t.turn, before.turn)
+		c.addViolation("I2", "user %q: turn %d follows turn %d: placements between are not on the board", t.user, t.turn, before.turn)
 	}
 	if before.turn == 0 {
 		return nil
 	}
 	if before.turn+1 == t.turn && t.previous != before.entry {
-		c.violate("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.entry)
+		c.addViolation("I6", "user %q: turn %d names %v as the user's placement before, turn %d is in %v", t.user, t.turn, t.previous, before.turn, before.entry)
 	}
-	least, ok, err := c.cooldowns.least(ctx, before.version, t.version)
+	shortest, ok, err := c.cooldowns.shortest(ctx, before.version, t.version)
 	switch {
 	case err != nil:
 		return fmt.Errorf("read settings: %w", err)
 	case !ok:
-		c.violate("I1", "user %q: turn %d is under settings version %d, after version %d", t.user, t.turn, t.version, before.version)
-	case t.atMs < before.atMs+least:
-		c.violate("I1", "user %q: turn %d at %d ms comes %d ms after turn %d, the cooldown was %d ms",
-			t.user, t.turn, t.atMs, t.atMs-before.atMs, before.turn, least)
+		c.addViolation("I1", "user %q: turn %d is under settings version %d, after version %d", t.user, t.turn, t.version, before.version)
+	case t.atMs < before.atMs+shortest:
+		c.addViolation("I1", "user %q: turn %d at %d ms comes %d ms after turn %d, the cooldown was %d ms",
+			t.user, t.turn, t.atMs, t.atMs-before.atMs, before.turn, shortest)
 	}
 	return nil
 }
 
-// rows compares each user's row with the journals. The row must be at the newest turn or later.
-func (c *userCheck) rows(ctx context.Context, shard int) error {
+// checkRows compares each user's row with the journals. The row must be at the newest turn or later.
+func (c *userCheck) checkRows(ctx context.Context, shard int) error {
 	for row, err := range c.store.Rows(ctx, Shard(shard)) {
 		if err != nil {
 			return fmt.Errorf("%v: %w", Shard(shard), err)
@@ -106,16 +106,16 @@ func (c *userCheck) rows(ctx context.Context, shard int) error {
 		}
 		user := board.UserID(row.Key)
 		if user.Shard() != shard {
-			c.violate("I6", "user %q: row in shard %d, want %d", user, shard, user.Shard())
+			c.addViolation("I6", "user %q: row in shard %d, want %d", user, shard, user.Shard())
 		} else if u := c.states[user]; u != nil { // others are banned, or their first placement is not on the board yet
-			u.row = true
+			u.hasRow = true
 			c.compareRow(user, &r, &u.newest)
 			c.compareChain(user, &r, u)
 		}
 	}
 	for user, u := range c.states {
-		if !u.row && u.newest.turn > 0 {
-			c.violate("I6", "user %q has placements and no row", user)
+		if !u.hasRow && u.newest.turn > 0 {
+			c.addViolation("I6", "user %q has placements and no row", user)
 		}
 	}
 	return nil
@@ -124,29 +124,29 @@ func (c *userCheck) rows(ctx context.Context, shard int) error {
 func (c *userCheck) compareRow(user board.UserID, r *UserRow, t *turn) {
 	switch {
 	case r.Turn < t.turn:
-		c.violate("I6", "user %q: row at turn %d, the board has turn %d", user, r.Turn, t.turn)
+		c.addViolation("I6", "user %q: row at turn %d, the board has turn %d", user, r.Turn, t.turn)
 	case r.Turn > t.turn: // the user has placed since the journals were read
 	case r.Nonce != t.nonce || r.AtMs != t.atMs || r.At != t.at || r.Colour != t.colour:
-		c.violate("I6", "user %q: row and journal differ at turn %d", user, r.Turn)
+		c.addViolation("I6", "user %q: row and journal differ at turn %d", user, r.Turn)
 	}
 }
 
-// cooldownRange computes and caches the smallest cooldown of a range of settings versions.
-type cooldownRange struct {
-	read   func(context.Context) ([]board.SettingsRecord, error)
-	ms     []int64 // by version - 1
-	sought uint64  // the newest version that the settings were read for
-	known  map[[2]uint64]int64
+// cooldownCache computes and caches the smallest cooldown of a range of settings versions.
+type cooldownCache struct {
+	read      func(context.Context) ([]board.SettingsRecord, error)
+	ms        []int64 // by version - 1
+	loadedFor uint64  // the newest version that the settings were read for
+	cache     map[[2]uint64]int64
 }
 
-// least returns the smallest cooldown of the versions from..to, in milliseconds; ok is false when there is no such range.
-func (c *cooldownRange) least(ctx context.Context, from, to uint64) (ms int64, ok bool, err error) {
-	if to > uint64(len(c.ms)) && to > c.sought {
+// shortest returns the smallest cooldown of the versions from..to, in milliseconds; ok is false when there is no such range.
+func (c *cooldownCache) shortest(ctx context.Context, from, to uint64) (ms int64, ok bool, err error) {
+	if to > uint64(len(c.ms)) && to > c.loadedFor {
 		records, err := c.read(ctx)
 		if err != nil {
 			return 0, false, err
 		}
-		c.ms, c.sought, c.known = c.ms[:0], to, map[[2]uint64]int64{}
+		c.ms, c.loadedFor, c.cache = c.ms[:0], to, map[[2]uint64]int64{}
 		for i := range records {
 			c.ms = append(c.ms, records[i].CooldownMs)
 		}
@@ -155,10 +155,10 @@ func (c *cooldownRange) least(ctx context.Context, from, to uint64) (ms int64, o
 		return 0, false, nil
 	}
 	key := [2]uint64{from, to}
-	least, ok := c.known[key]
+	shortest, ok := c.cache[key]
 	if !ok {
-		least = slices.Min(c.ms[from-1 : to])
-		c.known[key] = least
+		shortest = slices.Min(c.ms[from-1 : to])
+		c.cache[key] = shortest
 	}
-	return least, true, nil
+	return shortest, true, nil
 }

@@ -185,13 +185,13 @@ func (a *writer) close() error {
 
 // Check reads an archive to its end and compares it with its manifest and sums; an error wraps ErrDamaged.
 func Check(r io.Reader) (Manifest, error) {
-	return read(r, nil, func(string) (io.WriteCloser, error) { return discard{}, nil })
+	return readArchive(r, nil, func(string) (io.WriteCloser, error) { return discard{}, nil })
 }
 
 // extract is like Check, but also writes the files to dir and syncs them. If confirm is not nil, it gets the manifest
 // before any file is written, and can abort with an error.
-func extract(r io.Reader, dir string, first func(*Manifest) error) (Manifest, error) {
-	return read(r, first, func(name string) (io.WriteCloser, error) {
+func extract(r io.Reader, dir string, confirm func(*Manifest) error) (Manifest, error) {
+	return readArchive(r, confirm, func(name string) (io.WriteCloser, error) {
 		f, err := os.OpenFile(filepath.Join(dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		return syncedFile{f}, err
 	})
@@ -214,7 +214,7 @@ func (s syncedFile) Close() error { return errors.Join(s.Sync(), s.File.Close())
 // plainName keeps an archive from writing anywhere but into its directory.
 var plainName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
 
-func read(r io.Reader, first func(*Manifest) error, create func(name string) (io.WriteCloser, error)) (Manifest, error) {
+func readArchive(r io.Reader, confirm func(*Manifest) error, create func(name string) (io.WriteCloser, error)) (Manifest, error) {
 	var m Manifest
 	source := bufio.NewReaderSize(r, 1<<20)
 	if err := rejectCompressed(source); err != nil {
@@ -232,11 +232,11 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 	if err := m.validate(); err != nil {
 		return m, err
 	}
-	if have := size(r); have >= 0 && m.Bytes() > have {
+	if have := fileSize(r); have >= 0 && m.Bytes() > have {
 		return m, fmt.Errorf("%w: it has %d bytes, and its files should have %d: it was cut short or changed", ErrDamaged, have, m.Bytes())
 	}
-	if first != nil {
-		if err := first(&m); err != nil {
+	if confirm != nil {
+		if err := confirm(&m); err != nil {
 			return m, err
 		}
 	}
@@ -255,7 +255,7 @@ func read(r io.Reader, first func(*Manifest) error, create func(name string) (io
 	if b, err = readSmall(t, sumsName); err != nil {
 		return m, err
 	}
-	return m, compare(b, sums)
+	return m, compareSums(b, sums)
 }
 
 // nextFile advances to the next file, which must be a regular one with this name.
@@ -264,7 +264,7 @@ func nextFile(t *tar.Reader, name string) (*tar.Header, error) {
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: it ends before %s: %w", ErrDamaged, name, err)
-	case sparse(h):
+	case isSparse(h):
 		return nil, fmt.Errorf("%w: %s is a sparse file: create the archive without --sparse", ErrDamaged, h.Name)
 	case h.Name != name || h.Typeflag != tar.TypeReg:
 		return nil, fmt.Errorf("%w: %q where %s should be", ErrDamaged, h.Name, name)
@@ -272,8 +272,8 @@ func nextFile(t *tar.Reader, name string) (*tar.Header, error) {
 	return h, nil
 }
 
-// sparse reports whether a file has holes. Placed writes none, and 10 KB of archive would unpack to any size.
-func sparse(h *tar.Header) bool {
+// isSparse reports whether a file has holes. Placed writes none, and 10 KB of archive would unpack to any size.
+func isSparse(h *tar.Header) bool {
 	for key := range h.PAXRecords {
 		if strings.HasPrefix(key, "GNU.sparse.") {
 			return true
@@ -295,8 +295,8 @@ func rejectCompressed(r *bufio.Reader) error {
 	return nil
 }
 
-// size returns the size of r in bytes if it is a regular file, otherwise -1.
-func size(r io.Reader) int64 {
+// fileSize returns the size of r in bytes if it is a regular file, otherwise -1.
+func fileSize(r io.Reader) int64 {
 	if f, ok := r.(interface{ Stat() (fs.FileInfo, error) }); ok {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
 			return info.Size()
@@ -349,7 +349,7 @@ func copyFile(r io.Reader, name string, create func(string) (io.WriteCloser, err
 		return "", err
 	}
 	h := sha256.New()
-	in := &reader{Reader: r}
+	in := &errorTrackingReader{Reader: r}
 	_, err = io.Copy(io.MultiWriter(out, h), in)
 	if in.err != nil {
 		err = fmt.Errorf("%w: it ends in %s: %w", ErrDamaged, name, in.err)
@@ -357,14 +357,14 @@ func copyFile(r io.Reader, name string, create func(string) (io.WriteCloser, err
 	return hex.EncodeToString(h.Sum(nil)), errors.Join(err, out.Close())
 }
 
-// reader records read errors, so that copyFile can distinguish them from write errors.
-type reader struct {
+// errorTrackingReader records read errors, so that copyFile can distinguish them from write errors.
+type errorTrackingReader struct {
 	io.Reader
 	err error
 }
 
 // Read implements io.Reader.
-func (r *reader) Read(p []byte) (int, error) {
+func (r *errorTrackingReader) Read(p []byte) (int, error) {
 	n, err := r.Reader.Read(p)
 	if err != nil && err != io.EOF {
 		r.err = err
@@ -372,8 +372,8 @@ func (r *reader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// compare checks the computed sums against the archive's SHA256SUMS.
-func compare(list []byte, sums map[string]string) error {
+// compareSums checks the computed sums against the archive's SHA256SUMS.
+func compareSums(list []byte, sums map[string]string) error {
 	var wrong []string
 	left := len(sums)
 	for line := range strings.Lines(string(list)) {

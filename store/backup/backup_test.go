@@ -26,12 +26,12 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-var quiet = slog.New(slog.DiscardHandler)
+var discardLog = slog.New(slog.DiscardHandler)
 
-func open(t testing.TB, dir string) *pebble.Store {
+func mustOpen(t testing.TB, dir string) *pebble.Store {
 	t.Helper()
 	config := pebble.DefaultConfig(dir)
-	config.Logger, config.MemTableBytes = quiet, 256<<10 // small, so that the engine writes tables
+	config.Logger, config.MemTableBytes = discardLog, 256<<10 // small, so that the engine writes tables
 	st, err := pebble.Open(config)
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +40,7 @@ func open(t testing.TB, dir string) *pebble.Store {
 	return st
 }
 
-func shut(t testing.TB, st store.Store) {
+func mustClose(t testing.TB, st store.Store) {
 	t.Helper()
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ const oldEpoch = 77
 // newBoard makes a store with a first version of the settings.
 func newBoard(t testing.TB, dir string) *pebble.Store {
 	t.Helper()
-	st := open(t, dir)
+	st := mustOpen(t, dir)
 	if err := st.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: oldEpoch, Shards: board.UserShards}); err != nil {
 		t.Fatal(err)
 	}
@@ -65,8 +65,8 @@ func newBoard(t testing.TB, dir string) *pebble.Store {
 
 var block = store.Block(board.NewBlockID(3, 4))
 
-// commits appends to the block's journal up to a version.
-func commits(ctx context.Context, st store.Store, from, to uint64) error {
+// appendCommits appends to the block's journal up to a version.
+func appendCommits(ctx context.Context, st store.Store, from, to uint64) error {
 	for v := from; v <= to; v++ {
 		r, err := st.Commit(ctx, &store.Commit{Partition: block, Head: store.Head{Version: v, Attempt: v}, Rows: []store.Row{{Value: value(v)}}})
 		if err != nil || !r.Applied {
@@ -78,8 +78,8 @@ func commits(ctx context.Context, st store.Store, from, to uint64) error {
 
 func value(v uint64) []byte { return bytes.Repeat(fmt.Appendf(nil, "%08d", v), 500) }
 
-// whole checks that the journal has no gap, and returns its version.
-func whole(t testing.TB, st store.Store) uint64 {
+// checkJournal checks that the journal has no gap, and returns its version.
+func checkJournal(t testing.TB, st store.Store) uint64 {
 	t.Helper()
 	version := uint64(0)
 	for e, err := range st.Journal(t.Context(), block, 1) {
@@ -93,27 +93,27 @@ func whole(t testing.TB, st store.Store) uint64 {
 // TestBackupAndRestoreOfABusyStore writes an archive during commits. The restored board has every commit acknowledged
 // before, no torn ones, a new epoch and the reason for the restore.
 func TestBackupAndRestoreOfABusyStore(t *testing.T) {
-	home := DataDir{t.TempDir()}
-	st := newBoard(t, home.Board())
+	dataDir := DataDir{t.TempDir()}
+	st := newBoard(t, dataDir.Board())
 	const before, most = 300, 3000
-	if err := commits(t.Context(), st, 1, before); err != nil {
+	if err := appendCommits(t.Context(), st, 1, before); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	var flow sync.WaitGroup
-	flow.Go(func() { _ = commits(ctx, st, before+1, most) })
+	var writing sync.WaitGroup
+	writing.Go(func() { _ = appendCommits(ctx, st, before+1, most) })
 	var archive bytes.Buffer
 	if err := Write(t.Context(), &archive, st, "test"); err != nil {
 		t.Fatal(err)
 	}
 	stop()
-	flow.Wait()
-	shut(t, st)
+	writing.Wait()
+	mustClose(t, st)
 	m, err := Check(bytes.NewReader(archive.Bytes()))
 	if err != nil || m.Epoch != fmt.Sprintf("%016x", oldEpoch) || m.Version != "test" || m.Bytes() == 0 {
 		t.Fatalf("Check: got %+v, %v, want the board's manifest", m, err)
 	}
-	if exists(home.Board() + ".checkpoint") {
+	if exists(dataDir.Board() + ".checkpoint") {
 		t.Error("the checkpoint is still there")
 	}
 
@@ -123,25 +123,25 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lock.Close()
-	if _, err := other.Restore(t.Context(), bytes.NewReader(archive.Bytes()), Audit{"op", "restored"}, quiet, nil); err != nil {
+	if _, err := other.Restore(t.Context(), bytes.NewReader(archive.Bytes()), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
 	if exists(other.Board()) {
 		t.Error("the board is there before Settle")
 	}
-	if settled, err := other.Settle(quiet); err != nil || settled.Replaced != "" {
+	if settled, err := other.Settle(discardLog); err != nil || settled.Replaced != "" {
 		t.Fatalf("settle: %+v, %v", settled, err)
 	}
-	back := open(t, other.Board())
-	if got := whole(t, back); got < before || got > most {
+	restored := mustOpen(t, other.Board())
+	if got := checkJournal(t, restored); got < before || got > most {
 		t.Errorf("got %d commits, want %d to %d", got, before, most)
 	}
-	meta, err := back.Meta(t.Context())
+	meta, err := restored.Meta(t.Context())
 	if err != nil || meta.Epoch == oldEpoch || meta.Shards != board.UserShards {
 		t.Errorf("got meta %+v, %v, want a new epoch and the same shards", meta, err)
 	}
 	var records []board.SettingsRecord
-	for e, err := range back.Journal(t.Context(), store.Settings(), 1) {
+	for e, err := range restored.Journal(t.Context(), store.Settings(), 1) {
 		var r board.SettingsRecord
 		if err := errors.Join(err, json.Unmarshal(e.Value, &r)); err != nil {
 			t.Fatal(err)
@@ -151,36 +151,36 @@ func TestBackupAndRestoreOfABusyStore(t *testing.T) {
 	if len(records) != 2 || records[1].Version != 2 || records[1].By != "op" || records[1].Why != "restored" || records[1].Width != 1000 {
 		t.Errorf("got settings %+v, want a second version that records the restore", records)
 	}
-	if err := commits(t.Context(), back, whole(t, back)+1, whole(t, back)+5); err != nil {
+	if err := appendCommits(t.Context(), restored, checkJournal(t, restored)+1, checkJournal(t, restored)+5); err != nil {
 		t.Error(err)
 	}
-	shut(t, back)
+	mustClose(t, restored)
 }
 
 // smallArchive returns an archive and a data directory with another board.
 func smallArchive(t *testing.T) ([]byte, DataDir) {
 	t.Helper()
 	st := newBoard(t, filepath.Join(t.TempDir(), "board"))
-	if err := commits(t.Context(), st, 1, 3); err != nil {
+	if err := appendCommits(t.Context(), st, 1, 3); err != nil {
 		t.Fatal(err)
 	}
 	var archive bytes.Buffer
 	if err := Write(t.Context(), &archive, st, "test"); err != nil {
 		t.Fatal(err)
 	}
-	shut(t, st)
-	home := DataDir{t.TempDir()}
-	st = newBoard(t, home.Board())
-	if err := commits(t.Context(), st, 1, 1); err != nil {
+	mustClose(t, st)
+	dataDir := DataDir{t.TempDir()}
+	st = newBoard(t, dataDir.Board())
+	if err := appendCommits(t.Context(), st, 1, 1); err != nil {
 		t.Fatal(err)
 	}
-	shut(t, st)
-	return archive.Bytes(), home
+	mustClose(t, st)
+	return archive.Bytes(), dataDir
 }
 
-func (h DataDir) names(t *testing.T) []string {
+func (d DataDir) names(t *testing.T) []string {
 	t.Helper()
-	entries, err := os.ReadDir(h.Dir)
+	entries, err := os.ReadDir(d.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,9 +195,9 @@ func (h DataDir) names(t *testing.T) []string {
 
 // TestDamagedArchivesChangeNothing: whatever is wrong with an archive, the board stays as it is and nothing is left behind.
 func TestDamagedArchivesChangeNothing(t *testing.T) {
-	archive, home := smallArchive(t)
+	archive, dataDir := smallArchive(t)
 	restore := func(b []byte) error {
-		_, err := home.Restore(t.Context(), bytes.NewReader(b), Audit{"op", ""}, quiet, nil)
+		_, err := dataDir.Restore(t.Context(), bytes.NewReader(b), Audit{"op", ""}, discardLog, nil)
 		return err
 	}
 	damaged := map[string][]byte{"nothing": nil, "text": []byte("no archive"), "a manifest alone": archive[:2048]}
@@ -222,17 +222,17 @@ func TestDamagedArchivesChangeNothing(t *testing.T) {
 		}
 	}
 	refused := errors.New("no")
-	if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{}, quiet, func(*Manifest) error { return refused }); !errors.Is(err, refused) {
+	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{}, discardLog, func(*Manifest) error { return refused }); !errors.Is(err, refused) {
 		t.Errorf("not confirmed: %v", err)
 	}
-	if names := home.names(t); !slices.Equal(names, []string{"board"}) {
+	if names := dataDir.names(t); !slices.Equal(names, []string{"board"}) {
 		t.Errorf("left behind: %v", names)
 	}
-	st := open(t, home.Board())
-	if whole(t, st) != 1 {
+	st := mustOpen(t, dataDir.Board())
+	if checkJournal(t, st) != 1 {
 		t.Error("the old board has changed")
 	}
-	shut(t, st)
+	mustClose(t, st)
 	if err := restore(archive); err != nil {
 		t.Errorf("intact archive: %v", err)
 	}
@@ -257,7 +257,7 @@ func contents(t *testing.T, archive []byte) map[string][]byte {
 
 // TestForgedArchives: an archive cannot write outside its directory, and must contain what its manifest lists.
 func TestForgedArchives(t *testing.T) {
-	home := DataDir{t.TempDir()}
+	dataDir := DataDir{t.TempDir()}
 	forge := func(m Manifest, content string) []byte {
 		var b bytes.Buffer
 		a := &writer{tar: tar.NewWriter(&b)}
@@ -296,10 +296,10 @@ func TestForgedArchives(t *testing.T) {
 		"too large":       {with(func(m *Manifest) { m.Files = []File{{"a", 1 << 60}} }), store.ErrFull},
 		"no store in it":  {with(func(m *Manifest) { m.Files = []File{{"MANIFEST-000001", 5}} }), store.ErrCorrupt},
 	} {
-		if _, err := home.Restore(t.Context(), bytes.NewReader(c.archive), Audit{}, quiet, nil); !errors.Is(err, c.want) {
+		if _, err := dataDir.Restore(t.Context(), bytes.NewReader(c.archive), Audit{}, discardLog, nil); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
-		if names := home.names(t); len(names) > 0 {
+		if names := dataDir.names(t); len(names) > 0 {
 			t.Errorf("%s: left behind %v", name, names)
 		}
 	}
@@ -336,10 +336,10 @@ func sparseArchive(t *testing.T, size int) []byte {
 // TestArchivesCannotExpand: a small file that claims to hold a large board is refused before anything is
 // written or confirmed.
 func TestArchivesCannotExpand(t *testing.T) {
-	const promised = 64 << 20
-	home := DataDir{t.TempDir()}
+	const claimedBytes = 64 << 20
+	dataDir := DataDir{t.TempDir()}
 	path := filepath.Join(t.TempDir(), "archive")
-	sparse := sparseArchive(t, promised)
+	sparse := sparseArchive(t, claimedBytes)
 	if len(sparse) > 10<<10 {
 		t.Fatalf("the archive has %d bytes", len(sparse))
 	}
@@ -351,21 +351,21 @@ func TestArchivesCannotExpand(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	asked := func(*Manifest) error { t.Error("confirm was called for a damaged archive"); return nil }
-	if _, err := home.Restore(t.Context(), file, Audit{}, quiet, asked); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(promised)) {
+	confirm := func(*Manifest) error { t.Error("confirm was called for a damaged archive"); return nil }
+	if _, err := dataDir.Restore(t.Context(), file, Audit{}, discardLog, confirm); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(claimedBytes)) {
 		t.Errorf("from a file: got %v, want ErrDamaged with the claimed size", err)
 	}
-	if _, err := home.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, quiet, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
+	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, discardLog, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
 		t.Errorf("from a stream: got %v, want ErrDamaged for a sparse file", err)
 	}
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	_, _ = w.Write(sparse)
 	_ = w.Close()
-	if _, err := home.Restore(t.Context(), &packed, Audit{}, quiet, nil); err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
+	if _, err := dataDir.Restore(t.Context(), &packed, Audit{}, discardLog, nil); err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
 		t.Errorf("compressed: got %v, want advice to unpack it", err)
 	}
-	if names := home.names(t); len(names) > 0 {
+	if names := dataDir.names(t); len(names) > 0 {
 		t.Errorf("left behind %v", names)
 	}
 }
@@ -374,37 +374,37 @@ func TestArchivesCannotExpand(t *testing.T) {
 func TestInterruptedRestores(t *testing.T) {
 	archive, _ := smallArchive(t)
 	for name, c := range map[string]struct {
-		cut  func(h DataDir) error
-		want uint64 // commits of the board afterwards: 1 is the old one, 3 the new
-		kept bool   // the old board is kept
+		interrupt func(d DataDir) error
+		want      uint64 // commits of the board afterwards: 1 is the old one, 3 the new
+		kept      bool   // the old board is kept
 	}{
-		"during extraction": {func(h DataDir) error {
-			return errors.Join(os.Rename(h.restored(), h.restoring()), os.Remove(filepath.Join(h.restoring(), "FORMAT")))
+		"during extraction": {func(d DataDir) error {
+			return errors.Join(os.Rename(d.restored(), d.restoring()), os.Remove(filepath.Join(d.restoring(), "FORMAT")))
 		}, 1, false},
-		"before it was staged":    {func(h DataDir) error { return os.Rename(h.restored(), h.restoring()) }, 1, false},
+		"before it was staged":    {func(d DataDir) error { return os.Rename(d.restored(), d.restoring()) }, 1, false},
 		"after it was staged":     {func(DataDir) error { return nil }, 3, true},
-		"between the two renames": {func(h DataDir) error { return os.Rename(h.Board(), h.Board()+".replaced-1") }, 3, true},
+		"between the two renames": {func(d DataDir) error { return os.Rename(d.Board(), d.Board()+".replaced-1") }, 3, true},
 	} {
-		_, home := smallArchive(t)
-		if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "test"}, quiet, nil); err != nil {
+		_, dataDir := smallArchive(t)
+		if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "test"}, discardLog, nil); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.cut(home); err != nil {
+		if err := c.interrupt(dataDir); err != nil {
 			t.Fatal(err)
 		}
 		for range 2 { // the second call must change nothing
-			if _, err := home.Settle(quiet); err != nil {
+			if _, err := dataDir.Settle(discardLog); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		st := open(t, home.Board())
-		if got := whole(t, st); got != c.want {
+		st := mustOpen(t, dataDir.Board())
+		if got := checkJournal(t, st); got != c.want {
 			t.Errorf("%s: a board of %d commits, want %d", name, got, c.want)
 		}
-		shut(t, st)
-		kept := slices.ContainsFunc(home.names(t), func(name string) bool { return strings.Contains(name, ".replaced-") })
-		if kept != c.kept || exists(home.restoring()) || exists(home.restored()) {
-			t.Errorf("%s: unexpected directory contents %v", name, home.names(t))
+		mustClose(t, st)
+		kept := slices.ContainsFunc(dataDir.names(t), func(name string) bool { return strings.Contains(name, ".replaced-") })
+		if kept != c.kept || exists(dataDir.restoring()) || exists(dataDir.restored()) {
+			t.Errorf("%s: unexpected directory contents %v", name, dataDir.names(t))
 		}
 	}
 }
@@ -435,40 +435,40 @@ func TestBackupErrors(t *testing.T) {
 	if err := Write(ctx, &out, p, "test"); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled backup: got %v, want context.Canceled", err)
 	}
-	home := DataDir{t.TempDir()}
-	lock, err := home.Lock()
+	dataDir := DataDir{t.TempDir()}
+	lock, err := dataDir.Lock()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := home.Lock(); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.Lock(); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("second lock: got %v, want ErrLocked", err)
 	}
 	if err := lock.Close(); err != nil {
 		t.Error(err)
 	}
-	if _, err := os.Stat(filepath.Join(home.Dir, lockName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(dataDir.Dir, lockName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Error(err)
 	}
 }
 
 // TestBoardInUseIsNotReplaced: even if the process that uses it has not locked the data directory.
 func TestBoardInUseIsNotReplaced(t *testing.T) {
-	archive, home := smallArchive(t)
-	st := open(t, home.Board())
-	if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{}, quiet, nil); !errors.Is(err, store.ErrLocked) {
+	archive, dataDir := smallArchive(t)
+	st := mustOpen(t, dataDir.Board())
+	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{}, discardLog, nil); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("restoring an open board: got %v, want ErrLocked", err)
 	}
-	if err := home.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, quiet); err != nil {
+	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := home.Settle(quiet); !errors.Is(err, store.ErrLocked) {
+	if _, err := dataDir.Settle(discardLog); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("replacing an open board: got %v, want ErrLocked", err)
 	}
-	if n := whole(t, st); n != 1 {
+	if n := checkJournal(t, st); n != 1 {
 		t.Errorf("got %d commits, want 1", n)
 	}
-	shut(t, st)
-	if settled, err := home.Settle(quiet); err != nil || settled.Replaced == "" {
+	mustClose(t, st)
+	if settled, err := dataDir.Settle(discardLog); err != nil || settled.Replaced == "" {
 		t.Errorf("got %+v, %v, want a replaced board", settled, err)
 	}
 }

@@ -22,17 +22,17 @@ type Carried struct {
 // carryOver copies the newer bans, pardons and invites of the board that is about to be replaced. Otherwise a restore
 // would bring back everybody who was banned since the backup. It can be interrupted and called again. Unreadable parts
 // of the old board are logged and skipped, since damage may be the reason for the restore.
-func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
+func (d DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, err error) {
 	unreadable := func(err error) {
 		log.Warn("cannot read all bans and invites of the replaced board, so newer ones may be lost: check placed ctl ban list", "error", err)
 	}
-	old, err := openIn(h.Board(), log)
+	old, err := openBoard(d.Board(), log)
 	if err != nil {
 		unreadable(err)
 		return c, nil
 	}
 	defer old.Close()
-	next, err := openIn(h.restored(), log)
+	next, err := openBoard(d.restored(), log)
 	if err != nil {
 		return c, err
 	}
@@ -53,7 +53,7 @@ func (h DataDir) carryOver(ctx context.Context, log *slog.Logger) (c Carried, er
 	} else if err := carrySignIn(ctx, next, settings.SignIn); err != nil {
 		return c, err
 	}
-	events, err := eventsOf(ctx, old)
+	events, err := readInviteEvents(ctx, old)
 	if err != nil {
 		unreadable(err)
 	}
@@ -91,7 +91,7 @@ func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans 
 	if err := store.IndexBans(ctx, st, users...); err != nil {
 		return 0, err
 	}
-	for some := range slices.Chunk(rows, bansPerCommit) {
+	for batch := range slices.Chunk(rows, bansPerCommit) {
 		head, err := st.Head(ctx, shard)
 		if err != nil {
 			return 0, fmt.Errorf("%v: %w", shard, err)
@@ -100,15 +100,15 @@ func carryBans(ctx context.Context, st store.Store, shard store.Partition, bans 
 			head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
 		}
 		owner := store.Owner{Address: "restore", Incarnation: rand.Uint64(), SettingsVersion: max(head.Owner.SettingsVersion, 1)}
-		if err := commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, some); err != nil {
+		if err := commit(ctx, st, shard, store.Head{Version: head.Version + 1, Owner: owner, State: head.State}, batch); err != nil {
 			return 0, err
 		}
 	}
 	return len(rows), nil
 }
 
-// eventsOf returns the journal of the invites. After an error it returns the events read so far.
-func eventsOf(ctx context.Context, st store.Store) ([][]byte, error) {
+// readInviteEvents returns the journal of the invites. After an error it returns the events read so far.
+func readInviteEvents(ctx context.Context, st store.Store) ([][]byte, error) {
 	var events [][]byte
 	for entry, err := range st.Journal(ctx, store.Invites(), 1) {
 		if err != nil {
@@ -122,15 +122,15 @@ func eventsOf(ctx context.Context, st store.Store) ([][]byte, error) {
 // carryInvites appends the events that the store does not have, and returns how many. No two events have the same
 // bytes. Each follows the events that it refers to, so appending them in order also merges journals that have diverged.
 func carryInvites(ctx context.Context, st store.Store, events [][]byte) (int, error) {
-	there, err := eventsOf(ctx, st)
+	existing, err := readInviteEvents(ctx, st)
 	if err != nil {
 		return 0, err
 	}
-	known := make(map[string]bool, len(there))
-	for _, event := range there {
+	known := make(map[string]bool, len(existing))
+	for _, event := range existing {
 		known[string(event)] = true
 	}
-	version := uint64(len(there))
+	version := uint64(len(existing))
 	for _, event := range events {
 		if known[string(event)] {
 			continue
@@ -141,7 +141,7 @@ func carryInvites(ctx context.Context, st store.Store, events [][]byte) (int, er
 			return 0, err
 		}
 	}
-	return int(version) - len(there), nil
+	return int(version) - len(existing), nil
 }
 
 // carrySignIn keeps the sign-in mode of the replaced board, unless that would open the restored one to everybody.

@@ -64,15 +64,15 @@ func writeEvents(t testing.TB, st store.Store, events ...string) {
 
 func readEvents(t testing.TB, st store.Store) string {
 	t.Helper()
-	events, err := eventsOf(t.Context(), st)
+	events, err := readInviteEvents(t.Context(), st)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(bytes.Join(events, []byte(" ")))
 }
 
-// replaced restores an archive of one board over another one, and opens the result.
-func replaced(t *testing.T, archived, there func(st *pebble.Store), log *slog.Logger, harm func(DataDir)) (*pebble.Store, Settled) {
+// restoreOver restores an archive of one board over another one, and opens the result.
+func restoreOver(t *testing.T, archived, current func(st *pebble.Store), log *slog.Logger, damage func(DataDir)) (*pebble.Store, Settled) {
 	t.Helper()
 	st := newBoard(t, filepath.Join(t.TempDir(), "board"))
 	archived(st)
@@ -80,25 +80,25 @@ func replaced(t *testing.T, archived, there func(st *pebble.Store), log *slog.Lo
 	if err := Write(t.Context(), &archive, st, "test"); err != nil {
 		t.Fatal(err)
 	}
-	shut(t, st)
-	home := DataDir{t.TempDir()}
-	st = newBoard(t, home.Board())
-	there(st)
-	shut(t, st)
-	harm(home)
-	if _, err := home.Restore(t.Context(), &archive, Audit{"op", "restored"}, quiet, nil); err != nil {
+	mustClose(t, st)
+	dataDir := DataDir{t.TempDir()}
+	st = newBoard(t, dataDir.Board())
+	current(st)
+	mustClose(t, st)
+	damage(dataDir)
+	if _, err := dataDir.Restore(t.Context(), &archive, Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	settled, err := home.Settle(log)
+	settled, err := dataDir.Settle(log)
 	if err != nil || settled.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
-	return open(t, home.Board()), settled
+	return mustOpen(t, dataDir.Board()), settled
 }
 
 // TestRestoreKeepsTheNewestBans: bans and pardons made since the backup survive a restore.
 func TestRestoreKeepsTheNewestBans(t *testing.T) {
-	type pair struct{ archived, there, want store.Ban }
+	type pair struct{ archived, current, want store.Ban }
 	noNote := store.Ban{BannedUntilMs: board.BannedForever}
 	users := map[string]pair{
 		"banned since":          {store.Ban{}, banned(5), banned(5)},
@@ -118,7 +118,7 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 			}
 		}
 	}
-	st, settled := replaced(t, func(st *pebble.Store) {
+	st, settled := restoreOver(t, func(st *pebble.Store) {
 		for user, p := range users {
 			writeRow(t, st, user, store.UserRow{Turn: 7, Nonce: 8, Ban: p.archived})
 		}
@@ -127,11 +127,11 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 		}
 	}, func(st *pebble.Store) {
 		for user, p := range users {
-			writeRow(t, st, user, store.UserRow{Turn: 99, Ban: p.there})
+			writeRow(t, st, user, store.UserRow{Turn: 99, Ban: p.current})
 		}
 		many(st)
-	}, quiet, func(DataDir) {})
-	defer shut(t, st)
+	}, discardLog, func(DataDir) {})
+	defer mustClose(t, st)
 	for user, p := range users {
 		row := readRow(t, st, user)
 		if row.Turn != 7 || row.Nonce != 8 || !reflect.DeepEqual(row.Ban, p.want) {
@@ -157,32 +157,32 @@ func TestRestoreKeepsTheNewestBans(t *testing.T) {
 
 // TestRestoreKeepsTheNewerInvites: a revoked link stays revoked, and links that were made since the backup work.
 func TestRestoreKeepsTheNewerInvites(t *testing.T) {
-	for name, c := range map[string]struct{ archived, there, want string }{
+	for name, c := range map[string]struct{ archived, current, want string }{
 		"more since the backup": {"made used", "made used revoked made2", "made used revoked made2"},
 		"a newer archive":       {"made used revoked", "made used", "made used revoked"},
 		"none in the archive":   {"", "made revoked", "made revoked"},
 		"none on the board":     {"made revoked", "", "made revoked"},
 		"diverged boards":       {"made used", "made revoked made2", "made used revoked made2"},
 	} {
-		st, settled := replaced(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
-			func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.there)...) }, quiet, func(DataDir) {})
+		st, settled := restoreOver(t, func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.archived)...) },
+			func(st *pebble.Store) { writeEvents(t, st, strings.Fields(c.current)...) }, discardLog, func(DataDir) {})
 		if got := readEvents(t, st); got != c.want || settled.Invites != len(strings.Fields(c.want))-len(strings.Fields(c.archived)) {
 			t.Errorf("%s: got %q, want %q; %d are reported", name, got, c.want, settled.Invites)
 		}
-		shut(t, st)
+		mustClose(t, st)
 	}
 }
 
 // TestRestoreOverADamagedBoard: the damage may be the reason for the restore, so it continues and logs what is missing.
 func TestRestoreOverADamagedBoard(t *testing.T) {
 	var log bytes.Buffer
-	st, _ := replaced(t, func(st *pebble.Store) { writeRow(t, st, "eve", store.UserRow{Ban: banned(3)}) }, func(*pebble.Store) {},
-		slog.New(slog.NewTextHandler(&log, nil)), func(h DataDir) {
-			if err := os.WriteFile(filepath.Join(h.Board(), "FORMAT"), []byte("no format"), 0o600); err != nil {
+	st, _ := restoreOver(t, func(st *pebble.Store) { writeRow(t, st, "eve", store.UserRow{Ban: banned(3)}) }, func(*pebble.Store) {},
+		slog.New(slog.NewTextHandler(&log, nil)), func(d DataDir) {
+			if err := os.WriteFile(filepath.Join(d.Board(), "FORMAT"), []byte("no format"), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		})
-	defer shut(t, st)
+	defer mustClose(t, st)
 	if row := readRow(t, st, "eve"); row.BannedUntilMs != board.BannedForever {
 		t.Errorf("got row %+v, want the archived ban", row)
 	}
@@ -194,28 +194,28 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 // TestInterruptedCarryOver: a node that is killed while it copies bans and invites finishes at the next start, without
 // duplicates.
 func TestInterruptedCarryOver(t *testing.T) {
-	home := DataDir{t.TempDir()}
-	st := newBoard(t, home.Board())
+	dataDir := DataDir{t.TempDir()}
+	st := newBoard(t, dataDir.Board())
 	writeRow(t, st, "eve", store.UserRow{Ban: banned(5)})
 	writeEvents(t, st, "made", "used", "revoked")
-	if err := home.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{"op", "again"}, quiet); err != nil {
+	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{"op", "again"}, discardLog); err != nil {
 		t.Fatal(err)
 	}
 	writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)}) // the node keeps running until it has drained
-	shut(t, st)
-	next := open(t, home.restored())
+	mustClose(t, st)
+	next := mustOpen(t, dataDir.restored())
 	writeEvents(t, next, "made", "used") // copied before the crash
-	shut(t, next)
+	mustClose(t, next)
 	for range 2 {
-		if _, err := home.carryOver(t.Context(), quiet); err != nil {
+		if _, err := dataDir.carryOver(t.Context(), discardLog); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if settled, err := home.Settle(quiet); err != nil || settled.Replaced == "" {
+	if settled, err := dataDir.Settle(discardLog); err != nil || settled.Replaced == "" {
 		t.Fatalf("got %+v, %v, want a replaced board", settled, err)
 	}
-	st = open(t, home.Board())
-	defer shut(t, st)
+	st = mustOpen(t, dataDir.Board())
+	defer mustClose(t, st)
 	if events := readEvents(t, st); events != "made used revoked" {
 		t.Errorf("got events %q, want each of the three once", events)
 	}
@@ -224,10 +224,10 @@ func TestInterruptedCarryOver(t *testing.T) {
 			t.Errorf("%s: got %+v, want a ban and no turn", user, row)
 		}
 	}
-	if n := whole(t, st); n != 0 {
+	if n := checkJournal(t, st); n != 0 {
 		t.Errorf("got %d commits, want an empty board", n)
 	}
-	if entries := home.names(t); len(entries) != 2 || !slices.Contains(entries, "board") {
+	if entries := dataDir.names(t); len(entries) != 2 || !slices.Contains(entries, "board") {
 		t.Errorf("got folders %v, want the new board and the replaced one", entries)
 	}
 }

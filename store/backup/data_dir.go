@@ -33,18 +33,18 @@ type DataDir struct{ Dir string }
 const lockName = "LOCK"
 
 // Board returns the directory of the board's store.
-func (h DataDir) Board() string { return filepath.Join(h.Dir, "board") }
+func (d DataDir) Board() string { return filepath.Join(d.Dir, "board") }
 
-func (h DataDir) restoring() string { return h.Board() + ".restoring" }
-func (h DataDir) restored() string  { return h.Board() + ".restored" }
+func (d DataDir) restoring() string { return d.Board() + ".restoring" }
+func (d DataDir) restored() string  { return d.Board() + ".restored" }
 
 // Lock creates the data directory if necessary and locks it until the result is closed. It returns store.ErrLocked if
 // another process holds the lock.
-func (h DataDir) Lock() (io.Closer, error) {
-	if err := os.MkdirAll(h.Dir, 0o700); err != nil {
+func (d DataDir) Lock() (io.Closer, error) {
+	if err := os.MkdirAll(d.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data directory: %w", err)
 	}
-	return pebble.Lock(h.Dir)
+	return pebble.Lock(d.Dir)
 }
 
 // Settled is the result of Settle.
@@ -56,39 +56,39 @@ type Settled struct {
 // Settle finishes or discards an interrupted restore or reset. It needs the lock. A complete board (board.restored)
 // replaces the current one; an incomplete one is deleted. The new board gets each user's newest ban or pardon, and the
 // invites of both boards.
-func (h DataDir) Settle(log *slog.Logger) (s Settled, err error) {
-	if err := os.RemoveAll(h.restoring()); err != nil {
+func (d DataDir) Settle(log *slog.Logger) (s Settled, err error) {
+	if err := os.RemoveAll(d.restoring()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
 	}
-	if !exists(h.restored()) {
+	if !exists(d.restored()) {
 		return s, nil
 	}
-	if exists(h.Board()) {
-		if err := h.checkUnused(); err != nil {
+	if exists(d.Board()) {
+		if err := d.checkUnused(); err != nil {
 			return s, err
 		}
-		if s.Carried, err = h.carryOver(context.Background(), log); err != nil {
+		if s.Carried, err = d.carryOver(context.Background(), log); err != nil {
 			return s, fmt.Errorf("copy bans and invites from the old board: %w", err)
 		}
-		replaced := h.Board() + ".replaced-" + time.Now().UTC().Format("20060102T150405.000")
-		if err := os.Rename(h.Board(), replaced); err != nil {
+		replaced := d.Board() + ".replaced-" + time.Now().UTC().Format("20060102T150405.000")
+		if err := os.Rename(d.Board(), replaced); err != nil {
 			return s, fmt.Errorf("data directory: %w", err)
 		}
 		s.Replaced = replaced
 	}
-	if err := os.Rename(h.restored(), h.Board()); err != nil {
+	if err := os.Rename(d.restored(), d.Board()); err != nil {
 		return s, fmt.Errorf("data directory: %w", err)
 	}
-	return s, h.sync()
+	return s, d.sync()
 }
 
 // checkUnused returns store.ErrLocked if a process has the board open. Older versions of placed lock only the board,
 // not the data directory.
-func (h DataDir) checkUnused() error {
-	if !exists(h.Board()) {
+func (d DataDir) checkUnused() error {
+	if !exists(d.Board()) {
 		return nil
 	}
-	lock, err := pebble.Lock(h.Board())
+	lock, err := pebble.Lock(d.Board())
 	if err != nil {
 		return err
 	}
@@ -101,38 +101,38 @@ func exists(path string) bool {
 }
 
 // sync makes the names in the data directory durable.
-func (h DataDir) sync() error {
+func (d DataDir) sync() error {
 	if runtime.GOOS == "windows" {
 		return nil // directories cannot be synced there
 	}
-	d, err := os.Open(h.Dir)
+	dir, err := os.Open(d.Dir)
 	if err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	return errors.Join(d.Sync(), d.Close())
+	return errors.Join(dir.Sync(), dir.Close())
 }
 
 // stage calls fill to build a store in board.restoring, then renames it to board.restored for Settle. It leaves the current
 // board untouched.
-func (h DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
-	dir := h.restoring()
-	if exists(h.restored()) {
+func (d DataDir) stage(log *slog.Logger, fill func(dir string) error) error {
+	dir := d.restoring()
+	if exists(d.restored()) {
 		return fmt.Errorf("%w: another board waits to replace this one: start placed", store.ErrBusy)
 	}
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
 		return err
 	}
-	h.KeepPrivate(log)
+	d.KeepPrivate(log)
 	if err := fill(dir); err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}
-	if err := h.sync(); err != nil {
+	if err := d.sync(); err != nil {
 		return err
 	}
-	if err := os.Rename(dir, h.restored()); err != nil {
+	if err := os.Rename(dir, d.restored()); err != nil {
 		return err
 	}
-	return h.sync()
+	return d.sync()
 }
 
 // Audit says who replaces a board and why; it becomes a version of the settings.
@@ -141,24 +141,24 @@ type Audit struct{ By, Why string }
 // Restore checks an archive and stages its board under a new epoch; Settle then swaps it in. The caller must hold the
 // lock. If confirm is not nil, it gets the manifest before any file is extracted, and can abort with an error. Restore
 // leaves the current board untouched.
-func (h DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
+func (d DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slog.Logger, confirm func(*Manifest) error) (Manifest, error) {
 	var m Manifest
-	if err := h.checkUnused(); err != nil {
+	if err := d.checkUnused(); err != nil {
 		return m, fmt.Errorf("restore: %w", err)
 	}
-	err := h.stage(log, func(dir string) (err error) {
+	err := d.stage(log, func(dir string) (err error) {
 		m, err = extract(r, dir, func(m *Manifest) error {
 			if confirm != nil {
 				if err := confirm(m); err != nil {
 					return err
 				}
 			}
-			return h.checkSpace(m.Bytes())
+			return d.checkSpace(m.Bytes())
 		})
 		if err != nil {
 			return err
 		}
-		return renew(ctx, dir, audit, log)
+		return renewEpoch(ctx, dir, audit, log)
 	})
 	if err != nil {
 		return m, fmt.Errorf("restore: %w", err)
@@ -167,23 +167,23 @@ func (h DataDir) Restore(ctx context.Context, r io.Reader, audit Audit, log *slo
 }
 
 // checkSpace returns store.ErrFull if the disk has no space for an archive.
-func (h DataDir) checkSpace(bytes int64) error {
-	free, err := pebble.Free(h.Dir)
+func (d DataDir) checkSpace(bytes int64) error {
+	free, err := pebble.Free(d.Dir)
 	if err == nil && free < uint64(bytes) {
 		return fmt.Errorf("%w: %d MiB are needed, %d MiB are free", store.ErrFull, bytes>>20, free>>20)
 	}
 	return nil // if free space is unknown, a full disk shows up as a write error
 }
 
-func openIn(dir string, log *slog.Logger) (*pebble.Store, error) {
+func openBoard(dir string, log *slog.Logger) (*pebble.Store, error) {
 	config := pebble.DefaultConfig(dir)
 	config.Logger = log
 	return pebble.Open(config)
 }
 
-// renew gives the board in dir a new epoch, so that clients discard their copies, and records the reason in the settings' history.
-func renew(ctx context.Context, dir string, audit Audit, log *slog.Logger) (err error) {
-	st, err := openIn(dir, log)
+// renewEpoch gives the board in dir a new epoch, so that clients discard their copies, and records the reason in the settings' history.
+func renewEpoch(ctx context.Context, dir string, audit Audit, log *slog.Logger) (err error) {
+	st, err := openBoard(dir, log)
 	if err != nil {
 		return err
 	}
@@ -238,9 +238,9 @@ func commit(ctx context.Context, st store.Store, p store.Partition, head store.H
 
 // Reset stages an empty board with a new epoch and these settings. The caller must hold the lock, and may still be
 // serving the current board. Once that is closed, Settle swaps the boards and copies bans and invites.
-func (h DataDir) Reset(ctx context.Context, settings board.SettingsRecord, audit Audit, log *slog.Logger) error {
-	err := h.stage(log, func(dir string) (err error) {
-		st, err := openIn(dir, log)
+func (d DataDir) Reset(ctx context.Context, settings board.SettingsRecord, audit Audit, log *slog.Logger) error {
+	err := d.stage(log, func(dir string) (err error) {
+		st, err := openBoard(dir, log)
 		if err != nil {
 			return err
 		}

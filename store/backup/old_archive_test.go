@@ -25,28 +25,28 @@ func TestRestoreOfAnOldArchive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	young := filepath.Join(t.TempDir(), "board")
-	shut(t, newBoard(t, young))
-	today, err := os.ReadFile(filepath.Join(young, "FORMAT"))
+	fresh := filepath.Join(t.TempDir(), "board")
+	mustClose(t, newBoard(t, fresh))
+	currentFormat, err := os.ReadFile(filepath.Join(fresh, "FORMAT"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if old := contents(t, archive)["FORMAT"]; len(old) == 0 || bytes.Equal(old, today) {
-		t.Fatalf("the archive has the format %q, want one older than %q", old, today)
+	if old := contents(t, archive)["FORMAT"]; len(old) == 0 || bytes.Equal(old, currentFormat) {
+		t.Fatalf("the archive has the format %q, want one older than %q", old, currentFormat)
 	}
-	home := DataDir{t.TempDir()}
-	if _, err := home.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "restored"}, quiet, nil); err != nil {
+	dataDir := DataDir{t.TempDir()}
+	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(archive), Audit{"op", "restored"}, discardLog, nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := home.Settle(quiet); err != nil {
+	if _, err := dataDir.Settle(discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := os.ReadFile(filepath.Join(home.Board(), "FORMAT")); err != nil || !bytes.Equal(got, today) {
-		t.Errorf("the restored board has the format %q, %v, want %q", got, err, today)
+	if got, err := os.ReadFile(filepath.Join(dataDir.Board(), "FORMAT")); err != nil || !bytes.Equal(got, currentFormat) {
+		t.Errorf("the restored board has the format %q, %v, want %q", got, err, currentFormat)
 	}
-	back := open(t, home.Board())
-	defer shut(t, back)
-	if got := whole(t, back); got != 5 {
+	restored := mustOpen(t, dataDir.Board())
+	defer mustClose(t, restored)
+	if got := checkJournal(t, restored); got != 5 {
 		t.Errorf("got %d commits, want 5", got)
 	}
 }

@@ -10,20 +10,20 @@ import (
 
 // KeepPrivate sets mode 0700 on world-accessible boards if the data directory is world-accessible too, as is usual
 // after mkdir. Access for a group alone is assumed to be deliberate and is left unchanged.
-func (h DataDir) KeepPrivate(log *slog.Logger) {
+func (d DataDir) KeepPrivate(log *slog.Logger) {
 	const others = 0o007
-	info, err := os.Stat(h.Dir)
+	info, err := os.Stat(d.Dir)
 	if err != nil || info.Mode().Perm()&others == 0 || runtime.GOOS == "windows" {
 		return
 	}
-	entries, err := os.ReadDir(h.Dir)
+	entries, err := os.ReadDir(d.Dir)
 	if err != nil {
 		return // the boards cannot be listed
 	}
 	for _, e := range entries {
-		path := filepath.Join(h.Dir, e.Name())
+		path := filepath.Join(d.Dir, e.Name())
 		info, err := e.Info()
-		isBoard := path == h.Board() || strings.HasPrefix(path, h.Board()+".")
+		isBoard := path == d.Board() || strings.HasPrefix(path, d.Board()+".")
 		if err != nil || !e.IsDir() || !isBoard || info.Mode().Perm()&others == 0 {
 			continue
 		}

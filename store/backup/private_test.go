@@ -29,30 +29,30 @@ func modeOf(t *testing.T, path string) fs.FileMode {
 
 // TestOthersCannotReadTheBoard: boards in a world-readable data directory become private. Group access is kept.
 func TestOthersCannotReadTheBoard(t *testing.T) {
-	for name, c := range map[string]struct{ home, board, want fs.FileMode }{
+	for name, c := range map[string]struct{ dataDir, board, want fs.FileMode }{
 		"made by hand":             {0o755, 0o755, 0o700},
 		"world-writable":           {0o777, 0o777, 0o700},
 		"made by placed":           {0o700, 0o755, 0o755},
 		"for a group":              {0o750, 0o755, 0o755},
 		"group may read the board": {0o755, 0o750, 0o750},
 	} {
-		home := DataDir{t.TempDir()}
-		boards := []string{home.Board(), home.Board() + ".replaced-1"}
-		foreign := filepath.Join(home.Dir, "boards")
+		dataDir := DataDir{t.TempDir()}
+		boards := []string{dataDir.Board(), dataDir.Board() + ".replaced-1"}
+		foreign := filepath.Join(dataDir.Dir, "boards")
 		for _, path := range append(boards, foreign) {
 			if err := os.Mkdir(path, 0o700); err != nil {
 				t.Fatal(err)
 			}
 			chmod(t, path, c.board)
 		}
-		chmod(t, home.Dir, c.home)
-		home.KeepPrivate(quiet)
+		chmod(t, dataDir.Dir, c.dataDir)
+		dataDir.KeepPrivate(discardLog)
 		for _, path := range boards {
 			if got := modeOf(t, path); got != c.want {
 				t.Errorf("%s: %s has mode %#o, want %#o", name, path, got, c.want)
 			}
 		}
-		if modeOf(t, foreign) != c.board || modeOf(t, home.Dir) != c.home {
+		if modeOf(t, foreign) != c.board || modeOf(t, dataDir.Dir) != c.dataDir {
 			t.Errorf("%s: the mode of a folder that is not a board has changed", name)
 		}
 	}
@@ -60,24 +60,24 @@ func TestOthersCannotReadTheBoard(t *testing.T) {
 
 // TestOthersCannotReadTemporaryBoards: a backup's checkpoint and a board that is being restored are private too.
 func TestOthersCannotReadTemporaryBoards(t *testing.T) {
-	home := DataDir{t.TempDir()}
-	chmod(t, home.Dir, 0o755)
-	st := newBoard(t, home.Board())
-	defer shut(t, st)
+	dataDir := DataDir{t.TempDir()}
+	chmod(t, dataDir.Dir, 0o755)
+	st := newBoard(t, dataDir.Board())
+	defer mustClose(t, st)
 	_, release, err := st.Checkpoint(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := modeOf(t, home.Board()+".checkpoint"); got != 0o700 {
+	if got := modeOf(t, dataDir.Board()+".checkpoint"); got != 0o700 {
 		t.Errorf("the checkpoint has mode %#o, want 0700", got)
 	}
 	if err := release(); err != nil {
 		t.Fatal(err)
 	}
-	if err := home.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, quiet); err != nil {
+	if err := dataDir.Reset(t.Context(), board.SettingsRecord{Settings: board.DefaultSettings()}, Audit{}, discardLog); err != nil {
 		t.Fatal(err)
 	}
-	if got := modeOf(t, home.restored()); got != 0o700 {
+	if got := modeOf(t, dataDir.restored()); got != 0o700 {
 		t.Errorf("the staged board has mode %#o, want 0700", got)
 	}
 }

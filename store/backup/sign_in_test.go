@@ -8,7 +8,7 @@ import (
 )
 
 func TestRestoreNeverOpensAClosedBoard(t *testing.T) {
-	served := func(mode string) func(*pebble.Store) {
+	withSignIn := func(mode string) func(*pebble.Store) {
 		return func(st *pebble.Store) {
 			before, err := newestSettings(t.Context(), st)
 			if err != nil {
@@ -22,10 +22,10 @@ func TestRestoreNeverOpensAClosedBoard(t *testing.T) {
 		}
 	}
 	for archived, current := range map[string]string{"open": "invite", "invite": "open"} {
-		st, _ := replaced(t, served(archived), served(current), quiet, func(DataDir) {})
+		st, _ := restoreOver(t, withSignIn(archived), withSignIn(current), discardLog, func(DataDir) {})
 		if r, err := newestSettings(t.Context(), st); err != nil || r.SignIn != "invite" {
 			t.Errorf("%s restored over %s: got %q, %v, want invite", archived, current, r.SignIn, err)
 		}
-		shut(t, st)
+		mustClose(t, st)
 	}
 }

@@ -21,7 +21,7 @@ type avoidPolicy struct {
 	until map[string]time.Time
 }
 
-func avoid(p gocql.HostSelectionPolicy) *avoidPolicy {
+func newAvoidPolicy(p gocql.HostSelectionPolicy) *avoidPolicy {
 	return &avoidPolicy{HostSelectionPolicy: p, until: map[string]time.Time{}}
 }
 

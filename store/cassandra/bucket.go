@@ -16,31 +16,31 @@ import (
 // journal's head.
 //
 // A stale owner fails the batch's condition: either head_version differs, or the bucket that it wants to open already
-// exists. If a commit would open a bucket too early, mayOpen rejects it without sending it.
+// exists. If a commit would open a bucket too early, mayOpenBucket rejects it without sending it.
 
 // progress is what this process knows about a journal's newest version.
 type progress struct {
-	proved uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
-	hint   uint64 // the highest version reported by a snapshot; may be wrong, only the start of the search
+	confirmed uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
+	hint      uint64 // the highest version reported by a snapshot; may be wrong, only the start of the search
 }
 
-// recordProved records a version that the journal has certainly reached.
-func (s *Store) recordProved(p store.Partition, version uint64) {
+// recordConfirmed records a version that the journal has certainly reached.
+func (s *Store) recordConfirmed(p store.Partition, version uint64) {
 	if !p.Journal() || version == 0 {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	was := s.journals[p]
-	s.journals[p] = progress{max(was.proved, version), max(was.hint, version)}
+	old := s.journals[p]
+	s.journals[p] = progress{max(old.confirmed, version), max(old.hint, version)}
 }
 
 // recordHint records an unconfirmed version, at which searchHead starts.
 func (s *Store) recordHint(p store.Partition, version uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	was := s.journals[p]
-	s.journals[p] = progress{was.proved, max(was.hint, version)}
+	old := s.journals[p]
+	s.journals[p] = progress{old.confirmed, max(old.hint, version)}
 }
 
 func (s *Store) progress(p store.Partition) progress {
@@ -73,7 +73,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 	}
 	h, err := s.searchHead(ctx, p)
 	if err == nil {
-		s.recordProved(p, h.Version)
+		s.recordConfirmed(p, h.Version)
 	}
 	return h, err
 }

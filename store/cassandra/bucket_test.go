@@ -23,13 +23,13 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	cfg := freshSchema(t)
 	s, other := smallBuckets(t, cfg), smallBuckets(t, cfg)
 	b := board.NewBlockID(1, 1)
-	mustRefuse(t, other, blockCommit(b, 4, 90), 0, 0) // nothing there at all
+	wantConflict(t, other, blockCommit(b, 4, 90), 0, 0) // nothing there at all
 	mustApply(t, s, blockCommit(b, 1, 1))
 	mustApply(t, s, blockCommit(b, 2, 2))
-	mustRefuse(t, other, blockCommit(b, 4, 91), 2, 2)
-	mustRefuse(t, other, blockCommit(b, 7, 92), 2, 2) // even when it skips a bucket
-	mustRefuse(t, s, blockCommit(b, 4, 93), 2, 2)     // the writer of the first two commits is refused too
-	mustRefuse(t, s, blockCommit(b, 5, 94), 2, 2)     // the middle of a bucket that does not exist
+	wantConflict(t, other, blockCommit(b, 4, 91), 2, 2)
+	wantConflict(t, other, blockCommit(b, 7, 92), 2, 2) // even when it skips a bucket
+	wantConflict(t, s, blockCommit(b, 4, 93), 2, 2)     // the writer of the first two commits is refused too
+	wantConflict(t, s, blockCommit(b, 5, 94), 2, 2)     // the middle of a bucket that does not exist
 	session := rawSession(t, cfg)
 	var rows int
 	if err := session.Query("SELECT COUNT(*) FROM journals").WithContext(t.Context()).Scan(&rows); err != nil || rows != 2 {
@@ -37,14 +37,14 @@ func TestBucketOpensOnlyAfterAFullOne(t *testing.T) {
 	}
 	mustApply(t, s, blockCommit(b, 3, 3))
 	mustApply(t, other, blockCommit(b, 4, 4)) // this process learns of the full bucket by a read
-	mustRefuse(t, s, blockCommit(b, 4, 95), 4, 4)
-	mustRefuse(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket gets the newest head
-	mustRefuse(t, s, blockCommit(b, 1, 97), 4, 4)
-	mustRefuse(t, s, blockCommit(b, 7, 98), 4, 4)
+	wantConflict(t, s, blockCommit(b, 4, 95), 4, 4)
+	wantConflict(t, s, blockCommit(b, 3, 96), 4, 4) // an owner that lags by a bucket gets the newest head
+	wantConflict(t, s, blockCommit(b, 1, 97), 4, 4)
+	wantConflict(t, s, blockCommit(b, 7, 98), 4, 4)
 	for v := uint64(5); v <= 13; v++ {
 		mustApply(t, s, blockCommit(b, v, v))
 	}
-	mustRefuse(t, other, blockCommit(b, 4, 4), 13, 13) // its own commit again, long overtaken
+	wantConflict(t, other, blockCommit(b, 4, 4), 13, 13) // its own commit again, long overtaken
 	wantEntries(t, other, b, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13)
 }
 
@@ -63,8 +63,8 @@ func TestHeadIsFoundFromAnyHint(t *testing.T) {
 			if h, err := reader.Head(t.Context(), p); err != nil || h.Version != v || h.Attempt != v {
 				t.Fatalf("from hint %d: head %+v, %v, want version %d", hint, h, err, v)
 			}
-			if got := reader.progress(p); got.proved != v {
-				t.Fatalf("from hint %d: confirmed %d, want %d", hint, got.proved, v)
+			if got := reader.progress(p); got.confirmed != v {
+				t.Fatalf("from hint %d: confirmed %d, want %d", hint, got.confirmed, v)
 			}
 		}
 	}
@@ -83,10 +83,10 @@ func TestSnapshotIsOnlyAHint(t *testing.T) {
 	if _, err := other.Snapshot(t.Context(), b, 6); err != nil {
 		t.Fatal(err)
 	}
-	if got := other.progress(store.Block(b)); got != (progress{proved: 0, hint: 6}) {
+	if got := other.progress(store.Block(b)); got != (progress{confirmed: 0, hint: 6}) {
 		t.Fatalf("got %+v, want hint 6 and nothing confirmed", got)
 	}
-	mustRefuse(t, other, blockCommit(b, 7, 70), 1, 1)
+	wantConflict(t, other, blockCommit(b, 7, 70), 1, 1)
 	mustApply(t, other, blockCommit(b, 2, 2))
 }
 
@@ -96,11 +96,11 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	s := mustOpen(t, cfg)
 	session := rawSession(t, cfg)
 	// The block is listed even if its first commit is refused, here because a head exists already.
-	b, only := board.NewBlockID(3, 1), board.NewBlockID(4, 1)
+	b, uncommitted := board.NewBlockID(3, 1), board.NewBlockID(4, 1)
 	mustExecCAS(t, session, "UPDATE journals SET head_version = 1, head = ? WHERE journal = ? AND bucket = 0 IF head_version = null",
 		appendHead(nil, &store.Head{Attempt: 5}), store.Block(b).String())
-	mustRefuse(t, s, blockCommit(b, 1, 6), 1, 5)
-	if err := s.touch(t.Context(), only); err != nil { // as if a process had died between the two steps
+	wantConflict(t, s, blockCommit(b, 1, 6), 1, 5)
+	if err := s.registerBlock(t.Context(), uncommitted); err != nil { // as if a process had died between the two steps
 		t.Fatal(err)
 	}
 	for range 2 { // the second time, the block is marked as seen
@@ -112,8 +112,8 @@ func TestBlocksAreListedBeforeTheirFirstCommit(t *testing.T) {
 	if !seen(t, session, b) {
 		t.Error("Blocks did not mark the block as seen")
 	}
-	mustApply(t, s, blockCommit(only, 1, 7))
-	if !seen(t, session, only) {
+	mustApply(t, s, blockCommit(uncommitted, 1, 7))
+	if !seen(t, session, uncommitted) {
 		t.Error("the first commit did not mark the block as seen")
 	}
 }

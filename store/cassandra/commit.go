@@ -44,22 +44,22 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	p, version := c.Partition, c.Head.Version
 	if p.Journal() && s.opensBucket(version) {
-		switch head, open, err := s.mayOpen(ctx, p, version); {
+		switch head, open, err := s.mayOpenBucket(ctx, p, version); {
 		case err != nil:
 			return store.Result{}, err
 		case !open:
 			return store.Result{Head: head}, nil
 		}
 	}
-	began := time.Now()
+	start := time.Now()
 	applied, err := s.send(s.batch(ctx, c), make([]any, refusalColumns(p))...) // nil skips a column
-	s.metrics.cas(ctx, opCommit, began, applied, err)
-	s.noteCommit(ctx, err)
+	s.metrics.observeCAS(ctx, opCommit, start, applied, err)
+	s.recordCommit(ctx, err)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if applied {
-		s.recordProved(p, version)
+		s.recordConfirmed(p, version)
 		if p.Class == store.ClassBlock && version == 1 {
 			s.markSeen(ctx, board.BlockID(p.Index))
 		}
@@ -70,15 +70,15 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	return store.Result{Head: head}, err
 }
 
-// mayOpen decides whether the commit that opens a bucket may be sent, see bucket.go. If not, the journal's head is returned.
-func (s *Store) mayOpen(ctx context.Context, p store.Partition, version uint64) (store.Head, bool, error) {
+// mayOpenBucket decides whether the commit that opens a bucket may be sent, see bucket.go. If not, the journal's head is returned.
+func (s *Store) mayOpenBucket(ctx context.Context, p store.Partition, version uint64) (store.Head, bool, error) {
 	if version == 1 {
 		if p.Class == store.ClassBlock {
-			return store.Head{}, true, s.touch(ctx, board.BlockID(p.Index))
+			return store.Head{}, true, s.registerBlock(ctx, board.BlockID(p.Index))
 		}
 		return store.Head{}, true, nil
 	}
-	if s.progress(p).proved >= version-1 {
+	if s.progress(p).confirmed >= version-1 {
 		return store.Head{}, true, nil
 	}
 	head, err := s.Head(ctx, p)

@@ -92,13 +92,13 @@ var (
 
 // Validate returns one line that names the first invalid setting. It does no I/O.
 func (c *Config) Validate() error {
-	if fault := c.fault(); fault != "" {
-		return errors.New("cassandra: " + fault)
+	if problem := c.problem(); problem != "" {
+		return errors.New("cassandra: " + problem)
 	}
 	return nil
 }
 
-func (c *Config) fault() string {
+func (c *Config) problem() string {
 	if slices.Contains(c.Hosts, "") {
 		return "a host name is empty"
 	}
@@ -152,7 +152,7 @@ func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, err
 	}
 	if dataCentre != "" {
 		cl.HostFilter = gocql.DataCentreHostFilter(dataCentre)
-		cl.PoolConfig.HostSelectionPolicy = avoid(gocql.TokenAwareHostPolicy(gocql.DCAwareRoundRobinPolicy(dataCentre)))
+		cl.PoolConfig.HostSelectionPolicy = newAvoidPolicy(gocql.TokenAwareHostPolicy(gocql.DCAwareRoundRobinPolicy(dataCentre)))
 	}
 	if c.Username != "" {
 		cl.Authenticator = gocql.PasswordAuthenticator{Username: c.Username, Password: c.Password}
@@ -171,11 +171,11 @@ func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, err
 // errors and in Health.
 type driverLog struct{ to *slog.Logger }
 
-func (l driverLog) Print(v ...any)                 { l.say(fmt.Sprint(v...)) }
-func (l driverLog) Printf(format string, v ...any) { l.say(fmt.Sprintf(format, v...)) }
-func (l driverLog) Println(v ...any)               { l.say(fmt.Sprintln(v...)) }
+func (l driverLog) Print(v ...any)                 { l.log(fmt.Sprint(v...)) }
+func (l driverLog) Printf(format string, v ...any) { l.log(fmt.Sprintf(format, v...)) }
+func (l driverLog) Println(v ...any)               { l.log(fmt.Sprintln(v...)) }
 
-func (l driverLog) say(text string) {
+func (l driverLog) log(text string) {
 	if l.to != nil {
 		l.to.Debug("cassandra driver", "says", oneLine(text))
 	}

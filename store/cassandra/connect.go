@@ -18,11 +18,11 @@ type localDC struct {
 	centres []string // all data centres, including this one
 }
 
-// firstSession connects without a keyspace, using only the contact points, and chooses the local data centre.
-func firstSession(ctx context.Context, cfg *Config) (*gocql.Session, localDC, error) {
-	first, hosts := *cfg, &hostList{HostSelectionPolicy: gocql.RoundRobinHostPolicy(), centres: map[string]string{}}
-	first.hosts = hosts
-	session, err := connect(ctx, &first, "", "")
+// bootstrapSession connects without a keyspace, using only the contact points, and chooses the local data centre.
+func bootstrapSession(ctx context.Context, cfg *Config) (*gocql.Session, localDC, error) {
+	bootstrap, hosts := *cfg, &hostList{HostSelectionPolicy: gocql.RoundRobinHostPolicy(), centres: map[string]string{}}
+	bootstrap.hosts = hosts
+	session, err := connect(ctx, &bootstrap, "", "")
 	if err != nil {
 		return nil, localDC{}, err
 	}
@@ -109,7 +109,7 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*go
 	select {
 	case o := <-done:
 		if o.err != nil {
-			return nil, fmt.Errorf("cassandra: cannot use any of %s: %s", strings.Join(cfg.Hosts, ", "), cfg.connectFault(o.err))
+			return nil, fmt.Errorf("cassandra: cannot use any of %s: %s", strings.Join(cfg.Hosts, ", "), cfg.explainConnectError(o.err))
 		}
 		return o.session, nil
 	case <-ctx.Done():
@@ -123,7 +123,7 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*go
 }
 
 // connectHints maps parts of the driver's error messages to advice. The driver has no typed errors for these.
-var connectHints = []struct{ says, hint string }{
+var connectHints = []struct{ match, hint string }{
 	{"authentication required", "give --cassandra-user and its password"},
 	{"password are incorrect", "check --cassandra-user and its password"},
 	{"does not look like a TLS handshake", "the host does not use TLS: omit --cassandra-tls and --cassandra-ca, or enable TLS there"},
@@ -137,14 +137,14 @@ var connectHints = []struct{ says, hint string }{
 // resetHint is the advice when a host closes a plaintext connection immediately.
 const resetHint = "if the host requires TLS, give --cassandra-tls or --cassandra-ca"
 
-// connectFault strips the driver's prefixes from an error, and adds advice if it has any.
-func (c *Config) connectFault(err error) string {
+// explainConnectError strips the driver's prefixes from an error, and adds advice if it has any.
+func (c *Config) explainConnectError(err error) string {
 	text := oneLine(err.Error())
-	for _, wrapping := range []string{"gocql: ", "unable to create session: ", "unable to connect to initial hosts: ", "gocql: "} {
-		text = strings.TrimPrefix(text, wrapping)
+	for _, prefix := range []string{"gocql: ", "unable to create session: ", "unable to connect to initial hosts: ", "gocql: "} {
+		text = strings.TrimPrefix(text, prefix)
 	}
 	for _, h := range connectHints {
-		if strings.Contains(text, h.says) {
+		if strings.Contains(text, h.match) {
 			return text + ": " + h.hint
 		}
 	}

@@ -21,31 +21,31 @@ const snapshotSlots = 4
 // Plain statements leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
 // the later write wins, whatever its version: the other slots still hold two newer ones.
 const (
-	blockTouch = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
-	blockSeen  = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
-	blockList  = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
+	blockInsert = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
+	blockSeen   = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
+	blockList   = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
 
 	snapshotSlotList = "SELECT slot, version FROM KEYSPACE.snapshots WHERE block = ?"
 	snapshotRead     = "SELECT version, data FROM KEYSPACE.snapshots WHERE block = ? AND slot = ?"
 	snapshotWrite    = "INSERT INTO KEYSPACE.snapshots (block, slot, version, data) VALUES (?, ?, ?, ?)"
 )
 
-// touch adds a block to the table blocks before its first commit, so that no block with commits is ever missing from the list.
-func (s *Store) touch(ctx context.Context, b board.BlockID) error {
-	began := time.Now()
-	err := s.plain(ctx, blockTouch, boardID, int(b)).Exec()
-	s.metrics.read(ctx, opTouchBlock, began, err)
+// registerBlock adds a block to the table blocks before its first commit, so that no block with commits is ever missing from the list.
+func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
+	start := time.Now()
+	err := s.query(ctx, blockInsert, boardID, int(b)).Exec()
+	s.metrics.observe(ctx, opTouchBlock, start, err)
 	if err != nil { // the commit is not even sent
-		s.noteCommit(ctx, err)
+		s.recordCommit(ctx, err)
 	}
 	return err
 }
 
 // markSeen notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
 func (s *Store) markSeen(ctx context.Context, b board.BlockID) {
-	began := time.Now()
-	err := s.plain(ctx, blockSeen, boardID, int(b)).Exec()
-	s.metrics.read(ctx, opTouchBlock, began, err)
+	start := time.Now()
+	err := s.query(ctx, blockSeen, boardID, int(b)).Exec()
+	s.metrics.observe(ctx, opTouchBlock, start, err)
 }
 
 // Blocks implements store.Store. It reads the head of each listed block that is not marked as seen, because its first
@@ -53,7 +53,7 @@ func (s *Store) markSeen(ctx context.Context, b board.BlockID) {
 func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	var blocks, unconfirmed []board.BlockID
 	err := s.request(ctx, opBlocks, "list the blocks", func() error {
-		it := s.plain(ctx, blockList, boardID).Iter()
+		it := s.query(ctx, blockList, boardID).Iter()
 		block, seen := 0, false
 		for ; it.Scan(&block, &seen); seen = false {
 			if seen {
@@ -94,7 +94,7 @@ func (s *Store) slots(ctx context.Context, b board.BlockID) ([]slot, error) {
 		slots[i].index = i
 	}
 	err := s.request(ctx, opSnapshots, "list the snapshots of "+store.Block(b).String(), func() error {
-		it := s.plain(ctx, snapshotSlotList, int(b)).Iter()
+		it := s.query(ctx, snapshotSlotList, int(b)).Iter()
 		index, version := 0, int64(0)
 		for it.Scan(&index, &version) {
 			if index >= 0 && index < snapshotSlots {
@@ -117,44 +117,44 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if err != nil {
 		return err
 	}
-	into := slots[len(slots)-1]
+	target := slots[len(slots)-1]
 	for _, sl := range slots {
 		if sl.version == snap.Version {
-			into = sl
+			target = sl
 		}
 	}
-	if snap.Version < into.version {
+	if snap.Version < target.version {
 		return nil
 	}
 	return s.request(ctx, opPutSnapshot, "write a snapshot of "+store.Block(b).String(), func() error {
-		return s.plain(ctx, snapshotWrite, int(b), into.index, int64(snap.Version), sealSnapshot(&snap)).Exec()
+		return s.query(ctx, snapshotWrite, int(b), target.index, int64(snap.Version), encodeSnapshot(&snap)).Exec()
 	})
 }
 
 // Snapshot implements store.Store.
-func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
 	slots, err := s.slots(ctx, b)
 	if err != nil {
 		return store.Snapshot{}, err
 	}
 	s.recordHint(store.Block(b), slots[0].version)
 	for _, sl := range slots {
-		if sl.version == 0 || sl.version > most {
+		if sl.version == 0 || sl.version > maxVersion {
 			continue
 		}
 		var v int64
 		var data []byte
 		err := s.request(ctx, opSnapshot, "snapshot of "+store.Block(b).String(), func() error {
-			return s.plain(ctx, snapshotRead, int(b), sl.index).Scan(&v, &data)
+			return s.query(ctx, snapshotRead, int(b), sl.index).Scan(&v, &data)
 		})
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return store.Snapshot{}, err
 		}
-		if snap, ok := openSnapshot(uint64(v), data); ok && snap.Version <= most {
+		if snap, ok := decodeSnapshot(uint64(v), data); ok && snap.Version <= maxVersion {
 			return snap, nil
 		}
 	}
-	return store.Snapshot{}, fmt.Errorf("cassandra: snapshot of %s up to version %d: %w", store.Block(b), most, store.ErrNotFound)
+	return store.Snapshot{}, fmt.Errorf("cassandra: snapshot of %s up to version %d: %w", store.Block(b), maxVersion, store.ErrNotFound)
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -164,13 +164,13 @@ func snapshotCRC(version uint64, data []byte) uint32 {
 	return crc32.Update(crc32.Checksum(binary.LittleEndian.AppendUint64(nil, version), castagnoli), castagnoli, data)
 }
 
-// sealSnapshot puts the checksum before the data.
-func sealSnapshot(s *store.Snapshot) []byte {
+// encodeSnapshot puts the checksum before the data.
+func encodeSnapshot(s *store.Snapshot) []byte {
 	b := make([]byte, 0, 4+len(s.Data))
 	return append(binary.LittleEndian.AppendUint32(b, snapshotCRC(s.Version, s.Data)), s.Data...)
 }
 
-func openSnapshot(version uint64, b []byte) (store.Snapshot, bool) {
+func decodeSnapshot(version uint64, b []byte) (store.Snapshot, bool) {
 	if len(b) < 4 || binary.LittleEndian.Uint32(b) != snapshotCRC(version, b[4:]) {
 		return store.Snapshot{}, false
 	}

@@ -41,7 +41,7 @@ type rivalOwners struct {
 
 	mu       sync.Mutex // guards what follows
 	outcomes map[uint64]outcome
-	at       map[uint64]uint64 // attempt -> its version
+	versions map[uint64]uint64 // attempt -> its version
 }
 
 func (o *rivalOwners) commit(version, attempt uint64) *store.Commit {
@@ -71,16 +71,16 @@ func (o *rivalOwners) write(ctx context.Context, s *Store, stop <-chan struct{})
 		}
 		c := o.commit(head.Version+1, rand.Uint64()|1)
 		o.mu.Lock()
-		o.at[c.Head.Attempt] = c.Head.Version
+		o.versions[c.Head.Attempt] = c.Head.Version
 		o.mu.Unlock()
-		var f outcome
-		if f, head, err = o.send(ctx, s, c); err != nil {
+		var result outcome
+		if result, head, err = o.send(ctx, s, c); err != nil {
 			return fmt.Errorf("%s: %w", o.p, err)
 		}
 		o.mu.Lock()
-		o.outcomes[c.Head.Attempt] = f
+		o.outcomes[c.Head.Attempt] = result
 		o.mu.Unlock()
-		if f == acknowledged {
+		if result == acknowledged {
 			o.acked.Add(1)
 		}
 	}
@@ -126,12 +126,12 @@ func (o *rivalOwners) check(t *testing.T, s *Store) {
 		if _, err := fmt.Sscanf(value, "%d by %d", &v, &attempt); err != nil || v != version {
 			t.Fatalf("%s: version %d holds %q", o.p, version, value)
 		}
-		if o.at[attempt] != version || stored[attempt] {
-			t.Fatalf("%s: version %d was made by attempt %d, which was sealed as version %d (seen before: %t)", o.p, version, attempt, o.at[attempt], stored[attempt])
+		if o.versions[attempt] != version || stored[attempt] {
+			t.Fatalf("%s: version %d was made by attempt %d, which was sealed as version %d (seen before: %t)", o.p, version, attempt, o.versions[attempt], stored[attempt])
 		}
 		stored[attempt] = true
-		if f := o.outcomes[attempt]; f != acknowledged && f != overtaken {
-			t.Errorf("%s: version %d was made by attempt %d, but its owner saw outcome %d", o.p, version, attempt, f)
+		if result := o.outcomes[attempt]; result != acknowledged && result != overtaken {
+			t.Errorf("%s: version %d was made by attempt %d, but its owner saw outcome %d", o.p, version, attempt, result)
 		}
 		if version == h.Version && attempt != h.Attempt {
 			t.Errorf("%s: version %d was made by attempt %d, the head says %d", o.p, version, attempt, h.Attempt)
@@ -140,9 +140,9 @@ func (o *rivalOwners) check(t *testing.T, s *Store) {
 	if uint64(len(stored)) != h.Version {
 		t.Errorf("%s: %d versions stored, the head is %d", o.p, len(stored), h.Version)
 	}
-	for attempt, f := range o.outcomes {
-		if f == acknowledged && !stored[attempt] {
-			t.Errorf("%s: version %d by attempt %d was acknowledged and is lost", o.p, o.at[attempt], attempt)
+	for attempt, result := range o.outcomes {
+		if result == acknowledged && !stored[attempt] {
+			t.Errorf("%s: version %d by attempt %d was acknowledged and is lost", o.p, o.versions[attempt], attempt)
 		}
 	}
 	t.Logf("%s: %d versions, %d acknowledged, %d answers unknown", o.p, h.Version, o.acked.Load(), o.unknown.Load())
@@ -199,19 +199,19 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	var pairs []*rivalOwners
 	errs := make(chan error, 16)
 	for _, p := range []store.Partition{store.Shard(1), store.Shard(2), store.Block(board.NewBlockID(1, 1)), store.Block(board.NewBlockID(2, 1)), store.Block(board.NewBlockID(3, 1))} {
-		o := &rivalOwners{p: p, outcomes: map[uint64]outcome{}, at: map[uint64]uint64{}}
+		o := &rivalOwners{p: p, outcomes: map[uint64]outcome{}, versions: map[uint64]uint64{}}
 		pairs = append(pairs, o)
 		for _, s := range stores {
 			owners.Go(func() { errs <- o.write(ctx, s, stop) })
 		}
 	}
-	progress := func(when string) {
+	awaitProgress := func(when string) {
 		t.Helper()
 		before := make([]int64, len(pairs))
 		for i, o := range pairs {
 			before[i] = o.acked.Load()
 		}
-		until(t, "all partitions move "+when, faultProgressMax, func() bool {
+		waitUntil(t, "all partitions move "+when, faultProgressMax, func() bool {
 			for i, o := range pairs {
 				if o.acked.Load() < before[i]+faultRound {
 					return false
@@ -220,9 +220,9 @@ func TestNodeKilledAndPaused(t *testing.T) {
 			return true
 		})
 	}
-	hurt := func(when string, from int64) {
+	awaitUnknown := func(when string, from int64) {
 		t.Helper()
-		until(t, "commits end unknown "+when, faultProgressMax, func() bool { return unknownOf(pairs) >= from+faultUnknown })
+		waitUntil(t, "commits end unknown "+when, faultProgressMax, func() bool { return countUnknown(pairs) >= from+faultUnknown })
 	}
 	n := node(t)
 	must := func(err error) {
@@ -231,25 +231,25 @@ func TestNodeKilledAndPaused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	progress("at first")
+	awaitProgress("at first")
 	for range 2 {
-		from := unknownOf(pairs)
+		from := countUnknown(pairs)
 		must(n.Pause())
-		hurt("while the node is paused", from)
+		awaitUnknown("while the node is paused", from)
 		must(n.Resume())
-		progress("after a pause")
-		from = unknownOf(pairs)
+		awaitProgress("after a pause")
+		from = countUnknown(pairs)
 		must(n.Kill())
-		hurt("while the node is down", from)
+		awaitUnknown("while the node is down", from)
 		must(n.Restart(ctx))
-		progress("after a restart")
+		awaitProgress("after a restart")
 	}
 	close(stop)
 	owners.Wait()
 	for range 2 * len(pairs) {
 		must(<-errs)
 	}
-	until(t, "the idle store can read again", faultProgressMax, func() bool {
+	waitUntil(t, "the idle store can read again", faultProgressMax, func() bool {
 		_, err := reader.Head(ctx, pairs[0].p)
 		return err == nil
 	})
@@ -258,7 +258,7 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	}
 }
 
-func unknownOf(pairs []*rivalOwners) (n int64) {
+func countUnknown(pairs []*rivalOwners) (n int64) {
 	for _, o := range pairs {
 		n += o.unknown.Load()
 	}

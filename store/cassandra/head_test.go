@@ -25,7 +25,7 @@ func TestHeadRoundTrip(t *testing.T) {
 	}
 }
 
-func TestHeadFaults(t *testing.T) {
+func TestDecodeHeadErrors(t *testing.T) {
 	good := appendHead(nil, &store.Head{Attempt: 1, Owner: store.Owner{Address: "n1", SettingsVersion: 300}})
 	for n := range len(good) {
 		if _, err := decodeHead(1, good[:n]); !errors.Is(err, store.ErrCorrupt) {
@@ -56,10 +56,10 @@ func FuzzDecodeHead(f *testing.F) {
 	})
 }
 
-func FuzzOpenSnapshot(f *testing.F) {
-	f.Add(uint64(7), sealSnapshot(&store.Snapshot{Version: 7, Data: []byte("data")}))
+func FuzzDecodeSnapshot(f *testing.F) {
+	f.Add(uint64(7), encodeSnapshot(&store.Snapshot{Version: 7, Data: []byte("data")}))
 	f.Fuzz(func(t *testing.T, version uint64, b []byte) {
-		if s, ok := openSnapshot(version, b); ok && !bytes.Equal(sealSnapshot(&s), b) {
+		if s, ok := decodeSnapshot(version, b); ok && !bytes.Equal(encodeSnapshot(&s), b) {
 			t.Fatalf("snapshot %d does not round-trip", version)
 		}
 	})

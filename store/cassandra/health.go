@@ -14,8 +14,8 @@ import (
 const (
 	// probeEvery is how old the last write's result may be before Health starts a probe.
 	probeEvery = time.Second
-	// failingFor is how long writes must keep failing before Health reports an error.
-	failingFor = time.Second
+	// failureGrace is how long writes must keep failing before Health reports an error.
+	failureGrace = time.Second
 	// failureLogEvery is the minimum time between two log lines about failed commits. Failures in between are counted by the metrics alone.
 	failureLogEvery = time.Second
 )
@@ -38,11 +38,11 @@ type health struct {
 	confirmed  bool       // that probe failed too
 }
 
-// noteCommit records the outcome of a conditional write, and logs why it failed. It ignores writes that the caller
+// recordCommit records the outcome of a conditional write, and logs why it failed. It ignores writes that the caller
 // cancelled.
-func (s *Store) noteCommit(ctx context.Context, err error) {
+func (s *Store) recordCommit(ctx context.Context, err error) {
 	now := time.Now().UnixMilli()
-	s.health.noteAt(ctx, now, err)
+	s.health.record(ctx, now, err)
 	if err == nil || ctx.Err() != nil {
 		return
 	}
@@ -53,7 +53,7 @@ func (s *Store) noteCommit(ctx context.Context, err error) {
 	}
 }
 
-func (h *health) noteAt(ctx context.Context, nowMs int64, err error) {
+func (h *health) record(ctx context.Context, nowMs int64, err error) {
 	if err != nil && ctx.Err() != nil {
 		return
 	}
@@ -66,9 +66,9 @@ func (h *health) noteAt(ctx context.Context, nowMs int64, err error) {
 	h.lastMs, h.failure = nowMs, err
 }
 
-// at returns the confirmed error, if any, and which probe is due. idle means that the last result is old. A non-zero
+// status returns the confirmed error, if any, and which probe is due. idle means that the last result is old. A non-zero
 // streak identifies an unconfirmed failure; pass it to confirm with the probe's result.
-func (h *health) at(nowMs int64) (idle bool, streak uint64, err error) {
+func (h *health) status(nowMs int64) (idle bool, streak uint64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.confirmed {
@@ -81,7 +81,7 @@ func (h *health) at(nowMs int64) (idle bool, streak uint64, err error) {
 	return age < 0 || age >= probeEvery.Milliseconds(), streak, err
 }
 
-// confirm records the result of the probe for a streak. A failure within failingFor of the first may have the same
+// confirm records the result of the probe for a streak. A failure within failureGrace of the first may have the same
 // cause, so it leads to another probe.
 func (h *health) confirm(nowMs int64, streak uint64, err error) {
 	h.mu.Lock()
@@ -90,12 +90,12 @@ func (h *health) confirm(nowMs int64, streak uint64, err error) {
 		return
 	}
 	age := nowMs - h.sinceMs
-	h.confirmed = age < 0 || age >= failingFor.Milliseconds()
+	h.confirmed = age < 0 || age >= failureGrace.Milliseconds()
 	h.confirming = h.confirmed
 }
 
-// unusable records that Cassandra is reachable, but the board has an unknown format.
-func (h *health) unusable(err error) {
+// markUnusable records that Cassandra is reachable, but the board has an unknown format.
+func (h *health) markUnusable(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.failure, h.confirming, h.confirmed = err, true, true
@@ -105,7 +105,7 @@ func (h *health) unusable(err error) {
 // probeEvery or have begun to fail, it starts a background probe, whose result a later call reports. Free disk space is
 // not known.
 func (s *Store) Health(context.Context) store.Health {
-	idle, streak, err := s.health.at(time.Now().UnixMilli())
+	idle, streak, err := s.health.status(time.Now().UnixMilli())
 	switch {
 	case streak != 0: // even if an earlier probe is running: it may be stuck on the failed node
 		s.startProbe(func(err error) { s.health.confirm(time.Now().UnixMilli(), streak, err) })
@@ -136,15 +136,15 @@ func (s *Store) probe(ctx context.Context) error {
 	const never = -1
 	b := s.session.NewBatch(gocql.LoggedBatch).WithContext(ctx).SerialConsistency(s.serial).DefaultTimestamp(false)
 	b.Query(s.cql(boardProbe), never, boardID, never)
-	began := time.Now()
+	start := time.Now()
 	format := 0 // stays 0 if there is no board yet
 	_, err := s.send(b, nil, &format)
-	s.metrics.read(ctx, opMeta, began, err)
+	s.metrics.observe(ctx, opMeta, start, err)
 	if err == nil && format != 0 && format != store.FormatVersion {
-		err = s.otherFormat(format)
-		s.health.unusable(err)
+		err = s.formatError(format)
+		s.health.markUnusable(err)
 		return err
 	}
-	s.noteCommit(ctx, err)
+	s.recordCommit(ctx, err)
 	return err
 }

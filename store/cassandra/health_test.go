@@ -12,63 +12,63 @@ import (
 // TestHealthConfirmsFailures: when one of three Cassandra nodes dies or freezes, all requests in flight may fail. The other
 // two still work, so the store must stay healthy.
 func TestHealthConfirmsFailures(t *testing.T) {
-	const start, patience = int64(1_000_000), int64(failingFor / time.Millisecond)
-	lost := errors.New("a node is down")
+	const start, grace = int64(1_000_000), int64(failureGrace / time.Millisecond)
+	errDown := errors.New("a node is down")
 	for _, c := range []struct {
 		name string
-		does func(h *health, look func(nowMs int64, healthy, asks bool) (streak uint64))
+		run  func(h *health, expect func(nowMs int64, healthy, probes bool) (streak uint64))
 	}{
-		{"nothing happened yet", func(_ *health, look func(int64, bool, bool) uint64) { look(start, true, false) }},
-		{"all requests hung and failed at once, the next one succeeds late", func(h *health, look func(int64, bool, bool) uint64) {
-			h.noteAt(t.Context(), start, nil)
+		{"nothing happened yet", func(_ *health, expect func(int64, bool, bool) uint64) { expect(start, true, false) }},
+		{"all requests hung and failed at once, the next one succeeds late", func(h *health, expect func(int64, bool, bool) uint64) {
+			h.record(t.Context(), start, nil)
 			for i := range int64(4) {
-				h.noteAt(t.Context(), start+3*patience+i, lost)
+				h.record(t.Context(), start+3*grace+i, errDown)
 			}
-			look(start+3*patience+4, true, true)
-			look(start+5*patience, true, false)
-			h.noteAt(t.Context(), start+5*patience, nil)
-			look(start+9*patience, true, false)
+			expect(start+3*grace+4, true, true)
+			expect(start+5*grace, true, false)
+			h.record(t.Context(), start+5*grace, nil)
+			expect(start+9*grace, true, false)
 		}},
-		{"nothing succeeds any more", func(h *health, look func(int64, bool, bool) uint64) {
-			h.noteAt(t.Context(), start, nil)
-			h.noteAt(t.Context(), start+10, lost)
-			streak := look(start+10, true, true)
-			h.noteAt(t.Context(), start+20, lost)
-			h.confirm(start+20, streak, lost) // too soon to count
-			streak = look(start+patience, true, true)
-			h.noteAt(t.Context(), start+10+patience, lost)
-			h.confirm(start+10+patience, streak, lost)
-			look(start+10+patience, false, false)
-			look(start+5*patience, false, false)
-			h.noteAt(t.Context(), start+6*patience, nil)
-			look(start+6*patience, true, false)
-			h.noteAt(t.Context(), start+7*patience, lost)
-			h.confirm(start+9*patience, streak, lost) // a late result for the previous streak
-			look(start+9*patience, true, true)
+		{"nothing succeeds any more", func(h *health, expect func(int64, bool, bool) uint64) {
+			h.record(t.Context(), start, nil)
+			h.record(t.Context(), start+10, errDown)
+			streak := expect(start+10, true, true)
+			h.record(t.Context(), start+20, errDown)
+			h.confirm(start+20, streak, errDown) // too soon to count
+			streak = expect(start+grace, true, true)
+			h.record(t.Context(), start+10+grace, errDown)
+			h.confirm(start+10+grace, streak, errDown)
+			expect(start+10+grace, false, false)
+			expect(start+5*grace, false, false)
+			h.record(t.Context(), start+6*grace, nil)
+			expect(start+6*grace, true, false)
+			h.record(t.Context(), start+7*grace, errDown)
+			h.confirm(start+9*grace, streak, errDown) // a late result for the previous streak
+			expect(start+9*grace, true, true)
 		}},
-		{"a caller cancels", func(h *health, look func(int64, bool, bool) uint64) {
-			given, cancel := context.WithCancel(t.Context())
+		{"a caller cancels", func(h *health, expect func(int64, bool, bool) uint64) {
+			cancelled, cancel := context.WithCancel(t.Context())
 			cancel()
-			h.noteAt(given, start, lost)
-			look(start+patience, true, false)
+			h.record(cancelled, start, errDown)
+			expect(start+grace, true, false)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var h health
-			c.does(&h, func(nowMs int64, healthy, asks bool) uint64 {
+			c.run(&h, func(nowMs int64, healthy, probes bool) uint64 {
 				t.Helper()
-				_, streak, err := h.at(nowMs)
-				if (err == nil) != healthy || (streak != 0) != asks {
-					t.Fatalf("after %d ms: got error %v, probe %t; want healthy %t, probe %t", nowMs-start, err, streak != 0, healthy, asks)
+				_, streak, err := h.status(nowMs)
+				if (err == nil) != healthy || (streak != 0) != probes {
+					t.Fatalf("after %d ms: got error %v, probe %t; want healthy %t, probe %t", nowMs-start, err, streak != 0, healthy, probes)
 				}
 				return streak
 			})
 		})
 	}
 	var h health
-	h.noteAt(t.Context(), start, nil)
+	h.record(t.Context(), start, nil)
 	for age, want := range map[int64]bool{-1: true, 0: false, probeEvery.Milliseconds() - 1: false, probeEvery.Milliseconds(): true} {
-		if idle, _, _ := h.at(start + age); idle != want {
+		if idle, _, _ := h.status(start + age); idle != want {
 			t.Errorf("last result %d ms ago: idle is %t", age, idle)
 		}
 	}
@@ -80,10 +80,10 @@ type hostsInOrder struct {
 	hosts []*gocql.HostInfo
 }
 
-type anyHost struct{ host *gocql.HostInfo }
+type fakeHost struct{ host *gocql.HostInfo }
 
-func (h anyHost) Info() *gocql.HostInfo { return h.host }
-func (h anyHost) Mark(error)            {}
+func (h fakeHost) Info() *gocql.HostInfo { return h.host }
+func (h fakeHost) Mark(error)            {}
 
 func (p hostsInOrder) Pick(gocql.ExecutableQuery) gocql.NextHost {
 	left := p.hosts
@@ -93,7 +93,7 @@ func (p hostsInOrder) Pick(gocql.ExecutableQuery) gocql.NextHost {
 		}
 		h := left[0]
 		left = left[1:]
-		return anyHost{h}
+		return fakeHost{h}
 	}
 }
 
@@ -105,7 +105,7 @@ func TestSilentHostComesLast(t *testing.T) {
 		h.SetHostID(id)
 		hosts = append(hosts, h)
 	}
-	p := avoid(hostsInOrder{hosts: hosts})
+	p := newAvoidPolicy(hostsInOrder{hosts: hosts})
 	order := func() (ids string) {
 		next := p.Pick(nil)
 		for h := next(); h != nil; h = next() {

@@ -33,7 +33,7 @@ const (
 	outcomeTimeout     = "timeout"     // no answer in time, from the coordinator or from the replicas
 	outcomeUnavailable = "unavailable" // the coordinator knows that too few replicas are up
 	outcomeConnection  = "connection"  // no connection, or one that broke
-	outcomeGivenUp     = "given_up"    // cancelled by the caller
+	outcomeCancelled   = "given_up"    // cancelled by the caller
 	outcomeFailed      = "failed"
 )
 
@@ -41,7 +41,7 @@ var (
 	opLabels = []string{
 		opCommit, opCreate, opMeta, opHead, opRow, opRows, opJournal, opBlocks, opTouchBlock, opSnapshots, opSnapshot, opPutSnapshot,
 	}
-	failureLabels = []string{outcomeTimeout, outcomeUnavailable, outcomeConnection, outcomeGivenUp, outcomeFailed}
+	failureLabels = []string{outcomeTimeout, outcomeUnavailable, outcomeConnection, outcomeCancelled, outcomeFailed}
 )
 
 // metrics counts the requests to Cassandra.
@@ -80,23 +80,23 @@ func newMetrics(r prometheus.Registerer) *metrics {
 // RegisterMetrics registers a Store's metrics without opening one, for callers that need only the names.
 func RegisterMetrics(r prometheus.Registerer) { newMetrics(r) }
 
-// read records a request that reads, or that writes without a condition.
-func (m *metrics) read(ctx context.Context, op string, began time.Time, err error) {
-	m.note(op, began, outcomeOf(ctx, err, outcomeOK))
+// observe records a request that reads, or that writes without a condition.
+func (m *metrics) observe(ctx context.Context, op string, start time.Time, err error) {
+	m.record(op, start, outcomeOf(ctx, err, outcomeOK))
 }
 
-// cas records a conditional write.
-func (m *metrics) cas(ctx context.Context, op string, began time.Time, applied bool, err error) {
+// observeCAS records a conditional write.
+func (m *metrics) observeCAS(ctx context.Context, op string, start time.Time, applied bool, err error) {
 	outcome := outcomeRefused
 	if applied {
 		outcome = outcomeApplied
 	}
-	m.note(op, began, outcomeOf(ctx, err, outcome))
+	m.record(op, start, outcomeOf(ctx, err, outcome))
 }
 
-func (m *metrics) note(op string, began time.Time, outcome string) {
+func (m *metrics) record(op string, start time.Time, outcome string) {
 	m.requests.WithLabelValues(op, outcome).Inc()
-	m.seconds.WithLabelValues(op).Observe(time.Since(began).Seconds())
+	m.seconds.WithLabelValues(op).Observe(time.Since(start).Seconds())
 }
 
 // outcomeOf returns the outcome label of a request.
@@ -109,7 +109,7 @@ func outcomeOf(ctx context.Context, err error, success string) string {
 	case err == nil || errors.Is(err, gocql.ErrNotFound):
 		return success
 	case ctx.Err() != nil:
-		return outcomeGivenUp
+		return outcomeCancelled
 	case unavailable:
 		return outcomeUnavailable
 	case write || read || cas || errors.Is(err, gocql.ErrTimeoutNoResponse):

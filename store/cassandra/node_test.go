@@ -18,9 +18,9 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// theNode is the one real node for most tests of the package; each test has keyspaces of its own. Tests that stop it bring it back, and none
+// sharedNode is the one real node for most tests of the package; each test has keyspaces of its own. Tests that stop it bring it back, and none
 // of them runs in parallel with others.
-var theNode testNode
+var sharedNode testNode
 
 // testNode is started by the first test that needs it.
 type testNode struct {
@@ -58,14 +58,14 @@ func (n *testNode) remove() error {
 // testDC is the data centre of the node.
 const testDC = "datacenter1"
 
-// settleMax bounds the wait for something that takes milliseconds on a quiet machine.
-const settleMax = 20 * time.Second
+// waitTimeout bounds the wait for something that takes milliseconds on a quiet machine.
+const waitTimeout = 20 * time.Second
 
 var keyspaces atomic.Int64
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	if err := errors.Join(theNode.remove(), theStrictNode.remove()); err != nil {
+	if err := errors.Join(sharedNode.remove(), strictNode.remove()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
@@ -74,7 +74,7 @@ func TestMain(m *testing.M) {
 
 func node(t testing.TB) *cassandratest.Node {
 	t.Helper()
-	return theNode.start(t, cassandratest.Options{})
+	return sharedNode.start(t, cassandratest.Options{})
 }
 
 // testConfig is a Config for the node and a keyspace that does not exist yet.
@@ -136,15 +136,15 @@ func mustExecCAS(t testing.TB, session *gocql.Session, stmt string, args ...any)
 	}
 }
 
-// until polls a condition, and fails the test after atMost.
-func until(t testing.TB, what string, atMost time.Duration, ok func() bool) {
+// waitUntil polls a condition, and fails the test after timeout.
+func waitUntil(t testing.TB, what string, timeout time.Duration, ok func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(atMost)
+	deadline := time.Now().Add(timeout)
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for ; !ok(); <-tick.C {
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out after %v waiting until %s", atMost, what)
+			t.Fatalf("timed out after %v waiting until %s", timeout, what)
 		}
 	}
 }
@@ -168,25 +168,25 @@ func shardCommit(shard int, version, attempt uint64, rows ...store.Row) *store.C
 // mustApply sends a commit that nothing competes with and retries after timeouts, which a busy machine can cause.
 func mustApply(t testing.TB, s *Store, c *store.Commit) {
 	t.Helper()
-	r, unknown, err := settle(t.Context(), s, c)
+	r, unknown, err := commitWithRetry(t.Context(), s, c)
 	found := unknown > 0 && r.Head.Version == c.Head.Version && r.Head.Attempt == c.Head.Attempt
 	if err != nil || !r.Applied && !found {
 		t.Fatalf("commit %d of %s: got %+v, %v, want it applied", c.Head.Version, c.Partition, r, err)
 	}
 }
 
-// mustRefuse sends a commit and wants it refused with the head of that version and attempt.
-func mustRefuse(t testing.TB, s *Store, c *store.Commit, version, attempt uint64) {
+// wantConflict sends a commit and wants it refused with the head of that version and attempt.
+func wantConflict(t testing.TB, s *Store, c *store.Commit, version, attempt uint64) {
 	t.Helper()
-	r, _, err := settle(t.Context(), s, c)
+	r, _, err := commitWithRetry(t.Context(), s, c)
 	if err != nil || r.Applied || r.Head.Version != version || r.Head.Attempt != attempt {
 		t.Fatalf("commit %d of %s: got %+v, %v, want the head of version %d, attempt %d", c.Head.Version, c.Partition, r, err, version, attempt)
 	}
 }
 
-// settle sends a commit until its outcome is known, at most settleMax.
-func settle(ctx context.Context, s *Store, c *store.Commit) (r store.Result, unknown int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, settleMax)
+// commitWithRetry sends a commit until its outcome is known, at most waitTimeout.
+func commitWithRetry(ctx context.Context, s *Store, c *store.Commit) (r store.Result, unknown int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	pause := time.NewTicker(20 * time.Millisecond)
 	defer pause.Stop()
@@ -199,7 +199,7 @@ func settle(ctx context.Context, s *Store, c *store.Commit) (r store.Result, unk
 	}
 }
 
-func mustUnknown(t testing.TB, s *Store, c *store.Commit) {
+func wantUnknown(t testing.TB, s *Store, c *store.Commit) {
 	t.Helper()
 	if r, err := s.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknown) {
 		t.Fatalf("commit %d of %s: got %+v, %v, want ErrUnknown", c.Head.Version, c.Partition, r, err)
@@ -230,11 +230,11 @@ func wantOpenError(t testing.TB, cfg Config, parts ...string) {
 	if err == nil {
 		s.Close()
 	}
-	wantOneLine(t, err, parts...)
+	wantErrorLine(t, err, parts...)
 }
 
-// wantOneLine checks that err is one line that contains all parts.
-func wantOneLine(t testing.TB, err error, parts ...string) {
+// wantErrorLine checks that err is one line that contains all parts.
+func wantErrorLine(t testing.TB, err error, parts ...string) {
 	t.Helper()
 	if err == nil {
 		t.Fatalf("no error, want one with %q", parts)

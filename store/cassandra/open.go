@@ -18,15 +18,15 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	first, dc, err := firstSession(ctx, &cfg)
+	bootstrap, dc, err := bootstrapSession(ctx, &cfg)
 	if err != nil {
 		return nil, err
 	}
-	err = checkSchema(ctx, first, cfg.Keyspace)
+	err = checkSchema(ctx, bootstrap, cfg.Keyspace)
 	if err == nil {
-		err = checkReplication(ctx, first, &cfg, dc)
+		err = checkReplication(ctx, bootstrap, &cfg, dc)
 	}
-	first.Close()
+	bootstrap.Close()
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (s *Store) checkSerial(ctx context.Context) error {
 	if err == nil && found == nil {
 		err = s.request(ctx, opMeta, "note the board's serial consistency", func() error {
 			var format int
-			_, err := s.plain(ctx, serialWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
+			_, err := s.query(ctx, serialWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
 			return err
 		})
 	}

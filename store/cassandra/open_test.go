@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-func TestOpenSaysWhatIsWrong(t *testing.T) {
+func TestOpenErrors(t *testing.T) {
 	cfg := freshSchema(t)
 	session := rawSession(t, cfg)
 	wrong := cfg
@@ -65,11 +65,11 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 func TestOpenChecksReplication(t *testing.T) {
 	cfg := freshSchema(t)
 	session := rawSession(t, cfg)
-	var said strings.Builder
-	cfg.Log = slog.New(slog.NewTextHandler(&said, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	var logged strings.Builder
+	cfg.Log = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	mustOpen(t, cfg)
-	if !strings.Contains(said.String(), "too few replicas") || strings.Contains(said.String(), "commitlog_sync") {
-		t.Errorf("got log %q, want a warning about replicas and none about syncing", said.String())
+	if !strings.Contains(logged.String(), "too few replicas") || strings.Contains(logged.String(), "commitlog_sync") {
+		t.Errorf("got log %q, want a warning about replicas and none about syncing", logged.String())
 	}
 	for replication, want := range map[string]string{
 		"'NetworkTopologyStrategy', '" + testDC + "': 3":   "3 copies in data centre " + testDC + ", which has 1 nodes",
@@ -82,14 +82,14 @@ func TestOpenChecksReplication(t *testing.T) {
 			continue
 		}
 		_, err := Open(t.Context(), cfg)
-		wantOneLine(t, err, cfg.Keyspace, want)
+		wantErrorLine(t, err, cfg.Keyspace, want)
 	}
 	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
 	mustOpen(t, cfg)
 
 	other := testConfig(t)
 	other.Replication = "atlantis:1"
-	wantOneLine(t, CreateSchema(t.Context(), other), "no host in data centre atlantis", testDC)
+	wantErrorLine(t, CreateSchema(t.Context(), other), "no host in data centre atlantis", testDC)
 	other.Replication = testDC + ":1"
 	if err := CreateSchema(t.Context(), other); err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestDataCentres(t *testing.T) {
 	for _, c := range []struct {
 		nodes      map[string]int
 		flag, want string
-		says       string
+		wantText   string
 	}{
 		{map[string]int{"east": 3}, "", "east", ""},
 		{two, "west", "west", ""},
@@ -111,8 +111,8 @@ func TestDataCentres(t *testing.T) {
 		{two, "north", "", "no host in data centre north, there is east, west"},
 	} {
 		dc, err := chooseDC(c.nodes, c.flag)
-		if dc.name != c.want || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.says)
+		if dc.name != c.want || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
+			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.wantText)
 		}
 	}
 	found := &hostList{centres: map[string]string{}}
@@ -128,7 +128,7 @@ func TestDataCentres(t *testing.T) {
 	for _, c := range []struct {
 		replication map[string]string
 		copies      int
-		says        string
+		wantText    string
 	}{
 		{map[string]string{"class": nts, "east": "3", "west": "2"}, 3, ""},
 		{map[string]string{"class": nts, "east": "3/1"}, 3, ""},
@@ -138,9 +138,9 @@ func TestDataCentres(t *testing.T) {
 		{map[string]string{"class": simple, "replication_factor": "3"}, 0, "east, west"},
 		{map[string]string{"class": "EverywhereStrategy"}, 0, "EverywhereStrategy"},
 	} {
-		copies, err := copiesIn(c.replication, east)
-		if copies != c.copies || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%v: got %d, %v, want %d, error %q", c.replication, copies, err, c.copies, c.says)
+		copies, err := localReplicas(c.replication, east)
+		if copies != c.copies || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
+			t.Errorf("%v: got %d, %v, want %d, error %q", c.replication, copies, err, c.copies, c.wantText)
 		}
 	}
 	for text, want := range map[string]string{
@@ -154,7 +154,7 @@ func TestDataCentres(t *testing.T) {
 	}
 }
 
-func TestOpenRefusesTheBoard(t *testing.T) {
+func TestOpenRejectsIncompatibleBoard(t *testing.T) {
 	cfg := freshSchema(t)
 	s := mustOpen(t, cfg)
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1 << 63, Shards: 65, DataCentre: "atlantis"}); !errors.Is(err, store.ErrInvalid) {
@@ -178,7 +178,7 @@ func TestOpenRefusesTheBoard(t *testing.T) {
 	if _, err := Open(t.Context(), cfg); !errors.Is(err, store.ErrFormat) {
 		t.Fatalf("a board of a newer format: got %v, want ErrFormat", err)
 	} else {
-		wantOneLine(t, err, fmt.Sprint("format ", store.FormatVersion+1), fmt.Sprint("knows ", store.FormatVersion))
+		wantErrorLine(t, err, fmt.Sprint("format ", store.FormatVersion+1), fmt.Sprint("knows ", store.FormatVersion))
 	}
 	if _, err := s.Meta(t.Context()); !errors.Is(err, store.ErrFormat) {
 		t.Fatalf("meta of a newer format: got %v, want ErrFormat", err)
@@ -201,7 +201,7 @@ func TestSerialConsistencyMustMatch(t *testing.T) {
 	}
 	mustOpen(t, all)
 	refused(local, "SERIAL")
-	wantOneLine(t, late.Create(t.Context(), meta), "serial consistency SERIAL")
+	wantErrorLine(t, late.Create(t.Context(), meta), "serial consistency SERIAL")
 
 	session := rawSession(t, local)
 	mustExec(t, session, "ALTER TABLE board DROP serial_consistency") // as an older version of placed made it
@@ -218,7 +218,7 @@ func TestSerialConsistencyMustMatch(t *testing.T) {
 	}
 }
 
-func TestSchemaIsCreatedOnceOnly(t *testing.T) {
+func TestCreateSchemaIsIdempotent(t *testing.T) {
 	cfg := testConfig(t)
 	if s, err := Open(t.Context(), cfg); err == nil {
 		s.Close()
@@ -245,7 +245,7 @@ func TestSchemaIsCreatedOnceOnly(t *testing.T) {
 	}
 }
 
-func TestNobodyAnswers(t *testing.T) {
+func TestUnreachableHost(t *testing.T) {
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -254,7 +254,7 @@ func TestNobodyAnswers(t *testing.T) {
 	cfg.Hosts = []string{l.Addr().String()}
 	cfg.Timeout = time.Second
 	_, err = Open(t.Context(), cfg) // the host accepts the connection but never replies
-	wantOneLine(t, err, cfg.Hosts[0])
+	wantErrorLine(t, err, cfg.Hosts[0])
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	cfg.Timeout = timeoutMax
@@ -263,17 +263,17 @@ func TestNobodyAnswers(t *testing.T) {
 	}
 	l.Close()
 	_, err = Open(t.Context(), cfg)
-	wantOneLine(t, err, cfg.Hosts[0], "refused")
+	wantErrorLine(t, err, cfg.Hosts[0], "refused")
 }
 
-func TestConfigFaults(t *testing.T) {
+func TestInvalidConfig(t *testing.T) {
 	ok := DefaultConfig()
 	if err := ok.Validate(); err != nil {
 		t.Fatalf("the default: %v", err)
 	}
 	for _, c := range []struct {
-		says string
-		set  func(*Config)
+		wantText string
+		set      func(*Config)
 	}{
 		{"no hosts", func(c *Config) { c.Hosts = nil }},
 		{"host name is empty", func(c *Config) { c.Hosts = []string{"a", ""} }},
@@ -299,9 +299,9 @@ func TestConfigFaults(t *testing.T) {
 	} {
 		cfg := DefaultConfig()
 		c.set(&cfg)
-		wantOneLine(t, cfg.Validate(), c.says)
+		wantErrorLine(t, cfg.Validate(), c.wantText)
 		if _, err := Open(t.Context(), cfg); err == nil {
-			t.Errorf("%s: opened", c.says)
+			t.Errorf("%s: opened", c.wantText)
 		}
 	}
 }
@@ -313,7 +313,7 @@ func TestTLSFilesMustHoldCertificates(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Open(t.Context(), cfg)
-	wantOneLine(t, err)
+	wantErrorLine(t, err)
 }
 
 // TestStatementsNameTheirKeyspace looks at what Cassandra has prepared for a store: see Store.cql.
@@ -354,12 +354,12 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		s.reads <- struct{}{}
 	}
 	p.Hold(testproxy.ToServer)
-	until(t, "health reports the outage", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
+	waitUntil(t, "health reports the outage", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
 	for range cap(s.reads) {
 		s.reads.release()
 	}
 	p.Release(testproxy.ToServer)
-	until(t, "health reports the recovery", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
+	waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
 	ctx, cancel := context.WithCancel(t.Context())
 	p.Hold(testproxy.ToServer)
 	ended := make(chan error, 1)
@@ -367,7 +367,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
 		ended <- err
 	}()
-	until(t, "the commit is under way", settleMax, func() bool { return len(s.writes) == 1 })
+	waitUntil(t, "the commit is under way", waitTimeout, func() bool { return len(s.writes) == 1 })
 	cancel()
 	<-ended
 	if h := s.Health(t.Context()); h.Err != nil {

@@ -20,19 +20,19 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// lines is a log that may be read while others write to it.
-type lines struct {
+// logBuffer is a log that may be read while others write to it.
+type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(p)
 }
 
-func (l *lines) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
@@ -41,14 +41,14 @@ func (l *lines) String() string {
 // dataMiB is the size of the data folder at which the strict node refuses writes.
 const dataMiB = 1 << 10
 
-// theStrictNode has authentication and guardrails. Cassandra's guardrails apply only to authenticated users
+// strictNode has authentication and guardrails. Cassandra's guardrails apply only to authenticated users
 // who are not superusers.
-var theStrictNode testNode
+var strictNode testNode
 
 // strictSchema returns the settings of the administrator and those of a user with the grants of docs/cluster.md, for a keyspace with all tables.
 func strictSchema(t *testing.T) (admin, user Config) {
 	t.Helper()
-	n := theStrictNode.start(t, cassandratest.Options{Password: true, DataMiB: dataMiB, PeriodicSync: true})
+	n := strictNode.start(t, cassandratest.Options{Password: true, DataMiB: dataMiB, PeriodicSync: true})
 	admin = DefaultConfig()
 	admin.Hosts, admin.Username, admin.Password = []string{n.Addr()}, cassandratest.AdminUser, cassandratest.AdminPassword
 	admin.Keyspace = fmt.Sprintf("test%d", keyspaces.Add(1))
@@ -70,18 +70,18 @@ func strictSchema(t *testing.T) (admin, user Config) {
 func TestRefusedWrites(t *testing.T) {
 	adminConfig, cfg := strictSchema(t)
 	admin := rawSession(t, adminConfig)
-	var log lines
+	var log logBuffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
 	s := mustOpen(t, cfg)
 	if err := s.Create(t.Context(), store.Meta{Format: store.FormatVersion, Epoch: 1}); err != nil {
 		t.Fatal(err)
 	}
-	filler := filepath.Join(theStrictNode.dir, "data", "filler")
+	filler := filepath.Join(strictNode.dir, "data", "filler")
 	version := uint64(0)
 	for _, c := range []struct {
 		name          string
 		refuse, allow func()
-		says          string
+		wantText      string
 	}{
 		{
 			"revoked grant",
@@ -112,27 +112,27 @@ func TestRefusedWrites(t *testing.T) {
 			}
 			c.refuse()
 			version++
-			until(t, "Cassandra refuses a commit", settleMax, func() bool {
+			waitUntil(t, "Cassandra refuses a commit", waitTimeout, func() bool {
 				_, err := s.Commit(t.Context(), shardCommit(1, version, 1))
 				if err == nil {
 					version++
 				}
 				return err != nil
 			})
-			until(t, "health reports it", settleMax, func() bool { return s.Health(t.Context()).Err != nil })
+			waitUntil(t, "health reports it", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
 			for range 3 { // reads succeed, and change nothing
 				if head, err := s.Head(t.Context(), store.Shard(1)); err != nil || head.Version != version-1 {
 					t.Fatalf("head %+v, %v", head, err)
 				}
-				if h := s.Health(t.Context()); h.Err == nil || !strings.Contains(h.Err.Error(), c.says) {
-					t.Fatalf("health %v after a read, want %q", h.Err, c.says)
+				if h := s.Health(t.Context()); h.Err == nil || !strings.Contains(h.Err.Error(), c.wantText) {
+					t.Fatalf("health %v after a read, want %q", h.Err, c.wantText)
 				}
 			}
-			if !strings.Contains(log.String(), c.says) {
-				t.Errorf("the log does not say %q:\n%s", c.says, log.String())
+			if !strings.Contains(log.String(), c.wantText) {
+				t.Errorf("the log does not say %q:\n%s", c.wantText, log.String())
 			}
 			c.allow()
-			until(t, "health reports the recovery", settleMax, func() bool { return s.Health(t.Context()).Err == nil })
+			waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
 			mustApply(t, s, shardCommit(1, version, 1))
 		})
 	}
@@ -140,10 +140,10 @@ func TestRefusedWrites(t *testing.T) {
 
 // TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
 func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
-	var log lines
+	var log logBuffer
 	s := &Store{log: slog.New(slog.NewTextHandler(&log, nil))}
 	for range 1000 {
-		s.noteCommit(t.Context(), gocql.ErrNoConnections)
+		s.recordCommit(t.Context(), gocql.ErrNoConnections)
 	}
 	if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n < 1 || n > 10 { // more than one only if this took seconds
 		t.Errorf("%d lines for 1000 failures, want one a second:\n%s", n, log.String())
@@ -175,12 +175,12 @@ func TestPeriodicSyncWarning(t *testing.T) {
 	cfg, _ := strictSchema(t)
 	session := rawSession(t, cfg)
 	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'NetworkTopologyStrategy', '"+testDC+"': 3}")
-	var log lines
+	var log logBuffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
 	if err := checkReplication(t.Context(), session, &cfg, localDC{name: testDC, nodes: 3, centres: []string{testDC}}); err != nil {
 		t.Fatal(err)
 	}
-	if said := log.String(); strings.Contains(said, "copies") || !strings.Contains(said, "commitlog_sync") {
-		t.Errorf("got log %q, want a warning about syncing and none about copies", said)
+	if logged := log.String(); strings.Contains(logged, "copies") || !strings.Contains(logged, "commitlog_sync") {
+		t.Errorf("got log %q, want a warning about syncing and none about copies", logged)
 	}
 }

@@ -31,8 +31,8 @@ func parseReplication(text string) (copies map[string]int, err error) {
 			name, number = "", name
 		}
 		n, err := strconv.Atoi(number)
-		_, twice := copies[name]
-		if err != nil || n < 1 || n > replicationMax || twice || named == (name == "") {
+		_, duplicate := copies[name]
+		if err != nil || n < 1 || n > replicationMax || duplicate || named == (name == "") {
 			return nil, fmt.Errorf("replication %q: use a number of copies, 1 to %d, or one for each data centre, as east:3,west:2", text, replicationMax)
 		}
 		copies[name] = n
@@ -76,7 +76,7 @@ func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, 
 	if err != nil {
 		return fmt.Errorf("cassandra: read the replication of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
 	}
-	copies, err := copiesIn(replication, dc)
+	copies, err := localReplicas(replication, dc)
 	if err != nil {
 		return fmt.Errorf("cassandra: keyspace %s %w", cfg.Keyspace, err)
 	}
@@ -90,12 +90,12 @@ func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, 
 		cfg.Log.Warn("the board has too few replicas: one failed node can stop placements, one failed disk can lose them",
 			"keyspace", cfg.Keyspace, "copies", copies, "want", replicationDefault)
 	}
-	warnOfSync(ctx, session, cfg.Log)
+	warnIfPeriodicSync(ctx, session, cfg.Log)
 	return nil
 }
 
-// copiesIn is the number of copies that the local data centre keeps.
-func copiesIn(replication map[string]string, dc localDC) (int, error) {
+// localReplicas is the number of copies that the local data centre keeps.
+func localReplicas(replication map[string]string, dc localDC) (int, error) {
 	class := replication["class"]
 	class = class[strings.LastIndexByte(class, '.')+1:]
 	number := replication[dc.name]
@@ -125,10 +125,10 @@ func copiesIn(replication map[string]string, dc localDC) (int, error) {
 	return copies, nil
 }
 
-// warnOfSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
+// warnIfPeriodicSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
 // and proposals of conditional writes go through the same log, so replicas that lose power together can forget a commit
 // that they agreed on.
-func warnOfSync(ctx context.Context, session *gocql.Session, log *slog.Logger) {
+func warnIfPeriodicSync(ctx context.Context, session *gocql.Session, log *slog.Logger) {
 	var sync string
 	err := session.Query("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'").WithContext(ctx).Consistency(gocql.One).Scan(&sync)
 	if err == nil && sync == "periodic" {

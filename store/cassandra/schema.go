@@ -72,7 +72,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 		return err
 	}
 	cfg.requestTimeout = schemaTimeout
-	session, dc, err := firstSession(ctx, &cfg)
+	session, dc, err := bootstrapSession(ctx, &cfg)
 	if err != nil {
 		return err
 	}
@@ -159,14 +159,14 @@ func checkSchema(ctx context.Context, session *gocql.Session, keyspace string) e
 			return fmt.Errorf("cassandra: table %s.%s does not exist: %s", keyspace, t.name, createHint)
 		}
 		for c, typ := range t.columnTypes() {
-			switch is := found[t.name][c]; {
-			case is == "" && slices.Contains(t.added, c):
+			switch actual := found[t.name][c]; {
+			case actual == "" && slices.Contains(t.added, c):
 				return fmt.Errorf("cassandra: table %s.%s was made by an older version of placed and has no column %s yet: %s", keyspace, t.name, c, createHint)
-			case is == "":
+			case actual == "":
 				return fmt.Errorf("cassandra: table %s.%s has no column %s: it was made by another version of placed, or by somebody else", keyspace, t.name, c)
-			case is != typ:
+			case actual != typ:
 				return fmt.Errorf("cassandra: column %s of table %s.%s is of type %s and not %s: it was made by another version of placed, or by somebody else",
-					c, keyspace, t.name, is, typ)
+					c, keyspace, t.name, actual, typ)
 			}
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// guardedNode starts a separate node that requires a password and a client certificate, and returns a matching Config.
-func guardedNode(t *testing.T) Config {
+// startSecureNode starts a separate node that requires a password and a client certificate, and returns a matching Config.
+func startSecureNode(t *testing.T) Config {
 	t.Helper()
 	server, client := testcert.Written(t, t.TempDir()), testcert.Written(t, t.TempDir())
 	pair := filepath.Join(t.TempDir(), "pair.pem")
@@ -44,7 +44,7 @@ func guardedNode(t *testing.T) Config {
 // TestPasswordAndTLS connects to a Cassandra that asks for a password and a certificate. Each misconfiguration must
 // give an error that says what to do.
 func TestPasswordAndTLS(t *testing.T) {
-	cfg := guardedNode(t)
+	cfg := startSecureNode(t)
 	if err := CreateSchema(t.Context(), cfg); err != nil {
 		t.Fatal(err)
 	}
@@ -54,27 +54,27 @@ func TestPasswordAndTLS(t *testing.T) {
 	session := rawSession(t, cfg)
 	mustExec(t, session, "CREATE ROLE reader WITH PASSWORD = 'reads' AND LOGIN = true")
 	mustExec(t, session, "GRANT SELECT ON KEYSPACE "+cfg.Keyspace+" TO reader")
-	stranger := testcert.Written(t, t.TempDir())
+	untrusted := testcert.Written(t, t.TempDir())
 	for _, c := range []struct {
-		name string
-		set  func(*Config)
-		says []string
+		name     string
+		set      func(*Config)
+		wantText []string
 	}{
 		{"wrong password", func(c *Config) { c.Password = "guess" }, []string{"--cassandra-user and its password"}},
 		{"unknown user", func(c *Config) { c.Username = "nobody" }, []string{"--cassandra-user and its password"}},
 		{"no user", func(c *Config) { c.Username, c.Password = "", "" }, []string{"give --cassandra-user"}},
 		{"no TLS", func(c *Config) { c.TLS, c.TLSCAFile, c.TLSCertFile, c.TLSKeyFile = false, "", "", "" }, []string{"--cassandra-tls"}},
-		{"another authority", func(c *Config) { c.TLSCAFile = stranger.CertFile }, []string{"--cassandra-ca"}},
+		{"another authority", func(c *Config) { c.TLSCAFile = untrusted.CertFile }, []string{"--cassandra-ca"}},
 		{"the system's authorities", func(c *Config) { c.TLSCAFile = "" }, []string{"--cassandra-ca"}},
 		{"another name", func(c *Config) { c.TLSServerName = "cassandra.example" }, []string{"--cassandra-server-name"}},
 		{"no certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = "", "" }, []string{"--cassandra-cert"}},
-		{"an untrusted certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = stranger.CertFile, stranger.KeyFile }, []string{"--cassandra-cert"}},
-		{"a key of another certificate", func(c *Config) { c.TLSKeyFile = stranger.KeyFile }, []string{stranger.KeyFile}},
+		{"an untrusted certificate", func(c *Config) { c.TLSCertFile, c.TLSKeyFile = untrusted.CertFile, untrusted.KeyFile }, []string{"--cassandra-cert"}},
+		{"a key of another certificate", func(c *Config) { c.TLSKeyFile = untrusted.KeyFile }, []string{untrusted.KeyFile}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			wrong := cfg
 			c.set(&wrong)
-			wantOpenError(t, wrong, c.says...)
+			wantOpenError(t, wrong, c.wantText...)
 		})
 	}
 
@@ -88,5 +88,5 @@ func TestPasswordAndTLS(t *testing.T) {
 		t.Error("a read-only user could commit")
 	}
 	reader.Keyspace = "elsewhere"
-	wantOneLine(t, CreateSchema(t.Context(), reader), "reader")
+	wantErrorLine(t, CreateSchema(t.Context(), reader), "reader")
 }

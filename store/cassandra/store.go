@@ -130,9 +130,9 @@ func (s *Store) request(ctx context.Context, op, what string, f func() error) er
 		return fmt.Errorf("cassandra: %s: %w", what, err)
 	}
 	defer s.reads.release()
-	began := time.Now()
+	start := time.Now()
 	err := f()
-	s.metrics.read(ctx, op, began, err)
+	s.metrics.observe(ctx, op, start, err)
 	if errors.Is(err, gocql.ErrNotFound) {
 		return fmt.Errorf("cassandra: %s: %w", what, store.ErrNotFound)
 	}
@@ -153,8 +153,8 @@ func (s *Store) readSerial(ctx context.Context, stmt string, args ...any) *gocql
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
 }
 
-// plain prepares a statement with the session's default consistency.
-func (s *Store) plain(ctx context.Context, stmt string, args ...any) *gocql.Query {
+// query prepares a statement with the session's default consistency.
+func (s *Store) query(ctx context.Context, stmt string, args ...any) *gocql.Query {
 	return s.session.Query(s.cql(stmt), args...).WithContext(ctx)
 }
 
@@ -176,13 +176,13 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 		return store.Meta{}, err
 	}
 	if m.Format != store.FormatVersion {
-		return store.Meta{}, s.otherFormat(m.Format)
+		return store.Meta{}, s.formatError(m.Format)
 	}
 	m.Epoch = uint64(epoch)
 	return m, nil
 }
 
-func (s *Store) otherFormat(format int) error {
+func (s *Store) formatError(format int) error {
 	return fmt.Errorf("cassandra: the board in keyspace %s has format %d, this placed knows %d: %w", s.keyspace, format, store.FormatVersion, store.ErrFormat)
 }
 
@@ -203,10 +203,10 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 		return fmt.Errorf("cassandra: create the board: %w", err)
 	}
 	defer s.writes.release()
-	began := time.Now()
+	start := time.Now()
 	applied, err := s.insertBoard(ctx, m)
-	s.metrics.cas(ctx, opCreate, began, applied, err)
-	s.noteCommit(ctx, err)
+	s.metrics.observeCAS(ctx, opCreate, start, applied, err)
+	s.recordCommit(ctx, err)
 	if err == nil && applied {
 		return nil
 	}
@@ -227,5 +227,5 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 
 func (s *Store) insertBoard(ctx context.Context, m store.Meta) (applied bool, err error) {
 	found := map[string]any{} // a map, because a newer placed may have added columns
-	return s.plain(ctx, boardInsert, boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String()).MapScanCAS(found)
+	return s.query(ctx, boardInsert, boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String()).MapScanCAS(found)
 }

@@ -32,14 +32,14 @@ func TestLateCommitIsFound(t *testing.T) {
 	mustApply(t, direct, blockCommit(b, 1, 10))
 	p.Hold(testproxy.ToServer)
 	late := blockCommit(b, 2, 20)
-	mustUnknown(t, slow, late)
+	wantUnknown(t, slow, late)
 	wantEntries(t, direct, b, 10) // not applied yet
 	p.Release(testproxy.ToServer)
-	until(t, "the late commit is applied", settleMax, func() bool {
+	waitUntil(t, "the late commit is applied", waitTimeout, func() bool {
 		h, err := direct.Head(t.Context(), late.Partition)
 		return err == nil && h.Version == 2 && h.Attempt == 20
 	})
-	mustRefuse(t, slow, late, 2, 20) // the retry finds its own attempt in the head
+	wantConflict(t, slow, late, 2, 20) // the retry finds its own attempt in the head
 	wantEntries(t, direct, b, 10, 20)
 }
 
@@ -52,13 +52,13 @@ func TestLateCommitIsFenced(t *testing.T) {
 	mustApply(t, slow, blockCommit(b, 1, 10))
 	mustApply(t, slow, shardCommit(3, 1, 10, store.Row{Key: "ada", Value: []byte("10")}))
 	p.Hold(testproxy.ToServer)
-	mustUnknown(t, slow, blockCommit(b, 2, 20))
-	mustUnknown(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}))
+	wantUnknown(t, slow, blockCommit(b, 2, 20))
+	wantUnknown(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}))
 	mustApply(t, direct, blockCommit(b, 2, 30))
 	mustApply(t, direct, shardCommit(3, 2, 30, store.Row{Key: "ada", Value: []byte("30")}))
 	p.Release(testproxy.ToServer)
-	mustRefuse(t, slow, blockCommit(b, 2, 20), 2, 30)
-	mustRefuse(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}), 2, 30)
+	wantConflict(t, slow, blockCommit(b, 2, 20), 2, 30)
+	wantConflict(t, slow, shardCommit(3, 2, 20, store.Row{Key: "ada", Value: []byte("20")}), 2, 30)
 	mustApply(t, direct, blockCommit(b, 3, 31))
 	wantEntries(t, direct, b, 10, 30, 31)
 	if v, err := direct.Row(t.Context(), store.Shard(3), "ada"); err != nil || string(v) != "30" {
@@ -67,7 +67,7 @@ func TestLateCommitIsFenced(t *testing.T) {
 }
 
 // When the reply is lost to a timeout or a broken connection, the commit is applied but its sender gets ErrUnknown.
-func TestLostAnswer(t *testing.T) {
+func TestLostReply(t *testing.T) {
 	cfg := freshSchema(t)
 	for _, cut := range []bool{false, true} {
 		slow, p := behindProxy(t, cfg)
@@ -84,7 +84,7 @@ func TestLostAnswer(t *testing.T) {
 				ended <- err
 			}()
 			direct := mustOpen(t, cfg)
-			until(t, "the commit is made", settleMax, func() bool {
+			waitUntil(t, "the commit is made", waitTimeout, func() bool {
 				h, err := direct.Head(t.Context(), store.Block(b))
 				return err == nil && h.Attempt == 20
 			})
@@ -93,10 +93,10 @@ func TestLostAnswer(t *testing.T) {
 				t.Fatalf("commit over a broken connection: got %v, want ErrUnknown", err)
 			}
 		} else {
-			mustUnknown(t, slow, blockCommit(b, 2, 20))
+			wantUnknown(t, slow, blockCommit(b, 2, 20))
 		}
 		p.Release(testproxy.ToClient)
-		mustRefuse(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
+		wantConflict(t, slow, blockCommit(b, 2, 20), 2, 20) // the retry finds its own attempt in the head
 		wantEntries(t, slow, b, 10, 20)
 	}
 }
@@ -119,7 +119,7 @@ func TestSlotsBoundCommits(t *testing.T) {
 	for i := range commits {
 		wg.Go(func() { _, errs[i] = s.Commit(ctx, shardCommit(i, 1, 1)) })
 	}
-	until(t, "all slots are taken", settleMax, func() bool { return len(s.writes) == slots })
+	waitUntil(t, "all slots are taken", waitTimeout, func() bool { return len(s.writes) == slots })
 	cancel()
 	wg.Wait()
 	unknown, notSent := 0, 0

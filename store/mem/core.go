@@ -161,11 +161,11 @@ func (c *Core) PutSnapshot(b board.BlockID, s store.Snapshot) {
 }
 
 // Snapshot returns the block's newest valid snapshot with a version <= maxVersion; ok is false when there is none.
-func (c *Core) Snapshot(b board.BlockID, most uint64) (s store.Snapshot, ok bool) {
+func (c *Core) Snapshot(b board.BlockID, maxVersion uint64) (s store.Snapshot, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, k := range slices.Backward(c.snapshots[b]) {
-		if k.Version <= most && k.valid() {
+		if k.Version <= maxVersion && k.valid() {
 			return k.Snapshot, true
 		}
 	}

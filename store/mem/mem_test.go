@@ -132,13 +132,13 @@ func TestDelay(t *testing.T) {
 }
 
 func TestReadsFail(t *testing.T) {
-	s, away := mem.New(), errors.New("unreachable")
-	s.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(away) })
-	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, away) {
+	s, errDown := mem.New(), errors.New("unreachable")
+	s.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(errDown) })
+	if _, err := s.Head(t.Context(), store.Shard(1)); !errors.Is(err, errDown) {
 		t.Fatalf("head: %v", err)
 	}
 	for _, err := range s.Rows(t.Context(), store.Shard(1)) {
-		if !errors.Is(err, away) {
+		if !errors.Is(err, errDown) {
 			t.Fatalf("rows: %v", err)
 		}
 	}

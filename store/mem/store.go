@@ -80,8 +80,8 @@ func (o Outcome) wait(ctx context.Context) error {
 	}
 }
 
-// read runs begin and wait for every scripted call except Commit.
-func (s *Store) read(ctx context.Context, c Call) error {
+// runScript runs begin and wait for every scripted call except Commit.
+func (s *Store) runScript(ctx context.Context, c Call) error {
 	o, err := s.begin(ctx, c)
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if err != nil {
 		return store.Result{}, err
 	}
-	s.arriveLate()
+	s.applyLateCommits()
 	if err := o.wait(ctx); err != nil {
 		return store.Result{}, fmt.Errorf("mem: commit %d of %s: %w: %w", c.Head.Version, c.Partition, err, store.ErrUnknown)
 	}
@@ -144,8 +144,8 @@ func (s *Store) postpone(c *store.Commit, after int) {
 	s.late = append(s.late, lateCommit{c.Clone(), after})
 }
 
-// arriveLate counts one more commit and attempts the late ones whose time has come.
-func (s *Store) arriveLate() {
+// applyLateCommits counts one more commit and attempts the late ones whose time has come.
+func (s *Store) applyLateCommits() {
 	s.mu.Lock()
 	var due []*store.Commit
 	s.late = slices.DeleteFunc(s.late, func(l lateCommit) bool {
@@ -165,7 +165,7 @@ func (s *Store) arriveLate() {
 
 // Meta returns the board's description, or store.ErrNotFound.
 func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
-	if err := s.read(ctx, Call{Op: OpMeta}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpMeta}); err != nil {
 		return store.Meta{}, err
 	}
 	m, ok := s.core.Meta()
@@ -177,7 +177,7 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 
 // Create writes the board's description, or returns store.ErrExists.
 func (s *Store) Create(ctx context.Context, m store.Meta) error {
-	if err := s.read(ctx, Call{Op: OpCreate}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpCreate}); err != nil {
 		return err
 	}
 	if !s.core.Create(m) {
@@ -188,7 +188,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 
 // Head returns the newest head of a partition.
 func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error) {
-	if err := s.read(ctx, Call{Op: OpHead, Partition: p}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpHead, Partition: p}); err != nil {
 		return store.Head{}, err
 	}
 	return s.core.Head(p).Clone(), nil
@@ -196,7 +196,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 
 // Row returns a shard's row, or store.ErrNotFound.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	if err := s.read(ctx, Call{Op: OpRow, Partition: p}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpRow, Partition: p}); err != nil {
 		return nil, err
 	}
 	v, ok := s.core.Row(p, key)
@@ -209,7 +209,7 @@ func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte,
 // Rows yields a shard's rows by ascending key.
 func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
-		if err := s.read(ctx, Call{Op: OpRows, Partition: p}); err != nil {
+		if err := s.runScript(ctx, Call{Op: OpRows, Partition: p}); err != nil {
 			yield(store.Row{}, err)
 			return
 		}
@@ -225,7 +225,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition) iter.Seq2[store.Row
 // Journal yields a journal's commits from a version on.
 func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
-		if err := s.read(ctx, Call{Op: OpJournal, Partition: p}); err != nil {
+		if err := s.runScript(ctx, Call{Op: OpJournal, Partition: p}); err != nil {
 			yield(store.JournalEntry{}, err)
 			return
 		}
@@ -240,7 +240,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 
 // Blocks returns the blocks that have a commit.
 func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
-	if err := s.read(ctx, Call{Op: OpBlocks}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpBlocks}); err != nil {
 		return nil, err
 	}
 	return s.core.Blocks(), nil
@@ -251,7 +251,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if err := snap.Validate(); err != nil {
 		return err
 	}
-	if err := s.read(ctx, Call{Op: OpPutSnapshot, Partition: store.Block(b)}); err != nil {
+	if err := s.runScript(ctx, Call{Op: OpPutSnapshot, Partition: store.Block(b)}); err != nil {
 		return err
 	}
 	s.core.PutSnapshot(b, snap)
@@ -259,11 +259,11 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 }
 
 // Snapshot returns the newest valid snapshot up to a version, or store.ErrNotFound.
-func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
-	if err := s.read(ctx, Call{Op: OpSnapshot, Partition: store.Block(b)}); err != nil {
+func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
+	if err := s.runScript(ctx, Call{Op: OpSnapshot, Partition: store.Block(b)}); err != nil {
 		return store.Snapshot{}, err
 	}
-	snap, ok := s.core.Snapshot(b, most)
+	snap, ok := s.core.Snapshot(b, maxVersion)
 	if !ok {
 		return store.Snapshot{}, fmt.Errorf("mem: snapshot of %s: %w", store.Block(b), store.ErrNotFound)
 	}

@@ -13,34 +13,34 @@ import (
 // oldestFormat is the oldest format of the engine that this version can open.
 const oldestFormat = engine.FormatMinSupported
 
-// age copies a closed store to another directory, in the engine's oldest format.
-func age(fs vfs.FS, from, to string) (err error) {
+// copyInOldestFormat copies a closed store to another directory, in the engine's oldest format.
+func copyInOldestFormat(fs vfs.FS, from, to string) (err error) {
 	source, err := engine.Open(from, &engine.Options{FS: fs, ReadOnly: true})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
-	aged, err := engine.Open(to, &engine.Options{FS: fs, FormatMajorVersion: oldestFormat})
+	target, err := engine.Open(to, &engine.Options{FS: fs, FormatMajorVersion: oldestFormat})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, aged.Close()) }()
+	defer func() { err = errors.Join(err, target.Close()) }()
 	all, err := source.NewIter(nil)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, all.Close()) }()
-	half := false // flush after every second key
+	flushed := false // flush after every second key
 	for ok := all.First(); ok; ok = all.Next() {
-		if err := aged.Set(all.Key(), all.Value(), engine.Sync); err != nil {
+		if err := target.Set(all.Key(), all.Value(), engine.Sync); err != nil {
 			return err
 		}
-		if !half {
-			if err := aged.Flush(); err != nil {
+		if !flushed {
+			if err := target.Flush(); err != nil {
 				return err
 			}
 		}
-		half = !half
+		flushed = !flushed
 	}
 	return replaceFormatFile(fs, to, fmt.Sprintf(`{"format":%d,"pebble":%d}`, store.FormatVersion, oldestFormat))
 }

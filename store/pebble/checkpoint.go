@@ -22,20 +22,20 @@ func (s *Store) Checkpoint(ctx context.Context) (dir string, release func() erro
 		return "", nil, err
 	}
 	defer s.calls.Done()
-	err = s.guard.refusal()
-	if err == nil && s.guard.tight() {
+	err = s.guard.shortageError()
+	if err == nil && s.guard.lowSpace() {
 		err = fmt.Errorf("directory %s: %w", s.config.Dir, store.ErrFull)
 	}
 	if err != nil {
 		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w", err)
 	}
-	if !s.checkpoint.TryLock() {
+	if !s.checkpointMu.TryLock() {
 		return "", nil, fmt.Errorf("store/pebble: checkpoint: %w: another one is under way", store.ErrBusy)
 	}
 	private := s.config.Dir + checkpointSuffix // the engine would create a world-readable directory
 	dir = s.config.FS.PathJoin(private, "board")
 	release = func() error {
-		defer s.checkpoint.Unlock()
+		defer s.checkpointMu.Unlock()
 		return s.config.FS.RemoveAll(private)
 	}
 	if err = s.config.FS.RemoveAll(private); err == nil {
@@ -77,8 +77,8 @@ func (s *Store) Renew(ctx context.Context, epoch uint64) error {
 		return err
 	}
 	defer s.calls.Done()
-	s.create.Lock()
-	defer s.create.Unlock()
+	s.metaMu.Lock()
+	defer s.metaMu.Unlock()
 	m.Epoch = epoch
 	if err := s.writeMeta(m); err != nil {
 		return fmt.Errorf("store/pebble: renew: %w", err)

@@ -15,7 +15,7 @@ type Config struct {
 	FS            vfs.FS       // the file system; vfs.Default outside of tests
 	CacheBytes    int64        // of the engine's block cache
 	MemTableBytes int64        // written data held in memory before it goes to a table; the engine holds up to memTables such buffers
-	LowWaterBytes int64        // below this much free space, Health reports Tight and the engine stops compacting
+	MinFreeBytes  int64        // below this much free space, Health reports Tight and the engine stops compacting
 	Logger        *slog.Logger // gets the engine's events at level debug, and its warnings and errors
 	Exit          func(int)    // called with 1 when the store cannot continue; os.Exit outside of tests
 }
@@ -23,7 +23,7 @@ type Config struct {
 // DefaultConfig returns the settings for a store in the directory.
 func DefaultConfig(dir string) Config {
 	return Config{
-		Dir: dir, FS: vfs.Default, CacheBytes: 64 << 20, MemTableBytes: 64 << 20, LowWaterBytes: 256 << 20,
+		Dir: dir, FS: vfs.Default, CacheBytes: 64 << 20, MemTableBytes: 64 << 20, MinFreeBytes: 256 << 20,
 		Logger: slog.Default(), Exit: os.Exit,
 	}
 }
@@ -38,19 +38,19 @@ const (
 // Validate says what is wrong with the settings.
 func (c Config) Validate() error {
 	var errs []error
-	fault := func(broken bool, format string, args ...any) {
-		if broken {
+	rejectIf := func(invalid bool, format string, args ...any) {
+		if invalid {
 			errs = append(errs, fmt.Errorf(format, args...))
 		}
 	}
-	fault(c.Dir == "", "Dir is empty")
-	fault(c.FS == nil, "FS is missing")
-	fault(c.Logger == nil, "Logger is missing")
-	fault(c.Exit == nil, "Exit is missing")
-	fault(c.CacheBytes < 0 || c.CacheBytes > cacheBytesMax, "CacheBytes is %d, want 0 to %d", c.CacheBytes, int64(cacheBytesMax))
-	fault(c.MemTableBytes < memTableBytesMin || c.MemTableBytes > memTableBytesMax,
+	rejectIf(c.Dir == "", "Dir is empty")
+	rejectIf(c.FS == nil, "FS is missing")
+	rejectIf(c.Logger == nil, "Logger is missing")
+	rejectIf(c.Exit == nil, "Exit is missing")
+	rejectIf(c.CacheBytes < 0 || c.CacheBytes > cacheBytesMax, "CacheBytes is %d, want 0 to %d", c.CacheBytes, int64(cacheBytesMax))
+	rejectIf(c.MemTableBytes < memTableBytesMin || c.MemTableBytes > memTableBytesMax,
 		"MemTableBytes is %d, want %d to %d", c.MemTableBytes, memTableBytesMin, memTableBytesMax)
-	fault(c.LowWaterBytes < 0, "LowWaterBytes is %d", c.LowWaterBytes)
+	rejectIf(c.MinFreeBytes < 0, "MinFreeBytes is %d", c.MinFreeBytes)
 	if len(errs) > 0 {
 		return fmt.Errorf("store/pebble: config: %w", errors.Join(errs...))
 	}

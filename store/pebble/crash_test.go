@@ -22,8 +22,8 @@ type ledger struct {
 	mu          sync.Mutex
 	acked, sent map[store.Partition]uint64
 	created     bool
-	atOnce      bool         // commit in all partitions at the same time
-	tidy        func() error // called between commits, to make the engine flush
+	concurrent  bool         // commit in all partitions at the same time
+	flush       func() error // called between commits, to make the engine flush
 }
 
 var crashPartitions = []store.Partition{store.Shard(0), store.Shard(64), store.Block(board.NewBlockID(7, 3)), store.Settings()}
@@ -63,8 +63,8 @@ func (l *ledger) work(s store.Store, rounds int) error {
 	l.created = true
 	l.mu.Unlock()
 	for round := range rounds {
-		if round%3 == 2 && l.tidy != nil {
-			if err := l.tidy(); err != nil {
+		if round%3 == 2 && l.flush != nil {
+			if err := l.flush(); err != nil {
 				return err
 			}
 		}
@@ -86,7 +86,7 @@ func (l *ledger) round(s store.Store) error {
 	var wg sync.WaitGroup
 	for i, p := range crashPartitions {
 		wg.Go(func() { errs[i] = l.commit(s, p) })
-		if !l.atOnce {
+		if !l.concurrent {
 			wg.Wait()
 		}
 	}
@@ -98,8 +98,8 @@ func ledgerSnapshot(version uint64) store.Snapshot {
 	return store.Snapshot{Version: version, Data: ledgerCommit(crashPartitions[2], version).Rows[0].Value}
 }
 
-// known returns what has been acknowledged so far.
-func (l *ledger) known() (acked map[store.Partition]uint64, created bool) {
+// acknowledged returns what has been acknowledged so far.
+func (l *ledger) acknowledged() (acked map[store.Partition]uint64, created bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return maps.Clone(l.acked), l.created
@@ -200,15 +200,15 @@ func crashConfig(t testing.TB, fs vfs.FS) Config {
 // TestPowerCutAtEveryWrite cuts the power before every single operation that writes, from the first start to the end of
 // Close, once losing everything that was not synced and once keeping a random part of it, and opens what is left.
 func TestPowerCutAtEveryWrite(t *testing.T) {
-	for name, atOnce := range map[string]bool{"one by one": false, "at once": true} {
-		t.Run(name, func(t *testing.T) { powerCutAtEveryWrite(t, atOnce) })
+	for name, concurrent := range map[string]bool{"one by one": false, "at once": true} {
+		t.Run(name, func(t *testing.T) { powerCutAtEveryWrite(t, concurrent) })
 	}
 }
 
-func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
+func powerCutAtEveryWrite(t *testing.T, concurrent bool) {
 	const rounds = 40
 	l, disk := newLedger(), vfs.NewCrashableMem()
-	l.atOnce = atOnce
+	l.concurrent = concurrent
 	random := seeded(1)
 	var mu sync.Mutex
 	cuts := 0
@@ -219,17 +219,17 @@ func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
 		mu.Lock()
 		defer mu.Unlock()
 		cuts++
-		acked, created := l.known()
+		acked, created := l.acknowledged()
 		for _, percent := range []int{0, 10 + random.IntN(90)} {
-			left := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: random})
-			if err := openAfterCrash(t, l, left, acked, created, cuts%16 == 0); err != nil {
+			crashed := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: random})
+			if err := openAfterCrash(t, l, crashed, acked, created, cuts%16 == 0); err != nil {
 				t.Errorf("power cut %d before %v of %s, %d%% of unsynced data kept: %v", cuts, op.Kind, op.Path, percent, err)
 			}
 		}
 		return nil
 	}))
 	s := mustOpen(t, crashConfig(t, fs))
-	l.tidy = s.db.Flush
+	l.flush = s.db.Flush
 	if err := l.work(s, rounds); err != nil {
 		t.Fatal(err)
 	}
@@ -243,15 +243,15 @@ func powerCutAtEveryWrite(t *testing.T, atOnce bool) {
 
 // openAfterCrash checks what a crash left. If crashAgain is set, it cuts the power once more, after the store was read: what a reader
 // saw must survive that too.
-func openAfterCrash(t testing.TB, l *ledger, left *vfs.MemFS, acked map[store.Partition]uint64, created, again bool) error {
-	s, err := Open(crashConfig(t, left))
+func openAfterCrash(t testing.TB, l *ledger, crashed *vfs.MemFS, acked map[store.Partition]uint64, created, crashAgain bool) error {
+	s, err := Open(crashConfig(t, crashed))
 	if err != nil {
 		return err
 	}
 	found, err := l.check(s, acked, created)
-	if err == nil && again {
+	if err == nil && crashAgain {
 		var second *Store
-		if second, err = Open(crashConfig(t, left.CrashClone(vfs.CrashCloneCfg{}))); err == nil {
+		if second, err = Open(crashConfig(t, crashed.CrashClone(vfs.CrashCloneCfg{}))); err == nil {
 			_, err = l.check(second, found, created)
 			err = errors.Join(err, second.Close())
 		}
@@ -266,9 +266,9 @@ func openAfterCrash(t testing.TB, l *ledger, left *vfs.MemFS, acked map[store.Pa
 	return errors.Join(err, s.Close())
 }
 
-// TestSeenAfterRestart kills the process between the write and the sync of a commit. The next process finds the commit in
+// TestRecoveredCommitIsDurable kills the process between the write and the sync of a commit. The next process finds the commit in
 // the page cache. Once a reader has seen the commit, it must survive a power cut.
-func TestSeenAfterRestart(t *testing.T) {
+func TestRecoveredCommitIsDurable(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	gate := newSyncGate(disk)
 	c := crashConfig(t, gate)

@@ -18,8 +18,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// logSync reports whether an operation syncs the engine's log.
-func logSync(op errorfs.Op) bool {
+// isLogSync reports whether an operation syncs the engine's log.
+func isLogSync(op errorfs.Op) bool {
 	return strings.HasSuffix(op.Path, ".log") && (op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData)
 }
 
@@ -28,24 +28,24 @@ func isWrite(op errorfs.Op) bool {
 	return op.Kind.ReadOrWrite() == errorfs.OpIsWrite && op.Kind != errorfs.OpFileClose
 }
 
-// exits replaces os.Exit, and adds up the exit codes.
-type exits struct{ codes atomic.Int64 }
+// exitRecorder replaces os.Exit, and adds up the exit codes.
+type exitRecorder struct{ codes atomic.Int64 }
 
-func (e *exits) exit(code int) { e.codes.Add(int64(code)) }
+func (e *exitRecorder) exit(code int) { e.codes.Add(int64(code)) }
 
 func TestFailedSyncEndsTheProcess(t *testing.T) {
 	const writers = 16
 	disk := vfs.NewCrashableMem()
 	var broken atomic.Bool
 	c := testConfig(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if broken.Load() && logSync(op) {
+		if broken.Load() && isLogSync(op) {
 			return syscall.EIO
 		}
 		return nil
 	})), "data/store")
-	var ended exits
-	var lines log
-	c.Exit, c.Logger = ended.exit, lines.logger()
+	var exits exitRecorder
+	var lines logBuffer
+	c.Exit, c.Logger = exits.exit, lines.logger()
 	s := mustOpen(t, c)
 	for i := range writers {
 		mustCommit(t, s, testCommit(store.Shard(i), 1, 1, 0))
@@ -69,8 +69,8 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 	if unknown == 0 {
 		t.Fatal("no commit was under way")
 	}
-	if ended.codes.Load() != 1 {
-		t.Fatalf("exit codes sum up to %d, want one exit with 1", ended.codes.Load())
+	if exits.codes.Load() != 1 {
+		t.Fatalf("exit codes sum up to %d, want one exit with 1", exits.codes.Load())
 	}
 	got := lines.String()
 	explained := strings.Contains(got, "the process ends") && strings.Contains(got, "data/store") && strings.Contains(got, syscall.EIO.Error())
@@ -98,7 +98,7 @@ func TestFailedSyncEndsTheProcess(t *testing.T) {
 // TestErrorAtEveryWrite fails one write per run, each in turn. It cuts the power once the store has exited or finished its work.
 func TestErrorAtEveryWrite(t *testing.T) {
 	const rounds = 6
-	survived, ended := 0, 0
+	survived, exits := 0, 0
 	for fail := int64(1); ; fail++ {
 		l, disk := newLedger(), vfs.NewCrashableMem()
 		var writes atomic.Int64
@@ -122,7 +122,7 @@ func TestErrorAtEveryWrite(t *testing.T) {
 		go func() {
 			s, err := Open(c)
 			if err == nil {
-				l.tidy = s.db.Flush
+				l.flush = s.db.Flush
 				err = errors.Join(l.work(s, rounds), s.Close())
 			}
 			end <- err
@@ -135,29 +135,29 @@ func TestErrorAtEveryWrite(t *testing.T) {
 			break
 		}
 		if err == exited {
-			ended++
+			exits++
 		} else {
 			survived++
 		}
-		acked, created := l.known()
+		acked, created := l.acknowledged()
 		for _, percent := range []int{0, 50} {
-			left := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: seeded(fail)})
-			if err := openAfterCrash(t, l, left, acked, created, false); err != nil {
+			crashed := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: seeded(fail)})
+			if err := openAfterCrash(t, l, crashed, acked, created, false); err != nil {
 				t.Errorf("write %d failed, %v: %v", fail, failed.Load(), err)
 			}
 		}
 	}
-	t.Logf("survived %d faults, ended the process at %d", survived, ended)
-	if survived == 0 || ended == 0 {
-		t.Fatalf("survived %d faults, ended the process at %d: want both outcomes", survived, ended)
+	t.Logf("survived %d faults, ended the process at %d", survived, exits)
+	if survived == 0 || exits == 0 {
+		t.Fatalf("survived %d faults, ended the process at %d: want both outcomes", survived, exits)
 	}
 }
 
 func TestFormat(t *testing.T) {
 	for name, want := range map[string]struct {
-		content string
-		err     error
-		says    string
+		content  string
+		err      error
+		wantText string
 	}{
 		"newer format":   {`{"format":3,"pebble":13,"more":true}`, store.ErrFormat, "format 3, this placed knows up to 2"},
 		"older format":   {`{"format":1,"pebble":13}`, store.ErrFormat, "format 1, from before the first release"},
@@ -184,8 +184,8 @@ func TestFormat(t *testing.T) {
 				mustClose(t, s)
 				return
 			}
-			if !errors.Is(err, want.err) || !strings.Contains(err.Error(), want.says) || !strings.Contains(err.Error(), "data") {
-				t.Fatalf("got %v, want %v that says %q", err, want.err, want.says)
+			if !errors.Is(err, want.err) || !strings.Contains(err.Error(), want.wantText) || !strings.Contains(err.Error(), "data") {
+				t.Fatalf("got %v, want %v that says %q", err, want.err, want.wantText)
 			}
 		})
 	}
@@ -249,12 +249,12 @@ func TestLowSpaceIsReported(t *testing.T) {
 	s := mustOpen(t, c)
 	defer mustClose(t, s)
 	for _, step := range []struct {
-		free  int64
-		tight bool
-	}{{1 << 40, false}, {c.LowWaterBytes, false}, {c.LowWaterBytes - 1, true}, {1, true}, {c.LowWaterBytes + 1, false}} {
+		free     int64
+		lowSpace bool
+	}{{1 << 40, false}, {c.MinFreeBytes, false}, {c.MinFreeBytes - 1, true}, {1, true}, {c.MinFreeBytes + 1, false}} {
 		disk.setFree(uint64(step.free))
-		if h := s.Health(t.Context()); h.Tight != step.tight || h.FreeBytes != uint64(step.free) || h.Err != nil {
-			t.Fatalf("%d bytes free: health %+v, want tight %t", step.free, h, step.tight)
+		if h := s.Health(t.Context()); h.Tight != step.lowSpace || h.FreeBytes != uint64(step.free) || h.Err != nil {
+			t.Fatalf("%d bytes free: health %+v, want tight %t", step.free, h, step.lowSpace)
 		}
 		v := mustHead(t, s, store.Shard(0)).Version + 1
 		mustCommit(t, s, testCommit(store.Shard(0), v, v, 0)) // low space does not block commits
@@ -264,37 +264,37 @@ func TestLowSpaceIsReported(t *testing.T) {
 // TestShortagesHeal: commits wait during a temporary shortage, and continue without a restart.
 func TestShortagesHeal(t *testing.T) {
 	for _, c := range []struct {
-		cause      syscall.Errno
-		space      bool // the shortage is one of disk space
-		says, logs string
+		cause             syscall.Errno
+		space             bool // the shortage is one of disk space
+		wantText, wantLog string
 	}{
 		{syscall.ENOSPC, true, "no space left", "disk full"},
 		{syscall.EDQUOT, true, "quota", "disk quota used up"},
 		{syscall.EMFILE, false, "too many open files", "too many open files"},
 		{syscall.ENFILE, false, "too many open files", "too many open files on this machine"},
 	} {
-		t.Run(c.cause.Error(), func(t *testing.T) { shortageHeals(t, c.cause, c.space, c.says, c.logs) })
+		t.Run(c.cause.Error(), func(t *testing.T) { testShortage(t, c.cause, c.space, c.wantText, c.wantLog) })
 	}
 }
 
-func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs string) {
+func testShortage(t *testing.T, cause syscall.Errno, space bool, wantText, wantLog string) {
 	disk := newFullDisk()
 	disk.cause = cause
 	c := testConfig(t, disk, "data")
-	var lines log
+	var lines logBuffer
 	c.Logger = lines.logger()
 	s := mustOpen(t, c)
 	p := store.Shard(0)
 	mustCommit(t, s, testCommit(p, 1, 1, 0))
 	disk.isFull.Store(true)
 	ctx, cancel := context.WithCancel(t.Context())
-	answer := startCommit(ctx, s, testCommit(p, 2, 2, 0))
-	await(t, "the disk to be full", s.guard.full)
+	done := startCommit(ctx, s, testCommit(p, 2, 2, 0))
+	await(t, "the disk to be full", s.guard.blocked)
 	cancel()
-	wantUnknown(t, <-answer)
+	wantUnknown(t, <-done)
 	if h := s.Health(t.Context()); h.Err == nil || errors.Is(h.Err, store.ErrFull) != space || h.Tight != space ||
-		!strings.Contains(h.Err.Error(), "data") || !strings.Contains(h.Err.Error(), says) {
-		t.Fatalf("got health %+v, want an error with %q", h, says)
+		!strings.Contains(h.Err.Error(), "data") || !strings.Contains(h.Err.Error(), wantText) {
+		t.Fatalf("got health %+v, want an error with %q", h, wantText)
 	}
 	if r, err := s.Commit(t.Context(), testCommit(store.Shard(1), 1, 1, 0)); err == nil || errors.Is(err, store.ErrFull) != space || errors.Is(err, store.ErrUnknown) {
 		t.Fatalf("commit while others wait: got %+v, %v, want a refusal", r, err)
@@ -303,7 +303,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 		t.Fatalf("snapshot while commits wait: got %v, want a refusal", err)
 	}
 	disk.isFull.Store(false)
-	await(t, "the store to resume", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.blocked() })
 	if h := mustHead(t, s, p); h.Version != 2 || h.Attempt != 2 { // the one whose outcome was unknown was applied
 		t.Fatalf("got head %+v, want version 2, attempt 2", h)
 	}
@@ -312,7 +312,7 @@ func shortageHeals(t *testing.T, cause syscall.Errno, space bool, says, logs str
 	if h := s.Health(t.Context()); h.Err != nil || h.Tight {
 		t.Fatalf("got health %+v, want a healthy store", h)
 	}
-	if got := lines.String(); strings.Count(got, `msg="`+logs+":") != 1 || strings.Count(got, "accepts writes again") != 1 {
+	if got := lines.String(); strings.Count(got, `msg="`+wantLog+":") != 1 || strings.Count(got, "accepts writes again") != 1 {
 		t.Fatalf("want one line for the shortage and one for its end, got log:\n%s", got)
 	}
 	mustClose(t, s)
@@ -327,9 +327,9 @@ func TestShortageAtEveryFile(t *testing.T) {
 	for _, cause := range []syscall.Errno{syscall.EDQUOT, syscall.EMFILE} {
 		t.Run(cause.Error(), func(t *testing.T) {
 			var on atomic.Bool
-			var met sync.Map
+			var failedOnce sync.Map
 			var faults atomic.Int64
-			var ended exits
+			var exits exitRecorder
 			kinds := []errorfs.OpKind{errorfs.OpCreate, errorfs.OpReuseForWrite, errorfs.OpFileWrite}
 			if cause == syscall.EMFILE {
 				kinds = []errorfs.OpKind{errorfs.OpCreate, errorfs.OpReuseForWrite, errorfs.OpOpen, errorfs.OpOpenDir}
@@ -338,13 +338,13 @@ func TestShortageAtEveryFile(t *testing.T) {
 				if !on.Load() || !slices.Contains(kinds, op.Kind) {
 					return nil
 				}
-				if _, again := met.LoadOrStore(fmt.Sprint(op.Kind, op.Path), true); again {
+				if _, again := failedOnce.LoadOrStore(fmt.Sprint(op.Kind, op.Path), true); again {
 					return nil
 				}
 				faults.Add(1)
 				return cause
 			})))
-			c.Exit, c.Logger = ended.exit, slog.New(slog.DiscardHandler)
+			c.Exit, c.Logger = exits.exit, slog.New(slog.DiscardHandler)
 			s := mustOpen(t, c)
 			on.Store(true)
 			p := store.Shard(0)
@@ -358,8 +358,8 @@ func TestShortageAtEveryFile(t *testing.T) {
 				}
 			}
 			await(t, "a compaction", func() bool { return s.db.Metrics().Compact.Count > 0 })
-			if ended.codes.Load() != 0 || faults.Load() < 10 {
-				t.Fatalf("got %d exits and %d faults, want no exit and at least 10 faults", ended.codes.Load(), faults.Load())
+			if exits.codes.Load() != 0 || faults.Load() < 10 {
+				t.Fatalf("got %d exits and %d faults, want no exit and at least 10 faults", exits.codes.Load(), faults.Load())
 			}
 			on.Store(false)
 			mustClose(t, s)
@@ -374,21 +374,21 @@ func TestShortageAtEveryFile(t *testing.T) {
 func TestFullDiskAtClose(t *testing.T) {
 	disk := newFullDisk()
 	c := testConfig(t, disk, "data")
-	var ended exits
-	c.Exit, c.Logger = ended.exit, slog.New(slog.DiscardHandler)
+	var exits exitRecorder
+	c.Exit, c.Logger = exits.exit, slog.New(slog.DiscardHandler)
 	s := mustOpen(t, c)
 	mustCommit(t, s, testCommit(store.Shard(0), 1, 1, 0))
 	disk.isFull.Store(true)
-	answer := startCommit(background, s, testCommit(store.Shard(0), 2, 2, 0))
-	await(t, "the disk to be full", s.guard.full)
+	done := startCommit(background, s, testCommit(store.Shard(0), 2, 2, 0))
+	await(t, "the disk to be full", s.guard.blocked)
 	closed := make(chan error)
 	go func() { closed <- s.Close() }()
-	wantUnknown(t, <-answer)
+	wantUnknown(t, <-done)
 	if err := <-closed; err != nil {
 		t.Fatal(err)
 	}
-	if ended.codes.Load() != 1 {
-		t.Fatalf("exit codes sum up to %d, want one exit with 1", ended.codes.Load())
+	if exits.codes.Load() != 1 {
+		t.Fatalf("exit codes sum up to %d, want one exit with 1", exits.codes.Load())
 	}
 	disk.isFull.Store(false)
 	s = mustOpen(t, testConfig(t, disk.mem.CrashClone(vfs.CrashCloneCfg{}), "data"))
@@ -403,7 +403,7 @@ func TestCompactionsLeaveSpace(t *testing.T) {
 	c := crashConfig(t, disk)
 	c.Logger = slog.New(slog.DiscardHandler)
 	s := mustOpen(t, c)
-	disk.setFree(uint64(c.LowWaterBytes) - 1)
+	disk.setFree(uint64(c.MinFreeBytes) - 1)
 	p := store.Shard(0)
 	v := uint64(0)
 	commit := func() {
@@ -413,7 +413,7 @@ func TestCompactionsLeaveSpace(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for s.guard.held.Load() == 0 {
+	for s.guard.delayed.Load() == 0 {
 		if commit(); v > 100 {
 			t.Fatal("no compaction waited")
 		}
@@ -423,9 +423,9 @@ func TestCompactionsLeaveSpace(t *testing.T) {
 		t.Fatalf("%d compactions ran with little space", n)
 	}
 	disk.setFree(1 << 40)
-	await(t, "the compaction to resume", func() bool { return s.db.Metrics().Compact.Count > 0 && s.guard.held.Load() == 0 })
+	await(t, "the compaction to resume", func() bool { return s.db.Metrics().Compact.Count > 0 && s.guard.delayed.Load() == 0 })
 	disk.setFree(1)
-	for s.guard.held.Load() == 0 {
+	for s.guard.delayed.Load() == 0 {
 		if commit(); v > 200 {
 			t.Fatal("no compaction waited")
 		}

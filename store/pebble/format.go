@@ -94,7 +94,7 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 	path := f.PathJoin(dir, formatFile)
 	file, err := f.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return engineFormat, true, newFormat(f, dir)
+		return engineFormat, true, initFormat(f, dir)
 	}
 	if err != nil {
 		return 0, false, err
@@ -111,7 +111,7 @@ func checkFormat(f vfs.FS, dir string) (version engine.FormatMajorVersion, fresh
 		return 0, false, fmt.Errorf("directory %s: %w: %w", dir, store.ErrFormat, err)
 	}
 	if found.Pebble < uint64(engineFormat) {
-		return engineFormat, false, raiseFormat(f, dir)
+		return engineFormat, false, upgradeFormat(f, dir)
 	}
 	return engine.FormatMajorVersion(found.Pebble), false, nil
 }
@@ -132,9 +132,9 @@ func (f format) checkSupported() error {
 	return nil
 }
 
-// raiseFormat replaces the format file atomically, before the engine upgrades its files. After a crash in between, the
+// upgradeFormat replaces the format file atomically, before the engine upgrades its files. After a crash in between, the
 // next start finishes the upgrade.
-func raiseFormat(f vfs.FS, dir string) error {
+func upgradeFormat(f vfs.FS, dir string) error {
 	next := f.PathJoin(dir, formatFileNext)
 	if err := writeFormat(f, next); err != nil {
 		return err
@@ -162,19 +162,19 @@ func writeFormat(f vfs.FS, path string) error {
 	return nil
 }
 
-// newFormat writes formatFileFirst before the engine writes anything. If that file exists, an earlier first start was
+// initFormat writes formatFileFirst before the engine writes anything. If that file exists, an earlier first start was
 // interrupted and acknowledged nothing. Its engine files may be incomplete, so they are deleted.
-func newFormat(f vfs.FS, dir string) error {
+func initFormat(f vfs.FS, dir string) error {
 	names, err := f.List(dir)
 	if err != nil {
 		return err
 	}
-	again := slices.Contains(names, formatFileFirst)
+	interrupted := slices.Contains(names, formatFileFirst)
 	for _, name := range names {
 		if !isEngineFile(name) {
 			continue
 		}
-		if !again {
+		if !interrupted {
 			return fmt.Errorf("directory %s holds %s but no %s: it is not a store of placed: %w", dir, name, formatFile, store.ErrCorrupt)
 		}
 		if err := f.Remove(f.PathJoin(dir, name)); err != nil {
@@ -187,7 +187,7 @@ func newFormat(f vfs.FS, dir string) error {
 	return syncDir(f, dir)
 }
 
-// finishFormat renames formatFileFirst to formatFile. After that, newFormat can no longer wipe the store.
+// finishFormat renames formatFileFirst to formatFile. After that, initFormat can no longer wipe the store.
 func finishFormat(f vfs.FS, dir string) error {
 	if err := f.Rename(f.PathJoin(dir, formatFileFirst), f.PathJoin(dir, formatFile)); err != nil {
 		return err

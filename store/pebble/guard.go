@@ -20,21 +20,21 @@ import (
 //   - once the store is open, a write or a creation that lacks space, quota or a file descriptor waits and is tried again, until it
 //     succeeds or the store closes. Commits wait with it. A sync that fails is never tried again: nothing is known then about what
 //     the disk holds.
-//   - a compaction starts no new file while less than lowWater is free. While the store opens it fails instead.
+//   - a compaction starts no new file while less than minFree is free. While the store opens it fails instead.
 //
 // Deletions never wait, since they free space. While the store opens no write waits: Open fails with the reason
 // instead.
 type guard struct {
 	vfs.FS
-	dir      string
-	lowWater uint64
-	logger   *slog.Logger
-	fail     func(cause string) // ends the process
-	active   atomic.Bool        // set once the store is open
-	waiting  atomic.Int32       // writes that wait for a shortage to end
-	lack     atomic.Pointer[shortage]
-	held     atomic.Int32  // compactions that wait for free space
-	stopped  chan struct{} // closed when the store closes
+	dir     string
+	minFree uint64
+	logger  *slog.Logger
+	fail    func(cause string) // ends the process
+	active  atomic.Bool        // set once the store is open
+	waiting atomic.Int32       // writes that wait for a shortage to end
+	current atomic.Pointer[shortage]
+	delayed atomic.Int32  // compactions that wait for free space
+	stopped chan struct{} // closed when the store closes
 }
 
 // shortage is a temporary lack of a resource. Writes wait for it to end.
@@ -64,35 +64,35 @@ func shortageOf(err error) *shortage {
 	return nil
 }
 
-// fullRetry is the interval between retries of a write during a shortage.
-const fullRetry = 200 * time.Millisecond
+// shortageRetry is the interval between retries of a write during a shortage.
+const shortageRetry = 200 * time.Millisecond
 
 // compactionCategory is how the engine marks the files that a compaction writes.
 const compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 
-// errHeld fails a compaction that would have to wait for space while the store opens or closes; its inputs are untouched.
-var errHeld = errors.New("too little free space for a compaction")
+// errCompactionDelayed fails a compaction that would have to wait for space while the store opens or closes; its inputs are untouched.
+var errCompactionDelayed = errors.New("too little free space for a compaction")
 
 func newGuard(c Config, fs vfs.FS, fail func(cause string)) *guard {
-	return &guard{FS: fs, dir: c.Dir, lowWater: uint64(c.LowWaterBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
+	return &guard{FS: fs, dir: c.Dir, minFree: uint64(c.MinFreeBytes), logger: c.Logger, fail: fail, stopped: make(chan struct{})}
 }
 
 // stop makes all waiting operations fail. It must be called only once.
 func (g *guard) stop() { close(g.stopped) }
 
-// full reports whether a write is waiting for a shortage to end.
-func (g *guard) full() bool { return g.waiting.Load() > 0 }
+// blocked reports whether a write is waiting for a shortage to end.
+func (g *guard) blocked() bool { return g.waiting.Load() > 0 }
 
-// refusal returns why nothing more may be written at the moment, or nil. It wraps store.ErrFull if space or quota is lacking.
-func (g *guard) refusal() error {
-	if !g.full() {
+// shortageError returns why nothing more may be written at the moment, or nil. It wraps store.ErrFull if space or quota is lacking.
+func (g *guard) shortageError() error {
+	if !g.blocked() {
 		return nil
 	}
-	lack := g.lack.Load()
-	if lack.cause == syscall.EDQUOT {
-		return fmt.Errorf("directory %s: %w: %w", g.dir, store.ErrFull, lack.cause)
+	current := g.current.Load()
+	if current.cause == syscall.EDQUOT {
+		return fmt.Errorf("directory %s: %w: %w", g.dir, store.ErrFull, current.cause)
 	}
-	return fmt.Errorf("directory %s: %w", g.dir, lack.cause)
+	return fmt.Errorf("directory %s: %w", g.dir, current.cause)
 }
 
 // free returns the bytes left; known is false where the file system does not report them.
@@ -101,39 +101,39 @@ func (g *guard) free() (bytes uint64, known bool) {
 	return usage.AvailBytes, err == nil
 }
 
-func (g *guard) tight() bool {
+func (g *guard) lowSpace() bool {
 	free, known := g.free()
-	return known && free < g.lowWater
+	return known && free < g.minFree
 }
 
 // retry repeats op while it fails because of a shortage.
 func (g *guard) retry(name string, op func() error) error {
 	err := op()
-	lack := shortageOf(err)
-	if lack == nil || !g.active.Load() {
+	current := shortageOf(err)
+	if current == nil || !g.active.Load() {
 		return err
 	}
-	g.lack.Store(lack)
+	g.current.Store(current)
 	if g.waiting.Add(1) == 1 {
-		g.logger.Error(lack.message, "dir", g.dir, "file", name, "error", err)
+		g.logger.Error(current.message, "dir", g.dir, "file", name, "error", err)
 	}
 	defer func() {
 		if g.waiting.Add(-1) == 0 && err == nil {
 			g.logger.Info("the disk accepts writes again: commits continue", "dir", g.dir)
 		}
 	}()
-	for lack != nil && g.pause() {
-		g.lack.Store(lack)
+	for current != nil && g.pause() {
+		g.current.Store(current)
 		err = op()
-		lack = shortageOf(err)
+		current = shortageOf(err)
 	}
 	return err
 }
 
-// pause waits for fullRetry. It returns false if the store closes first.
+// pause waits for shortageRetry. It returns false if the store closes first.
 func (g *guard) pause() bool {
 	select {
-	case <-time.After(fullRetry):
+	case <-time.After(shortageRetry):
 		return true
 	case <-g.stopped:
 		return false
@@ -142,19 +142,19 @@ func (g *guard) pause() bool {
 
 // delayCompaction blocks the creation of a compaction's file while space is low.
 func (g *guard) delayCompaction(category vfs.DiskWriteCategory) error {
-	if category != compactionCategory || !g.tight() {
+	if category != compactionCategory || !g.lowSpace() {
 		return nil
 	}
 	if !g.active.Load() {
-		return errHeld // opening waits for the compactions that it starts; they are scheduled again
+		return errCompactionDelayed // opening waits for the compactions that it starts; they are scheduled again
 	}
-	if g.held.Add(1) == 1 {
+	if g.delayed.Add(1) == 1 {
 		g.logger.Warn("little disk space: compactions wait", "dir", g.dir)
 	}
-	defer g.held.Add(-1)
-	for g.tight() {
+	defer g.delayed.Add(-1)
+	for g.lowSpace() {
 		if !g.pause() {
-			return errHeld
+			return errCompactionDelayed
 		}
 	}
 	return nil
@@ -166,12 +166,12 @@ func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 		return nil, fmt.Errorf("create %s: %w", name, err)
 	}
 	if !strings.HasPrefix(g.FS.PathBase(name), markerPrefix) {
-		return g.make(name, func() (vfs.File, error) { return g.FS.Create(name, category) })
+		return g.openFile(name, func() (vfs.File, error) { return g.FS.Create(name, category) })
 	}
 	if err := g.syncParent(name); err != nil {
 		return nil, err
 	}
-	f, err := g.make(name, func() (vfs.File, error) { return g.FS.Create(name, category) })
+	f, err := g.openFile(name, func() (vfs.File, error) { return g.FS.Create(name, category) })
 	if err != nil {
 		return nil, err
 	}
@@ -202,12 +202,12 @@ func (g *guard) syncParent(name string) error {
 
 // OpenReadWrite implements vfs.FS.
 func (g *guard) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
-	return g.make(name, func() (vfs.File, error) { return g.FS.OpenReadWrite(name, category, opts...) })
+	return g.openFile(name, func() (vfs.File, error) { return g.FS.OpenReadWrite(name, category, opts...) })
 }
 
 // ReuseForWrite implements vfs.FS.
 func (g *guard) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	return g.make(newname, func() (vfs.File, error) { return g.FS.ReuseForWrite(oldname, newname, category) })
+	return g.openFile(newname, func() (vfs.File, error) { return g.FS.ReuseForWrite(oldname, newname, category) })
 }
 
 // Rename implements vfs.FS.
@@ -218,8 +218,8 @@ func (g *guard) Rename(oldname, newname string) error {
 // Unwrap implements vfs.FS.
 func (g *guard) Unwrap() vfs.FS { return g.FS }
 
-// make calls create, with retries, and wraps the file.
-func (g *guard) make(name string, create func() (vfs.File, error)) (f vfs.File, err error) {
+// openFile calls create, with retries, and wraps the file.
+func (g *guard) openFile(name string, create func() (vfs.File, error)) (f vfs.File, err error) {
 	err = g.retry(name, func() error {
 		f, err = create()
 		return err

@@ -59,9 +59,9 @@ const headVersion = 1
 // encodedHeadMax bounds the encoded head without its state.
 const encodedHeadMax = 1 + 2*8 + 3*binary.MaxVarintLen64 + store.OwnerAddressMax
 
-// encodeHead appends the head: its version byte, version, attempt (8), owner (address with its length, incarnation (8),
+// appendHead appends the head: its version byte, version, attempt (8), owner (address with its length, incarnation (8),
 // settings version), and the state up to the end. Numbers are varints, or little endian where a size is given.
-func encodeHead(b []byte, h *store.Head) []byte {
+func appendHead(b []byte, h *store.Head) []byte {
 	b = binary.AppendUvarint(append(b, headVersion), h.Version)
 	b = binary.LittleEndian.AppendUint64(b, h.Attempt)
 	b = binary.AppendUvarint(b, uint64(len(h.Owner.Address)))

@@ -14,8 +14,8 @@ import (
 func TestRealFileLimit(t *testing.T) {
 	c := testConfig(t, vfs.Default, t.TempDir())
 	c.MemTableBytes = memTableBytesMin
-	var ended exits
-	c.Exit, c.Logger = ended.exit, slog.New(slog.DiscardHandler)
+	var exits exitRecorder
+	c.Exit, c.Logger = exits.exit, slog.New(slog.DiscardHandler)
 	s := mustOpen(t, c)
 	defer mustClose(t, s)
 	var limit unix.Rlimit
@@ -31,18 +31,18 @@ func TestRealFileLimit(t *testing.T) {
 	if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: 3, Max: limit.Max}); err != nil { // open files stay open
 		t.Fatal(err)
 	}
-	p, landed := store.Shard(0), make(chan uint64)
+	p, lastAcked := store.Shard(0), make(chan uint64)
 	go func() { // until a commit was refused, because another write waits
 		v := uint64(0)
 		for {
 			if _, err := s.Commit(background, testCommit(p, v+1, v+1, 10_000)); err != nil {
-				landed <- v
+				lastAcked <- v
 				return
 			}
 			v++
 		}
 	}()
-	await(t, "a write to lack a descriptor", s.guard.full)
+	await(t, "a write to lack a descriptor", s.guard.blocked)
 	if h := s.Health(t.Context()); h.Err == nil || h.Tight {
 		t.Fatalf("health %+v, want an error that is not about space", h)
 	}
@@ -51,13 +51,13 @@ func TestRealFileLimit(t *testing.T) {
 		t.Fatal("a commit was accepted while others wait")
 	}
 	restore()
-	await(t, "the store to resume", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.blocked() })
 	mustCommit(t, s, testCommit(store.Shard(1), 1, 1, 0))
-	if ended.codes.Load() != 0 {
+	if exits.codes.Load() != 0 {
 		t.Fatal("the process ended")
 	}
 	s.guard.waiting.Add(1) // fakes a shortage, which stops the writer
-	v := <-landed
+	v := <-lastAcked
 	s.guard.waiting.Add(-1)
 	wantVersion(t, s, p, v)
 }

@@ -22,7 +22,7 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		return store.Result{}, err
 	}
 	defer s.calls.Done()
-	if err := s.guard.refusal(); err != nil {
+	if err := s.guard.shortageError(); err != nil {
 		return store.Result{}, fmt.Errorf("store/pebble: commit %d of %s: %w", c.Head.Version, c.Partition, err)
 	}
 	p, err := s.acquire(ctx, c.Partition)
@@ -79,7 +79,7 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 		size += len(c.Rows[i].Key) + len(c.Rows[i].Value) + 32
 	}
 	b := s.db.NewBatchWithSize(size)
-	err := b.Set(headKey(c.Partition), encodeHead(make([]byte, 0, encodedHeadMax+len(c.Head.State)), &c.Head), nil)
+	err := b.Set(headKey(c.Partition), appendHead(make([]byte, 0, encodedHeadMax+len(c.Head.State)), &c.Head), nil)
 	for i := 0; i < len(c.Rows) && err == nil; i++ {
 		key := journalKey(c.Partition, c.Head.Version)
 		if c.Partition.Class == store.ClassShard {
@@ -96,7 +96,7 @@ func (s *Store) batch(c *store.Commit) (*engine.Batch, error) {
 // apply writes the batch, and with engine.Sync returns after its sync. An error wraps store.ErrUnknown. The engine
 // reports a failed sync only through its logger or by panicking. Both lead to s.fail, and nothing after that counts as
 // written.
-func (s *Store) apply(b *engine.Batch, how *engine.WriteOptions) (err error) {
+func (s *Store) apply(b *engine.Batch, options *engine.WriteOptions) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.fail(fmt.Sprintf("panic while writing: %v", r))
@@ -105,7 +105,7 @@ func (s *Store) apply(b *engine.Batch, how *engine.WriteOptions) (err error) {
 			err = fmt.Errorf("%w: %w", errFailed, store.ErrUnknown)
 		}
 	}()
-	if err := s.db.Apply(b, how); err != nil {
+	if err := s.db.Apply(b, options); err != nil {
 		return fmt.Errorf("%w: %w", err, store.ErrUnknown)
 	}
 	_ = b.Close() // only frees memory; the batch is already written
@@ -162,7 +162,7 @@ func (s *Store) Rows(ctx context.Context, id store.Partition) iter.Seq2[store.Ro
 					return
 				}
 			}
-			if len(page) < rowsPage {
+			if len(page) < rowsPerPage {
 				return
 			}
 			from = append(rowKey(id, page[len(page)-1].Key), 0)
@@ -185,7 +185,7 @@ func (s *Store) rowsPage(ctx context.Context, id store.Partition, from []byte) (
 		return nil, readError(err)
 	}
 	var page []store.Row
-	for ok := it.First(); ok && len(page) < rowsPage; ok = it.Next() {
+	for ok := it.First(); ok && len(page) < rowsPerPage; ok = it.Next() {
 		page = append(page, store.Row{Key: string(it.Key()[3:]), Value: append([]byte{}, it.Value()...)})
 	}
 	if err := it.Close(); err != nil {
@@ -196,7 +196,7 @@ func (s *Store) rowsPage(ctx context.Context, id store.Partition, from []byte) (
 
 // Journal yields a journal's entries up to the newest version that was synced when it began. It does not wait for a
 // commit in flight, so histories stay readable on a full disk. The first page has one entry, which is all that tile
-// details and histories need. Later pages grow up to journalPage.
+// details and histories need. Later pages grow up to journalPageEntries.
 func (s *Store) Journal(ctx context.Context, id store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		newest, err := s.journalEnd(ctx, id)
@@ -205,7 +205,7 @@ func (s *Store) Journal(ctx context.Context, id store.Partition, from uint64) it
 			return
 		}
 		entries := 1
-		for next := max(from, 1); next <= newest; entries = min(entries*journalPageGrowth, journalPage) {
+		for next := max(from, 1); next <= newest; entries = min(entries*journalPageGrowth, journalPageEntries) {
 			page, err := s.journalPage(ctx, id, next, min(newest, next+uint64(entries)-1))
 			if err != nil {
 				yield(store.JournalEntry{}, err)
@@ -242,7 +242,7 @@ func (s *Store) journalPage(ctx context.Context, id store.Partition, from, last 
 	}
 	var page []store.JournalEntry
 	size := 0
-	for ok := it.First(); ok && size < journalPageSize; ok = it.Next() {
+	for ok := it.First(); ok && size < journalPageBytes; ok = it.Next() {
 		e := store.JournalEntry{Version: binary.BigEndian.Uint64(it.Key()[4:]), Value: append([]byte{}, it.Value()...)}
 		if e.Version != from+uint64(len(page)) {
 			break

@@ -114,7 +114,7 @@ var childPartitions = []store.Partition{store.Shard(0), store.Shard(1), store.Sh
 func childFail(c Config) error {
 	n := 0
 	c.FS = errorfs.Wrap(c.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if !logSync(op) {
+		if !isLogSync(op) {
 			return nil
 		}
 		if n++; n > 20 {
@@ -126,7 +126,7 @@ func childFail(c Config) error {
 }
 
 // readAcks reads a child's acknowledgements until there are enough, calls kill, and reads the rest.
-func readAcks(t testing.TB, cmd *exec.Cmd, enough int, end func()) map[store.Partition]uint64 {
+func readAcks(t testing.TB, cmd *exec.Cmd, enough int, kill func()) map[store.Partition]uint64 {
 	t.Helper()
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -148,7 +148,7 @@ func readAcks(t testing.TB, cmd *exec.Cmd, enough int, end func()) map[store.Par
 		}
 		acked[childPartitions[i]] = v
 		if n == enough {
-			end()
+			kill()
 		}
 	}
 	return acked

@@ -22,7 +22,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 		return err
 	}
 	defer s.calls.Done()
-	if err := s.guard.refusal(); err != nil {
+	if err := s.guard.shortageError(); err != nil {
 		return fmt.Errorf("store/pebble: snapshot %d of %s: %w", snap.Version, store.Block(b), err)
 	}
 	mu := s.snapshotLock(b)
@@ -78,7 +78,7 @@ func (s *Store) readSnapshots(b board.BlockID) (out [snapshotSlots]store.Snapsho
 }
 
 // Snapshot returns the newest valid snapshot up to a version.
-func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
 	if err := s.begin(ctx); err != nil {
 		return store.Snapshot{}, err
 	}
@@ -92,7 +92,7 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (sto
 	}
 	var best store.Snapshot
 	for _, k := range kept {
-		if k.Version <= most && k.Version > best.Version {
+		if k.Version <= maxVersion && k.Version > best.Version {
 			best = k
 		}
 	}

@@ -19,35 +19,35 @@ import (
 )
 
 const (
-	slowOperation     = 5 * time.Second // slower disk operations are logged
-	slots             = 32              // commits in flight that keep the disk busy without waiting on each other
-	memTables         = 4               // written memtables that may wait for their flush before writes wait too
-	maxOpenFiles      = 500
-	bloomBits         = 10 // per key: about 1% false positives
-	compactionsMax    = 2
-	journalPage       = 1000     // entries read at once
-	journalPageGrowth = 16       // growth factor; the first page has one entry
-	journalPageSize   = 64 << 10 // bytes after which a page ends: a merge of all journals holds one page of each
-	rowsPage          = 1000     // rows read at once
+	slowOperation      = 5 * time.Second // slower disk operations are logged
+	slots              = 32              // commits in flight that keep the disk busy without waiting on each other
+	memTables          = 4               // written memtables that may wait for their flush before writes wait too
+	maxOpenFiles       = 500
+	bloomBits          = 10 // per key: about 1% false positives
+	compactionsMax     = 2
+	journalPageEntries = 1000     // entries read at once
+	journalPageGrowth  = 16       // growth factor; the first page has one entry
+	journalPageBytes   = 64 << 10 // bytes after which a page ends: a merge of all journals holds one page of each
+	rowsPerPage        = 1000     // rows read at once
 )
 
 // Store is a store.Store in a directory of this process.
 type Store struct {
-	config  Config
-	db      *engine.DB
-	lock    *engine.Lock
-	guard   *guard
-	slowFS  io.Closer // stops the detector of slow disk operations
-	failed  atomic.Bool
-	ended   chan struct{} // closed when Config.Exit has returned; os.Exit never does
-	closing sync.RWMutex  // write-locked to set closed
-	closed  bool
-	calls   sync.WaitGroup // running calls, and commits that outlive their call
+	config      Config
+	db          *engine.DB
+	lock        *engine.Lock
+	guard       *guard
+	diskMonitor io.Closer // stops the detector of slow disk operations
+	failed      atomic.Bool
+	exited      chan struct{} // closed when Config.Exit has returned; os.Exit never does
+	closeMu     sync.RWMutex  // write-locked to set closed
+	closed      bool
+	calls       sync.WaitGroup // running calls, and commits that outlive their call
 
-	create     sync.Mutex     // held by Meta, Create and Renew
-	checkpoint sync.Mutex     // held from Checkpoint to its release
-	partitions sync.Map       // store.Partition -> *partition
-	snapshots  [64]sync.Mutex // striped by block ID
+	metaMu       sync.Mutex     // held by Meta, Create and Renew
+	checkpointMu sync.Mutex     // held from Checkpoint to its release
+	partitions   sync.Map       // store.Partition -> *partition
+	snapshots    [64]sync.Mutex // striped by block ID
 }
 
 // partition is what the process knows of a partition. Its lock is a channel, so that waiting for it can be cancelled. A
@@ -71,7 +71,7 @@ func Open(c Config) (*Store, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	s := &Store{config: c, ended: make(chan struct{})}
+	s := &Store{config: c, exited: make(chan struct{})}
 	if err := s.open(); err != nil {
 		return nil, fmt.Errorf("store/pebble: open: %w", err)
 	}
@@ -102,11 +102,11 @@ func (s *Store) open() (err error) {
 		err = errors.New("the engine failed while it opened")
 	}
 	if err != nil {
-		return errors.Join(err, s.slowFS.Close())
+		return errors.Join(err, s.diskMonitor.Close())
 	}
 	if fresh {
 		if err := finishFormat(c.FS, c.Dir); err != nil {
-			return errors.Join(err, s.db.Close(), s.slowFS.Close())
+			return errors.Join(err, s.db.Close(), s.diskMonitor.Close())
 		}
 	}
 	s.guard.active.Store(true)
@@ -147,7 +147,7 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 		},
 	}
 	slow, closer := vfs.WithDiskHealthChecks(c.FS, slowOperation, nil, func(i vfs.DiskSlowInfo) { listener.DiskSlow(i) })
-	s.slowFS, s.guard = closer, newGuard(c, slow, s.fail)
+	s.diskMonitor, s.guard = closer, newGuard(c, slow, s.fail)
 	o := &engine.Options{
 		FS: s.guard, Lock: s.lock, FormatMajorVersion: version,
 		Logger: logger{s}, EventListener: listener,
@@ -173,7 +173,7 @@ func (s *Store) fail(cause string) {
 	s.config.Logger.Error("store failed, the process ends: no placement was or will be acknowledged that the disk may not hold",
 		"dir", s.config.Dir, "cause", cause)
 	s.config.Exit(1)
-	close(s.ended)
+	close(s.exited)
 }
 
 // hasFailed reports whether fail was called. If so, it blocks until Exit returns.
@@ -181,7 +181,7 @@ func (s *Store) hasFailed() bool {
 	if !s.failed.Load() {
 		return false
 	}
-	<-s.ended
+	<-s.exited
 	return true
 }
 
@@ -205,8 +205,8 @@ func (l logger) Fatalf(f string, args ...any) { l.s.fail(fmt.Sprintf(f, args...)
 
 // begin registers a call, so that Close waits for it. Every successful begin needs s.calls.Done.
 func (s *Store) begin(ctx context.Context) error {
-	s.closing.RLock()
-	defer s.closing.RUnlock()
+	s.closeMu.RLock()
+	defer s.closeMu.RUnlock()
 	switch err := ctx.Err(); {
 	case s.closed:
 		return fmt.Errorf("store/pebble: %w", store.ErrClosed)
@@ -280,12 +280,12 @@ func (s *Store) get(key []byte) ([]byte, error) {
 }
 
 // set writes one key.
-func (s *Store) set(key, value []byte, how *engine.WriteOptions) error {
+func (s *Store) set(key, value []byte, options *engine.WriteOptions) error {
 	b := s.db.NewBatch()
 	if err := b.Set(key, value, nil); err != nil {
 		return err
 	}
-	return s.apply(b, how)
+	return s.apply(b, options)
 }
 
 // readError wraps a read error of the engine, and maps corruption to store.ErrCorrupt.
@@ -317,8 +317,8 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 		return store.Meta{}, err
 	}
 	defer s.calls.Done()
-	s.create.Lock()
-	defer s.create.Unlock()
+	s.metaMu.Lock()
+	defer s.metaMu.Unlock()
 	v, err := s.get(metaKey())
 	if err != nil {
 		return store.Meta{}, err
@@ -339,8 +339,8 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 		return err
 	}
 	defer s.calls.Done()
-	s.create.Lock()
-	defer s.create.Unlock()
+	s.metaMu.Lock()
+	defer s.metaMu.Unlock()
 	if v, err := s.get(metaKey()); err != nil {
 		return err
 	} else if v != nil {
@@ -363,7 +363,7 @@ func (s *Store) writeMeta(m store.Meta) error {
 // Health reports how much space is left, and why commits wait.
 func (s *Store) Health(context.Context) store.Health {
 	free, known := s.guard.free()
-	h := store.Health{FreeBytes: free, Tight: known && free < uint64(s.config.LowWaterBytes), Err: s.guard.refusal()}
+	h := store.Health{FreeBytes: free, Tight: known && free < uint64(s.config.MinFreeBytes), Err: s.guard.shortageError()}
 	if s.hasFailed() {
 		h.Err = errFailed
 	}
@@ -379,30 +379,30 @@ func (s *Store) Capabilities() store.Capabilities {
 // Close waits for running calls, flushes memtables so that the next Open is quick, and unlocks the directory. On a full disk it does not wait
 // for space: the process then ends as after a failed sync.
 func (s *Store) Close() error {
-	s.closing.Lock()
+	s.closeMu.Lock()
 	if s.closed {
-		s.closing.Unlock()
+		s.closeMu.Unlock()
 		return nil
 	}
 	s.closed = true
-	s.closing.Unlock()
+	s.closeMu.Unlock()
 	s.guard.stop()
 	s.calls.Wait()
 	var err error
 	if s.hasFailed() {
-		return errors.Join(s.slowFS.Close(), s.lock.Close()) // even closing a failed engine is unsafe
+		return errors.Join(s.diskMonitor.Close(), s.lock.Close()) // even closing a failed engine is unsafe
 	}
 	// Flushed data makes the next start quicker; the log has it all anyway. With little space, the engine could fail to
 	// create a new log and panic.
-	if !s.guard.tight() {
+	if !s.guard.lowSpace() {
 		if err = s.db.Flush(); err != nil {
 			err = fmt.Errorf("flush: %w", err)
 		}
 	}
 	if s.hasFailed() {
-		return errors.Join(err, s.slowFS.Close(), s.lock.Close())
+		return errors.Join(err, s.diskMonitor.Close(), s.lock.Close())
 	}
-	if err = errors.Join(err, s.db.Close(), s.slowFS.Close(), s.lock.Close()); err != nil {
+	if err = errors.Join(err, s.db.Close(), s.diskMonitor.Close(), s.lock.Close()); err != nil {
 		return fmt.Errorf("store/pebble: close: %w", err)
 	}
 	return nil

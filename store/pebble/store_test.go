@@ -24,7 +24,7 @@ import (
 // testConfig is a small store that fails the test when it wants to end the process.
 func testConfig(t testing.TB, fs vfs.FS, dir string) Config {
 	c := DefaultConfig(dir)
-	c.FS, c.CacheBytes, c.MemTableBytes, c.LowWaterBytes = fs, 1<<20, 4<<20, 1<<20
+	c.FS, c.CacheBytes, c.MemTableBytes, c.MinFreeBytes = fs, 1<<20, 4<<20, 1<<20
 	c.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	c.Exit = func(code int) { t.Errorf("the store ends the process with code %d", code) }
 	return c
@@ -46,25 +46,25 @@ func mustClose(t testing.TB, s *Store) {
 	}
 }
 
-// log collects what a store logs.
-type log struct {
+// logBuffer collects what a store logs.
+type logBuffer struct {
 	mu    sync.Mutex
 	lines bytes.Buffer
 }
 
-func (l *log) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.lines.Write(p)
 }
 
-func (l *log) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.lines.String()
 }
 
-func (l *log) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
+func (l *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
 
 type opener struct{ config Config }
 
@@ -124,9 +124,9 @@ func TestConformance(t *testing.T) {
 }
 
 // testCommit is a commit whose rows and head contain its version and attempt.
-func testCommit(p store.Partition, version, attempt uint64, bytesMore int) *store.Commit {
+func testCommit(p store.Partition, version, attempt uint64, padding int) *store.Commit {
 	value := fmt.Appendf(nil, "%d of %d", version, attempt)
-	for x := version; bytesMore > 0; bytesMore-- { // does not compress
+	for x := version; padding > 0; padding-- { // does not compress
 		x = x*6364136223846793005 + 1442695040888963407
 		value = append(value, byte(x>>56))
 	}
@@ -184,7 +184,7 @@ func TestConfigValidate(t *testing.T) {
 		"Exit":          func(c *Config) { c.Exit = nil },
 		"CacheBytes":    func(c *Config) { c.CacheBytes = -1 },
 		"MemTableBytes": func(c *Config) { c.MemTableBytes = 1 },
-		"LowWaterBytes": func(c *Config) { c.LowWaterBytes = -1 },
+		"MinFreeBytes":  func(c *Config) { c.MinFreeBytes = -1 },
 	} {
 		c := DefaultConfig("data")
 		change(&c)
@@ -202,7 +202,7 @@ func TestHeadCodec(t *testing.T) {
 		{Version: 1, Attempt: 1},
 		{Version: 1 << 60, Attempt: 1<<64 - 1, Owner: store.Owner{Address: "10.0.0.1:7000", Incarnation: 1<<64 - 1, SettingsVersion: 1 << 50}, State: []byte("state")},
 	} {
-		b := encodeHead(nil, &h)
+		b := appendHead(nil, &h)
 		got, err := decodeHead(b)
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(h) {
 			t.Fatalf("got %+v, %v, want %+v", got, err, h)
@@ -217,7 +217,7 @@ func TestHeadCodec(t *testing.T) {
 
 // TestNewerHead: a head of a newer placed is ErrFormat, not ErrCorrupt.
 func TestNewerHead(t *testing.T) {
-	b := encodeHead(nil, &store.Head{Version: 7, Attempt: 9})
+	b := appendHead(nil, &store.Head{Version: 7, Attempt: 9})
 	b[0]++
 	if _, err := decodeHead(b); !errors.Is(err, store.ErrFormat) || errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("got %v, want ErrFormat", err)
@@ -225,21 +225,21 @@ func TestNewerHead(t *testing.T) {
 }
 
 func FuzzDecodeHead(f *testing.F) {
-	f.Add(encodeHead(nil, &store.Head{Version: 7, Attempt: 9, Owner: store.Owner{Address: "a"}, State: []byte("s")}))
+	f.Add(appendHead(nil, &store.Head{Version: 7, Attempt: 9, Owner: store.Owner{Address: "a"}, State: []byte("s")}))
 	f.Add([]byte{headVersion})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		h, err := decodeHead(b)
 		if err != nil {
 			return
 		}
-		again, err := decodeHead(encodeHead(nil, &h))
+		again, err := decodeHead(appendHead(nil, &h))
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(h) {
 			t.Fatalf("round trip: got %+v, %v, want %+v", again, err, h)
 		}
 	})
 }
 
-func TestRowsSeeOneMomentPerPage(t *testing.T) {
+func TestRowsPageIsConsistent(t *testing.T) {
 	s := mustOpen(t, testConfig(t, vfs.NewMem(), "data"))
 	defer mustClose(t, s)
 	p := store.Shard(1)
@@ -260,10 +260,10 @@ func TestCancelledCommitCompletes(t *testing.T) {
 	p := store.Shard(1)
 	gate.shut()
 	ctx, cancel := context.WithCancel(t.Context())
-	answer := startCommit(ctx, s, testCommit(p, 1, 1, 0))
+	done := startCommit(ctx, s, testCommit(p, 1, 1, 0))
 	gate.waitForSyncs(t, 1)
 	cancel()
-	wantUnknown(t, <-answer)
+	wantUnknown(t, <-done)
 	// The commit is not synced yet, so a read must wait.
 	short, stop := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer stop()
@@ -280,8 +280,8 @@ func TestCancelledCommitCompletes(t *testing.T) {
 	mustClose(t, s)
 }
 
-// TestJournalWaitsForNoCommit checks that Journal returns exactly the synced entries while a commit waits for its sync.
-func TestJournalWaitsForNoCommit(t *testing.T) {
+// TestJournalDoesNotWaitForCommits checks that Journal returns exactly the synced entries while a commit waits for its sync.
+func TestJournalDoesNotWaitForCommits(t *testing.T) {
 	gate := newSyncGate(vfs.NewMem())
 	s := mustOpen(t, testConfig(t, gate, "data"))
 	p := store.Block(1)
@@ -410,7 +410,7 @@ func TestMissingEntry(t *testing.T) {
 
 // BenchmarkCommit commits from 32 goroutines, each in a partition of its own, to a real directory.
 func BenchmarkCommit(b *testing.B) {
-	const writers, bytesMore = 32, 200
+	const writers, padding = 32, 200
 	c := DefaultConfig(b.TempDir())
 	c.Logger = slog.New(slog.DiscardHandler)
 	s := mustOpen(b, c)
@@ -425,7 +425,7 @@ func BenchmarkCommit(b *testing.B) {
 		}
 		wg.Go(func() {
 			for v := uint64(1); next.Add(1) <= int64(b.N); v++ {
-				if r, err := s.Commit(b.Context(), testCommit(p, v, v, bytesMore)); err != nil || !r.Applied {
+				if r, err := s.Commit(b.Context(), testCommit(p, v, v, padding)); err != nil || !r.Applied {
 					b.Errorf("commit %d of %s: %+v, %v", v, p, r, err)
 					return
 				}

@@ -20,14 +20,14 @@ import (
 // TestRealFullDisk fills a small tmpfs completely, and then frees space.
 // Where mounting is not allowed TestLowSpaceIsReported and TestShortagesHeal cover this.
 func TestRealFullDisk(t *testing.T) {
-	const diskBytes, lowWater = 24 << 20, 8 << 20
+	const diskBytes, minFree = 24 << 20, 8 << 20
 	mount, ok := smalldisk.Mount(t, diskBytes)
 	if !ok {
 		t.Log("no permission to mount; only the simulated disk is tested")
 		return
 	}
 	c := testConfig(t, vfs.Default, filepath.Join(mount, "store"))
-	c.MemTableBytes, c.LowWaterBytes = 1<<20, lowWater
+	c.MemTableBytes, c.MinFreeBytes = 1<<20, minFree
 	c.Logger = slog.New(slog.DiscardHandler)
 	s := mustOpen(t, c)
 	p := store.Block(0)
@@ -51,7 +51,7 @@ func TestRealFullDisk(t *testing.T) {
 			t.Fatal("wrote more than the disk holds, but Health never reported low space")
 		}
 	}
-	if h := s.Health(t.Context()); h.Err != nil || h.FreeBytes >= lowWater || h.FreeBytes == 0 {
+	if h := s.Health(t.Context()); h.Err != nil || h.FreeBytes >= minFree || h.FreeBytes == 0 {
 		t.Fatalf("got health %+v, want low space and no error", h)
 	}
 	for range 32 { // pending placements are still written
@@ -60,16 +60,16 @@ func TestRealFullDisk(t *testing.T) {
 		}
 	}
 	filler := fill(t, mount)
-	answer := make(chan error)
+	done := make(chan error)
 	go func() {
 		for {
 			if err := commit(); err != nil {
-				answer <- err
+				done <- err
 				return
 			}
 		}
 	}()
-	await(t, "the disk to be full", s.guard.full)
+	await(t, "the disk to be full", s.guard.blocked)
 	if h := s.Health(t.Context()); !errors.Is(h.Err, store.ErrFull) || !h.Tight {
 		t.Fatalf("got health %+v, want ErrFull", h)
 	}
@@ -77,13 +77,13 @@ func TestRealFullDisk(t *testing.T) {
 		t.Fatalf("commit on a full disk: got %v, want ErrFull", err)
 	}
 	cancel()
-	if err := <-answer; !errors.Is(err, store.ErrFull) && !errors.Is(err, context.Canceled) {
+	if err := <-done; !errors.Is(err, store.ErrFull) && !errors.Is(err, context.Canceled) {
 		t.Fatalf("the writer ended with %v", err)
 	}
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "the store to resume", func() bool { return !s.guard.full() })
+	await(t, "the store to resume", func() bool { return !s.guard.blocked() })
 	r, err := s.Commit(t.Context(), testCommit(p, v+1, v+1, 20_000)) // a retry
 	if err != nil || (!r.Applied && r.Head.Attempt != v+1) {
 		t.Fatalf("the commit of unknown outcome, sent again: %+v, %v", r, err)

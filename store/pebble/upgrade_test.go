@@ -12,9 +12,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// TestOldEngineFormatIsRaised opens a board in the oldest format that the engine knows, and in the current one, with a
+// TestOldEngineFormatIsUpgraded opens a board in the oldest format that the engine knows, and in the current one, with a
 // power cut before each write. Open must upgrade boards before the engine drops their format.
-func TestOldEngineFormatIsRaised(t *testing.T) {
+func TestOldEngineFormatIsUpgraded(t *testing.T) {
 	for _, dir := range []string{"old", "current"} {
 		t.Run(dir, func(t *testing.T) { powerCutsAtStart(t, dir) })
 	}
@@ -23,12 +23,12 @@ func TestOldEngineFormatIsRaised(t *testing.T) {
 func powerCutsAtStart(t *testing.T, dir string) {
 	const rows = 9
 	disk := vfs.NewCrashableMem()
-	young := mustOpen(t, testConfig(t, disk, "current"))
+	current := mustOpen(t, testConfig(t, disk, "current"))
 	for v := uint64(1); v <= rows; v++ {
-		mustCommit(t, young, testCommit(store.Shard(0), v, v, 100))
+		mustCommit(t, current, testCommit(store.Shard(0), v, v, 100))
 	}
-	mustClose(t, young)
-	if err := age(disk, "current", "old"); err != nil {
+	mustClose(t, current)
+	if err := copyInOldestFormat(disk, "current", "old"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -61,8 +61,8 @@ func powerCutsAtStart(t *testing.T, dir string) {
 		defer mu.Unlock()
 		cuts++
 		for _, percent := range []int{0, 50} {
-			left := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: seeded(int64(cuts))})
-			if err := check(left); err != nil {
+			crashed := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: seeded(int64(cuts))})
+			if err := check(crashed); err != nil {
 				t.Errorf("power cut %d before %v of %s, %d%% of unsynced data kept: %v", cuts, op.Kind, op.Path, percent, err)
 			}
 		}

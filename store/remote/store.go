@@ -156,8 +156,8 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snapshot store
 }
 
 // Snapshot implements store.Store.
-func (s *Store) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
-	r, err := s.call(ctx, request{Method: methodSnapshot, Block: b, Version: most})
+func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
+	r, err := s.call(ctx, request{Method: methodSnapshot, Block: b, Version: maxVersion})
 	return r.Snapshot, err
 }
 

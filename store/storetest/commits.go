@@ -88,7 +88,7 @@ func testCommitsInOrder(t *testing.T, o Opener) {
 func testConflict(t *testing.T, o Opener) {
 	s := open(t, o)
 	p := store.Shard(0)
-	refuse := func(c *store.Commit, found store.Head) {
+	wantConflict := func(c *store.Commit, found store.Head) {
 		t.Helper()
 		r, err := s.Commit(t.Context(), c)
 		if err != nil || r.Applied || !equalHead(r.Head, found) {
@@ -96,29 +96,29 @@ func testConflict(t *testing.T, o Opener) {
 		}
 		wantHead(t, s, c.Partition, found)
 	}
-	refuse(shardCommit(0, 2, 77, store.Row{Key: "eve", Value: []byte("early")}), store.Head{})
+	wantConflict(shardCommit(0, 2, 77, store.Row{Key: "eve", Value: []byte("early")}), store.Head{})
 	first := shardCommit(0, 1, attempt(1, 1), store.Row{Key: "ada", Value: []byte("first")})
 	mustApply(t, s, first)
-	refuse(shardCommit(0, 1, attempt(2, 1), store.Row{Key: "ada", Value: []byte("rival")}), first.Head)
-	refuse(shardCommit(0, 3, attempt(2, 3), store.Row{Key: "ada", Value: []byte("gap")}), first.Head)
+	wantConflict(shardCommit(0, 1, attempt(2, 1), store.Row{Key: "ada", Value: []byte("rival")}), first.Head)
+	wantConflict(shardCommit(0, 3, attempt(2, 3), store.Row{Key: "ada", Value: []byte("gap")}), first.Head)
 	second := shardCommit(0, 2, attempt(1, 2))
 	mustApply(t, s, second)
-	refuse(shardCommit(0, 1, attempt(2, 1), store.Row{Key: "eve", Value: []byte("late")}), second.Head)
+	wantConflict(shardCommit(0, 1, attempt(2, 1), store.Row{Key: "eve", Value: []byte("late")}), second.Head)
 	s = reopen(t, o, s)
-	refuse(shardCommit(0, 2, attempt(2, 2), store.Row{Key: "eve", Value: []byte("late")}), second.Head)
+	wantConflict(shardCommit(0, 2, attempt(2, 2), store.Row{Key: "eve", Value: []byte("late")}), second.Head)
 	wantRow(t, s, p, "ada", "first")
 	wantNoRow(t, s, p, "eve")
 
 	block := board.NewBlockID(3, 4)
-	refuse(blockCommit(block, 2, 9), store.Head{})
+	wantConflict(blockCommit(block, 2, 9), store.Head{})
 	mustApply(t, s, blockCommit(block, 1, 8))
-	refuse(blockCommit(block, 1, 9), blockCommit(block, 1, 8).Head)
+	wantConflict(blockCommit(block, 1, 9), blockCommit(block, 1, 8).Head)
 	if got := journal(t, s, store.Block(block), 1); len(got) != 1 || string(got[0].Value) != string(journalValue(1, 8)) {
 		t.Fatalf("got journal %v, want only the winner's entry", got)
 	}
 }
 
-func testSameCommitAgain(t *testing.T, o Opener) {
+func testRetry(t *testing.T, o Opener) {
 	s := open(t, o)
 	for _, c := range []*store.Commit{
 		shardCommit(1, 1, attempt(1, 1), store.Row{Key: "ada", Value: []byte("v1")}),
@@ -150,7 +150,9 @@ func testRace(t *testing.T, o Opener) {
 			errs := make([]error, writers)
 			var wg sync.WaitGroup
 			for w := range writers {
-				wg.Go(func() { won[w], found[w], errs[w] = settle(t.Context(), stores[w%len(stores)], raceCommit(p, v, w)) })
+				wg.Go(func() {
+					won[w], found[w], errs[w] = commitWithRetry(t.Context(), stores[w%len(stores)], raceCommit(p, v, w))
+				})
 			}
 			wg.Wait()
 			winner := -1
@@ -203,7 +205,7 @@ func testManyPartitions(t *testing.T, o Opener) {
 				if last[i] = shardCommit(i, v, attempt(i, v), store.Row{Key: "ada", Value: fmt.Appendf(nil, "%d/%d", i, v)}); i%2 == 1 {
 					last[i] = blockCommit(board.NewBlockID(i, i), v, attempt(i, v))
 				}
-				won, found, err := settle(t.Context(), s, last[i])
+				won, found, err := commitWithRetry(t.Context(), s, last[i])
 				if err == nil && !won {
 					err = fmt.Errorf("version %d: conflict with %+v", v, found)
 				}

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// noise returns n bytes that do not compress.
-func noise(r *rand.Rand, n int) []byte {
+// randomBytes returns n bytes that do not compress.
+func randomBytes(r *rand.Rand, n int) []byte {
 	out := make([]byte, n)
 	for i := range out {
 		out[i] = byte(r.Uint32())
@@ -29,25 +29,25 @@ func testLimits(t *testing.T, o Opener) {
 	full := &store.Commit{Partition: store.Shard(63), Head: store.Head{
 		Version: 1, Attempt: math.MaxUint64,
 		Owner: store.Owner{Address: strings.Repeat("a", store.OwnerAddressMax), Incarnation: math.MaxUint64, SettingsVersion: math.MaxInt64},
-		State: noise(r, store.HeadStateBytesMax),
+		State: randomBytes(r, store.HeadStateBytesMax),
 	}}
 	for i := range store.CommitRowsMax {
 		key := fmt.Sprintf("%0*d", board.UserBytesMax, i)
-		full.Rows = append(full.Rows, store.Row{Key: key, Value: noise(r, store.CommitRowBytesMax/store.CommitRowsMax)})
+		full.Rows = append(full.Rows, store.Row{Key: key, Value: randomBytes(r, store.CommitRowBytesMax/store.CommitRowsMax)})
 	}
 	full.Rows[0].Key = strings.Repeat("k", store.RowKeyBytesMax)
 	mustApply(t, s, full)
 	one := &store.Commit{
 		Partition: store.Shard(63), Head: store.Head{Version: 2, Attempt: 1},
-		Rows: []store.Row{{Key: "one", Value: noise(r, store.CommitRowBytesMax)}},
+		Rows: []store.Row{{Key: "one", Value: randomBytes(r, store.CommitRowBytesMax)}},
 	}
 	mustApply(t, s, one)
 	entry := &store.Commit{
 		Partition: store.Block(board.NewBlockID(99, 99)), Head: store.Head{Version: 1, Attempt: 1},
-		Rows: []store.Row{{Value: noise(r, store.CommitRowBytesMax)}},
+		Rows: []store.Row{{Value: randomBytes(r, store.CommitRowBytesMax)}},
 	}
 	mustApply(t, s, entry)
-	if won, found, err := settle(t.Context(), s, full); err != nil || won {
+	if won, found, err := commitWithRetry(t.Context(), s, full); err != nil || won {
 		t.Fatalf("old full commit again: won %t, %d, %v", won, found.Version, err)
 	}
 	s = reopen(t, o, s)
@@ -104,8 +104,8 @@ func testInvalid(t *testing.T, o Opener) {
 	wantNoRow(t, s, shard, "ada")
 }
 
-// testMemory checks that the store shares no memory with its callers.
-func testMemory(t *testing.T, o Opener) {
+// testNoAliasing checks that the store shares no memory with its callers.
+func testNoAliasing(t *testing.T, o Opener) {
 	s := open(t, o)
 	p := store.Shard(4)
 	c := shardCommit(4, 1, 1, store.Row{Key: "ada", Value: []byte("value")})
@@ -171,7 +171,7 @@ func testModel(t *testing.T, o Opener) {
 			want := model.Commit(c)
 			got, err := s.Commit(t.Context(), c)
 			if errors.Is(err, store.ErrUnknown) { // retry until the outcome is known
-				got.Applied, got.Head, err = settle(t.Context(), s, c)
+				got.Applied, got.Head, err = commitWithRetry(t.Context(), s, c)
 			}
 			if err != nil || got.Applied != want.Applied || (!want.Applied && !equalHead(got.Head, want.Head)) {
 				t.Fatalf("step %d: commit %d of %s: got %+v, %v, want %+v", step, c.Head.Version, p, got, err, want)
@@ -186,7 +186,7 @@ func testModel(t *testing.T, o Opener) {
 				t.Fatalf("step %d: rows of %s: got %q, want %q", step, p, got, want)
 			}
 		case n < 80:
-			snap := store.Snapshot{Version: 1 + r.Uint64N(40), Data: noise(r, r.IntN(100))}
+			snap := store.Snapshot{Version: 1 + r.Uint64N(40), Data: randomBytes(r, r.IntN(100))}
 			b := blocks[r.IntN(len(blocks))]
 			model.PutSnapshot(b, snap)
 			if err := s.PutSnapshot(t.Context(), b, snap); err != nil {
@@ -213,13 +213,13 @@ func randomCommit(r *rand.Rand, p store.Partition, version uint64) *store.Commit
 	}
 	c := &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: 1 + r.Uint64N(math.MaxInt64), Owner: store.Owner{Address: "n1", Incarnation: r.Uint64()}}}
 	if p.Journal() {
-		c.Rows = []store.Row{{Value: noise(r, 1+r.IntN(60))}}
+		c.Rows = []store.Row{{Value: randomBytes(r, 1+r.IntN(60))}}
 		return c
 	}
-	c.Head.State = noise(r, r.IntN(200))
+	c.Head.State = randomBytes(r, r.IntN(200))
 	for i := range 6 {
 		if r.IntN(2) == 0 {
-			c.Rows = append(c.Rows, store.Row{Key: fmt.Sprintf("user %d", i), Value: noise(r, 1+r.IntN(60))})
+			c.Rows = append(c.Rows, store.Row{Key: fmt.Sprintf("user %d", i), Value: randomBytes(r, 1+r.IntN(60))})
 		}
 	}
 	return c

@@ -200,17 +200,17 @@ func mustPutSnapshot(t testing.TB, s store.Store, b board.BlockID, version uint6
 }
 
 // wantSnapshot checks the newest snapshot up to maxVersion; version 0 stands for ErrNotFound.
-func wantSnapshot(t testing.TB, s store.Store, b board.BlockID, most, version uint64) {
+func wantSnapshot(t testing.TB, s store.Store, b board.BlockID, maxVersion, version uint64) {
 	t.Helper()
-	got, err := s.Snapshot(t.Context(), b, most)
+	got, err := s.Snapshot(t.Context(), b, maxVersion)
 	if version == 0 {
 		if !errors.Is(err, store.ErrNotFound) {
-			t.Fatalf("snapshot up to %d: version %d (%v), want ErrNotFound", most, got.Version, err)
+			t.Fatalf("snapshot up to %d: version %d (%v), want ErrNotFound", maxVersion, got.Version, err)
 		}
 		return
 	}
 	if err != nil || got.Version != version || string(got.Data) != string(snapshotOf(version).Data) {
-		t.Fatalf("snapshot up to %d: version %d with %d bytes (%v), want version %d", most, got.Version, len(got.Data), err, version)
+		t.Fatalf("snapshot up to %d: version %d with %d bytes (%v), want version %d", maxVersion, got.Version, len(got.Data), err, version)
 	}
 }
 

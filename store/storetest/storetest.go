@@ -46,7 +46,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 		{"Create", testCreate},
 		{"CommitsInOrder", testCommitsInOrder},
 		{"Conflict", testConflict},
-		{"Retry", testSameCommitAgain},
+		{"Retry", testRetry},
 		{"Race", testRace},
 		{"ManyPartitions", testManyPartitions},
 		{"Rows", testRows},
@@ -57,7 +57,7 @@ func Run(t *testing.T, fresh func(t *testing.T) Opener) {
 		{"CorruptSnapshots", testCorruptSnapshots},
 		{"Limits", testLimits},
 		{"Invalid", testInvalid},
-		{"NoAliasing", testMemory},
+		{"NoAliasing", testNoAliasing},
 		{"Context", testContext},
 		{"Closed", testClosed},
 		{"Model", testModel},
@@ -117,8 +117,8 @@ func journalValue(version, attemptID uint64) []byte {
 // sendsMax bounds how often a commit of unknown outcome is sent again.
 const sendsMax = 50
 
-// settle sends a commit until its outcome is known. A store under contention may return ErrUnknown.
-func settle(ctx context.Context, s store.Store, c *store.Commit) (won bool, found store.Head, err error) {
+// commitWithRetry sends a commit until its outcome is known. A store under contention may return ErrUnknown.
+func commitWithRetry(ctx context.Context, s store.Store, c *store.Commit) (won bool, found store.Head, err error) {
 	for range sendsMax {
 		var r store.Result
 		r, err = s.Commit(ctx, c)
@@ -135,7 +135,7 @@ func settle(ctx context.Context, s store.Store, c *store.Commit) (won bool, foun
 // mustApply sends a commit that nothing competes with.
 func mustApply(t testing.TB, s store.Store, c *store.Commit) {
 	t.Helper()
-	won, found, err := settle(t.Context(), s, c)
+	won, found, err := commitWithRetry(t.Context(), s, c)
 	if err != nil || !won {
 		t.Fatalf("commit %d of %s: won %t, found head %+v, %v", c.Head.Version, c.Partition, won, found, err)
 	}

@@ -19,11 +19,11 @@ import (
 )
 
 const (
-	javaMajor    = 17 // Cassandra 5.0 runs on 11 and 17 only; one of them is enough to support
-	javaAskMax   = 10 * time.Second
-	heap         = "512m"
-	heapOfRing   = "384m" // of each node of a ring
-	directMemory = "256m"
+	javaMajor          = 17 // Cassandra 5.0 runs on 11 and 17 only; one of them is enough to support
+	javaVersionTimeout = 10 * time.Second
+	heap               = "512m"
+	ringHeap           = "384m" // of each node of a ring
+	directMemory       = "256m"
 
 	// Ports are chosen below the ephemeral range, so that no outgoing connection takes the port of a stopped node.
 	freePortMin   = 20_000
@@ -104,7 +104,7 @@ func javaArgs(o Options, lib string) ([]string, error) {
 	}
 	size := heap
 	if len(o.ring) > 0 {
-		size = heapOfRing
+		size = ringHeap
 	}
 	args := []string{
 		"-Xms" + size, "-Xmx" + size, "-XX:MaxDirectMemorySize=" + directMemory, "-Xss512k",
@@ -171,7 +171,7 @@ var javaVersionLine = regexp.MustCompile(`version "(\d+)`)
 
 // findJava returns the first candidate that is a JDK 17.
 func findJava(ctx context.Context, candidates []string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, javaAskMax)
+	ctx, cancel := context.WithTimeout(ctx, javaVersionTimeout)
 	defer cancel()
 	var seen []string
 	for _, java := range candidates {
@@ -191,9 +191,9 @@ func findJava(ctx context.Context, candidates []string) (string, error) {
 	return "", fmt.Errorf("no JDK %d found: run `make deps`, or let JAVA_HOME point to one%s", javaMajor, strings.Join(seen, ""))
 }
 
-// takePorts listens on each port, so that nobody else gets it, until release is called. A port of 0 is replaced by a
+// reservePorts listens on each port, so that nobody else gets it, until release is called. A port of 0 is replaced by a
 // free one. One that is in use is an error.
-func takePorts(host string, ports ...*int) (release func(), err error) {
+func reservePorts(host string, ports ...*int) (release func(), err error) {
 	var held []net.Listener
 	release = func() {
 		for _, l := range held {

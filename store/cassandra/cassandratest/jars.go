@@ -47,7 +47,7 @@ func fetchInto(ctx context.Context, cache string, log *slog.Logger) (string, err
 	hash := sha256.Sum256(pom)
 	final := filepath.Join(cache, "cassandra-"+hex.EncodeToString(hash[:6]))
 	lib := filepath.Join(final, "lib")
-	if there, err := exists(lib); there || err != nil {
+	if found, err := exists(lib); found || err != nil {
 		return lib, err
 	}
 	mvn, err := exec.LookPath("mvn")
@@ -64,7 +64,7 @@ func fetchInto(ctx context.Context, cache string, log *slog.Logger) (string, err
 		return "", err
 	}
 	defer unlock()
-	if there, err := exists(lib); there || err != nil {
+	if found, err := exists(lib); found || err != nil {
 		return lib, err // another process was faster
 	}
 	work, err := os.MkdirTemp(cache, "download-")
@@ -110,7 +110,7 @@ func runMaven(ctx context.Context, mvn, work string, log *slog.Logger) error {
 
 // watchMaven reads Maven's output to its end, logs progress, and returns the last lines.
 func watchMaven(out io.Reader, log *slog.Logger) (tail []string) {
-	jars, told := 0, time.Now()
+	jars, loggedAt := 0, time.Now()
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		line := lines.Text()
 		tail = append(tail, line)
@@ -119,8 +119,8 @@ func watchMaven(out io.Reader, log *slog.Logger) (tail []string) {
 			continue
 		}
 		jars++
-		if now := time.Now(); now.Sub(told) >= progressEvery {
-			told = now
+		if now := time.Now(); now.Sub(loggedAt) >= progressEvery {
+			loggedAt = now
 			log.Info("downloading Cassandra", "jars", jars)
 		}
 	}

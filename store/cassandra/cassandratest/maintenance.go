@@ -53,7 +53,7 @@ func join(ctx context.Context, opts Options, host string) (*Node, error) {
 // startWithJMX starts a node with a free JMX port.
 func startWithJMX(ctx context.Context, opts Options) (*Node, error) {
 	opts.JMXPort = 0
-	release, err := takePorts(defaultListen, &opts.JMXPort)
+	release, err := reservePorts(defaultListen, &opts.JMXPort)
 	if err != nil {
 		return nil, fmt.Errorf("cassandratest: %w", err)
 	}

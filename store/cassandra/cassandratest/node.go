@@ -259,7 +259,7 @@ func (n *Node) start(ctx context.Context) (err error) {
 			n.release()
 		}
 	}()
-	freePorts, err := takePorts(n.opts.ListenAddress, &n.opts.CQLPort, &n.opts.StoragePort)
+	freePorts, err := reservePorts(n.opts.ListenAddress, &n.opts.CQLPort, &n.opts.StoragePort)
 	if err != nil {
 		return err
 	}

@@ -149,7 +149,7 @@ func mustBeGone(t *testing.T, pid int) {
 }
 
 // Start explains what is missing or wrong on the machine.
-func TestStartSaysWhatIsWrong(t *testing.T) {
+func TestStartErrors(t *testing.T) {
 	busy, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -240,12 +240,12 @@ func TestFindJava(t *testing.T) {
 		}
 		return path
 	}
-	old, right, young := fake("1.8.0_402"), fake("17.0.15"), fake("25")
-	got, err := findJava(t.Context(), []string{"/nonexistent/java", old, young, right})
+	old, right, newer := fake("1.8.0_402"), fake("17.0.15"), fake("25")
+	got, err := findJava(t.Context(), []string{"/nonexistent/java", old, newer, right})
 	if err != nil || got != right {
 		t.Fatalf("found %q, %v; want %q", got, err, right)
 	}
-	_, err = findJava(t.Context(), []string{old, young})
+	_, err = findJava(t.Context(), []string{old, newer})
 	if err == nil || !strings.Contains(err.Error(), "make deps") || !strings.Contains(err.Error(), "is version 25") {
 		t.Fatalf("error %v, want install advice and the versions found", err)
 	}

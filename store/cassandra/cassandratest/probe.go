@@ -57,10 +57,10 @@ func (n *Node) probe() probe {
 
 // ready reads one row of a system table.
 func (p probe) ready(ctx context.Context) error {
-	return p.ask(ctx, func(conn net.Conn) error {
-		a, err := query(conn, readyQuery, consistencyOne)
+	return p.withConn(ctx, func(conn net.Conn) error {
+		reply, err := query(conn, readyQuery, consistencyOne)
 		if err == nil {
-			err = a.want(opResult)
+			err = reply.want(opResult)
 		}
 		return err
 	})
@@ -69,30 +69,30 @@ func (p probe) ready(ctx context.Context) error {
 // alive returns how many nodes of a three-node ring this node considers alive. It reads with consistency ALL; an
 // Unavailable error contains the count.
 func (p probe) alive(ctx context.Context) (nodes int, err error) {
-	err = p.ask(ctx, func(conn net.Conn) error {
-		a, err := query(conn, aliveQuery, consistencyAll)
+	err = p.withConn(ctx, func(conn net.Conn) error {
+		reply, err := query(conn, aliveQuery, consistencyAll)
 		if err != nil {
 			return err
 		}
-		if nodes = RingNodes; a.op == opResult {
+		if nodes = RingNodes; reply.op == opResult {
 			return nil
 		}
 		// An error has a code and a message. Unavailable adds the consistency, the replicas required and those alive.
-		if len(a.body) < 6 || a.op != opError || binary.BigEndian.Uint32(a.body) != unavailable {
-			return a.want(opResult)
+		if len(reply.body) < 6 || reply.op != opError || binary.BigEndian.Uint32(reply.body) != unavailable {
+			return reply.want(opResult)
 		}
-		rest := a.body[6:]
-		if text := int(binary.BigEndian.Uint16(a.body[4:])); len(rest) >= text+10 {
+		rest := reply.body[6:]
+		if text := int(binary.BigEndian.Uint16(reply.body[4:])); len(rest) >= text+10 {
 			nodes = int(binary.BigEndian.Uint32(rest[text+6:]))
 			return nil
 		}
-		return a.want(opResult)
+		return reply.want(opResult)
 	})
 	return nodes, err
 }
 
-// ask opens a connection, starts the protocol, signs in, and calls f.
-func (p probe) ask(ctx context.Context, f func(net.Conn) error) error {
+// withConn opens a connection, starts the protocol, signs in, and calls f.
+func (p probe) withConn(ctx context.Context, f func(net.Conn) error) error {
 	ctx, cancel := context.WithTimeout(ctx, probeWaitMax)
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp4", p.addr)
@@ -116,65 +116,65 @@ func (p probe) ask(ctx context.Context, f func(net.Conn) error) error {
 func (p probe) startup(conn net.Conn) error {
 	body := binary.BigEndian.AppendUint16(nil, 1) // a map of one entry
 	body = appendShort(appendShort(body, "CQL_VERSION"), "3.0.0")
-	a, err := exchange(conn, opStartup, body)
+	reply, err := exchange(conn, opStartup, body)
 	if err != nil {
 		return err
 	}
 	if !p.password {
-		return a.want(opReady)
+		return reply.want(opReady)
 	}
-	if err := a.want(opAuthenticate); err != nil {
+	if err := reply.want(opAuthenticate); err != nil {
 		return err
 	}
-	a, err = exchange(conn, opAuthResponse, appendLong(nil, "\x00"+AdminUser+"\x00"+AdminPassword))
+	reply, err = exchange(conn, opAuthResponse, appendLong(nil, "\x00"+AdminUser+"\x00"+AdminPassword))
 	if err == nil {
-		err = a.want(opAuthSuccess)
+		err = reply.want(opAuthSuccess)
 	}
 	return err
 }
 
-func query(conn net.Conn, text string, consistency uint16) (cqlAnswer, error) {
+func query(conn net.Conn, text string, consistency uint16) (cqlReply, error) {
 	body := binary.BigEndian.AppendUint16(appendLong(nil, text), consistency)
 	body = append(body, 0) // no flags: no values, no paging
 	return exchange(conn, opQuery, body)
 }
 
-// cqlAnswer is a frame from the node.
-type cqlAnswer struct {
+// cqlReply is a frame from the node.
+type cqlReply struct {
 	op   byte
 	body []byte
 }
 
-func (a cqlAnswer) want(op byte) error {
-	if a.op == op {
+func (reply cqlReply) want(op byte) error {
+	if reply.op == op {
 		return nil
 	}
 	text := ""
-	if len(a.body) > 6 && a.op == opError {
-		text = fmt.Sprintf(": %q", a.body[6:])
+	if len(reply.body) > 6 && reply.op == opError {
+		text = fmt.Sprintf(": %q", reply.body[6:])
 	}
-	return fmt.Errorf("the answer is of kind %#x, want %#x%s", a.op, op, text)
+	return fmt.Errorf("the answer is of kind %#x, want %#x%s", reply.op, op, text)
 }
 
 // exchange sends one request and reads its answer.
-func exchange(conn net.Conn, op byte, body []byte) (cqlAnswer, error) {
+func exchange(conn net.Conn, op byte, body []byte) (cqlReply, error) {
 	frame := []byte{cqlRequest, 0, 0, 0, op}
 	frame = binary.BigEndian.AppendUint32(frame, uint32(len(body)))
 	if _, err := conn.Write(append(frame, body...)); err != nil {
-		return cqlAnswer{}, err
+		return cqlReply{}, err
 	}
 	from := bufio.NewReader(conn) // the node sends only replies, so no buffered bytes are lost
 	var header [frameHeader]byte
 	if _, err := io.ReadFull(from, header[:]); err != nil {
-		return cqlAnswer{}, err
+		return cqlReply{}, err
 	}
 	size := binary.BigEndian.Uint32(header[5:])
 	if header[0] != cqlResponse || size > frameMax {
-		return cqlAnswer{}, fmt.Errorf("answer is version %#x, %d bytes; want version %#x", header[0], size, cqlResponse)
+		return cqlReply{}, fmt.Errorf("answer is version %#x, %d bytes; want version %#x", header[0], size, cqlResponse)
 	}
-	a := cqlAnswer{op: header[4], body: make([]byte, size)}
-	_, err := io.ReadFull(from, a.body)
-	return a, err
+	reply := cqlReply{op: header[4], body: make([]byte, size)}
+	_, err := io.ReadFull(from, reply.body)
+	return reply, err
 }
 
 func appendShort(b []byte, s string) []byte {

@@ -65,7 +65,7 @@ func ringPort(hosts []string, port *int) error {
 		release := func() {}
 		for i := range hosts {
 			var one func()
-			if one, err = takePorts(hosts[i], &tried); err != nil {
+			if one, err = reservePorts(hosts[i], &tried); err != nil {
 				break
 			}
 			before := release
@@ -100,7 +100,7 @@ func (r *Ring) Await(ctx context.Context, alive int) error {
 	tick := time.NewTicker(agreePoll)
 	defer tick.Stop()
 	for {
-		why := r.disagree(ctx, alive)
+		why := r.findMismatch(ctx, alive)
 		if why == "" {
 			return nil
 		}
@@ -112,7 +112,7 @@ func (r *Ring) Await(ctx context.Context, alive int) error {
 	}
 }
 
-func (r *Ring) disagree(ctx context.Context, alive int) (why string) {
+func (r *Ring) findMismatch(ctx context.Context, alive int) (why string) {
 	for _, n := range r.Nodes {
 		if !n.running() {
 			continue

@@ -9,7 +9,7 @@ import (
 	"github.com/gocql/gocql"
 )
 
-const reconnectsWithin = 2 * time.Minute
+const reconnectTimeout = 2 * time.Minute
 
 // TestRingWithoutOneNode kills one of three nodes and brings it back: the others notice and serve a quorum meanwhile, and
 // refuse one when a second is gone. It takes a minute or more: it runs in make system-test.
@@ -72,7 +72,7 @@ func TestRingWithoutOneNode(t *testing.T) {
 	}
 	// The driver has lost every host, and reconnects only periodically.
 	err = write(5, gocql.All)
-	for end := time.Now().Add(reconnectsWithin); err != nil && time.Now().Before(end); err = write(5, gocql.All) {
+	for end := time.Now().Add(reconnectTimeout); err != nil && time.Now().Before(end); err = write(5, gocql.All) {
 		<-time.After(100 * time.Millisecond)
 	}
 	if err != nil {
