@@ -84,14 +84,3 @@ func readHistory(ctx context.Context, st Journals, at board.HistoryCursor, limit
 	}
 	return found, at, nil
 }
-
-// readCommit reads one commit of a journal, or returns ErrNotFound.
-func readCommit(ctx context.Context, st Journals, e board.Entry) (BlockCommit, error) {
-	for commit, err := range Commits(ctx, st, e.Block, e.Version) {
-		if err != nil || commit.Version == e.Version {
-			return commit.BlockCommit, err
-		}
-		break
-	}
-	return BlockCommit{}, fmt.Errorf("%v commit %d: %w", Block(e.Block), e.Version, ErrNotFound)
-}

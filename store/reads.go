@@ -53,3 +53,27 @@ func ReadUserRow(ctx context.Context, st RowReader, user board.UserID) (UserRow,
 	}
 	return DecodeUserRow(value)
 }
+
+// readCommit reads one commit of a journal, or returns ErrNotFound.
+func readCommit(ctx context.Context, st Journals, e board.Entry) (BlockCommit, error) {
+	for commit, err := range Commits(ctx, st, e.Block, e.Version) {
+		if err != nil || commit.Version == e.Version {
+			return commit.BlockCommit, err
+		}
+		break
+	}
+	return BlockCommit{}, fmt.Errorf("%v commit %d: %w", Block(e.Block), e.Version, ErrNotFound)
+}
+
+// readCommits appends the commits of a block's journal from low to high.
+func readCommits(ctx context.Context, st Journals, b board.BlockID, low, high uint64, page []BlockCommit) ([]BlockCommit, error) {
+	for commit, err := range Commits(ctx, st, b, low) {
+		if err != nil {
+			return nil, err
+		}
+		if page = append(page, commit.BlockCommit); commit.Version == high {
+			return page, nil
+		}
+	}
+	return nil, fmt.Errorf("commit %d: %w", high, ErrNotFound)
+}

@@ -110,16 +110,3 @@ func (w *tileWalk) readBack(commit *BlockCommit, version uint64) {
 		}
 	}
 }
-
-// readCommits appends the commits of a block's journal from low to high.
-func readCommits(ctx context.Context, st Journals, b board.BlockID, low, high uint64, page []BlockCommit) ([]BlockCommit, error) {
-	for commit, err := range Commits(ctx, st, b, low) {
-		if err != nil {
-			return nil, err
-		}
-		if page = append(page, commit.BlockCommit); commit.Version == high {
-			return page, nil
-		}
-	}
-	return nil, fmt.Errorf("commit %d: %w", high, ErrNotFound)
-}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/gocql/gocql"
+
+	"github.com/placed-board/placed/internal/testproxy"
 )
 
 // TestHealthConfirmsFailures: when one of three Cassandra nodes dies or freezes, all requests in flight may fail. The other
@@ -134,4 +136,38 @@ func TestSilentHostComesLast(t *testing.T) {
 	if got := order(); got != "abc" || len(p.until) != 0 {
 		t.Fatalf("order %s, %v are still avoided after %v", got, p.until, avoidFor)
 	}
+}
+
+// Health reports an outage and the recovery even when there are no commits.
+func TestHealthFollowsTheNode(t *testing.T) {
+	cfg := freshSchema(t)
+	s, p := behindProxy(t, cfg)
+	mustApply(t, s, shardCommit(1, 1, 1))
+	if h := s.Health(t.Context()); h.Err != nil {
+		t.Fatalf("health: got %v, want nil", h.Err)
+	}
+	for range cap(s.reads) { // take all read slots, as hanging reads would
+		s.reads <- struct{}{}
+	}
+	p.Hold(testproxy.ToServer)
+	waitUntil(t, "health reports the outage", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
+	for range cap(s.reads) {
+		s.reads.release()
+	}
+	p.Release(testproxy.ToServer)
+	waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
+	ctx, cancel := context.WithCancel(t.Context())
+	p.Hold(testproxy.ToServer)
+	ended := make(chan error, 1)
+	go func() {
+		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
+		ended <- err
+	}()
+	waitUntil(t, "the commit is under way", waitTimeout, func() bool { return len(s.writes) == 1 })
+	cancel()
+	<-ended
+	if h := s.Health(t.Context()); h.Err != nil {
+		t.Errorf("health after a cancelled commit: got %v, want nil", h.Err)
+	}
+	p.Release(testproxy.ToServer)
 }

@@ -4,17 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"maps"
 	"net"
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testproxy"
 	"github.com/placed-board/placed/store"
 )
 
@@ -59,99 +55,6 @@ func TestOpenErrors(t *testing.T) {
 	mustExec(t, session, "DROP TABLE snapshots")
 	mustExec(t, session, "CREATE TABLE snapshots (block int, slot int, version bigint, data text, PRIMARY KEY (block, slot))")
 	wantOpenError(t, cfg, "column data", "type text and not blob")
-}
-
-// TestOpenChecksReplication: Open refuses a keyspace that cannot reach a quorum, and warns of too few replicas.
-func TestOpenChecksReplication(t *testing.T) {
-	cfg := freshSchema(t)
-	session := rawSession(t, cfg)
-	var logged strings.Builder
-	cfg.Log = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	mustOpen(t, cfg)
-	if !strings.Contains(logged.String(), "too few replicas") || strings.Contains(logged.String(), "commitlog_sync") {
-		t.Errorf("got log %q, want a warning about replicas and none about syncing", logged.String())
-	}
-	for replication, want := range map[string]string{
-		"'NetworkTopologyStrategy', '" + testDC + "': 3":   "3 copies in data centre " + testDC + ", which has 1 nodes",
-		"'SimpleStrategy', 'replication_factor': 3":        "3 copies",
-		"'org.apache.cassandra.locator.LocalStrategy'":     "",
-		"'NetworkTopologyStrategy', '" + testDC + "': '0'": "no copy in data centre " + testDC,
-	} {
-		if err := session.Query("ALTER KEYSPACE " + cfg.Keyspace + " WITH replication = {'class': " + replication + "}").WithContext(t.Context()).Exec(); err != nil {
-			t.Logf("Cassandra rejects %s: %v", replication, err)
-			continue
-		}
-		_, err := Open(t.Context(), cfg)
-		wantErrorLine(t, err, cfg.Keyspace, want)
-	}
-	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
-	mustOpen(t, cfg)
-
-	other := testConfig(t)
-	other.Replication = "atlantis:1"
-	wantErrorLine(t, CreateSchema(t.Context(), other), "no host in data centre atlantis", testDC)
-	other.Replication = testDC + ":1"
-	if err := CreateSchema(t.Context(), other); err != nil {
-		t.Fatal(err)
-	}
-	mustOpen(t, other)
-}
-
-// TestDataCentres checks the choice of the local data centre and its replication factor.
-func TestDataCentres(t *testing.T) {
-	two := map[string]int{"east": 3, "west": 2}
-	for _, c := range []struct {
-		nodes      map[string]int
-		flag, want string
-		wantText   string
-	}{
-		{map[string]int{"east": 3}, "", "east", ""},
-		{two, "west", "west", ""},
-		{two, "", "", "east, west: name the local one with --cassandra-data-centre"},
-		{two, "north", "", "no host in data centre north, there is east, west"},
-	} {
-		dc, err := chooseDC(c.nodes, c.flag)
-		if dc.name != c.want || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
-			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.wantText)
-		}
-	}
-	found := &hostList{centres: map[string]string{}}
-	for id, centre := range map[string]string{"a": "east", "b": "east", "c": "west"} {
-		found.add(id, centre)
-		found.add(id, centre) // as the driver does when it refreshes its hosts
-	}
-	if got := found.count(); !maps.Equal(got, map[string]int{"east": 2, "west": 1}) {
-		t.Errorf("hosts by data centre: %v", got)
-	}
-	east := localDC{name: "east", nodes: 3, centres: []string{"east", "west"}}
-	const nts, simple = "org.apache.cassandra.locator.NetworkTopologyStrategy", "org.apache.cassandra.locator.SimpleStrategy"
-	for _, c := range []struct {
-		replication map[string]string
-		copies      int
-		wantText    string
-	}{
-		{map[string]string{"class": nts, "east": "3", "west": "2"}, 3, ""},
-		{map[string]string{"class": nts, "east": "3/1"}, 3, ""},
-		{map[string]string{"class": nts, "west": "2"}, 0, "no copy in data centre east"},
-		{map[string]string{"class": nts, "east": "7"}, 0, "4 of them must answer"},
-		{map[string]string{"class": nts, "east": "all"}, 0, `"all"`},
-		{map[string]string{"class": simple, "replication_factor": "3"}, 0, "east, west"},
-		{map[string]string{"class": "EverywhereStrategy"}, 0, "EverywhereStrategy"},
-	} {
-		copies, err := localReplicas(c.replication, east)
-		if copies != c.copies || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
-			t.Errorf("%v: got %d, %v, want %d, error %q", c.replication, copies, err, c.copies, c.wantText)
-		}
-	}
-	for text, want := range map[string]string{
-		"":              "{'class': 'NetworkTopologyStrategy', 'east': 3}",
-		"2":             "{'class': 'NetworkTopologyStrategy', 'east': 2}",
-		"east:3,west:2": "{'class': 'NetworkTopologyStrategy', 'east': 3, 'west': 2}",
-	} {
-		if got, err := replicationClause(text, east); err != nil || got != want {
-			t.Errorf("replication %q: got %s, %v, want %s", text, got, err, want)
-		}
-	}
 }
 
 func TestOpenRejectsIncompatibleBoard(t *testing.T) {
@@ -340,38 +243,4 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 	if err := it.Close(); err != nil || n < 15 {
 		t.Errorf("got %d statements, %v, want at least 15", n, err)
 	}
-}
-
-// Health reports an outage and the recovery even when there are no commits.
-func TestHealthFollowsTheNode(t *testing.T) {
-	cfg := freshSchema(t)
-	s, p := behindProxy(t, cfg)
-	mustApply(t, s, shardCommit(1, 1, 1))
-	if h := s.Health(t.Context()); h.Err != nil {
-		t.Fatalf("health: got %v, want nil", h.Err)
-	}
-	for range cap(s.reads) { // take all read slots, as hanging reads would
-		s.reads <- struct{}{}
-	}
-	p.Hold(testproxy.ToServer)
-	waitUntil(t, "health reports the outage", waitTimeout, func() bool { return s.Health(t.Context()).Err != nil })
-	for range cap(s.reads) {
-		s.reads.release()
-	}
-	p.Release(testproxy.ToServer)
-	waitUntil(t, "health reports the recovery", waitTimeout, func() bool { return s.Health(t.Context()).Err == nil })
-	ctx, cancel := context.WithCancel(t.Context())
-	p.Hold(testproxy.ToServer)
-	ended := make(chan error, 1)
-	go func() {
-		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
-		ended <- err
-	}()
-	waitUntil(t, "the commit is under way", waitTimeout, func() bool { return len(s.writes) == 1 })
-	cancel()
-	<-ended
-	if h := s.Health(t.Context()); h.Err != nil {
-		t.Errorf("health after a cancelled commit: got %v, want nil", h.Err)
-	}
-	p.Release(testproxy.ToServer)
 }

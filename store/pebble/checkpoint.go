@@ -67,25 +67,6 @@ func (s *Store) makeCheckpoint(dir string) (err error) {
 	return vfs.Copy(f, f.PathJoin(s.config.Dir, formatFile), f.PathJoin(dir, formatFile))
 }
 
-// Renew gives the board a new epoch and keeps everything else. Clients then treat it as a different board. No node may run on the store.
-func (s *Store) Renew(ctx context.Context, epoch uint64) error {
-	m, err := s.Meta(ctx)
-	if err != nil {
-		return err
-	}
-	if err := s.begin(ctx); err != nil {
-		return err
-	}
-	defer s.calls.Done()
-	s.metaMu.Lock()
-	defer s.metaMu.Unlock()
-	m.Epoch = epoch
-	if err := s.writeMeta(m); err != nil {
-		return fmt.Errorf("store/pebble: renew: %w", err)
-	}
-	return nil
-}
-
 // Lock locks a directory until the result is closed, or returns store.ErrLocked.
 func Lock(dir string) (*engine.Lock, error) { return lockDir(vfs.Default, dir) }
 

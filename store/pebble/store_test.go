@@ -21,51 +21,6 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// testConfig is a small store that fails the test when it wants to end the process.
-func testConfig(t testing.TB, fs vfs.FS, dir string) Config {
-	c := DefaultConfig(dir)
-	c.FS, c.CacheBytes, c.MemTableBytes, c.MinFreeBytes = fs, 1<<20, 4<<20, 1<<20
-	c.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-	c.Exit = func(code int) { t.Errorf("the store ends the process with code %d", code) }
-	return c
-}
-
-func mustOpen(t testing.TB, c Config) *Store {
-	t.Helper()
-	s, err := Open(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
-func mustClose(t testing.TB, s *Store) {
-	t.Helper()
-	if err := s.Close(); err != nil {
-		t.Fatalf("close: %v", err)
-	}
-}
-
-// logBuffer collects what a store logs.
-type logBuffer struct {
-	mu    sync.Mutex
-	lines bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.lines.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.lines.String()
-}
-
-func (l *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
-
 type opener struct{ config Config }
 
 func (o opener) Open(t testing.TB) store.Store { return mustOpen(t, o.config) }
@@ -121,56 +76,6 @@ func TestConformance(t *testing.T) {
 			return opener{c}
 		})
 	})
-}
-
-// testCommit is a commit whose rows and head contain its version and attempt.
-func testCommit(p store.Partition, version, attempt uint64, padding int) *store.Commit {
-	value := fmt.Appendf(nil, "%d of %d", version, attempt)
-	for x := version; padding > 0; padding-- { // does not compress
-		x = x*6364136223846793005 + 1442695040888963407
-		value = append(value, byte(x>>56))
-	}
-	c := &store.Commit{Partition: p, Head: store.Head{Version: version, Attempt: attempt, Owner: store.Owner{Address: "n1", Incarnation: attempt}}}
-	if p.Journal() {
-		c.Rows = []store.Row{{Value: value}}
-		return c
-	}
-	c.Head.State = bytes.Clone(value)
-	c.Rows = []store.Row{{Key: "last", Value: value}, {Key: fmt.Sprintf("user %d", version), Value: value}}
-	return c
-}
-
-func mustCommit(t testing.TB, s store.Store, c *store.Commit) {
-	t.Helper()
-	if r, err := s.Commit(t.Context(), c); err != nil || !r.Applied {
-		t.Fatalf("commit %d of %s: %+v, %v", c.Head.Version, c.Partition, r, err)
-	}
-}
-
-func mustHead(t testing.TB, s store.Store, p store.Partition) store.Head {
-	t.Helper()
-	h, err := s.Head(t.Context(), p)
-	if err != nil {
-		t.Fatalf("head of %s: %v", p, err)
-	}
-	return h
-}
-
-func wantVersion(t testing.TB, s store.Store, p store.Partition, want uint64) {
-	t.Helper()
-	if got := mustHead(t, s, p).Version; got != want {
-		t.Fatalf("%s: got version %d, want %d", p, got, want)
-	}
-}
-
-// startCommit commits in the background. The channel receives the error.
-func startCommit(ctx context.Context, s *Store, c *store.Commit) <-chan error {
-	done := make(chan error, 1)
-	go func() {
-		_, err := s.Commit(ctx, c)
-		done <- err
-	}()
-	return done
 }
 
 func TestConfigValidate(t *testing.T) {

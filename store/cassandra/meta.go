@@ -1,0 +1,81 @@
+package cassandra
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	boardRead   = "SELECT format, epoch, shards, data_centre, created_at_ms FROM KEYSPACE.board WHERE id = ?"
+	boardInsert = "INSERT INTO KEYSPACE.board (id, format, epoch, shards, data_centre, created_at_ms, serial_consistency) VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
+	serialRead  = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
+	serialWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? WHERE id = ? IF format = ? AND serial_consistency = null"
+)
+
+// Meta implements store.Store. A board in another format gives an error that wraps store.ErrFormat.
+func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
+	var m store.Meta
+	var epoch int64
+	err := s.request(ctx, opMeta, "read the board's description", func() error {
+		return s.readSerial(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
+	})
+	if err != nil {
+		return store.Meta{}, err
+	}
+	if m.Format != store.FormatVersion {
+		return store.Meta{}, s.formatError(m.Format)
+	}
+	m.Epoch = uint64(epoch)
+	return m, nil
+}
+
+func (s *Store) formatError(format int) error {
+	return fmt.Errorf("cassandra: the board in keyspace %s has format %d, this placed knows %d: %w", s.keyspace, format, store.FormatVersion, store.ErrFormat)
+}
+
+// Create implements store.Store. The local data centre's name is put into the description; another one is an error. When
+// the outcome is unknown and cannot be read back, the error wraps store.ErrUnknown.
+func (s *Store) Create(ctx context.Context, m store.Meta) error {
+	if m.DataCentre == "" {
+		m.DataCentre = s.dataCentre
+	}
+	if m.DataCentre != s.dataCentre {
+		return fmt.Errorf("cassandra: create the board in data centre %s from %s: %w", m.DataCentre, s.dataCentre, store.ErrInvalid)
+	}
+	if err := s.begin(); err != nil {
+		return err
+	}
+	defer s.end()
+	if err := s.writes.acquire(ctx); err != nil {
+		return fmt.Errorf("cassandra: create the board: %w", err)
+	}
+	defer s.writes.release()
+	start := time.Now()
+	applied, err := s.insertBoard(ctx, m)
+	s.metrics.observeCAS(ctx, opCreate, start, applied, err)
+	s.recordCommit(ctx, err)
+	if err == nil && applied {
+		return nil
+	}
+	if err != nil {
+		found, readErr := s.Meta(ctx)
+		if readErr != nil {
+			return fmt.Errorf("cassandra: create the board: %w: %w", store.ErrUnknown, err)
+		}
+		if found == m {
+			return nil
+		}
+	}
+	if err := s.checkSerial(ctx); err != nil { // another node created the board after Open had checked
+		return err
+	}
+	return fmt.Errorf("cassandra: create the board: %w", store.ErrExists)
+}
+
+func (s *Store) insertBoard(ctx context.Context, m store.Meta) (applied bool, err error) {
+	found := map[string]any{} // a map, because a newer placed may have added columns
+	return s.query(ctx, boardInsert, boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String()).MapScanCAS(found)
+}
