@@ -26,7 +26,11 @@ func drawJournal(t *rapid.T, block board.BlockID) []store.BlockCommit {
 			p := drawPlacement(t)
 			p.Chunk = block.Chunk(rapid.IntRange(0, board.BlockChunks-1).Draw(t, "slot"))
 			p.Tile = rapid.Uint16Range(0, 9).Draw(t, "tile")
-			p.Ticket = board.Ticket{Shard: rapid.Uint8Range(0, 2).Draw(t, "shard"), Commit: rapid.Uint64Range(0, 40).Draw(t, "commit"), Index: rapid.Uint16Range(0, 3).Draw(t, "index")}
+			p.Ticket = board.Ticket{
+				Shard:  rapid.Uint8Range(0, 2).Draw(t, "shard"),
+				Commit: rapid.Uint64Range(0, 40).Draw(t, "commit"),
+				Index:  rapid.Uint16Range(0, 3).Draw(t, "index"),
+			}
 			sequences[p.Chunk]++
 			p.Sequence = sequences[p.Chunk]
 			c.Placements = append(c.Placements, p)
@@ -150,7 +154,8 @@ func TestLargestSnapshot(t *testing.T) {
 		tickets := s.Shard(uint8(shard))
 		tickets.LowWater = 1 << 42
 		for i := range ticketsMax {
-			tickets.Seen[store.SeenTicket{Commit: 1<<42 + uint64(i), Index: math.MaxUint16}] = store.SeenPlacement{Chunk: board.NewChunkID(199, 199), Sequence: 1 << 42, Version: 1}
+			ticket := store.SeenTicket{Commit: 1<<42 + uint64(i), Index: math.MaxUint16}
+			tickets.Seen[ticket] = store.SeenPlacement{Chunk: board.NewChunkID(199, 199), Sequence: 1 << 42, Version: 1}
 		}
 	}
 	b := s.AppendTo(nil)

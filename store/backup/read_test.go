@@ -177,17 +177,20 @@ func TestArchivesCannotExpand(t *testing.T) {
 	}
 	defer file.Close()
 	confirm := func(*Manifest) error { t.Error("confirm was called for a damaged archive"); return nil }
-	if _, err := dataDir.Restore(t.Context(), file, Audit{}, discardLog, confirm); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(claimedBytes)) {
+	_, err = dataDir.Restore(t.Context(), file, Audit{}, discardLog, confirm)
+	if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), strconv.Itoa(claimedBytes)) {
 		t.Errorf("from a file: got %v, want ErrDamaged with the claimed size", err)
 	}
-	if _, err := dataDir.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, discardLog, nil); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
+	_, err = dataDir.Restore(t.Context(), bytes.NewReader(sparse), Audit{}, discardLog, nil)
+	if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "sparse file") {
 		t.Errorf("from a stream: got %v, want ErrDamaged for a sparse file", err)
 	}
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	_, _ = w.Write(sparse)
 	_ = w.Close()
-	if _, err := dataDir.Restore(t.Context(), &packed, Audit{}, discardLog, nil); err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
+	_, err = dataDir.Restore(t.Context(), &packed, Audit{}, discardLog, nil)
+	if err == nil || !strings.Contains(err.Error(), "unpack it with gzip") {
 		t.Errorf("compressed: got %v, want advice to unpack it", err)
 	}
 	if names := dataDir.names(t); len(names) > 0 {

@@ -198,7 +198,11 @@ func TestNodeKilledAndPaused(t *testing.T) {
 	var owners sync.WaitGroup
 	var pairs []*rivalOwners
 	errs := make(chan error, 16)
-	for _, p := range []store.Partition{store.Shard(1), store.Shard(2), store.Block(board.NewBlockID(1, 1)), store.Block(board.NewBlockID(2, 1)), store.Block(board.NewBlockID(3, 1))} {
+	partitions := []store.Partition{
+		store.Shard(1), store.Shard(2),
+		store.Block(board.NewBlockID(1, 1)), store.Block(board.NewBlockID(2, 1)), store.Block(board.NewBlockID(3, 1)),
+	}
+	for _, p := range partitions {
 		o := &rivalOwners{p: p, outcomes: map[uint64]outcome{}, versions: map[uint64]uint64{}}
 		pairs = append(pairs, o)
 		for _, s := range stores {
