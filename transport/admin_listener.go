@@ -54,12 +54,12 @@ func (s *Server) adminHandler() http.Handler {
 			return
 		}
 		s.metrics.adminCalls[adminOK].Inc()
-		handler, pattern := s.ops.Handler(r)
+		handler, pattern := s.adminMux.Handler(r)
 		if pattern == "" {
 			s.failUnrouted(w, r, handler)
 			return
 		}
-		s.ops.ServeHTTP(w, r)
+		s.adminMux.ServeHTTP(w, r)
 	})
 }
 

@@ -18,7 +18,7 @@ import (
 // adminTLS lets the operators' clients choose TLS, if there is a certificate. Without one it warns when other machines reach ln.
 func (s *Server) adminTLS(ln net.Listener) net.Listener {
 	if s.certificate != nil {
-		return &eitherListener{Listener: ln, config: s.tlsConfig()}
+		return &sniffListener{Listener: ln, config: s.tlsConfig()}
 	}
 	if !limit.AddressOf(ln.Addr()).IsLoopback() {
 		s.log.Warn("the operators' listener is open to other machines without TLS, so the admin token can be read on its way. "+
@@ -29,54 +29,54 @@ func (s *Server) adminTLS(ln net.Listener) net.Listener {
 
 // warnOfPlainToken says once that a token came from another machine over plain HTTP although there is a certificate.
 func (s *Server) warnOfPlainToken(r *http.Request, from netip.Addr) {
-	c, ok := r.Context().Value(eitherConnKey{}).(*eitherConn)
+	c, ok := r.Context().Value(sniffConnKey{}).(*sniffConn)
 	if !ok || c.secure.Load() != nil || from.IsLoopback() {
 		return
 	}
-	s.plainToken.Do(func() {
+	s.plainTokenWarning.Do(func() {
 		s.log.Warn("a token for the operators' listener came over plain HTTP, where others can read it: write https:// in its address", "address", from)
 	})
 }
 
-type eitherListener struct {
+type sniffListener struct {
 	net.Listener
 	config *tls.Config
 }
 
-// Accept returns the next connection as an *eitherConn.
-func (l *eitherListener) Accept() (net.Conn, error) {
+// Accept returns the next connection as a *sniffConn.
+func (l *sniffListener) Accept() (net.Conn, error) {
 	nc, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	return &eitherConn{Conn: nc, config: l.config}, nil
+	return &sniffConn{Conn: nc, config: l.config}, nil
 }
 
-// eitherConn is a connection that speaks TLS if its client begins with it. Nothing may be written before the first Read.
-type eitherConn struct {
+// sniffConn is a connection that speaks TLS if its client begins with it. Nothing may be written before the first Read.
+type sniffConn struct {
 	net.Conn // the raw connection
 	config   *tls.Config
-	begin    sync.Once
-	plain    begunConn
+	sniff    sync.Once
+	plain    peekedConn
 	secure   atomic.Pointer[tls.Conn] // nil for plain HTTP
 }
 
-type eitherConnKey struct{}
+type sniffConnKey struct{}
 
-// withEitherConn is the http.Server hook that lets handlers find the connection.
-func withEitherConn(ctx context.Context, nc net.Conn) context.Context {
-	return context.WithValue(ctx, eitherConnKey{}, nc)
+// withSniffConn is the http.Server hook that lets handlers find the connection.
+func withSniffConn(ctx context.Context, nc net.Conn) context.Context {
+	return context.WithValue(ctx, sniffConnKey{}, nc)
 }
 
 // tlsHandshake is the first byte of every TLS connection, and of no HTTP request.
 const tlsHandshake = 22
 
 // Read implements net.Conn.
-func (c *eitherConn) Read(p []byte) (int, error) {
-	c.begin.Do(func() {
+func (c *sniffConn) Read(p []byte) (int, error) {
+	c.sniff.Do(func() {
 		first := make([]byte, 1)
 		n, _ := c.Conn.Read(first) // the next Read returns the same error
-		c.plain = begunConn{Conn: c.Conn, begun: first[:n]}
+		c.plain = peekedConn{Conn: c.Conn, peeked: first[:n]}
 		if n == 1 && first[0] == tlsHandshake {
 			c.secure.Store(tls.Server(&c.plain, c.config))
 		}
@@ -88,7 +88,7 @@ func (c *eitherConn) Read(p []byte) (int, error) {
 }
 
 // Write implements net.Conn.
-func (c *eitherConn) Write(p []byte) (int, error) {
+func (c *sniffConn) Write(p []byte) (int, error) {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Write(p)
 	}
@@ -96,24 +96,24 @@ func (c *eitherConn) Write(p []byte) (int, error) {
 }
 
 // Close implements net.Conn.
-func (c *eitherConn) Close() error {
+func (c *sniffConn) Close() error {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Close()
 	}
 	return c.Conn.Close()
 }
 
-// begunConn is a connection of which some bytes were read already; Read returns them first.
-type begunConn struct {
+// peekedConn is a connection of which some bytes were read already; Read returns them first.
+type peekedConn struct {
 	net.Conn
-	begun []byte
+	peeked []byte
 }
 
 // Read implements net.Conn.
-func (c *begunConn) Read(p []byte) (int, error) {
-	if len(c.begun) > 0 {
-		n := copy(p, c.begun)
-		c.begun = c.begun[n:]
+func (c *peekedConn) Read(p []byte) (int, error) {
+	if len(c.peeked) > 0 {
+		n := copy(p, c.peeked)
+		c.peeked = c.peeked[n:]
 		return n, nil
 	}
 	return c.Conn.Read(p)

@@ -17,7 +17,7 @@ import (
 func (s *Server) assemble() error {
 	cfg, deps := &s.cfg, &s.deps
 	set := &counters.Set{Registry: deps.Registry}
-	s.metrics = newMetrics(set, s.certificateEnd)
+	s.metrics = newMetrics(set, s.certificateExpiry)
 	s.problems = problem.NewWriter(s.log, set)
 	s.peers = limit.NewPeers(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
@@ -26,7 +26,7 @@ func (s *Server) assemble() error {
 	}
 	s.sessions = ws.New(sessionConfig(cfg), ws.Deps{
 		Sessions: deps.Sessions, Peers: s.peers, Metrics: set,
-		Loaded: deps.Board.Loaded, Draining: s.draining.Load, RefusesPlaces: s.refusesPlaces,
+		Loaded: deps.Board.Loaded, Draining: s.draining.Load, RefusesPlacements: s.refusesPlacements,
 	})
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
@@ -52,10 +52,10 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		Peers: s.peers, Problems: s.problems, Log: s.log, Metrics: set,
 	}
 	if s.cfg.Auth == auth.JWT {
-		deps.Tokens, err = outside.NewJWT(s.cfg.JWT, s.reloaded(reloadKeys))
+		deps.Tokens, err = outside.NewJWT(s.cfg.JWT, s.onReload(reloadKeys))
 	}
 	if s.cfg.Auth == auth.Accounts {
-		deps.Providers, err = s.cfg.Accounts.Watch(s.reloaded(reloadAccounts))
+		deps.Providers, err = s.cfg.Accounts.Watch(s.onReload(reloadAccounts))
 	}
 	s.auth = auth.New(authConfig(&s.cfg), deps)
 	return err

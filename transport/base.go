@@ -9,9 +9,9 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// withinBase removes the base path from a request. It returns false if it has answered the request. Health checks also work without the base
+// stripBasePath removes the base path from a request. It returns false if it has answered the request. Health checks also work without the base
 // path.
-func (s *Server) withinBase(w http.ResponseWriter, r *http.Request) (*http.Request, bool) {
+func (s *Server) stripBasePath(w http.ResponseWriter, r *http.Request) (*http.Request, bool) {
 	base := s.cfg.BasePath
 	if base == "" || r.URL.Path == livezPath || r.URL.Path == readyzPath {
 		return r, true

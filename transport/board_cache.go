@@ -37,56 +37,56 @@ func newRendition(body []byte, etag, mediaType string) *rendition {
 // boardCache keeps the encoded forms of the newest board. It makes the gzip and PNG forms on request, at most once in RenderEvery, and never
 // spends more than a twentieth of a processor on them. Until then, people get the previous one.
 type boardCache struct {
-	newest    atomic.Pointer[plainForm]
+	newest    atomic.Pointer[plainRendition]
 	mu        sync.Mutex // held while replacing newest
-	gzip, png rendered
-	overview  rendered // also available for large boards
+	gzip, png renderCache
+	overview  renderCache // also available for large boards
 }
 
-// plainForm is a board body with its number, which is part of all its ETags.
-type plainForm struct {
+// plainRendition is a board body with its number, which is part of all its ETags.
+type plainRendition struct {
 	*rendition
 	generation uint64
-	tick       uint64 // of the body
+	tick       uint64 // source the body
 }
 
 // current returns the newest body's plain form; nil until the board is loaded.
-func (c *boardCache) current(s *Server, mediaType string) *plainForm {
+func (c *boardCache) current(s *Server, mediaType string) *plainRendition {
 	body, tick := s.deps.Board.BoardBody()
 	if body == nil {
 		return nil
 	}
-	if p := c.newest.Load(); p.is(body) {
+	if p := c.newest.Load(); p.holds(body) {
 		return p
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.newest.Load()
-	if p.is(body) || p != nil && tick < p.tick { // another request has stored this body or a newer one
+	if p.holds(body) || p != nil && tick < p.tick { // another request has stored this body or a newer one
 		return p
 	}
 	generation := uint64(1)
 	if p != nil {
 		generation = p.generation + 1
 	}
-	p = &plainForm{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), mediaType), generation, tick}
+	p = &plainRendition{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), mediaType), generation, tick}
 	c.newest.Store(p)
 	return p
 }
 
-// is reports whether p holds this exact slice. Comparing addresses is safe, because p keeps its body alive.
-func (p *plainForm) is(body []byte) bool {
+// holds reports whether p holds this exact slice. Comparing addresses is safe, because p keeps its body alive.
+func (p *plainRendition) holds(body []byte) bool {
 	return p != nil && len(body) == len(p.body) && len(body) > 0 && &body[0] == &p.body[0]
 }
 
-// rendered is the last rendition of one kind.
-type rendered struct {
-	newest atomic.Pointer[renderedForm]
+// renderCache is the last rendition of one kind.
+type renderCache struct {
+	newest atomic.Pointer[cachedRendition]
 	mu     sync.Mutex // held while rendering
 }
 
-// renderedForm is a rendition with the body that it was made from, and the time until which it stays in use.
-type renderedForm struct {
+// cachedRendition is a rendition with the body that it was made from, and the time until which it stays in use.
+type cachedRendition struct {
 	*rendition
 	generation uint64
 	variant    uint64 // version of the other inputs, such as the palette
@@ -96,8 +96,8 @@ type renderedForm struct {
 // renderShare bounds CPU use: a rendition is kept for at least this multiple of its render time.
 const renderShare = 20
 
-// ready returns the cached form if it is current or too recent to replace, and otherwise nil.
-func (r *rendered) ready(generation, variant uint64) *renderedForm {
+// fresh returns the cached form if it is current or too recent to replace, and otherwise nil.
+func (r *renderCache) fresh(generation, variant uint64) *cachedRendition {
 	f := r.newest.Load()
 	switch {
 	case f == nil:
@@ -110,8 +110,8 @@ func (r *rendered) ready(generation, variant uint64) *renderedForm {
 
 // get returns a rendition of the body, and makes a new one if the cached one is old enough. While one request renders, others get the cached
 // one. variant is a number that the rendition also depends on.
-func (r *rendered) get(s *Server, of *plainForm, variant uint64, every time.Duration, suffix, mediaType string, render func([]byte) ([]byte, error)) (out *rendition, cached bool, err error) {
-	if f := r.ready(of.generation, variant); f != nil {
+func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, every time.Duration, suffix, mediaType string, render func([]byte) ([]byte, error)) (out *rendition, cached bool, err error) {
+	if f := r.fresh(source.generation, variant); f != nil {
 		return f.rendition, true, nil
 	}
 	if last := r.newest.Load(); last == nil {
@@ -120,18 +120,18 @@ func (r *rendered) get(s *Server, of *plainForm, variant uint64, every time.Dura
 		return last.rendition, true, nil
 	}
 	defer r.mu.Unlock()
-	if f := r.ready(of.generation, variant); f != nil {
+	if f := r.fresh(source.generation, variant); f != nil {
 		return f.rendition, true, nil
 	}
 	began := time.Now()
-	body, err := render(of.body)
+	body, err := render(source.body)
 	if err != nil {
 		return nil, false, err
 	}
 	now := time.Now()
-	f := &renderedForm{
-		rendition:  newRendition(body, fmt.Sprintf(`"%s-%d.%d-%s"`, s.salt, of.generation, variant, suffix), mediaType),
-		generation: of.generation, variant: variant, keepUntil: now.Add(max(every, renderShare*now.Sub(began))),
+	f := &cachedRendition{
+		rendition:  newRendition(body, fmt.Sprintf(`"%s-%d.%d-%s"`, s.salt, source.generation, variant, suffix), mediaType),
+		generation: source.generation, variant: variant, keepUntil: now.Add(max(every, renderShare*now.Sub(began))),
 	}
 	r.newest.Store(f)
 	return f.rendition, false, nil

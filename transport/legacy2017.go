@@ -37,17 +37,17 @@ const prefix2017 = "/api/place/"
 
 // checkSite rejects cross-site requests from browsers (CSRF).
 func (s *Server) checkSite(r *http.Request) error {
-	err := s.cross.Check(r)
-	if err != nil && s.isProgram2017(r) {
+	err := s.crossOrigin.Check(r)
+	if err != nil && s.isBot2017(r) {
 		return nil
 	}
 	return err
 }
 
-// isProgram2017 reports whether a cross-origin request may be from a 2017 bot, some of which send a foreign Origin.
+// isBot2017 reports whether a cross-origin request may be from a 2017 bot, some of which send a foreign Origin.
 // The route then relies on the bearer token or modhash against CSRF.
 // A modhash is not enough if Sec-Fetch-Site reveals a browser, or with proxy sign-in, where browsers attach credentials automatically.
-func (s *Server) isProgram2017(r *http.Request) bool {
+func (s *Server) isBot2017(r *http.Request) bool {
 	if s.legacy == nil || r.URL.Path != prefix2017+"draw.json" && r.URL.Path != prefix2017+"drawrect.json" {
 		return false
 	}
@@ -98,7 +98,7 @@ func (h *LegacyHost) Visitor(r *http.Request) (user board.UserID, bearer bool) {
 }
 
 // Upgrade turns a request into a websocket that only listens, or answers why not. See ws.Server.Serve2017.
-func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn)) {
+func (h *LegacyHost) Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn)) {
 	if p := h.s.sessions.Serve2017(w, r, join, leave); p != nil {
 		h.s.failLegacy(w, p)
 	}
@@ -156,7 +156,7 @@ func (h *LegacyHost) BasePath() string { return h.s.cfg.BasePath }
 
 // Draining reports whether the node refuses placements because it is stopping.
 // It is false while other nodes can take them, but Upgrade still refuses new sessions.
-func (h *LegacyHost) Draining() bool { return h.s.refusesPlaces() }
+func (h *LegacyHost) Draining() bool { return h.s.refusesPlacements() }
 
 // ServePage serves the page with inline scripts in its head, and allows their hashes in the Content-Security-Policy.
 // scripts returns pairs of element ID (or "") and source for the visitor, who may just have received an identity.
@@ -201,14 +201,14 @@ func insertScripts(index *file, head []byte) []byte {
 	return bytes.Join([][]byte{[]byte("<!doctype html>\n<head>"), head, []byte("</head>\n<pre>" + html.EscapeString(string(index.body)) + "</pre>")}, []byte("\n"))
 }
 
-// loggedIn is the response to a sign-in without a form body. It has the fields of both APIs.
-type loggedIn struct {
+// loginResponse is the response to a sign-in without a form body. It has the fields of both APIs.
+type loginResponse struct {
 	auth.SignedIn
 	JSON any `json:"json"`
 }
 
-// form2017 is the response to a sign-in with a form body, as 2017 clients send it.
-type form2017 struct {
+// formLoginResponse is the response to a sign-in with a form body, as 2017 clients send it.
+type formLoginResponse struct {
 	JSON any `json:"json"`
 }
 
@@ -225,8 +225,8 @@ func (s *Server) postLoginForm(w http.ResponseWriter, r *http.Request) {
 	s.postLogin(w, r)
 }
 
-// answerLogin answers a sign-in by name. A form gets the fields of the 2017 API, and other requests get those of both APIs.
-func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
+// writeLogin answers a sign-in by name. A form gets the fields of the 2017 API, and other requests get those of both APIs.
+func (s *Server) writeLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
 	if s.legacy == nil {
 		problem.WriteJSON(w, http.StatusOK, in)
 		return
@@ -234,10 +234,10 @@ func (s *Server) answerLogin(w http.ResponseWriter, r *http.Request, in auth.Sig
 	s.auth.SetCookie2017(w, r, in.Token)
 	answer := s.legacy.SignIn(in.User, in.Token, "")
 	if s.isForm2017(r) {
-		problem.WriteJSON(w, http.StatusOK, form2017{answer})
+		problem.WriteJSON(w, http.StatusOK, formLoginResponse{answer})
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, loggedIn{in, answer})
+	problem.WriteJSON(w, http.StatusOK, loginResponse{in, answer})
 }
 
 // failLogin answers a refused sign-in. A form gets the 2017 format.
@@ -249,7 +249,7 @@ func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Pr
 		s.failLegacy(w, p)
 	default:
 		s.problems.Count(p.Code)
-		problem.WriteJSON(w, http.StatusOK, form2017{s.legacy.SignIn("", "", p.Title)})
+		problem.WriteJSON(w, http.StatusOK, formLoginResponse{s.legacy.SignIn("", "", p.Title)})
 	}
 }
 

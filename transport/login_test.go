@@ -30,9 +30,9 @@ func sign(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	return got, cookies[0]
 }
 
-func (h *harness) me(header ...string) (me, int) {
+func (h *harness) me(header ...string) (meResponse, int) {
 	h.t.Helper()
-	var got me
+	var got meResponse
 	res := h.do("GET", "/api/v1/me", "", header...)
 	json.Unmarshal(res.body, &got)
 	if res.Header.Get("Cache-Control") != problem.CacheNone {

@@ -11,7 +11,7 @@ type metrics struct {
 	requests *prometheus.CounterVec // by route
 	// boardRequests is the series of requests for the board route, cached to save a lookup.
 	boardRequests prometheus.Counter
-	reloads       map[string]prometheus.Counter // reloaded files, by kind
+	reloads       map[string]prometheus.Counter // onReload files, by kind
 	reloadsFailed map[string]prometheus.Counter
 	snapshots     map[string]prometheus.Counter // board answers by cache result
 	adminCalls    map[string]prometheus.Counter // by result
@@ -23,24 +23,24 @@ const (
 	reloadAccounts    = "accounts"
 	reloadKeys        = "jwt_keys"   // of the identity provider
 	snapshotHit       = "hit"        // served from the cache
-	snapshotMiss      = "miss"       // rendered for this request
+	snapshotMiss      = "miss"       // renderCache for this request
 	snapshot304       = "304"        // the client has it
-	snapshotWait      = "not_loaded" // no board yet
+	snapshotNotLoaded = "not_loaded" // no board yet
 	adminOK           = "ok"
 	adminDenied       = "denied"
 )
 
-func newMetrics(set *counters.Set, certificateEnd func() float64) *metrics {
+func newMetrics(set *counters.Set, certificateExpiry func() float64) *metrics {
 	m := &metrics{
 		reloads:       set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
 		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
-		snapshots:     set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache", snapshotHit, snapshotMiss, snapshot304, snapshotWait),
+		snapshots:     set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache", snapshotHit, snapshotMiss, snapshot304, snapshotNotLoaded),
 		adminCalls: set.Vec("placed_admin_requests_total", "Requests on the operators' listener, by result.", "result",
 			adminOK, adminDenied),
 	}
 	m.requests = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "placed_http_requests_total", Help: "Requests on the public listener, by route."}, []string{"route"})
 	set.Add(m.requests)
 	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_tls_certificate_end_seconds", Help: "When the certificate ends, in Unix seconds; 0 without one."},
-		certificateEnd))
+		certificateExpiry))
 	return m
 }

@@ -25,7 +25,7 @@ func openAPI(t testing.TB) *apidoc.Document {
 func TestOpenAPIHasEveryRoute(t *testing.T) {
 	s, _, _, _ := newServer(t, func(cfg *Config) { cfg.PublicMetrics = true })
 	doc := openAPI(t)
-	patterns := append(slices.Clone(s.routes.patterns), s.ops.patterns...)
+	patterns := append(slices.Clone(s.routes.patterns), s.adminMux.patterns...)
 	for _, pattern := range patterns {
 		if doc.Operation(pattern) == nil {
 			t.Errorf("%q is served and not in docs/openapi.yaml: describe it there, and add a request to openAPIRequests", pattern)
@@ -144,7 +144,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 	listeners := []struct {
 		url, auth string
 		patterns  []string
-	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adm, asAdmin, h.ops.patterns}}
+	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adm, asAdmin, h.adminMux.patterns}}
 	for _, listener := range listeners {
 		for _, pattern := range listener.patterns {
 			if strings.Contains(pattern, "/desk/") {
@@ -197,7 +197,7 @@ func (h *harness) checkDocumented(req *http.Request, sent string, res response) 
 	h.t.Helper()
 	mux := h.routes
 	if strings.HasPrefix(req.URL.String(), h.adm) {
-		mux = h.ops
+		mux = h.adminMux
 	}
 	if req.Method == http.MethodHead || res.Header.Get("X-Content-Type-Options") == "" {
 		return // HEAD is tested separately, and net/http's own errors are not documented

@@ -70,7 +70,7 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 		origin := c.Chunk.Origin()
 		for y := 0; y < board.ChunkSize && origin.Y+y < body.Height; y += scale {
 			for x := 0; x < board.ChunkSize && origin.X+x < body.Width; x += scale {
-				if colour := commonest(&tiles, x, y, scale); int(colour) < len(palette) {
+				if colour := mostCommonColour(&tiles, x, y, scale); int(colour) < len(palette) {
 					img.SetColorIndex((origin.X+x)/scale, (origin.Y+y)/scale, uint8(colour))
 				}
 			}
@@ -84,8 +84,8 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 	return out.Bytes(), nil
 }
 
-// commonest returns the most common colour in a square of a chunk. The lower colour wins a tie.
-func commonest(tiles *board.Tiles, x, y, scale int) board.Colour {
+// mostCommonColour returns the most common colour in a square of a chunk. The lower colour wins a tie.
+func mostCommonColour(tiles *board.Tiles, x, y, scale int) board.Colour {
 	var counts [board.PaletteMax]uint16
 	best := tiles[y*board.ChunkSize+x]
 	for row := y; row < y+scale; row++ {

@@ -119,8 +119,8 @@ func (s *Server) policyFor(r *http.Request) string {
 
 // Cache-Control of the page's two kinds of addresses.
 const (
-	cacheAsk     = "no-cache"
-	cacheForever = "public, max-age=31536000, immutable"
+	cacheRevalidate = "no-cache"
+	cacheForever    = "public, max-age=31536000, immutable"
 )
 
 // getIndex answers GET /. A browser without a valid cookie gets an anonymous identity, so that its user can place at once. When the
@@ -134,7 +134,7 @@ func (s *Server) getIndex(w http.ResponseWriter, r *http.Request) {
 // Files are not routes, so they do not affect the choice between 404 and 405.
 // An outdated hash gets the current file without long caching, so an old page still loads.
 func (s *Server) getFile(w http.ResponseWriter, r *http.Request) bool {
-	name, cache := strings.TrimPrefix(r.URL.Path, "/"), cacheAsk
+	name, cache := strings.TrimPrefix(r.URL.Path, "/"), cacheRevalidate
 	if rest, ok := strings.CutPrefix(name, "assets/"); ok {
 		name = rest
 		if hash, rest, ok := strings.Cut(rest, "/"); ok && len(hash) == pageHashDigits {

@@ -57,7 +57,7 @@ func TestPage(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/app.js", "/assets/app.js", "/assets/0000000000000000/app.js", "/style.css"} {
-		if res := h.do("GET", path, ""); res.StatusCode != 200 || res.Header.Get("Cache-Control") != cacheAsk {
+		if res := h.do("GET", path, ""); res.StatusCode != 200 || res.Header.Get("Cache-Control") != cacheRevalidate {
 			t.Errorf("%s: %d %q", path, res.StatusCode, res.Header.Get("Cache-Control"))
 		}
 	}

@@ -10,10 +10,10 @@ import (
 
 // Bounds of a pastCache.
 const (
-	pastKept    = 24               // cached responses; the least recently used is evicted
-	pastFresh   = 10 * time.Second // lifetime of a response that may still change
-	pastTimeout = 2 * time.Minute  // to compute one response
-	pastRetryMs = 2000             // retry hint in a "busy" response
+	pastEntriesMax = 24               // cached responses; the least recently used is evicted
+	pastTTL        = 10 * time.Second // lifetime of a response that may still change
+	pastTimeout    = 2 * time.Minute  // to compute one response
+	pastRetryMs    = 2000             // retry hint in a "busy" response
 )
 
 // errPastBusy says that a response is being computed and the queue is full.
@@ -25,18 +25,18 @@ type pastKey struct {
 	at   int64
 }
 
-// pastMaker computes a response. settled reports that it can never change.
-type pastMaker func(context.Context) (body []byte, settled bool, err error)
+// computeFunc computes a response. settled reports that it can never change.
+type computeFunc func(context.Context) (body []byte, settled bool, err error)
 
-// pastAnswer is a cached response. It is complete and immutable once done is closed.
-type pastAnswer struct {
-	key     pastKey
-	done    chan struct{}
-	body    []byte
-	gzip    []byte // the same compressed; nil where that gains nothing
-	settled bool
-	err     error
-	made    time.Time
+// pastEntry is a cached response. It is complete and immutable once done is closed.
+type pastEntry struct {
+	key        pastKey
+	done       chan struct{}
+	body       []byte
+	gzip       []byte // the same compressed; nil where that gains nothing
+	settled    bool
+	err        error
+	computedAt time.Time
 }
 
 // pastCache caches responses about the past.
@@ -47,68 +47,68 @@ type pastCache struct {
 	running  sync.Mutex // held during a computation
 
 	mu      sync.Mutex // guards the fields below
-	answers []*pastAnswer
-	making  int // computations that run or wait
+	entries []*pastEntry
+	pending int // computations that run or wait
 }
 
 // get returns a cached response or computes it. The error is that of maker or ctx, or errPastBusy.
-func (c *pastCache) get(ctx context.Context, key pastKey, maker pastMaker) (*pastAnswer, error) {
+func (c *pastCache) get(ctx context.Context, key pastKey, compute computeFunc) (*pastEntry, error) {
 	c.mu.Lock()
-	a := c.find(key, time.Now())
-	if a == nil {
-		if c.making > c.queueMax {
+	entry := c.find(key, time.Now())
+	if entry == nil {
+		if c.pending > c.queueMax {
 			c.mu.Unlock()
 			return nil, errPastBusy
 		}
-		c.making++
-		a = &pastAnswer{key: key, done: make(chan struct{})}
-		c.answers = append(c.answers, a)
-		if len(c.answers) > pastKept {
-			c.answers = slices.Delete(c.answers, 0, 1)
+		c.pending++
+		entry = &pastEntry{key: key, done: make(chan struct{})}
+		c.entries = append(c.entries, entry)
+		if len(c.entries) > pastEntriesMax {
+			c.entries = slices.Delete(c.entries, 0, 1)
 		}
-		go c.fill(a, maker)
+		go c.fill(entry, compute)
 	}
 	c.mu.Unlock()
 	select {
-	case <-a.done:
-		return a, a.err
+	case <-entry.done:
+		return entry, entry.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
 // find returns the cached response and marks it as recently used. It drops a stale or failed one. The caller holds mu.
-func (c *pastCache) find(key pastKey, now time.Time) *pastAnswer {
-	i := slices.IndexFunc(c.answers, func(a *pastAnswer) bool { return a.key == key })
+func (c *pastCache) find(key pastKey, now time.Time) *pastEntry {
+	i := slices.IndexFunc(c.entries, func(entry *pastEntry) bool { return entry.key == key })
 	if i < 0 {
 		return nil
 	}
-	a := c.answers[i]
-	c.answers = slices.Delete(c.answers, i, i+1)
+	entry := c.entries[i]
+	c.entries = slices.Delete(c.entries, i, i+1)
 	select {
-	case <-a.done:
-		if a.err != nil || !a.settled && now.Sub(a.made) > pastFresh {
+	case <-entry.done:
+		if entry.err != nil || !entry.settled && now.Sub(entry.computedAt) > pastTTL {
 			return nil
 		}
 	default: // still being made
 	}
-	c.answers = append(c.answers, a)
-	return a
+	c.entries = append(c.entries, entry)
+	return entry
 }
 
 // fill waits for its turn and computes a response.
-func (c *pastCache) fill(a *pastAnswer, maker pastMaker) {
+func (c *pastCache) fill(entry *pastEntry, compute computeFunc) {
 	c.running.Lock()
 	defer c.running.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
 	defer cancel()
-	a.body, a.settled, a.err = maker(ctx)
-	if packed, err := compress(a.body); err == nil && len(packed) < len(a.body)*9/10 {
-		a.gzip = packed
+	entry.body, entry.settled, entry.err = compute(ctx)
+	if compressed, err := compress(entry.body); err == nil && len(compressed) < len(entry.body)*9/10 {
+		entry.gzip = compressed
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	a.made = time.Now()
-	c.making--
-	close(a.done)
+	entry.computedAt = time.Now()
+	c.pending--
+	close(entry.done)
 }

@@ -98,7 +98,7 @@ const (
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header()["X-Content-Type-Options"] = valueNosniff
 	closeUnlessUpgraded(w, r)
-	r, ok := s.withinBase(w, r)
+	r, ok := s.stripBasePath(w, r)
 	if !ok {
 		return
 	}
@@ -134,36 +134,36 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // failUnrouted answers a request without a route. It takes status and headers from the mux, which knows whether the path or the method is
 // wrong.
 func (s *Server) failUnrouted(w http.ResponseWriter, r *http.Request, handler http.Handler) {
-	answer := &headOnly{header: http.Header{}}
-	handler.ServeHTTP(answer, r)
+	recorder := &headerRecorder{header: http.Header{}}
+	handler.ServeHTTP(recorder, r)
 	switch {
-	case answer.status == http.StatusMethodNotAllowed:
-		allow := answer.header.Get("Allow")
+	case recorder.status == http.StatusMethodNotAllowed:
+		allow := recorder.header.Get("Allow")
 		w.Header().Set("Allow", allow)
 		s.problems.Write(w, problem.New(problem.Method, "allowed: "+allow))
-	case answer.status >= 300 && answer.status < 400:
-		w.Header().Set("Location", answer.header.Get("Location"))
-		w.WriteHeader(answer.status)
+	case recorder.status >= 300 && recorder.status < 400:
+		w.Header().Set("Location", recorder.header.Get("Location"))
+		w.WriteHeader(recorder.status)
 	default:
 		s.problems.Write(w, problem.New(problem.NotFound, ""))
 	}
 }
 
-// headOnly is a ResponseWriter that keeps status and header.
-type headOnly struct {
+// headerRecorder is a ResponseWriter that keeps status and header.
+type headerRecorder struct {
 	header http.Header
 	status int
 }
 
-func (h *headOnly) Header() http.Header { return h.header }
+func (h *headerRecorder) Header() http.Header { return h.header }
 
-func (h *headOnly) WriteHeader(status int) {
+func (h *headerRecorder) WriteHeader(status int) {
 	if h.status == 0 {
 		h.status = status
 	}
 }
 
-func (h *headOnly) Write(p []byte) (int, error) {
+func (h *headerRecorder) Write(p []byte) (int, error) {
 	h.WriteHeader(http.StatusOK)
 	return len(p), nil
 }

@@ -59,10 +59,10 @@ func compress(body []byte) ([]byte, error) {
 }
 
 // plainBoard returns the newest uncompressed board. If the board is not loaded, it sends an error and returns nil.
-func (s *Server) plainBoard(w http.ResponseWriter) *plainForm {
+func (s *Server) plainBoard(w http.ResponseWriter) *plainRendition {
 	plain := s.board.current(s, wire.BoardType)
 	if plain == nil {
-		s.metrics.snapshots[snapshotWait].Inc()
+		s.metrics.snapshots[snapshotNotLoaded].Inc()
 		s.problems.Write(w, problem.Refusal(board.CodeLoading, 0))
 	}
 	return plain
@@ -196,8 +196,8 @@ func pathNumber(r *http.Request, name string) (int, bool) {
 
 func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }
 
-// config is the response to GET /api/v1/config. It is the same for all clients.
-type config struct {
+// configResponse is the response to GET /api/v1/config. It is the same for all clients.
+type configResponse struct {
 	Epoch          string          `json:"epoch"` // 16 hexadecimal digits
 	Version        string          `json:"version"`
 	Protocol       int             `json:"protocol"`
@@ -222,7 +222,7 @@ type config struct {
 func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) {
 	record := s.deps.Board.Settings()
 	settings := record.Public()
-	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", config{
+	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", configResponse{
 		Epoch: epochText(s.deps.Board.Epoch()), Version: s.cfg.Version, Protocol: wire.Protocol, Subprotocol: ws.Subprotocol,
 		Auth: s.cfg.Auth, SignInURL: s.cfg.SignInURL, Whole: settings.Whole(), ChunkSize: board.ChunkSize, Online: s.deps.Board.Online(),
 		Accounts: s.auth.Providers(), Room: s.auth.RoomCode() != "", KeepNames: record.KeepNames,

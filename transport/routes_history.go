@@ -25,8 +25,8 @@ const (
 	historyCost        = 10  // requests that a page counts as, for the limit of an address
 )
 
-// Historian reads the histories of tiles and users.
-type Historian interface {
+// History reads the histories of tiles and users.
+type History interface {
 	// TileHistory returns up to limit placements of a tile, newest first, and the cursor of the next page.
 	// The error wraps board.ErrCursor if from belongs to another history.
 	TileHistory(ctx context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error)
@@ -67,7 +67,7 @@ func (s *Server) getUserHistory(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveHistory answers with one page. A page that begins at a cursor never changes.
-func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
+func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject string,
 	read func(context.Context, board.HistoryCursor, int) ([]board.HistoryItem, board.HistoryCursor, error),
 ) {
 	query, p := readQuery(r, "page", "limit")
@@ -77,7 +77,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 	}
 	limit, ok := historyPageDefault, true
 	if text, given := query["limit"]; given {
-		limit, ok = canonical(text)
+		limit, ok = parseCanonicalInt(text)
 	}
 	if !ok || limit < 1 || limit > historyPageMax {
 		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("limit is a whole number from 1 to %d", historyPageMax)))
@@ -86,7 +86,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 	from, cache := board.HistoryCursor{}, "public, max-age=1"
 	epoch := s.deps.Board.Epoch()
 	if text, given := query["page"]; given {
-		if from, ok = readPage(text, epoch, of); !ok {
+		if from, ok = decodePageToken(text, epoch, subject); !ok {
 			s.problems.Write(w, problem.New(problem.Page, ""))
 			return
 		}
@@ -110,7 +110,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, of string,
 		}
 		page := historyPage{Items: items}
 		if !next.End() {
-			page.Next = writePage(next, epoch, of)
+			page.Next = encodePageToken(next, epoch, subject)
 		}
 		problem.WriteCachedJSON(w, http.StatusOK, cache, page)
 	}
@@ -135,8 +135,8 @@ func readQuery(r *http.Request, names ...string) (map[string]string, *problem.Pr
 	return out, nil
 }
 
-// canonical reads a whole number in its canonical form.
-func canonical(text string) (int, bool) {
+// parseCanonicalInt reads a whole number in its canonical form.
+func parseCanonicalInt(text string) (int, bool) {
 	n, err := strconv.Atoi(text)
 	return n, err == nil && strconv.Itoa(n) == text
 }
@@ -145,32 +145,32 @@ func canonical(text string) (int, bool) {
 // The checksum cheaply rejects mistyped tokens and those of other histories.
 // Forging one is harmless, because the cursor is checked against the journal.
 const (
-	pageVersion  = 1
-	pageSumBytes = 4
+	pageVersion       = 1
+	pageChecksumBytes = 4
 )
 
 var pageTable = crc32.MakeTable(crc32.Castagnoli)
 
-func pageSum(cursor []byte, epoch uint64, of string) uint32 {
+func pageChecksum(cursor []byte, epoch uint64, subject string) uint32 {
 	b := binary.LittleEndian.AppendUint64(nil, epoch)
-	return crc32.Checksum(append(append(b, cursor...), of...), pageTable)
+	return crc32.Checksum(append(append(b, cursor...), subject...), pageTable)
 }
 
-func writePage(c board.HistoryCursor, epoch uint64, of string) string {
+func encodePageToken(c board.HistoryCursor, epoch uint64, subject string) string {
 	b := binary.AppendUvarint([]byte{pageVersion}, uint64(c.Block))
 	b = binary.AppendUvarint(b, c.Version)
 	b = binary.AppendUvarint(b, uint64(c.Index))
-	b = binary.LittleEndian.AppendUint32(b, pageSum(b, epoch, of))
+	b = binary.LittleEndian.AppendUint32(b, pageChecksum(b, epoch, subject))
 	return base64.RawURLEncoding.EncodeToString(b)
 }
 
-// readPage decodes a token; ok is false unless it is exactly what writePage makes.
-func readPage(text string, epoch uint64, of string) (c board.HistoryCursor, ok bool) {
+// decodePageToken decodes a token; ok is false unless it is exactly what encodePageToken makes.
+func decodePageToken(text string, epoch uint64, subject string) (c board.HistoryCursor, ok bool) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	if err != nil || len(b) < 1+pageSumBytes || b[0] != pageVersion {
+	if err != nil || len(b) < 1+pageChecksumBytes || b[0] != pageVersion {
 		return c, false
 	}
-	rest := b[1 : len(b)-pageSumBytes]
+	rest := b[1 : len(b)-pageChecksumBytes]
 	var numbers [3]uint64
 	for i := range numbers {
 		n, size := binary.Uvarint(rest)
@@ -183,5 +183,5 @@ func readPage(text string, epoch uint64, of string) (c board.HistoryCursor, ok b
 		return c, false
 	}
 	c = board.HistoryCursor{Entry: board.Entry{Block: board.BlockID(numbers[0]), Version: numbers[1]}, Index: uint16(numbers[2])}
-	return c, !c.End() && writePage(c, epoch, of) == text
+	return c, !c.End() && encodePageToken(c, epoch, subject) == text
 }

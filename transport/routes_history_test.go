@@ -54,8 +54,8 @@ func TestHistoryBadQuestions(t *testing.T) {
 	page := getHistory(t, h, path+"?limit=1", "public, max-age=1").Next
 	ofAnother := getHistory(t, h, "/api/v1/tiles/3/5/history?limit=1", "public, max-age=1").Next
 	changed := "B" + page[1:]
-	forged := writePage(board.NewestIn(board.Entry{Version: 6}), testEpoch, "tile 3 4")
-	otherEpoch := writePage(board.NewestIn(board.Entry{Version: 3}), testEpoch+1, "tile 3 4")
+	forged := encodePageToken(board.NewestIn(board.Entry{Version: 6}), testEpoch, "tile 3 4")
+	otherEpoch := encodePageToken(board.NewestIn(board.Entry{Version: 3}), testEpoch+1, "tile 3 4")
 	for query, want := range map[string]string{
 		"page=" + ofAnother: problem.Page, "page=" + changed: problem.Page, "page=" + forged: problem.Page, "page=" + otherEpoch: problem.Page,
 		"page=": problem.Page, "page=%00": problem.Page, "page=" + page + "=": problem.Page, "page=" + page + page: problem.Page,
@@ -110,26 +110,26 @@ func TestPageTokens(t *testing.T) {
 			Entry: board.Entry{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
 			Index: rapid.Uint16().Draw(t, "index"),
 		}
-		of := rapid.String().Draw(t, "of")
-		token := writePage(c, 7, of)
-		if got, ok := readPage(token, 7, of); !ok || got != c {
+		subject := rapid.String().Draw(t, "of")
+		token := encodePageToken(c, 7, subject)
+		if got, ok := decodePageToken(token, 7, subject); !ok || got != c {
 			t.Fatalf("%+v became %+v, %v", c, got, ok)
 		}
-		if _, ok := readPage(token, 8, of); ok {
+		if _, ok := decodePageToken(token, 8, subject); ok {
 			t.Fatal("another board takes the token")
 		}
-		if _, ok := readPage(token, 7, of+"x"); ok {
+		if _, ok := decodePageToken(token, 7, subject+"x"); ok {
 			t.Fatal("another history takes the token")
 		}
 	})
 }
 
 func FuzzReadPage(f *testing.F) {
-	f.Add(writePage(board.NewestIn(board.Entry{Block: 3, Version: 300}), 7, "tile 1 2"))
+	f.Add(encodePageToken(board.NewestIn(board.Entry{Block: 3, Version: 300}), 7, "tile 1 2"))
 	f.Add("")
 	f.Fuzz(func(t *testing.T, text string) {
-		c, ok := readPage(text, 7, "tile 1 2")
-		if ok && (c.End() || writePage(c, 7, "tile 1 2") != text) {
+		c, ok := decodePageToken(text, 7, "tile 1 2")
+		if ok && (c.End() || encodePageToken(c, 7, "tile 1 2") != text) {
 			t.Fatalf("%q is taken as %+v", text, c)
 		}
 	})

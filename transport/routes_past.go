@@ -79,7 +79,7 @@ func (s *Server) getPastBoardPNG(w http.ResponseWriter, r *http.Request) {
 
 // getPast answers GET /api/v1/past/{epoch} with the times of the first and last placements.
 func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
-	if !s.pastEpoch(w, r) {
+	if !s.checkEpoch(w, r) {
 		return
 	}
 	if _, p := readQuery(r); p != nil {
@@ -96,9 +96,9 @@ func (s *Server) getPast(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// pastEpoch reports whether the path has this board's epoch, and sends 404 if not.
+// checkEpoch reports whether the path has this board's epoch, and sends 404 if not.
 // The URL includes the epoch because responses are cached forever, and another board may replace this one.
-func (s *Server) pastEpoch(w http.ResponseWriter, r *http.Request) bool {
+func (s *Server) checkEpoch(w http.ResponseWriter, r *http.Request) bool {
 	epoch := epochText(s.deps.Board.Epoch())
 	if r.PathValue("epoch") == epoch {
 		return true
@@ -108,8 +108,8 @@ func (s *Server) pastEpoch(w http.ResponseWriter, r *http.Request) bool {
 }
 
 // servePastBoard answers with a form of the board at the query's time.
-func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, mediaType string, form func(*board.PastBoard) ([]byte, error)) {
-	if !s.pastEpoch(w, r) {
+func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, mediaType string, encode func(*board.PastBoard) ([]byte, error)) {
+	if !s.checkEpoch(w, r) {
 		return
 	}
 	query, p := readQuery(r, "at_ms")
@@ -117,7 +117,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 		s.problems.Write(w, p)
 		return
 	}
-	at, ok := canonical(query["at_ms"])
+	at, ok := parseCanonicalInt(query["at_ms"])
 	if !ok || at < 0 || at%pastStepMs != 0 || int64(at) > time.Now().UnixMilli() {
 		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("at_ms is needed: a time in the past in Unix milliseconds, a multiple of %d", pastStepMs)))
 		return
@@ -131,7 +131,7 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 		if !b.Settings.Whole() {
 			return nil, false, errPastLarge
 		}
-		out, err := form(b)
+		out, err := encode(b)
 		return out, b.Settled, err
 	})
 }
@@ -146,7 +146,7 @@ func (s *Server) getHeat(w http.ResponseWriter, r *http.Request) {
 	}
 	minutes, ok := 60, true
 	if text, given := query["minutes"]; given {
-		minutes, ok = canonical(text)
+		minutes, ok = parseCanonicalInt(text)
 	}
 	if !ok || minutes < 1 || minutes > heatMinutesMax {
 		s.problems.Write(w, problem.New(problem.BadRequest, fmt.Sprintf("minutes is a whole number from 1 to %d", heatMinutesMax)))
@@ -185,14 +185,14 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 }
 
 // servePast serves a cached response or computes it. etag is used only for responses that can never change.
-func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, make pastMaker) {
+func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCache, key pastKey, etag, mediaType string, compute computeFunc) {
 	if p := s.peers.TakeCost(r, pastCost); p != nil {
 		s.problems.Write(w, p)
 		return
 	}
 	ctx, cancel := s.readContext(r)
 	defer cancel()
-	answer, err := cache.get(ctx, key, make)
+	entry, err := cache.get(ctx, key, compute)
 	switch {
 	case errors.Is(err, errPastBusy), err != nil && ctx.Err() != nil && r.Context().Err() == nil:
 		s.problems.Write(w, problem.Refusal(board.CodeBusy, pastRetryMs))
@@ -205,15 +205,15 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 		return
 	}
 	h := w.Header()
-	body := answer.body
-	if answer.gzip != nil {
+	body := entry.body
+	if entry.gzip != nil {
 		h.Set("Vary", "Accept-Encoding")
 		if acceptsGzip(r) {
-			body, etag = answer.gzip, strings.TrimSuffix(etag, `"`)+`-gzip"`
+			body, etag = entry.gzip, strings.TrimSuffix(etag, `"`)+`-gzip"`
 		}
 	}
-	h.Set("Cache-Control", "public, max-age="+strconv.Itoa(int(pastFresh/time.Second)))
-	if answer.settled {
+	h.Set("Cache-Control", "public, max-age="+strconv.Itoa(int(pastTTL/time.Second)))
+	if entry.settled {
 		h.Set("Cache-Control", cacheForEver)
 		h.Set("ETag", etag)
 		if matchesETag(r, etag) {
@@ -221,7 +221,7 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 			return
 		}
 	}
-	if answer.gzip != nil && acceptsGzip(r) {
+	if entry.gzip != nil && acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 	}
 	h.Set("Content-Type", mediaType)

@@ -162,12 +162,12 @@ func TestPastIsBounded(t *testing.T) {
 	}
 	close(h.fake.pastBlock)
 	wait.Wait()
-	for at := range 2 * pastKept {
+	for at := range 2 * pastEntriesMax {
 		if res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, 100+at), ""); res.StatusCode != 200 {
 			t.Fatalf("then: %d", res.StatusCode)
 		}
 	}
-	if n := len(h.past.answers); n != pastKept || h.fake.pasts != 1+2*pastKept {
+	if n := len(h.past.entries); n != pastEntriesMax || h.fake.pasts != 1+2*pastEntriesMax {
 		t.Errorf("%d answers are kept, %d were made", n, h.fake.pasts)
 	}
 }

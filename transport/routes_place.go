@@ -13,16 +13,16 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// placement is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's current turn.
-type placement struct {
+// placementRequest is the body of POST /api/v1/placements. X, Y and Colour are required. A zero Turn means the user's current turn.
+type placementRequest struct {
 	X      *int   `json:"x"`
 	Y      *int   `json:"y"`
 	Colour *int   `json:"colour"`
 	Turn   uint64 `json:"turn"`
 }
 
-// placed is the answer to a placement that is or will be on the board.
-type placed struct {
+// placementResponse is the answer to a placement that is or will be on the board.
+type placementResponse struct {
 	Verdict  string `json:"verdict"` // "accepted": on the board; "charged": durable, on the board in a moment
 	X        int    `json:"x"`
 	Y        int    `json:"y"`
@@ -60,7 +60,7 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
 		s.problems.Write(w, p)
 		return
 	}
-	if s.refusesPlaces() {
+	if s.refusesPlacements() {
 		s.problems.Write(w, problem.Refusal(board.CodeDraining, 0))
 		return
 	}
@@ -75,7 +75,7 @@ func (s *Server) postPlacement(w http.ResponseWriter, r *http.Request) {
 		s.failBanned(ctx, w, who.User, outcome)
 		return
 	}
-	s.answerPlacement(w, outcome)
+	s.writeOutcome(w, outcome)
 }
 
 // failBanned refuses a banned user's placement. It adds the ban's end and reason if they can be read.
@@ -93,7 +93,7 @@ func readPlacement(w http.ResponseWriter, r *http.Request, user board.UserID) (b
 	if !ok {
 		return board.PlaceRequest{}, problem.New(problem.Key, "")
 	}
-	var body placement
+	var body placementRequest
 	if p := problem.ReadJSON(w, r, placementBytesMax, &body); p != nil {
 		return board.PlaceRequest{}, p
 	}
@@ -130,20 +130,20 @@ func nonceOf(keys []string) (uint64, bool) {
 	return binary.BigEndian.Uint64(sum[:]), true
 }
 
-func (s *Server) answerPlacement(w http.ResponseWriter, o board.PlaceOutcome) {
+func (s *Server) writeOutcome(w http.ResponseWriter, o board.PlaceOutcome) {
 	switch o.Verdict {
 	case board.VerdictAccepted, board.VerdictCharged:
-		answer := placed{
+		response := placementResponse{
 			Verdict: o.Verdict.String(), X: o.At.X, Y: o.At.Y, Colour: int(o.Colour), Turn: o.Turn,
 			Nonce: fmt.Sprintf("%016x", o.Nonce), WaitMs: o.WaitMs, NextTurn: o.NextTurn,
 		}
 		status := http.StatusAccepted
 		if o.Verdict == board.VerdictAccepted {
 			col, row := o.Chunk.Col(), o.Chunk.Row()
-			answer.Col, answer.Row, answer.Sequence = &col, &row, o.Sequence
+			response.Col, response.Row, response.Sequence = &col, &row, o.Sequence
 			status = http.StatusOK
 		}
-		problem.WriteJSON(w, status, answer)
+		problem.WriteJSON(w, status, response)
 	case board.VerdictRefused:
 		s.problems.Write(w, refusedProblem(o))
 	case board.VerdictUnknown:

@@ -20,11 +20,11 @@ func (s *Server) postLogin(w http.ResponseWriter, r *http.Request) {
 		s.failLogin(w, r, p)
 		return
 	}
-	s.answerLogin(w, r, in)
+	s.writeLogin(w, r, in)
 }
 
-// me is the answer to GET /api/v1/me.
-type me struct {
+// meResponse is the answer to GET /api/v1/me.
+type meResponse struct {
 	User          board.UserID `json:"user"` // "" when not signed in; then the rest is missing
 	Anonymous     bool         `json:"anonymous"`
 	Role          board.Role   `json:"role,omitempty"`
@@ -43,7 +43,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if who.User == "" {
-		problem.WriteJSON(w, http.StatusOK, me{})
+		problem.WriteJSON(w, http.StatusOK, meResponse{})
 		return
 	}
 	ctx, cancel := s.readContext(r)
@@ -53,7 +53,7 @@ func (s *Server) getMe(w http.ResponseWriter, r *http.Request) {
 		s.problems.WriteStoreError(w, r, err)
 		return
 	}
-	problem.WriteJSON(w, http.StatusOK, me{
+	problem.WriteJSON(w, http.StatusOK, meResponse{
 		User: who.User, Anonymous: who.Anonymous, Role: who.Role, Turn: status.Turn,
 		WaitMs: max(status.WaitMs, s.auth.NewcomerWaitMs(who, time.Now())), BannedUntilMs: status.BannedUntil, Reason: status.BanReason,
 	})

@@ -229,7 +229,7 @@ func TestTile(t *testing.T) {
 func TestConfig(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Version = "v9" })
 	res := h.do("GET", "/api/v1/config", "", "Authorization: Bearer "+h.token("zoe-7"))
-	var got config
+	var got configResponse
 	if p := problem.StrictJSON(res.body, &got); p != nil {
 		t.Fatal(p.Detail)
 	}
@@ -248,7 +248,7 @@ func TestBoardNotLoaded(t *testing.T) {
 	for _, path := range []string{"/api/v1/board", "/api/v1/board.png"} {
 		wantProblem(t, path, h.do("GET", path, ""), 503, "loading")
 	}
-	if n := h.count("placed_snapshot_requests_total", "cache", snapshotWait); n != 2 {
+	if n := h.count("placed_snapshot_requests_total", "cache", snapshotNotLoaded); n != 2 {
 		t.Errorf("%v counted", n)
 	}
 }

@@ -80,7 +80,7 @@ type Deps struct {
 	Admin       admin.Operations
 	ClusterInfo admin.ClusterInfo
 	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
-	History     Historian
+	History     History
 	Past        Past
 	Invites     Book
 	Maintenance admin.Maintenance
@@ -107,25 +107,25 @@ type Server struct {
 
 	certificate *reload.Kept[*tls.Certificate] // nil for plain HTTP
 
-	routes  *routes
-	ops     *routes // of the operators' listener
-	cross   *http.CrossOriginProtection
-	origins map[string]bool // Config.AllowedOrigins as a set
-	salt    string          // keeps ETags unique across restarts
-	board   boardCache
-	past    pastCache
-	heat    pastCache // separate, so that heat maps and past boards do not wait for each other
+	routes      *routes
+	adminMux    *routes // of the operators' listener
+	crossOrigin *http.CrossOriginProtection
+	origins     map[string]bool // Config.AllowedOrigins as a set
+	salt        string          // keeps ETags unique across restarts
+	board       boardCache
+	past        pastCache
+	heat        pastCache // separate, so that heat maps and past boards do not wait for each other
 
 	previews previews
 	page     *page
 	policy   string    // Content-Security-Policy of the page
 	legacy   LegacyAPI // of 2017; nil for none
 
-	public     *http.Server
-	admin      *http.Server
-	stopAdmin  context.CancelFunc // ends streams on the admin listener
-	draining   atomic.Bool
-	plainToken sync.Once // the warning about operators without TLS
+	public            *http.Server
+	admin             *http.Server
+	stopAdmin         context.CancelFunc // ends streams on the admin listener
+	draining          atomic.Bool
+	plainTokenWarning sync.Once // the warning about operators without TLS
 
 	mu       sync.Mutex // guards the fields below
 	publicLn net.Listener
@@ -154,9 +154,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	s.salt = hex.EncodeToString(salt[:])
-	s.cross = http.NewCrossOriginProtection()
+	s.crossOrigin = http.NewCrossOriginProtection()
 	for _, o := range cfg.AllowedOrigins {
-		if err := s.cross.AddTrustedOrigin(o); err != nil {
+		if err := s.crossOrigin.AddTrustedOrigin(o); err != nil {
 			return nil, fmt.Errorf("transport: allowed origin: %w", err)
 		}
 		s.origins[o] = true
@@ -168,7 +168,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err := s.openLegacy(); err != nil {
 		return nil, err
 	}
-	s.routes, s.ops = s.publicRoutes(), s.adminRoutes()
+	s.routes, s.adminMux = s.publicRoutes(), s.adminRoutes()
 	errorLog := slog.NewLogLogger(deps.Log.Handler(), slog.LevelDebug)
 	deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
 	deps.Invites.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
@@ -194,7 +194,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		MaxHeaderBytes:    cfg.HeaderBytesMax,
 		ErrorLog:          errorLog,
 		BaseContext:       func(net.Listener) context.Context { return adminCtx },
-		ConnContext:       withEitherConn,
+		ConnContext:       withSniffConn,
 
 		DisableGeneralOptionsHandler: true,
 	}
@@ -292,7 +292,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	s.mu.Lock()
 	s.publicLn = ln
 	s.mu.Unlock()
-	return ignoreClosed(s.public.Serve(s.secured(s.peers.Listener(ln))))
+	return ignoreClosed(s.public.Serve(s.publicTLS(s.peers.Listener(ln))))
 }
 
 func ignoreClosed(err error) error {
@@ -342,7 +342,7 @@ func (s *Server) Close() error {
 	return err
 }
 
-// refusesPlaces reports whether the node refuses placements because it is stopping and no other node can take them.
-func (s *Server) refusesPlaces() bool {
+// refusesPlacements reports whether the node refuses placements because it is stopping and no other node can take them.
+func (s *Server) refusesPlacements() bool {
 	return s.draining.Load() && (s.deps.ClusterInfo == nil || !s.deps.ClusterInfo.OthersServe())
 }

@@ -26,12 +26,12 @@ func (s *Server) openCertificate() error {
 		return &pair, nil
 	}
 	var err error
-	s.certificate, err = reload.Open(load, s.reloaded(reloadCertificate), s.cfg.CertFile, s.cfg.KeyFile)
+	s.certificate, err = reload.Open(load, s.onReload(reloadCertificate), s.cfg.CertFile, s.cfg.KeyFile)
 	return err
 }
 
-// reloaded returns a callback that counts and logs reloads of one kind of file.
-func (s *Server) reloaded(what string) func(error) {
+// onReload returns a callback that counts and logs reloads of one kind of file.
+func (s *Server) onReload(what string) func(error) {
 	return func(err error) {
 		if err != nil {
 			s.metrics.reloadsFailed[what].Inc()
@@ -43,9 +43,9 @@ func (s *Server) reloaded(what string) func(error) {
 	}
 }
 
-// secured puts TLS around the listener, if there is a certificate. HTTP/2 is not offered: a session is an upgraded HTTP/1.1
+// publicTLS puts TLS around the listener, if there is a certificate. HTTP/2 is not offered: a session is an upgraded HTTP/1.1
 // connection, and the limits count connections.
-func (s *Server) secured(ln net.Listener) net.Listener {
+func (s *Server) publicTLS(ln net.Listener) net.Listener {
 	if s.certificate == nil {
 		return ln
 	}
@@ -62,8 +62,8 @@ func (s *Server) tlsConfig() *tls.Config {
 	}
 }
 
-// certificateEnd returns the certificate's expiry in Unix seconds, or 0 without one.
-func (s *Server) certificateEnd() float64 {
+// certificateExpiry returns the certificate's expiry in Unix seconds, or 0 without one.
+func (s *Server) certificateExpiry() float64 {
 	if s.certificate == nil {
 		return 0
 	}

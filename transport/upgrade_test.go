@@ -24,7 +24,7 @@ func TestRefusedUpgradeClosesTheConnection(t *testing.T) {
 	for _, pattern := range h.routes.patterns {
 		public = append(public, strings.ReplaceAll(pattern, "{$}", ""))
 	}
-	for _, pattern := range h.ops.patterns {
+	for _, pattern := range h.adminMux.patterns {
 		if !strings.Contains(pattern, "/debug/") && !strings.Contains(pattern, "/drain") {
 			operators = append(operators, pattern)
 		}

@@ -26,7 +26,7 @@ const archiveBufferBytes = 256 << 10
 
 // postBackup streams the archive. If that fails halfway, it aborts the connection, so a partial archive never looks complete.
 func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
-	by, _, p := whoAndWhy(r, r.URL.Query().Get("by"), "")
+	by, _, p := authorAndReason(r, r.URL.Query().Get("by"), "")
 	if p != nil {
 		a.problems.Write(w, p)
 		return
@@ -35,7 +35,7 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 	buffered := bufio.NewWriterSize(out, archiveBufferBytes)
 	began := time.Now()
 	err := a.deps.Maintenance.Backup(r.Context(), buffered)
-	if err != nil && !out.begun {
+	if err != nil && !out.started {
 		a.problems.WriteError(w, r, err)
 		return
 	}
@@ -49,20 +49,20 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 	a.log.Info("backed up", "by", by, "ms", time.Since(began).Milliseconds())
 }
 
-// reset is the body of POST /admin/v1/reset.
-type reset struct {
+// resetRequest is the body of POST /admin/v1/reset.
+type resetRequest struct {
 	Epoch string `json:"epoch"` // the current board's, so that a repeated request cannot reset the new board
 	By    string `json:"by"`
 	Why   string `json:"why"`
 }
 
 func (a *API) postReset(w http.ResponseWriter, r *http.Request) {
-	var body reset
+	var body resetRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
-	by, why, p := whoAndWhy(r, body.By, body.Why)
+	by, why, p := authorAndReason(r, body.By, body.Why)
 	if epoch := fmt.Sprintf("%016x", a.deps.Board.Epoch()); p == nil && body.Epoch != epoch {
 		p = problem.New(problem.Refused, fmt.Sprintf("the board's epoch is %s, not %q: is it reset already?", epoch, body.Epoch))
 	}

@@ -22,13 +22,13 @@ func (a *API) getCluster(w http.ResponseWriter, r *http.Request) {
 	problem.WriteJSON(w, http.StatusOK, a.deps.ClusterInfo.Cluster(r.Context()))
 }
 
-// errFeed says that the node's feed did not answer.
-var errFeed = errors.New("the regions are not known now: try again")
+// errNoRegions says that the node's feed did not answer.
+var errNoRegions = errors.New("the regions are not known now: try again")
 
 func (a *API) getRegions(w http.ResponseWriter, r *http.Request) {
 	regions := a.deps.ClusterInfo.Regions(r.Context())
 	if regions == nil {
-		a.problems.WriteStoreError(w, r, errFeed)
+		a.problems.WriteStoreError(w, r, errNoRegions)
 		return
 	}
 	problem.WriteJSON(w, http.StatusOK, regions)

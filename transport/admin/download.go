@@ -11,7 +11,7 @@ import (
 type download struct {
 	w       http.ResponseWriter
 	timeout time.Duration
-	begun   bool
+	started bool
 }
 
 func (a *API) newDownload(w http.ResponseWriter, mediaType, extension string) *download {
@@ -25,7 +25,7 @@ func (d *download) Write(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
 	}
-	d.begun = true
+	d.started = true
 	if err := http.NewResponseController(d.w).SetWriteDeadline(time.Now().Add(d.timeout)); err != nil {
 		return 0, err
 	}

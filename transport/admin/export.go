@@ -15,8 +15,8 @@ import (
 
 // Exporter writes the board's history while placements continue.
 type Exporter interface {
-	// Export writes what is asked for and returns how many placements it has written; 0 for a picture.
-	Export(ctx context.Context, w io.Writer, ask ExportQuery) (placements int64, err error)
+	// Export writes what the query selects. It returns the number of placements written, or 0 for a picture.
+	Export(ctx context.Context, w io.Writer, query ExportQuery) (placements int64, err error)
 }
 
 // ExportQuery says what is exported.
@@ -45,7 +45,7 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, problem.New(problem.NotFound, "this node exports nothing"))
 		return
 	}
-	ask, p := exportQuery(r)
+	query, p := parseExportQuery(r)
 	if p != nil {
 		a.problems.Write(w, p)
 		return
@@ -56,44 +56,44 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 	}
 	defer a.exporting.Unlock()
 	w.Header().Set("Trailer", headerPlacements)
-	out := a.newDownload(w, exportTypes[ask.Format], ask.Format)
-	n, err := a.deps.Exporter.Export(r.Context(), out, ask)
+	out := a.newDownload(w, exportTypes[query.Format], query.Format)
+	n, err := a.deps.Exporter.Export(r.Context(), out, query)
 	switch {
 	case err == nil:
-		a.log.Info("exported", "by", Operator(r), "format", ask.Format, "placements", n, "names", ask.Names)
+		a.log.Info("exported", "by", Operator(r), "format", query.Format, "placements", n, "names", query.Names)
 		w.Header().Set(headerPlacements, strconv.FormatInt(n, 10))
-	case !out.begun:
+	case !out.started:
 		w.Header().Del("Trailer")
 		a.problems.WriteError(w, r, err)
 	default:
-		a.log.Warn("an export was cut off", "format", ask.Format, "err", err)
+		a.log.Warn("an export was cut off", "format", query.Format, "err", err)
 		a.problems.Count(board.CodeStore.String())
 		panic(http.ErrAbortHandler) // tells the client that the response is incomplete
 	}
 }
 
-// exportQuery reads the parameters. It refuses unknown ones, because a misspelt name must not export everything.
-func exportQuery(r *http.Request) (ask ExportQuery, p *problem.Problem) {
-	bad := func(what string) (ExportQuery, *problem.Problem) { return ask, problem.New(problem.BadRequest, what) }
-	ask.Format = "csv"
+// parseExportQuery reads the parameters. It refuses unknown ones, because a misspelt name must not export everything.
+func parseExportQuery(r *http.Request) (query ExportQuery, p *problem.Problem) {
+	bad := func(what string) (ExportQuery, *problem.Problem) { return query, problem.New(problem.BadRequest, what) }
+	query.Format = "csv"
 	for name, values := range r.URL.Query() {
 		value := values[len(values)-1]
 		var err error
 		switch name {
 		case "format":
-			ask.Format = value
+			query.Format = value
 		case "from":
-			ask.FromMs, err = strconv.ParseInt(value, 10, 64)
+			query.FromMs, err = strconv.ParseInt(value, 10, 64)
 		case "to":
-			ask.ToMs, err = strconv.ParseInt(value, 10, 64)
+			query.ToMs, err = strconv.ParseInt(value, 10, 64)
 		case "rect":
-			ask.Rect, err = parseRect(value)
+			query.Rect, err = parseRect(value)
 		case "scale":
-			if ask.Scale, err = strconv.Atoi(value); err != nil || ask.Scale < 1 {
+			if query.Scale, err = strconv.Atoi(value); err != nil || query.Scale < 1 {
 				return bad("scale is the side of a tile in pixels: use a whole number from 1")
 			}
 		case "names":
-			ask.Names, err = strconv.ParseBool(value)
+			query.Names, err = strconv.ParseBool(value)
 		default:
 			return bad("unknown parameter " + strconv.Quote(name))
 		}
@@ -101,18 +101,18 @@ func exportQuery(r *http.Request) (ask ExportQuery, p *problem.Problem) {
 			return bad(name + ": not a value like format=csv, from and to in Unix milliseconds, rect=X,Y,WIDTH,HEIGHT, names=1")
 		}
 	}
-	if _, ok := exportTypes[ask.Format]; !ok {
+	if _, ok := exportTypes[query.Format]; !ok {
 		return bad("format is csv, ndjson, png or gif")
 	}
-	if ask.ToMs != 0 && ask.ToMs <= ask.FromMs {
+	if query.ToMs != 0 && query.ToMs <= query.FromMs {
 		return bad("to is not after from")
 	}
 	key, err := hex.DecodeString(r.Header.Get(headerPseudonymKey))
 	if err != nil {
 		return bad(headerPseudonymKey + " is not hexadecimal")
 	}
-	ask.Key = key
-	return ask, nil
+	query.Key = key
+	return query, nil
 }
 
 func parseRect(text string) (*board.Rect, error) {

@@ -11,11 +11,11 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// invitesAskedMax is how many invites one request may create or revoke. They form one commit.
-const invitesAskedMax = 250
+// invitesPerRequestMax is how many invites one request may create or revoke. They form one commit.
+const invitesPerRequestMax = 250
 
-// inviteOrder is the body of POST /admin/v1/invites: names, or a count of unnamed invites.
-type inviteOrder struct {
+// createInvitesRequest is the body of POST /admin/v1/invites: names, or a count of unnamed invites.
+type createInvitesRequest struct {
 	Count     int      `json:"count"`
 	Names     []string `json:"names"`
 	ExpiresMs int64    `json:"expires_ms"` // Unix milliseconds; 0 or none: never
@@ -35,7 +35,7 @@ func (a *API) withInvites(handler http.HandlerFunc) http.HandlerFunc {
 
 // postInvites answers POST /admin/v1/invites with 201 and the new links. It creates all invites or none.
 func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
-	var body inviteOrder
+	var body createInvitesRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
@@ -45,38 +45,38 @@ func (a *API) postInvites(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	made, err := a.deps.Invites.CreateInvites(r.Context(), request)
+	created, err := a.deps.Invites.CreateInvites(r.Context(), request)
 	if err != nil {
 		a.deps.Auth.WriteInviteError(w, r, err)
 		return
 	}
-	a.log.Info("invites made", "count", len(made), "by", request.By, "why", request.Why)
-	problem.WriteJSON(w, http.StatusCreated, a.invitations(r, made))
+	a.log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
+	problem.WriteJSON(w, http.StatusCreated, a.invitations(r, created))
 }
 
-func (o *inviteOrder) request(r *http.Request) (board.InviteRequest, *problem.Problem) {
-	q := board.InviteRequest{Count: o.Count, ExpiresMs: o.ExpiresMs}
+func (b *createInvitesRequest) request(r *http.Request) (board.InviteRequest, *problem.Problem) {
+	q := board.InviteRequest{Count: b.Count, ExpiresMs: b.ExpiresMs}
 	var p *problem.Problem
-	if q.By, q.Why, p = whoAndWhy(r, o.By, o.Why); p != nil {
+	if q.By, q.Why, p = authorAndReason(r, b.By, b.Why); p != nil {
 		return q, p
 	}
-	for _, name := range o.Names {
+	for _, name := range b.Names {
 		user, err := names.Choose(name)
 		if err != nil {
 			return q, problem.New(problem.UserName, fmt.Sprintf("%.60q: %v", name, err))
 		}
 		q.Names = append(q.Names, user)
 	}
-	if len(o.Names) > 0 && o.Count != 0 && o.Count != len(o.Names) {
+	if len(b.Names) > 0 && b.Count != 0 && b.Count != len(b.Names) {
 		return q, problem.New(problem.BadRequest, "count and names do not agree: give one of them")
 	}
-	if len(o.Names) > 0 {
-		q.Count = len(o.Names)
+	if len(b.Names) > 0 {
+		q.Count = len(b.Names)
 	}
-	if q.Count < 1 || q.Count > invitesAskedMax {
-		return q, problem.New(problem.BadRequest, fmt.Sprintf("1 to %d invites can be made at once", invitesAskedMax))
+	if q.Count < 1 || q.Count > invitesPerRequestMax {
+		return q, problem.New(problem.BadRequest, fmt.Sprintf("1 to %d invites can be made at once", invitesPerRequestMax))
 	}
-	if o.ExpiresMs != 0 && (o.ExpiresMs <= time.Now().UnixMilli() || o.ExpiresMs > board.BannedForever) {
+	if b.ExpiresMs != 0 && (b.ExpiresMs <= time.Now().UnixMilli() || b.ExpiresMs > board.BannedForever) {
 		return q, problem.New(problem.BadRequest, "expires_ms is not in the future; leave it out for invites without end")
 	}
 	return q, nil
@@ -86,8 +86,8 @@ func (a *API) getInvites(w http.ResponseWriter, r *http.Request) {
 	problem.WriteJSON(w, http.StatusOK, a.invitations(r, a.deps.Invites.ListInvites()))
 }
 
-// inviteRevoke is the body of POST /admin/v1/invites/revoke.
-type inviteRevoke struct {
+// revokeRequest is the body of POST /admin/v1/invites/revoke.
+type revokeRequest struct {
 	Invites []string `json:"invites"` // ids, names or links
 	By      string   `json:"by"`
 	Why     string   `json:"why"`
@@ -96,14 +96,14 @@ type inviteRevoke struct {
 // postRevoke answers POST /admin/v1/invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
 // Their sessions close immediately on this node, and within a second on others.
 func (a *API) postRevoke(w http.ResponseWriter, r *http.Request) {
-	var body inviteRevoke
+	var body revokeRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
-	by, why, p := whoAndWhy(r, body.By, body.Why)
-	if p == nil && (len(body.Invites) < 1 || len(body.Invites) > invitesAskedMax) {
-		p = problem.New(problem.BadRequest, fmt.Sprintf("name 1 to %d invites, by id, by the user's name or by link", invitesAskedMax))
+	by, why, p := authorAndReason(r, body.By, body.Why)
+	if p == nil && (len(body.Invites) < 1 || len(body.Invites) > invitesPerRequestMax) {
+		p = problem.New(problem.BadRequest, fmt.Sprintf("name 1 to %d invites, by id, by the user's name or by link", invitesPerRequestMax))
 	}
 	if p != nil {
 		a.problems.Write(w, p)

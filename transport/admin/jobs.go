@@ -11,9 +11,9 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// rollback is the body of POST /admin/v1/rollback. Either Undo names a job, or SinceMs and at least one of User, Users and Rect
+// rollbackRequest is the body of POST /admin/v1/rollback. Either Undo names a job, or SinceMs and at least one of User, Users and Rect
 // say what is taken back.
-type rollback struct {
+type rollbackRequest struct {
 	User    string      `json:"user"`  // added to Users
 	Users   []string    `json:"users"` // at most board.JobUsersMax
 	Rect    *board.Rect `json:"rect"`
@@ -32,7 +32,7 @@ type RollbackPreview struct {
 
 // postRollback answers a dry run with 200 and what would happen; else it starts the job and answers 202 with it.
 func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
-	var body rollback
+	var body rollbackRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
@@ -46,7 +46,7 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 	users := job.Users.Users()
 	for i := range users {
 		var err error
-		if users[i], err = a.knownUser(r.Context(), users[i]); err != nil {
+		if users[i], err = a.resolveUser(r.Context(), users[i]); err != nil {
 			a.problems.WriteError(w, r, err)
 			return
 		}
@@ -56,15 +56,15 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 	}
 	if *body.DryRun {
 		plan, err := a.deps.Operations.PlanRollback(r.Context(), job)
-		answer := RollbackPreview{RollbackPlan: plan}
+		response := RollbackPreview{RollbackPlan: plan}
 		if err == nil {
-			answer.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
+			response.PNG, err = picture.PNG(plan.Picture, plan.Colours, settings.Palette)
 		}
 		if err != nil {
 			a.searchFailed(w, r, err)
 			return
 		}
-		problem.WriteJSON(w, http.StatusOK, answer)
+		problem.WriteJSON(w, http.StatusOK, response)
 		return
 	}
 	job, err := a.deps.Operations.Rollback(r.Context(), job)
@@ -78,8 +78,8 @@ func (a *API) postRollback(w http.ResponseWriter, r *http.Request) {
 }
 
 // job validates the request and returns its job.
-func (b *rollback) job(r *http.Request, bounds board.Rect) (board.Job, *problem.Problem) {
-	by, why, p := whoAndWhy(r, b.By, b.Why)
+func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, *problem.Problem) {
+	by, why, p := authorAndReason(r, b.By, b.Why)
 	if p != nil {
 		return board.Job{}, p
 	}
@@ -133,8 +133,8 @@ func distinct[T comparable](list []T) []T {
 	return out
 }
 
-// clearing is the body of POST /admin/v1/clear.
-type clearing struct {
+// clearRequest is the body of POST /admin/v1/clear.
+type clearRequest struct {
 	Rect   *board.Rect `json:"rect"`
 	DryRun bool        `json:"dry_run"`
 	By     string      `json:"by"`
@@ -143,12 +143,12 @@ type clearing struct {
 
 // postClear answers a dry run with 200 and what would happen; else it starts a job that clears a rectangle, and answers 202 with it.
 func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
-	var body clearing
+	var body clearRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
 	}
-	by, why, p := whoAndWhy(r, body.By, body.Why)
+	by, why, p := authorAndReason(r, body.By, body.Why)
 	if p == nil && !validRect(body.Rect) {
 		p = problem.New(problem.BadRequest, fmt.Sprintf("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1))
 	}

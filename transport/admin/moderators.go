@@ -46,23 +46,23 @@ func (a *API) readRoleRequest(w http.ResponseWriter, r *http.Request) (q board.R
 	if p = a.checkNotSelf(r, string(q.Name)); p != nil {
 		return q, p
 	}
-	q.By, q.Why, p = whoAndWhy(r, q.By, q.Why)
+	q.By, q.Why, p = authorAndReason(r, q.By, q.Why)
 	return q, p
 }
 
-// room is the answer of /admin/v1/room.
-type room struct {
+// roomResponse is the answer of /admin/v1/room.
+type roomResponse struct {
 	Code string `json:"code"` // as "K7PQ-M2XD"; "" if newcomers need none
 	Link string `json:"link"` // the page, with the code if there is one
 }
 
 // getRoom answers GET /admin/v1/room.
 func (a *API) getRoom(w http.ResponseWriter, _ *http.Request) {
-	answer := room{Link: a.deps.PublicURL() + "/"}
+	response := roomResponse{Link: a.deps.PublicURL() + "/"}
 	if code := a.deps.Auth.RoomCode(); code != "" {
-		answer = room{Code: code[:len(code)/2] + "-" + code[len(code)/2:], Link: answer.Link + auth.RoomMark + code}
+		response = roomResponse{Code: code[:len(code)/2] + "-" + code[len(code)/2:], Link: response.Link + auth.RoomMark + code}
 	}
-	problem.WriteJSON(w, http.StatusOK, answer)
+	problem.WriteJSON(w, http.StatusOK, response)
 }
 
 // postRoom answers POST /admin/v1/room: it makes a new code or turns it off. People who are signed in stay.
@@ -80,7 +80,7 @@ func (a *API) postRoom(w http.ResponseWriter, r *http.Request) {
 	case !a.deps.Auth.Mode().HasNewcomers():
 		p = problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
 	default:
-		body.By, body.Why, p = whoAndWhy(r, body.By, body.Why)
+		body.By, body.Why, p = authorAndReason(r, body.By, body.Why)
 	}
 	if p != nil {
 		a.problems.Write(w, p)

@@ -18,9 +18,9 @@ const (
 	operatorDefault = "admin"
 )
 
-// whoAndWhy checks the name and the reason that an operator gives. The token proves that somebody is an operator, but not which one.
+// authorAndReason checks the name and the reason that an operator gives. The token proves that somebody is an operator, but not which one.
 // At the desk, the signed-in name replaces whatever the request says.
-func whoAndWhy(r *http.Request, by, why string) (string, string, *problem.Problem) {
+func authorAndReason(r *http.Request, by, why string) (string, string, *problem.Problem) {
 	if caller, ok := CallerOf(r); ok {
 		by = string(caller.Name)
 	}
@@ -58,6 +58,6 @@ func TextFault(text string) string {
 
 // Operator returns the name that a request gives for its operator, or a default if it gives no valid one.
 func Operator(r *http.Request) string {
-	by, _, _ := whoAndWhy(r, "", "")
+	by, _, _ := authorAndReason(r, "", "")
 	return cmp.Or(by, operatorDefault)
 }

@@ -21,7 +21,7 @@ func (a *API) settleReport(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	by, _, p := whoAndWhy(r, body.By, "")
+	by, _, p := authorAndReason(r, body.By, "")
 	if p == nil && body.State != board.ReportSettled && body.State != board.ReportDismissed {
 		p = problem.New(problem.BadRequest, "state must be settled or dismissed")
 	}

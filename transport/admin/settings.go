@@ -53,7 +53,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 		a.problems.Write(w, p)
 		return
 	}
-	by, why, p := whoAndWhy(r, change.By, change.Why)
+	by, why, p := authorAndReason(r, change.By, change.Why)
 	if p == nil && change.Base == nil {
 		p = problem.New(problem.BadRequest, "base is needed: the version that the change was made from")
 	}

@@ -23,79 +23,79 @@ const suggestionsMax = 5
 // shortPartChars is how many random characters of an anonymous name the page shows.
 const shortPartChars = 4
 
-// spelled returns the user for a name, and whether the board knows them. It tries the exact spelling first, then the normalised one.
-func (a *API) spelled(ctx context.Context, user board.UserID) (board.UserID, bool, error) {
+// resolveSpelling returns the user for a name, and whether the board knows them. It tries the exact spelling first, then the normalised one.
+func (a *API) resolveSpelling(ctx context.Context, user board.UserID) (board.UserID, bool, error) {
 	known, err := a.deps.Operations.KnownUser(ctx, user)
-	usual, invalid := names.Parse(string(user))
-	if err != nil || known || invalid != nil || usual == user {
+	normalised, invalid := names.Parse(string(user))
+	if err != nil || known || invalid != nil || normalised == user {
 		return user, known, err
 	}
-	known, err = a.deps.Operations.KnownUser(ctx, usual)
-	return usual, known, err
+	known, err = a.deps.Operations.KnownUser(ctx, normalised)
+	return normalised, known, err
 }
 
-// knownUser resolves a name that an operator typed. It expands the short name of an anonymous user if that is unique. An unknown name is
+// resolveUser resolves a name that an operator typed. It expands the short name of an anonymous user if that is unique. An unknown name is
 // probably a typo: the error then wraps board.ErrRefused and suggests similar names.
-func (a *API) knownUser(ctx context.Context, user board.UserID) (board.UserID, error) {
-	user, known, err := a.spelled(ctx, user)
+func (a *API) resolveUser(ctx context.Context, user board.UserID) (board.UserID, error) {
+	user, known, err := a.resolveSpelling(ctx, user)
 	if err != nil || known {
 		return user, err
 	}
 	prefix, short := anonymousPrefixOf(string(user))
-	var meant []board.UserID // anonymous users with this short name
-	alike := likeNames{name: string(user), looks: names.NewIndex(user), unlike: map[board.UserID]int{}}
+	var candidates []board.UserID // anonymous users with this short name
+	similar := similarNames{name: string(user), lookalikes: names.NewIndex(user), distance: map[board.UserID]int{}}
 	if _, err = a.deps.Operations.FindUsers(ctx, func(other board.UserID) bool {
-		if short && strings.HasPrefix(string(other), prefix) && !slices.Contains(meant, other) {
-			meant = append(meant, other)
+		if short && strings.HasPrefix(string(other), prefix) && !slices.Contains(candidates, other) {
+			candidates = append(candidates, other)
 		}
-		alike.add(other)
-		return len(meant) >= suggestionsMax
+		similar.add(other)
+		return len(candidates) >= suggestionsMax
 	}, 1); err != nil {
 		return user, err
 	}
-	if len(meant) == 1 {
-		return meant[0], nil
+	if len(candidates) == 1 {
+		return candidates[0], nil
 	}
-	if len(meant) == 0 {
-		meant = alike.best()
+	if len(candidates) == 0 {
+		candidates = similar.best()
 	}
-	if len(meant) == 0 {
+	if len(candidates) == 0 {
 		return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; the name has to be exact", board.ErrRefused, user)
 	}
-	slices.Sort(meant)
-	quoted := make([]string, len(meant))
-	for i, other := range meant {
+	slices.Sort(candidates)
+	quoted := make([]string, len(candidates))
+	for i, other := range candidates {
 		quoted[i] = fmt.Sprintf("%q", other)
 	}
 	return user, fmt.Errorf("%w: nobody called %q has placed anything or is here now; did you mean %s?", board.ErrRefused, user, strings.Join(quoted, " or "))
 }
 
-// likeNames collects the users whose names are most similar to name.
-type likeNames struct {
-	name   string
-	looks  *names.Index         // finds lookalikes of name
-	unlike map[board.UserID]int // spelling distance from name
+// similarNames collects the users whose names are most similar to name.
+type similarNames struct {
+	name       string
+	lookalikes *names.Index         // finds lookalikes of name
+	distance   map[board.UserID]int // spelling distance from name
 }
 
 // add records a user with a similar name. When there are many, it keeps only the closest.
-func (l *likeNames) add(other board.UserID) {
-	unlike := spelling.Difference(l.name, string(other))
-	if len(l.looks.Like(other)) > 0 {
-		unlike = 0
+func (l *similarNames) add(other board.UserID) {
+	distance := spelling.Difference(l.name, string(other))
+	if len(l.lookalikes.Like(other)) > 0 {
+		distance = 0
 	}
-	if unlike < 0 {
+	if distance < 0 {
 		return
 	}
-	l.unlike[other] = unlike
-	if len(l.unlike) > 10*suggestionsMax {
+	l.distance[other] = distance
+	if len(l.distance) > 10*suggestionsMax {
 		best := l.best()
-		maps.DeleteFunc(l.unlike, func(name board.UserID, _ int) bool { return !slices.Contains(best, name) })
+		maps.DeleteFunc(l.distance, func(name board.UserID, _ int) bool { return !slices.Contains(best, name) })
 	}
 }
 
-func (l *likeNames) best() []board.UserID {
-	users := slices.SortedFunc(maps.Keys(l.unlike), func(a, b board.UserID) int {
-		return cmp.Or(cmp.Compare(l.unlike[a], l.unlike[b]), cmp.Compare(a, b))
+func (l *similarNames) best() []board.UserID {
+	users := slices.SortedFunc(maps.Keys(l.distance), func(a, b board.UserID) int {
+		return cmp.Or(cmp.Compare(l.distance[a], l.distance[b]), cmp.Compare(a, b))
 	})
 	return users[:min(len(users), suggestionsMax)]
 }
@@ -113,8 +113,8 @@ func anonymousPrefixOf(name string) (string, bool) {
 	return names.AnonymousPrefix + part, ok && len(part) >= shortPartChars
 }
 
-// ban is the body of POST /admin/v1/bans.
-type ban struct {
+// banRequest is the body of POST /admin/v1/bans.
+type banRequest struct {
 	User    string `json:"user"`
 	UntilMs *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
 	By      string `json:"by"`
@@ -133,7 +133,7 @@ func (a *API) getBans(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *API) postBan(w http.ResponseWriter, r *http.Request) {
-	var body ban
+	var body banRequest
 	if p := problem.ReadJSON(w, r, BodyBytesMax, &body); p != nil {
 		a.problems.Write(w, p)
 		return
@@ -152,11 +152,11 @@ func (a *API) postBan(w http.ResponseWriter, r *http.Request) {
 // deleteBan takes who and why from the query, because a DELETE has no body.
 func (a *API) deleteBan(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
-	a.setBan(w, r, ban{User: auth.PathName(r, "user"), By: query.Get("by"), Why: query.Get("why")}, 0)
+	a.setBan(w, r, banRequest{User: auth.PathName(r, "user"), By: query.Get("by"), Why: query.Get("why")}, 0)
 }
 
-func (a *API) setBan(w http.ResponseWriter, r *http.Request, b ban, untilMs int64) {
-	by, why, p := whoAndWhy(r, b.By, b.Why)
+func (a *API) setBan(w http.ResponseWriter, r *http.Request, b banRequest, untilMs int64) {
+	by, why, p := authorAndReason(r, b.By, b.Why)
 	if p != nil {
 		a.problems.Write(w, p)
 		return
@@ -176,9 +176,9 @@ func (a *API) setBan(w http.ResponseWriter, r *http.Request, b ban, untilMs int6
 		return
 	}
 	if b.Unseen {
-		user, _, err = a.spelled(r.Context(), user)
+		user, _, err = a.resolveSpelling(r.Context(), user)
 	} else {
-		user, err = a.knownUser(r.Context(), user)
+		user, err = a.resolveUser(r.Context(), user)
 	}
 	if err != nil {
 		a.problems.WriteError(w, r, err)

@@ -19,11 +19,11 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Signing in with an account takes up to three requests: getAccount, getAccountBack, and for new people postAccountName. Signed cookies
+// Signing in with an account takes up to three requests: getAccount, getAccountCallback, and for new people postAccountName. Signed cookies
 // carry the state between them, so each request can reach another node.
 
-// stepLife is how long somebody may take at the provider, and then to choose a name. After that they start again.
-const stepLife = 10 * time.Minute
+// stepTTL is how long somebody may take at the provider, and then to choose a name. After that they start again.
+const stepTTL = 10 * time.Minute
 
 // The cookies of the steps.
 const (
@@ -33,11 +33,11 @@ const (
 
 // Why a sign-in failed, as fragments of the page's address. The page puts them into words.
 const (
-	backDenied  = "#sign-in=denied"
-	backExpired = "#sign-in=expired"
-	backAway    = "#sign-in=away"
-	backBusy    = "#sign-in=busy"
-	backRevoked = "#sign-in=revoked"
+	fragmentDenied         = "#sign-in=denied"
+	fragmentExpired        = "#sign-in=expired"
+	fragmentProviderFailed = "#sign-in=away"
+	fragmentBusy           = "#sign-in=busy"
+	fragmentRevoked        = "#sign-in=revoked"
 )
 
 // Provider describes a place to sign in, for the page.
@@ -100,19 +100,19 @@ func (a *Authenticator) getAccount(w http.ResponseWriter, r *http.Request, provi
 	return address
 }
 
-// getAccountBack answers GET /api/v1/accounts/{provider}/back.
-func (a *Authenticator) getAccountBack(w http.ResponseWriter, r *http.Request, provider *accounts.Provider) string {
+// getAccountCallback answers GET /api/v1/accounts/{provider}/back.
+func (a *Authenticator) getAccountCallback(w http.ResponseWriter, r *http.Request, provider *accounts.Provider) string {
 	secret, query := a.step(r, stepAttempt), r.URL.Query()
 	attempt := a.attempt(provider, secret)
 	if secret == "" || !hmac.Equal([]byte(query.Get("state")), []byte(attempt.State)) {
-		return backExpired
+		return fragmentExpired
 	}
 	a.setStep(w, r, stepAttempt, "")
 	switch {
 	case query.Get("error") == "access_denied":
-		return backDenied
+		return fragmentDenied
 	case a.deps.Peers.TakeSignIn(r) != nil: // also bounds the calls that one network can cause at the provider
-		return backBusy
+		return fragmentBusy
 	case query.Get("code") == "":
 		return a.providerFailed(provider, fmt.Errorf("it sent no code, but the error %q", query.Get("error")))
 	}
@@ -129,9 +129,9 @@ func (a *Authenticator) getAccountBack(w http.ResponseWriter, r *http.Request, p
 		proposal, _ := names.Choose(person.Name)
 		return "#name=" + url.QueryEscape(string(proposal))
 	case invalidInvite(err):
-		return backRevoked
+		return fragmentRevoked
 	case err != nil:
-		return backBusy
+		return fragmentBusy
 	}
 	a.metrics.signIns[signInAccount].Inc()
 	a.issue(w, r, identityOf(entry))
@@ -143,7 +143,7 @@ func (a *Authenticator) providerFailed(provider *accounts.Provider, err error) s
 		a.metrics.tokens[tokenOfAccount].Inc()
 	}
 	a.deps.Log.Warn("a sign-in at a provider failed. If all do, check its entry in the accounts file", "provider", provider.ID(), "err", fmt.Sprintf("%.300s", err))
-	return backAway
+	return fragmentProviderFailed
 }
 
 // postAccountName answers POST /api/v1/accounts/name.
@@ -176,7 +176,7 @@ func (a *Authenticator) postAccountName(w http.ResponseWriter, r *http.Request) 
 func (a *Authenticator) setStep(w http.ResponseWriter, r *http.Request, step, value string) {
 	c := a.cookie(r, "", -1)
 	if value != "" {
-		c = a.cookie(r, a.signer.sealStep(step, value, time.Now()), int(stepLife/time.Second))
+		c = a.cookie(r, a.signer.sealStep(step, value, time.Now()), int(stepTTL/time.Second))
 	}
 	c.Name += "_" + step
 	http.SetCookie(w, c)
@@ -193,7 +193,7 @@ func (a *Authenticator) step(r *http.Request, step string) string {
 
 // sealStep returns base64url of a signature, the expiry in Unix seconds, and the value.
 func (s *Signer) sealStep(step, value string, now time.Time) string {
-	payload := append(binary.BigEndian.AppendUint64(nil, uint64(now.Add(stepLife).Unix())), value...)
+	payload := append(binary.BigEndian.AppendUint64(nil, uint64(now.Add(stepTTL).Unix())), value...)
 	return base64.RawURLEncoding.EncodeToString(append(s.derive(step, string(payload)), payload...))
 }
 

@@ -113,7 +113,7 @@ func (a *Authenticator) Routes() map[string]http.HandlerFunc {
 		"POST /api/v1/link":                    a.postLink,
 		"POST /api/v1/qr":                      a.postQR,
 		"GET /api/v1/accounts/{provider}":      a.withProvider(a.getAccount),
-		"GET /api/v1/accounts/{provider}/back": a.withProvider(a.getAccountBack),
+		"GET /api/v1/accounts/{provider}/back": a.withProvider(a.getAccountCallback),
 		"POST /api/v1/accounts/name":           a.Only(Accounts, a.signIn(signInAccount, a.postAccountName)),
 		"POST /api/logout":                     a.postLogout,
 	}

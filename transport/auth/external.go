@@ -68,10 +68,10 @@ func (a *Authenticator) byProxyHeader(r *http.Request) (Identity, *problem.Probl
 	case len(values) == 0 || (len(values) == 1 && values[0] == "" && trusted):
 		return Identity{}, nil
 	case !trusted:
-		a.metrics.tokens[tokenStranger].Inc()
+		a.metrics.tokens[tokenUntrusted].Inc()
 		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" is accepted only from --trusted-proxies")
 	case len(values) > 1:
-		a.metrics.tokens[tokenStranger].Inc()
+		a.metrics.tokens[tokenUntrusted].Inc()
 		return Identity{}, problem.New(problem.Proxy, "the header "+a.cfg.AuthHeader+" came more than once: the proxy must remove it from clients' requests")
 	}
 	user, p := a.resolveName(r, values[0])

@@ -25,8 +25,8 @@ const (
 	inviteDomain   = "placed invite v1\n"
 	inviteIDBytes  = 8
 	inviteMacBytes = 16
-	// inviteCodeBytes is the length of a code in characters.
-	inviteCodeBytes = (inviteIDBytes + inviteMacBytes) / 3 * 4
+	// inviteCodeChars is the length of a code in characters.
+	inviteCodeChars = (inviteIDBytes + inviteMacBytes) / 3 * 4
 	// InviteMark precedes the code in a link.
 	InviteMark = "#invite="
 	// bodyBytesMax bounds the JSON bodies of this package's routes.
@@ -49,7 +49,7 @@ func (s *Signer) InviteOf(code string) (id string, ok bool) {
 	if _, after, whole := strings.Cut(code, InviteMark); whole {
 		code = after
 	}
-	if len(code) != inviteCodeBytes {
+	if len(code) != inviteCodeChars {
 		return "", false
 	}
 	raw, err := base64.RawURLEncoding.Strict().DecodeString(code)
@@ -67,8 +67,8 @@ func (s *Signer) inviteMac(id []byte) []byte {
 	return h.Sum(nil)[:inviteMacBytes]
 }
 
-// inviteUse is the body of POST /api/v1/invite.
-type inviteUse struct {
+// inviteRequest is the body of POST /api/v1/invite.
+type inviteRequest struct {
 	Invite string `json:"invite"` // the code, or the whole link
 	Name   string `json:"name"`   // needed only at the first use of an unnamed invite
 }
@@ -91,7 +91,7 @@ func (a *Authenticator) HostCode() string {
 
 // postInvite answers POST /api/v1/invite. The first use of a link without a name binds it to one. Every use signs that name in.
 func (a *Authenticator) postInvite(w http.ResponseWriter, r *http.Request) (Identity, *problem.Problem) {
-	var body inviteUse
+	var body inviteRequest
 	if p := problem.ReadJSON(w, r, bodyBytesMax, &body); p != nil {
 		return Identity{}, p
 	}

@@ -39,7 +39,7 @@ func (a *Authenticator) signIn(kind string, identify func(http.ResponseWriter, *
 // their users could not come back without them.
 func (a *Authenticator) issue(w http.ResponseWriter, r *http.Request, who Identity) SignedIn {
 	now := time.Now()
-	if latest := now.Add(tokenLife); who.Expires.IsZero() || who.Expires.After(latest) {
+	if latest := now.Add(tokenTTL); who.Expires.IsZero() || who.Expires.After(latest) {
 		who.Expires = latest
 	}
 	token := a.signer.Seal(who)

@@ -22,10 +22,10 @@ const (
 const (
 	tokenForged    = "forged"    // not signed by us, or malformed
 	tokenExpired   = "expired"   // correctly signed, but too old
-	tokenGivenUp   = "given_up"  // of an anonymous identity whose owner chose a name instead
+	tokenReplaced  = "given_up"  // of an anonymous identity whose owner chose a name instead
 	tokenRevoked   = "revoked"   // its name was revoked, has expired, or has another owner
 	tokenOfAccount = "id_token"  // from an account provider, and failed a check
-	tokenStranger  = "untrusted" // a user header that is repeated, or not from a trusted proxy
+	tokenUntrusted = "untrusted" // a user header that is repeated, or not from a trusted proxy
 )
 
 type metrics struct {
@@ -42,7 +42,7 @@ func newMetrics(set *counters.Set) metrics {
 
 // badTokenReasons lists our own reasons and those of tokens of an identity provider.
 func badTokenReasons() []string {
-	reasons := []string{tokenForged, tokenExpired, tokenGivenUp, tokenRevoked, tokenStranger, tokenOfAccount}
+	reasons := []string{tokenForged, tokenExpired, tokenReplaced, tokenRevoked, tokenUntrusted, tokenOfAccount}
 	for _, r := range identity.Reasons {
 		if !slices.Contains(reasons, string(r)) {
 			reasons = append(reasons, string(r))

@@ -52,7 +52,7 @@ func (a *Authenticator) takeName(r *http.Request, user board.UserID, password st
 	if err := a.deps.Claims.CheckFree(user); err != nil {
 		return Identity{}, a.inviteProblem(err)
 	}
-	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isOperatorsProgram(r))
+	owns := a.deps.Board.Settings().KeepNames && (password != "" || !a.isUnlimitedBot(r))
 	// An anonymous visitor's first name costs no sign-in quota. The claim ID, or else replacedSet, allows only one such name.
 	who, p := a.rename(r, current, user, current.Anonymous)
 	if p == nil && current.Anonymous && !owns && !a.replaced.add(current.User) {
@@ -114,9 +114,9 @@ func (a *Authenticator) hasChosenName(anonymous board.UserID) bool {
 	return a.replaced.has(anonymous) || a.deps.Owners.Has(a.claimID(anonymous))
 }
 
-// isOperatorsProgram reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
+// isUnlimitedBot reports whether a request comes from a load test or a bot at an unlimited address; browsers always send Origin here.
 // Such programs use free names without claiming them. That is no privilege, so a wrong guess behind a proxy does no harm to others.
-func (a *Authenticator) isOperatorsProgram(r *http.Request) bool {
+func (a *Authenticator) isUnlimitedBot(r *http.Request) bool {
 	peer := a.deps.Peers.Of(r)
 	return peer.Unlimited && r.Header.Get("Origin") == "" && (peer.Proxied() || r.Header.Get("X-Forwarded-For") == "")
 }

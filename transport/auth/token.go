@@ -44,10 +44,10 @@ const (
 	tokenWaitBits    = 20
 	tokenHeaderBytes = 1 + 1 + 8 + 8
 	tokenMacBytes    = sha256.Size
-	// tokenTextMax is the longest token in characters.
-	tokenTextMax = (tokenHeaderBytes + board.UserBytesMax + tokenMacBytes + 2) / 3 * 4
-	// tokenLife is how long a token is good for.
-	tokenLife = 180 * 24 * time.Hour
+	// tokenCharsMax is the longest token in characters.
+	tokenCharsMax = (tokenHeaderBytes + board.UserBytesMax + tokenMacBytes + 2) / 3 * 4
+	// tokenTTL is how long a token is good for.
+	tokenTTL = 180 * 24 * time.Hour
 	// tokenDomain keeps signatures of this kind apart from any other use of the key.
 	tokenDomain = "placed session token v1\n"
 )
@@ -95,7 +95,7 @@ func (s *Signer) Seal(who Identity) string {
 
 // open verifies a token and returns its identity.
 func (s *Signer) open(token string, now time.Time) (Identity, error) {
-	if len(token) > tokenTextMax {
+	if len(token) > tokenCharsMax {
 		return Identity{}, errTokenForged
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(token)

@@ -82,8 +82,8 @@ func FuzzInviteCode(f *testing.F) {
 	s := NewSigner(testKey, Invite)
 	good := s.InviteCode("0123456789abcdef")
 	f.Add(good)
-	f.Add(strings.Repeat("A", inviteCodeBytes))
-	f.Add(strings.Repeat("A", 8) + strings.Repeat("\n", inviteCodeBytes-8))
+	f.Add(strings.Repeat("A", inviteCodeChars))
+	f.Add(strings.Repeat("A", 8) + strings.Repeat("\n", inviteCodeChars-8))
 	f.Fuzz(func(t *testing.T, code string) {
 		if id, ok := s.InviteOf(code); ok && (!strings.HasSuffix(code, good) || id != "0123456789abcdef") {
 			t.Fatalf("a code of nobody's making is invite %s", id)
@@ -112,10 +112,10 @@ func TestGivenUpBounded(t *testing.T) {
 func TestStepCookiesExpireAndCannotBeSwapped(t *testing.T) {
 	s, now := NewSigner(testKey, Accounts), time.Unix(2_000_000_000, 0)
 	sealed := s.sealStep(stepAttempt, "secret", now)
-	if got := s.openStep(stepAttempt, sealed, now.Add(stepLife-time.Second)); got != "secret" {
+	if got := s.openStep(stepAttempt, sealed, now.Add(stepTTL-time.Second)); got != "secret" {
 		t.Errorf("in time: %q", got)
 	}
-	if s.openStep(stepAttempt, sealed, now.Add(stepLife)) != "" || s.openStep(stepAccount, sealed, now) != "" {
+	if s.openStep(stepAttempt, sealed, now.Add(stepTTL)) != "" || s.openStep(stepAccount, sealed, now) != "" {
 		t.Error("a cookie was accepted too late, or for another step")
 	}
 	for n := range len(sealed) {

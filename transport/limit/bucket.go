@@ -18,9 +18,9 @@ func (b *Bucket) Take(now time.Time, cost int, interval time.Duration, burst int
 }
 
 // stretch multiplies the time until the bucket is full again, up to a maximum.
-func (b *Bucket) stretch(now time.Time, by float64, most time.Duration) {
+func (b *Bucket) stretch(now time.Time, factor float64, longest time.Duration) {
 	if left := int64(*b) - now.UnixNano(); left > 0 {
-		*b = Bucket(now.UnixNano() + int64(min(float64(left)*by, float64(most))))
+		*b = Bucket(now.UnixNano() + int64(min(float64(left)*factor, float64(longest))))
 	}
 }
 

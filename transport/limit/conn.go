@@ -27,7 +27,7 @@ func (ln *peerListener) Accept() (net.Conn, error) {
 	for {
 		nc, err := ln.Listener.Accept()
 		if err != nil {
-			l.turnedAway.acceptFailed(err)
+			l.refusalLog.acceptFailed(err)
 			return nil, err
 		}
 		c := &Conn{Conn: nc, peers: l, Addr: AddressOf(nc.RemoteAddr())}
@@ -36,7 +36,7 @@ func (ln *peerListener) Accept() (net.Conn, error) {
 		}
 		entry, above := l.connect(c.Addr, time.Now())
 		c.entry.Store(entry)
-		if c.over = above > 0; above < 2 {
+		if c.overLimit = above > 0; above < 2 {
 			return c, nil
 		}
 		l.problems.Count(problem.Connections)
@@ -60,7 +60,7 @@ type Conn struct {
 	entry     atomic.Pointer[peer] // nil when it is not counted
 	Addr      netip.Addr
 	Unlimited bool
-	over      bool // above ConnectionsPerAddress when it came
+	overLimit bool // above ConnectionsPerAddress when it came
 	closed    atomic.Bool
 
 	// For a request from a trusted proxy, Resolve creates a stand-in Conn with the client's address and these fields.

@@ -40,25 +40,25 @@ func (l *Peers) Resolve(r *http.Request) *http.Request {
 		if len(values) > 0 {
 			l.forwarded[forwardedUntrusted].Inc()
 		}
-		l.lookForProxy(r, peer)
+		l.detectProxy(r, peer)
 		return r
 	}
 	addr, result := clientOf(peer.Addr, values, l.cfg.TrustedProxies)
 	l.forwarded[result].Inc()
-	behind := &Conn{
+	client := &Conn{
 		Conn: peer.Conn, peers: l, Addr: addr, Unlimited: l.exempt(addr), proxy: peer,
 		HTTPS: strings.EqualFold(r.Header.Get(forwardedProto), "https"),
 	}
-	l.lookForProxy(r, behind)
-	return r.WithContext(context.WithValue(r.Context(), peerConnKey{}, behind))
+	l.detectProxy(r, client)
+	return r.WithContext(context.WithValue(r.Context(), peerConnKey{}, client))
 }
 
-// lookForProxy warns about a proxy that hides its clients' addresses. They all share its limits, or have none if it is unlimited.
-func (l *Peers) lookForProxy(r *http.Request, client *Conn) {
+// detectProxy warns about a proxy that hides its clients' addresses. They all share its limits, or have none if it is unlimited.
+func (l *Peers) detectProxy(r *http.Request, client *Conn) {
 	switch {
 	case client.Unlimited:
-		if !l.hidesVisitors.Load() && (client.proxy == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && asksElsewhere(r, client)) {
-			l.noLimitsFor(client.Addr)
+		if !l.proxyHidesClients.Load() && (client.proxy == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && namesOtherHost(r, client)) {
+			l.warnNoLimits(client.Addr)
 		}
 	case r.Header[forwardedFor] != nil && len(l.cfg.TrustedProxies) == 0:
 		l.forwardOnce.Do(func() {
@@ -72,9 +72,9 @@ func (l *Peers) lookForProxy(r *http.Request, client *Conn) {
 const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, because it hides their addresses: " +
 	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
 
-// noLimitsFor logs noLimitsAdvice once.
-func (l *Peers) noLimitsFor(addr netip.Addr) {
-	if !l.hidesVisitors.Swap(true) {
+// warnNoLimits logs noLimitsAdvice once.
+func (l *Peers) warnNoLimits(addr netip.Addr) {
+	if !l.proxyHidesClients.Swap(true) {
 		l.log.Warn(noLimitsAdvice, "address", addr)
 	}
 }
@@ -86,8 +86,8 @@ func hasProxyHeader(r *http.Request) bool {
 	return slices.ContainsFunc(proxyHeaders, func(name string) bool { return r.Header[name] != nil })
 }
 
-// asksElsewhere reports whether a local request names another host or port than the listener's, which reveals a local proxy.
-func asksElsewhere(r *http.Request, client *Conn) bool {
+// namesOtherHost reports whether a local request names another host or port than the listener's, which reveals a local proxy.
+func namesOtherHost(r *http.Request, client *Conn) bool {
 	host, port, err := net.SplitHostPort(r.Host)
 	if err != nil {
 		host, port = strings.Trim(r.Host, "[]"), ""
@@ -108,8 +108,8 @@ const LocalPagesMax = 8
 // CheckLocalPages warns if more pages are connected from this machine than one person would open. That reveals a proxy which also
 // rewrites the Host header. After the warning, count is no longer called.
 func (l *Peers) CheckLocalPages(from netip.Addr, count func() int) {
-	if !l.hidesVisitors.Load() && count() > LocalPagesMax {
-		l.noLimitsFor(from)
+	if !l.proxyHidesClients.Load() && count() > LocalPagesMax {
+		l.warnNoLimits(from)
 	}
 }
 

@@ -34,14 +34,14 @@ type Peers struct {
 	problems   *problem.Writer
 	log        *slog.Logger
 	forwarded  map[string]prometheus.Counter
-	turnedAway *turnedAway
+	refusalLog *refusalLog
 
-	addresses *peerTable // by IPv4 address or IPv6 /64: connections and requests
-	signIns   *peerTable // by IPv4 /24 or IPv6 /48: identities
-	failures  *peerTable // by address: wrong admin tokens
+	addresses *peerTable // record IPv4 address or IPv6 /64: connections and requests
+	signIns   *peerTable // record IPv4 /24 or IPv6 /48: identities
+	failures  *peerTable // record address: wrong admin tokens
 
-	forwardOnce   sync.Once   // the warning about X-Forwarded-For from a limited address
-	hidesVisitors atomic.Bool // a proxy on this machine hides its clients' addresses
+	forwardOnce       sync.Once   // the warning about X-Forwarded-For from a limited address
+	proxyHidesClients atomic.Bool // a proxy on this machine hides its clients' addresses
 }
 
 // addressesMin is the least number of addresses that the tables hold.
@@ -54,7 +54,7 @@ func NewPeers(cfg Config, settings func() board.SettingsRecord, problems *proble
 		cfg: cfg, settings: settings, problems: problems, log: log,
 		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by what became of it.", "result",
 			forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted),
-		turnedAway: newTurnedAway(log, set),
+		refusalLog: newRefusalLog(log, set),
 		addresses:  newPeerTable(addressesMax, time.Second),
 		signIns:    newPeerTable(addressesMax, time.Hour),
 		failures:   newPeerTable(addressesMax, time.Minute),
@@ -106,7 +106,7 @@ func (l *Peers) connect(addr netip.Addr, now time.Time) (entry *peer, above int)
 	if open <= limit {
 		return entry, 0
 	}
-	l.turnedAway.by(Connections, limit, addr)
+	l.refusalLog.record(Connections, limit, addr)
 	if open <= 2*limit {
 		return entry, 1
 	}
@@ -119,11 +119,11 @@ func (l *Peers) TakeRequest(w http.ResponseWriter, r *http.Request) *problem.Pro
 	if peer.Unlimited {
 		return nil
 	}
-	if peer.over {
+	if peer.overLimit {
 		w.Header().Set("Connection", "close")
 		return problem.New(problem.Connections, "")
 	}
-	if wait, ok := l.requests(peer.Addr, time.Now(), 1); !ok {
+	if wait, ok := l.takeRequests(peer.Addr, time.Now(), 1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
@@ -135,7 +135,7 @@ func (l *Peers) TakeCost(r *http.Request, cost int) *problem.Problem {
 	if peer.Unlimited {
 		return nil
 	}
-	if wait, ok := l.requests(peer.Addr, time.Now(), cost-1); !ok {
+	if wait, ok := l.takeRequests(peer.Addr, time.Now(), cost-1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
@@ -143,7 +143,7 @@ func (l *Peers) TakeCost(r *http.Request, cost int) *problem.Problem {
 
 // TakeSignIn counts a new identity against the address's quota.
 func (l *Peers) TakeSignIn(r *http.Request) *problem.Problem {
-	wait, ok := l.signIn(l.Of(r).Addr, time.Now())
+	wait, ok := l.takeSignIn(l.Of(r).Addr, time.Now())
 	if ok {
 		return nil
 	}
@@ -161,25 +161,25 @@ func roundUp(wait time.Duration) time.Duration {
 	return (wait + unit - 1) / unit * unit
 }
 
-// requests takes cost tokens from an address. The cost is capped at one second's worth.
-func (l *Peers) requests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
+// takeRequests takes cost tokens from an address. The cost is capped at one second's worth.
+func (l *Peers) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
 	perSecond := l.requestsPerSecond()
 	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, min(cost, perSecond), perSecond)
 	if !ok {
-		l.turnedAway.by(Requests, perSecond, addr)
+		l.refusalLog.record(Requests, perSecond, addr)
 	}
 	return wait, ok
 }
 
-// signIn takes one identity from the address's quota.
-func (l *Peers) signIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
+// takeSignIn takes one identity from the address's quota.
+func (l *Peers) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	if l.exempt(addr) {
 		return 0, true
 	}
 	perHour := l.signInsPerHour()
 	wait, ok := l.signIns.take(prefixOf(addr, signInBits4, signInBits6), now, 1, perHour)
 	if !ok {
-		l.turnedAway.by(SignIns, perHour, addr)
+		l.refusalLog.record(SignIns, perHour, addr)
 	}
 	return wait, ok
 }

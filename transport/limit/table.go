@@ -38,12 +38,12 @@ func (t *peerTable) get(key netip.Prefix, now time.Time) *peer {
 		return p
 	}
 	if len(t.peers) >= t.peersMax {
-		looked := 0
+		checked := 0
 		for k, p := range t.peers { // in random order
 			if p.conns == 0 && p.tokens.full(now) {
 				delete(t.peers, k)
 			}
-			if looked++; looked == sweepMax {
+			if checked++; checked == sweepMax {
 				break
 			}
 		}

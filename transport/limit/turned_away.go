@@ -34,75 +34,77 @@ var limitAdvice = map[string]string{
 	Files:       "people are turned away: this process may not open more files and sockets. Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",
 }
 
-// turnedAwayEvery is the shortest time between two log lines about one limit.
-const turnedAwayEvery = time.Minute
+// refusalLogEvery is the shortest time between two log lines about one limit.
+const refusalLogEvery = time.Minute
 
-// turnedAway counts refusals by limit, and logs each limit at most once per turnedAwayEvery.
-type turnedAway struct {
+// refusalLog counts refusals by limit, and logs each limit at most once per refusalLogEvery.
+type refusalLog struct {
 	log     *slog.Logger
-	counter map[string]prometheus.Counter // by limit
+	counter map[string]prometheus.Counter // record limit
 
-	mu    sync.Mutex // guards the fields below
-	said  map[string]time.Time
-	times map[string]int // since the last line
+	mu       sync.Mutex // guards the fields below
+	loggedAt map[string]time.Time
+	unlogged map[string]int // since the last line
 }
 
-func newTurnedAway(log *slog.Logger, set *counters.Set) *turnedAway {
-	return &turnedAway{
-		log: log, said: map[string]time.Time{}, times: map[string]int{},
+func newRefusalLog(log *slog.Logger, set *counters.Set) *refusalLog {
+	return &refusalLog{
+		log: log, loggedAt: map[string]time.Time{}, unlogged: map[string]int{},
 		counter: set.Vec("placed_turned_away_total", "Connections, requests, sign-ins and messages that a limit has refused, by limit.", "limit",
 			slices.Collect(maps.Keys(limitAdvice))...),
 	}
 }
 
 // TurnAway counts and logs a refusal by a limit that another package enforces. who is an address, a user or nil.
-func (l *Peers) TurnAway(limit string, allowed int, who any) { l.turnedAway.by(limit, allowed, who) }
+func (l *Peers) TurnAway(limit string, allowed int, who any) {
+	l.refusalLog.record(limit, allowed, who)
+}
 
 // Warnings returns advice for operators about limits that refused people recently, or that a proxy has disabled.
 func (l *Peers) Warnings() []string {
-	warnings := l.turnedAway.lately()
-	if l.hidesVisitors.Load() {
+	warnings := l.refusalLog.recentWarnings()
+	if l.proxyHidesClients.Load() {
 		warnings = append(warnings, noLimitsAdvice)
 	}
 	return warnings
 }
 
-// by counts and logs a refusal. allowed is the limit's value; who is an address, a user or nil.
-func (t *turnedAway) by(limit string, allowed int, who any) {
-	t.counter[limit].Inc()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.times[limit]++
-	if said, ok := t.said[limit]; ok && time.Since(said) < turnedAwayEvery {
+// record counts and logs a refusal. allowed is the limit's value; who is an address, a user or nil.
+func (r *refusalLog) record(limit string, allowed int, who any) {
+	r.counter[limit].Inc()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.unlogged[limit]++
+	if loggedAt, ok := r.loggedAt[limit]; ok && time.Since(loggedAt) < refusalLogEvery {
 		return
 	}
-	details := []any{"allowed", allowed, "times", t.times[limit]}
+	details := []any{"allowed", allowed, "times", r.unlogged[limit]}
 	if who != nil {
 		details = append(details, "who", who)
 	}
-	t.log.Warn(limitAdvice[limit], details...)
-	t.said[limit], t.times[limit] = time.Now(), 0
+	r.log.Warn(limitAdvice[limit], details...)
+	r.loggedAt[limit], r.unlogged[limit] = time.Now(), 0
 }
 
-// latelyMax is how long a refusal stays in the operators' status.
-const latelyMax = 10 * time.Minute
+// warningTTL is how long a refusal stays in the operators' status.
+const warningTTL = 10 * time.Minute
 
-// lately returns the warnings logged within latelyMax.
-func (t *turnedAway) lately() []string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	said := []string{}
-	for _, limit := range slices.Sorted(maps.Keys(t.said)) {
-		if time.Since(t.said[limit]) < latelyMax {
-			said = append(said, limitAdvice[limit])
+// recentWarnings returns the warnings logged within warningTTL.
+func (r *refusalLog) recentWarnings() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	warnings := []string{}
+	for _, limit := range slices.Sorted(maps.Keys(r.loggedAt)) {
+		if time.Since(r.loggedAt[limit]) < warningTTL {
+			warnings = append(warnings, limitAdvice[limit])
 		}
 	}
-	return said
+	return warnings
 }
 
 // acceptFailed notices that the process has used up its file descriptors.
-func (t *turnedAway) acceptFailed(err error) {
+func (r *refusalLog) acceptFailed(err error) {
 	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-		t.by(Files, 0, nil)
+		r.record(Files, 0, nil)
 	}
 }

@@ -30,19 +30,19 @@ func plainSeconds(ms int64) float64 { return float64(ms) / 1000 }
 // fieldError is one validation error: code, message, and field name or nil.
 type fieldError [3]any
 
-// answer is a response body in the 2017 format.
-type answer struct {
-	JSON answerJSON `json:"json"`
+// envelope is a response body in the 2017 format.
+type envelope struct {
+	JSON envelopeContent `json:"json"`
 }
 
-// answerJSON is the content of an answer. Without errors it means success, even if it has no data.
-type answerJSON struct {
+// envelopeContent is the content of an envelope. Without errors it means success, even if it has no data.
+type envelopeContent struct {
 	Errors []fieldError `json:"errors"`
 	Data   any          `json:"data,omitempty"`
 }
 
-func bodyOf(data any, errs ...fieldError) answer {
-	return answer{answerJSON{Errors: append([]fieldError{}, errs...), Data: data}}
+func bodyOf(data any, errs ...fieldError) envelope {
+	return envelope{envelopeContent{Errors: append([]fieldError{}, errs...), Data: data}}
 }
 
 // failure is the body of an answer with a status of 400 or above.

@@ -45,9 +45,9 @@ type Clearer interface {
 
 // Watcher reports placements as they happen.
 type Watcher interface {
-	// WatchPlacements calls told with the placements of each future frame. told must not block or keep placed.
+	// WatchPlacements calls notify with the placements of each future frame. notify must not block or keep placed.
 	// lost reports that some placements are missing.
-	WatchPlacements(told func(placed []board.PlacedTile, lost bool))
+	WatchPlacements(notify func(placed []board.PlacedTile, lost bool))
 }
 
 // Host is the server that the API is part of.
@@ -75,7 +75,7 @@ type Host interface {
 	ServePage(w http.ResponseWriter, r *http.Request, scripts func(user board.UserID) [][2]string)
 	// Upgrade turns a request into a websocket whose input is ignored, or sends an error.
 	// It calls join with the handshake response, which join must send first, and leave when the connection ends.
-	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn))
+	Upgrade(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn))
 }
 
 // Config holds the settings of a LegacyAPI.
@@ -131,14 +131,14 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	f := &LegacyAPI{cfg: cfg, deps: deps}
+	api := &LegacyAPI{cfg: cfg, deps: deps}
 	var err error
-	if f.metrics, err = newMetrics(deps.Registry, f); err != nil {
+	if api.metrics, err = newMetrics(deps.Registry, api); err != nil {
 		return nil, fmt.Errorf("place2017: register metrics: %w", err)
 	}
-	f.hub = newHub(&f.cfg, deps.Board, f.metrics)
-	deps.Watcher.WatchPlacements(f.hub.told)
-	return f, nil
+	api.hub = newHub(&api.cfg, deps.Board, api.metrics)
+	deps.Watcher.WatchPlacements(api.hub.enqueue)
+	return api, nil
 }
 
 // Routes returns the routes, as patterns of http.ServeMux. Those without ".json" do not exist, as in 2017.
@@ -151,8 +151,8 @@ func (api *LegacyAPI) Routes() map[string]http.HandlerFunc {
 		"POST /api/place/drawrect.json": api.postDrawRect,
 		"GET /api/me.json":              api.getMe,
 		"GET /place":                    api.getPlace,
-		"GET /place/{$}":                api.toPlace,
-		"GET /place/embed":              api.toPlace,
+		"GET /place/{$}":                api.redirectToPlace,
+		"GET /place/embed":              api.redirectToPlace,
 		"GET /r/place":                  api.getSubreddit,
 		"GET /r/place/{$}":              api.getSubreddit,
 	}

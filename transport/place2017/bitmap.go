@@ -68,13 +68,13 @@ func pack(encoded []byte) ([]byte, error) {
 	return packed, nil
 }
 
-// showEvery is how often awaitBitmap polls the board, which changes a few times a second.
-const showEvery = 10 * time.Millisecond
+// bitmapPollEvery is how often awaitBitmap polls the board, which changes a few times a second.
+const bitmapPollEvery = 10 * time.Millisecond
 
 // awaitBitmap waits until the bitmap has the chunk at sequence or later, or ctx ends.
 // 2017 bots check the bitmap after placing a tile, and place it again if it is missing.
 func (api *LegacyAPI) awaitBitmap(ctx context.Context, chunk board.ChunkID, sequence uint64) {
-	ticker := time.NewTicker(showEvery)
+	ticker := time.NewTicker(bitmapPollEvery)
 	defer ticker.Stop()
 	var seen []byte
 	for {

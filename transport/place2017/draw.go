@@ -25,19 +25,19 @@ func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
 }
 
 // signedIn returns the user of a request, or sends an error and returns false.
-// If proof is set, a request without a bearer token needs the modhash.
-func (api *LegacyAPI) signedIn(w http.ResponseWriter, r *http.Request, proof bool) (board.UserID, bool) {
+// If needModhash is set, a request without a bearer token needs the modhash.
+func (api *LegacyAPI) signedIn(w http.ResponseWriter, r *http.Request, needModhash bool) (board.UserID, bool) {
 	user, bearer := api.deps.Host.Visitor(r)
 	if user == "" {
 		api.failForm(w, errUser)
 		return "", false
 	}
-	if proof && !bearer {
+	if needModhash && !bearer {
 		modhash := r.Header.Get("X-Modhash")
 		if modhash == "" {
 			modhash = r.Form.Get("uh")
 		}
-		if !api.goodModhash(user, modhash) {
+		if !api.validModhash(user, modhash) {
 			api.fail(w, reasonModhash, http.StatusForbidden, 0, forbidden)
 			return "", false
 		}
@@ -86,24 +86,24 @@ func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// landEvery is how often a pending placement is polled until it is on the board.
-const landEvery = 100 * time.Millisecond
+// placementPollEvery is how often a pending placement is polled until it is on the board.
+const placementPollEvery = 100 * time.Millisecond
 
 // place submits a placement and waits until the bitmap shows it, as 2017 clients expect.
 // If ctx ends while it is pending, the verdict is "charged". That is a success too, because the tile will reach the board.
 func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
-	outcome := api.land(ctx, request)
+	outcome := api.submit(ctx, request)
 	if outcome.Verdict == board.VerdictAccepted {
 		api.awaitBitmap(ctx, outcome.Chunk, outcome.Sequence)
 	}
 	return outcome
 }
 
-// land submits a placement, and polls while it is pending.
-func (api *LegacyAPI) land(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
+// submit submits a placement, and polls while it is pending.
+func (api *LegacyAPI) submit(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.deps.Placer.Place(ctx, request)
 	for outcome.Verdict == board.VerdictCharged {
-		timer := time.NewTimer(landEvery)
+		timer := time.NewTimer(placementPollEvery)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -164,23 +164,23 @@ func (api *LegacyAPI) getPixel(w http.ResponseWriter, r *http.Request) {
 		api.failCode(w, board.CodeStore, 0)
 		return
 	}
-	if !tile.Placed || tile.User == "" || !ofUser(tile.Kind) {
+	if !tile.Placed || tile.User == "" || !hasAuthor(tile.Kind) {
 		writeJSON(w, http.StatusOK, bodyOf(nil))
 		return
 	}
 	writeJSON(w, http.StatusOK, pixel{UserName: string(tile.User), Colour: tile.Colour, X: at.X, Y: at.Y, Timestamp: secondsOf(tile.AtMs)})
 }
 
-// ofUser reports whether a placement of the kind is a user's own: other placements have no author, as in 2017.
-func ofUser(kind string) bool {
+// hasAuthor reports whether a placement of the kind is a user's own: other placements have no author, as in 2017.
+func hasAuthor(kind string) bool {
 	return kind == board.KindUser.String() || kind == board.KindImport.String()
 }
 
 // rectSideMax is the largest side of a rectangle.
 const rectSideMax = 20
 
-// jobEvery is how often a running clear job is polled.
-const jobEvery = 20 * time.Millisecond
+// jobPollEvery is how often a running clear job is polled.
+const jobPollEvery = 20 * time.Millisecond
 
 // postDrawRect answers POST /api/place/drawrect.json: x, y, width, height. It needs the admin token.
 func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
@@ -231,13 +231,13 @@ func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
 // If ctx ends first, done is false: the job continues, and its tiles are broadcast as they arrive.
 // An error means that the job did not start, or that its outcome is unknown.
 func (api *LegacyAPI) clear(ctx context.Context, rect board.Rect, by string) (done bool, err error) {
-	api.hub.wipe(rect)
-	defer func() { api.hub.wiped(rect, done) }()
+	api.hub.beginClear(rect)
+	defer func() { api.hub.endClear(rect, done) }()
 	job, err := api.deps.Clearer.Clear(ctx, rect, by, "drawrect of the API of 2017")
 	if err != nil {
 		return false, err
 	}
-	ticker := time.NewTicker(jobEvery)
+	ticker := time.NewTicker(jobPollEvery)
 	defer ticker.Stop()
 	for !job.Done {
 		select {

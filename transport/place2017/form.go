@@ -46,11 +46,11 @@ func number(r *http.Request, field string) (n int, ok bool) {
 	return math.MaxInt, true
 }
 
-// clamped returns a field clamped to lo..hi. A missing or invalid field gives otherwise.
-func clamped(r *http.Request, field string, lo, hi, otherwise int) int {
+// clamped returns a field clamped to lo..hi. A missing or invalid field gives fallback.
+func clamped(r *http.Request, field string, lo, hi, fallback int) int {
 	n, ok := number(r, field)
 	if !ok {
-		return otherwise
+		return fallback
 	}
 	return min(max(n, lo), hi)
 }

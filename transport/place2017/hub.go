@@ -37,18 +37,18 @@ type hub struct {
 	pending   []board.PlacedTile
 	lost      bool
 
-	mu       sync.Mutex // guards the fields below; held during a round of writes
-	members  map[wire.Conn]*member
-	lagging  map[*member]struct{} // with bytes unsent or frames missed
-	wipes    wipes
-	running  bool
-	width    int       // of the board that the sessions know
-	height   int       //
-	activeAt time.Time // when "activity" was last sent
+	mu             sync.Mutex // guards the fields below; held during a round of writes
+	sessions       map[wire.Conn]*session
+	lagging        map[*session]struct{} // with bytes unsent or frames missed
+	batcher        batcher
+	running        bool
+	width          int       // of the board that the sessions know
+	height         int       //
+	activitySentAt time.Time // when "activity" was last sent
 }
 
-// member is a session.
-type member struct {
+// session is a websocket and the state of its writes.
+type session struct {
 	conn   wire.Conn
 	missed bool      // it missed a frame and needs a refresh
 	since  time.Time // when its socket became full
@@ -57,15 +57,15 @@ type member struct {
 func newHub(cfg *Config, b Board, m *metrics) *hub {
 	return &hub{
 		cfg: cfg, board: b, metrics: m, wake: make(chan struct{}, 1),
-		members: map[wire.Conn]*member{}, lagging: map[*member]struct{}{},
+		sessions: map[wire.Conn]*session{}, lagging: map[*session]struct{}{},
 	}
 }
 
 // count returns the number of sessions.
 func (h *hub) count() int { return int(h.joined.Load()) }
 
-// told queues placements from the feed.
-func (h *hub) told(placed []board.PlacedTile, lost bool) {
+// enqueue queues placements from the feed.
+func (h *hub) enqueue(placed []board.PlacedTile, lost bool) {
 	if h.count() == 0 {
 		return // later sessions find these placements in the bitmap
 	}
@@ -76,10 +76,10 @@ func (h *hub) told(placed []board.PlacedTile, lost bool) {
 	h.pending = append(h.pending, placed...)
 	h.lost = h.lost || lost
 	h.pendingMu.Unlock()
-	h.awake()
+	h.wakeUp()
 }
 
-func (h *hub) awake() {
+func (h *hub) wakeUp() {
 	select {
 	case h.wake <- struct{}{}:
 	default:
@@ -87,59 +87,59 @@ func (h *hub) awake() {
 }
 
 // join adds a session and sends its handshake response. The session receives all later broadcasts.
-func (h *hub) join(conn wire.Conn, answer wire.Sealed) {
-	h.joined.Add(1) // count first, so that told keeps placements that arrive during the handshake
+func (h *hub) join(conn wire.Conn, handshake wire.Sealed) {
+	h.joined.Add(1) // count first, so that enqueue keeps placements that arrive during the handshake
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.members[conn] = &member{conn: conn}
+	h.sessions[conn] = &session{conn: conn}
 	if !h.running {
 		h.running = true
-		s := h.board.Settings()
-		h.width, h.height, h.activeAt = s.Width, s.Height, time.Now()
+		settings := h.board.Settings()
+		h.width, h.height, h.activitySentAt = settings.Width, settings.Height, time.Now()
 		go h.run()
 	}
-	conn.Send(answer)
+	conn.Send(handshake)
 }
 
 func (h *hub) leave(conn wire.Conn) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if m, ok := h.members[conn]; ok {
-		h.forgetLocked(m)
+	if s, ok := h.sessions[conn]; ok {
+		h.removeLocked(s)
 	}
 }
 
-func (h *hub) forgetLocked(m *member) {
-	delete(h.members, m.conn)
-	delete(h.lagging, m)
+func (h *hub) removeLocked(s *session) {
+	delete(h.sessions, s.conn)
+	delete(h.lagging, s)
 	h.joined.Add(-1)
 }
 
 // dropLocked closes and removes a session.
-func (h *hub) dropLocked(m *member, cause string, code int, reason string) {
+func (h *hub) dropLocked(s *session, cause string, code int, reason string) {
 	h.metrics.closed[cause].Inc()
-	h.forgetLocked(m)
-	m.conn.Close(code, reason)
+	h.removeLocked(s)
+	s.conn.Close(code, reason)
 }
 
-// wipe says that a rectangle is about to be cleared.
-func (h *hub) wipe(rect board.Rect) {
+// beginClear says that a rectangle is about to be cleared.
+func (h *hub) beginClear(rect board.Rect) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.wipes.begin(rect, time.Now())
+	h.batcher.begin(rect, time.Now())
 }
 
-// wiped stops waiting for a rectangle. done reports whether it was cleared.
-func (h *hub) wiped(rect board.Rect, done bool) {
+// endClear stops waiting for a rectangle. done reports whether it was cleared.
+func (h *hub) endClear(rect board.Rect, done bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if done {
-		h.wipes.end(rect, time.Now())
+		h.batcher.end(rect, time.Now())
 	} else {
-		h.wipes.drop(rect, time.Now())
+		h.batcher.drop(rect, time.Now())
 	}
 	if !h.running {
-		h.wipes = wipes{}
+		h.batcher = batcher{}
 	}
 }
 
@@ -169,12 +169,12 @@ func (h *hub) round(now time.Time) bool {
 	placed, lost := h.pending, h.lost
 	h.pending, h.lost = nil, false
 	h.pendingMu.Unlock()
-	if len(h.members) == 0 {
-		h.running, h.wipes = false, wipes{}
+	if len(h.sessions) == 0 {
+		h.running, h.batcher = false, batcher{}
 		return false
 	}
-	h.lookAtSettings()
-	h.lookAtLagging(now)
+	h.checkSettings()
+	h.retryLagging(now)
 	frames := h.encode(placed, now)
 	for _, write := range splitWrites(frames) {
 		h.sendLocked(write, now)
@@ -182,42 +182,42 @@ func (h *hub) round(now time.Time) bool {
 	if lost {
 		h.refreshLocked(causeLost)
 	}
-	if now.Sub(h.activeAt) >= h.cfg.ActivityEvery {
-		h.activeAt = now
+	if now.Sub(h.activitySentAt) >= h.cfg.ActivityEvery {
+		h.activitySentAt = now
 		h.metrics.frames[frameActivity].Inc()
-		h.sendLocked(activityFrame(h.board.Online()+len(h.members)), now)
+		h.sendLocked(activityFrame(h.board.Online()+len(h.sessions)), now)
 	}
 	return true
 }
 
-// lookAtSettings sends a refresh when the board's size changes. It closes all sessions when colours no longer fit in four bits.
-func (h *hub) lookAtSettings() {
-	s := h.board.Settings()
-	if len(s.Palette) > coloursMax {
-		for _, m := range h.members {
-			h.dropLocked(m, causeColours, wire.CloseTryLater, "the board has more colours than this protocol")
+// checkSettings sends a refresh when the board's size changes. It closes all sessions when colours no longer fit in four bits.
+func (h *hub) checkSettings() {
+	settings := h.board.Settings()
+	if len(settings.Palette) > coloursMax {
+		for _, s := range h.sessions {
+			h.dropLocked(s, causeColours, wire.CloseTryLater, "the board has more colours than this protocol")
 		}
 	}
-	if s.Width != h.width || s.Height != h.height {
-		h.width, h.height = s.Width, s.Height
+	if settings.Width != h.width || settings.Height != h.height {
+		h.width, h.height = settings.Width, settings.Height
 		h.refreshLocked(causeResized)
 	}
 }
 
-// lookAtLagging retries unsent bytes, refreshes sessions that missed a frame, and closes stalled ones.
-func (h *hub) lookAtLagging(now time.Time) {
-	for m := range h.lagging {
-		if m.conn.Flush() != wire.WriteDone {
-			if now.Sub(m.since) >= h.cfg.StalledMax {
-				h.dropLocked(m, causeStalled, wire.CloseSilent, "nothing was read for too long")
+// retryLagging retries unsent bytes, refreshes sessions that missed a frame, and closes stalled ones.
+func (h *hub) retryLagging(now time.Time) {
+	for s := range h.lagging {
+		if s.conn.Flush() != wire.WriteDone {
+			if now.Sub(s.since) >= h.cfg.StalledMax {
+				h.dropLocked(s, causeStalled, wire.CloseSilent, "nothing was read for too long")
 			}
 			continue
 		}
-		delete(h.lagging, m)
-		if m.missed {
-			m.missed = false
+		delete(h.lagging, s)
+		if s.missed {
+			s.missed = false
 			h.metrics.refreshes[causeSlow].Inc()
-			h.note(m, m.conn.Send(refreshFrame), now)
+			h.recordWrite(s, s.conn.Send(refreshFrame), now)
 		}
 	}
 }
@@ -229,15 +229,15 @@ func (h *hub) encode(placed []board.PlacedTile, now time.Time) (frames encoded) 
 		p := &placed[i]
 		switch {
 		case !bounds.Contains(p.At) || p.Colour >= coloursMax:
-		case p.User != "" && ofUser(p.Kind.String()):
-			h.wipes.user(p.At)
+		case p.User != "" && hasAuthor(p.Kind.String()):
+			h.batcher.userPlaced(p.At)
 			frames.add(func(dst []byte) []byte { return appendPlace(dst, p) })
 			h.metrics.frames[framePlace].Inc()
 		default:
-			h.wipes.operator(*p, now)
+			h.batcher.operatorPlaced(*p, now)
 		}
 	}
-	for _, tiles := range h.wipes.due(now) {
+	for _, tiles := range h.batcher.due(now) {
 		frames.add(func(dst []byte) []byte { return appendBatch(dst, tiles) })
 		h.metrics.frames[frameBatch].Inc()
 	}
@@ -273,43 +273,43 @@ func splitWrites(e encoded) (writes []wire.Sealed) {
 }
 
 func (h *hub) sendLocked(frames wire.Sealed, now time.Time) {
-	for _, m := range h.members {
-		if m.missed {
+	for _, s := range h.sessions {
+		if s.missed {
 			h.metrics.skipped.Inc()
 			continue
 		}
-		h.note(m, m.conn.Send(frames), now)
+		h.recordWrite(s, s.conn.Send(frames), now)
 	}
 }
 
 func (h *hub) refreshLocked(cause string) {
 	h.metrics.frames[frameRefresh].Inc()
 	now := time.Now()
-	for _, m := range h.members {
-		if m.missed {
+	for _, s := range h.sessions {
+		if s.missed {
 			continue // it gets a refresh when it recovers
 		}
 		h.metrics.refreshes[cause].Inc()
-		h.note(m, m.conn.Send(refreshFrame), now)
+		h.recordWrite(s, s.conn.Send(refreshFrame), now)
 	}
 }
 
-// note records the result of a write.
-func (h *hub) note(m *member, status wire.WriteStatus, now time.Time) {
+// recordWrite records the result of a write.
+func (h *hub) recordWrite(s *session, status wire.WriteStatus, now time.Time) {
 	switch status {
 	case wire.WriteDone, wire.WriteClosed: // a closed session is removed by leave
 	case wire.WriteKept:
-		h.lag(m, now)
+		h.markLagging(s, now)
 	case wire.WriteBusy:
-		m.missed = true
+		s.missed = true
 		h.metrics.skipped.Inc()
-		h.lag(m, now)
+		h.markLagging(s, now)
 	}
 }
 
-func (h *hub) lag(m *member, now time.Time) {
-	if _, ok := h.lagging[m]; !ok {
-		h.lagging[m] = struct{}{}
-		m.since = now
+func (h *hub) markLagging(s *session, now time.Time) {
+	if _, ok := h.lagging[s]; !ok {
+		h.lagging[s] = struct{}{}
+		s.since = now
 	}
 }

@@ -149,8 +149,8 @@ func inBubble(t *testing.T, do func(r *rig)) {
 		}
 		r := &rig{hub: newHub(&cfg, b, m), t: t, b: b, reg: reg}
 		do(r)
-		for len(r.members) > 0 {
-			for conn := range r.members {
+		for len(r.sessions) > 0 {
+			for conn := range r.sessions {
 				r.leave(conn)
 				break
 			}
@@ -201,7 +201,7 @@ const roomy = 1 << 30
 func TestRound(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
-		r.told([]board.PlacedTile{at(1, 2, 3, `a"<`), at(1000, 0, 3, "b"), at(4, 5, 16, "b"), at(4, 5, 15, "b")}, false)
+		r.enqueue([]board.PlacedTile{at(1, 2, 3, `a"<`), at(1000, 0, 3, "b"), at(4, 5, 16, "b"), at(4, 5, 15, "b")}, false)
 		r.settle()
 		want := []string{
 			`{"type":"place","payload":{"author":"a\"\u003c","x":1,"y":2,"color":3}}`,
@@ -219,7 +219,7 @@ func TestSlowSession(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		slow, quick := r.joined(10), r.joined(roomy)
 		for i := range 5 {
-			r.told([]board.PlacedTile{at(i, 0, 1, "ann")}, false)
+			r.enqueue([]board.PlacedTile{at(i, 0, 1, "ann")}, false)
 			r.settle()
 		}
 		if got := quick.frames(t); len(got) != 5 {
@@ -230,7 +230,7 @@ func TestSlowSession(t *testing.T) {
 		}
 		slow.drain()
 		r.settle()
-		r.told([]board.PlacedTile{at(7, 0, 1, "ann")}, false)
+		r.enqueue([]board.PlacedTile{at(7, 0, 1, "ann")}, false)
 		r.settle()
 		if got := slow.frames(t); len(got) != 3 || got[1] != `{"type":"refresh","payload":{}}` || !strings.Contains(got[2], `"x":7`) {
 			t.Errorf("%q", got)
@@ -245,11 +245,11 @@ func TestSlowSession(t *testing.T) {
 func TestShortLag(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(10)
-		r.told([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
+		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
 		r.pass(roundEvery / 2)
 		c.drain()
 		r.settle()
-		r.told([]board.PlacedTile{at(2, 0, 1, "ann")}, false)
+		r.enqueue([]board.PlacedTile{at(2, 0, 1, "ann")}, false)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 || r.refreshed(causeSlow) != 0 {
 			t.Errorf("%q", got)
@@ -261,7 +261,7 @@ func TestShortLag(t *testing.T) {
 func TestStalledSession(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		stalled, quiet := r.joined(0), r.joined(roomy)
-		r.told([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
+		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
 		r.pass(r.cfg.StalledMax - time.Second)
 		if stalled.closedWith() != 0 || r.count() != 2 {
 			t.Error("closed early")
@@ -279,15 +279,15 @@ func TestLost(t *testing.T) {
 		c := r.joined(roomy)
 		r.mu.Lock() // a long round
 		many := make([]board.PlacedTile, pendingMax/2+1)
-		r.told(many, false)
-		r.told(many, false)
+		r.enqueue(many, false)
+		r.enqueue(many, false)
 		pending := len(r.pending)
 		r.mu.Unlock()
 		r.settle()
 		if got := c.frames(t); len(got) != 1 || !strings.Contains(got[0], "refresh") || pending != 0 {
 			t.Errorf("%d pending, %d frames", pending, len(got))
 		}
-		r.told([]board.PlacedTile{at(1, 0, 1, "ann")}, true)
+		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, true)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 || !strings.Contains(got[1], "refresh") || r.refreshed(causeLost) != 2 {
 			t.Errorf("%q", got)
@@ -298,7 +298,7 @@ func TestLost(t *testing.T) {
 // A hub without sessions queues nothing. With sessions, it sends the number of people periodically.
 func TestActivity(t *testing.T) {
 	inBubble(t, func(r *rig) {
-		r.told(make([]board.PlacedTile, 100), false)
+		r.enqueue(make([]board.PlacedTile, 100), false)
 		if r.pending != nil {
 			t.Error("kept for nobody")
 		}
@@ -358,11 +358,11 @@ func TestClearedTilesAreGathered(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
 		for i := range 4 {
-			r.told([]board.PlacedTile{cleared(i, 0), cleared(i, 1)}, false)
-			r.pass(gatherQuiet / 2)
+			r.enqueue([]board.PlacedTile{cleared(i, 0), cleared(i, 1)}, false)
+			r.pass(batchQuiet / 2)
 		}
-		r.told([]board.PlacedTile{at(2, 1, 7, "ann")}, false)
-		r.pass(2 * gatherQuiet)
+		r.enqueue([]board.PlacedTile{at(2, 1, 7, "ann")}, false)
+		r.pass(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 2 || !strings.Contains(got[0], "ann") {
 			t.Fatalf("%q", got)
@@ -380,20 +380,20 @@ func TestGatheringEnds(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
 		for i := range 30 {
-			r.told([]board.PlacedTile{cleared(i, 0)}, false)
-			r.pass(gatherAtMost / 20)
+			r.enqueue([]board.PlacedTile{cleared(i, 0)}, false)
+			r.pass(batchDelayMax / 20)
 		}
 		if got := c.frames(t); len(got) != 1 {
 			t.Errorf("%d messages", len(got))
 		}
 		r.settle()
-		r.pass(gatherAtMost)
+		r.pass(batchDelayMax)
 		c.frames(t)
 		var many []board.PlacedTile
-		for i := range 2*gatherTilesMax + 1 {
+		for i := range 2*batchTilesMax + 1 {
 			many = append(many, cleared(i%1000, i/1000))
 		}
-		r.told(many, false)
+		r.enqueue(many, false)
 		r.settle()
 		told := 0
 		for _, frame := range c.frames(t) {
@@ -410,14 +410,14 @@ func TestWipe(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
 		rect := board.Rect{X: 10, Y: 10, Width: 2, Height: 2}
-		r.wipe(rect)
-		r.told([]board.PlacedTile{at(10, 10, 5, "ann"), cleared(10, 10), at(11, 11, 5, "ann")}, false)
+		r.beginClear(rect)
+		r.enqueue([]board.PlacedTile{at(10, 10, 5, "ann"), cleared(10, 10), at(11, 11, 5, "ann")}, false)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 {
 			t.Errorf("%q", got)
 		}
-		r.wiped(rect, true)
-		r.pass(2 * gatherQuiet)
+		r.endClear(rect, true)
+		r.pass(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 1 || fmt.Sprint(points(t, got[0])) != "[(10,10) (10,11) (11,10)]" {
 			t.Errorf("%q", got)
@@ -430,10 +430,10 @@ func TestWipeOvertakesATile(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		c := r.joined(roomy)
 		rect := board.Rect{X: 10, Y: 10, Width: 1, Height: 2}
-		r.told([]board.PlacedTile{{At: board.Point{X: 10, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
-		r.wipe(rect)
-		r.told([]board.PlacedTile{cleared(10, 10), cleared(10, 11)}, false)
-		r.wiped(rect, true)
+		r.enqueue([]board.PlacedTile{{At: board.Point{X: 10, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
+		r.beginClear(rect)
+		r.enqueue([]board.PlacedTile{cleared(10, 10), cleared(10, 11)}, false)
+		r.endClear(rect, true)
 		r.pass(time.Minute)
 		got := slices.DeleteFunc(c.frames(t), func(frame string) bool { return strings.Contains(frame, `"activity"`) })
 		if len(got) != 1 || len(points(t, got[0])) != 2 || strings.Contains(got[0], `"color":7`) {
@@ -475,18 +475,18 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(r *rig) {
 				session := r.joined(roomy)
-				f := &LegacyAPI{cfg: DefaultConfig(), hub: r.hub, metrics: r.metrics, deps: Deps{Board: r.b, Host: operatorOnly{}, Clearer: &fakeClearer{err: c.err}}}
+				api := &LegacyAPI{cfg: DefaultConfig(), hub: r.hub, metrics: r.metrics, deps: Deps{Board: r.b, Host: operatorOnly{}, Clearer: &fakeClearer{err: c.err}}}
 				answered := make(chan *httptest.ResponseRecorder)
 				go func() {
 					w := httptest.NewRecorder()
-					f.postDrawRect(w, httptest.NewRequest("POST", "/api/place/drawrect.json?x=10&y=10&width=3&height=2", nil))
+					api.postDrawRect(w, httptest.NewRequest("POST", "/api/place/drawrect.json?x=10&y=10&width=3&height=2", nil))
 					answered <- w
 				}()
 				synctest.Wait()
 				if c.err == nil { // some tiles are cleared meanwhile, and some of those are repainted
-					r.told([]board.PlacedTile{cleared(10, 10), cleared(11, 10), cleared(12, 10)}, false)
+					r.enqueue([]board.PlacedTile{cleared(10, 10), cleared(11, 10), cleared(12, 10)}, false)
 					r.settle()
-					r.told([]board.PlacedTile{at(12, 10, 5, "ann"), {At: board.Point{X: 11, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
+					r.enqueue([]board.PlacedTile{at(12, 10, 5, "ann"), {At: board.Point{X: 11, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
 				}
 				w := <-answered
 				if w.Code != c.status || !strings.Contains(w.Body.String(), c.body) {
@@ -505,8 +505,8 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 				if !slices.Equal(got, want) {
 					t.Errorf("told %q, want %q", got, want)
 				}
-				r.told([]board.PlacedTile{cleared(10, 11), cleared(11, 11)}, false) // the rest of a slow one
-				r.pass(2 * gatherQuiet)
+				r.enqueue([]board.PlacedTile{cleared(10, 11), cleared(11, 11)}, false) // the rest of a slow one
+				r.pass(2 * batchQuiet)
 				if got := session.frames(t); len(got) != 1 || len(points(t, got[0])) != 2 {
 					t.Errorf("the rest is told as %q", got)
 				}
@@ -543,20 +543,20 @@ func TestFramesAndWrites(t *testing.T) {
 
 // A signature is valid for an hour, and only with its key. A modhash is valid only for its user.
 func TestSignature(t *testing.T) {
-	f := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: "open"}}}
+	api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: "open"}}}
 	now := time.Unix(1_490_979_533, 0)
-	m := f.signURL(now)
+	m := api.signURL(now)
 	for _, c := range []struct {
 		after time.Duration
 		want  string
-	}{{0, ""}, {urlLife - time.Second, ""}, {urlLife, reasonExpired}, {24 * time.Hour, reasonExpired}} {
-		if got := f.checkURL(m, now.Add(c.after)); got != c.want {
+	}{{0, ""}, {urlTTL - time.Second, ""}, {urlTTL, reasonExpired}, {24 * time.Hour, reasonExpired}} {
+		if got := api.checkURL(m, now.Add(c.after)); got != c.want {
 			t.Errorf("after %v: %q, want %q", c.after, got, c.want)
 		}
 	}
-	other := &LegacyAPI{cfg: Config{Key: append(make([]byte, KeyBytesMin), 1)}, deps: f.deps}
-	if other.checkURL(m, now) != reasonSignature || other.goodModhash("ann", f.Modhash("ann")) || !f.goodModhash("ann", f.Modhash("ann")) ||
-		f.goodModhash("bob", f.Modhash("ann")) || f.goodModhash("ann", "") || len(f.Modhash("ann")) != 50 {
+	other := &LegacyAPI{cfg: Config{Key: append(make([]byte, KeyBytesMin), 1)}, deps: api.deps}
+	if other.checkURL(m, now) != reasonSignature || other.validModhash("ann", api.Modhash("ann")) || !api.validModhash("ann", api.Modhash("ann")) ||
+		api.validModhash("bob", api.Modhash("ann")) || api.validModhash("ann", "") || len(api.Modhash("ann")) != 50 {
 		t.Error("a signature of another kind, key or user is taken")
 	}
 }
@@ -573,9 +573,9 @@ func (h authHost) Auth() string { return h.auth }
 func TestModhashIsOfOneWayToSignIn(t *testing.T) {
 	given := map[string]string{}
 	for _, auth := range []string{"open", "invite", "jwt", "proxy"} {
-		f := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}
-		modhash := f.Modhash("ann")
-		if before := given[modhash]; before != "" || !f.goodModhash("ann", modhash) {
+		api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}
+		modhash := api.Modhash("ann")
+		if before := given[modhash]; before != "" || !api.validModhash("ann", modhash) {
 			t.Errorf("the modhash with --auth=%s is that with --auth=%s, or not good", auth, before)
 		}
 		given[modhash] = auth

@@ -9,20 +9,20 @@ import (
 
 // Reasons of refusals besides the labels of board.Refusals.
 const (
-	reasonUser      = "user_required"
-	reasonNumber    = "bad_number"
-	reasonColour    = "bad_color"
-	reasonModhash   = "modhash"
-	reasonOperator  = "not_operator"
-	reasonGuesses   = "operator_guesses" // too many wrong operators' tokens
-	reasonColours   = "colours"          // the palette has more than the 16 of 2017
-	reasonLarge     = "board_large"
-	reasonBody      = "body" // too long
-	reasonUnknown   = "unknown"
-	reasonJob       = "job"       // a rectangle that was refused or whose outcome is not known
-	reasonSignature = "signature" // of a websocket's address
-	reasonExpired   = "expired"
-	reasonPlain     = "not_websocket"
+	reasonUser         = "user_required"
+	reasonNumber       = "bad_number"
+	reasonColour       = "bad_color"
+	reasonModhash      = "modhash"
+	reasonOperator     = "not_operator"
+	reasonGuesses      = "operator_guesses" // too many wrong operators' tokens
+	reasonColours      = "colours"          // the palette has more than the 16 of 2017
+	reasonLarge        = "board_large"
+	reasonBody         = "body" // too long
+	reasonUnknown      = "unknown"
+	reasonJob          = "job"       // a rectangle that was refused or whose outcome is not known
+	reasonSignature    = "signature" // of a websocket's address
+	reasonExpired      = "expired"
+	reasonNotWebsocket = "not_websocket"
 )
 
 // Kinds of frames.
@@ -52,11 +52,11 @@ type metrics struct {
 	closed    map[string]prometheus.Counter // sessions, by cause
 }
 
-func newMetrics(reg prometheus.Registerer, f *LegacyAPI) (*metrics, error) {
+func newMetrics(reg prometheus.Registerer, api *LegacyAPI) (*metrics, error) {
 	set := counters.Set{Registry: reg}
 	reasons := []string{
 		reasonUser, reasonNumber, reasonColour, reasonModhash, reasonOperator, reasonGuesses, reasonColours, reasonLarge, reasonBody,
-		reasonUnknown, reasonJob, reasonSignature, reasonExpired, reasonPlain,
+		reasonUnknown, reasonJob, reasonSignature, reasonExpired, reasonNotWebsocket,
 	}
 	for _, r := range board.Refusals {
 		if r.Code != board.CodeOK {
@@ -71,6 +71,6 @@ func newMetrics(reg prometheus.Registerer, f *LegacyAPI) (*metrics, error) {
 		skipped:   set.Counter("placed_2017_skipped_total", "Writes that a slow session of the 2017 API did not get."),
 	}
 	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_2017_sessions", Help: "Open websockets of the 2017 API."},
-		func() float64 { return float64(f.hub.count()) }))
+		func() float64 { return float64(api.hub.count()) }))
 	return m, set.Err()
 }

@@ -79,7 +79,7 @@ func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
 	case upgrade:
 		api.listen(w, r)
 	case hasFlag(r, "m"):
-		api.fail(w, reasonPlain, http.StatusBadRequest, 0, "This address takes websocket connections only.")
+		api.fail(w, reasonNotWebsocket, http.StatusBadRequest, 0, "This address takes websocket connections only.")
 	default:
 		api.deps.Host.ServePage(w, r, func(user board.UserID) [][2]string {
 			return [][2]string{{"", setup}, {"config", configStart + string(api.config(r, user)) + configEnd}}
@@ -104,8 +104,8 @@ func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// toPlace redirects /place/ and /place/embed to /place, where the page's relative URLs work.
-func (api *LegacyAPI) toPlace(w http.ResponseWriter, r *http.Request) {
+// redirectToPlace redirects /place/ and /place/embed to /place, where the page's relative URLs work.
+func (api *LegacyAPI) redirectToPlace(w http.ResponseWriter, r *http.Request) {
 	to := api.deps.Host.BasePath() + "/place"
 	if r.URL.RawQuery != "" {
 		to += "?" + r.URL.RawQuery

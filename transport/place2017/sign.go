@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// urlLife is how long a signed websocket URL is valid.
-const urlLife = time.Hour
+// urlTTL is how long a signed websocket URL is valid.
+const urlTTL = time.Hour
 
 // Prefixes for domain separation of signatures.
 const (
@@ -44,13 +44,13 @@ func (api *LegacyAPI) Modhash(user board.UserID) string {
 	return hex.EncodeToString(api.mac(domain, []byte(user))[:modhashBytes])
 }
 
-func (api *LegacyAPI) goodModhash(user board.UserID, modhash string) bool {
+func (api *LegacyAPI) validModhash(user board.UserID, modhash string) bool {
 	return hmac.Equal([]byte(api.Modhash(user)), []byte(modhash))
 }
 
 // signURL returns the parameter m of a websocket URL: the expiry in Unix seconds, and its signature.
 func (api *LegacyAPI) signURL(now time.Time) string {
-	ends := binary.BigEndian.AppendUint64(nil, uint64(now.Add(urlLife).Unix()))
+	ends := binary.BigEndian.AppendUint64(nil, uint64(now.Add(urlTTL).Unix()))
 	return base64.RawURLEncoding.EncodeToString(append(ends, api.mac(urlDomain, ends)...))
 }
 

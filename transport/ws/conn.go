@@ -43,7 +43,7 @@ type conn struct {
 	in          net.Conn // nc without our own wrapper around it
 	upgraded    bool
 	cfg         *Config
-	heardAt     time.Time // when bytes last arrived
+	lastReadAt  time.Time // when bytes last arrived
 	bytesBucket limit.Bucket
 	flooded     bool // BytesPerSecond was exceeded
 	silent      bool // nothing came for DeadAfter
@@ -240,17 +240,17 @@ func (h *readHalf) Read(p []byte) (int, error) {
 		if !h.upgraded {
 			return n, err
 		}
-		if n, err, again := (*conn)(h).heard(n, err); !again {
+		if n, err, again := (*conn)(h).afterRead(n, err); !again {
 			return n, err
 		}
 	}
 }
 
-// heard applies the byte rate and the idle timeout to the result of a read. again asks for another read.
-func (c *conn) heard(n int, err error) (_ int, _ error, again bool) {
+// afterRead applies the byte rate and the idle timeout to the result of a read. again asks for another read.
+func (c *conn) afterRead(n int, err error) (_ int, _ error, again bool) {
 	if n > 0 {
-		c.heardAt = time.Now()
-		if _, ok := c.bytesBucket.Take(c.heardAt, n, time.Second/time.Duration(c.cfg.BytesPerSecond), 4*c.cfg.BytesPerSecond); !ok {
+		c.lastReadAt = time.Now()
+		if _, ok := c.bytesBucket.Take(c.lastReadAt, n, time.Second/time.Duration(c.cfg.BytesPerSecond), 4*c.cfg.BytesPerSecond); !ok {
 			c.flooded = true
 			return 0, errFlood, false
 		}
@@ -260,18 +260,18 @@ func (c *conn) heard(n int, err error) (_ int, _ error, again bool) {
 		return n, err, false
 	}
 	// Use a separate goroutine: sending a ping would permanently grow the idle reader's stack.
-	judged := make(chan error, 1)
-	go func() { judged <- c.silence() }()
-	if err := <-judged; err != nil {
+	result := make(chan error, 1)
+	go func() { result <- c.checkIdle() }()
+	if err := <-result; err != nil {
 		return 0, err, false
 	}
 	return 0, nil, true
 }
 
-// silence handles a deadline that has passed. It returns an error, or sends a ping and sets a later deadline.
-func (c *conn) silence() error {
+// checkIdle handles a deadline that has passed. It returns an error, or sends a ping and sets a later deadline.
+func (c *conn) checkIdle() error {
 	now := time.Now()
-	idle := now.Sub(c.heardAt)
+	idle := now.Sub(c.lastReadAt)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -284,9 +284,9 @@ func (c *conn) silence() error {
 		if c.sendLocked(pingFrame) != wire.WriteClosed {
 			c.metrics.pings.Inc()
 		}
-		c.nc.SetReadDeadline(earlier(now.Add(c.cfg.PingAfter), c.heardAt.Add(c.cfg.DeadAfter)))
+		c.nc.SetReadDeadline(earlier(now.Add(c.cfg.PingAfter), c.lastReadAt.Add(c.cfg.DeadAfter)))
 	default:
-		c.nc.SetReadDeadline(c.heardAt.Add(c.cfg.PingAfter))
+		c.nc.SetReadDeadline(c.lastReadAt.Add(c.cfg.PingAfter))
 	}
 	return nil
 }
@@ -301,11 +301,11 @@ func earlier(a, b time.Time) time.Time {
 // startReading starts the idle timeout. From then on, only the session's goroutine reads.
 func (c *conn) startReading() {
 	c.upgraded = true
-	c.heardAt = time.Now()
+	c.lastReadAt = time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.state == connOpen {
-		c.nc.SetReadDeadline(c.heardAt.Add(c.cfg.PingAfter))
+		c.nc.SetReadDeadline(c.lastReadAt.Add(c.cfg.PingAfter))
 	}
 }
 

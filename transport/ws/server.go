@@ -43,26 +43,26 @@ type Deps struct {
 	Peers    *limit.Peers
 	Metrics  *counters.Set
 
-	Loaded        func() bool // whether the board is loaded; sessions are refused until then
-	Draining      func() bool // whether the node is stopping, and refuses new sessions
-	RefusesPlaces func() bool // whether it also refuses placements
+	Loaded            func() bool // whether the board is loaded; sessions are refused until then
+	Draining          func() bool // whether the node is stopping, and refuses new sessions
+	RefusesPlacements func() bool // whether it also refuses placements
 }
 
 // Server holds the open sessions of a node. It is safe for concurrent use.
 type Server struct {
-	cfg     Config
-	textCfg *Config // for sessions of the 2017 API
-	deps    Deps
-	metrics *metrics
+	cfg       Config
+	legacyCfg *Config // for sessions of the 2017 API
+	deps      Deps
+	metrics   *metrics
 
-	mu            sync.Mutex // guards the fields below
-	sessions      map[*session]struct{}
-	sessionsReady chan struct{} // closed when the last session ends; nil unless someone waits
+	mu         sync.Mutex // guards the fields below
+	sessions   map[*session]struct{}
+	noSessions chan struct{} // closed when the last session ends; nil unless someone waits
 }
 
 // New returns a Server without sessions and registers its metrics.
 func New(cfg Config, deps Deps) *Server {
-	s := &Server{cfg: cfg, textCfg: textConfig(cfg), deps: deps, sessions: map[*session]struct{}{}}
+	s := &Server{cfg: cfg, legacyCfg: legacyConfig(cfg), deps: deps, sessions: map[*session]struct{}{}}
 	s.metrics = newMetrics(deps.Metrics, s.Count)
 	return s
 }
@@ -72,7 +72,7 @@ func (s *Server) Drain(ctx context.Context) {
 	gone := s.sessionsGone()
 	move := wire.SealServer(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
 	for _, session := range s.sessionList() {
-		if !session.isText {
+		if !session.legacy {
 			session.Send(move)
 		}
 	}
@@ -124,7 +124,7 @@ func (s *Server) SignOut(users []board.UserID) int {
 func (s *Server) Reconnect(users []board.UserID) {
 	move := wire.SealServer(&wire.Move{})
 	for _, session := range s.sessionList() {
-		if !session.isText && slices.Contains(users, session.user.ID) {
+		if !session.legacy && slices.Contains(users, session.user.ID) {
 			session.Send(move)
 		}
 	}
@@ -155,9 +155,9 @@ func (s *Server) removeSession(session *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.sessions, session)
-	if len(s.sessions) == 0 && s.sessionsReady != nil {
-		close(s.sessionsReady)
-		s.sessionsReady = nil
+	if len(s.sessions) == 0 && s.noSessions != nil {
+		close(s.noSessions)
+		s.noSessions = nil
 	}
 }
 
@@ -180,7 +180,7 @@ func (s *Server) sessionsGone() <-chan struct{} {
 		close(gone)
 		return gone
 	}
-	s.sessionsReady = gone
+	s.noSessions = gone
 	return gone
 }
 

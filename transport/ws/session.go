@@ -31,18 +31,18 @@ type session struct {
 	br     *bufio.Reader // gorilla's
 	id     wire.SessionID
 	user   User
-	isText bool // of the 2017 API (session2017.go)
+	legacy bool // of the 2017 API (session2017.go)
 	local  bool // a page on this machine, exempt from limits
 
 	rechecks []*time.Timer // see recheck
 
 	// Only the reading goroutine uses the fields below.
-	unlimited bool
-	grown     bool         // the stack may be larger than it has to be
-	malformed int          // undecodable messages so far
-	messageAt time.Time    // when the last message came
-	rate      limit.Bucket // MessagesPerSecond
-	flood     limit.Bucket // FloodFactor times that
+	unlimited  bool
+	stackGrown bool         // the stack may be larger than it has to be
+	malformed  int          // undecodable messages so far
+	messageAt  time.Time    // when the last message came
+	rate       limit.Bucket // MessagesPerSecond
+	flood      limit.Bucket // FloodFactor times that
 }
 
 // Buffer sizes for gorilla. It reuses our reader only if that is larger than 256 bytes, and a much larger one would waste memory.
@@ -61,8 +61,8 @@ var (
 func (s *session) attach(ws *websocket.Conn) {
 	s.ws = ws
 	ws.SetReadLimit(wire.ClientMessageBytesMax)
-	ws.SetPingHandler(s.heardPing)
-	ws.SetCloseHandler(s.heardClose)
+	ws.SetPingHandler(s.handlePing)
+	ws.SetCloseHandler(s.handleClose)
 	s.startReading()
 }
 
@@ -100,24 +100,24 @@ func (s *session) read() {
 			s.end(err)
 			return
 		}
-		if s.rests(pong) {
+		if s.shouldResetStack(pong) {
 			go s.read()
 			return
 		}
 	}
 }
 
-// restAfter is the gap between messages above which each one gets a new goroutine. A busier session gets one at its next pong.
-const restAfter = time.Second
+// resetStackAfter is the gap between messages above which each one gets a new goroutine. A busier session gets one at its next pong.
+const resetStackAfter = time.Second
 
-func (s *session) rests(pong bool) bool {
+func (s *session) shouldResetStack(pong bool) bool {
 	if pong {
-		grown := s.grown
-		s.grown = false
-		return grown
+		stackGrown := s.stackGrown
+		s.stackGrown = false
+		return stackGrown
 	}
-	quiet := s.heardAt.Sub(s.messageAt) > restAfter
-	s.messageAt, s.grown = s.heardAt, !quiet
+	quiet := s.lastReadAt.Sub(s.messageAt) > resetStackAfter
+	s.messageAt, s.stackGrown = s.lastReadAt, !quiet
 	return quiet
 }
 
@@ -184,7 +184,7 @@ func (s *session) handle(b []byte) {
 	}
 	m, err := wire.DecodeClient(b)
 	if err != nil {
-		s.heardMalformed(err)
+		s.handleMalformed(err)
 		return
 	}
 	place, isPlace := m.(*wire.Place)
@@ -198,7 +198,7 @@ func (s *session) handle(b []byte) {
 			return
 		}
 		s.Send(wire.SealServer(&wire.Notice{Code: board.CodeRate, RetryMs: wait}))
-	case isPlace && s.server.deps.RefusesPlaces():
+	case isPlace && s.server.deps.RefusesPlacements():
 		s.metrics.bad[badDraining].Inc()
 		s.refuse(place, board.CodeDraining, problem.RetryMsDefault)
 	case isPlace && s.user.ID == "":
@@ -235,15 +235,15 @@ func (s *session) withinRate(now time.Time) bool {
 	}
 	perSecond := s.cfg.MessagesPerSecond
 	_, within := s.rate.Take(now, 1, s.messageInterval(), perSecond)
-	many := perSecond * s.cfg.FloodFactor
-	if _, ok := s.flood.Take(now, 1, time.Second/time.Duration(many), many); !ok && s.open() {
+	floodRate := perSecond * s.cfg.FloodFactor
+	if _, ok := s.flood.Take(now, 1, time.Second/time.Duration(floodRate), floodRate); !ok && s.open() {
 		s.metrics.bad[badFlood].Inc()
 		s.Close(wire.CloseFlood, "too many messages")
 	}
 	return within
 }
 
-func (s *session) heardMalformed(err error) {
+func (s *session) handleMalformed(err error) {
 	s.metrics.bad[badMalformed].Inc()
 	s.malformed++
 	s.Send(wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: err.Error()}))
@@ -252,16 +252,16 @@ func (s *session) heardMalformed(err error) {
 	}
 }
 
-// heardPing answers a ping. Pings count as messages, and those above the rate are dropped.
-func (s *session) heardPing(payload string) error {
+// handlePing answers a ping. Pings count as messages, and those above the rate are dropped.
+func (s *session) handlePing(payload string) error {
 	if s.withinRate(time.Now()) {
 		s.pong(payload)
 	}
 	return nil
 }
 
-// heardClose answers the peer's close with the same code.
-func (s *session) heardClose(code int, _ string) error {
+// handleClose answers the peer's close with the same code.
+func (s *session) handleClose(code int, _ string) error {
 	s.Close(code, "")
 	return nil
 }

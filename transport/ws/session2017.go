@@ -16,40 +16,40 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// textSession is a websocket of the 2017 API: it only listens. What its client sends is read and dropped, so that pongs, a
+// legacySession is a websocket of the 2017 API: it only listens. What its client sends is read and dropped, so that pongs, a
 // close and floods are noticed.
-type textSession struct {
+type legacySession struct {
 	session
 	leave func(conn wire.Conn)
 }
 
-// Programs of 2017 may never answer a ping, so text sessions have no idle timeout. A dead peer's socket fills up instead.
+// Programs of 2017 may never answer a ping, so their sessions have no idle timeout. A dead peer's socket fills up instead.
 const (
-	textPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
-	textDeadAfter = 100 * 365 * 24 * time.Hour
+	legacyPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
+	legacyDeadAfter = 100 * 365 * 24 * time.Hour
 )
 
-func textConfig(cfg Config) *Config {
-	cfg.PingAfter, cfg.DeadAfter = min(cfg.PingAfter, textPingAfter), textDeadAfter
+func legacyConfig(cfg Config) *Config {
+	cfg.PingAfter, cfg.DeadAfter = min(cfg.PingAfter, legacyPingAfter), legacyDeadAfter
 	return &cfg
 }
 
 // Serve2017 turns a request into a session that only listens. It calls join with the handshake response, which join has to send
 // first, and leave when the connection is gone. If it returns a problem, the caller has to send it.
-func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, answer wire.Sealed), leave func(conn wire.Conn)) *problem.Problem {
+func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(conn wire.Conn, handshake wire.Sealed), leave func(conn wire.Conn)) *problem.Problem {
 	if s.deps.Draining() {
 		p := problem.Refusal(board.CodeDraining, 0)
 		p.Status, p.RetryAfterMs = http.StatusGone, 0
 		return p
 	}
-	if p := s.checkRoom(); p != nil {
+	if p := s.checkCapacity(); p != nil {
 		return p
 	}
 	from := s.deps.Peers.Of(r)
 	if !s.deps.Peers.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
-	session := &textSession{session: session{server: s, isText: true, unlimited: from.Unlimited}, leave: leave}
+	session := &legacySession{session: session{server: s, legacy: true, unlimited: from.Unlimited}, leave: leave}
 	var refused *problem.Problem
 	upgrader := s.upgrader(func(status int, reason error) {
 		problem.NameUpgrade(w.Header())
@@ -82,7 +82,7 @@ func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	h.session.cfg = h.session.server.textCfg
+	h.session.cfg = h.session.server.legacyCfg
 	return &joiningConn{Conn: nc, session: h.session, join: h.join}, brw, nil
 }
 
@@ -103,7 +103,7 @@ func (c *joiningConn) Write(p []byte) (int, error) {
 }
 
 // start makes the upgraded connection a session.
-func (s *textSession) start(ws *websocket.Conn) {
+func (s *legacySession) start(ws *websocket.Conn) {
 	s.attach(ws)
 	switch {
 	case !s.server.addSession(&s.session):
@@ -115,7 +115,7 @@ func (s *textSession) start(ws *websocket.Conn) {
 }
 
 // read drops incoming messages until the session ends. As in session.read, a new goroutine takes over when the stack has grown.
-func (s *textSession) read() {
+func (s *legacySession) read() {
 	for {
 		pong, err := s.wait()
 		if err == nil && !pong {
@@ -132,7 +132,7 @@ func (s *textSession) read() {
 }
 
 // drop reads one message to its end.
-func (s *textSession) drop() error {
+func (s *legacySession) drop() error {
 	_, r, err := s.ws.NextReader()
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (s *textSession) drop() error {
 }
 
 // end closes the session after a read error and unregisters it.
-func (s *textSession) end(err error) {
+func (s *legacySession) end(err error) {
 	code := s.readFailed(err)
 	s.shut()
 	s.server.metrics.closed(s.endedWith(code))

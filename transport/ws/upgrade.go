@@ -40,11 +40,11 @@ func (s *Server) CheckUpgrade(r *http.Request) *problem.Problem {
 	if s.deps.Draining() {
 		return problem.Refusal(board.CodeDraining, 0)
 	}
-	return s.checkRoom()
+	return s.checkCapacity()
 }
 
-// checkRoom refuses new websockets while the board is loading or the node is at SessionsMax.
-func (s *Server) checkRoom() *problem.Problem {
+// checkCapacity refuses new websockets while the board is loading or the node is at SessionsMax.
+func (s *Server) checkCapacity() *problem.Problem {
 	if !s.deps.Loaded() {
 		return problem.Refusal(board.CodeLoading, 0)
 	}
