@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/placed-board/placed/wire"
 )
 
 // cacheBoard is the Cache-Control header of all forms of the board. A shared cache asks for it about once a second and answers everybody else
@@ -51,7 +53,7 @@ type plainRendition struct {
 }
 
 // current returns the newest body's plain form; nil until the board is loaded.
-func (c *boardCache) current(s *Server, mediaType string) *plainRendition {
+func (c *boardCache) current(s *Server) *plainRendition {
 	body, tick := s.deps.Board.BoardBody()
 	if body == nil {
 		return nil
@@ -69,7 +71,7 @@ func (c *boardCache) current(s *Server, mediaType string) *plainRendition {
 	if p != nil {
 		generation = p.generation + 1
 	}
-	p = &plainRendition{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), mediaType), generation, tick}
+	p = &plainRendition{newRendition(body, fmt.Sprintf(`"%s-%d"`, s.salt, generation), wire.BoardType), generation, tick}
 	c.newest.Store(p)
 	return p
 }
@@ -110,7 +112,9 @@ func (r *renderCache) fresh(generation, variant uint64) *cachedRendition {
 
 // get returns a rendition of the body, and makes a new one if the cached one is old enough. While one request renders, others get the cached
 // one. variant is a number that the rendition also depends on.
-func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, every time.Duration, suffix, mediaType string, render func([]byte) ([]byte, error)) (out *rendition, cached bool, err error) {
+func (r *renderCache) get(s *Server, source *plainRendition, variant uint64, every time.Duration, suffix, mediaType string,
+	render func([]byte) ([]byte, error),
+) (out *rendition, cached bool, err error) {
 	if f := r.fresh(source.generation, variant); f != nil {
 		return f.rendition, true, nil
 	}

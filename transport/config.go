@@ -182,8 +182,7 @@ func (c *Config) Validate() error {
 	}
 	for what, origins := range map[string][]string{"allowed": c.AllowedOrigins, "embed": c.EmbedOrigins} {
 		for _, o := range origins {
-			u, err := url.Parse(o)
-			if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.Scheme+"://"+u.Host != o || strings.ContainsAny(o, " ;,'") {
+			if u, ok := parseOrigin(o); !ok || u.Host == "" || strings.ContainsAny(o, " ;,'") {
 				fail("%s origin %q is not of the form https://host[:port]", what, o)
 			}
 		}
@@ -196,6 +195,12 @@ func (c *Config) Validate() error {
 			fail("an invalid prefix among the unlimited addresses or the trusted proxies")
 		}
 	}
+	c.validateCounts(fail)
+	c.validateDurations(fail)
+	return errors.Join(errs...)
+}
+
+func (c *Config) validateCounts(fail func(format string, a ...any)) {
 	for _, v := range []struct {
 		name string
 		n    int
@@ -215,6 +220,9 @@ func (c *Config) Validate() error {
 			fail("%s: %d is not within 1..%d", v.name, v.n, countMax)
 		}
 	}
+}
+
+func (c *Config) validateDurations(fail func(format string, a ...any)) {
 	for _, v := range []struct {
 		name string
 		d    time.Duration
@@ -240,7 +248,6 @@ func (c *Config) Validate() error {
 	if c.DrainNotice < 0 || c.DrainMove < 0 {
 		fail("a drain time is below 0")
 	}
-	return errors.Join(errs...)
 }
 
 // authRecheckMin keeps clients from reconnecting constantly.

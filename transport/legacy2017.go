@@ -9,7 +9,6 @@ import (
 	"html"
 	"mime"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -169,12 +168,7 @@ func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts f
 	header.Set("Cache-Control", "private, no-store")
 	header.Set("Content-Security-Policy", strings.Replace(h.s.policyFor(r), "script-src 'self'", "script-src 'self'"+sources, 1))
 	header.Set("Referrer-Policy", "same-origin")
-	header.Set("Content-Type", mediaTypes[".html"])
-	header.Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		w.Write(body)
-	}
+	writeBody(w, r, mediaTypes[".html"], body)
 }
 
 // inlineScripts returns the scripts as HTML, and their hashes as sources of a Content-Security-Policy.

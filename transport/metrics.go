@@ -32,9 +32,12 @@ const (
 
 func newMetrics(set *counters.Set, certificateExpiry func() float64) *metrics {
 	m := &metrics{
-		reloads:       set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
-		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what", reloadCertificate, reloadKeys, reloadAccounts),
-		snapshots:     set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache", snapshotHit, snapshotMiss, snapshot304, snapshotNotLoaded),
+		reloads: set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what",
+			reloadCertificate, reloadKeys, reloadAccounts),
+		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what",
+			reloadCertificate, reloadKeys, reloadAccounts),
+		snapshots: set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache",
+			snapshotHit, snapshotMiss, snapshot304, snapshotNotLoaded),
 		adminCalls: set.Vec("placed_admin_requests_total", "Requests on the operators' listener, by result.", "result",
 			adminOK, adminDenied),
 	}

@@ -1,14 +1,12 @@
 package transport
 
 import (
-	"bytes"
 	"image"
-	"image/color"
-	"image/png"
 	"net/http"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -56,10 +54,7 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	palette := make(color.Palette, len(entries))
-	for i, e := range entries {
-		palette[i] = color.RGBA{R: uint8(e.RGB >> 16), G: uint8(e.RGB >> 8), B: uint8(e.RGB), A: 0xff}
-	}
+	palette := picture.Palette(entries)
 	scale := overviewScale(body.Width, body.Height)
 	img := image.NewPaletted(image.Rect(0, 0, (body.Width+scale-1)/scale, (body.Height+scale-1)/scale), palette)
 	var tiles board.Tiles
@@ -76,12 +71,7 @@ func renderOverview(encoded []byte, entries []board.PaletteEntry) ([]byte, error
 			}
 		}
 	}
-	var out bytes.Buffer
-	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	if err := encoder.Encode(&out, img); err != nil {
-		return nil, err
-	}
-	return out.Bytes(), nil
+	return picture.Encode(img)
 }
 
 // mostCommonColour returns the most common colour in a square of a chunk. The lower colour wins a tie.

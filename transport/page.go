@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"net/http"
 	"path"
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -91,14 +91,12 @@ var mediaTypes = map[string]string{
 
 func newFile(name string, body []byte) *file {
 	sum := sha256.Sum256(body)
-	f := &file{mediaType: mediaTypes[path.Ext(name)], etag: hex.EncodeToString(sum[:16]), body: body}
-	if f.mediaType == "" {
-		f.mediaType = "application/octet-stream"
+	return &file{
+		mediaType: cmp.Or(mediaTypes[path.Ext(name)], "application/octet-stream"),
+		etag:      hex.EncodeToString(sum[:16]),
+		body:      body,
+		gzip:      compressIfSmaller(body),
 	}
-	if gz, err := compress(body); err == nil && len(gz) < len(body)*9/10 {
-		f.gzip = gz
-	}
-	return f
 }
 
 // contentSecurityPolicy lets the page load what this server serves and talk to it, and nothing else.
@@ -117,7 +115,7 @@ func (s *Server) policyFor(r *http.Request) string {
 	return strings.Replace(s.policy, "connect-src 'self'", "connect-src 'self' ws://"+r.Host+" wss://"+r.Host, 1)
 }
 
-// Cache-Control of the page's two kinds of addresses.
+// Cache-Control of responses that may change, and of those that never do.
 const (
 	cacheRevalidate = "no-cache"
 	cacheForever    = "public, max-age=31536000, immutable"
@@ -177,10 +175,5 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, f *file, cach
 	if f.gzip != nil && acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 	}
-	h.Set("Content-Type", f.mediaType)
-	h.Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		w.Write(body)
-	}
+	writeBody(w, r, f.mediaType, body)
 }

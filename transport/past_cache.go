@@ -103,9 +103,7 @@ func (c *pastCache) fill(entry *pastEntry, compute computeFunc) {
 	ctx, cancel := context.WithTimeout(context.Background(), pastTimeout)
 	defer cancel()
 	entry.body, entry.settled, entry.err = compute(ctx)
-	if compressed, err := compress(entry.body); err == nil && len(compressed) < len(entry.body)*9/10 {
-		entry.gzip = compressed
-	}
+	entry.gzip = compressIfSmaller(entry.body)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entry.computedAt = time.Now()

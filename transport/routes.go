@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -231,4 +232,23 @@ func matchesETag(r *http.Request, tag string) bool {
 		}
 	}
 	return false
+}
+
+// compressIfSmaller returns body as gzip, or nil if that does not save a tenth.
+func compressIfSmaller(body []byte) []byte {
+	compressed, err := compress(body)
+	if err != nil || len(compressed) >= len(body)*9/10 {
+		return nil
+	}
+	return compressed
+}
+
+// writeBody answers 200 with a whole body. A HEAD request gets only the headers.
+func writeBody(w http.ResponseWriter, r *http.Request, mediaType string, body []byte) {
+	w.Header().Set("Content-Type", mediaType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	w.WriteHeader(http.StatusOK)
+	if r.Method != http.MethodHead {
+		w.Write(body)
+	}
 }

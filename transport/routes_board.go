@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"image"
-	"image/png"
 	"net/http"
 	"strconv"
 	"time"
@@ -60,7 +59,7 @@ func compress(body []byte) ([]byte, error) {
 
 // plainBoard returns the newest uncompressed board. If the board is not loaded, it sends an error and returns nil.
 func (s *Server) plainBoard(w http.ResponseWriter) *plainRendition {
-	plain := s.board.current(s, wire.BoardType)
+	plain := s.board.current(s)
 	if plain == nil {
 		s.metrics.snapshots[snapshotNotLoaded].Inc()
 		s.problems.Write(w, problem.Refusal(board.CodeLoading, 0))
@@ -110,12 +109,7 @@ func renderPNG(encoded []byte, entries []board.PaletteEntry) ([]byte, error) {
 			}
 		}
 	}
-	var out bytes.Buffer
-	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	if err := encoder.Encode(&out, img); err != nil {
-		return nil, err
-	}
-	return out.Bytes(), nil
+	return picture.Encode(img)
 }
 
 // Headers of a chunk's image.
@@ -190,8 +184,8 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 // pathNumber parses an integer of at most 10 characters. It accepts only the canonical form, so each resource has one URL.
 func pathNumber(r *http.Request, name string) (int, bool) {
 	text := r.PathValue(name)
-	n, err := strconv.Atoi(text)
-	return n, err == nil && len(text) <= 10 && strconv.Itoa(n) == text
+	n, ok := parseCanonicalInt(text)
+	return n, ok && len(text) <= 10
 }
 
 func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }

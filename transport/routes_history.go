@@ -40,9 +40,6 @@ type historyPage struct {
 	Next  string              `json:"next,omitempty"` // token of the next, older page; empty on the last page
 }
 
-// cacheForEver is for what can never change.
-const cacheForEver = "public, max-age=31536000, immutable"
-
 // getTileHistory answers GET /api/v1/tiles/{x}/{y}/history: who placed the tile before, the newest placement first.
 func (s *Server) getTileHistory(w http.ResponseWriter, r *http.Request) {
 	p, ok := s.pathTile(w, r)
@@ -90,7 +87,7 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 			s.problems.Write(w, problem.New(problem.Page, ""))
 			return
 		}
-		cache = cacheForEver
+		cache = cacheForever
 	}
 	if p := s.peers.TakeCost(r, historyCost); p != nil {
 		s.problems.Write(w, p)

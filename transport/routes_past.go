@@ -1,14 +1,12 @@
 package transport
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"image"
 	"image/color"
-	"image/png"
 	"math/bits"
 	"net/http"
 	"strconv"
@@ -123,7 +121,8 @@ func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, me
 		return
 	}
 	key := pastKey{what: what, at: int64(at)}
-	s.servePast(w, r, &s.past, key, fmt.Sprintf(`"%s-%s-%d"`, r.PathValue("epoch"), what, at), mediaType, func(ctx context.Context) ([]byte, bool, error) {
+	etag := fmt.Sprintf(`"%s-%s-%d"`, r.PathValue("epoch"), what, at)
+	s.servePast(w, r, &s.past, key, etag, mediaType, func(ctx context.Context) ([]byte, bool, error) {
 		b, err := s.deps.Past.BoardAt(ctx, int64(at))
 		if err != nil {
 			return nil, false, err
@@ -178,10 +177,7 @@ func drawHeat(h *board.Heat) ([]byte, error) {
 	for i, n := range h.Counts {
 		img.Pix[i] = uint8(min(bits.Len32(n), heatLevels-1))
 	}
-	var out bytes.Buffer
-	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	err := encoder.Encode(&out, img)
-	return out.Bytes(), err
+	return picture.Encode(img)
 }
 
 // servePast serves a cached response or computes it. etag is used only for responses that can never change.
@@ -193,8 +189,9 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 	ctx, cancel := s.readContext(r)
 	defer cancel()
 	entry, err := cache.get(ctx, key, compute)
+	timedOut := err != nil && ctx.Err() != nil && r.Context().Err() == nil
 	switch {
-	case errors.Is(err, errPastBusy), err != nil && ctx.Err() != nil && r.Context().Err() == nil:
+	case errors.Is(err, errPastBusy), timedOut:
 		s.problems.Write(w, problem.Refusal(board.CodeBusy, pastRetryMs))
 		return
 	case errors.Is(err, errPastLarge):
@@ -214,7 +211,7 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 	}
 	h.Set("Cache-Control", "public, max-age="+strconv.Itoa(int(pastTTL/time.Second)))
 	if entry.settled {
-		h.Set("Cache-Control", cacheForEver)
+		h.Set("Cache-Control", cacheForever)
 		h.Set("ETag", etag)
 		if matchesETag(r, etag) {
 			w.WriteHeader(http.StatusNotModified)
@@ -224,10 +221,5 @@ func (s *Server) servePast(w http.ResponseWriter, r *http.Request, cache *pastCa
 	if entry.gzip != nil && acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 	}
-	h.Set("Content-Type", mediaType)
-	h.Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		w.Write(body)
-	}
+	writeBody(w, r, mediaType, body)
 }

@@ -24,7 +24,7 @@ func TestPastBoard(t *testing.T) {
 	res := h.do("GET", pastPath+"?at_ms=5000", "")
 	body, err := wire.DecodeBoard(res.body)
 	if res.StatusCode != 200 || err != nil || body.Epoch != testEpoch || len(body.Chunks) != 1 || body.Chunks[0].Sequence != 7 ||
-		res.Header.Get("Cache-Control") != cacheForEver || res.Header.Get("Content-Type") != wire.BoardType {
+		res.Header.Get("Cache-Control") != cacheForever || res.Header.Get("Content-Type") != wire.BoardType {
 		t.Fatalf("%d %v %v %v", res.StatusCode, res.Header, body, err)
 	}
 	if again := h.do("GET", pastPath+"?at_ms=5000", "", "If-None-Match: "+res.Header.Get("ETag")); again.StatusCode != 304 || len(again.body) != 0 {

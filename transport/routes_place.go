@@ -146,10 +146,10 @@ func (s *Server) writeOutcome(w http.ResponseWriter, o board.PlaceOutcome) {
 		problem.WriteJSON(w, status, response)
 	case board.VerdictRefused:
 		s.problems.Write(w, refusedProblem(o))
-	case board.VerdictUnknown:
-		s.failUnknown(w, o)
-	default:
-		s.failUnknown(w, o)
+	default: // board.VerdictUnknown
+		p := problem.New(problem.Unknown, "")
+		p.RetryAfterMs = max(o.WaitMs, problem.RetryMsDefault)
+		s.problems.Write(w, p)
 	}
 }
 
@@ -161,10 +161,4 @@ func refusedProblem(o board.PlaceOutcome) *problem.Problem {
 		p.TrueColour = &o.Colour
 	}
 	return p
-}
-
-func (s *Server) failUnknown(w http.ResponseWriter, o board.PlaceOutcome) {
-	p := problem.New(problem.Unknown, "")
-	p.RetryAfterMs = max(o.WaitMs, problem.RetryMsDefault)
-	s.problems.Write(w, p)
 }

@@ -62,10 +62,19 @@ func (s *Server) checkOrigin(r *http.Request, who auth.Identity) *problem.Proble
 	return problem.New(problem.Origin, "")
 }
 
+// parseOrigin parses an HTTP or HTTPS origin. It rejects anything besides scheme, host and port.
+func parseOrigin(origin string) (*url.URL, bool) {
+	u, err := url.Parse(origin)
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") {
+		return nil, false
+	}
+	return u, u.Scheme+"://"+u.Host == origin
+}
+
 // sameHost reports whether the origin is a page of host, which is a Host header.
 func sameHost(origin, host string) bool {
-	u, err := url.Parse(origin)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Scheme+"://"+u.Host != origin {
+	u, ok := parseOrigin(origin)
+	if !ok {
 		return false
 	}
 	port := ":80"
@@ -79,10 +88,7 @@ func sameHost(origin, host string) bool {
 // Some proxies, such as Varnish, tunnel everything after an upgrade request.
 // On an open connection, a client could then forge headers such as X-Forwarded-User.
 func closeUnlessUpgraded(w http.ResponseWriter, r *http.Request) {
-	if asksUpgrade(r) {
+	if len(r.Header["Upgrade"]) > 0 { // proxies differ, so any Upgrade header counts
 		w.Header().Set("Connection", "close")
 	}
 }
-
-// asksUpgrade reports whether a proxy might treat the request as an upgrade. Proxies differ, so any Upgrade header counts.
-func asksUpgrade(r *http.Request) bool { return len(r.Header["Upgrade"]) > 0 }

@@ -150,10 +150,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	var salt [6]byte
 	rand.Read(salt[:])
+	s.salt = hex.EncodeToString(salt[:])
 	if err := s.openCertificate(); err != nil {
 		return nil, err
 	}
-	s.salt = hex.EncodeToString(salt[:])
 	s.crossOrigin = http.NewCrossOriginProtection()
 	for _, o := range cfg.AllowedOrigins {
 		if err := s.crossOrigin.AddTrustedOrigin(o); err != nil {
@@ -169,36 +169,33 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, err
 	}
 	s.routes, s.adminMux = s.publicRoutes(), s.adminRoutes()
-	errorLog := slog.NewLogLogger(deps.Log.Handler(), slog.LevelDebug)
-	deps.Invites.WatchRevoked(func(users []board.UserID) { s.sessions.SignOut(users) })
+	deps.Invites.WatchRevoked(s.sessions.SignOut)
 	deps.Invites.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
-	s.public = &http.Server{
-		Handler:           s,
-		ReadHeaderTimeout: cfg.HeaderTimeout,
-		ReadTimeout:       cfg.RequestTimeout,
-		WriteTimeout:      cfg.ResponseTimeout,
-		IdleTimeout:       cfg.IdleTimeout,
-		MaxHeaderBytes:    cfg.HeaderBytesMax,
-		ErrorLog:          errorLog,
-		ConnContext:       limit.ConnContext,
+
+	s.public = s.newHTTPServer(s)
+	s.public.WriteTimeout = cfg.ResponseTimeout
+	s.public.ConnContext = limit.ConnContext
+
+	adminCtx, stop := context.WithCancel(context.Background())
+	s.stopAdmin = stop
+	s.admin = s.newHTTPServer(s.adminHandler())
+	s.admin.BaseContext = func(net.Listener) context.Context { return adminCtx }
+	s.admin.ConnContext = withSniffConn
+	return s, nil
+}
+
+// newHTTPServer returns an http.Server with the settings that both listeners share.
+func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
+	return &http.Server{
+		Handler:           handler,
+		ReadHeaderTimeout: s.cfg.HeaderTimeout,
+		ReadTimeout:       s.cfg.RequestTimeout,
+		IdleTimeout:       s.cfg.IdleTimeout,
+		MaxHeaderBytes:    s.cfg.HeaderBytesMax,
+		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 
 		DisableGeneralOptionsHandler: true, // it would answer an upgrade request and keep the connection
 	}
-	adminCtx, stop := context.WithCancel(context.Background())
-	s.stopAdmin = stop
-	s.admin = &http.Server{
-		Handler:           s.adminHandler(),
-		ReadHeaderTimeout: cfg.HeaderTimeout,
-		ReadTimeout:       cfg.RequestTimeout,
-		IdleTimeout:       cfg.IdleTimeout,
-		MaxHeaderBytes:    cfg.HeaderBytesMax,
-		ErrorLog:          errorLog,
-		BaseContext:       func(net.Listener) context.Context { return adminCtx },
-		ConnContext:       withSniffConn,
-
-		DisableGeneralOptionsHandler: true,
-	}
-	return s, nil
 }
 
 // ErrAdminListen says that the operators' address cannot be listened on.

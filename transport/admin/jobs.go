@@ -105,7 +105,7 @@ func (b *rollbackRequest) job(r *http.Request, bounds board.Rect) (board.Job, *p
 		return bad("users, a rect or both are needed, or undo")
 	case b.SinceMs <= 0:
 		return bad("since_ms is needed: Unix milliseconds in the past")
-	case b.Rect != nil && !validRect(b.Rect):
+	case b.Rect != nil && !b.Rect.Valid():
 		return bad("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1)
 	}
 	if b.Rect != nil {
@@ -149,7 +149,7 @@ func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	by, why, p := authorAndReason(r, body.By, body.Why)
-	if p == nil && !validRect(body.Rect) {
+	if p == nil && (body.Rect == nil || !body.Rect.Valid()) {
 		p = problem.New(problem.BadRequest, fmt.Sprintf("rect must have a width and height of at least 1 and lie within 0..%d", board.SideMax-1))
 	}
 	if p != nil {
@@ -172,11 +172,6 @@ func (a *API) postClear(w http.ResponseWriter, r *http.Request) {
 	}
 	a.log.Info("clearing", "job", job.ID, "rect", *body.Rect, "by", by, "why", why)
 	problem.WriteJSON(w, http.StatusAccepted, job)
-}
-
-func validRect(r *board.Rect) bool {
-	return r != nil && r.X >= 0 && r.Y >= 0 && r.Width >= 1 && r.Height >= 1 && r.X < board.SideMax && r.Y < board.SideMax &&
-		r.Width <= board.SideMax-r.X && r.Height <= board.SideMax-r.Y
 }
 
 func (a *API) getJobs(w http.ResponseWriter, r *http.Request) {

@@ -24,12 +24,7 @@ func authorAndReason(r *http.Request, by, why string) (string, string, *problem.
 	if caller, ok := CallerOf(r); ok {
 		by = string(caller.Name)
 	}
-	if by == "" {
-		by = r.Header.Get(operatorHeader)
-	}
-	if by == "" {
-		by = operatorDefault
-	}
+	by = cmp.Or(by, r.Header.Get(operatorHeader), operatorDefault)
 	if _, err := board.ParseUserID(by); err != nil {
 		return "", "", problem.New(problem.BadRequest, "by: "+err.Error())
 	}

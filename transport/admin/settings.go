@@ -39,6 +39,19 @@ type settingsChange struct {
 	Why        string          `json:"why"`
 }
 
+// validate checks that the request has a base and something to change.
+func (c *settingsChange) validate() *problem.Problem {
+	switch {
+	case c.Base == nil:
+		return problem.New(problem.BadRequest, "base is needed: the version that the change was made from")
+	case c.Settings != nil && c.Patch != nil:
+		return problem.New(problem.BadRequest, "settings or patch, not both")
+	case c.Settings == nil && c.Patch == nil && len(c.PlanAdd)+len(c.PlanRemove) == 0:
+		return problem.New(problem.BadRequest, "either settings or patch is needed, or a change of the plan")
+	}
+	return nil
+}
+
 // planAdd schedules a change. Its ID is the version that adds it, with a suffix if that version adds several.
 type planAdd struct {
 	AtMs  int64           `json:"at_ms"` // Unix milliseconds
@@ -54,14 +67,8 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	by, why, p := authorAndReason(r, change.By, change.Why)
-	if p == nil && change.Base == nil {
-		p = problem.New(problem.BadRequest, "base is needed: the version that the change was made from")
-	}
-	if p == nil && change.Settings != nil && change.Patch != nil {
-		p = problem.New(problem.BadRequest, "settings or patch, not both")
-	}
-	if p == nil && change.Settings == nil && change.Patch == nil && len(change.PlanAdd)+len(change.PlanRemove) == 0 {
-		p = problem.New(problem.BadRequest, "either settings or patch is needed, or a change of the plan")
+	if p == nil {
+		p = change.validate()
 	}
 	if p != nil {
 		a.problems.Write(w, p)

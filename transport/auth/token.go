@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
@@ -27,7 +28,7 @@ func NewSigner(key []byte, mode Mode) *Signer {
 	if mode != Open {
 		domain += string(mode) + "\n"
 	}
-	s := &Signer{key: append([]byte(nil), key...), domain: domain}
+	s := &Signer{key: bytes.Clone(key), domain: domain}
 	s.cookie = CookieName + "_" + hex.EncodeToString(s.mac([]byte("cookie"))[:4])
 	return s
 }

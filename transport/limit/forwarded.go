@@ -57,7 +57,12 @@ func (l *Peers) Resolve(r *http.Request) *http.Request {
 func (l *Peers) detectProxy(r *http.Request, client *Conn) {
 	switch {
 	case client.Unlimited:
-		if !l.proxyHidesClients.Load() && (client.proxy == nil && hasProxyHeader(r) || client.Addr.IsLoopback() && namesOtherHost(r, client)) {
+		if l.proxyHidesClients.Load() {
+			return // already warned
+		}
+		untrustedProxy := client.proxy == nil && hasProxyHeader(r)
+		localProxy := client.Addr.IsLoopback() && namesOtherHost(r, client)
+		if untrustedProxy || localProxy {
 			l.warnNoLimits(client.Addr)
 		}
 	case r.Header[forwardedFor] != nil && len(l.cfg.TrustedProxies) == 0:

@@ -65,14 +65,9 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Write(body)
 }
 
-// WriteFailure answers in the form of 2017; see writeFailure.
-func (api *LegacyAPI) WriteFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
-	writeFailure(w, status, wait, message)
-}
-
-// writeFailure sends an error in the 2017 format.
+// WriteFailure sends an error in the 2017 format.
 // It includes the wait if that is positive, and always for 429 and 503, where 2017 clients expect it.
-func writeFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
+func (*LegacyAPI) WriteFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
 	f := failure{Error: status, Message: message}
 	if wait > 0 || status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
 		s := secondsOf(max(wait.Milliseconds(), 0))
@@ -84,7 +79,7 @@ func writeFailure(w http.ResponseWriter, status int, wait time.Duration, message
 
 func (api *LegacyAPI) fail(w http.ResponseWriter, reason string, status int, wait time.Duration, message string) {
 	api.metrics.refusals[reason].Inc()
-	writeFailure(w, status, wait, message)
+	api.WriteFailure(w, status, wait, message)
 }
 
 // failForm answers an invalid form. The status is 200, as in 2017.
@@ -145,9 +140,7 @@ func (api *LegacyAPI) failCode(w http.ResponseWriter, code board.Code, waitMs in
 		api.failForm(w, errUser)
 	case board.CodeOK, board.CodeBadMessage:
 		api.fail(w, reasonUnknown, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence) // not expected for a placement
-	case board.CodeStore, board.CodeLoading, board.CodeDraining, board.CodeClock:
-		api.fail(w, refusal.Label, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence)
-	default:
+	default: // the node cannot place now: store, loading, draining or clock
 		api.fail(w, refusal.Label, http.StatusServiceUnavailable, max(wait, retryAfter), refusal.Sentence)
 	}
 }

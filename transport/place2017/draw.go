@@ -103,12 +103,10 @@ func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest) boa
 func (api *LegacyAPI) submit(ctx context.Context, request board.PlaceRequest) board.PlaceOutcome {
 	outcome := api.deps.Placer.Place(ctx, request)
 	for outcome.Verdict == board.VerdictCharged {
-		timer := time.NewTimer(placementPollEvery)
 		select {
 		case <-ctx.Done():
-			timer.Stop()
 			return outcome
-		case <-timer.C:
+		case <-time.After(placementPollEvery):
 		}
 		request.Turn = outcome.Turn
 		if later := api.deps.Placer.Place(ctx, request); later.Verdict == board.VerdictAccepted {

@@ -2,7 +2,6 @@ package place2017
 
 import (
 	"errors"
-	"math"
 	"net/http"
 	"strconv"
 	"strings"
@@ -35,15 +34,7 @@ func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
 func number(r *http.Request, field string) (n int, ok bool) {
 	text := strings.TrimSpace(r.Form.Get(field))
 	n, err := strconv.Atoi(text)
-	switch {
-	case err == nil:
-		return n, true
-	case !errors.Is(err, strconv.ErrRange):
-		return 0, false
-	case strings.HasPrefix(text, "-"):
-		return math.MinInt, true
-	}
-	return math.MaxInt, true
+	return n, err == nil || errors.Is(err, strconv.ErrRange)
 }
 
 // clamped returns a field clamped to lo..hi. A missing or invalid field gives fallback.

@@ -13,7 +13,6 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/wire"
 )
 
 // me is the response to GET /api/me.json for a signed-in user.
@@ -74,9 +73,8 @@ const setup = "window.r=window.r||{config:{},setup:function(c){Object.assign(thi
 
 // getPlace answers GET /place with the websocket or the page. A signed URL without an upgrade gets 400.
 func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
-	upgrade := websocket.IsWebSocketUpgrade(r)
 	switch {
-	case upgrade:
+	case websocket.IsWebSocketUpgrade(r):
 		api.listen(w, r)
 	case hasFlag(r, "m"):
 		api.fail(w, reasonNotWebsocket, http.StatusBadRequest, 0, "This address takes websocket connections only.")
@@ -192,5 +190,5 @@ func (api *LegacyAPI) listen(w http.ResponseWriter, r *http.Request) {
 	if _, ok := api.settings(w); !ok {
 		return
 	}
-	api.deps.Host.Upgrade(w, r, api.hub.join, func(conn wire.Conn) { api.hub.leave(conn) })
+	api.deps.Host.Upgrade(w, r, api.hub.join, api.hub.leave)
 }

@@ -256,7 +256,7 @@ func (c *conn) afterRead(n int, err error) (_ int, _ error, again bool) {
 		}
 		return n, nil, false
 	}
-	if err == nil || !errors.Is(err, os.ErrDeadlineExceeded) {
+	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		return n, err, false
 	}
 	// Use a separate goroutine: sending a ping would permanently grow the idle reader's stack.

@@ -43,17 +43,18 @@ const (
 	connectFailed = "handshake" // the upgrade itself went wrong
 )
 
-// closeCodes are the close codes with a series of their own; 1005 is a close without a code and 1006 a lost connection.
+// closeCodes are the close codes with a series of their own.
 var closeCodes = []int{
-	wire.CloseNormal, 1001, wire.CloseProtocol, wire.CloseText, 1005, 1006, 1008, wire.CloseTooBig, wire.CloseInternal,
+	wire.CloseNormal, 1001, wire.CloseProtocol, wire.CloseText, codeNone, codeLost, 1008, wire.CloseTooBig, wire.CloseInternal,
 	wire.CloseRestart, wire.CloseTryLater, wire.CloseFlood, wire.CloseSilent, wire.CloseMalformed, wire.CloseSignedOut,
 }
 
 func newMetrics(set *counters.Set, sessions func() int) *metrics {
 	m := &metrics{
-		connects:  set.Vec("placed_ws_connects_total", "Websocket upgrades, by result.", "result", connectOK, connectFailed),
-		messages:  set.Vec("placed_ws_messages_total", "Messages acted on, by kind.", "kind", "subscribe", "place", "repair", "get_hashes"),
-		bad:       set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.", "reason", badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining, badSpectator, badSignedOut, badNewcomer),
+		connects: set.Vec("placed_ws_connects_total", "Websocket upgrades, by result.", "result", connectOK, connectFailed),
+		messages: set.Vec("placed_ws_messages_total", "Messages acted on, by kind.", "kind", "subscribe", "place", "repair", "get_hashes"),
+		bad: set.Vec("placed_ws_bad_messages_total", "Messages not acted on and sessions ended for them, by reason.", "reason",
+			badRate, badFlood, badMalformed, badText, badTooBig, badWebsocket, badSilent, badDraining, badSpectator, badSignedOut, badNewcomer),
 		sent:      set.Counter("placed_ws_sent_messages_total", "Messages handed to sockets."),
 		sentBytes: set.Counter("placed_ws_sent_bytes_total", "Bytes of the messages handed to sockets."),
 		slow:      set.Counter("placed_ws_slow_client_drops_total", "Messages not taken because the socket was still full."),

@@ -85,13 +85,8 @@ func (s *Server) Drain(ctx context.Context) {
 
 // waitFor returns after d, when done closes, or when ctx ends.
 func waitFor(ctx context.Context, d time.Duration, done <-chan struct{}) {
-	if d <= 0 {
-		return
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 	case <-done:
 	case <-ctx.Done():
 	}
@@ -104,20 +99,17 @@ func (s *Server) Close() {
 	}
 }
 
-// SignOut closes the users' sessions with wire.CloseSignedOut, and returns how many there were.
-func (s *Server) SignOut(users []board.UserID) int {
+// SignOut closes the users' sessions with wire.CloseSignedOut.
+func (s *Server) SignOut(users []board.UserID) {
 	gone := make(map[board.UserID]bool, len(users))
 	for _, user := range users {
 		gone[user] = user != ""
 	}
-	closed := 0
 	for _, session := range s.sessionList() {
 		if gone[session.user.ID] {
 			session.Close(wire.CloseSignedOut, "you are signed out")
-			closed++
 		}
 	}
-	return closed
 }
 
 // Reconnect asks the users' clients to connect again now.

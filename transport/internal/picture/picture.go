@@ -31,6 +31,11 @@ func PNG(r board.Rect, colours []board.Colour, entries []board.PaletteEntry) ([]
 			img.Pix[i] = uint8(c)
 		}
 	}
+	return Encode(img)
+}
+
+// Encode returns an image as a PNG. It favours speed over size.
+func Encode(img image.Image) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
 	err := encoder.Encode(&out, img)
