@@ -31,7 +31,7 @@ func (s *Server) assemble() error {
 	s.adminAPI = admin.New(admin.Deps{
 		Operations: deps.Admin, Board: deps.Board, ClusterInfo: deps.ClusterInfo, Maintenance: deps.Maintenance, Exporter: deps.Exporter,
 		Invites: deps.Invites, Roles: deps.Invites, Moderation: deps.Invites, Auth: s.auth, Problems: s.problems, Log: s.log,
-		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: cfg.ResponseTimeout,
+		Status: s.status, Drain: deps.Drain, PublicURL: s.publicURL, WriteTimeout: responseTimeout,
 	})
 	s.desk = desk.New(desk.Deps{
 		Admin: s.adminAPI, Auth: s.auth, Peers: s.peers, Problems: s.problems,
@@ -89,14 +89,10 @@ func sessionConfig(cfg *Config) ws.Config {
 	return ws.Config{
 		SessionsMax:       cfg.SessionsMax,
 		MessagesPerSecond: cfg.MessagesPerSecond,
-		FloodFactor:       cfg.FloodFactor,
-		BytesPerSecond:    cfg.BytesPerSecond,
-		BadMessagesMax:    cfg.BadMessagesMax,
 		SendBufferBytes:   cfg.SendBufferBytes,
 		PingAfter:         cfg.PingAfter,
 		DeadAfter:         cfg.DeadAfter,
 		Linger:            cfg.Linger,
-		HandshakeTimeout:  cfg.HandshakeTimeout,
 		DrainMove:         cfg.DrainMove,
 	}
 }

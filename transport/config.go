@@ -82,14 +82,8 @@ type Config struct {
 	SessionsMax int
 
 	// MessagesPerSecond bounds what one session may send, pings included, with a burst of one second's worth. A message above
-	// it is refused; a session that stays above FloodFactor times it is closed.
+	// it is refused; a session that stays far above it is closed.
 	MessagesPerSecond int
-	FloodFactor       int
-	// BytesPerSecond bounds all bytes that a session sends, with a burst of four seconds' worth.
-	// It also stops an endless stream of empty fragments.
-	BytesPerSecond int
-	// BadMessagesMax is how many messages of a session may be undecodable before it is closed.
-	BadMessagesMax int
 	// PingAfter is how long a session may be silent before it is pinged. After DeadAfter, it is closed.
 	PingAfter, DeadAfter time.Duration
 	// Linger is how long a session may take to answer a close frame before the node closes its socket.
@@ -97,14 +91,9 @@ type Config struct {
 	// SendBufferBytes is the kernel's send buffer of a session; Linux doubles it.
 	SendBufferBytes int
 
-	HandshakeTimeout time.Duration // of the websocket upgrade
-	HeaderTimeout    time.Duration // to read a request's header
-	RequestTimeout   time.Duration // to read a whole request
-	ResponseTimeout  time.Duration // to write a whole response
-	IdleTimeout      time.Duration // of a kept-alive connection between requests
-	HeaderBytesMax   int
-	PlaceTimeout     time.Duration // of a placement by POST; then the answer is "unknown"
-	ReadTimeout      time.Duration // of a query, such as a tile or a user's status
+	RequestTimeout time.Duration // to read a whole request
+	PlaceTimeout   time.Duration // of a placement by POST; then the answer is "unknown"
+	ReadTimeout    time.Duration // of a query, such as a tile or a user's status
 
 	// RenderEvery is the minimum time between renderings of the board as gzip or PNG.
 	RenderEvery time.Duration
@@ -113,6 +102,14 @@ type Config struct {
 	// DrainMove is how long sessions may stay after they were asked to move.
 	DrainMove time.Duration
 }
+
+// Fixed limits of HTTP connections. A connection that exceeds one is closed.
+const (
+	headerTimeout   = 5 * time.Second  // to read a request's header
+	responseTimeout = 60 * time.Second // to write a whole response
+	idleTimeout     = 75 * time.Second // between requests
+	headerBytesMax  = 32 * 1024        // cookies of a sign-in service may take half of it
+)
 
 // Lower bounds of the secrets in bytes.
 const (
@@ -138,22 +135,14 @@ func DefaultConfig() Config {
 		SessionsMax:           100_000,
 
 		MessagesPerSecond: 20,
-		FloodFactor:       10,
-		BytesPerSecond:    64 * 1024,
-		BadMessagesMax:    10,
 		PingAfter:         30 * time.Second,
 		DeadAfter:         75 * time.Second,
 		Linger:            2 * time.Second,
 		SendBufferBytes:   32 * 1024,
 
-		HandshakeTimeout: 5 * time.Second,
-		HeaderTimeout:    5 * time.Second,
-		RequestTimeout:   10 * time.Second,
-		ResponseTimeout:  60 * time.Second,
-		IdleTimeout:      75 * time.Second,
-		HeaderBytesMax:   32 * 1024, // cookies of a sign-in service may take half of it
-		PlaceTimeout:     5 * time.Second,
-		ReadTimeout:      5 * time.Second,
+		RequestTimeout: 10 * time.Second,
+		PlaceTimeout:   5 * time.Second,
+		ReadTimeout:    5 * time.Second,
 
 		RenderEvery: time.Second,
 		DrainMove:   3 * time.Second,
@@ -210,11 +199,7 @@ func (c *Config) validateCounts(fail func(format string, a ...any)) {
 		{"sign-ins per hour", c.SignInsPerHour},
 		{"sessions", c.SessionsMax},
 		{"messages per second", c.MessagesPerSecond},
-		{"flood factor", c.FloodFactor},
-		{"bytes per second", c.BytesPerSecond},
-		{"bad messages", c.BadMessagesMax},
 		{"send buffer bytes", c.SendBufferBytes},
-		{"header bytes", c.HeaderBytesMax},
 	} {
 		if v.n < 1 || v.n > countMax {
 			fail("%s: %d is not within 1..%d", v.name, v.n, countMax)
@@ -229,11 +214,7 @@ func (c *Config) validateDurations(fail func(format string, a ...any)) {
 	}{
 		{"ping after", c.PingAfter},
 		{"linger", c.Linger},
-		{"handshake timeout", c.HandshakeTimeout},
-		{"header timeout", c.HeaderTimeout},
 		{"request timeout", c.RequestTimeout},
-		{"response timeout", c.ResponseTimeout},
-		{"idle timeout", c.IdleTimeout},
 		{"place timeout", c.PlaceTimeout},
 		{"read timeout", c.ReadTimeout},
 		{"render every", c.RenderEvery},

@@ -454,7 +454,7 @@ func TestSlowRequest(t *testing.T) {
 			}
 		}()
 		io.ReadAll(nc)
-		if took := time.Since(began); took > b.cfg.HeaderTimeout+time.Second {
+		if took := time.Since(began); took > headerTimeout+time.Second {
 			t.Errorf("closed after %v", took)
 		}
 		<-time.After(2 * time.Second)

@@ -173,7 +173,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	deps.Invites.WatchRoles(s.sessions.Reconnect) // the page asks for its role whenever it connects
 
 	s.public = s.newHTTPServer(s)
-	s.public.WriteTimeout = cfg.ResponseTimeout
+	s.public.WriteTimeout = responseTimeout
 	s.public.ConnContext = limit.ConnContext
 
 	adminCtx, stop := context.WithCancel(context.Background())
@@ -188,10 +188,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
 	return &http.Server{
 		Handler:           handler,
-		ReadHeaderTimeout: s.cfg.HeaderTimeout,
+		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       s.cfg.RequestTimeout,
-		IdleTimeout:       s.cfg.IdleTimeout,
-		MaxHeaderBytes:    s.cfg.HeaderBytesMax,
+		IdleTimeout:       idleTimeout,
+		MaxHeaderBytes:    headerBytesMax,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 
 		DisableGeneralOptionsHandler: true, // it would answer an upgrade request and keep the connection

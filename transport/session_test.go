@@ -214,9 +214,6 @@ func TestUndecodable(t *testing.T) {
 		{0x04, 0xff, 0x03, 0, 1, 1},
 		{0x80},
 	}
-	if len(bad) != h.cfg.BadMessagesMax {
-		t.Fatal("the list has to have as many as end a session")
-	}
 	for i, b := range bad {
 		r.Write(frame(0x82, b))
 		if code := nextNotice(t, r); code != board.CodeBadMessage {

@@ -80,11 +80,9 @@ type Host interface {
 
 // Config holds the settings of a LegacyAPI.
 type Config struct {
-	Key           []byte        // signs modhashes and websocket addresses, at least KeyBytesMin bytes; all nodes of a board share it
-	PlaceTimeout  time.Duration // of a placement and of a rectangle
-	ReadTimeout   time.Duration // of a query
-	ActivityEvery time.Duration // between "activity" messages
-	StalledMax    time.Duration // a session whose socket stays full this long is closed
+	Key          []byte        // signs modhashes and websocket addresses, at least KeyBytesMin bytes; all nodes of a board share it
+	PlaceTimeout time.Duration // of a placement and of a rectangle
+	ReadTimeout  time.Duration // of a query
 }
 
 // KeyBytesMin is the shortest key.
@@ -92,7 +90,7 @@ const KeyBytesMin = 32
 
 // DefaultConfig returns the defaults; Key has none.
 func DefaultConfig() Config {
-	return Config{PlaceTimeout: 5 * time.Second, ReadTimeout: 5 * time.Second, ActivityEvery: 15 * time.Second, StalledMax: 5 * time.Minute}
+	return Config{PlaceTimeout: 5 * time.Second, ReadTimeout: 5 * time.Second}
 }
 
 // Validate reports all invalid values in one error.
@@ -101,7 +99,7 @@ func (c *Config) Validate() error {
 	if len(c.Key) < KeyBytesMin {
 		errs = append(errs, fmt.Errorf("place2017: the key is shorter than %d bytes", KeyBytesMin))
 	}
-	if c.PlaceTimeout <= 0 || c.ReadTimeout <= 0 || c.ActivityEvery <= 0 || c.StalledMax <= 0 {
+	if c.PlaceTimeout <= 0 || c.ReadTimeout <= 0 {
 		errs = append(errs, errors.New("place2017: a time is not above 0"))
 	}
 	return errors.Join(errs...)
@@ -136,7 +134,7 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 	if api.metrics, err = newMetrics(deps.Registry, api); err != nil {
 		return nil, fmt.Errorf("place2017: register metrics: %w", err)
 	}
-	api.hub = newHub(&api.cfg, deps.Board, api.metrics)
+	api.hub = newHub(deps.Board, api.metrics)
 	deps.Watcher.WatchPlacements(api.hub.enqueue)
 	return api, nil
 }

@@ -23,11 +23,14 @@ const (
 	writeBytesMax = 64 * 1024
 	// roundEvery is how often the hub retries full sockets and checks its timers.
 	roundEvery = 50 * time.Millisecond
+	// activityEvery is the time between "activity" messages.
+	activityEvery = 15 * time.Second
+	// stalledMax is how long a socket may stay full before its session is closed.
+	stalledMax = 5 * time.Minute
 )
 
 // hub fans frames out to the sessions. Its goroutine lives while there are sessions.
 type hub struct {
-	cfg     *Config
 	board   Board
 	metrics *metrics
 	joined  atomic.Int64  // number of sessions, readable without a lock
@@ -54,9 +57,9 @@ type session struct {
 	since  time.Time // when its socket became full
 }
 
-func newHub(cfg *Config, b Board, m *metrics) *hub {
+func newHub(b Board, m *metrics) *hub {
 	return &hub{
-		cfg: cfg, board: b, metrics: m, wake: make(chan struct{}, 1),
+		board: b, metrics: m, wake: make(chan struct{}, 1),
 		sessions: map[wire.Conn]*session{}, lagging: map[*session]struct{}{},
 	}
 }
@@ -182,7 +185,7 @@ func (h *hub) round(now time.Time) bool {
 	if lost {
 		h.refreshLocked(causeLost)
 	}
-	if now.Sub(h.activitySentAt) >= h.cfg.ActivityEvery {
+	if now.Sub(h.activitySentAt) >= activityEvery {
 		h.activitySentAt = now
 		h.metrics.frames[frameActivity].Inc()
 		h.sendLocked(activityFrame(h.board.Online()+len(h.sessions)), now)
@@ -208,7 +211,7 @@ func (h *hub) checkSettings() {
 func (h *hub) retryLagging(now time.Time) {
 	for s := range h.lagging {
 		if s.conn.Flush() != wire.WriteDone {
-			if now.Sub(s.since) >= h.cfg.StalledMax {
+			if now.Sub(s.since) >= stalledMax {
 				h.dropLocked(s, causeStalled, wire.CloseSilent, "nothing was read for too long")
 			}
 			continue

@@ -142,12 +142,12 @@ type rig struct {
 func inBubble(t *testing.T, do func(r *rig)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		b, reg, cfg := &fakeBoard{settings: board.DefaultSettings()}, prometheus.NewRegistry(), DefaultConfig()
+		b, reg := &fakeBoard{settings: board.DefaultSettings()}, prometheus.NewRegistry()
 		m, err := newMetrics(reg, &LegacyAPI{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &rig{hub: newHub(&cfg, b, m), t: t, b: b, reg: reg}
+		r := &rig{hub: newHub(b, m), t: t, b: b, reg: reg}
 		do(r)
 		for len(r.sessions) > 0 {
 			for conn := range r.sessions {
@@ -257,12 +257,12 @@ func TestShortLag(t *testing.T) {
 	})
 }
 
-// A session whose socket stays full for StalledMax is closed. An idle one is not.
+// A session whose socket stays full for stalledMax is closed. An idle one is not.
 func TestStalledSession(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		stalled, quiet := r.joined(0), r.joined(roomy)
 		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
-		r.pass(r.cfg.StalledMax - time.Second)
+		r.pass(stalledMax - time.Second)
 		if stalled.closedWith() != 0 || r.count() != 2 {
 			t.Error("closed early")
 		}
@@ -303,7 +303,7 @@ func TestActivity(t *testing.T) {
 			t.Error("kept for nobody")
 		}
 		c := r.joined(roomy)
-		r.pass(2*r.cfg.ActivityEvery + time.Second)
+		r.pass(2*activityEvery + time.Second)
 		if got, want := c.frames(t), `{"type":"activity","payload":{"count":4}}`; !slices.Equal(got, []string{want, want}) {
 			t.Errorf("%q", got)
 		}

@@ -39,7 +39,7 @@ const (
 	causeLost     = "lost"     // placements were dropped before the broadcast
 	causeResized  = "resized"  // the board has another size
 	causeOperator = "operator" // an operator requested it
-	causeStalled  = "stalled"  // the socket was full for StalledMax: closed
+	causeStalled  = "stalled"  // the socket was full for stalledMax: closed
 	causeColours  = "colours"  // the palette has more colours than this API knows: closed
 )
 

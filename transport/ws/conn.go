@@ -45,7 +45,7 @@ type conn struct {
 	cfg         *Config
 	lastReadAt  time.Time // when bytes last arrived
 	bytesBucket limit.Bucket
-	flooded     bool // BytesPerSecond was exceeded
+	flooded     bool // bytesPerSecond was exceeded
 	silent      bool // nothing came for DeadAfter
 }
 
@@ -250,7 +250,7 @@ func (h *readHalf) Read(p []byte) (int, error) {
 func (c *conn) afterRead(n int, err error) (_ int, _ error, again bool) {
 	if n > 0 {
 		c.lastReadAt = time.Now()
-		if _, ok := c.bytesBucket.Take(c.lastReadAt, n, time.Second/time.Duration(c.cfg.BytesPerSecond), 4*c.cfg.BytesPerSecond); !ok {
+		if _, ok := c.bytesBucket.Take(c.lastReadAt, n, time.Second/bytesPerSecond, 4*bytesPerSecond); !ok {
 			c.flooded = true
 			return 0, errFlood, false
 		}

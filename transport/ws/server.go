@@ -16,16 +16,22 @@ import (
 type Config struct {
 	SessionsMax       int
 	MessagesPerSecond int
-	FloodFactor       int
-	BytesPerSecond    int
-	BadMessagesMax    int
 	SendBufferBytes   int
 	PingAfter         time.Duration
 	DeadAfter         time.Duration
 	Linger            time.Duration
-	HandshakeTimeout  time.Duration
 	DrainMove         time.Duration
 }
+
+// Fixed limits of a session. A session that exceeds one is closed.
+const (
+	floodFactor      = 10 // times Config.MessagesPerSecond
+	badMessagesMax   = 10 // undecodable messages, including the one that ends the session
+	handshakeTimeout = 5 * time.Second
+
+	// bytesPerSecond bounds all input, with a burst of four seconds' worth. It also stops an endless stream of empty fragments.
+	bytesPerSecond = 64 * 1024
+)
 
 // Sessions handles websocket sessions and their messages. No method blocks.
 type Sessions interface {

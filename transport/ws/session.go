@@ -42,7 +42,7 @@ type session struct {
 	malformed  int          // undecodable messages so far
 	messageAt  time.Time    // when the last message came
 	rate       limit.Bucket // MessagesPerSecond
-	flood      limit.Bucket // FloodFactor times that
+	flood      limit.Bucket // floodFactor times that
 }
 
 // Buffer sizes for gorilla. It reuses our reader only if that is larger than 256 bytes, and a much larger one would waste memory.
@@ -235,7 +235,7 @@ func (s *session) withinRate(now time.Time) bool {
 	}
 	perSecond := s.cfg.MessagesPerSecond
 	_, within := s.rate.Take(now, 1, s.messageInterval(), perSecond)
-	floodRate := perSecond * s.cfg.FloodFactor
+	floodRate := perSecond * floodFactor
 	if _, ok := s.flood.Take(now, 1, time.Second/time.Duration(floodRate), floodRate); !ok && s.open() {
 		s.metrics.bad[badFlood].Inc()
 		s.Close(wire.CloseFlood, "too many messages")
@@ -247,7 +247,7 @@ func (s *session) handleMalformed(err error) {
 	s.metrics.bad[badMalformed].Inc()
 	s.malformed++
 	s.Send(wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: err.Error()}))
-	if s.malformed >= s.cfg.BadMessagesMax {
+	if s.malformed >= badMessagesMax {
 		s.Close(wire.CloseMalformed, "too many messages that are not of this protocol")
 	}
 }

@@ -51,7 +51,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, join func(con
 	}
 	session := &legacySession{session: session{server: s, legacy: true, unlimited: from.Unlimited}, leave: leave}
 	var refused *problem.Problem
-	upgrader := s.upgrader(func(status int, reason error) {
+	upgrader := newUpgrader(func(status int, reason error) {
 		problem.NameUpgrade(w.Header())
 		refused = &problem.Problem{Code: problem.Upgrade, Status: status, Title: reason.Error()}
 	})

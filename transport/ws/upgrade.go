@@ -66,7 +66,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) *probl
 	session := &session{server: s, user: user, unlimited: from.Unlimited}
 	session.local = from.Unlimited && from.Addr.IsLoopback() && r.Header["Origin"] != nil
 	var refused *problem.Problem
-	upgrader := s.upgrader(func(_ int, reason error) { refused = problem.New(problem.Upgrade, reason.Error()) })
+	upgrader := newUpgrader(func(_ int, reason error) { refused = problem.New(problem.Upgrade, reason.Error()) })
 	upgrader.Subprotocols = []string{Subprotocol}
 	ws, err := upgrader.Upgrade(&hijacker{ResponseWriter: w, session: session}, r, nil)
 	if err != nil {
@@ -84,10 +84,10 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) *probl
 	return nil
 }
 
-// upgrader returns an upgrader that reports a bad handshake to refuse instead of answering it.
-func (s *Server) upgrader(refuse func(status int, reason error)) websocket.Upgrader {
+// newUpgrader returns an upgrader that reports a bad handshake to refuse instead of answering it.
+func newUpgrader(refuse func(status int, reason error)) websocket.Upgrader {
 	return websocket.Upgrader{
-		HandshakeTimeout: s.cfg.HandshakeTimeout,
+		HandshakeTimeout: handshakeTimeout,
 		ReadBufferSize:   0, // the reader comes from hijacker
 		WriteBufferSize:  writeBufferBytes,
 		WriteBufferPool:  &writeBuffers,
