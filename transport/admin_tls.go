@@ -21,13 +21,13 @@ func (s *Server) adminTLS(ln net.Listener) net.Listener {
 		return &sniffListener{Listener: ln, config: s.tlsConfig()}
 	}
 	if !limit.AddressOf(ln.Addr()).IsLoopback() {
-		s.log.Warn("the operators' listener is open to other machines without TLS, so the admin token can be read on its way. "+
+		s.log.Warn("the operators' listener is open to other machines without TLS, so the admin token can be intercepted. "+
 			"Give placed a certificate (--tls-cert, --tls-key), or let --admin-listen be on localhost", "address", ln.Addr())
 	}
 	return ln
 }
 
-// warnOfPlainToken says once that a token came from another machine over plain HTTP although there is a certificate.
+// warnOfPlainToken warns once that a token came from another machine over plain HTTP although there is a certificate.
 func (s *Server) warnOfPlainToken(r *http.Request, from netip.Addr) {
 	c, ok := r.Context().Value(sniffConnKey{}).(*sniffConn)
 	if !ok || c.secure.Load() != nil || from.IsLoopback() {
@@ -103,7 +103,7 @@ func (c *sniffConn) Close() error {
 	return c.Conn.Close()
 }
 
-// peekedConn is a connection of which some bytes were read already; Read returns them first.
+// peekedConn is a connection whose first bytes were already read. Read returns them again.
 type peekedConn struct {
 	net.Conn
 	peeked []byte

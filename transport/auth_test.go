@@ -190,12 +190,12 @@ func TestProxyNamesTheUser(t *testing.T) {
 // TestImpossibleAuth checks that incomplete sign-in configurations are rejected.
 func TestImpossibleAuth(t *testing.T) {
 	for says, change := range map[string]func(*Config){
-		"no way to sign in":   func(c *Config) { c.Auth = "magic" },
-		"no proxy is trusted": func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote-User" },
-		"is no name of a":     func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote User" },
-		"the sign-in URL":     func(c *Config) { c.SignInURL = "javascript:alert(1)" },
-		"the public URL":      func(c *Config) { c.PublicURL = "board.example.org" },
-		"an algorithm":        func(c *Config) { c.Auth = auth.JWT },
+		"unknown sign-in mode": func(c *Config) { c.Auth = "magic" },
+		"no proxy is trusted":  func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote-User" },
+		"valid header name":    func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote User" },
+		"the sign-in URL":      func(c *Config) { c.SignInURL = "javascript:alert(1)" },
+		"the public URL":       func(c *Config) { c.PublicURL = "board.example.org" },
+		"an algorithm":         func(c *Config) { c.Auth = auth.JWT },
 	} {
 		cfg := testConfig()
 		change(&cfg)

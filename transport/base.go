@@ -43,7 +43,7 @@ func checkBasePath(base string) error {
 	u, err := url.Parse(base)
 	if err != nil || u.Path != base || !strings.HasPrefix(base, "/") || strings.HasSuffix(base, "/") || strings.Contains(base, "//") ||
 		strings.ContainsAny(base, " ;,") {
-		return fmt.Errorf("transport: base path %q is not of the form /board: a slash before it and none behind", base)
+		return fmt.Errorf("transport: base path %q is not of the form /board, with a leading slash and no trailing one", base)
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func (p *plainRendition) holds(body []byte) bool {
 	return p != nil && len(body) == len(p.body) && len(body) > 0 && &body[0] == &p.body[0]
 }
 
-// renderCache is the last rendition of one kind.
+// renderCache holds the latest rendition of one kind.
 type renderCache struct {
 	newest atomic.Pointer[cachedRendition]
 	mu     sync.Mutex // held while rendering

@@ -250,16 +250,16 @@ func (c *Config) validateAuth(fail func(format string, a ...any)) {
 		}
 	case auth.Proxy:
 		if !headerName.MatchString(c.AuthHeader) {
-			fail("the header that names the user, %q, is no name of a header", c.AuthHeader)
+			fail("the header that names the user, %q, is not a valid header name", c.AuthHeader)
 		}
 		if c.AuthRecheck < authRecheckMin {
-			fail("sessions that connect again after %v: at least %v are needed", c.AuthRecheck, authRecheckMin)
+			fail("the sign-in recheck interval is %v, but must be at least %v", c.AuthRecheck, authRecheckMin)
 		}
 		if len(c.TrustedProxies) == 0 {
 			fail("a header names the user, but no proxy is trusted to set it: name them in --trusted-proxies")
 		}
 	default:
-		fail("there is no way to sign in called %q", c.Auth)
+		fail("unknown sign-in mode %q", c.Auth)
 	}
 	for _, v := range []struct{ name, address string }{{"sign-in URL", c.SignInURL}, {"public URL", c.PublicURL}} {
 		u, err := url.Parse(v.address)

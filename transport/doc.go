@@ -1,7 +1,7 @@
 // Package transport is the HTTP server of a node: its two listeners, the page, and the routes for the board and its history. It holds no
 // state of the board, and reaches the actors through the interfaces in Deps.
 //
-// It assembles these packages, each of which imports only those above it:
+// It assembles these packages, each of which imports only those listed before it:
 //
 //   - problem: error responses and JSON bodies
 //   - limit: limits per client address, and trusted proxies
@@ -9,6 +9,8 @@
 //   - ws: websocket sessions
 //   - admin: the operators' API
 //   - desk: the moderators' API, and players' reports
+//
+// Package place2017, the API of r/place in 2017, plugs in through Deps.LegacyAPI.
 //
 // Begin with Server.ServeHTTP in routes.go.
 package transport

@@ -29,7 +29,7 @@ func (s *Server) guestURL(r *http.Request) string {
 	return u.String()
 }
 
-// secure reports whether the client uses TLS, to this node or to a proxy. It only chooses the scheme of links, so it also believes a
+// secure reports whether the client uses TLS, to this node or to a proxy. It only chooses the scheme of links, so it also trusts a
 // proxy on this machine that is not in Config.TrustedProxies.
 func (s *Server) secure(r *http.Request) bool {
 	peer := s.peers.Of(r)

@@ -32,9 +32,9 @@ const (
 
 func newMetrics(set *counters.Set, certificateExpiry func() float64) *metrics {
 	m := &metrics{
-		reloads: set.Vec("placed_reloads_total", "Changed files read anew, by what they hold.", "what",
+		reloads: set.Vec("placed_reloads_total", "Changed files that were reloaded, by kind.", "what",
 			reloadCertificate, reloadKeys, reloadAccounts),
-		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that cannot be used, by what they hold.", "what",
+		reloadsFailed: set.Vec("placed_reloads_failed_total", "Changed files that failed to reload, by kind.", "what",
 			reloadCertificate, reloadKeys, reloadAccounts),
 		snapshots: set.Vec("placed_snapshot_requests_total", "Answers to requests for the board, by state of the cache.", "cache",
 			snapshotHit, snapshotMiss, snapshot304, snapshotNotLoaded),
@@ -43,7 +43,7 @@ func newMetrics(set *counters.Set, certificateExpiry func() float64) *metrics {
 	}
 	m.requests = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "placed_http_requests_total", Help: "Requests on the public listener, by route."}, []string{"route"})
 	set.Add(m.requests)
-	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_tls_certificate_end_seconds", Help: "When the certificate ends, in Unix seconds; 0 without one."},
+	set.Add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "placed_tls_certificate_end_seconds", Help: "When the certificate expires, in Unix seconds; 0 without one."},
 		certificateExpiry))
 	return m
 }

@@ -19,7 +19,7 @@ const (
 // errPastBusy says that a response is being computed and the queue is full.
 var errPastBusy = errors.New("transport: busy computing other responses")
 
-// pastKey names an answer about the past.
+// pastKey identifies a cached response.
 type pastKey struct {
 	what string
 	at   int64
@@ -90,7 +90,7 @@ func (c *pastCache) find(key pastKey, now time.Time) *pastEntry {
 		if entry.err != nil || !entry.settled && now.Sub(entry.computedAt) > pastTTL {
 			return nil
 		}
-	default: // still being made
+	default: // still being computed
 	}
 	c.entries = append(c.entries, entry)
 	return entry

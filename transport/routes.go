@@ -104,7 +104,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r = s.peers.Resolve(r)
-	if r.URL.Path != livezPath && r.URL.Path != readyzPath { // health checks are free
+	if r.URL.Path != livezPath && r.URL.Path != readyzPath { // health checks are not rate-limited
 		if p := s.peers.TakeRequest(w, r); p != nil {
 			s.refuse(w, r, p)
 			return

@@ -212,7 +212,7 @@ type configResponse struct {
 	Settings       board.Settings  `json:"settings"`
 }
 
-// getConfig answers GET /api/v1/config. It says nothing about who asks: that is /api/v1/me.
+// getConfig answers GET /api/v1/config. Details about the caller are at /api/v1/me.
 func (s *Server) getConfig(w http.ResponseWriter, _ *http.Request) {
 	record := s.deps.Board.Settings()
 	settings := record.Public()

@@ -125,7 +125,7 @@ func readQuery(r *http.Request, names ...string) (map[string]string, *problem.Pr
 			return nil, problem.New(problem.BadRequest, fmt.Sprintf("the query has %q; known here: %q", name, names))
 		}
 		if len(list) != 1 {
-			return nil, problem.New(problem.BadRequest, fmt.Sprintf("%q is there more than once", name))
+			return nil, problem.New(problem.BadRequest, fmt.Sprintf("%q appears more than once", name))
 		}
 		out[name] = list[0]
 	}

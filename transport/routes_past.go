@@ -105,7 +105,7 @@ func (s *Server) checkEpoch(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// servePastBoard answers with a form of the board at the query's time.
+// servePastBoard answers with an encoding of the board at the query's time.
 func (s *Server) servePastBoard(w http.ResponseWriter, r *http.Request, what, mediaType string, encode func(*board.PastBoard) ([]byte, error)) {
 	if !s.checkEpoch(w, r) {
 		return

@@ -28,9 +28,9 @@ type placementResponse struct {
 	Y        int    `json:"y"`
 	Colour   int    `json:"colour"`
 	Turn     uint64 `json:"turn"`
-	Nonce    string `json:"nonce"`              // 16 hexadecimal digits: the key, or its hash
-	Col      *int   `json:"col,omitempty"`      // accepted: the chunk
-	Row      *int   `json:"row,omitempty"`      //
+	Nonce    string `json:"nonce"`         // 16 hexadecimal digits: the key, or its hash
+	Col      *int   `json:"col,omitempty"` // accepted: the chunk
+	Row      *int   `json:"row,omitempty"`
 	Sequence uint64 `json:"sequence,omitempty"` // accepted: in the chunk
 	WaitMs   int64  `json:"wait_ms"`            // until the user's next placement may be accepted
 	NextTurn uint64 `json:"next_turn,omitempty"`

@@ -56,7 +56,7 @@ type BoardReader interface {
 	Readiness() board.Readiness
 }
 
-// Book is the book of names, links, roles and reports. The server passes each of its parts only the methods that the part needs.
+// Book is the registry of names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
 type Book interface {
 	auth.Owners
 	auth.Entries
@@ -72,7 +72,7 @@ type Book interface {
 	WatchRoles(f func([]board.UserID))
 }
 
-// Deps are the dependencies of a Server. Only Exporter and LegacyAPI are optional.
+// Deps are the dependencies of a Server. Drain, Exporter and LegacyAPI are optional.
 type Deps struct {
 	Sessions    ws.Sessions
 	Placer      Placer
@@ -201,7 +201,7 @@ func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
 // ErrAdminListen says that the operators' address cannot be listened on.
 var ErrAdminListen = errors.New("transport: listen for operators")
 
-// Listen binds both addresses, so that Addr and AdminAddr are known. Run calls it when nobody has. An empty AdminListen binds
+// Listen binds both addresses, so that Addr and AdminAddr are known. Run calls it if needed. An empty AdminListen binds
 // no admin listener.
 func (s *Server) Listen() error {
 	s.mu.Lock()

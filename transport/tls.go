@@ -35,11 +35,11 @@ func (s *Server) onReload(what string) func(error) {
 	return func(err error) {
 		if err != nil {
 			s.metrics.reloadsFailed[what].Inc()
-			s.log.Warn("changed files cannot be used, what was read before stays", "what", what, "err", err)
+			s.log.Warn("cannot reload changed files; keeping the previous ones", "what", what, "err", err)
 			return
 		}
 		s.metrics.reloads[what].Inc()
-		s.log.Info("read anew", "what", what)
+		s.log.Info("reloaded", "what", what)
 	}
 }
 

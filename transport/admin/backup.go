@@ -43,7 +43,7 @@ func (a *API) postBackup(w http.ResponseWriter, r *http.Request) {
 		err = buffered.Flush()
 	}
 	if err != nil {
-		a.log.Warn("a backup was broken off", "by", by, "err", err)
+		a.log.Warn("a backup was aborted", "by", by, "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	a.log.Info("backed up", "by", by, "ms", time.Since(began).Milliseconds())

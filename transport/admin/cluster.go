@@ -40,7 +40,7 @@ func (a *API) postDrain(w http.ResponseWriter, r *http.Request) {
 		a.problems.WriteError(w, r, board.ErrRefused)
 		return
 	}
-	a.log.Info("an operator asks for a drain", "operator", r.Header.Get(operatorHeader))
+	a.log.Info("an operator requested a drain", "operator", r.Header.Get(operatorHeader))
 	a.deps.Drain()
 	problem.WriteJSON(w, http.StatusAccepted, struct {
 		Draining bool `json:"draining"`

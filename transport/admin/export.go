@@ -66,7 +66,7 @@ func (a *API) getExport(w http.ResponseWriter, r *http.Request) {
 		w.Header().Del("Trailer")
 		a.problems.WriteError(w, r, err)
 	default:
-		a.log.Warn("an export was cut off", "format", query.Format, "err", err)
+		a.log.Warn("an export was aborted", "format", query.Format, "err", err)
 		a.problems.Count(board.CodeStore.String())
 		panic(http.ErrAbortHandler) // tells the client that the response is incomplete
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // rollbackRequest is the body of POST /admin/v1/rollback. Either Undo names a job, or SinceMs and at least one of User, Users and Rect
-// say what is taken back.
+// select the placements to revert.
 type rollbackRequest struct {
 	User    string      `json:"user"`  // added to Users
 	Users   []string    `json:"users"` // at most board.JobUsersMax

@@ -36,7 +36,7 @@ type metrics struct {
 func newMetrics(set *counters.Set) metrics {
 	return metrics{
 		signIns: set.Vec("placed_sign_ins_total", "Identities handed out, by kind.", "kind", signInAnon, signInNamed, signInToken, signInInvite, signInAccount),
-		tokens:  set.Vec("placed_bad_tokens_total", "Tokens, headers and invites that would say who somebody is and were refused, by reason.", "reason", badTokenReasons()...),
+		tokens:  set.Vec("placed_bad_tokens_total", "Refused tokens, user headers and invites, by reason.", "reason", badTokenReasons()...),
 	}
 }
 

@@ -33,7 +33,7 @@ func NewSigner(key []byte, mode Mode) *Signer {
 	return s
 }
 
-// Flags of a token. One with neither tokenEntry nor tokenArrival is from before names had owners.
+// Flags of a token. One with neither tokenEntry nor tokenArrival is name-only (see Identity.nameOnly).
 const (
 	tokenAnonymous = 1 << iota
 	tokenEntry     // the 8 bytes are the ID of the name's entry
@@ -47,13 +47,13 @@ const (
 	tokenMacBytes    = sha256.Size
 	// tokenCharsMax is the longest token in characters.
 	tokenCharsMax = (tokenHeaderBytes + board.UserBytesMax + tokenMacBytes + 2) / 3 * 4
-	// tokenTTL is how long a token is good for.
+	// tokenTTL is how long a token is valid.
 	tokenTTL = 180 * 24 * time.Hour
 	// tokenDomain keeps signatures of this kind apart from any other use of the key.
 	tokenDomain = "placed session token v1\n"
 )
 
-// Errors of signer.open.
+// Errors of Signer.open.
 var (
 	errTokenForged  = errors.New("auth: the token was not made here")
 	errTokenExpired = errors.New("auth: the token has expired")

@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// Behind a proxy, every connection comes from the proxy's address. The node believes X-Forwarded-For only from Config.TrustedProxies. From
+// Behind a proxy, every connection comes from the proxy's address. The node trusts X-Forwarded-For only from Config.TrustedProxies. From
 // others it ignores and counts the header.
 
-// forwardedHopsMax is how many proxies in a row are followed. A longer chain is taken for malformed.
+// forwardedHopsMax is how many proxies in a row are followed. A longer chain counts as malformed.
 const forwardedHopsMax = 16
 
 // Headers in which a proxy reports its client.

@@ -52,7 +52,7 @@ func NewPeers(cfg Config, settings func() board.SettingsRecord, problems *proble
 	addressesMax := max(addressesMin, 2*cfg.SessionsMax) // each session may come from an address of its own
 	return &Peers{
 		cfg: cfg, settings: settings, problems: problems, log: log,
-		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by what became of it.", "result",
+		forwarded: set.Vec("placed_forwarded_requests_total", "Requests of trusted proxies and requests with X-Forwarded-For, by how the header was used.", "result",
 			forwardedUsed, forwardedClaimed, forwardedMalformed, forwardedNone, forwardedUntrusted),
 		refusalLog: newRefusalLog(log, set),
 		addresses:  newPeerTable(addressesMax, time.Second),

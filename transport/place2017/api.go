@@ -100,12 +100,12 @@ func (c *Config) Validate() error {
 		errs = append(errs, fmt.Errorf("place2017: the key is shorter than %d bytes", KeyBytesMin))
 	}
 	if c.PlaceTimeout <= 0 || c.ReadTimeout <= 0 {
-		errs = append(errs, errors.New("place2017: a time is not above 0"))
+		errs = append(errs, errors.New("place2017: timeouts must be positive"))
 	}
 	return errors.Join(errs...)
 }
 
-// Deps are the collaborators of a LegacyAPI. All are needed.
+// Deps are the dependencies of a LegacyAPI. All are needed.
 type Deps struct {
 	Host     Host
 	Board    Board

@@ -45,8 +45,8 @@ type hub struct {
 	lagging        map[*session]struct{} // with bytes unsent or frames missed
 	batcher        batcher
 	running        bool
-	width          int       // of the board that the sessions know
-	height         int       //
+	width          int // of the board that the sessions know
+	height         int
 	activitySentAt time.Time // when "activity" was last sent
 }
 

@@ -66,7 +66,7 @@ func newMetrics(reg prometheus.Registerer, api *LegacyAPI) (*metrics, error) {
 	m := &metrics{
 		refusals:  set.Vec("placed_2017_refusals_total", "Requests of the 2017 API that were refused, by reason.", "reason", reasons...),
 		frames:    set.Vec("placed_2017_frames_total", "Websocket messages of the 2017 API encoded, by type.", "type", framePlace, frameBatch, frameActivity, frameRefresh),
-		refreshes: set.Vec("placed_2017_refreshes_total", "Sessions of the 2017 API told to load their page anew, by cause.", "cause", causeSlow, causeLost, causeResized, causeOperator),
+		refreshes: set.Vec("placed_2017_refreshes_total", "Sessions of the 2017 API told to reload their page, by cause.", "cause", causeSlow, causeLost, causeResized, causeOperator),
 		closed:    set.Vec("placed_2017_closed_total", "Sessions of the 2017 API closed by it, by cause.", "cause", causeStalled, causeColours),
 		skipped:   set.Counter("placed_2017_skipped_total", "Writes that a slow session of the 2017 API did not get."),
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Bounds of what is gathered into one "batch-place".
+// Bounds of one "batch-place".
 const (
 	// batchQuiet is the pause after which a batch is sent. It exceeds the feed's longest tick.
 	batchQuiet = 300 * time.Millisecond
@@ -73,7 +73,7 @@ func (b *batcher) markRepainted(p board.Point) {
 	}
 }
 
-// userPlaced takes note of a user's placement.
+// userPlaced removes the tile of a user's placement from all batches.
 func (b *batcher) userPlaced(p board.Point) {
 	b.markRepainted(p)
 	b.forget(p)
@@ -90,7 +90,7 @@ func (b *batcher) forget(p board.Point) {
 	}
 }
 
-// operatorPlaced gathers a tile that an operator has set.
+// operatorPlaced adds a tile that an operator has set to a batch.
 func (b *batcher) operatorPlaced(p board.PlacedTile, now time.Time) {
 	inside := false
 	for _, c := range b.rects {

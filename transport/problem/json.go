@@ -84,7 +84,7 @@ func faultyName(dec *json.Decoder) (name, why string) {
 		if name, ok := token.(string); ok && top >= 0 && levels[top].names != nil && !levels[top].value {
 			switch {
 			case levels[top].names[name]:
-				return name, "is there twice"
+				return name, "appears twice"
 			case strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII || unicode.IsUpper(r) }):
 				return name, "is unknown: names are in lower case"
 			}

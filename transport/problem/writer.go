@@ -76,7 +76,7 @@ func DetailOf(err, kind error) string {
 // WriteStoreError answers 503 for a request that failed in the store.
 func (pw *Writer) WriteStoreError(w http.ResponseWriter, r *http.Request, err error) {
 	if r.Context().Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
-		pw.log.Warn("a question failed", "path", r.URL.Path, "err", err)
+		pw.log.Warn("a store request failed", "path", r.URL.Path, "err", err)
 	}
 	p := Refusal(board.CodeStore, 0)
 	p.Title = "The board's store does not answer at the moment."

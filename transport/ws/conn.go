@@ -226,7 +226,7 @@ const (
 // errFlood and errSilent end a session's reading.
 var (
 	errFlood  = errors.New("ws: too many bytes a second")
-	errSilent = errors.New("ws: nothing was heard for too long")
+	errSilent = errors.New("ws: idle timeout")
 )
 
 // readHalf is conn as the net.Conn that gorilla holds.

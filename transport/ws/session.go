@@ -110,6 +110,7 @@ func (s *session) read() {
 // resetStackAfter is the gap between messages above which each one gets a new goroutine. A busier session gets one at its next pong.
 const resetStackAfter = time.Second
 
+// shouldResetStack reports whether a new goroutine should take over after this pong or message.
 func (s *session) shouldResetStack(pong bool) bool {
 	if pong {
 		stackGrown := s.stackGrown

@@ -48,7 +48,7 @@ func (s *Server) checkCapacity() *problem.Problem {
 	if !s.deps.Loaded() {
 		return problem.Refusal(board.CodeLoading, 0)
 	}
-	if s.Count() >= s.cfg.SessionsMax { // addSession looks again
+	if s.Count() >= s.cfg.SessionsMax { // addSession checks again
 		s.deps.Peers.TurnAway(limit.Sessions, s.cfg.SessionsMax, nil)
 		return problem.Refusal(board.CodeBusy, 0)
 	}

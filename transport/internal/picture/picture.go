@@ -19,7 +19,7 @@ func Palette(entries []board.PaletteEntry) color.Palette {
 	return palette
 }
 
-// PNG draws colours row by row, one pixel a tile; an empty rectangle gives nothing. A colour beyond the palette is drawn
+// PNG draws colours row by row, one pixel per tile. It returns nil for an empty rectangle. A colour beyond the palette is drawn
 // as the first.
 func PNG(r board.Rect, colours []board.Colour, entries []board.PaletteEntry) ([]byte, error) {
 	if len(colours) == 0 {
