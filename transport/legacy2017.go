@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html"
-	"mime"
 	"net/http"
 	"strings"
 	"time"
@@ -193,58 +192,6 @@ func insertScripts(index *file, head []byte) []byte {
 		return bytes.Join([][]byte{index.body[:at], head, index.body[at:]}, []byte("\n"))
 	}
 	return bytes.Join([][]byte{[]byte("<!doctype html>\n<head>"), head, []byte("</head>\n<pre>" + html.EscapeString(string(index.body)) + "</pre>")}, []byte("\n"))
-}
-
-// loginResponse is the response to a sign-in without a form body. It has the fields of both APIs.
-type loginResponse struct {
-	auth.SignedIn
-	JSON any `json:"json"`
-}
-
-// formLoginResponse is the response to a sign-in with a form body, as 2017 clients send it.
-type formLoginResponse struct {
-	JSON any `json:"json"`
-}
-
-// isForm2017 reports whether a program of 2017 signs in.
-func (s *Server) isForm2017(r *http.Request) bool {
-	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	return s.legacy != nil && err == nil && (kind == "application/x-www-form-urlencoded" || kind == "multipart/form-data")
-}
-
-// postLoginForm answers POST /api/login and /post/login, which name the user in a form of 2017.
-func (s *Server) postLoginForm(w http.ResponseWriter, r *http.Request) {
-	r.Body = http.MaxBytesReader(w, r.Body, placementBytesMax)
-	r.SetPathValue("name", r.FormValue("user")) // a malformed form gives an empty name, which is refused
-	s.postLogin(w, r)
-}
-
-// writeLogin answers a sign-in by name. A form gets the fields of the 2017 API, and other requests get those of both APIs.
-func (s *Server) writeLogin(w http.ResponseWriter, r *http.Request, in auth.SignedIn) {
-	if s.legacy == nil {
-		problem.WriteJSON(w, http.StatusOK, in)
-		return
-	}
-	s.auth.SetCookie2017(w, r, in.Token)
-	answer := s.legacy.SignIn(in.User, in.Token, "")
-	if s.isForm2017(r) {
-		problem.WriteJSON(w, http.StatusOK, formLoginResponse{answer})
-		return
-	}
-	problem.WriteJSON(w, http.StatusOK, loginResponse{in, answer})
-}
-
-// failLogin answers a refused sign-in. A form gets the 2017 format.
-func (s *Server) failLogin(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
-	switch {
-	case !s.isForm2017(r):
-		s.problems.Write(w, p)
-	case p.RetryAfterMs > 0:
-		s.failLegacy(w, p)
-	default:
-		s.problems.Count(p.Code)
-		problem.WriteJSON(w, http.StatusOK, formLoginResponse{s.legacy.SignIn("", "", p.Title)})
-	}
 }
 
 // adminRefresh answers POST /admin/v1/refresh, which tells all 2017 clients to reload.

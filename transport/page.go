@@ -177,3 +177,11 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, f *file, cach
 	}
 	writeBody(w, r, f.mediaType, body)
 }
+
+// pagePolicy returns the page's Content-Security-Policy. Only embedOrigins may show the page in a frame.
+func pagePolicy(embedOrigins []string) string {
+	if len(embedOrigins) == 0 {
+		return contentSecurityPolicy
+	}
+	return strings.Replace(contentSecurityPolicy, "frame-ancestors 'none'", "frame-ancestors "+strings.Join(embedOrigins, " "), 1)
+}

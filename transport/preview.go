@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"regexp"
 	"strconv"
-	"strings"
 	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
@@ -72,18 +71,6 @@ func (s *Server) previewTags(r *http.Request) string {
 <meta property="og:image" content="%s">
 <meta name="twitter:card" content="summary_large_image">
 `, title, html.EscapeString(s.pageURL(r)+image))
-}
-
-// pageURL returns the page's absolute address without the final slash: as configured, or else as r reached it.
-func (s *Server) pageURL(r *http.Request) string {
-	switch {
-	case s.cfg.PublicURL != "":
-		return strings.TrimRight(s.cfg.PublicURL, "/")
-	case r.TLS != nil || s.peers.Of(r).HTTPS:
-		return "https://" + r.Host + s.cfg.BasePath
-	default:
-		return "http://" + r.Host + s.cfg.BasePath
-	}
 }
 
 var spotPattern = regexp.MustCompile(`^(\d{1,5}),(\d{1,5})(?:,(\d{1,3}(?:\.\d{1,4})?))?$`)

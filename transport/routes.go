@@ -4,8 +4,6 @@ import (
 	"context"
 	"maps"
 	"net/http"
-	"strconv"
-	"strings"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
@@ -191,64 +189,4 @@ func (s *Server) getReadyz(w http.ResponseWriter, _ *http.Request) {
 		status = http.StatusServiceUnavailable
 	}
 	problem.WriteJSON(w, status, ready)
-}
-
-// acceptsGzip reports whether the client takes gzip (RFC 9110, 12.5.3).
-func acceptsGzip(r *http.Request) bool {
-	star := false
-	for _, value := range r.Header.Values("Accept-Encoding") {
-		for item := range strings.SplitSeq(value, ",") {
-			coding, params, _ := strings.Cut(item, ";")
-			refused := zeroQuality(params)
-			switch strings.ToLower(strings.TrimSpace(coding)) {
-			case "gzip", "x-gzip":
-				return !refused
-			case "*":
-				star = !refused
-			}
-		}
-	}
-	return star
-}
-
-func zeroQuality(params string) bool {
-	for param := range strings.SplitSeq(params, ";") {
-		name, value, _ := strings.Cut(param, "=")
-		if strings.EqualFold(strings.TrimSpace(name), "q") {
-			return strings.Trim(strings.TrimSpace(value), "0.") == ""
-		}
-	}
-	return false
-}
-
-// matchesETag reports whether If-None-Match names the strong tag (by the weak comparison, as RFC 9110, 13.1.2 asks) or is "*".
-func matchesETag(r *http.Request, tag string) bool {
-	for _, value := range r.Header.Values("If-None-Match") {
-		for item := range strings.SplitSeq(value, ",") {
-			item = strings.TrimPrefix(strings.TrimSpace(item), "W/")
-			if item == tag || item == "*" {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// compressIfSmaller returns body as gzip, or nil if that does not save a tenth.
-func compressIfSmaller(body []byte) []byte {
-	compressed, err := compress(body)
-	if err != nil || len(compressed) >= len(body)*9/10 {
-		return nil
-	}
-	return compressed
-}
-
-// writeBody answers 200 with a whole body. A HEAD request gets only the headers.
-func writeBody(w http.ResponseWriter, r *http.Request, mediaType string, body []byte) {
-	w.Header().Set("Content-Type", mediaType)
-	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead {
-		w.Write(body)
-	}
 }

@@ -1,14 +1,11 @@
 package transport
 
 import (
-	"bytes"
 	"fmt"
 	"image"
 	"net/http"
 	"strconv"
 	"time"
-
-	"github.com/klauspost/compress/gzip"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
@@ -37,24 +34,6 @@ func (s *Server) getBoard(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.serveRendition(w, r, out, cached, valueGzip)
-}
-
-// gzipLevel compresses a busy board of a million tiles in a few milliseconds.
-const gzipLevel = 5
-
-func compress(body []byte) ([]byte, error) {
-	var out bytes.Buffer
-	gz, err := gzip.NewWriterLevel(&out, gzipLevel)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := gz.Write(body); err != nil {
-		return nil, err
-	}
-	if err := gz.Close(); err != nil {
-		return nil, err
-	}
-	return out.Bytes(), nil
 }
 
 // plainBoard returns the newest uncompressed board. If the board is not loaded, it sends an error and returns nil.
@@ -147,23 +126,6 @@ func (s *Server) getChunk(w http.ResponseWriter, r *http.Request) {
 	s.serveRendition(w, r, newRendition(packed, fmt.Sprintf(`"%s-%d-%d"`, epoch, sequence, width), wire.BoardType), true, nil)
 }
 
-// pathTile returns the tile in the request's path, or sends an error and returns false.
-func (s *Server) pathTile(w http.ResponseWriter, r *http.Request) (board.Point, bool) {
-	x, okX := pathNumber(r, "x")
-	y, okY := pathNumber(r, "y")
-	if !okX || !okY {
-		s.problems.Write(w, problem.New(problem.BadRequest, "x and y are whole numbers"))
-		return board.Point{}, false
-	}
-	p := board.Point{X: x, Y: y}
-	settings := s.deps.Board.Settings().Settings
-	if !settings.Bounds().Contains(p) {
-		s.problems.Write(w, problem.Refusal(board.CodeBounds, 0))
-		return p, false
-	}
-	return p, true
-}
-
 // getTile answers GET /api/v1/tiles/{x}/{y}: who placed the tile and when.
 func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 	p, ok := s.pathTile(w, r)
@@ -179,13 +141,6 @@ func (s *Server) getTile(w http.ResponseWriter, r *http.Request) {
 	}
 	details.User = desk.PublicName(details.Kind, details.User)
 	problem.WriteCachedJSON(w, http.StatusOK, "public, max-age=1", details)
-}
-
-// pathNumber parses an integer of at most 10 characters. It accepts only the canonical form, so each resource has one URL.
-func pathNumber(r *http.Request, name string) (int, bool) {
-	text := r.PathValue(name)
-	n, ok := parseCanonicalInt(text)
-	return n, ok && len(text) <= 10
 }
 
 func epochText(epoch uint64) string { return fmt.Sprintf("%016x", epoch) }

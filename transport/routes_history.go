@@ -8,9 +8,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"net/http"
-	"net/url"
-	"slices"
-	"strconv"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/auth"
@@ -111,31 +108,6 @@ func (s *Server) serveHistory(w http.ResponseWriter, r *http.Request, subject st
 		}
 		problem.WriteCachedJSON(w, http.StatusOK, cache, page)
 	}
-}
-
-// readQuery returns the query parameters. It rejects unknown and repeated ones, which would let clients bypass caches.
-func readQuery(r *http.Request, names ...string) (map[string]string, *problem.Problem) {
-	values, err := url.ParseQuery(r.URL.RawQuery)
-	if err != nil {
-		return nil, problem.New(problem.BadRequest, "the query cannot be read")
-	}
-	out := map[string]string{}
-	for name, list := range values {
-		if !slices.Contains(names, name) {
-			return nil, problem.New(problem.BadRequest, fmt.Sprintf("the query has %q; known here: %q", name, names))
-		}
-		if len(list) != 1 {
-			return nil, problem.New(problem.BadRequest, fmt.Sprintf("%q appears more than once", name))
-		}
-		out[name] = list[0]
-	}
-	return out, nil
-}
-
-// parseCanonicalInt reads a whole number in its canonical form.
-func parseCanonicalInt(text string) (int, bool) {
-	n, err := strconv.Atoi(text)
-	return n, err == nil && strconv.Itoa(n) == text
 }
 
 // A page token is a cursor plus a checksum of the cursor, the epoch, and the tile or user. It needs no key, so any node can read it.

@@ -14,9 +14,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
@@ -25,71 +22,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
 )
-
-// Placer handles placements over HTTP, and knows the turns and cooldowns of users.
-type Placer interface {
-	// Place waits for the verdict: accepted or refused.
-	// It returns "charged" if a recorded placement takes over a second to reach the board, and "unknown" if ctx ends first.
-	Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
-	// UserStatus returns a user's turn and remaining cooldown.
-	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
-}
-
-// BoardReader answers questions about the board. Only Tile may take longer than a memory access.
-type BoardReader interface {
-	// BoardBody returns the encoded board (wire.BoardBody) and its tick; nil until the board is loaded. Nobody changes the
-	// bytes after they were returned; a changed board comes in another slice.
-	BoardBody() (body []byte, tick uint64)
-	// Loaded reports whether the board is loaded, without the cost of encoding it.
-	Loaded() bool
-	// ChunkImage returns a packed image of one chunk; ok is false while the board is not loaded and for chunks outside it.
-	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
-	// Tile tells who placed a tile and when.
-	Tile(ctx context.Context, p board.Point) (board.TileDetails, error)
-	// Settings returns the newest settings that the node knows.
-	Settings() board.SettingsRecord
-	// Epoch returns the board's epoch.
-	Epoch() uint64
-	// Online returns the number of people online.
-	Online() int
-	// Readiness tells whether the node serves placements, and if not why.
-	Readiness() board.Readiness
-}
-
-// Book is the registry of names, links, roles and reports (package invites). The server passes each of its parts only the methods that the part needs.
-type Book interface {
-	auth.Owners
-	auth.Entries
-	auth.Claims
-	auth.Links
-	admin.Invites
-	admin.Roles
-	admin.Moderation
-	desk.Records
-	// WatchRevoked registers f to be called with the users whose sign-ins are revoked from now on.
-	WatchRevoked(f func([]board.UserID))
-	// WatchRoles does the same for users who get or lose a role.
-	WatchRoles(f func([]board.UserID))
-}
-
-// Deps are the dependencies of a Server. Drain, Exporter and LegacyAPI are optional.
-type Deps struct {
-	Sessions    ws.Sessions
-	Placer      Placer
-	Board       BoardReader
-	Admin       admin.Operations
-	ClusterInfo admin.ClusterInfo
-	Drain       func() // asks the process to drain and exit; must not block; nil refuses drain requests
-	History     History
-	Past        Past
-	Invites     Book
-	Maintenance admin.Maintenance
-	Exporter    admin.Exporter
-	Log         *slog.Logger
-	Registry    *prometheus.Registry
-	// LegacyAPI builds the 2017 API; nil for none.
-	LegacyAPI func(host *LegacyHost) (LegacyAPI, error)
-}
 
 // Server serves the public and the operators' listener of a node. Call New, then Run. Call Drain or Close from another goroutine.
 type Server struct {

@@ -119,13 +119,3 @@ func (a *API) checkNotSelf(r *http.Request, targets ...string) *problem.Problem 
 	}
 	return nil
 }
-
-// recordBan adds a ban that was made at the desk to the log. If that fails, the log still shows the ban until the user's next one.
-func (a *API) recordBan(r *http.Request, ban board.Ban) {
-	if _, ok := CallerOf(r); !ok {
-		return
-	}
-	if err := a.deps.Moderation.RecordBan(r.Context(), ban); err != nil {
-		a.log.Warn("cannot add a ban to the moderators' log", "user", ban.User, "by", ban.By, "err", err)
-	}
-}

@@ -2,10 +2,13 @@ package transport
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/placed-board/placed/internal/lan"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -48,14 +51,6 @@ func checkBasePath(base string) error {
 	return nil
 }
 
-// pagePolicy returns the page's Content-Security-Policy. Only embedOrigins may show the page in a frame.
-func pagePolicy(embedOrigins []string) string {
-	if len(embedOrigins) == 0 {
-		return contentSecurityPolicy
-	}
-	return strings.Replace(contentSecurityPolicy, "frame-ancestors 'none'", "frame-ancestors "+strings.Join(embedOrigins, " "), 1)
-}
-
 // publicURL returns where people find the page: as configured, else on this machine.
 func (s *Server) publicURL() string {
 	if s.cfg.PublicURL != "" {
@@ -69,4 +64,43 @@ func (s *Server) publicURL() string {
 		u.Host += addr.String()[strings.LastIndexByte(addr.String(), ':'):]
 	}
 	return u.String()
+}
+
+// guestURL returns the page's address for links that a host hands out. Without Config.PublicURL, it is the address that the host uses.
+// Other devices cannot reach localhost, so this machine's address in the local network replaces that.
+func (s *Server) guestURL(r *http.Request) string {
+	if s.cfg.PublicURL != "" {
+		return s.publicURL()
+	}
+	u := url.URL{Scheme: "http", Host: r.Host, Path: s.cfg.BasePath}
+	if s.secure(r) {
+		u.Scheme = "https"
+	}
+	listener := limit.AddressOf(s.Addr())
+	if local := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback(); local && !listener.IsLoopback() {
+		if others := lan.Addresses(listener); len(others) > 0 {
+			u.Host = strings.TrimSuffix(net.JoinHostPort(others[0], u.Port()), ":")
+		}
+	}
+	return u.String()
+}
+
+// secure reports whether the client uses TLS, to this node or to a proxy. It only chooses the scheme of links, so it also trusts a
+// proxy on this machine that is not in Config.TrustedProxies.
+func (s *Server) secure(r *http.Request) bool {
+	peer := s.peers.Of(r)
+	local := !peer.Proxied() && peer.Addr.IsLoopback() && strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https")
+	return r.TLS != nil || peer.HTTPS || local
+}
+
+// pageURL returns the page's absolute address without the final slash: as configured, or else as r reached it.
+func (s *Server) pageURL(r *http.Request) string {
+	switch {
+	case s.cfg.PublicURL != "":
+		return strings.TrimRight(s.cfg.PublicURL, "/")
+	case r.TLS != nil || s.peers.Of(r).HTTPS:
+		return "https://" + r.Host + s.cfg.BasePath
+	default:
+		return "http://" + r.Host + s.cfg.BasePath
+	}
 }
