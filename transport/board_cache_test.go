@@ -3,8 +3,6 @@ package transport
 import (
 	"bytes"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -77,52 +75,6 @@ func TestCacheBusting(t *testing.T) {
 	}
 	if n := h.count("placed_snapshot_requests_total", "cache", snapshotMiss); n != 1 {
 		t.Errorf("%v forms were made", n)
-	}
-}
-
-// TestPathsOutside checks that path traversal finds no files.
-func TestPathsOutside(t *testing.T) {
-	h := start(t, nil)
-	for _, path := range []string{
-		"/../../etc/passwd", "/assets/../../../etc/passwd", "/%2e%2e/%2e%2e/etc/passwd", "/..%2f..%2fetc%2fpasswd", "/assets/..%5c..%5cwin.ini",
-		"/assets//etc/passwd", "//etc/passwd", "/./etc/passwd", "/api/v1/board/../../../etc/passwd", "/api/v1/board/", "/api/v1/board%00", "/%00",
-		"/api/v1/tiles/../../admin/v1/settings", "/api/v1//board/..", "/etc/passwd%3f", "/assets/0123456789abcdef/../../admin-token",
-	} {
-		nc, err := net.Dial("tcp", h.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		fmt.Fprintf(nc, "GET %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", path)
-		answer, err := io.ReadAll(nc)
-		nc.Close()
-		if err != nil {
-			t.Fatal(err)
-		}
-		status := string(answer[:min(len(answer), len("HTTP/1.1 404"))])
-		if status != "HTTP/1.1 404" && status != "HTTP/1.1 400" && !(strings.HasPrefix(status, "HTTP/1.1 30") && bytes.Contains(answer, []byte("\r\nLocation: /"))) {
-			t.Errorf("%s: %.200s", path, answer)
-		}
-		if bytes.Contains(answer, []byte("\r\nLocation: //")) {
-			t.Errorf("%s: sent to another host: %.200s", path, answer)
-		}
-	}
-}
-
-// TestUpgradesReadNoBoard checks that opening a session does not encode the board.
-func TestUpgradesReadNoBoard(t *testing.T) {
-	h := start(t, nil)
-	for range 20 {
-		h.dial()
-	}
-	h.fake.mu.Lock()
-	reads := h.fake.bodyReads
-	h.fake.body = nil
-	h.fake.mu.Unlock()
-	if reads != 0 {
-		t.Errorf("the board was read %d times", reads)
-	}
-	if _, res, err := h.tryDial(); err == nil || res == nil || res.StatusCode != http.StatusServiceUnavailable {
-		t.Errorf("a session on a board that is not loaded: %v", err)
 	}
 }
 

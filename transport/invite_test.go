@@ -3,31 +3,17 @@ package transport
 import (
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/invites"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
-
-// openBook opens the invites service on a store.
-func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
-	t.Helper()
-	book, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(book.Close)
-	return book
-}
 
 func startInvites(t *testing.T) (*harness, *mem.Store) {
 	t.Helper()
@@ -68,8 +54,6 @@ func (h *harness) invite(body string) string {
 	}
 	return made[0].Link
 }
-
-const inJSON = "Content-Type: application/json"
 
 // TestInviteSignsIn uses a link, and revokes it during a session.
 func TestInviteSignsIn(t *testing.T) {

@@ -1,49 +1,257 @@
 package transport
 
 import (
+	"bufio"
+	"context"
 	"encoding/json"
-	"net/netip"
+	"fmt"
+	"net"
+	"net/http"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/placed-board/placed/transport/auth"
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/limit"
 )
 
-// TestOtherSites2017 sends cross-origin placements to the 2017 API, as browsers and as bots do.
-// Each has the user's modhash, as if it had leaked.
-func TestOtherSites2017(t *testing.T) {
-	const draw, evil = "/api/place/draw.json", "Origin: https://evil.example"
-	open := start(t, nil)
-	proxy := start(t, func(cfg *Config) {
-		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+var signedSocket = regexp.MustCompile(`"place_websocket_url": "(ws://[^"]+)"`)
+
+// address2017 returns the address of the websocket in the page.
+func (h *harness) address2017() string {
+	h.t.Helper()
+	found := signedSocket.FindSubmatch(h.do("GET", "/place", "").body)
+	if found == nil {
+		h.t.Fatal("no websocket in the page")
+	}
+	return string(found[1])
+}
+
+// slow2017 opens a websocket with a minimal buffer, and does not read from it.
+func (h *harness) slow2017() *rawConn {
+	h.t.Helper()
+	nc, err := net.Dial("tcp", strings.TrimPrefix(h.url, "http://"))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.t.Cleanup(func() { nc.Close() })
+	nc.(*net.TCPConn).SetReadBuffer(4096)
+	_, path, _ := strings.Cut(strings.TrimPrefix(h.address2017(), "ws://"), "/")
+	fmt.Fprintf(nc, "GET /%s HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"+
+		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n", path)
+	r := &rawConn{Conn: nc, br: bufio.NewReader(nc)}
+	res, err := http.ReadResponse(r.br, nil)
+	if err != nil || res.StatusCode != http.StatusSwitchingProtocols {
+		h.t.Fatal(res, err)
+	}
+	return r
+}
+
+// storm2017 broadcasts n placements. Their positions encode their numbers, starting at first.
+func (h *harness) storm2017(first, n int) {
+	placed := make([]board.PlacedTile, n)
+	for i := range placed {
+		placed[i] = board.PlacedTile{At: board.Point{X: (first + i) % 1000, Y: (first + i) / 1000}, Colour: 5, User: "ann"}
+	}
+	h.fake.mu.Lock()
+	told := h.fake.told
+	h.fake.mu.Unlock()
+	told(placed, false)
+}
+
+// message2017 is a message of the 2017 API.
+type message2017 struct {
+	Type    string
+	Payload struct{ X, Y int }
+}
+
+// TestSlowReaders2017: one client stops reading while others receive everything. When it resumes, it gets a refresh and later messages.
+func TestSlowReaders2017(t *testing.T) {
+	h := start(t, nil)
+	late := h.slow2017()
+	healthy, res, err := websocket.DefaultDialer.Dial(h.address2017(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res.Body.Close()
+	defer healthy.Close()
+	healthy.SetReadDeadline(time.Now().Add(time.Minute))
+
+	const storm = 500 // about 40 KB
+	sent := 0
+	for count(t, h.reg, "placed_2017_skipped_total") == 0 {
+		h.storm2017(sent, storm)
+		for range storm {
+			if m := next2017(t, healthy.ReadMessage); m.Type != "place" || m.Payload.X != sent%1000 || m.Payload.Y != sent/1000 {
+				t.Fatalf("message %d is %+v", sent, m)
+			}
+			sent++
+		}
+		if sent > 1_000_000 {
+			t.Fatal("the slow one's socket takes everything")
+		}
+	}
+	slow := func() (int, []byte, error) {
+		op, b, err := late.readFrame()
+		return int(op), b, err
+	}
+	heard := 0
+	for m := next2017(t, slow); m.Type != "refresh"; m = next2017(t, slow) {
+		if m.Type != "place" || m.Payload.X != heard%1000 || m.Payload.Y != heard/1000 {
+			t.Fatalf("message %d of the slow one is %+v", heard, m)
+		}
+		heard++
+	}
+	if heard == 0 || heard >= sent {
+		t.Errorf("heard %d of %d before the refresh", heard, sent)
+	}
+	h.storm2017(sent, 1)
+	if m := next2017(t, slow); m.Type != "place" || m.Payload.X != sent%1000 {
+		t.Errorf("after the refresh %+v", m)
+	}
+	if n := count(t, h.reg, "placed_2017_refreshes_total", "cause", "slow"); n != 1 {
+		t.Errorf("%v refreshes", n)
+	}
+}
+
+// next2017 returns the next message that is not about how many are online.
+func next2017(t *testing.T, read func() (int, []byte, error)) message2017 {
+	t.Helper()
+	for {
+		_, b, err := read()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var m message2017
+		if err := json.Unmarshal(b, &m); err != nil {
+			t.Fatalf("%q: %v", b, err)
+		}
+		if m.Type != "activity" {
+			return m
+		}
+	}
+}
+
+// TestSilentClients2017: a client that never answers pings stays connected.
+func TestSilentClients2017(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.PingAfter, cfg.DeadAfter = 10*time.Millisecond, 20*time.Millisecond })
+	nc := h.slow2017()
+	for i := range 5 {
+		if op, b, err := nc.readFrame(); op != opPing || len(b) != 0 || err != nil {
+			t.Fatalf("frame %d: %x %q %v", i, op, b, err)
+		}
+	}
+	h.storm2017(7, 1)
+	m := next2017(t, func() (op int, b []byte, err error) {
+		for op = opPing; op == opPing && err == nil; {
+			var bits byte
+			bits, b, err = nc.readFrame()
+			op = int(bits)
+		}
+		return op, b, err
 	})
-	open.fake.publish(7) // the bitmap shows what is placed
-	proxy.fake.publish(7)
-	for _, c := range []struct {
-		name    string
-		h       *harness
-		who     string
-		header  []string
-		allowed bool
+	if m.Payload.X != 7 {
+		t.Errorf("%+v", m)
+	}
+}
+
+// TestDrain2017 draws on a node that drains: other nodes place it as long as there are some. New sessions are sent elsewhere.
+func TestDrain2017(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.DrainNotice = time.Hour })
+	address := h.address2017()
+	h.fake.othersServe.Store(true)
+	ctx, cancel := context.WithCancel(t.Context())
+	drained := make(chan error)
+	go func() { drained <- h.Drain(ctx) }()
+	eventually(t, "the drain to begin", func() bool { return h.do("GET", "/readyz", "").StatusCode == http.StatusServiceUnavailable })
+	draw := func() int {
+		return h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", "Content-Type: application/x-www-form-urlencoded",
+			"Authorization: Bearer "+h.token("ann")).StatusCode
+	}
+	if status := draw(); status != http.StatusOK {
+		t.Errorf("a draw that another node could place: %d", status)
+	}
+	_, res, err := websocket.DefaultDialer.Dial(address, nil)
+	if err == nil || res == nil || res.StatusCode != http.StatusGone {
+		t.Errorf("a new session: %v, %v", res, err)
+	}
+	h.fake.othersServe.Store(false)
+	if status := draw(); status != http.StatusServiceUnavailable {
+		t.Errorf("a draw that nobody could place: %d", status)
+	}
+	cancel()
+	<-drained
+}
+
+// TestBadFrames2017 ends sessions whose clients break the websocket's own rules, and only those.
+func TestBadFrames2017(t *testing.T) {
+	h := start(t, nil)
+	for name, c := range map[string]struct {
+		send []byte
+		code string
 	}{
-		{"a cookie, from a program that names another site", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil}, true},
-		{"a cookie, from the own page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{"Origin: " + open.url, "Sec-Fetch-Site: same-origin"}, true},
-		{"a cookie, from another page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: cross-site"}, false},
-		{"a cookie, from another page of the same domain", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: same-site"}, false},
-		{"a bearer token", open, "Authorization: Bearer " + open.token("ann"), []string{evil}, true},
-		{"the proxy's user, from the own page", proxy, "Remote-User: ann", []string{"Origin: " + proxy.url}, true},
-		{"the proxy's user, from a program", proxy, "Remote-User: ann", nil, true},
-		{"the proxy's user, from another page", proxy, "Remote-User: ann", []string{evil, "Sec-Fetch-Site: cross-site"}, false},
-		{"the proxy's user, from another page in an old browser", proxy, "Remote-User: ann", []string{evil}, false},
+		"unmasked":      {[]byte{0x81, 1, 'x'}, "1002"},
+		"reserved bits": {[]byte{0xf1, 0x80, 0, 0, 0, 0}, "1002"},
+		"too long":      {append([]byte{0x82, 0xfe, 0x10, 0x00, 0, 0, 0, 0}, make([]byte, 4096)...), "1009"},
+		"close":         {[]byte{0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8}, "1000"},
 	} {
-		var me struct{ Data struct{ Modhash string } }
-		if err := json.Unmarshal(c.h.do("GET", "/api/me.json", "", c.who).body, &me); err != nil || me.Data.Modhash == "" {
-			t.Fatalf("%s: no modhash: %v", c.name, err)
+		before := count(t, h.reg, "placed_ws_closes_total", "code", c.code)
+		h.slow2017().Write(c.send)
+		eventually(t, name, func() bool { return count(t, h.reg, "placed_ws_closes_total", "code", c.code) == before+1 })
+	}
+	eventually(t, "all gone", func() bool {
+		return count(t, h.reg, "placed_2017_sessions") == 0 && count(t, h.reg, "placed_ws_connections") == 0
+	})
+}
+
+// TestLimits2017 answers requests above the limits so that programs of 2017 know how long to wait.
+func TestLimits2017(t *testing.T) {
+	h := start(t, func(cfg *Config) { limited(cfg); cfg.RequestsPerSecond = 1; cfg.SessionsMax = 1 })
+	for {
+		res := h.do("GET", "/api/place/time.json", "")
+		if res.StatusCode == http.StatusOK {
+			continue
 		}
-		_, before := c.h.fake.state()
-		res := c.h.do("POST", draw, "x=60&y=2&color=3&uh="+me.Data.Modhash, append(c.header, c.who, "Content-Type: application/x-www-form-urlencoded")...)
-		if _, placed := c.h.fake.state(); (placed > before) != c.allowed || (res.StatusCode == 200) != c.allowed {
-			t.Errorf("%s: %d %s, %d placements", c.name, res.StatusCode, strings.TrimSpace(string(res.body)), placed-before)
+		var got struct {
+			Error int
+			Wait  float64 `json:"wait_seconds"`
 		}
+		if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 429 || got.Error != 429 || got.Wait <= 0 {
+			t.Errorf("%d %s", res.StatusCode, res.body)
+		}
+		break
+	}
+}
+
+// TestOperator2017 checks that wrong admin tokens are rate-limited.
+func TestOperator2017(t *testing.T) {
+	h := start(t, nil)
+	statuses := map[int]int{}
+	for range 3 * limit.AdminFailuresPerMinute {
+		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", "Content-Type: application/x-www-form-urlencoded", "Authorization: Bearer guess").StatusCode]++
+	}
+	if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
+		t.Errorf("%v", statuses)
+	}
+}
+
+// TestBasePath2017 names addresses below the base path.
+func TestBasePath2017(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.BasePath = "/board" })
+	h.url += "/board"
+	ws, res, err := websocket.DefaultDialer.Dial(h.address2017(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res.Body.Close()
+	defer ws.Close()
+	if !strings.Contains(h.address2017(), "/board/place?m=") {
+		t.Error(h.address2017())
+	}
+	if res := h.do("GET", "/place/", ""); res.Header.Get("Location") != "/board/place" {
+		t.Errorf("%d to %q", res.StatusCode, res.Header.Get("Location"))
 	}
 }

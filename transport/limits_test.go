@@ -2,17 +2,21 @@ package transport
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/netip"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/wire"
 )
 
 // TestRequestRate sends more requests than an address may, and one from another.
@@ -125,60 +129,177 @@ func TestConnectionsPerAddress(t *testing.T) {
 	})
 }
 
-// TestForwardedWarning checks that an untrusted proxy causes one warning, and that its header is ignored.
-func TestForwardedWarning(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.RequestsPerSecond = 3 })
-	refused := 0
-	for i := range 6 {
-		if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 10.0.0.%d", i)).StatusCode == 429 {
-			refused++
+// away returns how many a limit has turned away.
+func (b *bubbleServer) away(t *testing.T, limit string) float64 {
+	t.Helper()
+	return count(t, b.reg, "placed_turned_away_total", "limit", limit)
+}
+
+// TestAConferenceBehindOneAddress has 500 people open the page within ten seconds. Each page takes four connections and a dozen
+// requests, and gets an identity. With the defaults nobody is turned away.
+func TestAConferenceBehindOneAddress(t *testing.T) {
+	const people, connections, requests = 500, 4, 12
+	addr := netip.MustParseAddr("192.0.2.1")
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		for i := range people {
+			nc := b.connect(t, addr.String())
+			res := ask(t, nc, bufio.NewReader(nc), "GET / HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\n\r\n")
+			io.Copy(io.Discard, res.Body)
+			if res.StatusCode != 200 || len(res.Cookies()) == 0 {
+				t.Fatalf("person %d: status %d, cookies %v", i, res.StatusCode, res.Cookies())
+			}
+			b.dial(t)
+			for range connections - 2 {
+				b.connect(t, addr.String())
+			}
+			for range requests - 2 {
+				b.peers.TakeRequest(nil, &http.Request{RemoteAddr: addr.String() + ":1"})
+			}
+			<-time.After(10 * time.Second / people)
 		}
-	}
-	if refused < 2 {
-		t.Errorf("%d of 6 refused: a header decides about limits", refused)
-	}
-	if n := strings.Count(h.logs.String(), "forwards for others"); n != 1 {
-		t.Errorf("%d warnings", n)
-	}
-	// A proxy on the same machine, as most are: nobody who comes through it has limits.
-	exempt := start(t, nil)
-	for range 3 {
-		exempt.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
-	}
-	if n := strings.Count(exempt.logs.String(), "no limits apply"); n != 1 {
-		t.Errorf("%d warnings of an exempt address", n)
+		for _, limit := range []string{"connections_per_address", "requests_per_second", "sign_ins_per_hour", "sessions_max"} {
+			if n := b.away(t, limit); n != 0 {
+				t.Errorf("%v turned away by %s", n, limit)
+			}
+		}
+	})
+}
+
+// TestLimitsChangeLive raises and lowers the limits of an address by the settings. Whoever was turned away gets in at once.
+func TestLimitsChangeLive(t *testing.T) {
+	const addr = "192.0.2.1"
+	flags := func(cfg *Config) { cfg.ConnectionsPerAddress, cfg.RequestsPerSecond, cfg.SignInsPerHour = 2, 5, 3 }
+	bubble(t, flags, func(t *testing.T, b *bubbleServer) {
+		visit := func(n int) (ok, named int) {
+			t.Helper()
+			for range n {
+				before := count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous")
+				if b.get(t, addr, "/") == 200 {
+					ok++
+				}
+				named += int(count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous") - before)
+			}
+			return ok, named
+		}
+		if ok, named := visit(10); ok != 5 || named != 3 {
+			t.Errorf("by the flags %d of 10 see the page and %d have a name, want 5 and 3", ok, named)
+		}
+		b.fake.changeSettings(func(s *board.Settings) { s.RequestsPerSecond, s.SignInsPerHour = 20, 10 })
+		if ok, named := visit(20); ok != 15 || named != 7 {
+			t.Errorf("after both limits were raised %d of 20 see the page and %d have a name, want 15 and 7", ok, named)
+		}
+		<-time.After(time.Second)
+		b.fake.changeSettings(func(s *board.Settings) { s.RequestsPerSecond = 4 })
+		if ok, _ := visit(10); ok != 4 {
+			t.Errorf("after the limit was lowered %d of 10 see the page, want 4", ok)
+		}
+		<-time.After(time.Second)
+		b.fake.changeSettings(func(s *board.Settings) { s.RequestsPerSecond = 0 })
+		if ok, _ := visit(10); ok != 5 {
+			t.Errorf("by the flags again %d of 10 see the page, want 5", ok)
+		}
+		<-time.After(time.Second)
+		b.dial(t)
+		b.dial(t)
+		if got := b.get(t, addr, "/"); got != 429 {
+			t.Errorf("a third connection: %d", got)
+		}
+		b.fake.changeSettings(func(s *board.Settings) { s.ConnectionsPerAddress = 3 })
+		synctest.Wait() // the refused connection frees its slot
+		if got := b.get(t, addr, "/"); got != 200 {
+			t.Errorf("a third connection when three are allowed: %d", got)
+		}
+	})
+}
+
+// TestTurnedAwayIsTold runs into each limit: each is counted, and the log names the setting or flag to raise, once a minute.
+func TestTurnedAwayIsTold(t *testing.T) {
+	const addr = "192.0.2.1"
+	for limit, c := range map[string]struct {
+		flags func(*Config)
+		raise string
+		run   func(t *testing.T, b *bubbleServer) // is turned away once
+	}{
+		"connections_per_address": {
+			func(cfg *Config) { cfg.ConnectionsPerAddress = 1 }, "ctl settings set --connections-per-address",
+			func(t *testing.T, b *bubbleServer) {
+				first := b.connect(t, addr)
+				defer first.Close()
+				if got := b.get(t, addr, "/livez"); got != 200 {
+					t.Errorf("a probe: %d", got)
+				}
+			},
+		},
+		"requests_per_second": {
+			func(cfg *Config) { cfg.RequestsPerSecond = 1 }, "ctl settings set --requests-per-second",
+			func(t *testing.T, b *bubbleServer) { b.get(t, addr, "/"); b.get(t, addr, "/") },
+		},
+		"sign_ins_per_hour": {
+			func(cfg *Config) { cfg.SignInsPerHour = 1 }, "ctl settings set --sign-ins-per-hour",
+			func(t *testing.T, b *bubbleServer) { b.get(t, addr, "/"); b.get(t, addr, "/") },
+		},
+		"sessions_max": {
+			func(cfg *Config) { cfg.SessionsMax = 1 }, "--sessions-max",
+			func(t *testing.T, b *bubbleServer) {
+				defer b.dial(t).Close()
+				synctest.Wait() // the session begins after its answer
+				if got := b.upgrade(t); got != 503 {
+					t.Errorf("a second session: %d", got)
+				}
+			},
+		},
+		"messages_per_second": {
+			func(cfg *Config) { cfg.MessagesPerSecond = 1 }, "--messages-per-second",
+			func(t *testing.T, b *bubbleServer) {
+				r := b.dial(t)
+				defer r.Close()
+				r.readFrame() // hello
+				for range 2 {
+					go r.Write(frame(0x82, wire.AppendClient(nil, &wire.GetHashes{})))
+				}
+				r.readFrame() // the refusal of the second
+			},
+		},
+	} {
+		t.Run(limit, func(t *testing.T) {
+			bubble(t, c.flags, func(t *testing.T, b *bubbleServer) {
+				lines := func() int { return strings.Count(b.logs.String(), c.raise) }
+				c.run(t, b)
+				synctest.Wait()
+				if n := b.away(t, limit); n != 1 || lines() != 1 {
+					t.Errorf("%v counted and %d lines, want 1 and 1: %s", n, lines(), b.logs)
+				}
+				for range 3 {
+					b.peers.TurnAway(limit, 1, nil)
+				}
+				if lines() != 1 {
+					t.Errorf("%d lines within a minute", lines())
+				}
+				<-time.After(time.Minute)
+				b.peers.TurnAway(limit, 1, nil)
+				if lines() != 2 || !strings.Contains(b.logs.String(), "times=4") {
+					t.Errorf("%d lines after a minute: %s", lines(), b.logs)
+				}
+			})
+		})
 	}
 }
 
-func TestConfigValidate(t *testing.T) {
-	good := testConfig()
-	if err := good.Validate(); err != nil {
+// fullListener fails as the kernel does when the process has no file descriptors left.
+type fullListener struct{ net.Listener }
+
+func (fullListener) Accept() (net.Conn, error) {
+	return nil, &net.OpError{Op: "accept", Net: "tcp", Err: fmt.Errorf("accept4: %w", syscall.EMFILE)}
+}
+
+// TestNoFileDescriptorsAreTold: net/http only waits and tries again when it cannot accept a connection.
+func TestNoFileDescriptorsAreTold(t *testing.T) {
+	s, _, reg, logs := newServer(t, nil)
+	ln := s.peers.Listener(fullListener{})
+	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {
 		t.Fatal(err)
 	}
-	for name, change := range map[string]func(*Config){
-		"address":             func(c *Config) { c.Listen = "" },
-		"admin token":         func(c *Config) { c.AdminToken = "short" },
-		"session key":         func(c *Config) { c.SessionKey = nil },
-		"origin":              func(c *Config) { c.AllowedOrigins = []string{"https://a.example/"} },
-		"connections":         func(c *Config) { c.ConnectionsPerAddress = 0 },
-		"messages per second": func(c *Config) { c.MessagesPerSecond = -1 },
-		"ping after":          func(c *Config) { c.PingAfter = 0 },
-		"dead after":          func(c *Config) { c.DeadAfter = c.PingAfter },
-		"prefix":              func(c *Config) { c.Unlimited = []netip.Prefix{{}} },
-		"drain":               func(c *Config) { c.DrainMove = -1 },
-	} {
-		cfg := testConfig()
-		change(&cfg)
-		err := cfg.Validate()
-		if err == nil || !strings.Contains(err.Error(), strings.Fields(name)[0]) {
-			t.Errorf("%s: %v", name, err)
-		}
-		if err != nil && (strings.Contains(err.Error(), testToken) || strings.Contains(err.Error(), string(testKey))) {
-			t.Errorf("%s: a secret in the error", name)
-		}
-	}
-	def := DefaultConfig()
-	if err := def.Validate(); err == nil || strings.Count(err.Error(), "\n") != 1 {
-		t.Errorf("the defaults lack the two secrets and nothing else: %v", err)
+	if n := count(t, reg, "placed_turned_away_total", "limit", "open_files"); n != 1 || !strings.Contains(logs.String(), "ulimit -n") {
+		t.Errorf("%v counted: %s", n, logs)
 	}
 }

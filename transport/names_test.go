@@ -16,10 +16,6 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-const inForm = "Content-Type: application/x-www-form-urlencoded"
-
-func byToken(token string) string { return "Authorization: Bearer " + token }
-
 // startNamed starts a node of a board that keeps names. Nodes with the same core share the book.
 func startNamed(t *testing.T, core *mem.Core, mode auth.Mode, change func(*Config)) *harness {
 	t.Helper()

@@ -5,8 +5,6 @@ import (
 	"image"
 	"image/color"
 	"image/png"
-	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -62,52 +60,6 @@ func TestOverviewShowsTheCommonestColour(t *testing.T) {
 	for _, c := range []struct{ width, height, scale int }{{1000, 1000, 1}, {2000, 2000, 2}, {2600, 2600, 5}, {10_000, 10_000, 10}, {1, 10_000, 1}} {
 		if got := overviewScale(c.width, c.height); got != c.scale {
 			t.Errorf("%dx%d is reduced by %d, want %d", c.width, c.height, got, c.scale)
-		}
-	}
-}
-
-func TestBasePath(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.BasePath, cfg.Web = "/play/board", testPage() })
-	for path, want := range map[string]int{
-		"/play/board/": 200, "/play/board": http.StatusPermanentRedirect, "/play/board/api/v1/config": 200, "/play/board/app.js": 200,
-		"/": 404, "/api/v1/config": 404, "/play/boards/": 404, "/play/board/nothing": 404, "/livez": 200, "/play/board/livez": 200,
-		"/play%2fboard/": 404,
-	} {
-		if res := h.do("GET", path, ""); res.StatusCode != want {
-			t.Errorf("%s: %d, want %d", path, res.StatusCode, want)
-		}
-	}
-	if got := h.do("GET", "/play/board", "").Header.Get("Location"); got != "/play/board/" {
-		t.Errorf("redirected to %q", got)
-	}
-	cookie := h.do("POST", "/play/board/api/login/ann", "").Header.Get("Set-Cookie")
-	if !strings.Contains(cookie, "Path=/play/board/;") {
-		t.Errorf("the cookie is %q", cookie)
-	}
-	for _, bad := range []string{"board", "/board/", "/", "//board", "/a b", "/a?b"} {
-		if checkBasePath(bad) == nil {
-			t.Errorf("base path %q is taken", bad)
-		}
-	}
-}
-
-func TestEmbedOrigins(t *testing.T) {
-	h := start(t, func(cfg *Config) {
-		cfg.EmbedOrigins, cfg.SecureCookies, cfg.Web = []string{"https://a.example", "https://b.example:444"}, true, testPage()
-	})
-	policy := h.do("GET", "/", "").Header.Get("Content-Security-Policy")
-	if !strings.HasSuffix(policy, "frame-ancestors https://a.example https://b.example:444") || !strings.HasPrefix(policy, "default-src 'none'; script-src 'self'; ") {
-		t.Errorf("policy %q", policy)
-	}
-	cookie := h.do("POST", "/api/login/ann", "").Header.Get("Set-Cookie")
-	if !strings.Contains(cookie, "SameSite=None") || !strings.Contains(cookie, "Partitioned") || !strings.Contains(cookie, "Secure") {
-		t.Errorf("the cookie of a framed page is %q", cookie)
-	}
-	for _, bad := range []string{"a.example", "https://a.example/", "*", "https://a.example 'self'"} {
-		cfg := h.cfg
-		cfg.EmbedOrigins = []string{bad}
-		if cfg.Validate() == nil {
-			t.Errorf("embed origin %q is taken", bad)
 		}
 	}
 }

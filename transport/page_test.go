@@ -166,3 +166,24 @@ func TestPageHash(t *testing.T) {
 		t.Error("a page without an index")
 	}
 }
+
+func TestEmbedOrigins(t *testing.T) {
+	h := start(t, func(cfg *Config) {
+		cfg.EmbedOrigins, cfg.SecureCookies, cfg.Web = []string{"https://a.example", "https://b.example:444"}, true, testPage()
+	})
+	policy := h.do("GET", "/", "").Header.Get("Content-Security-Policy")
+	if !strings.HasSuffix(policy, "frame-ancestors https://a.example https://b.example:444") || !strings.HasPrefix(policy, "default-src 'none'; script-src 'self'; ") {
+		t.Errorf("policy %q", policy)
+	}
+	cookie := h.do("POST", "/api/login/ann", "").Header.Get("Set-Cookie")
+	if !strings.Contains(cookie, "SameSite=None") || !strings.Contains(cookie, "Partitioned") || !strings.Contains(cookie, "Secure") {
+		t.Errorf("the cookie of a framed page is %q", cookie)
+	}
+	for _, bad := range []string{"a.example", "https://a.example/", "*", "https://a.example 'self'"} {
+		cfg := h.cfg
+		cfg.EmbedOrigins = []string{bad}
+		if cfg.Validate() == nil {
+			t.Errorf("embed origin %q is taken", bad)
+		}
+	}
+}

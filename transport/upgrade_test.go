@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/transport/problem"
 )
 
 // TestRefusedUpgradeClosesTheConnection sends upgrades that must be refused.
@@ -106,5 +108,51 @@ func TestRefusedUpgradeNamesTheProtocol(t *testing.T) {
 			header.Get("Upgrade") != "websocket" || header.Get("Sec-WebSocket-Version") != "13" {
 			t.Errorf("%s: %s %v %v", c.name, status, header, err)
 		}
+	}
+}
+
+// TestUpgradeRefused sends upgrade requests that must be refused.
+func TestUpgradeRefused(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.SessionsMax = 1 })
+	upgrade := []string{"Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="}
+	try := func(name string, status int, code string, header ...string) {
+		t.Helper()
+		res := h.do("GET", "/api/v1/ws", "", header...)
+		wantProblem(t, name, res, status, code)
+	}
+	try("no upgrade", 426, problem.Upgrade)
+	try("another subprotocol", 400, problem.Subprotocol, append(upgrade, "Sec-WebSocket-Protocol: chat, placed.v2")...)
+	try("another version", 426, problem.Upgrade, append(upgrade[:2:2], "Sec-WebSocket-Version: 8", upgrade[3])...)
+	try("no key", 426, problem.Upgrade, upgrade[:3]...)
+	try("a forged token", 401, problem.Token, append(upgrade, "Authorization: Bearer nonsense")...)
+	try("a forged cookie", 401, problem.Token, append(upgrade, h.cookieOf("nonsense"))...)
+
+	h.dial()
+	eventually(t, "the session counts", func() bool { return h.sessions.Count() == 1 })
+	try("one session more than there may be", 503, "busy", upgrade...)
+	h.fake.mu.Lock()
+	h.fake.body = nil
+	h.fake.mu.Unlock()
+	try("the board is not loaded", 503, "loading", upgrade...)
+	if n := h.count("placed_http_refusals_total", "code", "busy"); n != 1 {
+		t.Errorf("%v counted as busy", n)
+	}
+}
+
+// TestUpgradesReadNoBoard checks that opening a session does not encode the board.
+func TestUpgradesReadNoBoard(t *testing.T) {
+	h := start(t, nil)
+	for range 20 {
+		h.dial()
+	}
+	h.fake.mu.Lock()
+	reads := h.fake.bodyReads
+	h.fake.body = nil
+	h.fake.mu.Unlock()
+	if reads != 0 {
+		t.Errorf("the board was read %d times", reads)
+	}
+	if _, res, err := h.tryDial(); err == nil || res == nil || res.StatusCode != http.StatusServiceUnavailable {
+		t.Errorf("a session on a board that is not loaded: %v", err)
 	}
 }

@@ -1,0 +1,194 @@
+package transport
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"image"
+	"image/png"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+func TestBans(t *testing.T) {
+	h := start(t, nil)
+	until := time.Now().Add(time.Hour).UnixMilli()
+	for _, c := range []struct{ method, path, body string }{
+		{"POST", "/admin/v1/bans", `{"user":"ann","why":"spam","by":"zoe"}`},
+		{"POST", "/admin/v1/bans", fmt.Sprintf(`{"user":"anon-abc","until_ms":%d}`, until)},
+		{"DELETE", "/admin/v1/bans/a%2Fb?by=zoe&why=sorry", ""},
+		{"POST", "/admin/v1/bans", `{"user":"bob","why":"third time","reason":"Soyez gentils\u00a0! \u0645\u06cc\u200c\u062e"}`},
+	} {
+		if res := h.admin(c.method, c.path, c.body); res.StatusCode != 200 {
+			t.Errorf("%s %s: %d %s", c.method, c.path, res.StatusCode, res.body)
+		}
+	}
+	want := []string{fmt.Sprintf("ann %d zoe spam", board.BannedForever), fmt.Sprintf("anon-abc %d admin ", until), "a/b 0 zoe sorry", fmt.Sprintf("bob %d admin third time Soyez gentils\u00a0! \u0645\u06cc\u200c\u062e", board.BannedForever)}
+	if strings.Join(h.fake.bans, "|") != strings.Join(want, "|") {
+		t.Errorf("bans %q, want %q", h.fake.bans, want)
+	}
+	for body, c := range map[string]struct {
+		status int
+		code   string
+	}{
+		`{"user":""}`:                    {422, problem.UserName},
+		`{"user":"ann","until_ms":0}`:    {400, problem.BadRequest},
+		`{"user":"ann","until_ms":1}`:    {400, problem.BadRequest},
+		`{"user":"ann","until_ms":1e17}`: {400, problem.BadRequest},
+		`{"user":"ann","until":1}`:       {400, problem.BadRequest},
+		`{"user":"ann","by":"\u0000"}`:   {400, problem.BadRequest},
+
+		`{"user":"ann","reason":"\u001f"}`:                                                                    {400, problem.BadRequest},
+		`{"user":"ann","reason":"` + strings.Repeat("x", 301) + `"}`:                                          {400, problem.BadRequest},
+		`{"user":"ann","reason":"` + strings.Repeat("x", 200) + `","why":"` + strings.Repeat("x", 100) + `"}`: {400, problem.BadRequest},
+	} {
+		wantProblem(t, body, h.admin("POST", "/admin/v1/bans", body), c.status, c.code)
+	}
+	if len(h.fake.bans) != len(want) {
+		t.Errorf("bans %q", h.fake.bans)
+	}
+}
+
+// TestOperatorsHearTheTruth checks the responses to a refusal, an unknown outcome and a store failure.
+func TestOperatorsHearTheTruth(t *testing.T) {
+	for code, err := range map[string]error{
+		problem.Refused: fmt.Errorf("ban: %w: too many at once", board.ErrRefused), problem.Outcome: fmt.Errorf("ban: %w", board.ErrUnknown),
+		board.CodeStore.String(): errors.New("no row"),
+	} {
+		t.Run(code, func(t *testing.T) {
+			h := start(t, nil)
+			h.fake.adminErr = err
+			status := 503
+			if code == problem.Refused {
+				status = 409
+			}
+			wantProblem(t, "a ban", h.admin("POST", "/admin/v1/bans", `{"user":"ann"}`), status, code)
+		})
+	}
+}
+
+func TestClear(t *testing.T) {
+	h := start(t, nil)
+	res := h.admin("POST", "/admin/v1/clear", `{"rect":{"x":1,"y":2,"width":3,"height":4},"by":"zoe","why":"vandalism"}`)
+	var job board.Job
+	json.Unmarshal(res.body, &job)
+	if res.StatusCode != 202 || job.ID != "1" || job.Rect != (board.Rect{X: 1, Y: 2, Width: 3, Height: 4}) || job.By != "zoe" {
+		t.Errorf("%d %s", res.StatusCode, res.body)
+	}
+	var plan board.RollbackPlan
+	res = h.admin("POST", "/admin/v1/clear", `{"rect":{"x":1,"y":2,"width":3,"height":4},"dry_run":true}`)
+	json.Unmarshal(res.body, &plan)
+	if res.StatusCode != 200 || plan.Tiles != 5 || plan.Job.Kind != "clear" || plan.Job.Rect != job.Rect || len(h.fake.jobs) != 1 {
+		t.Errorf("a dry run: %d %s, then there are %d jobs", res.StatusCode, res.body, len(h.fake.jobs))
+	}
+	if res := h.admin("GET", "/admin/v1/jobs", ""); res.StatusCode != 200 || !strings.Contains(string(res.body), "vandalism") {
+		t.Errorf("jobs: %d %s", res.StatusCode, res.body)
+	}
+	for _, body := range []string{
+		`{}`, `{"rect":{"x":0,"y":0,"width":0,"height":1}}`, `{"rect":{"x":-1,"y":0,"width":1,"height":1}}`, `{"rect":{"x":9999,"y":0,"width":2,"height":1}}`,
+		`{"rect":{"x":9223372036854775807,"y":0,"width":1,"height":1}}`, `{"rect":{"x":1,"y":0,"width":9223372036854775807,"height":1}}`, `{"rect":{"x":0,"y":0,"w":1}}`,
+	} {
+		wantProblem(t, body, h.admin("POST", "/admin/v1/clear", body), 400, problem.BadRequest)
+	}
+	if len(h.fake.jobs) != 1 {
+		t.Errorf("%d jobs", len(h.fake.jobs))
+	}
+}
+
+func TestRollback(t *testing.T) {
+	h := start(t, nil)
+	res := h.admin("POST", "/admin/v1/rollback", `{"user":"ann","since_ms":7,"dry_run":true}`)
+	var plan admin.RollbackPreview
+	json.Unmarshal(res.body, &plan)
+	if res.StatusCode != 200 || plan.Tiles != 3 || plan.Placements != 4 || plan.Job.User != "ann" || plan.Job.Rect.Width != 1000 || plan.Job.SinceMs != 7 {
+		t.Errorf("%d %s", res.StatusCode, res.body)
+	}
+	if img, err := png.Decode(bytes.NewReader(plan.PNG)); err != nil || img.Bounds() != image.Rect(0, 0, 2, 1) {
+		t.Errorf("the picture: %v", err)
+	}
+	res = h.admin("POST", "/admin/v1/rollback", `{"rect":{"x":1,"y":2,"width":3,"height":4},"since_ms":7,"dry_run":false,"by":"zoe","why":"vandalism"}`)
+	var job board.Job
+	json.Unmarshal(res.body, &job)
+	if res.StatusCode != 202 || job.ID != "2" || job.Rect != (board.Rect{X: 1, Y: 2, Width: 3, Height: 4}) || job.By != "zoe" || job.User != "" {
+		t.Errorf("%d %s", res.StatusCode, res.body)
+	}
+	for body, want := range map[string][]board.UserID{
+		`{"user":"ann","since_ms":7,"dry_run":true}`:                                         {"ann"},
+		`{"users":["eve","ann","eve"],"since_ms":7,"dry_run":true}`:                          {"eve", "ann"},
+		`{"user":"bob","users":["eve","ann"],"since_ms":7,"dry_run":true}`:                   {"bob", "eve", "ann"},
+		`{"user":"ann","users":["eve","ann"],"since_ms":7,"dry_run":true}`:                   {"ann", "eve"},
+		`{"user":"a,b","users":["eve, 2"],"since_ms":7,"dry_run":true}`:                      {"a,b", "eve, 2"},
+		`{"rect":{"x":1,"y":2,"width":3,"height":4},"since_ms":7,"dry_run":true,"users":[]}`: nil,
+	} {
+		var plan admin.RollbackPreview
+		res := h.admin("POST", "/admin/v1/rollback", body)
+		json.Unmarshal(res.body, &plan)
+		if got := plan.Job.Users.Users(); res.StatusCode != 200 || !slices.Equal(got, want) || len(want) > 0 && plan.Job.User != want[0] {
+			t.Errorf("%s: %d %s, want users %q", body, res.StatusCode, res.body, want)
+		}
+	}
+	if res = h.admin("POST", "/admin/v1/rollback", `{"undo":"2","dry_run":false}`); res.StatusCode != 202 || h.fake.jobs[1].Undoes != "2" {
+		t.Errorf("undo: %d %s", res.StatusCode, res.body)
+	}
+	names := make([]string, board.JobUsersMax+1)
+	for i := range names {
+		names[i] = fmt.Sprint("user ", i)
+	}
+	tooMany, _ := json.Marshal(names)
+	for _, body := range []string{
+		`{}`, `{"user":"ann","since_ms":7}`, `{"user":"ann","dry_run":true}`, `{"since_ms":7,"dry_run":true}`, `{"undo":"2","user":"ann","dry_run":true}`,
+		`{"undo":"2","since_ms":7,"dry_run":true}`, `{"user":"ann","since_ms":-7,"dry_run":true}`, `{"user":"ann","since_ms":7,"dry_run":null}`,
+		`{"rect":{"x":0,"y":0,"width":0,"height":1},"since_ms":7,"dry_run":true}`, `{"user":"ann","since":"30m","dry_run":true}`,
+		`{"undo":"2","users":["ann"],"dry_run":true}`, `{"users":[],"since_ms":7,"dry_run":true}`, `{"users":"ann","since_ms":7,"dry_run":true}`,
+		`{"users":` + string(tooMany) + `,"since_ms":7,"dry_run":true}`,
+	} {
+		wantProblem(t, body, h.admin("POST", "/admin/v1/rollback", body), 400, problem.BadRequest)
+	}
+	wantProblem(t, "a bad name", h.admin("POST", "/admin/v1/rollback", `{"user":" ","since_ms":7,"dry_run":false}`), 422, problem.UserName)
+	if len(h.fake.jobs) != 2 {
+		t.Errorf("%d jobs", len(h.fake.jobs))
+	}
+	h.fake.adminErr = fmt.Errorf("%w: no such job", board.ErrRefused)
+	res = h.admin("POST", "/admin/v1/rollback", `{"undo":"9","dry_run":true}`)
+	wantProblem(t, "refused", res, 409, problem.Refused)
+	if !strings.Contains(string(res.body), `"detail":"no such job"`) { // the detail does not repeat the code
+		t.Errorf("%s", res.body)
+	}
+}
+
+// TestOperatorsNameKnownUsers: an unknown name is refused with suggestions, and nothing changes.
+func TestOperatorsNameKnownUsers(t *testing.T) {
+	h := start(t, nil)
+	h.fake.known = []board.UserID{"Guest1", "Anna", "anon-xk67aaaa", "anon-yy22aaaa", "anon-yy22bbbb"}
+	for name, says := range map[string]string{"guest1": `"Guest1"`, "anon yy22": `"anon-yy22aaaa" or "anon-yy22bbbb"`, "\u0410nna": `"Anna"`, "anon xk": `"anon-xk67aaaa"`, "gest1": `"Guest1"`, "Guest": `"Guest1"`, "nobody": "exact"} {
+		for what, res := range map[string]response{
+			"ban":       h.admin("POST", "/admin/v1/bans", `{"user":"`+name+`","why":"x"}`),
+			"unban":     h.admin("DELETE", "/admin/v1/bans/"+url.PathEscape(name), ""),
+			"roll back": h.admin("POST", "/admin/v1/rollback", `{"user":"`+name+`","since_ms":7,"dry_run":false}`),
+		} {
+			if p := wantProblem(t, what+" "+name, res, 409, problem.Refused); !strings.Contains(p.Detail, says) {
+				t.Errorf("%s %s: %s", what, name, p.Detail)
+			}
+		}
+	}
+	if len(h.fake.bans)+len(h.fake.jobs) != 0 {
+		t.Errorf("done: %v, %v", h.fake.bans, h.fake.jobs)
+	}
+	h.admin("POST", "/admin/v1/bans", `{"user":"anon xk67","until_ms":9000000000000}`)
+	h.admin("POST", "/admin/v1/bans", `{"user":"eve","until_ms":9000000000000,"unseen":true}`)
+	h.admin("POST", "/admin/v1/rollback", `{"user":"Anonym xk67","since_ms":7,"dry_run":false}`)
+	if len(h.fake.bans) != 2 || !strings.HasPrefix(h.fake.bans[0], "anon-xk67aaaa ") || !strings.HasPrefix(h.fake.bans[1], "eve ") {
+		t.Errorf("bans %v", h.fake.bans)
+	}
+	if len(h.fake.jobs) != 1 || h.fake.jobs[0].User != "anon-xk67aaaa" {
+		t.Errorf("jobs %+v", h.fake.jobs)
+	}
+}

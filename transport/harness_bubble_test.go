@@ -1,0 +1,118 @@
+package transport
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+	"testing"
+	"testing/synctest"
+)
+
+// bubbleServer is a server in a bubble of virtual time, over pipes.
+type bubbleServer struct {
+	*harness
+	ln *pipeListener
+}
+
+type pipeListener struct {
+	conns chan net.Conn
+	once  sync.Once
+	done  chan struct{}
+}
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	select {
+	case nc := <-l.conns:
+		return nc, nil
+	case <-l.done:
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *pipeListener) Close() error {
+	l.once.Do(func() { close(l.done) })
+	return nil
+}
+
+func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+
+// addressedConn is a pipe whose other end has an address.
+type addressedConn struct {
+	net.Conn
+	addr netip.Addr
+}
+
+func (c *addressedConn) RemoteAddr() net.Addr {
+	return net.TCPAddrFromAddrPort(netip.AddrPortFrom(c.addr, 4711))
+}
+
+// CloseWrite does nothing: a pipe has no halves.
+func (c *addressedConn) CloseWrite() error { return nil }
+
+func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubbleServer)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		s, fake, reg, logs := newServer(t, change)
+		b := &bubbleServer{
+			harness: &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs},
+			ln:      &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})},
+		}
+		served := make(chan error, 1)
+		go func() { served <- s.Serve(b.ln) }()
+		run(t, b)
+		s.Close()
+		if err := <-served; err != nil {
+			t.Error(err)
+		}
+		synctest.Wait()
+		if n := s.sessions.Count(); n != 0 {
+			t.Errorf("%d sessions outlived the server", n)
+		}
+	})
+}
+
+func (b *bubbleServer) connect(t *testing.T, addr string) net.Conn {
+	t.Helper()
+	client, server := net.Pipe()
+	t.Cleanup(func() { client.Close() })
+	b.ln.conns <- &addressedConn{server, netip.MustParseAddr(addr)}
+	return client
+}
+
+func (b *bubbleServer) dial(t *testing.T, header ...string) *rawConn {
+	t.Helper()
+	return rawSession(t, b.connect(t, "192.0.2.1"), header...)
+}
+
+// ask writes a request to a connection, whose other end may read it slowly, and reads the header of the answer.
+func ask(t *testing.T, nc net.Conn, in *bufio.Reader, request string) *http.Response {
+	t.Helper()
+	go io.WriteString(nc, request)
+	res, err := http.ReadResponse(in, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res
+}
+
+// get asks for a path as a browser that opens it, over a connection of its own, and returns the status.
+func (b *bubbleServer) get(t *testing.T, addr, path string) int {
+	t.Helper()
+	nc := b.connect(t, addr)
+	defer nc.Close()
+	res := ask(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\nConnection: close\r\n\r\n")
+	io.Copy(io.Discard, res.Body)
+	return res.StatusCode
+}
+
+// upgrade asks for a session and returns the status.
+func (b *bubbleServer) upgrade(t *testing.T) int {
+	t.Helper()
+	nc := b.connect(t, "192.0.2.1")
+	defer nc.Close()
+	return ask(t, nc, bufio.NewReader(nc), "GET /api/v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
+		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n").StatusCode
+}

@@ -1,0 +1,297 @@
+package transport
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/invites"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/place2017"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+const (
+	testToken = "operators-test-token-0123456789"
+	testEpoch = 0x0123456789abcdef
+)
+
+var testKey = []byte("a-session-key-for-tests-of-32-by")
+
+// harness is a server over real sockets with the fake behind it.
+type harness struct {
+	*Server
+	t    testing.TB
+	fake *fakeSystem
+	reg  *prometheus.Registry
+	logs *logBuffer
+	url  string // of the public listener, without a slash at the end
+	adm  string // of the admin listener
+}
+
+type logBuffer struct {
+	mu sync.Mutex
+	b  bytes.Buffer
+}
+
+func (l *logBuffer) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.Write(p)
+}
+
+func (l *logBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.String()
+}
+
+// testConfig listens on free ports and limits nothing by address.
+func testConfig() Config {
+	cfg := DefaultConfig()
+	cfg.Listen, cfg.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
+	cfg.AdminToken, cfg.SessionKey = testToken, testKey
+	cfg.DrainMove, cfg.Linger = 200*time.Millisecond, 500*time.Millisecond
+	return cfg
+}
+
+func newServer(t testing.TB, change func(*Config)) (*Server, *fakeSystem, *prometheus.Registry, *logBuffer) {
+	t.Helper()
+	return newServerWith(t, change, nil)
+}
+
+// newServerWith is newServer with other collaborators.
+func newServerWith(t testing.TB, change func(*Config), with func(*Deps)) (*Server, *fakeSystem, *prometheus.Registry, *logBuffer) {
+	t.Helper()
+	cfg := testConfig()
+	if change != nil {
+		change(&cfg)
+	}
+	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
+	deps := Deps{
+		Invites:  openBook(t, mem.New(), cfg.Auth),
+		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {}, History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
+		Log: slog.New(slog.NewTextHandler(logs, nil)),
+	}
+	deps.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
+		legacy := place2017.DefaultConfig()
+		legacy.Key = cfg.SessionKey
+		return place2017.New(legacy, place2017.Deps{Host: host, Board: fake, Placer: fake, Clearer: fake, Watcher: fake, Registry: reg})
+	}
+	if with != nil {
+		with(&deps)
+	}
+	s, err := New(cfg, deps)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, fake, reg, logs
+}
+
+func start(t testing.TB, change func(*Config)) *harness {
+	t.Helper()
+	return startWith(t, change, nil)
+}
+
+// startWith is start with other collaborators.
+func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
+	t.Helper()
+	s, fake, reg, logs := newServerWith(t, change, with)
+	if err := s.Listen(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- s.Run(context.Background()) }()
+	t.Cleanup(func() {
+		s.Close()
+		if err := <-ended; err != nil {
+			t.Errorf("Run: %v", err)
+		}
+	})
+	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, url: "http://" + s.Addr().String(), adm: "http://" + s.AdminAddr().String()}
+}
+
+// limited takes the loopback exemption away.
+func limited(cfg *Config) { cfg.Unlimited = nil }
+
+// eventually waits until the condition holds; it polls, because what it waits for happens in goroutines of the server.
+func eventually(t testing.TB, what string, ok func() bool) {
+	t.Helper()
+	deadline := time.NewTimer(10 * time.Second)
+	defer deadline.Stop()
+	tick := time.NewTicker(2 * time.Millisecond)
+	defer tick.Stop()
+	for !ok() {
+		select {
+		case <-tick.C:
+		case <-deadline.C:
+			t.Fatalf("not within 10 s: %s", what)
+		}
+	}
+}
+
+// count returns the value of the counter or gauge with the labels given as name, value pairs.
+func count(t testing.TB, reg *prometheus.Registry, name string, labels ...string) float64 {
+	t.Helper()
+	families, err := reg.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, family := range families {
+		if family.GetName() != name {
+			continue
+		}
+		for _, metric := range family.GetMetric() {
+			if hasLabels(metric, labels) {
+				return metric.GetCounter().GetValue() + metric.GetGauge().GetValue()
+			}
+		}
+	}
+	t.Fatalf("there is no series %s%q", name, labels)
+	return 0
+}
+
+func hasLabels(metric *dto.Metric, labels []string) bool {
+	for i := 0; i < len(labels); i += 2 {
+		found := false
+		for _, l := range metric.GetLabel() {
+			found = found || l.GetName() == labels[i] && l.GetValue() == labels[i+1]
+		}
+		if !found {
+			return false
+		}
+	}
+	return true
+}
+
+func (h *harness) count(name string, labels ...string) float64 {
+	h.t.Helper()
+	return count(h.t, h.reg, name, labels...)
+}
+
+// response is an answer read to its end.
+type response struct {
+	*http.Response
+	body []byte
+}
+
+// do sends a request with the header lines given as "Name: value" and reads the answer. It follows no redirect, keeps no
+// cookie and does not decompress.
+func (h *harness) do(method, url, body string, header ...string) response {
+	h.t.Helper()
+	if !strings.HasPrefix(url, "http") {
+		url = h.url + url
+	}
+	req, err := http.NewRequest(method, url, strings.NewReader(body))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	for _, line := range header {
+		name, value, _ := strings.Cut(line, ": ")
+		if name == "Host" {
+			req.Host = value
+			continue
+		}
+		req.Header.Add(name, value)
+	}
+	res, err := testClient.Do(req)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	defer res.Body.Close()
+	b, err := io.ReadAll(res.Body)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	answer := response{res, b}
+	h.checkDocumented(req, body, answer)
+	return answer
+}
+
+var testClient = &http.Client{
+	Transport:     &http.Transport{DisableCompression: true, DisableKeepAlives: true},
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	Timeout:       20 * time.Second,
+}
+
+// token signs in and returns the token.
+func (h *harness) token(user string) string {
+	return h.auth.Signer().Seal(auth.Identity{User: board.UserID(user), Expires: time.Now().Add(time.Hour)})
+}
+
+// cookieOf returns the header of a browser that has the token in this board's cookie.
+func (h *harness) cookieOf(token string) string {
+	return "Cookie: " + h.auth.Signer().CookieName() + "=" + token
+}
+
+// tryNew builds a server with the fake and throws it away.
+func tryNew(cfg Config) error {
+	fake := newFakeSystem()
+	_, err := New(cfg, Deps{
+		Invites:  new(invites.Service),
+		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
+	})
+	return err
+}
+
+const asAdmin = "Authorization: Bearer " + testToken
+
+func (h *harness) admin(method, path, body string, header ...string) response {
+	h.t.Helper()
+	return h.do(method, h.adm+path, body, append([]string{asAdmin, "Content-Type: application/json"}, header...)...)
+}
+
+const inJSON = "Content-Type: application/json"
+
+// openBook opens the invites service on a store.
+func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
+	t.Helper()
+	book, err := invites.Open(t.Context(), invites.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(book.Close)
+	return book
+}
+
+const inForm = "Content-Type: application/x-www-form-urlencoded"
+
+func byToken(token string) string { return "Authorization: Bearer " + token }
+
+// wantProblem checks that a response is a complete problem with this status and code.
+func wantProblem(t *testing.T, name string, res response, status int, code string) problem.Problem {
+	t.Helper()
+	var p problem.Problem
+	if res.StatusCode != status {
+		t.Errorf("%s: status %d, want %d (%s)", name, res.StatusCode, status, res.body)
+	}
+	if got := res.Header.Get("Content-Type"); got != "application/problem+json" {
+		t.Errorf("%s: content type %q", name, got)
+	}
+	if got := res.Header.Get("Cache-Control"); got != problem.CacheNone {
+		t.Errorf("%s: cache control %q", name, got)
+	}
+	if fault := problem.StrictJSON(res.body, &p); fault != nil {
+		t.Errorf("%s: %s: %s", name, fault.Detail, res.body)
+	}
+	if p.Code != code || p.Status != res.StatusCode || p.Title == "" || !strings.HasSuffix(p.Type, ":"+p.Code) {
+		t.Errorf("%s: %s, want code %s", name, res.body, code)
+	}
+	if retry := res.Header.Get("Retry-After"); p.RetryAfterMs > 0 && retry != fmt.Sprint((p.RetryAfterMs+999)/1000) {
+		t.Errorf("%s: retry after %q, %d ms in the body", name, retry, p.RetryAfterMs)
+	}
+	return p
+}

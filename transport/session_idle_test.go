@@ -1,0 +1,137 @@
+package transport
+
+import (
+	"encoding/binary"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/wire"
+)
+
+// TestSilence watches a session over virtual minutes: it is pinged after 30 s of silence, every answer counts, and 75 s after
+// the last sign of life it is closed.
+func TestSilence(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		r := b.dial(t)
+		r.readFrame() // hello
+		began := time.Now()
+		for i := range 4 { // as long as it answers it lives
+			op, _, err := r.readPing()
+			if err != nil || op != opPing {
+				t.Fatalf("ping %d: %x, %v", i, op, err)
+			}
+			if at := time.Since(began); at != time.Duration(i+1)*30*time.Second {
+				t.Errorf("ping %d after %v", i, at)
+			}
+			r.Write(frame(0x8a, nil))
+		}
+		synctest.Wait()
+		last := time.Now()
+		for i := range 2 { // pings without an answer
+			if op, _, _ := r.readPing(); op != opPing {
+				t.Fatalf("unanswered ping %d: %x", i, op)
+			}
+		}
+		op, payload, err := r.readPing()
+		if err != nil || op != opClose || int(binary.BigEndian.Uint16(payload)) != wire.CloseSilent {
+			t.Fatalf("got %x %x, %v; want a close", op, payload, err)
+		}
+		if at := time.Since(last); at != 75*time.Second {
+			t.Errorf("taken for dead after %v", at)
+		}
+		r.Close()
+		synctest.Wait()
+		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "silent"); n != 1 {
+			t.Errorf("%v counted", n)
+		}
+		if n := count(t, b.reg, "placed_ws_closes_total", "code", "4001"); n != 1 {
+			t.Errorf("%v closes counted", n)
+		}
+		if n := count(t, b.reg, "placed_ws_pings_total"); n != 6 {
+			t.Errorf("%v pings counted", n)
+		}
+	})
+}
+
+// TestHalfOpen has a peer vanish without a word: no reads, no writes, no close. The session ends by itself.
+func TestHalfOpen(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		b.fake.greeting = nil
+		b.dial(t)
+		synctest.Wait()
+		if n := b.sessions.Count(); n != 1 {
+			t.Fatalf("%d sessions", n)
+		}
+		<-time.After(74 * time.Second)
+		if n := b.sessions.Count(); n != 1 {
+			t.Errorf("%d sessions after 74 s", n)
+		}
+		<-time.After(2 * time.Second)
+		synctest.Wait()
+		if n := b.sessions.Count(); n != 0 || len(b.fake.disconnected) != 1 {
+			t.Errorf("%d sessions after 76 s, %d disconnected", n, len(b.fake.disconnected))
+		}
+	})
+}
+
+// TestLinger has a peer that does not answer a close: its connection is cut after Linger.
+func TestLinger(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		r := b.dial(t)
+		r.readFrame()
+		began := time.Now()
+		b.fake.conns[1].Close(wire.CloseRestart, "")
+		r.readPing() // the close
+		if _, _, err := r.readPing(); err == nil {
+			t.Error("something followed the close")
+		}
+		if took := time.Since(began); took != b.cfg.Linger {
+			t.Errorf("cut after %v", took)
+		}
+	})
+}
+
+// TestIdleSessions measures the goroutines, heap and stacks of 1,000 sessions that are idle after exchanging messages.
+func TestIdleSessions(t *testing.T) {
+	const sessions = 1000
+	h := start(t, nil)
+	peers := make([]*rawConn, sessions)
+	before := measure()
+	for i := range peers {
+		r := h.rawDial()
+		r.br = nil // the peer's memory is not the point
+		r.Write(frame(0x82, []byte{1, 1}))
+		peers[i] = r
+	}
+	eventually(t, "all have said something", func() bool { n, _ := h.fake.state(); return n == sessions })
+	eventually(t, "the upgrades' goroutines are gone", func() bool { return runtime.NumGoroutine() < before.goroutines+sessions+20 })
+	after := measure()
+	goroutines := float64(after.goroutines-before.goroutines) / sessions
+	heap, stack := float64(after.heap)-float64(before.heap), float64(after.stack)-float64(before.stack)
+	t.Logf("per session: %.2f goroutines, %.0f bytes of heap (both ends), %.0f of stack", goroutines, heap/sessions, stack/sessions)
+	if goroutines > 1.05 {
+		t.Errorf("%.2f goroutines per session", goroutines)
+	}
+	if raceEnabled {
+		return // the detector's own memory is in the figures
+	}
+	if total := (heap + stack) / sessions; total > 6*1024 {
+		t.Errorf("%.0f bytes of heap and stack per session", total)
+	}
+	runtime.KeepAlive(peers)
+}
+
+type memory struct {
+	goroutines  int
+	heap, stack uint64
+}
+
+func measure() memory {
+	runtime.GC()
+	runtime.GC() // stacks shrink in the first
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return memory{runtime.NumGoroutine(), m.HeapAlloc, m.StackInuse}
+}

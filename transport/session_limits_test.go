@@ -1,0 +1,132 @@
+package transport
+
+import (
+	"bytes"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/wire"
+)
+
+// TestRate exceeds the message rate. Extra messages are refused before they reach the actors, and the session stays open.
+// A placement's refusal identifies it.
+func TestRate(t *testing.T) {
+	bubble(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.MessagesPerSecond = 5 }, func(t *testing.T, b *bubbleServer) {
+		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}))
+		refused, notices := 0, 0
+		go func() {
+			for {
+				_, payload, err := r.readFrame()
+				if err != nil {
+					return
+				}
+				switch m, _ := wire.DecodeServer(payload); m := m.(type) {
+				case *wire.Placed:
+					if m.Verdict != board.VerdictRefused || m.Code != board.CodeRate || m.Nonce != 2 || m.At != (board.Point{X: 3, Y: 4}) || m.WaitMs <= 0 {
+						t.Errorf("answer %+v", m)
+					}
+					refused++
+				case *wire.Notice:
+					if m.Code != board.CodeRate || m.RetryMs <= 0 {
+						t.Errorf("notice %+v", m)
+					}
+					notices++
+				}
+			}
+		}()
+		for range 8 {
+			r.Write(frame(0x82, place))
+		}
+		for range 2 {
+			r.Write(frame(0x82, []byte{1, 1}))
+		}
+		synctest.Wait()
+		if received, _ := b.fake.state(); received != 5 || refused != 3 || notices != 2 {
+			t.Errorf("%d received, %d refused, %d notices; want 5, 3, 2", received, refused, notices)
+		}
+		<-time.After(200 * time.Millisecond) // virtual: one message's worth
+		for range 2 {
+			r.Write(frame(0x82, place))
+		}
+		synctest.Wait()
+		if received, _ := b.fake.state(); received != 6 || refused != 4 {
+			t.Errorf("200 ms later: %d received, %d refused", received, refused)
+		}
+		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "rate"); n != 6 {
+			t.Errorf("%v counted", n)
+		}
+	})
+}
+
+// TestFlood keeps sending at far above the rate; the session is closed with its own code. Pings count as well.
+func TestFlood(t *testing.T) {
+	for name, b := range map[string][]byte{"messages": frame(0x82, place), "pings": frame(0x89, []byte("x"))} {
+		t.Run(name, func(t *testing.T) {
+			h := start(t, limited)
+			r := h.rawDial("Authorization: Bearer " + h.token("ann"))
+			go r.Write(bytes.Repeat(b, 1000))
+			if code := r.closeCode(); code != wire.CloseFlood {
+				t.Errorf("closed with %d", code)
+			}
+			r.Close()
+			eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
+			if n := h.count("placed_ws_bad_messages_total", "reason", "flood"); n != 1 {
+				t.Errorf("%v counted", n)
+			}
+			if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
+				t.Errorf("%d reached the board", received)
+			}
+		})
+	}
+}
+
+// TestUnlimitedAddress checks that an exempt address may flood without being closed.
+func TestUnlimitedAddress(t *testing.T) {
+	h := start(t, nil)
+	r := h.rawDial("Authorization: Bearer " + h.token("ann"))
+	r.Write(bytes.Repeat(frame(0x82, place), 1000))
+	eventually(t, "all are received", func() bool { n, _ := h.fake.state(); return n == 1000 })
+}
+
+// TestSessionsMax races many clients for one session slot. One gets it, and the others are told to retry.
+func TestSessionsMax(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.SessionsMax = 1 })
+	var wg sync.WaitGroup
+	var in, later atomic.Int64
+	for range 20 {
+		wg.Go(func() {
+			ws, res, err := h.tryDial()
+			switch {
+			case err == nil:
+				defer ws.Close()
+				ws.SetReadDeadline(time.Now().Add(10 * time.Second))
+				if _, _, err := ws.ReadMessage(); err == nil {
+					in.Add(1) // a hello
+					for later.Load() < 19 && ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(time.Second)) == nil {
+						runtime.Gosched() // stays until the others have been told
+					}
+				} else if websocket.IsCloseError(err, wire.CloseTryLater) {
+					later.Add(1)
+				}
+			case res != nil && res.StatusCode == 503:
+				later.Add(1)
+			}
+		})
+	}
+	wg.Wait()
+	if in.Load() != 1 || later.Load() != 19 {
+		t.Errorf("%d were let in, %d told to try later", in.Load(), later.Load())
+	}
+	if h.fake.connected != 1 {
+		t.Errorf("%d connected", h.fake.connected)
+	}
+	eventually(t, "the place is free", func() bool { return h.sessions.Count() == 0 })
+}

@@ -1,0 +1,56 @@
+package transport
+
+import (
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestGuestURL(t *testing.T) {
+	for want, change := range map[string]func(*Config){
+		"http://192.0.2.7:8080":       nil,
+		"http://192.0.2.7:8080/board": func(cfg *Config) { cfg.BasePath = "/board" },
+		"https://place.example":       func(cfg *Config) { cfg.PublicURL = "https://place.example/" },
+	} {
+		s, _, _, _ := newServer(t, change)
+		if got := s.guestURL(&http.Request{Host: "192.0.2.7:8080"}); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+	s, _, _, _ := newServer(t, nil)
+	s.publicLn = lanListener{}
+	if got := s.guestURL(&http.Request{Host: "localhost:8080"}); got != "http://192.0.2.7:8080" {
+		t.Errorf("a host on localhost hands out %s", got)
+	}
+}
+
+// lanListener only claims an address; it opens no socket.
+type lanListener struct{ net.Listener }
+
+func (lanListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 7), Port: 8080} }
+
+func TestBasePath(t *testing.T) {
+	h := start(t, func(cfg *Config) { cfg.BasePath, cfg.Web = "/play/board", testPage() })
+	for path, want := range map[string]int{
+		"/play/board/": 200, "/play/board": http.StatusPermanentRedirect, "/play/board/api/v1/config": 200, "/play/board/app.js": 200,
+		"/": 404, "/api/v1/config": 404, "/play/boards/": 404, "/play/board/nothing": 404, "/livez": 200, "/play/board/livez": 200,
+		"/play%2fboard/": 404,
+	} {
+		if res := h.do("GET", path, ""); res.StatusCode != want {
+			t.Errorf("%s: %d, want %d", path, res.StatusCode, want)
+		}
+	}
+	if got := h.do("GET", "/play/board", "").Header.Get("Location"); got != "/play/board/" {
+		t.Errorf("redirected to %q", got)
+	}
+	cookie := h.do("POST", "/play/board/api/login/ann", "").Header.Get("Set-Cookie")
+	if !strings.Contains(cookie, "Path=/play/board/;") {
+		t.Errorf("the cookie is %q", cookie)
+	}
+	for _, bad := range []string{"board", "/board/", "/", "//board", "/a b", "/a?b"} {
+		if checkBasePath(bad) == nil {
+			t.Errorf("base path %q is taken", bad)
+		}
+	}
+}
