@@ -40,7 +40,7 @@ func (u *accountUser) another() *accountUser {
 
 func (u *accountUser) do(method, path, body string) response {
 	u.t.Helper()
-	site, header := &url.URL{Scheme: "https", Host: "board.example.org"}, []string{inJSON}
+	site, header := &url.URL{Scheme: "https", Host: "board.example.org"}, []string{contentJSON}
 	for _, c := range u.jar.Cookies(site) {
 		header = append(header, "Cookie: "+c.String())
 	}
@@ -60,7 +60,7 @@ func (u *accountUser) agree(provider, id string) string {
 func (u *accountUser) follow(path, location, user string) {
 	u.t.Helper()
 	got := u.do("GET", path, "").Header.Get("Location")
-	if who := u.nodes[0].textIn(u.do("GET", "/api/v1/me", ""), "user"); got != location || who != user {
+	if who := u.nodes[0].stringField(u.do("GET", "/api/v1/me", ""), "user"); got != location || who != user {
 		u.t.Errorf("at %q as %q, want %q as %q", got, who, location, user)
 	}
 }
@@ -74,7 +74,7 @@ func TestAccountKeepsItsName(t *testing.T) {
 	h := ann.nodes[0]
 	ann.follow(ann.agree("oidc", "1"), "/#name=Ann+Lee", "")
 	wantProblem(t, "a reserved name", ann.choose("operator"), 422, problem.Reserved)
-	h.wantMe(h.as(ann.choose("Ann")), "Ann/")
+	h.wantMe(h.authHeader(ann.choose("Ann")), "Ann/")
 	wantProblem(t, "a second name", ann.choose("Bob"), 401, problem.Token)
 	wantProblem(t, "no account", h.login("Bob"), 403, problem.Auth)
 

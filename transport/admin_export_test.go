@@ -18,25 +18,25 @@ import (
 
 // fakeExporter writes text, then fails if it has an error.
 type fakeExporter struct {
-	mu    sync.Mutex // guards asked
-	asked []admin.ExportQuery
-	text  string
-	err   error
-	gate  chan struct{} // if not nil, Export waits until it is closed
-	begun chan struct{}
+	mu      sync.Mutex // guards queries
+	queries []admin.ExportQuery
+	text    string
+	err     error
+	release chan struct{} // if not nil, Export waits until it is closed
+	started chan struct{}
 }
 
-func (f *fakeExporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
+func (f *fakeExporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
 	f.mu.Lock()
-	f.asked = append(f.asked, ask)
+	f.queries = append(f.queries, query)
 	f.mu.Unlock()
 	if _, err := io.WriteString(w, f.text); err != nil {
 		return 0, err
 	}
-	if f.gate != nil {
-		close(f.begun)
+	if f.release != nil {
+		close(f.started)
 		select {
-		case <-f.gate:
+		case <-f.release:
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		}
@@ -48,7 +48,7 @@ func exportRequest(t *testing.T, h *harness, query string, header ...string) (*h
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, h.adm+"/admin/v1/export?"+query, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, h.adminURL+"/admin/v1/export?"+query, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,8 +73,8 @@ func TestExportStreams(t *testing.T) {
 		t.Fatalf("%q, %v, %v, %v", body, resp.Header, resp.Trailer, err)
 	}
 	want := admin.ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
-	if !reflect.DeepEqual(f.asked[0], want) {
-		t.Errorf("asked for %+v, want %+v", f.asked[0], want)
+	if !reflect.DeepEqual(f.queries[0], want) {
+		t.Errorf("asked for %+v, want %+v", f.queries[0], want)
 	}
 }
 
@@ -100,15 +100,15 @@ func TestExportFails(t *testing.T) {
 }
 
 func TestOneExportAtATime(t *testing.T) {
-	f := &fakeExporter{gate: make(chan struct{}), begun: make(chan struct{})}
+	f := &fakeExporter{release: make(chan struct{}), started: make(chan struct{})}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		_, _, _ = exportRequest(t, h, "")
 	}()
-	<-f.begun
+	<-f.started
 	wantProblem(t, "a second export", h.admin("GET", "/admin/v1/export", ""), 409, problem.Running)
-	close(f.gate)
+	close(f.release)
 	<-done
 }

@@ -30,7 +30,7 @@ func TestAdminToken(t *testing.T) {
 			"Authorization: Bearer", "Authorization: Basic " + testToken,
 			"Authorization: Bearer " + h.token("ann"), "Cookie: " + auth.CookieName + "=" + testToken,
 		} {
-			res := h.do(method, h.adm+path, `{"user":"ann"}`, header, "Content-Type: application/json")
+			res := h.do(method, h.adminURL+path, `{"user":"ann"}`, header, "Content-Type: application/json")
 			switch res.StatusCode {
 			case 401:
 				denied++
@@ -69,25 +69,25 @@ func TestMetricsToken(t *testing.T) {
 	const token = "a-token-for-monitoring-alone"
 	h := start(t, func(cfg *Config) { cfg.MetricsToken = token })
 	for _, given := range []string{token, testToken} {
-		if res := h.do("GET", h.adm+"/metrics", "", "Authorization: Bearer "+given); res.StatusCode != 200 || !strings.Contains(string(res.body), "placed_ws_connections") {
+		if res := h.do("GET", h.adminURL+"/metrics", "", "Authorization: Bearer "+given); res.StatusCode != 200 || !strings.Contains(string(res.body), "placed_ws_connections") {
 			t.Errorf("the metrics with %q: %d", given, res.StatusCode)
 		}
 	}
 	for _, path := range []string{"GET /admin/v1/settings", "POST /admin/v1/clear", "GET /debug/pprof/cmdline", "GET /livez", "GET /metrics/", "GET //metrics", "GET /debug/../metrics"} {
 		method, path, _ := strings.Cut(path, " ")
-		wantProblem(t, path, h.do(method, h.adm+path, "", "Authorization: Bearer "+token), 401, problem.AdminToken)
+		wantProblem(t, path, h.do(method, h.adminURL+path, "", "Authorization: Bearer "+token), 401, problem.AdminToken)
 	}
 	without := start(t, nil)
-	wantProblem(t, "no metrics token is configured", without.do("GET", without.adm+"/metrics", "", "Authorization: Bearer "), 401, problem.AdminToken)
+	wantProblem(t, "no metrics token is configured", without.do("GET", without.adminURL+"/metrics", "", "Authorization: Bearer "), 401, problem.AdminToken)
 }
 
-// TestNoOperatorsNoAdminToken: a node without an operators' listener takes the admin token nowhere.
-func TestNoOperatorsNoAdminToken(t *testing.T) {
+// TestAdminTokenNeedsAdminListener: a node without an operators' listener takes the admin token nowhere.
+func TestAdminTokenNeedsAdminListener(t *testing.T) {
 	for listen, want := range map[string]string{"127.0.0.1:0": `"errors":[]`, "": "USER_REQUIRED"} {
 		bubble(t, func(cfg *Config) { cfg.AdminListen = listen }, func(t *testing.T, b *bubbleServer) {
 			nc := b.connect(t, "127.0.0.1")
 			const form = "x=1&y=1&width=2&height=2"
-			res := ask(t, nc, bufio.NewReader(nc), fmt.Sprintf("POST /api/place/drawrect.json HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Type: application/x-www-form-urlencoded\r\n"+
+			res := roundTrip(t, nc, bufio.NewReader(nc), fmt.Sprintf("POST /api/place/drawrect.json HTTP/1.1\r\nHost: x\r\n%s\r\nContent-Type: application/x-www-form-urlencoded\r\n"+
 				"Cookie: %s=%s\r\nContent-Length: %d\r\n\r\n%s", asAdmin, auth.CookieName, b.token("ann"), len(form), form))
 			if body, _ := io.ReadAll(res.Body); !strings.Contains(string(body), want) {
 				t.Errorf("drawrect.json with the admin token and --admin-listen=%s: %s, want %s", listen, body, want)
@@ -95,7 +95,7 @@ func TestNoOperatorsNoAdminToken(t *testing.T) {
 			if cleared := len(b.fake.jobs) > 0; cleared != (listen != "") {
 				t.Errorf("with --admin-listen=%s the rectangle is cleared: %v", listen, cleared)
 			}
-			if told := strings.Contains(b.logs.String(), "no admin token is valid"); told != (listen == "") {
+			if logged := strings.Contains(b.logs.String(), "no admin token is valid"); logged != (listen == "") {
 				t.Errorf("with --admin-listen=%s the log says: %s", listen, b.logs)
 			}
 		})

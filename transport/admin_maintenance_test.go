@@ -19,7 +19,7 @@ import (
 
 func (h *harness) backup(t *testing.T) (*http.Response, []byte, error) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(context.Background(), http.MethodPost, h.adm+"/admin/v1/backup?by=zoe", nil)
+	r, err := http.NewRequestWithContext(context.Background(), http.MethodPost, h.adminURL+"/admin/v1/backup?by=zoe", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func TestVerifyEndsWithItsClient(t *testing.T) {
 			}
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			req, err := http.NewRequestWithContext(ctx, "POST", h.adm+"/admin/v1/verify", nil)
+			req, err := http.NewRequestWithContext(ctx, "POST", h.adminURL+"/admin/v1/verify", nil)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -57,8 +57,8 @@ func TestBans(t *testing.T) {
 	}
 }
 
-// TestOperatorsHearTheTruth checks the responses to a refusal, an unknown outcome and a store failure.
-func TestOperatorsHearTheTruth(t *testing.T) {
+// TestAdminErrorResponses checks the responses to a refusal, an unknown outcome and a store failure.
+func TestAdminErrorResponses(t *testing.T) {
 	for code, err := range map[string]error{
 		problem.Refused: fmt.Errorf("ban: %w: too many at once", board.ErrRefused), problem.Outcome: fmt.Errorf("ban: %w", board.ErrUnknown),
 		board.CodeStore.String(): errors.New("no row"),
@@ -164,17 +164,17 @@ func TestRollback(t *testing.T) {
 	}
 }
 
-// TestOperatorsNameKnownUsers: an unknown name is refused with suggestions, and nothing changes.
-func TestOperatorsNameKnownUsers(t *testing.T) {
+// TestUnknownUserGetsSuggestions: an unknown name is refused with suggestions, and nothing changes.
+func TestUnknownUserGetsSuggestions(t *testing.T) {
 	h := start(t, nil)
 	h.fake.known = []board.UserID{"Guest1", "Anna", "anon-xk67aaaa", "anon-yy22aaaa", "anon-yy22bbbb"}
-	for name, says := range map[string]string{"guest1": `"Guest1"`, "anon yy22": `"anon-yy22aaaa" or "anon-yy22bbbb"`, "\u0410nna": `"Anna"`, "anon xk": `"anon-xk67aaaa"`, "gest1": `"Guest1"`, "Guest": `"Guest1"`, "nobody": "exact"} {
+	for name, wantText := range map[string]string{"guest1": `"Guest1"`, "anon yy22": `"anon-yy22aaaa" or "anon-yy22bbbb"`, "\u0410nna": `"Anna"`, "anon xk": `"anon-xk67aaaa"`, "gest1": `"Guest1"`, "Guest": `"Guest1"`, "nobody": "exact"} {
 		for what, res := range map[string]response{
 			"ban":       h.admin("POST", "/admin/v1/bans", `{"user":"`+name+`","why":"x"}`),
 			"unban":     h.admin("DELETE", "/admin/v1/bans/"+url.PathEscape(name), ""),
 			"roll back": h.admin("POST", "/admin/v1/rollback", `{"user":"`+name+`","since_ms":7,"dry_run":false}`),
 		} {
-			if p := wantProblem(t, what+" "+name, res, 409, problem.Refused); !strings.Contains(p.Detail, says) {
+			if p := wantProblem(t, what+" "+name, res, 409, problem.Refused); !strings.Contains(p.Detail, wantText) {
 				t.Errorf("%s %s: %s", what, name, p.Detail)
 			}
 		}

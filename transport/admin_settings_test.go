@@ -96,14 +96,14 @@ func paletteJSON(n int) string {
 	return "[" + strings.Join(entries, ",") + "]"
 }
 
-// TestImpossibleSettings sends invalid settings. Each fault is reported, and nothing changes.
-func TestImpossibleSettings(t *testing.T) {
+// TestInvalidSettings sends invalid settings. Each fault is reported, and nothing changes.
+func TestInvalidSettings(t *testing.T) {
 	h := start(t, nil)
 	soon := strconv.FormatInt(time.Now().Add(time.Hour).UnixMilli(), 10)
 	for _, c := range []struct {
-		change string
-		status int
-		says   string
+		change   string
+		status   int
+		wantText string
 	}{
 		{`"base":1,"patch":{"width":0}`, 422, "width"},
 		{`"base":1,"patch":{"height":10001}`, 422, "height"},
@@ -150,15 +150,15 @@ func TestImpossibleSettings(t *testing.T) {
 			code = problem.Settings
 		}
 		p := wantProblem(t, c.change, h.admin("PUT", "/admin/v1/settings", "{"+c.change+"}"), c.status, code)
-		if !strings.Contains(p.Detail, c.says) || (c.status == 422 && len(p.Faults) == 0) {
-			t.Errorf("%.80s: %q does not speak of %q", c.change, p.Detail, c.says)
+		if !strings.Contains(p.Detail, c.wantText) || (c.status == 422 && len(p.Faults) == 0) {
+			t.Errorf("%.80s: %q does not speak of %q", c.change, p.Detail, c.wantText)
 		}
 	}
 	p := wantProblem(t, "two faults", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"width":0,"region_size":7}}`), 422, problem.Settings)
 	if len(p.Faults) != 2 {
 		t.Errorf("faults %q", p.Faults)
 	}
-	wantProblem(t, "a form", h.do("PUT", h.adm+"/admin/v1/settings", "width=1", asAdmin, "Content-Type: application/x-www-form-urlencoded"), 415, problem.MediaType)
+	wantProblem(t, "a form", h.do("PUT", h.adminURL+"/admin/v1/settings", "width=1", asAdmin, "Content-Type: application/x-www-form-urlencoded"), 415, problem.MediaType)
 	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", admin.BodyBytesMax)+`"}`), 413, problem.TooLarge)
 	wantProblem(t, "another method", h.admin("POST", "/admin/v1/settings", "{}"), 405, problem.Method)
 	if h.fake.settings.Version != 1 {

@@ -20,7 +20,7 @@ func TestOperatorsOverTLS(t *testing.T) {
 	h, p := startTLS(t)
 	secure := &http.Client{Transport: &http.Transport{TLSClientConfig: p.Trust()}, Timeout: 20 * time.Second}
 	for range 3 { // on one connection
-		req, _ := http.NewRequest("GET", "https"+strings.TrimPrefix(h.adm, "http")+"/admin/v1/status", nil)
+		req, _ := http.NewRequest("GET", "https"+strings.TrimPrefix(h.adminURL, "http")+"/admin/v1/status", nil)
 		req.Header.Set("Authorization", "Bearer "+testToken)
 		res, err := secure.Do(req)
 		if err != nil {
@@ -45,8 +45,8 @@ func TestOperatorsOverTLS(t *testing.T) {
 	}
 }
 
-// TestSilentOperator opens a connection to the operators' listener and says nothing: it does not hold up a stop.
-func TestSilentOperator(t *testing.T) {
+// TestIdleAdminConnection opens a connection to the operators' listener and says nothing: it does not hold up a stop.
+func TestIdleAdminConnection(t *testing.T) {
 	h, _ := startTLS(t)
 	nc, err := net.Dial("tcp", h.AdminAddr().String())
 	if err != nil {
@@ -67,8 +67,8 @@ type remoteListener struct{ *pipeListener }
 
 func (remoteListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4zero, Port: 8081} }
 
-// TestTokensInTheClearAreTold: the node warns once about unencrypted tokens: at startup without a certificate, or else at the first plain request.
-func TestTokensInTheClearAreTold(t *testing.T) {
+// TestUnencryptedTokenWarning: the node warns once about unencrypted tokens: at startup without a certificate, or else at the first plain request.
+func TestUnencryptedTokenWarning(t *testing.T) {
 	p := testcert.Written(t, t.TempDir())
 	for _, c := range []struct {
 		name      string
@@ -94,7 +94,7 @@ func TestTokensInTheClearAreTold(t *testing.T) {
 				if c.tls {
 					client = tls.Client(client, &tls.Config{InsecureSkipVerify: true})
 				}
-				if res := ask(t, client, bufio.NewReader(client), "GET /livez HTTP/1.1\r\nHost: x\r\n"+asAdmin+"\r\n\r\n"); res.StatusCode != 200 {
+				if res := roundTrip(t, client, bufio.NewReader(client), "GET /livez HTTP/1.1\r\nHost: x\r\n"+asAdmin+"\r\n\r\n"); res.StatusCode != 200 {
 					t.Errorf("status %d", res.StatusCode)
 				}
 				client.Close()
@@ -103,9 +103,9 @@ func TestTokensInTheClearAreTold(t *testing.T) {
 			if err := <-served; !errors.Is(err, http.ErrServerClosed) {
 				t.Error(err)
 			}
-			said := logs.String()
-			if n := strings.Count(said, "WARN"); !strings.Contains(said, c.warning) || (c.warning == "") != (n == 0) || n > 1 {
-				t.Errorf("%d warnings, want %q once: %s", n, c.warning, said)
+			logged := logs.String()
+			if n := strings.Count(logged, "WARN"); !strings.Contains(logged, c.warning) || (c.warning == "") != (n == 0) || n > 1 {
+				t.Errorf("%d warnings, want %q once: %s", n, c.warning, logged)
 			}
 		})
 	}

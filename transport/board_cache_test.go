@@ -136,17 +136,17 @@ func TestBoardUnderChange(t *testing.T) {
 	}
 }
 
-// blankWriter is a ResponseWriter that costs nothing.
-type blankWriter struct{ header http.Header }
+// discardWriter is a ResponseWriter that costs nothing.
+type discardWriter struct{ header http.Header }
 
-func (w *blankWriter) Header() http.Header         { return w.header }
-func (w *blankWriter) Write(p []byte) (int, error) { return len(p), nil }
-func (w *blankWriter) WriteHeader(int)             {}
+func (w *discardWriter) Header() http.Header         { return w.header }
+func (w *discardWriter) Write(p []byte) (int, error) { return len(p), nil }
+func (w *discardWriter) WriteHeader(int)             {}
 
 // TestBoardAllocatesNothing checks that serving a cached board does not allocate.
 func TestBoardAllocatesNothing(t *testing.T) {
 	s, _, _, _ := newServer(t, nil)
-	w := &blankWriter{http.Header{}}
+	w := &discardWriter{http.Header{}}
 	plain := httptest.NewRequest("GET", boardPath, nil)
 	zipped := httptest.NewRequest("GET", boardPath, nil)
 	zipped.Header.Set("Accept-Encoding", "gzip, deflate, br")

@@ -41,9 +41,9 @@ func TestConfigValidate(t *testing.T) {
 	}
 }
 
-// TestImpossibleAuth checks that incomplete sign-in configurations are rejected.
-func TestImpossibleAuth(t *testing.T) {
-	for says, change := range map[string]func(*Config){
+// TestInvalidAuthConfig checks that incomplete sign-in configurations are rejected.
+func TestInvalidAuthConfig(t *testing.T) {
+	for wantText, change := range map[string]func(*Config){
 		"unknown sign-in mode": func(c *Config) { c.Auth = "magic" },
 		"no proxy is trusted":  func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote-User" },
 		"valid header name":    func(c *Config) { c.Auth, c.AuthHeader = auth.Proxy, "Remote User" },
@@ -53,8 +53,8 @@ func TestImpossibleAuth(t *testing.T) {
 	} {
 		cfg := testConfig()
 		change(&cfg)
-		if err := tryNew(cfg); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v", says, err)
+		if err := tryNew(cfg); err == nil || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("%s: %v", wantText, err)
 		}
 	}
 }

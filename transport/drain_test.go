@@ -15,18 +15,18 @@ import (
 // TestDrain drains with a placement in flight and two sessions, one of which leaves when asked.
 func TestDrain(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.DrainMove = 400 * time.Millisecond; cfg.DrainNotice = 300 * time.Millisecond })
-	polite, rude := h.dial("Authorization: Bearer "+h.token("ann")), h.dial("Authorization: Bearer "+h.token("bob"))
-	next(t, polite)
-	next(t, rude)
+	leaving, staying := h.dial("Authorization: Bearer "+h.token("ann")), h.dial("Authorization: Bearer "+h.token("bob"))
+	next(t, leaving)
+	next(t, staying)
 	release := make(chan struct{})
 	accepted := h.fake.outcome
 	h.fake.outcome = func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
 		<-release
 		return accepted(ctx, r)
 	}
-	underWay := make(chan response)
+	inFlight := make(chan response)
 	go func() {
-		underWay <- h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, "Content-Type: application/json",
+		inFlight <- h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, "Content-Type: application/json",
 			"Idempotency-Key: k", "Authorization: Bearer "+h.token("cid"))
 	}()
 	eventually(t, "the placement is under way", func() bool { _, n := h.fake.state(); return n == 1 })
@@ -41,24 +41,24 @@ func TestDrain(t *testing.T) {
 	wantProblem(t, "a placement on a draining node", h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`,
 		"Content-Type: application/json", "Idempotency-Key: k", "Authorization: Bearer "+h.token("dan")), 503, "draining")
 
-	for _, ws := range []*websocket.Conn{polite, rude} {
+	for _, ws := range []*websocket.Conn{leaving, staying} {
 		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != 400 {
 			t.Errorf("got %+v, want a move", m)
 		}
 	}
-	send(t, rude, &wire.Place{Nonce: 5})
-	if m, ok := next(t, rude).(*wire.Placed); !ok || m.Code != board.CodeDraining || m.Verdict != board.VerdictRefused {
+	send(t, staying, &wire.Place{Nonce: 5})
+	if m, ok := next(t, staying).(*wire.Placed); !ok || m.Code != board.CodeDraining || m.Verdict != board.VerdictRefused {
 		t.Errorf("a placement after the move: %+v", m)
 	}
-	polite.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(1000, ""), time.Now().Add(time.Second))
-	if code := closeCode(t, polite); code != 1000 {
+	leaving.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(1000, ""), time.Now().Add(time.Second))
+	if code := closeCode(t, leaving); code != 1000 {
 		t.Errorf("the one that left: closed with %d", code)
 	}
-	if code := closeCode(t, rude); code != wire.CloseRestart {
+	if code := closeCode(t, staying); code != wire.CloseRestart {
 		t.Errorf("the one that stayed: closed with %d", code)
 	}
 	close(release)
-	if res := <-underWay; res.StatusCode != 200 {
+	if res := <-inFlight; res.StatusCode != 200 {
 		t.Errorf("the placement under way got %d", res.StatusCode)
 	}
 	if err := <-drained; err != nil {
@@ -74,14 +74,14 @@ func TestDrain(t *testing.T) {
 
 // TestDrainBounded drains with peers that answer nothing: it ends with its context.
 func TestDrainBounded(t *testing.T) {
-	const patience = time.Minute // far above the context's timeout, even on a slow machine
-	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = patience, patience })
+	const longWait = time.Minute // far above the context's timeout, even on a slow machine
+	h := start(t, func(cfg *Config) { cfg.DrainMove, cfg.Linger = longWait, longWait })
 	h.rawDial()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	began := time.Now()
 	h.Drain(ctx)
-	if took := time.Since(began); took >= patience {
+	if took := time.Since(began); took >= longWait {
 		t.Errorf("took %v", took)
 	}
 	eventually(t, "the session is cut", func() bool { return h.sessions.Count() == 0 })

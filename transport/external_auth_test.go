@@ -19,11 +19,11 @@ import (
 
 var providerSecret = []byte("the provider's secret, which has 32 bytes")
 
-// provide returns a token of the identity provider.
-func provide(t testing.TB, user string, life time.Duration) string {
+// newJWT returns a token of the identity provider.
+func newJWT(t testing.TB, user string, ttl time.Duration) string {
 	t.Helper()
 	text, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"iss": "provider", "aud": "board", "sub": user, "exp": time.Now().Add(life).Unix(),
+		"iss": "provider", "aud": "board", "sub": user, "exp": time.Now().Add(ttl).Unix(),
 	}).SignedString(providerSecret)
 	if err != nil {
 		t.Fatal(err)
@@ -44,14 +44,14 @@ func startJWT(t *testing.T, change func(*Config)) *harness {
 	})
 }
 
-// TestTokensOfAProvider signs in by bearer token, turns it into a cookie, and places with both.
-func TestTokensOfAProvider(t *testing.T) {
+// TestJWTSignIn signs in by bearer token, turns it into a cookie, and places with both.
+func TestJWTSignIn(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.SignInURL = "https://login.example.org/" })
-	bearer := "Authorization: Bearer " + provide(t, "Zoë", time.Hour)
+	bearer := "Authorization: Bearer " + newJWT(t, "Zoë", time.Hour)
 	if m, status := h.me(bearer); status != 200 || m.User != "Zoë" || m.Anonymous {
 		t.Errorf("%d %+v", status, m)
 	}
-	got, cookie := sign(t, h.do("POST", "/api/v1/session", "", bearer))
+	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/session", "", bearer))
 	if got.User != "Zoë" || cookie.MaxAge < 3500 || cookie.MaxAge > 3600 {
 		t.Errorf("%+v %+v", got, cookie)
 	}
@@ -81,18 +81,18 @@ func TestTokensOfAProvider(t *testing.T) {
 	}
 }
 
-// TestBadTokensOfAProvider sends bad tokens by every way; each is answered and counted, and nothing reaches the board.
-func TestBadTokensOfAProvider(t *testing.T) {
+// TestInvalidJWTs sends bad tokens by every way; each is answered and counted, and nothing reaches the board.
+func TestInvalidJWTs(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.JWTCookie = "provider_token" })
 	// A token that the same board issued under open sign-in.
 	open := auth.NewSigner(testKey, auth.Open).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	invited := auth.NewSigner(testKey, auth.Invite).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	for name, c := range map[string]struct{ token, reason string }{
-		"expired":         {provide(t, "Zoë", -time.Minute), "expired"},
-		"cut":             {provide(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
-		"forged":          {provide(t, "Zoë", time.Hour) + "A", "forged"},
+		"expired":         {newJWT(t, "Zoë", -time.Minute), "expired"},
+		"cut":             {newJWT(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
+		"forged":          {newJWT(t, "Zoë", time.Hour) + "A", "forged"},
 		"huge":            {strings.Repeat("a.", outside.TokenBytesMax/2+1), string(outside.ReasonLong)},
-		"a name for none": {provide(t, "anon-x", time.Hour), string(outside.ReasonUser)},
+		"a name for none": {newJWT(t, "anon-x", time.Hour), string(outside.ReasonUser)},
 		"of open times":   {open, "forged"},
 		"of an invite":    {invited, "forged"},
 	} {
@@ -115,7 +115,7 @@ func TestBadTokensOfAProvider(t *testing.T) {
 		}
 	}
 	wantProblem(t, "no token", h.do("POST", "/api/v1/session", ""), 401, problem.Token)
-	if m, _ := h.me("Cookie: provider_token=" + provide(t, "Zoë", time.Hour)); m.User != "Zoë" {
+	if m, _ := h.me("Cookie: provider_token=" + newJWT(t, "Zoë", time.Hour)); m.User != "Zoë" {
 		t.Errorf("the provider's cookie: %+v", m)
 	}
 	if received, placed := h.fake.state(); received+placed != 0 {
@@ -129,7 +129,7 @@ func TestBadTokensOfAProvider(t *testing.T) {
 // TestSessionOutlivesItsToken places on a session whose token has ended.
 func TestSessionOutlivesItsToken(t *testing.T) {
 	h := startJWT(t, nil)
-	ws := h.dial("Authorization: Bearer " + provide(t, "Zoë", 2*time.Second))
+	ws := h.dial("Authorization: Bearer " + newJWT(t, "Zoë", 2*time.Second))
 	next(t, ws)
 	eventually(t, "a placement is refused", func() bool {
 		send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
@@ -143,8 +143,8 @@ func TestSessionOutlivesItsToken(t *testing.T) {
 	}
 }
 
-// TestProxyNamesTheUser takes the user from a header of a trusted proxy, and of nobody else.
-func TestProxyNamesTheUser(t *testing.T) {
+// TestProxySignIn takes the user from a header of a trusted proxy, and of nobody else.
+func TestProxySignIn(t *testing.T) {
 	trusted := func(prefix string) func(*Config) {
 		return func(cfg *Config) {
 			cfg.Auth, cfg.AuthHeader = auth.Proxy, "Remote-User"
@@ -174,24 +174,24 @@ func TestProxyNamesTheUser(t *testing.T) {
 		t.Errorf("a foreign page opens a session of the proxy's user: %v", err)
 	}
 
-	stranger := start(t, trusted("10.0.0.0/8"))
+	untrusted := start(t, trusted("10.0.0.0/8"))
 	for _, header := range [][]string{{"Remote-User: Zoë"}, {"Remote-User: Zoë", "X-Forwarded-For: 10.0.0.1"}, {"remote-user: Zoë"}} {
-		wantProblem(t, "a stranger", stranger.do("GET", "/api/v1/me", "", header...), 403, problem.Proxy)
+		wantProblem(t, "a stranger", untrusted.do("GET", "/api/v1/me", "", header...), 403, problem.Proxy)
 	}
-	if _, res, err := stranger.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
+	if _, res, err := untrusted.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a stranger's session: %v", err)
 	}
-	if n := stranger.count("placed_bad_tokens_total", "reason", "untrusted"); n != 4 {
+	if n := untrusted.count("placed_bad_tokens_total", "reason", "untrusted"); n != 4 {
 		t.Errorf("%v counted", n)
 	}
-	if m, status := stranger.me(); status != 200 || m.User != "" {
+	if m, status := untrusted.me(); status != 200 || m.User != "" {
 		t.Errorf("a spectator: %d %+v", status, m)
 	}
 }
 
-// TestProxyNamesTheUserAgain opens a thousand sessions at once behind a proxy that signs people in, as after a restart. Each is asked to
+// TestProxySessionsReauthenticate opens a thousand sessions at once behind a proxy that signs people in, as after a restart. Each is asked to
 // connect again, spread over minutes, and closed within ten minutes if it stays. A spectator may stay.
-func TestProxyNamesTheUserAgain(t *testing.T) {
+func TestProxySessionsReauthenticate(t *testing.T) {
 	const sessions = 1000
 	bubble(t, func(cfg *Config) {
 		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
@@ -202,11 +202,11 @@ func TestProxyNamesTheUserAgain(t *testing.T) {
 		moved, closed := make([]time.Duration, sessions), make([]time.Duration, sessions)
 		for i := range sessions {
 			r := b.dial(t, "Remote-User: ann")
-			all.Go(func() { moved[i], closed[i] = r.stubborn(t, began) })
+			all.Go(func() { moved[i], closed[i] = r.ignoreMove(t, began) })
 		}
 		spectator := b.dial(t)
 		time.AfterFunc(time.Hour, func() { spectator.Close() })
-		if moved, closed := spectator.stubborn(t, began); moved != 0 || closed != 0 {
+		if moved, closed := spectator.ignoreMove(t, began); moved != 0 || closed != 0 {
 			t.Errorf("a spectator was asked to connect again after %v and closed after %v", moved, closed)
 		}
 		all.Wait()
@@ -225,12 +225,12 @@ func TestProxyNamesTheUserAgain(t *testing.T) {
 	})
 }
 
-// stubborn answers pings and does nothing else until the connection ends. It returns when the node asked to connect again, and when it
+// ignoreMove answers pings and does nothing else until the connection ends. It returns when the node asked to connect again, and when it
 // closed for that reason.
-func (r *rawConn) stubborn(t *testing.T, began time.Time) (moved, closed time.Duration) {
+func (r *rawConn) ignoreMove(t *testing.T, began time.Time) (moved, closed time.Duration) {
 	r.readFrame() // hello
 	for {
-		op, payload, err := r.readPing()
+		op, payload, err := r.awaitFrame()
 		switch {
 		case err != nil:
 			return moved, closed

@@ -20,9 +20,9 @@ type fakeSystem struct {
 	disconnected []wire.SessionID
 	placed       []board.PlaceRequest
 	body         []byte
-	bodies       uint64
+	tick         uint64
 	bodyReads    int           // calls of BoardBody
-	pasts        int           // calls of BoardAt
+	pastReads    int           // calls of BoardAt
 	pastBlock    chan struct{} // BoardAt waits for it to be closed
 	settings     board.SettingsRecord
 	bans         []string
@@ -31,17 +31,17 @@ type fakeSystem struct {
 	archive      []byte
 	archiveErr   error // after the archive
 	resets       []string
-	told         func(placed []board.PlacedTile, lost bool)
+	notify       func(placed []board.PlacedTile, lost bool)
 	jobs         []board.Job
 	ready        board.Readiness
 
 	othersServe atomic.Bool
 
-	outcome  func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
-	tileErr  error
-	change   func(base uint64, next board.Settings) error
-	verify   func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error)
-	greeting wire.ServerMessage // sent on Connect unless nil
+	outcome func(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome
+	readErr error
+	change  func(base uint64, next board.Settings) error
+	verify  func(ctx context.Context, progress func(done, total int)) (board.VerifyReport, error)
+	hello   wire.ServerMessage // sent on Connect unless nil
 }
 
 func newFakeSystem() *fakeSystem {
@@ -49,7 +49,7 @@ func newFakeSystem() *fakeSystem {
 		conns: map[wire.SessionID]wire.Conn{}, users: map[wire.SessionID]board.UserID{},
 		settings: board.SettingsRecord{Settings: board.DefaultSettings(), By: "placed"},
 		ready:    board.Readiness{Ready: true, Reasons: []string{}},
-		greeting: &wire.Hello{Protocol: wire.Protocol, Epoch: testEpoch, Settings: board.DefaultSettings()},
+		hello:    &wire.Hello{Protocol: wire.Protocol, Epoch: testEpoch, Settings: board.DefaultSettings()},
 		outcome: func(_ context.Context, r board.PlaceRequest) board.PlaceOutcome {
 			return board.PlaceOutcome{
 				Verdict: board.VerdictAccepted, Turn: max(r.Turn, 1), Nonce: r.Nonce, At: r.At, Colour: r.Colour, Chunk: r.At.Chunk(),
@@ -69,17 +69,17 @@ func (f *fakeSystem) publish(sequence uint64) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.bodies++
+	f.tick++
 	f.body = wire.AppendBoard(nil, &wire.BoardBody{
-		Epoch: testEpoch, Incarnation: 1, Tick: f.bodies, Width: f.settings.Width, Height: f.settings.Height, ColourWidth: board.Width4,
+		Epoch: testEpoch, Incarnation: 1, Tick: f.tick, Width: f.settings.Width, Height: f.settings.Height, ColourWidth: board.Width4,
 		Chunks: []wire.BodyChunk{{Chunk: board.NewChunkID(1, 0), Sequence: sequence, Image: tiles.AppendImage(nil, board.Width4)}},
 	})
 }
 
-func (f *fakeSystem) WatchPlacements(told func(placed []board.PlacedTile, lost bool)) {
+func (f *fakeSystem) WatchPlacements(notify func(placed []board.PlacedTile, lost bool)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.told = told
+	f.notify = notify
 }
 
 func (f *fakeSystem) Connect(conn wire.Conn, user board.UserID) wire.SessionID {
@@ -88,8 +88,8 @@ func (f *fakeSystem) Connect(conn wire.Conn, user board.UserID) wire.SessionID {
 	f.connected++
 	id := wire.SessionID(f.connected)
 	f.conns[id], f.users[id] = conn, user
-	if f.greeting != nil {
-		conn.Send(wire.SealServer(f.greeting))
+	if f.hello != nil {
+		conn.Send(wire.SealServer(f.hello))
 	}
 	return id
 }
@@ -132,7 +132,7 @@ func (f *fakeSystem) BoardBody() ([]byte, uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.bodyReads++
-	return f.body, f.bodies
+	return f.body, f.tick
 }
 
 func (f *fakeSystem) Loaded() bool {
@@ -146,7 +146,7 @@ func (f *fakeSystem) ChunkImage(c board.ChunkID) (uint64, board.Width, []byte, b
 }
 
 func (f *fakeSystem) Tile(_ context.Context, p board.Point) (board.TileDetails, error) {
-	return board.TileDetails{X: p.X, Y: p.Y, Colour: 5, Placed: true, User: "ann", AtMs: 99, Kind: "user", Sequence: 3}, f.tileErr
+	return board.TileDetails{X: p.X, Y: p.Y, Colour: 5, Placed: true, User: "ann", AtMs: 99, Kind: "user", Sequence: 3}, f.readErr
 }
 
 // TileHistory knows five placements, whose versions are 5 to 1.
@@ -161,7 +161,7 @@ func (f *fakeSystem) TileHistory(_ context.Context, p board.Point, from board.Hi
 	for ; from.Version > 0 && len(items) < limit; from.Version-- {
 		items = append(items, board.HistoryItem{X: p.X, Y: p.Y, Colour: 5, User: "ann", AtMs: int64(from.Version), Kind: "user", Sequence: from.Version})
 	}
-	return items, from, f.tileErr
+	return items, from, f.readErr
 }
 
 func (f *fakeSystem) UserHistory(ctx context.Context, _ board.UserID, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
@@ -170,13 +170,13 @@ func (f *fakeSystem) UserHistory(ctx context.Context, _ board.UserID, from board
 
 // Span returns the times of two fixed placements.
 func (f *fakeSystem) Span(context.Context) (firstMs, lastMs int64, ok bool, err error) {
-	return 4000, 6000, true, f.tileErr
+	return 4000, 6000, true, f.readErr
 }
 
 // BoardAt is the board with one chunk; it is settled before the year 2001.
 func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard, error) {
 	f.mu.Lock()
-	f.pasts++
+	f.pastReads++
 	block, settings := f.pastBlock, f.settings.Settings
 	f.mu.Unlock()
 	if block != nil {
@@ -187,12 +187,12 @@ func (f *fakeSystem) BoardAt(ctx context.Context, atMs int64) (*board.PastBoard,
 	}
 	tiles := new(board.Tiles)
 	tiles[3] = board.Colour(atMs / 1000 % 16)
-	return &board.PastBoard{Settings: settings, Chunks: []board.PastChunk{{Sequence: 7, Tiles: tiles}}, Settled: atMs < 978_307_200_000}, f.tileErr
+	return &board.PastBoard{Settings: settings, Chunks: []board.PastChunk{{Sequence: 7, Tiles: tiles}}, Settled: atMs < 978_307_200_000}, f.readErr
 }
 
 func (f *fakeSystem) Heat(_ context.Context, fromMs, toMs int64) (*board.Heat, error) {
 	h := &board.Heat{Width: 3, Height: 1, Counts: []uint32{0, 1, uint32(toMs-fromMs) / 60_000}}
-	return h, f.tileErr
+	return h, f.readErr
 }
 
 func (f *fakeSystem) Settings() board.SettingsRecord {

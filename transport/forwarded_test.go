@@ -20,7 +20,7 @@ func TestTrustedProxy(t *testing.T) {
 		cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 		cfg.RequestsPerSecond, cfg.SignInsPerHour = 3, 2
 	})
-	ask := func(forwarded string) (ok int) {
+	countAllowed := func(forwarded string) (ok int) {
 		for range 6 {
 			if h.do("GET", "/api/v1/config", "", "X-Forwarded-For: "+forwarded).StatusCode == 200 {
 				ok++
@@ -29,14 +29,14 @@ func TestTrustedProxy(t *testing.T) {
 		return ok
 	}
 	for i := range 3 {
-		if ok := ask(fmt.Sprintf("192.0.2.%d", i+1)); ok < 3 || ok > 4 {
+		if ok := countAllowed(fmt.Sprintf("192.0.2.%d", i+1)); ok < 3 || ok > 4 {
 			t.Errorf("client %d: %d of 6 requests", i, ok)
 		}
 	}
-	if ok := ask("192.0.2.99, 192.0.2.4"); ok > 4 {
+	if ok := countAllowed("192.0.2.99, 192.0.2.4"); ok > 4 {
 		t.Errorf("%d of 6 requests of one who claims an unlimited address", ok)
 	}
-	if ok := ask("192.0.2.99"); ok != 6 {
+	if ok := countAllowed("192.0.2.99"); ok != 6 {
 		t.Errorf("%d of 6 requests of an unlimited address behind the proxy", ok)
 	}
 	for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
@@ -47,7 +47,7 @@ func TestTrustedProxy(t *testing.T) {
 	// The sign-in quota also uses the client's network.
 	for i, network := range []string{"198.51.100.1", "198.51.101.1"} {
 		for range 2 {
-			sign(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
+			wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
 		}
 		wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
 		if n := h.count("placed_http_refusals_total", "code", problem.SignIns); n != float64(i+1) {
@@ -59,8 +59,8 @@ func TestTrustedProxy(t *testing.T) {
 	}
 }
 
-// TestForwardedByStrangers: a header from an untrusted address is counted and ignored.
-func TestForwardedByStrangers(t *testing.T) {
+// TestUntrustedForwardedHeader: a header from an untrusted address is counted and ignored.
+func TestUntrustedForwardedHeader(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.RequestsPerSecond = nil, 3
 		cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
@@ -109,25 +109,25 @@ func TestSessionsBehindAProxy(t *testing.T) {
 func TestSecureCookies(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} })
 	for proto, secure := range map[string]bool{"https": true, "HTTPS": true, "http": false, "": false} {
-		_, cookie := sign(t, h.do("POST", "/api/login/ann", "", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: "+proto))
+		_, cookie := wantSignIn(t, h.do("POST", "/api/login/ann", "", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: "+proto))
 		if cookie.Secure != secure {
 			t.Errorf("%q: %v", proto, cookie.Secure)
 		}
 	}
 	direct := start(t, nil)
-	if _, cookie := sign(t, direct.do("POST", "/api/login/ann", "", "X-Forwarded-Proto: https")); cookie.Secure {
+	if _, cookie := wantSignIn(t, direct.do("POST", "/api/login/ann", "", "X-Forwarded-Proto: https")); cookie.Secure {
 		t.Error("a stranger's header makes a cookie secure")
 	}
 }
 
-// TestHiddenVisitorsAreTold: a local proxy that hides addresses disables the limits, so the log (once) and the status warn about it.
+// TestLocalProxyWarning: a local proxy that hides addresses disables the limits, so the log (once) and the status warn about it.
 // Local users and exempt addresses cause no warning.
-func TestHiddenVisitorsAreTold(t *testing.T) {
+func TestLocalProxyWarning(t *testing.T) {
 	trusted := func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }
 	for name, c := range map[string]struct {
 		change func(*Config)
 		visit  func(h *harness)
-		told   bool
+		warns  bool
 	}{
 		"a proxy that only passes bytes on":  {nil, func(h *harness) { h.do("GET", "http://"+testproxy.New(h.t, h.Addr().String()).Addr()+"/", "") }, true},
 		"the same, for a host with a name":   {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
@@ -166,7 +166,7 @@ func TestHiddenVisitorsAreTold(t *testing.T) {
 			lines := func() int { return strings.Count(h.logs.String(), "no limits apply") }
 			c.visit(h)
 			want := 0
-			if c.told {
+			if c.warns {
 				want = 1
 				eventually(t, "the log tells", func() bool { return lines() > 0 })
 				h.do("GET", "/", "", "Host: board.example.org")

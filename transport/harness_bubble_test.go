@@ -87,8 +87,8 @@ func (b *bubbleServer) dial(t *testing.T, header ...string) *rawConn {
 	return rawSession(t, b.connect(t, "192.0.2.1"), header...)
 }
 
-// ask writes a request to a connection, whose other end may read it slowly, and reads the header of the answer.
-func ask(t *testing.T, nc net.Conn, in *bufio.Reader, request string) *http.Response {
+// roundTrip writes a request to a connection, whose other end may read it slowly, and reads the header of the answer.
+func roundTrip(t *testing.T, nc net.Conn, in *bufio.Reader, request string) *http.Response {
 	t.Helper()
 	go io.WriteString(nc, request)
 	res, err := http.ReadResponse(in, nil)
@@ -103,7 +103,7 @@ func (b *bubbleServer) get(t *testing.T, addr, path string) int {
 	t.Helper()
 	nc := b.connect(t, addr)
 	defer nc.Close()
-	res := ask(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\nConnection: close\r\n\r\n")
+	res := roundTrip(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\nConnection: close\r\n\r\n")
 	io.Copy(io.Discard, res.Body)
 	return res.StatusCode
 }
@@ -113,6 +113,6 @@ func (b *bubbleServer) upgrade(t *testing.T) int {
 	t.Helper()
 	nc := b.connect(t, "192.0.2.1")
 	defer nc.Close()
-	return ask(t, nc, bufio.NewReader(nc), "GET /api/v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
+	return roundTrip(t, nc, bufio.NewReader(nc), "GET /api/v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n").StatusCode
 }

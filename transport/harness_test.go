@@ -34,12 +34,12 @@ var testKey = []byte("a-session-key-for-tests-of-32-by")
 // harness is a server over real sockets with the fake behind it.
 type harness struct {
 	*Server
-	t    testing.TB
-	fake *fakeSystem
-	reg  *prometheus.Registry
-	logs *logBuffer
-	url  string // of the public listener, without a slash at the end
-	adm  string // of the admin listener
+	t        testing.TB
+	fake     *fakeSystem
+	reg      *prometheus.Registry
+	logs     *logBuffer
+	url      string // of the public listener, without a slash at the end
+	adminURL string // of the admin listener
 }
 
 type logBuffer struct {
@@ -121,7 +121,7 @@ func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 			t.Errorf("Run: %v", err)
 		}
 	})
-	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, url: "http://" + s.Addr().String(), adm: "http://" + s.AdminAddr().String()}
+	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, url: "http://" + s.Addr().String(), adminURL: "http://" + s.AdminAddr().String()}
 }
 
 // limited takes the loopback exemption away.
@@ -251,10 +251,10 @@ const asAdmin = "Authorization: Bearer " + testToken
 
 func (h *harness) admin(method, path, body string, header ...string) response {
 	h.t.Helper()
-	return h.do(method, h.adm+path, body, append([]string{asAdmin, "Content-Type: application/json"}, header...)...)
+	return h.do(method, h.adminURL+path, body, append([]string{asAdmin, "Content-Type: application/json"}, header...)...)
 }
 
-const inJSON = "Content-Type: application/json"
+const contentJSON = "Content-Type: application/json"
 
 // openBook opens the invites service on a store.
 func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
@@ -267,9 +267,9 @@ func openBook(t testing.TB, st store.Store, mode auth.Mode) *invites.Service {
 	return book
 }
 
-const inForm = "Content-Type: application/x-www-form-urlencoded"
+const contentForm = "Content-Type: application/x-www-form-urlencoded"
 
-func byToken(token string) string { return "Authorization: Bearer " + token }
+func bearerHeader(token string) string { return "Authorization: Bearer " + token }
 
 // wantProblem checks that a response is a complete problem with this status and code.
 func wantProblem(t *testing.T, name string, res response, status int, code string) problem.Problem {

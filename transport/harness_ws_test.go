@@ -185,8 +185,8 @@ func frame(bits byte, payload []byte) []byte {
 	return append(append(b, 0, 0, 0, 0), payload...)
 }
 
-// readPing reads one frame without a deadline of its own, which would be virtual too.
-func (r *rawConn) readPing() (byte, []byte, error) {
+// awaitFrame reads one frame without a deadline of its own, which would be virtual too.
+func (r *rawConn) awaitFrame() (byte, []byte, error) {
 	var head [2]byte
 	if _, err := r.br.Read(head[:1]); err != nil {
 		return 0, nil, err

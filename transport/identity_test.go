@@ -67,23 +67,23 @@ func TestBoardsOfOneHost(t *testing.T) {
 		boards, servers = append(boards, h.url+h.cfg.BasePath), append(servers, h)
 	}
 	b := newBrowser(t)
-	whoever := func() (users []string) {
+	visitAll := func() (users []string) {
 		for _, address := range boards {
 			b.call("GET", address+"/")
 			users = append(users, b.call("GET", address+"/api/v1/me"))
 		}
 		return users
 	}
-	first := whoever()
-	if again := whoever(); !slices.Equal(first, again) || !strings.Contains(first[0], "anon-") {
+	first := visitAll()
+	if again := visitAll(); !slices.Equal(first, again) || !strings.Contains(first[0], "anon-") {
 		t.Errorf("first %q, then %q", first, again)
 	}
 	b.call("POST", boards[1]+"/api/login/ann") // with the cookie of 2017, which all boards share
-	if now := whoever(); now[0] != first[0] || now[2] != first[2] || !strings.Contains(now[1], `"ann"`) {
+	if now := visitAll(); now[0] != first[0] || now[2] != first[2] || !strings.Contains(now[1], `"ann"`) {
 		t.Errorf("ann signed in to the second board: %q, before %q", now, first)
 	}
 	b.call("POST", boards[0]+"/api/logout")
-	if now := whoever(); now[0] == first[0] || now[2] != first[2] || !strings.Contains(now[1], `"ann"`) {
+	if now := visitAll(); now[0] == first[0] || now[2] != first[2] || !strings.Contains(now[1], `"ann"`) {
 		t.Errorf("after signing out of the first board: %q, before %q", now, first)
 	}
 
@@ -114,18 +114,18 @@ func TestBoardsOfOneHost(t *testing.T) {
 // TestNamesHaveOneSpelling: all spellings of a name sign in the same user.
 // An existing user with an older spelling keeps it, along with their cooldown and bans.
 func TestNamesHaveOneSpelling(t *testing.T) {
-	const composed, apart = board.UserID("Ren\u00e9"), "Rene\u0301"
-	open, byToken := start(t, nil), startJWT(t, nil)
+	const composed, decomposed = board.UserID("Ren\u00e9"), "Rene\u0301"
+	open, byJWT := start(t, nil), startJWT(t, nil)
 	byProxy := start(t, func(c *Config) {
 		c.Auth, c.AuthHeader, c.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
 	signedIn := map[string]func(name string) board.UserID{
 		"open": func(name string) board.UserID {
-			got, _ := sign(t, open.do("POST", "/api/login/"+url.PathEscape(name), ""))
+			got, _ := wantSignIn(t, open.do("POST", "/api/login/"+url.PathEscape(name), ""))
 			return got.User
 		},
 		"jwt": func(name string) board.UserID {
-			m, _ := byToken.me("Authorization: Bearer " + provide(t, name, time.Hour))
+			m, _ := byJWT.me("Authorization: Bearer " + newJWT(t, name, time.Hour))
 			return m.User
 		},
 		"proxy": func(name string) board.UserID {
@@ -133,15 +133,15 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 			return m.User
 		},
 	}
-	for _, known := range []board.UserID{"somebody", apart} {
+	for _, known := range []board.UserID{"somebody", decomposed} {
 		want := composed
-		if known == apart {
-			want = apart
+		if known == decomposed {
+			want = decomposed
 		}
-		open.fake.known, byToken.fake.known, byProxy.fake.known = []board.UserID{known}, []board.UserID{known}, []board.UserID{known}
+		open.fake.known, byJWT.fake.known, byProxy.fake.known = []board.UserID{known}, []board.UserID{known}, []board.UserID{known}
 		for mode, signIn := range signedIn {
-			if got := signIn(apart); got != want {
-				t.Errorf("%s: %+q signs in as %+q, want %+q", mode, apart, got, want)
+			if got := signIn(decomposed); got != want {
+				t.Errorf("%s: %+q signs in as %+q, want %+q", mode, decomposed, got, want)
 			}
 			if got := signIn(string(composed)); got != composed {
 				t.Errorf("%s: %+q signs in as %+q", mode, composed, got)
@@ -149,15 +149,15 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 		}
 	}
 	open.fake.known = []board.UserID{composed}
-	if res := open.admin("POST", "/admin/v1/bans", `{"user":"`+apart+`"}`); !strings.Contains(string(res.body), `"user":"`+string(composed)+`"`) {
-		t.Errorf("a ban of %+q: %s", apart, res.body)
+	if res := open.admin("POST", "/admin/v1/bans", `{"user":"`+decomposed+`"}`); !strings.Contains(string(res.body), `"user":"`+string(composed)+`"`) {
+		t.Errorf("a ban of %+q: %s", decomposed, res.body)
 	}
 	if res := open.admin("POST", "/admin/v1/bans", `{"user":"Zoe\u0308\u200b","unseen":true}`); !strings.Contains(string(res.body), `"user":"Zoë"`) {
 		t.Errorf("a ban of somebody who has yet to come: %s", res.body)
 	}
 	wantProblem(t, "an operator's name", open.do("POST", "/api/login/0perator", ""), 422, problem.Reserved)
 	wantProblem(t, "an operator's name", byProxy.do("GET", "/api/v1/me", "", "Remote-User: operator"), 422, problem.UserName)
-	wantProblem(t, "an operator's name", byToken.do("GET", "/api/v1/me", "", "Authorization: Bearer "+provide(t, "placed", time.Hour)), 401, problem.Token)
+	wantProblem(t, "an operator's name", byJWT.do("GET", "/api/v1/me", "", "Authorization: Bearer "+newJWT(t, "placed", time.Hour)), 401, problem.Token)
 	if p := wantProblem(t, "a long name", open.do("POST", "/api/login/"+strings.Repeat("x", 50), ""), 422, problem.UserName); !strings.Contains(p.Detail, "by 2") {
 		t.Errorf("a long name: %q", p.Detail)
 	}

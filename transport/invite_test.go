@@ -26,7 +26,7 @@ func startInvites(t *testing.T) (*harness, *mem.Store) {
 func (h *harness) useLink(link string) string {
 	h.t.Helper()
 	var in auth.SignedIn
-	res := h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON)
+	res := h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON)
 	if err := json.Unmarshal(res.body, &in); err != nil || res.StatusCode != 200 {
 		h.t.Fatalf("%d %s", res.StatusCode, res.body)
 	}
@@ -62,15 +62,15 @@ func TestInviteSignsIn(t *testing.T) {
 	if !strings.HasPrefix(link, "https://board.example.org/#invite=") {
 		t.Errorf("link %s", link)
 	}
-	p := wantProblem(t, "no name yet", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 422, problem.InviteName)
+	p := wantProblem(t, "no name yet", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 422, problem.InviteName)
 	if p.Title == "" {
 		t.Error("nothing to say to a person")
 	}
-	got, cookie := sign(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link+`","name":"Ann"}`, inJSON))
+	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link+`","name":"Ann"}`, contentJSON))
 	if got.User != "Ann" || got.Anonymous || cookie.MaxAge < 86_400 {
 		t.Errorf("%+v %+v", got, cookie)
 	}
-	again, _ := sign(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link[strings.Index(link, "=")+1:]+`"}`, inJSON))
+	again, _ := wantSignIn(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link[strings.Index(link, "=")+1:]+`"}`, contentJSON))
 	if again.User != "Ann" {
 		t.Errorf("%+v", again)
 	}
@@ -85,7 +85,7 @@ func TestInviteSignsIn(t *testing.T) {
 		t.Errorf("closed with %d", code)
 	}
 	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problem.Token)
-	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 403, problem.Invite)
+	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 403, problem.Invite)
 	wantProblem(t, "nobody's invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
 	if n := h.count("placed_bad_tokens_total", "reason", "revoked"); n != 2 {
 		t.Errorf("%v counted", n)
@@ -101,10 +101,10 @@ func TestInviteSignsIn(t *testing.T) {
 	}
 }
 
-// TestSignedOutPlaces: once a name has an owner, the open sessions of others who used it place nothing more.
-func TestSignedOutPlaces(t *testing.T) {
+// TestSignedOutSessionCannotPlace: once a name has an owner, the open sessions of others who used it place nothing more.
+func TestSignedOutSessionCannotPlace(t *testing.T) {
 	h := start(t, nil)
-	in, _ := sign(t, h.do("POST", "/api/login/Ann", ""))
+	in, _ := wantSignIn(t, h.do("POST", "/api/login/Ann", ""))
 	ws := h.dial("Authorization: Bearer " + in.Token)
 	next(t, ws)
 	h.invite(`{"names":["Ann"]}`)
@@ -117,12 +117,12 @@ func TestSignedOutPlaces(t *testing.T) {
 	}
 }
 
-// TestOnlyGuestsComeIn: a correctly signed token also needs a valid invite, however it is sent.
+// TestTokenNeedsValidInvite: a correctly signed token also needs a valid invite, however it is sent.
 // If the invite cannot be checked, the cookie is kept.
-func TestOnlyGuestsComeIn(t *testing.T) {
+func TestTokenNeedsValidInvite(t *testing.T) {
 	h, st := startInvites(t)
 	h.invite(`{"names":["Ann"]}`)
-	place := []string{"Idempotency-Key: a", inJSON}
+	place := []string{"Idempotency-Key: a", contentJSON}
 	ways := func(user string) map[string][]string {
 		token := h.token(user)
 		return map[string][]string{
@@ -194,7 +194,7 @@ func TestBadInvites(t *testing.T) {
 		"no JSON":         {`invite`, 400, problem.BadRequest},
 		"another field":   {`{"code":"x"}`, 400, problem.BadRequest},
 	} {
-		wantProblem(t, name, h.do("POST", "/api/v1/invite", c.body, inJSON), c.status, c.code)
+		wantProblem(t, name, h.do("POST", "/api/v1/invite", c.body, contentJSON), c.status, c.code)
 	}
 	for body, c := range map[string]struct {
 		status int

@@ -30,8 +30,8 @@ func (h *harness) address2017() string {
 	return string(found[1])
 }
 
-// slow2017 opens a websocket with a minimal buffer, and does not read from it.
-func (h *harness) slow2017() *rawConn {
+// dialSlow2017 opens a websocket with a minimal buffer, and does not read from it.
+func (h *harness) dialSlow2017() *rawConn {
 	h.t.Helper()
 	nc, err := net.Dial("tcp", strings.TrimPrefix(h.url, "http://"))
 	if err != nil {
@@ -50,16 +50,16 @@ func (h *harness) slow2017() *rawConn {
 	return r
 }
 
-// storm2017 broadcasts n placements. Their positions encode their numbers, starting at first.
-func (h *harness) storm2017(first, n int) {
+// broadcast2017 broadcasts n placements. Their positions encode their numbers, starting at first.
+func (h *harness) broadcast2017(first, n int) {
 	placed := make([]board.PlacedTile, n)
 	for i := range placed {
 		placed[i] = board.PlacedTile{At: board.Point{X: (first + i) % 1000, Y: (first + i) / 1000}, Colour: 5, User: "ann"}
 	}
 	h.fake.mu.Lock()
-	told := h.fake.told
+	notify := h.fake.notify
 	h.fake.mu.Unlock()
-	told(placed, false)
+	notify(placed, false)
 }
 
 // message2017 is a message of the 2017 API.
@@ -71,7 +71,7 @@ type message2017 struct {
 // TestSlowReaders2017: one client stops reading while others receive everything. When it resumes, it gets a refresh and later messages.
 func TestSlowReaders2017(t *testing.T) {
 	h := start(t, nil)
-	late := h.slow2017()
+	late := h.dialSlow2017()
 	healthy, res, err := websocket.DefaultDialer.Dial(h.address2017(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func TestSlowReaders2017(t *testing.T) {
 	const storm = 500 // about 40 KB
 	sent := 0
 	for count(t, h.reg, "placed_2017_skipped_total") == 0 {
-		h.storm2017(sent, storm)
+		h.broadcast2017(sent, storm)
 		for range storm {
 			if m := next2017(t, healthy.ReadMessage); m.Type != "place" || m.Payload.X != sent%1000 || m.Payload.Y != sent/1000 {
 				t.Fatalf("message %d is %+v", sent, m)
@@ -98,17 +98,17 @@ func TestSlowReaders2017(t *testing.T) {
 		op, b, err := late.readFrame()
 		return int(op), b, err
 	}
-	heard := 0
+	received := 0
 	for m := next2017(t, slow); m.Type != "refresh"; m = next2017(t, slow) {
-		if m.Type != "place" || m.Payload.X != heard%1000 || m.Payload.Y != heard/1000 {
-			t.Fatalf("message %d of the slow one is %+v", heard, m)
+		if m.Type != "place" || m.Payload.X != received%1000 || m.Payload.Y != received/1000 {
+			t.Fatalf("message %d of the slow one is %+v", received, m)
 		}
-		heard++
+		received++
 	}
-	if heard == 0 || heard >= sent {
-		t.Errorf("heard %d of %d before the refresh", heard, sent)
+	if received == 0 || received >= sent {
+		t.Errorf("heard %d of %d before the refresh", received, sent)
 	}
-	h.storm2017(sent, 1)
+	h.broadcast2017(sent, 1)
 	if m := next2017(t, slow); m.Type != "place" || m.Payload.X != sent%1000 {
 		t.Errorf("after the refresh %+v", m)
 	}
@@ -138,13 +138,13 @@ func next2017(t *testing.T, read func() (int, []byte, error)) message2017 {
 // TestSilentClients2017: a client that never answers pings stays connected.
 func TestSilentClients2017(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.PingAfter, cfg.DeadAfter = 10*time.Millisecond, 20*time.Millisecond })
-	nc := h.slow2017()
+	nc := h.dialSlow2017()
 	for i := range 5 {
 		if op, b, err := nc.readFrame(); op != opPing || len(b) != 0 || err != nil {
 			t.Fatalf("frame %d: %x %q %v", i, op, b, err)
 		}
 	}
-	h.storm2017(7, 1)
+	h.broadcast2017(7, 1)
 	m := next2017(t, func() (op int, b []byte, err error) {
 		for op = opPing; op == opPing && err == nil; {
 			var bits byte
@@ -199,7 +199,7 @@ func TestBadFrames2017(t *testing.T) {
 		"close":         {[]byte{0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8}, "1000"},
 	} {
 		before := count(t, h.reg, "placed_ws_closes_total", "code", c.code)
-		h.slow2017().Write(c.send)
+		h.dialSlow2017().Write(c.send)
 		eventually(t, name, func() bool { return count(t, h.reg, "placed_ws_closes_total", "code", c.code) == before+1 })
 	}
 	eventually(t, "all gone", func() bool {

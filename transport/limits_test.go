@@ -26,14 +26,14 @@ func TestRequestRate(t *testing.T) {
 			t.Helper()
 			nc := b.connect(t, addr)
 			defer nc.Close()
-			res := ask(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+			res := roundTrip(t, nc, bufio.NewReader(nc), "GET "+path+" HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
 			body, _ := io.ReadAll(res.Body)
 			if res.StatusCode == 429 {
 				wantProblem(t, addr, response{res, body}, 429, "rate")
 			}
 			return res.StatusCode
 		}
-		many := func(n int, addr, path string) (ok int) {
+		countAllowed := func(n int, addr, path string) (ok int) {
 			for range n {
 				if get(addr, path) == 200 {
 					ok++
@@ -41,29 +41,29 @@ func TestRequestRate(t *testing.T) {
 			}
 			return ok
 		}
-		if ok := many(15, "192.0.2.1", "/api/v1/config"); ok != 10 {
+		if ok := countAllowed(15, "192.0.2.1", "/api/v1/config"); ok != 10 {
 			t.Errorf("%d of 15 requests at once, want 10", ok)
 		}
-		if ok := many(3, "192.0.2.1", "/livez"); ok != 3 {
+		if ok := countAllowed(3, "192.0.2.1", "/livez"); ok != 3 {
 			t.Errorf("%d of 3 probes", ok)
 		}
-		if ok := many(5, "::ffff:192.0.2.1", "/api/v1/config"); ok != 0 {
+		if ok := countAllowed(5, "::ffff:192.0.2.1", "/api/v1/config"); ok != 0 {
 			t.Errorf("%d of 5 from the same address written as IPv6", ok)
 		}
-		if ok := many(5, "192.0.2.2", "/api/v1/config"); ok != 5 {
+		if ok := countAllowed(5, "192.0.2.2", "/api/v1/config"); ok != 5 {
 			t.Errorf("%d of 5 from another address", ok)
 		}
-		if ok := many(8, "2001:db8:1:2::1", "/api/v1/config") + many(8, "2001:db8:1:2:ffff::2", "/api/v1/config"); ok != 10 {
+		if ok := countAllowed(8, "2001:db8:1:2::1", "/api/v1/config") + countAllowed(8, "2001:db8:1:2:ffff::2", "/api/v1/config"); ok != 10 {
 			t.Errorf("%d of 16 from one IPv6 /64", ok)
 		}
-		if ok := many(5, "2001:db8:1:3::1", "/api/v1/config"); ok != 5 {
+		if ok := countAllowed(5, "2001:db8:1:3::1", "/api/v1/config"); ok != 5 {
 			t.Errorf("%d of 5 from the next /64", ok)
 		}
-		if ok := many(50, "127.0.0.5", "/api/v1/config"); ok != 50 {
+		if ok := countAllowed(50, "127.0.0.5", "/api/v1/config"); ok != 50 {
 			t.Errorf("%d of 50 from an unlimited address", ok)
 		}
 		<-time.After(500 * time.Millisecond)
-		if ok := many(15, "192.0.2.1", "/api/v1/config"); ok != 5 {
+		if ok := countAllowed(15, "192.0.2.1", "/api/v1/config"); ok != 5 {
 			t.Errorf("%d of 15 half a second later, want 5", ok)
 		}
 		if n := count(t, b.reg, "placed_http_refusals_total", "code", "rate"); n != 5+5+6+10 {
@@ -76,7 +76,7 @@ func TestRequestRate(t *testing.T) {
 // Other addresses are unaffected, and closing a connection frees its slot.
 func TestConnectionsPerAddress(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.ConnectionsPerAddress = 2 }, func(t *testing.T, b *bubbleServer) {
-		ask := func(nc net.Conn) string {
+		statusOf := func(nc net.Conn) string {
 			t.Helper()
 			go io.WriteString(nc, "GET /api/v1/config HTTP/1.1\r\nHost: x\r\n\r\n")
 			res, err := http.ReadResponse(bufio.NewReader(nc), nil)
@@ -95,7 +95,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 		const addr = "192.0.2.1"
 		first := b.connect(t, addr)
 		second := b.dial(t) // a session counts like any other
-		if got := ask(first); got != "200" {
+		if got := statusOf(first); got != "200" {
 			t.Errorf("the first: %s", got)
 		}
 		third, fourth := b.connect(t, addr), b.connect(t, addr)
@@ -104,15 +104,15 @@ func TestConnectionsPerAddress(t *testing.T) {
 			nc   net.Conn
 			want string
 		}{"third": {third, "429"}, "fourth": {fourth, "429"}, "fifth": {fifth, "closed"}} {
-			if got := ask(c.nc); got != c.want {
+			if got := statusOf(c.nc); got != c.want {
 				t.Errorf("the %s: %s, want %s", name, got, c.want)
 			}
 		}
-		if got := ask(b.connect(t, "192.0.2.9")); got != "200" {
+		if got := statusOf(b.connect(t, "192.0.2.9")); got != "200" {
 			t.Errorf("another address: %s", got)
 		}
 		for range 10 {
-			if got := ask(b.connect(t, "127.0.0.1")); got != "200" {
+			if got := statusOf(b.connect(t, "127.0.0.1")); got != "200" {
 				t.Errorf("an unlimited address: %s", got)
 			}
 		}
@@ -123,14 +123,14 @@ func TestConnectionsPerAddress(t *testing.T) {
 		third.Close()
 		fourth.Close()
 		synctest.Wait()
-		if got := ask(b.connect(t, addr)); got != "200" {
+		if got := statusOf(b.connect(t, addr)); got != "200" {
 			t.Errorf("after places were given back: %s", got)
 		}
 	})
 }
 
-// away returns how many a limit has turned away.
-func (b *bubbleServer) away(t *testing.T, limit string) float64 {
+// turnedAway returns how many a limit has turned away.
+func (b *bubbleServer) turnedAway(t *testing.T, limit string) float64 {
 	t.Helper()
 	return count(t, b.reg, "placed_turned_away_total", "limit", limit)
 }
@@ -143,7 +143,7 @@ func TestAConferenceBehindOneAddress(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
 		for i := range people {
 			nc := b.connect(t, addr.String())
-			res := ask(t, nc, bufio.NewReader(nc), "GET / HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\n\r\n")
+			res := roundTrip(t, nc, bufio.NewReader(nc), "GET / HTTP/1.1\r\nHost: x\r\nAccept: text/html\r\n\r\n")
 			io.Copy(io.Discard, res.Body)
 			if res.StatusCode != 200 || len(res.Cookies()) == 0 {
 				t.Fatalf("person %d: status %d, cookies %v", i, res.StatusCode, res.Cookies())
@@ -158,7 +158,7 @@ func TestAConferenceBehindOneAddress(t *testing.T) {
 			<-time.After(10 * time.Second / people)
 		}
 		for _, limit := range []string{"connections_per_address", "requests_per_second", "sign_ins_per_hour", "sessions_max"} {
-			if n := b.away(t, limit); n != 0 {
+			if n := b.turnedAway(t, limit); n != 0 {
 				t.Errorf("%v turned away by %s", n, limit)
 			}
 		}
@@ -212,8 +212,8 @@ func TestLimitsChangeLive(t *testing.T) {
 	})
 }
 
-// TestTurnedAwayIsTold runs into each limit: each is counted, and the log names the setting or flag to raise, once a minute.
-func TestTurnedAwayIsTold(t *testing.T) {
+// TestRefusalsAreCountedAndLogged runs into each limit: each is counted, and the log names the setting or flag to raise, once a minute.
+func TestRefusalsAreCountedAndLogged(t *testing.T) {
 	const addr = "192.0.2.1"
 	for limit, c := range map[string]struct {
 		flags func(*Config)
@@ -266,7 +266,7 @@ func TestTurnedAwayIsTold(t *testing.T) {
 				lines := func() int { return strings.Count(b.logs.String(), c.raise) }
 				c.run(t, b)
 				synctest.Wait()
-				if n := b.away(t, limit); n != 1 || lines() != 1 {
+				if n := b.turnedAway(t, limit); n != 1 || lines() != 1 {
 					t.Errorf("%v counted and %d lines, want 1 and 1: %s", n, lines(), b.logs)
 				}
 				for range 3 {
@@ -292,8 +292,8 @@ func (fullListener) Accept() (net.Conn, error) {
 	return nil, &net.OpError{Op: "accept", Net: "tcp", Err: fmt.Errorf("accept4: %w", syscall.EMFILE)}
 }
 
-// TestNoFileDescriptorsAreTold: net/http only waits and tries again when it cannot accept a connection.
-func TestNoFileDescriptorsAreTold(t *testing.T) {
+// TestFileLimitWarning: net/http only waits and tries again when it cannot accept a connection.
+func TestFileLimitWarning(t *testing.T) {
 	s, _, reg, logs := newServer(t, nil)
 	ln := s.peers.Listener(fullListener{})
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {

@@ -18,8 +18,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// sign returns the answer and the cookie of signing in.
-func sign(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
+// wantSignIn returns the answer and the cookie of signing in.
+func wantSignIn(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	t.Helper()
 	var got auth.SignedIn
 	if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 200 {
@@ -46,7 +46,7 @@ func (h *harness) me(header ...string) (meResponse, int) {
 // TestLogin signs in by name and is that user by cookie and by token.
 func TestLogin(t *testing.T) {
 	h := start(t, nil)
-	got, cookie := sign(t, h.do("POST", "/api/login/"+url.PathEscape("Zoë Ω/1"), ""))
+	got, cookie := wantSignIn(t, h.do("POST", "/api/login/"+url.PathEscape("Zoë Ω/1"), ""))
 	if got.User != "Zoë Ω/1" || got.Anonymous || got.Token == "" || got.ExpiresMs < time.Now().UnixMilli() {
 		t.Errorf("%+v", got)
 	}
@@ -96,18 +96,18 @@ func TestLoginRefused(t *testing.T) {
 // TestAnonymous gets an identity, keeps it, and gets a new one for a bad cookie.
 func TestAnonymous(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SecureCookies = true })
-	got, cookie := sign(t, h.do("POST", "/api/v1/anonymous", ""))
+	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", ""))
 	if !strings.HasPrefix(string(got.User), names.AnonymousPrefix) || len(got.User) != len(names.AnonymousPrefix)+16 || !got.Anonymous || !cookie.Secure || cookie.MaxAge < 86400 {
 		t.Errorf("%+v %+v", got, cookie)
 	}
 	if m, _ := h.me("Authorization: Bearer " + got.Token); m.User != got.User || !m.Anonymous {
 		t.Errorf("%+v", m)
 	}
-	again, _ := sign(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf(cookie.Value)))
+	again, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf(cookie.Value)))
 	if again.User != got.User || !again.Anonymous {
 		t.Errorf("asked again it is %q", again.User)
 	}
-	other, _ := sign(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf("bad")))
+	other, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf("bad")))
 	if other.User == got.User {
 		t.Error("two have the same name")
 	}
@@ -175,8 +175,8 @@ func looseLastBit(t *testing.T, token string) string {
 // TestSignInQuota exceeds a network's quota through each way of getting an identity.
 func TestSignInQuota(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.SignInsPerHour = 3; cfg.RequestsPerSecond = 10_000 })
-	sign(t, h.do("POST", "/api/v1/anonymous", ""))
-	sign(t, h.do("POST", "/api/login/ann", ""))
+	wantSignIn(t, h.do("POST", "/api/v1/anonymous", ""))
+	wantSignIn(t, h.do("POST", "/api/login/ann", ""))
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 1 {
 		t.Error("the page comes without an identity")
 	}
@@ -188,7 +188,7 @@ func TestSignInQuota(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); res.StatusCode != 200 || len(res.Cookies()) != 0 {
 		t.Errorf("the page: %d, %v", res.StatusCode, res.Cookies())
 	}
-	if _, cookie := sign(t, h.do("POST", "/api/v1/anonymous", "", "Authorization: Bearer "+h.token("ann"))); cookie.Value == "" {
+	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "Authorization: Bearer "+h.token("ann"))); cookie.Value == "" {
 		t.Error("who has an identity needs no other")
 	}
 	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
@@ -212,7 +212,7 @@ func TestOneGuestCountsOnce(t *testing.T) {
 		}
 		cookie := page.Cookies()[0]
 		cookies = append(cookies, cookie)
-		got, _ := sign(t, h.do("POST", fmt.Sprintf("/api/login/guest-%d", i), "", h.cookieOf(cookie.Value)))
+		got, _ := wantSignIn(t, h.do("POST", fmt.Sprintf("/api/login/guest-%d", i), "", h.cookieOf(cookie.Value)))
 		if got.User != board.UserID(fmt.Sprintf("guest-%d", i)) || got.Anonymous {
 			t.Fatalf("guest %d is %+v", i, got)
 		}

@@ -24,11 +24,11 @@ func startNamed(t *testing.T, core *mem.Core, mode auth.Mode, change func(*Confi
 			change(cfg)
 		}
 	}, func(deps *Deps) { deps.Invites = openBook(t, mem.Open(core), mode) })
-	h.changeRule(`"keep_names":true`)
+	h.patchSettings(`"keep_names":true`)
 	return h
 }
 
-func (h *harness) changeRule(fields string) {
+func (h *harness) patchSettings(fields string) {
 	h.t.Helper()
 	if res := h.admin("PUT", "/admin/v1/settings", fmt.Sprintf(`{"base":%d,"patch":{%s}}`, h.fake.Settings().Version, fields)); res.StatusCode != 200 {
 		h.t.Fatalf("%d %s", res.StatusCode, res.body)
@@ -41,8 +41,8 @@ func (h *harness) login(name string, header ...string) response {
 	return h.do("POST", "/api/login/"+name, "", append(header, "Origin: "+h.url)...)
 }
 
-// textIn returns a field of a successful JSON answer.
-func (h *harness) textIn(res response, field string) string {
+// stringField returns a field of a successful JSON answer.
+func (h *harness) stringField(res response, field string) string {
 	h.t.Helper()
 	var fields map[string]any
 	if err := json.Unmarshal(res.body, &fields); err != nil || res.StatusCode != 200 {
@@ -52,10 +52,10 @@ func (h *harness) textIn(res response, field string) string {
 	return text
 }
 
-// as returns the header for the identity in the answer to a sign-in.
-func (h *harness) as(res response) string {
+// authHeader returns the header for the identity in the answer to a sign-in.
+func (h *harness) authHeader(res response) string {
 	h.t.Helper()
-	return byToken(h.textIn(res, "token"))
+	return bearerHeader(h.stringField(res, "token"))
 }
 
 // wantMe checks who a header signs in, as "name/role", or the status of the refusal.
@@ -70,17 +70,17 @@ func (h *harness) wantMe(header, want string) {
 func TestNobodyElseGetsAnOwnedName(t *testing.T) {
 	core := mem.NewCore()
 	h, other := startNamed(t, core, auth.Open, nil), startNamed(t, core, auth.Open, nil)
-	h.as(h.do("POST", "/api/login/Ann", "")) // programs on this machine claim nothing
-	program := h.as(h.do("POST", "/api/login/Ann", ""))
-	in, cookie := sign(t, h.login("Ann"))
+	h.authHeader(h.do("POST", "/api/login/Ann", "")) // programs on this machine claim nothing
+	program := h.authHeader(h.do("POST", "/api/login/Ann", ""))
+	in, cookie := wantSignIn(t, h.login("Ann"))
 	if cookie.MaxAge < 86_400 {
 		t.Errorf("the name is lost when the browser closes: %v", cookie)
 	}
-	ann, bob := byToken(in.Token), h.as(h.login("Bob"))
+	ann, bob := bearerHeader(in.Token), h.authHeader(h.login("Bob"))
 	other.wantMe(ann, "Ann/")
 	h.wantMe(program, "401")
 	for _, keep := range []string{"true", "false"} {
-		h.changeRule(`"keep_names":` + keep)
+		h.patchSettings(`"keep_names":` + keep)
 		for what, res := range map[string]response{
 			"a browser":         h.login("Ann"),
 			"another node":      other.login("Ann"),
@@ -89,7 +89,7 @@ func TestNobodyElseGetsAnOwnedName(t *testing.T) {
 			"an invisible sign": h.login("An\u200bn"),
 			"another owner":     h.login("Ann", bob),
 			"an earlier user":   h.login("Ann", program),
-			"an old token":      h.login("Ann", byToken(h.token("Ann"))),
+			"an old token":      h.login("Ann", bearerHeader(h.token("Ann"))),
 			"a local program":   h.do("POST", "/api/login/Ann", ""),
 			"a local proxy":     h.do("POST", "/api/login/Ann", "", "X-Forwarded-For: 127.0.0.1"),
 			"any password":      h.do("POST", "/api/login/Ann?passwd=x", ""),
@@ -97,10 +97,10 @@ func TestNobodyElseGetsAnOwnedName(t *testing.T) {
 			wantProblem(t, what, res, 409, problem.NameTaken)
 		}
 	}
-	h.wantMe(h.as(h.login("Ann", ann)), "Ann/")
-	h.wantMe(byToken(other.useLink(h.textIn(h.do("POST", "/api/v1/link", "", ann), "link"))), "Ann/")
-	h.as(h.login("Cy")) // without keep_names, free names stay free
-	h.as(h.login("Cy"))
+	h.wantMe(h.authHeader(h.login("Ann", ann)), "Ann/")
+	h.wantMe(bearerHeader(other.useLink(h.stringField(h.do("POST", "/api/v1/link", "", ann), "link"))), "Ann/")
+	h.authHeader(h.login("Cy")) // without keep_names, free names stay free
+	h.authHeader(h.login("Cy"))
 }
 
 func TestPasswordOf2017ProvesAName(t *testing.T) {
@@ -109,7 +109,7 @@ func TestPasswordOf2017ProvesAName(t *testing.T) {
 		password string
 		in       bool
 	}{{"hunter2", true}, {"", false}, {"wrong", false}, {"hunter2", true}, {"hunter2", false}} { // the last is over the quota
-		if res := h.do("POST", "/post/login", "user=bot&passwd="+c.password, inForm); (len(res.Cookies()) > 0) != c.in {
+		if res := h.do("POST", "/post/login", "user=bot&passwd="+c.password, contentForm); (len(res.Cookies()) > 0) != c.in {
 			t.Errorf("attempt %d: %d %s", i, res.StatusCode, res.body)
 		}
 	}
@@ -117,39 +117,39 @@ func TestPasswordOf2017ProvesAName(t *testing.T) {
 
 func TestOldTokensBringNoRole(t *testing.T) {
 	h := startNamed(t, mem.NewCore(), auth.Open, nil)
-	old, ada := byToken(h.token("Ada")), byToken(h.withRole("Ada", board.RoleHost))
+	old, ada := bearerHeader(h.token("Ada")), bearerHeader(h.withRole("Ada", board.RoleHost))
 	h.wantMe(ada, "Ada/host")
-	renewed, _ := sign(t, h.do("POST", "/api/v1/anonymous", "", old))
+	renewed, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", old))
 	if time.Until(time.UnixMilli(renewed.ExpiresMs)) > 2*time.Hour {
 		t.Error("an old token was extended")
 	}
-	for _, header := range []string{old, byToken(renewed.Token)} {
+	for _, header := range []string{old, bearerHeader(renewed.Token)} {
 		h.wantMe(header, "Ada/")
-		if h.textIn(h.do("POST", "/api/v1/link", "", header), "link") != "" {
+		if h.stringField(h.do("POST", "/api/v1/link", "", header), "link") != "" {
 			t.Error("an old token got the host's link")
 		}
 	}
-	link := h.textIn(h.admin("POST", "/admin/v1/moderators", `{"name":"Ada","role":"moderator","new_link":true}`), "link")
+	link := h.stringField(h.admin("POST", "/admin/v1/moderators", `{"name":"Ada","role":"moderator","new_link":true}`), "link")
 	h.wantMe(old, "401")
 	h.wantMe(ada, "401")
-	h.wantMe(byToken(h.useLink(link)), "Ada/moderator")
+	h.wantMe(bearerHeader(h.useLink(link)), "Ada/moderator")
 }
 
 func TestChangeOfSignInModeGivesNothingAway(t *testing.T) {
 	core := mem.NewCore()
 	open := startNamed(t, core, auth.Open, nil)
-	ann := open.as(open.login("Ann"))
-	link := open.textIn(open.do("POST", "/api/v1/link", "", ann), "link")
-	hostLink := open.textIn(open.admin("POST", "/admin/v1/moderators", `{"name":"Ada","role":"host"}`), "link")
+	ann := open.authHeader(open.login("Ann"))
+	link := open.stringField(open.do("POST", "/api/v1/link", "", ann), "link")
+	hostLink := open.stringField(open.admin("POST", "/admin/v1/moderators", `{"name":"Ada","role":"host"}`), "link")
 
 	closed := startNamed(t, core, auth.Invite, nil)
 	closed.wantMe(ann, "401")
-	wantProblem(t, "a player's link as an invite", closed.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, inJSON), 403, problem.Invite)
-	closed.wantMe(byToken(closed.useLink(hostLink)), "Ada/host")
+	wantProblem(t, "a player's link as an invite", closed.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 403, problem.Invite)
+	closed.wantMe(bearerHeader(closed.useLink(hostLink)), "Ada/host")
 
 	proxy := startNamed(t, core, auth.Proxy, func(cfg *Config) { cfg.TrustedProxies, cfg.AuthHeader = cfg.Unlimited, "X-Forwarded-User" })
 	proxy.wantMe("X-Forwarded-User: Ada", "Ada/")
-	if link := proxy.textIn(proxy.admin("POST", "/admin/v1/moderators", `{"name":"Ann","role":"host"}`), "link"); link != "" {
+	if link := proxy.stringField(proxy.admin("POST", "/admin/v1/moderators", `{"name":"Ann","role":"host"}`), "link"); link != "" {
 		t.Errorf("a name from the proxy has the link %s", link)
 	}
 	proxy.wantMe("X-Forwarded-User: Ann", "Ann/host")
@@ -161,8 +161,8 @@ func TestChangeOfSignInModeGivesNothingAway(t *testing.T) {
 func TestAnonymousVisitorGetsOneName(t *testing.T) {
 	core := mem.NewCore()
 	h, other := startNamed(t, core, auth.Open, nil), startNamed(t, core, auth.Open, nil)
-	h.as(h.login("Ann"))
-	visitor := h.as(h.do("POST", "/api/v1/anonymous", ""))
+	h.authHeader(h.login("Ann"))
+	visitor := h.authHeader(h.do("POST", "/api/v1/anonymous", ""))
 	h.admin("POST", "/admin/v1/room", `{"on":true}`)
 	eventually(t, "both nodes have the code", func() bool { return other.auth.RoomCode() != "" })
 	wantProblem(t, "a taken name", h.login("Ann", visitor), 409, problem.NameTaken)
@@ -179,16 +179,16 @@ func TestAnonymousVisitorGetsOneName(t *testing.T) {
 	if won.Load() == nil {
 		t.Fatal("the visitor got no name")
 	}
-	h.wantMe(h.as(h.login(*won.Load(), visitor)), *won.Load()+"/") // as after a lost answer
+	h.wantMe(h.authHeader(h.login(*won.Load(), visitor)), *won.Load()+"/") // as after a lost answer
 	h.wantMe(visitor, "401")
 }
 
 func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 	h := startNamed(t, mem.NewCore(), auth.Open, nil)
-	code := "Placed-Room: " + strings.ToLower(h.textIn(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code"))
-	ann := h.as(h.login("Ann", code))
+	code := "Placed-Room: " + strings.ToLower(h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code"))
+	ann := h.authHeader(h.login("Ann", code))
 	h.admin("POST", "/admin/v1/room", `{"on":true}`)
-	banned := byToken(h.auth.Signer().Seal(auth.Identity{User: "troll", Anonymous: true, Expires: time.Now().Add(time.Hour)}))
+	banned := bearerHeader(h.auth.Signer().Seal(auth.Identity{User: "troll", Anonymous: true, Expires: time.Now().Add(time.Hour)}))
 	for what, res := range map[string]response{
 		"anonymous":        h.do("POST", "/api/v1/anonymous", ""),
 		"a local program":  h.do("POST", "/api/login/bot", ""),
@@ -198,7 +198,7 @@ func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 	} {
 		wantProblem(t, what, res, 403, problem.Room)
 	}
-	for _, res := range []response{h.do("GET", "/", "", "Accept: text/html"), h.do("POST", "/api/login", "user=bot&passwd=x", inForm)} {
+	for _, res := range []response{h.do("GET", "/", "", "Accept: text/html"), h.do("POST", "/api/login", "user=bot&passwd=x", contentForm)} {
 		if len(res.Cookies()) > 0 {
 			t.Errorf("%s signs in without the code", res.Request.URL)
 		}
@@ -206,21 +206,21 @@ func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 	h.wantMe(ann, "Ann/")
 	h.withRole("Ada", board.RoleModerator)
 	h.admin("POST", "/admin/v1/room", `{"on":false}`)
-	h.as(h.login("Bob"))
+	h.authHeader(h.login("Bob"))
 }
 
 func TestNewcomersWaitOnEveryRoute(t *testing.T) {
 	h := startNamed(t, mem.NewCore(), auth.Open, nil)
 	place := func(who string) int {
-		return h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, who, inJSON, "Idempotency-Key: a").StatusCode
+		return h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, who, contentJSON, "Idempotency-Key: a").StatusCode
 	}
-	anonymous := func(header ...string) string { return h.as(h.do("POST", "/api/v1/anonymous", "", header...)) }
+	anonymous := func(header ...string) string { return h.authHeader(h.do("POST", "/api/v1/anonymous", "", header...)) }
 	early := anonymous()
-	h.changeRule(`"newcomer_wait_ms":86400000`)
-	ann := h.as(h.login("Ann"))
+	h.patchSettings(`"newcomer_wait_ms":86400000`)
+	ann := h.authHeader(h.login("Ann"))
 	for what, who := range map[string]string{
-		"anonymous": anonymous(), "renewed": anonymous(anonymous()), "named": ann, "renamed": h.as(h.login("Bob", anonymous())),
-		"by link": byToken(h.useLink(h.textIn(h.do("POST", "/api/v1/link", "", ann), "link"))), "program": h.as(h.do("POST", "/api/login/bot", "")),
+		"anonymous": anonymous(), "renewed": anonymous(anonymous()), "named": ann, "renamed": h.authHeader(h.login("Bob", anonymous())),
+		"by link": bearerHeader(h.useLink(h.stringField(h.do("POST", "/api/v1/link", "", ann), "link"))), "program": h.authHeader(h.do("POST", "/api/login/bot", "")),
 	} {
 		ws := h.dial(who)
 		next(t, ws)
@@ -228,13 +228,13 @@ func TestNewcomersWaitOnEveryRoute(t *testing.T) {
 		if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeCooldown || m.WaitMs < 80_000_000 {
 			t.Errorf("%s, by websocket: %+v", what, m)
 		}
-		if own, legacy := place(who), h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", who, inForm).StatusCode; own != 429 || legacy != 429 {
+		if own, legacy := place(who), h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", who, contentForm).StatusCode; own != 429 || legacy != 429 {
 			t.Errorf("%s: %d by HTTP, %d by the 2017 API", what, own, legacy)
 		}
 	}
-	if place(h.as(h.login("Early", early))) != 200 || place(byToken(h.useLink(h.invite(`{"names":["Guest"]}`)))) != 200 {
+	if place(h.authHeader(h.login("Early", early))) != 200 || place(bearerHeader(h.useLink(h.invite(`{"names":["Guest"]}`)))) != 200 {
 		t.Error("somebody who came earlier or was invited has to wait")
 	}
-	h.changeRule(`"newcomer_wait_ms":1`)
+	h.patchSettings(`"newcomer_wait_ms":1`)
 	eventually(t, "a shorter wait helps", func() bool { return place(ann) == 200 })
 }

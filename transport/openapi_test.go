@@ -144,7 +144,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 	listeners := []struct {
 		url, auth string
 		patterns  []string
-	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adm, asAdmin, h.adminMux.patterns}}
+	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adminURL, asAdmin, h.adminMux.patterns}}
 	for _, listener := range listeners {
 		for _, pattern := range listener.patterns {
 			if strings.Contains(pattern, "/desk/") {
@@ -196,7 +196,7 @@ func TestOpenAPINoticesDrift(t *testing.T) {
 func (h *harness) checkDocumented(req *http.Request, sent string, res response) {
 	h.t.Helper()
 	mux := h.routes
-	if strings.HasPrefix(req.URL.String(), h.adm) {
+	if strings.HasPrefix(req.URL.String(), h.adminURL) {
 		mux = h.adminMux
 	}
 	if req.Method == http.MethodHead || res.Header.Get("X-Content-Type-Options") == "" {

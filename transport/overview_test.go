@@ -26,8 +26,8 @@ func TestOverview(t *testing.T) {
 	}
 }
 
-// TestOverviewShowsTheCommonestColour reduces the largest board, of which few chunks are painted.
-func TestOverviewShowsTheCommonestColour(t *testing.T) {
+// TestOverviewShowsMostCommonColour reduces the largest board, of which few chunks are painted.
+func TestOverviewShowsMostCommonColour(t *testing.T) {
 	var tiles board.Tiles
 	for y := range 10 {
 		for x := range 10 {

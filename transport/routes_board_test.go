@@ -189,8 +189,8 @@ func TestChunk(t *testing.T) {
 	}
 }
 
-// TestAddressesOutside asks for tiles and chunks that are not there.
-func TestAddressesOutside(t *testing.T) {
+// TestInvalidCoordinates asks for tiles and chunks that are not there.
+func TestInvalidCoordinates(t *testing.T) {
 	h := start(t, nil)
 	for path, want := range map[string]struct {
 		status int
@@ -215,7 +215,7 @@ func TestTile(t *testing.T) {
 	if res.StatusCode != 200 || got.X != 999 || got.Y != 998 || got.User != "ann" || got.AtMs != 99 {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}
-	h.fake.tileErr = errors.New("store away: secret-host:9042")
+	h.fake.readErr = errors.New("store away: secret-host:9042")
 	p := wantProblem(t, "the store is away", h.do("GET", "/api/v1/tiles/1/1", ""), 503, "store")
 	if p.RetryAfterMs == 0 || strings.Contains(p.Detail, "secret") {
 		t.Errorf("%+v", p)

@@ -47,8 +47,8 @@ func TestHistoryPages(t *testing.T) {
 	}
 }
 
-// TestHistoryBadQuestions sends invalid tokens, limits and parameters. Each is refused and counted.
-func TestHistoryBadQuestions(t *testing.T) {
+// TestInvalidHistoryQueries sends invalid tokens, limits and parameters. Each is refused and counted.
+func TestInvalidHistoryQueries(t *testing.T) {
 	h := start(t, nil)
 	const path = "/api/v1/tiles/3/4/history"
 	page := getHistory(t, h, path+"?limit=1", "public, max-age=1").Next
@@ -84,7 +84,7 @@ func TestHistoryBadQuestions(t *testing.T) {
 			wantProblem(t, path, res, want.status, want.code)
 		}
 	}
-	h.fake.tileErr = errors.New("store away")
+	h.fake.readErr = errors.New("store away")
 	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
 }
 

@@ -46,8 +46,8 @@ func TestPastBoard(t *testing.T) {
 	if res.StatusCode != 200 || res.Header.Get("Cache-Control") != "public, max-age=10" || res.Header.Get("ETag") != "" {
 		t.Errorf("one that may change: %d %v", res.StatusCode, res.Header)
 	}
-	if h.fake.pasts != 3 {
-		t.Errorf("%d boards were made for three addresses", h.fake.pasts)
+	if h.fake.pastReads != 3 {
+		t.Errorf("%d boards were made for three addresses", h.fake.pastReads)
 	}
 }
 
@@ -61,7 +61,7 @@ func TestPastSpan(t *testing.T) {
 	wantProblem(t, "another board", h.do("GET", "/api/v1/past/0123456789abcdee", ""), 404, problem.NotFound)
 	wantProblem(t, "a query", h.do("GET", path+"?a=1", ""), 400, problem.BadRequest)
 	h = start(t, nil)
-	h.fake.tileErr = errors.New("store away")
+	h.fake.readErr = errors.New("store away")
 	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
 }
 
@@ -102,7 +102,7 @@ func TestHeat(t *testing.T) {
 	}
 }
 
-func TestPastBadQuestions(t *testing.T) {
+func TestInvalidPastQueries(t *testing.T) {
 	h := start(t, nil)
 	for path, want := range map[string]struct {
 		status int
@@ -118,12 +118,12 @@ func TestPastBadQuestions(t *testing.T) {
 	} {
 		wantProblem(t, path, h.do("GET", path, ""), want.status, want.code)
 	}
-	if h.fake.pasts != 0 {
-		t.Errorf("%d boards were made", h.fake.pasts)
+	if h.fake.pastReads != 0 {
+		t.Errorf("%d boards were made", h.fake.pastReads)
 	}
-	h.fake.tileErr = errors.New("store away")
+	h.fake.readErr = errors.New("store away")
 	wantProblem(t, "the store is away", h.do("GET", pastPath+"?at_ms=5000", ""), 503, "store")
-	h.fake.tileErr = nil
+	h.fake.readErr = nil
 	if res := h.do("GET", pastPath+"?at_ms=5000", ""); res.StatusCode != 200 {
 		t.Errorf("when the store is back: %d", res.StatusCode)
 	}
@@ -149,7 +149,7 @@ func TestPastIsBounded(t *testing.T) {
 	eventually(t, "the first is being made", func() bool {
 		h.fake.mu.Lock()
 		defer h.fake.mu.Unlock()
-		return h.fake.pasts == 1
+		return h.fake.pastReads == 1
 	})
 	for at := 6; at < 10; at++ {
 		res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, at), "")
@@ -167,7 +167,7 @@ func TestPastIsBounded(t *testing.T) {
 			t.Fatalf("then: %d", res.StatusCode)
 		}
 	}
-	if n := len(h.past.entries); n != pastEntriesMax || h.fake.pasts != 1+2*pastEntriesMax {
-		t.Errorf("%d answers are kept, %d were made", n, h.fake.pasts)
+	if n := len(h.past.entries); n != pastEntriesMax || h.fake.pastReads != 1+2*pastEntriesMax {
+		t.Errorf("%d answers are kept, %d were made", n, h.fake.pastReads)
 	}
 }

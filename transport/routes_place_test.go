@@ -34,19 +34,19 @@ func TestPlacement(t *testing.T) {
 		t.Errorf("nonces %x, %x, %x", a.Nonce, b.Nonce, c.Nonce)
 	}
 
-	outcomes := func(o board.PlaceOutcome) {
+	setOutcome := func(o board.PlaceOutcome) {
 		h.fake.outcome = func(context.Context, board.PlaceRequest) board.PlaceOutcome { return o }
 	}
-	outcomes(board.PlaceOutcome{Verdict: board.VerdictCharged, Turn: 4, WaitMs: 9, NextTurn: 5})
+	setOutcome(board.PlaceOutcome{Verdict: board.VerdictCharged, Turn: 4, WaitMs: 9, NextTurn: 5})
 	if res := post(`{"x":1,"y":1,"colour":1}`, "k"); res.StatusCode != 202 || !strings.Contains(string(res.body), `"charged"`) {
 		t.Errorf("charged: %d %s", res.StatusCode, res.body)
 	}
-	outcomes(board.PlaceOutcome{Verdict: board.VerdictUnknown})
+	setOutcome(board.PlaceOutcome{Verdict: board.VerdictUnknown})
 	if p := wantProblem(t, "unknown", post(`{"x":1,"y":1,"colour":1}`, "k"), 503, problem.Unknown); p.RetryAfterMs == 0 {
 		t.Error("unknown without a time to try again")
 	}
 	for _, r := range board.Refusals[1:] {
-		outcomes(board.PlaceOutcome{Verdict: board.VerdictRefused, Code: r.Code, WaitMs: 1500, NextTurn: 8, Colour: 3, TrueColour: true})
+		setOutcome(board.PlaceOutcome{Verdict: board.VerdictRefused, Code: r.Code, WaitMs: 1500, NextTurn: 8, Colour: 3, TrueColour: true})
 		p := wantProblem(t, r.Label, post(`{"x":1,"y":1,"colour":1}`, "k"), r.Status, r.Label)
 		if p.Title != r.Sentence || p.RetryAfterMs != 1500 || p.NextTurn != 8 || p.TrueColour == nil || *p.TrueColour != 3 {
 			t.Errorf("%s: %+v", r.Label, p)
@@ -130,8 +130,8 @@ func TestBadPlacements(t *testing.T) {
 	}
 }
 
-// TestFrozenNonce pins how keys become nonces, because a retry may reach a newer version.
-func TestFrozenNonce(t *testing.T) {
+// TestNonceOfIsStable pins how keys become nonces, because a retry may reach a newer version.
+func TestNonceOfIsStable(t *testing.T) {
 	for key, want := range map[string]uint64{
 		"0123456789abcdef": 0x0123456789abcdef, "0123456789ABCDEF": 0x0123456789abcdef,
 		"0123456789abcdeg": 0xf95db7a3a36b44df, "k": 0x8254c329a92850f6,
@@ -142,17 +142,17 @@ func TestFrozenNonce(t *testing.T) {
 	}
 }
 
-// TestBannedHearWhy: a banned user reads until when and why, and never the moderators' note.
-func TestBannedHearWhy(t *testing.T) {
+// TestBannedUserSeesReason: a banned user reads until when and why, and never the moderators' note.
+func TestBannedUserSeesReason(t *testing.T) {
 	h := start(t, nil)
 	h.fake.outcome = func(context.Context, board.PlaceRequest) board.PlaceOutcome {
 		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBanned, WaitMs: 60_000}
 	}
-	as := "Authorization: Bearer " + h.token("troll")
-	if m, status := h.me(as); status != 200 || m.BannedUntilMs != 9_000_000_000_000 || m.Reason != "Be kind." {
+	asTroll := "Authorization: Bearer " + h.token("troll")
+	if m, status := h.me(asTroll); status != 200 || m.BannedUntilMs != 9_000_000_000_000 || m.Reason != "Be kind." {
 		t.Errorf("me is %d %+v", status, m)
 	}
-	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, as, "Content-Type: application/json", "Idempotency-Key: k")
+	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, asTroll, "Content-Type: application/json", "Idempotency-Key: k")
 	var refused problem.Problem
 	if err := json.Unmarshal(res.body, &refused); err != nil || res.StatusCode != 403 || refused.Code != board.CodeBanned.String() ||
 		refused.BannedUntilMs != 9_000_000_000_000 || refused.Reason != "Be kind." {

@@ -106,8 +106,8 @@ func TestHugeHeader(t *testing.T) {
 	}
 }
 
-// TestZeroShows checks that every reason has its series before anything has happened.
-func TestZeroShows(t *testing.T) {
+// TestMetricsStartAtZero checks that every reason has its series before anything has happened.
+func TestMetricsStartAtZero(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.PublicMetrics = true })
 	families, err := h.reg.Gather()
 	if err != nil {
@@ -139,8 +139,8 @@ func TestZeroShows(t *testing.T) {
 
 var _ http.Handler = (*Server)(nil)
 
-// TestPathsOutside checks that path traversal finds no files.
-func TestPathsOutside(t *testing.T) {
+// TestPathTraversal checks that path traversal finds no files.
+func TestPathTraversal(t *testing.T) {
 	h := start(t, nil)
 	for _, path := range []string{
 		"/../../etc/passwd", "/assets/../../../etc/passwd", "/%2e%2e/%2e%2e/etc/passwd", "/..%2f..%2fetc%2fpasswd", "/assets/..%5c..%5cwin.ini",
@@ -171,7 +171,7 @@ func TestPathsOutside(t *testing.T) {
 // Responses that differ must be "private", because some shared caches ignore "no-store" and "no-cache".
 func TestPrivateAnswers(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Web = testPage() })
-	askers := [][]string{
+	callers := [][]string{
 		nil,
 		{"Sec-Fetch-Dest: document"},
 		{"Authorization: Bearer " + h.token("ann")},
@@ -189,8 +189,8 @@ func TestPrivateAnswers(t *testing.T) {
 		}
 		var first string
 		public := 0
-		for i, asker := range askers {
-			res := h.do(method, strings.TrimSuffix(path, "{$}"), body, append(asker, "Idempotency-Key: k", "Content-Type: application/json")...)
+		for i, caller := range callers {
+			res := h.do(method, strings.TrimSuffix(path, "{$}"), body, append(caller, "Idempotency-Key: k", "Content-Type: application/json")...)
 			cache := res.Header.Get("Cache-Control")
 			if strings.Contains(cache, "private") {
 				continue
@@ -203,7 +203,7 @@ func TestPrivateAnswers(t *testing.T) {
 			if public++; public == 1 {
 				first = answer
 			} else if answer != first {
-				t.Errorf("%s: %q lets caches keep an answer that depends on who asks (%v):\n%.600s\nand\n%.600s", pattern, cache, askers[i], first, answer)
+				t.Errorf("%s: %q lets caches keep an answer that depends on who asks (%v):\n%.600s\nand\n%.600s", pattern, cache, callers[i], first, answer)
 			}
 		}
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestSilence watches a session over virtual minutes: it is pinged after 30 s of silence, every answer counts, and 75 s after
+// TestIdleTimeout watches a session over virtual minutes: it is pinged after 30 s of silence, every answer counts, and 75 s after
 // the last sign of life it is closed.
-func TestSilence(t *testing.T) {
+func TestIdleTimeout(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
 		r := b.dial(t)
 		r.readFrame() // hello
 		began := time.Now()
 		for i := range 4 { // as long as it answers it lives
-			op, _, err := r.readPing()
+			op, _, err := r.awaitFrame()
 			if err != nil || op != opPing {
 				t.Fatalf("ping %d: %x, %v", i, op, err)
 			}
@@ -30,11 +30,11 @@ func TestSilence(t *testing.T) {
 		synctest.Wait()
 		last := time.Now()
 		for i := range 2 { // pings without an answer
-			if op, _, _ := r.readPing(); op != opPing {
+			if op, _, _ := r.awaitFrame(); op != opPing {
 				t.Fatalf("unanswered ping %d: %x", i, op)
 			}
 		}
-		op, payload, err := r.readPing()
+		op, payload, err := r.awaitFrame()
 		if err != nil || op != opClose || int(binary.BigEndian.Uint16(payload)) != wire.CloseSilent {
 			t.Fatalf("got %x %x, %v; want a close", op, payload, err)
 		}
@@ -58,7 +58,7 @@ func TestSilence(t *testing.T) {
 // TestHalfOpen has a peer vanish without a word: no reads, no writes, no close. The session ends by itself.
 func TestHalfOpen(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
-		b.fake.greeting = nil
+		b.fake.hello = nil
 		b.dial(t)
 		synctest.Wait()
 		if n := b.sessions.Count(); n != 1 {
@@ -83,8 +83,8 @@ func TestLinger(t *testing.T) {
 		r.readFrame()
 		began := time.Now()
 		b.fake.conns[1].Close(wire.CloseRestart, "")
-		r.readPing() // the close
-		if _, _, err := r.readPing(); err == nil {
+		r.awaitFrame() // the close
+		if _, _, err := r.awaitFrame(); err == nil {
 			t.Error("something followed the close")
 		}
 		if took := time.Since(began); took != b.cfg.Linger {

@@ -43,7 +43,7 @@ func TestRate(t *testing.T) {
 			}
 		}()
 		for range 8 {
-			r.Write(frame(0x82, place))
+			r.Write(frame(0x82, placeMessage))
 		}
 		for range 2 {
 			r.Write(frame(0x82, []byte{1, 1}))
@@ -54,7 +54,7 @@ func TestRate(t *testing.T) {
 		}
 		<-time.After(200 * time.Millisecond) // virtual: one message's worth
 		for range 2 {
-			r.Write(frame(0x82, place))
+			r.Write(frame(0x82, placeMessage))
 		}
 		synctest.Wait()
 		if received, _ := b.fake.state(); received != 6 || refused != 4 {
@@ -68,7 +68,7 @@ func TestRate(t *testing.T) {
 
 // TestFlood keeps sending at far above the rate; the session is closed with its own code. Pings count as well.
 func TestFlood(t *testing.T) {
-	for name, b := range map[string][]byte{"messages": frame(0x82, place), "pings": frame(0x89, []byte("x"))} {
+	for name, b := range map[string][]byte{"messages": frame(0x82, placeMessage), "pings": frame(0x89, []byte("x"))} {
 		t.Run(name, func(t *testing.T) {
 			h := start(t, limited)
 			r := h.rawDial("Authorization: Bearer " + h.token("ann"))
@@ -92,7 +92,7 @@ func TestFlood(t *testing.T) {
 func TestUnlimitedAddress(t *testing.T) {
 	h := start(t, nil)
 	r := h.rawDial("Authorization: Bearer " + h.token("ann"))
-	r.Write(bytes.Repeat(frame(0x82, place), 1000))
+	r.Write(bytes.Repeat(frame(0x82, placeMessage), 1000))
 	eventually(t, "all are received", func() bool { n, _ := h.fake.state(); return n == 1000 })
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-var place = wire.AppendClient(nil, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
+var placeMessage = wire.AppendClient(nil, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
 
 // TestSession sends each kind of message once, and receives replies on the same connection.
 func TestSession(t *testing.T) {
@@ -71,7 +71,7 @@ func TestSession(t *testing.T) {
 // TestMalformedFrames sends invalid frames. Each gets its close code, is counted, and never reaches the actors.
 func TestMalformedFrames(t *testing.T) {
 	large := bytes.Repeat([]byte{1}, wire.ClientMessageBytesMax+1)
-	unmasked := append([]byte{0x82, byte(len(place))}, place...)
+	unmasked := append([]byte{0x82, byte(len(placeMessage))}, placeMessage...)
 	endless := append(frame(0x02, nil), bytes.Repeat(frame(0x00, nil), 100_000)...)
 	for _, c := range []struct {
 		name   string
@@ -85,12 +85,12 @@ func TestMalformedFrames(t *testing.T) {
 		{"a message announced as 2^63 bytes", []byte{0x82, 0xff, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, wire.CloseTooBig, "too_big"},
 		{"fragments beyond 1,024 bytes", append(frame(0x02, large[:1000]), frame(0x80, large[:1000])...), wire.CloseTooBig, "too_big"},
 		{"an unmasked message", unmasked, wire.CloseProtocol, "websocket"},
-		{"a compressed message", frame(0xc2, place), wire.CloseProtocol, "websocket"},
-		{"a reserved bit", frame(0xa2, place), wire.CloseProtocol, "websocket"},
-		{"an unknown opcode", frame(0x83, place), wire.CloseProtocol, "websocket"},
+		{"a compressed message", frame(0xc2, placeMessage), wire.CloseProtocol, "websocket"},
+		{"a reserved bit", frame(0xa2, placeMessage), wire.CloseProtocol, "websocket"},
+		{"an unknown opcode", frame(0x83, placeMessage), wire.CloseProtocol, "websocket"},
 		{"an unknown control frame", frame(0x8b, nil), wire.CloseProtocol, "websocket"},
-		{"a stray continuation", frame(0x80, place), wire.CloseProtocol, "websocket"},
-		{"a message within a message", append(frame(0x02, place[:1]), frame(0x82, place)...), wire.CloseProtocol, "websocket"},
+		{"a stray continuation", frame(0x80, placeMessage), wire.CloseProtocol, "websocket"},
+		{"a message within a message", append(frame(0x02, placeMessage[:1]), frame(0x82, placeMessage)...), wire.CloseProtocol, "websocket"},
 		{"a ping of 126 bytes", frame(0x89, large[:126]), wire.CloseProtocol, "websocket"},
 		{"a ping in fragments", frame(0x09, nil), wire.CloseProtocol, "websocket"},
 		{"a close with an impossible code", frame(0x88, []byte{0x03, 0xed}), wire.CloseProtocol, "websocket"},
@@ -176,7 +176,7 @@ func TestUndecodable(t *testing.T) {
 		{},
 		{0x00},
 		{0xff},
-		place[:len(place)-1], append(bytes.Clone(place), 0),
+		placeMessage[:len(placeMessage)-1], append(bytes.Clone(placeMessage), 0),
 		{0x01},
 		{0x01, 0xff},
 		{0x03, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff},
@@ -200,8 +200,8 @@ func TestUndecodable(t *testing.T) {
 	}
 }
 
-// TestSpectatorPlaces checks that nobody places without signing in.
-func TestSpectatorPlaces(t *testing.T) {
+// TestSpectatorCannotPlace checks that nobody places without signing in.
+func TestSpectatorCannotPlace(t *testing.T) {
 	h := start(t, nil)
 	ws := h.dial()
 	next(t, ws)

@@ -88,8 +88,8 @@ func TestSessionOverTLS(t *testing.T) {
 	}
 }
 
-// TestPlainTalkToTLS speaks plain HTTP to the TLS listener, and an old TLS.
-func TestPlainTalkToTLS(t *testing.T) {
+// TestTLSRejectsPlainHTTPAndOldVersions speaks plain HTTP to the TLS listener, and an old TLS.
+func TestTLSRejectsPlainHTTPAndOldVersions(t *testing.T) {
 	h, p := startTLS(t)
 	res := h.do("GET", "http://"+h.Addr().String()+"/", "")
 	if res.StatusCode != 400 || !strings.Contains(string(res.body), "HTTPS") {
@@ -127,8 +127,8 @@ func TestCertificateReload(t *testing.T) {
 	}
 }
 
-// TestNoCertificate starts with files that are missing, swapped or of different pairs.
-func TestNoCertificate(t *testing.T) {
+// TestInvalidCertificateFiles starts with files that are missing, swapped or of different pairs.
+func TestInvalidCertificateFiles(t *testing.T) {
 	a, b := testcert.Written(t, t.TempDir()), testcert.Written(t, t.TempDir())
 	for name, files := range map[string][2]string{
 		"missing": {a.CertFile + "x", a.KeyFile}, "swapped": {a.KeyFile, a.CertFile}, "of two pairs": {a.CertFile, b.KeyFile}, "no key": {a.CertFile, ""}, "no certificate": {"", a.KeyFile},

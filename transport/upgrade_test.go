@@ -38,8 +38,8 @@ func TestRefusedUpgradeClosesTheConnection(t *testing.T) {
 		header   string
 	}{
 		{h.url, append(public, other...), ""},
-		{h.adm, append(operators, other...), ""},
-		{h.adm, append(operators, other...), asAdmin + "\r\n"},
+		{h.adminURL, append(operators, other...), ""},
+		{h.adminURL, append(operators, other...), asAdmin + "\r\n"},
 	} {
 		for _, request := range listener.requests {
 			for _, header := range []string{
@@ -47,9 +47,9 @@ func TestRefusedUpgradeClosesTheConnection(t *testing.T) {
 				"Upgrade: WebSocket\r\nConnection: keep-alive\r\n",
 				"upgrade: websocket, h2c\r\n",
 			} {
-				said := fmt.Sprintf("%s HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n%s%s\r\n", request, listener.header, header)
-				if status, err := answersAndCloses(t, strings.TrimPrefix(listener.url, "http://"), said); err != nil || status == http.StatusSwitchingProtocols {
-					t.Errorf("%q: answered with %d, then: %v", said, status, err)
+				raw := fmt.Sprintf("%s HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n%s%s\r\n", request, listener.header, header)
+				if status, err := answersAndCloses(t, strings.TrimPrefix(listener.url, "http://"), raw); err != nil || status == http.StatusSwitchingProtocols {
+					t.Errorf("%q: answered with %d, then: %v", raw, status, err)
 				}
 			}
 		}
@@ -85,15 +85,15 @@ func answersAndCloses(t *testing.T, address, request string) (status int, err er
 func TestRefusedUpgradeNamesTheProtocol(t *testing.T) {
 	h := start(t, nil)
 	const old = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 8\r\n"
-	_, of2017, _ := strings.Cut(string(h.do("GET", "/r/place", "").body), h.Addr().String())
-	of2017, _, _ = strings.Cut(of2017, `"`)
+	_, legacyPath, _ := strings.Cut(string(h.do("GET", "/r/place", "").body), h.Addr().String())
+	legacyPath, _, _ = strings.Cut(legacyPath, `"`)
 	for _, c := range []struct {
 		name, path, header string
 		connection         []string
 	}{
 		{"no upgrade", "/api/v1/ws", "", []string{"Upgrade"}},
 		{"another version", "/api/v1/ws", old, []string{"close", "Upgrade"}},
-		{"another version, as in 2017", of2017, old, []string{"close", "Upgrade"}},
+		{"another version, as in 2017", legacyPath, old, []string{"close", "Upgrade"}},
 	} {
 		nc, err := net.Dial("tcp", h.Addr().String())
 		if err != nil {

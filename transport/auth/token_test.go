@@ -14,8 +14,8 @@ import (
 
 var testKey = []byte("a-session-key-for-tests-of-32-by")
 
-// TestTokenTime checks the expiry to the second.
-func TestTokenTime(t *testing.T) {
+// TestTokenExpiry checks the expiry to the second.
+func TestTokenExpiry(t *testing.T) {
 	s := NewSigner(testKey, Open)
 	at := time.Unix(2_000_000_000, 0)
 	token := s.Seal(Identity{User: "ann", Anonymous: true, Expires: at})
@@ -91,8 +91,8 @@ func FuzzInviteCode(f *testing.F) {
 	})
 }
 
-// TestGivenUpBounded retires more identities than the set can hold.
-func TestGivenUpBounded(t *testing.T) {
+// TestReplacedSetIsBounded retires more identities than the set can hold.
+func TestReplacedSetIsBounded(t *testing.T) {
 	g := newReplacedSet()
 	for i := range 3 * replacedMax {
 		if !g.add(board.UserID(fmt.Sprint(i))) {

@@ -50,7 +50,7 @@ func TestAnswers(t *testing.T) {
 	none.modhash = ""
 	const draw, rect = "/api/place/draw.json", "/api/place/drawrect.json"
 	for name, c := range map[string]struct {
-		got    answer
+		got    response
 		status int
 		body   string
 	}{
@@ -81,7 +81,7 @@ func TestAnswers(t *testing.T) {
 		"drawrect, logged out":        {nobody.post(rect, form("1", "1", "")), 200, userRequired},
 		"drawrect, user":              {ann.post(rect, form("1", "1", "")), 403, forbidden},
 		"drawrect, wrong token":       {nobody.post(rect, form("1", "1", ""), "Authorization: Bearer wrong"), 200, userRequired},
-		"drawrect, bad":               {nobody.post(rect, form("1000", "", ""), "Authorization: Bearer "+operatorsToken), 200, errorsOf(badX, badY)},
+		"drawrect, bad":               {nobody.post(rect, form("1000", "", ""), "Authorization: Bearer "+adminToken), 200, errorsOf(badX, badY)},
 		"me, logged out":              {nobody.get("/api/me.json"), 200, `{}`},
 		"me":                          {ann.get("/api/me.json"), 200, `{"kind":"t2","data":{"name":"ann","modhash":"` + ann.modhash + `"}}`},
 	} {
@@ -143,13 +143,13 @@ func TestDraw(t *testing.T) {
 func TestWaysToDraw(t *testing.T) {
 	n := startNode(t, nil)
 	const draw, plain = "/api/place/draw.json", "Content-Type: application/x-www-form-urlencoded"
-	for i, send := range []func(b *bot) answer{
-		func(b *bot) answer { // the modhash as a field
+	for i, send := range []func(b *bot) response{
+		func(b *bot) response { // the modhash as a field
 			modhash := b.modhash
 			b.modhash = ""
 			return b.post(draw, url.Values{"x": {"1"}, "y": {"1"}, "color": {"4"}, "uh": {modhash}})
 		},
-		func(b *bot) answer { // multipart
+		func(b *bot) response { // multipart
 			var body bytes.Buffer
 			w := multipart.NewWriter(&body)
 			for name, value := range map[string]string{"x": "1", "y": "1", "color": "4"} {
@@ -158,17 +158,17 @@ func TestWaysToDraw(t *testing.T) {
 			w.Close()
 			return b.do("POST", draw, &body, "Content-Type: "+w.FormDataContentType(), "X-Modhash: "+b.modhash)
 		},
-		func(b *bot) answer { // no media type
+		func(b *bot) response { // no media type
 			return b.do("POST", draw, io.MultiReader(strings.NewReader("x=1&y=1&color=4")), "X-Modhash: "+b.modhash)
 		},
-		func(b *bot) answer { // all in the query
+		func(b *bot) response { // all in the query
 			return b.do("POST", draw+"?x=1&y=1&color=4", nil, "X-Modhash: "+b.modhash)
 		},
-		func(b *bot) answer { // a bearer token instead of a cookie needs no modhash
+		func(b *bot) response { // a bearer token instead of a cookie needs no modhash
 			cookie := b.client.Jar.Cookies(must(url.Parse(b.url)))[0].Value
 			return b.node.bot().do("POST", draw, strings.NewReader("x=1&y=1&color=4"), plain, "Authorization: bearer "+cookie)
 		},
-		func(b *bot) answer { // the cookie of the answer, set by hand, and a foreign Origin with it
+		func(b *bot) response { // the cookie of the answer, set by hand, and a foreign Origin with it
 			a := b.post("/api/login/"+b.name, url.Values{"user": {b.name}})
 			data := a.fields(b.t)["json"].(map[string]any)["data"].(map[string]any)
 			return b.node.bot().do("POST", draw, strings.NewReader("x=1&y=1&color=4"), plain, "Origin: https://www.reddit.com",
@@ -248,7 +248,7 @@ func TestBitmap(t *testing.T) {
 			at := p.Y*width + p.X
 			want[at/2] |= byte(colour) << (4 * (1 - at%2))
 		}
-		n.until("all placed", func() bool { return bytes.Equal(ann.get("/api/place/board-bitmap?nocache").body[4:], want) })
+		n.eventually("all placed", func() bool { return bytes.Equal(ann.get("/api/place/board-bitmap?nocache").body[4:], want) })
 		a := ann.get("/api/place/board-bitmap")
 		if age := time.Now().Unix() - int64(binary.LittleEndian.Uint32(a.body)); age < 0 || age > 60 {
 			t.Errorf("%d s old", age)
@@ -273,7 +273,7 @@ func TestBitmapAfterDraw(t *testing.T) {
 			t.Errorf("tile %d is %d in the bitmap after its draw", i, got)
 		}
 	}
-	a := ann.post("/api/place/drawrect.json", url.Values{"x": {"45"}, "y": {"49"}, "width": {"20"}, "height": {"3"}}, "Authorization: Bearer "+operatorsToken)
+	a := ann.post("/api/place/drawrect.json", url.Values{"x": {"45"}, "y": {"49"}, "width": {"20"}, "height": {"3"}}, "Authorization: Bearer "+adminToken)
 	if a.StatusCode != 200 {
 		t.Fatalf("%d %s", a.StatusCode, a.body)
 	}
@@ -332,7 +332,7 @@ func TestTooManyColours(t *testing.T) {
 	if a := ann.draw("1", "1", "1"); a.StatusCode != 409 {
 		t.Errorf("draw: %d", a.StatusCode)
 	}
-	if a := ann.post("/api/place/drawrect.json", form("1", "1", ""), "Authorization: Bearer "+operatorsToken); a.StatusCode != 409 {
+	if a := ann.post("/api/place/drawrect.json", form("1", "1", ""), "Authorization: Bearer "+adminToken); a.StatusCode != 409 {
 		t.Errorf("drawrect: %d", a.StatusCode)
 	}
 	if status := upgradeStatus(t, socket); status != 409 {
@@ -348,7 +348,7 @@ func TestRefusalsOfTheBoard(t *testing.T) {
 	n.change(func(s *board.Settings) {
 		s.Protected, s.Palette[3].Closed = []board.Rect{{X: 5, Y: 5, Width: 1, Height: 1}}, true
 	})
-	n.until("in force", func() bool { return n.system.Status(t.Context()).InForce })
+	n.eventually("in force", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("5", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"That area is protected."}` {
 		t.Errorf("%d %s", a.StatusCode, a.body)
 	}
@@ -356,7 +356,7 @@ func TestRefusalsOfTheBoard(t *testing.T) {
 		t.Errorf("%d %s", a.StatusCode, a.body)
 	}
 	n.change(func(s *board.Settings) { s.Frozen = true })
-	n.until("in force", func() bool { return n.system.Status(t.Context()).InForce })
+	n.eventually("in force", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("6", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"The board is frozen."}` {
 		t.Errorf("%d %s", a.StatusCode, a.body)
 	}

@@ -40,15 +40,15 @@ func points(t *testing.T, frame string) (out []board.Point) {
 }
 
 // Cleared tiles are sent in one batch after a pause, except those that a user has placed since.
-func TestClearedTilesAreGathered(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+func TestClearedTilesAreBatched(t *testing.T) {
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		for i := range 4 {
 			r.enqueue([]board.PlacedTile{cleared(i, 0), cleared(i, 1)}, false)
-			r.pass(batchQuiet / 2)
+			r.advance(batchQuiet / 2)
 		}
 		r.enqueue([]board.PlacedTile{at(2, 1, 7, "ann")}, false)
-		r.pass(2 * batchQuiet)
+		r.advance(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 2 || !strings.Contains(got[0], "ann") {
 			t.Fatalf("%q", got)
@@ -62,18 +62,18 @@ func TestClearedTilesAreGathered(t *testing.T) {
 }
 
 // Continuous clearing is still broadcast, in messages of bounded size.
-func TestGatheringEnds(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+func TestBatchesAreBounded(t *testing.T) {
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		for i := range 30 {
 			r.enqueue([]board.PlacedTile{cleared(i, 0)}, false)
-			r.pass(batchDelayMax / 20)
+			r.advance(batchDelayMax / 20)
 		}
 		if got := c.frames(t); len(got) != 1 {
 			t.Errorf("%d messages", len(got))
 		}
 		r.settle()
-		r.pass(batchDelayMax)
+		r.advance(batchDelayMax)
 		c.frames(t)
 		var many []board.PlacedTile
 		for i := range 2*batchTilesMax + 1 {
@@ -81,20 +81,20 @@ func TestGatheringEnds(t *testing.T) {
 		}
 		r.enqueue(many, false)
 		r.settle()
-		told := 0
+		sent := 0
 		for _, frame := range c.frames(t) {
-			told += len(points(t, frame))
+			sent += len(points(t, frame))
 		}
-		if told != len(many) {
-			t.Errorf("%d of %d tiles", told, len(many))
+		if sent != len(many) {
+			t.Errorf("%d of %d tiles", sent, len(many))
 		}
 	})
 }
 
 // A drawrect rectangle is sent whole, except tiles that users have placed since.
-func TestWipe(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+func TestClearedRectIsOneBatch(t *testing.T) {
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		rect := board.Rect{X: 10, Y: 10, Width: 2, Height: 2}
 		r.beginClear(rect)
 		r.enqueue([]board.PlacedTile{at(10, 10, 5, "ann"), cleared(10, 10), at(11, 11, 5, "ann")}, false)
@@ -103,7 +103,7 @@ func TestWipe(t *testing.T) {
 			t.Errorf("%q", got)
 		}
 		r.endClear(rect, true)
-		r.pass(2 * batchQuiet)
+		r.advance(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 1 || fmt.Sprint(points(t, got[0])) != "[(10,10) (10,11) (11,10)]" {
 			t.Errorf("%q", got)
@@ -112,15 +112,15 @@ func TestWipe(t *testing.T) {
 }
 
 // Clearing a rectangle drops an operator's earlier, unsent change within it.
-func TestWipeOvertakesATile(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+func TestClearDropsUnsentChange(t *testing.T) {
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		rect := board.Rect{X: 10, Y: 10, Width: 1, Height: 2}
 		r.enqueue([]board.PlacedTile{{At: board.Point{X: 10, Y: 10}, Colour: 7, Kind: board.KindRollback, User: "admin"}}, false)
 		r.beginClear(rect)
 		r.enqueue([]board.PlacedTile{cleared(10, 10), cleared(10, 11)}, false)
 		r.endClear(rect, true)
-		r.pass(time.Minute)
+		r.advance(time.Minute)
 		got := slices.DeleteFunc(c.frames(t), func(frame string) bool { return strings.Contains(frame, `"activity"`) })
 		if len(got) != 1 || len(points(t, got[0])) != 2 || strings.Contains(got[0], `"color":7`) {
 			t.Errorf("%q", got)
@@ -159,8 +159,8 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 		"slow":    {nil, http.StatusAccepted, `{"json":{"errors":[]}}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(r *rig) {
-				session := r.joined(roomy)
+			inBubble(t, func(r *fixture) {
+				session := r.connect(unlimitedRoom)
 				api := &LegacyAPI{cfg: DefaultConfig(), hub: r.hub, metrics: r.metrics, deps: Deps{Board: r.b, Host: operatorOnly{}, Clearer: &fakeClearer{err: c.err}}}
 				answered := make(chan *httptest.ResponseRecorder)
 				go func() {
@@ -178,7 +178,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 				if w.Code != c.status || !strings.Contains(w.Body.String(), c.body) {
 					t.Errorf("%d %s", w.Code, w.Body)
 				}
-				r.pass(time.Minute)
+				r.advance(time.Minute)
 				var want []string
 				if c.err == nil {
 					want = []string{
@@ -192,7 +192,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 					t.Errorf("told %q, want %q", got, want)
 				}
 				r.enqueue([]board.PlacedTile{cleared(10, 11), cleared(11, 11)}, false) // the rest of a slow one
-				r.pass(2 * batchQuiet)
+				r.advance(2 * batchQuiet)
 				if got := session.frames(t); len(got) != 1 || len(points(t, got[0])) != 2 {
 					t.Errorf("the rest is told as %q", got)
 				}

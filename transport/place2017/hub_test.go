@@ -97,7 +97,7 @@ func (c *fakeConn) written() int {
 func (c *fakeConn) drain() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.room = roomy
+	c.room = unlimitedRoom
 }
 
 // frames returns the text of each received frame.
@@ -123,8 +123,8 @@ func (c *fakeConn) frames(t *testing.T) []string {
 	return out
 }
 
-// rig is a hub with fake sockets, in virtual time.
-type rig struct {
+// fixture is a hub with fake sockets, in virtual time.
+type fixture struct {
 	*hub
 	t   *testing.T
 	b   *fakeBoard
@@ -132,7 +132,7 @@ type rig struct {
 }
 
 // inBubble runs a test with a hub in virtual time.
-func inBubble(t *testing.T, do func(r *rig)) {
+func inBubble(t *testing.T, do func(r *fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		b, reg := &fakeBoard{settings: board.DefaultSettings()}, prometheus.NewRegistry()
@@ -140,7 +140,7 @@ func inBubble(t *testing.T, do func(r *rig)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &rig{hub: newHub(b, m), t: t, b: b, reg: reg}
+		r := &fixture{hub: newHub(b, m), t: t, b: b, reg: reg}
 		do(r)
 		for len(r.sessions) > 0 {
 			for conn := range r.sessions {
@@ -148,11 +148,11 @@ func inBubble(t *testing.T, do func(r *rig)) {
 				break
 			}
 		}
-		r.pass(time.Second) // its goroutine ends
+		r.advance(time.Second) // its goroutine ends
 	})
 }
 
-func (r *rig) joined(room int) *fakeConn {
+func (r *fixture) connect(room int) *fakeConn {
 	r.t.Helper()
 	c := &fakeConn{room: room}
 	r.join(c, wire.Sealed{})
@@ -161,15 +161,15 @@ func (r *rig) joined(room int) *fakeConn {
 }
 
 // settle waits until pending placements are broadcast.
-func (r *rig) settle() { r.pass(2 * roundEvery) }
+func (r *fixture) settle() { r.advance(2 * roundEvery) }
 
-// pass advances the clock and waits until all goroutines are idle.
-func (r *rig) pass(d time.Duration) {
+// advance advances the clock and waits until all goroutines are idle.
+func (r *fixture) advance(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-func (r *rig) refreshed(cause string) float64 { return value(r.t, r.metrics.refreshes[cause]) }
+func (r *fixture) refreshed(cause string) float64 { return value(r.t, r.metrics.refreshes[cause]) }
 
 func value(t *testing.T, c prometheus.Counter) float64 {
 	t.Helper()
@@ -188,12 +188,12 @@ func cleared(x, y int) board.PlacedTile {
 	return board.PlacedTile{At: board.Point{X: x, Y: y}, Kind: board.KindClear, User: "admin"}
 }
 
-const roomy = 1 << 30
+const unlimitedRoom = 1 << 30
 
 // Each session gets a round's placements in one write. Tiles off the board and unknown colours are skipped.
 func TestRound(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		r.enqueue([]board.PlacedTile{at(1, 2, 3, `a"<`), at(1000, 0, 3, "b"), at(4, 5, 16, "b"), at(4, 5, 15, "b")}, false)
 		r.settle()
 		want := []string{
@@ -209,8 +209,8 @@ func TestRound(t *testing.T) {
 // A full socket gets no further frames. When it recovers, it gets the rest of its frame, a refresh, and new frames.
 // Other sessions miss nothing.
 func TestSlowSession(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		slow, quick := r.joined(10), r.joined(roomy)
+	inBubble(t, func(r *fixture) {
+		slow, quick := r.connect(10), r.connect(unlimitedRoom)
 		for i := range 5 {
 			r.enqueue([]board.PlacedTile{at(i, 0, 1, "ann")}, false)
 			r.settle()
@@ -236,10 +236,10 @@ func TestSlowSession(t *testing.T) {
 
 // A session whose socket was full for a moment misses nothing and is not refreshed.
 func TestShortLag(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(10)
+	inBubble(t, func(r *fixture) {
+		c := r.connect(10)
 		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
-		r.pass(roundEvery / 2)
+		r.advance(roundEvery / 2)
 		c.drain()
 		r.settle()
 		r.enqueue([]board.PlacedTile{at(2, 0, 1, "ann")}, false)
@@ -252,14 +252,14 @@ func TestShortLag(t *testing.T) {
 
 // A session whose socket stays full for stalledMax is closed. An idle one is not.
 func TestStalledSession(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		stalled, quiet := r.joined(0), r.joined(roomy)
+	inBubble(t, func(r *fixture) {
+		stalled, quiet := r.connect(0), r.connect(unlimitedRoom)
 		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, false)
-		r.pass(stalledMax - time.Second)
+		r.advance(stalledMax - time.Second)
 		if stalled.closedWith() != 0 || r.count() != 2 {
 			t.Error("closed early")
 		}
-		r.pass(2 * time.Second)
+		r.advance(2 * time.Second)
 		if stalled.closedWith() != wire.CloseSilent || quiet.closedWith() != 0 || r.count() != 1 || value(t, r.metrics.closed[causeStalled]) != 1 {
 			t.Errorf("closed with %d, the quiet one with %d", stalled.closedWith(), quiet.closedWith())
 		}
@@ -267,9 +267,9 @@ func TestStalledSession(t *testing.T) {
 }
 
 // Every session gets a refresh when the queue overflows or the feed loses placements.
-func TestLost(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+func TestLostPlacementsCauseRefresh(t *testing.T) {
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		r.mu.Lock() // a long round
 		many := make([]board.PlacedTile, pendingMax/2+1)
 		r.enqueue(many, false)
@@ -290,13 +290,13 @@ func TestLost(t *testing.T) {
 
 // A hub without sessions queues nothing. With sessions, it sends the number of people periodically.
 func TestActivity(t *testing.T) {
-	inBubble(t, func(r *rig) {
+	inBubble(t, func(r *fixture) {
 		r.enqueue(make([]board.PlacedTile, 100), false)
 		if r.pending != nil {
 			t.Error("kept for nobody")
 		}
-		c := r.joined(roomy)
-		r.pass(2*activityEvery + time.Second)
+		c := r.connect(unlimitedRoom)
+		r.advance(2*activityEvery + time.Second)
 		if got, want := c.frames(t), `{"type":"activity","payload":{"count":4}}`; !slices.Equal(got, []string{want, want}) {
 			t.Errorf("%q", got)
 		}
@@ -305,8 +305,8 @@ func TestActivity(t *testing.T) {
 
 // A new size is a refresh; a palette of more than 16 colours ends the sessions.
 func TestSettingsOfTheBoard(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		c := r.joined(roomy)
+	inBubble(t, func(r *fixture) {
+		c := r.connect(unlimitedRoom)
 		r.mu.Lock()
 		r.b.change(func(s *board.Settings) { s.Height = 900 })
 		r.mu.Unlock()

@@ -28,16 +28,16 @@ import (
 	"github.com/placed-board/placed/transport/place2017"
 )
 
-const operatorsToken = "operators-test-token-0123456789"
+const adminToken = "operators-test-token-0123456789"
 
 // node is a whole node on a memory store, over real sockets.
 type node struct {
-	t      *testing.T
-	system *actors.System
-	server *transport.Server
-	reg    *prometheus.Registry
-	url    string
-	adm    string
+	t        *testing.T
+	system   *actors.System
+	server   *transport.Server
+	reg      *prometheus.Registry
+	url      string
+	adminURL string
 }
 
 func startNode(t *testing.T, change func(*board.Settings)) *node {
@@ -57,7 +57,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 	cfg := transport.DefaultConfig()
 	cfg.Listen, cfg.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
 	cfg.EmbedOrigins = []string{"https://embed.example"}
-	cfg.AdminToken, cfg.SessionKey, cfg.Web = operatorsToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
+	cfg.AdminToken, cfg.SessionKey, cfg.Web = adminToken, []byte("a-session-key-for-tests-of-32-by"), web.FS()
 	cfg.DrainNotice, cfg.DrainMove, cfg.Linger = 500*time.Millisecond, 100*time.Millisecond, 500*time.Millisecond
 	book, err := invites.Open(t.Context(), invites.Config{Store: mem.New(), SignIn: string(cfg.Auth), Log: log})
 	if err != nil {
@@ -88,13 +88,13 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		}
 		system.Stop(context.Background())
 	})
-	n := &node{t: t, system: system, server: server, reg: reg, url: "http://" + server.Addr().String(), adm: "http://" + server.AdminAddr().String()}
-	n.until("ready", func() bool { return system.Readiness().Ready })
+	n := &node{t: t, system: system, server: server, reg: reg, url: "http://" + server.Addr().String(), adminURL: "http://" + server.AdminAddr().String()}
+	n.eventually("ready", func() bool { return system.Readiness().Ready })
 	return n
 }
 
-// until waits for a condition, a minute at most.
-func (n *node) until(what string, ok func() bool) {
+// eventually waits for a condition, a minute at most.
+func (n *node) eventually(what string, ok func() bool) {
 	n.t.Helper()
 	deadline := time.Now().Add(time.Minute)
 	tick := time.NewTicker(5 * time.Millisecond)
@@ -138,17 +138,17 @@ func (n *node) change(change func(*board.Settings)) {
 	if _, err := n.system.ChangeSettings(n.t.Context(), base, s, "test", ""); err != nil {
 		n.t.Fatal(err)
 	}
-	n.until("known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the reply can precede the update
+	n.eventually("known to the node", func() bool { return n.system.Settings().Version >= s.Version }) // the reply can precede the update
 }
 
-// answer is a response with its body read.
-type answer struct {
+// response is a response with its body read.
+type response struct {
 	*http.Response
 	body []byte
 }
 
 // fields decodes a JSON object.
-func (a answer) fields(t *testing.T) map[string]any {
+func (a response) fields(t *testing.T) map[string]any {
 	t.Helper()
 	var m map[string]any
 	if err := json.Unmarshal(a.body, &m); err != nil {
@@ -186,7 +186,7 @@ func (n *node) login(name string) *bot {
 	return b
 }
 
-func (b *bot) do(method, path string, body io.Reader, header ...string) answer {
+func (b *bot) do(method, path string, body io.Reader, header ...string) response {
 	b.t.Helper()
 	r, err := http.NewRequestWithContext(b.t.Context(), method, b.url+path, body)
 	if err != nil {
@@ -206,7 +206,7 @@ func (b *bot) do(method, path string, body io.Reader, header ...string) answer {
 		b.t.Fatal(err)
 	}
 	b.checkDocumented(r, res, got)
-	return answer{res, got}
+	return response{res, got}
 }
 
 // checkDocumented compares an answer of the API with docs/openapi.yaml.
@@ -250,12 +250,12 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 	}
 }
 
-func (b *bot) get(path string, header ...string) answer {
+func (b *bot) get(path string, header ...string) response {
 	b.t.Helper()
 	return b.do("GET", path, nil, header...)
 }
 
-func (b *bot) post(path string, form url.Values, header ...string) answer {
+func (b *bot) post(path string, form url.Values, header ...string) response {
 	b.t.Helper()
 	header = append(header, "Content-Type: application/x-www-form-urlencoded")
 	if b.modhash != "" {
@@ -264,7 +264,7 @@ func (b *bot) post(path string, form url.Values, header ...string) answer {
 	return b.do("POST", path, strings.NewReader(form.Encode()), header...)
 }
 
-func (b *bot) draw(x, y, color string) answer {
+func (b *bot) draw(x, y, color string) response {
 	b.t.Helper()
 	return b.post("/api/place/draw.json", url.Values{"x": {x}, "y": {y}, "color": {color}})
 }
@@ -279,7 +279,7 @@ func (b *bot) config(query string, header ...string) map[string]any {
 	if a.StatusCode != http.StatusOK || found == nil {
 		b.t.Fatalf("no configuration in the page: %d %.300s", a.StatusCode, a.body)
 	}
-	return answer{a.Response, found[1]}.fields(b.t)
+	return response{a.Response, found[1]}.fields(b.t)
 }
 
 // message is a frame of the websocket.

@@ -34,7 +34,7 @@ type authHost struct {
 func (h authHost) Auth() string { return h.auth }
 
 // A modhash is valid only in the sign-in mode that issued it. The modhash for open sign-in is unchanged.
-func TestModhashIsOfOneWayToSignIn(t *testing.T) {
+func TestModhashDependsOnSignInMode(t *testing.T) {
 	given := map[string]string{}
 	for _, auth := range []string{"open", "invite", "jwt", "proxy"} {
 		api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}

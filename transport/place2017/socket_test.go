@@ -88,23 +88,23 @@ func TestParallelDraws(t *testing.T) {
 	n := startNode(t, nil)
 	b := n.login("greedy")
 	var wg sync.WaitGroup
-	answers := make([]answer, 20)
-	for i := range answers {
-		wg.Go(func() { answers[i] = b.draw(fmt.Sprint(i), "1", "1") })
+	responses := make([]response, 20)
+	for i := range responses {
+		wg.Go(func() { responses[i] = b.draw(fmt.Sprint(i), "1", "1") })
 	}
 	wg.Wait()
-	taken := 0
-	for _, a := range answers {
+	accepted := 0
+	for _, a := range responses {
 		wait, ok := a.fields(t)["wait_seconds"].(float64)
 		switch {
 		case a.StatusCode == 200 && wait == 300:
-			taken++
+			accepted++
 		case a.StatusCode != 429 || !ok || wait <= 0:
 			t.Errorf("%d %s", a.StatusCode, a.body)
 		}
 	}
-	if taken != 1 {
-		t.Errorf("%d of one user's draws were taken", taken)
+	if accepted != 1 {
+		t.Errorf("%d of one user's draws were taken", accepted)
 	}
 }
 
@@ -178,7 +178,7 @@ func TestSignedAddress(t *testing.T) {
 }
 
 // Client messages are dropped. The session stays open and receives broadcasts.
-func TestClientsAreNotHeard(t *testing.T) {
+func TestClientMessagesAreDropped(t *testing.T) {
 	n := startNode(t, nil)
 	ann := n.login("ann")
 	l := ann.listen()
@@ -210,7 +210,7 @@ func TestClientsAreNotHeard(t *testing.T) {
 		t.Errorf("%v sessions", got)
 	}
 	l.Close()
-	n.until("gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
+	n.eventually("gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
 }
 
 // An operator's rectangle is sent as one message with all its tiles and no author.
@@ -223,7 +223,7 @@ func TestDrawRect(t *testing.T) {
 		l.place()
 	}
 	fields := url.Values{"x": {"992"}, "y": {"990"}, "width": {"99"}, "height": {"7"}}
-	a := n.bot().post("/api/place/drawrect.json", fields, "Authorization: Bearer "+operatorsToken)
+	a := n.bot().post("/api/place/drawrect.json", fields, "Authorization: Bearer "+adminToken)
 	if a.StatusCode != 200 || string(a.body) != noErrors {
 		t.Fatalf("%d %s", a.StatusCode, a.body)
 	}
@@ -263,11 +263,11 @@ func TestRefreshAndDrain(t *testing.T) {
 	if m := l.next(); m.Type != "refresh" {
 		t.Errorf("%+v", m)
 	}
-	r, err := http.NewRequestWithContext(t.Context(), "POST", n.adm+"/admin/v1/refresh", nil)
+	r, err := http.NewRequestWithContext(t.Context(), "POST", n.adminURL+"/admin/v1/refresh", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Authorization", "Bearer "+operatorsToken)
+	r.Header.Set("Authorization", "Bearer "+adminToken)
 	if res, err := http.DefaultClient.Do(r); err != nil || res.StatusCode != 204 {
 		t.Fatalf("%v %v", res, err)
 	}
@@ -276,7 +276,7 @@ func TestRefreshAndDrain(t *testing.T) {
 	}
 	drained := make(chan error, 1)
 	go func() { drained <- n.server.Drain(t.Context()) }()
-	n.until("nobody let in", func() bool { return upgradeStatus(t, address) == http.StatusGone })
+	n.eventually("nobody let in", func() bool { return upgradeStatus(t, address) == http.StatusGone })
 	l.wantClose(1012)
 	if err := <-drained; err != nil {
 		t.Error(err)

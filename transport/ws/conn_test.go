@@ -241,16 +241,16 @@ type watchedSocket struct {
 	late   atomic.Int64
 }
 
-func (w *watchedSocket) look() {
+func (w *watchedSocket) checkOpen() {
 	if w.closed.Load() {
 		w.late.Add(1)
 	}
 }
 
 func (w *watchedSocket) trySend(b []byte) (int, error) {
-	w.look()
+	w.checkOpen()
 	runtime.Gosched() // a system call takes its time
-	w.look()
+	w.checkOpen()
 	return len(b), nil
 }
 
