@@ -44,13 +44,14 @@ func (f *fakeExporter) Export(ctx context.Context, w io.Writer, query admin.Expo
 	return 3, f.err
 }
 
-func exportRequest(t *testing.T, h *harness, query string, header ...string) (*http.Response, []byte, error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+// download reads a stream from the operators' listener. header holds name, value pairs. The error is that of reading the body.
+func (h *harness) download(method, path string, header ...string) (*http.Response, []byte, error) {
+	h.t.Helper()
+	ctx, cancel := context.WithTimeout(h.t.Context(), time.Minute)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, h.adminURL+"/admin/v1/export?"+query, nil)
+	req, err := http.NewRequestWithContext(ctx, method, h.adminURL+path, nil)
 	if err != nil {
-		t.Fatal(err)
+		h.t.Fatal(err)
 	}
 	req.Header.Set("Authorization", "Bearer "+testToken)
 	for i := 0; i+1 < len(header); i += 2 {
@@ -58,7 +59,7 @@ func exportRequest(t *testing.T, h *harness, query string, header ...string) (*h
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		t.Fatal(err)
+		h.t.Fatal(err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
@@ -68,7 +69,7 @@ func exportRequest(t *testing.T, h *harness, query string, header ...string) (*h
 func TestExportStreams(t *testing.T) {
 	f := &fakeExporter{text: "some rows\n"}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
-	resp, body, err := exportRequest(t, h, "format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", "Placed-Pseudonym-Key", "0aff")
+	resp, body, err := h.download("GET", "/admin/v1/export?format=ndjson&from=5&to=9&rect=1,2,3,4&names=1", "Placed-Pseudonym-Key", "0aff")
 	if err != nil || string(body) != f.text || resp.Header.Get("Content-Type") != "application/x-ndjson" || resp.Trailer.Get("Placed-Placements") != "3" {
 		t.Fatalf("%q, %v, %v, %v", body, resp.Header, resp.Trailer, err)
 	}
@@ -82,17 +83,17 @@ func TestExportStreams(t *testing.T) {
 func TestExportFails(t *testing.T) {
 	f := &fakeExporter{err: errors.New("the disk is gone")}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
-	if resp, body, err := exportRequest(t, h, ""); err != nil || resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), `"code":"store"`) {
+	if resp, body, err := h.download("GET", "/admin/v1/export"); err != nil || resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), `"code":"store"`) {
 		t.Errorf("before: %d %s %v", resp.StatusCode, body, err)
 	}
 	f.text = strings.Repeat("a row\n", 100_000)
-	if resp, _, err := exportRequest(t, h, ""); err == nil || resp.Trailer.Get("Placed-Placements") != "" {
+	if resp, _, err := h.download("GET", "/admin/v1/export"); err == nil || resp.Trailer.Get("Placed-Placements") != "" {
 		t.Errorf("on the way: no error, trailer %v", resp.Trailer)
 	}
 	for _, query := range []string{"format=xml", "from=x", "to=1.5", "from=5&to=5", "rect=1,2,3", "rect=1,2,0,4", "rect=0,0,99999,1", "names=perhaps", "nmaes=1"} {
 		wantProblem(t, query, h.admin("GET", "/admin/v1/export?"+query, ""), 400, problem.BadRequest)
 	}
-	if _, body, _ := exportRequest(t, h, "", "Placed-Pseudonym-Key", "zz"); !strings.Contains(string(body), "hexadecimal") {
+	if _, body, _ := h.download("GET", "/admin/v1/export", "Placed-Pseudonym-Key", "zz"); !strings.Contains(string(body), "hexadecimal") {
 		t.Errorf("a key of no digits: %s", body)
 	}
 	h = startWith(t, nil, func(deps *Deps) { deps.Exporter = nil })
@@ -105,7 +106,7 @@ func TestOneExportAtATime(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_, _, _ = exportRequest(t, h, "")
+		_, _, _ = h.download("GET", "/admin/v1/export")
 	}()
 	<-f.started
 	wantProblem(t, "a second export", h.admin("GET", "/admin/v1/export", ""), 409, problem.Running)

@@ -28,9 +28,9 @@ func TestAdminToken(t *testing.T) {
 		for _, header := range []string{
 			"X: y", "Authorization: Bearer " + testToken + "x", "Authorization: Bearer " + testToken[:len(testToken)-1] + "x",
 			"Authorization: Bearer", "Authorization: Basic " + testToken,
-			"Authorization: Bearer " + h.token("ann"), "Cookie: " + auth.CookieName + "=" + testToken,
+			h.bearer("ann"), "Cookie: " + auth.CookieName + "=" + testToken,
 		} {
-			res := h.do(method, h.adminURL+path, `{"user":"ann"}`, header, "Content-Type: application/json")
+			res := h.do(method, h.adminURL+path, `{"user":"ann"}`, header, contentJSON)
 			switch res.StatusCode {
 			case 401:
 				denied++
@@ -46,15 +46,11 @@ func TestAdminToken(t *testing.T) {
 	if denied < limit.AdminFailuresPerMinute || denied > limit.AdminFailuresPerMinute+1 || denied+limited != 7*len(paths) {
 		t.Errorf("%d denied, %d limited of %d", denied, limited, 7*len(paths))
 	}
-	if n := h.count("placed_admin_requests_total", "result", adminDenied); n != float64(denied+limited) {
-		t.Errorf("%v counted", n)
-	}
+	h.wantCount(float64(denied+limited), "placed_admin_requests_total", "result", adminDenied)
 	if n := strings.Count(h.logs.String(), "without the right token"); n != denied {
 		t.Errorf("%d log lines for %d answers", n, denied)
 	}
-	if res := h.admin("GET", "/admin/v1/status", ""); res.StatusCode != 200 {
-		t.Errorf("somebody else's failures lock the operator out: %d", res.StatusCode)
-	}
+	wantStatus(t, "the right token after many wrong ones", h.admin("GET", "/admin/v1/status", ""), 200)
 	if len(h.fake.bans)+len(h.fake.jobs) != 0 || h.fake.settings.Version != 1 {
 		t.Error("something was done")
 	}
@@ -105,7 +101,7 @@ func TestAdminTokenNeedsAdminListener(t *testing.T) {
 func TestStatus(t *testing.T) {
 	h := start(t, nil)
 	h.dial()
-	eventually(t, "the session counts", func() bool { return h.sessions.Count() == 1 })
+	h.awaitSessions(1)
 	var status board.Status
 	json.Unmarshal(h.admin("GET", "/admin/v1/status", "").body, &status)
 	if status.Version != "test" || status.Sessions != 1 || !status.Readiness.Ready {
@@ -114,9 +110,7 @@ func TestStatus(t *testing.T) {
 	if res := h.admin("GET", "/metrics", ""); res.StatusCode != 200 || !strings.Contains(string(res.body), "placed_ws_connections 1\n") {
 		t.Errorf("metrics: %d", res.StatusCode)
 	}
-	if res := h.admin("POST", "/debug/free-memory", ""); res.StatusCode != 204 {
-		t.Errorf("free memory: %d", res.StatusCode)
-	}
+	wantStatus(t, "free memory", h.admin("POST", "/debug/free-memory", ""), 204)
 	if res := h.admin("GET", "/debug/pprof/goroutine?debug=1", ""); res.StatusCode != 200 || !strings.Contains(string(res.body), "goroutine profile") {
 		t.Errorf("pprof: %d", res.StatusCode)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -17,22 +16,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-func (h *harness) backup(t *testing.T) (*http.Response, []byte, error) {
-	t.Helper()
-	r, err := http.NewRequestWithContext(context.Background(), http.MethodPost, h.adminURL+"/admin/v1/backup?by=zoe", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Header.Set("Authorization", "Bearer "+testToken)
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	b, err := io.ReadAll(answer.Body)
-	return answer, b, err
-}
-
 // TestBackupStream: an archive is complete or the response is aborted. A store without backups refuses before the first byte.
 func TestBackupStream(t *testing.T) {
 	h := start(t, nil)
@@ -40,7 +23,7 @@ func TestBackupStream(t *testing.T) {
 	h.fake.mu.Lock()
 	h.fake.archive = archive
 	h.fake.mu.Unlock()
-	answer, b, err := h.backup(t)
+	answer, b, err := h.download("POST", "/admin/v1/backup?by=zoe")
 	if err != nil || answer.StatusCode != http.StatusOK || !bytes.HasSuffix(b, archive) || answer.Header.Get("Content-Type") != "application/x-tar" {
 		t.Fatalf("%v, %d of %d bytes, %v", answer.Status, len(b), len(archive), err)
 	}
@@ -50,13 +33,13 @@ func TestBackupStream(t *testing.T) {
 	h.fake.mu.Lock()
 	h.fake.archiveErr = errors.New("the disk is gone")
 	h.fake.mu.Unlock()
-	if _, b, err := h.backup(t); err == nil {
+	if _, b, err := h.download("POST", "/admin/v1/backup?by=zoe"); err == nil {
 		t.Errorf("a backup that failed half way ended in peace after %d bytes", len(b))
 	}
 	h.fake.mu.Lock()
 	h.fake.adminErr = fmt.Errorf("%w: kept in memory", board.ErrRefused)
 	h.fake.mu.Unlock()
-	if answer, b, err := h.backup(t); err != nil || answer.StatusCode != http.StatusConflict || !bytes.Contains(b, []byte("kept in memory")) {
+	if answer, b, err := h.download("POST", "/admin/v1/backup?by=zoe"); err != nil || answer.StatusCode != http.StatusConflict || !bytes.Contains(b, []byte("kept in memory")) {
 		t.Errorf("a store that cannot: %v %s, %v", answer.Status, b, err)
 	}
 }

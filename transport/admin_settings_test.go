@@ -71,9 +71,7 @@ func TestOlderClientsKeepNewerSettings(t *testing.T) {
 		b, _ := json.Marshal(map[string]any{"base": base, "settings": whole})
 		res := h.admin("PUT", "/admin/v1/settings", string(b))
 		var record board.SettingsRecord
-		if err := json.Unmarshal(res.body, &record); err != nil || res.StatusCode != 200 {
-			t.Fatalf("%d %s", res.StatusCode, res.body)
-		}
+		decodeOK(t, res, &record)
 		return record
 	}
 	if r := send(2); r.CooldownMs != 1000 || r.SignIn != "invite" || r.ConnectionsPerAddress != 5 || r.RequestsPerSecond != 60 || r.SignInsPerHour != 7 {
@@ -158,7 +156,7 @@ func TestInvalidSettings(t *testing.T) {
 	if len(p.Faults) != 2 {
 		t.Errorf("faults %q", p.Faults)
 	}
-	wantProblem(t, "a form", h.do("PUT", h.adminURL+"/admin/v1/settings", "width=1", asAdmin, "Content-Type: application/x-www-form-urlencoded"), 415, problem.MediaType)
+	wantProblem(t, "a form", h.do("PUT", h.adminURL+"/admin/v1/settings", "width=1", asAdmin, contentForm), 415, problem.MediaType)
 	wantProblem(t, "too large", h.admin("PUT", "/admin/v1/settings", `{"why":"`+strings.Repeat("x", admin.BodyBytesMax)+`"}`), 413, problem.TooLarge)
 	wantProblem(t, "another method", h.admin("POST", "/admin/v1/settings", "{}"), 405, problem.Method)
 	if h.fake.settings.Version != 1 {
@@ -174,9 +172,7 @@ func TestPlanByHTTP(t *testing.T) {
 	if res := h.admin("PUT", "/admin/v1/settings", change); res.StatusCode != 200 {
 		t.Fatalf("%d %s", res.StatusCode, res.body)
 	}
-	h.fake.mu.Lock()
-	s := h.fake.settings.Settings
-	h.fake.mu.Unlock()
+	s := h.fake.Settings()
 	if len(s.Plan) != 2 || s.Plan[0].ID != "2.2" || s.Plan[1].ID != "2.1" || s.Plan[0].By != "zoe" || s.Plan[0].Why != "secret" || s.Plan[0].MadeMs == 0 || s.CooldownMs != 5 {
 		t.Errorf("planned is %+v", s.Plan)
 	}

@@ -30,9 +30,7 @@ func TestOperatorsOverTLS(t *testing.T) {
 		if res.StatusCode != 200 || res.TLS == nil {
 			t.Errorf("over TLS: %d", res.StatusCode)
 		}
-		if res := h.admin("GET", "/admin/v1/status", ""); res.StatusCode != 200 {
-			t.Errorf("over plain HTTP: %d", res.StatusCode)
-		}
+		wantStatus(t, "over plain HTTP", h.admin("GET", "/admin/v1/status", ""), 200)
 	}
 	if logs := h.logs.String(); strings.Contains(logs, "WARN") {
 		t.Errorf("operators on the same machine are warned of: %s", logs)
@@ -53,9 +51,7 @@ func TestIdleAdminConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	if res := h.admin("GET", "/admin/v1/status", ""); res.StatusCode != 200 {
-		t.Errorf("somebody else waits for the silent one: %d", res.StatusCode)
-	}
+	wantStatus(t, "beside an idle connection", h.admin("GET", "/admin/v1/status", ""), 200)
 	h.Close()
 	if n, err := nc.Read(make([]byte, 1)); err == nil {
 		t.Errorf("%d bytes after the stop", n)
@@ -80,14 +76,14 @@ func TestUnencryptedTokenWarning(t *testing.T) {
 		{"a certificate, and TLS", true, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, _, _, logs := newServer(t, func(cfg *Config) {
+			s := newHarness(t, func(cfg *Config) {
 				if c.cert {
 					cfg.CertFile, cfg.KeyFile = p.CertFile, p.KeyFile
 				}
-			})
+			}, nil)
 			ln := &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})}
 			served := make(chan error, 1)
-			go func() { served <- s.admin.Serve(s.adminTLS(remoteListener{ln})) }()
+			go func() { served <- s.Server.admin.Serve(s.adminTLS(remoteListener{ln})) }()
 			for range 2 {
 				client, server := net.Pipe()
 				ln.conns <- &addressedConn{server, netip.MustParseAddr("192.0.2.1")}
@@ -103,7 +99,7 @@ func TestUnencryptedTokenWarning(t *testing.T) {
 			if err := <-served; !errors.Is(err, http.ErrServerClosed) {
 				t.Error(err)
 			}
-			logged := logs.String()
+			logged := s.logs.String()
 			if n := strings.Count(logged, "WARN"); !strings.Contains(logged, c.warning) || (c.warning == "") != (n == 0) || n > 1 {
 				t.Errorf("%d warnings, want %q once: %s", n, c.warning, logged)
 			}

@@ -73,9 +73,7 @@ func TestCacheBusting(t *testing.T) {
 			}
 		}
 	}
-	if n := h.count("placed_snapshot_requests_total", "cache", snapshotMiss); n != 1 {
-		t.Errorf("%v forms were made", n)
-	}
+	h.wantCount(1, "placed_snapshot_requests_total", "cache", snapshotMiss)
 }
 
 // TestBoardUnderChange reads a changing board concurrently. Each response is complete and no older than that reader's previous one.
@@ -145,7 +143,7 @@ func (w *discardWriter) WriteHeader(int)             {}
 
 // TestBoardAllocatesNothing checks that serving a cached board does not allocate.
 func TestBoardAllocatesNothing(t *testing.T) {
-	s, _, _, _ := newServer(t, nil)
+	s := newHarness(t, nil, nil)
 	w := &discardWriter{http.Header{}}
 	plain := httptest.NewRequest("GET", boardPath, nil)
 	zipped := httptest.NewRequest("GET", boardPath, nil)

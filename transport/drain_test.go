@@ -15,7 +15,7 @@ import (
 // TestDrain drains with a placement in flight and two sessions, one of which leaves when asked.
 func TestDrain(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.DrainMove = 400 * time.Millisecond; cfg.DrainNotice = 300 * time.Millisecond })
-	leaving, staying := h.dial("Authorization: Bearer "+h.token("ann")), h.dial("Authorization: Bearer "+h.token("bob"))
+	leaving, staying := h.dial(h.bearer("ann")), h.dial(h.bearer("bob"))
 	next(t, leaving)
 	next(t, staying)
 	release := make(chan struct{})
@@ -26,20 +26,18 @@ func TestDrain(t *testing.T) {
 	}
 	inFlight := make(chan response)
 	go func() {
-		inFlight <- h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, "Content-Type: application/json",
-			"Idempotency-Key: k", "Authorization: Bearer "+h.token("cid"))
+		inFlight <- h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, contentJSON,
+			"Idempotency-Key: k", h.bearer("cid"))
 	}()
 	eventually(t, "the placement is under way", func() bool { _, n := h.fake.state(); return n == 1 })
 
 	drained := make(chan error)
 	go func() { drained <- h.Drain(t.Context()) }()
 	eventually(t, "readyz fails while the listener still accepts", func() bool { return h.do("GET", "/readyz", "").StatusCode == 503 })
-	if res := h.do("GET", "/livez", ""); res.StatusCode != 200 {
-		t.Errorf("livez of a draining node: %d", res.StatusCode)
-	}
+	wantStatus(t, "livez of a draining node", h.do("GET", "/livez", ""), 200)
 	wantProblem(t, "a session of a draining node", h.do("GET", "/api/v1/ws", "", "Connection: Upgrade", "Upgrade: websocket"), 503, "draining")
 	wantProblem(t, "a placement on a draining node", h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`,
-		"Content-Type: application/json", "Idempotency-Key: k", "Authorization: Bearer "+h.token("dan")), 503, "draining")
+		contentJSON, "Idempotency-Key: k", h.bearer("dan")), 503, "draining")
 
 	for _, ws := range []*websocket.Conn{leaving, staying} {
 		if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != 400 {
@@ -84,5 +82,5 @@ func TestDrainBounded(t *testing.T) {
 	if took := time.Since(began); took >= longWait {
 		t.Errorf("took %v", took)
 	}
-	eventually(t, "the session is cut", func() bool { return h.sessions.Count() == 0 })
+	h.awaitSessions(0)
 }

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"encoding/binary"
-	"net/netip"
 	"strings"
 	"sync"
 	"testing"
@@ -62,8 +61,8 @@ func TestJWTSignIn(t *testing.T) {
 	ws := h.dial(ours, "Origin: "+h.url)
 	next(t, ws)
 	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-	eventually(t, "the placement arrives", func() bool { received, _ := h.fake.state(); return received == 1 })
-	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, bearer, "Idempotency-Key: a", "Content-Type: application/json")
+	h.awaitMessages(1)
+	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, bearer, "Idempotency-Key: a", contentJSON)
 	if _, placed := h.fake.state(); res.StatusCode != 200 || placed != 1 {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}
@@ -76,9 +75,7 @@ func TestJWTSignIn(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 0 {
 		t.Error("the page hands out an identity")
 	}
-	if n := h.count("placed_sign_ins_total", "kind", "token"); n != 1 {
-		t.Errorf("%v sign-ins", n)
-	}
+	h.wantCount(1, "placed_sign_ins_total", "kind", "token")
 }
 
 // TestInvalidJWTs sends bad tokens by every way; each is answered and counted, and nothing reaches the board.
@@ -99,7 +96,7 @@ func TestInvalidJWTs(t *testing.T) {
 		before := h.count("placed_bad_tokens_total", "reason", c.reason)
 		auth := "Authorization: Bearer " + c.token
 		wantProblem(t, name, h.do("GET", "/api/v1/me", "", auth), 401, problem.Token)
-		wantProblem(t, name, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, auth, "Idempotency-Key: a", "Content-Type: application/json"), 401, problem.Token)
+		wantProblem(t, name, h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, auth, "Idempotency-Key: a", contentJSON), 401, problem.Token)
 		if _, res, err := h.tryDial(auth); err == nil || res == nil || res.StatusCode != 401 {
 			t.Errorf("%s: a session: %v", name, err)
 		}
@@ -118,9 +115,7 @@ func TestInvalidJWTs(t *testing.T) {
 	if m, _ := h.me("Cookie: provider_token=" + newJWT(t, "Zoë", time.Hour)); m.User != "Zoë" {
 		t.Errorf("the provider's cookie: %+v", m)
 	}
-	if received, placed := h.fake.state(); received+placed != 0 {
-		t.Error("something reached the board")
-	}
+	h.wantNothingReceived()
 	if strings.Contains(h.logs.String(), "eyJ") {
 		t.Error("a token is logged")
 	}
@@ -148,7 +143,7 @@ func TestProxySignIn(t *testing.T) {
 	trusted := func(prefix string) func(*Config) {
 		return func(cfg *Config) {
 			cfg.Auth, cfg.AuthHeader = auth.Proxy, "Remote-User"
-			cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(prefix)}
+			cfg.TrustedProxies = prefixes(prefix)
 		}
 	}
 	h := start(t, trusted("127.0.0.0/8"))
@@ -166,7 +161,7 @@ func TestProxySignIn(t *testing.T) {
 	ws := h.dial("Remote-User: Zoë", "Origin: "+h.url)
 	next(t, ws)
 	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-	eventually(t, "the placement arrives", func() bool { received, _ := h.fake.state(); return received == 1 })
+	h.awaitMessages(1)
 	wantProblem(t, "twice", h.do("GET", "/api/v1/me", "", "Remote-User: ann", "Remote-User: bob"), 403, problem.Proxy)
 	wantProblem(t, "no name", h.do("GET", "/api/v1/me", "", "Remote-User: "+strings.Repeat("x", 49)), 422, problem.UserName)
 	wantProblem(t, "nobody's name", h.do("GET", "/api/v1/me", "", "Remote-User: anon-x"), 422, problem.UserName)
@@ -181,9 +176,7 @@ func TestProxySignIn(t *testing.T) {
 	if _, res, err := untrusted.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a stranger's session: %v", err)
 	}
-	if n := untrusted.count("placed_bad_tokens_total", "reason", "untrusted"); n != 4 {
-		t.Errorf("%v counted", n)
-	}
+	untrusted.wantCount(4, "placed_bad_tokens_total", "reason", "untrusted")
 	if m, status := untrusted.me(); status != 200 || m.User != "" {
 		t.Errorf("a spectator: %d %+v", status, m)
 	}
@@ -194,7 +187,7 @@ func TestProxySignIn(t *testing.T) {
 func TestProxySessionsReauthenticate(t *testing.T) {
 	const sessions = 1000
 	bubble(t, func(cfg *Config) {
-		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
+		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", prefixes("192.0.2.1/32")
 		cfg.Unlimited = cfg.TrustedProxies
 	}, func(t *testing.T, b *bubbleServer) {
 		began := time.Now()

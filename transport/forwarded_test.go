@@ -3,7 +3,6 @@ package transport
 import (
 	"encoding/json"
 	"fmt"
-	"net/netip"
 	"strings"
 	"testing"
 
@@ -16,8 +15,8 @@ import (
 // TestTrustedProxy: clients behind a proxy are limited by their own addresses, and only the proxy's header is trusted.
 func TestTrustedProxy(t *testing.T) {
 	h := start(t, func(cfg *Config) {
-		cfg.Unlimited = []netip.Prefix{netip.MustParsePrefix("192.0.2.99/32")}
-		cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
+		cfg.Unlimited = prefixes("192.0.2.99/32")
+		cfg.TrustedProxies = prefixes("127.0.0.1/32")
 		cfg.RequestsPerSecond, cfg.SignInsPerHour = 3, 2
 	})
 	countAllowed := func(forwarded string) (ok int) {
@@ -50,9 +49,7 @@ func TestTrustedProxy(t *testing.T) {
 			wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network))
 		}
 		wantProblem(t, network, h.do("POST", "/api/v1/anonymous", "", "X-Forwarded-For: "+network), 429, problem.SignIns)
-		if n := h.count("placed_http_refusals_total", "code", problem.SignIns); n != float64(i+1) {
-			t.Errorf("%v counted", n)
-		}
+		h.wantCount(float64(i+1), "placed_http_refusals_total", "code", problem.SignIns)
 	}
 	if strings.Contains(h.logs.String(), "--trusted-proxies") {
 		t.Error("a warning of a proxy that is trusted")
@@ -63,7 +60,7 @@ func TestTrustedProxy(t *testing.T) {
 func TestUntrustedForwardedHeader(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.RequestsPerSecond = nil, 3
-		cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
+		cfg.TrustedProxies = prefixes("10.0.0.0/8")
 	})
 	refused := 0
 	for i := range 6 {
@@ -80,7 +77,7 @@ func TestUntrustedForwardedHeader(t *testing.T) {
 func TestSessionsBehindAProxy(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.Unlimited, cfg.ConnectionsPerAddress = nil, 2
-		cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		cfg.TrustedProxies = prefixes("127.0.0.0/8")
 	})
 	const from, other = "X-Forwarded-For: 192.0.2.1", "X-Forwarded-For: 192.0.2.2"
 	first := h.dial(from)
@@ -92,9 +89,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	for range 2 {
 		h.dial(other)
 	}
-	if n := h.count("placed_http_refusals_total", "code", problem.Connections); n != 1 {
-		t.Errorf("%v counted", n)
-	}
+	h.wantCount(1, "placed_http_refusals_total", "code", problem.Connections)
 	first.Close()
 	eventually(t, "the place is free again", func() bool {
 		ws, _, err := h.tryDial(from)
@@ -107,7 +102,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 
 // TestSecureCookies: cookies are Secure if the client reached a trusted proxy over TLS.
 func TestSecureCookies(t *testing.T) {
-	h := start(t, func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} })
+	h := start(t, func(cfg *Config) { cfg.TrustedProxies = prefixes("127.0.0.1/32") })
 	for proto, secure := range map[string]bool{"https": true, "HTTPS": true, "http": false, "": false} {
 		_, cookie := wantSignIn(t, h.do("POST", "/api/login/ann", "", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: "+proto))
 		if cookie.Secure != secure {
@@ -123,7 +118,7 @@ func TestSecureCookies(t *testing.T) {
 // TestLocalProxyWarning: a local proxy that hides addresses disables the limits, so the log (once) and the status warn about it.
 // Local users and exempt addresses cause no warning.
 func TestLocalProxyWarning(t *testing.T) {
-	trusted := func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }
+	trusted := func(cfg *Config) { cfg.TrustedProxies = prefixes("127.0.0.1/32") }
 	for name, c := range map[string]struct {
 		change func(*Config)
 		visit  func(h *harness)
@@ -133,7 +128,7 @@ func TestLocalProxyWarning(t *testing.T) {
 		"the same, for a host with a name":   {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
 		"a proxy that only tells the scheme": {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
 		"an untrusted proxy, beside a trusted one": {
-			func(cfg *Config) { cfg.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.1/32")} },
+			func(cfg *Config) { cfg.TrustedProxies = prefixes("10.0.0.1/32") },
 			func(h *harness) { h.do("GET", "/", "", "X-Forwarded-For: 192.0.2.1") }, true,
 		},
 		"a trusted proxy behind such a one":  {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
@@ -155,7 +150,7 @@ func TestLocalProxyWarning(t *testing.T) {
 			h.do("GET", "/", "", "Host: localhost", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: http")
 		}, false},
 		"an exempt office behind a trusted proxy": {
-			func(cfg *Config) { trusted(cfg); cfg.Unlimited = []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")} },
+			func(cfg *Config) { trusted(cfg); cfg.Unlimited = prefixes("192.0.2.0/24") },
 			func(h *harness) {
 				h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https")
 			}, false,

@@ -52,23 +52,23 @@ func (c *addressedConn) RemoteAddr() net.Addr {
 // CloseWrite does nothing: a pipe has no halves.
 func (c *addressedConn) CloseWrite() error { return nil }
 
+// bubble runs a test against a server in virtual time (testing/synctest). Addresses are only labels on pipes.
 func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubbleServer)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		s, fake, reg, logs := newServer(t, change)
 		b := &bubbleServer{
-			harness: &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs},
+			harness: newHarness(t, change, nil),
 			ln:      &pipeListener{conns: make(chan net.Conn), done: make(chan struct{})},
 		}
 		served := make(chan error, 1)
-		go func() { served <- s.Serve(b.ln) }()
+		go func() { served <- b.Serve(b.ln) }()
 		run(t, b)
-		s.Close()
+		b.Close()
 		if err := <-served; err != nil {
 			t.Error(err)
 		}
 		synctest.Wait()
-		if n := s.sessions.Count(); n != 0 {
+		if n := b.sessions.Count(); n != 0 {
 			t.Errorf("%d sessions outlived the server", n)
 		}
 	})

@@ -3,10 +3,12 @@ package transport
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync"
 	"testing"
@@ -68,13 +70,8 @@ func testConfig() Config {
 	return cfg
 }
 
-func newServer(t testing.TB, change func(*Config)) (*Server, *fakeSystem, *prometheus.Registry, *logBuffer) {
-	t.Helper()
-	return newServerWith(t, change, nil)
-}
-
-// newServerWith is newServer with other collaborators.
-func newServerWith(t testing.TB, change func(*Config), with func(*Deps)) (*Server, *fakeSystem, *prometheus.Registry, *logBuffer) {
+// newHarness builds a server that does not listen yet. change and with adjust its configuration and dependencies, and may be nil.
+func newHarness(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	t.Helper()
 	cfg := testConfig()
 	if change != nil {
@@ -83,7 +80,8 @@ func newServerWith(t testing.TB, change func(*Config), with func(*Deps)) (*Serve
 	fake, reg, logs := newFakeSystem(), prometheus.NewRegistry(), &logBuffer{}
 	deps := Deps{
 		Invites:  openBook(t, mem.New(), cfg.Auth),
-		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {}, History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
+		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
+		History: fake, Past: fake, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: fake, Registry: reg,
 		Log: slog.New(slog.NewTextHandler(logs, nil)),
 	}
 	deps.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
@@ -98,30 +96,32 @@ func newServerWith(t testing.TB, change func(*Config), with func(*Deps)) (*Serve
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s, fake, reg, logs
+	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs}
 }
 
+// start runs a server on loopback until the test ends.
 func start(t testing.TB, change func(*Config)) *harness {
 	t.Helper()
 	return startWith(t, change, nil)
 }
 
-// startWith is start with other collaborators.
+// startWith is start with other dependencies.
 func startWith(t testing.TB, change func(*Config), with func(*Deps)) *harness {
 	t.Helper()
-	s, fake, reg, logs := newServerWith(t, change, with)
-	if err := s.Listen(); err != nil {
+	h := newHarness(t, change, with)
+	if err := h.Listen(); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- s.Run(context.Background()) }()
+	go func() { ended <- h.Run(context.Background()) }()
 	t.Cleanup(func() {
-		s.Close()
+		h.Close()
 		if err := <-ended; err != nil {
 			t.Errorf("Run: %v", err)
 		}
 	})
-	return &harness{Server: s, t: t, fake: fake, reg: reg, logs: logs, url: "http://" + s.Addr().String(), adminURL: "http://" + s.AdminAddr().String()}
+	h.url, h.adminURL = "http://"+h.Addr().String(), "http://"+h.AdminAddr().String()
+	return h
 }
 
 // limited takes the loopback exemption away.
@@ -130,25 +130,23 @@ func limited(cfg *Config) { cfg.Unlimited = nil }
 // eventually waits until the condition holds; it polls, because what it waits for happens in goroutines of the server.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.NewTimer(10 * time.Second)
-	defer deadline.Stop()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
+	deadline := time.After(10 * time.Second)
+	tick := time.Tick(2 * time.Millisecond)
 	for !ok() {
 		select {
-		case <-tick.C:
-		case <-deadline.C:
+		case <-tick:
+		case <-deadline:
 			t.Fatalf("not within 10 s: %s", what)
 		}
 	}
 }
 
 // count returns the value of the counter or gauge with the labels given as name, value pairs.
-func count(t testing.TB, reg *prometheus.Registry, name string, labels ...string) float64 {
-	t.Helper()
-	families, err := reg.Gather()
+func (h *harness) count(name string, labels ...string) float64 {
+	h.t.Helper()
+	families, err := h.reg.Gather()
 	if err != nil {
-		t.Fatal(err)
+		h.t.Fatal(err)
 	}
 	for _, family := range families {
 		if family.GetName() != name {
@@ -160,8 +158,16 @@ func count(t testing.TB, reg *prometheus.Registry, name string, labels ...string
 			}
 		}
 	}
-	t.Fatalf("there is no series %s%q", name, labels)
+	h.t.Fatalf("there is no series %s%q", name, labels)
 	return 0
+}
+
+// wantCount checks the value of a counter or gauge.
+func (h *harness) wantCount(want float64, name string, labels ...string) {
+	h.t.Helper()
+	if got := h.count(name, labels...); got != want {
+		h.t.Errorf("%s%q = %v, want %v", name, labels, got, want)
+	}
 }
 
 func hasLabels(metric *dto.Metric, labels []string) bool {
@@ -175,11 +181,6 @@ func hasLabels(metric *dto.Metric, labels []string) bool {
 		}
 	}
 	return true
-}
-
-func (h *harness) count(name string, labels ...string) float64 {
-	h.t.Helper()
-	return count(h.t, h.reg, name, labels...)
 }
 
 // response is an answer read to its end.
@@ -232,6 +233,9 @@ func (h *harness) token(user string) string {
 	return h.auth.Signer().Seal(auth.Identity{User: board.UserID(user), Expires: time.Now().Add(time.Hour)})
 }
 
+// bearer returns an Authorization header for the user.
+func (h *harness) bearer(user string) string { return bearerHeader(h.token(user)) }
+
 // cookieOf returns the header of a browser that has the token in this board's cookie.
 func (h *harness) cookieOf(token string) string {
 	return "Cookie: " + h.auth.Signer().CookieName() + "=" + token
@@ -242,7 +246,8 @@ func tryNew(cfg Config) error {
 	fake := newFakeSystem()
 	_, err := New(cfg, Deps{
 		Invites:  new(invites.Service),
-		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
+		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake,
+		History: fake, Past: fake, Maintenance: fake, Registry: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler),
 	})
 	return err
 }
@@ -251,7 +256,7 @@ const asAdmin = "Authorization: Bearer " + testToken
 
 func (h *harness) admin(method, path, body string, header ...string) response {
 	h.t.Helper()
-	return h.do(method, h.adminURL+path, body, append([]string{asAdmin, "Content-Type: application/json"}, header...)...)
+	return h.do(method, h.adminURL+path, body, append([]string{asAdmin, contentJSON}, header...)...)
 }
 
 const contentJSON = "Content-Type: application/json"
@@ -295,3 +300,29 @@ func wantProblem(t *testing.T, name string, res response, status int, code strin
 	}
 	return p
 }
+
+// wantStatus checks the status of a response.
+func wantStatus(t *testing.T, name string, res response, want int) {
+	t.Helper()
+	if res.StatusCode != want {
+		t.Errorf("%s: got status %d, want %d (%.300s)", name, res.StatusCode, want, res.body)
+	}
+}
+
+// decodeOK decodes a JSON response into v. The status must be 200.
+func decodeOK(t testing.TB, res response, v any) {
+	t.Helper()
+	if err := json.Unmarshal(res.body, v); err != nil || res.StatusCode != 200 {
+		t.Fatalf("got %d %s, want 200 and a %T: %v", res.StatusCode, res.body, v, err)
+	}
+}
+
+// wantNothingReceived checks that no message or placement has reached the actors.
+func (h *harness) wantNothingReceived() {
+	h.t.Helper()
+	if received, placed := h.fake.state(); received+placed != 0 {
+		h.t.Errorf("%d messages and %d placements reached the actors, want none", received, placed)
+	}
+}
+
+func prefixes(cidr string) []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix(cidr)} }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -115,11 +116,7 @@ func rawSession(t testing.TB, nc net.Conn, header ...string) *rawConn {
 
 func (h *harness) rawDial(header ...string) *rawConn {
 	h.t.Helper()
-	nc, err := net.Dial("tcp", h.Addr().String())
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.t.Cleanup(func() { nc.Close() })
+	nc := h.dialTCP()
 	return rawSession(h.t, nc, header...)
 }
 
@@ -132,6 +129,11 @@ type rawConn struct {
 func (r *rawConn) readFrame() (op byte, payload []byte, err error) {
 	r.SetReadDeadline(time.Now().Add(10 * time.Second))
 	defer r.SetReadDeadline(time.Time{})
+	return r.awaitFrame()
+}
+
+// awaitFrame is readFrame without a deadline, for tests that wait for minutes of virtual time.
+func (r *rawConn) awaitFrame() (op byte, payload []byte, err error) {
 	var head [2]byte
 	if _, err := io.ReadFull(r.br, head[:]); err != nil {
 		return 0, nil, err
@@ -185,26 +187,6 @@ func frame(bits byte, payload []byte) []byte {
 	return append(append(b, 0, 0, 0, 0), payload...)
 }
 
-// awaitFrame reads one frame without a deadline of its own, which would be virtual too.
-func (r *rawConn) awaitFrame() (byte, []byte, error) {
-	var head [2]byte
-	if _, err := r.br.Read(head[:1]); err != nil {
-		return 0, nil, err
-	}
-	if _, err := r.br.Read(head[1:]); err != nil {
-		return 0, nil, err
-	}
-	payload := make([]byte, head[1])
-	for n := 0; n < len(payload); {
-		m, err := r.br.Read(payload[n:])
-		if err != nil {
-			return 0, nil, err
-		}
-		n += m
-	}
-	return head[0], payload, nil
-}
-
 // nextNotice returns the code of the next notice.
 func nextNotice(t *testing.T, r *rawConn) board.Code {
 	t.Helper()
@@ -221,4 +203,28 @@ func nextNotice(t *testing.T, r *rawConn) board.Code {
 			return notice.Code
 		}
 	}
+}
+
+// dialTCP connects to the public listener until the test ends.
+func (h *harness) dialTCP() net.Conn {
+	h.t.Helper()
+	nc, err := net.Dial("tcp", h.Addr().String())
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.t.Cleanup(func() { nc.Close() })
+	return nc
+}
+
+func (h *harness) awaitSessions(n int) {
+	h.t.Helper()
+	eventually(h.t, fmt.Sprintf("%d sessions are open", n), func() bool { return h.sessions.Count() == n })
+}
+
+func (h *harness) awaitMessages(n int) {
+	h.t.Helper()
+	eventually(h.t, fmt.Sprintf("%d messages reach the actors", n), func() bool {
+		received, _ := h.fake.state()
+		return received == n
+	})
 }

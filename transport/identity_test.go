@@ -4,7 +4,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
-	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -117,7 +116,7 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 	const composed, decomposed = board.UserID("Ren\u00e9"), "Rene\u0301"
 	open, byJWT := start(t, nil), startJWT(t, nil)
 	byProxy := start(t, func(c *Config) {
-		c.Auth, c.AuthHeader, c.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		c.Auth, c.AuthHeader, c.TrustedProxies = auth.Proxy, "Remote-User", prefixes("127.0.0.0/8")
 	})
 	signedIn := map[string]func(name string) board.UserID{
 		"open": func(name string) board.UserID {

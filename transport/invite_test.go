@@ -27,9 +27,7 @@ func (h *harness) useLink(link string) string {
 	h.t.Helper()
 	var in auth.SignedIn
 	res := h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON)
-	if err := json.Unmarshal(res.body, &in); err != nil || res.StatusCode != 200 {
-		h.t.Fatalf("%d %s", res.StatusCode, res.body)
-	}
+	decodeOK(h.t, res, &in)
 	return in.Token
 }
 
@@ -38,9 +36,7 @@ func (h *harness) withRole(name string, role board.Role) string {
 	h.t.Helper()
 	var made admin.Invitation
 	res := h.admin("POST", "/admin/v1/moderators", fmt.Sprintf(`{"name":%q,"role":%q}`, name, role))
-	if err := json.Unmarshal(res.body, &made); err != nil || res.StatusCode != 200 {
-		h.t.Fatalf("%d %s", res.StatusCode, res.body)
-	}
+	decodeOK(h.t, res, &made)
 	return h.useLink(made.Link)
 }
 
@@ -87,12 +83,8 @@ func TestInviteSignsIn(t *testing.T) {
 	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problem.Token)
 	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 403, problem.Invite)
 	wantProblem(t, "nobody's invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
-	if n := h.count("placed_bad_tokens_total", "reason", "revoked"); n != 2 {
-		t.Errorf("%v counted", n)
-	}
-	if n := h.count("placed_ws_closes_total", "code", "4003"); n != 1 {
-		t.Errorf("%v sessions closed", n)
-	}
+	h.wantCount(2, "placed_bad_tokens_total", "reason", "revoked")
+	h.wantCount(1, "placed_ws_closes_total", "code", "4003")
 	if h.sessions.Count() != 1 {
 		t.Error("somebody else's session ended")
 	}
@@ -112,9 +104,7 @@ func TestSignedOutSessionCannotPlace(t *testing.T) {
 	if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeSignIn {
 		t.Errorf("%+v", m)
 	}
-	if received, _ := h.fake.state(); received != 0 {
-		t.Error("it reached the board")
-	}
+	h.wantNothingReceived()
 }
 
 // TestTokenNeedsValidInvite: a correctly signed token also needs a valid invite, however it is sent.
@@ -165,9 +155,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 	refused("revoked", "Ann", 401, problem.Token)
 	st.Close()
 	refused("nobody can tell", "Eve", 503, "store")
-	if received, placed := h.fake.state(); received+placed != 0 {
-		t.Error("something reached the board")
-	}
+	h.wantNothingReceived()
 }
 
 // TestBadInvites sends forged codes and invalid requests.

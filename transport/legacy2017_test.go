@@ -33,11 +33,7 @@ func (h *harness) address2017() string {
 // dialSlow2017 opens a websocket with a minimal buffer, and does not read from it.
 func (h *harness) dialSlow2017() *rawConn {
 	h.t.Helper()
-	nc, err := net.Dial("tcp", strings.TrimPrefix(h.url, "http://"))
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.t.Cleanup(func() { nc.Close() })
+	nc := h.dialTCP()
 	nc.(*net.TCPConn).SetReadBuffer(4096)
 	_, path, _ := strings.Cut(strings.TrimPrefix(h.address2017(), "ws://"), "/")
 	fmt.Fprintf(nc, "GET /%s HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"+
@@ -82,7 +78,7 @@ func TestSlowReaders2017(t *testing.T) {
 
 	const storm = 500 // about 40 KB
 	sent := 0
-	for count(t, h.reg, "placed_2017_skipped_total") == 0 {
+	for h.count("placed_2017_skipped_total") == 0 {
 		h.broadcast2017(sent, storm)
 		for range storm {
 			if m := next2017(t, healthy.ReadMessage); m.Type != "place" || m.Payload.X != sent%1000 || m.Payload.Y != sent/1000 {
@@ -112,9 +108,7 @@ func TestSlowReaders2017(t *testing.T) {
 	if m := next2017(t, slow); m.Type != "place" || m.Payload.X != sent%1000 {
 		t.Errorf("after the refresh %+v", m)
 	}
-	if n := count(t, h.reg, "placed_2017_refreshes_total", "cause", "slow"); n != 1 {
-		t.Errorf("%v refreshes", n)
-	}
+	h.wantCount(1, "placed_2017_refreshes_total", "cause", "slow")
 }
 
 // next2017 returns the next message that is not about how many are online.
@@ -168,8 +162,8 @@ func TestDrain2017(t *testing.T) {
 	go func() { drained <- h.Drain(ctx) }()
 	eventually(t, "the drain to begin", func() bool { return h.do("GET", "/readyz", "").StatusCode == http.StatusServiceUnavailable })
 	draw := func() int {
-		return h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", "Content-Type: application/x-www-form-urlencoded",
-			"Authorization: Bearer "+h.token("ann")).StatusCode
+		return h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", contentForm,
+			h.bearer("ann")).StatusCode
 	}
 	if status := draw(); status != http.StatusOK {
 		t.Errorf("a draw that another node could place: %d", status)
@@ -198,12 +192,12 @@ func TestBadFrames2017(t *testing.T) {
 		"too long":      {append([]byte{0x82, 0xfe, 0x10, 0x00, 0, 0, 0, 0}, make([]byte, 4096)...), "1009"},
 		"close":         {[]byte{0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8}, "1000"},
 	} {
-		before := count(t, h.reg, "placed_ws_closes_total", "code", c.code)
+		before := h.count("placed_ws_closes_total", "code", c.code)
 		h.dialSlow2017().Write(c.send)
-		eventually(t, name, func() bool { return count(t, h.reg, "placed_ws_closes_total", "code", c.code) == before+1 })
+		eventually(t, name, func() bool { return h.count("placed_ws_closes_total", "code", c.code) == before+1 })
 	}
 	eventually(t, "all gone", func() bool {
-		return count(t, h.reg, "placed_2017_sessions") == 0 && count(t, h.reg, "placed_ws_connections") == 0
+		return h.count("placed_2017_sessions") == 0 && h.count("placed_ws_connections") == 0
 	})
 }
 
@@ -231,7 +225,7 @@ func TestOperator2017(t *testing.T) {
 	h := start(t, nil)
 	statuses := map[int]int{}
 	for range 3 * limit.AdminFailuresPerMinute {
-		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", "Content-Type: application/x-www-form-urlencoded", "Authorization: Bearer guess").StatusCode]++
+		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", contentForm, "Authorization: Bearer guess").StatusCode]++
 	}
 	if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
 		t.Errorf("%v", statuses)

@@ -66,9 +66,7 @@ func TestRequestRate(t *testing.T) {
 		if ok := countAllowed(15, "192.0.2.1", "/api/v1/config"); ok != 5 {
 			t.Errorf("%d of 15 half a second later, want 5", ok)
 		}
-		if n := count(t, b.reg, "placed_http_refusals_total", "code", "rate"); n != 5+5+6+10 {
-			t.Errorf("%v counted", n)
-		}
+		b.wantCount(5+5+6+10, "placed_http_refusals_total", "code", "rate")
 	})
 }
 
@@ -116,9 +114,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 				t.Errorf("an unlimited address: %s", got)
 			}
 		}
-		if n := count(t, b.reg, "placed_http_refusals_total", "code", problem.Connections); n != 3 {
-			t.Errorf("%v counted", n)
-		}
+		b.wantCount(3, "placed_http_refusals_total", "code", problem.Connections)
 		second.Close()
 		third.Close()
 		fourth.Close()
@@ -132,7 +128,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 // turnedAway returns how many a limit has turned away.
 func (b *bubbleServer) turnedAway(t *testing.T, limit string) float64 {
 	t.Helper()
-	return count(t, b.reg, "placed_turned_away_total", "limit", limit)
+	return b.count("placed_turned_away_total", "limit", limit)
 }
 
 // TestAConferenceBehindOneAddress has 500 people open the page within ten seconds. Each page takes four connections and a dozen
@@ -173,11 +169,11 @@ func TestLimitsChangeLive(t *testing.T) {
 		visit := func(n int) (ok, named int) {
 			t.Helper()
 			for range n {
-				before := count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous")
+				before := b.count("placed_sign_ins_total", "kind", "anonymous")
 				if b.get(t, addr, "/") == 200 {
 					ok++
 				}
-				named += int(count(t, b.reg, "placed_sign_ins_total", "kind", "anonymous") - before)
+				named += int(b.count("placed_sign_ins_total", "kind", "anonymous") - before)
 			}
 			return ok, named
 		}
@@ -294,12 +290,12 @@ func (fullListener) Accept() (net.Conn, error) {
 
 // TestFileLimitWarning: net/http only waits and tries again when it cannot accept a connection.
 func TestFileLimitWarning(t *testing.T) {
-	s, _, reg, logs := newServer(t, nil)
-	ln := s.peers.Listener(fullListener{})
+	h := newHarness(t, nil, nil)
+	ln := h.peers.Listener(fullListener{})
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EMFILE) {
 		t.Fatal(err)
 	}
-	if n := count(t, reg, "placed_turned_away_total", "limit", "open_files"); n != 1 || !strings.Contains(logs.String(), "ulimit -n") {
-		t.Errorf("%v counted: %s", n, logs)
+	if n := h.count("placed_turned_away_total", "limit", "open_files"); n != 1 || !strings.Contains(h.logs.String(), "ulimit -n") {
+		t.Errorf("%v counted: %s", n, h.logs)
 	}
 }

@@ -22,9 +22,7 @@ import (
 func wantSignIn(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	t.Helper()
 	var got auth.SignedIn
-	if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 200 {
-		t.Fatalf("%d %s", res.StatusCode, res.body)
-	}
+	decodeOK(t, res, &got)
 	cookies := slices.DeleteFunc(res.Cookies(), func(c *http.Cookie) bool { return c.Name == "reddit_session" && c.Value == got.Token })
 	if len(cookies) != 1 {
 		t.Fatalf("cookies %v", cookies)
@@ -61,7 +59,7 @@ func TestLogin(t *testing.T) {
 	if m, status := h.me(); status != 200 || m.User != "" {
 		t.Errorf("nobody: %d %+v", status, m)
 	}
-	if m, _ := h.me(h.cookieOf(cookie.Value), "Authorization: Bearer "+h.token("ann")); m.User != "ann" {
+	if m, _ := h.me(h.cookieOf(cookie.Value), h.bearer("ann")); m.User != "ann" {
 		t.Errorf("a bearer token does not go before the cookie: %+v", m)
 	}
 	res := h.do("POST", "/api/logout", "")
@@ -87,9 +85,7 @@ func TestLoginRefused(t *testing.T) {
 	}
 	wantProblem(t, "no name", h.do("POST", "/api/login/", ""), 404, problem.NotFound)
 	for _, kind := range []string{"anonymous", "named"} {
-		if n := h.count("placed_sign_ins_total", "kind", kind); n != 0 {
-			t.Errorf("%v %s identities handed out", n, kind)
-		}
+		h.wantCount(0, "placed_sign_ins_total", "kind", kind)
 	}
 }
 
@@ -111,9 +107,7 @@ func TestAnonymous(t *testing.T) {
 	if other.User == got.User {
 		t.Error("two have the same name")
 	}
-	if n := h.count("placed_sign_ins_total", "kind", "anonymous"); n != 2 {
-		t.Errorf("%v handed out", n)
-	}
+	h.wantCount(2, "placed_sign_ins_total", "kind", "anonymous")
 }
 
 // TestBadTokens tries to be somebody else.
@@ -188,7 +182,7 @@ func TestSignInQuota(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); res.StatusCode != 200 || len(res.Cookies()) != 0 {
 		t.Errorf("the page: %d, %v", res.StatusCode, res.Cookies())
 	}
-	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", "Authorization: Bearer "+h.token("ann"))); cookie.Value == "" {
+	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.bearer("ann"))); cookie.Value == "" {
 		t.Error("who has an identity needs no other")
 	}
 	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
@@ -225,7 +219,5 @@ func TestOneGuestCountsOnce(t *testing.T) {
 		}
 		wantProblem(t, "an identity that was given up", h.do("GET", "/api/v1/me", "", old), 401, problem.Token)
 	}
-	if n := h.count("placed_bad_tokens_total", "reason", "given_up"); n != 2*guests {
-		t.Errorf("%v counted", n)
-	}
+	h.wantCount(2*guests, "placed_bad_tokens_total", "reason", "given_up")
 }

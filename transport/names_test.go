@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -45,9 +44,7 @@ func (h *harness) login(name string, header ...string) response {
 func (h *harness) stringField(res response, field string) string {
 	h.t.Helper()
 	var fields map[string]any
-	if err := json.Unmarshal(res.body, &fields); err != nil || res.StatusCode != 200 {
-		h.t.Fatalf("%d %s", res.StatusCode, res.body)
-	}
+	decodeOK(h.t, res, &fields)
 	text, _ := fields[field].(string)
 	return text
 }

@@ -23,7 +23,7 @@ func openAPI(t testing.TB) *apidoc.Document {
 
 // TestOpenAPIHasEveryRoute compares the document with the routes of both listeners.
 func TestOpenAPIHasEveryRoute(t *testing.T) {
-	s, _, _, _ := newServer(t, func(cfg *Config) { cfg.PublicMetrics = true })
+	s := newHarness(t, func(cfg *Config) { cfg.PublicMetrics = true }, nil)
 	doc := openAPI(t)
 	patterns := append(slices.Clone(s.routes.patterns), s.adminMux.patterns...)
 	for _, pattern := range patterns {
@@ -144,7 +144,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 	listeners := []struct {
 		url, auth string
 		patterns  []string
-	}{{h.url, "Authorization: Bearer " + h.token("ann"), h.routes.patterns}, {h.adminURL, asAdmin, h.adminMux.patterns}}
+	}{{h.url, h.bearer("ann"), h.routes.patterns}, {h.adminURL, asAdmin, h.adminMux.patterns}}
 	for _, listener := range listeners {
 		for _, pattern := range listener.patterns {
 			if strings.Contains(pattern, "/desk/") {
@@ -158,7 +158,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 			method, _, _ := strings.Cut(pattern, " ")
 			header := []string{listener.auth, "Idempotency-Key: k"}
 			if request.body != "" {
-				header = append(header, "Content-Type: application/json")
+				header = append(header, contentJSON)
 			}
 			res := h.do(method, listener.url+request.path, request.body, header...)
 			if res.StatusCode != request.status {

@@ -3,7 +3,6 @@ package transport
 import (
 	"encoding/json"
 	"net/http"
-	"net/netip"
 	"strings"
 	"testing"
 
@@ -18,7 +17,7 @@ func TestOrigin(t *testing.T) {
 	})
 	host := h.Addr().String()
 	cookie := "Cookie: " + auth.CookieName + "=" + h.token("ann")
-	bearer := "Authorization: Bearer " + h.token("ann")
+	bearer := h.bearer("ann")
 	for _, c := range []struct {
 		name   string
 		ok     bool
@@ -93,7 +92,7 @@ func TestCrossOrigin(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.AllowedOrigins = []string{"https://friend.example"} })
 	cookie := "Cookie: " + auth.CookieName + "=" + h.token("ann")
 	post := func(header ...string) response {
-		return h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, append(header, cookie, "Content-Type: application/json", "Idempotency-Key: k")...)
+		return h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, append(header, cookie, contentJSON, "Idempotency-Key: k")...)
 	}
 	wantProblem(t, "another site", post("Sec-Fetch-Site: cross-site", "Origin: https://evil.example"), 403, problem.Origin)
 	wantProblem(t, "another site, old browser", post("Origin: https://evil.example"), 403, problem.Origin)
@@ -116,7 +115,7 @@ func TestOtherSites2017(t *testing.T) {
 	const draw, evil = "/api/place/draw.json", "Origin: https://evil.example"
 	open := start(t, nil)
 	proxy := start(t, func(cfg *Config) {
-		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		cfg.Auth, cfg.AuthHeader, cfg.TrustedProxies = auth.Proxy, "Remote-User", prefixes("127.0.0.0/8")
 	})
 	open.fake.publish(7) // the bitmap shows what is placed
 	proxy.fake.publish(7)
@@ -131,7 +130,7 @@ func TestOtherSites2017(t *testing.T) {
 		{"a cookie, from the own page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{"Origin: " + open.url, "Sec-Fetch-Site: same-origin"}, true},
 		{"a cookie, from another page", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: cross-site"}, false},
 		{"a cookie, from another page of the same domain", open, "Cookie: " + auth.CookieName + "=" + open.token("ann"), []string{evil, "Sec-Fetch-Site: same-site"}, false},
-		{"a bearer token", open, "Authorization: Bearer " + open.token("ann"), []string{evil}, true},
+		{"a bearer token", open, open.bearer("ann"), []string{evil}, true},
 		{"the proxy's user, from the own page", proxy, "Remote-User: ann", []string{"Origin: " + proxy.url}, true},
 		{"the proxy's user, from a program", proxy, "Remote-User: ann", nil, true},
 		{"the proxy's user, from another page", proxy, "Remote-User: ann", []string{evil, "Sec-Fetch-Site: cross-site"}, false},
@@ -142,7 +141,7 @@ func TestOtherSites2017(t *testing.T) {
 			t.Fatalf("%s: no modhash: %v", c.name, err)
 		}
 		_, before := c.h.fake.state()
-		res := c.h.do("POST", draw, "x=60&y=2&color=3&uh="+me.Data.Modhash, append(c.header, c.who, "Content-Type: application/x-www-form-urlencoded")...)
+		res := c.h.do("POST", draw, "x=60&y=2&color=3&uh="+me.Data.Modhash, append(c.header, c.who, contentForm)...)
 		if _, placed := c.h.fake.state(); (placed > before) != c.allowed || (res.StatusCode == 200) != c.allowed {
 			t.Errorf("%s: %d %s, %d placements", c.name, res.StatusCode, strings.TrimSpace(string(res.body)), placed-before)
 		}

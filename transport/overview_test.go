@@ -21,9 +21,7 @@ func TestOverview(t *testing.T) {
 	if err != nil || img.Bounds() != image.Rect(0, 0, 1000, 1000) {
 		t.Fatalf("%v, %v: a board of a million tiles is not reduced", img.Bounds(), err)
 	}
-	if again := h.do("GET", "/api/v1/overview.png", "", "If-None-Match: "+res.Header.Get("ETag")); again.StatusCode != 304 {
-		t.Errorf("asked again: %d", again.StatusCode)
-	}
+	wantStatus(t, "revalidation", h.do("GET", "/api/v1/overview.png", "", "If-None-Match: "+res.Header.Get("ETag")), 304)
 }
 
 // TestOverviewShowsMostCommonColour reduces the largest board, of which few chunks are painted.

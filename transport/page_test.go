@@ -96,7 +96,7 @@ func TestPageIdentity(t *testing.T) {
 		"a fetch":                {[]string{"Sec-Fetch-Dest: empty", "Accept: */*"}, 0},
 		"over a Wi-Fi":           {[]string{"Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
 		"a program on a Wi-Fi":   {[]string{"Accept: */*"}, 0},
-		"a browser with a token": {[]string{opens, "Authorization: Bearer " + h.token("ann")}, 0},
+		"a browser with a token": {[]string{opens, h.bearer("ann")}, 0},
 		"asking for a change":    {[]string{opens, "If-None-Match: " + first.Header.Get("ETag")}, 1},
 	} {
 		if res := h.do("GET", "/", "", c.header...); len(res.Cookies()) != c.want {

@@ -116,7 +116,7 @@ func TestBoardCompressedLazily(t *testing.T) {
 			_, body, _ := bytes.Cut(answer, []byte("\r\n\r\n"))
 			return gunzip(t, body)
 		}
-		misses := func() float64 { return count(t, b.reg, "placed_snapshot_requests_total", "cache", snapshotMiss) }
+		misses := func() float64 { return b.count("placed_snapshot_requests_total", "cache", snapshotMiss) }
 		first := bytes.Clone(b.fake.body)
 		if misses() != 0 {
 			t.Error("compressed before anybody asked")
@@ -168,12 +168,8 @@ func TestBoardPNG(t *testing.T) {
 			t.Errorf("(%d,%d) is %v, want %v", c.x, c.y, got, want)
 		}
 	}
-	if again := h.do("GET", "/api/v1/board.png", "", "If-None-Match: "+res.Header.Get("ETag")); again.StatusCode != 304 {
-		t.Errorf("asked again: %d", again.StatusCode)
-	}
-	h.fake.mu.Lock()
-	h.fake.settings.Width, h.fake.settings.Height = 10_000, 10_000
-	h.fake.mu.Unlock()
+	wantStatus(t, "revalidation", h.do("GET", "/api/v1/board.png", "", "If-None-Match: "+res.Header.Get("ETag")), 304)
+	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = 10_000, 10_000 })
 	wantProblem(t, "a board that is not sent whole", h.do("GET", "/api/v1/board.png", ""), 422, problem.BoardLarge)
 }
 
@@ -184,9 +180,7 @@ func TestChunk(t *testing.T) {
 		res.Header.Get("Placed-Width") != "4" || res.Header.Get("Placed-Epoch") != "0123456789abcdef" {
 		t.Errorf("status %d, %d bytes, %v", res.StatusCode, len(res.body), res.Header)
 	}
-	if again := h.do("GET", "/api/v1/chunks/19/0", "", "If-None-Match: "+res.Header.Get("ETag")); again.StatusCode != 304 {
-		t.Errorf("asked again: %d", again.StatusCode)
-	}
+	wantStatus(t, "revalidation", h.do("GET", "/api/v1/chunks/19/0", "", "If-None-Match: "+res.Header.Get("ETag")), 304)
 }
 
 // TestInvalidCoordinates asks for tiles and chunks that are not there.
@@ -224,7 +218,7 @@ func TestTile(t *testing.T) {
 
 func TestConfig(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Version = "v9" })
-	res := h.do("GET", "/api/v1/config", "", "Authorization: Bearer "+h.token("zoe-7"))
+	res := h.do("GET", "/api/v1/config", "", h.bearer("zoe-7"))
 	var got configResponse
 	if p := problem.StrictJSON(res.body, &got); p != nil {
 		t.Fatal(p.Detail)
@@ -244,9 +238,7 @@ func TestBoardNotLoaded(t *testing.T) {
 	for _, path := range []string{"/api/v1/board", "/api/v1/board.png"} {
 		wantProblem(t, path, h.do("GET", path, ""), 503, "loading")
 	}
-	if n := h.count("placed_snapshot_requests_total", "cache", snapshotNotLoaded); n != 2 {
-		t.Errorf("%v counted", n)
-	}
+	h.wantCount(2, "placed_snapshot_requests_total", "cache", snapshotNotLoaded)
 }
 
 // FuzzBoardPNG feeds the renderer boards that no feed would make.

@@ -69,9 +69,7 @@ func TestInvalidHistoryQueries(t *testing.T) {
 			t.Errorf("%s: no sentence", query)
 		}
 	}
-	if n := count(t, h.reg, "placed_http_refusals_total", "code", problem.Page); n != 10 {
-		t.Errorf("%v refusals of pages are counted, want 10", n)
-	}
+	h.wantCount(10, "placed_http_refusals_total", "code", problem.Page)
 	for path, want := range map[string]struct {
 		status int
 		code   string

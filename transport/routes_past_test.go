@@ -2,11 +2,9 @@ package transport
 
 import (
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"image/png"
-	"io"
 	"net/http"
 	"strings"
 	"sync"
@@ -74,12 +72,8 @@ func TestPastBoardCompressed(t *testing.T) {
 		res.Header.Get("ETag") == plain.Header.Get("ETag") || res.Header.Get("Vary") != "Accept-Encoding" || plain.Header.Get("Vary") != "Accept-Encoding" {
 		t.Fatalf("%v, plain: %v", res.Header, plain.Header)
 	}
-	unpacked, err := gzip.NewReader(bytes.NewReader(res.body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if body, err := io.ReadAll(unpacked); err != nil || !bytes.Equal(body, plain.body) {
-		t.Errorf("it unpacks to something else: %v", err)
+	if !bytes.Equal(gunzip(t, res.body), plain.body) {
+		t.Error("the decompressed body differs from the plain one")
 	}
 	again := h.do("GET", pastPath+"?at_ms=5000", "", "Accept-Encoding: gzip", "If-None-Match: "+res.Header.Get("ETag"))
 	if again.StatusCode != 304 || again.Header.Get("Content-Encoding") != "" {
@@ -124,12 +118,8 @@ func TestInvalidPastQueries(t *testing.T) {
 	h.fake.readErr = errors.New("store away")
 	wantProblem(t, "the store is away", h.do("GET", pastPath+"?at_ms=5000", ""), 503, "store")
 	h.fake.readErr = nil
-	if res := h.do("GET", pastPath+"?at_ms=5000", ""); res.StatusCode != 200 {
-		t.Errorf("when the store is back: %d", res.StatusCode)
-	}
-	h.fake.mu.Lock()
-	h.fake.settings.Width, h.fake.settings.Height = 10_000, 10_000
-	h.fake.mu.Unlock()
+	wantStatus(t, "when the store is back", h.do("GET", pastPath+"?at_ms=5000", ""), 200)
+	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = 10_000, 10_000 })
 	wantProblem(t, "a large board", h.do("GET", pastPath+"?at_ms=7000", ""), 422, problem.BoardLarge)
 	wantProblem(t, "a large board's heat", h.do("GET", "/api/v1/heat.png", ""), 422, problem.BoardLarge)
 }
@@ -157,9 +147,7 @@ func TestPastIsBounded(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	}
-	if res := h.do("GET", "/api/v1/heat.png", ""); res.StatusCode != 200 {
-		t.Errorf("a heat map meanwhile: %d", res.StatusCode)
-	}
+	wantStatus(t, "a heat map meanwhile", h.do("GET", "/api/v1/heat.png", ""), 200)
 	close(h.fake.pastBlock)
 	wait.Wait()
 	for at := range 2 * pastEntriesMax {

@@ -16,7 +16,7 @@ func TestPlacement(t *testing.T) {
 	h := start(t, nil)
 	post := func(body, key string) response {
 		return h.do("POST", "/api/v1/placements", body, "Content-Type: application/json; charset=utf-8", "Idempotency-Key: "+key,
-			"Authorization: Bearer "+h.token("ann"))
+			h.bearer("ann"))
 	}
 	res := post(`{"x":999,"y":-1,"colour":15,"turn":4}`, "00000000000000fF")
 	want := `{"verdict":"accepted","x":999,"y":-1,"colour":15,"turn":4,"nonce":"00000000000000ff","col":19,"row":0,"sequence":7,"wait_ms":300000,"next_turn":5}`
@@ -51,9 +51,7 @@ func TestPlacement(t *testing.T) {
 		if p.Title != r.Sentence || p.RetryAfterMs != 1500 || p.NextTurn != 8 || p.TrueColour == nil || *p.TrueColour != 3 {
 			t.Errorf("%s: %+v", r.Label, p)
 		}
-		if n := h.count("placed_http_refusals_total", "code", r.Label); n != 1 {
-			t.Errorf("%s: counted %v", r.Label, n)
-		}
+		h.wantCount(1, "placed_http_refusals_total", "code", r.Label)
 	}
 }
 
@@ -64,8 +62,8 @@ func TestPlacementTimesOut(t *testing.T) {
 		<-ctx.Done()
 		return board.PlaceOutcome{Verdict: board.VerdictUnknown, Nonce: r.Nonce}
 	}
-	wantProblem(t, "timed out", h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, "Content-Type: application/json",
-		"Idempotency-Key: k", "Authorization: Bearer "+h.token("ann")), 503, problem.Unknown)
+	wantProblem(t, "timed out", h.do("POST", "/api/v1/placements", `{"x":1,"y":1,"colour":1}`, contentJSON,
+		"Idempotency-Key: k", h.bearer("ann")), 503, problem.Unknown)
 }
 
 // TestBadPlacements sends invalid placements. None reaches the board.
@@ -125,9 +123,7 @@ func TestBadPlacements(t *testing.T) {
 	}
 	wantProblem(t, "two keys", h.do("POST", "/api/v1/placements", good, "Content-Type: "+js, "Authorization: "+bearer,
 		"Idempotency-Key: a", "Idempotency-Key: b"), 400, problem.Key)
-	if _, placed := h.fake.state(); placed != 0 {
-		t.Errorf("%d placements reached the board", placed)
-	}
+	h.wantNothingReceived()
 }
 
 // TestNonceOfIsStable pins how keys become nonces, because a retry may reach a newer version.
@@ -148,17 +144,17 @@ func TestBannedUserSeesReason(t *testing.T) {
 	h.fake.outcome = func(context.Context, board.PlaceRequest) board.PlaceOutcome {
 		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBanned, WaitMs: 60_000}
 	}
-	asTroll := "Authorization: Bearer " + h.token("troll")
+	asTroll := h.bearer("troll")
 	if m, status := h.me(asTroll); status != 200 || m.BannedUntilMs != 9_000_000_000_000 || m.Reason != "Be kind." {
 		t.Errorf("me is %d %+v", status, m)
 	}
-	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, asTroll, "Content-Type: application/json", "Idempotency-Key: k")
+	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, asTroll, contentJSON, "Idempotency-Key: k")
 	var refused problem.Problem
 	if err := json.Unmarshal(res.body, &refused); err != nil || res.StatusCode != 403 || refused.Code != board.CodeBanned.String() ||
 		refused.BannedUntilMs != 9_000_000_000_000 || refused.Reason != "Be kind." {
 		t.Errorf("a placement is answered by %d %s", res.StatusCode, res.body)
 	}
-	if m := h.do("GET", "/api/v1/me", "", "Authorization: Bearer "+h.token("ann")); strings.Contains(string(m.body), "reason") {
+	if m := h.do("GET", "/api/v1/me", "", h.bearer("ann")); strings.Contains(string(m.body), "reason") {
 		t.Errorf("who is not banned reads %s", m.body)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"net"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,9 +27,7 @@ func TestReadyz(t *testing.T) {
 	if res := h.do("GET", "/readyz?verbose", ""); res.StatusCode != 503 || !strings.Contains(string(res.body), "the store does not answer") {
 		t.Errorf("%d %s", res.StatusCode, res.body)
 	}
-	if res := h.do("GET", "/livez", ""); res.StatusCode != 200 {
-		t.Errorf("livez depends on the store: %d", res.StatusCode)
-	}
+	wantStatus(t, "livez while the store is down", h.do("GET", "/livez", ""), 200)
 }
 
 // TestUnrouted sends requests that match no route.
@@ -59,9 +56,7 @@ func TestUnrouted(t *testing.T) {
 			t.Errorf("%s %s: allow %q, want %q", c.method, c.path, got, c.allow)
 		}
 	}
-	if n := h.count("placed_http_refusals_total", "code", problem.Method); n != 4 {
-		t.Errorf("%v counted", n)
-	}
+	h.wantCount(4, "placed_http_refusals_total", "code", problem.Method)
 }
 
 // TestSlowRequest writes a header that never ends; the connection is closed.
@@ -90,14 +85,8 @@ func TestSlowRequest(t *testing.T) {
 // TestHugeHeader sends a header beyond the limit. One with the many cookies of a sign-in service is within it.
 func TestHugeHeader(t *testing.T) {
 	h := start(t, nil)
-	if res := h.do("GET", "/", "", "Cookie: sso="+strings.Repeat("a", 30*1024)); res.StatusCode != 200 {
-		t.Errorf("with 30 KiB of cookies: %d", res.StatusCode)
-	}
-	nc, err := net.Dial("tcp", h.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer nc.Close()
+	wantStatus(t, "with 30 KiB of cookies", h.do("GET", "/", "", "Cookie: sso="+strings.Repeat("a", 30*1024)), 200)
+	nc := h.dialTCP()
 	go io.WriteString(nc, "GET / HTTP/1.1\r\nHost: x\r\nX: "+strings.Repeat("a", 64*1024)+"\r\n\r\n")
 	nc.SetReadDeadline(time.Now().Add(10 * time.Second))
 	line := make([]byte, 12)
@@ -137,8 +126,6 @@ func TestMetricsStartAtZero(t *testing.T) {
 	}
 }
 
-var _ http.Handler = (*Server)(nil)
-
 // TestPathTraversal checks that path traversal finds no files.
 func TestPathTraversal(t *testing.T) {
 	h := start(t, nil)
@@ -174,7 +161,7 @@ func TestPrivateAnswers(t *testing.T) {
 	callers := [][]string{
 		nil,
 		{"Sec-Fetch-Dest: document"},
-		{"Authorization: Bearer " + h.token("ann")},
+		{h.bearer("ann")},
 		{"Cookie: " + auth.CookieName + "=" + h.token("bob"), "Sec-Fetch-Dest: document"},
 		{"Cookie: " + auth.CookieName + "=nonsense"},
 		{"Origin: " + h.url},
@@ -190,7 +177,7 @@ func TestPrivateAnswers(t *testing.T) {
 		var first string
 		public := 0
 		for i, caller := range callers {
-			res := h.do(method, strings.TrimSuffix(path, "{$}"), body, append(caller, "Idempotency-Key: k", "Content-Type: application/json")...)
+			res := h.do(method, strings.TrimSuffix(path, "{$}"), body, append(caller, "Idempotency-Key: k", contentJSON)...)
 			cache := res.Header.Get("Cache-Control")
 			if strings.Contains(cache, "private") {
 				continue

@@ -43,15 +43,9 @@ func TestIdleTimeout(t *testing.T) {
 		}
 		r.Close()
 		synctest.Wait()
-		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "silent"); n != 1 {
-			t.Errorf("%v counted", n)
-		}
-		if n := count(t, b.reg, "placed_ws_closes_total", "code", "4001"); n != 1 {
-			t.Errorf("%v closes counted", n)
-		}
-		if n := count(t, b.reg, "placed_ws_pings_total"); n != 6 {
-			t.Errorf("%v pings counted", n)
-		}
+		b.wantCount(1, "placed_ws_bad_messages_total", "reason", "silent")
+		b.wantCount(1, "placed_ws_closes_total", "code", "4001")
+		b.wantCount(6, "placed_ws_pings_total")
 	})
 }
 
@@ -105,7 +99,7 @@ func TestIdleSessions(t *testing.T) {
 		r.Write(frame(0x82, []byte{1, 1}))
 		peers[i] = r
 	}
-	eventually(t, "all have said something", func() bool { n, _ := h.fake.state(); return n == sessions })
+	h.awaitMessages(sessions)
 	eventually(t, "the upgrades' goroutines are gone", func() bool { return runtime.NumGoroutine() < before.goroutines+sessions+20 })
 	after := measure()
 	goroutines := float64(after.goroutines-before.goroutines) / sessions

@@ -12,7 +12,6 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -20,7 +19,7 @@ import (
 // A placement's refusal identifies it.
 func TestRate(t *testing.T) {
 	bubble(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.MessagesPerSecond = 5 }, func(t *testing.T, b *bubbleServer) {
-		r := b.dial(t, "Authorization: Bearer "+b.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}))
+		r := b.dial(t, b.bearer("ann"))
 		refused, notices := 0, 0
 		go func() {
 			for {
@@ -60,9 +59,7 @@ func TestRate(t *testing.T) {
 		if received, _ := b.fake.state(); received != 6 || refused != 4 {
 			t.Errorf("200 ms later: %d received, %d refused", received, refused)
 		}
-		if n := count(t, b.reg, "placed_ws_bad_messages_total", "reason", "rate"); n != 6 {
-			t.Errorf("%v counted", n)
-		}
+		b.wantCount(6, "placed_ws_bad_messages_total", "reason", "rate")
 	})
 }
 
@@ -71,16 +68,14 @@ func TestFlood(t *testing.T) {
 	for name, b := range map[string][]byte{"messages": frame(0x82, placeMessage), "pings": frame(0x89, []byte("x"))} {
 		t.Run(name, func(t *testing.T) {
 			h := start(t, limited)
-			r := h.rawDial("Authorization: Bearer " + h.token("ann"))
+			r := h.rawDial(h.bearer("ann"))
 			go r.Write(bytes.Repeat(b, 1000))
 			if code := r.closeCode(); code != wire.CloseFlood {
 				t.Errorf("closed with %d", code)
 			}
 			r.Close()
-			eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
-			if n := h.count("placed_ws_bad_messages_total", "reason", "flood"); n != 1 {
-				t.Errorf("%v counted", n)
-			}
+			h.awaitSessions(0)
+			h.wantCount(1, "placed_ws_bad_messages_total", "reason", "flood")
 			if received, _ := h.fake.state(); received > h.cfg.MessagesPerSecond+5 {
 				t.Errorf("%d reached the board", received)
 			}
@@ -91,9 +86,9 @@ func TestFlood(t *testing.T) {
 // TestUnlimitedAddress checks that an exempt address may flood without being closed.
 func TestUnlimitedAddress(t *testing.T) {
 	h := start(t, nil)
-	r := h.rawDial("Authorization: Bearer " + h.token("ann"))
+	r := h.rawDial(h.bearer("ann"))
 	r.Write(bytes.Repeat(frame(0x82, placeMessage), 1000))
-	eventually(t, "all are received", func() bool { n, _ := h.fake.state(); return n == 1000 })
+	h.awaitMessages(1000)
 }
 
 // TestSessionsMax races many clients for one session slot. One gets it, and the others are told to retry.
@@ -128,5 +123,5 @@ func TestSessionsMax(t *testing.T) {
 	if h.fake.connected != 1 {
 		t.Errorf("%d connected", h.fake.connected)
 	}
-	eventually(t, "the place is free", func() bool { return h.sessions.Count() == 0 })
+	h.awaitSessions(0)
 }

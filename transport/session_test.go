@@ -16,7 +16,7 @@ var placeMessage = wire.AppendClient(nil, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y
 // TestSession sends each kind of message once, and receives replies on the same connection.
 func TestSession(t *testing.T) {
 	h := start(t, nil)
-	ws := h.dial("Authorization: Bearer " + h.token("ann"))
+	ws := h.dial(h.bearer("ann"))
 	if got := ws.Subprotocol(); got != subprotocol {
 		t.Errorf("subprotocol %q", got)
 	}
@@ -32,7 +32,7 @@ func TestSession(t *testing.T) {
 	for _, m := range messages {
 		send(t, ws, m)
 	}
-	eventually(t, "all messages are received", func() bool { n, _ := h.fake.state(); return n == len(messages) })
+	h.awaitMessages(len(messages))
 	for i, m := range h.fake.received {
 		if !bytes.Equal(wire.AppendClient(nil, m), wire.AppendClient(nil, messages[i])) {
 			t.Errorf("message %d arrived as %+v", i, m)
@@ -51,18 +51,14 @@ func TestSession(t *testing.T) {
 		t.Errorf("got %+v", m)
 	}
 	for _, kind := range []string{"subscribe", "place", "repair", "get_hashes"} {
-		if n := h.count("placed_ws_messages_total", "kind", kind); n != 1 {
-			t.Errorf("%v messages of kind %s counted", n, kind)
-		}
+		h.wantCount(1, "placed_ws_messages_total", "kind", kind)
 	}
 	ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(time.Second))
 	if code := closeCode(t, ws); code != websocket.CloseNormalClosure {
 		t.Errorf("closed with %d", code)
 	}
-	eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
-	if n := h.count("placed_ws_closes_total", "code", "1000"); n != 1 {
-		t.Errorf("%v closes counted", n)
-	}
+	h.awaitSessions(0)
+	h.wantCount(1, "placed_ws_closes_total", "code", "1000")
 	if len(h.fake.disconnected) != 1 {
 		t.Errorf("disconnected %v", h.fake.disconnected)
 	}
@@ -100,7 +96,7 @@ func TestMalformedFrames(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := start(t, limited)
-			r := h.rawDial("Authorization: Bearer " + h.token("ann"))
+			r := h.rawDial(h.bearer("ann"))
 			go r.Write(c.bytes)
 			if code := r.closeCode(); code != c.code {
 				t.Errorf("closed with %d, want %d", code, c.code)
@@ -109,15 +105,11 @@ func TestMalformedFrames(t *testing.T) {
 				t.Errorf("a frame %x follows the close", op)
 			}
 			r.Close()
-			eventually(t, "the session is over", func() bool { return h.sessions.Count() == 0 })
+			h.awaitSessions(0)
 			if c.reason != "" {
-				if n := h.count("placed_ws_bad_messages_total", "reason", c.reason); n != 1 {
-					t.Errorf("counted %v times as %s", n, c.reason)
-				}
+				h.wantCount(1, "placed_ws_bad_messages_total", "reason", c.reason)
 			}
-			if received, _ := h.fake.state(); received != 0 {
-				t.Errorf("%d messages reached the board", received)
-			}
+			h.wantNothingReceived()
 			if len(h.fake.disconnected) != 1 {
 				t.Errorf("disconnected %d times", len(h.fake.disconnected))
 			}
@@ -144,7 +136,7 @@ func TestFragments(t *testing.T) {
 			break
 		}
 	}
-	eventually(t, "the message is received", func() bool { n, _ := h.fake.state(); return n == 1 })
+	h.awaitMessages(1)
 	if m, ok := h.fake.received[0].(*wire.Subscribe); !ok || !m.Whole {
 		t.Errorf("got %+v", h.fake.received[0])
 	}
@@ -163,9 +155,7 @@ func TestLargestMessage(t *testing.T) {
 			t.Errorf("notice %v", code)
 		}
 	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", "too_big"); n != 0 {
-		t.Errorf("%v counted as too big", n)
-	}
+	h.wantCount(0, "placed_ws_bad_messages_total", "reason", "too_big")
 }
 
 // TestUndecodable sends messages that are not of the protocol: a notice each, and the tenth ends the session.
@@ -192,12 +182,8 @@ func TestUndecodable(t *testing.T) {
 	if code := r.closeCode(); code != wire.CloseMalformed {
 		t.Errorf("closed with %d", code)
 	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", "malformed"); n != float64(len(bad)) {
-		t.Errorf("%v counted", n)
-	}
-	if received, _ := h.fake.state(); received != 0 {
-		t.Errorf("%d reached the board", received)
-	}
+	h.wantCount(float64(len(bad)), "placed_ws_bad_messages_total", "reason", "malformed")
+	h.wantNothingReceived()
 }
 
 // TestSpectatorCannotPlace checks that nobody places without signing in.
@@ -210,10 +196,6 @@ func TestSpectatorCannotPlace(t *testing.T) {
 	if !ok || m.Verdict != board.VerdictRefused || m.Code != board.CodeSignIn || m.Nonce != 9 {
 		t.Errorf("answer %+v", m)
 	}
-	if received, _ := h.fake.state(); received != 0 {
-		t.Error("it reached the board")
-	}
-	if n := h.count("placed_ws_bad_messages_total", "reason", "spectator"); n != 1 {
-		t.Errorf("%v counted", n)
-	}
+	h.wantNothingReceived()
+	h.wantCount(1, "placed_ws_bad_messages_total", "reason", "spectator")
 }

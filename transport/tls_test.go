@@ -61,7 +61,7 @@ func TestSessionOverTLS(t *testing.T) {
 		t.Fatal("no hello")
 	}
 	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
-	eventually(t, "the placement arrives", func() bool { received, _ := h.fake.state(); return received == 1 })
+	h.awaitMessages(1)
 	h.fake.mu.Lock()
 	user, conn := h.fake.users[1], h.fake.conns[1]
 	h.fake.mu.Unlock()
@@ -119,9 +119,7 @@ func TestCertificateReload(t *testing.T) {
 	eventually(t, "a certificate without its key is noticed", func() bool { return h.serial() == 1 && failures() > seen })
 	writeFile(t, old.KeyFile, renewed.KeyPEM)
 	eventually(t, "the new pair is served", func() bool { return h.serial() == 2 })
-	if n := h.count("placed_reloads_total", "what", reloadCertificate); n != 1 {
-		t.Errorf("%v reloads", n)
-	}
+	h.wantCount(1, "placed_reloads_total", "what", reloadCertificate)
 	if strings.Contains(h.logs.String(), "PRIVATE KEY") {
 		t.Error("the key is logged")
 	}

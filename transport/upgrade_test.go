@@ -95,11 +95,7 @@ func TestRefusedUpgradeNamesTheProtocol(t *testing.T) {
 		{"another version", "/api/v1/ws", old, []string{"close", "Upgrade"}},
 		{"another version, as in 2017", legacyPath, old, []string{"close", "Upgrade"}},
 	} {
-		nc, err := net.Dial("tcp", h.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer nc.Close()
+		nc := h.dialTCP()
 		fmt.Fprintf(nc, "GET %s HTTP/1.1\r\nHost: x\r\n%s\r\n", c.path, c.header)
 		in := textproto.NewReader(bufio.NewReader(nc)) // net/http's client hides the header Connection
 		status, _ := in.ReadLine()
@@ -128,15 +124,13 @@ func TestUpgradeRefused(t *testing.T) {
 	try("a forged cookie", 401, problem.Token, append(upgrade, h.cookieOf("nonsense"))...)
 
 	h.dial()
-	eventually(t, "the session counts", func() bool { return h.sessions.Count() == 1 })
+	h.awaitSessions(1)
 	try("one session more than there may be", 503, "busy", upgrade...)
 	h.fake.mu.Lock()
 	h.fake.body = nil
 	h.fake.mu.Unlock()
 	try("the board is not loaded", 503, "loading", upgrade...)
-	if n := h.count("placed_http_refusals_total", "code", "busy"); n != 1 {
-		t.Errorf("%v counted as busy", n)
-	}
+	h.wantCount(1, "placed_http_refusals_total", "code", "busy")
 }
 
 // TestUpgradesReadNoBoard checks that opening a session does not encode the board.

@@ -13,12 +13,12 @@ func TestGuestURL(t *testing.T) {
 		"http://192.0.2.7:8080/board": func(cfg *Config) { cfg.BasePath = "/board" },
 		"https://place.example":       func(cfg *Config) { cfg.PublicURL = "https://place.example/" },
 	} {
-		s, _, _, _ := newServer(t, change)
+		s := newHarness(t, change, nil)
 		if got := s.guestURL(&http.Request{Host: "192.0.2.7:8080"}); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	s, _, _, _ := newServer(t, nil)
+	s := newHarness(t, nil, nil)
 	s.publicLn = lanListener{}
 	if got := s.guestURL(&http.Request{Host: "localhost:8080"}); got != "http://192.0.2.7:8080" {
 		t.Errorf("a host on localhost hands out %s", got)

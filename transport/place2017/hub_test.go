@@ -126,9 +126,8 @@ func (c *fakeConn) frames(t *testing.T) []string {
 // fixture is a hub with fake sockets, in virtual time.
 type fixture struct {
 	*hub
-	t   *testing.T
-	b   *fakeBoard
-	reg *prometheus.Registry
+	t *testing.T
+	b *fakeBoard
 }
 
 // inBubble runs a test with a hub in virtual time.
@@ -140,13 +139,10 @@ func inBubble(t *testing.T, do func(r *fixture)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &fixture{hub: newHub(b, m), t: t, b: b, reg: reg}
+		r := &fixture{hub: newHub(b, m), t: t, b: b}
 		do(r)
-		for len(r.sessions) > 0 {
-			for conn := range r.sessions {
-				r.leave(conn)
-				break
-			}
+		for conn := range r.sessions {
+			r.leave(conn)
 		}
 		r.advance(time.Second) // its goroutine ends
 	})

@@ -332,14 +332,12 @@ func TestCloseFrame(t *testing.T) {
 // eventually waits until the condition holds; it polls, because what it waits for happens in goroutines of the server.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.NewTimer(10 * time.Second)
-	defer deadline.Stop()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
+	deadline := time.After(10 * time.Second)
+	tick := time.Tick(2 * time.Millisecond)
 	for !ok() {
 		select {
-		case <-tick.C:
-		case <-deadline.C:
+		case <-tick:
+		case <-deadline:
 			t.Fatalf("not within 10 s: %s", what)
 		}
 	}
