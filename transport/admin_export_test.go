@@ -75,7 +75,7 @@ func TestExportStreams(t *testing.T) {
 	}
 	want := admin.ExportQuery{Format: "ndjson", FromMs: 5, ToMs: 9, Rect: &board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, Names: true, Key: []byte{10, 255}}
 	if !reflect.DeepEqual(f.queries[0], want) {
-		t.Errorf("asked for %+v, want %+v", f.queries[0], want)
+		t.Errorf("got query %+v, want %+v", f.queries[0], want)
 	}
 }
 
@@ -84,17 +84,17 @@ func TestExportFails(t *testing.T) {
 	f := &fakeExporter{err: errors.New("the disk is gone")}
 	h := startWith(t, nil, func(deps *Deps) { deps.Exporter = f })
 	if resp, body, err := h.download("GET", "/admin/v1/export"); err != nil || resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), `"code":"store"`) {
-		t.Errorf("before: %d %s %v", resp.StatusCode, body, err)
+		t.Errorf("failure before the first byte: got %d %s %v", resp.StatusCode, body, err)
 	}
 	f.text = strings.Repeat("a row\n", 100_000)
 	if resp, _, err := h.download("GET", "/admin/v1/export"); err == nil || resp.Trailer.Get("Placed-Placements") != "" {
-		t.Errorf("on the way: no error, trailer %v", resp.Trailer)
+		t.Errorf("failure during the stream: got no error, trailer %v", resp.Trailer)
 	}
 	for _, query := range []string{"format=xml", "from=x", "to=1.5", "from=5&to=5", "rect=1,2,3", "rect=1,2,0,4", "rect=0,0,99999,1", "names=perhaps", "nmaes=1"} {
 		wantProblem(t, query, h.admin("GET", "/admin/v1/export?"+query, ""), 400, problem.BadRequest)
 	}
 	if _, body, _ := h.download("GET", "/admin/v1/export", "Placed-Pseudonym-Key", "zz"); !strings.Contains(string(body), "hexadecimal") {
-		t.Errorf("a key of no digits: %s", body)
+		t.Errorf("a key that is not hexadecimal: %s", body)
 	}
 	h = startWith(t, nil, func(deps *Deps) { deps.Exporter = nil })
 	wantProblem(t, "without an exporter", h.admin("GET", "/admin/v1/export", ""), 404, problem.NotFound)

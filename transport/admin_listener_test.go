@@ -52,7 +52,7 @@ func TestAdminToken(t *testing.T) {
 	}
 	wantStatus(t, "the right token after many wrong ones", h.admin("GET", "/admin/v1/status", ""), 200)
 	if len(h.fake.bans)+len(h.fake.jobs) != 0 || h.fake.settings.Version != 1 {
-		t.Error("something was done")
+		t.Error("a request without the token changed the board")
 	}
 	if strings.Contains(h.logs.String(), testToken) {
 		t.Error("the token is logged")
@@ -105,7 +105,7 @@ func TestStatus(t *testing.T) {
 	var status board.Status
 	json.Unmarshal(h.admin("GET", "/admin/v1/status", "").body, &status)
 	if status.Version != "test" || status.Sessions != 1 || !status.Readiness.Ready {
-		t.Errorf("%+v", status)
+		t.Errorf("got %+v", status)
 	}
 	if res := h.admin("GET", "/metrics", ""); res.StatusCode != 200 || !strings.Contains(string(res.body), "placed_ws_connections 1\n") {
 		t.Errorf("metrics: %d", res.StatusCode)

@@ -28,19 +28,19 @@ func TestBackupStream(t *testing.T) {
 		t.Fatalf("%v, %d of %d bytes, %v", answer.Status, len(b), len(archive), err)
 	}
 	if !strings.Contains(h.logs.String(), "backed up") || !strings.Contains(h.logs.String(), "by=zoe") {
-		t.Errorf("the log does not tell: %s", h.logs.String())
+		t.Errorf("the backup is not logged: %s", h.logs.String())
 	}
 	h.fake.mu.Lock()
 	h.fake.archiveErr = errors.New("the disk is gone")
 	h.fake.mu.Unlock()
 	if _, b, err := h.download("POST", "/admin/v1/backup?by=zoe"); err == nil {
-		t.Errorf("a backup that failed half way ended in peace after %d bytes", len(b))
+		t.Errorf("a backup that failed halfway ended without an error after %d bytes", len(b))
 	}
 	h.fake.mu.Lock()
 	h.fake.adminErr = fmt.Errorf("%w: kept in memory", board.ErrRefused)
 	h.fake.mu.Unlock()
 	if answer, b, err := h.download("POST", "/admin/v1/backup?by=zoe"); err != nil || answer.StatusCode != http.StatusConflict || !bytes.Contains(b, []byte("kept in memory")) {
-		t.Errorf("a store that cannot: %v %s, %v", answer.Status, b, err)
+		t.Errorf("a store without backups: %v %s, %v", answer.Status, b, err)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestVerify(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(string(res.body)), "\n")
 	if res.StatusCode != 200 || res.Header.Get("Content-Type") != "application/x-ndjson" || len(lines) != 3 || lines[0] != `{"done":1,"total":3}` ||
 		lines[1] != `{"done":3,"total":3}` || !strings.HasPrefix(lines[2], `{"report":{"blocks":3,`) {
-		t.Errorf("%d %q", res.StatusCode, lines)
+		t.Errorf("unexpected response: %d %q", res.StatusCode, lines)
 	}
 
 	h.fake.verify = func(context.Context, func(done, total int)) (board.VerifyReport, error) {
@@ -105,7 +105,7 @@ func TestVerify(t *testing.T) {
 	res = h.admin("POST", "/admin/v1/verify", "")
 	var line admin.VerifyLine
 	if p := problem.StrictJSON(res.body, &line); p != nil || line.Report != nil || !strings.Contains(line.Error, "block 7") {
-		t.Errorf("%s", res.body)
+		t.Errorf("got %s", res.body)
 	}
 }
 
@@ -140,7 +140,7 @@ func TestVerifyEndsWithItsClient(t *testing.T) {
 			select {
 			case <-ended:
 			case <-time.After(10 * time.Second):
-				t.Fatal("it goes on for nobody")
+				t.Fatal("verify was not cancelled")
 			}
 		})
 	}

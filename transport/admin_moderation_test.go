@@ -81,7 +81,7 @@ func TestClear(t *testing.T) {
 	var job board.Job
 	json.Unmarshal(res.body, &job)
 	if res.StatusCode != 202 || job.ID != "1" || job.Rect != (board.Rect{X: 1, Y: 2, Width: 3, Height: 4}) || job.By != "zoe" {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	var plan board.RollbackPlan
 	res = h.admin("POST", "/admin/v1/clear", `{"rect":{"x":1,"y":2,"width":3,"height":4},"dry_run":true}`)
@@ -109,7 +109,7 @@ func TestRollback(t *testing.T) {
 	var plan admin.RollbackPreview
 	json.Unmarshal(res.body, &plan)
 	if res.StatusCode != 200 || plan.Tiles != 3 || plan.Placements != 4 || plan.Job.User != "ann" || plan.Job.Rect.Width != 1000 || plan.Job.SinceMs != 7 {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	if img, err := png.Decode(bytes.NewReader(plan.PNG)); err != nil || img.Bounds() != image.Rect(0, 0, 2, 1) {
 		t.Errorf("the picture: %v", err)
@@ -118,7 +118,7 @@ func TestRollback(t *testing.T) {
 	var job board.Job
 	json.Unmarshal(res.body, &job)
 	if res.StatusCode != 202 || job.ID != "2" || job.Rect != (board.Rect{X: 1, Y: 2, Width: 3, Height: 4}) || job.By != "zoe" || job.User != "" {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	for body, want := range map[string][]board.UserID{
 		`{"user":"ann","since_ms":7,"dry_run":true}`:                                         {"ann"},
@@ -160,7 +160,7 @@ func TestRollback(t *testing.T) {
 	res = h.admin("POST", "/admin/v1/rollback", `{"undo":"9","dry_run":true}`)
 	wantProblem(t, "refused", res, 409, problem.Refused)
 	if !strings.Contains(string(res.body), `"detail":"no such job"`) { // the detail does not repeat the code
-		t.Errorf("%s", res.body)
+		t.Errorf("got %s", res.body)
 	}
 }
 
@@ -180,7 +180,7 @@ func TestUnknownUserGetsSuggestions(t *testing.T) {
 		}
 	}
 	if len(h.fake.bans)+len(h.fake.jobs) != 0 {
-		t.Errorf("done: %v, %v", h.fake.bans, h.fake.jobs)
+		t.Errorf("got bans %v and jobs %v, want none", h.fake.bans, h.fake.jobs)
 	}
 	h.admin("POST", "/admin/v1/bans", `{"user":"anon xk67","until_ms":9000000000000}`)
 	h.admin("POST", "/admin/v1/bans", `{"user":"eve","until_ms":9000000000000,"unseen":true}`)

@@ -24,16 +24,16 @@ func TestSettingsChange(t *testing.T) {
 	want := board.DefaultSettings()
 	if res.StatusCode != 200 || record.Version != 2 || record.CooldownMs != 1000 || len(record.Palette) != 20 || record.Palette[3] != (board.PaletteEntry{Name: "c3"}) ||
 		record.Width != want.Width || record.RegionSize != want.RegionSize || record.By != "zoe" || record.Why != "storm" {
-		t.Fatalf("%d %s", res.StatusCode, res.body)
+		t.Fatalf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	p := wantProblem(t, "an old base", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"frozen":true}}`), 409, problem.Conflict)
 	if p.Newest == nil || p.Newest.Version != 2 || p.Newest.By != "zoe" {
-		t.Errorf("the newest settings are not told: %+v", p)
+		t.Errorf("the conflict lacks the newest settings: %+v", p)
 	}
 	h.fake.change = func(uint64, board.Settings) error { return fmt.Errorf("commit: %w", board.ErrConflict) }
-	wantProblem(t, "another was faster", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 409, problem.Conflict)
-	h.fake.change = func(uint64, board.Settings) error { return errors.New("the store is away") }
-	wantProblem(t, "the store is away", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 503, "store")
+	wantProblem(t, "a concurrent change", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 409, problem.Conflict)
+	h.fake.change = func(uint64, board.Settings) error { return errors.New("the store is down") }
+	wantProblem(t, "the store is down", h.admin("PUT", "/admin/v1/settings", `{"base":2,"patch":{"frozen":true}}`), 503, "store")
 	h.fake.change = nil
 
 	whole := h.fake.settings.Settings
@@ -42,10 +42,10 @@ func TestSettingsChange(t *testing.T) {
 	res = h.admin("PUT", "/admin/v1/settings", `{"base":2,"settings":`+string(b)+`}`, "Placed-Operator: max")
 	json.Unmarshal(res.body, &record)
 	if res.StatusCode != 200 || record.Version != 3 || record.Width != 2000 || record.Announcement != "hello" || record.By != "max" {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	if got := h.admin("GET", "/admin/v1/settings", ""); !bytes.Equal(got.body, res.body) {
-		t.Errorf("GET says %s", got.body)
+		t.Errorf("GET differs from the response to PUT: %s", got.body)
 	}
 	if got := h.admin("GET", "/admin/v1/settings/history", ""); !strings.HasPrefix(string(got.body), "[") {
 		t.Errorf("history %s", got.body)
@@ -58,7 +58,7 @@ func TestOlderClientsKeepNewerSettings(t *testing.T) {
 	h.fake.settings.SignIn = "invite"
 	res := h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"connections_per_address":5,"requests_per_second":60,"sign_ins_per_hour":7}}`)
 	if res.StatusCode != 200 {
-		t.Fatalf("%d %s", res.StatusCode, res.body)
+		t.Fatalf("got %d %s, want 200", res.StatusCode, res.body)
 	}
 	var whole map[string]any
 	json.Unmarshal(res.body, &whole)
@@ -79,7 +79,7 @@ func TestOlderClientsKeepNewerSettings(t *testing.T) {
 	}
 	whole["sign_ins_per_hour"] = 0
 	if r := send(3); r.ConnectionsPerAddress != 5 || r.SignInsPerHour != 0 {
-		t.Errorf("a limit that is named is not changed: %+v", r.Settings)
+		t.Errorf("a limit in the request was not applied: %+v", r.Settings)
 	}
 	whole["sign_in"] = "open"
 	b, _ := json.Marshal(map[string]any{"base": 4, "settings": whole})
@@ -149,7 +149,7 @@ func TestInvalidSettings(t *testing.T) {
 		}
 		p := wantProblem(t, c.change, h.admin("PUT", "/admin/v1/settings", "{"+c.change+"}"), c.status, code)
 		if !strings.Contains(p.Detail, c.wantText) || (c.status == 422 && len(p.Faults) == 0) {
-			t.Errorf("%.80s: %q does not speak of %q", c.change, p.Detail, c.wantText)
+			t.Errorf("%.80s: %q does not mention %q", c.change, p.Detail, c.wantText)
 		}
 	}
 	p := wantProblem(t, "two faults", h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"width":0,"region_size":7}}`), 422, problem.Settings)
@@ -170,21 +170,21 @@ func TestPlanByHTTP(t *testing.T) {
 	at := time.Now().Add(time.Hour).UnixMilli()
 	change := fmt.Sprintf(`{"base":1,"patch":{"cooldown_ms":5},"plan_add":[{"at_ms":%d,"patch":{"frozen":true}},{"at_ms":%d,"patch":{"width":5}}],"by":"zoe","why":"secret"}`, at+1, at)
 	if res := h.admin("PUT", "/admin/v1/settings", change); res.StatusCode != 200 {
-		t.Fatalf("%d %s", res.StatusCode, res.body)
+		t.Fatalf("got %d %s, want 200", res.StatusCode, res.body)
 	}
 	s := h.fake.Settings()
 	if len(s.Plan) != 2 || s.Plan[0].ID != "2.2" || s.Plan[1].ID != "2.1" || s.Plan[0].By != "zoe" || s.Plan[0].Why != "secret" || s.Plan[0].MadeMs == 0 || s.CooldownMs != 5 {
-		t.Errorf("planned is %+v", s.Plan)
+		t.Errorf("plan after adding: %+v", s.Plan)
 	}
 	if res := h.do("GET", h.url+"/api/v1/config", ""); res.StatusCode != 200 || strings.Contains(string(res.body), "secret") || strings.Contains(string(res.body), "plan") {
 		t.Errorf("the public sees %s", res.body)
 	}
 	if res := h.admin("PUT", "/admin/v1/settings", `{"base":2,"plan_remove":["2.1"]}`); res.StatusCode != 200 {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("got %d %s, want 200", res.StatusCode, res.body)
 	}
 	h.fake.mu.Lock()
 	defer h.fake.mu.Unlock()
 	if plan := h.fake.settings.Plan; len(plan) != 1 || plan[0].ID != "2.2" {
-		t.Errorf("left is %+v", plan)
+		t.Errorf("plan after removing: %+v", plan)
 	}
 }

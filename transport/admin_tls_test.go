@@ -33,17 +33,17 @@ func TestOperatorsOverTLS(t *testing.T) {
 		wantStatus(t, "over plain HTTP", h.admin("GET", "/admin/v1/status", ""), 200)
 	}
 	if logs := h.logs.String(); strings.Contains(logs, "WARN") {
-		t.Errorf("operators on the same machine are warned of: %s", logs)
+		t.Errorf("unexpected warning for a local operator: %s", logs)
 	}
 	old := p.Trust()
 	old.MaxVersion = tls.VersionTLS11
 	if nc, err := tls.Dial("tcp", h.AdminAddr().String(), old); err == nil {
 		nc.Close()
-		t.Error("TLS 1.1 is spoken")
+		t.Error("the server accepted TLS 1.1")
 	}
 }
 
-// TestIdleAdminConnection opens a connection to the operators' listener and says nothing: it does not hold up a stop.
+// TestIdleAdminConnection opens a connection to the operators' listener and sends nothing. It must not delay other clients or shutdown.
 func TestIdleAdminConnection(t *testing.T) {
 	h, _ := startTLS(t)
 	nc, err := net.Dial("tcp", h.AdminAddr().String())

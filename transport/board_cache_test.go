@@ -153,7 +153,7 @@ func TestBoardAllocatesNothing(t *testing.T) {
 	known.Header.Set("If-None-Match", w.header.Get("ETag"))
 	for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
 		if n := testing.AllocsPerRun(100, func() { s.getBoard(w, r) }); n != 0 {
-			t.Errorf("%s: %v allocations an answer", name, n)
+			t.Errorf("%s: %v allocations per response, want 0", name, n)
 		}
 	}
 }

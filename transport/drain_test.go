@@ -50,10 +50,10 @@ func TestDrain(t *testing.T) {
 	}
 	leaving.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(1000, ""), time.Now().Add(time.Second))
 	if code := closeCode(t, leaving); code != 1000 {
-		t.Errorf("the one that left: closed with %d", code)
+		t.Errorf("the client that left: closed with %d, want 1000", code)
 	}
 	if code := closeCode(t, staying); code != wire.CloseRestart {
-		t.Errorf("the one that stayed: closed with %d", code)
+		t.Errorf("the client that stayed: closed with %d, want %v", code, wire.CloseRestart)
 	}
 	close(release)
 	if res := <-inFlight; res.StatusCode != 200 {

@@ -48,11 +48,11 @@ func TestJWTSignIn(t *testing.T) {
 	h := startJWT(t, func(cfg *Config) { cfg.SignInURL = "https://login.example.org/" })
 	bearer := "Authorization: Bearer " + newJWT(t, "Zoë", time.Hour)
 	if m, status := h.me(bearer); status != 200 || m.User != "Zoë" || m.Anonymous {
-		t.Errorf("%d %+v", status, m)
+		t.Errorf("unexpected response: %d %+v", status, m)
 	}
 	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/session", "", bearer))
 	if got.User != "Zoë" || cookie.MaxAge < 3500 || cookie.MaxAge > 3600 {
-		t.Errorf("%+v %+v", got, cookie)
+		t.Errorf("got %+v %+v", got, cookie)
 	}
 	ours := h.cookieOf(cookie.Value)
 	if m, _ := h.me(ours); m.User != "Zoë" {
@@ -64,7 +64,7 @@ func TestJWTSignIn(t *testing.T) {
 	h.awaitMessages(1)
 	res := h.do("POST", "/api/v1/placements", `{"x":1,"y":2,"colour":3}`, bearer, "Idempotency-Key: a", contentJSON)
 	if _, placed := h.fake.state(); res.StatusCode != 200 || placed != 1 {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	if body := string(h.do("GET", "/api/v1/config", "").body); !strings.Contains(body, `"auth":"jwt","sign_in_url":"https://login.example.org/"`) {
 		t.Errorf("config %s", body)
@@ -85,13 +85,13 @@ func TestInvalidJWTs(t *testing.T) {
 	open := auth.NewSigner(testKey, auth.Open).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	invited := auth.NewSigner(testKey, auth.Invite).Seal(auth.Identity{User: "Zoë", Expires: time.Now().Add(time.Hour)})
 	for name, c := range map[string]struct{ token, reason string }{
-		"expired":         {newJWT(t, "Zoë", -time.Minute), "expired"},
-		"cut":             {newJWT(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
-		"forged":          {newJWT(t, "Zoë", time.Hour) + "A", "forged"},
-		"huge":            {strings.Repeat("a.", outside.TokenBytesMax/2+1), string(outside.ReasonLong)},
-		"a name for none": {newJWT(t, "anon-x", time.Hour), string(outside.ReasonUser)},
-		"of open times":   {open, "forged"},
-		"of an invite":    {invited, "forged"},
+		"expired":          {newJWT(t, "Zoë", -time.Minute), "expired"},
+		"cut":              {newJWT(t, "Zoë", time.Hour)[:60], string(outside.ReasonMalformed)},
+		"forged":           {newJWT(t, "Zoë", time.Hour) + "A", "forged"},
+		"huge":             {strings.Repeat("a.", outside.TokenBytesMax/2+1), string(outside.ReasonLong)},
+		"reserved name":    {newJWT(t, "anon-x", time.Hour), string(outside.ReasonUser)},
+		"from open mode":   {open, "forged"},
+		"from invite mode": {invited, "forged"},
 	} {
 		before := h.count("placed_bad_tokens_total", "reason", c.reason)
 		auth := "Authorization: Bearer " + c.token
@@ -148,7 +148,7 @@ func TestProxySignIn(t *testing.T) {
 	}
 	h := start(t, trusted("127.0.0.0/8"))
 	if m, status := h.me("Remote-User: Zoë"); status != 200 || m.User != "Zoë" {
-		t.Errorf("%d %+v", status, m)
+		t.Errorf("unexpected response: %d %+v", status, m)
 	}
 	if m, status := h.me("Remote-User: Zoë", "X-Forwarded-For: 192.0.2.1"); status != 200 || m.User != "Zoë" {
 		t.Errorf("with an address: %d %+v", status, m)
@@ -164,17 +164,17 @@ func TestProxySignIn(t *testing.T) {
 	h.awaitMessages(1)
 	wantProblem(t, "twice", h.do("GET", "/api/v1/me", "", "Remote-User: ann", "Remote-User: bob"), 403, problem.Proxy)
 	wantProblem(t, "no name", h.do("GET", "/api/v1/me", "", "Remote-User: "+strings.Repeat("x", 49)), 422, problem.UserName)
-	wantProblem(t, "nobody's name", h.do("GET", "/api/v1/me", "", "Remote-User: anon-x"), 422, problem.UserName)
+	wantProblem(t, "a reserved name", h.do("GET", "/api/v1/me", "", "Remote-User: anon-x"), 422, problem.UserName)
 	if _, res, err := h.tryDial("Remote-User: Zoë", "Origin: https://evil.example"); err == nil || res.StatusCode != 403 {
 		t.Errorf("a foreign page opens a session of the proxy's user: %v", err)
 	}
 
 	untrusted := start(t, trusted("10.0.0.0/8"))
 	for _, header := range [][]string{{"Remote-User: Zoë"}, {"Remote-User: Zoë", "X-Forwarded-For: 10.0.0.1"}, {"remote-user: Zoë"}} {
-		wantProblem(t, "a stranger", untrusted.do("GET", "/api/v1/me", "", header...), 403, problem.Proxy)
+		wantProblem(t, "an untrusted proxy", untrusted.do("GET", "/api/v1/me", "", header...), 403, problem.Proxy)
 	}
 	if _, res, err := untrusted.tryDial("Remote-User: Zoë"); err == nil || res.StatusCode != 403 {
-		t.Errorf("a stranger's session: %v", err)
+		t.Errorf("a session through an untrusted proxy: %v", err)
 	}
 	untrusted.wantCount(4, "placed_bad_tokens_total", "reason", "untrusted")
 	if m, status := untrusted.me(); status != 200 || m.User != "" {
@@ -231,7 +231,7 @@ func (r *rawConn) ignoreMove(t *testing.T, began time.Time) (moved, closed time.
 			r.Write(frame(0x8a, nil))
 		case op == opClose:
 			if code := binary.BigEndian.Uint16(payload); code != wire.CloseRestart {
-				t.Errorf("closed with %d", code)
+				t.Errorf("closed with %d, want %v", code, wire.CloseRestart)
 			}
 			closed = time.Since(began)
 			r.Close()

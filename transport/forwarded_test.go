@@ -33,10 +33,10 @@ func TestTrustedProxy(t *testing.T) {
 		}
 	}
 	if ok := countAllowed("192.0.2.99, 192.0.2.4"); ok > 4 {
-		t.Errorf("%d of 6 requests of one who claims an unlimited address", ok)
+		t.Errorf("%d of 6 requests allowed for a client that claims an unlimited address", ok)
 	}
 	if ok := countAllowed("192.0.2.99"); ok != 6 {
-		t.Errorf("%d of 6 requests of an unlimited address behind the proxy", ok)
+		t.Errorf("%d of 6 requests of an unlimited address behind the proxy, want 6", ok)
 	}
 	for result, atLeast := range map[string]float64{"used": 18, "claimed": 6, "untrusted": 0} {
 		if n := h.count("placed_forwarded_requests_total", "result", result); n < atLeast || atLeast == 0 && n != 0 {
@@ -52,7 +52,7 @@ func TestTrustedProxy(t *testing.T) {
 		h.wantCount(float64(i+1), "placed_http_refusals_total", "code", problem.SignIns)
 	}
 	if strings.Contains(h.logs.String(), "--trusted-proxies") {
-		t.Error("a warning of a proxy that is trusted")
+		t.Error("unexpected warning about a trusted proxy")
 	}
 }
 
@@ -91,7 +91,7 @@ func TestSessionsBehindAProxy(t *testing.T) {
 	}
 	h.wantCount(1, "placed_http_refusals_total", "code", problem.Connections)
 	first.Close()
-	eventually(t, "the place is free again", func() bool {
+	eventually(t, "the connection slot is free", func() bool {
 		ws, _, err := h.tryDial(from)
 		if err == nil {
 			t.Cleanup(func() { ws.Close() })
@@ -111,7 +111,7 @@ func TestSecureCookies(t *testing.T) {
 	}
 	direct := start(t, nil)
 	if _, cookie := wantSignIn(t, direct.do("POST", "/api/login/ann", "", "X-Forwarded-Proto: https")); cookie.Secure {
-		t.Error("a stranger's header makes a cookie secure")
+		t.Error("an untrusted header makes a cookie secure")
 	}
 }
 
@@ -126,16 +126,16 @@ func TestLocalProxyWarning(t *testing.T) {
 	}{
 		"a proxy that only passes bytes on":  {nil, func(h *harness) { h.do("GET", "http://"+testproxy.New(h.t, h.Addr().String()).Addr()+"/", "") }, true},
 		"the same, for a host with a name":   {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
-		"a proxy that only tells the scheme": {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
+		"a proxy that only sends the scheme": {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
 		"an untrusted proxy, beside a trusted one": {
 			func(cfg *Config) { cfg.TrustedProxies = prefixes("10.0.0.1/32") },
 			func(h *harness) { h.do("GET", "/", "", "X-Forwarded-For: 192.0.2.1") }, true,
 		},
-		"a trusted proxy behind such a one":  {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
-		"a trusted proxy that tells nothing": {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
-		"more pages than a person has open":  {nil, func(h *harness) { h.openPages(limit.LocalPagesMax + 1) }, true},
+		"a trusted proxy behind such a one":     {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
+		"a trusted proxy that sends no headers": {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
+		"more pages than a person has open":     {nil, func(h *harness) { h.openPages(limit.LocalPagesMax + 1) }, true},
 
-		"somebody here": {nil, func(h *harness) {
+		"a local user": {nil, func(h *harness) {
 			h.openPages(limit.LocalPagesMax)
 			h.do("GET", "/", "")
 			h.do("GET", "/", "", "Host: localhost:"+h.url[strings.LastIndex(h.url, ":")+1:])
@@ -145,7 +145,7 @@ func TestLocalProxyWarning(t *testing.T) {
 				h.dial()
 			}
 		}, false},
-		"a trusted proxy that tells everything": {trusted, func(h *harness) {
+		"a trusted proxy that sends all headers": {trusted, func(h *harness) {
 			h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https")
 			h.do("GET", "/", "", "Host: localhost", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: http")
 		}, false},
@@ -163,7 +163,7 @@ func TestLocalProxyWarning(t *testing.T) {
 			want := 0
 			if c.warns {
 				want = 1
-				eventually(t, "the log tells", func() bool { return lines() > 0 })
+				eventually(t, "the warning is logged", func() bool { return lines() > 0 })
 				h.do("GET", "/", "", "Host: board.example.org")
 			}
 			if lines() != want {
@@ -195,10 +195,10 @@ func TestForwardedWarning(t *testing.T) {
 		}
 	}
 	if refused < 2 {
-		t.Errorf("%d of 6 refused: a header decides about limits", refused)
+		t.Errorf("%d of 6 refused: an untrusted header bypasses the limit", refused)
 	}
 	if n := strings.Count(h.logs.String(), "forwards for others"); n != 1 {
-		t.Errorf("%d warnings", n)
+		t.Errorf("%d warnings, want 1", n)
 	}
 	// A proxy on the same machine, as most are: nobody who comes through it has limits.
 	exempt := start(t, nil)
@@ -206,6 +206,6 @@ func TestForwardedWarning(t *testing.T) {
 		exempt.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
 	}
 	if n := strings.Count(exempt.logs.String(), "no limits apply"); n != 1 {
-		t.Errorf("%d warnings of an exempt address", n)
+		t.Errorf("%d warnings of an exempt address, want 1", n)
 	}
 }

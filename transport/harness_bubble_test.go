@@ -69,7 +69,7 @@ func bubble(t *testing.T, change func(*Config), run func(t *testing.T, b *bubble
 		}
 		synctest.Wait()
 		if n := b.sessions.Count(); n != 0 {
-			t.Errorf("%d sessions outlived the server", n)
+			t.Errorf("%d sessions outlived the server, want 0", n)
 		}
 	})
 }

@@ -228,7 +228,7 @@ var testClient = &http.Client{
 	Timeout:       20 * time.Second,
 }
 
-// token signs in and returns the token.
+// token returns a name-only token for the user, valid for an hour.
 func (h *harness) token(user string) string {
 	return h.auth.Signer().Seal(auth.Identity{User: board.UserID(user), Expires: time.Now().Add(time.Hour)})
 }

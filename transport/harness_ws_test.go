@@ -60,7 +60,7 @@ func next(t testing.TB, ws *websocket.Conn) wire.ServerMessage {
 		t.Fatalf("read: %v", err)
 	}
 	if kind != websocket.BinaryMessage {
-		t.Fatalf("a message of kind %d", kind)
+		t.Fatalf("a message of kind %d, want %v", kind, websocket.BinaryMessage)
 	}
 	m, err := wire.DecodeServer(b)
 	if err != nil {

@@ -152,7 +152,7 @@ func TestNamesHaveOneSpelling(t *testing.T) {
 		t.Errorf("a ban of %+q: %s", decomposed, res.body)
 	}
 	if res := open.admin("POST", "/admin/v1/bans", `{"user":"Zoe\u0308\u200b","unseen":true}`); !strings.Contains(string(res.body), `"user":"Zoë"`) {
-		t.Errorf("a ban of somebody who has yet to come: %s", res.body)
+		t.Errorf("a ban of an unseen user: %s", res.body)
 	}
 	wantProblem(t, "an operator's name", open.do("POST", "/api/login/0perator", ""), 422, problem.Reserved)
 	wantProblem(t, "an operator's name", byProxy.do("GET", "/api/v1/me", "", "Remote-User: operator"), 422, problem.UserName)

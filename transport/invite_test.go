@@ -46,7 +46,7 @@ func (h *harness) invite(body string) string {
 	var made []admin.Invitation
 	res := h.admin("POST", "/admin/v1/invites", body)
 	if err := json.Unmarshal(res.body, &made); err != nil || res.StatusCode != 201 || len(made) == 0 {
-		h.t.Fatalf("%d %s", res.StatusCode, res.body)
+		h.t.Fatalf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	return made[0].Link
 }
@@ -60,29 +60,29 @@ func TestInviteSignsIn(t *testing.T) {
 	}
 	p := wantProblem(t, "no name yet", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 422, problem.InviteName)
 	if p.Title == "" {
-		t.Error("nothing to say to a person")
+		t.Error("the problem has no title")
 	}
 	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link+`","name":"Ann"}`, contentJSON))
 	if got.User != "Ann" || got.Anonymous || cookie.MaxAge < 86_400 {
-		t.Errorf("%+v %+v", got, cookie)
+		t.Errorf("got %+v %+v", got, cookie)
 	}
 	again, _ := wantSignIn(t, h.do("POST", "/api/v1/invite", `{"invite":"`+link[strings.Index(link, "=")+1:]+`"}`, contentJSON))
 	if again.User != "Ann" {
-		t.Errorf("%+v", again)
+		t.Errorf("got %+v", again)
 	}
 	ours := h.cookieOf(cookie.Value)
 	ws, watcher := h.dial(ours, "Origin: "+h.url), h.dial()
 	next(t, ws)
 	next(t, watcher)
 	if res := h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Ann"],"why":"spam"}`); res.StatusCode != 200 || !strings.Contains(string(res.body), `"revoked"`) {
-		t.Fatalf("%d %s", res.StatusCode, res.body)
+		t.Fatalf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	if code := closeCode(t, ws); code != wire.CloseSignedOut {
-		t.Errorf("closed with %d", code)
+		t.Errorf("closed with %d, want %v", code, wire.CloseSignedOut)
 	}
 	wantProblem(t, "the cookie", h.do("GET", "/api/v1/me", "", ours), 401, problem.Token)
 	wantProblem(t, "the link", h.do("POST", "/api/v1/invite", `{"invite":"`+link+`"}`, contentJSON), 403, problem.Invite)
-	wantProblem(t, "nobody's invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
+	wantProblem(t, "an unknown invite", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["nobody"]}`), 404, problem.NotFound)
 	h.wantCount(2, "placed_bad_tokens_total", "reason", "revoked")
 	h.wantCount(1, "placed_ws_closes_total", "code", "4003")
 	if h.sessions.Count() != 1 {
@@ -102,7 +102,7 @@ func TestSignedOutSessionCannotPlace(t *testing.T) {
 	h.invite(`{"names":["Ann"]}`)
 	send(t, ws, &wire.Place{Turn: 1, Nonce: 2, X: 3, Y: 4, Colour: 5})
 	if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeSignIn {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 	h.wantNothingReceived()
 }
@@ -116,7 +116,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 	ways := func(user string) map[string][]string {
 		token := h.token(user)
 		return map[string][]string{
-			"cookie": {h.cookieOf(token)}, "old cookie": {"Cookie: " + auth.CookieName + "=" + token}, "cookie of 2017": {"Cookie: " + "reddit_session" + "=" + token},
+			"cookie": {h.cookieOf(token)}, "old cookie": {"Cookie: " + auth.CookieName + "=" + token}, "cookie of 2017": {"Cookie: reddit_session=" + token},
 			"bearer token": {"Authorization: Bearer " + token},
 		}
 	}
@@ -154,7 +154,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 	h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Ann"]}`)
 	refused("revoked", "Ann", 401, problem.Token)
 	st.Close()
-	refused("nobody can tell", "Eve", 503, "store")
+	refused("the store is down", "Eve", 503, "store")
 	h.wantNothingReceived()
 }
 
@@ -178,7 +178,7 @@ func TestBadInvites(t *testing.T) {
 		"an unknown id":   {`{"invite":"` + h.auth.Signer().InviteCode("00000000000000ff") + `"}`, 403, problem.Invite},
 		"a huge one":      {`{"invite":"` + strings.Repeat("A", 1024) + `"}`, 413, problem.TooLarge},
 		"a bad name":      {`{"invite":"` + code + `","name":" x"}`, 422, problem.UserName},
-		"a name for bot":  {`{"invite":"` + code + `","name":"anon-x"}`, 422, problem.Reserved},
+		"a reserved name": {`{"invite":"` + code + `","name":"anon-x"}`, 422, problem.Reserved},
 		"no JSON":         {`invite`, 400, problem.BadRequest},
 		"another field":   {`{"code":"x"}`, 400, problem.BadRequest},
 	} {
@@ -206,6 +206,6 @@ func TestBadInvites(t *testing.T) {
 	st.Close()
 	wantProblem(t, "no store", h.admin("POST", "/admin/v1/invites", `{"count":1}`), 503, "store")
 	if res := h.admin("GET", "/admin/v1/invites", ""); res.StatusCode != 200 || strings.Count(string(res.body), `"id"`) != 2 {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 }

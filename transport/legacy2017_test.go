@@ -87,7 +87,7 @@ func TestSlowReaders2017(t *testing.T) {
 			sent++
 		}
 		if sent > 1_000_000 {
-			t.Fatal("the slow one's socket takes everything")
+			t.Fatal("the slow client's socket never filled up")
 		}
 	}
 	slow := func() (int, []byte, error) {
@@ -102,7 +102,7 @@ func TestSlowReaders2017(t *testing.T) {
 		received++
 	}
 	if received == 0 || received >= sent {
-		t.Errorf("heard %d of %d before the refresh", received, sent)
+		t.Errorf("received %d of %d before the refresh", received, sent)
 	}
 	h.broadcast2017(sent, 1)
 	if m := next2017(t, slow); m.Type != "place" || m.Payload.X != sent%1000 {
@@ -148,7 +148,7 @@ func TestSilentClients2017(t *testing.T) {
 		return op, b, err
 	})
 	if m.Payload.X != 7 {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 }
 
@@ -166,7 +166,7 @@ func TestDrain2017(t *testing.T) {
 			h.bearer("ann")).StatusCode
 	}
 	if status := draw(); status != http.StatusOK {
-		t.Errorf("a draw that another node could place: %d", status)
+		t.Errorf("a draw that another node could place: %d, want %v", status, http.StatusOK)
 	}
 	_, res, err := websocket.DefaultDialer.Dial(address, nil)
 	if err == nil || res == nil || res.StatusCode != http.StatusGone {
@@ -174,7 +174,7 @@ func TestDrain2017(t *testing.T) {
 	}
 	h.fake.othersServe.Store(false)
 	if status := draw(); status != http.StatusServiceUnavailable {
-		t.Errorf("a draw that nobody could place: %d", status)
+		t.Errorf("a draw that nobody could place: %d, want %v", status, http.StatusServiceUnavailable)
 	}
 	cancel()
 	<-drained
@@ -214,7 +214,7 @@ func TestLimits2017(t *testing.T) {
 			Wait  float64 `json:"wait_seconds"`
 		}
 		if err := json.Unmarshal(res.body, &got); err != nil || res.StatusCode != 429 || got.Error != 429 || got.Wait <= 0 {
-			t.Errorf("%d %s", res.StatusCode, res.body)
+			t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 		}
 		break
 	}
@@ -228,7 +228,7 @@ func TestOperator2017(t *testing.T) {
 		statuses[h.do("POST", "/api/place/drawrect.json", "x=1&y=1", contentForm, "Authorization: Bearer guess").StatusCode]++
 	}
 	if statuses[200] != limit.AdminFailuresPerMinute || statuses[429] != 2*limit.AdminFailuresPerMinute {
-		t.Errorf("%v", statuses)
+		t.Errorf("got %v", statuses)
 	}
 }
 

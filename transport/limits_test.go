@@ -45,22 +45,22 @@ func TestRequestRate(t *testing.T) {
 			t.Errorf("%d of 15 requests at once, want 10", ok)
 		}
 		if ok := countAllowed(3, "192.0.2.1", "/livez"); ok != 3 {
-			t.Errorf("%d of 3 probes", ok)
+			t.Errorf("%d of 3 probes, want 3", ok)
 		}
 		if ok := countAllowed(5, "::ffff:192.0.2.1", "/api/v1/config"); ok != 0 {
-			t.Errorf("%d of 5 from the same address written as IPv6", ok)
+			t.Errorf("%d of 5 from the same address written as IPv6, want 0", ok)
 		}
 		if ok := countAllowed(5, "192.0.2.2", "/api/v1/config"); ok != 5 {
-			t.Errorf("%d of 5 from another address", ok)
+			t.Errorf("%d of 5 from another address, want 5", ok)
 		}
 		if ok := countAllowed(8, "2001:db8:1:2::1", "/api/v1/config") + countAllowed(8, "2001:db8:1:2:ffff::2", "/api/v1/config"); ok != 10 {
-			t.Errorf("%d of 16 from one IPv6 /64", ok)
+			t.Errorf("%d of 16 from one IPv6 /64, want 10", ok)
 		}
 		if ok := countAllowed(5, "2001:db8:1:3::1", "/api/v1/config"); ok != 5 {
-			t.Errorf("%d of 5 from the next /64", ok)
+			t.Errorf("%d of 5 from the next /64, want 5", ok)
 		}
 		if ok := countAllowed(50, "127.0.0.5", "/api/v1/config"); ok != 50 {
-			t.Errorf("%d of 50 from an unlimited address", ok)
+			t.Errorf("%d of 50 from an unlimited address, want 50", ok)
 		}
 		<-time.After(500 * time.Millisecond)
 		if ok := countAllowed(15, "192.0.2.1", "/api/v1/config"); ok != 5 {
@@ -94,7 +94,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 		first := b.connect(t, addr)
 		second := b.dial(t) // a session counts like any other
 		if got := statusOf(first); got != "200" {
-			t.Errorf("the first: %s", got)
+			t.Errorf("the first: %s, want 200", got)
 		}
 		third, fourth := b.connect(t, addr), b.connect(t, addr)
 		fifth := b.connect(t, addr)
@@ -107,11 +107,11 @@ func TestConnectionsPerAddress(t *testing.T) {
 			}
 		}
 		if got := statusOf(b.connect(t, "192.0.2.9")); got != "200" {
-			t.Errorf("another address: %s", got)
+			t.Errorf("another address: %s, want 200", got)
 		}
 		for range 10 {
 			if got := statusOf(b.connect(t, "127.0.0.1")); got != "200" {
-				t.Errorf("an unlimited address: %s", got)
+				t.Errorf("an unlimited address: %s, want 200", got)
 			}
 		}
 		b.wantCount(3, "placed_http_refusals_total", "code", problem.Connections)
@@ -120,7 +120,7 @@ func TestConnectionsPerAddress(t *testing.T) {
 		fourth.Close()
 		synctest.Wait()
 		if got := statusOf(b.connect(t, addr)); got != "200" {
-			t.Errorf("after places were given back: %s", got)
+			t.Errorf("after connections were closed: %s, want 200", got)
 		}
 	})
 }
@@ -198,12 +198,12 @@ func TestLimitsChangeLive(t *testing.T) {
 		b.dial(t)
 		b.dial(t)
 		if got := b.get(t, addr, "/"); got != 429 {
-			t.Errorf("a third connection: %d", got)
+			t.Errorf("a third connection: %d, want 429", got)
 		}
 		b.fake.changeSettings(func(s *board.Settings) { s.ConnectionsPerAddress = 3 })
 		synctest.Wait() // the refused connection frees its slot
 		if got := b.get(t, addr, "/"); got != 200 {
-			t.Errorf("a third connection when three are allowed: %d", got)
+			t.Errorf("a third connection when three are allowed: %d, want 200", got)
 		}
 	})
 }
@@ -222,7 +222,7 @@ func TestRefusalsAreCountedAndLogged(t *testing.T) {
 				first := b.connect(t, addr)
 				defer first.Close()
 				if got := b.get(t, addr, "/livez"); got != 200 {
-					t.Errorf("a probe: %d", got)
+					t.Errorf("a probe: %d, want 200", got)
 				}
 			},
 		},
@@ -240,7 +240,7 @@ func TestRefusalsAreCountedAndLogged(t *testing.T) {
 				defer b.dial(t).Close()
 				synctest.Wait() // the session begins after its answer
 				if got := b.upgrade(t); got != 503 {
-					t.Errorf("a second session: %d", got)
+					t.Errorf("a second session: %d, want 503", got)
 				}
 			},
 		},

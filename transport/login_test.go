@@ -46,21 +46,21 @@ func TestLogin(t *testing.T) {
 	h := start(t, nil)
 	got, cookie := wantSignIn(t, h.do("POST", "/api/login/"+url.PathEscape("Zoë Ω/1"), ""))
 	if got.User != "Zoë Ω/1" || got.Anonymous || got.Token == "" || got.ExpiresMs < time.Now().UnixMilli() {
-		t.Errorf("%+v", got)
+		t.Errorf("got %+v", got)
 	}
 	if cookie.Name != h.auth.Signer().CookieName() || !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || cookie.Secure || cookie.Path != "/" || cookie.MaxAge != 0 || cookie.Value != got.Token {
 		t.Errorf("cookie %+v", cookie)
 	}
 	for _, header := range []string{h.cookieOf(cookie.Value), "Authorization: Bearer " + got.Token, "Authorization: bearer " + got.Token} {
 		if m, status := h.me(header); status != 200 || m.User != "Zoë Ω/1" || m.Turn != 3 || m.WaitMs != 1234 || m.Anonymous {
-			t.Errorf("%d %+v", status, m)
+			t.Errorf("unexpected response: %d %+v", status, m)
 		}
 	}
 	if m, status := h.me(); status != 200 || m.User != "" {
 		t.Errorf("nobody: %d %+v", status, m)
 	}
 	if m, _ := h.me(h.cookieOf(cookie.Value), h.bearer("ann")); m.User != "ann" {
-		t.Errorf("a bearer token does not go before the cookie: %+v", m)
+		t.Errorf("a bearer token does not take precedence over the cookie: %+v", m)
 	}
 	res := h.do("POST", "/api/logout", "")
 	if c := res.Cookies(); res.StatusCode != 204 || len(c) != 1 || c[0].MaxAge >= 0 || c[0].Value != "" {
@@ -94,23 +94,23 @@ func TestAnonymous(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.SecureCookies = true })
 	got, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", ""))
 	if !strings.HasPrefix(string(got.User), names.AnonymousPrefix) || len(got.User) != len(names.AnonymousPrefix)+16 || !got.Anonymous || !cookie.Secure || cookie.MaxAge < 86400 {
-		t.Errorf("%+v %+v", got, cookie)
+		t.Errorf("got %+v %+v", got, cookie)
 	}
 	if m, _ := h.me("Authorization: Bearer " + got.Token); m.User != got.User || !m.Anonymous {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 	again, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf(cookie.Value)))
 	if again.User != got.User || !again.Anonymous {
-		t.Errorf("asked again it is %q", again.User)
+		t.Errorf("a second request changed the user to %q", again.User)
 	}
 	other, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.cookieOf("bad")))
 	if other.User == got.User {
-		t.Error("two have the same name")
+		t.Error("two visitors got the same name")
 	}
 	h.wantCount(2, "placed_sign_ins_total", "kind", "anonymous")
 }
 
-// TestBadTokens tries to be somebody else.
+// TestBadTokens checks that forged and expired tokens are refused and counted.
 func TestBadTokens(t *testing.T) {
 	h := start(t, nil)
 	good := h.token("ann")
@@ -121,19 +121,19 @@ func TestBadTokens(t *testing.T) {
 	other := auth.NewSigner([]byte(strings.Repeat("another key ", 4)), auth.Open)
 	expired := h.auth.Signer().Seal(auth.Identity{User: "ann", Expires: time.Now().Add(-time.Second)})
 	for name, c := range map[string]struct{ token, reason string }{
-		"empty":              {"", "forged"},
-		"garbage":            {"%%%", "forged"},
-		"another key":        {other.Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}), "forged"},
-		"another user":       {changed(func(b []byte) []byte { b[len(b)-sha256.Size-1] = 'b'; return b }), "forged"},
-		"a longer life":      {changed(func(b []byte) []byte { b[5]++; return b }), "forged"},
-		"a flag":             {changed(func(b []byte) []byte { b[1] ^= 1; return b }), "forged"},
-		"a cut signature":    {changed(func(b []byte) []byte { return b[:len(b)-1] }), "forged"},
-		"no signature":       {changed(func(b []byte) []byte { return b[:len(b)-sha256.Size] }), "forged"},
-		"padded":             {good + "=", "forged"},
-		"a loose last bit":   {looseLastBit(t, good), "forged"},
-		"very long":          {strings.Repeat("A", 5000), "forged"},
-		"expired":            {expired, "expired"},
-		"the operators' one": {testToken, "forged"},
+		"empty":            {"", "forged"},
+		"garbage":          {"%%%", "forged"},
+		"another key":      {other.Seal(auth.Identity{User: "ann", Expires: time.Now().Add(time.Hour)}), "forged"},
+		"another user":     {changed(func(b []byte) []byte { b[len(b)-sha256.Size-1] = 'b'; return b }), "forged"},
+		"a later expiry":   {changed(func(b []byte) []byte { b[5]++; return b }), "forged"},
+		"a flag":           {changed(func(b []byte) []byte { b[1] ^= 1; return b }), "forged"},
+		"a cut signature":  {changed(func(b []byte) []byte { return b[:len(b)-1] }), "forged"},
+		"no signature":     {changed(func(b []byte) []byte { return b[:len(b)-sha256.Size] }), "forged"},
+		"padded":           {good + "=", "forged"},
+		"a loose last bit": {looseLastBit(t, good), "forged"},
+		"very long":        {strings.Repeat("A", 5000), "forged"},
+		"expired":          {expired, "expired"},
+		"the admin token":  {testToken, "forged"},
 	} {
 		before := h.count("placed_bad_tokens_total", "reason", c.reason)
 		res := h.do("GET", "/api/v1/me", "", "Authorization: Bearer "+c.token)
@@ -148,7 +148,7 @@ func TestBadTokens(t *testing.T) {
 	res := h.do("GET", "/api/v1/me", "", h.cookieOf(expired))
 	wantProblem(t, "an expired cookie", res, 401, problem.Token)
 	if c := res.Cookies(); len(c) != 1 || c[0].MaxAge >= 0 {
-		t.Errorf("the browser keeps a cookie that is not good: %v", c)
+		t.Errorf("the browser keeps an expired cookie: %v", c)
 	}
 	if strings.Contains(h.logs.String(), good) {
 		t.Error("a token is logged")
@@ -183,7 +183,7 @@ func TestSignInQuota(t *testing.T) {
 		t.Errorf("the page: %d, %v", res.StatusCode, res.Cookies())
 	}
 	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.bearer("ann"))); cookie.Value == "" {
-		t.Error("who has an identity needs no other")
+		t.Error("a signed-in user got no cookie")
 	}
 	if h.peers.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
 		t.Error("another address of the range is not limited")
@@ -217,7 +217,7 @@ func TestOneGuestCountsOnce(t *testing.T) {
 		if !strings.Contains(p.Detail, "10 new guests an hour") || p.RetryAfterMs < 1000 {
 			t.Errorf("the refusal does not say how many and when: %+v", p)
 		}
-		wantProblem(t, "an identity that was given up", h.do("GET", "/api/v1/me", "", old), 401, problem.Token)
+		wantProblem(t, "a replaced identity", h.do("GET", "/api/v1/me", "", old), 401, problem.Token)
 	}
 	h.wantCount(2*guests, "placed_bad_tokens_total", "reason", "given_up")
 }

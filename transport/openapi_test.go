@@ -176,8 +176,8 @@ func TestOpenAPINoticesDrift(t *testing.T) {
 	for name, change := range map[string]func(res *http.Response) []byte{
 		"another media type":     func(res *http.Response) []byte { res.Header.Set("Content-Type", "text/plain"); return good.body },
 		"another cache control":  func(res *http.Response) []byte { res.Header.Set("Cache-Control", "no-store"); return good.body },
-		"a field more":           func(*http.Response) []byte { return []byte(`{"x":1,"y":2,"colour":5,"placed":true,"alpha":1}`) },
-		"a field less":           func(*http.Response) []byte { return []byte(`{"x":1,"y":2,"placed":true}`) },
+		"an extra field":         func(*http.Response) []byte { return []byte(`{"x":1,"y":2,"colour":5,"placed":true,"alpha":1}`) },
+		"a missing field":        func(*http.Response) []byte { return []byte(`{"x":1,"y":2,"placed":true}`) },
 		"a text for a number":    func(*http.Response) []byte { return []byte(`{"x":"1","y":2,"colour":5,"placed":true}`) },
 		"a kind that is unknown": func(*http.Response) []byte { return []byte(`{"x":1,"y":2,"colour":5,"placed":true,"kind":"theft"}`) },
 		"a problem as a success": func(res *http.Response) []byte { res.StatusCode = 404; return good.body },
@@ -208,12 +208,12 @@ func (h *harness) checkDocumented(req *http.Request, sent string, res response) 
 		return // reported by TestOpenAPIHasEveryRoute
 	}
 	if err := apidoc.CheckAnswer(operation, res.Response, res.body); err != nil {
-		h.t.Errorf("%s %s: the answer is not as docs/openapi.yaml says: %v\n%d %.500s", req.Method, req.URL, err, res.StatusCode, res.body)
+		h.t.Errorf("%s %s: the response does not match docs/openapi.yaml: %v\n%d %.500s", req.Method, req.URL, err, res.StatusCode, res.body)
 	}
 	if operation.RequestBody == nil || res.StatusCode >= 300 {
 		return
 	}
 	if err := apidoc.CheckRequest(operation, []byte(sent)); err != nil {
-		h.t.Errorf("%s %s: taken, and not as docs/openapi.yaml says: %v\n%s", req.Method, req.URL, err, sent)
+		h.t.Errorf("%s %s: an accepted request does not match docs/openapi.yaml: %v\n%s", req.Method, req.URL, err, sent)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// TestOrigin opens sessions from everywhere.
+// TestOrigin checks which origins may open a session.
 func TestOrigin(t *testing.T) {
 	h := start(t, func(cfg *Config) {
 		cfg.AllowedOrigins = []string{"https://friend.example", "http://friend.example:444"}
@@ -50,7 +50,7 @@ func TestOrigin(t *testing.T) {
 		before := h.count("placed_http_refusals_total", "code", problem.Origin)
 		ws, res, err := h.tryDial(c.header...)
 		if (err == nil) != c.ok {
-			t.Errorf("%s: let in %v, want %v (%v)", c.name, err == nil, c.ok, err)
+			t.Errorf("%s: accepted %v, want %v (%v)", c.name, err == nil, c.ok, err)
 		}
 		if ws != nil {
 			ws.Close()
@@ -105,7 +105,7 @@ func TestCrossOrigin(t *testing.T) {
 		t.Errorf("an allowed page: %d", res.StatusCode)
 	}
 	if _, placed := h.fake.state(); placed != 2 {
-		t.Errorf("%d placements", placed)
+		t.Errorf("%d placements, want 2", placed)
 	}
 }
 

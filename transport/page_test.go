@@ -49,7 +49,7 @@ func TestPage(t *testing.T) {
 		t.Errorf("gzip: %v", zipped.Header)
 	}
 	if plain.Header.Get("Content-Type") != "text/javascript; charset=utf-8" || plain.Header.Get("ETag") == zipped.Header.Get("ETag") {
-		t.Errorf("%v", plain.Header)
+		t.Errorf("got %v", plain.Header)
 	}
 	for _, c := range []struct{ path, tag string }{{"/", index.Header.Get("ETag")}, {js, plain.Header.Get("ETag")}} {
 		if res := h.do("GET", c.path, "", "If-None-Match: "+c.tag); res.StatusCode != 304 || len(res.body) != 0 {
@@ -82,7 +82,7 @@ func TestPageIdentity(t *testing.T) {
 	}
 	cookie := "Cookie: " + auth.CookieName + "=" + first.Cookies()[0].Value
 	if m, _ := h.me(cookie); !strings.HasPrefix(string(m.User), "anon-") {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 	for name, c := range map[string]struct {
 		header []string
@@ -94,10 +94,10 @@ func TestPageIdentity(t *testing.T) {
 		"by a service worker":    {[]string{"Sec-Fetch-Dest: empty", "Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
 		"in a frame":             {[]string{"Sec-Fetch-Dest: iframe", "Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
 		"a fetch":                {[]string{"Sec-Fetch-Dest: empty", "Accept: */*"}, 0},
-		"over a Wi-Fi":           {[]string{"Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
-		"a program on a Wi-Fi":   {[]string{"Accept: */*"}, 0},
+		"over plain HTTP":        {[]string{"Accept: text/html,application/xhtml+xml,*/*;q=0.8"}, 1},
+		"a program over HTTP":    {[]string{"Accept: */*"}, 0},
 		"a browser with a token": {[]string{opens, h.bearer("ann")}, 0},
-		"asking for a change":    {[]string{opens, "If-None-Match: " + first.Header.Get("ETag")}, 1},
+		"revalidation":           {[]string{opens, "If-None-Match: " + first.Header.Get("ETag")}, 1},
 	} {
 		if res := h.do("GET", "/", "", c.header...); len(res.Cookies()) != c.want {
 			t.Errorf("%s: %d, cookies %v", name, res.StatusCode, res.Cookies())
@@ -131,7 +131,7 @@ func TestPlainPage(t *testing.T) {
 	h := start(t, nil)
 	res := h.do("GET", "/", "")
 	if res.StatusCode != 200 || !strings.HasPrefix(res.Header.Get("Content-Type"), "text/plain") || !strings.Contains(string(res.body), "/api/v1/board") {
-		t.Errorf("%d %v %s", res.StatusCode, res.Header, res.body)
+		t.Errorf("unexpected response: %d %v %s", res.StatusCode, res.Header, res.body)
 	}
 }
 
@@ -183,7 +183,7 @@ func TestEmbedOrigins(t *testing.T) {
 		cfg := h.cfg
 		cfg.EmbedOrigins = []string{bad}
 		if cfg.Validate() == nil {
-			t.Errorf("embed origin %q is taken", bad)
+			t.Errorf("embed origin %q was accepted", bad)
 		}
 	}
 }

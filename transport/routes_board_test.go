@@ -62,7 +62,7 @@ func TestBoard(t *testing.T) {
 		{"gzip by a star", "*", tagGzip, 304},
 		{"gzip refused, star allowed", "*;q=0.1, gzip;q=0.0", tag, 304},
 		{"another", "", `"other"`, 200},
-		{"one that only begins so", "", strings.TrimSuffix(tag, `"`), 200},
+		{"a prefix of the tag", "", strings.TrimSuffix(tag, `"`), 200},
 	} {
 		for _, method := range []string{"GET", "HEAD"} {
 			res := h.do(method, "/api/v1/board?nocache=1", "", "Accept-Encoding: "+c.accept, "If-None-Match: "+c.match, "Cookie: "+auth.CookieName+"=forged")
@@ -131,15 +131,15 @@ func TestBoardCompressedLazily(t *testing.T) {
 		}
 		b.fake.publish(2)
 		if !bytes.Equal(get(), first) || misses() != 1 {
-			t.Error("compressed anew within the second")
+			t.Error("compressed again within the second")
 		}
 		<-time.After(time.Second)
 		if !bytes.Equal(get(), b.fake.body) || misses() != 2 {
-			t.Error("not compressed anew after a second")
+			t.Error("not compressed again after a second")
 		}
 		<-time.After(time.Minute)
 		if !bytes.Equal(get(), b.fake.body) || misses() != 2 {
-			t.Error("compressed anew though nothing changed")
+			t.Error("compressed again though nothing changed")
 		}
 	})
 }
@@ -207,12 +207,12 @@ func TestTile(t *testing.T) {
 	var got board.TileDetails
 	json.Unmarshal(res.body, &got)
 	if res.StatusCode != 200 || got.X != 999 || got.Y != 998 || got.User != "ann" || got.AtMs != 99 {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
-	h.fake.readErr = errors.New("store away: secret-host:9042")
-	p := wantProblem(t, "the store is away", h.do("GET", "/api/v1/tiles/1/1", ""), 503, "store")
+	h.fake.readErr = errors.New("store down: secret-host:9042")
+	p := wantProblem(t, "the store is down", h.do("GET", "/api/v1/tiles/1/1", ""), 503, "store")
 	if p.RetryAfterMs == 0 || strings.Contains(p.Detail, "secret") {
-		t.Errorf("%+v", p)
+		t.Errorf("got %+v", p)
 	}
 }
 
@@ -225,10 +225,10 @@ func TestConfig(t *testing.T) {
 	}
 	if got.Epoch != "0123456789abcdef" || got.Settings.Width != 1000 || len(got.Settings.Palette) != 16 || got.Version != "v9" ||
 		got.Protocol != wire.Protocol || got.Subprotocol != "placed.v1" || !got.Whole || got.Online != 17 || got.Auth != "open" {
-		t.Errorf("%s", res.body)
+		t.Errorf("got %s", res.body)
 	}
 	if strings.Contains(string(res.body), "zoe") || res.Header.Get("Cache-Control") != "public, max-age=1" || res.Header.Get("Set-Cookie") != "" {
-		t.Errorf("a public answer tells of its reader: %v %s", res.Header, res.body)
+		t.Errorf("a public response depends on the caller: %v %s", res.Header, res.body)
 	}
 }
 

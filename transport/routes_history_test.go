@@ -66,7 +66,7 @@ func TestInvalidHistoryQueries(t *testing.T) {
 		"page=" + page + "&page=" + page: problem.BadRequest,
 	} {
 		if p := wantProblem(t, query, h.do("GET", path+"?"+query, ""), 400, want); p.Title == "" {
-			t.Errorf("%s: no sentence", query)
+			t.Errorf("%s: the problem has no title", query)
 		}
 	}
 	h.wantCount(10, "placed_http_refusals_total", "code", problem.Page)
@@ -82,8 +82,8 @@ func TestInvalidHistoryQueries(t *testing.T) {
 			wantProblem(t, path, res, want.status, want.code)
 		}
 	}
-	h.fake.readErr = errors.New("store away")
-	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
+	h.fake.readErr = errors.New("store down")
+	wantProblem(t, "the store is down", h.do("GET", path, ""), 503, "store")
 }
 
 // TestHistoryIsLimited asks for more pages than an address may have in a second.
@@ -114,10 +114,10 @@ func TestPageTokens(t *testing.T) {
 			t.Fatalf("%+v became %+v, %v", c, got, ok)
 		}
 		if _, ok := decodePageToken(token, 8, subject); ok {
-			t.Fatal("another board takes the token")
+			t.Fatal("another board accepts the token")
 		}
 		if _, ok := decodePageToken(token, 7, subject+"x"); ok {
-			t.Fatal("another history takes the token")
+			t.Fatal("another history accepts the token")
 		}
 	})
 }
@@ -128,7 +128,7 @@ func FuzzReadPage(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		c, ok := decodePageToken(text, 7, "tile 1 2")
 		if ok && (c.End() || encodePageToken(c, 7, "tile 1 2") != text) {
-			t.Fatalf("%q is taken as %+v", text, c)
+			t.Fatalf("%q was accepted as %+v", text, c)
 		}
 	})
 }

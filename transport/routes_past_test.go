@@ -23,7 +23,7 @@ func TestPastBoard(t *testing.T) {
 	body, err := wire.DecodeBoard(res.body)
 	if res.StatusCode != 200 || err != nil || body.Epoch != testEpoch || len(body.Chunks) != 1 || body.Chunks[0].Sequence != 7 ||
 		res.Header.Get("Cache-Control") != cacheForever || res.Header.Get("Content-Type") != wire.BoardType {
-		t.Fatalf("%d %v %v %v", res.StatusCode, res.Header, body, err)
+		t.Fatalf("unexpected response: %d %v %v %v", res.StatusCode, res.Header, body, err)
 	}
 	if again := h.do("GET", pastPath+"?at_ms=5000", "", "If-None-Match: "+res.Header.Get("ETag")); again.StatusCode != 304 || len(again.body) != 0 {
 		t.Errorf("again: %d", again.StatusCode)
@@ -31,7 +31,7 @@ func TestPastBoard(t *testing.T) {
 	res = h.do("GET", pastPath+".png?at_ms=5000", "")
 	img, err := png.Decode(bytes.NewReader(res.body))
 	if err != nil || img.Bounds().Dx() != 1000 {
-		t.Fatalf("%d %v", res.StatusCode, err)
+		t.Fatalf("unexpected response: %d %v", res.StatusCode, err)
 	}
 	r, g, b, _ := img.At(3, 0).RGBA()
 	if want := board.DefaultSettings().Palette[5].RGB; r>>8<<16|g>>8<<8|b>>8 != uint32(want) {
@@ -54,13 +54,13 @@ func TestPastSpan(t *testing.T) {
 	path := strings.TrimSuffix(pastPath, "/board")
 	res := h.do("GET", path, "")
 	if res.StatusCode != 200 || string(res.body) != `{"first_ms":4000,"last_ms":6000}` || res.Header.Get("Cache-Control") != "public, max-age=10" {
-		t.Errorf("%d %v %s", res.StatusCode, res.Header, res.body)
+		t.Errorf("unexpected response: %d %v %s", res.StatusCode, res.Header, res.body)
 	}
 	wantProblem(t, "another board", h.do("GET", "/api/v1/past/0123456789abcdee", ""), 404, problem.NotFound)
 	wantProblem(t, "a query", h.do("GET", path+"?a=1", ""), 400, problem.BadRequest)
 	h = start(t, nil)
-	h.fake.readErr = errors.New("store away")
-	wantProblem(t, "the store is away", h.do("GET", path, ""), 503, "store")
+	h.fake.readErr = errors.New("store down")
+	wantProblem(t, "the store is down", h.do("GET", path, ""), 503, "store")
 }
 
 // TestPastBoardCompressed: a past board is sent as gzip to clients that accept it.
@@ -86,7 +86,7 @@ func TestHeat(t *testing.T) {
 	res := h.do("GET", "/api/v1/heat.png?minutes=4", "")
 	img, err := png.Decode(bytes.NewReader(res.body))
 	if res.StatusCode != 200 || err != nil || img.Bounds().Dx() != 3 || res.Header.Get("Cache-Control") != "public, max-age=10" {
-		t.Fatalf("%d %v %v", res.StatusCode, res.Header, err)
+		t.Fatalf("unexpected response: %d %v %v", res.StatusCode, res.Header, err)
 	}
 	_, _, _, none := img.At(0, 0).RGBA()
 	one, _, _, _ := img.At(1, 0).RGBA()
@@ -115,8 +115,8 @@ func TestInvalidPastQueries(t *testing.T) {
 	if h.fake.pastReads != 0 {
 		t.Errorf("%d boards were made", h.fake.pastReads)
 	}
-	h.fake.readErr = errors.New("store away")
-	wantProblem(t, "the store is away", h.do("GET", pastPath+"?at_ms=5000", ""), 503, "store")
+	h.fake.readErr = errors.New("store down")
+	wantProblem(t, "the store is down", h.do("GET", pastPath+"?at_ms=5000", ""), 503, "store")
 	h.fake.readErr = nil
 	wantStatus(t, "when the store is back", h.do("GET", pastPath+"?at_ms=5000", ""), 200)
 	h.fake.changeSettings(func(s *board.Settings) { s.Width, s.Height = 10_000, 10_000 })
@@ -132,11 +132,11 @@ func TestPastIsBounded(t *testing.T) {
 	for range 5 {
 		wait.Go(func() {
 			if res, err := http.Get(h.url + pastPath + "?at_ms=5000"); err != nil || res.StatusCode != 200 {
-				t.Errorf("one who waits: %v", err)
+				t.Errorf("a waiting request: %v", err)
 			}
 		})
 	}
-	eventually(t, "the first is being made", func() bool {
+	eventually(t, "the first computation starts", func() bool {
 		h.fake.mu.Lock()
 		defer h.fake.mu.Unlock()
 		return h.fake.pastReads == 1
@@ -144,7 +144,7 @@ func TestPastIsBounded(t *testing.T) {
 	for at := 6; at < 10; at++ {
 		res := h.do("GET", fmt.Sprintf("%s?at_ms=%d000", pastPath, at), "")
 		if p := wantProblem(t, "another one", res, 503, "busy"); p.RetryAfterMs != pastRetryMs || res.Header.Get("Retry-After") != "2" {
-			t.Errorf("%+v", p)
+			t.Errorf("got %+v", p)
 		}
 	}
 	wantStatus(t, "a heat map meanwhile", h.do("GET", "/api/v1/heat.png", ""), 200)

@@ -21,10 +21,10 @@ func TestPlacement(t *testing.T) {
 	res := post(`{"x":999,"y":-1,"colour":15,"turn":4}`, "00000000000000fF")
 	want := `{"verdict":"accepted","x":999,"y":-1,"colour":15,"turn":4,"nonce":"00000000000000ff","col":19,"row":0,"sequence":7,"wait_ms":300000,"next_turn":5}`
 	if res.StatusCode != 200 || strings.TrimSpace(string(res.body)) != want || res.Header.Get("Cache-Control") != problem.CacheNone {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	if got := h.fake.placed[0]; got != (board.PlaceRequest{User: "ann", Turn: 4, Nonce: 255, At: board.Point{X: 999, Y: -1}, Colour: 15}) {
-		t.Errorf("the board was asked for %+v", got)
+		t.Errorf("unexpected request %+v", got)
 	}
 	post(`{"x":1,"y":1,"colour":1}`, "my-key")
 	post(`{"x":1,"y":1,"colour":1}`, "my-key")
@@ -155,6 +155,6 @@ func TestBannedUserSeesReason(t *testing.T) {
 		t.Errorf("a placement is answered by %d %s", res.StatusCode, res.body)
 	}
 	if m := h.do("GET", "/api/v1/me", "", h.bearer("ann")); strings.Contains(string(m.body), "reason") {
-		t.Errorf("who is not banned reads %s", m.body)
+		t.Errorf("got a ban reason for a user who is not banned: %s", m.body)
 	}
 }

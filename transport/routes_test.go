@@ -21,11 +21,11 @@ import (
 func TestReadyz(t *testing.T) {
 	h := start(t, nil)
 	if res := h.do("GET", "/readyz", ""); res.StatusCode != 200 || string(res.body) != `{"ready":true,"reasons":[]}`+"\n" {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	h.fake.ready = board.Readiness{Reasons: []string{"the store does not answer"}}
 	if res := h.do("GET", "/readyz?verbose", ""); res.StatusCode != 503 || !strings.Contains(string(res.body), "the store does not answer") {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	wantStatus(t, "livez while the store is down", h.do("GET", "/livez", ""), 200)
 }

@@ -17,7 +17,7 @@ func TestIdleTimeout(t *testing.T) {
 		r := b.dial(t)
 		r.readFrame() // hello
 		began := time.Now()
-		for i := range 4 { // as long as it answers it lives
+		for i := range 4 { // each pong keeps the session open
 			op, _, err := r.awaitFrame()
 			if err != nil || op != opPing {
 				t.Fatalf("ping %d: %x, %v", i, op, err)
@@ -39,7 +39,7 @@ func TestIdleTimeout(t *testing.T) {
 			t.Fatalf("got %x %x, %v; want a close", op, payload, err)
 		}
 		if at := time.Since(last); at != 75*time.Second {
-			t.Errorf("taken for dead after %v", at)
+			t.Errorf("closed after %v, want 75s", at)
 		}
 		r.Close()
 		synctest.Wait()
@@ -49,18 +49,18 @@ func TestIdleTimeout(t *testing.T) {
 	})
 }
 
-// TestHalfOpen has a peer vanish without a word: no reads, no writes, no close. The session ends by itself.
+// TestHalfOpen simulates a peer that vanishes: no reads, no writes, no close. The session ends by itself.
 func TestHalfOpen(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
 		b.fake.hello = nil
 		b.dial(t)
 		synctest.Wait()
 		if n := b.sessions.Count(); n != 1 {
-			t.Fatalf("%d sessions", n)
+			t.Fatalf("%d sessions, want 1", n)
 		}
 		<-time.After(74 * time.Second)
 		if n := b.sessions.Count(); n != 1 {
-			t.Errorf("%d sessions after 74 s", n)
+			t.Errorf("%d sessions after 74 s, want 1", n)
 		}
 		<-time.After(2 * time.Second)
 		synctest.Wait()
@@ -82,7 +82,7 @@ func TestLinger(t *testing.T) {
 			t.Error("something followed the close")
 		}
 		if took := time.Since(began); took != b.cfg.Linger {
-			t.Errorf("cut after %v", took)
+			t.Errorf("cut after %v, want %v", took, b.cfg.Linger)
 		}
 	})
 }

@@ -71,7 +71,7 @@ func TestFlood(t *testing.T) {
 			r := h.rawDial(h.bearer("ann"))
 			go r.Write(bytes.Repeat(b, 1000))
 			if code := r.closeCode(); code != wire.CloseFlood {
-				t.Errorf("closed with %d", code)
+				t.Errorf("closed with %d, want %v", code, wire.CloseFlood)
 			}
 			r.Close()
 			h.awaitSessions(0)

@@ -18,10 +18,10 @@ func TestSession(t *testing.T) {
 	h := start(t, nil)
 	ws := h.dial(h.bearer("ann"))
 	if got := ws.Subprotocol(); got != subprotocol {
-		t.Errorf("subprotocol %q", got)
+		t.Errorf("subprotocol %q, want %v", got, subprotocol)
 	}
 	if _, ok := next(t, ws).(*wire.Hello); !ok {
-		t.Fatal("the first message is no hello")
+		t.Fatal("the first message is not Hello")
 	}
 	messages := []wire.ClientMessage{
 		&wire.Subscribe{Whole: true},
@@ -42,10 +42,10 @@ func TestSession(t *testing.T) {
 	user, conn := h.fake.users[1], h.fake.conns[1]
 	h.fake.mu.Unlock()
 	if user != "ann" {
-		t.Errorf("the session is %q's", user)
+		t.Errorf("got user %q, want ann", user)
 	}
 	if status := conn.Send(wire.SealServer(&wire.Move{WithinMs: 5})); status != wire.WriteDone {
-		t.Errorf("send: %d", status)
+		t.Errorf("send: %d, want %v", status, wire.WriteDone)
 	}
 	if m, ok := next(t, ws).(*wire.Move); !ok || m.WithinMs != 5 {
 		t.Errorf("got %+v", m)
@@ -55,7 +55,7 @@ func TestSession(t *testing.T) {
 	}
 	ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(time.Second))
 	if code := closeCode(t, ws); code != websocket.CloseNormalClosure {
-		t.Errorf("closed with %d", code)
+		t.Errorf("closed with %d, want %v", code, websocket.CloseNormalClosure)
 	}
 	h.awaitSessions(0)
 	h.wantCount(1, "placed_ws_closes_total", "code", "1000")
@@ -152,7 +152,7 @@ func TestLargestMessage(t *testing.T) {
 	r.Write(append(frame(0x02, b[:1000]), frame(0x80, b[1000:])...))
 	for range 2 {
 		if code := nextNotice(t, r); code != board.CodeBadMessage {
-			t.Errorf("notice %v", code)
+			t.Errorf("notice %v, want %v", code, board.CodeBadMessage)
 		}
 	}
 	h.wantCount(0, "placed_ws_bad_messages_total", "reason", "too_big")
@@ -180,7 +180,7 @@ func TestUndecodable(t *testing.T) {
 		}
 	}
 	if code := r.closeCode(); code != wire.CloseMalformed {
-		t.Errorf("closed with %d", code)
+		t.Errorf("closed with %d, want %v", code, wire.CloseMalformed)
 	}
 	h.wantCount(float64(len(bad)), "placed_ws_bad_messages_total", "reason", "malformed")
 	h.wantNothingReceived()

@@ -66,7 +66,7 @@ func TestSessionOverTLS(t *testing.T) {
 	user, conn := h.fake.users[1], h.fake.conns[1]
 	h.fake.mu.Unlock()
 	if user != "ann" {
-		t.Errorf("the session is %q's", user)
+		t.Errorf("got user %q, want ann", user)
 	}
 	detail := strings.Repeat("x", wire.NoticeDetailBytesMax)
 	for i := range 20 {
@@ -81,7 +81,7 @@ func TestSessionOverTLS(t *testing.T) {
 	}
 	conn.Close(wire.CloseRestart, "")
 	if code := closeCode(t, ws); code != wire.CloseRestart {
-		t.Errorf("closed with %d", code)
+		t.Errorf("closed with %d, want %v", code, wire.CloseRestart)
 	}
 	if n := h.count("placed_tls_certificate_end_seconds"); n < float64(time.Now().Unix()) {
 		t.Errorf("the certificate ends at %v", n)
@@ -93,13 +93,13 @@ func TestTLSRejectsPlainHTTPAndOldVersions(t *testing.T) {
 	h, p := startTLS(t)
 	res := h.do("GET", "http://"+h.Addr().String()+"/", "")
 	if res.StatusCode != 400 || !strings.Contains(string(res.body), "HTTPS") {
-		t.Errorf("%d %s", res.StatusCode, res.body)
+		t.Errorf("unexpected response: %d %s", res.StatusCode, res.body)
 	}
 	old := p.Trust()
 	old.MaxVersion = tls.VersionTLS11
 	if nc, err := tls.Dial("tcp", h.Addr().String(), old); err == nil {
 		nc.Close()
-		t.Error("TLS 1.1 is spoken")
+		t.Error("the server accepted TLS 1.1")
 	}
 }
 
@@ -108,7 +108,7 @@ func TestTLSRejectsPlainHTTPAndOldVersions(t *testing.T) {
 func TestCertificateReload(t *testing.T) {
 	h, old := startTLS(t)
 	if got := h.serial(); got != 1 {
-		t.Fatalf("serial %d", got)
+		t.Fatalf("serial %d, want 1", got)
 	}
 	renewed := testcert.New(t, filepath.Dir(old.CertFile), 2)
 	failures := func() float64 { return h.count("placed_reloads_failed_total", "what", reloadCertificate) }
@@ -134,7 +134,7 @@ func TestInvalidCertificateFiles(t *testing.T) {
 		cfg := testConfig()
 		cfg.CertFile, cfg.KeyFile = files[0], files[1]
 		if err := tryNew(cfg); err == nil {
-			t.Errorf("%s: it starts", name)
+			t.Errorf("%s: got no error", name)
 		} else if path := files[0]; path != "" && files[1] != "" && !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: the error does not name the file: %v", name, err)
 		}

@@ -125,7 +125,7 @@ func TestUpgradeRefused(t *testing.T) {
 
 	h.dial()
 	h.awaitSessions(1)
-	try("one session more than there may be", 503, "busy", upgrade...)
+	try("above SessionsMax", 503, "busy", upgrade...)
 	h.fake.mu.Lock()
 	h.fake.body = nil
 	h.fake.mu.Unlock()
@@ -144,7 +144,7 @@ func TestUpgradesReadNoBoard(t *testing.T) {
 	h.fake.body = nil
 	h.fake.mu.Unlock()
 	if reads != 0 {
-		t.Errorf("the board was read %d times", reads)
+		t.Errorf("the board was read %d times, want 0", reads)
 	}
 	if _, res, err := h.tryDial(); err == nil || res == nil || res.StatusCode != http.StatusServiceUnavailable {
 		t.Errorf("a session on a board that is not loaded: %v", err)

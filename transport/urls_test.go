@@ -15,7 +15,7 @@ func TestGuestURL(t *testing.T) {
 	} {
 		s := newHarness(t, change, nil)
 		if got := s.guestURL(&http.Request{Host: "192.0.2.7:8080"}); got != want {
-			t.Errorf("%s, want %s", got, want)
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 	s := newHarness(t, nil, nil)
@@ -50,7 +50,7 @@ func TestBasePath(t *testing.T) {
 	}
 	for _, bad := range []string{"board", "/board/", "/", "//board", "/a b", "/a?b"} {
 		if checkBasePath(bad) == nil {
-			t.Errorf("base path %q is taken", bad)
+			t.Errorf("base path %q was accepted", bad)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestTokenExpiry(t *testing.T) {
 		t.Errorf("a second before: %+v %v", got, err)
 	}
 	if _, err := s.open(token, at); err != errTokenExpired {
-		t.Errorf("at its end: %v", err)
+		t.Errorf("at its end: %v, want %v", err, errTokenExpired)
 	}
 	long := board.UserID(strings.Repeat("ä", board.UserBytesMax/2))
 	if got, err := s.open(s.Seal(Identity{User: long, Expires: at}), at.Add(-time.Hour)); got.User != long || err != nil {
@@ -38,7 +38,7 @@ func FuzzToken(f *testing.F) {
 	f.Add("")
 	f.Fuzz(func(t *testing.T, token string) {
 		if got, err := s.open(token, at.Add(-time.Hour)); err == nil && got != (Identity{User: "ann", Anonymous: true, Expires: at}) {
-			t.Fatalf("a token of nobody's making is %+v", got)
+			t.Fatalf("a forged token was accepted as %+v", got)
 		}
 	})
 }
@@ -86,7 +86,7 @@ func FuzzInviteCode(f *testing.F) {
 	f.Add(strings.Repeat("A", 8) + strings.Repeat("\n", inviteCodeChars-8))
 	f.Fuzz(func(t *testing.T, code string) {
 		if id, ok := s.InviteOf(code); ok && (!strings.HasSuffix(code, good) || id != "0123456789abcdef") {
-			t.Fatalf("a code of nobody's making is invite %s", id)
+			t.Fatalf("a forged code was accepted as invite %s", id)
 		}
 	})
 }
@@ -96,7 +96,7 @@ func TestReplacedSetIsBounded(t *testing.T) {
 	g := newReplacedSet()
 	for i := range 3 * replacedMax {
 		if !g.add(board.UserID(fmt.Sprint(i))) {
-			t.Fatalf("%d was given up before", i)
+			t.Fatalf("identity %d was already in the set", i)
 		}
 		if len(g.recent)+len(g.older) > 2*replacedMax {
 			t.Fatalf("%d are remembered", len(g.recent)+len(g.older))
@@ -104,7 +104,7 @@ func TestReplacedSetIsBounded(t *testing.T) {
 	}
 	for i := 2 * replacedMax; i < 3*replacedMax; i++ {
 		if !g.has(board.UserID(fmt.Sprint(i))) || g.add(board.UserID(fmt.Sprint(i))) {
-			t.Fatalf("%d of the last is forgotten", i)
+			t.Fatalf("recent identity %d was evicted", i)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestStepCookiesExpireAndCannotBeSwapped(t *testing.T) {
 	s, now := NewSigner(testKey, Accounts), time.Unix(2_000_000_000, 0)
 	sealed := s.sealStep(stepAttempt, "secret", now)
 	if got := s.openStep(stepAttempt, sealed, now.Add(stepTTL-time.Second)); got != "secret" {
-		t.Errorf("in time: %q", got)
+		t.Errorf("in time: %q, want secret", got)
 	}
 	if s.openStep(stepAttempt, sealed, now.Add(stepTTL)) != "" || s.openStep(stepAccount, sealed, now) != "" {
 		t.Error("a cookie was accepted too late, or for another step")

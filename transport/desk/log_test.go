@@ -24,7 +24,7 @@ func TestPagesCoverTheLogOnce(t *testing.T) {
 		}
 	}
 	if left != 0 {
-		t.Errorf("%d entries are on no page", left)
+		t.Errorf("%d entries are on no page, want 0", left)
 	}
 }
 
@@ -34,7 +34,7 @@ func TestOnlyJobsInEffectOfferUndo(t *testing.T) {
 		offered = append(offered, e.Undo)
 	}
 	if want := []string{"1", "", "3", "", "5"}; !slices.Equal(offered, want) {
-		t.Errorf("%q, want %q", offered, want)
+		t.Errorf("got %q, want %q", offered, want)
 	}
 }
 
@@ -46,7 +46,7 @@ func TestOnlyCurrentBansAreInForce(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s %s %t", e.What, e.Target, e.InForce))
 	}
 	if want := []string{"ban a false", "ban a true", "ban b false", "unban b false", "ban c false"}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -56,6 +56,6 @@ func TestPlannedChangesAreMarked(t *testing.T) {
 	carriedOut := board.SettingsRecord{AtMs: 100, Settings: board.Settings{Frozen: true}}
 	e := settingsEntries([]board.SettingsRecord{planned, cancelled, planned, carriedOut})
 	if e[0].Planned || e[1].Planned || !e[2].Planned || e[2].Changes["frozen"] != true || len(e[2].Changes) != 2 {
-		t.Errorf("%+v", e)
+		t.Errorf("got %+v", e)
 	}
 }

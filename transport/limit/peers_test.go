@@ -30,7 +30,7 @@ func TestBucket(t *testing.T) {
 		t.Fatal("a token a nanosecond early")
 	}
 	if _, ok := b.Take(now.Add(wait), 1, interval, burst); !ok {
-		t.Fatal("no token after the wait that was told")
+		t.Fatal("no token after the returned wait")
 	}
 	later := now.Add(time.Hour)
 	for i := range burst {
@@ -39,7 +39,7 @@ func TestBucket(t *testing.T) {
 		}
 	}
 	if _, ok := b.Take(later, 1, interval, burst); ok {
-		t.Fatal("an hour of rest gave more than the burst")
+		t.Fatal("an idle hour gave more than the burst")
 	}
 }
 
@@ -67,7 +67,7 @@ func TestPeerTableBounded(t *testing.T) {
 		t.Errorf("%d of 50 beyond a full table, want %d", ok, burst)
 	}
 	if _, taken := table.take(prefix(0), now, 1, burst); !taken {
-		t.Error("one who was there before suffers from newcomers")
+		t.Error("new addresses used up an existing address's tokens")
 	}
 	now = now.Add(time.Minute) // all buckets are full again
 	for i := range 10_000 {
@@ -81,7 +81,7 @@ func TestPeerTableBounded(t *testing.T) {
 	}
 	p, open := table.connect(prefix(99_999), now)
 	if open != 1 {
-		t.Errorf("%d connections", open)
+		t.Errorf("%d connections, want 1", open)
 	}
 	for i := range 1000 {
 		now = now.Add(time.Minute)
@@ -92,7 +92,7 @@ func TestPeerTableBounded(t *testing.T) {
 	}
 	table.release(p, now)
 	if _, there := table.peers[prefix(99_999)]; there {
-		t.Error("an address without connections is kept for nothing")
+		t.Error("an address without connections was not evicted")
 	}
 }
 
@@ -108,7 +108,7 @@ func TestPrefixOf(t *testing.T) {
 		}
 	}
 	if prefixOf(netip.Addr{}, 32, 64).IsValid() {
-		t.Error("no address has a prefix")
+		t.Error("the zero address has a valid prefix")
 	}
 }
 

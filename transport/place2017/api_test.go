@@ -100,7 +100,7 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 	if a := ann.draw("1", "1", "1"); a.StatusCode != 200 || string(a.body) != `{"wait_seconds":300}` {
-		t.Errorf("refusals were charged: %d %s", a.StatusCode, a.body)
+		t.Errorf("a refusal started the cooldown: %d %s", a.StatusCode, a.body)
 	}
 	for reason, want := range map[string]float64{"modhash": 3, "user_required": 6, "bad_color": 5, "not_operator": 1, "body": 1} {
 		if got := n.count("placed_2017_refusals_total", reason); got != want {
@@ -115,7 +115,7 @@ func TestDraw(t *testing.T) {
 	ann := n.login("ann")
 	before := time.Now()
 	if a := ann.draw(" 999", "+7", "99"); a.StatusCode != 200 || string(a.body) != `{"wait_seconds":300}` {
-		t.Fatalf("%d %s", a.StatusCode, a.body)
+		t.Fatalf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	pixel := ann.get("/api/place/pixel.json?x=999&y=7").fields(t)
 	at, _ := pixel["timestamp"].(float64)
@@ -199,14 +199,14 @@ func TestLogin(t *testing.T) {
 	a := b.post("/api/login/bob", url.Values{"user": {"bob"}, "passwd": {"x"}})
 	data := a.fields(t)["json"].(map[string]any)["data"].(map[string]any)
 	if want := fmt.Sprintf(`{"json":{"errors":[],"data":{"modhash":%q,"cookie":%q}}}`, data["modhash"], data["cookie"]); strings.TrimSpace(string(a.body)) != want {
-		t.Errorf("%s", a.body)
+		t.Errorf("got %s", a.body)
 	}
 	if got := b.client.Jar.Cookies(must(url.Parse(n.url))); len(got) != 2 || got[1].Name != "reddit_session" || got[1].Value != data["cookie"] {
 		t.Errorf("cookies %v", got)
 	}
 	both := n.bot().do("POST", "/api/login/bob", nil).fields(t) // the answer of both APIs to a login without a form
 	if both["user"] != "bob" || both["json"].(map[string]any)["data"].(map[string]any)["modhash"] != data["modhash"] {
-		t.Errorf("%v", both)
+		t.Errorf("got %v", both)
 	}
 	for _, path := range []string{"/api/login", "/post/login", "/api/login?user=cat"} {
 		form := url.Values{"op": {"login-main"}, "user": {"cat"}, "passwd": {"x"}}
@@ -223,11 +223,11 @@ func TestLogin(t *testing.T) {
 	}
 	for _, bad := range []url.Values{nil, {"user": {""}}, {"user": {strings.Repeat("x", 2000)}}} {
 		if a := n.bot().post("/api/login", bad); a.StatusCode != 200 || !strings.Contains(string(a.body), `"BAD_USERNAME"`) || len(a.Cookies()) > 0 {
-			t.Errorf("%d %s", a.StatusCode, a.body)
+			t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 		}
 	}
 	if a := b.post("/api/login/anon-1", nil); a.StatusCode != 200 || !strings.Contains(string(a.body), `"BAD_USERNAME"`) {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 }
 
@@ -243,7 +243,7 @@ func TestBitmap(t *testing.T) {
 		for i, p := range []board.Point{{X: 0, Y: 0}, {X: 1, Y: 0}, {X: width - 1, Y: 0}, {X: width - 1, Y: 76}, {X: 51, Y: 50}, {X: 2, Y: 1}} {
 			colour := i + 3
 			if a := ann.draw(fmt.Sprint(p.X), fmt.Sprint(p.Y), fmt.Sprint(colour)); a.StatusCode != 200 || string(a.body) != `{"wait_seconds":0}` {
-				t.Fatalf("%d %s", a.StatusCode, a.body)
+				t.Fatalf("unexpected response: %d %s", a.StatusCode, a.body)
 			}
 			at := p.Y*width + p.X
 			want[at/2] |= byte(colour) << (4 * (1 - at%2))
@@ -267,7 +267,7 @@ func TestBitmapAfterDraw(t *testing.T) {
 	for i := range 20 {
 		x, y := 45+i, 49+i%3 // across chunks
 		if a := ann.draw(fmt.Sprint(x), fmt.Sprint(y), "5"); a.StatusCode != 200 {
-			t.Fatalf("%d %s", a.StatusCode, a.body)
+			t.Fatalf("got %d %s, want 200", a.StatusCode, a.body)
 		}
 		if got := shown(x, y); got != 5 {
 			t.Errorf("tile %d is %d in the bitmap after its draw", i, got)
@@ -275,7 +275,7 @@ func TestBitmapAfterDraw(t *testing.T) {
 	}
 	a := ann.post("/api/place/drawrect.json", url.Values{"x": {"45"}, "y": {"49"}, "width": {"20"}, "height": {"3"}}, "Authorization: Bearer "+adminToken)
 	if a.StatusCode != 200 {
-		t.Fatalf("%d %s", a.StatusCode, a.body)
+		t.Fatalf("got %d %s, want 200", a.StatusCode, a.body)
 	}
 	for i := range 20 {
 		if got := shown(45+i, 49+i%3); got != 0 {
@@ -336,7 +336,7 @@ func TestTooManyColours(t *testing.T) {
 		t.Errorf("drawrect: %d", a.StatusCode)
 	}
 	if status := upgradeStatus(t, socket); status != 409 {
-		t.Errorf("websocket: %d", status)
+		t.Errorf("websocket: %d, want 409", status)
 	}
 	l.wantClose(1013)
 }
@@ -348,21 +348,21 @@ func TestRefusalsOfTheBoard(t *testing.T) {
 	n.change(func(s *board.Settings) {
 		s.Protected, s.Palette[3].Closed = []board.Rect{{X: 5, Y: 5, Width: 1, Height: 1}}, true
 	})
-	n.eventually("in force", func() bool { return n.system.Status(t.Context()).InForce })
+	n.eventually("the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("5", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"That area is protected."}` {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	if a := ann.draw("6", "5", "3"); a.StatusCode != 200 || string(a.body) != errorsOf(badColor) {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	n.change(func(s *board.Settings) { s.Frozen = true })
-	n.eventually("in force", func() bool { return n.system.Status(t.Context()).InForce })
+	n.eventually("the settings are active", func() bool { return n.system.Status(t.Context()).InForce })
 	if a := ann.draw("6", "5", "1"); a.StatusCode != 403 || string(a.body) != `{"error":403,"message":"The board is frozen."}` {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	n.system.Drain(t.Context())
 	a := ann.draw("6", "5", "1")
 	if got := a.fields(t); a.StatusCode != 503 || got["wait_seconds"].(float64) <= 0 {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 }

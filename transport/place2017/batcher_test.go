@@ -32,7 +32,7 @@ func points(t *testing.T, frame string) (out []board.Point) {
 	}
 	for _, p := range m.Payload {
 		if p.Author != "" || p.Color != 0 {
-			t.Errorf("%+v", p)
+			t.Errorf("got %+v", p)
 		}
 		out = append(out, board.Point{X: p.X, Y: p.Y})
 	}
@@ -51,12 +51,12 @@ func TestClearedTilesAreBatched(t *testing.T) {
 		r.advance(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 2 || !strings.Contains(got[0], "ann") {
-			t.Fatalf("%q", got)
+			t.Fatalf("unexpected frames: %q", got)
 		}
 		tiles := points(t, got[1])
 		slices.SortFunc(tiles, func(a, b board.Point) int { return 10*(a.Y-b.Y) + a.X - b.X })
 		if want := "[(0,0) (1,0) (2,0) (3,0) (0,1) (1,1) (3,1)]"; fmt.Sprint(tiles) != want {
-			t.Errorf("%v, want %s", tiles, want)
+			t.Errorf("got %v, want %s", tiles, want)
 		}
 	})
 }
@@ -100,13 +100,13 @@ func TestClearedRectIsOneBatch(t *testing.T) {
 		r.enqueue([]board.PlacedTile{at(10, 10, 5, "ann"), cleared(10, 10), at(11, 11, 5, "ann")}, false)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 		r.endClear(rect, true)
 		r.advance(2 * batchQuiet)
 		got := c.frames(t)
 		if len(got) != 1 || fmt.Sprint(points(t, got[0])) != "[(10,10) (10,11) (11,10)]" {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 	})
 }
@@ -123,7 +123,7 @@ func TestClearDropsUnsentChange(t *testing.T) {
 		r.advance(time.Minute)
 		got := slices.DeleteFunc(c.frames(t), func(frame string) bool { return strings.Contains(frame, `"activity"`) })
 		if len(got) != 1 || len(points(t, got[0])) != 2 || strings.Contains(got[0], `"color":7`) {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 	})
 }
@@ -176,7 +176,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 				}
 				w := <-answered
 				if w.Code != c.status || !strings.Contains(w.Body.String(), c.body) {
-					t.Errorf("%d %s", w.Code, w.Body)
+					t.Errorf("unexpected response: %d %s", w.Code, w.Body)
 				}
 				r.advance(time.Minute)
 				var want []string
@@ -189,12 +189,12 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 				}
 				got := slices.DeleteFunc(session.frames(t), func(frame string) bool { return strings.Contains(frame, `"activity"`) })
 				if !slices.Equal(got, want) {
-					t.Errorf("told %q, want %q", got, want)
+					t.Errorf("got %q, want %q", got, want)
 				}
 				r.enqueue([]board.PlacedTile{cleared(10, 11), cleared(11, 11)}, false) // the rest of a slow one
 				r.advance(2 * batchQuiet)
 				if got := session.frames(t); len(got) != 1 || len(points(t, got[0])) != 2 {
-					t.Errorf("the rest is told as %q", got)
+					t.Errorf("got %q, want one batch with the other two tiles", got)
 				}
 			})
 		})

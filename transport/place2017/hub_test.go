@@ -222,7 +222,7 @@ func TestSlowSession(t *testing.T) {
 		r.enqueue([]board.PlacedTile{at(7, 0, 1, "ann")}, false)
 		r.settle()
 		if got := slow.frames(t); len(got) != 3 || got[1] != `{"type":"refresh","payload":{}}` || !strings.Contains(got[2], `"x":7`) {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 		if r.refreshed(causeSlow) != 1 || len(r.lagging) != 0 {
 			t.Error("refreshed again, or lagging still")
@@ -241,7 +241,7 @@ func TestShortLag(t *testing.T) {
 		r.enqueue([]board.PlacedTile{at(2, 0, 1, "ann")}, false)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 || r.refreshed(causeSlow) != 0 {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 	})
 }
@@ -279,7 +279,7 @@ func TestLostPlacementsCauseRefresh(t *testing.T) {
 		r.enqueue([]board.PlacedTile{at(1, 0, 1, "ann")}, true)
 		r.settle()
 		if got := c.frames(t); len(got) != 2 || !strings.Contains(got[1], "refresh") || r.refreshed(causeLost) != 2 {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 	})
 }
@@ -289,12 +289,12 @@ func TestActivity(t *testing.T) {
 	inBubble(t, func(r *fixture) {
 		r.enqueue(make([]board.PlacedTile, 100), false)
 		if r.pending != nil {
-			t.Error("kept for nobody")
+			t.Error("placements were queued without sessions")
 		}
 		c := r.connect(unlimitedRoom)
 		r.advance(2*activityEvery + time.Second)
 		if got, want := c.frames(t), `{"type":"activity","payload":{"count":4}}`; !slices.Equal(got, []string{want, want}) {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 	})
 }
@@ -308,7 +308,7 @@ func TestSettingsOfTheBoard(t *testing.T) {
 		r.mu.Unlock()
 		r.settle()
 		if got := c.frames(t); len(got) != 1 || !strings.Contains(got[0], "refresh") {
-			t.Errorf("%q", got)
+			t.Errorf("unexpected frames: %q", got)
 		}
 		r.mu.Lock()
 		r.b.change(func(s *board.Settings) { s.Palette = append(s.Palette, board.PaletteEntry{Name: "gold"}) })

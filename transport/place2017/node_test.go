@@ -221,7 +221,7 @@ func (b *bot) checkDocumented(r *http.Request, res *http.Response, body []byte) 
 		return // another method, or a route of another API
 	}
 	if err := apidoc.CheckAnswer(operation, res, body); err != nil {
-		b.t.Errorf("%s %s: the answer is not as docs/openapi.yaml says: %v\n%d %.300s", r.Method, r.URL, err, res.StatusCode, body)
+		b.t.Errorf("%s %s: the response does not match docs/openapi.yaml: %v\n%d %.300s", r.Method, r.URL, err, res.StatusCode, body)
 	}
 }
 
@@ -313,7 +313,7 @@ func (b *bot) listen() *listener {
 	return &listener{ws, b.t}
 }
 
-// next returns the next message that is no "activity".
+// next returns the next message that is not "activity".
 func (l *listener) next() message {
 	l.t.Helper()
 	for {

@@ -21,7 +21,7 @@ func TestSignature(t *testing.T) {
 	other := &LegacyAPI{cfg: Config{Key: append(make([]byte, KeyBytesMin), 1)}, deps: api.deps}
 	if other.checkURL(m, now) != reasonSignature || other.validModhash("ann", api.Modhash("ann")) || !api.validModhash("ann", api.Modhash("ann")) ||
 		api.validModhash("bob", api.Modhash("ann")) || api.validModhash("ann", "") || len(api.Modhash("ann")) != 50 {
-		t.Error("a signature of another kind, key or user is taken")
+		t.Error("a signature of another kind, key or user was accepted")
 	}
 }
 
@@ -40,11 +40,11 @@ func TestModhashDependsOnSignInMode(t *testing.T) {
 		api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}
 		modhash := api.Modhash("ann")
 		if before := given[modhash]; before != "" || !api.validModhash("ann", modhash) {
-			t.Errorf("the modhash with --auth=%s is that with --auth=%s, or not good", auth, before)
+			t.Errorf("the modhash with --auth=%s is that with --auth=%s, or is invalid", auth, before)
 		}
 		given[modhash] = auth
 	}
 	if given["83e6ea71665cfaa62872ae07f8ca2c93bc6c6d57fe66def7a7"] != "open" {
-		t.Errorf("programs that signed in before cannot go on: %v", given)
+		t.Errorf("the modhash of open sign-in has changed: %v", given)
 	}
 }

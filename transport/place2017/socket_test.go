@@ -71,15 +71,15 @@ func TestBot(t *testing.T) {
 		<-time.After(time.Duration(wait * float64(time.Second))) // as the program does
 		a := b.draw(fmt.Sprint(p.X), fmt.Sprint(p.Y), fmt.Sprint(picture[p]))
 		if a.StatusCode != 200 {
-			t.Fatalf("%d %s", a.StatusCode, a.body)
+			t.Fatalf("got %d %s, want 200", a.StatusCode, a.body)
 		}
 		drawn++
 		if got, want := watcher.place(), (tile{"artist", p.X, p.Y, picture[p]}); got != want {
-			t.Fatalf("heard of %+v, want %+v", got, want)
+			t.Fatalf("got %+v, want %+v", got, want)
 		}
 	}
 	if drawn != 2 {
-		t.Errorf("%d placements for two tiles that differ", drawn)
+		t.Errorf("%d placements for two tiles that differ, want 2", drawn)
 	}
 }
 
@@ -100,11 +100,11 @@ func TestParallelDraws(t *testing.T) {
 		case a.StatusCode == 200 && wait == 300:
 			accepted++
 		case a.StatusCode != 429 || !ok || wait <= 0:
-			t.Errorf("%d %s", a.StatusCode, a.body)
+			t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 		}
 	}
 	if accepted != 1 {
-		t.Errorf("%d of one user's draws were taken", accepted)
+		t.Errorf("%d of one user's draws were accepted, want 1", accepted)
 	}
 }
 
@@ -133,7 +133,7 @@ func TestPage(t *testing.T) {
 	}
 	if got["logged"] != "</script><b>" || got["modhash"] != ann.modhash || got["place_fullscreen"] != true || got["place_hide_ui"] != true ||
 		got["currentOrigin"] != "https://"+host || !strings.HasPrefix(got["place_websocket_url"].(string), "wss://"+host+"/place?m=") {
-		t.Errorf("%v", got)
+		t.Errorf("got %v", got)
 	}
 	page := n.bot().get("/place")
 	if policy := page.Header.Get("Content-Security-Policy"); !bytes.Contains(page.body, []byte(`<canvas id="board"`)) || strings.Count(policy, "'sha256-") != 2 {
@@ -146,7 +146,7 @@ func TestPage(t *testing.T) {
 	config := browser.config("", "Sec-Fetch-Dest: document")
 	browser.modhash, _ = config["modhash"].(string)
 	if a := browser.draw("2", "2", "2"); a.StatusCode != 200 || string(a.body) != `{"wait_seconds":1.5}` {
-		t.Errorf("%d %s", a.StatusCode, a.body)
+		t.Errorf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 }
 
@@ -173,7 +173,7 @@ func TestSignedAddress(t *testing.T) {
 		t.Errorf("no websocket: %d", a.StatusCode)
 	}
 	if got := n.count("placed_2017_refusals_total", "signature"); got != 5 {
-		t.Errorf("counted %v bad signatures", got)
+		t.Errorf("counted %v bad signatures, want 5", got)
 	}
 }
 
@@ -204,10 +204,10 @@ func TestClientMessagesAreDropped(t *testing.T) {
 			t.Errorf("pong %q", text)
 		}
 	default:
-		t.Error("no pong before what came after it")
+		t.Error("the pong did not arrive before the later placement")
 	}
 	if got := n.count("placed_2017_sessions", ""); got != 1 {
-		t.Errorf("%v sessions", got)
+		t.Errorf("%v sessions, want 1", got)
 	}
 	l.Close()
 	n.eventually("gone", func() bool { return n.count("placed_2017_sessions", "") == 0 })
@@ -225,7 +225,7 @@ func TestDrawRect(t *testing.T) {
 	fields := url.Values{"x": {"992"}, "y": {"990"}, "width": {"99"}, "height": {"7"}}
 	a := n.bot().post("/api/place/drawrect.json", fields, "Authorization: Bearer "+adminToken)
 	if a.StatusCode != 200 || string(a.body) != noErrors {
-		t.Fatalf("%d %s", a.StatusCode, a.body)
+		t.Fatalf("unexpected response: %d %s", a.StatusCode, a.body)
 	}
 	m := l.next()
 	var tiles []tile
@@ -239,13 +239,13 @@ func TestDrawRect(t *testing.T) {
 		}
 	}
 	if !slices.Equal(tiles, want) {
-		t.Errorf("told %v", tiles)
+		t.Errorf("got %v, want %v", tiles, want)
 	}
 	if a := ann.get("/api/place/pixel.json?x=995&y=995"); string(a.body) != noErrors {
 		t.Errorf("pixel %s", a.body)
 	}
 	if got := ann.get("/api/place/pixel.json?x=991&y=995").fields(t)["user_name"]; got != "ann" {
-		t.Errorf("outside the rectangle: %v", got)
+		t.Errorf("outside the rectangle: %v, want ann", got)
 	}
 	ann.draw("1", "1", "1") // no other message came first
 	if got, want := l.place(), (tile{"ann", 1, 1, 1}); got != want {
@@ -261,7 +261,7 @@ func TestRefreshAndDrain(t *testing.T) {
 	l := b.listen()
 	n.change(func(s *board.Settings) { s.Width = 1100 })
 	if m := l.next(); m.Type != "refresh" {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 	r, err := http.NewRequestWithContext(t.Context(), "POST", n.adminURL+"/admin/v1/refresh", nil)
 	if err != nil {
@@ -272,11 +272,11 @@ func TestRefreshAndDrain(t *testing.T) {
 		t.Fatalf("%v %v", res, err)
 	}
 	if m := l.next(); m.Type != "refresh" {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v", m)
 	}
 	drained := make(chan error, 1)
 	go func() { drained <- n.server.Drain(t.Context()) }()
-	n.eventually("nobody let in", func() bool { return upgradeStatus(t, address) == http.StatusGone })
+	n.eventually("new sessions are refused", func() bool { return upgradeStatus(t, address) == http.StatusGone })
 	l.wantClose(1012)
 	if err := <-drained; err != nil {
 		t.Error(err)

@@ -105,7 +105,7 @@ func testSlowReader(t *testing.T, size int) {
 	want.Write(last)
 	eventually(t, "the last is out", func() bool { return c.Flush() == wire.WriteDone })
 	if !bytes.Equal(<-got, want.Bytes()) {
-		t.Fatal("the bytes that arrived are not those of the messages taken")
+		t.Fatal("the received bytes differ from the accepted messages")
 	}
 }
 
@@ -147,7 +147,7 @@ func TestSlowReaderQueued(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(got, want.Bytes()) {
-			t.Fatal("the bytes that arrived are not those of the messages taken")
+			t.Fatal("the received bytes differ from the accepted messages")
 		}
 		peer.Close()
 		synctest.Wait()
@@ -302,7 +302,7 @@ func TestCloseArrives(t *testing.T) {
 	c.Close(wire.CloseFlood, "reason")
 	c.Close(wire.CloseNormal, "the first code counts")
 	if status := c.Send(message(2, 8)); status != wire.WriteClosed {
-		t.Fatalf("a message after the close: status %d", status)
+		t.Fatalf("a message after the close: status %d, want %v", status, wire.WriteClosed)
 	}
 	peer.SetReadDeadline(time.Now().Add(10 * time.Second))
 	got, err := io.ReadAll(peer)
