@@ -188,3 +188,41 @@ func TestPlanByHTTP(t *testing.T) {
 		t.Errorf("plan after removing: %+v", plan)
 	}
 }
+
+// Moderators pause and resume, but hosts decide when the event runs.
+func TestOnlyHostsReopen(t *testing.T) {
+	const open, paused, closed = `"frozen":false`, `"frozen":true,"paused":true`, `"frozen":true`
+	h := start(t, nil)
+	tokens := map[board.Role]string{
+		board.RoleModerator: h.withRole("Ada", board.RoleModerator),
+		board.RoleHost:      h.withRole("Hal", board.RoleHost),
+	}
+	for _, c := range []struct {
+		name, from, patch string
+		needs             board.Role
+	}{
+		{"pause", open, paused, board.RoleModerator},
+		{"pause again", paused, paused, board.RoleModerator},
+		{"resume", paused, open, board.RoleModerator},
+		{"protect areas of a closed board", closed, `"protected":[]`, board.RoleModerator},
+		{"reopen", closed, open, board.RoleHost},
+		{"pause a closed board", closed, paused, board.RoleHost},
+		{"mark a closed board as paused", closed, `"paused":true`, board.RoleHost},
+	} {
+		for role, token := range tokens {
+			name := fmt.Sprintf("%s as %s", c.name, role)
+			h.patchSettings(c.from)
+			base := h.fake.Settings().Version
+			body := fmt.Sprintf(`{"base":%d,"patch":{%s}}`, base, c.patch)
+			res := h.do("PUT", "/api/v1/desk/settings", body, contentJSON, bearerHeader(token))
+			if role.Includes(c.needs) {
+				wantStatus(t, name, res, 200)
+				continue
+			}
+			wantProblem(t, name, res, 403, problem.Forbidden)
+			if got := h.fake.Settings().Version; got != base {
+				t.Errorf("%s: got settings version %d, want %d", name, got, base)
+			}
+		}
+	}
+}

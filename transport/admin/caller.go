@@ -95,6 +95,20 @@ func checkMayPatch(role board.Role, patch json.RawMessage) *problem.Problem {
 	return nil
 }
 
+// checkMayReopen lets only hosts and operators open a closed board. Turning it into a paused one counts, because moderators may resume.
+func checkMayReopen(r *http.Request, current, next *board.Settings) *problem.Problem {
+	caller, ok := CallerOf(r)
+	switch {
+	case !ok || caller.Role.Includes(board.RoleHost):
+		return nil
+	case isClosed(current) && !isClosed(next):
+		return problem.New(problem.Forbidden, "the board is closed. Ask a host to open it")
+	}
+	return nil
+}
+
+func isClosed(s *board.Settings) bool { return s.Frozen && !s.Paused }
+
 // checkMayBan refuses to ban or unban somebody whose role is as high as the caller's.
 func (a *API) checkMayBan(r *http.Request, user board.UserID) *problem.Problem {
 	caller, ok := CallerOf(r)
