@@ -190,7 +190,7 @@ func TestPlanByHTTP(t *testing.T) {
 }
 
 // Moderators pause and resume, but hosts decide when the event runs.
-func TestOnlyHostsReopen(t *testing.T) {
+func TestOnlyHostsOpenAndClose(t *testing.T) {
 	const open, paused, closed = `"frozen":false`, `"frozen":true,"paused":true`, `"frozen":true`
 	h := start(t, nil)
 	tokens := map[board.Role]string{
@@ -208,6 +208,9 @@ func TestOnlyHostsReopen(t *testing.T) {
 		{"reopen", closed, open, board.RoleHost},
 		{"pause a closed board", closed, paused, board.RoleHost},
 		{"mark a closed board as paused", closed, `"paused":true`, board.RoleHost},
+		{"close", open, closed, board.RoleHost},
+		{"close a paused board", paused, closed, board.RoleHost},
+		{"mark a paused board as closed", paused, `"paused":false`, board.RoleHost},
 	} {
 		for role, token := range tokens {
 			name := fmt.Sprintf("%s as %s", c.name, role)

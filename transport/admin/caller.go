@@ -95,14 +95,17 @@ func checkMayPatch(role board.Role, patch json.RawMessage) *problem.Problem {
 	return nil
 }
 
-// checkMayReopen lets only hosts and operators open a closed board. Turning it into a paused one counts, because moderators may resume.
-func checkMayReopen(r *http.Request, current, next *board.Settings) *problem.Problem {
+// checkMayOpenOrClose lets only hosts and operators open or close the board.
+// Pausing a closed board counts as opening it, because moderators may resume.
+func checkMayOpenOrClose(r *http.Request, current, next *board.Settings) *problem.Problem {
 	caller, ok := CallerOf(r)
 	switch {
 	case !ok || caller.Role.Includes(board.RoleHost):
 		return nil
 	case isClosed(current) && !isClosed(next):
 		return problem.New(problem.Forbidden, "the board is closed. Ask a host to open it")
+	case !isClosed(current) && isClosed(next):
+		return problem.New(problem.Forbidden, `ask a host to close the board. To pause it, set both "frozen" and "paused"`)
 	}
 	return nil
 }

@@ -86,7 +86,7 @@ func (a *API) putSettings(w http.ResponseWriter, r *http.Request) {
 	change.By, change.Why = by, why
 	next, p := nextSettings(&current.Settings, &change, time.Now().UnixMilli())
 	if p == nil {
-		p = checkMayReopen(r, &current.Settings, &next)
+		p = checkMayOpenOrClose(r, &current.Settings, &next)
 	}
 	if p != nil {
 		a.problems.Write(w, p)
