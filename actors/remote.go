@@ -157,8 +157,8 @@ func (s *System) winnerIsGone(address string) bool {
 // placements.
 func (s *System) reportNonMember(address string) {
 	_, mono := s.guard.clock.Read()
+	s.nonMemberAddress.Store(&address) // first, because Readiness reads it as soon as the time is set
 	last := s.nonMemberMs.Swap(max(mono, 1))
-	s.nonMemberAddress.Store(&address)
 	if last == 0 || mono-last > nonMemberMs {
 		s.log.Warn("a node that this one does not see as a member has written to the board; nodes of one board have to join each other (--join)", "node", address)
 	}
