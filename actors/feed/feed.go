@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -49,7 +50,6 @@ type Feed struct {
 }
 
 type ringEntry struct {
-	tick   uint64
 	atMs   int64
 	sealed wire.Sealed
 }
@@ -72,9 +72,6 @@ func (f *Feed) Tick() uint64 { return f.tick }
 
 // SettingsVersion returns the version of the settings that frames follow.
 func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
-
-// Chunks returns how many chunks the feed holds.
-func (f *Feed) Chunks() int { return len(f.chunks) }
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the
 // next call.
@@ -188,7 +185,8 @@ func (f *Feed) blockImages(m BlockImages) {
 			continue
 		}
 		f.watchImage(c, image.Tiles)
-		c.received, c.replacement, c.replacementSequence, c.waiting = image.Sequence, image.Tiles, image.Sequence, c.waiting[:0]
+		c.replacement, c.replacementSequence = image.Tiles, image.Sequence
+		c.received, c.waiting = image.Sequence, c.waiting[:0]
 		f.touch(c)
 	}
 	if !f.hasGap(m.Block) {
@@ -201,13 +199,13 @@ func (f *Feed) makeFrame(wallMs int64) {
 	f.trimRing(wallMs)
 	f.askAgain(wallMs)
 	if f.next != nil {
-		f.takeSettings(wallMs)
+		f.takeSettings()
 	}
 	if len(f.dirty) == 0 {
 		return
 	}
 	defer f.tellWatchers()
-	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return int(a.id) - int(b.id) })
+	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
 	sections := make([]wire.Section, 0, len(f.dirty))
 	marks := make([]ChunkMark, 0, len(f.dirty))
 	for _, c := range f.dirty {
@@ -231,7 +229,8 @@ func (f *Feed) makeFrame(wallMs int64) {
 	}
 	f.tick++
 	sealed := wire.SealServer(&wire.Frame{Tick: f.tick, Sections: sections})
-	f.remember(ringEntry{tick: f.tick, atMs: wallMs, sealed: sealed})
+	f.ring = append(f.ring, ringEntry{atMs: wallMs, sealed: sealed})
+	f.ringBytes += len(sealed)
 	f.emit(ToSubscribers{FrameMade{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
 }
 
@@ -274,12 +273,12 @@ func (f *Feed) table() ([]ChunkMark, board.Hashes) {
 		hashes.Sequences ^= board.SequenceHash(id, c.sequence)
 		table = append(table, ChunkMark{Chunk: id, Before: c.sequence, Sequence: c.sequence, TilesHash: c.hash})
 	}
-	slices.SortFunc(table, func(a, b ChunkMark) int { return int(a.Chunk) - int(b.Chunk) })
+	slices.SortFunc(table, func(a, b ChunkMark) int { return cmp.Compare(a.Chunk, b.Chunk) })
 	return table, hashes
 }
 
 // takeSettings applies new settings from the next frame on.
-func (f *Feed) takeSettings(wallMs int64) {
+func (f *Feed) takeSettings() {
 	f.rules, f.next = f.next, nil
 	var table []ChunkMark
 	table, f.hashes = f.table()
@@ -289,20 +288,13 @@ func (f *Feed) takeSettings(wallMs int64) {
 	f.emit(ToSubscribers{SettingsPublished{Tick: f.tick, Rules: f.rules, Sealed: sealed, Table: table, Hashes: f.hashes}})
 }
 
-func (f *Feed) remember(e ringEntry) {
-	f.ring = append(f.ring, e)
-	f.ringBytes += len(e.sealed)
-}
-
 func (f *Feed) trimRing(wallMs int64) {
 	drop := 0
 	for drop < len(f.ring) && (f.ringBytes > ringBytesMax || wallMs-f.ring[drop].atMs > ringMs) {
 		f.ringBytes -= len(f.ring[drop].sealed)
 		drop++
 	}
-	if drop > 0 {
-		f.ring = slices.Delete(f.ring, 0, drop)
-	}
+	f.ring = slices.Delete(f.ring, 0, drop)
 }
 
 // resume returns the frames after a tick, if the ring still holds all of them.
@@ -323,7 +315,7 @@ func (f *Feed) resume(m GetResume) ResumeMade {
 // otherwise an image.
 func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 	chunks = slices.Clone(chunks)
-	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return int(a.Chunk) - int(b.Chunk) })
+	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return cmp.Compare(a.Chunk, b.Chunk) })
 	chunks = slices.CompactFunc(chunks, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
 	sections := f.sections[:0]
 	for _, at := range chunks {
@@ -379,7 +371,7 @@ func (f *Feed) body() PublishedBody {
 		}
 		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
 	}
-	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return int(x.Chunk) - int(y.Chunk) })
+	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return cmp.Compare(x.Chunk, y.Chunk) })
 	return PublishedBody{Tick: f.tick, Body: wire.AppendBoard(nil, &b)}
 }
 

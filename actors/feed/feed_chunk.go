@@ -28,15 +28,11 @@ type chunkCopy struct {
 
 // apply applies what the chunk has received, and returns the section that does the same to a client.
 func (c *chunkCopy) apply() wire.Section {
-	section := wire.Section{Chunk: c.id, Width: board.Width4}
 	if c.replacement != nil {
 		c.tiles = *c.replacement
 		c.hash = c.tiles.Hash(c.id)
 		c.sequence, c.recent = c.replacementSequence, c.recent[:0]
 		c.replacement, c.image = nil, nil
-		if len(c.waiting) == 0 {
-			return c.imageSection()
-		}
 		c.applyTiles(c.waiting)
 		c.waiting = c.waiting[:0]
 		return c.imageSection()
@@ -44,7 +40,7 @@ func (c *chunkCopy) apply() wire.Section {
 	tiles := slices.Clone(c.waiting) // subscribers encode it later, for sessions that follow a part of the board
 	c.waiting = c.waiting[:0]
 	c.applyTiles(tiles)
-	section.Kind, section.Tiles, section.Width = wire.SectionRun, tiles, widthOf(tiles)
+	section := wire.Section{Chunk: c.id, Kind: wire.SectionRun, Tiles: tiles, Width: widthOf(tiles)}
 	if last := lastColours(tiles); len(last)+2 < len(tiles) {
 		section.Kind, section.Tiles, section.Advance = wire.SectionPatch, last, uint64(len(tiles))
 	}
@@ -113,10 +109,10 @@ func lastColours(tiles []wire.Tile) []wire.Tile {
 	}
 	seen := make(map[uint16]bool, len(tiles))
 	out := make([]wire.Tile, 0, len(tiles))
-	for i := len(tiles) - 1; i >= 0; i-- {
-		if !seen[tiles[i].Index] {
-			seen[tiles[i].Index] = true
-			out = append(out, tiles[i])
+	for _, t := range slices.Backward(tiles) {
+		if !seen[t.Index] {
+			seen[t.Index] = true
+			out = append(out, t)
 		}
 	}
 	slices.Reverse(out)

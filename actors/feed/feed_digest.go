@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -38,6 +39,6 @@ func (f *Feed) Counts() []BlockCount {
 	for b, sum := range sums {
 		list = append(list, BlockCount{Block: b, Placements: sum})
 	}
-	slices.SortFunc(list, func(a, b BlockCount) int { return int(a.Block) - int(b.Block) })
+	slices.SortFunc(list, func(a, b BlockCount) int { return cmp.Compare(a.Block, b.Block) })
 	return list
 }

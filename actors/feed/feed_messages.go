@@ -28,9 +28,6 @@ type BlocksCounted struct{ Blocks []BlockCount }
 // CountBlocks asks for the placement counts of all blocks. From: the system, once a second.
 type CountBlocks struct{ Reply func([]BlockCount) }
 
-func (BlocksCounted) feedMessage() {}
-func (CountBlocks) feedMessage()   {}
-
 // Tick asks for the next frame. From: the feed's shell.
 type Tick struct{}
 
@@ -68,6 +65,8 @@ type GetTiles struct {
 }
 
 func (PlacementsPublished) feedMessage() {}
+func (BlocksCounted) feedMessage()       {}
+func (CountBlocks) feedMessage()         {}
 func (BlockImages) feedMessage()         {}
 func (Tick) feedMessage()                {}
 func (SettingsChanged) feedMessage()     {}

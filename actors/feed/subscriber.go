@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -114,17 +115,22 @@ func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
 // start stores the sequence of every chunk, and lets waiting sessions begin.
 func (s *Subscriber) start(wallMs int64, m TableMade) {
 	s.writeBacklog(wallMs)
-	s.ready, s.tick, s.rules, s.hashes = true, m.Tick, m.Rules, m.Hashes
-	s.wholeBase = nil
-	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
-	for _, mark := range m.Table {
-		s.table[mark.Chunk] = mark
-	}
+	s.setTable(m)
 	s.each(func(x *session) {
 		if x.lagging {
 			s.catchUp(wallMs, x)
 		}
 	})
+}
+
+func (s *Subscriber) setTable(m TableMade) {
+	s.ready = true
+	s.tick, s.rules, s.hashes = m.Tick, m.Rules, m.Hashes
+	s.wholeBase = nil
+	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
+	for _, mark := range m.Table {
+		s.table[mark.Chunk] = mark
+	}
 }
 
 func (s *Subscriber) open(wallMs int64, m SessionOpened) {
@@ -179,7 +185,8 @@ func (s *Subscriber) handleClientMessage(wallMs int64, x *session, message wire.
 		s.subscribe(wallMs, x, m)
 	case *wire.Repair:
 		s.counters.Repairs++
-		if chunks := s.within(x, m.Chunks); x.lagging {
+		chunks := slices.DeleteFunc(slices.Clone(m.Chunks), func(c wire.ChunkAt) bool { return !x.sees(c.Chunk) })
+		if x.lagging {
 			x.want(chunks)
 		} else {
 			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: x.id, Chunks: chunks}})
@@ -188,11 +195,6 @@ func (s *Subscriber) handleClientMessage(wallMs int64, x *session, message wire.
 		s.reply(x, wire.SealServer(s.chunkHashes(m.Chunks)))
 	case *wire.Place: // goes to the shard, never here
 	}
-}
-
-// within returns the chunks to which the session subscribes.
-func (s *Subscriber) within(x *session, chunks []wire.ChunkAt) []wire.ChunkAt {
-	return slices.DeleteFunc(slices.Clone(chunks), func(c wire.ChunkAt) bool { return !x.sees(c.Chunk) })
 }
 
 func (s *Subscriber) subscribe(wallMs int64, x *session, m *wire.Subscribe) {
@@ -228,7 +230,8 @@ func (s *Subscriber) sendBase(x *session) {
 		s.lag(x)
 		return
 	}
-	for sealed := s.sealBase(x); x.basesOwed > 0 && s.write(x, sealed) != wire.WriteBusy; {
+	sealed := s.sealBase(x)
+	for x.basesOwed > 0 && s.write(x, sealed) != wire.WriteBusy {
 		x.basesOwed--
 	}
 }
@@ -266,7 +269,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: mark.Sequence, Tiles: mark.TilesHash})
 		}
 	}
-	slices.SortFunc(h.Chunks, func(p, q wire.ChunkHash) int { return int(p.Chunk) - int(q.Chunk) })
+	slices.SortFunc(h.Chunks, func(p, q wire.ChunkHash) int { return cmp.Compare(p.Chunk, q.Chunk) })
 	return h
 }
 
@@ -293,17 +296,13 @@ func (s *Subscriber) each(visit func(*session)) {
 
 // settings applies new settings to the following frames.
 func (s *Subscriber) settings(wallMs int64, m SettingsPublished) {
-	s.ready, s.tick, s.rules, s.hashes = true, m.Tick, m.Rules, m.Hashes
-	s.wholeBase = nil
-	old := s.table
-	s.table = make(map[board.ChunkID]ChunkMark, len(m.Table))
 	var added []ChunkMark
 	for _, mark := range m.Table {
-		s.table[mark.Chunk] = mark
-		if _, ok := old[mark.Chunk]; !ok {
+		if _, ok := s.table[mark.Chunk]; !ok {
 			added = append(added, mark)
 		}
 	}
+	s.setTable(TableMade{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
 	s.addToBacklog(wallMs, update{settings: &m, added: added})
 }
 

@@ -42,7 +42,8 @@ func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 // writeBacklog brings all sessions up to date. In a crowd, a heartbeat goes early if it can share this write.
 func (s *Subscriber) writeBacklog(wallMs int64) {
 	s.each(func(x *session) {
-		s.flush(wallMs, x, s.crowded() && x.whole && partition.Elapsed(wallMs, x.beatMs, HeartbeatMs/2))
+		heartbeat := s.crowded() && x.whole && partition.Elapsed(wallMs, x.beatMs, HeartbeatMs/2)
+		s.flush(wallMs, x, heartbeat)
 		x.written = 0
 	})
 	s.backlog = nil

@@ -21,9 +21,6 @@ func (t *SubscriberCounters) Add(c *SubscriberCounters) {
 // Counters returns what the subscriber did so far.
 func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
 
-// Sessions returns how many sessions the subscriber owns.
-func (s *Subscriber) Sessions() int { return len(s.order) }
-
 // Lagging returns how many sessions wait for their sockets.
 func (s *Subscriber) Lagging() int {
 	n := 0

@@ -3,6 +3,7 @@ package feed
 // One session: what it subscribes to, which chunks it misses while its socket is full, and the repair that brings it up to date.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -78,7 +79,7 @@ func (s *Subscriber) sealBase(x *session) wire.Sealed {
 			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: mark.Sequence})
 		}
 	}
-	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return int(p.Chunk) - int(q.Chunk) })
+	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return cmp.Compare(p.Chunk, q.Chunk) })
 	sealed := wire.SealServer(&b)
 	if x.whole {
 		s.wholeBase = sealed
@@ -162,7 +163,8 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 		x.settingsOwed = false
 	}
 	if x.basesOwed > 0 && x.state == sessionLive {
-		if s.sendBase(x); x.basesOwed > 0 {
+		s.sendBase(x)
+		if x.basesOwed > 0 {
 			return
 		}
 	}
@@ -173,7 +175,8 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 		x.replies = x.replies[1:]
 	}
 	x.replies = nil
-	if x.ask != 0 && !partition.Elapsed(wallMs, x.askMs, feedAnswerMs) || x.conn.Flush() != wire.WriteDone {
+	awaitsRepair := x.ask != 0 && !partition.Elapsed(wallMs, x.askMs, feedAnswerMs)
+	if awaitsRepair || x.conn.Flush() != wire.WriteDone {
 		return
 	}
 	if len(x.missed) == 0 {
@@ -187,7 +190,7 @@ func (s *Subscriber) catchUp(wallMs int64, x *session) {
 	for id, sequence := range x.missed {
 		ask.Chunks = append(ask.Chunks, wire.ChunkAt{Chunk: id, Sequence: sequence})
 	}
-	slices.SortFunc(ask.Chunks, func(p, q wire.ChunkAt) int { return int(p.Chunk) - int(q.Chunk) })
+	slices.SortFunc(ask.Chunks, func(p, q wire.ChunkAt) int { return cmp.Compare(p.Chunk, q.Chunk) })
 	s.emit(ToFeed{ask})
 }
 

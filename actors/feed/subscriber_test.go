@@ -195,7 +195,7 @@ func TestSubscriberOpens(t *testing.T) {
 		t.Fatalf("me %+v", m)
 	}
 	shard = r.tell(SessionClosed{Session: 3})
-	if _, ok := shard[0].Message.(user.ForgetSession); !ok || r.sub.Sessions() != 0 {
+	if _, ok := shard[0].Message.(user.ForgetSession); !ok || len(r.sub.order) != 0 {
 		t.Errorf("closed: %+v", shard)
 	}
 	r.tell(SessionClosed{Session: 3})

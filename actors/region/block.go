@@ -224,8 +224,12 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 	}
 }
 
-// placementBytesLikely is enough for nearly every placement of a commit.
-const placementBytesLikely = 80
+// Sizes of the parts of an encoded commit, in bytes.
+const (
+	headerBytesMax       = 16
+	lowWaterBytesMax     = 16
+	placementBytesLikely = 80 // enough for nearly every placement
+)
 
 // slotGranted seals the next commit. This is where placements get their sequence numbers (I4).
 func (b *Block) slotGranted(wallMs int64) {
@@ -235,7 +239,8 @@ func (b *Block) slotGranted(wallMs int64) {
 		b.emit(DropSlot{})
 		return
 	}
-	take := min(len(b.queue), store.CommitRowsMax, (store.CommitRowBytesMax-16*len(b.lowWaters)-16)/store.PlacementBytesMax)
+	room := store.CommitRowBytesMax - headerBytesMax - lowWaterBytesMax*len(b.lowWaters)
+	take := min(len(b.queue), store.CommitRowsMax, room/store.PlacementBytesMax)
 	commit := store.BlockCommit{LowWaters: make([]store.LowWater, 0, len(b.lowWaters)), Placements: make([]board.Placement, 0, take)}
 	for shard := range uint8(board.Shards) { // in order, so that equal states have equal bytes
 		if lowWater, ok := b.lowWaters[shard]; ok {
@@ -257,8 +262,10 @@ func (b *Block) slotGranted(wallMs int64) {
 		placedInCommit[a.At] = true
 		commit.Placements = append(commit.Placements, p)
 	}
-	b.arrivals, b.queue, b.sealed = b.queue[:take:take], b.queue[take:], commit
-	rows := []store.Row{{Value: commit.AppendTo(make([]byte, 0, 16*len(commit.LowWaters)+(take+1)*placementBytesLikely))}}
+	b.sealed = commit
+	b.arrivals, b.queue = b.queue[:take:take], b.queue[take:]
+	buffer := make([]byte, 0, lowWaterBytesMax*len(commit.LowWaters)+(take+1)*placementBytesLikely)
+	rows := []store.Row{{Value: commit.AppendTo(buffer)}}
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
@@ -289,6 +296,21 @@ func (b *Block) committed(wallMs int64) {
 	if err := b.state.Apply(b.commits.Version, &b.sealed); err != nil {
 		panic(err) // a bug: the commit does not follow from the state
 	}
+	b.confirmSealed()
+	b.emit(Publish{Committed{Block: b.id, Version: b.commits.Version, Tiles: appliedTiles(b.sealed.Placements)}})
+	b.headCheck.Committed(wallMs, b.node.Shared)
+	b.sinceSnapshot += len(b.arrivals)
+	if b.changedAtMs == 0 {
+		b.changedAtMs = max(wallMs, 1)
+	}
+	b.arrivals, b.sealed = nil, store.BlockCommit{}
+	if b.sinceSnapshot >= snapshotPlacements || b.flushing {
+		b.snapshot()
+	}
+}
+
+// confirmSealed tells the shards that the placements of the last commit are on the board.
+func (b *Block) confirmSealed() {
 	var answers []AnswerShard // one per shard; few enough for a linear search
 	for n, a := range b.arrivals {
 		delete(b.waiting, a.Ticket)
@@ -303,16 +325,6 @@ func (b *Block) committed(wallMs int64) {
 	}
 	for _, e := range answers {
 		b.emit(e)
-	}
-	b.emit(Publish{Committed{Block: b.id, Version: b.commits.Version, Tiles: appliedTiles(b.sealed.Placements)}})
-	b.headCheck.Committed(wallMs, b.node.Shared)
-	b.sinceSnapshot += len(b.arrivals)
-	if b.changedAtMs == 0 {
-		b.changedAtMs = max(wallMs, 1)
-	}
-	b.arrivals, b.sealed = nil, store.BlockCommit{}
-	if b.sinceSnapshot >= snapshotPlacements || b.flushing {
-		b.snapshot()
 	}
 }
 

@@ -149,8 +149,7 @@ type ForwardPlacements struct {
 // NeedSettings asks for newer settings, because another owner has committed under them.
 type NeedSettings struct{ Version uint64 }
 
-func (NeedSettings) regionEffect() {}
-
+func (NeedSettings) regionEffect()      {}
 func (AnswerShard) regionEffect()       {}
 func (LoadBlock) regionEffect()         {}
 func (CheckHead) regionEffect()         {}

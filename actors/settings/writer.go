@@ -50,24 +50,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 		}
 		w.waiting = append(w.waiting, m)
 	case CommitDone:
-		switch w.commits.Result(m.Attempt, m.Result) {
-		case partition.OutcomeCommitted:
-			w.rules = w.rules.Next(w.sealed)
-			w.out = append(w.out, Announce{w.rules})
-			if w.step != nil {
-				w.out = append(w.out, PlanStepDone{*w.step, w.sealed})
-				w.step = nil
-				break
-			}
-			w.answer(w.sealed, nil)
-		case partition.OutcomeConflict:
-			if w.step == nil {
-				w.lost = w.value
-			}
-			w.step = nil // the read shows whether another node has made the step
-			w.readNewer()
-		case partition.OutcomeStale, partition.OutcomeUnknown:
-		}
+		w.commitDone(m)
 	case VersionsRead:
 		w.versionsRead(m)
 	case Tick:
@@ -81,13 +64,34 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 	return append(w.out, w.answers...)
 }
 
+func (w *Writer) commitDone(m CommitDone) {
+	switch w.commits.Result(m.Attempt, m.Result) {
+	case partition.OutcomeCommitted:
+		w.rules = w.rules.Next(w.sealed)
+		w.out = append(w.out, Announce{w.rules})
+		if w.step != nil {
+			w.out = append(w.out, PlanStepDone{*w.step, w.sealed})
+			w.step = nil
+			return
+		}
+		w.answer(w.sealed, nil)
+	case partition.OutcomeConflict:
+		if w.step == nil {
+			w.lost = w.value
+		}
+		w.step = nil // the read shows whether another node has made the step
+		w.readNewer()
+	case partition.OutcomeStale, partition.OutcomeUnknown:
+	}
+}
+
 // versionsRead adopts versions that other nodes made. The writer reads them after it loses a conflict, or hears of a newer version.
 func (w *Writer) versionsRead(m VersionsRead) {
 	if !w.reading {
 		return // a duplicate answer
 	}
 	if m.Failed {
-		w.out = append(w.out, ReadVersions{From: w.rules.Version() + 1})
+		w.readNewer()
 		return
 	}
 	w.reading = false

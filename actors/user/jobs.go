@@ -262,16 +262,6 @@ func (l *jobs) list() []board.Job {
 	return out
 }
 
-func (l *jobs) dirty() []*job {
-	var out []*job
-	for _, j := range l.all {
-		if j.isDirty {
-			out = append(out, j)
-		}
-	}
-	return out
-}
-
 func (l *jobs) changed() bool {
 	return slices.ContainsFunc(l.all, func(j *job) bool { return j.isDirty })
 }
@@ -283,12 +273,6 @@ func (l *jobs) committed(written []*job) {
 			j.reply(j.view(), nil)
 			j.reply = nil
 		}
-	}
-}
-
-func (l *jobs) placed(entry *outboxEntry) {
-	if entry.job != nil {
-		entry.job.open--
 	}
 }
 

@@ -93,8 +93,10 @@ func NewShard(index int, node partition.Node, rules *partition.Rules, random fun
 // reset puts the shard into the state before loading.
 func (s *Shard) reset() {
 	s.commits.Reset()
-	s.loaded, s.loading, s.obeyedVersion, s.lastAtMs = false, false, 0, 0
-	s.queue, s.outbox, s.bans, s.sealed, s.unconfirmed, s.removals, s.removeAt = nil, nil, nil, sealedShard{}, 0, 0, 0
+	s.loaded, s.loading = false, false
+	s.obeyedVersion, s.lastAtMs = 0, 0
+	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedShard{}
+	s.unconfirmed, s.removals, s.removeAt = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
 	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
@@ -169,7 +171,7 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 		}
 		s.conflict.TryAgain() // the winner thinks that this node is the owner
 	}
-	s.emit(TellUser{User: user, Message: withRules(message, s.rules)})
+	s.tell(user, withRules(message, s.rules))
 	s.drive(wallMs)
 	return s.out
 }
@@ -205,7 +207,8 @@ func (s *Shard) drive(wallMs int64) {
 	switch {
 	case s.conflict.Yields(wallMs) || s.rules == nil:
 	case !s.loaded:
-		if !s.loading && !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs)) && s.serves(wallMs) {
+		due := !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs))
+		if due && !s.loading && s.serves(wallMs) {
 			s.loading = true
 			s.emit(LoadShard{Generation: s.generation})
 		}
@@ -213,7 +216,7 @@ func (s *Shard) drive(wallMs int64) {
 		if s.refuse == board.CodeOK && !s.ownedElsewhere {
 			s.jobs.next(s, wallMs)
 		}
-		if s.refuse != board.CodeClock && s.hasWork(wallMs) && s.commits.AskSlot() {
+		if s.hasWork(wallMs) && s.commits.AskSlot() {
 			s.emit(TakeShardSlot{})
 		}
 	}
@@ -221,14 +224,17 @@ func (s *Shard) drive(wallMs int64) {
 
 // hasWork reports whether the shard has a reason to commit now.
 func (s *Shard) hasWork(wallMs int64) bool {
-	if s.refuse == board.CodeClock {
+	switch {
+	case s.refuse == board.CodeClock:
 		return false // a commit carries a time, so it waits for a trusted clock
+	case len(s.queue) > 0 && s.refuse == board.CodeOK, len(s.bans) > 0:
+		return true
+	case s.ownedElsewhere:
+		return s.removals > 0 // the next owner should find an empty outbox
 	}
-	if s.ownedElsewhere {
-		return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.removals > 0
-	}
-	return len(s.queue) > 0 && s.refuse == board.CodeOK || len(s.bans) > 0 || s.jobs.changed() || s.obeyedVersion != s.rules.Version() ||
-		s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAt, RemoveMs) || s.headCheck.Due(wallMs)
+	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAt, RemoveMs)
+	newSettings := s.obeyedVersion != s.rules.Version()
+	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }
 
 // requestPlacement queues a placement, unless the shard has no room or refuses all placements at the moment.
@@ -237,7 +243,7 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 		return // the user hears Reload and answers "unknown"
 	}
 	refuse := func(code board.Code, waitMs int64) {
-		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
+		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs})
 	}
 	switch {
 	case !s.loaded:
@@ -264,7 +270,7 @@ func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) 
 			s.users[entry.User] = entry.older
 		}
 	}
-	s.tell(entry.User, PlacementRejected{Turn: entry.Turn, Code: code, WaitMs: waitMs, Rules: s.rules})
+	s.tell(entry.User, PlacementRejected{Turn: entry.Turn, Code: code, WaitMs: waitMs})
 }
 
 // healthChanged starts or stops refusing placements. Queued ones are refused at once.
@@ -335,7 +341,7 @@ func (s *Shard) commitDone(wallMs int64, m ShardCommitDone) {
 // committed updates the state after the store has accepted the commit.
 func (s *Shard) committed(wallMs int64) {
 	sealed := s.sealed
-	older := s.obeyedVersion
+	newSettings := sealed.settingsVersion != s.obeyedVersion
 	s.lastAtMs, s.obeyedVersion = sealed.atMs, sealed.settingsVersion
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
@@ -352,14 +358,14 @@ func (s *Shard) committed(wallMs int64) {
 		entry.state, entry.recordedAtMs = entryRecorded, wallMs
 		s.addToOutbox(entry)
 		if entry.Kind == board.KindUser {
-			s.tell(entry.User, PlacementRecorded{Row: rowOf(entry), Rules: s.rules})
+			s.tell(entry.User, PlacementRecorded{Row: rowOf(entry)})
 		}
 	}
 	s.sendPlacements(wallMs, sealed.placements)
-	if s.obeyedVersion != older {
+	if newSettings {
 		s.emit(TellUsers{SettingsChanged{Rules: s.rules}})
 	}
-	if s.obeyedVersion != older || s.reportAgain {
+	if newSettings || s.reportAgain {
 		s.reportObeyed()
 	}
 }

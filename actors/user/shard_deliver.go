@@ -64,9 +64,9 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	s.release(entry)
 	if entry.Kind == board.KindUser {
 		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
-		return
+	} else if entry.job != nil {
+		entry.job.open--
 	}
-	s.jobs.placed(entry)
 }
 
 // tick retries failed reads, resends unconfirmed placements, and tells users about delays.
@@ -102,7 +102,7 @@ func (s *Shard) tellUnknown(wallMs int64) {
 		for _, entry := range waiting {
 			if entry.Kind == board.KindUser && !entry.toldUnknown && partition.Elapsed(wallMs, entry.askedMs, unknownMs) {
 				entry.toldUnknown = true
-				s.tell(entry.User, OutcomeUnknown{Turn: entry.Turn, Rules: s.rules})
+				s.tell(entry.User, OutcomeUnknown{Turn: entry.Turn})
 			}
 		}
 	}

@@ -110,10 +110,6 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 	loaded := RowLoaded{Generation: s.generation, Instance: known.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
-	banned := row.Ban
-	if known.ban {
-		banned = known.row.Ban
-	}
 	pending := s.users[m.User]
 	if pending != nil && pending.state < entryRecorded {
 		loaded.Placing = &pending.Pending
@@ -135,19 +131,28 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		s.reload(wallMs) // the row has a pending placement that this outbox lacks, so another owner has committed
 		return
 	}
-	for _, ban := range slices.Concat(s.sealed.bans, s.bans) { // it will be written before any new placement
-		if ban.User == m.User {
-			banned = ban.ban()
-		}
-	}
-	row.Ban = banned
+	row.Ban = s.newestBan(m, known)
 	s.tell(m.User, loaded)
 	if loaded.Placing != nil && pending.toldUnknown {
-		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn, Rules: s.rules})
+		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn})
 	}
 	if newest != nil && newest.toldCharged {
 		s.tell(m.User, PlacementDelayed{Turn: newest.Turn, Rules: s.rules})
 	}
+}
+
+// newestBan returns the ban that the user's next placement will meet. That includes queued bans, because a commit writes them first.
+func (s *Shard) newestBan(read RowRead, known *rowChanges) store.Ban {
+	newest := read.Row.Ban
+	if known.ban {
+		newest = known.row.Ban
+	}
+	for _, request := range slices.Concat(s.sealed.bans, s.bans) {
+		if request.User == read.User {
+			newest = request.ban()
+		}
+	}
+	return newest
 }
 
 // lostConflict handles a conflict: another node has committed the version that this one tried to make.

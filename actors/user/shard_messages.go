@@ -134,13 +134,8 @@ type ShardNeedsSettings struct{ Version uint64 }
 // StopUsers stops the user actors of the shard after their current messages. They run on another node from now on.
 type StopUsers struct{}
 
-func (ShardNeedsSettings) shardEffect() {}
-
 // TellNextOwner sends ShardLeft to the current owner of the shard.
 type TellNextOwner struct{}
-
-func (TellNextOwner) shardEffect() {}
-func (StopUsers) shardEffect()     {}
 
 // NeedChunk asks the feed for a chunk's tiles, for an operator's job. Answer: ChunkRead.
 type NeedChunk struct{ Chunk board.ChunkID }
@@ -158,19 +153,22 @@ type ReportProblem struct {
 	Err  error
 }
 
-func (ReportProblem) shardEffect()    {}
-func (TellUser) shardEffect()         {}
-func (TellUsers) shardEffect()        {}
-func (SendPlacements) shardEffect()   {}
-func (LoadShard) shardEffect()        {}
-func (ReadRow) shardEffect()          {}
-func (TakeShardSlot) shardEffect()    {}
-func (MakeShardCommit) shardEffect()  {}
-func (DropShardSlot) shardEffect()    {}
-func (ForwardToOwner) shardEffect()   {}
-func (ShardObeys) shardEffect()       {}
-func (NeedChunk) shardEffect()        {}
-func (NeedRollbackPlan) shardEffect() {}
+func (ShardNeedsSettings) shardEffect() {}
+func (TellNextOwner) shardEffect()      {}
+func (StopUsers) shardEffect()          {}
+func (ReportProblem) shardEffect()      {}
+func (TellUser) shardEffect()           {}
+func (TellUsers) shardEffect()          {}
+func (SendPlacements) shardEffect()     {}
+func (LoadShard) shardEffect()          {}
+func (ReadRow) shardEffect()            {}
+func (TakeShardSlot) shardEffect()      {}
+func (MakeShardCommit) shardEffect()    {}
+func (DropShardSlot) shardEffect()      {}
+func (ForwardToOwner) shardEffect()     {}
+func (ShardObeys) shardEffect()         {}
+func (NeedChunk) shardEffect()          {}
+func (NeedRollbackPlan) shardEffect()   {}
 
 // Delivery contains placements from a shard's outbox for one block. The shard repeats it until it gets PlacementsConfirmed.
 type Delivery struct {

@@ -47,11 +47,15 @@ type blockOutbox struct {
 	ticketVersions []uint64       // the shard version of each ticket that the block has to remember
 }
 
+func (o *blockOutbox) empty() bool {
+	return o.unconfirmed == 0 && len(o.entries) == 0 && len(o.ticketVersions) == 0
+}
+
 // hasRoom reports whether the queue can take one more placement for the block (I7).
 func (s *Shard) hasRoom(b board.BlockID) bool {
 	part := s.blocks[b]
-	return s.unconfirmed < ShardUnconfirmedMax &&
-		(part == nil || part.unconfirmed < ShardBlockUnconfirmedMax && len(part.ticketVersions)+part.unconfirmed < shardBlockTicketsMax)
+	blockHasRoom := part == nil || part.unconfirmed < ShardBlockUnconfirmedMax && len(part.ticketVersions)+part.unconfirmed < shardBlockTicketsMax
+	return s.unconfirmed < ShardUnconfirmedMax && blockHasRoom
 }
 
 func (s *Shard) enqueue(entry *outboxEntry) {
@@ -79,7 +83,7 @@ func (s *Shard) release(entry *outboxEntry) {
 	b := entry.At.Block()
 	part := s.blocks[b]
 	part.unconfirmed--
-	if part.unconfirmed == 0 && len(part.entries) == 0 && len(part.ticketVersions) == 0 {
+	if part.empty() {
 		delete(s.blocks, b)
 	}
 }
@@ -104,7 +108,7 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 			part.entries = slices.DeleteFunc(part.entries, gone)
 			lowWater := s.lowWater(b)
 			part.ticketVersions = slices.DeleteFunc(part.ticketVersions, func(commit uint64) bool { return commit < lowWater })
-			if part.unconfirmed == 0 && len(part.entries) == 0 && len(part.ticketVersions) == 0 {
+			if part.empty() {
 				delete(s.blocks, b)
 			}
 		}

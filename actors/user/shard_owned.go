@@ -93,10 +93,12 @@ func (s *Shard) extendGrace(wallMs int64) {
 
 // leave makes the shard leave this node when nothing is pending, or when LeaveMs is over.
 func (s *Shard) leave(wallMs int64) {
-	if s.serves(wallMs) || s.commits.InFlight != nil || !s.loaded && !s.loading && len(s.rowRequests) == 0 {
+	inactive := !s.loaded && !s.loading && len(s.rowRequests) == 0
+	if inactive || s.serves(wallMs) || s.commits.InFlight != nil {
 		return
 	}
-	if s.unconfirmed+s.removals+len(s.bans) > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
+	unfinished := s.unconfirmed + s.removals + len(s.bans)
+	if unfinished > 0 && partition.StillWaiting(wallMs, s.leaveByMs, partition.ForwardedGraceMs+LeaveMs) {
 		return
 	}
 	queue := s.queue

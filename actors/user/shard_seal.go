@@ -95,7 +95,10 @@ func (b *shardBuilder) removals() {
 
 // jobs adds the rows of operators' jobs, with their progress up to this commit.
 func (b *shardBuilder) jobs() {
-	for _, j := range b.s.jobs.dirty() {
+	for _, j := range b.s.jobs.all {
+		if !j.isDirty {
+			continue
+		}
 		if !b.addRow(j.ID, j.encode()) {
 			return
 		}

@@ -84,7 +84,7 @@ func (u *User) Receive(nowMs int64, message Message) []Effect {
 	case RowLoaded:
 		u.rowLoaded(nowMs, m)
 	case PlacementRejected:
-		u.placementRejected(nowMs, m)
+		u.placementRejected(m)
 	case PlacementRecorded:
 		u.placementRecorded(m)
 	case PlacementApplied:
@@ -174,51 +174,52 @@ func (u *User) addSession(s SessionRef) {
 // A row with Turn 0 belongs to a user who has never placed.
 func (u *User) place(nowMs int64, m PlaceTile) {
 	r := m.Request
-	if p := u.placing; p != nil && p.nonce == r.Nonce && (r.Turn == 0 || r.Turn == p.turn) {
+	if p := u.placing; p != nil && isRetry(r, p.turn, p.nonce) {
 		u.joinPlacing(nowMs, m)
 		return
 	}
-	if u.row.Turn > 0 && u.row.Nonce == r.Nonce && (r.Turn == 0 || r.Turn == u.row.Turn) {
+	if u.row.Turn > 0 && isRetry(r, u.row.Turn, u.row.Nonce) {
 		u.answer(m.ReplyTo, u.acceptedOutcome(nowMs, m.Rules)) // a retry of the last placement gets the same answer (I3)
 		return
 	}
-	code := u.checkTurn(r)
-	if code == board.CodeTurn && u.rereadBeforeRefusing(m) {
-		return
-	}
-	if code != board.CodeOK {
-		wait := u.waitMs(nowMs, m.Rules)
-		if code == board.CodeBusy {
-			wait = BusyRetryMs
-		}
-		u.answer(m.ReplyTo, u.refusal(r, code, wait))
-		return
-	}
 	code, wait := u.check(nowMs, r, m.Rules)
-	if code == board.CodeCooldown && r.Turn != 0 && u.rereadBeforeRefusing(m) {
+	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
+	if needsFreshRow && u.rereadBeforeRefusing(m) {
 		return
 	}
 	if code != board.CodeOK {
 		u.answer(m.ReplyTo, u.refusal(r, code, wait))
 		return
 	}
-	u.placing = &placing{turn: u.row.Turn + 1, nonce: r.Nonce, at: r.At, colour: r.Colour, replies: []SessionRef{m.ReplyTo}}
+	u.placing = &placing{turn: u.nextTurn(), nonce: r.Nonce, at: r.At, colour: r.Colour, replies: []SessionRef{m.ReplyTo}}
 	u.emit(RequestPlacement{
-		User: u.id, Generation: u.generation, Turn: u.row.Turn + 1, Nonce: r.Nonce, At: r.At, Colour: r.Colour, Before: u.row,
+		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, Before: u.row,
 	})
 }
 
-// checkTurn compares the turn of a request with the user's last turn (I3). It answers busy while a placement or ban is unfinished.
-func (u *User) checkTurn(r board.PlaceRequest) board.Code {
-	switch last := u.row.Turn; {
-	case r.Turn != 0 && r.Turn <= last:
-		return board.CodeSuperseded
-	case r.Turn > last+1:
-		return board.CodeTurn
+// nextTurn returns the number that the user's next placement will have. Answers carry it, so that a client knows which turn to send.
+func (u *User) nextTurn() uint64 { return u.row.Turn + 1 }
+
+// isRetry reports whether a request repeats the placement with the given turn and nonce.
+func isRetry(r board.PlaceRequest, turn, nonce uint64) bool {
+	return r.Nonce == nonce && (r.Turn == 0 || r.Turn == turn)
+}
+
+// check returns why a new placement is refused and how long the client should wait, or CodeOK. It checks the turn (I3), the settings, the ban
+// and the cooldown.
+func (u *User) check(nowMs int64, r board.PlaceRequest, rules *partition.Rules) (code board.Code, waitMs int64) {
+	switch {
+	case r.Turn != 0 && r.Turn < u.nextTurn():
+		return board.CodeSuperseded, u.waitMs(nowMs, rules)
+	case r.Turn > u.nextTurn():
+		return board.CodeTurn, u.waitMs(nowMs, rules)
 	case u.placing != nil || len(u.bans) > 0:
-		return board.CodeBusy // another placement or a ban of this user is unfinished
+		return board.CodeBusy, BusyRetryMs // another placement or a ban of this user is unfinished
 	}
-	return board.CodeOK
+	if code := rules.Settings().CheckPlacement(r.At, r.Colour); code != board.CodeOK {
+		return code, u.waitMs(nowMs, rules)
+	}
+	return checkRow(nowMs, &u.row, rules, u.node)
 }
 
 // rereadBeforeRefusing keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
@@ -235,14 +236,6 @@ func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
 	u.loaded = false
 	u.wait(m)
 	return true
-}
-
-// check returns the reason why the settings, a ban or the cooldown forbid a new placement, or CodeOK.
-func (u *User) check(nowMs int64, r board.PlaceRequest, rules *partition.Rules) (board.Code, int64) {
-	if code := rules.Settings().CheckPlacement(r.At, r.Colour); code != board.CodeOK {
-		return code, u.waitMs(nowMs, rules)
-	}
-	return checkRow(nowMs, &u.row, rules, u.node)
 }
 
 // checkRow returns the reason why a ban or the cooldown forbids a placement at atMs, or CodeOK. The user actor calls it for each request, and
@@ -312,13 +305,14 @@ func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
 	}
 	for i, w := range waiting {
 		u.fresh = i < before
-		if w = withRules(w, m.Rules); u.loaded {
-			u.serve(nowMs, w)
+		if u.loaded { // an earlier request may have started another read
+			u.serve(nowMs, withRules(w, m.Rules))
 		} else {
 			u.wait(w)
 		}
 	}
-	if u.fresh = false; u.loaded {
+	u.fresh = false
+	if u.loaded {
 		u.tellSessions(nowMs, m.Rules)
 	}
 }
@@ -327,13 +321,13 @@ func placingOf(row *store.UserRow) *placing {
 	return &placing{turn: row.Turn, nonce: row.Nonce, at: row.At, colour: row.Colour, recorded: true}
 }
 
-func (u *User) placementRejected(nowMs int64, m PlacementRejected) {
+func (u *User) placementRejected(m PlacementRejected) {
 	p := u.placing
 	if p == nil || p.recorded || p.turn != m.Turn {
 		return
 	}
 	u.answerAll(board.PlaceOutcome{
-		Verdict: board.VerdictRefused, Code: m.Code, Turn: p.turn, Nonce: p.nonce, At: p.at, Colour: p.colour, WaitMs: m.WaitMs, NextTurn: u.row.Turn + 1,
+		Verdict: board.VerdictRefused, Code: m.Code, Turn: p.turn, Nonce: p.nonce, At: p.at, Colour: p.colour, WaitMs: m.WaitMs, NextTurn: u.nextTurn(),
 	})
 	u.endPlacing()
 }
@@ -379,7 +373,10 @@ func (u *User) reload(generation uint64) {
 		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
 	}
 	waiting, asked := u.waiting, u.rowRequested
-	*u = User{id: u.id, node: u.node, generation: generation, instance: u.instance, sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out}
+	*u = User{
+		id: u.id, node: u.node, generation: generation, instance: u.instance,
+		sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out,
+	}
 	if asked || len(u.sessions) > 0 || len(waiting) > 0 {
 		u.rowRequested = true
 		u.emit(AskRow{User: u.id, Generation: generation, Instance: u.instance})

@@ -13,7 +13,7 @@ func (p *placing) unknown() board.PlaceOutcome {
 }
 
 func (u *User) answer(to SessionRef, o board.PlaceOutcome) {
-	u.emit(Answer{To: to, User: u.id, Outcome: o})
+	u.emit(Answer{To: to, Outcome: o})
 }
 
 func (u *User) answerAll(o board.PlaceOutcome) {
@@ -36,11 +36,11 @@ func (u *User) refuse(m Message, code board.Code, waitMs int64) {
 func (u *User) refusal(r board.PlaceRequest, code board.Code, waitMs int64) board.PlaceOutcome {
 	turn := r.Turn
 	if turn == 0 {
-		turn = u.row.Turn + 1
+		turn = u.nextTurn()
 	}
 	o := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: turn, Nonce: r.Nonce, At: r.At, Colour: r.Colour, WaitMs: waitMs}
 	if u.loaded {
-		o.NextTurn = u.row.Turn + 1
+		o.NextTurn = u.nextTurn()
 	}
 	return o
 }
@@ -48,7 +48,7 @@ func (u *User) refusal(r board.PlaceRequest, code board.Code, waitMs int64) boar
 func (u *User) acceptedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOutcome {
 	return board.PlaceOutcome{
 		Verdict: board.VerdictAccepted, Turn: u.row.Turn, Nonce: u.row.Nonce, At: u.row.At, Colour: u.row.Colour,
-		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(nowMs, rules), NextTurn: u.row.Turn + 1,
+		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(nowMs, rules), NextTurn: u.nextTurn(),
 	}
 }
 
@@ -59,7 +59,7 @@ func (u *User) delayedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOu
 }
 
 func (u *User) status(nowMs int64, rules *partition.Rules) board.UserStatus {
-	s := board.UserStatus{User: u.id, Turn: u.row.Turn + 1, WaitMs: u.waitMs(nowMs, rules)}
+	s := board.UserStatus{User: u.id, Turn: u.nextTurn(), WaitMs: u.waitMs(nowMs, rules)}
 	if u.row.BannedUntilMs > nowMs {
 		s.BannedUntil = u.row.BannedUntilMs
 	}

@@ -51,7 +51,6 @@ type SetBan struct {
 	Note      *store.BanNote
 	ReplyTo   SessionRef
 	Forwarded bool
-	Rules     *partition.Rules
 }
 
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
@@ -70,14 +69,10 @@ type PlacementRejected struct {
 	Turn   uint64
 	Code   board.Code
 	WaitMs int64
-	Rules  *partition.Rules
 }
 
 // PlacementRecorded says that the placement is in the outbox. Row is the user's new row. From: the shard.
-type PlacementRecorded struct {
-	Row   store.UserRow
-	Rules *partition.Rules
-}
+type PlacementRecorded struct{ Row store.UserRow }
 
 // PlacementApplied says that the placement is on the board. From: the shard.
 type PlacementApplied struct {
@@ -89,10 +84,7 @@ type PlacementApplied struct {
 
 // OutcomeUnknown says that the outcome of the commit has been unknown for unknownMs. PlacementRecorded or PlacementRejected follows. From:
 // the shard.
-type OutcomeUnknown struct {
-	Turn  uint64
-	Rules *partition.Rules
-}
+type OutcomeUnknown struct{ Turn uint64 }
 
 // PlacementDelayed says that the placement is recorded, but not on the board after chargedAfterMs. From: the shard.
 type PlacementDelayed struct {
@@ -148,7 +140,6 @@ type Effect interface{ userEffect() }
 // Answer gives an outcome to one session.
 type Answer struct {
 	To      SessionRef
-	User    board.UserID
 	Outcome board.PlaceOutcome
 }
 
@@ -211,9 +202,6 @@ func withRules(m Message, rules *partition.Rules) Message {
 	case RegisterSession:
 		m.Rules = rules
 		return m
-	case SetBan:
-		m.Rules = rules
-		return m
 	default:
 		return m
 	}
@@ -232,7 +220,7 @@ func MarkForwarded(m Message) (marked Message, wasForwarded bool) {
 		wasForwarded, m.Forwarded = m.Forwarded, true
 		return m, wasForwarded
 	case SetBan:
-		wasForwarded, m.Forwarded, m.Rules = m.Forwarded, true, nil
+		wasForwarded, m.Forwarded = m.Forwarded, true
 		return m, wasForwarded
 	default:
 		return m, true // never leaves its node

@@ -57,7 +57,7 @@ func (r *userRig) recorded(session int, turn, nonce uint64) store.UserRow {
 		Turn: ask.Turn, Nonce: ask.Nonce, At: ask.At, Colour: ask.Colour, AtMs: r.nowMs, SettingsVersion: r.rules.Version(), Node: coretest.NodeA.ID,
 		Ban: ask.Before.Ban,
 	}
-	r.send(PlacementRecorded{Row: row, Rules: r.rules})
+	r.send(PlacementRecorded{Row: row})
 	return row
 }
 

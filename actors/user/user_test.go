@@ -138,7 +138,7 @@ func TestUserAnswersARetryAlike(t *testing.T) {
 	if o := wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictAccepted, board.CodeOK); o.Sequence != 5 {
 		t.Errorf("while the next placement is under way a retry hears %+v", o)
 	}
-	r.send(PlacementRecorded{Row: store.UserRow{Turn: 2, Nonce: 22, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}, Rules: r.rules})
+	r.send(PlacementRecorded{Row: store.UserRow{Turn: 2, Nonce: 22, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}})
 	wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictRefused, board.CodeSuperseded)
 }
 
@@ -191,7 +191,7 @@ func TestUserBounds(t *testing.T) {
 		t.Errorf("%d sessions, want %d", n, SessionsMax)
 	}
 	for i := range bansMax {
-		r.send(SetBan{User: alice, UntilMs: int64(i), ReplyTo: ref(50), Rules: r.rules})
+		r.send(SetBan{User: alice, UntilMs: int64(i), ReplyTo: ref(50)})
 	}
 	wantAnswer(t, r.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 }
@@ -199,7 +199,7 @@ func TestUserBounds(t *testing.T) {
 func TestUserReloadAnswersUnknown(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	r.recorded(1, 1, 11)
-	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2), Rules: r.rules})
+	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
 	effects := r.send(Reload{Generation: 8})
 	if o := wantAnswer(t, effects, 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 {
 		t.Errorf("unknown: %+v", o)
@@ -233,15 +233,15 @@ func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 func TestUserAnswersUnknown(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	ask := coretest.One[RequestPlacement](t, r.place(1, 1, 11))
-	if o := wantAnswer(t, r.send(OutcomeUnknown{Turn: 1, Rules: r.rules}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != ask.At {
+	if o := wantAnswer(t, r.send(OutcomeUnknown{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != ask.At {
 		t.Errorf("unknown: %+v", o)
 	}
-	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1, Rules: r.rules}))
+	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1}))
 	wantAnswer(t, r.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
 	wantAnswer(t, r.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
-	r.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: ask.At, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}, Rules: r.rules})
+	r.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: ask.At, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}})
 	coretest.None[Answer](t, r.place(4, 1, 11))
-	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1, Rules: r.rules})) // too late: it is durable
+	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1})) // too late: it is durable
 	placed := r.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: r.rules})
 	for _, session := range []int{1, 2, 4} {
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
@@ -266,11 +266,11 @@ func TestUserRowCannotBeRead(t *testing.T) {
 func TestUserBans(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	ask := coretest.One[RequestPlacement](t, r.place(1, 1, 11))
-	if e := r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(2), Rules: r.rules}); len(e) != 0 {
+	if e := r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(2)}); len(e) != 0 {
 		t.Fatalf("a ban is written while a placement is on its way: %+v", e)
 	}
 	row := store.UserRow{Turn: 1, Nonce: 11, At: ask.At, Colour: ask.Colour, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}
-	r.send(PlacementRecorded{Row: row, Rules: r.rules})
+	r.send(PlacementRecorded{Row: row})
 	effects := r.send(PlacementApplied{Turn: 1, Sequence: 6, Rules: r.rules})
 	row.Sequence = 6
 	if ban := coretest.One[AskBan](t, effects); ban.Before != row || ban.UntilMs != coretest.StartMs+99 {
@@ -279,8 +279,8 @@ func TestUserBans(t *testing.T) {
 	r.nowMs += 20_000
 	wantAnswer(t, r.place(1, 2, 22), 1, board.VerdictRefused, board.CodeBusy) // until the ban is written
 
-	r.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(3), Rules: r.rules})
-	r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(4), Rules: r.rules})
+	r.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(3)})
+	r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(4)})
 	coretest.None[Answer](t, r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(7), Rules: r.rules})) // of an earlier actor of the user
 	effects = r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(2), Rules: r.rules})
 	wantAnswer(t, effects, 2, board.VerdictAccepted, board.CodeOK)
