@@ -53,22 +53,21 @@ func (r *blockRates) perSecond(second int64) map[board.BlockID]float64 {
 }
 
 // getRates asks the feed actor for counts and rates of all blocks.
-type getRates struct {
-	reply func(counts []feed.BlockCount, rates map[board.BlockID]float64)
+type getRates struct{ reply func(blockStats) }
+
+type blockStats struct {
+	counts []feed.BlockCount
+	rates  map[board.BlockID]float64 // placements per second
 }
 
 // Regions returns the regions of the board, row by row, with their owners and rates as this node sees them. It returns nil if the feed does
 // not answer.
 func (s *System) Regions(ctx context.Context) []board.RegionReport {
-	type known struct {
-		counts []feed.BlockCount
-		rates  map[board.BlockID]float64
-	}
-	answers := make(chan known, 1)
-	s.env.Send(s.router.feed, getRates{func(counts []feed.BlockCount, rates map[board.BlockID]float64) { offer(answers, known{counts, rates}) }})
-	var k known
+	answers := make(chan blockStats, 1)
+	s.env.Send(s.router.feed, getRates{func(stats blockStats) { offer(answers, stats) }})
+	var stats blockStats
 	select {
-	case k = <-answers:
+	case stats = <-answers:
 	case <-ctx.Done():
 		return nil
 	case <-time.After(bodyWait):
@@ -76,29 +75,24 @@ func (s *System) Regions(ctx context.Context) []board.RegionReport {
 	}
 	settings := s.router.rules.Load().Settings()
 	size, bounds := settings.RegionSize, settings.Bounds()
-	reports := map[board.RegionID]*board.RegionReport{}
-	var order []*board.RegionReport
+	var reports []board.RegionReport
+	index := map[board.RegionID]int{}
 	for y := 0; y < bounds.Height; y += size {
 		for x := 0; x < bounds.Width; x += size {
 			id := board.Point{X: x, Y: y}.Block().Region(size)
-			report := &board.RegionReport{
+			index[id] = len(reports)
+			reports = append(reports, board.RegionReport{
 				Col: id.Col, Row: id.Row, Rect: board.Rect{X: x, Y: y, Width: size, Height: size}, Owner: s.router.ownership.RegionOwner(id),
-			}
-			reports[id] = report
-			order = append(order, report)
+			})
 		}
 	}
-	for _, c := range k.counts {
-		if report := reports[c.Block.Region(size)]; report != nil {
-			report.Placements += c.Placements
-			report.PerSecond += k.rates[c.Block]
+	for _, c := range stats.counts {
+		if i, ok := index[c.Block.Region(size)]; ok {
+			reports[i].Placements += c.Placements
+			reports[i].PerSecond += stats.rates[c.Block]
 		}
 	}
-	list := make([]board.RegionReport, len(order))
-	for i, report := range order {
-		list[i] = *report
-	}
-	return list
+	return reports
 }
 
 // Cluster returns the nodes of the board as this one sees them.
@@ -112,10 +106,10 @@ func (s *System) Cluster(context.Context) board.ClusterReport {
 		Heard: true, Ready: s.Readiness().Ready, Sessions: s.people.connections(), Online: s.people.count(), Regions: len(s.router.allRegions()),
 		Blocks: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())), SettingsVersion: s.router.rules.Load().Version(),
 	}}
-	s.eachPeerStatus(func(address string, t *peerStatus) {
+	s.eachPeerStatus(func(address string, peer *peerStatus) {
 		reports[address] = board.NodeReport{
-			Heard: true, Ready: t.Ready, SkewMs: t.skewMs(s.guard.clock.Read()), Sessions: t.Sessions, Online: t.Online, Regions: t.Regions, Blocks: t.BlocksLoaded,
-			Users: t.Users, SettingsVersion: t.SettingsVersion,
+			Heard: true, Ready: peer.Ready, SkewMs: peer.skewMs(s.guard.clock.Read()), Sessions: peer.Sessions, Online: peer.Online, Regions: peer.Regions, Blocks: peer.BlocksLoaded,
+			Users: peer.Users, SettingsVersion: peer.SettingsVersion,
 		}
 	})
 	for _, p := range peers {

@@ -4,6 +4,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 )
 
@@ -57,7 +58,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
 		a.do(a.core.Receive(wallMs, m))
 	case getRates:
-		m.reply(a.core.Counts(), a.rates.perSecond(a.second()))
+		m.reply(blockStats{a.core.Counts(), a.rates.perSecond(a.second())})
 	case feed.BlockImages:
 		a.do(a.core.Receive(wallMs, m))
 		a.heard = append(a.heard, m.Block)
@@ -76,7 +77,7 @@ func (a *feedActor) second() int64 { return a.monoMs() / 1000 }
 
 func (a *feedActor) tick(wallMs int64) {
 	effects := a.core.Receive(wallMs, feed.Tick{})
-	a.sys.frameMade(a.core.Tick(), a.core) // before the frame goes out: a client that has it must not get an older board
+	a.sys.frameMade(a.core) // before the frame goes out: a client that has it must not get an older board
 	a.do(effects)
 	for _, block := range a.heard {
 		a.sys.blockReady(block)
@@ -104,7 +105,7 @@ func (a *feedActor) do(effects []feed.Effect) {
 		case feed.ToSubscriber:
 			a.sys.router.toSubscriber(e.Subscriber, e.Message)
 		case feed.AskBlock:
-			a.sys.router.pull(e.Block)
+			a.sys.router.toBlock(e.Block, region.PullBlock{Block: e.Block})
 		case feed.TellWatchers:
 			a.sys.watchers.tell(e)
 		}

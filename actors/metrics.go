@@ -36,64 +36,55 @@ var (
 		}
 		return labels
 	}()
-	kindLabels    = []string{"shard", "user", "region", "feed", "subscriber", "settings"}
-	classLabels   = []string{"shard", "block", "settings"}
-	outcomeLabels = []string{"applied", "moved", "unknown"}
-	opLabels      = []string{"load_shard", "read_row", "load_block", "check_head", "put_snapshot", "read_settings", "read_tile", "tile_history", "user_history", "plan_rollback", "list_blocks"}
+	kindLabels     = []string{"shard", "user", "region", "feed", "subscriber", "settings"}
+	classLabels    = []string{"shard", "block", "settings"}
+	outcomeLabels  = []string{"applied", "moved", "unknown"} // "moved" is a conflict
+	planLabels     = []string{"carried_out", "dropped", "announcement_ended"}
+	envelopeLabels = []string{"taken", "malformed", "newer_settings", "deltas_full"}
+	opLabels       = []string{
+		"load_shard", "read_row", "load_block", "check_head", "put_snapshot", "read_settings",
+		"read_tile", "tile_history", "user_history", "plan_rollback", "list_blocks",
+	}
 )
 
 func newMetrics(r prometheus.Registerer) *metrics {
+	counter := func(name, help string) prometheus.Counter {
+		return register(r, prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help}))
+	}
+	counterBy := func(label string, values []string, name, help string) *prometheus.CounterVec {
+		v := prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, []string{label})
+		for _, value := range values {
+			v.WithLabelValues(value)
+		}
+		return register(r, v)
+	}
 	buckets := prometheus.ExponentialBuckets(0.0005, 2, 13)
 	m := &metrics{
-		placements: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_placements_total", Help: "Answers to placements, by result.",
-		}, []string{"result"}),
-		commits: prometheus.NewCounterVec(prometheus.CounterOpts{
+		placements:    counterBy("result", resultLabels, "placed_placements_total", "Answers to placements, by result."),
+		resent:        counterBy("class", classLabels, "placed_store_commits_resent_total", "Conditional writes retried after an unknown outcome."),
+		storeErrors:   counterBy("op", opLabels, "placed_store_errors_total", "Failed store operations, by operation."),
+		restarts:      counterBy("kind", kindLabels, "placed_actor_restarts_total", "Actors restarted after a panic, by kind."),
+		reloads:       counterBy("class", classLabels, "placed_partition_reloads_total", "Partitions reloaded after a conflict or handover."),
+		undeliverable: counterBy("kind", kindLabels, "placed_undeliverable_total", "Messages for actors on unreachable nodes, by kind."),
+		envelopes:     counterBy("result", envelopeLabels, "placed_envelopes_total", "Messages from other nodes, by result."),
+		plan:          counterBy("result", planLabels, "placed_settings_plan_total", "Planned changes that became due, and expired announcements."),
+		resends:       counter("placed_charges_resent_total", "Placements sent to their region again."),
+		dropped:       counter("placed_charges_dropped_total", "Placements that a block had no room for; their shards send them again."),
+		problems:      counter("placed_stored_data_problems_total", "Stored data that could not be used."),
+		frames:        counter("placed_frames_total", "Frames made."),
+		commits: register(r, prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_store_commits_total", Help: "Conditional writes, by class of partition and outcome.",
-		}, []string{"class", "outcome"}),
-		resent: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_store_commits_resent_total", Help: "Conditional writes sent again because nobody knew their outcome, by class of partition.",
-		}, []string{"class"}),
-		commitSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		}, []string{"class", "outcome"})),
+		commitSeconds: register(r, prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "placed_store_operation_duration_seconds", Help: "Duration of conditional writes.", Buckets: buckets,
-		}, []string{"op"}),
-		commitRows: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		}, []string{"op"})),
+		commitRows: register(r, prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "placed_store_commit_rows", Help: "Rows of a commit.", Buckets: prometheus.ExponentialBuckets(1, 2, 9),
-		}, []string{"class"}),
-		storeErrors: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_store_errors_total", Help: "Failed store operations, by operation.",
-		}, []string{"op"}),
-		restarts: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_actor_restarts_total", Help: "Actors that were started again after a panic, by kind.",
-		}, []string{"kind"}),
-		reloads: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_partition_reloads_total", Help: "Partitions whose owner lost an ownership conflict and reloaded, by class.",
-		}, []string{"class"}),
-		undeliverable: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_undeliverable_total", Help: "Messages for actors of a node that cannot be reached, by kind.",
-		}, []string{"kind"}),
-		envelopes: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_envelopes_total", Help: "Messages of other nodes, by what became of them.",
-		}, []string{"result"}),
-		plan: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "placed_settings_plan_total", Help: "Planned changes of settings whose time has come, and announcements that have ended, by what became of them.",
-		}, []string{"result"}),
-		resends:      prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_charges_resent_total", Help: "Placements sent to their region again."}),
-		dropped:      prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_charges_dropped_total", Help: "Placements that a block had no room for; their shards send them again."}),
-		problems:     prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_stored_data_problems_total", Help: "Stored data that could not be used."}),
-		frames:       prometheus.NewCounter(prometheus.CounterOpts{Name: "placed_frames_total", Help: "Frames made."}),
-		roundSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "placed_fanout_round_seconds", Help: "Time a subscriber took to write a frame to its sessions.", Buckets: buckets}),
+		}, []string{"class"})),
+		roundSeconds: register(r, prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "placed_fanout_round_seconds", Help: "Time a subscriber took to write a frame to its sessions.", Buckets: buckets,
+		})),
 	}
-	r.MustRegister(m.envelopes, m.placements, m.commits, m.resent, m.commitSeconds, m.commitRows, m.storeErrors, m.restarts, m.reloads, m.undeliverable,
-		m.plan, m.resends, m.dropped, m.problems, m.frames, m.roundSeconds)
-	makeZero(m.placements, resultLabels)
-	makeZero(m.storeErrors, opLabels)
-	makeZero(m.restarts, kindLabels)
-	makeZero(m.undeliverable, kindLabels)
-	makeZero(m.reloads, classLabels)
-	makeZero(m.resent, classLabels)
-	makeZero(m.plan, []string{"carried_out", "dropped", "announcement_ended"})
-	makeZero(m.envelopes, []string{"taken", "malformed", "newer_settings", "deltas_full"})
 	for _, class := range classLabels {
 		for _, outcome := range outcomeLabels {
 			m.commits.WithLabelValues(class, outcome)
@@ -102,10 +93,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-func makeZero(v *prometheus.CounterVec, labels []string) {
-	for _, l := range labels {
-		v.WithLabelValues(l)
-	}
+func register[C prometheus.Collector](r prometheus.Registerer, c C) C {
+	r.MustRegister(c)
+	return c
 }
 
 func className(c store.Class) string {

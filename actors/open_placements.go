@@ -8,105 +8,122 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// openPlacements holds the newest placement of each session and request that waits for a shard on another node. If that node dies, this node
-// sends the placement to the next owner at once; clients retry only after seconds. The table is split so that sessions rarely wait for each
-// other.
-type openPlacements [64]struct {
+// openPlacements tracks placements that wait for a shard on another node: the newest one of each session or HTTP request. If that node dies,
+// this node resends them to the next owner at once. Clients would retry only after seconds. The table is striped to reduce lock contention.
+type openPlacements [64]remoteStripe
+
+type remoteStripe struct {
 	mu           sync.Mutex // guards the maps
-	list         map[wire.SessionID]*openPlacement
-	acceptedTurn map[wire.SessionID]uint64 // the newest one, for each session that has used another node
+	unanswered   map[wire.SessionID]*openPlacement
+	acceptedTurn map[wire.SessionID]uint64 // the last accepted turn of each session that has used another node; 0 if there is none yet
 }
 
 type openPlacement struct {
 	message user.PlaceTile
-	to      string // address of the node that it was sent to last
-	resent  bool   // it was sent more than once
+	to      string // address of the node that got the last copy
+	resent  bool   // this node has sent more than one copy
+}
+
+func (t *openPlacements) stripe(id wire.SessionID) *remoteStripe {
+	return &t[id%wire.SessionID(len(t))]
 }
 
 // add records that a placement was sent to a node.
-func (o *openPlacements) add(m user.PlaceTile, to string) {
-	part := &o[m.ReplyTo.Session%wire.SessionID(len(o))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	if part.list == nil {
-		part.list, part.acceptedTurn = map[wire.SessionID]*openPlacement{}, map[wire.SessionID]uint64{}
+func (t *openPlacements) add(m user.PlaceTile, to string) {
+	id := m.ReplyTo.Session
+	stripe := t.stripe(id)
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	if stripe.unanswered == nil {
+		stripe.unanswered, stripe.acceptedTurn = map[wire.SessionID]*openPlacement{}, map[wire.SessionID]uint64{}
 	}
-	part.list[m.ReplyTo.Session] = &openPlacement{message: m, to: to}
-	if _, ok := part.acceptedTurn[m.ReplyTo.Session]; !ok {
-		part.acceptedTurn[m.ReplyTo.Session] = 0
+	stripe.unanswered[id] = &openPlacement{message: m, to: to}
+	if _, ok := stripe.acceptedTurn[id]; !ok {
+		stripe.acceptedTurn[id] = 0
 	}
 }
 
-// forget removes the placement of a session or request that has ended.
-func (o *openPlacements) forget(id wire.SessionID) {
-	part := &o[id%wire.SessionID(len(o))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	delete(part.list, id)
-	delete(part.acceptedTurn, id)
+// forget removes a session or request that has ended.
+func (t *openPlacements) forget(id wire.SessionID) {
+	stripe := t.stripe(id)
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	delete(stripe.unanswered, id)
+	delete(stripe.acceptedTurn, id)
 }
 
-// answered removes a placement on any answer but "charged", and returns the answer for the client. A refusal is only valid for the copy that it
-// answers (I3). If this node has sent more than one copy, the client hears "unknown" instead and retries. The same holds for a refusal that
-// the network has delayed until another owner accepted that turn.
-func (o *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
-	part := &o[id%wire.SessionID(len(o))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	switch turn, ok := part.acceptedTurn[id]; {
-	case ok && outcome.Verdict == board.VerdictAccepted:
-		part.acceptedTurn[id] = max(turn, outcome.Turn)
-	case outcome.Verdict == board.VerdictRefused && outcome.NextTurn != 0 && max(outcome.Turn, outcome.NextTurn) <= turn:
-		outcome = unknownInsteadOf(outcome, outcome.Colour)
+// answered records an answer and returns the one that the client gets. A client must never see a refusal of a placement that takes effect
+// (I3). So a doubtful refusal becomes "unknown", and the client retries.
+func (t *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
+	stripe := t.stripe(id)
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	acceptedTurn, tracked := stripe.acceptedTurn[id]
+	switch {
+	case tracked && outcome.Verdict == board.VerdictAccepted:
+		stripe.acceptedTurn[id] = max(acceptedTurn, outcome.Turn)
+	case outcome.Verdict == board.VerdictRefused && predates(outcome, acceptedTurn):
+		outcome = unknownInsteadOf(outcome, outcome.Colour) // the network delayed it while another owner accepted the turn
 	}
-	open := part.list[id]
-	if open == nil || open.message.Request.Nonce != outcome.Nonce || outcome.Verdict == board.VerdictCharged {
-		return outcome
+	p := stripe.unanswered[id]
+	if p == nil || p.message.Request.Nonce != outcome.Nonce || outcome.Verdict == board.VerdictCharged {
+		return outcome // it answers another placement, or "accepted" will follow
 	}
-	delete(part.list, id)
-	if outcome.Verdict == board.VerdictRefused && open.resent && outcome.Code != board.CodeSuperseded {
-		return unknownInsteadOf(outcome, open.message.Request.Colour)
+	delete(stripe.unanswered, id)
+	if outcome.Verdict == board.VerdictRefused && p.resent && outcome.Code != board.CodeSuperseded {
+		return unknownInsteadOf(outcome, p.message.Request.Colour) // another copy may still be accepted
 	}
 	return outcome
 }
 
+// predates reports whether a refusal was made before acceptedTurn was accepted. Turn is the turn that the client asked for. NextTurn is the
+// turn that the user actor expected at that moment, or 0 if it did not know.
+func predates(refusal board.PlaceOutcome, acceptedTurn uint64) bool {
+	return refusal.NextTurn != 0 && refusal.NextTurn <= acceptedTurn && refusal.Turn <= acceptedTurn
+}
+
 func unknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.PlaceOutcome {
-	return board.PlaceOutcome{Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour, WaitMs: min(refusal.WaitMs, user.BusyRetryMs)}
+	return board.PlaceOutcome{
+		Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour,
+		WaitMs: min(refusal.WaitMs, user.BusyRetryMs),
+	}
 }
 
 // orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. If
 // includeResent is set, it also returns those that were resent earlier and still have no final answer.
-func (o *openPlacements) orphans(r Ownership, includeResent bool) []user.PlaceTile {
+func (t *openPlacements) orphans(ownership Ownership, includeResent bool) []user.PlaceTile {
 	var orphans []user.PlaceTile
-	for i := range o {
-		part := &o[i]
-		part.mu.Lock()
-		for _, open := range part.list {
-			if !r.Alive(open.to) || includeResent && open.resent {
-				open.to, open.resent = r.ShardOwner(open.message.Request.User.Shard()), true
-				orphans = append(orphans, open.message)
+	for i := range t {
+		stripe := &t[i]
+		stripe.mu.Lock()
+		for _, p := range stripe.unanswered {
+			if !ownership.Alive(p.to) || includeResent && p.resent {
+				p.to, p.resent = ownership.ShardOwner(p.message.Request.User.Shard()), true
+				orphans = append(orphans, p.message)
 			}
 		}
-		part.mu.Unlock()
+		stripe.mu.Unlock()
 	}
 	return orphans
 }
 
-// place delivers a placement of a session or request to the user's shard. If it cannot be sent, the answer is busy, because then no copy of
-// it can take effect.
+// place sends a placement to the node that owns the user's shard.
 func (r *router) place(m user.PlaceTile) {
-	request := m.Request
-	shard := request.User.Shard()
-	to := r.ownership.ShardOwner(shard)
-	if to == r.node.Address {
-		r.env.Send(r.shards[shard], user.Addressed{User: request.User, Message: m})
+	addressed := user.Addressed{User: m.Request.User, Message: m}
+	shard := addressed.User.Shard()
+	owner := r.ownership.ShardOwner(shard)
+	if owner == r.node.Address {
+		r.env.Send(r.shards[shard], addressed)
 		return
 	}
-	r.open.add(m, to)
-	if r.trySend(to, "shard", user.Addressed{User: request.User, Message: m}) || to != "" && !r.ownership.Alive(to) { // if the node has left, the next view names its successor
+	r.open.add(m, owner)
+	if r.send(owner, "shard", addressed) {
 		return
 	}
-	r.answer(m.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Turn: request.Turn, Nonce: request.Nonce, At: request.At, WaitMs: user.BusyRetryMs})
+	if owner != "" && !r.ownership.Alive(owner) {
+		return // the owner has just left: resendOrphans sends the placement to its successor
+	}
+	r.answer(m.ReplyTo, refusalOf(m.Request, board.CodeBusy, user.BusyRetryMs)) // safe, because nothing was sent
 }
 
 // resendOrphans resends placements whose node has left. It sets Forwarded, so a new owner handles the placements even if it has

@@ -26,7 +26,10 @@ const (
 )
 
 // notReadyReasons lists every reason.
-var notReadyReasons = []notReady{reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped, reasonClockOff, reasonStoreUnreachable, reasonCutOff, reasonNonMember, reasonDraining}
+var notReadyReasons = []notReady{
+	reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped,
+	reasonClockOff, reasonStoreUnreachable, reasonCutOff, reasonNonMember, reasonDraining,
+}
 
 // Readiness reports whether the node can serve: its shards and blocks are loaded, its clock is trusted, and the store accepts writes.
 func (s *System) Readiness() board.Readiness {

@@ -161,7 +161,7 @@ func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
 			sys.storeIO.slots.release()
 		case region.MakeCommit:
 			block, attempt := e.Block, e.Commit.Head.Attempt
-			sys.storeIO.commit(e.Commit, true, func(r store.Result) {
+			sys.storeIO.commit(e.Commit, func(r store.Result) {
 				env.Send(self, region.CommitDone{Block: block, Attempt: attempt, Result: r})
 			})
 		case region.Publish:
@@ -197,7 +197,8 @@ func (a *regionActor) retire(ctx actor.Context) {
 // retireIfUnused stops a region that this node does not own, or that has an outdated size, once it has had no work for a while.
 func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
 	size := a.sys.router.rules.Load().Settings().RegionSize
-	if a.retired || a.id.Size == size && a.sys.router.ownership.RegionOwner(a.id) == a.sys.node.Address || !partition.Elapsed(wallMs, a.usedMs, partition.ForwardedGraceMs) {
+	owned := a.id.Size == size && a.sys.router.ownership.RegionOwner(a.id) == a.sys.node.Address
+	if a.retired || owned || !partition.Elapsed(wallMs, a.usedMs, partition.ForwardedGraceMs) {
 		return
 	}
 	a.sys.router.forgetRegion(a.id)

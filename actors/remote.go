@@ -3,7 +3,6 @@ package actors
 import (
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
@@ -74,8 +73,7 @@ func (s *System) Deliver(from string, data []byte) {
 // sends many.
 func (s *System) reportMalformed(from string, err error) {
 	s.metrics.envelopes.WithLabelValues("malformed").Inc()
-	now, logged := time.Now().UnixMilli(), s.peers.loggedMs.Load()
-	if (now-logged >= failureLogMs || now < logged) && s.peers.loggedMs.CompareAndSwap(logged, now) {
+	if s.peers.logLimit.allow() {
 		s.log.Warn("a message of another node does not decode", "node", from, "error", err)
 	}
 }
@@ -170,6 +168,6 @@ func (s *System) forwardPlacements(e region.ForwardPlacements) {
 		s.metrics.undeliverable.WithLabelValues("region").Inc()
 		return
 	}
-	id := e.Message.Block.Region(s.router.rules.Load().Settings().RegionSize)
+	id := s.router.regionOf(e.Message.Block)
 	s.router.toRegionAt(e.Address, id, e.Message)
 }

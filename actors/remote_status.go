@@ -1,9 +1,9 @@
 package actors
 
 import (
+	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/actors/envelope"
@@ -16,7 +16,7 @@ import (
 type peers struct {
 	mu       sync.Mutex // guards statuses
 	statuses map[string]peerStatus
-	loggedMs atomic.Int64 // when a malformed envelope was logged last, Unix milliseconds
+	logLimit logLimiter // for malformed envelopes
 }
 
 type peerStatus struct {
@@ -79,11 +79,7 @@ func (s *System) receiveStatus(from string, m envelope.NodeStatus) {
 func (s *System) forgetPeers(alive map[string]bool) {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
-	for address := range s.peers.statuses {
-		if !alive[address] {
-			delete(s.peers.statuses, address)
-		}
-	}
+	maps.DeleteFunc(s.peers.statuses, func(address string, _ peerStatus) bool { return !alive[address] })
 }
 
 // eachPeerStatus calls visit with each status that is recent enough.

@@ -27,6 +27,13 @@ type Ownership interface {
 	Alive(address string) bool
 }
 
+func newOwnership(config Config) Ownership {
+	if config.Network == nil {
+		return Alone{config.Node.Address}
+	}
+	return newClusterOwnership(config.Network)
+}
+
 // Alone is the Ownership of a node without others.
 type Alone struct{ Address string }
 
@@ -69,18 +76,16 @@ type router struct {
 	regionsMu sync.RWMutex // guards regions
 	regions   map[board.RegionID]*actor.PID
 
-	waiters  sync.Map              // wire.SessionID -> waiter
-	waiterID func() wire.SessionID // returns an unused ID
-	deltas   deltas
-	awaiting awaitingSettings
-	open     openPlacements
+	waiters     sync.Map      // wire.SessionID -> waiter
+	lastSession atomic.Uint64 // the newest ID of a session or waiter
+	deltas      deltas
+	awaiting    awaitingSettings
+	open        openPlacements
 }
 
-// send sends a message to another node. It counts messages that cannot be sent, by the kind of their receiver; their senders retry.
-func (r *router) send(to, kind string, message any) { _ = r.trySend(to, kind, message) }
-
-// trySend does the same as send, and reports whether the message may arrive.
-func (r *router) trySend(to, kind string, message any) bool {
+// send sends a message to another node, and reports whether it may arrive. Most callers ignore that, because they retry anyway. Failures are
+// counted by kind, the type of the receiving actor.
+func (r *router) send(to, kind string, message any) bool {
 	if r.network != nil && r.network.Send(to, envelope.Encode(message)) {
 		return true
 	}
@@ -99,23 +104,28 @@ func (r *router) toShardAt(address string, shard int, message any) {
 		r.env.Send(r.shards[shard], message)
 		return
 	}
+	r.send(address, "shard", r.withoutCallback(message))
+}
+
+// withoutCallback prepares a shard's message for another node. A Reply function cannot travel, so it stays here as a waiter.
+func (r *router) withoutCallback(message any) any {
 	switch m := message.(type) {
 	case user.StartJob:
-		message = envelope.JobRequest{Job: m.Job, To: r.ask(waiter{jobs: func(t envelope.JobsReply) {
-			if err := t.Err(); err != nil || len(t.Jobs) == 0 {
+		return envelope.JobRequest{Job: m.Job, To: r.ask(waiter{jobs: func(reply envelope.JobsReply) {
+			if err := reply.Err(); err != nil || len(reply.Jobs) == 0 {
 				m.Reply(m.Job, err)
 			} else {
-				m.Reply(t.Jobs[0], nil)
+				m.Reply(reply.Jobs[0], nil)
 			}
 		}})}
 	case user.GetJobs:
-		message = envelope.JobRequest{List: true, To: r.ask(waiter{jobs: func(t envelope.JobsReply) {
-			if t.Err() == nil {
-				m.Reply(t.Jobs) // otherwise the caller times out
+		return envelope.JobRequest{List: true, To: r.ask(waiter{jobs: func(reply envelope.JobsReply) {
+			if reply.Err() == nil {
+				m.Reply(reply.Jobs) // otherwise the caller times out
 			}
 		}})}
 	}
-	r.send(address, "shard", message)
+	return message
 }
 
 // tellNextOwner tells the current owner of a shard that this node has left it.
@@ -125,38 +135,48 @@ func (r *router) tellNextOwner(shard int) {
 	}
 }
 
-// receiveForUser delivers a message for a user that came from another node. If this node does not own the shard, it forwards the message, but only
-// once: a message that was forwarded before is handled here.
-func (r *router) receiveForUser(f user.Addressed) {
-	shard := f.User.Shard()
-	owner := r.ownership.ShardOwner(shard)
-	if marked, wasForwarded := user.MarkForwarded(f.Message); owner != r.node.Address && !wasForwarded {
-		r.send(owner, "shard", user.Addressed{User: f.User, Message: marked})
-		return
+// receiveForUser delivers a message for a user that came from another node.
+func (r *router) receiveForUser(m user.Addressed) {
+	if shard := m.User.Shard(); !r.passOn(shard, m) {
+		r.env.Send(r.shards[shard], m)
 	}
-	r.env.Send(r.shards[shard], f)
 }
 
-// passOn forwards a user's message if another node owns the shard, unless the message was forwarded before. It reports whether it did.
-func (r *router) passOn(shard int, f user.Addressed) bool {
+// passOn forwards a user's message if another node owns the shard, and reports whether it did. It never forwards a message a second
+// time, so nodes that disagree about the owner cannot pass it back and forth.
+func (r *router) passOn(shard int, m user.Addressed) bool {
 	owner := r.ownership.ShardOwner(shard)
 	if owner == r.node.Address {
 		return false
 	}
-	marked, wasForwarded := user.MarkForwarded(f.Message)
-	if !wasForwarded {
-		r.toShardAt(owner, shard, user.Addressed{User: f.User, Message: marked})
+	marked, wasForwarded := user.MarkForwarded(m.Message)
+	if wasForwarded {
+		return false
 	}
-	return !wasForwarded
+	r.send(owner, "shard", user.Addressed{User: m.User, Message: marked})
+	return true
 }
 
-// ask registers a request to another node and returns the address for its answer. The request times out after askTimeout.
-func (r *router) ask(w waiter) user.SessionRef {
-	id := r.waiterID()
+// addWaiter registers a request and returns the address for its answer. The caller must call removeWaiter.
+func (r *router) addWaiter(w waiter) user.SessionRef {
+	id := r.newSessionID() | waiterBit
 	r.waiters.Store(id, w)
-	r.env.After(askTimeout, func() { r.waiters.Delete(id) })
 	return user.SessionRef{Node: r.node.Address, Session: id}
 }
+
+func (r *router) removeWaiter(ref user.SessionRef) {
+	r.waiters.Delete(ref.Session)
+	r.open.forget(ref.Session)
+}
+
+// ask is addWaiter for callers that cannot wait. It removes the waiter after askTimeout.
+func (r *router) ask(w waiter) user.SessionRef {
+	ref := r.addWaiter(w)
+	r.env.After(askTimeout, func() { r.removeWaiter(ref) })
+	return ref
+}
+
+func (r *router) newSessionID() wire.SessionID { return wire.SessionID(r.lastSession.Add(1)) }
 
 // answerWaiter passes an answer to the request that waits for it.
 func (r *router) answerWaiter(to user.SessionRef, answer func(waiter)) {
@@ -173,14 +193,14 @@ func (r *router) toUser(userID board.UserID, message user.Message) {
 // toBlock delivers a message to the region that runs a block under the newest settings of this node. The region is spawned
 // at first use.
 func (r *router) toBlock(block board.BlockID, message region.Message) {
-	id := block.Region(r.rules.Load().Settings().RegionSize)
+	id := r.regionOf(block)
 	r.toRegionAt(r.ownership.RegionOwner(id), id, message)
 }
 
 // placeHere delivers placements that came from another node to their region. If this node does not own the region, it forwards them, but only
 // once.
 func (r *router) placeHere(m region.ApplyPlacements) {
-	id := m.Block.Region(r.rules.Load().Settings().RegionSize)
+	id := r.regionOf(m.Block)
 	if owner := r.ownership.RegionOwner(id); owner != r.node.Address && !m.Forwarded {
 		m.Forwarded = true
 		r.send(owner, "region", m)
@@ -223,12 +243,14 @@ func (r *router) toRegionAt(address string, id board.RegionID, message region.Me
 	}
 }
 
-// pull asks the owner of a block to send its images to this node's feed.
-func (r *router) pull(block board.BlockID) { r.toBlock(block, region.PullBlock{Block: block}) }
+// regionOf returns the region that runs a block under the newest settings of this node.
+func (r *router) regionOf(block board.BlockID) board.RegionID {
+	return block.Region(r.rules.Load().Settings().RegionSize)
+}
 
 // ownsBlock reports whether this node owns the region that runs a block.
 func (r *router) ownsBlock(block board.BlockID) bool {
-	return r.ownership.RegionOwner(block.Region(r.rules.Load().Settings().RegionSize)) == r.node.Address
+	return r.ownership.RegionOwner(r.regionOf(block)) == r.node.Address
 }
 
 func (r *router) region(id board.RegionID) *actor.PID {

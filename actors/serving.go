@@ -1,7 +1,6 @@
 package actors
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -57,7 +56,8 @@ func (s *System) updateServing() {
 	if clockWas == clockWrong && storeWas == storeFailing {
 		return
 	}
-	s.log.Warn("this node starts or stops owning shards and regions", "may_own", !clockWrong && !storeFailing, "clock_off", clockWrong, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeFailing)
+	s.log.Warn("this node starts or stops owning shards and regions",
+		"may_own", !clockWrong && !storeFailing, "clock_off", clockWrong, "clock_ahead_ms", s.aheadMs.Load(), "store_off", storeFailing)
 	s.announceServing()
 }
 
@@ -66,14 +66,15 @@ func (s *System) checkClock() bool {
 	skews := []int64{0}
 	wall, mono := s.guard.clock.Read()
 	s.eachPeerStatus(func(_ string, status *peerStatus) { skews = append(skews, status.skewMs(wall, mono)) })
-	slices.SortFunc(skews, cmp.Compare[int64])
+	slices.Sort(skews)
 	median := skews[len(skews)/2]
 	if len(skews)%2 == 0 {
 		median = (median + skews[len(skews)/2-1]) / 2
 	}
 	s.aheadMs.Store(-median)
 	_, trusted := s.guard.now()
-	return !trusted && s.OthersServe() || len(skews) > 2 && (median > user.MaxClockSkewMs || median < -user.MaxClockSkewMs)
+	outvoted := len(skews) > 2 && max(median, -median) > user.MaxClockSkewMs // two nodes cannot tell whose clock is wrong
+	return outvoted || !trusted && s.OthersServe()
 }
 
 // checkStore reports whether the store has failed for this node for storeOffMs, but works for another one. If it fails for all, giving up the

@@ -40,7 +40,7 @@ func (a *settingsActor) do(ctx actor.Context, effects []settings.Effect) {
 		switch e := effect.(type) {
 		case settings.MakeCommit:
 			attempt := e.Commit.Head.Attempt
-			sys.storeIO.commit(e.Commit, false, func(r store.Result) {
+			sys.storeIO.commit(e.Commit, func(r store.Result) {
 				env.Send(self, settings.CommitDone{Attempt: attempt, Result: r})
 			})
 		case settings.ReadVersions:

@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -102,10 +103,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 // ownershipChanged handles a membership change.
 func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.OwnerChanged) {
 	a.do(ctx, wallMs, a.core.SetOwned(wallMs, m))
-	for userID, sessions := range a.parked {
-		if a.parked[userID] = slices.DeleteFunc(sessions, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) }); len(a.parked[userID]) == 0 {
-			delete(a.parked, userID)
-		}
+	for userID := range a.parked {
+		a.unpark(userID, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) })
 	}
 }
 
@@ -162,7 +161,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 				sys.storeIO.crash(CrashBeforeRemoval)
 			}
 			attempt := e.Commit.Head.Attempt
-			sys.storeIO.commit(e.Commit, true, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
+			sys.storeIO.commit(e.Commit, func(r store.Result) { env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r}) })
 		case user.ForwardToOwner:
 			sys.router.toShardAt(e.Address, a.index, user.Addressed{User: e.User, Message: e.Message})
 		case user.ShardNeedsSettings:
@@ -180,7 +179,8 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 			if sys.blocksLoading() > 0 {
 				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
 			}
-			sys.router.toFeed(feed.GetTiles{Chunk: e.Chunk, Reply: func(i region.ChunkImage) { env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }})
+			reply := func(i region.ChunkImage) { env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }
+			sys.router.toFeed(feed.GetTiles{Chunk: e.Chunk, Reply: reply})
 		case user.NeedRollbackPlan:
 			env.Go(func() { env.Send(self, sys.storeIO.planChunk(e)) })
 		case user.ReportProblem:
@@ -219,7 +219,7 @@ func (a *shardActor) spawn(ctx actor.Context, userID board.UserID) *actor.PID {
 
 // sweep asks unused user actors whether they can be stopped.
 func (a *shardActor) sweep(ctx actor.Context, wallMs int64) {
-	if wallMs-a.sweptMs < idleSweepMs && wallMs >= a.sweptMs {
+	if !partition.Elapsed(wallMs, a.sweptMs, idleSweepMs) {
 		return
 	}
 	a.sweptMs = wallMs
@@ -251,7 +251,7 @@ type parkedRow struct {
 func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) bool {
 	switch message := m.Message.(type) {
 	case user.ForgetSession:
-		a.unpark(m.User, message.Session)
+		a.unpark(m.User, func(s user.SessionRef) bool { return s == message.Session })
 		return true
 	case user.RegisterSession:
 		parked := a.parked[m.User]
@@ -281,13 +281,13 @@ func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
 		a.sys.router.status(m.session, board.UserStatus{User: m.user, Turn: row.Turn + 1})
 		return
 	}
-	a.unpark(m.user, m.session)
+	a.unpark(m.user, func(s user.SessionRef) bool { return s == m.session })
 	a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
 }
 
-// unpark forgets a session of a user that has no actor.
-func (a *shardActor) unpark(userID board.UserID, session user.SessionRef) {
-	left := slices.DeleteFunc(a.parked[userID], func(s user.SessionRef) bool { return s == session })
+// unpark forgets the matching sessions of a user that has no actor.
+func (a *shardActor) unpark(userID board.UserID, match func(user.SessionRef) bool) {
+	left := slices.DeleteFunc(a.parked[userID], match)
 	if len(left) == 0 {
 		delete(a.parked, userID)
 		return
@@ -303,6 +303,5 @@ func (a *shardActor) stop(ctx actor.Context, userID board.UserID) {
 	}
 }
 
-// shardName and subscriberName are the names of the actors on their node.
-func shardName(index int) string      { return fmt.Sprintf("shard-%d", index) }
-func subscriberName(index int) string { return fmt.Sprintf("subscriber-%d", index) }
+// shardName returns the name of a shard actor. userOf parses it.
+func shardName(index int) string { return fmt.Sprintf("shard-%d", index) }

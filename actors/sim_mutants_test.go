@@ -72,9 +72,9 @@ var mutants = map[string][]patch{
 
 	// Shells and routing.
 	"changed bytes after an unknown outcome": {{"store_io.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
-	"sessions counted from one in every run": {{"system.go", "s.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
+	"sessions counted from one in every run": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
-		{"router.go", "&& !wasForwarded {", "&& (!wasForwarded || MUTANT) {"},
+		{"router.go", "if wasForwarded", "OLD && !MUTANT"},
 		{"router.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},

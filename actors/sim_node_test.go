@@ -56,11 +56,11 @@ func (n *simNode) start() {
 	n.up, n.node.Incarnation = true, w.rand.Uint64()
 	n.actors, n.view = map[*actor.PID]*simActor{}, cluster.NewView(1, []cluster.Member{n.member()})
 	config := Config{
-		Node: n.node, Store: simStore{mem.Open(w.core), n}, Ownership: Alone{n.node.Address}, Clock: simClock{n},
+		Node: n.node, Store: simStore{mem.Open(w.core), n}, Clock: simClock{n},
 		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.odds.subscribers, SubscriberCrowd: w.odds.crowd, CrashPoint: func(string) {},
 	}
 	if w.odds.nodes > 1 {
-		config.Network, config.Ownership = n, newClusterOwnership(n)
+		config.Network = n
 	}
 	n.sys = newSystem(context.Background(), config, simEnv{n}, simMetrics)
 	if err := n.sys.load(context.Background()); err != nil {
@@ -84,7 +84,7 @@ type simLog struct {
 func (simLog) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
 
 func (l simLog) Handle(_ context.Context, r slog.Record) error {
-	l.n.sys.storeIO.loggedMs.Store(0) // no rate limit
+	l.n.sys.storeIO.logLimit.loggedMs.Store(0) // no rate limit
 	for a := range r.Attrs {
 		if err, ok := a.Value.Any().(error); ok && !errors.Is(err, errInjected) {
 			l.n.w.fail("I6", "%s: %s: %v", l.n.node.Address, r.Message, err)

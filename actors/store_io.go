@@ -10,6 +10,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -39,7 +40,7 @@ type storeIO struct {
 	log      *slog.Logger
 	crash    func(point string) // Config.CrashPoint, never nil
 	ctx      context.Context    // ends when the node stops
-	loggedMs atomic.Int64       // when a failure was logged last, Unix milliseconds
+	logLimit logLimiter
 
 	rollback rollbackPlan // cache for the rollback that is running
 }
@@ -47,21 +48,28 @@ type storeIO struct {
 // failureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
 const failureLogMs = 1000
 
+// logLimiter allows one log line every failureLogMs.
+type logLimiter struct{ loggedMs atomic.Int64 }
+
+func (l *logLimiter) allow() bool {
+	nowMs, loggedMs := time.Now().UnixMilli(), l.loggedMs.Load()
+	return partition.Elapsed(nowMs, loggedMs, failureLogMs) && l.loggedMs.CompareAndSwap(loggedMs, nowMs)
+}
+
 // failed counts a failed read or snapshot, and logs it at a limited rate.
 func (s *storeIO) failed(op, of string, err error) {
 	s.metrics.storeError(op)
-	now, logged := time.Now().UnixMilli(), s.loggedMs.Load()
-	if s.ctx.Err() == nil && (now-logged >= failureLogMs || now < logged) && s.loggedMs.CompareAndSwap(logged, now) {
+	if s.ctx.Err() == nil && s.logLimit.allow() {
 		s.log.Warn("the store failed", "operation", op, "of", of, "error", err)
 	}
 }
 
 // commit sends a sealed commit to the store, and retries the same bytes until the outcome is known. Then it releases the slot and calls
 // done. If the node stops first, it never calls done.
-func (s *storeIO) commit(c *store.Commit, slot bool, done func(store.Result)) {
+func (s *storeIO) commit(c *store.Commit, done func(store.Result)) {
 	s.env.Go(func() {
 		result, ok := s.untilKnown(c)
-		if slot {
+		if c.Partition.Class != store.ClassSettings { // settings take no slot
 			s.slots.release()
 		}
 		if ok {

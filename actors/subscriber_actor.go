@@ -14,11 +14,8 @@ type subscriberActor struct {
 	index int
 	sys   *System
 	core  *feed.Subscriber
-	conns *connections
+	conns map[wire.SessionID]wire.Conn // outlives a panic of the actor, so that its replacement can close them
 }
-
-// connections are the open connections of a subscriber. They outlive a panic of the actor, so that they can be closed.
-type connections struct{ open map[wire.SessionID]wire.Conn }
 
 // Receive implements actor.Actor.
 func (a *subscriberActor) Receive(ctx actor.Context) {
@@ -29,10 +26,10 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("subscriber").Inc()
 	case feed.SessionOpened:
-		a.conns.open[m.Session] = m.Conn
+		a.conns[m.Session] = m.Conn
 		a.do(a.core.Receive(wallMs, m))
 	case feed.SessionClosed:
-		delete(a.conns.open, m.Session)
+		delete(a.conns, m.Session)
 		a.do(a.core.Receive(wallMs, m))
 	case feed.FrameMade:
 		a.write(wallMs, m)
@@ -58,9 +55,9 @@ func (a *subscriberActor) write(wallMs int64, m feed.SubscriberMessage) {
 
 // start makes a fresh core. After a panic, it closes the sessions of the previous one, and their clients reconnect.
 func (a *subscriberActor) start() {
-	for id, conn := range a.conns.open {
+	for id, conn := range a.conns {
 		conn.Close(wire.CloseRestart, "subscriber restarted")
-		delete(a.conns.open, id)
+		delete(a.conns, id)
 	}
 	a.core = feed.NewSubscriber(a.index, a.sys.node, feed.NodeHello{Epoch: a.sys.meta.Epoch, Incarnation: a.sys.node.Incarnation},
 		a.sys.router.rules.Load(), a.sys.config.SubscriberCrowd)

@@ -31,15 +31,13 @@ type Node = partition.Node
 type Config struct {
 	Node        Node
 	Store       store.Store
-	Ownership   Ownership // if nil, it is derived from Network, or is Alone without one
-	Network     Network   // nil: no other nodes
-	Role        Role      // what this node may own in a cluster
-	Clock       Clock     // if nil, the machine's clock
+	Network     Network // nil: no other nodes
+	Role        Role    // what this node may own in a cluster
+	Clock       Clock   // if nil, the machine's clock
 	Logger      *slog.Logger
 	Metrics     prometheus.Registerer
 	Version     string // the program's version, shown in the status
 	Subscribers int    // subscriber actors, 1 to 1024
-	TickMs      int    // interval at which shards check for overdue placements, 10 to 1000
 	// SubscriberCrowd is the number of sessions above which a subscriber waits for write slots.
 	SubscriberCrowd int
 	// Board holds the settings of a new board.
@@ -67,7 +65,7 @@ const subscribersDefault = 32
 func DefaultConfig() Config {
 	return Config{
 		Clock: NewSystemClock(), Subscribers: max(subscribersDefault, runtime.GOMAXPROCS(0)), SubscriberCrowd: feed.SubscriberCrowd,
-		TickMs: shardTickMs, Board: board.DefaultSettings(),
+		Board: board.DefaultSettings(),
 	}
 }
 
@@ -82,9 +80,6 @@ func (c *Config) Validate() error {
 	}
 	if c.Subscribers < 1 || c.Subscribers > 1024 {
 		errs = append(errs, fmt.Errorf("%d subscribers are not within 1..1024", c.Subscribers))
-	}
-	if c.TickMs < 10 || c.TickMs > 1000 {
-		errs = append(errs, fmt.Errorf("tick of %d ms is not within 10..1000", c.TickMs))
 	}
 	return errors.Join(append(errs, c.Board.Validate())...)
 }
@@ -108,7 +103,6 @@ type System struct {
 	timers  sync.WaitGroup
 
 	sessions        sessionTable
-	lastSession     atomic.Uint64
 	regionInstances atomic.Uint64 // regions spawned so far
 	people          people
 	userProps       *actor.Props
@@ -150,11 +144,6 @@ type systemState struct {
 
 // Start opens the board in the store, creates it if there is none, and starts the actors. The caller closes the store after Stop.
 func Start(ctx context.Context, config Config) (*System, error) {
-	if config.Ownership == nil && config.Network != nil {
-		config.Ownership = newClusterOwnership(config.Network)
-	} else if config.Ownership == nil {
-		config.Ownership = Alone{config.Node.Address}
-	}
 	if config.Clock == nil {
 		config.Clock = NewSystemClock()
 	}
@@ -193,11 +182,10 @@ func newSystem(ctx context.Context, config Config, env environment, m *metrics) 
 		slots: newSlots(s.store.Capabilities().Slots), rows: newSlots(rowReadsMax), loads: newSlots(loadsMax),
 	}
 	s.router = &router{
-		env: env, node: s.node, ownership: config.Ownership, network: config.Network, metrics: m,
+		env: env, node: s.node, ownership: newOwnership(config), network: config.Network, metrics: m,
 		regions: map[board.RegionID]*actor.PID{}, spawnRegion: s.spawnRegion,
-		waiterID: func() wire.SessionID { return wire.SessionID(s.lastSession.Add(1)) | waiterBit },
 	}
-	s.lastSession.Store(env.Random() >> 2) // so that late answers for an earlier process reach no session
+	s.router.lastSession.Store(env.Random() >> 2) // so that late answers for an earlier process reach no session
 	return s
 }
 
@@ -228,8 +216,9 @@ func (s *System) spawn(processors int) {
 	fanout := feed.NewFanout(s.config.Subscribers, processors)
 	r.feed = s.env.Spawn("feed", func() actor.Actor { return &feedActor{sys: s, fanout: fanout} })
 	for i := range s.config.Subscribers {
-		conns := &connections{open: map[wire.SessionID]wire.Conn{}}
-		r.subscribers = append(r.subscribers, s.env.Spawn(subscriberName(i), func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} }))
+		conns := map[wire.SessionID]wire.Conn{}
+		producer := func() actor.Actor { return &subscriberActor{index: i, sys: s, conns: conns} }
+		r.subscribers = append(r.subscribers, s.env.Spawn(fmt.Sprintf("subscriber-%d", i), producer))
 	}
 	for i := range board.Shards {
 		r.shards = append(r.shards, s.env.Spawn(shardName(i), func() actor.Actor { return newShardActor(i, s) }))
@@ -239,7 +228,8 @@ func (s *System) spawn(processors int) {
 // spawnRegion starts a region under a new name, because a region with the same ID may still be waiting for its last commit.
 func (s *System) spawnRegion(id board.RegionID) *actor.PID {
 	slots := new(int)
-	return s.env.Spawn(fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1)), func() actor.Actor { return newRegionActor(id, s, slots) })
+	name := fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1))
+	return s.env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, slots) })
 }
 
 // startTimers starts the timers of the actors.
@@ -259,7 +249,7 @@ func (s *System) startTimers() {
 		})
 	}
 	if s.config.Role != RoleEdge { // an edge runs no partitions, and every wakeup costs processor time
-		every(s.config.TickMs, func() {
+		every(shardTickMs, func() {
 			for _, pid := range s.router.shards {
 				s.env.Send(pid, user.ShardTick{})
 			}

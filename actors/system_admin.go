@@ -50,8 +50,8 @@ func (s *System) Ban(ctx context.Context, ban board.Ban) error {
 		return errOwnerAway
 	}
 	answers := make(chan board.PlaceOutcome, 1)
-	to, done := s.wait(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
-	defer done()
+	to := s.router.addWaiter(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
+	defer s.router.removeWaiter(to)
 	note, err := s.banNote(&ban)
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ func (s *System) TileHistory(ctx context.Context, p board.Point, from board.Hist
 		return nil, from, fmt.Errorf("actors: history of tile %v: %w", p, board.ErrCursor)
 	}
 	found, next, err := store.TileHistory(ctx, s.store, p, from, limit)
-	return s.items(found), next, s.historyErr("tile_history", store.Block(p.Block()), err)
+	return historyItems(found), next, s.historyErr("tile_history", store.Block(p.Block()), err)
 }
 
 // UserHistory does the same for a user's own placements. The newest placement may be missing for about user.RemoveMs (ADR 0010). A user that the
@@ -37,10 +37,10 @@ func (s *System) UserHistory(ctx context.Context, user board.UserID, from board.
 		from = board.NewestIn(row.Newest)
 	}
 	found, next, err := store.UserHistory(ctx, s.store, user, from, limit)
-	return s.items(found), next, s.historyErr("user_history", partition, err)
+	return historyItems(found), next, s.historyErr("user_history", partition, err)
 }
 
-func (s *System) items(found []board.Placement) []board.HistoryItem {
+func historyItems(found []board.Placement) []board.HistoryItem {
 	items := make([]board.HistoryItem, len(found))
 	for i := range found {
 		items[i] = found[i].HistoryItem()

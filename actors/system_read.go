@@ -73,9 +73,9 @@ func (s *System) blocksLoading() int {
 }
 
 // frameMade records the tick and the settings of the newest frame. New settings can change the body without a new tick.
-func (s *System) frameMade(tick uint64, f *feed.Feed) {
+func (s *System) frameMade(f *feed.Feed) {
 	s.bodyRules.Store(f.SettingsVersion())
-	s.tick.Store(tick)
+	s.tick.Store(f.Tick())
 }
 
 // chunk returns a chunk as the feed has it.

@@ -45,7 +45,7 @@ func (t *sessionTable) remove(id wire.SessionID) (board.UserID, bool) {
 
 // Connect gives a connection to a subscriber and returns the session's id. user "" is a spectator.
 func (s *System) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
-	id := wire.SessionID(s.lastSession.Add(1))
+	id := s.router.newSessionID()
 	s.sessions.add(id, userID)
 	s.people.add(userID)
 	s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionOpened{Session: id, Conn: conn, User: userID})
@@ -72,7 +72,7 @@ func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	userID := s.sessions.user(id)
 	request := board.PlaceRequest{User: userID, Turn: place.Turn, Nonce: place.Nonce, At: board.Point{X: place.X, Y: place.Y}}
 	if code := s.precheck(userID, place.Colour); code != board.CodeOK {
-		s.router.answer(to, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: place.Turn, Nonce: place.Nonce, At: request.At})
+		s.router.answer(to, refusalOf(request, code, 0))
 		return
 	}
 	request.Colour = board.Colour(place.Colour)
@@ -92,15 +92,19 @@ func (s *System) precheck(userID board.UserID, colour int) board.Code {
 	return board.CodeOK
 }
 
+func refusalOf(r board.PlaceRequest, code board.Code, waitMs int64) board.PlaceOutcome {
+	return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: r.Turn, Nonce: r.Nonce, At: r.At, WaitMs: waitMs}
+}
+
 // Place asks for a placement and waits until it is accepted or refused. The verdict is "charged" if the placement is recorded but slow to
 // reach the board, and "unknown" if ctx ends first.
 func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
 	if code := s.precheck(r.User, int(r.Colour)); code != board.CodeOK {
-		return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: r.Turn, Nonce: r.Nonce, At: r.At}
+		return refusalOf(r, code, 0)
 	}
 	answers := make(chan board.PlaceOutcome, 1)
-	to, done := s.wait(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
-	defer done()
+	to := s.router.addWaiter(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
+	defer s.router.removeWaiter(to)
 	s.router.place(user.PlaceTile{Request: r, ReplyTo: to})
 	select {
 	case o := <-answers:
@@ -130,8 +134,8 @@ func (s *System) UserStatus(ctx context.Context, userID board.UserID) (board.Use
 		return board.UserStatus{}, errOwnerAway
 	}
 	answers := make(chan board.UserStatus, 1)
-	to, done := s.wait(waiter{outcome: func(board.PlaceOutcome) {}, status: func(u board.UserStatus) { offer(answers, u) }})
-	defer done()
+	to := s.router.addWaiter(waiter{status: func(u board.UserStatus) { offer(answers, u) }})
+	defer s.router.removeWaiter(to)
 	s.router.toUser(userID, user.RegisterSession{User: userID, Session: to})
 	defer s.router.toUser(userID, user.ForgetSession{User: userID, Session: to})
 	select {
@@ -142,19 +146,6 @@ func (s *System) UserStatus(ctx context.Context, userID board.UserID) (board.Use
 		return status, nil
 	case <-ctx.Done():
 		return board.UserStatus{}, ctx.Err()
-	}
-}
-
-// wait registers a request that waits for an answer.
-func (s *System) wait(w waiter) (user.SessionRef, func()) {
-	if w.status == nil {
-		w.status = func(board.UserStatus) {}
-	}
-	id := wire.SessionID(s.lastSession.Add(1)) | waiterBit
-	s.router.waiters.Store(id, w)
-	return user.SessionRef{Node: s.node.Address, Session: id}, func() {
-		s.router.waiters.Delete(id)
-		s.router.open.forget(id)
 	}
 }
 
@@ -173,13 +164,12 @@ func (s *System) pendingPlacements() int {
 		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
 	}
 	open := 0
-	late := time.NewTimer(OpenWait)
-	defer late.Stop()
+	timeout := time.After(OpenWait)
 	for heard := range s.router.shards {
 		select {
 		case n := <-answers:
 			open += n
-		case <-late.C: // each shard that has not answered counts as one
+		case <-timeout: // each shard that has not answered counts as one
 			return open + len(s.router.shards) - heard
 		case <-s.ctx.Done():
 			return 0

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -276,12 +277,7 @@ func (s *System) awaitBlocks() {
 func (s *System) pendingBlocks() []board.BlockID {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	var list []board.BlockID
-	for b := range s.state.blocks {
-		list = append(list, b)
-	}
-	slices.Sort(list)
-	return list
+	return slices.Sorted(maps.Keys(s.state.blocks))
 }
 
 // readBlock reads a block from the store for the feed.
