@@ -43,8 +43,8 @@ type clockGuard struct {
 	mu      sync.Mutex // guards the fields below
 	known   bool       // the clock has been read at least once
 	offset  int64      // wall minus monotonic time, at the last trusted reading
-	leapt   int64      // offset after the leap, when distrusted
-	sinceMs int64      // monotonic time of the leap
+	leapt   int64      // the offset after the jump, while the clock is not trusted
+	sinceMs int64      // monotonic time of the jump
 	trusted bool
 }
 
@@ -62,7 +62,7 @@ func (g *clockGuard) now() (int64, bool) {
 	wall, mono := g.clock.Read()
 	offset := wall - mono
 	if steady := g.steady.Load(); steady != noOffset && offset >= steady-1 && offset <= steady+1 {
-		return wall, true // every message asks: the usual case takes no lock
+		return wall, true // fast path: actors call this for every message
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -73,9 +73,9 @@ func (g *clockGuard) now() (int64, bool) {
 		g.trusted, g.leapt, g.sinceMs = false, offset, mono
 	case g.trusted:
 		g.offset = offset
-	case offset-g.offset <= clockLeapMs: // it came back
+	case offset-g.offset <= clockLeapMs: // it was set back
 		g.trusted, g.offset = true, offset
-	case offset-g.leapt > clockLeapMs: // it leapt again
+	case offset-g.leapt > clockLeapMs: // it jumped again
 		g.leapt, g.sinceMs = offset, mono
 	case mono-g.sinceMs >= ClockStayMs:
 		g.trusted, g.offset = true, offset

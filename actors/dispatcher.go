@@ -48,7 +48,7 @@ func (w *workers) work(fn func()) {
 			return
 		}
 		if w.closed.Load() {
-			w.close() // this worker may have come after the others were ended
+			w.close() // this worker may have become idle after close had returned
 		}
 		if fn = <-next; fn == nil {
 			return

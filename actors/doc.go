@@ -11,7 +11,7 @@
 //	settings_actor.go    settings.Writer         versions of the settings
 //
 // Read them in this order, after "One placement, step by step" in ARCHITECTURE.md. [System] starts the actors of a node and answers what
-// transport asks. The router (router.go, open_placements.go) knows on which node an actor runs.
+// transport asks. The router (router.go) knows on which node an actor runs. A placement enters at [System.Receive].
 //
 // No actor waits for another one or for the store: answers arrive as messages. Two actors for the same shard or block cannot break the board,
 // because the store accepts only one of their commits. The simulation (sim_world_test.go) checks this with the real shells and cores.

@@ -17,7 +17,7 @@ type writeSlotWanted struct{ subscriber int }
 // writeSlotFreed says that a subscriber has written its backlog. From: that subscriber.
 type writeSlotFreed struct{ subscriber int }
 
-// watchFeed asks the feed to tell every placement. From: System.WatchPlacements.
+// watchFeed asks the feed to report every placement. From: System.WatchPlacements.
 type watchFeed struct{}
 
 // feedActor is the shell around Feed and Fanout.

@@ -39,7 +39,7 @@ func (s *System) Readiness() board.Readiness {
 	return r
 }
 
-// eachNotReady calls tell with each reason why the node is not ready, and a sentence for operators.
+// eachNotReady calls visit with each reason why the node is not ready, and a sentence for operators.
 func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 	say := func(reason notReady, format string, a ...any) { tell(reason, fmt.Sprintf(format, a...)) }
 	s.state.mu.Lock()

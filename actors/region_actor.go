@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// regionTick lets time pass in a region.
+// regionTick makes a region check its timeouts. From: the node's timer.
 type regionTick struct{}
 
 // retireRegion tells a region that another one runs its blocks now. It finishes its commits, passes on the rest, and stops.

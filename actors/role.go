@@ -14,7 +14,7 @@ import (
 type Role uint8
 
 const (
-	// RolePeer owns a share of the board, and gives it up while its clock or its connection to the store is worse than the others'.
+	// RolePeer owns a share of the board, and gives it up while its clock is wrong or only the other nodes reach the store.
 	RolePeer Role = iota
 	// RoleSoleOwner has the store inside its process. It always owns everything, because no other node could take over.
 	RoleSoleOwner

@@ -36,9 +36,9 @@ func (s *storeIO) planChunk(e user.NeedRollbackPlan) user.ChunkPlanned {
 	return user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: user.PlannedTiles(changes), Failed: err != nil}
 }
 
-// Rollback starts a job that takes placements back: those of some users (j.Users; none: everybody's) in j.Rect since j.SinceMs. Or it undoes
-// the job j.Undoes. Tiles that somebody else has painted since stay. An error that wraps board.ErrRefused says what is wrong with
-// the job.
+// Rollback starts a job that reverts the placements in j.Rect since j.SinceMs: those of j.Users, or everybody's if that is empty. If
+// j.Undoes is set, it undoes that job instead. It keeps tiles that somebody else has painted since. The error of an invalid job wraps
+// board.ErrRefused.
 func (s *System) Rollback(ctx context.Context, j board.Job) (board.Job, error) {
 	job, _, err := s.rollbackJob(ctx, j)
 	if err != nil {

@@ -49,7 +49,7 @@ func (a Alone) Alive(address string) bool { return address == a.Address }
 // waiterBit marks session IDs that stand for a waiting request instead of a session.
 const waiterBit wire.SessionID = 1 << 63
 
-// waiter is a request of this process that waits for an answer of an actor, here or elsewhere. Its functions must not block.
+// waiter holds the callbacks of a request that waits for an actor's answer, such as an HTTP request. They must not block.
 type waiter struct {
 	outcome func(board.PlaceOutcome)
 	status  func(board.UserStatus)
@@ -57,8 +57,8 @@ type waiter struct {
 	jobs    func(envelope.JobsReply)
 }
 
-// router delivers messages to actors, on this node or on another one. It routes placements in open_placements.go, and publishes them in
-// publish.go.
+// router delivers messages to actors, on this node or on another one. This file routes to shards, the feed and subscribers.
+// router_regions.go routes to regions, router_answers.go back to clients, and publish.go to the feeds of all nodes.
 type router struct {
 	env       environment
 	node      Node
@@ -93,7 +93,7 @@ func (r *router) send(to, kind string, message any) bool {
 	return false
 }
 
-// toShard delivers a message that a shard actor understands to the shard's owner.
+// toShard delivers a message to the shard actor on the node that owns the shard.
 func (r *router) toShard(shard int, message any) {
 	r.toShardAt(r.ownership.ShardOwner(shard), shard, message)
 }
@@ -185,13 +185,12 @@ func (r *router) answerWaiter(to user.SessionRef, answer func(waiter)) {
 	}
 }
 
-// toUser delivers a message to a user, by way of its shard.
+// toUser delivers a message to a user, through its shard.
 func (r *router) toUser(userID board.UserID, message user.Message) {
 	r.toShard(userID.Shard(), user.Addressed{User: userID, Message: message})
 }
 
-// toBlock delivers a message to the region that runs a block under the newest settings of this node. The region is spawned
-// at first use.
+// toBlock delivers a message to the region that runs a block, on the node that owns it.
 func (r *router) toBlock(block board.BlockID, message region.Message) {
 	id := r.regionOf(block)
 	r.toRegionAt(r.ownership.RegionOwner(id), id, message)
@@ -239,7 +238,8 @@ func (r *router) toRegionAt(address string, id board.RegionID, message region.Me
 		r.send(address, "region", envelope.TileRequest{At: m.At, To: r.ask(waiter{tile: m.Reply})})
 	case region.ApplyPlacements:
 		r.send(address, "region", m)
-	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone, region.SnapshotDone, region.SnapshotBlocks: // never leave their node
+	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone, region.SnapshotDone, region.SnapshotBlocks:
+		// These never leave their node.
 	}
 }
 
@@ -253,6 +253,7 @@ func (r *router) ownsBlock(block board.BlockID) bool {
 	return r.ownership.RegionOwner(r.regionOf(block)) == r.node.Address
 }
 
+// region returns the actor of a region on this node, and spawns it at first use.
 func (r *router) region(id board.RegionID) *actor.PID {
 	r.regionsMu.RLock()
 	pid := r.regions[id]

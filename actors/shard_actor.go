@@ -30,10 +30,10 @@ type shardActor struct {
 	sys   *System
 	core  *user.Shard
 	users map[board.UserID]*child
-	// parked are the sessions of users without an actor: most people watch most of the time, and an actor costs 1.5 KiB.
+	// parked holds the sessions of users who have no actor at the moment (see shard_children.go).
 	parked map[board.UserID][]user.SessionRef
 
-	spawned uint64     // user actors so far
+	spawned uint64     // how many user actors were spawned
 	refused board.Code // the code of the last HealthChanged that the core got
 	sweptMs int64      // when sweep last looked for idle user actors
 }
@@ -66,7 +66,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.ownershipChanged(ctx, wallMs, m)
 	case processPaused:
 		a.do(ctx, wallMs, a.core.ProcessPaused(wallMs))
-	case user.Addressed:
+	case user.Addressed: // for one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
 		if a.sys.router.passOn(a.index, m) {
 			return
@@ -81,20 +81,20 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		m.reply(a.core.Unfinished())
 	case user.IdleReply:
 		a.stopIfIdle(ctx, m)
-	case user.Effect:
+	case user.Effect: // from one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
 		a.do(ctx, wallMs, a.core.FromUser(wallMs, m))
 	case user.ShardTick:
 		a.updateHealth(ctx, wallMs, trusted)
 		a.sweep(ctx, wallMs)
 		effects := a.core.Receive(wallMs, m)
-		a.sys.metrics.resends.Add(float64(countSent(effects))) // a tick only resends
+		a.sys.metrics.resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.do(ctx, wallMs, effects)
 	case user.ShardMessage:
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
 		a.do(ctx, wallMs, a.core.Receive(wallMs, m))
-		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.Winner()) {
+		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.Winner()) { // it has lost a conflict to a node that has left
 			a.do(ctx, wallMs, a.core.ViewChanged(wallMs))
 		}
 	}
@@ -177,7 +177,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 			sys.recordShardObeys(e)
 		case user.NeedChunk:
 			if sys.blocksLoading() > 0 {
-				continue // the feed would call a chunk empty that it has not heard of yet; the core asks again
+				continue // the feed would report a chunk that is still loading as empty; the core retries
 			}
 			reply := func(i region.ChunkImage) { env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }
 			sys.router.toFeed(feed.GetTiles{Chunk: e.Chunk, Reply: reply})
@@ -189,6 +189,7 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 	}
 }
 
+// tell sends a message to a user's actor. If there is none, it spawns one and gives it the parked sessions.
 func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, m user.Message) {
 	c := a.users[userID]
 	if c == nil {
@@ -240,7 +241,7 @@ func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 	}
 }
 
-// parkedRow brings the row of a user without an actor, for a session that has registered.
+// parkedRow contains the row of a user without an actor, read for a new session. From: the store.
 type parkedRow struct {
 	user    board.UserID
 	session user.SessionRef

@@ -2,13 +2,13 @@ package actors
 
 import "sync"
 
-// slots limits how many commits of a node are in flight (I7). A partition seals its commit only when it gets a slot. So commits grow under
-// load, and a single placement does not wait.
+// slots is a semaphore that never blocks. It limits how many commits of a node are in flight (I7). A partition seals its commit only when it gets a slot.
+// So commits grow under load, and a single placement does not wait.
 type slots struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int
 	taken   int
-	waiting []func() // grants, in the order in which they were asked for: at most one per partition
+	waiting []func() // callbacks of take, oldest first; at most one per partition
 }
 
 // SlotsMin is the least number of slots of a node, however many nodes share the store.
@@ -16,8 +16,7 @@ const SlotsMin = 4
 
 func newSlots(most int) *slots { return &slots{limit: most} }
 
-// slotsOf divides the best number of commits in flight for a store among the nodes. With more, commits would become smaller and the store
-// slower.
+// slotsOf divides the store's slots among the nodes. With more slots, commits would become smaller and the store slower.
 func slotsOf(store, nodes int) int { return max(store/max(nodes, 1), min(store, SlotsMin)) }
 
 // take calls grant once a slot is free: at once, or from a later release. grant must not block.

@@ -25,7 +25,7 @@ const (
 	commitRetryMsMax = 1000
 	// readTimeout bounds one read of a core's state.
 	readTimeout = 30 * time.Second
-	// rowReadsMax is how many users' rows are read at once: a node's sessions may all come back at the same moment.
+	// rowReadsMax is how many users' rows are read at once: a node's sessions may all reconnect at the same moment.
 	rowReadsMax = 256
 )
 
@@ -45,7 +45,7 @@ type storeIO struct {
 	rollback rollbackPlan // cache for the rollback that is running
 }
 
-// failureLogMs is the time between two log lines about failed reads and snapshots: an absent store fails many at once.
+// failureLogMs is the time between two log lines about the same kind of failure. An outage causes many at once.
 const failureLogMs = 1000
 
 // logLimiter allows one log line every failureLogMs.
@@ -167,7 +167,7 @@ func (s *storeIO) readRow(generation uint64, userID board.UserID) user.RowRead {
 }
 
 // loadBlock rebuilds a block from its newest usable snapshot and the journal after it. A snapshot that does not decode is
-// passed over: an older one, or the whole journal, gives the same.
+// skipped: an older one, or the whole journal, gives the same state.
 func (s *storeIO) loadBlock(id board.BlockID, generation uint64) region.BlockLoaded {
 	loaded := region.BlockLoaded{Block: id, Generation: generation}
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// subscriberActor runs a Subscriber.
+// subscriberActor is the shell around feed.Subscriber.
 type subscriberActor struct {
 	index int
 	sys   *System

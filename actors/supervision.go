@@ -8,7 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// Bounds of a supervision.
+// Limits of restarts.
 const (
 	// After a panic, an actor restarts at once. After more than restartsMax panics within restartsWithinMs, it waits for restartPauseMs
 	// first.

@@ -53,7 +53,7 @@ const (
 	healthMs     = 1000 // how often the node checks the store's health
 	loadsMax     = 16   // concurrent block loads and snapshot writes; more wait
 	drainPollMs  = 20   // how often a draining node counts its pending placements
-	// OpenWait is how long a shard may take to count its pending placements. One that takes longer counts as one.
+	// OpenWait is how long Status and Drain wait for the shards to count their placements.
 	OpenWait = time.Second
 )
 
@@ -69,7 +69,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// Validate returns what is missing or impossible.
+// Validate returns an error that lists all missing and invalid fields.
 func (c *Config) Validate() error {
 	var errs []error
 	if c.Store == nil || c.Logger == nil || c.Metrics == nil {
@@ -103,10 +103,10 @@ type System struct {
 	timers  sync.WaitGroup
 
 	sessions        sessionTable
-	regionInstances atomic.Uint64 // regions spawned so far
+	regionInstances atomic.Uint64 // how many regions were spawned
 	people          people
 	userProps       *actor.Props
-	instances       atomic.Uint64               // user cores made so far
+	instances       atomic.Uint64               // how many user cores were made
 	generations     [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
 	users           atomic.Int64                // user actors alive
 	blocks          atomic.Int64                // blocks of the running regions
@@ -352,6 +352,7 @@ func (s *System) loadAllBlocks() {
 	}
 }
 
+// blockReady records that the feed has received a block.
 func (s *System) blockReady(b board.BlockID) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()

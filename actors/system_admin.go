@@ -200,7 +200,7 @@ func (s *System) Jobs(ctx context.Context) ([]board.Job, error) {
 	}
 }
 
-// Status returns what an operator wants to know of this node at a glance.
+// Status returns a summary of this node for operators.
 func (s *System) Status(context.Context) board.Status {
 	rules := s.router.rules.Load()
 	st := board.Status{
@@ -282,7 +282,7 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge("placed_board_height", "Height of the board in tiles.", func() float64 { return float64(s.Settings().Height) })
 	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().Lagging) })
 	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c feed.SubscriberCounters) int64 { return c.Lags })
-	counter("placed_ws_recoveries_total", "Times that a lagging session was brought back to date.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
+	counter("placed_ws_recoveries_total", "Times that a lagging session caught up.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
 	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.RepliesDropped })
 	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Repairs })
 	counter("placed_resumes_total", "Resumes asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Resumes })

@@ -192,10 +192,11 @@ func (w *watchers) tell(e feed.TellWatchers) {
 	}
 }
 
-// WatchPlacements calls notify after each frame that shows something new, from this moment on and until the system stops, with the placements
-// in it, in the order of each chunk. BoardBody already shows them. If the feed has missed single placements, notify gets each changed tile
-// once, without a user. If lost is true, read the whole board again. notify is called by the feed: it must not block or ask for the board, and
-// not keep placed.
+// WatchPlacements calls notify with the placements of each new frame, until the system stops. They are ordered within each chunk, and
+// BoardBody already shows them. If the feed has missed some placements, notify gets each changed tile once, without a user. If lost is true,
+// read the whole board again.
+//
+// notify runs in the feed actor. It must not block, ask for the board, or keep the slice.
 func (s *System) WatchPlacements(notify func(placed []board.PlacedTile, lost bool)) {
 	s.watchers.mu.Lock()
 	s.watchers.all = append(s.watchers.all, notify)
@@ -209,7 +210,7 @@ func (s *System) Settings() board.SettingsRecord { return s.router.rules.Load().
 // Epoch returns the board's epoch.
 func (s *System) Epoch() uint64 { return s.meta.Epoch }
 
-// Incarnation returns the process's random number.
+// Incarnation returns the random ID of this process.
 func (s *System) Incarnation() uint64 { return s.node.Incarnation }
 
 // Online returns how many people are connected to all nodes. A user counts once for each node, a spectator once for each connection.

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// sessionTable tells which user a session belongs to. It is split so that sessions rarely wait for each other.
+// sessionTable maps sessions to their users. It is striped to reduce lock contention.
 type sessionTable [64]struct {
 	mu    sync.RWMutex // guards users
 	users map[wire.SessionID]board.UserID
@@ -43,7 +43,7 @@ func (t *sessionTable) remove(id wire.SessionID) (board.UserID, bool) {
 	return userID, ok
 }
 
-// Connect gives a connection to a subscriber and returns the session's id. user "" is a spectator.
+// Connect hands a connection to a subscriber and returns the ID of the new session. An empty userID is a spectator.
 func (s *System) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
 	id := s.router.newSessionID()
 	s.sessions.add(id, userID)
@@ -61,7 +61,7 @@ func (s *System) Disconnect(id wire.SessionID) {
 	}
 }
 
-// Receive takes a client's decoded message. It never blocks.
+// Receive routes a client's message: a placement to the user's shard, anything else to the session's subscriber. It never blocks.
 func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	place, ok := message.(*wire.Place)
 	if !ok {
@@ -79,7 +79,7 @@ func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	s.router.place(user.PlaceTile{Request: request, ReplyTo: to})
 }
 
-// precheck finds the refusals that need no user actor.
+// precheck returns a reason to refuse a placement that is clear without asking the user actor, or CodeOK.
 func (s *System) precheck(userID board.UserID, colour int) board.Code {
 	switch {
 	case userID == "":
@@ -96,7 +96,7 @@ func refusalOf(r board.PlaceRequest, code board.Code, waitMs int64) board.PlaceO
 	return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: code, Turn: r.Turn, Nonce: r.Nonce, At: r.At, WaitMs: waitMs}
 }
 
-// Place asks for a placement and waits until it is accepted or refused. The verdict is "charged" if the placement is recorded but slow to
+// Place submits a placement for an HTTP request and waits for the answer. The verdict is "charged" if the placement is recorded but slow to
 // reach the board, and "unknown" if ctx ends first.
 func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOutcome {
 	if code := s.precheck(r.User, int(r.Colour)); code != board.CodeOK {
@@ -114,7 +114,7 @@ func (s *System) Place(ctx context.Context, r board.PlaceRequest) board.PlaceOut
 	}
 }
 
-// withCurrentColour fills in what the board shows at the tile of a refusal.
+// withCurrentColour adds the tile's current colour to a refusal, so that the client can redraw the tile.
 func (s *System) withCurrentColour(ctx context.Context, o board.PlaceOutcome) board.PlaceOutcome {
 	if o.Verdict != board.VerdictRefused || !s.router.rules.Load().Settings().Bounds().Contains(o.At) {
 		return o

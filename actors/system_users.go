@@ -9,8 +9,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// KnownUser reports whether the board has ever seen a user: a row in the store, which the first placement or ban makes, or a
-// session on this node now.
+// KnownUser reports whether a user has ever placed or been banned, or is connected to this node now.
 func (s *System) KnownUser(ctx context.Context, user board.UserID) (bool, error) {
 	if s.people.has(user) {
 		return true, nil

@@ -42,7 +42,7 @@ func (a *userActor) Receive(ctx actor.Context) {
 	}
 }
 
-// do carries out what the core wants done.
+// do carries out the core's effects.
 func (a *userActor) do(ctx actor.Context, effects []user.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
@@ -56,7 +56,7 @@ func (a *userActor) do(ctx actor.Context, effects []user.Effect) {
 	}
 }
 
-// userOf returns the shard and the user that the id of a user actor names: "shard-17/42/alice".
+// userOf parses the ID of a user actor, such as "shard-17/42/alice".
 func userOf(id string) (int, board.UserID) {
 	parts := strings.SplitN(id, "/", 3)
 	shard, err := strconv.Atoi(strings.TrimPrefix(parts[0], "shard-"))

@@ -183,7 +183,7 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	}
 	s.forgetPeers(now.alive)
 	if nonMember := s.nonMemberAddress.Load(); nonMember != nil && now.alive[*nonMember] {
-		s.nonMemberMs.Store(0) // they have found each other
+		s.nonMemberMs.Store(0) // that node has joined
 	}
 	s.router.resendOrphans(false)
 	s.env.After(registerAgainMs*time.Millisecond, func() {
@@ -195,7 +195,7 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	return gone
 }
 
-// takeOver loads every used block of this node's share, because nobody may have published their last commits. Old owners that are still
+// takeOver loads every used block of this node's share, because their last commits may be unpublished. Old owners that are still
 // running first get time to finish their commits.
 func (s *System) takeOver(gone bool) {
 	if s.config.Role != RolePeer {

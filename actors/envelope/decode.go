@@ -174,7 +174,7 @@ func (d *reader) point() board.Point {
 	return board.Point{X: int(d.upTo(board.SideMax - 1)), Y: int(d.upTo(board.SideMax - 1))}
 }
 
-// anyPoint reads what a client asked for, which may lie off every board.
+// anyPoint reads a point that a client sent, which may lie off the board.
 func (d *reader) anyPoint() board.Point { return board.Point{X: int(d.int()), Y: int(d.int())} }
 
 func (d *reader) block() board.BlockID {

@@ -114,7 +114,7 @@ func (e *writer) text(s string) {
 func (e *writer) point(p board.Point)   { e.uint(uint64(p.X)); e.uint(uint64(p.Y)) }
 func (e *writer) ref(r user.SessionRef) { e.text(r.Node); e.fixed(uint64(r.Session)) }
 
-// anyPoint encodes what a client asked for, on the board or not: the answer names it.
+// anyPoint encodes a point that a client sent, which may lie off the board.
 func (e *writer) anyPoint(p board.Point) {
 	e.int(int64(p.X))
 	e.int(int64(p.Y))

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Messages between nodes that no actor receives.
+// These messages exist only between nodes. System.Deliver turns them into messages for actors.
 
 // PublishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every deltaMs.
 // To: the feed.
@@ -28,7 +28,7 @@ type NodeStatus struct {
 	Regions         int
 	BlocksLoaded    int
 	Users           int
-	OpenCharges     int
+	OpenCharges     int // part of the format, but neither set nor read
 	Ready           bool
 	Shards          []ShardStatus     // the shards that the sender owns
 	Blocks          []feed.BlockCount // placement counts of blocks that the sender owns

@@ -42,8 +42,8 @@ type Feed struct {
 	hashes      board.Hashes            // combined hashes of all chunks on the board
 	ring        []ringEntry             // recent frames, for clients that reconnect
 	ringBytes   int
-	sections    []wire.Section
-	watched     bool
+	sections    []wire.Section     // scratch space for repairs
+	watched     bool               // Watch was called
 	placed      []board.PlacedTile // placements since the newest frame, collected only after Watch
 	lost        bool               // placed is incomplete
 	out         []Effect
@@ -54,8 +54,7 @@ type ringEntry struct {
 	sealed wire.Sealed
 }
 
-// New returns the core of a feed without a board. tick is the number of the newest frame of an earlier feed of the same
-// process.
+// New returns the core of a feed with an empty board. After a restart of the actor, tick is the number of the last frame; otherwise it is 0.
 func New(epoch, incarnation, tick uint64, rules *partition.Rules) *Feed {
 	f := &Feed{
 		epoch: epoch, incarnation: incarnation, tick: tick, rules: rules, restarted: tick > 0,
@@ -134,7 +133,7 @@ func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 		t := &m.Tiles[i]
 		c := f.chunk(t.Chunk)
 		switch {
-		case t.Sequence <= c.received:
+		case t.Sequence <= c.received: // a duplicate
 		case t.Sequence == c.received+1:
 			c.received++
 			c.waiting = append(c.waiting, wire.Tile{Index: t.Tile, Colour: t.Colour})
@@ -177,7 +176,7 @@ func (f *Feed) hasGap(b board.BlockID) bool {
 	return false
 }
 
-// blockImages takes over chunks that are newer than the feed's copy.
+// blockImages replaces the feed's chunks by the images that are newer.
 func (f *Feed) blockImages(m BlockImages) {
 	for _, image := range m.Chunks {
 		c := f.chunk(image.Chunk)

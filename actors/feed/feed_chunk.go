@@ -26,7 +26,8 @@ type chunkCopy struct {
 	isDirty             bool
 }
 
-// apply applies what the chunk has received, and returns the section that does the same to a client.
+// apply applies the waiting changes, and returns them as a section of a frame. It picks the smallest form: every placement, the last
+// colour of each changed tile, or the whole image.
 func (c *chunkCopy) apply() wire.Section {
 	if c.replacement != nil {
 		c.tiles = *c.replacement

@@ -18,7 +18,7 @@ func (f *Feed) placements(b board.BlockID) uint64 {
 	return sum
 }
 
-// compare asks for the images of blocks of which others have more placements.
+// compare requests the images of blocks for which another node reports more placements.
 func (f *Feed) compare(wallMs int64, blocks []BlockCount) {
 	for _, b := range blocks {
 		if f.placements(b.Block) < b.Placements {

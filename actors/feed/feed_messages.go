@@ -58,7 +58,7 @@ type GetColour struct {
 // GetBody asks for the packed board as of the newest frame. From: an HTTP request.
 type GetBody struct{ Reply func(PublishedBody) } // must not block
 
-// GetTiles asks for one chunk's tiles with everything received. From: an HTTP request, the ops shard.
+// GetTiles asks for one chunk's tiles, including placements that wait for the next frame. From: an HTTP request, the ops shard.
 type GetTiles struct {
 	Chunk board.ChunkID
 	Reply func(region.ChunkImage) // Tiles nil for a chunk without placements; must not block
@@ -83,15 +83,15 @@ type PublishedBody struct {
 	Body []byte
 }
 
-// Effect is what a feed core wants done.
+// Effect is an action that a feed core asks its shell to carry out.
 //
 //sumtype:decl
 type Effect interface{ feedEffect() }
 
-// ToSubscribers gives a message to every subscriber of the node.
+// ToSubscribers sends a message to every subscriber of the node.
 type ToSubscribers struct{ Message SubscriberMessage }
 
-// ToSubscriber gives a message to one subscriber.
+// ToSubscriber sends a message to one subscriber.
 type ToSubscriber struct {
 	Subscriber int
 	Message    SubscriberMessage

@@ -46,14 +46,14 @@ type Subscriber struct {
 	table        map[board.ChunkID]ChunkMark // every chunk on the board that has placements
 	wholeBase    wire.Sealed                 // table as a wire.Base; nil until a session needs it
 	sessions     map[wire.SessionID]*session
-	order        []*session // writes start at a rotating place, so that nobody is always last
-	firstSession int        // index in order at which the next round of writes begins
+	order        []*session // the same sessions, in the order of writing
+	firstSession int        // where a round of writes begins; it rotates, so that nobody is always last
 	backlog      []update
 	joined       map[span]wire.Sealed // frames of the backlog, concatenated
 	viewers      int                  // sessions that have subscribed
 	crowd        int                  // see SubscriberCrowd
-	online       int
-	asks         uint64 // repair requests sent to the feed so far
+	online       int                  // people connected to all nodes, for heartbeats
+	asks         uint64               // repair requests sent to the feed so far
 	counters     SubscriberCounters
 	out          []SubscriberEffect
 }
@@ -249,7 +249,7 @@ func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
 	x.state = sessionLive
 	for _, sealed := range m.Messages {
 		if x.lagging || s.write(x, sealed) == wire.WriteBusy {
-			s.sendBase(x) // the socket is full in the middle: the client compares the rest with a base
+			s.sendBase(x) // the socket filled up, so the client gets a base and requests a repair
 			return
 		}
 	}
@@ -273,7 +273,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	return h
 }
 
-// frame moves on to the next tick.
+// frame updates the table and queues a new frame for the sessions.
 func (s *Subscriber) frame(wallMs int64, m FrameMade) {
 	s.tick, s.hashes, s.wholeBase = m.Tick, m.Hashes, nil
 	for _, mark := range m.Marks {

@@ -3,7 +3,7 @@ package feed
 // SubscriberCounters counts what a subscriber did since it was made.
 type SubscriberCounters struct {
 	Sends, SendBytes, Lags, Recoveries, RepliesDropped, Repairs, Resumes int64
-	Lagging                                                              int64 // at the moment
+	Lagging                                                              int64 // sessions that lag now
 }
 
 // Add adds the counters of another subscriber.

@@ -116,15 +116,15 @@ func (RegisterAgain) subscriberMessage()     {}
 func (WriteSlotGranted) subscriberMessage()  {}
 func (SubscriberTick) subscriberMessage()    {}
 
-// SubscriberEffect is what a subscriber core wants done.
+// SubscriberEffect is an action that a subscriber core asks its shell to carry out.
 //
 //sumtype:decl
 type SubscriberEffect interface{ subscriberEffect() }
 
-// ToFeed gives a message to the node's feed.
+// ToFeed sends a message to the node's feed.
 type ToFeed struct{ Message Message }
 
-// ToShard gives a message to the shard of a user.
+// ToShard sends a message to the shard of a user.
 type ToShard struct {
 	User    board.UserID
 	Message user.Message

@@ -114,7 +114,7 @@ func (x *session) want(chunks []wire.ChunkAt) {
 	}
 }
 
-// write sends a message and counts; it marks the session as lagging when the socket is full.
+// write sends and counts a message. It marks the session as lagging when the socket is full.
 func (s *Subscriber) write(x *session, m wire.Sealed) wire.WriteStatus {
 	status := x.conn.Send(m)
 	switch status {

@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Outcome is what became of a sealed commit.
+// Outcome is the result of a commit.
 type Outcome uint8
 
 // The outcomes.
@@ -17,8 +17,8 @@ const (
 	OutcomeUnknown                  // retry the same bytes
 )
 
-// Committer makes the commits of one partition, one at a time. A sealed commit keeps its bytes and its attempt id, so it can be retried
-// until its outcome is known. The cores of Shard, Block and settings.Writer each have one.
+// Committer makes the commits of one partition, one at a time. To seal a commit is to fix its bytes and give it a random attempt ID.
+// It can then be retried until its outcome is known. The cores of Shard, Block and settings.Writer each have one.
 type Committer struct {
 	partition store.Partition
 	owner     store.Owner

@@ -14,7 +14,7 @@ const (
 // Elapsed reports whether ms have passed since sinceMs, or the wall clock has jumped back.
 func Elapsed(nowMs, sinceMs, ms int64) bool { return !StillWaiting(nowMs, sinceMs+ms, ms) }
 
-// StillWaiting reports whether a wait until untilMs is still running. mostMs is the longest possible wait: if more is left, the wall clock has
+// StillWaiting reports whether a wait until untilMs is still running. maxMs is the longest possible wait: if more is left, the wall clock has
 // jumped back, and the wait ends.
 func StillWaiting(nowMs, untilMs, mostMs int64) bool {
 	return nowMs < untilMs && untilMs-nowMs <= mostMs

@@ -27,8 +27,8 @@ const (
 
 // Block puts the placements of one block in order and writes them to its journal. A region actor runs one core for each of its blocks.
 //
-// Shards send placements as ApplyPlacements. Block applies each ticket once (I3), without checking the settings again, and numbers the placements of each chunk
-// (I4). After the commit it answers the shards (PlacementsConfirmed) and tells the feed (Publish).
+// Shards send placements as ApplyPlacements. Block applies each ticket once (I3), without checking the settings again.
+// It numbers the placements of each chunk (I4). After the commit it answers the shards (PlacementsConfirmed) and tells the feed (Publish).
 type Block struct {
 	id         board.BlockID
 	node       partition.Node
@@ -52,7 +52,7 @@ type Block struct {
 
 	snapshotVersion uint64 // the block's version in its newest snapshot
 	snapshotBusy    bool
-	flushing        bool              // the node stops, so every change must get into a snapshot
+	flushing        bool              // the node is stopping, so every change must get into a snapshot
 	sinceSnapshot   int               // placements since the newest snapshot
 	changedAtMs     int64             // time of the first placement since the newest snapshot; 0 if there is none
 	tileRequests    []GetTile         // requests that wait until the block is loaded
@@ -61,7 +61,7 @@ type Block struct {
 	out             []Effect
 }
 
-// arrival is a placement that waits for its commit.
+// arrival is a placement that the block has received but not committed yet.
 type arrival struct {
 	store.Pending
 	from      string // address of the node that gets the confirmation
@@ -102,7 +102,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	case SnapshotDone:
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
-		if b.loaded { // otherwise drive loads, and loading publishes
+		if b.loaded { // otherwise the block publishes once it has loaded
 			b.publishImages("")
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}
@@ -337,6 +337,7 @@ func appliedTiles(placements []board.Placement) []PublishedTile {
 	return tiles
 }
 
+// blockLoaded takes the state from the store, publishes it, and handles the messages that waited.
 func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 	if m.Generation != b.generation || b.loaded {
 		return

@@ -6,8 +6,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Message is what a region actor understands. Every message names a block; the receiver knows by its own newest
-// settings which region runs it.
+// Message is what a region actor understands. Messages name a block, not a region, because the size of regions can change.
 //
 //sumtype:decl
 type Message interface{ regionMessage() }
@@ -53,7 +52,7 @@ type HeadChecked struct {
 }
 
 // EnsureLoaded asks a region to load the block, or to check its head, and to publish it. From: the system, at the start and after a
-// membership change, and the feed.
+// membership change.
 type EnsureLoaded struct{ Block board.BlockID }
 
 // PullBlock asks for the current chunks of the block. From: a feed that lacks placements. Answer: Images to that feed. Can come from
@@ -90,12 +89,12 @@ type TileKnown struct {
 	Version uint64 // the block's commit that placed the tile last; 0: nobody has
 }
 
-// Effect is what a block core wants done.
+// Effect is an action that a block core asks its shell to carry out.
 //
 //sumtype:decl
 type Effect interface{ regionEffect() }
 
-// AnswerShard tells a shard which tickets are placed.
+// AnswerShard tells a shard which tickets are on the board.
 type AnswerShard struct {
 	To      string // address of the shard's node
 	Message user.PlacementsConfirmed
@@ -178,7 +177,7 @@ type PublishedTile struct {
 	User     board.UserID
 }
 
-// Images contains a block's chunks as they stand.
+// Images contains the current tiles of a block's chunks.
 type Images struct {
 	Block   board.BlockID
 	Version uint64

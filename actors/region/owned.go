@@ -9,8 +9,8 @@ import (
 
 // What a block does when another node may have committed to it: after a conflict, after a membership change, and when its region stops.
 
-// headChecked reloads the block if another node has committed to it. That node may not have published its placements here. A commit in flight
-// finds out by itself.
+// headChecked reloads the block if another node has committed to it. That node may not have published its placements here. With a commit in
+// flight it does nothing, because that commit will end in a conflict.
 func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 	if m.Failed || m.Generation != b.generation || !b.loaded || b.commits.InFlight != nil {
 		return
@@ -39,7 +39,7 @@ func (b *Block) reload(wallMs int64) {
 
 // takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
 func (b *Block) takeQueued() []ApplyPlacements {
-	unplaced, waiting := b.early, b.queue // one is empty: early fills before loading, queue after it
+	unplaced, waiting := b.early, b.queue // only one of the two is in use at a time
 	if b.commits.InFlight == nil {
 		waiting = slices.Concat(b.arrivals, b.queue)
 	}

@@ -20,7 +20,7 @@ type Change struct {
 	Reply   func(board.SettingsRecord, error) // must not block
 }
 
-// CommitDone tells the outcome of a settings commit. From: the store.
+// CommitDone reports the outcome of a settings commit. From: the store.
 type CommitDone struct {
 	Attempt uint64
 	Result  store.Result
@@ -44,18 +44,18 @@ func (Change) settingsMessage()       {}
 func (CommitDone) settingsMessage()   {}
 func (VersionsRead) settingsMessage() {}
 
-// Effect is what a settings core wants done.
+// Effect is an action that a settings core asks its shell to carry out.
 //
 //sumtype:decl
 type Effect interface{ settingsEffect() }
 
-// MakeCommit gives a sealed commit to the store. Answer: CommitDone.
+// MakeCommit sends a sealed commit to the store. Answer: CommitDone.
 type MakeCommit struct{ Commit *store.Commit }
 
 // ReadVersions asks the store for the versions from From on. Answer: VersionsRead.
 type ReadVersions struct{ From uint64 }
 
-// Announce gives newer settings to every shard, region and feed of the node.
+// Announce sends newer settings to every shard, region and feed of the node.
 type Announce struct{ Rules *partition.Rules }
 
 // AnswerChange answers Change. It follows Announce, so the caller already sees the new settings on this node.

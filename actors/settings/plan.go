@@ -61,7 +61,7 @@ func (w *Writer) seal(value []byte) {
 	w.out = append(w.out, MakeCommit{w.commits.Seal(w.sealed.Version, nil, []store.Row{{Value: value}})})
 }
 
-// truncate shortens text to at most most bytes, between characters, on one line.
+// truncate shortens text to one line of at most maxBytes, without splitting a character.
 func truncate(text string, most int) string {
 	text = strings.ReplaceAll(text, "\n", "; ")
 	for len(text) > most {

@@ -3,8 +3,16 @@
 // Begin with user.go: a [User] enforces one person's cooldown and answers retries. Then read shard.go: a [Shard] is the parent of many users.
 // It commits their placements to its outbox, and delivers them until the blocks confirm them. One extra shard, the ops shard, runs the
 // operators' clears and rollbacks (jobs.go).
-// A placement is recorded once it is in the committed outbox, and pending from then until its block confirms it. A confirmed placement is
-// applied: it is on the board, and its user hears "accepted".
+//
+// A placement passes through these states:
+//
+//	queued    waits for the shard's next commit, and can still be refused
+//	sealed    is part of the commit in flight
+//	recorded  is in the committed outbox, and pending until its block confirms it; after a second, the client gets "charged"
+//	applied   is on the board; the client gets "accepted"
+//	removed   has left the outbox, with a later commit
+//
+// A user's row is what the store keeps about a user: the last placement and the ban.
 //
 // Both cores take a message and the time, and return effects. They read no clock and do no I/O. Their shells are actors/user_actor.go and
 // actors/shard_actor.go.

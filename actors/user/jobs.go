@@ -34,13 +34,13 @@ type StartJob struct {
 // GetJobs asks for the jobs, the newest first. From: the admin API.
 type GetJobs struct{ Reply func([]board.Job) }
 
-// ChunkRead brings a chunk's tiles as the node's feed has them. From: the feed.
+// ChunkRead contains a chunk's tiles as the node's feed has them. From: the feed.
 type ChunkRead struct {
 	Chunk board.ChunkID
 	Tiles *board.Tiles // nil for a chunk without placements; not changed after sending
 }
 
-// ChunkPlanned brings what a rollback has to write in a chunk, from the journals. From: the store.
+// ChunkPlanned contains what a rollback has to write in a chunk, from the journals. From: the store.
 type ChunkPlanned struct {
 	Number uint64 // identifies the job
 	Chunk  board.ChunkID
@@ -63,7 +63,7 @@ func (ChunkPlanned) shardMessage() {}
 // that has to change. The commit that records the placements also stores the cursor, so a job continues there after a crash.
 type jobs struct {
 	all     []*job
-	forPlan []store.Job // the same jobs, for planning roll-backs; messages share this slice, so it only grows
+	forPlan []store.Job // the same jobs, for planning rollbacks; messages share this slice, so it only grows
 }
 
 // cursor is a place in a job's walk: the next tile of the next chunk.
@@ -74,9 +74,9 @@ type cursor struct {
 
 type job struct {
 	board.Job
-	number       uint64        // the nonce of its placements
+	number       uint64        // identifies the job; its placements carry it as their nonce
 	at           cursor        // the next tile to queue
-	sealed       cursor        // after the last placement that is in a commit; this one is stored
+	sealed       cursor        // the tile after the last sealed placement; the job's row stores it
 	made         int           // placements made so far
 	queued       int           // placements that are not in a commit yet
 	open         int           // placements that are in a commit, but not on the board yet
@@ -85,7 +85,7 @@ type job struct {
 	ready        bool          // the plan belongs to the chunk at the cursor
 	readyMs      int64         // when the plan arrived
 	retryAtMs    int64         // when to ask for the chunk or plan again
-	retryAfterMs int64         // the length of that wait; 0 if no request is open
+	retryAfterMs int64         // the length of that wait; 0 if no request is in flight
 	isDirty      bool          // the job's row has to be written
 	reply        func(board.Job, error)
 }
@@ -209,7 +209,7 @@ func (l *jobs) copyUndone(j *job) error {
 	return fmt.Errorf("actors: undo job: %w: there is no job %q", board.ErrRefused, j.Undoes)
 }
 
-// fillUsers completes a job of an older program, which names its only user in User alone.
+// fillUsers sets Users for a job from an older version of placed, which has only User.
 func fillUsers(j *board.Job) {
 	if j.Users == "" && j.User != "" {
 		j.Users = board.NewUserList(j.User)
@@ -233,7 +233,7 @@ func CheckJob(j *board.Job) error {
 			return fmt.Errorf("actors: start job: %w: user %q: %w", board.ErrRefused, user, err)
 		}
 	}
-	if len(users) > 0 && j.User != users[0] { // older programs know User alone
+	if len(users) > 0 && j.User != users[0] { // older versions read only User
 		return fmt.Errorf("actors: start job: %w: user %q is not the first of the users", board.ErrRefused, j.User)
 	}
 	if r := j.Rect; !r.Valid() && j.Undoes == "" {

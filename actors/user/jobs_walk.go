@@ -82,7 +82,7 @@ func (j *job) walk(s *Shard, wallMs int64) {
 	}
 }
 
-// prepare requests the plan for a chunk, unless a request is open.
+// prepare requests the plan for a chunk, unless a request is in flight.
 func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
 	switch {
 	case j.retryAfterMs != 0 && partition.StillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):

@@ -22,9 +22,10 @@ const (
 	ResendMs = 500
 	// unknownMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
 	unknownMs = 3000
-	// chargedAfterMs is when a recorded placement that is not on the board yet is answered "charged"; "accepted" follows.
+	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
+	// cooldown has begun. "accepted" follows.
 	chargedAfterMs = 1000
-	// RemoveMs is how long an applied placement stays in the outbox if no other commit comes that can remove it.
+	// RemoveMs is how long an applied placement stays in the outbox at most. Then the shard commits just to remove it.
 	RemoveMs = 1000
 	// storeRetryMs is the retry hint of a refusal while the store is unavailable.
 	storeRetryMs = 1000
@@ -32,8 +33,8 @@ const (
 
 // Shard records the placements of the users of one shard. It is the core of the shard actor.
 //
-// It collects requests of its users, commits them together to its outbox, and sends them to their blocks until those answer PlacementsConfirmed. Once a
-// placement is in the outbox, it will reach the board. It can no longer be rejected.
+// It collects requests of its users, commits them together to its outbox, and sends them to their blocks until each is confirmed.
+// Once a placement is in the outbox, it will reach the board. It can no longer be refused.
 type Shard struct {
 	index      int
 	node       partition.Node
@@ -66,7 +67,7 @@ type Shard struct {
 	sealed        sealedShard
 	unconfirmed   int   // placements that are queued, in a commit, or pending
 	removals      int   // applied placements that are still in the outbox
-	removeAt      int64 // when those removals get a commit of their own
+	removeAt      int64 // when the shard commits just to remove them
 	jobs          jobs  // empty except in the ops shard
 	out           []ShardEffect
 }
@@ -240,7 +241,7 @@ func (s *Shard) hasWork(wallMs int64) bool {
 // requestPlacement queues a placement, unless the shard has no room or refuses all placements at the moment.
 func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	if e.Generation != s.generation {
-		return // the user hears Reload and answers "unknown"
+		return // the user actor gets Reload and answers "unknown"
 	}
 	refuse := func(code board.Code, waitMs int64) {
 		s.tell(e.User, PlacementRejected{Turn: e.Turn, Code: code, WaitMs: waitMs})
@@ -295,7 +296,7 @@ func (e *AskBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, Ba
 // askBan queues a ban. The next commit writes all queued bans, so e.Before is still current when the ban is written.
 func (s *Shard) askBan(e AskBan) {
 	switch {
-	case e.Generation != s.generation: // the user hears Reload and answers "unknown"
+	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"
 	case len(s.bans) >= shardBansMax:
 		s.tell(e.User, BanRefused{To: e.To, Code: board.CodeBusy, WaitMs: BusyRetryMs})
 	default:

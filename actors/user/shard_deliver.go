@@ -54,7 +54,7 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 	}
 }
 
-// confirm marks a placement as applied, which ends its wait, and tells its user or job.
+// confirm marks a placement as applied, and tells its user or job.
 func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
 	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
 	if s.removals == 0 {

@@ -75,7 +75,7 @@ func (SettingsChanged) shardMessage()     {}
 func (HealthChanged) shardMessage()       {}
 func (ShardTick) shardMessage()           {}
 
-// ShardEffect is what a shard core wants done.
+// ShardEffect is an action that a shard core asks its shell to carry out.
 //
 //sumtype:decl
 type ShardEffect interface{ shardEffect() }
@@ -120,7 +120,7 @@ type ForwardToOwner struct {
 	Message Message
 }
 
-// ShardObeys reports which version of the settings the shard obeys.
+// ShardObeys reports the settings version of the shard's last commit. Operators use it to see when a change is active everywhere.
 type ShardObeys struct {
 	Shard   int
 	Version uint64
@@ -184,6 +184,6 @@ type Delivery struct {
 // OwnerChanged tells a shard of a membership change. From: the system.
 type OwnerChanged struct {
 	Owned    bool // this node owns the shard now
-	Gone     bool // a member is gone
+	Gone     bool // some node has left the cluster
 	Handover bool // the previous owner is another node and still alive
 }

@@ -1,7 +1,6 @@
 package user
 
-// The outbox of a shard: which placements are queued, recorded, applied or removed, and how much room is left (I7). shard.go moves them
-// along.
+// The outbox of a shard: which placements are queued, recorded, applied or removed, and how much room is left (I7).
 
 import (
 	"slices"
@@ -15,7 +14,7 @@ type outboxEntry struct {
 	store.Pending
 	before       store.UserRow // the user's row before the placement, for the last check
 	older        *outboxEntry  // the user's previous placement, if it was still in the outbox
-	banned       store.Ban     // the user's ban, which the removal writes again
+	banned       store.Ban     // the user's ban, which every write of the row must keep
 	state        entryState
 	sequence     uint64 // the placement's number in its chunk; 0 until the block has confirmed it
 	version      uint64 // commit of the block's journal with the placement

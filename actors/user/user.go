@@ -14,7 +14,7 @@ const (
 	waitingMax = 8
 	// repliesMax is how many retries of one placement can wait for its answer. More are refused as busy.
 	repliesMax = 32
-	// SessionsMax is how many sessions of a user are told about its turns. Beyond that, the oldest one is dropped.
+	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
 	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
 	MaxClockSkewMs = 250
@@ -32,9 +32,9 @@ type User struct {
 	id         board.UserID
 	node       partition.Node
 	generation uint64 // the shard's generation; see Shard.Generation
-	instance   uint64 // tells this core from earlier ones of the same user, whose answers it ignores
+	instance   uint64 // identifies this core, so that it can ignore answers to an earlier core of the same user
 
-	loaded            bool
+	loaded            bool // row is valid
 	rowRequested      bool // AskRow was sent, and the row has not arrived yet
 	fresh             bool // the row was read after the current request had arrived, so it need not be read again
 	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
@@ -134,6 +134,7 @@ func (u *User) wait(m Message) {
 	}
 }
 
+// serve handles a request once the row is loaded.
 func (u *User) serve(nowMs int64, m Message) {
 	switch m := m.(type) {
 	case PlaceTile:
@@ -262,6 +263,7 @@ func ReadyAtMs(row *store.UserRow, rules *partition.Rules, node partition.Node) 
 	return ready
 }
 
+// waitMs returns what is left of the cooldown.
 func (u *User) waitMs(nowMs int64, rules *partition.Rules) int64 {
 	return max(0, ReadyAtMs(&u.row, rules, u.node)-nowMs)
 }
@@ -284,6 +286,7 @@ func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
 	}
 }
 
+// rowLoaded takes the row, resumes an unfinished placement of an earlier core, and serves the requests that waited.
 func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
 	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
 		return
@@ -344,6 +347,7 @@ func (u *User) placementRecorded(m PlacementRecorded) {
 	}
 }
 
+// placementApplied answers "accepted", because the placement is on the board.
 func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
 	if !u.loaded || u.row.Turn != m.Turn {
 		return
@@ -384,7 +388,7 @@ func (u *User) reload(generation uint64) {
 }
 
 // Leave stops the core and returns the waiting requests, for the user's next actor on another node. Requests that were forwarded before are
-// refused, so that none circles for ever.
+// refused, so that none is forwarded in a loop.
 func (u *User) Leave() (toForward []Message, effects []Effect) {
 	u.out = u.out[:0]
 	for _, m := range u.waiting {

@@ -9,7 +9,7 @@ import (
 
 // SessionRef is the address for an answer: a session or a waiting HTTP request on a node.
 type SessionRef struct {
-	Node    string // address; "" for this node
+	Node    string // the node's address
 	Session wire.SessionID
 }
 
@@ -27,7 +27,7 @@ type PlaceTile struct {
 	Rules     *partition.Rules // set by the shard
 }
 
-// RegisterSession subscribes a session to the user's turns. From: a subscriber, again after each membership change. Answer: TellStatus. Can
+// RegisterSession subscribes a session to the user's status. From: a subscriber, again after each membership change. Answer: TellStatus. Can
 // come from another node.
 type RegisterSession struct {
 	User      board.UserID
@@ -43,7 +43,7 @@ type ForgetSession struct {
 	Forwarded bool
 }
 
-// SetBan bans a user until a time in Unix milliseconds, or with 0 takes the ban back. From: the admin API. Answer: Answer
+// SetBan bans a user until a time in Unix milliseconds, or lifts the ban if that is 0. From: the admin API. Answer: Answer
 // with VerdictAccepted when it is durable. Can come from another node.
 type SetBan struct {
 	User      board.UserID
@@ -58,7 +58,7 @@ type RowLoaded struct {
 	Generation uint64
 	Instance   uint64         // copied from AskRow. A restarted actor keeps its mailbox, which may hold older answers
 	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
-	Open       bool           // the row's placement is not on the board yet
+	Open       bool           // the row's placement is recorded, but not on the board yet
 	Placing    *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
 	Failed     bool           // the store could not be read; the shard tries again
 	Rules      *partition.Rules
@@ -132,18 +132,18 @@ func (SettingsChanged) userMessage()   {}
 func (Reload) userMessage()            {}
 func (GetIdle) userMessage()           {}
 
-// Effect is what a user core wants done.
+// Effect is an action that a user core asks its shell to carry out.
 //
 //sumtype:decl
 type Effect interface{ userEffect() }
 
-// Answer gives an outcome to one session.
+// Answer sends an outcome to one session.
 type Answer struct {
 	To      SessionRef
 	Outcome board.PlaceOutcome
 }
 
-// TellStatus gives the user's status to one session.
+// TellStatus sends the user's status to one session.
 type TellStatus struct {
 	To     SessionRef
 	Status board.UserStatus

@@ -18,8 +18,8 @@ import (
 const (
 	mutantNone  = ""
 	mutantFence = "fence" // commits of shards are applied whatever the version is
-	mutantEarly = "early" // commits are called applied before they are written
-	mutantGap   = "gap"   // the feed jumps over placements that it has not heard of
+	mutantEarly = "early" // commits are reported as applied before they are written
+	mutantGap   = "gap"   // the feed ignores gaps in sequences
 	mutantRoom  = "room"  // shards accept more placements than their limits allow
 	mutantStale = "stale" // a user's row is read once, and answered from memory for as long as the process lives
 )
@@ -45,23 +45,23 @@ func mutantStore(s store.Store) store.Store {
 	panic(fmt.Sprintf("PLACED_MUTANT: no mutant %q", name))
 }
 
-// unfencedStore makes each commit of a shard the next one, whatever there is. Blocks keep their fence: without it a board
-// can soon not be loaded any more, and everybody would notice.
+// unfencedStore applies every commit of a shard, whatever version it expects. Commits of blocks stay conditional. Otherwise the board
+// would soon fail to load, which is too easy to notice.
 type unfencedStore struct{ store.Store }
 
 func (s *unfencedStore) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
-	again := c
+	attempt := c
 	for {
-		result, err := s.Store.Commit(ctx, again)
+		result, err := s.Store.Commit(ctx, attempt)
 		if err != nil || result.Applied || result.Head.Attempt == c.Head.Attempt || c.Partition.Class != store.ClassShard {
 			return result, err
 		}
-		again = c.Clone()
-		again.Head.Version = result.Head.Version + 1
+		attempt = c.Clone()
+		attempt.Head.Version = result.Head.Version + 1
 	}
 }
 
-// staleStore answers for a row what it was when it was read first, whoever has changed it meanwhile.
+// staleStore caches each row at its first read, and never invalidates it.
 type staleStore struct {
 	store.Store
 	mu   sync.Mutex // guards rows
@@ -86,7 +86,7 @@ func (s *staleStore) Row(ctx context.Context, p store.Partition, key string) ([]
 	return value, err
 }
 
-// lateStore calls a commit applied and then writes it, in order. Close waits until all are written: only a crash loses them.
+// lateStore reports commits as applied and writes them later, in order. Close waits until all are written: only a crash loses them.
 type lateStore struct {
 	store.Store
 	mu      sync.Mutex // guards queues
@@ -101,7 +101,7 @@ func (s *lateStore) Commit(ctx context.Context, c *store.Commit) (store.Result, 
 	s.mu.Lock()
 	queue := s.queues[c.Partition]
 	if queue == nil {
-		queue = make(chan *store.Commit, 16) // the next wait
+		queue = make(chan *store.Commit, 16) // further commits block
 		s.queues[c.Partition] = queue
 		s.writing.Go(func() { s.write(queue) })
 	}
@@ -110,17 +110,17 @@ func (s *lateStore) Commit(ctx context.Context, c *store.Commit) (store.Result, 
 	return store.Result{Applied: true}, nil
 }
 
-// write drops what was sealed on top of a commit that another node's has forestalled: a journal with a gap could not be read.
+// write applies the queued commits. After one loses a conflict, it drops those built on it, because a journal with a gap is unreadable.
 func (s *lateStore) write(queue chan *store.Commit) {
-	const late, again = 300 * time.Millisecond, 100 * time.Millisecond
-	dropped := uint64(0) // newest version that was
+	const delay, retryAfter = 300 * time.Millisecond, 100 * time.Millisecond
+	dropped := uint64(0) // the last version that was dropped
 	for c := range queue {
-		time.Sleep(late)
+		time.Sleep(delay)
 		if dropped != 0 && c.Head.Version == dropped+1 {
 			dropped++
 			continue
 		}
-		for dropped = 0; ; time.Sleep(again) {
+		for dropped = 0; ; time.Sleep(retryAfter) {
 			if result, err := s.Store.Commit(context.Background(), c); err == nil {
 				if !result.Applied {
 					dropped = c.Head.Version
