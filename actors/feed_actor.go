@@ -1,9 +1,13 @@
 package actors
 
 import (
+	"context"
+	"time"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 )
@@ -110,4 +114,30 @@ func (a *feedActor) do(effects []feed.Effect) {
 			a.sys.watchers.tell(e)
 		}
 	}
+}
+
+// loadAllBlocks loads every block with placements for a feed that starts. It retries until the store answers.
+func (s *System) loadAllBlocks() {
+	for {
+		ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
+		blocks, err := s.store.Blocks(ctx)
+		cancel()
+		if err == nil {
+			for _, b := range blocks {
+				s.router.toBlock(b, region.EnsureLoaded{Block: b})
+			}
+			return
+		}
+		s.storeIO.failed("list_blocks", "the board", err)
+		if !s.env.Sleep(partition.LoadRetryMs * time.Millisecond) {
+			return
+		}
+	}
+}
+
+// blockReady records that the feed has received a block.
+func (s *System) blockReady(b board.BlockID) {
+	s.state.mu.Lock()
+	defer s.state.mu.Unlock()
+	delete(s.state.blocks, b)
 }

@@ -65,3 +65,19 @@ func TestRegionRatesAreBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestBlockRates(t *testing.T) {
+	var r blockRates
+	r.add(100, 1, 20)
+	r.add(101, 1, 10)
+	r.add(101, 2, 5)
+	if got := r.perSecond(101); got[1] != 3 || got[2] != 0.5 {
+		t.Errorf("rates %v", got)
+	}
+	if got := r.perSecond(110); got[1] != 1 || got[2] != 0.5 {
+		t.Errorf("rates %v, the first second is over ten seconds ago", got)
+	}
+	if got := r.perSecond(1 << 40); len(got) != 0 {
+		t.Errorf("rates %v of long ago", got)
+	}
+}

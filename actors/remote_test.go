@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -34,5 +36,27 @@ func TestMalformedEnvelopesAreLogged(t *testing.T) {
 		if n := a.counter("placed_envelopes_total", "malformed"); n != flood*seconds {
 			t.Errorf("%v were counted", n)
 		}
+	})
+}
+
+// TestStaleStatusIsIgnored: a late status says that a shard is still loading, but this node owns it by now. The node must stay ready.
+func TestStaleStatusIsIgnored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newTestNet().start(t, mem.NewCore(), "a:1", nil).node
+		for deadline := time.Now().Add(10 * time.Second); !a.Readiness().Ready; <-time.After(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("not ready: %v", a.Readiness().Reasons)
+			}
+		}
+		late := envelope.NodeStatus{Whole: true, WallMs: time.Now().UnixMilli()}
+		for shard := range board.Shards {
+			late.Shards = append(late.Shards, envelope.ShardStatus{Shard: shard})
+		}
+		a.receiveStatus("b:1", late)
+		if r := a.Readiness(); !r.Ready {
+			t.Errorf("not ready: %v", r.Reasons)
+		}
+		a.Stop(context.Background())
+		<-time.After(10 * time.Second)
 	})
 }

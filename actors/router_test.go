@@ -1,7 +1,10 @@
 package actors
 
 import (
+	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -10,6 +13,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -87,4 +91,20 @@ func TestForwardedOnce(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestRegionsComeAndGo spawns a region again while its predecessor waits for the outcome of its last commit.
+func TestRegionsComeAndGo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net, core := newTestNet(), mem.NewCore()
+		a := net.start(t, core, "a:1", nil).node
+		id := board.BlockID(0).Region(100)
+		first := a.router.region(id)
+		a.router.forgetRegion(id)
+		if second := a.router.region(id); second.Id == first.Id {
+			t.Errorf("both are %s", first.Id)
+		}
+		a.Stop(context.Background())
+		<-time.After(10 * time.Second)
+	})
 }

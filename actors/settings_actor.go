@@ -5,8 +5,11 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/store"
 )
 
@@ -59,5 +62,45 @@ func (a *settingsActor) do(ctx actor.Context, effects []settings.Effect) {
 		case settings.PlanStepDone:
 			sys.planStep(e)
 		}
+	}
+}
+
+// announce sends newer settings to every actor of the node.
+func (s *System) announce(rules *partition.Rules) {
+	old := s.router.rules.Load()
+	if rules.Version() <= old.Version() {
+		return
+	}
+	s.router.rules.Store(rules)
+	for _, pid := range s.router.shards {
+		s.env.Send(pid, user.SettingsChanged{Rules: rules})
+	}
+	s.router.toFeed(feed.SettingsChanged{Rules: rules})
+	resized := old.Settings().RegionSize != rules.Settings().RegionSize
+	for id, pid := range s.router.allRegions() {
+		if resized && id.Size != rules.Settings().RegionSize {
+			s.router.forgetRegion(id)
+			s.env.Send(pid, retireRegion{})
+			continue
+		}
+		s.env.Send(pid, rulesChanged{rules})
+	}
+	s.deliverAwaiting()
+	if s.config.Network != nil {
+		s.router.toPeers(envelope.NodeStatus{SettingsVersion: rules.Version()})
+	}
+	s.log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
+}
+
+// planStep counts and logs what happened to a planned change.
+func (s *System) planStep(e settings.PlanStepDone) {
+	switch {
+	case e.Step.Dropped != nil:
+		s.metrics.plan.WithLabelValues("dropped").Inc()
+		s.log.Warn("a planned change of settings is dropped", "id", e.Step.Change.ID, "by", e.Step.Change.By, "error", e.Step.Dropped)
+	case e.Step.Change.ID == "":
+		s.metrics.plan.WithLabelValues("announcement_ended").Inc()
+	default:
+		s.metrics.plan.WithLabelValues("carried_out").Inc()
 	}
 }

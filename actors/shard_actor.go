@@ -2,13 +2,10 @@ package actors
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -17,12 +14,6 @@ import (
 
 // getUnfinished asks for Shard.Unfinished.
 type getUnfinished struct{ reply func(int) }
-
-// idleSweepMs is the time between two searches for idle user actors. userIdleMs is how long an actor must be unused before it may be stopped.
-const (
-	idleSweepMs = 5_000
-	userIdleMs  = 10_000
-)
 
 // shardActor is the shell around user.Shard: it carries messages in, and effects out. It is the parent of the user actors.
 type shardActor struct {
@@ -36,13 +27,6 @@ type shardActor struct {
 	spawned uint64     // how many user actors were spawned
 	refused board.Code // the code of the last HealthChanged that the core got
 	sweptMs int64      // when sweep last looked for idle user actors
-}
-
-// child is a running user actor. messages counts the messages to it, so that it is never stopped while one is on its way.
-type child struct {
-	pid      *actor.PID
-	messages uint64
-	usedMs   int64
 }
 
 func newShardActor(index int, sys *System) *shardActor {
@@ -186,121 +170,6 @@ func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEff
 		case user.ReportProblem:
 			sys.reportProblem(e.What, e.Err)
 		}
-	}
-}
-
-// tell sends a message to a user's actor. If there is none, it spawns one and gives it the parked sessions.
-func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, m user.Message) {
-	c := a.users[userID]
-	if c == nil {
-		c = &child{pid: a.spawn(ctx, userID)}
-		a.users[userID] = c
-		a.sys.users.Add(1)
-		for _, session := range a.parked[userID] {
-			c.messages++
-			ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.sys.router.rules.Load()})
-		}
-		delete(a.parked, userID)
-	}
-	c.messages++
-	c.usedMs = wallMs
-	ctx.Send(c.pid, m)
-}
-
-// spawn starts a user's actor. Its name contains the user, so that all user actors share one set of props. It also contains a number, because
-// the name of a stopped actor stays taken until its mailbox is empty.
-func (a *shardActor) spawn(ctx actor.Context, userID board.UserID) *actor.PID {
-	a.spawned++
-	pid, err := ctx.SpawnNamed(a.sys.userProps, strconv.FormatUint(a.spawned, 10)+"/"+string(userID))
-	if err != nil {
-		panic(fmt.Sprintf("actors: spawn user %q: %v", userID, err)) // a number is used twice
-	}
-	return pid
-}
-
-// sweep asks unused user actors whether they can be stopped.
-func (a *shardActor) sweep(ctx actor.Context, wallMs int64) {
-	if !partition.Elapsed(wallMs, a.sweptMs, idleSweepMs) {
-		return
-	}
-	a.sweptMs = wallMs
-	for _, c := range a.users {
-		if wallMs-c.usedMs >= userIdleMs {
-			ctx.Send(c.pid, user.GetIdle{Messages: c.messages, Rules: a.sys.router.rules.Load()})
-		}
-	}
-}
-
-// stopIfIdle stops a user actor that is idle, unless a message has been sent to it since it was asked.
-func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
-	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.Messages {
-		if len(m.Sessions) > 0 {
-			a.parked[m.User] = m.Sessions
-		}
-		a.stop(ctx, m.User)
-	}
-}
-
-// parkedRow contains the row of a user without an actor, read for a new session. From: the store.
-type parkedRow struct {
-	user    board.UserID
-	session user.SessionRef
-	read    user.RowRead
-}
-
-// handleWithoutActor handles messages that need no actor: a session of an idle user that starts or ends.
-func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) bool {
-	switch message := m.Message.(type) {
-	case user.ForgetSession:
-		a.unpark(m.User, func(s user.SessionRef) bool { return s == message.Session })
-		return true
-	case user.RegisterSession:
-		parked := a.parked[m.User]
-		if len(parked) >= user.SessionsMax || slices.Contains(parked, message.Session) {
-			return false
-		}
-		a.parked[m.User] = append(parked, message.Session)
-		storeIO, generation := a.sys.storeIO, a.core.Generation()
-		storeIO.call(storeIO.rows, ctx.Self(), func() any {
-			return parkedRow{user: m.User, session: message.Session, read: storeIO.readRow(generation, m.User)}
-		})
-		return true
-	default: // everything else needs the actor
-	}
-	return false
-}
-
-// parkedRow sends a session its user's status. A user with a running cooldown or a ban gets an actor, which sends the status
-// instead, and again when the settings change.
-func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
-	if !slices.Contains(a.parked[m.user], m.session) {
-		return // it has left, or an actor knows it now
-	}
-	rules := a.sys.router.rules.Load()
-	nowMs := a.core.Now(wallMs)
-	if row := &m.read.Row; !m.read.Failed && row.BannedUntilMs <= nowMs && user.ReadyAtMs(row, rules, a.sys.node) <= nowMs {
-		a.sys.router.status(m.session, board.UserStatus{User: m.user, Turn: row.Turn + 1})
-		return
-	}
-	a.unpark(m.user, func(s user.SessionRef) bool { return s == m.session })
-	a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
-}
-
-// unpark forgets the matching sessions of a user that has no actor.
-func (a *shardActor) unpark(userID board.UserID, match func(user.SessionRef) bool) {
-	left := slices.DeleteFunc(a.parked[userID], match)
-	if len(left) == 0 {
-		delete(a.parked, userID)
-		return
-	}
-	a.parked[userID] = left
-}
-
-func (a *shardActor) stop(ctx actor.Context, userID board.UserID) {
-	if c := a.users[userID]; c != nil {
-		delete(a.users, userID)
-		a.sys.users.Add(-1)
-		ctx.Poison(c.pid)
 	}
 }
 

@@ -50,7 +50,7 @@ var mutants = map[string][]patch{
 		{"user/shard_outbox.go", "return part.entries[0].Ticket.Commit", "for _, entry := range part.entries { if MUTANT && entry.state == entryRecorded { return entry.Ticket.Commit } }; OLD"},
 		{"user/shard_deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
 	},
-	"shard kept although another node owns it": {{"user/shard_owned.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
+	"shard kept although another node owns it": {{"user/shard_handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
 
 	// Blocks.
 	"no ticket check": {{"region/block.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
@@ -75,7 +75,7 @@ var mutants = map[string][]patch{
 	"sessions counted from one in every run": {{"system.go", "s.router.lastSession.Store(env.Random() >> 2)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
 		{"router.go", "if wasForwarded", "OLD && !MUTANT"},
-		{"router.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
+		{"router_regions.go", "&& !m.Forwarded {", "&& (!m.Forwarded || MUTANT) {"},
 	},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},
 

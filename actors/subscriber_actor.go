@@ -85,3 +85,20 @@ func (s *System) tickSubscribers(poll int) {
 		s.router.toSubscriber(i, feed.SubscriberTick{Online: s.Online()})
 	}
 }
+
+// subscriberCounted keeps a subscriber's counters where metrics and status read them.
+func (s *System) subscriberCounted(index int, core *feed.Subscriber) {
+	c := core.Counters()
+	c.Lagging = int64(core.Lagging())
+	s.counted[index].Store(&c)
+}
+
+func (s *System) subscriberTotals() feed.SubscriberCounters {
+	var t feed.SubscriberCounters
+	for i := range s.counted {
+		if c := s.counted[i].Load(); c != nil {
+			t.Add(c)
+		}
+	}
+	return t
+}

@@ -13,10 +13,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -301,62 +299,9 @@ func (s *System) checkHealth() {
 // refusing returns why the node accepts no placements at the moment, or CodeOK.
 func (s *System) refusing() board.Code { return board.Code(s.refuse.Load()) }
 
-// announce sends newer settings to every actor of the node.
-func (s *System) announce(rules *partition.Rules) {
-	old := s.router.rules.Load()
-	if rules.Version() <= old.Version() {
-		return
-	}
-	s.router.rules.Store(rules)
-	for _, pid := range s.router.shards {
-		s.env.Send(pid, user.SettingsChanged{Rules: rules})
-	}
-	s.router.toFeed(feed.SettingsChanged{Rules: rules})
-	resized := old.Settings().RegionSize != rules.Settings().RegionSize
-	for id, pid := range s.router.allRegions() {
-		if resized && id.Size != rules.Settings().RegionSize {
-			s.router.forgetRegion(id)
-			s.env.Send(pid, retireRegion{})
-			continue
-		}
-		s.env.Send(pid, rulesChanged{rules})
-	}
-	s.deliverAwaiting()
-	if s.config.Network != nil {
-		s.router.toPeers(envelope.NodeStatus{SettingsVersion: rules.Version()})
-	}
-	s.log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
-}
-
 func (s *System) reportProblem(what string, err error) {
 	s.metrics.problems.Inc()
 	s.log.Error("stored data could not be used", "what", what, "error", err)
-}
-
-// loadAllBlocks loads every block with placements for a feed that starts. It retries until the store answers.
-func (s *System) loadAllBlocks() {
-	for {
-		ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
-		blocks, err := s.store.Blocks(ctx)
-		cancel()
-		if err == nil {
-			for _, b := range blocks {
-				s.router.toBlock(b, region.EnsureLoaded{Block: b})
-			}
-			return
-		}
-		s.storeIO.failed("list_blocks", "the board", err)
-		if !s.env.Sleep(partition.LoadRetryMs * time.Millisecond) {
-			return
-		}
-	}
-}
-
-// blockReady records that the feed has received a block.
-func (s *System) blockReady(b board.BlockID) {
-	s.state.mu.Lock()
-	defer s.state.mu.Unlock()
-	delete(s.state.blocks, b)
 }
 
 func (s *System) recordShardObeys(e user.ShardObeys) {

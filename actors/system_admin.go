@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -237,66 +234,4 @@ func (s *System) Verify(ctx context.Context, progress func(done, total int)) (bo
 			return image.Sequence, image.Tiles, ok
 		},
 	})
-}
-
-// subscriberCounted keeps a subscriber's counters where metrics and status read them.
-func (s *System) subscriberCounted(index int, core *feed.Subscriber) {
-	c := core.Counters()
-	c.Lagging = int64(core.Lagging())
-	s.counted[index].Store(&c)
-}
-
-func (s *System) subscriberTotals() feed.SubscriberCounters {
-	var t feed.SubscriberCounters
-	for i := range s.counted {
-		if c := s.counted[i].Load(); c != nil {
-			t.Add(c)
-		}
-	}
-	return t
-}
-
-// registerGauges registers the metrics that are computed at the time of a scrape.
-func (s *System) registerGauges(r prometheus.Registerer) {
-	gauge := func(name, help string, read func() float64) {
-		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, read))
-	}
-	counter := func(name, help string, read func(feed.SubscriberCounters) int64) {
-		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, func() float64 {
-			return float64(read(s.subscriberTotals()))
-		}))
-	}
-	r.MustRegister(newRegionRates(s.Regions, s.node.Address), newReadyMetrics(s))
-	gauge("placed_user_actors", "User actors alive.", func() float64 { return float64(s.users.Load()) })
-	gauge("placed_regions", "Region actors alive.", func() float64 { return float64(len(s.router.allRegions())) })
-	gauge("placed_blocks", "Blocks loaded.", func() float64 { return float64(s.blocks.Load()) })
-	gauge("placed_online", "People connected.", func() float64 { return float64(s.Online()) })
-	gauge("placed_clock_ahead_seconds", "How far this node's clock is ahead of the median of the members'.", func() float64 {
-		return float64(s.aheadMs.Load()) / 1000
-	})
-	gauge("placed_store_queue_depth", "Partitions that wait for a store slot.", func() float64 { return float64(s.storeIO.slots.queued()) })
-	gauge("placed_config_cooldown_seconds", "Cooldown of the newest settings.", func() float64 {
-		return float64(s.Settings().CooldownMs) / 1000
-	})
-	gauge("placed_board_width", "Width of the board in tiles.", func() float64 { return float64(s.Settings().Width) })
-	gauge("placed_board_height", "Height of the board in tiles.", func() float64 { return float64(s.Settings().Height) })
-	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().Lagging) })
-	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c feed.SubscriberCounters) int64 { return c.Lags })
-	counter("placed_ws_recoveries_total", "Times that a lagging session caught up.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
-	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.RepliesDropped })
-	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Repairs })
-	counter("placed_resumes_total", "Resumes asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Resumes })
-}
-
-// planStep counts and logs what happened to a planned change.
-func (s *System) planStep(e settings.PlanStepDone) {
-	switch {
-	case e.Step.Dropped != nil:
-		s.metrics.plan.WithLabelValues("dropped").Inc()
-		s.log.Warn("a planned change of settings is dropped", "id", e.Step.Change.ID, "by", e.Step.Change.By, "error", e.Step.Dropped)
-	case e.Step.Change.ID == "":
-		s.metrics.plan.WithLabelValues("announcement_ended").Inc()
-	default:
-		s.metrics.plan.WithLabelValues("carried_out").Inc()
-	}
 }

@@ -2,46 +2,12 @@ package actors
 
 import (
 	"context"
-	"sync"
-	"time"
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
-
-// sessionTable maps sessions to their users. It is striped to reduce lock contention.
-type sessionTable [64]struct {
-	mu    sync.RWMutex // guards users
-	users map[wire.SessionID]board.UserID
-}
-
-func (t *sessionTable) add(id wire.SessionID, userID board.UserID) {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	if part.users == nil {
-		part.users = map[wire.SessionID]board.UserID{}
-	}
-	part.users[id] = userID
-}
-
-func (t *sessionTable) user(id wire.SessionID) board.UserID {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.RLock()
-	defer part.mu.RUnlock()
-	return part.users[id]
-}
-
-func (t *sessionTable) remove(id wire.SessionID) (board.UserID, bool) {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	userID, ok := part.users[id]
-	delete(part.users, id)
-	return userID, ok
-}
 
 // Connect hands a connection to a subscriber and returns the ID of the new session. An empty userID is a spectator.
 func (s *System) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
@@ -155,25 +121,4 @@ func offer[T any](c chan T, v T) {
 	case c <- v:
 	default:
 	}
-}
-
-// pendingPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
-func (s *System) pendingPlacements() int {
-	answers := make(chan int, len(s.router.shards))
-	for shard := range s.router.shards {
-		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
-	}
-	open := 0
-	timeout := time.After(OpenWait)
-	for heard := range s.router.shards {
-		select {
-		case n := <-answers:
-			open += n
-		case <-timeout: // each shard that has not answered counts as one
-			return open + len(s.router.shards) - heard
-		case <-s.ctx.Done():
-			return 0
-		}
-	}
-	return open
 }

@@ -45,3 +45,24 @@ func (s *System) Stop(ctx context.Context) {
 	r := s.router
 	s.process.shutdown(slices.Concat(slices.Collect(maps.Values(r.allRegions())), r.shards, r.subscribers, []*actor.PID{r.feed, r.settings}))
 }
+
+// pendingPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
+func (s *System) pendingPlacements() int {
+	answers := make(chan int, len(s.router.shards))
+	for shard := range s.router.shards {
+		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
+	}
+	open := 0
+	timeout := time.After(OpenWait)
+	for heard := range s.router.shards {
+		select {
+		case n := <-answers:
+			open += n
+		case <-timeout: // each shard that has not answered counts as one
+			return open + len(s.router.shards) - heard
+		case <-s.ctx.Done():
+			return 0
+		}
+	}
+	return open
+}

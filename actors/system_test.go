@@ -135,10 +135,6 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 	})
 }
 
-func (brokenConn) Send(wire.Sealed) wire.WriteStatus { panic("broken connection") }
-func (brokenConn) Flush() wire.WriteStatus           { return wire.WriteClosed }
-func (brokenConn) Close(int, string)                 {}
-
 func TestRegionSizeChangesUnderLoad(t *testing.T) {
 	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
 		stop := make(chan struct{})

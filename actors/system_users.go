@@ -46,22 +46,3 @@ func (s *System) FindUsers(ctx context.Context, match func(board.UserID) bool, l
 	}
 	return found, nil
 }
-
-func (p *people) has(user board.UserID) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.sessions[user] > 0
-}
-
-// find calls match under the lock: it must be quick.
-func (p *people) find(match func(board.UserID) bool, limit int) []board.UserID {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var found []board.UserID
-	for user := range p.sessions {
-		if len(found) < limit && match(user) {
-			found = append(found, user)
-		}
-	}
-	return found
-}

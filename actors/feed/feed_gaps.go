@@ -2,10 +2,14 @@ package feed
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
+	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
 )
+
+// How the feed notices missing placements, and requests them.
 
 // placements returns how many placements of a block the feed has received. If the block's owner has more, some are missing here.
 func (f *Feed) placements(b board.BlockID) uint64 {
@@ -41,4 +45,32 @@ func (f *Feed) Counts() []BlockCount {
 	}
 	slices.SortFunc(list, func(a, b BlockCount) int { return cmp.Compare(a.Block, b.Block) })
 	return list
+}
+
+// gap asks for the images of a block with missing placements, at most once per askBlockMs.
+func (f *Feed) gap(wallMs int64, b board.BlockID) {
+	if asked, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, asked, askBlockMs) {
+		f.gaps[b] = wallMs
+		f.emit(AskBlock{Block: b})
+	}
+}
+
+// askAgain repeats the request for blocks that still lack placements.
+func (f *Feed) askAgain(wallMs int64) {
+	for _, b := range slices.Sorted(maps.Keys(f.gaps)) {
+		if f.hasGap(b) {
+			f.gap(wallMs, b)
+		} else {
+			delete(f.gaps, b)
+		}
+	}
+}
+
+func (f *Feed) hasGap(b board.BlockID) bool {
+	for _, id := range b.Chunks() {
+		if c := f.chunks[id]; c != nil && c.highestSeen > c.received {
+			return true
+		}
+	}
+	return false
 }

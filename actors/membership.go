@@ -4,9 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strconv"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/actors/feed"
@@ -67,65 +64,6 @@ const (
 	// askTimeout is how long a request to another node waits for its answer.
 	askTimeout = 5 * time.Second
 )
-
-// clusterOwnership implements Ownership for a cluster. It looks up each owner once per view, which is one version of the
-// list of members.
-type clusterOwnership struct {
-	network Network
-	known   atomic.Pointer[owners]
-}
-
-// owners holds the owners of shards and regions in one view.
-type owners struct {
-	shards  [board.Shards]string
-	regions sync.Map // board.RegionID -> string
-	alive   map[string]bool
-}
-
-func newClusterOwnership(n Network) *clusterOwnership {
-	r := &clusterOwnership{network: n}
-	r.refresh()
-	return r
-}
-
-// refresh reads the newest view and returns the owners before and after.
-func (r *clusterOwnership) refresh() (before, now *owners) {
-	now = &owners{alive: map[string]bool{}}
-	for i := range now.shards {
-		now.shards[i] = r.network.Owner("shard/" + strconv.Itoa(i))
-	}
-	for _, p := range r.network.Peers() {
-		now.alive[p.Address] = true
-	}
-	return r.known.Swap(now), now
-}
-
-// lostMemberSince reports whether a member of an earlier view is gone.
-func (o *owners) lostMemberSince(before *owners) bool {
-	for address := range before.alive {
-		if !o.alive[address] {
-			return true
-		}
-	}
-	return false
-}
-
-// ShardOwner implements Ownership.
-func (r *clusterOwnership) ShardOwner(shard int) string { return r.known.Load().shards[shard] }
-
-// RegionOwner implements Ownership.
-func (r *clusterOwnership) RegionOwner(id board.RegionID) string {
-	known := r.known.Load()
-	if owner, ok := known.regions.Load(id); ok {
-		return owner.(string)
-	}
-	owner := r.network.Owner("region/" + id.String())
-	known.regions.Store(id, owner)
-	return owner
-}
-
-// Alive implements Ownership.
-func (r *clusterOwnership) Alive(address string) bool { return r.known.Load().alive[address] }
 
 // OthersServe reports whether another node can take over what this one gives up.
 func (s *System) OthersServe() bool {

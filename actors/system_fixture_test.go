@@ -149,6 +149,10 @@ func (c *recordingConn) has(fits func(wire.ServerMessage) bool) bool {
 // brokenConn panics at the first message.
 type brokenConn struct{}
 
+func (brokenConn) Send(wire.Sealed) wire.WriteStatus { panic("broken connection") }
+func (brokenConn) Flush() wire.WriteStatus           { return wire.WriteClosed }
+func (brokenConn) Close(int, string)                 {}
+
 // jumpingClock can be shifted against the monotonic clock.
 type jumpingClock struct {
 	SystemClock

@@ -107,25 +107,6 @@ func (t *openPlacements) orphans(ownership Ownership, includeResent bool) []user
 	return orphans
 }
 
-// place sends a placement to the node that owns the user's shard.
-func (r *router) place(m user.PlaceTile) {
-	addressed := user.Addressed{User: m.Request.User, Message: m}
-	shard := addressed.User.Shard()
-	owner := r.ownership.ShardOwner(shard)
-	if owner == r.node.Address {
-		r.env.Send(r.shards[shard], addressed)
-		return
-	}
-	r.open.add(m, owner)
-	if r.send(owner, "shard", addressed) {
-		return
-	}
-	if owner != "" && !r.ownership.Alive(owner) {
-		return // the owner has just left: resendOrphans sends the placement to its successor
-	}
-	r.answer(m.ReplyTo, refusalOf(m.Request, board.CodeBusy, user.BusyRetryMs)) // safe, because nothing was sent
-}
-
 // resendOrphans resends placements whose node has left. It sets Forwarded, so a new owner handles the placements even if it has
 // not heard of the membership change yet.
 func (r *router) resendOrphans(includeResent bool) {

@@ -1,0 +1,100 @@
+package feed
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// What the feed answers from its copy of the board.
+
+// resume returns the frames after a tick, if the ring still holds all of them.
+func (f *Feed) resume(m GetResume) ResumeMade {
+	r := ResumeMade{Session: m.Session, Tick: f.tick}
+	missed := f.tick - m.Tick
+	if m.Tick > f.tick || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
+		return r
+	}
+	r.OK = true
+	for _, e := range f.ring[len(f.ring)-int(missed):] {
+		r.Messages = append(r.Messages, e.sealed)
+	}
+	return r
+}
+
+// repair returns one frame that brings chunks of a client up to date. It contains the missed placements if the feed still has them,
+// otherwise an image.
+func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
+	chunks = slices.Clone(chunks)
+	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return cmp.Compare(a.Chunk, b.Chunk) })
+	chunks = slices.CompactFunc(chunks, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
+	sections := f.sections[:0]
+	for _, at := range chunks {
+		c := f.chunks[at.Chunk]
+		if c == nil || c.sequence == at.Sequence || !f.rules.Settings().HasChunk(at.Chunk) {
+			continue
+		}
+		missed := c.sequence - at.Sequence
+		if at.Sequence < c.sequence && missed <= uint64(len(c.recent)) {
+			tiles := slices.Clone(c.recent[len(c.recent)-int(missed):])
+			sections = append(sections, wire.Section{
+				Chunk: c.id, Kind: wire.SectionRun, Width: widthOf(tiles), Sequence: at.Sequence, Tiles: tiles,
+			})
+			continue
+		}
+		sections = append(sections, c.imageSection())
+	}
+	f.sections = sections
+	if len(sections) == 0 {
+		return nil
+	}
+	return wire.SealServer(&wire.Frame{Tick: f.tick, Repair: true, Sections: sections})
+}
+
+// withColour adds the current colour of the tile to a refusal.
+func (f *Feed) withColour(a Answered) Answered {
+	a.Coloured = true
+	p := a.Outcome.At
+	if !f.rules.Settings().Bounds().Contains(p) {
+		return a
+	}
+	a.Outcome.TrueColour = true
+	if c := f.chunks[p.Chunk()]; c != nil {
+		a.Outcome.Colour = c.tiles[p.Tile()]
+	}
+	return a
+}
+
+// body encodes the board as of the newest frame.
+func (f *Feed) body() PublishedBody {
+	s := f.rules.Settings()
+	b := wire.BoardBody{
+		Epoch: f.epoch, Incarnation: f.incarnation, Tick: f.tick, Width: s.Width, Height: s.Height, ColourWidth: s.ColourWidth(),
+	}
+	for id, c := range f.chunks {
+		if c.sequence == 0 || !s.HasChunk(id) {
+			continue
+		}
+		c.pack()
+		image := c.image
+		if c.width != b.ColourWidth {
+			image = c.tiles.AppendImage(nil, b.ColourWidth)
+		}
+		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
+	}
+	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return cmp.Compare(x.Chunk, y.Chunk) })
+	return PublishedBody{Tick: f.tick, Body: wire.AppendBoard(nil, &b)}
+}
+
+// tilesNow returns a chunk with everything received, waiting placements included.
+func (f *Feed) tilesNow(id board.ChunkID) region.ChunkImage {
+	c := f.chunks[id]
+	if c == nil || c.received == 0 {
+		return region.ChunkImage{Chunk: id}
+	}
+	tiles := c.now()
+	return region.ChunkImage{Chunk: id, Sequence: c.received, Tiles: &tiles}
+}

@@ -1,0 +1,73 @@
+package feed
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// TestSubscriberRegistersAgain: a session whose user's owner says nothing, because it stood still or is another by now, asks again.
+func TestSubscriberRegistersAgain(t *testing.T) {
+	r := newSubscriberRig(t)
+	want := func(step string, registrations int, got []ToShard) {
+		t.Helper()
+		for _, e := range got {
+			if m, ok := e.Message.(user.RegisterSession); !ok || m.Session.Session != 3 || e.User != alice {
+				t.Errorf("%s: %+v", step, e)
+			}
+		}
+		if len(got) != registrations {
+			t.Errorf("%s: %d registrations, want %d", step, len(got), registrations)
+		}
+	}
+	want("opened", 1, r.tell(SessionOpened{Session: 3, Conn: &testConn{}, User: alice}))
+	r.tell(SessionOpened{Session: 4, Conn: &testConn{}}) // nobody's
+	r.nowMs += HeartbeatMs - 1
+	want("the owner has time", 0, r.tell(SubscriberTick{}))
+	for range 2 {
+		r.nowMs += HeartbeatMs
+		want("nothing was heard", 1, r.tell(SubscriberTick{}))
+	}
+	want("heard", 0, r.tell(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
+	r.nowMs += HeartbeatMs
+	want("heard", 0, r.tell(SubscriberTick{}))
+	want("the owner is another", 1, r.tell(RegisterAgain{Shard: alice.Shard()}))
+	r.nowMs += HeartbeatMs
+	want("that one says nothing", 1, r.tell(SubscriberTick{}))
+}
+
+// If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.
+func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
+	const crowd = 500
+	r := newSubscriberRig(t)
+	for id := range wire.SessionID(crowd) {
+		r.open(id, alice)
+		r.tell(StatusChanged{Session: id})
+	}
+	r.open(crowd, alice)
+	if sent := r.tell(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
+		t.Fatalf("%d registrations at once, want only that of the session that does not know its turn", len(sent))
+	}
+	r.tell(StatusChanged{Session: crowd})
+	registered := map[wire.SessionID]bool{}
+	for tick := range registerSpreadMs / SubscriberTickMs {
+		r.nowMs += SubscriberTickMs
+		sent := r.tell(SubscriberTick{})
+		if len(sent) > 2 {
+			t.Fatalf("%d registrations in tick %d", len(sent), tick)
+		}
+		if tick < 100 {
+			continue // the owner is still away
+		}
+		for _, e := range sent {
+			id := e.Message.(user.RegisterSession).Session.Session
+			registered[id] = true
+			r.tell(StatusChanged{Session: id})
+		}
+	}
+	if len(registered) != crowd {
+		t.Errorf("%d of %d sessions are registered again", len(registered), crowd)
+	}
+}

@@ -1,0 +1,162 @@
+package feed
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// A session whose socket is full keeps no queue: one repair brings it back to date, and nobody else waits for it.
+func TestSubscriberLagging(t *testing.T) {
+	r := newSubscriberRig(t)
+	slow, quick := r.live(1), r.live(2)
+	slow.stalled = true
+	for i := range 5 {
+		r.frame(chunk0, uint64(i+1), t3(i, 1))
+	}
+	r.frame(chunk1, 1, t3(1, 1))
+	if got := quick.take(t); len(got) != 6 {
+		t.Fatalf("the quick one got %d frames", len(got))
+	}
+	if len(slow.sent) != 0 || r.sub.Lagging() != 1 || r.sub.Counters().Lags != 1 {
+		t.Fatalf("%d sent, %d lagging", len(slow.sent), r.sub.Lagging())
+	}
+	r.nowMs += HeartbeatMs
+	r.tell(SubscriberTick{})
+	slow.stalled = false
+	r.tell(SubscriberTick{})
+	got := slow.take(t)
+	if len(got) != 2 {
+		t.Fatalf("the slow one got %+v", got)
+	}
+	first, repair := got[0].(*wire.Frame), got[1].(*wire.Frame)
+	if first.Tick != 1 || !repair.Repair || repair.Tick != 6 || len(repair.Sections) != 2 {
+		t.Fatalf("kept %+v, then %+v", first, repair)
+	}
+	if s := repair.Sections[0]; s.Kind != wire.SectionRun || s.Sequence != 1 || len(s.Tiles) != 4 {
+		t.Fatalf("what was missed: %+v", s)
+	}
+	if r.sub.Lagging() != 0 || r.sub.Counters().Recoveries != 1 {
+		t.Errorf("%d lagging", r.sub.Lagging())
+	}
+	r.frame(chunk0, 6, t3(9, 1))
+	if f := only1[*wire.Frame](t, slow.take(t)); f.Repair || f.Tick != 7 {
+		t.Errorf("frame %+v", f)
+	}
+}
+
+// What a client asks for while its session lags comes with the repair that ends the lag; an answer to a question of before
+// does not end it.
+func TestSubscriberTellsRepairsApart(t *testing.T) {
+	r := newSubscriberRig(t)
+	c := r.live(1)
+	r.frame(chunk0, 1, t3(1, 1))
+	c.stalled = true
+	r.frame(chunk0, 2, t3(2, 1))
+	r.frame(chunk0, 3, t3(3, 1))
+	c.stalled, r.mute = false, true
+	r.tell(SubscriberTick{}) // asks the feed, which is busy
+	r.mute = false
+	c.take(t)
+	x := r.sub.sessions[1]
+	ask := x.ask
+	r.tell(SessionSent{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 1}, {Chunk: chunk1}}}})
+	r.tell(RepairMade{Session: 1, Ask: ask + 1000, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
+	if got := c.take(t); len(got) != 0 || !x.lagging || len(x.missed) != 2 || x.ask != ask {
+		t.Fatalf("got %+v, lagging %v, missed %v", got, x.lagging, x.missed)
+	}
+	r.tell(SubscriberTick{})
+	if got := c.take(t); len(got) != 0 {
+		t.Fatalf("asked twice: %+v", got)
+	}
+	r.ask(GetRepair{Session: 1, Ask: ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first question, late
+	got := c.take(t)
+	if len(got) != 2 || x.lagging {
+		t.Fatalf("got %+v, lagging %v", got, x.lagging)
+	}
+	for i, begin := range []uint64{2, 1} {
+		if f := got[i].(*wire.Frame); !f.Repair || len(f.Sections) != 1 || f.Sections[0].Sequence != begin || len(f.Sections[0].Tiles) != 3-int(begin) {
+			t.Errorf("repair %+v", f)
+		}
+	}
+
+	c.stalled = true
+	r.frame(chunk0, 4, t3(2, 1))
+	r.frame(chunk0, 5, t3(3, 1))
+	c.stalled, r.mute = false, true
+	r.tell(SubscriberTick{})
+	c.take(t)
+	r.mute = false
+	r.nowMs += feedAnswerMs
+	r.tell(SubscriberTick{}) // the feed has lost the question
+	if f := only1[*wire.Frame](t, c.take(t)); f.Sections[0].Sequence != 4 || x.lagging {
+		t.Errorf("repair %+v", f)
+	}
+
+	c.stalled = true
+	r.frame(chunk0, 6, t3(2, 1))
+	r.frame(chunk0, 7, t3(3, 1))
+	c.stalled, r.mute = false, true
+	r.tell(SubscriberTick{})
+	r.mute = false
+	c.take(t)
+	r.ask(GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 3}}}) // the client asked before the lag
+	r.ask(GetRepair{Session: 1, Ask: x.ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 6}}})
+	if got := c.take(t); len(got) != 2 || got[1].(*wire.Frame).Sections[0].Sequence != 3 || x.lagging {
+		t.Fatalf("got %+v", got)
+	}
+
+	c.stalled = true
+	r.tell(StatusChanged{Session: 1}) // the socket keeps it
+	r.ask(GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
+	c.stalled = false
+	r.tell(SubscriberTick{})
+	if got := c.take(t); len(got) != 2 || got[1].(*wire.Frame).Sections[0].Sequence != 2 {
+		t.Errorf("an answer that found the socket full: %+v", got)
+	}
+}
+
+// The base that a session waits for is not lost among its answers.
+func TestSubscriberOwesTheBase(t *testing.T) {
+	r := newSubscriberRig(t)
+	r.frame(chunk0, 1, t3(1, 1))
+	c := r.open(1, "")
+	c.take(t)
+	c.stalled = true
+	for i := range sessionRepliesMax + 5 {
+		if i == 2 {
+			r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Whole: true}})
+		}
+		r.tell(StatusChanged{Session: 1, Status: board.UserStatus{Turn: 1}})
+	}
+	r.frame(chunk0, 2, t3(1, 2))
+	c.stalled = false
+	r.tell(SubscriberTick{})
+	got := c.take(t)
+	if b, ok := got[1].(*wire.Base); !ok || b.Tick != 2 || b.Chunks[0].Sequence != 2 || len(got) != sessionRepliesMax+2 {
+		t.Fatalf("got %+v", got)
+	}
+	r.frame(chunk0, 3, t3(1, 3))
+	if f := only1[*wire.Frame](t, c.take(t)); f.Repair || f.Tick != 3 {
+		t.Errorf("frame %+v", f)
+	}
+}
+
+func TestSubscriberKeepsFewNotes(t *testing.T) {
+	r := newSubscriberRig(t)
+	c := r.live(1)
+	c.stalled = true
+	for i := range sessionRepliesMax + 3 {
+		r.tell(Answered{Session: 1, Outcome: board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: uint64(i)}})
+	}
+	if n := len(r.sub.sessions[1].replies); n != sessionRepliesMax || r.sub.Counters().RepliesDropped != 2 { // one is in the socket
+		t.Fatalf("%d notes, %d dropped", n, r.sub.Counters().RepliesDropped)
+	}
+	c.stalled = false
+	r.tell(SubscriberTick{})
+	got := c.take(t)
+	if last := got[len(got)-1].(*wire.Placed); len(got) != sessionRepliesMax+1 || last.Turn != sessionRepliesMax+2 {
+		t.Errorf("%d answers, the last %+v", len(got), last)
+	}
+}

@@ -1,0 +1,62 @@
+package region
+
+import (
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+)
+
+// blockLoaded takes the state from the store, publishes it, and handles the messages that waited.
+func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
+	if m.Generation != b.generation || b.loaded {
+		return
+	}
+	b.loading = false
+	if m.Failed || m.Head.Owner.SettingsVersion > b.rules.Version() {
+		b.loadAtMs = wallMs + partition.LoadRetryMs
+		b.needSettings(m.Head)
+		return
+	}
+	b.loaded = true
+	b.conflict.Loaded()
+	b.headCheck.Soon(wallMs, partition.HeadCheckMs)
+	b.state, b.commits.Version, b.snapshotVersion = m.State, m.State.Version, m.SnapshotVersion
+	if b.state.Version > b.snapshotVersion {
+		b.changedAtMs = max(wallMs, 1)
+	}
+	b.sinceSnapshot = int(b.state.Version - b.snapshotVersion) // each commit has at least one placement
+	b.publishImages("")
+	for _, t := range b.tileRequests {
+		t.Reply(b.tile(t.At))
+	}
+	b.tileRequests = nil
+	early := b.early
+	b.early = nil
+	for _, p := range early {
+		b.applyPlacements(wallMs, p)
+	}
+}
+
+// needSettings asks for newer settings if the head names some.
+func (b *Block) needSettings(head store.Head) {
+	if version := head.Owner.SettingsVersion; version > b.rules.Version() {
+		b.emit(NeedSettings{Version: version})
+	}
+}
+
+// publishImages sends the chunks to the feed of the node at the given address; "" is this node.
+func (b *Block) publishImages(to string) {
+	b.emit(PublishImages{To: to, Message: ImagesOf(b.id, b.state)})
+}
+
+// ImagesOf returns the chunks of a block's state.
+func ImagesOf(b board.BlockID, state *store.BlockState) Images {
+	images := Images{Block: b, Version: state.Version}
+	for slot, c := range state.Chunks {
+		if c != nil {
+			tiles := c.Tiles
+			images.Chunks = append(images.Chunks, ChunkImage{Chunk: b.Chunk(slot), Sequence: c.Sequence, Tiles: &tiles})
+		}
+	}
+	return images
+}

@@ -1,0 +1,106 @@
+package user
+
+import "github.com/placed-board/placed/board"
+
+// How a user loads its row, and what happens to requests meanwhile.
+
+// wait keeps a message until the row is loaded.
+func (u *User) wait(m Message) {
+	if r, ok := m.(RegisterSession); ok {
+		u.addSession(r.Session) // it gets its status when the row is loaded
+	} else if len(u.waiting) >= waitingMax {
+		u.refuse(m, board.CodeBusy, BusyRetryMs)
+		return
+	} else {
+		u.waiting = append(u.waiting, m)
+	}
+	if !u.rowRequested {
+		u.rowRequested, u.waitingBeforeRead = true, len(u.waiting)
+		u.emit(AskRow{User: u.id, Generation: u.generation, Instance: u.instance})
+	}
+}
+
+// rereadBeforeRefusing keeps a request from being refused because of an outdated row. A second owner may have accepted this placement
+// meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
+// queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
+func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
+	if !u.node.Shared || u.fresh {
+		return false
+	}
+	if u.placing != nil || len(u.bans) > 0 {
+		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs)) // a conflict of the commit in flight will make the shard reload
+		return true
+	}
+	u.loaded = false
+	u.wait(m)
+	return true
+}
+
+// rowLoaded takes the row, resumes an unfinished placement of an earlier core, and serves the requests that waited.
+func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
+	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
+		return
+	}
+	waiting, before := u.waiting, u.waitingBeforeRead
+	u.waiting, u.waitingBeforeRead = nil, 0
+	if m.Failed { // the shard reads the row again; sessions get their status later
+		for _, w := range waiting {
+			u.refuse(w, board.CodeStore, storeRetryMs)
+		}
+		return
+	}
+	u.rowRequested, u.loaded, u.row = false, true, m.Row
+	switch p := m.Placing; {
+	case m.Open:
+		u.placing = placingOf(&u.row)
+	case p != nil:
+		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
+	}
+	for i, w := range waiting {
+		u.fresh = i < before
+		if u.loaded { // an earlier request may have started another read
+			u.serve(nowMs, withRules(w, m.Rules))
+		} else {
+			u.wait(w)
+		}
+	}
+	u.fresh = false
+	if u.loaded {
+		u.tellSessions(nowMs, m.Rules)
+	}
+}
+
+// reload forgets the row, which may be outdated. An unfinished placement and unfinished bans are answered "unknown" (I8). Requests that wait
+// for the row are kept, and handled once it is read again.
+func (u *User) reload(generation uint64) {
+	if p := u.placing; p != nil {
+		u.answerAll(p.unknown())
+	}
+	for _, b := range u.bans {
+		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
+	}
+	waiting, asked := u.waiting, u.rowRequested
+	*u = User{
+		id: u.id, node: u.node, generation: generation, instance: u.instance,
+		sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out,
+	}
+	if asked || len(u.sessions) > 0 || len(waiting) > 0 {
+		u.rowRequested = true
+		u.emit(AskRow{User: u.id, Generation: generation, Instance: u.instance})
+	}
+}
+
+// Leave stops the core and returns the waiting requests, for the user's next actor on another node. Requests that were forwarded before are
+// refused, so that none is forwarded in a loop.
+func (u *User) Leave() (toForward []Message, effects []Effect) {
+	u.out = u.out[:0]
+	for _, m := range u.waiting {
+		if m, wasForwarded := MarkForwarded(m); !wasForwarded {
+			toForward = append(toForward, m)
+		} else {
+			u.refuse(m, board.CodeBusy, BusyRetryMs)
+		}
+	}
+	u.waiting = nil
+	return toForward, u.out
+}
