@@ -9,8 +9,8 @@ import (
 
 // Clock-guard limits.
 const (
-	// clockLeapMs is how far the wall clock may run ahead of the monotonic clock between two readings.
-	clockLeapMs = 1000
+	// clockJumpMs is how far the wall clock may run ahead of the monotonic clock between two readings.
+	clockJumpMs = 1000
 	// ClockStayMs is how long a wall clock that jumped ahead must stay there before shards trust it again.
 	ClockStayMs = 60_000
 )
@@ -40,12 +40,12 @@ type clockGuard struct {
 
 	steady atomic.Int64 // wall minus monotonic while trusted; noOffset otherwise. Read without the lock.
 
-	mu      sync.Mutex // guards the fields below
-	known   bool       // the clock has been read at least once
-	offset  int64      // wall minus monotonic time, at the last trusted reading
-	leapt   int64      // the offset after the jump, while the clock is not trusted
-	sinceMs int64      // monotonic time of the jump
-	trusted bool
+	mu         sync.Mutex // guards the fields below
+	known      bool       // the clock has been read at least once
+	offset     int64      // wall minus monotonic time, at the last trusted reading
+	jumpOffset int64      // the offset after the jump, while the clock is not trusted
+	sinceMs    int64      // monotonic time of the jump
+	trusted    bool
 }
 
 // noOffset is the value of steady that makes clockGuard.now take the lock.
@@ -69,14 +69,14 @@ func (g *clockGuard) now() (int64, bool) {
 	switch {
 	case !g.known:
 		g.known, g.offset = true, offset
-	case g.trusted && offset-g.offset > clockLeapMs:
-		g.trusted, g.leapt, g.sinceMs = false, offset, mono
+	case g.trusted && offset-g.offset > clockJumpMs:
+		g.trusted, g.jumpOffset, g.sinceMs = false, offset, mono
 	case g.trusted:
 		g.offset = offset
-	case offset-g.offset <= clockLeapMs: // it was set back
+	case offset-g.offset <= clockJumpMs: // it was set back
 		g.trusted, g.offset = true, offset
-	case offset-g.leapt > clockLeapMs: // it jumped again
-		g.leapt, g.sinceMs = offset, mono
+	case offset-g.jumpOffset > clockJumpMs: // it jumped again
+		g.jumpOffset, g.sinceMs = offset, mono
 	case mono-g.sinceMs >= ClockStayMs:
 		g.trusted, g.offset = true, offset
 	}

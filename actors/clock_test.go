@@ -91,7 +91,7 @@ func TestDelayIsNotClockSkew(t *testing.T) {
 		skew := func(wrongMs, lateMs int64) (skewMs int64) {
 			wall, mono := time.Now().UnixMilli(), int64(0)
 			_, mono = clock.Read()
-			a.receiveStatus("b:1", envelope.NodeStatus{Whole: true, WallMs: wall + wrongMs - lateMs})
+			a.receiveStatus("b:1", envelope.NodeStatus{Full: true, WallMs: wall + wrongMs - lateMs})
 			a.eachPeerStatus(func(_ string, told *peerStatus) {
 				now, _ := clock.Read()
 				skewMs = told.skewMs(now, mono)

@@ -200,7 +200,7 @@ func placeUntil(t *testing.T, through func() *member, user string, nonce uint64,
 func settleEqual(t *testing.T, members ...*member) {
 	t.Helper()
 	for _, m := range members {
-		m.node.until("no pending placement", func() bool { return m.node.pendingPlacements() == 0 })
+		m.node.until("no pending placement", func() bool { return m.node.unfinishedPlacements() == 0 })
 	}
 	body := func(m *member) string {
 		b, _ := m.node.BoardBody()

@@ -29,7 +29,7 @@ func (s *System) Regions(ctx context.Context) []board.RegionReport {
 	case stats = <-answers:
 	case <-ctx.Done():
 		return nil
-	case <-time.After(bodyWait):
+	case <-time.After(feedTimeout):
 		return nil
 	}
 	settings := s.router.rules.Load().Settings()
@@ -67,7 +67,7 @@ func (s *System) Cluster(context.Context) board.ClusterReport {
 	}}
 	s.eachPeerStatus(func(address string, peer *peerStatus) {
 		reports[address] = board.NodeReport{
-			Heard: true, Ready: peer.Ready, SkewMs: peer.skewMs(s.guard.clock.Read()), Sessions: peer.Sessions, Online: peer.Online, Regions: peer.Regions, Blocks: peer.BlocksLoaded,
+			Heard: true, Ready: peer.Ready, SkewMs: peer.skewMs(s.config.Clock.Read()), Sessions: peer.Sessions, Online: peer.Online, Regions: peer.Regions, Blocks: peer.BlocksLoaded,
 			Users: peer.Users, SettingsVersion: peer.SettingsVersion,
 		}
 	})

@@ -271,7 +271,7 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			return addresses
 		}
 		expect := func(what, want string) {
-			<-time.After((storeOffMs + healthMs + 3*nodeStatusMs) * time.Millisecond)
+			<-time.After((storeGraceMs + healthMs + 3*nodeStatusMs) * time.Millisecond)
 			if got := serving(); got != want {
 				t.Errorf("%s: %q serve, want %q", what, got, want)
 			}

@@ -26,16 +26,16 @@ type watchFeed struct{}
 
 // feedActor is the shell around Feed and Fanout.
 type feedActor struct {
-	sys    *System
-	core   *feed.Feed
-	fanout *feed.Fanout    // outlives a panic of the actor, so that no write slot is lost
-	heard  []board.BlockID // blocks whose images the next frame shows for the first time
-	rates  blockRates
+	sys       *System
+	core      *feed.Feed
+	fanout    *feed.Fanout    // outlives a panic of the actor, so that no write slot is lost
+	newBlocks []board.BlockID // blocks whose images the next frame shows for the first time
+	rates     blockRates
 }
 
 // Receive implements actor.Actor.
 func (a *feedActor) Receive(ctx actor.Context) {
-	wallMs, _ := a.sys.guard.now()
+	wallMs, _ := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = feed.New(a.sys.meta.Epoch, a.sys.node.Incarnation, a.sys.tick.Load(), a.sys.router.rules.Load())
@@ -60,19 +60,19 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.grantSlots()
 	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
-		a.do(a.core.Receive(wallMs, m))
+		a.execute(a.core.Receive(wallMs, m))
 	case getRates:
 		m.reply(blockStats{a.core.Counts(), a.rates.perSecond(a.second())})
 	case feed.BlockImages:
-		a.do(a.core.Receive(wallMs, m))
-		a.heard = append(a.heard, m.Block)
+		a.execute(a.core.Receive(wallMs, m))
+		a.newBlocks = append(a.newBlocks, m.Block)
 	case feed.Message:
-		a.do(a.core.Receive(wallMs, m))
+		a.execute(a.core.Receive(wallMs, m))
 	}
 }
 
 func (a *feedActor) monoMs() int64 {
-	_, mono := a.sys.guard.clock.Read()
+	_, mono := a.sys.config.Clock.Read()
 	return mono
 }
 
@@ -81,12 +81,12 @@ func (a *feedActor) second() int64 { return a.monoMs() / 1000 }
 
 func (a *feedActor) tick(wallMs int64) {
 	effects := a.core.Receive(wallMs, feed.Tick{})
-	a.sys.frameMade(a.core) // before the frame goes out: a client that has it must not get an older board
-	a.do(effects)
-	for _, block := range a.heard {
+	a.sys.recordFrame(a.core) // before the frame goes out: a client that has it must not get an older board
+	a.execute(effects)
+	for _, block := range a.newBlocks {
 		a.sys.blockReady(block)
 	}
-	a.heard = a.heard[:0]
+	a.newBlocks = a.newBlocks[:0]
 }
 
 func (a *feedActor) grantSlots() {
@@ -95,11 +95,11 @@ func (a *feedActor) grantSlots() {
 	}
 }
 
-func (a *feedActor) do(effects []feed.Effect) {
+func (a *feedActor) execute(effects []feed.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case feed.ToSubscribers:
-			if _, ok := e.Message.(feed.FrameMade); ok {
+			if _, ok := e.Message.(feed.FramePublished); ok {
 				a.sys.metrics.frames.Inc()
 			}
 			if _, ok := e.Message.(feed.SettingsPublished); ok {
@@ -108,7 +108,7 @@ func (a *feedActor) do(effects []feed.Effect) {
 			a.sys.router.toSubscribers(e.Message)
 		case feed.ToSubscriber:
 			a.sys.router.toSubscriber(e.Subscriber, e.Message)
-		case feed.AskBlock:
+		case feed.RequestImages:
 			a.sys.router.toBlock(e.Block, region.PullBlock{Block: e.Block})
 		case feed.TellWatchers:
 			a.sys.watchers.tell(e)
@@ -139,5 +139,5 @@ func (s *System) loadAllBlocks() {
 func (s *System) blockReady(b board.BlockID) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	delete(s.state.blocks, b)
+	delete(s.state.missingBlocks, b)
 }

@@ -45,8 +45,8 @@ const (
 	nodeStatusMs = 1000
 	// nodeStatusBlocksMax is how many blocks a status message can count. Larger boards send a part at a time.
 	nodeStatusBlocksMax = 2048
-	// storeOffMs is how long the store may fail for a node before it gives up its share to nodes that reach the store.
-	storeOffMs = 2000
+	// storeGraceMs is how long the store may fail for a node before it gives up its share to nodes that reach the store.
+	storeGraceMs = 2000
 	// peerStaleMs is how long the status of a node counts as current.
 	peerStaleMs = 3500
 	// registerAgainMs is when sessions are registered a second time after a membership change. The new owner may not have known about the
@@ -61,8 +61,8 @@ const (
 	// joinTimeoutMs is how long a starting node waits for the other nodes' clocks. It checks every joinPollMs.
 	joinTimeoutMs = 3000
 	joinPollMs    = 50
-	// askTimeout is how long a request to another node waits for its answer.
-	askTimeout = 5 * time.Second
+	// remoteRequestTimeout is how long a request to another node waits for its answer.
+	remoteRequestTimeout = 5 * time.Second
 )
 
 // OthersServe reports whether another node can take over what this one gives up.
@@ -92,19 +92,19 @@ func (s *System) ViewChanged() {
 	}
 	s.viewMu.Lock()
 	defer s.viewMu.Unlock()
-	s.storeIO.slots.resize(slotsOf(s.store.Capabilities().Slots, 1+s.othersServing()))
-	gone := s.applyView(ownership)
-	s.env.Go(func() { s.takeOver(gone) })
+	s.storeIO.slots.resize(slotsPerNode(s.store.Capabilities().Slots, 1+s.othersServing()))
+	memberLeft := s.applyView(ownership)
+	s.env.Go(func() { s.takeOver(memberLeft) })
 }
 
 // applyView passes the newest view to the actors, and reports whether a member has left.
-func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
+func (s *System) applyView(ownership *clusterOwnership) (memberLeft bool) {
 	before, now := ownership.refresh()
-	gone = now.lostMemberSince(before)
+	memberLeft = now.lostMemberSince(before)
 	var moved []int
 	for i, owner := range now.shards {
 		s.env.Send(s.router.shards[i], user.OwnerChanged{
-			Owned: owner == s.node.Address, Gone: gone, Handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
+			Owned: owner == s.node.Address, MemberLeft: memberLeft, Handover: now.alive[before.shards[i]] && before.shards[i] != s.node.Address,
 		})
 		if owner != before.shards[i] {
 			moved = append(moved, i)
@@ -121,7 +121,7 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 	}
 	s.forgetPeers(now.alive)
 	if nonMember := s.nonMemberAddress.Load(); nonMember != nil && now.alive[*nonMember] {
-		s.nonMemberMs.Store(0) // that node has joined
+		s.nonMemberAtMs.Store(0) // that node has joined
 	}
 	s.router.resendOrphans(false)
 	s.env.After(registerAgainMs*time.Millisecond, func() {
@@ -130,16 +130,16 @@ func (s *System) applyView(ownership *clusterOwnership) (gone bool) {
 			s.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 		}
 	})
-	return gone
+	return memberLeft
 }
 
 // takeOver loads every used block of this node's share, because their last commits may be unpublished. Old owners that are still
 // running first get time to finish their commits.
-func (s *System) takeOver(gone bool) {
+func (s *System) takeOver(memberLeft bool) {
 	if s.config.Role != RolePeer {
 		return
 	}
-	if !gone && !s.env.Sleep(partition.AcquireMs*time.Millisecond) {
+	if !memberLeft && !s.env.Sleep(partition.AcquireMs*time.Millisecond) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
@@ -198,11 +198,11 @@ func (s *System) awaitBlocks() {
 		if !s.env.Sleep(nodeStatusMs * time.Millisecond) {
 			return
 		}
-		pending := s.pendingBlocks()
-		if len(pending) == 0 {
+		missing := s.missingBlocks()
+		if len(missing) == 0 {
 			return
 		}
-		for _, b := range pending {
+		for _, b := range missing {
 			if waited >= blockTimeoutMs && !s.router.ownsBlock(b) {
 				s.readBlock(b)
 			} else {
@@ -212,10 +212,10 @@ func (s *System) awaitBlocks() {
 	}
 }
 
-func (s *System) pendingBlocks() []board.BlockID {
+func (s *System) missingBlocks() []board.BlockID {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	return slices.Sorted(maps.Keys(s.state.blocks))
+	return slices.Sorted(maps.Keys(s.state.missingBlocks))
 }
 
 // readBlock reads a block from the store for the feed.

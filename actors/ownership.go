@@ -20,22 +20,22 @@ type Ownership interface {
 
 func newOwnership(config Config) Ownership {
 	if config.Network == nil {
-		return Alone{config.Node.Address}
+		return singleNode{config.Node.Address}
 	}
 	return newClusterOwnership(config.Network)
 }
 
-// Alone is the Ownership of a node without others.
-type Alone struct{ Address string }
+// singleNode is the Ownership of a node without others.
+type singleNode struct{ Address string }
 
 // ShardOwner implements Ownership.
-func (a Alone) ShardOwner(int) string { return a.Address }
+func (a singleNode) ShardOwner(int) string { return a.Address }
 
 // RegionOwner implements Ownership.
-func (a Alone) RegionOwner(board.RegionID) string { return a.Address }
+func (a singleNode) RegionOwner(board.RegionID) string { return a.Address }
 
 // Alive implements Ownership.
-func (a Alone) Alive(address string) bool { return address == a.Address }
+func (a singleNode) Alive(address string) bool { return address == a.Address }
 
 // clusterOwnership implements Ownership for a cluster. It looks up each owner once per view, which is one version of the
 // list of members.
@@ -52,21 +52,21 @@ type owners struct {
 }
 
 func newClusterOwnership(n Network) *clusterOwnership {
-	r := &clusterOwnership{network: n}
-	r.refresh()
-	return r
+	c := &clusterOwnership{network: n}
+	c.refresh()
+	return c
 }
 
 // refresh reads the newest view and returns the owners before and after.
-func (r *clusterOwnership) refresh() (before, now *owners) {
+func (c *clusterOwnership) refresh() (before, now *owners) {
 	now = &owners{alive: map[string]bool{}}
 	for i := range now.shards {
-		now.shards[i] = r.network.Owner("shard/" + strconv.Itoa(i))
+		now.shards[i] = c.network.Owner("shard/" + strconv.Itoa(i))
 	}
-	for _, p := range r.network.Peers() {
+	for _, p := range c.network.Peers() {
 		now.alive[p.Address] = true
 	}
-	return r.known.Swap(now), now
+	return c.known.Swap(now), now
 }
 
 // lostMemberSince reports whether a member of an earlier view is gone.
@@ -80,18 +80,18 @@ func (o *owners) lostMemberSince(before *owners) bool {
 }
 
 // ShardOwner implements Ownership.
-func (r *clusterOwnership) ShardOwner(shard int) string { return r.known.Load().shards[shard] }
+func (c *clusterOwnership) ShardOwner(shard int) string { return c.known.Load().shards[shard] }
 
 // RegionOwner implements Ownership.
-func (r *clusterOwnership) RegionOwner(id board.RegionID) string {
-	known := r.known.Load()
+func (c *clusterOwnership) RegionOwner(id board.RegionID) string {
+	known := c.known.Load()
 	if owner, ok := known.regions.Load(id); ok {
 		return owner.(string)
 	}
-	owner := r.network.Owner("region/" + id.String())
+	owner := c.network.Owner("region/" + id.String())
 	known.regions.Store(id, owner)
 	return owner
 }
 
 // Alive implements Ownership.
-func (r *clusterOwnership) Alive(address string) bool { return r.known.Load().alive[address] }
+func (c *clusterOwnership) Alive(address string) bool { return c.known.Load().alive[address] }

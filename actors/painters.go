@@ -27,7 +27,7 @@ func (s *System) Painters(ctx context.Context, rect board.Rect, sinceMs int64) (
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
-	nowMs, _ := s.guard.now()
+	nowMs, _ := s.clock.now()
 	for i := range min(len(found.People), painterBansMax) {
 		p := &found.People[i]
 		row, err := store.ReadUserRow(ctx, s.store, p.User)

@@ -40,50 +40,50 @@ func (s *System) Readiness() board.Readiness {
 }
 
 // eachNotReady calls visit with each reason why the node is not ready, and a sentence for operators.
-func (s *System) eachNotReady(tell func(reason notReady, text string)) {
-	say := func(reason notReady, format string, a ...any) { tell(reason, fmt.Sprintf(format, a...)) }
+func (s *System) eachNotReady(visit func(reason notReady, text string)) {
+	report := func(reason notReady, format string, a ...any) { visit(reason, fmt.Sprintf(format, a...)) }
 	s.state.mu.Lock()
-	blocks, shards, health := len(s.state.blocks), 0, s.state.health
-	for i, version := range s.state.shards {
+	blocks, shards, health := len(s.state.missingBlocks), 0, s.state.health
+	for i, version := range s.state.shardSettings {
 		if version == 0 && s.router.ownership.ShardOwner(i) == s.node.Address {
 			shards++
 		}
 	}
 	s.state.mu.Unlock()
 	if blocks > 0 {
-		say(reasonBlocksLoading, "%d blocks are loading", blocks)
+		report(reasonBlocksLoading, "%d blocks are loading", blocks)
 	}
 	if shards > 0 {
-		say(reasonShardsLoading, "%d shards are loading", shards)
+		report(reasonShardsLoading, "%d shards are loading", shards)
 	}
 	if s.draining.Load() {
-		say(reasonDraining, "draining")
+		report(reasonDraining, "draining")
 	}
 	if s.config.Role == RoleEdge {
 		return // it stays ready without its owner; otherwise a load balancer would empty all edges at once
 	}
 	if health.Err != nil {
-		say(reasonStoreFails, "store: %v", health.Err)
+		report(reasonStoreFails, "store: %v", health.Err)
 	} else if health.Tight {
-		say(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
+		report(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
 	}
-	off := s.clockWrong.Load()
-	switch _, trusted := s.guard.now(); {
-	case !trusted && off:
-		say(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet: this node owns nothing until then")
+	clockWrong := s.clockWrong.Load()
+	switch _, trusted := s.clock.now(); {
+	case !trusted && clockWrong:
+		report(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet: this node owns nothing until then")
 	case !trusted:
-		say(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet")
-	case off:
-		say(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", user.MaxClockSkewMs)
+		report(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet")
+	case clockWrong:
+		report(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", user.MaxClockSkewMs)
 	}
 	if s.storeFailing.Load() {
-		say(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
+		report(reasonStoreUnreachable, "store: other nodes reach it: this node owns nothing until it does")
 	}
 	if s.isCutOff() {
-		say(reasonCutOff, "messages reach too few of the other nodes: this node owns nothing")
+		report(reasonCutOff, "messages reach too few of the other nodes: this node owns nothing")
 	}
-	if _, mono := s.guard.clock.Read(); s.nonMemberMs.Load() != 0 && mono-s.nonMemberMs.Load() < nonMemberMs {
-		say(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberAddress.Load())
+	if _, mono := s.config.Clock.Read(); s.nonMemberAtMs.Load() != 0 && mono-s.nonMemberAtMs.Load() < nonMemberMs {
+		report(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *s.nonMemberAddress.Load())
 	}
 }
 
@@ -91,7 +91,7 @@ func (s *System) eachNotReady(tell func(reason notReady, text string)) {
 type readyMetrics struct {
 	system  *System
 	ready   *prometheus.Desc
-	missing *prometheus.Desc
+	reasons *prometheus.Desc
 }
 
 func newReadyMetrics(s *System) *readyMetrics {
@@ -104,19 +104,19 @@ func newReadyMetrics(s *System) *readyMetrics {
 // Describe implements prometheus.Collector.
 func (r *readyMetrics) Describe(descs chan<- *prometheus.Desc) {
 	descs <- r.ready
-	descs <- r.missing
+	descs <- r.reasons
 }
 
 // Collect implements prometheus.Collector.
 func (r *readyMetrics) Collect(metrics chan<- prometheus.Metric) {
-	missing := map[notReady]float64{}
-	r.system.eachNotReady(func(reason notReady, _ string) { missing[reason] = 1 })
+	reasons := map[notReady]float64{}
+	r.system.eachNotReady(func(reason notReady, _ string) { reasons[reason] = 1 })
 	ready := 1.0
-	if len(missing) > 0 {
+	if len(reasons) > 0 {
 		ready = 0
 	}
 	metrics <- prometheus.MustNewConstMetric(r.ready, prometheus.GaugeValue, ready)
 	for _, reason := range notReadyReasons {
-		metrics <- prometheus.MustNewConstMetric(r.missing, prometheus.GaugeValue, missing[reason], string(reason))
+		metrics <- prometheus.MustNewConstMetric(r.reasons, prometheus.GaugeValue, reasons[reason], string(reason))
 	}
 }

@@ -24,23 +24,23 @@ type viewChanged struct{}
 
 // regionActor is the shell around the blocks of one region.
 type regionActor struct {
-	id        board.RegionID
-	sys       *System
-	blocks    []*region.Block // in the order of first use, so that a simulated run repeats exactly
-	byID      map[board.BlockID]*region.Block
-	retired   bool
-	onFlushed []func() // called once every block is in its snapshot
-	usedMs    int64    // when it last got work
-	slots     *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
+	id             board.RegionID
+	sys            *System
+	blocks         []*region.Block // in the order of first use, so that a simulated run repeats exactly
+	byID           map[board.BlockID]*region.Block
+	retired        bool
+	onFlushed      []func() // called once every block is in its snapshot
+	usedMs         int64    // when it last got work
+	slotsRequested *int     // store slots that were requested and have not arrived. Kept outside the actor, because they also arrive after a panic
 }
 
 func newRegionActor(id board.RegionID, sys *System, slots *int) *regionActor {
-	return &regionActor{id: id, sys: sys, byID: map[board.BlockID]*region.Block{}, slots: slots}
+	return &regionActor{id: id, sys: sys, byID: map[board.BlockID]*region.Block{}, slotsRequested: slots}
 }
 
 // Receive implements actor.Actor.
 func (a *regionActor) Receive(ctx actor.Context) {
-	wallMs, _ := a.sys.guard.now()
+	wallMs, _ := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("region").Inc()
@@ -49,13 +49,13 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		a.sys.blocks.Add(-int64(len(a.blocks)))
 	case regionTick:
 		for _, b := range a.blocks {
-			a.do(ctx, b.Tick(wallMs))
+			a.execute(ctx, b.Tick(wallMs))
 		}
 		a.checkFlushed()
 		a.retireIfUnused(ctx, wallMs)
 	case viewChanged:
 		for _, b := range a.blocks {
-			a.do(ctx, b.ViewChanged(wallMs))
+			a.execute(ctx, b.ViewChanged(wallMs))
 		}
 	case rulesChanged:
 		for _, b := range a.blocks {
@@ -66,7 +66,7 @@ func (a *regionActor) Receive(ctx actor.Context) {
 	case region.SnapshotBlocks:
 		a.onFlushed = append(a.onFlushed, m.Reply)
 		for _, b := range a.blocks {
-			a.do(ctx, b.Receive(wallMs, m))
+			a.execute(ctx, b.Receive(wallMs, m))
 		}
 		a.checkFlushed()
 	case region.Message:
@@ -85,7 +85,7 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 		a.usedMs = wallMs
 	}
 	if _, ok := m.(region.SlotGranted); ok {
-		*a.slots--
+		*a.slotsRequested--
 	}
 	b := a.byID[id]
 	if b == nil {
@@ -94,12 +94,12 @@ func (a *regionActor) receive(ctx actor.Context, wallMs int64, m region.Message)
 		a.sys.blocks.Add(1)
 	}
 	generation, dropped := b.Generation(), b.Dropped()
-	a.do(ctx, b.Receive(wallMs, m))
+	a.execute(ctx, b.Receive(wallMs, m))
 	a.sys.metrics.dropped.Add(float64(b.Dropped() - dropped))
 	if b.Generation() != generation {
 		a.sys.metrics.reloads.WithLabelValues("block").Inc()
 		if a.sys.winnerIsGone(b.Winner()) {
-			a.do(ctx, b.ViewChanged(wallMs))
+			a.execute(ctx, b.ViewChanged(wallMs))
 		}
 	}
 	if a.retired {
@@ -143,8 +143,8 @@ func blockOf(message region.Message) board.BlockID {
 	return 0
 }
 
-// do carries out the effects of a block's core.
-func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
+// execute carries out the effects of a block's core.
+func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
@@ -155,7 +155,7 @@ func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
 		case region.CheckHead:
 			sys.storeIO.call(sys.storeIO.loads, self, func() any { return sys.storeIO.checkHead(e.Block, e.Generation) })
 		case region.TakeSlot:
-			*a.slots++
+			*a.slotsRequested++
 			sys.storeIO.slots.take(func() { env.Send(self, region.SlotGranted(e)) })
 		case region.DropSlot:
 			sys.storeIO.slots.release()
@@ -181,11 +181,11 @@ func (a *regionActor) do(ctx actor.Context, effects []region.Effect) {
 // retire passes queued work on, and stops the region when no commit is in flight.
 func (a *regionActor) retire(ctx actor.Context) {
 	a.retired = true
-	busy := *a.slots > 0 // a region that stopped now would never release them
+	busy := *a.slotsRequested > 0 // a region that stopped now would never release them
 	for _, b := range a.blocks {
-		unplaced, inFlight := b.Retire()
+		deliveries, inFlight := b.Retire()
 		busy = busy || inFlight
-		for _, m := range unplaced {
+		for _, m := range deliveries {
 			a.sys.router.requeue(m.Block, m)
 		}
 	}

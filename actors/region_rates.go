@@ -74,9 +74,9 @@ func (r *regionRates) Describe(descs chan<- *prometheus.Desc) { descs <- r.desc 
 
 // Collect implements prometheus.Collector. Columns and rows have two digits (there are at most 100), so that they sort as text.
 func (r *regionRates) Collect(metrics chan<- prometheus.Metric) {
-	list := slices.DeleteFunc(r.regions(context.Background()), func(g board.RegionReport) bool { return g.Owner != r.self })
+	list := slices.DeleteFunc(r.regions(context.Background()), func(report board.RegionReport) bool { return report.Owner != r.self })
 	slices.SortStableFunc(list, func(a, b board.RegionReport) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
-	for _, g := range list[:min(len(list), regionRatesMax)] {
-		metrics <- prometheus.MustNewConstMetric(r.desc, prometheus.GaugeValue, g.PerSecond, fmt.Sprintf("%02d", g.Col), fmt.Sprintf("%02d", g.Row))
+	for _, report := range list[:min(len(list), regionRatesMax)] {
+		metrics <- prometheus.MustNewConstMetric(r.desc, prometheus.GaugeValue, report.PerSecond, fmt.Sprintf("%02d", report.Col), fmt.Sprintf("%02d", report.Row))
 	}
 }

@@ -29,43 +29,43 @@ func (s *System) Deliver(from string, data []byte) {
 	if s.config.Role == RoleEdge && startsPartition(message) {
 		return // the sender retries, and finds the owner
 	}
-	p := s.router
+	r := s.router
 	switch m := message.(type) {
 	case user.Addressed:
-		p.receiveForUser(m)
+		r.receiveForUser(m)
 	case region.ApplyPlacements:
 		s.receivePlacements(m)
 	case user.PlacementsConfirmed:
-		p.env.Send(p.shards[m.Shard], m)
+		r.env.Send(r.shards[m.Shard], m)
 	case user.ShardLeft:
-		p.env.Send(p.shards[m.Shard], m)
+		r.env.Send(r.shards[m.Shard], m)
 	case envelope.PublishedBatches:
 		for _, batch := range m.Batches {
-			p.toFeed(batch)
+			r.toFeed(batch)
 		}
 	case feed.BlockImages:
-		p.toFeed(m)
+		r.toFeed(m)
 	case region.PullBlock:
-		if p.ownsBlock(m.Block) { // otherwise the feed retries at the real owner
-			p.toBlock(m.Block, m)
+		if r.ownsBlock(m.Block) { // otherwise the feed retries at the real owner
+			r.toBlock(m.Block, m)
 		}
 	case envelope.NodeStatus:
 		s.receiveStatus(from, m)
 	case envelope.TileRequest:
-		reply := func(k region.TileKnown) { p.send(m.To.Node, "region", envelope.TileReply{To: m.To, Known: k}) }
-		if p.ownsBlock(m.At.Block()) {
-			p.toBlock(m.At.Block(), region.GetTile{At: m.At, Reply: reply})
+		reply := func(k region.TileState) { r.send(m.To.Node, "region", envelope.TileReply{To: m.To, Tile: k}) }
+		if r.ownsBlock(m.At.Block()) {
+			r.toBlock(m.At.Block(), region.GetTile{At: m.At, Reply: reply})
 		} else {
-			reply(region.TileKnown{})
+			reply(region.TileState{})
 		}
 	case envelope.JobRequest:
 		s.receiveJobRequest(m)
 	case envelope.TileReply:
-		p.answerWaiter(m.To, func(w waiter) { w.tile(m.Known) })
+		r.answerWaiter(m.To, func(w waiter) { w.tile(m.Tile) })
 	case envelope.JobsReply:
-		p.answerWaiter(m.To, func(w waiter) { w.jobs(m) })
+		r.answerWaiter(m.To, func(w waiter) { w.jobs(m) })
 	case envelope.ToSession:
-		p.answerHere(m.To, m.Message)
+		r.toLocalSession(m.To, m.Message)
 	}
 }
 
@@ -91,17 +91,17 @@ type awaitingSettings struct {
 // receivePlacements passes placements from another node's shard to their region. If they were recorded under newer settings, it reads these
 // first: they may have moved the block to another region.
 func (s *System) receivePlacements(m region.ApplyPlacements) {
-	p := s.router
-	p.awaiting.mu.Lock()
-	newer := m.SettingsVersion > p.rules.Load().Version()
-	full := len(p.awaiting.list) >= AwaitingSettingsMax
+	r := s.router
+	r.awaiting.mu.Lock()
+	newer := m.SettingsVersion > r.rules.Load().Version()
+	full := len(r.awaiting.list) >= AwaitingSettingsMax
 	if newer && !full {
-		p.awaiting.list = append(p.awaiting.list, m)
+		r.awaiting.list = append(r.awaiting.list, m)
 	}
-	p.awaiting.mu.Unlock()
+	r.awaiting.mu.Unlock()
 	switch {
 	case !newer:
-		p.placeHere(m)
+		r.applyOrForward(m)
 		return
 	case full:
 		s.metrics.envelopes.WithLabelValues("newer_settings").Inc()
@@ -122,17 +122,17 @@ func (s *System) deliverAwaiting() {
 
 // receiveJobRequest handles an operator's request that arrived at another node.
 func (s *System) receiveJobRequest(m envelope.JobRequest) {
-	tell := func(jobs []board.Job, err error) {
+	reply := func(jobs []board.Job, err error) {
 		s.router.send(m.To.Node, "shard", envelope.NewJobsReply(m.To, jobs, err))
 	}
 	ops := s.router.shards[board.OpsShard]
 	switch {
 	case s.router.ownership.ShardOwner(board.OpsShard) != s.node.Address:
-		tell(nil, errors.New("actors: the ops shard is moving: try again"))
+		reply(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
-		s.env.Send(ops, user.GetJobs{Reply: func(jobs []board.Job) { tell(jobs, nil) }})
+		s.env.Send(ops, user.GetJobs{Reply: func(jobs []board.Job) { reply(jobs, nil) }})
 	default:
-		s.env.Send(ops, user.StartJob{Job: m.Job, Reply: func(j board.Job, err error) { tell([]board.Job{j}, err) }})
+		s.env.Send(ops, user.StartJob{Job: m.Job, Reply: func(j board.Job, err error) { reply([]board.Job{j}, err) }})
 	}
 }
 
@@ -154,9 +154,9 @@ func (s *System) winnerIsGone(address string) bool {
 // reportNonMember records that a node outside the cluster has committed. Two nodes on one board that do not know each other lose time, but no
 // placements.
 func (s *System) reportNonMember(address string) {
-	_, mono := s.guard.clock.Read()
+	_, mono := s.config.Clock.Read()
 	s.nonMemberAddress.Store(&address) // first, because Readiness reads it as soon as the time is set
-	last := s.nonMemberMs.Swap(max(mono, 1))
+	last := s.nonMemberAtMs.Swap(max(mono, 1))
 	if last == 0 || mono-last > nonMemberMs {
 		s.log.Warn("a node that this one does not see as a member has written to the board; nodes of one board have to join each other (--join)", "node", address)
 	}

@@ -8,43 +8,43 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// openPlacements tracks placements that wait for a shard on another node: the newest one of each session or HTTP request. If that node dies,
+// remotePlacements tracks placements that wait for a shard on another node: the newest one of each session or HTTP request. If that node dies,
 // this node resends them to the next owner at once. Clients would retry only after seconds. The table is striped to reduce lock contention.
-type openPlacements [64]remoteStripe
+type remotePlacements [64]remoteStripe
 
 type remoteStripe struct {
 	mu           sync.Mutex // guards the maps
-	unanswered   map[wire.SessionID]*openPlacement
+	unanswered   map[wire.SessionID]*remotePlacement
 	acceptedTurn map[wire.SessionID]uint64 // the last accepted turn of each session that has used another node; 0 if there is none yet
 }
 
-type openPlacement struct {
+type remotePlacement struct {
 	message user.PlaceTile
 	to      string // address of the node that got the last copy
 	resent  bool   // this node has sent more than one copy
 }
 
-func (t *openPlacements) stripe(id wire.SessionID) *remoteStripe {
+func (t *remotePlacements) stripe(id wire.SessionID) *remoteStripe {
 	return &t[id%wire.SessionID(len(t))]
 }
 
 // add records that a placement was sent to a node.
-func (t *openPlacements) add(m user.PlaceTile, to string) {
+func (t *remotePlacements) add(m user.PlaceTile, to string) {
 	id := m.ReplyTo.Session
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
 	if stripe.unanswered == nil {
-		stripe.unanswered, stripe.acceptedTurn = map[wire.SessionID]*openPlacement{}, map[wire.SessionID]uint64{}
+		stripe.unanswered, stripe.acceptedTurn = map[wire.SessionID]*remotePlacement{}, map[wire.SessionID]uint64{}
 	}
-	stripe.unanswered[id] = &openPlacement{message: m, to: to}
+	stripe.unanswered[id] = &remotePlacement{message: m, to: to}
 	if _, ok := stripe.acceptedTurn[id]; !ok {
 		stripe.acceptedTurn[id] = 0
 	}
 }
 
 // forget removes a session or request that has ended.
-func (t *openPlacements) forget(id wire.SessionID) {
+func (t *remotePlacements) forget(id wire.SessionID) {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
@@ -54,7 +54,7 @@ func (t *openPlacements) forget(id wire.SessionID) {
 
 // answered records an answer and returns the one that the client gets. A client must never see a refusal of a placement that takes effect
 // (I3). So a doubtful refusal becomes "unknown", and the client retries.
-func (t *openPlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
+func (t *remotePlacements) answered(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
@@ -91,7 +91,7 @@ func unknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.Pla
 
 // orphans returns the placements that were sent to nodes that have left, and records that they go to the current owners now. If
 // includeResent is set, it also returns those that were resent earlier and still have no final answer.
-func (t *openPlacements) orphans(ownership Ownership, includeResent bool) []user.PlaceTile {
+func (t *remotePlacements) orphans(ownership Ownership, includeResent bool) []user.PlaceTile {
 	var orphans []user.PlaceTile
 	for i := range t {
 		stripe := &t[i]
@@ -110,7 +110,7 @@ func (t *openPlacements) orphans(ownership Ownership, includeResent bool) []user
 // resendOrphans resends placements whose node has left. It sets Forwarded, so a new owner handles the placements even if it has
 // not heard of the membership change yet.
 func (r *router) resendOrphans(includeResent bool) {
-	for _, m := range r.open.orphans(r.ownership, includeResent) {
+	for _, m := range r.remote.orphans(r.ownership, includeResent) {
 		m.Forwarded = true
 		r.toUser(m.Request.User, m)
 	}

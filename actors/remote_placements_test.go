@@ -52,7 +52,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 
 // TestRefusalAfterAResendIsUnknown: refusals reach the client unchanged, unless the node has resent the placement by itself (I3).
 func TestRefusalAfterAResendIsUnknown(t *testing.T) {
-	var open openPlacements
+	var open remotePlacements
 	add := func() {
 		open.add(user.PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
 	}
@@ -63,22 +63,22 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	if o := answer(board.VerdictRefused, board.CodeCooldown, 7); o.Verdict != board.VerdictRefused || o.WaitMs != 9000 {
 		t.Errorf("the only copy: %+v", o)
 	}
-	if n := len(open.orphans(Alone{"a:1"}, false)); n != 0 {
+	if n := len(open.orphans(singleNode{"a:1"}, false)); n != 0 {
 		t.Errorf("%d are open after a final answer", n)
 	}
 	for code, want := range map[board.Code]board.Verdict{
 		board.CodeCooldown: board.VerdictUnknown, board.CodeBusy: board.VerdictUnknown, board.CodeSuperseded: board.VerdictRefused,
 	} {
 		add()
-		if n := len(open.orphans(Alone{"b:1"}, false)); n != 0 {
+		if n := len(open.orphans(singleNode{"b:1"}, false)); n != 0 {
 			t.Errorf("%d are sent again though their node is alive", n)
 		}
-		if n := len(open.orphans(Alone{"a:1"}, false)); n != 1 {
+		if n := len(open.orphans(singleNode{"a:1"}, false)); n != 1 {
 			t.Errorf("%d are sent again", n)
 		}
 		answer(board.VerdictRefused, board.CodeBusy, 8) // another placement
 		answer(board.VerdictCharged, board.CodeOK, 7)   // not final
-		if n := len(open.orphans(Alone{"a:1"}, true)); n != 1 {
+		if n := len(open.orphans(singleNode{"a:1"}, true)); n != 1 {
 			t.Errorf("%d are sent a third time", n)
 		}
 		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > user.BusyRetryMs || o.Code != board.CodeOK) {
@@ -87,14 +87,14 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	}
 	add()
 	open.forget(1)
-	if n := len(open.orphans(Alone{"a:1"}, true)); n != 0 {
+	if n := len(open.orphans(singleNode{"a:1"}, true)); n != 0 {
 		t.Errorf("%d of a session that is over", n)
 	}
 }
 
 // A refusal can be stuck on a broken link while the next owner accepts the placement. The client must not hear it afterwards (I3).
 func TestADelayedRefusalDoesNotFollowTheAcceptance(t *testing.T) {
-	var open openPlacements
+	var open remotePlacements
 	open.add(user.PlaceTile{Request: board.PlaceRequest{User: "alice", Turn: 5, Nonce: 9}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
 	open.answered(1, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 5, Nonce: 9, NextTurn: 6})
 	for _, c := range []struct {

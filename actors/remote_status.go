@@ -27,10 +27,10 @@ type peerStatus struct {
 	clocks []int64
 }
 
-// readClock returns the readings with a new one. If it is far below the others, the peer's clock was set back, and the older readings are
+// withReading returns the readings with a new one. If it is far below the others, the peer's clock was set back, and the older readings are
 // dropped.
-func (t *peerStatus) readClock(reading int64) []int64 {
-	clocks := t.clocks
+func (p *peerStatus) withReading(reading int64) []int64 {
+	clocks := p.clocks
 	if len(clocks) > 0 && slices.Max(clocks)-reading > peerStaleMs {
 		clocks = nil
 	}
@@ -38,8 +38,8 @@ func (t *peerStatus) readClock(reading int64) []int64 {
 }
 
 // skewMs returns how far the peer's clock is ahead of this node's.
-func (t *peerStatus) skewMs(wallMs, monoMs int64) int64 {
-	return slices.Max(t.clocks) + monoMs - wallMs
+func (p *peerStatus) skewMs(wallMs, monoMs int64) int64 {
+	return slices.Max(p.clocks) + monoMs - wallMs
 }
 
 // receiveStatus handles the status of another node. If that node knows newer settings or more placements of a block, this node fetches them.
@@ -50,28 +50,28 @@ func (s *System) receiveStatus(from string, m envelope.NodeStatus) {
 	if len(m.Blocks) > 0 {
 		s.router.toFeed(feed.BlocksCounted{Blocks: m.Blocks})
 	}
-	if !m.Whole {
+	if !m.Full {
 		return
 	}
-	_, mono := s.guard.clock.Read()
+	_, mono := s.config.Clock.Read()
 	m.Blocks = nil
 	s.peers.mu.Lock()
 	if s.peers.statuses == nil {
 		s.peers.statuses = map[string]peerStatus{}
 	}
 	before, known := s.peers.statuses[from]
-	s.peers.statuses[from] = peerStatus{NodeStatus: m, atMs: mono, clocks: before.readClock(m.WallMs - mono)}
+	s.peers.statuses[from] = peerStatus{NodeStatus: m, atMs: mono, clocks: before.withReading(m.WallMs - mono)}
 	s.peers.mu.Unlock()
 	if !known {
 		offer(s.statusDue, struct{}{}) // a new node waits for our clock before it serves
 	}
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	for _, t := range m.Shards {
-		if s.router.ownership.ShardOwner(t.Shard) == s.node.Address {
+	for _, shard := range m.Shards {
+		if s.router.ownership.ShardOwner(shard.Shard) == s.node.Address {
 			continue // the status is older than this node's view
 		}
-		s.state.shards[t.Shard], s.state.older[t.Shard] = t.Version, t.OpenOlder
+		s.state.shardSettings[shard.Shard], s.state.pendingUnderOlder[shard.Shard] = shard.Version, shard.PendingUnderOlder
 	}
 }
 
@@ -84,7 +84,7 @@ func (s *System) forgetPeers(alive map[string]bool) {
 
 // eachPeerStatus calls visit with each status that is recent enough.
 func (s *System) eachPeerStatus(visit func(address string, status *peerStatus)) {
-	_, mono := s.guard.clock.Read()
+	_, mono := s.config.Clock.Read()
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	for address, status := range s.peers.statuses {
@@ -125,16 +125,16 @@ func (s *System) gatherAndSendStatus() {
 
 // sendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
 func (s *System) sendStatus(counts []feed.BlockCount) {
-	wall, _ := s.guard.now()
+	wall, _ := s.clock.now()
 	status := envelope.NodeStatus{
-		SettingsVersion: s.router.rules.Load().Version(), WallMs: wall, Whole: true, Online: s.people.count(), Sessions: s.people.connections(),
+		SettingsVersion: s.router.rules.Load().Version(), WallMs: wall, Full: true, Online: s.people.count(), Sessions: s.people.connections(),
 		Regions: len(s.router.allRegions()), BlocksLoaded: int(max(0, s.blocks.Load())), Users: int(max(0, s.users.Load())),
 		Ready: s.Readiness().Ready, Blocks: s.ownedCounts(counts),
 	}
 	s.state.mu.Lock()
-	for i, version := range s.state.shards {
+	for i, version := range s.state.shardSettings {
 		if s.router.ownership.ShardOwner(i) == s.node.Address {
-			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, OpenOlder: s.state.older[i]})
+			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, PendingUnderOlder: s.state.pendingUnderOlder[i]})
 		}
 	}
 	s.state.mu.Unlock()
@@ -149,6 +149,6 @@ func (s *System) ownedCounts(counts []feed.BlockCount) []feed.BlockCount {
 	if len(counts) <= nodeStatusBlocksMax {
 		return counts
 	}
-	from := int(s.nextCount.Add(nodeStatusBlocksMax)) % len(counts)
+	from := int(s.nextStatusBlock.Add(nodeStatusBlocksMax)) % len(counts)
 	return slices.Concat(counts[from:], counts[:from])[:nodeStatusBlocksMax]
 }

@@ -48,7 +48,7 @@ func TestStaleStatusIsIgnored(t *testing.T) {
 				t.Fatalf("not ready: %v", a.Readiness().Reasons)
 			}
 		}
-		late := envelope.NodeStatus{Whole: true, WallMs: time.Now().UnixMilli()}
+		late := envelope.NodeStatus{Full: true, WallMs: time.Now().UnixMilli()}
 		for shard := range board.Shards {
 			late.Shards = append(late.Shards, envelope.ShardStatus{Shard: shard})
 		}

@@ -31,10 +31,10 @@ func startsPartition(message any) bool {
 	return false
 }
 
-var errOwnerAway = fmt.Errorf("%w: this edge cannot reach its owner: try again when the owner is back", board.ErrRefused)
+var errOwnerUnreachable = fmt.Errorf("%w: this edge cannot reach its owner: try again when the owner is back", board.ErrRefused)
 
-// ownerAway reports whether this node is an edge without its owner. Requests then fail at once instead of timing out.
-func (s *System) ownerAway() bool { return s.config.Role == RoleEdge && !s.OthersServe() }
+// ownerUnreachable reports whether this node is an edge without its owner. Requests then fail at once instead of timing out.
+func (s *System) ownerUnreachable() bool { return s.config.Role == RoleEdge && !s.OthersServe() }
 
 // StoreForEdges returns the owner's store as its edges may use it. They can read everything, and write all but shards and blocks.
 func (s *System) StoreForEdges() store.Store { return edgeAccess{s.store, s} }

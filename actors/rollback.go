@@ -79,7 +79,7 @@ func (s *System) PlanRollback(ctx context.Context, j board.Job) (board.RollbackP
 // rollbackJob completes and checks a job that is to start now. It also returns all jobs of the board, this one included.
 func (s *System) rollbackJob(ctx context.Context, j board.Job) (board.Job, []store.Job, error) {
 	j.Kind = board.KindRollback.String()
-	j.AtMs, _ = s.guard.now()
+	j.AtMs, _ = s.clock.now()
 	rows, err := s.jobRows(ctx)
 	if err != nil {
 		return j, nil, err

@@ -37,7 +37,7 @@ type router struct {
 	lastSession atomic.Uint64 // the newest ID of a session or waiter
 	deltas      deltas
 	awaiting    awaitingSettings
-	open        openPlacements
+	remote      remotePlacements
 }
 
 // place sends a placement to the node that owns the user's shard.
@@ -49,7 +49,7 @@ func (r *router) place(m user.PlaceTile) {
 		r.env.Send(r.shards[shard], addressed)
 		return
 	}
-	r.open.add(m, owner)
+	r.remote.add(m, owner)
 	if r.send(owner, "shard", addressed) {
 		return
 	}
@@ -92,7 +92,7 @@ func (r *router) toShardAt(address string, shard int, message any) {
 func (r *router) withoutCallback(message any) any {
 	switch m := message.(type) {
 	case user.StartJob:
-		return envelope.JobRequest{Job: m.Job, To: r.ask(waiter{jobs: func(reply envelope.JobsReply) {
+		return envelope.JobRequest{Job: m.Job, To: r.addExpiringWaiter(waiter{jobs: func(reply envelope.JobsReply) {
 			if err := reply.Err(); err != nil || len(reply.Jobs) == 0 {
 				m.Reply(m.Job, err)
 			} else {
@@ -100,7 +100,7 @@ func (r *router) withoutCallback(message any) any {
 			}
 		}})}
 	case user.GetJobs:
-		return envelope.JobRequest{List: true, To: r.ask(waiter{jobs: func(reply envelope.JobsReply) {
+		return envelope.JobRequest{List: true, To: r.addExpiringWaiter(waiter{jobs: func(reply envelope.JobsReply) {
 			if reply.Err() == nil {
 				m.Reply(reply.Jobs) // otherwise the caller times out
 			}
@@ -118,14 +118,14 @@ func (r *router) tellNextOwner(shard int) {
 
 // receiveForUser delivers a message for a user that came from another node.
 func (r *router) receiveForUser(m user.Addressed) {
-	if shard := m.User.Shard(); !r.passOn(shard, m) {
+	if shard := m.User.Shard(); !r.forwardIfNotOwner(shard, m) {
 		r.env.Send(r.shards[shard], m)
 	}
 }
 
-// passOn forwards a user's message if another node owns the shard, and reports whether it did. It never forwards a message a second
+// forwardIfNotOwner forwards a user's message if another node owns the shard, and reports whether it did. It never forwards a message a second
 // time, so nodes that disagree about the owner cannot pass it back and forth.
-func (r *router) passOn(shard int, m user.Addressed) bool {
+func (r *router) forwardIfNotOwner(shard int, m user.Addressed) bool {
 	owner := r.ownership.ShardOwner(shard)
 	if owner == r.node.Address {
 		return false

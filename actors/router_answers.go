@@ -18,7 +18,7 @@ const waiterBit wire.SessionID = 1 << 63
 type waiter struct {
 	outcome func(board.PlaceOutcome)
 	status  func(board.UserStatus)
-	tile    func(region.TileKnown)
+	tile    func(region.TileState)
 	jobs    func(envelope.JobsReply)
 }
 
@@ -38,13 +38,13 @@ func (r *router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 		r.send(to.Node, "subscriber", envelope.ToSession{To: to.Session, Message: message})
 		return
 	}
-	r.answerHere(to.Session, message)
+	r.toLocalSession(to.Session, message)
 }
 
-// answerHere delivers an answer to a session or a waiting request of this node.
-func (r *router) answerHere(to wire.SessionID, message feed.SubscriberMessage) {
+// toLocalSession delivers an answer to a session or a waiting request of this node.
+func (r *router) toLocalSession(to wire.SessionID, message feed.SubscriberMessage) {
 	if m, ok := message.(feed.Answered); ok && r.network != nil {
-		m.Outcome = r.open.answered(to, m.Outcome)
+		m.Outcome = r.remote.answered(to, m.Outcome)
 		message = m
 	}
 	if to&waiterBit == 0 {
@@ -77,13 +77,13 @@ func (r *router) addWaiter(w waiter) user.SessionRef {
 
 func (r *router) removeWaiter(ref user.SessionRef) {
 	r.waiters.Delete(ref.Session)
-	r.open.forget(ref.Session)
+	r.remote.forget(ref.Session)
 }
 
-// ask is addWaiter for callers that cannot wait. It removes the waiter after askTimeout.
-func (r *router) ask(w waiter) user.SessionRef {
+// addExpiringWaiter is addWaiter for callers that cannot wait. It removes the waiter after remoteRequestTimeout.
+func (r *router) addExpiringWaiter(w waiter) user.SessionRef {
 	ref := r.addWaiter(w)
-	r.env.After(askTimeout, func() { r.removeWaiter(ref) })
+	r.env.After(remoteRequestTimeout, func() { r.removeWaiter(ref) })
 	return ref
 }
 

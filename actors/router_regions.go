@@ -19,9 +19,9 @@ func (r *router) toBlock(block board.BlockID, message region.Message) {
 	r.toRegionAt(r.ownership.RegionOwner(id), id, message)
 }
 
-// placeHere delivers placements that came from another node to their region. If this node does not own the region, it forwards them, but only
+// applyOrForward delivers placements that came from another node to their region. If this node does not own the region, it forwards them, but only
 // once.
-func (r *router) placeHere(m region.ApplyPlacements) {
+func (r *router) applyOrForward(m region.ApplyPlacements) {
 	id := r.regionOf(m.Block)
 	if owner := r.ownership.RegionOwner(id); owner != r.node.Address && !m.Forwarded {
 		m.Forwarded = true
@@ -40,7 +40,7 @@ func (r *router) requeue(block board.BlockID, message region.Message) {
 			r.metrics.undeliverable.WithLabelValues("region").Inc()
 			return
 		}
-		r.placeHere(m)
+		r.applyOrForward(m)
 		return
 	}
 	r.toBlock(block, message)
@@ -58,7 +58,7 @@ func (r *router) toRegionAt(address string, id board.RegionID, message region.Me
 	case region.PullBlock:
 		r.send(address, "region", region.PullBlock{Block: m.Block, From: cmp.Or(m.From, r.node.Address)})
 	case region.GetTile:
-		r.send(address, "region", envelope.TileRequest{At: m.At, To: r.ask(waiter{tile: m.Reply})})
+		r.send(address, "region", envelope.TileRequest{At: m.At, To: r.addExpiringWaiter(waiter{tile: m.Reply})})
 	case region.ApplyPlacements:
 		r.send(address, "region", m)
 	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone, region.SnapshotDone, region.SnapshotBlocks:

@@ -67,8 +67,8 @@ func TestForwardedOnce(t *testing.T) {
 		}
 		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: ref(1), Forwarded: already}
 		p.receiveForUser(user.Addressed{User: alice, Message: place})
-		p.passOn(alice.Shard(), user.Addressed{User: alice, Message: place})
-		p.placeHere(region.ApplyPlacements{Forwarded: already})
+		p.forwardIfNotOwner(alice.Shard(), user.Addressed{User: alice, Message: place})
+		p.applyOrForward(region.ApplyPlacements{Forwarded: already})
 		p.requeue(0, region.ApplyPlacements{Forwarded: already}) // left by a region that retires
 		p.requeue(0, region.PullBlock{From: "c:1"})
 		if already {

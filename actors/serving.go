@@ -28,9 +28,9 @@ func (s *System) Join() {
 // knowsPeerClocks reports whether enough members have sent their status to tell whose clock is wrong. It is also true if the cluster is too small
 // to tell.
 func (s *System) knowsPeerClocks() bool {
-	heard := 0
-	s.eachPeerStatus(func(string, *peerStatus) { heard++ })
-	return s.config.Role != RolePeer || heard > 1 || len(s.config.Network.Peers()) < 3
+	known := 0
+	s.eachPeerStatus(func(string, *peerStatus) { known++ })
+	return s.config.Role != RolePeer || known > 1 || len(s.config.Network.Peers()) < 3
 }
 
 // announceServing announces whether this node may own shards and regions.
@@ -64,7 +64,7 @@ func (s *System) updateServing() {
 // checkClock reports whether the node's clock is off.
 func (s *System) checkClock() bool {
 	skews := []int64{0}
-	wall, mono := s.guard.clock.Read()
+	wall, mono := s.config.Clock.Read()
 	s.eachPeerStatus(func(_ string, status *peerStatus) { skews = append(skews, status.skewMs(wall, mono)) })
 	slices.Sort(skews)
 	median := skews[len(skews)/2]
@@ -72,24 +72,24 @@ func (s *System) checkClock() bool {
 		median = (median + skews[len(skews)/2-1]) / 2
 	}
 	s.aheadMs.Store(-median)
-	_, trusted := s.guard.now()
+	_, trusted := s.clock.now()
 	outvoted := len(skews) > 2 && max(median, -median) > user.MaxClockSkewMs // two nodes cannot tell whose clock is wrong
 	return outvoted || !trusted && s.OthersServe()
 }
 
-// checkStore reports whether the store has failed for this node for storeOffMs, but works for another one. If it fails for all, giving up the
+// checkStore reports whether the store has failed for this node for storeGraceMs, but works for another one. If it fails for all, giving up the
 // share would not help.
 func (s *System) checkStore() bool {
 	s.state.mu.Lock()
 	failing := s.state.health.Err != nil
 	s.state.mu.Unlock()
-	_, mono := s.guard.clock.Read()
+	_, mono := s.config.Clock.Read()
 	if !failing {
-		s.failingMs.Store(0)
+		s.failingSinceMs.Store(0)
 		return false
 	}
-	s.failingMs.CompareAndSwap(0, max(mono, 1))
-	if mono-s.failingMs.Load() < storeOffMs {
+	s.failingSinceMs.CompareAndSwap(0, max(mono, 1))
+	if mono-s.failingSinceMs.Load() < storeGraceMs {
 		return false
 	}
 	others := false

@@ -14,28 +14,28 @@ type sessionTable [64]struct {
 }
 
 func (t *sessionTable) add(id wire.SessionID, userID board.UserID) {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	if part.users == nil {
-		part.users = map[wire.SessionID]board.UserID{}
+	stripe := &t[id%wire.SessionID(len(t))]
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	if stripe.users == nil {
+		stripe.users = map[wire.SessionID]board.UserID{}
 	}
-	part.users[id] = userID
+	stripe.users[id] = userID
 }
 
 func (t *sessionTable) user(id wire.SessionID) board.UserID {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.RLock()
-	defer part.mu.RUnlock()
-	return part.users[id]
+	stripe := &t[id%wire.SessionID(len(t))]
+	stripe.mu.RLock()
+	defer stripe.mu.RUnlock()
+	return stripe.users[id]
 }
 
 func (t *sessionTable) remove(id wire.SessionID) (board.UserID, bool) {
-	part := &t[id%wire.SessionID(len(t))]
-	part.mu.Lock()
-	defer part.mu.Unlock()
-	userID, ok := part.users[id]
-	delete(part.users, id)
+	stripe := &t[id%wire.SessionID(len(t))]
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	userID, ok := stripe.users[id]
+	delete(stripe.users, id)
 	return userID, ok
 }
 

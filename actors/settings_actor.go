@@ -21,7 +21,7 @@ type settingsActor struct {
 
 // Receive implements actor.Actor.
 func (a *settingsActor) Receive(ctx actor.Context) {
-	wallMs, trusted := a.sys.guard.now()
+	wallMs, trusted := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = settings.NewWriter(a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
@@ -30,14 +30,14 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 		a.sys.metrics.restarts.WithLabelValues("settings").Inc()
 	case settings.Tick:
 		if trusted && a.sys.config.Role != RoleEdge { // planned changes follow the owner's clock
-			a.do(ctx, a.core.Receive(wallMs, m))
+			a.execute(ctx, a.core.Receive(wallMs, m))
 		}
 	case settings.Message:
-		a.do(ctx, a.core.Receive(wallMs, m))
+		a.execute(ctx, a.core.Receive(wallMs, m))
 	}
 }
 
-func (a *settingsActor) do(ctx actor.Context, effects []settings.Effect) {
+func (a *settingsActor) execute(ctx actor.Context, effects []settings.Effect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {
@@ -60,7 +60,7 @@ func (a *settingsActor) do(ctx actor.Context, effects []settings.Effect) {
 		case settings.AnswerChange:
 			e.Reply(e.Record, e.Err)
 		case settings.PlanStepDone:
-			sys.planStep(e)
+			sys.reportPlanStep(e)
 		}
 	}
 }
@@ -92,8 +92,8 @@ func (s *System) announce(rules *partition.Rules) {
 	s.log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
 }
 
-// planStep counts and logs what happened to a planned change.
-func (s *System) planStep(e settings.PlanStepDone) {
+// reportPlanStep counts and logs what happened to a planned change.
+func (s *System) reportPlanStep(e settings.PlanStepDone) {
 	switch {
 	case e.Step.Dropped != nil:
 		s.metrics.plan.WithLabelValues("dropped").Inc()

@@ -25,8 +25,8 @@ type shardActor struct {
 	parked map[board.UserID][]user.SessionRef
 
 	spawned uint64     // how many user actors were spawned
-	refused board.Code // the code of the last HealthChanged that the core got
-	sweptMs int64      // when sweep last looked for idle user actors
+	refusal board.Code // the code of the last HealthChanged that the core got
+	sweptMs int64      // when sweepIdle last looked for idle user actors
 }
 
 func newShardActor(index int, sys *System) *shardActor {
@@ -35,13 +35,13 @@ func newShardActor(index int, sys *System) *shardActor {
 
 // Receive implements actor.Actor.
 func (a *shardActor) Receive(ctx actor.Context) {
-	wallMs, trusted := a.sys.guard.now()
+	wallMs, trusted := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = user.NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.sys.generations[a.index].Store(a.core.Generation())
 		a.ownershipChanged(ctx, wallMs, user.OwnerChanged{Owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
-		a.do(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
+		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()
 		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: a.index})
@@ -49,44 +49,44 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case user.OwnerChanged:
 		a.ownershipChanged(ctx, wallMs, m)
 	case processPaused:
-		a.do(ctx, wallMs, a.core.ProcessPaused(wallMs))
+		a.execute(ctx, wallMs, a.core.ProcessPaused(wallMs))
 	case user.Addressed: // for one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
-		if a.sys.router.passOn(a.index, m) {
+		if a.sys.router.forwardIfNotOwner(a.index, m) {
 			return
 		}
 		if a.users[m.User] == nil && a.handleWithoutActor(ctx, m) {
 			return
 		}
-		a.do(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
+		a.execute(ctx, wallMs, a.core.ForUser(wallMs, m.User, m.Message))
 	case parkedRow:
-		a.parkedRow(ctx, wallMs, m)
+		a.answerParked(ctx, wallMs, m)
 	case getUnfinished:
 		m.reply(a.core.Unfinished())
 	case user.IdleReply:
 		a.stopIfIdle(ctx, m)
 	case user.Effect: // from one of the shard's users
 		a.updateHealth(ctx, wallMs, trusted)
-		a.do(ctx, wallMs, a.core.FromUser(wallMs, m))
+		a.execute(ctx, wallMs, a.core.FromUser(wallMs, m))
 	case user.ShardTick:
 		a.updateHealth(ctx, wallMs, trusted)
-		a.sweep(ctx, wallMs)
+		a.sweepIdle(ctx, wallMs)
 		effects := a.core.Receive(wallMs, m)
 		a.sys.metrics.resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
-		a.do(ctx, wallMs, effects)
+		a.execute(ctx, wallMs, effects)
 	case user.ShardMessage:
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()
-		a.do(ctx, wallMs, a.core.Receive(wallMs, m))
+		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))
 		if a.core.Generation() != generation && a.sys.winnerIsGone(a.core.Winner()) { // it has lost a conflict to a node that has left
-			a.do(ctx, wallMs, a.core.ViewChanged(wallMs))
+			a.execute(ctx, wallMs, a.core.ViewChanged(wallMs))
 		}
 	}
 }
 
 // ownershipChanged handles a membership change.
 func (a *shardActor) ownershipChanged(ctx actor.Context, wallMs int64, m user.OwnerChanged) {
-	a.do(ctx, wallMs, a.core.SetOwned(wallMs, m))
+	a.execute(ctx, wallMs, a.core.SetOwned(wallMs, m))
 	for userID := range a.parked {
 		a.unpark(userID, func(s user.SessionRef) bool { return !a.sys.router.ownership.Alive(s.Node) })
 	}
@@ -105,18 +105,18 @@ func countSent(effects []user.ShardEffect) int {
 
 // updateHealth tells the core when the node starts or stops accepting placements.
 func (a *shardActor) updateHealth(ctx actor.Context, wallMs int64, trusted bool) {
-	refuse := a.sys.refusing()
+	refusal := a.sys.currentRefusal()
 	if !trusted || a.sys.clockWrong.Load() {
-		refuse = board.CodeClock
+		refusal = board.CodeClock
 	}
-	if refuse != a.refused {
-		a.refused = refuse
-		a.do(ctx, wallMs, a.core.Receive(wallMs, user.HealthChanged{Refuse: refuse}))
+	if refusal != a.refusal {
+		a.refusal = refusal
+		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.HealthChanged{Refusal: refusal}))
 	}
 }
 
-// do carries out the core's effects.
-func (a *shardActor) do(ctx actor.Context, wallMs int64, effects []user.ShardEffect) {
+// execute carries out the core's effects.
+func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.ShardEffect) {
 	self, env, sys := ctx.Self(), a.sys.env, a.sys
 	for _, effect := range effects {
 		switch e := effect.(type) {

@@ -57,8 +57,8 @@ func (a *shardActor) spawn(ctx actor.Context, userID board.UserID) *actor.PID {
 	return pid
 }
 
-// sweep asks unused user actors whether they can be stopped.
-func (a *shardActor) sweep(ctx actor.Context, wallMs int64) {
+// sweepIdle asks unused user actors whether they can be stopped.
+func (a *shardActor) sweepIdle(ctx actor.Context, wallMs int64) {
 	if !partition.Elapsed(wallMs, a.sweptMs, idleSweepMs) {
 		return
 	}
@@ -109,9 +109,9 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 	return false
 }
 
-// parkedRow sends a session its user's status. A user with a running cooldown or a ban gets an actor, which sends the status
+// answerParked sends a session its user's status. A user with a running cooldown or a ban gets an actor, which sends the status
 // instead, and again when the settings change.
-func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
+func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) {
 	if !slices.Contains(a.parked[m.user], m.session) {
 		return // it has left, or an actor knows it now
 	}
@@ -122,7 +122,7 @@ func (a *shardActor) parkedRow(ctx actor.Context, wallMs int64, m parkedRow) {
 		return
 	}
 	a.unpark(m.user, func(s user.SessionRef) bool { return s == m.session })
-	a.do(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
+	a.execute(ctx, wallMs, a.core.ForUser(wallMs, m.user, user.RegisterSession{User: m.user, Session: m.session}))
 }
 
 // unpark forgets the matching sessions of a user that has no actor.

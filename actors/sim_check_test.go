@@ -380,7 +380,7 @@ func (k *checker) handled(a *simActor) {
 	var err error
 	switch shell := a.shell.(type) {
 	case *shardActor:
-		k.active(shell.index, shell.sys.state.shards[shell.index])
+		k.active(shell.index, shell.sys.state.shardSettings[shell.index])
 		err = shell.core.Check()
 	case *userActor:
 		err = shell.core.Check()

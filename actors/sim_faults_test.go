@@ -286,7 +286,7 @@ func (w *world) changeHealth(n *simNode) {
 	n.setHealth(codes[w.rand.IntN(len(codes))])
 }
 
-func (n *simNode) setHealth(refuse board.Code) { n.sys.refuse.Store(uint32(refuse)) }
+func (n *simNode) setHealth(refuse board.Code) { n.sys.refusal.Store(uint32(refuse)) }
 
 func (w *world) stallSome() {
 	for _, c := range w.clients {

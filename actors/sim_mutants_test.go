@@ -30,8 +30,8 @@ var mutants = map[string][]patch{
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
 	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
-	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "entry.older != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(entry.User, entry.banned)", "if MUTANT { entry.banned = store.Ban{} }; OLD"}},
+	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "entry.previous != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
 	"clock follows the wall":         {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
 	"row read taken as it is":        {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
 	"stale generation accepted": {
@@ -41,8 +41,8 @@ var mutants = map[string][]patch{
 		{"user/shard.go", "e.Generation != s.generation: //", "!MUTANT && OLD"},
 	},
 	"refund of a placement": {
-		{"user/shard_deliver.go", "entry.toldCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
-		{"user/user.go", "p.toldCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
+		{"user/shard_deliver.go", "entry.answeredCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
 	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
 	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, part.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
@@ -53,10 +53,10 @@ var mutants = map[string][]patch{
 	"shard kept although another node owns it": {{"user/shard_handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
 
 	// Blocks.
-	"no ticket check": {{"region/block.go", "known := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.waiting) }; OLD"}},
-	"block acknowledges before its commit": {{"region/block.go", "placedInCommit[a.At] = true", `OLD; if MUTANT {
-		results := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: p.Sequence, Version: version}}
-		b.emit(AnswerShard{a.from, user.PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id, Results: results}})
+	"no ticket check": {{"region/block.go", "tickets := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.byTicket) }; OLD"}},
+	"block acknowledges before its commit": {{"region/block.go", "placedInCommit[entry.At] = true", `OLD; if MUTANT {
+		results := []user.ConfirmedTicket{{Ticket: entry.Ticket, Sequence: p.Sequence, Version: version}}
+		b.emit(AnswerShard{entry.from, user.PlacementsConfirmed{Shard: int(entry.Ticket.Shard), Block: b.id, Results: results}})
 	}`}},
 	"sequence of the block, not of the chunk": {{"region/block.go", "p.Sequence, p.PreviousVersion =", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
 
@@ -66,8 +66,8 @@ var mutants = map[string][]patch{
 		"feed/feed.go", "c := f.chunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
-	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "sealed = append(sealed, x.part(u.frame)...)", "if !MUTANT { OLD }"}},
-	"lag repaired from the node's position": {{"feed/subscriber_session.go", "x.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
+	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "sealed = append(sealed, sess.partOf(u.frame)...)", "if !MUTANT { OLD }"}},
+	"lag repaired from the node's position": {{"feed/subscriber_session.go", "sess.missed[mark.Chunk] = mark.Before", "if MUTANT { mark.Before = mark.Sequence }; OLD"}},
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 
 	// Shells and routing.

@@ -14,10 +14,10 @@ type slots struct {
 // SlotsMin is the least number of slots of a node, however many nodes share the store.
 const SlotsMin = 4
 
-func newSlots(most int) *slots { return &slots{limit: most} }
+func newSlots(limit int) *slots { return &slots{limit: limit} }
 
-// slotsOf divides the store's slots among the nodes. With more slots, commits would become smaller and the store slower.
-func slotsOf(store, nodes int) int { return max(store/max(nodes, 1), min(store, SlotsMin)) }
+// slotsPerNode divides the store's slots among the nodes. With more slots, commits would become smaller and the store slower.
+func slotsPerNode(total, nodes int) int { return max(total/max(nodes, 1), min(total, SlotsMin)) }
 
 // take calls grant once a slot is free: at once, or from a later release. grant must not block.
 func (s *slots) take(grant func()) {
@@ -40,9 +40,9 @@ func (s *slots) release() {
 }
 
 // resize changes the number of slots. Slots in use stay in use until they are released.
-func (s *slots) resize(most int) {
+func (s *slots) resize(limit int) {
 	s.mu.Lock()
-	s.limit = most
+	s.limit = limit
 	s.grant()
 }
 

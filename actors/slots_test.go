@@ -56,11 +56,11 @@ func TestNodesShareTheStoresSlots(t *testing.T) {
 		return members[:2]
 	})
 	for nodes, want := range map[int]int{0: 32, 1: 32, 3: 10, 8: 4, 100: SlotsMin} {
-		if got := slotsOf(32, nodes); got != want {
+		if got := slotsPerNode(32, nodes); got != want {
 			t.Errorf("%d of 32 slots for each of %d nodes; want %d", got, nodes, want)
 		}
 	}
-	if got := slotsOf(2, 5); got != 2 {
+	if got := slotsPerNode(2, 5); got != 2 {
 		t.Errorf("%d slots of a store that takes 2 commits", got)
 	}
 }

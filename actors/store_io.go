@@ -68,7 +68,7 @@ func (s *storeIO) failed(op, of string, err error) {
 // done. If the node stops first, it never calls done.
 func (s *storeIO) commit(c *store.Commit, done func(store.Result)) {
 	s.env.Go(func() {
-		result, ok := s.untilKnown(c)
+		result, ok := s.commitUntilKnown(c)
 		if c.Partition.Class != store.ClassSettings { // settings take no slot
 			s.slots.release()
 		}
@@ -78,7 +78,7 @@ func (s *storeIO) commit(c *store.Commit, done func(store.Result)) {
 	})
 }
 
-func (s *storeIO) untilKnown(c *store.Commit) (store.Result, bool) {
+func (s *storeIO) commitUntilKnown(c *store.Commit) (store.Result, bool) {
 	wait := uint64(commitRetryMs)
 	before, after := crashPointsOf(c.Partition.Class)
 	for {
@@ -110,7 +110,7 @@ func (s *storeIO) loadShard(index int, generation uint64) user.ShardLoaded {
 	head, err := s.store.Head(ctx, p)
 	if err == nil {
 		loaded.Head = head
-		err = s.openRows(ctx, p, head, &loaded)
+		err = s.loadRows(ctx, p, head, &loaded)
 	}
 	if err != nil {
 		s.failed("load_shard", p.String(), err)
@@ -119,8 +119,8 @@ func (s *storeIO) loadShard(index int, generation uint64) user.ShardLoaded {
 	return loaded
 }
 
-// openRows adds the rows that a shard needs to start: those of the users in its outbox, or all jobs for the ops shard.
-func (s *storeIO) openRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
+// loadRows adds the rows that a shard needs to start: those of the users in its outbox, or all jobs for the ops shard.
+func (s *storeIO) loadRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
 	if p.Index == board.OpsShard {
 		for row, err := range s.store.Rows(ctx, p) {
 			if err != nil {

@@ -19,7 +19,7 @@ type subscriberActor struct {
 
 // Receive implements actor.Actor.
 func (a *subscriberActor) Receive(ctx actor.Context) {
-	wallMs, _ := a.sys.guard.now()
+	wallMs, _ := a.sys.clock.now()
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.start()
@@ -27,27 +27,27 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		a.sys.metrics.restarts.WithLabelValues("subscriber").Inc()
 	case feed.SessionOpened:
 		a.conns[m.Session] = m.Conn
-		a.do(a.core.Receive(wallMs, m))
+		a.execute(a.core.Receive(wallMs, m))
 	case feed.SessionClosed:
 		delete(a.conns, m.Session)
-		a.do(a.core.Receive(wallMs, m))
-	case feed.FrameMade:
+		a.execute(a.core.Receive(wallMs, m))
+	case feed.FramePublished:
 		a.write(wallMs, m)
 	case feed.WriteSlotGranted:
 		defer a.sys.env.Send(a.sys.router.feed, writeSlotFreed{a.index}) // even after a panic, or no other subscriber would write again
 		a.write(wallMs, m)
 	case feed.SubscriberTick:
-		a.do(a.core.Receive(wallMs, m))
-		a.sys.subscriberCounted(a.index, a.core)
+		a.execute(a.core.Receive(wallMs, m))
+		a.sys.storeCounters(a.index, a.core)
 	case feed.SubscriberMessage:
-		a.do(a.core.Receive(wallMs, m))
+		a.execute(a.core.Receive(wallMs, m))
 	}
 }
 
 // write handles a message that may cause a write to every session, and records how long that takes.
 func (a *subscriberActor) write(wallMs int64, m feed.SubscriberMessage) {
 	start, sends := time.Now(), a.core.Counters().Sends
-	a.do(a.core.Receive(wallMs, m))
+	a.execute(a.core.Receive(wallMs, m))
 	if a.core.Counters().Sends > sends {
 		a.sys.metrics.roundSeconds.Observe(time.Since(start).Seconds())
 	}
@@ -64,10 +64,10 @@ func (a *subscriberActor) start() {
 	a.sys.router.toFeed(feed.GetTable{Subscriber: a.index})
 }
 
-func (a *subscriberActor) do(effects []feed.SubscriberEffect) {
+func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case feed.AskWriteSlot:
+		case feed.RequestWriteSlot:
 			a.sys.env.Send(a.sys.router.feed, writeSlotWanted{a.index})
 		case feed.ToFeed:
 			a.sys.router.toFeed(e.Message)
@@ -86,17 +86,17 @@ func (s *System) tickSubscribers(poll int) {
 	}
 }
 
-// subscriberCounted keeps a subscriber's counters where metrics and status read them.
-func (s *System) subscriberCounted(index int, core *feed.Subscriber) {
+// storeCounters keeps a subscriber's counters where metrics and status read them.
+func (s *System) storeCounters(index int, core *feed.Subscriber) {
 	c := core.Counters()
 	c.Lagging = int64(core.Lagging())
-	s.counted[index].Store(&c)
+	s.subscriberCounters[index].Store(&c)
 }
 
 func (s *System) subscriberTotals() feed.SubscriberCounters {
 	var t feed.SubscriberCounters
-	for i := range s.counted {
-		if c := s.counted[i].Load(); c != nil {
+	for i := range s.subscriberCounters {
+		if c := s.subscriberCounters[i].Load(); c != nil {
 			t.Add(c)
 		}
 	}

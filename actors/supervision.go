@@ -22,12 +22,12 @@ const (
 type supervision struct{ log *slog.Logger }
 
 // HandleFailure implements actor.SupervisorStrategy.
-func (s supervision) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, past *actor.RestartStatistics, reason, _ any) {
-	past.Fail()
-	again := past.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsMax
-	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "again_and_again", again)
-	if again {
-		past.Reset()
+func (s supervision) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, _ any) {
+	stats.Fail()
+	crashLoop := stats.NumberOfFailures(restartsWithinMs*time.Millisecond) > restartsMax
+	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "again_and_again", crashLoop)
+	if crashLoop {
+		stats.Reset()
 		time.AfterFunc(restartPauseMs*time.Millisecond, func() { supervisor.RestartChildren(child) })
 		return
 	}

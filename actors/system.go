@@ -90,7 +90,7 @@ type System struct {
 	store   store.Store
 	log     *slog.Logger
 	metrics *metrics
-	guard   *clockGuard
+	clock   *clockGuard
 	meta    store.Meta
 	env     environment
 	process *process // the env that Start made, for Stop
@@ -100,44 +100,44 @@ type System struct {
 	stop    context.CancelFunc
 	timers  sync.WaitGroup
 
-	sessions        sessionTable
-	regionInstances atomic.Uint64 // how many regions were spawned
-	people          people
-	userProps       *actor.Props
-	instances       atomic.Uint64               // how many user cores were made
-	generations     [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
-	users           atomic.Int64                // user actors alive
-	blocks          atomic.Int64                // blocks of the running regions
-	tick            atomic.Uint64               // number of the newest frame
-	body            bodyCache
-	watchers        watchers
-	bodyRules       atomic.Uint64 // settings version of the feed
-	refuse          atomic.Uint32 // the board.Code with which the node refuses placements, or CodeOK
-	draining        atomic.Bool
-	state           systemState
-	counted         []atomic.Pointer[feed.SubscriberCounters] // the newest counters of each subscriber
+	sessions            sessionTable
+	regionInstances     atomic.Uint64 // how many regions were spawned
+	people              people
+	userProps           *actor.Props
+	instances           atomic.Uint64               // how many user cores were made
+	generations         [board.Shards]atomic.Uint64 // current generation of each shard, for new user actors
+	users               atomic.Int64                // user actors alive
+	blocks              atomic.Int64                // blocks of the running regions
+	tick                atomic.Uint64               // number of the newest frame
+	body                bodyCache
+	watchers            watchers
+	feedSettingsVersion atomic.Uint64 // settings version of the feed
+	refusal             atomic.Uint32 // the board.Code with which the node refuses placements, or CodeOK
+	draining            atomic.Bool
+	state               systemState
+	subscriberCounters  []atomic.Pointer[feed.SubscriberCounters] // the newest counters of each subscriber
 
 	viewMu           sync.Mutex // held during ViewChanged
 	peers            peers
-	nextCount        atomic.Int64  // index of the first block in the next status message
+	nextStatusBlock  atomic.Int64  // index of the first block in the next status message
 	servingMu        sync.Mutex    // guards calls of Network.Serve, so that they keep their order
 	statusDue        chan struct{} // capacity 1: makes sendStatusLoop send at once
 	joined           atomic.Bool   // Join has compared the clocks
 	clockWrong       atomic.Bool
 	aheadMs          atomic.Int64 // how far this node's clock is ahead of the median of all members
 	storeFailing     atomic.Bool
-	failingMs        atomic.Int64 // when the store began to fail, monotonic; 0 while it works
-	nonMemberMs      atomic.Int64 // when a node outside the cluster last committed, monotonic
+	failingSinceMs   atomic.Int64 // when the store began to fail, monotonic; 0 while it works
+	nonMemberAtMs    atomic.Int64 // when a node outside the cluster last committed, monotonic
 	nonMemberAddress atomic.Pointer[string]
 }
 
 // systemState holds what the actors have reported about themselves.
 type systemState struct {
-	mu     sync.Mutex             // guards the fields below
-	blocks map[board.BlockID]bool // blocks with placements that the feed has not received yet
-	shards [board.Shards]uint64   // the settings version that each shard obeys
-	older  [board.Shards]int      // pending placements under older settings
-	health store.Health
+	mu                sync.Mutex             // guards the fields below
+	missingBlocks     map[board.BlockID]bool // blocks with placements that the feed has not received yet
+	shardSettings     [board.Shards]uint64   // the settings version that each shard obeys
+	pendingUnderOlder [board.Shards]int      // pending placements under older settings
+	health            store.Health
 }
 
 // Start opens the board in the store, creates it if there is none, and starts the actors. The caller closes the store after Stop.
@@ -172,8 +172,8 @@ func Start(ctx context.Context, config Config) (*System, error) {
 func newSystem(ctx context.Context, config Config, env environment, m *metrics) *System {
 	s := &System{
 		config: config, node: config.Node, store: config.Store, log: config.Logger, metrics: m, env: env, ctx: ctx,
-		guard: newClockGuard(config.Clock), statusDue: make(chan struct{}, 1),
-		counted: make([]atomic.Pointer[feed.SubscriberCounters], config.Subscribers),
+		clock: newClockGuard(config.Clock), statusDue: make(chan struct{}, 1),
+		subscriberCounters: make([]atomic.Pointer[feed.SubscriberCounters], config.Subscribers),
 	}
 	s.storeIO = &storeIO{
 		store: s.store, env: env, metrics: m, log: s.log, crash: config.CrashPoint, ctx: ctx,
@@ -197,11 +197,11 @@ func (s *System) load(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("actors: list blocks: %w", err)
 	}
-	s.state.blocks = map[board.BlockID]bool{}
+	s.state.missingBlocks = map[board.BlockID]bool{}
 	for _, b := range blocks {
-		s.state.blocks[b] = true
+		s.state.missingBlocks[b] = true
 	}
-	s.bodyRules.Store(rules.Version())
+	s.feedSettingsVersion.Store(rules.Version())
 	s.router.rules.Store(rules)
 	return nil
 }
@@ -289,15 +289,15 @@ func (s *System) checkHealth() {
 	s.state.mu.Lock()
 	before := s.state.health
 	s.state.health = h
-	s.refuse.Store(uint32(code)) // under the lock, so that readiness and refusals change together
+	s.refusal.Store(uint32(code)) // under the lock, so that readiness and refusals change together
 	s.state.mu.Unlock()
 	if (before.Err == nil) != (h.Err == nil) || before.Tight != h.Tight {
 		s.log.Warn("store health changed", "free_bytes", h.FreeBytes, "tight", h.Tight, "error", h.Err)
 	}
 }
 
-// refusing returns why the node accepts no placements at the moment, or CodeOK.
-func (s *System) refusing() board.Code { return board.Code(s.refuse.Load()) }
+// currentRefusal returns why the node accepts no placements at the moment, or CodeOK.
+func (s *System) currentRefusal() board.Code { return board.Code(s.refusal.Load()) }
 
 func (s *System) reportProblem(what string, err error) {
 	s.metrics.problems.Inc()
@@ -307,5 +307,5 @@ func (s *System) reportProblem(what string, err error) {
 func (s *System) recordShardObeys(e user.ShardObeys) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	s.state.shards[e.Shard], s.state.older[e.Shard] = e.Version, e.OpenOlder
+	s.state.shardSettings[e.Shard], s.state.pendingUnderOlder[e.Shard] = e.Version, e.PendingUnderOlder
 }

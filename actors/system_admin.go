@@ -21,8 +21,8 @@ func (s *System) SettingsHistory(ctx context.Context) ([]board.SettingsRecord, e
 // ChangeSettings stores next as the version after base. If base is not the newest version, it returns the newest record and
 // board.ErrConflict. If next is invalid, the error says why.
 func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error) {
-	if s.ownerAway() {
-		return board.SettingsRecord{}, errOwnerAway
+	if s.ownerUnreachable() {
+		return board.SettingsRecord{}, errOwnerUnreachable
 	}
 	type answer struct {
 		record board.SettingsRecord
@@ -43,8 +43,8 @@ func (s *System) ChangeSettings(ctx context.Context, base uint64, next board.Set
 // Ban bans a user, or lifts the ban with an UntilMs of 0. The ban is kept in the user's row, with the current time. Placements that are
 // already recorded still reach the board.
 func (s *System) Ban(ctx context.Context, ban board.Ban) error {
-	if s.ownerAway() {
-		return errOwnerAway
+	if s.ownerUnreachable() {
+		return errOwnerUnreachable
 	}
 	answers := make(chan board.PlaceOutcome, 1)
 	to := s.router.addWaiter(waiter{outcome: func(o board.PlaceOutcome) { offer(answers, o) }})
@@ -84,7 +84,7 @@ func (s *System) banNote(ban *board.Ban) (*store.BanNote, error) {
 	if err := ban.CheckTexts(); err != nil {
 		return nil, fmt.Errorf("actors: ban: %w: %w", board.ErrRefused, err)
 	}
-	wallMs, _ := s.guard.now()
+	wallMs, _ := s.clock.now()
 	return &store.BanNote{By: ban.By, Why: ban.Why, Reason: ban.Reason, AtMs: wallMs}, nil
 }
 
@@ -144,7 +144,7 @@ func (s *System) PlanClear(ctx context.Context, rect board.Rect, by, why string)
 }
 
 func (s *System) clearJob(rect board.Rect, by, why string) (board.Job, error) {
-	wallMs, _ := s.guard.now()
+	wallMs, _ := s.clock.now()
 	job := board.Job{Kind: board.KindClear.String(), By: by, Why: why, AtMs: wallMs}
 	var err error
 	if job.Rect, err = s.clip(rect); err != nil {
@@ -155,8 +155,8 @@ func (s *System) clearJob(rect board.Rect, by, why string) (board.Job, error) {
 
 // startJob waits until a job is durable.
 func (s *System) startJob(ctx context.Context, job board.Job) (board.Job, error) {
-	if s.ownerAway() {
-		return job, errOwnerAway
+	if s.ownerUnreachable() {
+		return job, errOwnerUnreachable
 	}
 	type answer struct {
 		job board.Job
@@ -184,8 +184,8 @@ func (s *System) clip(r board.Rect) (board.Rect, error) {
 
 // Jobs returns the operators' jobs, the newest first.
 func (s *System) Jobs(ctx context.Context) ([]board.Job, error) {
-	if s.ownerAway() {
-		return nil, errOwnerAway
+	if s.ownerUnreachable() {
+		return nil, errOwnerUnreachable
 	}
 	answers := make(chan []board.Job, 1)
 	s.router.toShard(board.OpsShard, user.GetJobs{Reply: func(j []board.Job) { offer(answers, j) }})
@@ -203,15 +203,15 @@ func (s *System) Status(context.Context) board.Status {
 	st := board.Status{
 		Version: s.config.Version, Epoch: fmt.Sprintf("%016x", s.meta.Epoch), Incarnation: fmt.Sprintf("%016x", s.node.Incarnation),
 		Store: s.store.Capabilities().Name, Readiness: s.Readiness(), Sessions: s.people.connections(), Online: s.Online(),
-		SettingsVersion: rules.Version(), InForce: true, OpenCharges: s.pendingPlacements(), Regions: len(s.router.allRegions()),
+		SettingsVersion: rules.Version(), InForce: true, OpenCharges: s.unfinishedPlacements(), Regions: len(s.router.allRegions()),
 		Blocks: int(s.blocks.Load()), Users: int(s.users.Load()), Counters: map[string]int64{},
 	}
 	older := 0
 	s.state.mu.Lock()
-	for i, version := range s.state.shards {
+	for i, version := range s.state.shardSettings {
 		st.ShardsInForce = append(st.ShardsInForce, version)
 		st.InForce = st.InForce && version == rules.Version()
-		older += s.state.older[i]
+		older += s.state.pendingUnderOlder[i]
 	}
 	s.state.mu.Unlock()
 	st.FrozenFully = rules.Settings().Frozen && st.InForce && older == 0

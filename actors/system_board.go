@@ -28,7 +28,7 @@ func OpenMeta(ctx context.Context, st store.Store, wallMs int64) (store.Meta, er
 
 // openBoard returns the settings of the board, and creates them in an empty store.
 func (s *System) openBoard(ctx context.Context) (*partition.Rules, error) {
-	wallMs, _ := s.guard.now()
+	wallMs, _ := s.clock.now()
 	meta, err := OpenMeta(ctx, s.store, wallMs)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ var ErrLoading = errors.New("the board is being filled by an import or a restore
 
 // firstSettings makes version 1 of the settings.
 func (s *System) firstSettings(ctx context.Context) ([]board.SettingsRecord, error) {
-	wallMs, _ := s.guard.now()
+	wallMs, _ := s.clock.now()
 	first := board.SettingsRecord{Settings: s.config.Board, By: "placed", Why: "created", AtMs: wallMs}
 	first.Version = 1
 	value, err := store.EncodeSettings(first)

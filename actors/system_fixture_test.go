@@ -92,7 +92,7 @@ func (n *node) counter(name, label string) float64 {
 
 func (n *node) verify() {
 	n.t.Helper()
-	n.until("no pending placement", func() bool { return n.pendingPlacements() == 0 })
+	n.until("no pending placement", func() bool { return n.unfinishedPlacements() == 0 })
 	<-time.After(300 * time.Millisecond) // the feed's next frame
 	report, err := n.Verify(n.t.Context(), nil)
 	if err != nil {

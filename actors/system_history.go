@@ -13,11 +13,11 @@ import (
 // placement. It returns ErrBounds for a tile off the board, and board.ErrCursor for a cursor of another history.
 func (s *System) TileHistory(ctx context.Context, p board.Point, from board.HistoryCursor, limit int) ([]board.HistoryItem, board.HistoryCursor, error) {
 	if from.End() {
-		known, err := s.tileKnown(ctx, p)
+		tile, err := s.tileState(ctx, p)
 		if err != nil {
 			return nil, from, err
 		}
-		from = board.NewestIn(board.Entry{Block: p.Block(), Version: known.Version})
+		from = board.NewestIn(board.Entry{Block: p.Block(), Version: tile.Version})
 	} else if from.Block != p.Block() {
 		return nil, from, fmt.Errorf("actors: history of tile %v: %w", p, board.ErrCursor)
 	}

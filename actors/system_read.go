@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// bodyWait is how long a reader waits for the feed.
-const bodyWait = 2 * time.Second
+// feedTimeout is how long a reader waits for the feed.
+const feedTimeout = 2 * time.Second
 
 // bodyCache holds the newest encoded board body, made at most once a tick and only when somebody reads.
 type bodyCache struct {
@@ -43,21 +43,21 @@ func (s *System) BoardBody() (body []byte, tick uint64) {
 	if b := s.newestBody(); b != nil {
 		return b.Body, b.Tick
 	}
-	version := s.bodyRules.Load()
+	version := s.feedSettingsVersion.Load()
 	answer := make(chan feed.PublishedBody, 1)
 	s.router.toFeed(feed.GetBody{Reply: func(b feed.PublishedBody) { offer(answer, b) }})
 	select {
 	case b := <-answer:
 		s.body.newest.Store(&cachedBody{b, version})
 		return b.Body, b.Tick
-	case <-time.After(bodyWait):
+	case <-time.After(feedTimeout):
 		return nil, 0
 	}
 }
 
 // newestBody returns the cached body if it is still current.
 func (s *System) newestBody() *cachedBody {
-	if b := s.body.newest.Load(); b != nil && b.Tick == s.tick.Load() && b.version == s.bodyRules.Load() {
+	if b := s.body.newest.Load(); b != nil && b.Tick == s.tick.Load() && b.version == s.feedSettingsVersion.Load() {
 		return b
 	}
 	return nil
@@ -69,12 +69,12 @@ func (s *System) Loaded() bool { return s.blocksLoading() == 0 }
 func (s *System) blocksLoading() int {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	return len(s.state.blocks)
+	return len(s.state.missingBlocks)
 }
 
-// frameMade records the tick and the settings of the newest frame. New settings can change the body without a new tick.
-func (s *System) frameMade(f *feed.Feed) {
-	s.bodyRules.Store(f.SettingsVersion())
+// recordFrame records the tick and the settings of the newest frame. New settings can change the body without a new tick.
+func (s *System) recordFrame(f *feed.Feed) {
+	s.feedSettingsVersion.Store(f.SettingsVersion())
 	s.tick.Store(f.Tick())
 }
 
@@ -86,7 +86,7 @@ func (s *System) chunk(ctx context.Context, c board.ChunkID) (region.ChunkImage,
 	case i := <-answer:
 		return i, true
 	case <-ctx.Done():
-	case <-time.After(bodyWait):
+	case <-time.After(feedTimeout):
 	}
 	return region.ChunkImage{}, false
 }
@@ -117,15 +117,15 @@ var ErrBounds = errors.New("actors: tile outside the board")
 // never contradicts the board (I6).
 func (s *System) Tile(ctx context.Context, p board.Point) (board.TileDetails, error) {
 	details := board.TileDetails{X: p.X, Y: p.Y}
-	known, err := s.tileKnown(ctx, p)
+	tile, err := s.tileState(ctx, p)
 	if err != nil {
 		return details, err
 	}
-	details.Colour = known.Colour
-	if known.Version == 0 {
+	details.Colour = tile.Colour
+	if tile.Version == 0 {
 		return details, nil
 	}
-	placement, err := placementAt(ctx, s.store, p, known.Version)
+	placement, err := placementAt(ctx, s.store, p, tile.Version)
 	if err != nil {
 		s.storeIO.failed("read_tile", store.Block(p.Block()).String(), err)
 		return details, fmt.Errorf("actors: tile %v: %w", p, err)
@@ -135,24 +135,24 @@ func (s *System) Tile(ctx context.Context, p board.Point) (board.TileDetails, er
 	return details, nil
 }
 
-// tileKnown asks the tile's block for its colour and the commit that placed it last.
-func (s *System) tileKnown(ctx context.Context, p board.Point) (region.TileKnown, error) {
+// tileState asks the tile's block for its colour and the commit that placed it last.
+func (s *System) tileState(ctx context.Context, p board.Point) (region.TileState, error) {
 	if !s.router.rules.Load().Settings().Bounds().Contains(p) {
-		return region.TileKnown{}, ErrBounds
+		return region.TileState{}, ErrBounds
 	}
-	if s.ownerAway() {
-		return region.TileKnown{}, errOwnerAway
+	if s.ownerUnreachable() {
+		return region.TileState{}, errOwnerUnreachable
 	}
-	answer := make(chan region.TileKnown, 1)
-	s.router.toBlock(p.Block(), region.GetTile{At: p, Reply: func(k region.TileKnown) { offer(answer, k) }})
+	answer := make(chan region.TileState, 1)
+	s.router.toBlock(p.Block(), region.GetTile{At: p, Reply: func(k region.TileState) { offer(answer, k) }})
 	select {
-	case known := <-answer:
-		if !known.OK {
-			return known, fmt.Errorf("actors: tile %v: block is not loaded", p)
+	case tile := <-answer:
+		if !tile.OK {
+			return tile, fmt.Errorf("actors: tile %v: block is not loaded", p)
 		}
-		return known, nil
+		return tile, nil
 	case <-ctx.Done():
-		return region.TileKnown{}, ctx.Err()
+		return region.TileState{}, ctx.Err()
 	}
 }
 

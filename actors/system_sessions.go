@@ -22,7 +22,7 @@ func (s *System) Connect(conn wire.Conn, userID board.UserID) wire.SessionID {
 func (s *System) Disconnect(id wire.SessionID) {
 	if userID, ok := s.sessions.remove(id); ok {
 		s.people.remove(userID)
-		s.router.open.forget(id)
+		s.router.remote.forget(id)
 		s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionClosed{Session: id})
 	}
 }
@@ -31,7 +31,7 @@ func (s *System) Disconnect(id wire.SessionID) {
 func (s *System) Receive(id wire.SessionID, message wire.ClientMessage) {
 	place, ok := message.(*wire.Place)
 	if !ok {
-		s.router.toSubscriber(s.router.subscriberOf(id), feed.SessionSent{Session: id, Message: message})
+		s.router.toSubscriber(s.router.subscriberOf(id), feed.FromClient{Session: id, Message: message})
 		return
 	}
 	to := user.SessionRef{Node: s.node.Address, Session: id}
@@ -96,8 +96,8 @@ func (s *System) withCurrentColour(ctx context.Context, o board.PlaceOutcome) bo
 
 // UserStatus returns a user's turn, cooldown and ban.
 func (s *System) UserStatus(ctx context.Context, userID board.UserID) (board.UserStatus, error) {
-	if s.ownerAway() {
-		return board.UserStatus{}, errOwnerAway
+	if s.ownerUnreachable() {
+		return board.UserStatus{}, errOwnerUnreachable
 	}
 	answers := make(chan board.UserStatus, 1)
 	to := s.router.addWaiter(waiter{status: func(u board.UserStatus) { offer(answers, u) }})

@@ -19,7 +19,7 @@ func (s *System) Drain(ctx context.Context) {
 		s.announceServing()
 	}
 	s.checkHealth()
-	for ctx.Err() == nil && s.pendingPlacements() > 0 {
+	for ctx.Err() == nil && s.unfinishedPlacements() > 0 {
 		select {
 		case <-ctx.Done():
 		case <-time.After(drainPollMs * time.Millisecond):
@@ -30,13 +30,13 @@ func (s *System) Drain(ctx context.Context) {
 // Stop writes snapshots and stops the actors. Clients retry placements that have no answer yet.
 func (s *System) Stop(ctx context.Context) {
 	regions := s.router.allRegions()
-	left := make(chan struct{}, len(regions))
+	done := make(chan struct{}, len(regions))
 	for _, pid := range regions {
-		s.env.Send(pid, region.SnapshotBlocks{Reply: func() { left <- struct{}{} }})
+		s.env.Send(pid, region.SnapshotBlocks{Reply: func() { done <- struct{}{} }})
 	}
 	for range regions {
 		select {
-		case <-left:
+		case <-done:
 		case <-ctx.Done():
 		}
 	}
@@ -46,23 +46,23 @@ func (s *System) Stop(ctx context.Context) {
 	s.process.shutdown(slices.Concat(slices.Collect(maps.Values(r.allRegions())), r.shards, r.subscribers, []*actor.PID{r.feed, r.settings}))
 }
 
-// pendingPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
-func (s *System) pendingPlacements() int {
+// unfinishedPlacements counts the unfinished placements of all shards. It takes at most OpenWait.
+func (s *System) unfinishedPlacements() int {
 	answers := make(chan int, len(s.router.shards))
 	for shard := range s.router.shards {
 		s.env.Send(s.router.shards[shard], getUnfinished{func(n int) { offer(answers, n) }})
 	}
-	open := 0
+	total := 0
 	timeout := time.After(OpenWait)
-	for heard := range s.router.shards {
+	for answered := range s.router.shards {
 		select {
 		case n := <-answers:
-			open += n
+			total += n
 		case <-timeout: // each shard that has not answered counts as one
-			return open + len(s.router.shards) - heard
+			return total + len(s.router.shards) - answered
 		case <-s.ctx.Done():
 			return 0
 		}
 	}
-	return open
+	return total
 }

@@ -251,7 +251,7 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
-		n.until("the removal is written", func() bool { return n.pendingPlacements() == 0 })
+		n.until("the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
 		status(0, "")
 		listed(0, "other", "sorry", "") // the rows of placements and removals keep it
 	})

@@ -32,25 +32,25 @@ func (a *userActor) Receive(ctx actor.Context) {
 		a.sys.router.toSubscribers(feed.RegisterAgain{Shard: shard})
 	case *actor.Stopping:
 		toForward, effects := a.core.Leave()
-		a.do(ctx, effects)
+		a.execute(ctx, effects)
 		for _, m := range toForward {
 			a.sys.router.toUser(a.core.ID(), m)
 		}
 	case user.Message:
-		wallMs, _ := a.sys.guard.now()
-		a.do(ctx, a.core.Receive(wallMs, m))
+		wallMs, _ := a.sys.clock.now()
+		a.execute(ctx, a.core.Receive(wallMs, m))
 	}
 }
 
-// do carries out the core's effects.
-func (a *userActor) do(ctx actor.Context, effects []user.Effect) {
+// execute carries out the core's effects.
+func (a *userActor) execute(ctx actor.Context, effects []user.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case user.Answer:
 			a.sys.router.answer(e.To, e.Outcome)
 		case user.TellStatus:
 			a.sys.router.status(e.To, e.Status)
-		case user.AskRow, user.RequestPlacement, user.AskBan, user.IdleReply:
+		case user.RequestRow, user.RequestPlacement, user.RequestBan, user.IdleReply:
 			ctx.Send(ctx.Parent(), e)
 		}
 	}

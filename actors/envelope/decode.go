@@ -44,26 +44,26 @@ func (d *reader) message(kind messageKind) any {
 		return d.toSession(kind)
 	case kindPlacements:
 		return d.placements()
-	case kindPlaced:
-		return d.placed()
-	case kindLeft:
+	case kindConfirmed:
+		return d.confirmed()
+	case kindShardLeft:
 		return user.ShardLeft{Shard: d.shard()}
-	case kindApplied:
+	case kindPublished:
 		m := PublishedBatches{}
 		for n := d.count(); n > 0 && !d.bad; n-- {
-			m.Batches = append(m.Batches, d.applied())
+			m.Batches = append(m.Batches, d.published())
 		}
 		return m
 	case kindImages:
 		return d.images()
 	case kindPull:
 		return region.PullBlock{Block: d.block(), From: d.text(store.OwnerAddressMax)}
-	case kindNode:
+	case kindNodeStatus:
 		return d.node()
 	case kindTileRequest:
 		return TileRequest{At: d.point(), To: d.ref()}
 	case kindTileReply:
-		return TileReply{To: d.ref(), Known: region.TileKnown{OK: d.flag(), Colour: board.Colour(d.byte()), Version: d.uint()}}
+		return TileReply{To: d.ref(), Tile: region.TileState{OK: d.flag(), Colour: board.Colour(d.byte()), Version: d.uint()}}
 	case kindJobRequest:
 		m := JobRequest{List: d.flag(), To: d.ref()}
 		d.json(&m.Job)
@@ -115,9 +115,9 @@ func (d *reader) int() int64 {
 	return v
 }
 
-func (d *reader) upTo(most uint64) uint64 {
+func (d *reader) upTo(limit uint64) uint64 {
 	v := d.uint()
-	if v > most {
+	if v > limit {
 		d.fail()
 		return 0
 	}
@@ -144,8 +144,8 @@ func (d *reader) fixed() uint64 {
 	return v
 }
 
-func (d *reader) text(most int) string {
-	n := int(d.upTo(uint64(most)))
+func (d *reader) text(limit int) string {
+	n := int(d.upTo(uint64(limit)))
 	if len(d.b) < n {
 		d.fail()
 		return ""
@@ -256,7 +256,7 @@ func (d *reader) placements() any {
 	return m
 }
 
-func (d *reader) placed() any {
+func (d *reader) confirmed() any {
 	m := user.PlacementsConfirmed{Shard: d.shard(), Block: d.block()}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		t := board.Ticket{Shard: uint8(m.Shard), Commit: d.uint(), Index: uint16(d.upTo(1<<16 - 1))}
@@ -267,7 +267,7 @@ func (d *reader) placed() any {
 
 func (d *reader) slot() int { return int(d.upTo(board.BlockChunks - 1)) }
 
-func (d *reader) applied() feed.PlacementsPublished {
+func (d *reader) published() feed.PlacementsPublished {
 	m := feed.PlacementsPublished{Block: d.block(), Version: d.uint()}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		chunk := m.Block.Chunk(d.slot())
@@ -302,13 +302,13 @@ func (d *reader) images() any {
 }
 
 func (d *reader) node() any {
-	m := NodeStatus{SettingsVersion: d.uint(), WallMs: d.int(), Whole: d.flag()}
-	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.OpenCharges} {
+	m := NodeStatus{SettingsVersion: d.uint(), WallMs: d.int(), Full: d.flag()}
+	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.PendingPlacements} {
 		*n = int(d.upTo(1 << 32))
 	}
 	m.Ready = d.flag()
 	for n := d.count(); n > 0 && !d.bad; n-- {
-		m.Shards = append(m.Shards, ShardStatus{Shard: d.shard(), Version: d.uint(), OpenOlder: d.count()})
+		m.Shards = append(m.Shards, ShardStatus{Shard: d.shard(), Version: d.uint(), PendingUnderOlder: d.count()})
 	}
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		m.Blocks = append(m.Blocks, feed.BlockCount{Block: d.block(), Placements: d.uint()})

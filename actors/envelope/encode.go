@@ -29,16 +29,16 @@ const (
 	kindAnswered
 	kindStatus
 	kindPlacements
-	kindPlaced
-	kindApplied
+	kindConfirmed
+	kindPublished
 	kindImages
 	kindPull
-	kindNode
+	kindNodeStatus
 	kindTileRequest
 	kindTileReply
 	kindJobRequest
 	kindJobsReply
-	kindLeft
+	kindShardLeft
 )
 
 // Encode returns the bytes of a message that crosses nodes. It panics on one that does not.
@@ -53,16 +53,16 @@ func Encode(message any) []byte {
 		e.kind(kindPlacements)
 		e.placements(m)
 	case user.PlacementsConfirmed:
-		e.kind(kindPlaced)
-		e.placed(m)
+		e.kind(kindConfirmed)
+		e.confirmed(m)
 	case user.ShardLeft:
-		e.kind(kindLeft)
+		e.kind(kindShardLeft)
 		e.uint(uint64(m.Shard))
 	case PublishedBatches:
-		e.kind(kindApplied)
+		e.kind(kindPublished)
 		e.count(len(m.Batches))
 		for i := range m.Batches {
-			e.applied(&m.Batches[i])
+			e.published(&m.Batches[i])
 		}
 	case feed.BlockImages:
 		e.kind(kindImages)
@@ -72,7 +72,7 @@ func Encode(message any) []byte {
 		e.uint(uint64(m.Block))
 		e.text(m.From)
 	case NodeStatus:
-		e.kind(kindNode)
+		e.kind(kindNodeStatus)
 		e.node(&m)
 	case TileRequest:
 		e.kind(kindTileRequest)
@@ -81,9 +81,9 @@ func Encode(message any) []byte {
 	case TileReply:
 		e.kind(kindTileReply)
 		e.ref(m.To)
-		e.flag(m.Known.OK)
-		e.b = append(e.b, byte(m.Known.Colour))
-		e.uint(m.Known.Version)
+		e.flag(m.Tile.OK)
+		e.b = append(e.b, byte(m.Tile.Colour))
+		e.uint(m.Tile.Version)
 	case JobRequest:
 		e.kind(kindJobRequest)
 		e.flag(m.List)
@@ -96,7 +96,7 @@ func Encode(message any) []byte {
 		e.text(m.Text)
 		e.json(m.Jobs)
 	default:
-		neverCrosses(message)
+		panicLocalOnly(message)
 	}
 	return e.b
 }
@@ -171,7 +171,7 @@ func (e *writer) userMessage(f user.Addressed) {
 			e.int(n.AtMs)
 		}
 	default:
-		neverCrosses(f.Message)
+		panicLocalOnly(f.Message)
 	}
 }
 
@@ -198,7 +198,7 @@ func (e *writer) toSession(t ToSession) {
 		e.int(m.Status.WaitMs)
 		e.int(m.Status.BannedUntil)
 	default:
-		neverCrosses(t.Message)
+		panicLocalOnly(t.Message)
 	}
 }
 
@@ -217,7 +217,7 @@ func (e *writer) placements(m region.ApplyPlacements) {
 	e.b = state.AppendTo(e.b)
 }
 
-func (e *writer) placed(m user.PlacementsConfirmed) {
+func (e *writer) confirmed(m user.PlacementsConfirmed) {
 	e.uint(uint64(m.Shard))
 	e.uint(uint64(m.Block))
 	e.count(len(m.Results))
@@ -230,7 +230,7 @@ func (e *writer) placed(m user.PlacementsConfirmed) {
 	}
 }
 
-func (e *writer) applied(m *feed.PlacementsPublished) {
+func (e *writer) published(m *feed.PlacementsPublished) {
 	e.uint(uint64(m.Block))
 	e.uint(m.Version)
 	e.count(len(m.Tiles))
@@ -260,8 +260,8 @@ func (e *writer) images(m feed.BlockImages) {
 func (e *writer) node(m *NodeStatus) {
 	e.uint(m.SettingsVersion)
 	e.int(m.WallMs)
-	e.flag(m.Whole)
-	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.OpenCharges} {
+	e.flag(m.Full)
+	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.PendingPlacements} {
 		e.count(n)
 	}
 	e.flag(m.Ready)
@@ -269,7 +269,7 @@ func (e *writer) node(m *NodeStatus) {
 	for _, s := range m.Shards {
 		e.uint(uint64(s.Shard))
 		e.uint(s.Version)
-		e.count(s.OpenOlder)
+		e.count(s.PendingUnderOlder)
 	}
 	e.count(len(m.Blocks))
 	for _, b := range m.Blocks {
@@ -278,5 +278,5 @@ func (e *writer) node(m *NodeStatus) {
 	}
 }
 
-// neverCrosses panics for a message that must stay on its node.
-func neverCrosses(message any) { panic(fmt.Sprintf("actors: a %T does not cross nodes", message)) }
+// panicLocalOnly panics for a message that must stay on its node.
+func panicLocalOnly(message any) { panic(fmt.Sprintf("actors: a %T does not cross nodes", message)) }

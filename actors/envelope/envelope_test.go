@@ -67,11 +67,11 @@ func envelopeCases() map[string]any {
 		"left": user.ShardLeft{Shard: 64},
 		"pull": region.PullBlock{Block: tile.Block(), From: "h:1"},
 		"node": NodeStatus{
-			SettingsVersion: 3, WallMs: 1_700_000_000_000, Whole: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, OpenCharges: 10,
-			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, OpenOlder: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
+			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, PendingPlacements: 10,
+			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, PendingUnderOlder: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
 		},
 		"tile asked": TileRequest{At: tile, To: ref},
-		"tile told":  TileReply{To: ref, Known: region.TileKnown{OK: true, Colour: 3, Version: 9}},
+		"tile told":  TileReply{To: ref, Tile: region.TileState{OK: true, Colour: 3, Version: 9}},
 		"job asked":  JobRequest{Job: board.Job{Kind: "clear", By: "op", Why: "test", Rect: board.Rect{X: 1, Y: 2, Width: 3, Height: 4}, AtMs: 5}, To: ref},
 		"jobs told":  JobsReply{To: ref, Jobs: []board.Job{{ID: "1", Done: true}}, Failure: failureUnknown, Text: "lost"},
 	}
@@ -121,8 +121,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindLeft) {
-		t.Errorf("%d cases are not golden, %d kinds of %d are", len(cases), len(kinds), kindLeft)
+	if len(cases) > 0 || len(kinds) != int(kindShardLeft) {
+		t.Errorf("%d cases are not golden, %d kinds of %d are", len(cases), len(kinds), kindShardLeft)
 	}
 }
 

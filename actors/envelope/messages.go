@@ -20,25 +20,25 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
 // NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type NodeStatus struct {
-	SettingsVersion uint64
-	WallMs          int64 // the sender's wall clock, in Unix milliseconds
-	Whole           bool  // false: only SettingsVersion and Blocks are set
-	Online          int
-	Sessions        int
-	Regions         int
-	BlocksLoaded    int
-	Users           int
-	OpenCharges     int // part of the format, but neither set nor read
-	Ready           bool
-	Shards          []ShardStatus     // the shards that the sender owns
-	Blocks          []feed.BlockCount // placement counts of blocks that the sender owns
+	SettingsVersion   uint64
+	WallMs            int64 // the sender's wall clock, in Unix milliseconds
+	Full              bool  // false: only SettingsVersion and Blocks are set
+	Online            int
+	Sessions          int
+	Regions           int
+	BlocksLoaded      int
+	Users             int
+	PendingPlacements int // part of the format, but neither set nor read
+	Ready             bool
+	Shards            []ShardStatus     // the shards that the sender owns
+	Blocks            []feed.BlockCount // placement counts of blocks that the sender owns
 }
 
 // ShardStatus reports which settings a shard obeys.
 type ShardStatus struct {
-	Shard     int
-	Version   uint64
-	OpenOlder int // pending placements that were recorded under older settings
+	Shard             int
+	Version           uint64
+	PendingUnderOlder int // pending placements that were recorded under older settings
 }
 
 // TileRequest is GetTile for a block on another node. Answer: TileReply.
@@ -49,8 +49,8 @@ type TileRequest struct {
 
 // TileReply answers TileRequest.
 type TileReply struct {
-	To    user.SessionRef
-	Known region.TileKnown
+	To   user.SessionRef
+	Tile region.TileState
 }
 
 // JobRequest asks the ops shard to start a job, or with List for the list of jobs. Answer: JobsReply.

@@ -18,8 +18,8 @@ const (
 	ringBytesMax = 4 << 20
 	// chunkRecentMax is how many placements of a chunk are kept for repairs.
 	chunkRecentMax = 256
-	// askBlockMs is how long the feed waits for BlockImages before it asks again.
-	askBlockMs = 500
+	// imagesRetryMs is how long the feed waits for BlockImages before it asks again.
+	imagesRetryMs = 500
 )
 
 // Feed holds the node's copy of the board and makes one frame a tick. It is the core of the feed actor.
@@ -87,20 +87,20 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		}
 	case GetRepair:
 		sealed := f.repair(m.Chunks)
-		f.emit(ToSubscriber{m.Subscriber, RepairMade{Session: m.Session, Ask: m.Ask, Chunks: m.Chunks, Sealed: sealed}})
+		f.emit(ToSubscriber{m.Subscriber, RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Sealed: sealed}})
 	case GetResume:
 		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
 	case GetTable:
 		table, hashes := f.table()
-		f.emit(ToSubscriber{m.Subscriber, TableMade{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
+		f.emit(ToSubscriber{m.Subscriber, TableReply{Tick: f.tick, Rules: f.rules, Table: table, Hashes: hashes}})
 	case GetColour:
 		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
 	case GetBody:
 		m.Reply(f.body())
 	case GetTiles:
-		m.Reply(f.tilesNow(m.Chunk))
+		m.Reply(f.latestImage(m.Chunk))
 	case BlocksCounted:
-		f.compare(wallMs, m.Blocks)
+		f.compareCounts(wallMs, m.Blocks)
 	case CountBlocks:
 		m.Reply(f.Counts())
 	}
@@ -118,7 +118,7 @@ func (f *Feed) chunk(id board.ChunkID) *chunkCopy {
 	return c
 }
 
-func (f *Feed) touch(c *chunkCopy) {
+func (f *Feed) markDirty(c *chunkCopy) {
 	if !c.isDirty {
 		c.isDirty = true
 		f.dirty = append(f.dirty, c)
@@ -135,13 +135,13 @@ func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 		case t.Sequence == c.received+1:
 			c.received++
 			c.waiting = append(c.waiting, wire.Tile{Index: t.Tile, Colour: t.Colour})
-			f.touch(c)
+			f.markDirty(c)
 			if f.watched {
 				f.placed = append(f.placed, board.PlacedTile{At: t.Chunk.Point(int(t.Tile)), Colour: t.Colour, Kind: t.Kind, User: t.User})
 			}
 		default:
 			c.highestSeen = max(c.highestSeen, t.Sequence)
-			f.gap(wallMs, m.Block)
+			f.requestImages(wallMs, m.Block)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func (f *Feed) blockImages(m BlockImages) {
 		f.watchImage(c, image.Tiles)
 		c.replacement, c.replacementSequence = image.Tiles, image.Sequence
 		c.received, c.waiting = image.Sequence, c.waiting[:0]
-		f.touch(c)
+		f.markDirty(c)
 	}
 	if !f.hasGap(m.Block) {
 		delete(f.gaps, m.Block)
@@ -166,9 +166,9 @@ func (f *Feed) blockImages(m BlockImages) {
 // makeFrame applies the waiting placements and encodes them once for all sessions.
 func (f *Feed) makeFrame(wallMs int64) {
 	f.trimRing(wallMs)
-	f.askAgain(wallMs)
+	f.retryGaps(wallMs)
 	if f.next != nil {
-		f.takeSettings()
+		f.applySettings()
 	}
 	if len(f.dirty) == 0 {
 		return
@@ -200,7 +200,7 @@ func (f *Feed) makeFrame(wallMs int64) {
 	sealed := wire.SealServer(&wire.Frame{Tick: f.tick, Sections: sections})
 	f.ring = append(f.ring, ringEntry{atMs: wallMs, sealed: sealed})
 	f.ringBytes += len(sealed)
-	f.emit(ToSubscribers{FrameMade{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
+	f.emit(ToSubscribers{FramePublished{Tick: f.tick, Whole: sealed, Sections: sections, Marks: marks, Hashes: f.hashes}})
 }
 
 // Watch makes the feed report every placement from now on, by TellWatchers.
@@ -215,7 +215,7 @@ func (f *Feed) watchImage(c *chunkCopy, image *board.Tiles) {
 		f.lost = true
 		return
 	}
-	before := c.now()
+	before := c.latestTiles()
 	for i, colour := range image {
 		if colour != before[i] {
 			f.placed = append(f.placed, board.PlacedTile{At: c.id.Point(i), Colour: colour})
@@ -246,8 +246,8 @@ func (f *Feed) table() ([]ChunkMark, board.Hashes) {
 	return table, hashes
 }
 
-// takeSettings applies new settings from the next frame on.
-func (f *Feed) takeSettings() {
+// applySettings applies new settings from the next frame on.
+func (f *Feed) applySettings() {
 	f.rules, f.next = f.next, nil
 	var table []ChunkMark
 	table, f.hashes = f.table()

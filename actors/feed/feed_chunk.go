@@ -82,8 +82,8 @@ func (c *chunkCopy) pack() {
 	c.image = c.tiles.AppendImage(make([]byte, 0, c.width.ImageBytes()), c.width)
 }
 
-// now returns the chunk's tiles, including those that wait for the next frame.
-func (c *chunkCopy) now() board.Tiles {
+// latestTiles returns the chunk's tiles, including those that wait for the next frame.
+func (c *chunkCopy) latestTiles() board.Tiles {
 	tiles := c.tiles
 	if c.replacement != nil {
 		tiles = *c.replacement

@@ -11,8 +11,8 @@ import (
 
 // How the feed notices missing placements, and requests them.
 
-// placements returns how many placements of a block the feed has received. If the block's owner has more, some are missing here.
-func (f *Feed) placements(b board.BlockID) uint64 {
+// countReceived returns how many placements of a block the feed has received. If the block's owner has more, some are missing here.
+func (f *Feed) countReceived(b board.BlockID) uint64 {
 	sum := uint64(0)
 	for _, id := range b.Chunks() {
 		if c := f.chunks[id]; c != nil {
@@ -22,11 +22,11 @@ func (f *Feed) placements(b board.BlockID) uint64 {
 	return sum
 }
 
-// compare requests the images of blocks for which another node reports more placements.
-func (f *Feed) compare(wallMs int64, blocks []BlockCount) {
+// compareCounts requests the images of blocks for which another node reports more placements.
+func (f *Feed) compareCounts(wallMs int64, blocks []BlockCount) {
 	for _, b := range blocks {
-		if f.placements(b.Block) < b.Placements {
-			f.gap(wallMs, b.Block)
+		if f.countReceived(b.Block) < b.Placements {
+			f.requestImages(wallMs, b.Block)
 		}
 	}
 }
@@ -47,19 +47,19 @@ func (f *Feed) Counts() []BlockCount {
 	return list
 }
 
-// gap asks for the images of a block with missing placements, at most once per askBlockMs.
-func (f *Feed) gap(wallMs int64, b board.BlockID) {
-	if asked, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, asked, askBlockMs) {
+// requestImages asks for the images of a block with missing placements, at most once per imagesRetryMs.
+func (f *Feed) requestImages(wallMs int64, b board.BlockID) {
+	if requestedMs, ok := f.gaps[b]; !ok || partition.Elapsed(wallMs, requestedMs, imagesRetryMs) {
 		f.gaps[b] = wallMs
-		f.emit(AskBlock{Block: b})
+		f.emit(RequestImages{Block: b})
 	}
 }
 
-// askAgain repeats the request for blocks that still lack placements.
-func (f *Feed) askAgain(wallMs int64) {
+// retryGaps repeats the request for blocks that still lack placements.
+func (f *Feed) retryGaps(wallMs int64) {
 	for _, b := range slices.Sorted(maps.Keys(f.gaps)) {
 		if f.hasGap(b) {
-			f.gap(wallMs, b)
+			f.requestImages(wallMs, b)
 		} else {
 			delete(f.gaps, b)
 		}

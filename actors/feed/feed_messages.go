@@ -31,22 +31,22 @@ type CountBlocks struct{ Reply func([]BlockCount) }
 // Tick asks for the next frame. From: the feed's shell.
 type Tick struct{}
 
-// GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairMade.
+// GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairReply.
 type GetRepair struct {
 	Subscriber int
 	Session    wire.SessionID
-	Ask        uint64 // identifies the subscriber's request; 0 if the client asked for the repair
+	RepairID   uint64 // identifies the subscriber's request; 0 if the client asked for the repair
 	Chunks     []wire.ChunkAt
 }
 
-// GetResume asks for the frames after a tick. From: a subscriber. Answer: ResumeMade.
+// GetResume asks for the frames after a tick. From: a subscriber. Answer: ResumeReply.
 type GetResume struct {
 	Subscriber int
 	Session    wire.SessionID
 	Tick       uint64
 }
 
-// GetTable asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: TableMade.
+// GetTable asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer: TableReply.
 type GetTable struct{ Subscriber int }
 
 // GetColour asks the feed to add the tile's current colour to a refusal. From: a subscriber. Answer: Answered.
@@ -103,12 +103,12 @@ type TellWatchers struct {
 	Lost   bool               // Placed is incomplete, so watchers must read the whole board again
 }
 
-// AskBlock asks the region that runs a block for its images. Answer: BlockImages.
-type AskBlock struct{ Block board.BlockID }
+// RequestImages asks the region that runs a block for its images. Answer: BlockImages.
+type RequestImages struct{ Block board.BlockID }
 
 func (ToSubscribers) feedEffect() {}
 func (ToSubscriber) feedEffect()  {}
-func (AskBlock) feedEffect()      {}
+func (RequestImages) feedEffect() {}
 func (TellWatchers) feedEffect()  {}
 
 // BlockCount is the sum of the sequences in a block. A node that has less fetches the block.

@@ -12,8 +12,8 @@ import (
 // What the feed answers from its copy of the board.
 
 // resume returns the frames after a tick, if the ring still holds all of them.
-func (f *Feed) resume(m GetResume) ResumeMade {
-	r := ResumeMade{Session: m.Session, Tick: f.tick}
+func (f *Feed) resume(m GetResume) ResumeReply {
+	r := ResumeReply{Session: m.Session, Tick: f.tick}
 	missed := f.tick - m.Tick
 	if m.Tick > f.tick || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
 		return r
@@ -56,7 +56,7 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Sealed {
 
 // withColour adds the current colour of the tile to a refusal.
 func (f *Feed) withColour(a Answered) Answered {
-	a.Coloured = true
+	a.ColourLookedUp = true
 	p := a.Outcome.At
 	if !f.rules.Settings().Bounds().Contains(p) {
 		return a
@@ -89,12 +89,12 @@ func (f *Feed) body() PublishedBody {
 	return PublishedBody{Tick: f.tick, Body: wire.AppendBoard(nil, &b)}
 }
 
-// tilesNow returns a chunk with everything received, waiting placements included.
-func (f *Feed) tilesNow(id board.ChunkID) region.ChunkImage {
+// latestImage returns a chunk with everything received, waiting placements included.
+func (f *Feed) latestImage(id board.ChunkID) region.ChunkImage {
 	c := f.chunks[id]
 	if c == nil || c.received == 0 {
 		return region.ChunkImage{Chunk: id}
 	}
-	tiles := c.now()
+	tiles := c.latestTiles()
 	return region.ChunkImage{Chunk: id, Sequence: c.received, Tiles: &tiles}
 }

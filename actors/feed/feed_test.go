@@ -14,28 +14,28 @@ import (
 func TestFeedHoldsBackAGap(t *testing.T) {
 	r := newFeedRig(t)
 	r.applied(chunk0, 1, t3(5, 1))
-	if e := r.applied(chunk0, 3, t3(6, 1)); coretest.One[AskBlock](t, e).Block != 0 {
+	if e := r.applied(chunk0, 3, t3(6, 1)); coretest.One[RequestImages](t, e).Block != 0 {
 		t.Fatal("asked for another block")
 	}
-	coretest.None[AskBlock](t, r.applied(chunk0, 4, t3(7, 1))) // asked already
+	coretest.None[RequestImages](t, r.applied(chunk0, 4, t3(7, 1))) // asked already
 	r.applied(chunk1, 1, t3(8, 2))
 	sections := r.tick()
 	if len(sections) != 2 || len(sections[0].Tiles) != 1 || sections[1].Chunk != chunk1 {
 		t.Fatalf("sections %+v", sections)
 	}
-	r.nowMs += askBlockMs
-	coretest.One[AskBlock](t, r.send(Tick{})) // nobody answers: asked again, without a new placement
+	r.nowMs += imagesRetryMs
+	coretest.One[RequestImages](t, r.send(Tick{})) // nobody answers: asked again, without a new placement
 	r.image(chunk0, 3, t3(5, 1), t3(9, 1), t3(6, 1))
-	r.nowMs += askBlockMs
-	coretest.One[AskBlock](t, r.send(Tick{})) // the image was older than the gap
+	r.nowMs += imagesRetryMs
+	coretest.One[RequestImages](t, r.send(Tick{})) // the image was older than the gap
 	r.image(chunk0, 4, t3(5, 1), t3(9, 1), t3(6, 1), t3(7, 1))
 	r.applied(chunk0, 5, t3(5, 15))
 	sections = r.tick()
 	if len(sections) != 1 || sections[0].Kind != wire.SectionSet || sections[0].Sequence != 5 {
 		t.Fatalf("sections %+v", sections)
 	}
-	r.nowMs += askBlockMs
-	coretest.None[AskBlock](t, r.send(Tick{}))
+	r.nowMs += imagesRetryMs
+	coretest.None[RequestImages](t, r.send(Tick{}))
 	r.applied(chunk0, 2, t3(9, 9)) // old news
 	r.image(chunk0, 3)
 	if sections = r.tick(); sections != nil {
@@ -221,7 +221,7 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 		t.Fatalf("body %+v", b)
 	}
 	m := coretest.One[ToSubscriber](t, r.send(GetTable{Subscriber: 3}))
-	if table := m.Message.(TableMade); m.Subscriber != 3 || !slices.Equal(table.Table, told.Table) || table.Hashes != told.Hashes || table.Rules != r.rules {
+	if table := m.Message.(TableReply); m.Subscriber != 3 || !slices.Equal(table.Table, told.Table) || table.Hashes != told.Hashes || table.Rules != r.rules {
 		t.Errorf("table %+v", table)
 	}
 	older := coretest.Rules(nil, nil)
@@ -257,10 +257,10 @@ func TestFeedTellsTilesAndColours(t *testing.T) {
 		m := coretest.One[ToSubscriber](t, r.send(GetColour{Subscriber: 2, Answered: Answered{Session: 4, Outcome: board.PlaceOutcome{At: p}}}))
 		return m.Message.(Answered)
 	}
-	if a := colour(board.Point{X: 1, Y: 1}); !a.Coloured || !a.Outcome.TrueColour || a.Outcome.Colour != 1 || a.Session != 4 {
+	if a := colour(board.Point{X: 1, Y: 1}); !a.ColourLookedUp || !a.Outcome.TrueColour || a.Outcome.Colour != 1 || a.Session != 4 {
 		t.Errorf("colour as of the newest frame: %+v", a)
 	}
-	if a := colour(board.Point{X: 500, Y: 1}); !a.Coloured || a.Outcome.TrueColour {
+	if a := colour(board.Point{X: 500, Y: 1}); !a.ColourLookedUp || a.Outcome.TrueColour {
 		t.Errorf("colour off the board: %+v", a)
 	}
 }

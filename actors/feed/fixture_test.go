@@ -49,7 +49,7 @@ func (r *feedRig) image(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile
 func (r *feedRig) tick() []wire.Section {
 	r.nowMs += TickMs
 	for _, e := range coretest.Only[ToSubscribers](r.send(Tick{})) {
-		if m, ok := e.Message.(FrameMade); ok {
+		if m, ok := e.Message.(FramePublished); ok {
 			f := opened[*wire.Frame](r.t, m.Whole)
 			if f.Tick != m.Tick || len(m.Marks) != len(f.Sections) {
 				r.t.Fatalf("frame %d has %d sections, its message says %d and %d", f.Tick, len(f.Sections), m.Tick, len(m.Marks))
@@ -75,8 +75,8 @@ func opened[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
 }
 
 func (r *feedRig) repair(chunks ...wire.ChunkAt) []wire.Section {
-	m := coretest.One[ToSubscriber](r.t, r.send(GetRepair{Session: 5, Ask: 6, Chunks: chunks})).Message.(RepairMade)
-	if m.Session != 5 || m.Ask != 6 {
+	m := coretest.One[ToSubscriber](r.t, r.send(GetRepair{Session: 5, RepairID: 6, Chunks: chunks})).Message.(RepairReply)
+	if m.Session != 5 || m.RepairID != 6 {
 		r.t.Fatalf("answer %+v", m)
 	}
 	if m.Sealed == nil {
@@ -89,8 +89,8 @@ func (r *feedRig) repair(chunks ...wire.ChunkAt) []wire.Section {
 	return f.Sections
 }
 
-func (r *feedRig) resume(tick uint64) ResumeMade {
-	return coretest.One[ToSubscriber](r.t, r.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeMade)
+func (r *feedRig) resume(tick uint64) ResumeReply {
+	return coretest.One[ToSubscriber](r.t, r.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeReply)
 }
 
 // adopt brings new settings into force and returns what the subscribers hear.
@@ -205,7 +205,7 @@ func (r *subscriberRig) ask(m Message) {
 			r.tell(e.Message)
 		case ToSubscriber:
 			r.tell(e.Message)
-		case AskBlock, TellWatchers:
+		case RequestImages, TellWatchers:
 		}
 	}
 }
@@ -225,7 +225,7 @@ func (r *subscriberRig) open(id wire.SessionID, userID board.UserID) *testConn {
 // live opens a session of the whole board and forgets what it has heard.
 func (r *subscriberRig) live(id wire.SessionID) *testConn {
 	c := r.open(id, "")
-	r.tell(SessionSent{Session: id, Message: &wire.Subscribe{Whole: true}})
+	r.tell(FromClient{Session: id, Message: &wire.Subscribe{Whole: true}})
 	c.sent = nil
 	return c
 }

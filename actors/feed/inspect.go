@@ -27,9 +27,9 @@ func (f *Feed) Hashes() board.Hashes { return f.hashes }
 
 // Check returns an error if a session exceeds its bound (I7).
 func (s *Subscriber) Check() error {
-	for _, x := range s.order {
-		if len(x.replies) > sessionRepliesMax {
-			return fmt.Errorf("session %d holds %d replies", x.id, len(x.replies))
+	for _, sess := range s.order {
+		if len(sess.replies) > sessionRepliesMax {
+			return fmt.Errorf("session %d holds %d replies", sess.id, len(sess.replies))
 		}
 	}
 	return nil

@@ -18,8 +18,8 @@ const (
 	HeartbeatMs = 10_000
 	// sessionRepliesMax is how many answers can wait for a full socket. Beyond that, the oldest one is dropped and counted; its client retries.
 	sessionRepliesMax = 16
-	// feedAnswerMs is how long a session waits for an answer of the feed before it asks again or continues without it.
-	feedAnswerMs = 1000
+	// feedTimeoutMs is how long a session waits for an answer of the feed before it asks again or continues without it.
+	feedTimeoutMs = 1000
 	// SubscriberCrowd is the default number of sessions above which a subscriber waits for write slots and spreads registrations.
 	SubscriberCrowd = 32
 )
@@ -35,31 +35,31 @@ type NodeHello struct {
 //
 // A session whose socket is full queues no frames. It notes which chunks it misses, and gets one repair when the socket accepts bytes again.
 type Subscriber struct {
-	index        int
-	node         partition.Node
-	hello        NodeHello
-	rules        *partition.Rules
-	ready        bool  // the sequences of all chunks have arrived
-	tableMs      int64 // when GetTable was last retried
-	tick         uint64
-	hashes       board.Hashes
-	table        map[board.ChunkID]ChunkMark // every chunk on the board that has placements
-	wholeBase    wire.Sealed                 // table as a wire.Base; nil until a session needs it
-	sessions     map[wire.SessionID]*session
-	order        []*session // the same sessions, in the order of writing
-	firstSession int        // where a round of writes begins; it rotates, so that nobody is always last
-	backlog      []update
-	joined       map[span]wire.Sealed // frames of the backlog, concatenated
-	viewers      int                  // sessions that have subscribed
-	crowd        int                  // see SubscriberCrowd
-	online       int                  // people connected to all nodes, for heartbeats
-	asks         uint64               // repair requests sent to the feed so far
-	counters     SubscriberCounters
-	out          []SubscriberEffect
+	index            int
+	node             partition.Node
+	hello            NodeHello
+	rules            *partition.Rules
+	ready            bool  // the sequences of all chunks have arrived
+	tableRequestedMs int64 // when GetTable was last retried
+	tick             uint64
+	hashes           board.Hashes
+	table            map[board.ChunkID]ChunkMark // every chunk on the board that has placements
+	wholeBase        wire.Sealed                 // table as a wire.Base; nil until a session needs it
+	sessions         map[wire.SessionID]*session
+	order            []*session // the same sessions, in the order of writing
+	firstSession     int        // where a round of writes begins; it rotates, so that nobody is always last
+	backlog          []update
+	joined           map[span]wire.Sealed // frames of the backlog, concatenated
+	viewers          int                  // sessions that have subscribed
+	crowd            int                  // see SubscriberCrowd
+	online           int                  // people connected to all nodes, for heartbeats
+	lastRepairID     uint64
+	counters         SubscriberCounters
+	out              []SubscriberEffect
 }
 
 // NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetTable to the feed.
-// Subscriptions wait until TableMade or SettingsPublished has brought the sequence of every chunk.
+// Subscriptions wait until TableReply or SettingsPublished has brought the sequence of every chunk.
 func NewSubscriber(index int, node partition.Node, hello NodeHello, rules *partition.Rules, crowd int) *Subscriber {
 	return &Subscriber{
 		index: index, node: node, hello: hello, rules: rules, crowd: crowd,
@@ -73,39 +73,39 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	s.out = s.out[:0]
 	switch m := message.(type) {
 	case SessionOpened:
-		s.open(wallMs, m)
+		s.sessionOpened(wallMs, m)
 	case SessionClosed:
-		s.closed(m.Session)
-	case SessionSent:
-		if x := s.flushSession(wallMs, m.Session); x != nil {
-			s.handleClientMessage(wallMs, x, m.Message)
+		s.sessionClosed(m.Session)
+	case FromClient:
+		if sess := s.flushSession(wallMs, m.Session); sess != nil {
+			s.handleClientMessage(wallMs, sess, m.Message)
 		}
-	case FrameMade:
-		s.frame(wallMs, m)
+	case FramePublished:
+		s.framePublished(wallMs, m)
 	case SettingsPublished:
-		s.settings(wallMs, m)
+		s.settingsPublished(wallMs, m)
 	case WriteSlotGranted:
 		s.writeBacklog(wallMs)
-	case TableMade:
+	case TableReply:
 		s.start(wallMs, m)
-	case RepairMade:
-		s.repaired(wallMs, m)
-	case ResumeMade:
-		s.resumed(wallMs, m)
+	case RepairReply:
+		s.sendRepair(wallMs, m)
+	case ResumeReply:
+		s.sendResume(wallMs, m)
 	case Answered:
-		if x := s.flushSession(wallMs, m.Session); x != nil {
-			s.answered(x, m)
+		if sess := s.flushSession(wallMs, m.Session); sess != nil {
+			s.sendAnswer(sess, m)
 		}
 	case StatusChanged:
-		if x := s.sessions[m.Session]; x != nil {
-			x.registration.sentMs, x.registration.answered = 0, true
-			s.reply(x, wire.SealServer(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
+		if sess := s.sessions[m.Session]; sess != nil {
+			sess.registration.sentMs, sess.registration.answered = 0, true
+			s.reply(sess, wire.SealServer(&wire.Me{Turn: m.Status.Turn, WaitMs: m.Status.WaitMs, BannedUntilMs: m.Status.BannedUntil}))
 		}
 	case RegisterAgain:
 		s.registerAgain(wallMs, m.Shard)
 	case SubscriberTick:
 		s.online = m.Online
-		s.timePassed(wallMs)
+		s.onTick(wallMs)
 	}
 	return s.out
 }
@@ -113,17 +113,17 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
 
 // start stores the sequence of every chunk, and lets waiting sessions begin.
-func (s *Subscriber) start(wallMs int64, m TableMade) {
+func (s *Subscriber) start(wallMs int64, m TableReply) {
 	s.writeBacklog(wallMs)
 	s.setTable(m)
-	s.each(func(x *session) {
-		if x.lagging {
-			s.catchUp(wallMs, x)
+	s.eachSession(func(sess *session) {
+		if sess.lagging {
+			s.catchUp(wallMs, sess)
 		}
 	})
 }
 
-func (s *Subscriber) setTable(m TableMade) {
+func (s *Subscriber) setTable(m TableReply) {
 	s.ready = true
 	s.tick, s.rules, s.hashes = m.Tick, m.Rules, m.Hashes
 	s.wholeBase = nil
@@ -133,131 +133,131 @@ func (s *Subscriber) setTable(m TableMade) {
 	}
 }
 
-func (s *Subscriber) open(wallMs int64, m SessionOpened) {
-	x := &session{id: m.Session, conn: m.Conn, user: m.User, beatMs: wallMs, orderIndex: len(s.order), written: len(s.backlog)}
-	s.sessions[m.Session] = x
-	s.order = append(s.order, x)
-	s.reply(x, wire.SealServer(&wire.Hello{
+func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
+	sess := &session{id: m.Session, conn: m.Conn, user: m.User, heartbeatAtMs: wallMs, orderIndex: len(s.order), written: len(s.backlog)}
+	s.sessions[m.Session] = sess
+	s.order = append(s.order, sess)
+	s.reply(sess, wire.SealServer(&wire.Hello{
 		Protocol: wire.Protocol, Epoch: s.hello.Epoch, Incarnation: s.hello.Incarnation, Tick: s.tick, ServerTimeMs: wallMs,
 		HeartbeatMs: HeartbeatMs, Settings: s.rules.Record.Public(), User: m.User,
 	}))
 	if m.User != "" {
-		s.register(wallMs, x)
+		s.register(wallMs, sess)
 	}
 }
 
-// answered sends an answer to its session. For a refusal, it first asks the feed for the colour of the tile.
-func (s *Subscriber) answered(x *session, m Answered) {
+// sendAnswer sends an answer to its session. For a refusal, it first asks the feed for the colour of the tile.
+func (s *Subscriber) sendAnswer(sess *session, m Answered) {
 	o := &m.Outcome
-	if o.Verdict == board.VerdictRefused && !m.Coloured && s.rules.Settings().Bounds().Contains(o.At) {
+	if o.Verdict == board.VerdictRefused && !m.ColourLookedUp && s.rules.Settings().Bounds().Contains(o.At) {
 		s.emit(ToFeed{GetColour{Subscriber: s.index, Answered: m}})
 		return
 	}
-	s.reply(x, wire.SealServer(&wire.Placed{PlaceOutcome: *o}))
+	s.reply(sess, wire.SealServer(&wire.Placed{PlaceOutcome: *o}))
 }
 
-func (s *Subscriber) ref(x *session) user.SessionRef {
-	return user.SessionRef{Node: s.node.Address, Session: x.id}
+func (s *Subscriber) ref(sess *session) user.SessionRef {
+	return user.SessionRef{Node: s.node.Address, Session: sess.id}
 }
 
-func (s *Subscriber) closed(id wire.SessionID) {
-	x := s.sessions[id]
-	if x == nil {
+func (s *Subscriber) sessionClosed(id wire.SessionID) {
+	sess := s.sessions[id]
+	if sess == nil {
 		return
 	}
 	delete(s.sessions, id)
-	if x.state != sessionIdle {
+	if sess.state != sessionIdle {
 		s.viewers--
 	}
 	last := s.order[len(s.order)-1]
-	s.order[x.orderIndex], last.orderIndex = last, x.orderIndex
+	s.order[sess.orderIndex], last.orderIndex = last, sess.orderIndex
 	s.order[len(s.order)-1] = nil
 	s.order = s.order[:len(s.order)-1]
-	if x.user != "" {
-		s.emit(ToShard{User: x.user, Message: user.ForgetSession{User: x.user, Session: s.ref(x)}})
+	if sess.user != "" {
+		s.emit(ToShard{User: sess.user, Message: user.ForgetSession{User: sess.user, Session: s.ref(sess)}})
 	}
 }
 
 // handleClientMessage handles every message of a client but wire.Place.
-func (s *Subscriber) handleClientMessage(wallMs int64, x *session, message wire.ClientMessage) {
+func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wire.ClientMessage) {
 	switch m := message.(type) {
 	case *wire.Subscribe:
-		s.subscribe(wallMs, x, m)
+		s.subscribe(wallMs, sess, m)
 	case *wire.Repair:
 		s.counters.Repairs++
-		chunks := slices.DeleteFunc(slices.Clone(m.Chunks), func(c wire.ChunkAt) bool { return !x.sees(c.Chunk) })
-		if x.lagging {
-			x.want(chunks)
+		chunks := slices.DeleteFunc(slices.Clone(m.Chunks), func(c wire.ChunkAt) bool { return !sess.follows(c.Chunk) })
+		if sess.lagging {
+			sess.markRequested(chunks)
 		} else {
-			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: x.id, Chunks: chunks}})
+			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
 		}
 	case *wire.GetHashes:
-		s.reply(x, wire.SealServer(s.chunkHashes(m.Chunks)))
+		s.reply(sess, wire.SealServer(s.chunkHashes(m.Chunks)))
 	case *wire.Place: // goes to the shard, never here
 	}
 }
 
-func (s *Subscriber) subscribe(wallMs int64, x *session, m *wire.Subscribe) {
+func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 	switch {
 	case m.Whole && !s.rules.Settings().Whole():
-		s.reply(x, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "the board is too large to be sent whole: subscribe to chunks"}))
+		s.reply(sess, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "the board is too large to be sent whole: subscribe to chunks"}))
 		return
 	case !m.Whole && m.Chunks.Cols*m.Chunks.Rows > wire.SubscribeChunksMax:
-		s.reply(x, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "too many chunks in one subscription"}))
+		s.reply(sess, wire.SealServer(&wire.Notice{Code: board.CodeBadMessage, Detail: "too many chunks in one subscription"}))
 		return
 	}
-	if x.state == sessionIdle {
+	if sess.state == sessionIdle {
 		s.viewers++
 	}
-	x.whole, x.chunks = m.Whole, m.Chunks
-	x.basesOwed = min(x.basesOwed+1, sessionRepliesMax)
-	x.missed, x.ask = nil, 0
+	sess.whole, sess.chunks = m.Whole, m.Chunks
+	sess.basesUnsent = min(sess.basesUnsent+1, sessionRepliesMax)
+	sess.missed, sess.repairID = nil, 0
 	r := m.Resume
 	if m.Whole && r != nil && r.Epoch == s.hello.Epoch && r.Incarnation == s.hello.Incarnation && r.Tick <= s.tick {
 		s.counters.Resumes++
-		x.state, x.askMs = sessionResuming, wallMs
-		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: x.id, Tick: r.Tick}})
+		sess.state, sess.requestedAtMs = sessionResuming, wallMs
+		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, Tick: r.Tick}})
 		return
 	}
-	s.sendBase(x)
+	s.sendBase(sess)
 }
 
 // sendBase starts a session at the newest tick, as soon as its socket accepts bytes.
-func (s *Subscriber) sendBase(x *session) {
-	x.state = sessionLive
-	x.missed, x.ask = nil, 0
+func (s *Subscriber) sendBase(sess *session) {
+	sess.state = sessionLive
+	sess.missed, sess.repairID = nil, 0
 	if !s.ready {
-		s.lag(x)
+		s.markLagging(sess)
 		return
 	}
-	sealed := s.sealBase(x)
-	for x.basesOwed > 0 && s.write(x, sealed) != wire.WriteBusy {
-		x.basesOwed--
+	sealed := s.sealBase(sess)
+	for sess.basesUnsent > 0 && s.write(sess, sealed) != wire.WriteBusy {
+		sess.basesUnsent--
 	}
 }
 
-// resumed sends a returning client the frames that it missed. If they are not available, the client starts like a new one.
-func (s *Subscriber) resumed(wallMs int64, m ResumeMade) {
-	x := s.flushSession(wallMs, m.Session)
-	if x == nil || x.state != sessionResuming {
+// sendResume sends a returning client the frames that it missed. If they are not available, the client starts like a new one.
+func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
+	sess := s.flushSession(wallMs, m.Session)
+	if sess == nil || sess.state != sessionResuming {
 		return
 	}
 	if !m.OK {
-		s.sendBase(x)
+		s.sendBase(sess)
 		return
 	}
-	x.state = sessionLive
+	sess.state = sessionLive
 	for _, sealed := range m.Messages {
-		if x.lagging || s.write(x, sealed) == wire.WriteBusy {
-			s.sendBase(x) // the socket filled up, so the client gets a base and requests a repair
+		if sess.lagging || s.write(sess, sealed) == wire.WriteBusy {
+			s.sendBase(sess) // the socket filled up, so the client gets a base and requests a repair
 			return
 		}
 	}
-	if s.write(x, wire.SealServer(&wire.Base{Tick: m.Tick, Resumed: true})) != wire.WriteBusy {
-		x.basesOwed--
+	if s.write(sess, wire.SealServer(&wire.Base{Tick: m.Tick, Resumed: true})) != wire.WriteBusy {
+		sess.basesUnsent--
 	}
-	if x.basesOwed > 0 {
-		s.sendBase(x)
+	if sess.basesUnsent > 0 {
+		s.sendBase(sess)
 	}
 }
 
@@ -265,7 +265,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	h := &wire.ChunkHashes{Tick: s.tick}
 	view := session{chunks: r}
 	for id, mark := range s.table {
-		if view.sees(id) && len(h.Chunks) < wire.HashesChunksMax {
+		if view.follows(id) && len(h.Chunks) < wire.HashesChunksMax {
 			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: mark.Sequence, Tiles: mark.TilesHash})
 		}
 	}
@@ -273,8 +273,8 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	return h
 }
 
-// frame updates the table and queues a new frame for the sessions.
-func (s *Subscriber) frame(wallMs int64, m FrameMade) {
+// framePublished updates the table and queues a new frame for the sessions.
+func (s *Subscriber) framePublished(wallMs int64, m FramePublished) {
 	s.tick, s.hashes, s.wholeBase = m.Tick, m.Hashes, nil
 	for _, mark := range m.Marks {
 		s.table[mark.Chunk] = mark
@@ -282,8 +282,8 @@ func (s *Subscriber) frame(wallMs int64, m FrameMade) {
 	s.addToBacklog(wallMs, update{frame: m})
 }
 
-// each visits all sessions, starting at a different one each time.
-func (s *Subscriber) each(visit func(*session)) {
+// eachSession visits all sessions, starting at a different one each time.
+func (s *Subscriber) eachSession(visit func(*session)) {
 	n := len(s.order)
 	if n == 0 {
 		return
@@ -294,48 +294,48 @@ func (s *Subscriber) each(visit func(*session)) {
 	}
 }
 
-// settings applies new settings to the following frames.
-func (s *Subscriber) settings(wallMs int64, m SettingsPublished) {
+// settingsPublished applies new settings to the following frames.
+func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
 	var added []ChunkMark
 	for _, mark := range m.Table {
 		if _, ok := s.table[mark.Chunk]; !ok {
 			added = append(added, mark)
 		}
 	}
-	s.setTable(TableMade{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
+	s.setTable(TableReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
 	s.addToBacklog(wallMs, update{settings: &m, added: added})
 }
 
-// timePassed retries lagging sessions and sends heartbeats. transport sends the pings.
-func (s *Subscriber) timePassed(wallMs int64) {
-	if !s.ready && partition.Elapsed(wallMs, s.tableMs, feedAnswerMs) {
-		s.tableMs = wallMs
+// onTick retries lagging sessions and sends heartbeats. transport sends the pings.
+func (s *Subscriber) onTick(wallMs int64) {
+	if !s.ready && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
+		s.tableRequestedMs = wallMs
 		s.emit(ToFeed{GetTable{Subscriber: s.index}})
 	}
 	s.registerDue(wallMs)
 	var shared wire.Sealed
-	s.each(func(x *session) {
-		if x.lagging || x.state == sessionResuming || partition.Elapsed(wallMs, x.beatMs, HeartbeatMs) {
-			s.flush(wallMs, x, false)
+	s.eachSession(func(sess *session) {
+		if sess.lagging || sess.state == sessionResuming || partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs) {
+			s.flush(wallMs, sess, false)
 		}
-		if x.lagging {
-			s.catchUp(wallMs, x)
+		if sess.lagging {
+			s.catchUp(wallMs, sess)
 		}
-		if x.state == sessionResuming && partition.Elapsed(wallMs, x.askMs, feedAnswerMs) {
-			s.sendBase(x)
+		if sess.state == sessionResuming && partition.Elapsed(wallMs, sess.requestedAtMs, feedTimeoutMs) {
+			s.sendBase(sess)
 		}
-		if x.lagging || x.state != sessionLive || !partition.Elapsed(wallMs, x.beatMs, HeartbeatMs) {
+		if sess.lagging || sess.state != sessionLive || !partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs) {
 			return
 		}
-		x.beatMs = wallMs
-		if !x.whole {
-			s.write(x, s.heartbeat(wallMs, s.partHashes(x)))
+		sess.heartbeatAtMs = wallMs
+		if !sess.whole {
+			s.write(sess, s.heartbeat(wallMs, s.partHashes(sess)))
 			return
 		}
 		if shared == nil {
 			shared = s.heartbeat(wallMs, s.hashes)
 		}
-		s.write(x, shared)
+		s.write(sess, shared)
 	})
 }
 
@@ -343,10 +343,10 @@ func (s *Subscriber) heartbeat(wallMs int64, h board.Hashes) wire.Sealed {
 	return wire.SealServer(&wire.Heartbeat{Tick: s.tick, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: h})
 }
 
-func (s *Subscriber) partHashes(x *session) board.Hashes {
+func (s *Subscriber) partHashes(sess *session) board.Hashes {
 	var h board.Hashes
 	for id, mark := range s.table {
-		if x.sees(id) {
+		if sess.follows(id) {
 			h.Tiles ^= mark.TilesHash
 			h.Sequences ^= board.SequenceHash(id, mark.Sequence)
 		}

@@ -17,7 +17,7 @@ const backlogMax = 64
 
 // update is an entry of the backlog: a frame, or new settings.
 type update struct {
-	frame    FrameMade
+	frame    FramePublished
 	settings *SettingsPublished
 	added    []ChunkMark // chunks that the settings add to the board
 }
@@ -33,7 +33,7 @@ func (s *Subscriber) crowded() bool { return s.viewers > s.crowd }
 func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 	s.backlog = append(s.backlog, u)
 	if s.crowded() && len(s.backlog) < backlogMax {
-		s.emit(AskWriteSlot{})
+		s.emit(RequestWriteSlot{})
 		return
 	}
 	s.writeBacklog(wallMs)
@@ -41,10 +41,10 @@ func (s *Subscriber) addToBacklog(wallMs int64, u update) {
 
 // writeBacklog brings all sessions up to date. In a crowd, a heartbeat goes early if it can share this write.
 func (s *Subscriber) writeBacklog(wallMs int64) {
-	s.each(func(x *session) {
-		heartbeat := s.crowded() && x.whole && partition.Elapsed(wallMs, x.beatMs, HeartbeatMs/2)
-		s.flush(wallMs, x, heartbeat)
-		x.written = 0
+	s.eachSession(func(sess *session) {
+		heartbeat := s.crowded() && sess.whole && partition.Elapsed(wallMs, sess.heartbeatAtMs, HeartbeatMs/2)
+		s.flush(wallMs, sess, heartbeat)
+		sess.written = 0
 	})
 	s.backlog = nil
 	clear(s.joined)
@@ -52,87 +52,87 @@ func (s *Subscriber) writeBacklog(wallMs int64) {
 
 // flushSession brings one session up to date and returns it. It returns nil if the session has ended.
 func (s *Subscriber) flushSession(wallMs int64, id wire.SessionID) *session {
-	x := s.sessions[id]
-	if x != nil {
-		s.flush(wallMs, x, false)
+	sess := s.sessions[id]
+	if sess != nil {
+		s.flush(wallMs, sess, false)
 	}
-	return x
+	return sess
 }
 
 // flush writes a session's part of the backlog.
-func (s *Subscriber) flush(wallMs int64, x *session, heartbeat bool) {
-	if x.lagging && x.owedNothing() && x.conn.Flush() == wire.WriteDone {
+func (s *Subscriber) flush(wallMs int64, sess *session, heartbeat bool) {
+	if sess.lagging && sess.skippedNothing() && sess.conn.Flush() == wire.WriteDone {
 		// The last write was only larger than the socket's buffer. The session needs no repair.
-		x.lagging = false
+		sess.lagging = false
 		s.counters.Recoveries++
 	}
-	retry := x.lagging && x.written < len(s.backlog)
-	for x.written < len(s.backlog) {
-		from := x.written
-		x.written++
+	retry := sess.lagging && sess.written < len(s.backlog)
+	for sess.written < len(s.backlog) {
+		from := sess.written
+		sess.written++
 		if u := &s.backlog[from]; u.settings != nil {
-			s.writeSettings(x, u)
-			retry = retry || len(x.missed) > 0
+			s.writeSettings(sess, u)
+			retry = retry || len(sess.missed) > 0
 			continue
 		}
-		for x.written < len(s.backlog) && s.backlog[x.written].settings == nil {
-			x.written++
+		for sess.written < len(s.backlog) && s.backlog[sess.written].settings == nil {
+			sess.written++
 		}
-		s.writeFrames(wallMs, x, span{from, x.written, heartbeat && x.written == len(s.backlog)})
+		s.writeFrames(wallMs, sess, span{from, sess.written, heartbeat && sess.written == len(s.backlog)})
 	}
 	if retry {
-		s.catchUp(wallMs, x)
+		s.catchUp(wallMs, sess)
 	}
 }
 
 // writeFrames sends frames in one write. If the socket is full, it notes which chunks the session misses.
-func (s *Subscriber) writeFrames(wallMs int64, x *session, frames span) {
-	if x.state != sessionLive {
+func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
+	if sess.state != sessionLive {
 		return
 	}
-	if !x.lagging {
-		if sealed := s.join(wallMs, x, frames); sealed == nil || s.write(x, sealed) != wire.WriteBusy {
+	if !sess.lagging {
+		if sealed := s.join(wallMs, sess, frames); sealed == nil || s.write(sess, sealed) != wire.WriteBusy {
 			if frames.heartbeat {
-				x.beatMs = wallMs
+				sess.heartbeatAtMs = wallMs
 			}
 			return
 		}
 	}
 	for _, u := range s.backlog[frames.from:frames.to] {
-		x.miss(u.frame.Marks)
+		sess.markMissed(u.frame.Marks)
 	}
 }
 
 // join concatenates what a session gets of some frames. Sessions of the whole board share the bytes.
-func (s *Subscriber) join(wallMs int64, x *session, frames span) wire.Sealed {
-	if sealed, ok := s.joined[frames]; ok && x.whole {
+func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Sealed {
+	if sealed, ok := s.joined[frames]; ok && sess.whole {
 		return sealed
 	}
-	sealed := slices.Clip(x.part(s.backlog[frames.from].frame)) // appending must not change the shared frame
+	sealed := slices.Clip(sess.partOf(s.backlog[frames.from].frame)) // appending must not change the shared frame
 	for _, u := range s.backlog[frames.from+1 : frames.to] {
-		sealed = append(sealed, x.part(u.frame)...)
+		sealed = append(sealed, sess.partOf(u.frame)...)
 	}
 	if frames.heartbeat {
 		sealed = append(sealed, s.heartbeat(wallMs, s.hashes)...)
 	}
-	if x.whole {
+	if sess.whole {
 		s.joined[frames] = sealed
 	}
 	return sealed
 }
 
 // writeSettings sends new settings. It marks chunks that a larger board shows as missing, so that the next repair contains them.
-func (s *Subscriber) writeSettings(x *session, u *update) {
-	if x.lagging || s.write(x, u.settings.Sealed) == wire.WriteBusy {
-		x.settingsOwed = true
+func (s *Subscriber) writeSettings(sess *session, u *update) {
+	if sess.lagging || s.write(sess, u.settings.Sealed) == wire.WriteBusy {
+		sess.settingsUnsent = true
 	}
-	if x.state != sessionLive || x.whole && !u.settings.Rules.Settings().Whole() {
+	if sess.state != sessionLive || sess.whole && !u.settings.Rules.Settings().Whole() {
 		return
 	}
 	for _, mark := range u.added {
-		if x.sees(mark.Chunk) {
-			x.want([]wire.ChunkAt{{Chunk: mark.Chunk}})
-			s.lag(x)
+		if sess.follows(mark.Chunk) {
+			sess.markRequested([]wire.ChunkAt{{Chunk: mark.Chunk}})
+			s.markLagging(sess)
 		}
 	}
 }

@@ -57,7 +57,7 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 			conns, sequence := []*testConn{r.live(0)}, uint64(0)
 			for _, step := range steps {
 				id := wire.SessionID(step / 10 % len(conns))
-				send := func(m wire.ClientMessage) { r.tell(SessionSent{Session: id, Message: m}) }
+				send := func(m wire.ClientMessage) { r.tell(FromClient{Session: id, Message: m}) }
 				switch step % 10 {
 				case 0:
 					r.tell(WriteSlotGranted{})

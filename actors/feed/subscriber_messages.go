@@ -23,14 +23,14 @@ type SessionOpened struct {
 // SessionClosed says that the connection is gone. From: transport.
 type SessionClosed struct{ Session wire.SessionID }
 
-// SessionSent contains a decoded message of a client, all but Place. From: transport.
-type SessionSent struct {
+// FromClient contains a decoded message of a client, all but Place. From: transport.
+type FromClient struct {
 	Session wire.SessionID
 	Message wire.ClientMessage
 }
 
-// FrameMade contains a tick's frame. From: the feed.
-type FrameMade struct {
+// FramePublished contains a tick's frame. From: the feed.
+type FramePublished struct {
 	Tick     uint64
 	Whole    wire.Sealed    // for sessions of the whole board
 	Sections []wire.Section // for sessions that follow a part of the board
@@ -55,24 +55,24 @@ type SettingsPublished struct {
 	Hashes board.Hashes
 }
 
-// TableMade answers GetTable. From: the feed.
-type TableMade struct {
+// TableReply answers GetTable. From: the feed.
+type TableReply struct {
 	Tick   uint64
 	Rules  *partition.Rules
 	Table  []ChunkMark
 	Hashes board.Hashes
 }
 
-// RepairMade answers GetRepair: a frame that brings the chunks to the newest frame. From: the feed.
-type RepairMade struct {
-	Session wire.SessionID
-	Ask     uint64 // copied from GetRepair
-	Chunks  []wire.ChunkAt
-	Sealed  wire.Sealed // empty: nothing to repair
+// RepairReply answers GetRepair: a frame that brings the chunks to the newest frame. From: the feed.
+type RepairReply struct {
+	Session  wire.SessionID
+	RepairID uint64 // copied from GetRepair
+	Chunks   []wire.ChunkAt
+	Sealed   wire.Sealed // empty: nothing to repair
 }
 
-// ResumeMade answers GetResume. From: the feed.
-type ResumeMade struct {
+// ResumeReply answers GetResume. From: the feed.
+type ResumeReply struct {
 	Session  wire.SessionID
 	OK       bool
 	Tick     uint64
@@ -81,9 +81,9 @@ type ResumeMade struct {
 
 // Answered contains the answer to a placement. From: a user actor.
 type Answered struct {
-	Session  wire.SessionID
-	Outcome  board.PlaceOutcome
-	Coloured bool // the feed was asked for the current colour of a refused tile, so do not ask again
+	Session        wire.SessionID
+	Outcome        board.PlaceOutcome
+	ColourLookedUp bool // the feed was asked for the current colour of a refused tile, so do not ask again
 }
 
 // StatusChanged contains the user's turn and cooldown. From: a user actor.
@@ -104,12 +104,12 @@ type SubscriberTick struct{ Online int }
 
 func (SessionOpened) subscriberMessage()     {}
 func (SessionClosed) subscriberMessage()     {}
-func (SessionSent) subscriberMessage()       {}
-func (FrameMade) subscriberMessage()         {}
+func (FromClient) subscriberMessage()        {}
+func (FramePublished) subscriberMessage()    {}
 func (SettingsPublished) subscriberMessage() {}
-func (TableMade) subscriberMessage()         {}
-func (RepairMade) subscriberMessage()        {}
-func (ResumeMade) subscriberMessage()        {}
+func (TableReply) subscriberMessage()        {}
+func (RepairReply) subscriberMessage()       {}
+func (ResumeReply) subscriberMessage()       {}
 func (Answered) subscriberMessage()          {}
 func (StatusChanged) subscriberMessage()     {}
 func (RegisterAgain) subscriberMessage()     {}
@@ -130,9 +130,9 @@ type ToShard struct {
 	Message user.Message
 }
 
-// AskWriteSlot asks the feed for WriteSlotGranted.
-type AskWriteSlot struct{}
+// RequestWriteSlot asks the feed for WriteSlotGranted.
+type RequestWriteSlot struct{}
 
-func (AskWriteSlot) subscriberEffect() {}
-func (ToFeed) subscriberEffect()       {}
-func (ToShard) subscriberEffect()      {}
+func (RequestWriteSlot) subscriberEffect() {}
+func (ToFeed) subscriberEffect()           {}
+func (ToShard) subscriberEffect()          {}

@@ -19,41 +19,41 @@ type registration struct {
 	forgotten bool  // the shard has lost the registration
 }
 
-func (s *Subscriber) register(wallMs int64, x *session) {
-	x.registration.sentMs, x.registration.forgotten = max(wallMs, 1), false
-	s.emit(ToShard{User: x.user, Message: user.RegisterSession{User: x.user, Session: s.ref(x)}})
+func (s *Subscriber) register(wallMs int64, sess *session) {
+	sess.registration.sentMs, sess.registration.forgotten = max(wallMs, 1), false
+	s.emit(ToShard{User: sess.user, Message: user.RegisterSession{User: sess.user, Session: s.ref(sess)}})
 }
 
 // registerAgain handles a shard that has lost its registrations.
 func (s *Subscriber) registerAgain(wallMs int64, shard int) {
-	for _, x := range s.order {
+	for _, sess := range s.order {
 		switch {
-		case x.user == "" || x.user.Shard() != shard:
-		case s.spreads(x):
-			x.registration.forgotten = true
+		case sess.user == "" || sess.user.Shard() != shard:
+		case s.rateLimited(sess):
+			sess.registration.forgotten = true
 		default:
-			s.register(wallMs, x)
+			s.register(wallMs, sess)
 		}
 	}
 }
 
-// spreads reports whether a session's registration is rate-limited. Its first registration never is.
-func (s *Subscriber) spreads(x *session) bool {
-	return x.registration.answered && len(s.order) > s.crowd
+// rateLimited reports whether a session's registration is rate-limited. Its first registration never is.
+func (s *Subscriber) rateLimited(sess *session) bool {
+	return sess.registration.answered && len(s.order) > s.crowd
 }
 
 // registerDue sends this tick's share of forgotten registrations, and retries those without an answer.
 func (s *Subscriber) registerDue(wallMs int64) {
 	share := 1 + len(s.order)*SubscriberTickMs/registerSpreadMs
-	s.each(func(x *session) {
-		r := x.registration
+	s.eachSession(func(sess *session) {
+		r := sess.registration
 		due := r.forgotten || r.sentMs != 0 && partition.Elapsed(wallMs, r.sentMs, HeartbeatMs)
 		switch {
-		case due && !s.spreads(x):
-			s.register(wallMs, x)
+		case due && !s.rateLimited(sess):
+			s.register(wallMs, sess)
 		case due && share > 0:
 			share--
-			s.register(wallMs, x)
+			s.register(wallMs, sess)
 		}
 	})
 }

@@ -60,17 +60,17 @@ func TestSubscriberTellsRepairsApart(t *testing.T) {
 	r.mute = false
 	c.take(t)
 	x := r.sub.sessions[1]
-	ask := x.ask
-	r.tell(SessionSent{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 1}, {Chunk: chunk1}}}})
-	r.tell(RepairMade{Session: 1, Ask: ask + 1000, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
-	if got := c.take(t); len(got) != 0 || !x.lagging || len(x.missed) != 2 || x.ask != ask {
+	ask := x.repairID
+	r.tell(FromClient{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 1}, {Chunk: chunk1}}}})
+	r.tell(RepairReply{Session: 1, RepairID: ask + 1000, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
+	if got := c.take(t); len(got) != 0 || !x.lagging || len(x.missed) != 2 || x.repairID != ask {
 		t.Fatalf("got %+v, lagging %v, missed %v", got, x.lagging, x.missed)
 	}
 	r.tell(SubscriberTick{})
 	if got := c.take(t); len(got) != 0 {
 		t.Fatalf("asked twice: %+v", got)
 	}
-	r.ask(GetRepair{Session: 1, Ask: ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first question, late
+	r.ask(GetRepair{Session: 1, RepairID: ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first question, late
 	got := c.take(t)
 	if len(got) != 2 || x.lagging {
 		t.Fatalf("got %+v, lagging %v", got, x.lagging)
@@ -88,7 +88,7 @@ func TestSubscriberTellsRepairsApart(t *testing.T) {
 	r.tell(SubscriberTick{})
 	c.take(t)
 	r.mute = false
-	r.nowMs += feedAnswerMs
+	r.nowMs += feedTimeoutMs
 	r.tell(SubscriberTick{}) // the feed has lost the question
 	if f := only1[*wire.Frame](t, c.take(t)); f.Sections[0].Sequence != 4 || x.lagging {
 		t.Errorf("repair %+v", f)
@@ -102,7 +102,7 @@ func TestSubscriberTellsRepairsApart(t *testing.T) {
 	r.mute = false
 	c.take(t)
 	r.ask(GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 3}}}) // the client asked before the lag
-	r.ask(GetRepair{Session: 1, Ask: x.ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 6}}})
+	r.ask(GetRepair{Session: 1, RepairID: x.repairID, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 6}}})
 	if got := c.take(t); len(got) != 2 || got[1].(*wire.Frame).Sections[0].Sequence != 3 || x.lagging {
 		t.Fatalf("got %+v", got)
 	}
@@ -126,7 +126,7 @@ func TestSubscriberOwesTheBase(t *testing.T) {
 	c.stalled = true
 	for i := range sessionRepliesMax + 5 {
 		if i == 2 {
-			r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Whole: true}})
+			r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true}})
 		}
 		r.tell(StatusChanged{Session: 1, Status: board.UserStatus{Turn: 1}})
 	}

@@ -26,7 +26,7 @@ func TestSubscriberOpens(t *testing.T) {
 	if got := c.take(t); len(got) != 0 {
 		t.Fatalf("frames before Subscribe: %+v", got)
 	}
-	r.tell(SessionSent{Session: 3, Message: &wire.Subscribe{Whole: true}})
+	r.tell(FromClient{Session: 3, Message: &wire.Subscribe{Whole: true}})
 	if b := only1[*wire.Base](t, c.take(t)); b.Tick != 2 || b.Resumed || !slices.Equal(b.Chunks, []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}) {
 		t.Fatalf("base %+v", b)
 	}
@@ -75,7 +75,7 @@ func TestSubscriberResumes(t *testing.T) {
 	}
 	c := r.open(1, "")
 	c.take(t)
-	r.tell(SessionSent{Session: 1, Message: resume(2)})
+	r.tell(FromClient{Session: 1, Message: resume(2)})
 	got := c.take(t)
 	if b, ok := got[len(got)-1].(*wire.Base); !ok || len(got) != 3 || !b.Resumed || b.Tick != 4 || got[0].(*wire.Frame).Tick != 3 {
 		t.Fatalf("resumed: %+v", got)
@@ -85,13 +85,13 @@ func TestSubscriberResumes(t *testing.T) {
 		"another epoch":       {Whole: true, Resume: &wire.Resume{Epoch: 78, Incarnation: 88, Tick: 2}},
 		"a tick to come":      resume(9),
 	} {
-		r.tell(SessionSent{Session: 1, Message: m})
+		r.tell(FromClient{Session: 1, Message: m})
 		if b := only1[*wire.Base](t, c.take(t)); b.Resumed {
 			t.Errorf("%s: %+v", name, b)
 		}
 	}
 	c.stalled = true // in the middle of what was missed
-	r.tell(SessionSent{Session: 1, Message: resume(1)})
+	r.tell(FromClient{Session: 1, Message: resume(1)})
 	c.stalled = false
 	r.tell(SubscriberTick{})
 	got = c.take(t)
@@ -99,8 +99,8 @@ func TestSubscriberResumes(t *testing.T) {
 		t.Fatalf("the socket was full: %+v", got)
 	}
 	r.mute = true // the feed has lost the question
-	r.tell(SessionSent{Session: 1, Message: resume(1)})
-	r.nowMs += feedAnswerMs
+	r.tell(FromClient{Session: 1, Message: resume(1)})
+	r.nowMs += feedTimeoutMs
 	r.tell(SubscriberTick{})
 	if b := only1[*wire.Base](t, c.take(t)); b.Resumed {
 		t.Errorf("base %+v", b)
@@ -126,7 +126,7 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 			t.Errorf("%s: %d answers to %d subscriptions", what, got, want)
 		}
 	}
-	subscribe := SessionSent{Session: 1, Message: &wire.Subscribe{Whole: true}}
+	subscribe := FromClient{Session: 1, Message: &wire.Subscribe{Whole: true}}
 	c.stalled = true
 	r.frame(chunk0, 1, t3(1, 1))
 	r.tell(subscribe)
@@ -137,7 +137,7 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 	r.tell(subscribe)
 	bases("a free socket", 1)
 	r.mute = true
-	r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: 1}}})
+	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: 1}}})
 	r.tell(subscribe)
 	bases("a resumption that is not over", 2)
 	c.stalled = true
@@ -154,7 +154,7 @@ func TestSubscriberSendsParts(t *testing.T) {
 	r := newSubscriberRig(t)
 	c := r.open(1, "")
 	c.take(t)
-	r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Col: 1, Row: 0, Cols: 1, Rows: 3}}})
+	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Col: 1, Row: 0, Cols: 1, Rows: 3}}})
 	only1[*wire.Base](t, c.take(t))
 	r.frame(chunk0, 1, t3(1, 1))
 	if got := c.take(t); len(got) != 0 {
@@ -171,15 +171,15 @@ func TestSubscriberSendsParts(t *testing.T) {
 	if h := only1[*wire.Heartbeat](t, c.take(t)); h.Hashes != want || h.Online != 4 || h.Tick != 2 {
 		t.Fatalf("heartbeat %+v, want %+v", h, want)
 	}
-	r.tell(SessionSent{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0}, {Chunk: chunk1}}}})
+	r.tell(FromClient{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0}, {Chunk: chunk1}}}})
 	if f := only1[*wire.Frame](t, c.take(t)); !f.Repair || len(f.Sections) != 1 || f.Sections[0].Chunk != chunk1 {
 		t.Fatalf("repair %+v", f)
 	}
-	r.tell(SessionSent{Session: 1, Message: &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 3, Rows: 3}}})
+	r.tell(FromClient{Session: 1, Message: &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 3, Rows: 3}}})
 	if h := only1[*wire.ChunkHashes](t, c.take(t)); len(h.Chunks) != 2 || h.Chunks[0].Chunk != chunk0 || h.Chunks[0].Sequence != 2 || h.Chunks[1].Tiles != want.Tiles {
 		t.Fatalf("hashes %+v", h)
 	}
-	r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Cols: 200, Rows: 200}}})
+	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Cols: 200, Rows: 200}}})
 	if n := only1[*wire.Notice](t, c.take(t)); n.Code != board.CodeBadMessage {
 		t.Errorf("notice %+v", n)
 	}
@@ -194,7 +194,7 @@ func TestSubscriberSharesOnlyACurrentBase(t *testing.T) {
 		id++
 		c := r.open(id, "")
 		c.take(t)
-		r.tell(SessionSent{Session: id, Message: &subscribe})
+		r.tell(FromClient{Session: id, Message: &subscribe})
 		if base := only1[*wire.Base](t, c.take(t)); len(base.Chunks) != chunks {
 			t.Errorf("base %+v, want %d chunks", base, chunks)
 		}
@@ -288,9 +288,9 @@ func TestSubscriberStartsLate(t *testing.T) {
 	c := r.open(1, "")
 	only1[*wire.Hello](t, c.take(t))
 	r.mute = true
-	r.tell(SessionSent{Session: 1, Message: &wire.Subscribe{Whole: true}})
+	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true}})
 	r.tell(SubscriberTick{})
-	r.nowMs += feedAnswerMs - 1
+	r.nowMs += feedTimeoutMs - 1
 	r.tell(SubscriberTick{})
 	if got := c.take(t); len(got) != 0 {
 		t.Fatalf("before it knows: %+v", got)

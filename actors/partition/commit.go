@@ -34,8 +34,8 @@ func NewCommitter(p store.Partition, node Node, random func() uint64) Committer 
 	return Committer{partition: p, owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, random: random}
 }
 
-// AskSlot reports whether the caller should ask for a store slot now, and records that it does.
-func (c *Committer) AskSlot() bool {
+// RequestSlot reports whether the caller should ask for a store slot now, and records that it does.
+func (c *Committer) RequestSlot() bool {
 	if c.WantsSlot || c.InFlight != nil {
 		return false
 	}

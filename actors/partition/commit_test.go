@@ -22,12 +22,12 @@ func TestCommitterResult(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			k := Committer{partition: store.Shard(3), random: rand.Uint64, Version: 4}
-			if !k.AskSlot() || k.AskSlot() {
+			if !k.RequestSlot() || k.RequestSlot() {
 				t.Fatal("a slot is asked for once")
 			}
 			k.WantsSlot = false
 			sealed := k.Seal(7, nil, nil)
-			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.AskSlot() {
+			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.RequestSlot() {
 				t.Fatalf("sealed %+v", sealed)
 			}
 			if got := k.Result(sealed.Head.Attempt+1, store.Result{Applied: true}); got != OutcomeStale {

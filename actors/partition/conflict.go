@@ -29,8 +29,8 @@ func (c *Conflict) Lost(wallMs int64, head store.Head, self string, random func(
 // Yields reports whether this node leaves the partition to the winner.
 func (c *Conflict) Yields(wallMs int64) bool { return StillWaiting(wallMs, c.untilMs, YieldMsMax) }
 
-// TryAgain ends the conflict early.
-func (c *Conflict) TryAgain() { c.untilMs = 0 }
+// StopYielding ends the conflict early.
+func (c *Conflict) StopYielding() { c.untilMs = 0 }
 
 // Loaded forgets the winner after the partition was loaded again.
 func (c *Conflict) Loaded() { c.Winner = "" }

@@ -22,27 +22,27 @@ type HeadCheck struct {
 // NewHeadCheck returns a schedule that takes its jitter from random.
 func NewHeadCheck(random func() uint64) HeadCheck { return HeadCheck{random: random} }
 
-// Soon schedules the next check after firstMs, because the partition was loaded or the membership changed.
-func (h *HeadCheck) Soon(wallMs, firstMs int64) {
+// Restart schedules the next check after firstMs, because the partition was loaded or the membership changed.
+func (h *HeadCheck) Restart(wallMs, firstMs int64) {
 	h.waitMs, h.off = HeadCheckMs, false
 	h.after(wallMs, firstMs)
 }
 
-// Again schedules the next check after the same interval.
-func (h *HeadCheck) Again(wallMs int64) { h.after(wallMs, h.waitMs) }
+// Reschedule schedules the next check after the same interval.
+func (h *HeadCheck) Reschedule(wallMs int64) { h.after(wallMs, h.waitMs) }
 
-// FoundNothing doubles the interval.
-func (h *HeadCheck) FoundNothing(wallMs int64) {
+// BackOff doubles the interval.
+func (h *HeadCheck) BackOff(wallMs int64) {
 	h.waitMs = min(2*h.waitMs, HeadCheckMsMax)
-	h.Again(wallMs)
+	h.Reschedule(wallMs)
 }
 
 // Committed records a commit of this node, which counts as a check. A board without other nodes needs no more checks.
 func (h *HeadCheck) Committed(wallMs int64, shared bool) {
 	if h.Due(wallMs) {
-		h.FoundNothing(wallMs)
+		h.BackOff(wallMs)
 	} else {
-		h.Again(wallMs)
+		h.Reschedule(wallMs)
 	}
 	h.off = !shared
 }

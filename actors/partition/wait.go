@@ -16,6 +16,6 @@ func Elapsed(nowMs, sinceMs, ms int64) bool { return !StillWaiting(nowMs, sinceM
 
 // StillWaiting reports whether a wait until untilMs is still running. maxMs is the longest possible wait: if more is left, the wall clock has
 // jumped back, and the wait ends.
-func StillWaiting(nowMs, untilMs, mostMs int64) bool {
-	return nowMs < untilMs && untilMs-nowMs <= mostMs
+func StillWaiting(nowMs, untilMs, maxMs int64) bool {
+	return nowMs < untilMs && untilMs-nowMs <= maxMs
 }

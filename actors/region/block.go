@@ -14,9 +14,9 @@ const (
 	// blockQueueMax is how many placements of a block can wait for a commit. More are dropped and counted, and their shards retry them. The
 	// limits of the shards allow no more than this.
 	blockQueueMax = board.Shards * user.ShardBlockUnconfirmedMax
-	// blockEarlyMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
+	// blockDeferredMax is how many messages of shards can wait until a block is loaded. More are dropped and counted, and the shards retry them.
 	// A new owner gets several from each shard: those that the previous owner forwards, and new ones.
-	blockEarlyMax = 4 * board.Shards
+	blockDeferredMax = 4 * board.Shards
 	// blockTileRequestsMax is how many GetTile requests can wait until a block is loaded. More are answered with OK set to false.
 	blockTileRequestsMax = 64
 	// snapshotPlacements is the number of placements after which a block writes a snapshot.
@@ -43,12 +43,12 @@ type Block struct {
 	conflict  partition.Conflict
 	headCheck partition.HeadCheck
 
-	state     *store.BlockState
-	queue     []*arrival
-	waiting   map[board.Ticket]*arrival // queued or in flight
-	lowWaters map[uint8]uint64          // by shard, the low-water marks that have risen since the last commit
-	sealed    store.BlockCommit         // the content of the commit in flight
-	arrivals  []*arrival                // the placements in that commit
+	state         *store.BlockState
+	queue         []*queueEntry
+	byTicket      map[board.Ticket]*queueEntry // queued or in flight
+	lowWaters     map[uint8]uint64             // by shard, the low-water marks that have risen since the last commit
+	sealed        store.BlockCommit            // the content of the commit in flight
+	sealedEntries []*queueEntry                // the placements in that commit
 
 	snapshotVersion uint64 // the block's version in its newest snapshot
 	snapshotBusy    bool
@@ -56,13 +56,13 @@ type Block struct {
 	sinceSnapshot   int               // placements since the newest snapshot
 	changedAtMs     int64             // time of the first placement since the newest snapshot; 0 if there is none
 	tileRequests    []GetTile         // requests that wait until the block is loaded
-	early           []ApplyPlacements // deliveries that wait until the block is loaded
+	deferred        []ApplyPlacements // deliveries that wait until the block is loaded
 	dropped         int               // see Dropped
 	out             []Effect
 }
 
-// arrival is a placement that the block has received but not committed yet.
-type arrival struct {
+// queueEntry is a placement that the block has received but not committed yet.
+type queueEntry struct {
 	store.Pending
 	from      string // address of the node that gets the confirmation
 	forwarded bool
@@ -81,8 +81,8 @@ func NewBlock(id board.BlockID, node partition.Node, rules *partition.Rules, ran
 func (b *Block) reset() {
 	b.commits.Reset()
 	b.loaded, b.loading, b.state = false, false, nil
-	b.queue, b.arrivals, b.sealed = nil, nil, store.BlockCommit{}
-	b.waiting, b.lowWaters = map[board.Ticket]*arrival{}, map[uint8]uint64{}
+	b.queue, b.sealedEntries, b.sealed = nil, nil, store.BlockCommit{}
+	b.byTicket, b.lowWaters = map[board.Ticket]*queueEntry{}, map[uint8]uint64{}
 	b.snapshotVersion, b.snapshotBusy, b.sinceSnapshot, b.changedAtMs = 0, false, 0, 0
 }
 
@@ -118,13 +118,13 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 		} else if len(b.tileRequests) < blockTileRequestsMax {
 			b.tileRequests = append(b.tileRequests, m)
 		} else {
-			m.Reply(TileKnown{})
+			m.Reply(TileState{})
 		}
 	case SnapshotBlocks:
 		b.flushing = true
 		b.snapshot()
 	}
-	b.drive(wallMs)
+	b.advance(wallMs)
 	return b.out
 }
 
@@ -135,10 +135,10 @@ func (b *Block) Tick(wallMs int64) []Effect {
 		b.snapshot()
 	}
 	if b.loaded && b.node.Shared && b.headCheck.Due(wallMs) {
-		b.headCheck.Again(wallMs)
+		b.headCheck.Reschedule(wallMs)
 		b.emit(CheckHead{Block: b.id, Generation: b.generation})
 	}
-	b.drive(wallMs)
+	b.advance(wallMs)
 	return b.out
 }
 
@@ -160,8 +160,8 @@ func (b *Block) Dropped() int { return b.dropped }
 
 func (b *Block) emit(e Effect) { b.out = append(b.out, e) }
 
-// drive takes the next possible step: it loads the block, or asks for a store slot.
-func (b *Block) drive(wallMs int64) {
+// advance takes the next possible step: it loads the block, or asks for a store slot.
+func (b *Block) advance(wallMs int64) {
 	switch {
 	case b.conflict.Yields(wallMs):
 	case !b.loaded:
@@ -169,7 +169,7 @@ func (b *Block) drive(wallMs int64) {
 			b.loading = true
 			b.emit(LoadBlock{Block: b.id, Generation: b.generation})
 		}
-	case len(b.queue) > 0 && b.commits.AskSlot():
+	case len(b.queue) > 0 && b.commits.RequestSlot():
 		b.emit(TakeSlot{Block: b.id})
 	}
 }
@@ -182,42 +182,42 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 			b.emit(ForwardPlacements{Address: b.conflict.Winner, Message: m})
 			return
 		}
-		b.conflict.TryAgain() // the winner thinks that this node is the owner
+		b.conflict.StopYielding() // the winner thinks that this node is the owner
 	}
 	if !b.loaded {
-		if len(b.early) >= blockEarlyMax {
+		if len(b.deferred) >= blockDeferredMax {
 			b.dropped += len(m.Placements)
 			return
 		}
-		b.early = append(b.early, m)
+		b.deferred = append(b.deferred, m)
 		return
 	}
-	known := b.state.Shard(uint8(m.Shard))
-	if m.LowWater > known.LowWater {
-		known.Raise(m.LowWater)
+	tickets := b.state.Shard(uint8(m.Shard))
+	if m.LowWater > tickets.LowWater {
+		tickets.Raise(m.LowWater)
 		b.lowWaters[uint8(m.Shard)] = m.LowWater
 	}
 	var results []user.ConfirmedTicket
-	for _, c := range m.Placements {
-		if c.Ticket.Commit < known.LowWater {
-			results = append(results, user.ConfirmedTicket{Ticket: c.Ticket, BelowLowWater: true})
+	for _, p := range m.Placements {
+		if p.Ticket.Commit < tickets.LowWater {
+			results = append(results, user.ConfirmedTicket{Ticket: p.Ticket, BelowLowWater: true})
 			continue
 		}
-		if seen, ok := known.Seen[store.SeenTicket{Commit: c.Ticket.Commit, Index: c.Ticket.Index}]; ok {
-			results = append(results, user.ConfirmedTicket{Ticket: c.Ticket, Sequence: seen.Sequence, Version: seen.Version})
+		if seen, ok := tickets.Seen[store.SeenTicket{Commit: p.Ticket.Commit, Index: p.Ticket.Index}]; ok {
+			results = append(results, user.ConfirmedTicket{Ticket: p.Ticket, Sequence: seen.Sequence, Version: seen.Version})
 			continue
 		}
-		if a := b.waiting[c.Ticket]; a != nil {
-			a.from, a.forwarded = m.From, m.Forwarded
+		if entry := b.byTicket[p.Ticket]; entry != nil {
+			entry.from, entry.forwarded = m.From, m.Forwarded
 			continue
 		}
-		if len(b.queue) >= blockQueueMax || c.At.Block() != b.id {
+		if len(b.queue) >= blockQueueMax || p.At.Block() != b.id {
 			b.dropped++
 			continue
 		}
-		a := &arrival{Pending: c, from: m.From, forwarded: m.Forwarded}
-		b.queue = append(b.queue, a)
-		b.waiting[c.Ticket] = a
+		entry := &queueEntry{Pending: p, from: m.From, forwarded: m.Forwarded}
+		b.queue = append(b.queue, entry)
+		b.byTicket[p.Ticket] = entry
 	}
 	if len(results) > 0 {
 		b.emit(AnswerShard{To: m.From, Message: user.PlacementsConfirmed{Shard: m.Shard, Block: b.id, Results: results}})
@@ -226,9 +226,9 @@ func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
 
 // Sizes of the parts of an encoded commit, in bytes.
 const (
-	headerBytesMax       = 16
-	lowWaterBytesMax     = 16
-	placementBytesLikely = 80 // enough for nearly every placement
+	headerBytesMax    = 16
+	lowWaterBytesMax  = 16
+	placementSizeHint = 80 // enough for nearly every placement
 )
 
 // slotGranted seals the next commit. This is where placements get their sequence numbers (I4).
@@ -240,8 +240,8 @@ func (b *Block) slotGranted(wallMs int64) {
 		return
 	}
 	room := store.CommitRowBytesMax - headerBytesMax - lowWaterBytesMax*len(b.lowWaters)
-	take := min(len(b.queue), store.CommitRowsMax, room/store.PlacementBytesMax)
-	commit := store.BlockCommit{LowWaters: make([]store.LowWater, 0, len(b.lowWaters)), Placements: make([]board.Placement, 0, take)}
+	count := min(len(b.queue), store.CommitRowsMax, room/store.PlacementBytesMax)
+	commit := store.BlockCommit{LowWaters: make([]store.LowWater, 0, len(b.lowWaters)), Placements: make([]board.Placement, 0, count)}
 	for shard := range uint8(board.Shards) { // in order, so that equal states have equal bytes
 		if lowWater, ok := b.lowWaters[shard]; ok {
 			commit.LowWaters = append(commit.LowWaters, store.LowWater{Shard: shard, Commit: lowWater})
@@ -250,30 +250,30 @@ func (b *Block) slotGranted(wallMs int64) {
 	clear(b.lowWaters)
 	version := b.commits.Version + 1
 	var sequences [board.BlockChunks]uint64
-	placedInCommit := make(map[board.Point]bool, take)
-	for _, a := range b.queue[:take] {
-		p := b.placement(a)
+	placedInCommit := make(map[board.Point]bool, count)
+	for _, entry := range b.queue[:count] {
+		p := b.placement(entry)
 		slot := p.Chunk.Slot()
 		sequences[slot]++
 		p.Sequence += sequences[slot]
-		if placedInCommit[a.At] {
+		if placedInCommit[entry.At] {
 			p.PreviousVersion = version // an earlier record of the same commit
 		}
-		placedInCommit[a.At] = true
+		placedInCommit[entry.At] = true
 		commit.Placements = append(commit.Placements, p)
 	}
 	b.sealed = commit
-	b.arrivals, b.queue = b.queue[:take:take], b.queue[take:]
-	buffer := make([]byte, 0, lowWaterBytesMax*len(commit.LowWaters)+(take+1)*placementBytesLikely)
+	b.sealedEntries, b.queue = b.queue[:count:count], b.queue[count:]
+	buffer := make([]byte, 0, lowWaterBytesMax*len(commit.LowWaters)+(count+1)*placementSizeHint)
 	rows := []store.Row{{Value: commit.AppendTo(buffer)}}
 	b.emit(MakeCommit{Block: b.id, Commit: b.commits.Seal(b.rules.Version(), nil, rows)})
 }
 
-// placement returns the journal record of an arrival, with the current sequence of its chunk.
-func (b *Block) placement(a *arrival) board.Placement {
+// placement returns the journal record of an entry, with the current sequence of its chunk.
+func (b *Block) placement(entry *queueEntry) board.Placement {
 	p := board.Placement{
-		Chunk: a.At.Chunk(), Tile: uint16(a.At.Tile()), Colour: a.Colour, Kind: a.Kind, User: a.User, Turn: a.Turn, Nonce: a.Nonce,
-		AtMs: a.AtMs, SettingsVersion: a.SettingsVersion, Node: a.Node, Ticket: a.Ticket, UserPrevious: a.UserPrevious,
+		Chunk: entry.At.Chunk(), Tile: uint16(entry.At.Tile()), Colour: entry.Colour, Kind: entry.Kind, User: entry.User, Turn: entry.Turn, Nonce: entry.Nonce,
+		AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion, Node: entry.Node, Ticket: entry.Ticket, UserPrevious: entry.UserPrevious,
 	}
 	if c := b.state.Chunks[p.Chunk.Slot()]; c != nil {
 		p.Sequence, p.PreviousVersion = c.Sequence, c.Versions.At(int(p.Tile))
@@ -297,13 +297,13 @@ func (b *Block) committed(wallMs int64) {
 		panic(err) // a bug: the commit does not follow from the state
 	}
 	b.confirmSealed()
-	b.emit(Publish{Committed{Block: b.id, Version: b.commits.Version, Tiles: appliedTiles(b.sealed.Placements)}})
+	b.emit(Publish{Committed{Block: b.id, Version: b.commits.Version, Tiles: publishedTiles(b.sealed.Placements)}})
 	b.headCheck.Committed(wallMs, b.node.Shared)
-	b.sinceSnapshot += len(b.arrivals)
+	b.sinceSnapshot += len(b.sealedEntries)
 	if b.changedAtMs == 0 {
 		b.changedAtMs = max(wallMs, 1)
 	}
-	b.arrivals, b.sealed = nil, store.BlockCommit{}
+	b.sealedEntries, b.sealed = nil, store.BlockCommit{}
 	if b.sinceSnapshot >= snapshotPlacements || b.flushing {
 		b.snapshot()
 	}
@@ -312,15 +312,15 @@ func (b *Block) committed(wallMs int64) {
 // confirmSealed tells the shards that the placements of the last commit are on the board.
 func (b *Block) confirmSealed() {
 	var answers []AnswerShard // one per shard; few enough for a linear search
-	for n, a := range b.arrivals {
-		delete(b.waiting, a.Ticket)
-		i := slices.IndexFunc(answers, func(e AnswerShard) bool { return e.To == a.from && e.Message.Shard == int(a.Ticket.Shard) })
+	for n, entry := range b.sealedEntries {
+		delete(b.byTicket, entry.Ticket)
+		i := slices.IndexFunc(answers, func(e AnswerShard) bool { return e.To == entry.from && e.Message.Shard == int(entry.Ticket.Shard) })
 		if i < 0 {
 			i = len(answers)
-			answers = append(answers, AnswerShard{To: a.from, Message: user.PlacementsConfirmed{Shard: int(a.Ticket.Shard), Block: b.id}})
+			answers = append(answers, AnswerShard{To: entry.from, Message: user.PlacementsConfirmed{Shard: int(entry.Ticket.Shard), Block: b.id}})
 		}
 		answers[i].Message.Results = append(answers[i].Message.Results, user.ConfirmedTicket{
-			Ticket: a.Ticket, Sequence: b.sealed.Placements[n].Sequence, Version: b.commits.Version,
+			Ticket: entry.Ticket, Sequence: b.sealed.Placements[n].Sequence, Version: b.commits.Version,
 		})
 	}
 	for _, e := range answers {
@@ -328,7 +328,7 @@ func (b *Block) confirmSealed() {
 	}
 }
 
-func appliedTiles(placements []board.Placement) []PublishedTile {
+func publishedTiles(placements []board.Placement) []PublishedTile {
 	tiles := make([]PublishedTile, len(placements))
 	for i := range placements {
 		p := &placements[i]
@@ -337,10 +337,10 @@ func appliedTiles(placements []board.Placement) []PublishedTile {
 	return tiles
 }
 
-func (b *Block) tile(p board.Point) TileKnown {
+func (b *Block) tile(p board.Point) TileState {
 	c := b.state.Chunks[p.Chunk().Slot()]
 	if c == nil {
-		return TileKnown{OK: true}
+		return TileState{OK: true}
 	}
-	return TileKnown{OK: true, Colour: c.Tiles[p.Tile()], Version: c.Versions.At(p.Tile())}
+	return TileState{OK: true, Colour: c.Tiles[p.Tile()], Version: c.Versions.At(p.Tile())}
 }

@@ -149,9 +149,9 @@ func TestBlockOrdersPlacements(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Fatalf("placements %v, want %v", got, want)
 	}
-	known := TileKnown{}
-	r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = k }})
-	if known != (TileKnown{OK: true, Colour: 4, Version: 2}) {
+	known := TileState{}
+	r.send(GetTile{At: tile, Reply: func(k TileState) { known = k }})
+	if known != (TileState{OK: true, Colour: 4, Version: 2}) {
 		t.Errorf("tile %+v", known)
 	}
 }
@@ -264,18 +264,18 @@ func TestBlockLoads(t *testing.T) {
 	r.commit()
 	r.block = NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
 	load := r.place(1, r.pending(2, 0, tile, 8)) // waits until the block is loaded
-	var known []TileKnown
+	var known []TileState
 	for range blockTileRequestsMax + 1 {
-		r.send(GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
+		r.send(GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
 	}
 	if len(known) != 1 || known[0].OK {
 		t.Fatalf("beyond %d questions: %+v", blockTileRequestsMax, known)
 	}
-	for range blockEarlyMax {
+	for range blockDeferredMax {
 		r.place(1, r.pending(3, 0, tile, 7))
 	}
-	if len(r.block.early) != blockEarlyMax {
-		t.Fatalf("%d messages wait", len(r.block.early))
+	if len(r.block.deferred) != blockDeferredMax {
+		t.Fatalf("%d messages wait", len(r.block.deferred))
 	}
 	effects := r.load(load)
 	if images := coretest.One[PublishImages](t, effects).Message; len(images.Chunks) != 1 || images.Chunks[0].Sequence != 1 || images.Chunks[0].Tiles[tile.Tile()] != 9 {

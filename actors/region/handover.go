@@ -16,7 +16,7 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 		return
 	}
 	if m.Head.Version <= b.commits.Version {
-		b.headCheck.FoundNothing(wallMs)
+		b.headCheck.BackOff(wallMs)
 		return
 	}
 	b.needSettings(m.Head)
@@ -25,38 +25,38 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 
 // reload forgets the state. Placements that are not committed wait until the block is loaded again.
 func (b *Block) reload(wallMs int64) {
-	early := b.takeQueued()
+	deferred := b.takeQueued()
 	b.generation++
 	b.reset()
 	b.loadAtMs = wallMs
-	for len(early) > blockEarlyMax {
-		last := len(early) - 1
-		b.dropped += len(early[last].Placements)
-		early = early[:last]
+	for len(deferred) > blockDeferredMax {
+		last := len(deferred) - 1
+		b.dropped += len(deferred[last].Placements)
+		deferred = deferred[:last]
 	}
-	b.early = early
+	b.deferred = deferred
 }
 
 // takeQueued removes and returns the queued placements, as messages of their shards. The shards will repeat the low-water marks.
 func (b *Block) takeQueued() []ApplyPlacements {
-	unplaced, waiting := b.early, b.queue // only one of the two is in use at a time
+	deliveries, waiting := b.deferred, b.queue // only one of the two is in use at a time
 	if b.commits.InFlight == nil {
-		waiting = slices.Concat(b.arrivals, b.queue)
+		waiting = slices.Concat(b.sealedEntries, b.queue)
 	}
-	for _, a := range waiting {
-		delete(b.waiting, a.Ticket)
-		shard := int(a.Ticket.Shard)
-		i := slices.IndexFunc(unplaced, func(m ApplyPlacements) bool {
-			return m.Shard == shard && m.From == a.from && m.Forwarded == a.forwarded
+	for _, entry := range waiting {
+		delete(b.byTicket, entry.Ticket)
+		shard := int(entry.Ticket.Shard)
+		i := slices.IndexFunc(deliveries, func(m ApplyPlacements) bool {
+			return m.Shard == shard && m.From == entry.from && m.Forwarded == entry.forwarded
 		})
 		if i < 0 {
-			i = len(unplaced)
-			unplaced = append(unplaced, ApplyPlacements{Shard: shard, Block: b.id, From: a.from, Forwarded: a.forwarded})
+			i = len(deliveries)
+			deliveries = append(deliveries, ApplyPlacements{Shard: shard, Block: b.id, From: entry.from, Forwarded: entry.forwarded})
 		}
-		unplaced[i].Placements = append(unplaced[i].Placements, a.Pending)
+		deliveries[i].Placements = append(deliveries[i].Placements, entry.Pending)
 	}
-	b.queue, b.early = nil, nil
-	return unplaced
+	b.queue, b.deferred = nil, nil
+	return deliveries
 }
 
 // lostConflict handles a conflict: another node has committed the version that this one tried to make.
@@ -71,17 +71,17 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 // ViewChanged lets a block that yields to another node try again at once, and checks whether a node that has left has committed to it.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
 	b.out = b.out[:0]
-	b.conflict.TryAgain()
-	b.headCheck.Soon(wallMs, partition.HeadCheckMs)
-	b.drive(wallMs)
+	b.conflict.StopYielding()
+	b.headCheck.Restart(wallMs, partition.HeadCheckMs)
+	b.advance(wallMs)
 	return b.out
 }
 
 // Retire stops the block. It returns the queued placements for the next owner, and reports whether a commit or a store slot is still on its
 // way. Waiting GetTile requests are answered with OK set to false.
-func (b *Block) Retire() (unplaced []ApplyPlacements, busy bool) {
+func (b *Block) Retire() (deliveries []ApplyPlacements, busy bool) {
 	for _, t := range b.tileRequests {
-		t.Reply(TileKnown{})
+		t.Reply(TileState{})
 	}
 	b.tileRequests = nil
 	return b.takeQueued(), b.commits.InFlight != nil || b.commits.WantsSlot

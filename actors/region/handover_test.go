@@ -55,9 +55,9 @@ func TestBlockRetires(t *testing.T) {
 	r := newBlockRig(t)
 	retire := func(busy bool, tickets ...board.Ticket) {
 		t.Helper()
-		unplaced, got := r.block.Retire()
+		deliveries, got := r.block.Retire()
 		var left []board.Ticket
-		for _, m := range unplaced {
+		for _, m := range deliveries {
 			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.Forwarded {
 				t.Errorf("passed on as of shard %d of %s, forwarded: %v", m.Shard, m.From, m.Forwarded)
 			}
@@ -82,17 +82,17 @@ func TestBlockRetires(t *testing.T) {
 	retire(false)
 	coretest.One[DropSlot](t, r.send(SlotGranted{}))
 	r.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
-	if unplaced, _ := r.block.Retire(); len(unplaced) != 1 || !unplaced[0].Forwarded {
-		t.Errorf("what was forwarded is passed on as %+v", unplaced)
+	if deliveries, _ := r.block.Retire(); len(deliveries) != 1 || !deliveries[0].Forwarded {
+		t.Errorf("what was forwarded is passed on as %+v", deliveries)
 	}
 
 	// A retired block answers waiting tile requests as not known, and passes placements on.
 	loading := NewBlock(0, coretest.NodeA, r.block.rules, coretest.Random())
-	var known []TileKnown
-	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileKnown) { known = append(known, k) }})
+	var known []TileState
+	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
 	loading.Receive(r.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
-	if unplaced, _ := loading.Retire(); len(unplaced) != 1 || len(known) != 1 || known[0].OK {
-		t.Errorf("told %+v, passed on %+v", known, unplaced)
+	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(known) != 1 || known[0].OK {
+		t.Errorf("told %+v, passed on %+v", known, deliveries)
 	}
 }
 

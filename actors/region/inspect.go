@@ -10,8 +10,8 @@ import (
 
 // Check returns an error if the block exceeds a bound (I7).
 func (b *Block) Check() error {
-	if len(b.queue) > blockQueueMax || len(b.early) > blockEarlyMax || len(b.tileRequests) > blockTileRequestsMax {
-		return fmt.Errorf("block %v holds %d placements, %d early messages and %d tile requests", b.id, len(b.queue), len(b.early), len(b.tileRequests))
+	if len(b.queue) > blockQueueMax || len(b.deferred) > blockDeferredMax || len(b.tileRequests) > blockTileRequestsMax {
+		return fmt.Errorf("block %v holds %d placements, %d deferred messages and %d tile requests", b.id, len(b.queue), len(b.deferred), len(b.tileRequests))
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 	}
 	b.loaded = true
 	b.conflict.Loaded()
-	b.headCheck.Soon(wallMs, partition.HeadCheckMs)
+	b.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	b.state, b.commits.Version, b.snapshotVersion = m.State, m.State.Version, m.SnapshotVersion
 	if b.state.Version > b.snapshotVersion {
 		b.changedAtMs = max(wallMs, 1)
@@ -30,9 +30,9 @@ func (b *Block) blockLoaded(wallMs int64, m BlockLoaded) {
 		t.Reply(b.tile(t.At))
 	}
 	b.tileRequests = nil
-	early := b.early
-	b.early = nil
-	for _, p := range early {
+	deferred := b.deferred
+	b.deferred = nil
+	for _, p := range deferred {
 		b.applyPlacements(wallMs, p)
 	}
 }

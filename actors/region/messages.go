@@ -62,10 +62,10 @@ type PullBlock struct {
 	From  string // address of the feed's node; "" for this one
 }
 
-// GetTile asks which commit placed a tile last. From: an HTTP request. Answer: TileKnown.
+// GetTile asks which commit placed a tile last. From: an HTTP request. Answer: TileState.
 type GetTile struct {
 	At    board.Point
-	Reply func(TileKnown) // must not block
+	Reply func(TileState) // must not block
 }
 
 // SnapshotBlocks asks for snapshots of every block that changed since its last one. From: the system on a clean stop.
@@ -82,8 +82,8 @@ func (PullBlock) regionMessage()       {}
 func (GetTile) regionMessage()         {}
 func (SnapshotBlocks) regionMessage()  {}
 
-// TileKnown answers GetTile.
-type TileKnown struct {
+// TileState answers GetTile.
+type TileState struct {
 	OK      bool // false: the block could not be loaded
 	Colour  board.Colour
 	Version uint64 // the block's commit that placed the tile last; 0: nobody has

@@ -15,9 +15,9 @@ const TickMs = 250
 // planAuthor is the author of changes that placed makes by itself.
 const planAuthor = "placed"
 
-// driveStep carries out a planned change whose time has come. The same commit removes it from the plan, so it happens only once, whatever
+// commitDueStep carries out a planned change whose time has come. The same commit removes it from the plan, so it happens only once, whatever
 // other nodes do.
-func (w *Writer) driveStep(wallMs int64) {
+func (w *Writer) commitDueStep(wallMs int64) {
 	if w.commits.InFlight != nil || w.reading {
 		return
 	}
@@ -25,11 +25,11 @@ func (w *Writer) driveStep(wallMs int64) {
 	if !ok {
 		return
 	}
-	value, err := w.sealStep(&step, wallMs)
+	value, err := w.encodeStep(&step, wallMs)
 	if err != nil && step.Dropped == nil { // too large
 		step.Next, step.Dropped = *w.rules.Settings(), err
 		step.Next.RemovePlan(step.Change.ID)
-		value, err = w.sealStep(&step, wallMs)
+		value, err = w.encodeStep(&step, wallMs)
 	}
 	if err != nil {
 		return // not even smaller settings fit: an operator's next change has to make them fit
@@ -38,8 +38,8 @@ func (w *Writer) driveStep(wallMs int64) {
 	w.seal(value)
 }
 
-// sealStep makes the record of a step and encodes it.
-func (w *Writer) sealStep(step *board.PlanStep, wallMs int64) ([]byte, error) {
+// encodeStep makes the record of a step and encodes it.
+func (w *Writer) encodeStep(step *board.PlanStep, wallMs int64) ([]byte, error) {
 	by, why := planAuthor, "the announcement has ended"
 	switch c := &step.Change; {
 	case step.Dropped != nil:
@@ -62,9 +62,9 @@ func (w *Writer) seal(value []byte) {
 }
 
 // truncate shortens text to one line of at most maxBytes, without splitting a character.
-func truncate(text string, most int) string {
+func truncate(text string, maxBytes int) string {
 	text = strings.ReplaceAll(text, "\n", "; ")
-	for len(text) > most {
+	for len(text) > maxBytes {
 		_, size := utf8.DecodeLastRuneInString(text)
 		text = text[:len(text)-size]
 	}

@@ -60,7 +60,7 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 			w.readNewer()
 		}
 	}
-	w.drive(wallMs)
+	w.advance(wallMs)
 	return append(w.out, w.answers...)
 }
 
@@ -116,8 +116,8 @@ func (w *Writer) answerIfApplied(r board.SettingsRecord) {
 	w.lost = nil
 }
 
-// drive commits the next change that is based on the newest version.
-func (w *Writer) drive(wallMs int64) {
+// advance commits the next change that is based on the newest version.
+func (w *Writer) advance(wallMs int64) {
 	for w.commits.InFlight == nil && !w.reading && len(w.waiting) > 0 {
 		m := w.waiting[0]
 		if m.Base > w.rules.Version() && m.Base != w.readFor { // made on another node
@@ -148,7 +148,7 @@ func (w *Writer) drive(wallMs int64) {
 		}
 		w.seal(value)
 	}
-	w.driveStep(wallMs)
+	w.commitDueStep(wallMs)
 }
 
 func (w *Writer) readNewer() {

@@ -9,27 +9,27 @@ import (
 
 // Check returns an error if the user exceeds a bound (I7).
 func (u *User) Check() error {
-	replies := 0
+	waiters := 0
 	if u.placing != nil {
-		replies = len(u.placing.replies)
+		waiters = len(u.placing.waiters)
 	}
-	if len(u.waiting) > waitingMax || len(u.sessions) > SessionsMax || replies > repliesMax {
-		return fmt.Errorf("%d waiting requests, %d sessions, %d retries", len(u.waiting), len(u.sessions), replies)
+	if len(u.waiting) > waitingMax || len(u.sessions) > SessionsMax || waiters > retriesMax {
+		return fmt.Errorf("%d waiting requests, %d sessions, %d retries", len(u.waiting), len(u.sessions), waiters)
 	}
 	return nil
 }
 
 // Check returns an error if the shard exceeds a bound (I7), or its counts do not add up.
 func (s *Shard) Check() error {
-	open := 0
+	unconfirmed := 0
 	for id, part := range s.blocks {
-		open += part.unconfirmed
+		unconfirmed += part.unconfirmed
 		if part.unconfirmed > ShardBlockUnconfirmedMax || len(part.ticketVersions) > shardBlockTicketsMax {
 			return fmt.Errorf("block %v has %d placements and %d tickets", id, part.unconfirmed, len(part.ticketVersions))
 		}
 	}
-	if open != s.unconfirmed || open > ShardUnconfirmedMax || len(s.bans) > shardBansMax {
-		return fmt.Errorf("%d placements by block, %d in total, %d bans", open, s.unconfirmed, len(s.bans))
+	if unconfirmed != s.unconfirmed || unconfirmed > ShardUnconfirmedMax || len(s.bans) > shardBansMax {
+		return fmt.Errorf("%d placements by block, %d in total, %d bans", unconfirmed, s.unconfirmed, len(s.bans))
 	}
 	return nil
 }

@@ -17,12 +17,12 @@ const (
 	jobsActiveMax = 64
 	// jobsListedMax is how many of the newest jobs are listed, finished ones included.
 	jobsListedMax = 100
-	// chunkAskMs is how long a job waits before it asks for a chunk again, or for a plan after a failure.
-	chunkAskMs = 1000
-	// planAskMs is how long a rollback waits for a plan before it asks again.
-	planAskMs = 60_000
-	// planMs is how long a plan is used. The next one includes placements made meanwhile.
-	planMs = 1000
+	// chunkRetryMs is how long a job waits before it asks for a chunk again, or for a plan after a failure.
+	chunkRetryMs = 1000
+	// planTimeoutMs is how long a rollback waits for a plan before it asks again.
+	planTimeoutMs = 60_000
+	// planMaxAgeMs is how long a plan is used. The next one includes placements made meanwhile.
+	planMaxAgeMs = 1000
 )
 
 // StartJob starts an operator's job. From: the admin API. Reply is called once the job is durable, or with an error.
@@ -79,7 +79,7 @@ type job struct {
 	sealed       cursor        // the tile after the last sealed placement; the job's row stores it
 	made         int           // placements made so far
 	queued       int           // placements that are not in a commit yet
-	open         int           // placements that are in a commit, but not on the board yet
+	pending      int           // placements that are in a commit, but not on the board yet
 	undoes       uint64        // the number of the job that this one undoes
 	plan         []PlannedTile // the tiles to write in the current chunk
 	ready        bool          // the plan belongs to the chunk at the cursor
@@ -110,7 +110,7 @@ func (j *job) encode() []byte {
 func (j *job) view() board.Job {
 	v := j.Job
 	v.Charged = j.made - j.queued
-	v.Placed = v.Charged - j.open
+	v.Placed = v.Charged - j.pending
 	return v
 }
 
@@ -164,7 +164,7 @@ func (l *jobs) adopt(entry *outboxEntry) {
 	for _, j := range l.all {
 		if j.number == entry.Nonce {
 			entry.job = j
-			j.open++
+			j.pending++
 		}
 	}
 }
@@ -285,23 +285,23 @@ func DecodeJobs(rows []store.Row) []store.Job {
 
 // PrepareRollback completes and checks a rollback without starting it. rows are those of the ops shard, and clip cuts a rectangle to the
 // board. It also returns all jobs of the board, this one last.
-func PrepareRollback(asked board.Job, rows []store.Row, clip func(board.Rect) (board.Rect, error)) (board.Job, []store.Job, error) {
-	j := &job{Job: asked}
+func PrepareRollback(request board.Job, rows []store.Row, clip func(board.Rect) (board.Rect, error)) (board.Job, []store.Job, error) {
+	j := &job{Job: request}
 	fillUsers(&j.Job)
 	if j.Undoes == "" && (j.SinceMs <= 0 || j.SinceMs > j.AtMs) {
-		return asked, nil, fmt.Errorf("actors: roll back: %w: since %d ms is not in the past", board.ErrRefused, j.SinceMs)
+		return request, nil, fmt.Errorf("actors: roll back: %w: since %d ms is not in the past", board.ErrRefused, j.SinceMs)
 	}
 	var known jobs
 	_ = known.load(rows) // as in DecodeJobs
 	err := known.copyUndone(j)
 	if err != nil {
-		return asked, nil, err
+		return request, nil, err
 	}
 	if j.Rect, err = clip(j.Rect); err != nil {
-		return asked, nil, err
+		return request, nil, err
 	}
 	if err := CheckJob(&j.Job); err != nil {
-		return asked, nil, err
+		return request, nil, err
 	}
 	known.add(j)
 	return j.Job, known.forPlan, nil

@@ -65,15 +65,15 @@ func TestRollbackPlansAgain(t *testing.T) {
 	}
 	j := s.jobs.all[0]
 	chunk, _ := j.chunk(0)
-	if asks(s.Receive(r.nowMs+planAskMs-1, ShardTick{})) != nil || asks(s.Receive(r.nowMs+planAskMs, ShardTick{})) == nil {
+	if asks(s.Receive(r.nowMs+planTimeoutMs-1, ShardTick{})) != nil || asks(s.Receive(r.nowMs+planTimeoutMs, ShardTick{})) == nil {
 		t.Fatal("a plan that was not heard of is not asked for again after PlanAskMs")
 	}
-	r.nowMs += planAskMs
+	r.nowMs += planTimeoutMs
 	if asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Failed: true})) != nil ||
-		asks(s.Receive(r.nowMs+chunkAskMs, ShardTick{})) == nil {
+		asks(s.Receive(r.nowMs+chunkRetryMs, ShardTick{})) == nil {
 		t.Fatal("a plan that failed is not asked for again after ChunkAskMs")
 	}
-	r.nowMs += chunkAskMs
+	r.nowMs += chunkRetryMs
 	var many []PlannedTile
 	for tile := range uint16(board.ChunkTiles) {
 		many = append(many, PlannedTile{Tile: tile, Colour: 3})
@@ -81,7 +81,7 @@ func TestRollbackPlansAgain(t *testing.T) {
 	if n := asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Tiles: many})); n != nil {
 		t.Fatalf("asks %+v with a fresh plan that is not written yet", n)
 	}
-	if n := asks(s.Receive(r.nowMs+planMs, ShardTick{})); n == nil || n.Chunk != chunk {
+	if n := asks(s.Receive(r.nowMs+planMaxAgeMs, ShardTick{})); n == nil || n.Chunk != chunk {
 		t.Fatalf("asks %+v, want the old plan of chunk %v anew", n, chunk)
 	}
 }

@@ -37,7 +37,7 @@ func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
 			continue
 		}
 		if m.Failed {
-			j.awaitPlan(wallMs, chunkAskMs)
+			j.awaitPlan(wallMs, chunkRetryMs)
 			continue
 		}
 		j.plan, j.ready, j.readyMs, j.retryAfterMs = m.Tiles, true, wallMs, 0
@@ -46,11 +46,13 @@ func (l *jobs) chunkPlanned(wallMs int64, m ChunkPlanned) {
 
 func (j *job) rollsBack() bool { return j.Kind == board.KindRollback.String() }
 
-// awaitPlan records a request that is repeated after againMs without an answer.
-func (j *job) awaitPlan(wallMs, againMs int64) { j.retryAtMs, j.retryAfterMs = wallMs+againMs, againMs }
+// awaitPlan records a request that is repeated after timeoutMs without an answer.
+func (j *job) awaitPlan(wallMs, timeoutMs int64) {
+	j.retryAtMs, j.retryAfterMs = wallMs+timeoutMs, timeoutMs
+}
 
-// next queues placements of the oldest unfinished job, until the shard's limits are reached.
-func (l *jobs) next(s *Shard, wallMs int64) {
+// advance queues placements of the oldest unfinished job, until the shard's limits are reached.
+func (l *jobs) advance(s *Shard, wallMs int64) {
 	for _, j := range l.all {
 		if !j.Done {
 			j.walk(s, wallMs)
@@ -63,16 +65,16 @@ func (j *job) walk(s *Shard, wallMs int64) {
 	for {
 		chunk, ok := j.chunk(j.at.Chunk)
 		if !ok {
-			if j.queued == 0 && j.open == 0 {
+			if j.queued == 0 && j.pending == 0 {
 				j.Done, j.sealed, j.isDirty = true, j.at, true
 			}
 			return
 		}
-		if j.ready && j.rollsBack() && partition.Elapsed(wallMs, j.readyMs, planMs) {
+		if j.ready && j.rollsBack() && partition.Elapsed(wallMs, j.readyMs, planMaxAgeMs) {
 			j.ready = false
 		}
 		if !j.ready {
-			j.prepare(s, wallMs, chunk)
+			j.requestPlan(s, wallMs, chunk)
 			return
 		}
 		if !j.enqueueTiles(s, chunk) {
@@ -82,15 +84,15 @@ func (j *job) walk(s *Shard, wallMs int64) {
 	}
 }
 
-// prepare requests the plan for a chunk, unless a request is in flight.
-func (j *job) prepare(s *Shard, wallMs int64, chunk board.ChunkID) {
+// requestPlan requests the plan for a chunk, unless a request is in flight.
+func (j *job) requestPlan(s *Shard, wallMs int64, chunk board.ChunkID) {
 	switch {
 	case j.retryAfterMs != 0 && partition.StillWaiting(wallMs, j.retryAtMs, j.retryAfterMs):
 	case j.rollsBack():
-		j.awaitPlan(wallMs, planAskMs)
+		j.awaitPlan(wallMs, planTimeoutMs)
 		s.emit(NeedRollbackPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk})
 	default:
-		j.awaitPlan(wallMs, chunkAskMs)
+		j.awaitPlan(wallMs, chunkRetryMs)
 		s.emit(NeedChunk{Chunk: chunk})
 	}
 }

@@ -20,8 +20,8 @@ const (
 	shardBansMax = 64
 	// ResendMs is how long a shard waits for PlacementsConfirmed before it sends a placement again.
 	ResendMs = 500
-	// unknownMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
-	unknownMs = 3000
+	// unknownAfterMs is how long a user waits for the commit of a placement. Then the answer is "unknown" (I8), and the final one follows.
+	unknownAfterMs = 3000
 	// chargedAfterMs is how long a user waits for a recorded placement to reach the board. Then the answer is "charged", which means that the
 	// cooldown has begun. "accepted" follows.
 	chargedAfterMs = 1000
@@ -42,7 +42,7 @@ type Shard struct {
 	generation uint64
 	commits    partition.Committer
 	rules      *partition.Rules // the newest settings that the shard knows
-	refuse     board.Code       // why new placements are refused, or CodeOK
+	refusal    board.Code       // why new placements are refused, or CodeOK
 
 	ownedElsewhere bool  // another node owns the shard, as far as this node knows
 	graceUntilMs   int64 // if ownedElsewhere, the shard still serves until then, because a forwarded message came
@@ -63,22 +63,22 @@ type Shard struct {
 	blocks        map[board.BlockID]*blockOutbox
 	rowRequests   []rowRequest                 // requests that wait until the shard is loaded, or the store answers again
 	reads         map[board.UserID]*rowChanges // users whose rows are being read
-	bans          []AskBan
-	sealed        sealedShard
+	bans          []RequestBan
+	sealed        sealedChanges
 	unconfirmed   int   // placements that are queued, in a commit, or pending
 	removals      int   // applied placements that are still in the outbox
-	removeAt      int64 // when the shard commits just to remove them
+	removeAtMs    int64 // when the shard commits just to remove them
 	jobs          jobs  // empty except in the ops shard
 	out           []ShardEffect
 }
 
-// sealedShard is what the commit in flight will change.
-type sealedShard struct {
+// sealedChanges is what the commit in flight will change.
+type sealedChanges struct {
 	atMs            int64
 	settingsVersion uint64
 	placements      []*outboxEntry
 	removals        []*outboxEntry
-	bans            []AskBan
+	bans            []RequestBan
 	jobs            []*job
 }
 
@@ -96,8 +96,8 @@ func (s *Shard) reset() {
 	s.commits.Reset()
 	s.loaded, s.loading = false, false
 	s.obeyedVersion, s.lastAtMs = 0, 0
-	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedShard{}
-	s.unconfirmed, s.removals, s.removeAt = 0, 0, 0
+	s.queue, s.outbox, s.bans, s.sealed = nil, nil, nil, sealedChanges{}
+	s.unconfirmed, s.removals, s.removeAtMs = 0, 0, 0
 	s.rowRequests, s.reads = nil, map[board.UserID]*rowChanges{}
 	s.users, s.blocks, s.jobs = map[board.UserID]*outboxEntry{}, map[board.BlockID]*blockOutbox{}, jobs{}
 }
@@ -141,7 +141,7 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 			s.rules = m.Rules
 		}
 	case HealthChanged:
-		s.healthChanged(m.Refuse)
+		s.healthChanged(m.Refusal)
 	case ShardLeft:
 		s.shardLeft(wallMs)
 	case ChunkRead:
@@ -155,8 +155,8 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 	case ShardTick:
 		s.tick(wallMs)
 	}
-	s.leave(wallMs)
-	s.drive(wallMs)
+	s.leaveIfDone(wallMs)
+	s.advance(wallMs)
 	return s.out
 }
 
@@ -170,10 +170,10 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 			s.emit(ForwardToOwner{Address: s.conflict.Winner, User: user, Message: marked})
 			return s.out
 		}
-		s.conflict.TryAgain() // the winner thinks that this node is the owner
+		s.conflict.StopYielding() // the winner thinks that this node is the owner
 	}
 	s.tell(user, withRules(message, s.rules))
-	s.drive(wallMs)
+	s.advance(wallMs)
 	return s.out
 }
 
@@ -181,7 +181,7 @@ func (s *Shard) ForUser(wallMs int64, user board.UserID, message Message) []Shar
 func (s *Shard) FromUser(wallMs int64, effect Effect) []ShardEffect {
 	s.out = s.out[:0]
 	switch e := effect.(type) {
-	case AskRow:
+	case RequestRow:
 		switch {
 		case e.Generation != s.generation:
 		case s.loaded:
@@ -191,11 +191,11 @@ func (s *Shard) FromUser(wallMs int64, effect Effect) []ShardEffect {
 		}
 	case RequestPlacement:
 		s.requestPlacement(wallMs, e)
-	case AskBan:
-		s.askBan(e)
+	case RequestBan:
+		s.requestBan(e)
 	case Answer, TellStatus, IdleReply: // not for the shard
 	}
-	s.drive(wallMs)
+	s.advance(wallMs)
 	return s.out
 }
 
@@ -203,21 +203,21 @@ func (s *Shard) emit(e ShardEffect) { s.out = append(s.out, e) }
 
 func (s *Shard) tell(user board.UserID, m Message) { s.emit(TellUser{User: user, Message: m}) }
 
-// drive takes the next possible step: it loads the shard, or asks for a store slot.
-func (s *Shard) drive(wallMs int64) {
+// advance takes the next possible step: it loads the shard, or asks for a store slot.
+func (s *Shard) advance(wallMs int64) {
 	switch {
 	case s.conflict.Yields(wallMs) || s.rules == nil:
 	case !s.loaded:
 		due := !partition.StillWaiting(wallMs, s.loadAtMs, max(partition.LoadRetryMs, handoverMs))
-		if due && !s.loading && s.serves(wallMs) {
+		if due && !s.loading && s.mayServe(wallMs) {
 			s.loading = true
 			s.emit(LoadShard{Generation: s.generation})
 		}
 	default:
-		if s.refuse == board.CodeOK && !s.ownedElsewhere {
-			s.jobs.next(s, wallMs)
+		if s.refusal == board.CodeOK && !s.ownedElsewhere {
+			s.jobs.advance(s, wallMs)
 		}
-		if s.hasWork(wallMs) && s.commits.AskSlot() {
+		if s.hasWork(wallMs) && s.commits.RequestSlot() {
 			s.emit(TakeShardSlot{})
 		}
 	}
@@ -226,14 +226,14 @@ func (s *Shard) drive(wallMs int64) {
 // hasWork reports whether the shard has a reason to commit now.
 func (s *Shard) hasWork(wallMs int64) bool {
 	switch {
-	case s.refuse == board.CodeClock:
+	case s.refusal == board.CodeClock:
 		return false // a commit carries a time, so it waits for a trusted clock
-	case len(s.queue) > 0 && s.refuse == board.CodeOK, len(s.bans) > 0:
+	case len(s.queue) > 0 && s.refusal == board.CodeOK, len(s.bans) > 0:
 		return true
 	case s.ownedElsewhere:
 		return s.removals > 0 // the next owner should find an empty outbox
 	}
-	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAt, RemoveMs)
+	removalsDue := s.removals > 0 && !partition.StillWaiting(wallMs, s.removeAtMs, RemoveMs)
 	newSettings := s.obeyedVersion != s.rules.Version()
 	return removalsDue || newSettings || s.jobs.changed() || s.headCheck.Due(wallMs)
 }
@@ -249,14 +249,14 @@ func (s *Shard) requestPlacement(wallMs int64, e RequestPlacement) {
 	switch {
 	case !s.loaded:
 		refuse(board.CodeStore, storeRetryMs)
-	case s.refuse != board.CodeOK:
-		refuse(s.refuse, storeRetryMs)
+	case s.refusal != board.CodeOK:
+		refuse(s.refusal, storeRetryMs)
 	case s.users[e.User] != nil && s.users[e.User].state < entryApplied:
 		refuse(board.CodeBusy, BusyRetryMs)
 	case !s.hasRoom(e.At.Block()):
 		refuse(board.CodeBusy, BusyRetryMs)
 	default:
-		s.enqueue(&outboxEntry{before: e.Before, banned: e.Before.Ban, askedMs: wallMs, Pending: store.Pending{
+		s.enqueue(&outboxEntry{rowBefore: e.Before, ban: e.Before.Ban, requestedAtMs: wallMs, Pending: store.Pending{
 			User: e.User, Turn: e.Turn, Nonce: e.Nonce, At: e.At, Colour: e.Colour, Kind: board.KindUser, UserPrevious: e.Before.Newest,
 		}})
 	}
@@ -267,34 +267,34 @@ func (s *Shard) refuseQueued(entry *outboxEntry, code board.Code, waitMs int64) 
 	s.release(entry)
 	if s.users[entry.User] == entry {
 		delete(s.users, entry.User)
-		if entry.older != nil && entry.older.state != entryRemoved {
-			s.users[entry.User] = entry.older
+		if entry.previous != nil && entry.previous.state != entryRemoved {
+			s.users[entry.User] = entry.previous
 		}
 	}
 	s.tell(entry.User, PlacementRejected{Turn: entry.Turn, Code: code, WaitMs: waitMs})
 }
 
 // healthChanged starts or stops refusing placements. Queued ones are refused at once.
-func (s *Shard) healthChanged(refuse board.Code) {
-	s.refuse = refuse
-	if refuse == board.CodeOK {
+func (s *Shard) healthChanged(refusal board.Code) {
+	s.refusal = refusal
+	if refusal == board.CodeOK {
 		return
 	}
 	queue := s.queue
 	s.queue = nil
 	for _, entry := range queue {
 		if entry.Kind == board.KindUser {
-			s.refuseQueued(entry, refuse, storeRetryMs)
+			s.refuseQueued(entry, refusal, storeRetryMs)
 		} else {
 			s.queue = append(s.queue, entry) // a job's placement waits
 		}
 	}
 }
 
-func (e *AskBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
+func (e *RequestBan) ban() store.Ban { return store.Ban{BannedUntilMs: e.UntilMs, BanNote: e.Note} }
 
-// askBan queues a ban. The next commit writes all queued bans, so e.Before is still current when the ban is written.
-func (s *Shard) askBan(e AskBan) {
+// requestBan queues a ban. The next commit writes all queued bans, so e.Before is still current when the ban is written.
+func (s *Shard) requestBan(e RequestBan) {
 	switch {
 	case e.Generation != s.generation: // the user actor gets Reload and answers "unknown"
 	case len(s.bans) >= shardBansMax:
@@ -317,10 +317,10 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	b := newShardBuilder(s, s.Now(wallMs))
-	b.bans()
-	b.removals()
-	b.placements()
-	b.jobs()
+	b.addBans()
+	b.addRemovals()
+	b.addPlacements()
+	b.addJobs()
 	if b.empty() && !s.headCheck.Due(wallMs) && s.obeyedVersion == s.rules.Version() {
 		s.emit(DropShardSlot{}) // every placement was refused at the last check
 		return
@@ -347,14 +347,14 @@ func (s *Shard) committed(wallMs int64) {
 	s.headCheck.Committed(wallMs, s.node.Shared)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
-		s.setBanned(ban)
-		if known := s.reads[ban.User]; known != nil {
-			known.row.Ban, known.ban = ban.ban(), true
+		s.applyBan(ban)
+		if changes := s.reads[ban.User]; changes != nil {
+			changes.row.Ban, changes.hasBan = ban.ban(), true
 		}
 		s.tell(ban.User, BanWritten{UntilMs: ban.UntilMs, Note: ban.Note, To: ban.To, Rules: s.rules})
 	}
 	s.jobs.committed(sealed.jobs)
-	s.sealed = sealedShard{}
+	s.sealed = sealedChanges{}
 	for _, entry := range sealed.placements {
 		entry.state, entry.recordedAtMs = entryRecorded, wallMs
 		s.addToOutbox(entry)
@@ -371,11 +371,11 @@ func (s *Shard) committed(wallMs int64) {
 	}
 }
 
-// setBanned adds a ban to the user's queued placements and outbox entries, because they will still write the user's row.
-func (s *Shard) setBanned(ban AskBan) {
+// applyBan adds a ban to the user's queued placements and outbox entries, because they will still write the user's row.
+func (s *Shard) applyBan(ban RequestBan) {
 	for _, entry := range slices.Concat(s.queue, s.outbox, s.sealed.placements) {
 		if entry.User == ban.User && entry.Kind == board.KindUser {
-			entry.banned = ban.ban()
+			entry.ban = ban.ban()
 		}
 	}
 }
@@ -389,5 +389,5 @@ func (s *Shard) reportObeyed() {
 		}
 	}
 	s.reportAgain = older > 0
-	s.emit(ShardObeys{Shard: s.index, Version: s.obeyedVersion, OpenOlder: older})
+	s.emit(ShardObeys{Shard: s.index, Version: s.obeyedVersion, PendingUnderOlder: older})
 }

@@ -21,7 +21,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 			Newest: board.Entry{Block: board.NewBlockID(99, 99), Version: math.MaxUint64},
 		}
 		note := &store.BanNote{By: user, Why: strings.Repeat("w", board.WhyBytesMax), AtMs: math.MinInt64}
-		r.user(AskBan{User: user, Generation: r.shard.Generation(), UntilMs: math.MinInt64, Note: note, To: ref(i + 1), Before: largest})
+		r.user(RequestBan{User: user, Generation: r.shard.Generation(), UntilMs: math.MinInt64, Note: note, To: ref(i + 1), Before: largest})
 	}
 	effects := r.commit()
 	for i := range shardBansMax {
@@ -35,7 +35,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 func TestShardWritesBans(t *testing.T) {
 	r := newShardRig(t)
 	ban := func(user board.UserID, untilMs int64) []ShardEffect {
-		return r.user(AskBan{User: user, Generation: r.shard.Generation(), UntilMs: untilMs, To: ref(int(untilMs)), Before: r.row(user)})
+		return r.user(RequestBan{User: user, Generation: r.shard.Generation(), UntilMs: untilMs, To: ref(int(untilMs)), Before: r.row(user)})
 	}
 	for i := range shardBansMax {
 		ban(someone(i), int64(i+1))

@@ -58,14 +58,14 @@ func (s *Shard) placementsConfirmed(wallMs int64, m PlacementsConfirmed) {
 func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint64) {
 	entry.state, entry.sequence, entry.version = entryApplied, sequence, version
 	if s.removals == 0 {
-		s.removeAt = wallMs + RemoveMs
+		s.removeAtMs = wallMs + RemoveMs
 	}
 	s.removals++
 	s.release(entry)
 	if entry.Kind == board.KindUser {
 		s.tell(entry.User, PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
 	} else if entry.job != nil {
-		entry.job.open--
+		entry.job.pending--
 	}
 }
 
@@ -74,10 +74,10 @@ func (s *Shard) tick(wallMs int64) {
 	if !s.loaded {
 		return
 	}
-	rows := s.rowRequests
+	retries := s.rowRequests
 	s.rowRequests = nil
-	for _, asked := range rows {
-		s.readRow(asked)
+	for _, request := range retries {
+		s.readRow(request)
 	}
 	s.tellUnknown(wallMs)
 	var resend []*outboxEntry
@@ -88,20 +88,20 @@ func (s *Shard) tick(wallMs int64) {
 		if partition.Elapsed(wallMs, entry.sentAtMs, ResendMs) {
 			resend = append(resend, entry)
 		}
-		if !entry.toldCharged && partition.Elapsed(wallMs, entry.recordedAtMs, chargedAfterMs) && entry.Kind == board.KindUser {
-			entry.toldCharged = true
+		if !entry.answeredCharged && partition.Elapsed(wallMs, entry.recordedAtMs, chargedAfterMs) && entry.Kind == board.KindUser {
+			entry.answeredCharged = true
 			s.tell(entry.User, PlacementDelayed{Turn: entry.Turn, Rules: s.rules})
 		}
 	}
 	s.sendPlacements(wallMs, resend)
 }
 
-// tellUnknown tells users whose placements have waited longer than unknownMs for their commit.
+// tellUnknown tells users whose placements have waited longer than unknownAfterMs for their commit.
 func (s *Shard) tellUnknown(wallMs int64) {
 	for _, waiting := range [][]*outboxEntry{s.sealed.placements, s.queue} {
 		for _, entry := range waiting {
-			if entry.Kind == board.KindUser && !entry.toldUnknown && partition.Elapsed(wallMs, entry.askedMs, unknownMs) {
-				entry.toldUnknown = true
+			if entry.Kind == board.KindUser && !entry.answeredUnknown && partition.Elapsed(wallMs, entry.requestedAtMs, unknownAfterMs) {
+				entry.answeredUnknown = true
 				s.tell(entry.User, OutcomeUnknown{Turn: entry.Turn})
 			}
 		}

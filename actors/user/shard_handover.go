@@ -19,7 +19,7 @@ const (
 // died, the shard sends its pending placements again at once, because their regions may have been there.
 func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 	s.out = s.out[:0]
-	s.conflict.TryAgain()
+	s.conflict.StopYielding()
 	switch {
 	case m.Owned && s.ownedElsewhere:
 		s.ownedElsewhere = false
@@ -36,30 +36,30 @@ func (s *Shard) SetOwned(wallMs int64, m OwnerChanged) []ShardEffect {
 		if !s.loaded && !s.loading {
 			s.emit(TellNextOwner{})
 		}
-		s.leave(wallMs)
+		s.leaveIfDone(wallMs)
 	case m.Owned && s.loaded:
 		// A node that has left may have owned this shard too. A commit finds out whether it has recorded placements.
-		s.headCheck.Soon(wallMs, partition.AcquireMs)
+		s.headCheck.Restart(wallMs, partition.AcquireMs)
 	}
-	if m.Gone {
+	if m.MemberLeft {
 		for _, m := range s.groupByBlock(wallMs, s.pendingPlacements()) {
 			m.Forwarded = true
 			s.emit(SendPlacements{m})
 		}
 	}
-	s.drive(wallMs)
+	s.advance(wallMs)
 	return s.out
 }
 
 // pendingPlacements returns the outbox entries that no block has confirmed yet.
 func (s *Shard) pendingPlacements() []*outboxEntry {
-	var open []*outboxEntry
+	var pending []*outboxEntry
 	for _, entry := range s.outbox {
 		if entry.state == entryRecorded {
-			open = append(open, entry)
+			pending = append(pending, entry)
 		}
 	}
-	return open
+	return pending
 }
 
 // shardLeft ends the wait for the previous owner. Its message may arrive before the membership change.
@@ -74,12 +74,12 @@ func (s *Shard) shardLeft(wallMs int64) {
 func (s *Shard) ProcessPaused(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
 	s.reload(wallMs)
-	s.drive(wallMs)
+	s.advance(wallMs)
 	return s.out
 }
 
-// serves reports whether the shard may load and commit on this node.
-func (s *Shard) serves(wallMs int64) bool {
+// mayServe reports whether the shard may load and commit on this node.
+func (s *Shard) mayServe(wallMs int64) bool {
 	return !s.ownedElsewhere || partition.StillWaiting(wallMs, s.graceUntilMs, partition.ForwardedGraceMs)
 }
 
@@ -91,10 +91,10 @@ func (s *Shard) extendGrace(wallMs int64) {
 	}
 }
 
-// leave makes the shard leave this node when nothing is pending, or when LeaveMs is over.
-func (s *Shard) leave(wallMs int64) {
+// leaveIfDone makes the shard leave this node when nothing is pending, or when LeaveMs is over.
+func (s *Shard) leaveIfDone(wallMs int64) {
 	inactive := !s.loaded && !s.loading && len(s.rowRequests) == 0
-	if inactive || s.serves(wallMs) || s.commits.InFlight != nil {
+	if inactive || s.mayServe(wallMs) || s.commits.InFlight != nil {
 		return
 	}
 	unfinished := s.unconfirmed + s.removals + len(s.bans)

@@ -13,7 +13,7 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{})
 	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
-	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, AskRow{User: alice, Generation: s.Generation(), Instance: 1}))
+	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
 	coretest.One[StopUsers](t, s.SetOwned(coretest.StartMs+1, OwnerChanged{}))
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+2, OwnerChanged{Owned: true, Handover: true}))
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{}))
@@ -24,13 +24,13 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{})
-	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Gone: true}))
+	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, MemberLeft: true}))
 
 	r := newShardRig(t)
 	r.ask(alice, board.Point{X: 1, Y: 1})
 	r.commit()
 	coretest.None[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
-	if sent := coretest.One[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true, Gone: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
+	if sent := coretest.One[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
 		t.Errorf("sent again is %+v", sent.Message)
 	}
 }

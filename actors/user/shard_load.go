@@ -31,7 +31,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 		return
 	}
 	s.loaded = true
-	s.headCheck.Soon(wallMs, partition.HeadCheckMs)
+	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	s.conflict.Loaded()
 	s.commits.Version, s.obeyedVersion, s.lastAtMs = m.Head.Version, m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
@@ -39,7 +39,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	}
 	for i := range state.Open {
 		entry := &outboxEntry{Pending: state.Open[i], state: entryRecorded, recordedAtMs: wallMs}
-		entry.banned = m.Rows[entry.User].Ban
+		entry.ban = m.Rows[entry.User].Ban
 		s.unconfirmed++
 		s.outboxOf(entry.At.Block()).unconfirmed++
 		s.addToOutbox(entry)
@@ -49,8 +49,8 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 			s.jobs.adopt(entry)
 		}
 	}
-	for _, asked := range s.rowRequests {
-		s.readRow(asked)
+	for _, request := range s.rowRequests {
+		s.readRow(request)
 	}
 	s.rowRequests = nil
 	s.sendPlacements(wallMs, slices.Clone(s.outbox))
@@ -66,86 +66,86 @@ type rowRequest struct {
 
 // rowReadFailed handles a failed read of a user's row. It retries once without telling the user, because the next try goes to another node of the
 // store.
-func (s *Shard) rowReadFailed(asked *rowRequest) {
-	if asked.failed || s.refuse == board.CodeStore {
-		s.tell(asked.user, RowLoaded{Generation: s.generation, Instance: asked.instance, Failed: true, Rules: s.rules})
+func (s *Shard) rowReadFailed(request *rowRequest) {
+	if request.failed || s.refusal == board.CodeStore {
+		s.tell(request.user, RowLoaded{Generation: s.generation, Instance: request.instance, Failed: true, Rules: s.rules})
 	}
-	asked.failed = true
+	request.failed = true
 }
 
 // rowChanges holds changes of a user's row that were committed while the row was being read. The store's answer may be older.
 type rowChanges struct {
-	row       store.UserRow
-	placement bool   // row contains a newer placement
-	ban       bool   // row.Ban is newer
-	instance  uint64 // identifies the newest user core that asked
-	failed    bool   // the previous read has failed
+	row          store.UserRow
+	hasPlacement bool   // row contains a newer placement
+	hasBan       bool   // row.Ban is newer
+	instance     uint64 // identifies the newest user core that asked
+	failed       bool   // the previous read has failed
 }
 
 // readRow reads a user's row from the store, unless a read is already running. Its answer goes to the newest actor of the user.
-func (s *Shard) readRow(asked rowRequest) {
-	known := s.reads[asked.user]
-	if known == nil {
-		known = new(rowChanges)
-		s.reads[asked.user] = known
-		s.emit(ReadRow{Generation: s.generation, User: asked.user})
+func (s *Shard) readRow(request rowRequest) {
+	changes := s.reads[request.user]
+	if changes == nil {
+		changes = new(rowChanges)
+		s.reads[request.user] = changes
+		s.emit(ReadRow{Generation: s.generation, User: request.user})
 	}
-	known.instance = max(known.instance, asked.instance)
-	known.failed = known.failed || asked.failed
+	changes.instance = max(changes.instance, request.instance)
+	changes.failed = changes.failed || request.failed
 }
 
 // rowRead combines the row from the store with the changes since the read began, and sends the result to the user actor. Later messages to
 // the user build on it.
 func (s *Shard) rowRead(wallMs int64, m RowRead) {
-	known := s.reads[m.User]
-	if m.Generation != s.generation || !s.loaded || known == nil {
+	changes := s.reads[m.User]
+	if m.Generation != s.generation || !s.loaded || changes == nil {
 		return
 	}
 	delete(s.reads, m.User)
 	if m.Failed {
-		again := rowRequest{m.User, known.instance, known.failed}
-		s.rowReadFailed(&again)
-		s.rowRequests = append(s.rowRequests, again) // at the next tick
+		retry := rowRequest{m.User, changes.instance, changes.failed}
+		s.rowReadFailed(&retry)
+		s.rowRequests = append(s.rowRequests, retry) // at the next tick
 		return
 	}
-	loaded := RowLoaded{Generation: s.generation, Instance: known.instance, Row: m.Row, Rules: s.rules}
+	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
-	pending := s.users[m.User]
-	if pending != nil && pending.state < entryRecorded {
-		loaded.Placing = &pending.Pending
-		if pending.state == entrySealed && row.Turn == pending.Turn && row.Nonce == pending.Nonce {
-			*row = pending.before // the store shows the commit in flight already
+	latest := s.users[m.User]
+	if latest != nil && latest.state < entryRecorded {
+		loaded.Unrecorded = &latest.Pending
+		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
+			*row = latest.rowBefore // the store shows the commit in flight already
 		}
 	}
-	if known.placement && known.row.Turn >= row.Turn {
-		*row = known.row
+	if changes.hasPlacement && changes.row.Turn >= row.Turn {
+		*row = changes.row
 	}
-	var newest *outboxEntry
+	var recorded *outboxEntry
 	for _, entry := range s.outbox {
 		if entry.User == m.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
-			newest, *row = entry, rowOf(entry)
+			recorded, *row = entry, rowOf(entry)
 		}
 	}
-	loaded.Open = newest != nil && newest.state == entryRecorded
-	if row.Turn > 0 && row.Sequence == 0 && !loaded.Open {
+	loaded.Pending = recorded != nil && recorded.state == entryRecorded
+	if row.Turn > 0 && row.Sequence == 0 && !loaded.Pending {
 		s.reload(wallMs) // the row has a pending placement that this outbox lacks, so another owner has committed
 		return
 	}
-	row.Ban = s.newestBan(m, known)
+	row.Ban = s.newestBan(m, changes)
 	s.tell(m.User, loaded)
-	if loaded.Placing != nil && pending.toldUnknown {
-		s.tell(m.User, OutcomeUnknown{Turn: pending.Turn})
+	if loaded.Unrecorded != nil && latest.answeredUnknown {
+		s.tell(m.User, OutcomeUnknown{Turn: latest.Turn})
 	}
-	if newest != nil && newest.toldCharged {
-		s.tell(m.User, PlacementDelayed{Turn: newest.Turn, Rules: s.rules})
+	if recorded != nil && recorded.answeredCharged {
+		s.tell(m.User, PlacementDelayed{Turn: recorded.Turn, Rules: s.rules})
 	}
 }
 
 // newestBan returns the ban that the user's next placement will meet. That includes queued bans, because a commit writes them first.
-func (s *Shard) newestBan(read RowRead, known *rowChanges) store.Ban {
+func (s *Shard) newestBan(read RowRead, changes *rowChanges) store.Ban {
 	newest := read.Row.Ban
-	if known.ban {
-		newest = known.row.Ban
+	if changes.hasBan {
+		newest = changes.row.Ban
 	}
 	for _, request := range slices.Concat(s.sealed.bans, s.bans) {
 		if request.User == read.User {
@@ -175,7 +175,7 @@ func (s *Shard) reload(wallMs int64) {
 // ViewChanged lets a shard that yields to another node try again at once.
 func (s *Shard) ViewChanged(wallMs int64) []ShardEffect {
 	s.out = s.out[:0]
-	s.conflict.TryAgain()
-	s.drive(wallMs)
+	s.conflict.StopYielding()
+	s.advance(wallMs)
 	return s.out
 }

@@ -79,14 +79,14 @@ func TestShardWaitsForAnUnknownCommit(t *testing.T) {
 	}
 }
 
-// A user whose placement has waited unknownMs for its commit hears "unknown", once.
+// A user whose placement has waited unknownAfterMs for its commit hears "unknown", once.
 func TestShardReportsUnknownOutcomes(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
 	c := r.seal() // its answer does not come
 	r.nowMs += 1000
 	r.ask(bob, inBlock(0))
-	r.nowMs += unknownMs - 1001
+	r.nowMs += unknownAfterMs - 1001
 	if m := told[OutcomeUnknown](r.send(ShardTick{}), alice); len(m) != 0 {
 		t.Fatal("too early")
 	}
@@ -95,9 +95,9 @@ func TestShardReportsUnknownOutcomes(t *testing.T) {
 	if m := told[OutcomeUnknown](effects, alice); len(m) != 1 || m[0].Turn != 1 || len(told[OutcomeUnknown](effects, bob)) != 0 {
 		t.Fatalf("in flight: %+v", effects)
 	}
-	read := coretest.One[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))
+	read := coretest.One[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))
 	effects = r.send(RowRead{Generation: read.Generation, User: alice})
-	if loaded, unsure := told[RowLoaded](effects, alice), told[OutcomeUnknown](effects, alice); len(loaded) != 1 || loaded[0].Placing == nil || len(unsure) != 1 {
+	if loaded, unsure := told[RowLoaded](effects, alice), told[OutcomeUnknown](effects, alice); len(loaded) != 1 || loaded[0].Unrecorded == nil || len(unsure) != 1 {
 		t.Fatalf("a new actor of the user hears %+v", effects)
 	}
 	r.nowMs += 1000
@@ -130,7 +130,7 @@ func TestShardReportsDelays(t *testing.T) {
 
 func TestShardLoads(t *testing.T) {
 	r := newShardRig(t)
-	r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs - 5})
+	r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs - 5})
 	r.commit()
 	r.ask(alice, inBlock(0))
 	r.commit()
@@ -179,7 +179,7 @@ func TestShardLoads(t *testing.T) {
 	t.Run("a store that is away is asked again", func(t *testing.T) {
 		away := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
 		load := coretest.One[LoadShard](t, slices.Clone(away.Receive(r.nowMs, ShardTick{})))
-		away.FromUser(r.nowMs, AskRow{User: alice, Generation: load.Generation, Instance: 7})
+		away.FromUser(r.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
 		effects := away.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Failed: true})
 		coretest.None[LoadShard](t, effects)
 		coretest.None[TellUser](t, effects) // one store node may be gone: the next try goes to another
@@ -200,7 +200,7 @@ func TestShardHealth(t *testing.T) {
 			r.ask(alice, inBlock(0))
 			r.commit()
 			r.ask(bob, inBlock(0))
-			effects := r.send(HealthChanged{Refuse: code})
+			effects := r.send(HealthChanged{Refusal: code})
 			if m := told[PlacementRejected](effects, bob); len(m) != 1 || m[0].Code != code || m[0].WaitMs != storeRetryMs {
 				t.Fatalf("queued: %+v", m)
 			}
@@ -227,7 +227,7 @@ func TestShardHealth(t *testing.T) {
 
 func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 	read := func(t *testing.T, r *shardRig) ReadRow {
-		return coretest.One[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))
+		return coretest.One[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))
 	}
 	answer := func(r *shardRig, e ReadRow, row store.UserRow) []ShardEffect {
 		return r.send(RowRead{Generation: e.Generation, User: alice, Row: row})
@@ -241,7 +241,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.nowMs += RemoveMs
 		r.send(ShardTick{})
 		r.commit()
-		if m := told[RowLoaded](answer(r, e, row), alice); len(m) != 1 || m[0].Row.Sequence != 1 || m[0].Open {
+		if m := told[RowLoaded](answer(r, e, row), alice); len(m) != 1 || m[0].Row.Sequence != 1 || m[0].Pending {
 			t.Fatalf("loaded %+v", m)
 		}
 	})
@@ -253,7 +253,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.nowMs += chargedAfterMs
 		r.send(ShardTick{})
 		effects := answer(r, e, store.UserRow{})
-		if m := told[RowLoaded](effects, alice); len(m) != 1 || m[0].Row != r.row(alice) || !m[0].Open {
+		if m := told[RowLoaded](effects, alice); len(m) != 1 || m[0].Row != r.row(alice) || !m[0].Pending {
 			t.Fatalf("loaded %+v", m)
 		}
 		if m := told[PlacementDelayed](effects, alice); len(m) != 1 {
@@ -265,13 +265,13 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.ask(alice, inBlock(0))
 		r.store.Commit(r.seal()) // the answer is not here yet
 		m := told[RowLoaded](answer(r, read(t, r), r.row(alice)), alice)
-		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].Open || m[0].Placing == nil || m[0].Placing.Turn != 1 {
+		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].Pending || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
 			t.Fatalf("loaded %+v", m)
 		}
 	})
 	t.Run("with a ban on its way", func(t *testing.T) {
 		r := newShardRig(t)
-		r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: 5})
+		r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: 5})
 		e := read(t, r)
 		if m := told[RowLoaded](answer(r, e, store.UserRow{}), alice); len(m) != 1 || m[0].Row.BannedUntilMs != 5 {
 			t.Fatalf("queued: %+v", m)
@@ -291,7 +291,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 	t.Run("not at all", func(t *testing.T) {
 		r := newShardRig(t)
 		e := read(t, r)
-		coretest.None[ReadRow](t, r.user(AskRow{User: alice, Generation: r.shard.Generation()}))         // one is on its way
+		coretest.None[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))     // one is on its way
 		coretest.None[TellUser](t, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true})) // one store node may be gone
 		coretest.One[ReadRow](t, r.send(ShardTick{}))
 		if m := told[RowLoaded](r.send(RowRead{Generation: e.Generation, User: alice, Failed: true}), alice); len(m) != 1 || !m[0].Failed {
@@ -305,7 +305,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 	t.Run("once the shard is loaded", func(t *testing.T) {
 		r := newShardRig(t)
 		r.shard = NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
-		effects := r.user(AskRow{User: alice, Generation: r.shard.Generation()})
+		effects := r.user(RequestRow{User: alice, Generation: r.shard.Generation()})
 		coretest.None[ReadRow](t, effects)
 		coretest.One[ReadRow](t, r.load(effects))
 	})
@@ -349,9 +349,9 @@ func TestShardIgnoresEarlierGenerations(t *testing.T) {
 	r := newShardRig(t)
 	old := r.shard.Generation() - 1
 	for _, e := range []Effect{
-		AskRow{User: alice, Generation: old},
+		RequestRow{User: alice, Generation: old},
 		RequestPlacement{User: alice, Generation: old, Turn: 1, At: inBlock(0)},
-		AskBan{User: alice, Generation: old, UntilMs: 5},
+		RequestBan{User: alice, Generation: old, UntilMs: 5},
 	} {
 		if effects := r.user(e); len(effects) != 0 {
 			t.Errorf("%T: %+v", e, effects)

@@ -57,7 +57,7 @@ type ConfirmedTicket struct {
 type SettingsChanged struct{ Rules *partition.Rules }
 
 // HealthChanged says whether the shard must refuse new placements, and why. From: the node's health check.
-type HealthChanged struct{ Refuse board.Code } // CodeOK, CodeStore, CodeClock, CodeDraining
+type HealthChanged struct{ Refusal board.Code } // CodeOK, CodeStore, CodeClock, CodeDraining
 
 // ShardTick reports that time has passed. From: the shard's timer.
 type ShardTick struct{}
@@ -124,8 +124,8 @@ type ForwardToOwner struct {
 type ShardObeys struct {
 	Shard   int
 	Version uint64
-	// OpenOlder counts pending placements that were recorded under older settings.
-	OpenOlder int
+	// PendingUnderOlder counts pending placements that were recorded under older settings.
+	PendingUnderOlder int
 }
 
 // ShardNeedsSettings asks for newer settings, because another owner has committed under them.
@@ -183,7 +183,7 @@ type Delivery struct {
 
 // OwnerChanged tells a shard of a membership change. From: the system.
 type OwnerChanged struct {
-	Owned    bool // this node owns the shard now
-	Gone     bool // some node has left the cluster
-	Handover bool // the previous owner is another node and still alive
+	Owned      bool // this node owns the shard now
+	MemberLeft bool // some node has left the cluster
+	Handover   bool // the previous owner is another node and still alive
 }

@@ -12,19 +12,19 @@ import (
 // outboxEntry is a placement of a shard, from the queue until a commit has removed it from the outbox.
 type outboxEntry struct {
 	store.Pending
-	before       store.UserRow // the user's row before the placement, for the last check
-	older        *outboxEntry  // the user's previous placement, if it was still in the outbox
-	banned       store.Ban     // the user's ban, which every write of the row must keep
-	state        entryState
-	sequence     uint64 // the placement's number in its chunk; 0 until the block has confirmed it
-	version      uint64 // commit of the block's journal with the placement
-	sentAtMs     int64  // when it was last sent to its block
-	askedMs      int64  // when the user actor asked for it; unknownMs counts from here
-	toldUnknown  bool   // the user was told "unknown"
-	recordedAtMs int64  // when it was recorded or loaded; chargedAfterMs counts from here
-	toldCharged  bool   // the user was told "charged"
-	job          *job   // the job that made the placement; nil for a user's placement
-	cursor       cursor // where that job continues after this placement
+	rowBefore       store.UserRow // the user's row before the placement, for the last check
+	previous        *outboxEntry  // the user's previous placement, if it was still in the outbox
+	ban             store.Ban     // the user's ban, which every write of the row must keep
+	state           entryState
+	sequence        uint64 // the placement's number in its chunk; 0 until the block has confirmed it
+	version         uint64 // commit of the block's journal with the placement
+	sentAtMs        int64  // when it was last sent to its block
+	requestedAtMs   int64  // when the user actor asked for it; unknownAfterMs counts from here
+	answeredUnknown bool   // the user was told "unknown"
+	recordedAtMs    int64  // when it was recorded or loaded; chargedAfterMs counts from here
+	answeredCharged bool   // the user was told "charged"
+	job             *job   // the job that made the placement; nil for a user's placement
+	cursor          cursor // where that job continues after this placement
 }
 
 // entryState is how far a placement has come. An entry passes through the states in this order.
@@ -62,7 +62,7 @@ func (s *Shard) enqueue(entry *outboxEntry) {
 	s.unconfirmed++
 	s.outboxOf(entry.At.Block()).unconfirmed++
 	if entry.Kind == board.KindUser {
-		entry.older = s.users[entry.User]
+		entry.previous = s.users[entry.User]
 		s.users[entry.User] = entry
 	}
 }
@@ -99,12 +99,12 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 	if len(removals) == 0 {
 		return
 	}
-	gone := func(entry *outboxEntry) bool { return entry.state >= entryRemoving }
-	s.outbox = slices.DeleteFunc(s.outbox, gone)
+	removed := func(entry *outboxEntry) bool { return entry.state >= entryRemoving }
+	s.outbox = slices.DeleteFunc(s.outbox, removed)
 	for _, entry := range removals {
 		b := entry.At.Block()
 		if part := s.blocks[b]; part != nil {
-			part.entries = slices.DeleteFunc(part.entries, gone)
+			part.entries = slices.DeleteFunc(part.entries, removed)
 			lowWater := s.lowWater(b)
 			part.ticketVersions = slices.DeleteFunc(part.ticketVersions, func(commit uint64) bool { return commit < lowWater })
 			if part.empty() {
@@ -115,10 +115,10 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 		if s.users[entry.User] == entry {
 			delete(s.users, entry.User)
 		}
-		if known := s.reads[entry.User]; known != nil && entry.Turn >= known.row.Turn {
-			banned := known.row.Ban
-			known.row, known.placement = rowOf(entry), true
-			known.row.Ban = banned
+		if changes := s.reads[entry.User]; changes != nil && entry.Turn >= changes.row.Turn {
+			ban := changes.row.Ban
+			changes.row, changes.hasPlacement = rowOf(entry), true
+			changes.row.Ban = ban
 		}
 	}
 	s.removals -= len(removals)
@@ -142,6 +142,6 @@ func rowOf(entry *outboxEntry) store.UserRow {
 	}
 	return store.UserRow{
 		Turn: entry.Turn, Nonce: entry.Nonce, At: entry.At, Colour: entry.Colour, AtMs: entry.AtMs, SettingsVersion: entry.SettingsVersion,
-		Node: entry.Node, Sequence: entry.sequence, Newest: newest, Ban: entry.banned,
+		Node: entry.Node, Sequence: entry.sequence, Newest: newest, Ban: entry.ban,
 	}
 }

@@ -8,25 +8,25 @@ import (
 // shardBuilder builds one commit of a shard from bans, removals, placements and jobs, in this order. A commit has at most one row for each
 // user; a later row replaces an earlier one.
 type shardBuilder struct {
-	s      *Shard
-	sealed sealedShard
-	rows   []store.Row
-	bytes  int
-	at     map[string]int             // index in rows by key
-	banned map[board.UserID]store.Ban // the bans that this commit writes
+	s        *Shard
+	sealed   sealedChanges
+	rows     []store.Row
+	bytes    int
+	rowIndex map[string]int             // index in rows by key
+	bans     map[board.UserID]store.Ban // the bans that this commit writes
 }
 
 func newShardBuilder(s *Shard, atMs int64) *shardBuilder {
 	rows := min(s.removals+len(s.queue)+len(s.bans), store.CommitRowsMax)
 	return &shardBuilder{
-		s: s, sealed: sealedShard{atMs: atMs, settingsVersion: s.rules.Version()}, rows: make([]store.Row, 0, rows), at: make(map[string]int, rows),
+		s: s, sealed: sealedChanges{atMs: atMs, settingsVersion: s.rules.Version()}, rows: make([]store.Row, 0, rows), rowIndex: make(map[string]int, rows),
 	}
 }
 
 // addRow adds a row to the commit, or returns false if the commit is full.
 func (b *shardBuilder) addRow(key string, value []byte) bool {
 	size := len(key) + len(value)
-	if i, ok := b.at[key]; ok {
+	if i, ok := b.rowIndex[key]; ok {
 		b.bytes += len(value) - len(b.rows[i].Value)
 		b.rows[i].Value = value
 		return true
@@ -34,32 +34,32 @@ func (b *shardBuilder) addRow(key string, value []byte) bool {
 	if len(b.rows) >= store.CommitRowsMax || b.bytes+size > store.CommitRowBytesMax {
 		return false
 	}
-	b.at[key] = len(b.rows)
+	b.rowIndex[key] = len(b.rows)
 	b.rows = append(b.rows, store.Row{Key: key, Value: value})
 	b.bytes += size
 	return true
 }
 
-// rowBytesLikely is enough for nearly every row without a ban's note.
-const rowBytesLikely = 80
+// rowSizeHint is enough for nearly every row without a ban's note.
+const rowSizeHint = 80
 
-func encoded(row *store.UserRow) []byte { return row.AppendTo(make([]byte, 0, rowBytesLikely)) }
+func encodeRow(row *store.UserRow) []byte { return row.AppendTo(make([]byte, 0, rowSizeHint)) }
 
 // ban returns the newest ban of a user, including those in this commit.
 func (b *shardBuilder) ban(user board.UserID, known store.Ban) store.Ban {
-	if ban, ok := b.banned[user]; ok {
+	if ban, ok := b.bans[user]; ok {
 		return ban
 	}
 	return known
 }
 
-// bans adds the rows of banned users. Each contains the user's newest recorded placement too.
-func (b *shardBuilder) bans() {
+// addBans adds the rows of banned users. Each contains the user's newest recorded placement too.
+func (b *shardBuilder) addBans() {
 	for _, ban := range b.s.bans {
-		if b.banned == nil {
-			b.banned = map[board.UserID]store.Ban{}
+		if b.bans == nil {
+			b.bans = map[board.UserID]store.Ban{}
 		}
-		b.banned[ban.User] = ban.ban()
+		b.bans[ban.User] = ban.ban()
 		row := ban.Before
 		for _, entry := range b.s.outbox {
 			if entry.User == ban.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
@@ -67,13 +67,13 @@ func (b *shardBuilder) bans() {
 			}
 		}
 		row.Ban = ban.ban()
-		b.addRow(string(ban.User), encoded(&row))
+		b.addRow(string(ban.User), encodeRow(&row))
 	}
 	b.sealed.bans, b.s.bans = b.s.bans, nil
 }
 
-// removals removes applied placements from the outbox, and writes their sequences into the rows of their users.
-func (b *shardBuilder) removals() {
+// addRemovals removes applied placements from the outbox, and writes their sequences into the rows of their users.
+func (b *shardBuilder) addRemovals() {
 	if b.s.removals == 0 {
 		return
 	}
@@ -83,8 +83,8 @@ func (b *shardBuilder) removals() {
 		}
 		if entry.Kind == board.KindUser {
 			row := rowOf(entry)
-			row.Ban = b.ban(entry.User, entry.banned)
-			if !b.addRow(string(entry.User), encoded(&row)) {
+			row.Ban = b.ban(entry.User, entry.ban)
+			if !b.addRow(string(entry.User), encodeRow(&row)) {
 				return
 			}
 		}
@@ -93,8 +93,8 @@ func (b *shardBuilder) removals() {
 	}
 }
 
-// jobs adds the rows of operators' jobs, with their progress up to this commit.
-func (b *shardBuilder) jobs() {
+// addJobs adds the rows of operators' jobs, with their progress up to this commit.
+func (b *shardBuilder) addJobs() {
 	for _, j := range b.s.jobs.all {
 		if !j.isDirty {
 			continue
@@ -107,18 +107,18 @@ func (b *shardBuilder) jobs() {
 	}
 }
 
-// placements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
+// addPlacements checks the queued placements again, and gives them tickets and the time of the commit, as long as there is room. A placement
 // waits until the user's previous one is being removed from the outbox, so that the removal cannot overwrite the row of a newer placement.
-func (b *shardBuilder) placements() {
+func (b *shardBuilder) addPlacements() {
 	s := b.s
 	version := s.commits.Version + 1
-	for len(s.queue) > 0 && s.refuse == board.CodeOK {
+	for len(s.queue) > 0 && s.refusal == board.CodeOK {
 		entry := s.queue[0]
-		if entry.older != nil && entry.older.state < entryRemoving {
+		if entry.previous != nil && entry.previous.state < entryRemoving {
 			return // there was no room left for that removal
 		}
 		if entry.Kind == board.KindUser {
-			entry.banned = b.ban(entry.User, entry.banned)
+			entry.ban = b.ban(entry.User, entry.ban)
 			if code, wait := b.check(entry); code != board.CodeOK {
 				s.queue = s.queue[1:]
 				s.refuseQueued(entry, code, wait)
@@ -132,16 +132,16 @@ func (b *shardBuilder) placements() {
 		}
 		if entry.Kind == board.KindUser {
 			row := rowOf(entry)
-			if !b.addRow(string(entry.User), encoded(&row)) {
+			if !b.addRow(string(entry.User), encodeRow(&row)) {
 				return
 			}
 		}
 		if entry.job != nil {
 			entry.job.sealed, entry.job.isDirty = entry.cursor, true
 			entry.job.queued--
-			entry.job.open++
+			entry.job.pending++
 		}
-		entry.state, entry.older = entrySealed, nil
+		entry.state, entry.previous = entrySealed, nil
 		s.queue = s.queue[1:]
 		b.sealed.placements = append(b.sealed.placements, entry)
 	}
@@ -152,8 +152,8 @@ func (b *shardBuilder) check(entry *outboxEntry) (board.Code, int64) {
 	if code := b.s.rules.Settings().CheckPlacement(entry.At, entry.Colour); code != board.CodeOK {
 		return code, 0
 	}
-	row := entry.before
-	row.Ban = entry.banned
+	row := entry.rowBefore
+	row.Ban = entry.ban
 	return checkRow(b.sealed.atMs, &row, b.s.rules, b.s.node)
 }
 
@@ -161,8 +161,8 @@ func (b *shardBuilder) empty() bool {
 	return len(b.rows) == 0 && len(b.sealed.removals) == 0 && len(b.sealed.placements) == 0
 }
 
-// pendingBytesLikely is enough for nearly every entry of an outbox.
-const pendingBytesLikely = 80
+// pendingSizeHint is enough for nearly every entry of an outbox.
+const pendingSizeHint = 80
 
 // state encodes the new outbox: the entries that stay, then the new ones.
 func (b *shardBuilder) state() []byte {
@@ -175,5 +175,5 @@ func (b *shardBuilder) state() []byte {
 	for _, entry := range b.sealed.placements {
 		state.Open = append(state.Open, entry.Pending)
 	}
-	return state.AppendTo(make([]byte, 0, (len(state.Open)+1)*pendingBytesLikely))
+	return state.AppendTo(make([]byte, 0, (len(state.Open)+1)*pendingSizeHint))
 }

@@ -82,7 +82,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 			r.send(SettingsChanged{coretest.Rules(r.rules, func(s *board.Settings) { s.Width = 50 })})
 		}, board.CodeBounds},
 		{"banned in the same commit", func(r *shardRig) {
-			r.user(AskBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs + 1000})
+			r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs + 1000})
 		}, board.CodeBanned},
 		{"the shard's clock stands still", func(r *shardRig) { r.nowMs -= 60_000 }, board.CodeOK},
 	} {
@@ -173,18 +173,18 @@ func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
 	if open := r.open(); len(open) != 2 || open[1].User != alice || open[1].Turn != 2 || r.row(alice).Turn != 2 {
 		t.Fatalf("open %+v", open)
 	}
-	if c := r.shard.users[alice]; c.older != nil {
+	if c := r.shard.users[alice]; c.previous != nil {
 		t.Error("the placements of before are kept")
 	}
 	// The same when the placement between the two was refused.
 	r.placed(r.open()[1])
 	old = r.shard.users[alice]
 	r.ask(alice, inBlock(1))
-	r.send(HealthChanged{Refuse: board.CodeClock})
+	r.send(HealthChanged{Refusal: board.CodeClock})
 	r.send(HealthChanged{})
 	r.turns[alice]--
 	r.ask(alice, inBlock(1))
-	if c := r.shard.users[alice]; c.state != entryQueued || c.older != old {
+	if c := r.shard.users[alice]; c.state != entryQueued || c.previous != old {
 		t.Errorf("the applied placement is forgotten: %+v", c)
 	}
 }
@@ -292,13 +292,13 @@ func TestShardReportsActiveSettings(t *testing.T) {
 	open := r.open()
 	newer := coretest.Rules(r.rules, nil)
 	coretest.One[TakeShardSlot](t, r.send(SettingsChanged{newer}))
-	if e := coretest.One[ShardObeys](t, r.commit()); e.Version != newer.Version() || e.OpenOlder != 1 || e.Shard != r.index {
+	if e := coretest.One[ShardObeys](t, r.commit()); e.Version != newer.Version() || e.PendingUnderOlder != 1 || e.Shard != r.index {
 		t.Fatalf("report %+v", e)
 	}
 	r.placed(open...)
 	r.nowMs += RemoveMs
 	r.send(ShardTick{})
-	if e := coretest.One[ShardObeys](t, r.commit()); e.OpenOlder != 0 {
+	if e := coretest.One[ShardObeys](t, r.commit()); e.PendingUnderOlder != 0 {
 		t.Fatalf("report %+v", e)
 	}
 	r.ask(bob, inBlock(0))

@@ -12,8 +12,8 @@ import (
 const (
 	// waitingMax is how many requests can wait for the user's row. More are refused as busy.
 	waitingMax = 8
-	// repliesMax is how many retries of one placement can wait for its answer. More are refused as busy.
-	repliesMax = 32
+	// retriesMax is how many retries of one placement can wait for its answer. More are refused as busy.
+	retriesMax = 32
 	// SessionsMax is how many sessions of a user get status updates. Beyond that, the oldest one is dropped.
 	SessionsMax = 64
 	// MaxClockSkewMs is how much longer a cooldown lasts if another node recorded the placement, because the clocks of nodes differ.
@@ -35,8 +35,8 @@ type User struct {
 	instance   uint64 // identifies this core, so that it can ignore answers to an earlier core of the same user
 
 	loaded            bool // row is valid
-	rowRequested      bool // AskRow was sent, and the row has not arrived yet
-	fresh             bool // the row was read after the current request had arrived, so it need not be read again
+	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
+	rowIsFresh        bool // the row was read after the current request had arrived, so it need not be read again
 	waitingBeforeRead int  // how many entries of waiting arrived before the row was requested
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
@@ -48,14 +48,14 @@ type User struct {
 
 // placing is the user's unfinished placement.
 type placing struct {
-	turn        uint64
-	nonce       uint64
-	at          board.Point
-	colour      board.Colour
-	recorded    bool         // it is in the shard's committed outbox
-	toldUnknown bool         // clients were told "unknown"
-	toldCharged bool         // clients were told "charged"
-	replies     []SessionRef // the sessions that wait for the answer
+	turn            uint64
+	nonce           uint64
+	at              board.Point
+	colour          board.Colour
+	recorded        bool         // it is in the shard's committed outbox
+	answeredUnknown bool         // clients were told "unknown"
+	answeredCharged bool         // clients were told "charged"
+	waiters         []SessionRef // the sessions that wait for the answer
 }
 
 // New returns the core of a user that still has to load its row. instance is different for every core of the node.
@@ -69,48 +69,48 @@ func (u *User) ID() board.UserID { return u.id }
 // Busy reports whether a placement or a ban of the user is unfinished.
 func (u *User) Busy() bool { return u.placing != nil || len(u.waiting) > 0 || len(u.bans) > 0 }
 
-// Receive handles one message at wall time nowMs (Unix milliseconds) and returns what to do. The result is valid until the next call.
-func (u *User) Receive(nowMs int64, message Message) []Effect {
+// Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until the next call.
+func (u *User) Receive(wallMs int64, message Message) []Effect {
 	u.out = u.out[:0]
 	switch m := message.(type) {
 	case PlaceTile, SetBan, RegisterSession:
 		if u.loaded {
-			u.serve(nowMs, m)
+			u.serve(wallMs, m)
 		} else {
-			u.wait(m)
+			u.waitForRow(m)
 		}
 	case ForgetSession:
 		u.sessions = slices.DeleteFunc(u.sessions, func(s SessionRef) bool { return s == m.Session })
 	case RowLoaded:
-		u.rowLoaded(nowMs, m)
+		u.rowLoaded(wallMs, m)
 	case PlacementRejected:
 		u.placementRejected(m)
 	case PlacementRecorded:
 		u.placementRecorded(m)
 	case PlacementApplied:
-		u.placementApplied(nowMs, m)
+		u.placementApplied(wallMs, m)
 	case OutcomeUnknown:
-		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.toldUnknown {
-			p.toldUnknown = true
+		if p := u.placing; p != nil && !p.recorded && p.turn == m.Turn && !p.answeredUnknown {
+			p.answeredUnknown = true
 			u.answerAll(p.unknown())
 		}
 	case PlacementDelayed:
-		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.toldCharged {
-			p.toldCharged = true
-			u.answerAll(u.delayedOutcome(nowMs, m.Rules))
+		if p := u.placing; p != nil && p.recorded && p.turn == m.Turn && !p.answeredCharged {
+			p.answeredCharged = true
+			u.answerAll(u.chargedOutcome(wallMs, m.Rules))
 		}
 	case BanWritten:
-		u.banWritten(nowMs, m)
+		u.banWritten(wallMs, m)
 	case BanRefused:
 		u.answerBan(m.To, board.PlaceOutcome{Verdict: board.VerdictRefused, Code: m.Code, WaitMs: m.WaitMs})
 	case SettingsChanged:
 		if u.loaded {
-			u.tellSessions(nowMs, m.Rules)
+			u.sendStatusToAll(wallMs, m.Rules)
 		}
 	case Reload:
 		u.reload(m.Generation)
 	case GetIdle:
-		idle := !u.Busy() && !u.rowRequested && (!u.loaded || u.waitMs(nowMs, m.Rules) == 0)
+		idle := !u.Busy() && !u.rowRequested && (!u.loaded || u.waitMs(wallMs, m.Rules) == 0)
 		u.emit(IdleReply{User: u.id, Messages: m.Messages, Idle: idle, Sessions: slices.Clone(u.sessions)})
 	}
 	return u.out
@@ -119,20 +119,20 @@ func (u *User) Receive(nowMs int64, message Message) []Effect {
 func (u *User) emit(e Effect) { u.out = append(u.out, e) }
 
 // serve handles a request once the row is loaded.
-func (u *User) serve(nowMs int64, m Message) {
+func (u *User) serve(wallMs int64, m Message) {
 	switch m := m.(type) {
 	case PlaceTile:
-		u.place(nowMs, m)
+		u.place(wallMs, m)
 	case RegisterSession:
 		u.addSession(m.Session)
-		u.emit(TellStatus{To: m.Session, Status: u.status(nowMs, m.Rules)})
+		u.emit(TellStatus{To: m.Session, Status: u.status(wallMs, m.Rules)})
 	case SetBan:
 		if len(u.bans) >= bansMax {
 			u.refuse(m, board.CodeBusy, BusyRetryMs)
 			return
 		}
 		u.bans = append(u.bans, banWaiter{to: m.ReplyTo, ban: store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}})
-		u.askBans()
+		u.requestBans()
 	default: // everything else is handled whether the row is loaded or not
 	}
 }
@@ -140,7 +140,7 @@ func (u *User) serve(nowMs int64, m Message) {
 // endPlacing forgets the finished placement and continues with waiting bans.
 func (u *User) endPlacing() {
 	u.placing = nil
-	u.askBans()
+	u.requestBans()
 }
 
 func (u *User) addSession(s SessionRef) {
@@ -157,17 +157,17 @@ func (u *User) addSession(s SessionRef) {
 //
 // Turns count from 1. A request with Turn 0 names no turn: it takes the next one, and only its nonce identifies a retry.
 // A row with Turn 0 belongs to a user who has never placed.
-func (u *User) place(nowMs int64, m PlaceTile) {
+func (u *User) place(wallMs int64, m PlaceTile) {
 	r := m.Request
 	if p := u.placing; p != nil && isRetry(r, p.turn, p.nonce) {
-		u.joinPlacing(nowMs, m)
+		u.joinPlacing(wallMs, m)
 		return
 	}
 	if u.row.Turn > 0 && isRetry(r, u.row.Turn, u.row.Nonce) {
-		u.answer(m.ReplyTo, u.acceptedOutcome(nowMs, m.Rules)) // a retry of the last placement gets the same answer (I3)
+		u.answer(m.ReplyTo, u.acceptedOutcome(wallMs, m.Rules)) // a retry of the last placement gets the same answer (I3)
 		return
 	}
-	code, wait := u.check(nowMs, r, m.Rules)
+	code, wait := u.check(wallMs, r, m.Rules)
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
 	if needsFreshRow && u.rereadBeforeRefusing(m) {
 		return
@@ -176,7 +176,7 @@ func (u *User) place(nowMs int64, m PlaceTile) {
 		u.answer(m.ReplyTo, u.refusal(r, code, wait))
 		return
 	}
-	u.placing = &placing{turn: u.nextTurn(), nonce: r.Nonce, at: r.At, colour: r.Colour, replies: []SessionRef{m.ReplyTo}}
+	u.placing = &placing{turn: u.nextTurn(), nonce: r.Nonce, at: r.At, colour: r.Colour, waiters: []SessionRef{m.ReplyTo}}
 	u.emit(RequestPlacement{
 		User: u.id, Generation: u.generation, Turn: u.nextTurn(), Nonce: r.Nonce, At: r.At, Colour: r.Colour, Before: u.row,
 	})
@@ -192,19 +192,19 @@ func isRetry(r board.PlaceRequest, turn, nonce uint64) bool {
 
 // check returns why a new placement is refused and how long the client should wait, or CodeOK. It checks the turn (I3), the settings, the ban
 // and the cooldown.
-func (u *User) check(nowMs int64, r board.PlaceRequest, rules *partition.Rules) (code board.Code, waitMs int64) {
+func (u *User) check(wallMs int64, r board.PlaceRequest, rules *partition.Rules) (code board.Code, waitMs int64) {
 	switch {
 	case r.Turn != 0 && r.Turn < u.nextTurn():
-		return board.CodeSuperseded, u.waitMs(nowMs, rules)
+		return board.CodeSuperseded, u.waitMs(wallMs, rules)
 	case r.Turn > u.nextTurn():
-		return board.CodeTurn, u.waitMs(nowMs, rules)
+		return board.CodeTurn, u.waitMs(wallMs, rules)
 	case u.placing != nil || len(u.bans) > 0:
 		return board.CodeBusy, BusyRetryMs // another placement or a ban of this user is unfinished
 	}
 	if code := rules.Settings().CheckPlacement(r.At, r.Colour); code != board.CodeOK {
-		return code, u.waitMs(nowMs, rules)
+		return code, u.waitMs(wallMs, rules)
 	}
-	return checkRow(nowMs, &u.row, rules, u.node)
+	return checkRow(wallMs, &u.row, rules, u.node)
 }
 
 // checkRow returns the reason why a ban or the cooldown forbids a placement at atMs, or CodeOK. The user actor calls it for each request, and
@@ -232,25 +232,25 @@ func ReadyAtMs(row *store.UserRow, rules *partition.Rules, node partition.Node) 
 }
 
 // waitMs returns what is left of the cooldown.
-func (u *User) waitMs(nowMs int64, rules *partition.Rules) int64 {
-	return max(0, ReadyAtMs(&u.row, rules, u.node)-nowMs)
+func (u *User) waitMs(wallMs int64, rules *partition.Rules) int64 {
+	return max(0, ReadyAtMs(&u.row, rules, u.node)-wallMs)
 }
 
 // joinPlacing lets a retry wait for the unfinished placement, and repeats any provisional answer.
-func (u *User) joinPlacing(nowMs int64, m PlaceTile) {
+func (u *User) joinPlacing(wallMs int64, m PlaceTile) {
 	p := u.placing
 	switch {
-	case p.toldCharged:
-		u.answer(m.ReplyTo, u.delayedOutcome(nowMs, m.Rules))
-	case p.toldUnknown && !p.recorded:
+	case p.answeredCharged:
+		u.answer(m.ReplyTo, u.chargedOutcome(wallMs, m.Rules))
+	case p.answeredUnknown && !p.recorded:
 		u.answer(m.ReplyTo, p.unknown())
 	}
 	switch {
-	case slices.Contains(p.replies, m.ReplyTo):
-	case len(p.replies) >= repliesMax:
+	case slices.Contains(p.waiters, m.ReplyTo):
+	case len(p.waiters) >= retriesMax:
 		u.answer(m.ReplyTo, u.refusal(m.Request, board.CodeBusy, BusyRetryMs))
 	default:
-		p.replies = append(p.replies, m.ReplyTo)
+		p.waiters = append(p.waiters, m.ReplyTo)
 	}
 }
 
@@ -282,7 +282,7 @@ func (u *User) placementRecorded(m PlacementRecorded) {
 }
 
 // placementApplied answers "accepted", because the placement is on the board.
-func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
+func (u *User) placementApplied(wallMs int64, m PlacementApplied) {
 	if !u.loaded || u.row.Turn != m.Turn {
 		return
 	}
@@ -291,10 +291,10 @@ func (u *User) placementApplied(nowMs int64, m PlacementApplied) {
 	if p == nil || p.turn != m.Turn {
 		return
 	}
-	outcome := u.acceptedOutcome(nowMs, m.Rules)
+	outcome := u.acceptedOutcome(wallMs, m.Rules)
 	u.answerAll(outcome)
 	for _, s := range u.sessions { // the user's other sessions are told too
-		if !slices.Contains(p.replies, s) {
+		if !slices.Contains(p.waiters, s) {
 			u.answer(s, outcome)
 		}
 	}

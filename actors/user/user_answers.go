@@ -17,7 +17,7 @@ func (u *User) answer(to SessionRef, o board.PlaceOutcome) {
 }
 
 func (u *User) answerAll(o board.PlaceOutcome) {
-	for _, to := range u.placing.replies {
+	for _, to := range u.placing.waiters {
 		u.answer(to, o)
 	}
 }
@@ -45,29 +45,29 @@ func (u *User) refusal(r board.PlaceRequest, code board.Code, waitMs int64) boar
 	return o
 }
 
-func (u *User) acceptedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOutcome {
+func (u *User) acceptedOutcome(wallMs int64, rules *partition.Rules) board.PlaceOutcome {
 	return board.PlaceOutcome{
 		Verdict: board.VerdictAccepted, Turn: u.row.Turn, Nonce: u.row.Nonce, At: u.row.At, Colour: u.row.Colour,
-		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(nowMs, rules), NextTurn: u.nextTurn(),
+		Chunk: u.row.At.Chunk(), Sequence: u.row.Sequence, WaitMs: u.waitMs(wallMs, rules), NextTurn: u.nextTurn(),
 	}
 }
 
-func (u *User) delayedOutcome(nowMs int64, rules *partition.Rules) board.PlaceOutcome {
-	o := u.acceptedOutcome(nowMs, rules)
+func (u *User) chargedOutcome(wallMs int64, rules *partition.Rules) board.PlaceOutcome {
+	o := u.acceptedOutcome(wallMs, rules)
 	o.Verdict, o.Chunk, o.Sequence = board.VerdictCharged, 0, 0
 	return o
 }
 
-func (u *User) status(nowMs int64, rules *partition.Rules) board.UserStatus {
-	s := board.UserStatus{User: u.id, Turn: u.nextTurn(), WaitMs: u.waitMs(nowMs, rules)}
-	if u.row.BannedUntilMs > nowMs {
+func (u *User) status(wallMs int64, rules *partition.Rules) board.UserStatus {
+	s := board.UserStatus{User: u.id, Turn: u.nextTurn(), WaitMs: u.waitMs(wallMs, rules)}
+	if u.row.BannedUntilMs > wallMs {
 		s.BannedUntil = u.row.BannedUntilMs
 	}
 	return s
 }
 
-func (u *User) tellSessions(nowMs int64, rules *partition.Rules) {
-	status := u.status(nowMs, rules)
+func (u *User) sendStatusToAll(wallMs int64, rules *partition.Rules) {
+	status := u.status(wallMs, rules)
 	for _, s := range u.sessions {
 		u.emit(TellStatus{To: s, Status: status})
 	}

@@ -12,36 +12,36 @@ import (
 // banWaiter is a ban that is not recorded yet. The user asks the shard for it when no placement is unfinished, and starts none before the
 // answer, so the ban always changes the newest row.
 type banWaiter struct {
-	to    SessionRef
-	ban   store.Ban
-	asked bool
+	to        SessionRef
+	ban       store.Ban
+	requested bool
 }
 
-// askBans asks the shard to record the waiting bans, unless a placement is unfinished. endPlacing calls it again.
-func (u *User) askBans() {
+// requestBans asks the shard to record the waiting bans, unless a placement is unfinished. endPlacing calls it again.
+func (u *User) requestBans() {
 	if u.placing != nil {
 		return
 	}
 	for i := range u.bans {
-		if b := &u.bans[i]; !b.asked {
-			b.asked = true
-			u.emit(AskBan{User: u.id, Generation: u.generation, UntilMs: b.ban.BannedUntilMs, Note: b.ban.BanNote, To: b.to, Before: u.row})
+		if b := &u.bans[i]; !b.requested {
+			b.requested = true
+			u.emit(RequestBan{User: u.id, Generation: u.generation, UntilMs: b.ban.BannedUntilMs, Note: b.ban.BanNote, To: b.to, Before: u.row})
 		}
 	}
 }
 
-func (u *User) banWritten(nowMs int64, m BanWritten) {
+func (u *User) banWritten(wallMs int64, m BanWritten) {
 	if !u.loaded {
 		return // the row that is being read will include it
 	}
 	u.row.Ban = store.Ban{BannedUntilMs: m.UntilMs, BanNote: m.Note}
 	u.answerBan(m.To, board.PlaceOutcome{Verdict: board.VerdictAccepted})
-	u.tellSessions(nowMs, m.Rules)
+	u.sendStatusToAll(wallMs, m.Rules)
 }
 
 // answerBan answers the request for a ban. Answers arrive in the order of the requests; some may belong to an earlier actor of this user.
 func (u *User) answerBan(to SessionRef, o board.PlaceOutcome) {
-	if len(u.bans) > 0 && u.bans[0].asked && u.bans[0].to == to {
+	if len(u.bans) > 0 && u.bans[0].requested && u.bans[0].to == to {
 		u.answer(to, o)
 		u.bans = slices.Delete(u.bans, 0, 1)
 	}

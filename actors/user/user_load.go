@@ -4,8 +4,8 @@ import "github.com/placed-board/placed/board"
 
 // How a user loads its row, and what happens to requests meanwhile.
 
-// wait keeps a message until the row is loaded.
-func (u *User) wait(m Message) {
+// waitForRow keeps a message until the row is loaded.
+func (u *User) waitForRow(m Message) {
 	if r, ok := m.(RegisterSession); ok {
 		u.addSession(r.Session) // it gets its status when the row is loaded
 	} else if len(u.waiting) >= waitingMax {
@@ -16,7 +16,7 @@ func (u *User) wait(m Message) {
 	}
 	if !u.rowRequested {
 		u.rowRequested, u.waitingBeforeRead = true, len(u.waiting)
-		u.emit(AskRow{User: u.id, Generation: u.generation, Instance: u.instance})
+		u.emit(RequestRow{User: u.id, Generation: u.generation, Instance: u.instance})
 	}
 }
 
@@ -24,7 +24,7 @@ func (u *User) wait(m Message) {
 // meanwhile, and an acceptance is final (I3). It returns false if the row is known to be current. Otherwise it takes over the request: it
 // queues it and reads the row again, or answers "busy" while a placement or ban is unfinished.
 func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
-	if !u.node.Shared || u.fresh {
+	if !u.node.Shared || u.rowIsFresh {
 		return false
 	}
 	if u.placing != nil || len(u.bans) > 0 {
@@ -32,12 +32,12 @@ func (u *User) rereadBeforeRefusing(m PlaceTile) bool {
 		return true
 	}
 	u.loaded = false
-	u.wait(m)
+	u.waitForRow(m)
 	return true
 }
 
 // rowLoaded takes the row, resumes an unfinished placement of an earlier core, and serves the requests that waited.
-func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
+func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 	if m.Generation != u.generation || m.Instance != u.instance || u.loaded {
 		return
 	}
@@ -50,23 +50,23 @@ func (u *User) rowLoaded(nowMs int64, m RowLoaded) {
 		return
 	}
 	u.rowRequested, u.loaded, u.row = false, true, m.Row
-	switch p := m.Placing; {
-	case m.Open:
+	switch p := m.Unrecorded; {
+	case m.Pending:
 		u.placing = placingOf(&u.row)
 	case p != nil:
 		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
 	}
 	for i, w := range waiting {
-		u.fresh = i < before
+		u.rowIsFresh = i < before
 		if u.loaded { // an earlier request may have started another read
-			u.serve(nowMs, withRules(w, m.Rules))
+			u.serve(wallMs, withRules(w, m.Rules))
 		} else {
-			u.wait(w)
+			u.waitForRow(w)
 		}
 	}
-	u.fresh = false
+	u.rowIsFresh = false
 	if u.loaded {
-		u.tellSessions(nowMs, m.Rules)
+		u.sendStatusToAll(wallMs, m.Rules)
 	}
 }
 
@@ -79,14 +79,14 @@ func (u *User) reload(generation uint64) {
 	for _, b := range u.bans {
 		u.answer(b.to, board.PlaceOutcome{Verdict: board.VerdictUnknown})
 	}
-	waiting, asked := u.waiting, u.rowRequested
+	waiting, requested := u.waiting, u.rowRequested
 	*u = User{
 		id: u.id, node: u.node, generation: generation, instance: u.instance,
 		sessions: u.sessions, waiting: waiting, waitingBeforeRead: len(waiting), out: u.out,
 	}
-	if asked || len(u.sessions) > 0 || len(waiting) > 0 {
+	if requested || len(u.sessions) > 0 || len(waiting) > 0 {
 		u.rowRequested = true
-		u.emit(AskRow{User: u.id, Generation: generation, Instance: u.instance})
+		u.emit(RequestRow{User: u.id, Generation: generation, Instance: u.instance})
 	}
 }
 

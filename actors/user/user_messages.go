@@ -56,10 +56,10 @@ type SetBan struct {
 // RowLoaded contains the user's row as of now. Later messages build on it. From: the shard.
 type RowLoaded struct {
 	Generation uint64
-	Instance   uint64         // copied from AskRow. A restarted actor keeps its mailbox, which may hold older answers
+	Instance   uint64         // copied from RequestRow. A restarted actor keeps its mailbox, which may hold older answers
 	Row        store.UserRow  // zero for a new user; includes bans that are being recorded
-	Open       bool           // the row's placement is recorded, but not on the board yet
-	Placing    *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
+	Pending    bool           // the row's placement is recorded, but not on the board yet
+	Unrecorded *store.Pending // a newer placement that an earlier actor of this user asked for, not recorded yet
 	Failed     bool           // the store could not be read; the shard tries again
 	Rules      *partition.Rules
 }
@@ -82,7 +82,7 @@ type PlacementApplied struct {
 	Rules    *partition.Rules
 }
 
-// OutcomeUnknown says that the outcome of the commit has been unknown for unknownMs. PlacementRecorded or PlacementRejected follows. From:
+// OutcomeUnknown says that the outcome of the commit has been unknown for unknownAfterMs. PlacementRecorded or PlacementRejected follows. From:
 // the shard.
 type OutcomeUnknown struct{ Turn uint64 }
 
@@ -96,13 +96,13 @@ type PlacementDelayed struct {
 type BanWritten struct {
 	UntilMs int64
 	Note    *store.BanNote
-	To      SessionRef // copied from AskBan
+	To      SessionRef // copied from RequestBan
 	Rules   *partition.Rules
 }
 
 // BanRefused says that the shard refused a ban. From: the shard.
 type BanRefused struct {
-	To     SessionRef // copied from AskBan
+	To     SessionRef // copied from RequestBan
 	Code   board.Code
 	WaitMs int64
 }
@@ -149,8 +149,8 @@ type TellStatus struct {
 	Status board.UserStatus
 }
 
-// AskRow asks for the user's row. To: the shard.
-type AskRow struct {
+// RequestRow asks for the user's row. To: the shard.
+type RequestRow struct {
 	User       board.UserID
 	Generation uint64
 	Instance   uint64 // identifies the user core that asks
@@ -167,8 +167,8 @@ type RequestPlacement struct {
 	Before     store.UserRow
 }
 
-// AskBan asks the shard to record a ban. To: the shard.
-type AskBan struct {
+// RequestBan asks the shard to record a ban. To: the shard.
+type RequestBan struct {
 	User       board.UserID
 	Generation uint64
 	UntilMs    int64
@@ -188,9 +188,9 @@ type IdleReply struct {
 
 func (Answer) userEffect()           {}
 func (TellStatus) userEffect()       {}
-func (AskRow) userEffect()           {}
+func (RequestRow) userEffect()       {}
 func (RequestPlacement) userEffect() {}
-func (AskBan) userEffect()           {}
+func (RequestBan) userEffect()       {}
 func (IdleReply) userEffect()        {}
 
 // withRules returns the message with the newest settings.

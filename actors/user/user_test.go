@@ -75,11 +75,11 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 			r.user.node.Shared = true
 			effects := r.place(1, c.turn, c.nonce)
 			coretest.None[Answer](t, effects)
-			coretest.One[AskRow](t, effects)
-			coretest.None[AskRow](t, r.place(2, 12, 12)) // came after the row was asked for
+			coretest.One[RequestRow](t, effects)
+			coretest.None[RequestRow](t, r.place(2, 12, 12)) // came after the row was asked for
 			effects = r.send(RowLoaded{Generation: 7, Row: later, Rules: r.rules})
 			wantAnswer(t, effects, 1, c.verdict, c.code)
-			coretest.One[AskRow](t, effects) // for the second
+			coretest.One[RequestRow](t, effects) // for the second
 			r.send(RowLoaded{Generation: 7, Failed: true, Rules: r.rules})
 			effects = r.send(RowLoaded{Generation: 7, Row: later, Rules: r.rules})
 			coretest.None[Answer](t, effects)
@@ -91,7 +91,7 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 	r := loadedRig(t, lastRow())
 	r.user.node.Shared = true
 	r.nowMs = coretest.StartMs // within the cooldown
-	coretest.One[AskRow](t, r.place(1, 4, 44))
+	coretest.One[RequestRow](t, r.place(1, 4, 44))
 	wantAnswer(t, r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules}), 1, board.VerdictRefused, board.CodeCooldown)
 }
 
@@ -180,7 +180,7 @@ func TestUserBounds(t *testing.T) {
 	wantAnswer(t, r.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 
 	r = loadedRig(t, store.UserRow{})
-	for i := range repliesMax {
+	for i := range retriesMax {
 		r.place(100+i, 1, 11)
 	}
 	wantAnswer(t, r.place(99, 1, 11), 99, board.VerdictRefused, board.CodeBusy)
@@ -205,7 +205,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 		t.Errorf("unknown: %+v", o)
 	}
 	wantAnswer(t, effects, 2, board.VerdictUnknown, board.CodeOK)
-	if ask := coretest.One[AskRow](t, effects); ask.Generation != 8 {
+	if ask := coretest.One[RequestRow](t, effects); ask.Generation != 8 {
 		t.Errorf("asked for the row of generation %d", ask.Generation)
 	}
 	r.place(3, 1, 11)
@@ -213,7 +213,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 		t.Fatalf("a row of the life before is taken: %+v", e)
 	}
 	row := store.UserRow{Turn: 1, Nonce: 11, At: board.Point{X: 5, Y: 6}, Colour: 3, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}
-	effects = r.send(RowLoaded{Generation: 8, Row: row, Open: true, Rules: r.rules})
+	effects = r.send(RowLoaded{Generation: 8, Row: row, Pending: true, Rules: r.rules})
 	coretest.None[Answer](t, effects)
 	wantAnswer(t, r.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: r.rules}), 3, board.VerdictAccepted, board.CodeOK)
 }
@@ -222,7 +222,7 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
 	r := newUserRig(t)
 	r.place(1, 1, 11)
-	effects := r.send(RowLoaded{Generation: 7, Placing: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: r.rules})
+	effects := r.send(RowLoaded{Generation: 7, Unrecorded: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: r.rules})
 	coretest.None[RequestPlacement](t, effects)
 	wantAnswer(t, r.place(2, 1, 12), 2, board.VerdictRefused, board.CodeBusy)
 	wantAnswer(t, r.send(PlacementRejected{Turn: 1, Code: board.CodeBusy, WaitMs: 5}), 1, board.VerdictRefused, board.CodeBusy)
@@ -250,13 +250,13 @@ func TestUserAnswersUnknown(t *testing.T) {
 
 func TestUserRowCannotBeRead(t *testing.T) {
 	r := newUserRig(t)
-	coretest.One[AskRow](t, r.send(RegisterSession{User: alice, Session: ref(9)}))
+	coretest.One[RequestRow](t, r.send(RegisterSession{User: alice, Session: ref(9)}))
 	r.place(1, 1, 11)
 	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
 	effects := r.send(RowLoaded{Generation: 7, Failed: true, Rules: r.rules})
 	wantAnswer(t, effects, 1, board.VerdictRefused, board.CodeStore)
 	wantAnswer(t, effects, 2, board.VerdictRefused, board.CodeStore)
-	coretest.None[AskRow](t, effects) // the shard asks again, at its own pace
+	coretest.None[RequestRow](t, effects) // the shard asks again, at its own pace
 	effects = r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules})
 	if s := coretest.One[TellStatus](t, effects).Status; s.Turn != 4 || s.WaitMs != 10_000 {
 		t.Errorf("status %+v", s)
@@ -273,7 +273,7 @@ func TestUserBans(t *testing.T) {
 	r.send(PlacementRecorded{Row: row})
 	effects := r.send(PlacementApplied{Turn: 1, Sequence: 6, Rules: r.rules})
 	row.Sequence = 6
-	if ban := coretest.One[AskBan](t, effects); ban.Before != row || ban.UntilMs != coretest.StartMs+99 {
+	if ban := coretest.One[RequestBan](t, effects); ban.Before != row || ban.UntilMs != coretest.StartMs+99 {
 		t.Fatalf("ban %+v, want it on top of %+v", ban, row)
 	}
 	r.nowMs += 20_000
@@ -300,7 +300,7 @@ func TestUserBans(t *testing.T) {
 func TestUserIgnoresRowsOfEarlierInstances(t *testing.T) {
 	r := newUserRig(t)
 	r.user = New(alice, coretest.NodeA, 7, 2)
-	if ask := coretest.One[AskRow](t, r.place(1, 2, 22)); ask.Instance != 2 {
+	if ask := coretest.One[RequestRow](t, r.place(1, 2, 22)); ask.Instance != 2 {
 		t.Fatalf("asked as life %d", ask.Instance)
 	}
 	if effects := r.send(RowLoaded{Generation: 7, Instance: 1, Rules: r.rules}); len(effects) != 0 {
