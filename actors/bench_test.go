@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -30,10 +31,10 @@ type player struct {
 }
 
 func (p *player) Send(m wire.Sealed) wire.WriteStatus {
-	if wire.IsFrame(message(m)) {
+	if wire.IsFrame(coretest.Payload(m)) {
 		return wire.WriteDone
 	}
-	decoded, err := wire.DecodeServer(message(m))
+	decoded, err := wire.DecodeServer(coretest.Payload(m))
 	placed, ok := decoded.(*wire.Placed)
 	if err != nil || !ok || placed.Verdict == board.VerdictCharged {
 		return wire.WriteDone
@@ -50,17 +51,6 @@ func (p *player) Send(m wire.Sealed) wire.WriteStatus {
 		p.place()
 	}
 	return wire.WriteDone
-}
-
-// message returns what a sealed frame carries.
-func message(m wire.Sealed) []byte {
-	switch m[1] {
-	case 126:
-		return m[4:]
-	case 127:
-		return m[10:]
-	}
-	return m[2:]
 }
 
 func (p *player) place() {
@@ -93,8 +83,7 @@ func BenchmarkPlace(b *testing.B) {
 func benchmarkPlace(b *testing.B, st store.Store) {
 	c := actors.DefaultConfig()
 	c.Node = actors.Node{ID: 1, Address: "alone", Incarnation: 1}
-	reg := prometheus.NewRegistry()
-	c.Store, c.Metrics, c.Logger = st, reg, slog.New(slog.DiscardHandler)
+	c.Store, c.Metrics, c.Logger = st, prometheus.NewRegistry(), slog.New(slog.DiscardHandler)
 	c.Board.CooldownMs = 0
 	sys, err := actors.Start(b.Context(), c)
 	if err != nil {
@@ -120,18 +109,5 @@ func benchmarkPlace(b *testing.B, st store.Store) {
 	}
 	<-done
 	b.StopTimer()
-	if testing.Verbose() {
-		families, _ := reg.Gather()
-		for _, f := range families {
-			for _, m := range f.GetMetric() {
-				if v := m.GetCounter().GetValue(); v != 0 {
-					fmt.Println(f.GetName(), m.GetLabel(), v)
-				}
-				if h := m.GetHistogram(); h.GetSampleCount() > 0 {
-					fmt.Println(f.GetName(), m.GetLabel(), h.GetSampleCount(), h.GetSampleSum()/float64(h.GetSampleCount()))
-				}
-			}
-		}
-	}
 	b.ReportMetric(float64(refused.Load())/float64(b.N), "refused/op")
 }

@@ -11,20 +11,19 @@ import (
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // TestWrongClockOwnsNothing adds a node whose clock is ten minutes ahead, and then makes another node's clock jump. A node with a wrong clock
 // owns nothing, reports it, and accepts no placements until its clock is right.
 func TestWrongClockOwnsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
+		net := newTestNet()
 		clocks := map[string]*jumpingClock{}
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
 			clocks[address] = &jumpingClock{SystemClock: *NewSystemClock()}
 		}
 		begin := func(address string) *member {
-			return net.start(t, core, address, func(c *Config) { c.Clock, c.Board.CooldownMs = clocks[address], 5000 })
+			return net.start(t, address, func(c *Config) { c.Clock, c.Board.CooldownMs = clocks[address], 5000 })
 		}
 		odd := func(m *member, want bool) {
 			t.Helper()
@@ -44,7 +43,7 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		odd(a, false)
 		odd(b, false)
 		odd(c, true)
-		c.node.want(c.node.place("user", 0, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		c.node.wantAccepted(c.node.place("user", 0, 1, 1, 1))
 		<-time.After(time.Second)
 		c.node.want(c.node.place("user", 0, 2, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		clocks["c:1"].shift(-600_000)
@@ -54,7 +53,7 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		clocks["a:1"].shift(600_000)
 		<-time.After(3 * time.Second)
 		odd(a, true)
-		c.node.want(a.node.place("user", 0, 3, 1, 1), board.VerdictAccepted, board.CodeOK)
+		c.node.wantAccepted(a.node.place("user", 0, 3, 1, 1))
 		a.node.want(a.node.place("user", 0, 4, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		<-time.After(70 * time.Second) // by now the node trusts the new time, which still differs from the others
 		odd(a, true)
@@ -69,15 +68,12 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		<-time.After(3 * time.Second)
 		odd(b, true)
 		for i := range 30 {
-			c.node.want(a.node.place(fmt.Sprintf("user-%d", i), 0, 5, 1, 1), board.VerdictAccepted, board.CodeOK)
+			c.node.wantAccepted(a.node.place(fmt.Sprintf("user-%d", i), 0, 5, 1, 1))
 		}
 		<-time.After(70 * time.Second)
 		odd(b, false)
 		settleEqual(t, a, b, c)
-		for _, m := range []*member{a, b, c} {
-			m.node.Stop(context.Background())
-		}
-		<-time.After(10 * time.Second)
+		stopAll(a, b, c)
 	})
 }
 
@@ -85,12 +81,12 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 // must.
 func TestDelayIsNotClockSkew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
+		net := newTestNet()
 		clock := &jumpingClock{SystemClock: *NewSystemClock()}
-		a := net.start(t, core, "a:1", func(c *Config) { c.Clock = clock }).node
+		a := net.start(t, "a:1", func(c *Config) { c.Clock = clock }).node
 		skew := func(wrongMs, lateMs int64) (skewMs int64) {
-			wall, mono := time.Now().UnixMilli(), int64(0)
-			_, mono = clock.Read()
+			wall := time.Now().UnixMilli()
+			_, mono := clock.Read()
 			a.receiveStatus("b:1", envelope.NodeStatus{Full: true, WallMs: wall + wrongMs - lateMs})
 			a.eachPeerStatus(func(_ string, told *peerStatus) {
 				now, _ := clock.Read()

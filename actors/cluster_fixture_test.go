@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"hash/fnv"
-	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -13,14 +12,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
 
 // testNet is a network of Systems in virtual time. It loses and delays messages, and cuts nodes off.
 type testNet struct {
+	store *mem.Core // shared by all nodes
+
 	mu      sync.Mutex // guards the fields below
 	members []*member
 	loss    float64
@@ -41,36 +40,50 @@ type member struct {
 	cut     bool // nothing reaches it, nothing leaves it
 }
 
-func newTestNet() *testNet { return &testNet{random: rand.New(rand.NewPCG(1, 2))} }
+func newTestNet() *testNet {
+	return &testNet{store: mem.NewCore(), random: rand.New(rand.NewPCG(1, 2))}
+}
 
 // start adds a node that serves.
-func (n *testNet) start(t *testing.T, core *mem.Core, address string, change func(*Config)) *member {
+func (n *testNet) start(t *testing.T, address string, change func(*Config)) *member {
 	t.Helper()
 	m := &member{net: n, address: address, run: rand.Uint64()}
-	registry := prometheus.NewRegistry()
-	c := DefaultConfig()
-	h := fnv.New64()
-	_, _ = h.Write([]byte(address))
-	c.Node = Node{ID: h.Sum64(), Address: address, Incarnation: m.run, Shared: true}
-	c.Store, c.Metrics, c.Logger, c.Network = mem.Open(core), registry, slog.New(slog.DiscardHandler), m
-	c.Board.Width, c.Board.Height, c.Board.CooldownMs = 300, 300, 60_000
-	if change != nil {
-		change(&c)
-	}
-	n.mu.Lock()
-	n.members = append(slices.DeleteFunc(n.members, func(old *member) bool { return old.address == address }), m)
-	n.mu.Unlock()
-	s, err := Start(context.Background(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.mu.Lock()
-	m.node = &node{System: s, t: t, registry: registry}
-	n.mu.Unlock()
-	s.Join()
-	m.node.until("the others to know of it", s.joined.Load)
-	m.node.until("ready", func() bool { return s.Readiness().Ready || s.clockWrong.Load() })
+	n.locked(func() { n.members = append(n.members, m) })
+	started := newNode(t, mem.Open(n.store), func(c *Config) {
+		h := fnv.New64()
+		_, _ = h.Write([]byte(address))
+		c.Node = Node{ID: h.Sum64(), Address: address, Incarnation: m.run, Shared: true}
+		c.Network = m
+		if change != nil {
+			change(c)
+		}
+	})
+	n.locked(func() { m.node = started })
+	started.Join()
+	started.until("the node to join", started.joined.Load)
+	started.until("ready", func() bool { return started.Readiness().Ready || started.clockWrong.Load() })
 	return m
+}
+
+// locked runs a function that reads or changes the network or its members.
+func (n *testNet) locked(f func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	f()
+}
+
+// remove takes a member out of every view.
+func (n *testNet) remove(m *member) {
+	n.locked(func() { n.members = slices.DeleteFunc(n.members, func(o *member) bool { return o == m }) })
+	n.changed()
+}
+
+// stopAll stops nodes, and lets their timers expire before the synctest bubble ends.
+func stopAll(members ...*member) {
+	for _, m := range members {
+		m.node.Stop(context.Background())
+	}
+	<-time.After(10 * time.Second)
 }
 
 // changed tells every node of the new view.
@@ -136,25 +149,18 @@ func (m *member) Send(to string, envelope []byte) bool {
 }
 
 func (m *member) Serve(on bool) {
-	m.net.mu.Lock()
-	m.serving, m.served = on, m.served || on
-	m.net.mu.Unlock()
+	m.net.locked(func() { m.serving, m.served = on, m.served || on })
 	m.net.changed()
 }
 
 // kill stops a node abruptly. The others notice after a while.
 func (m *member) kill() {
-	m.net.mu.Lock()
-	m.dead = true
-	m.net.mu.Unlock()
+	m.net.locked(func() { m.dead = true })
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // no snapshots
 	m.node.Stop(ctx)
 	<-time.After(1300 * time.Millisecond)
-	m.net.mu.Lock()
-	m.net.members = slices.DeleteFunc(m.net.members, func(o *member) bool { return o == m })
-	m.net.mu.Unlock()
-	m.net.changed()
+	m.net.remove(m)
 }
 
 // leave drains and stops a node.
@@ -163,10 +169,7 @@ func (m *member) leave() {
 	defer cancel()
 	m.node.Drain(ctx)
 	m.node.Stop(ctx)
-	m.net.mu.Lock()
-	m.net.members = slices.DeleteFunc(m.net.members, func(o *member) bool { return o == m })
-	m.net.mu.Unlock()
-	m.net.changed()
+	m.net.remove(m)
 }
 
 // placeUntil retries one placement until it is accepted. It returns how long that took, and the refusals on the way.
@@ -262,50 +265,53 @@ func storm(t *testing.T, members func() []*member, users, side int) (stop func()
 	}
 }
 
-// inCluster runs a storm on three nodes while do causes faults. do returns the nodes that remain.
-func inCluster(t *testing.T, change func(*testNet), do func(t *testing.T, net *testNet, core *mem.Core, members []*member, through func(...*member)) []*member) (placed int, slowest time.Duration) {
+// loadedCluster is a cluster in which users keep placing.
+type loadedCluster struct {
+	*testNet
+	nodes   []*member // the three nodes that it started with
+	targets []*member // the nodes that users send to; guarded by mu
+}
+
+// sendTo moves the users to these nodes. A test must stop all other nodes.
+func (c *loadedCluster) sendTo(targets ...*member) { c.locked(func() { c.targets = targets }) }
+
+func (c *loadedCluster) currentTargets() (targets []*member) {
+	c.locked(func() { targets = c.targets })
+	return targets
+}
+
+// inCluster puts three nodes under load, runs faults, and checks that the remaining nodes converge. The network loses the given share of
+// its messages. inCluster returns the longest time that a placement took.
+func inCluster(t *testing.T, loss float64, faults func(*testing.T, *loadedCluster)) (slowest time.Duration) {
 	t.Helper()
+	placed := 0
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		var all []*member
+		c := &loadedCluster{testNet: newTestNet()}
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
-			all = append(all, net.start(t, core, address, func(c *Config) { c.Board.CooldownMs = 1000 }))
+			c.nodes = append(c.nodes, c.start(t, address, func(c *Config) { c.Board.CooldownMs = 1000 }))
 		}
-		if change != nil {
-			net.mu.Lock()
-			change(net)
-			net.mu.Unlock()
-		}
-		var mu sync.Mutex
-		reached := all
-		stop := storm(t, func() []*member {
-			mu.Lock()
-			defer mu.Unlock()
-			return reached
-		}, 30, 300)
+		c.locked(func() { c.loss = loss })
+		c.sendTo(c.nodes...)
+		stop := storm(t, c.currentTargets, 30, 300)
 		<-time.After(3 * time.Second)
-		left := do(t, net, core, slices.Clone(all), func(m ...*member) {
-			mu.Lock()
-			defer mu.Unlock()
-			reached = m
-		})
+		if faults != nil {
+			faults(t, c)
+		}
 		<-time.After(10 * time.Second)
 		placed, slowest = stop()
-		net.mu.Lock()
-		net.loss = 0
-		net.mu.Unlock()
-		settleEqual(t, left...)
-		for _, m := range left {
-			if n := len(m.node.router.allRegions()); n == 0 {
+		c.locked(func() { c.loss = 0 })
+		remaining := c.currentTargets()
+		settleEqual(t, remaining...)
+		for _, m := range remaining {
+			if len(m.node.router.allRegions()) == 0 {
 				t.Errorf("%s runs no region", m.address)
 			}
-			m.node.Stop(context.Background())
 		}
-		<-time.After(10 * time.Second)
+		stopAll(remaining...)
 	})
 	if placed < 200 {
-		t.Errorf("only %d placements", placed)
+		t.Errorf("got %d placements, want at least 200", placed)
 	}
 	t.Logf("%d placements, the slowest took %v", placed, slowest)
-	return placed, slowest
+	return slowest
 }

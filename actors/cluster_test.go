@@ -20,25 +20,20 @@ import (
 )
 
 func TestThreeNodesServeOneBoard(t *testing.T) {
-	_, slowest := inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
-		return members
-	})
+	slowest := inCluster(t, 0, nil)
 	if slowest > 2*time.Second {
 		t.Errorf("a placement took %v with nothing going wrong", slowest)
 	}
 }
 
 func TestClusterLosesMessages(t *testing.T) {
-	inCluster(t, func(n *testNet) { n.loss = 0.05 }, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
-		return members
-	})
+	inCluster(t, 0.05, nil)
 }
 
 func TestClusterNodeIsKilled(t *testing.T) {
-	_, slowest := inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, through func(...*member)) []*member {
-		through(members[0], members[1])
-		members[2].kill()
-		return members[:2]
+	slowest := inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
+		c.sendTo(c.nodes[0], c.nodes[1])
+		c.nodes[2].kill()
 	})
 	if slowest > 6*time.Second {
 		t.Errorf("a placement took %v", slowest)
@@ -46,15 +41,13 @@ func TestClusterNodeIsKilled(t *testing.T) {
 }
 
 func TestClusterNodeDrainsAndAnotherJoins(t *testing.T) {
-	_, slowest := inCluster(t, nil, func(t *testing.T, net *testNet, core *mem.Core, members []*member, through func(...*member)) []*member {
-		go func() {
-			<-time.After(time.Second)
-			through(members[0], members[1]) // the sessions of a node that drains move a little later
-		}()
-		members[2].leave()
-		d := net.start(t, core, "d:1", nil)
-		through(members[0], members[1], d)
-		return []*member{members[0], members[1], d}
+	slowest := inCluster(t, 0, func(t *testing.T, c *loadedCluster) {
+		move := time.AfterFunc(time.Second, func() { c.sendTo(c.nodes[:2]...) }) // the users of a draining node move a little later
+		c.nodes[2].leave()
+		d := c.start(t, "d:1", nil)
+		move.Stop()
+		synctest.Wait() // in case the timer has just fired
+		c.sendTo(c.nodes[0], c.nodes[1], d)
 	})
 	if slowest > 4*time.Second {
 		t.Errorf("a placement took %v", slowest)
@@ -63,35 +56,31 @@ func TestClusterNodeDrainsAndAnotherJoins(t *testing.T) {
 
 // TestClusterNodeIsCutOff cuts a node off from the others, but not from the store. Only conditional commits keep the board correct then.
 func TestClusterNodeIsCutOff(t *testing.T) {
-	inCluster(t, nil, func(_ *testing.T, net *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
+	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
 		set := func(cut bool) {
-			net.mu.Lock()
-			members[2].cut = cut
-			net.mu.Unlock()
-			net.changed()
+			c.locked(func() { c.nodes[2].cut = cut })
+			c.changed()
 			if cut {
-				members[2].node.ViewChanged()
+				c.nodes[2].node.ViewChanged()
 			}
 		}
 		set(true)
 		<-time.After(5 * time.Second)
 		set(false)
-		return members
 	})
 }
 
 func TestClusterNodeWasPaused(t *testing.T) {
-	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
-		members[1].node.Paused(10 * time.Second)
-		return members
+	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
+		c.nodes[1].node.Paused(10 * time.Second)
 	})
 }
 
 // TestSessionsOfAPausedNode: the others took it for dead and forgot its sessions, while its own view never changed.
 func TestSessionsOfAPausedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		a, b := net.start(t, core, "a:1", nil), net.start(t, core, "b:1", nil)
+		net := newTestNet()
+		a, b := net.start(t, "a:1", nil), net.start(t, "b:1", nil)
 		net.changed()
 		conns := map[string]*recordingConn{}
 		for i := range 20 {
@@ -107,49 +96,43 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		}
 		hear("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		for _, dead := range []bool{true, false} {
-			net.mu.Lock()
-			b.dead = dead
-			net.mu.Unlock()
+			net.locked(func() { b.dead = dead })
 			a.node.ViewChanged()
 			<-time.After(2 * time.Second)
 		}
 		b.node.Paused(10 * time.Second)
 		<-time.After(2 * registerAgainMs * time.Millisecond)
 		for userID := range conns {
-			a.node.want(a.node.place(userID, 0, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+			a.node.wantAccepted(a.node.place(userID, 0, 1, 1, 1))
 		}
 		hear("of the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
-		for _, m := range []*member{a, b} {
-			m.node.Stop(context.Background())
-		}
-		<-time.After(10 * time.Second)
+		stopAll(a, b)
 	})
 }
 
 // TestClusterRegionComesBack makes nodes drop their regions and load them again while commits wait for a slow store. The old actors stop long
 // after the new ones have started.
 func TestClusterRegionComesBack(t *testing.T) {
-	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
-		slow := func(c mem.Call) mem.Outcome {
-			if c.Op == mem.OpCommit && c.Partition.Class == store.ClassBlock {
+	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
+		slow := func(call mem.Call) mem.Outcome {
+			if call.Op == mem.OpCommit && call.Partition.Class == store.ClassBlock {
 				return mem.Normal().After(3 * partition.AcquireMs * time.Millisecond)
 			}
 			return mem.Normal()
 		}
-		for _, m := range members {
+		for _, m := range c.nodes {
 			m.node.store.(*mem.Store).SetScript(slow)
 		}
 		<-time.After(2 * time.Second)
 		for range 3 {
-			for _, m := range members {
+			for _, m := range c.nodes {
 				m.node.Paused(10 * time.Second)
 			}
 			<-time.After(2 * partition.AcquireMs * time.Millisecond)
 		}
-		for _, m := range members {
+		for _, m := range c.nodes {
 			m.node.store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome { return mem.Normal() })
 		}
-		return members
 	})
 }
 
@@ -157,15 +140,15 @@ func TestClusterRegionComesBack(t *testing.T) {
 // delay a placement by at most a second.
 func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 	const slow = 120 * time.Millisecond // three commits and a read, one after the other
-	_, slowest := inCluster(t, nil, func(t *testing.T, _ *testNet, _ *mem.Core, members []*member, _ func(...*member)) []*member {
-		for _, m := range members {
+	slowest := inCluster(t, 0, func(t *testing.T, c *loadedCluster) {
+		for _, m := range c.nodes {
 			m.node.store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome {
 				return mem.Normal().After(time.Duration(5+rand.IntN(25)) * time.Millisecond)
 			})
 		}
-		crowd := storm(t, func() []*member { return members }, 120, 100) // in one block
+		crowd := storm(t, func() []*member { return c.nodes }, 120, 100) // in one block
 		for i := range 40 {
-			m, size := members[i%len(members)], []int{200, 300, 1000, 500, 100}[i%5]
+			m, size := c.nodes[i%len(c.nodes)], []int{200, 300, 1000, 500, 100}[i%5]
 			m.node.until("the newest settings", func() bool { return m.node.Settings().Version == uint64(i+1) })
 			next := m.node.Settings().Settings
 			next.RegionSize = size
@@ -177,7 +160,6 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 		if _, took := crowd(); took > slow+time.Second {
 			t.Errorf("in the block where most place, a placement took %v", took)
 		}
-		return members
 	})
 	if slowest > slow+time.Second {
 		t.Errorf("a placement took %v", slowest)
@@ -187,12 +169,12 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 // TestClusterQueries asks one node for what another one knows.
 func TestClusterQueries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		a := net.start(t, core, "a:1", nil)
-		b := net.start(t, core, "b:1", nil)
+		net := newTestNet()
+		a := net.start(t, "a:1", nil)
+		b := net.start(t, "b:1", nil)
 		for i := range 20 {
 			userID, p := fmt.Sprintf("user-%d", i), board.Point{X: i * 15, Y: i * 15}
-			a.node.want(a.node.place(userID, 0, 1, p.X, p.Y), board.VerdictAccepted, board.CodeOK)
+			a.node.wantAccepted(a.node.place(userID, 0, 1, p.X, p.Y))
 			for _, m := range []*member{a, b} {
 				details, err := m.node.Tile(t.Context(), p)
 				if err != nil || details.User != board.UserID(userID) || details.Colour != 5 {
@@ -227,10 +209,7 @@ func TestClusterQueries(t *testing.T) {
 			t.Error("a job of nobody was started")
 		}
 		settleEqual(t, a, b)
-		for _, m := range []*member{a, b} {
-			m.node.Stop(context.Background())
-		}
-		<-time.After(10 * time.Second)
+		stopAll(a, b)
 	})
 }
 
@@ -251,11 +230,11 @@ func (f *failingStore) Health(ctx context.Context) store.Health {
 // TestStoreFailsForOneNode: a node whose store fails gives up its share, but only while the store works for another node.
 func TestStoreFailsForOneNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, core := newTestNet(), mem.NewCore()
+		n := newTestNet()
 		var stores []*failingStore
 		var members []*member
 		for _, address := range []string{"a", "b", "c"} {
-			members = append(members, n.start(t, core, address, func(c *Config) {
+			members = append(members, n.start(t, address, func(c *Config) {
 				f := &failingStore{Store: c.Store}
 				c.Store, stores = f, append(stores, f)
 			}))
@@ -290,49 +269,39 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			f.off.Store(false)
 		}
 		expect("all is well again", "abc")
-		for _, m := range members {
-			m.node.Stop(context.Background())
-		}
+		stopAll(members...)
 	})
 }
 
 // TestUnreachableOwner: a placement is refused as busy if its shard's owner is a member but cannot be reached.
 func TestUnreachableOwner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, core := newTestNet(), mem.NewCore()
-		a, b := n.start(t, core, "a", nil), n.start(t, core, "b", nil)
+		n := newTestNet()
+		a, b := n.start(t, "a", nil), n.start(t, "b", nil)
 		userID := board.UserID("")
 		for i := 0; a.Owner(fmt.Sprintf("shard/%d", userID.Shard())) != "b" || userID == ""; i++ {
 			userID = board.UserID(fmt.Sprintf("user %d", i))
 		}
-		n.mu.Lock()
-		n.unreachable = true
-		n.mu.Unlock()
+		n.locked(func() { n.unreachable = true })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		o := a.node.Place(ctx, board.PlaceRequest{User: userID, Nonce: 1, At: board.Point{X: 1, Y: 1}, Colour: 5})
 		if o.Verdict != board.VerdictRefused || o.Code != board.CodeBusy || o.WaitMs != user.BusyRetryMs {
 			t.Errorf("%+v", o)
 		}
-		n.mu.Lock()
-		n.unreachable = false
-		n.mu.Unlock()
+		n.locked(func() { n.unreachable = false })
 		placeUntil(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
-		a.node.Stop(context.Background())
-		b.node.Stop(context.Background())
-		<-time.After(10 * time.Second)
+		stopAll(a, b)
 	})
 }
 
 // TestOutsiderJoins: /readyz names a node that writes without being a member, until it joins.
 func TestOutsiderJoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, core := newTestNet(), mem.NewCore()
-		a, b := n.start(t, core, "a", nil), n.start(t, core, "b", nil)
+		n := newTestNet()
+		a, b := n.start(t, "a", nil), n.start(t, "b", nil)
 		set := func(cut bool) {
-			n.mu.Lock()
-			b.cut = cut
-			n.mu.Unlock()
+			n.locked(func() { b.cut = cut })
 			a.node.ViewChanged()
 		}
 		set(true)
@@ -343,9 +312,7 @@ func TestOutsiderJoins(t *testing.T) {
 		if r := a.node.Readiness(); strings.Contains(strings.Join(r.Reasons, " "), "no member") {
 			t.Errorf("the node from outside is a member now: %+v", r)
 		}
-		a.node.Stop(context.Background())
-		b.node.Stop(context.Background())
-		<-time.After(10 * time.Second)
+		stopAll(a, b)
 	})
 }
 
@@ -353,16 +320,14 @@ func TestOutsiderJoins(t *testing.T) {
 // them. The others must find them without a membership change or further placements.
 func TestClusterFindsUnpublishedCommits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		a, b, c := net.start(t, core, "a:1", nil), net.start(t, core, "b:1", nil), net.start(t, core, "c:1", nil)
+		net := newTestNet()
+		a, b, c := net.start(t, "a:1", nil), net.start(t, "b:1", nil), net.start(t, "c:1", nil)
 		net.changed()
 		for i := range 9 { // every block is touched, and loaded by its owner
 			p := board.Point{X: i % 3 * 100, Y: i / 3 * 100}
 			placeUntil(t, func() *member { return a }, fmt.Sprintf("early-%d", i), 1, p)
 		}
-		net.mu.Lock()
-		c.cut = true
-		net.mu.Unlock()
+		net.locked(func() { c.cut = true })
 		net.changed()
 		c.node.ViewChanged()
 		<-time.After(2 * time.Second)
@@ -382,9 +347,6 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 			})
 		}
 		settleEqual(t, a, b)
-		for _, m := range []*member{a, b} {
-			m.node.Stop(context.Background())
-		}
-		<-time.After(10 * time.Second)
+		stopAll(a, b)
 	})
 }

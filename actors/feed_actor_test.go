@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
 )
@@ -44,7 +43,7 @@ func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 		healthy := &crowd[1] // it has another subscriber than crowd[0]
 		placeAndSee := func(user string) {
 			before := healthy.frames.Load()
-			n.want(n.place(user, 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place(user, 1, 1, 3, 4))
 			n.until("a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
 		}
 		placeAndSee("alice")

@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	dto "github.com/prometheus/client_model/go"
-
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -15,14 +13,8 @@ import (
 func TestResendsAreCounted(t *testing.T) {
 	st := mem.New()
 	bubble(t, st, nil, func(n *node) {
-		resends := func() float64 {
-			var m dto.Metric
-			if err := n.metrics.resends.Write(&m); err != nil {
-				t.Fatal(err)
-			}
-			return m.GetCounter().GetValue()
-		}
-		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+		resends := func() float64 { return n.counter("placed_charges_resent_total", "") }
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		if resends() != 0 {
 			t.Fatalf("%v resends of a placement at ease", resends())
 		}
@@ -36,6 +28,6 @@ func TestResendsAreCounted(t *testing.T) {
 		n.until("two resends", func() bool { return resends() >= 2 })
 		st.SetScript(nil)
 		<-time.After(2 * commitRetryMsMax * time.Millisecond)
-		n.want(n.place("bob", 1, 1, 5, 6), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("bob", 1, 1, 5, 6))
 	})
 }

@@ -5,8 +5,6 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -14,18 +12,17 @@ import (
 // readyNow reads from the metrics whether a node is ready, and each reason why not.
 func readyNow(t *testing.T, n *node) (ready float64, missing map[string]float64) {
 	t.Helper()
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(newReadyMetrics(n.System))
-	families, err := registry.Gather()
+	families, err := n.registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
 	missing = map[string]float64{}
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
-			if f.GetName() == "placed_ready" {
+			switch f.GetName() {
+			case "placed_ready":
 				ready = m.GetGauge().GetValue()
-			} else {
+			case "placed_not_ready":
 				missing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
 			}
 		}

@@ -10,17 +10,16 @@ import (
 
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // TestOpenPlacementsFollowTheirShard sends placements to shards and regions of a node that has just died. Each must be accepted soon after the
 // other nodes notice, without a retry by the client.
 func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
+		net := newTestNet()
 		var members []*member
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
-			members = append(members, net.start(t, core, address, nil))
+			members = append(members, net.start(t, address, nil))
 		}
 		<-time.After(2 * time.Second) // every shard has committed under the settings
 		var wait sync.WaitGroup
@@ -43,10 +42,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 		}
 		wait.Wait()
 		settleEqual(t, members[:2]...)
-		for _, m := range members[:2] {
-			m.node.Stop(context.Background())
-		}
-		<-time.After(10 * time.Second)
+		stopAll(members[:2]...)
 	})
 }
 

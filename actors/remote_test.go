@@ -10,14 +10,13 @@ import (
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // TestMalformedEnvelopesAreLogged floods a node with messages that do not decode. The log names the sender once a second.
 func TestMalformedEnvelopesAreLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
-		a := newTestNet().start(t, mem.NewCore(), "a:1", func(c *Config) {
+		a := newTestNet().start(t, "a:1", func(c *Config) {
 			c.Logger = slog.New(slog.NewTextHandler(&log, nil)) // it writes one line at a time
 		}).node
 		const flood, seconds = 50, 3
@@ -42,12 +41,7 @@ func TestMalformedEnvelopesAreLogged(t *testing.T) {
 // TestStaleStatusIsIgnored: a late status says that a shard is still loading, but this node owns it by now. The node must stay ready.
 func TestStaleStatusIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newTestNet().start(t, mem.NewCore(), "a:1", nil).node
-		for deadline := time.Now().Add(10 * time.Second); !a.Readiness().Ready; <-time.After(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("not ready: %v", a.Readiness().Reasons)
-			}
-		}
+		a := newTestNet().start(t, "a:1", nil).node
 		late := envelope.NodeStatus{Full: true, WallMs: time.Now().UnixMilli()}
 		for shard := range board.Shards {
 			late.Shards = append(late.Shards, envelope.ShardStatus{Shard: shard})

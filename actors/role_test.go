@@ -1,7 +1,6 @@
 package actors
 
 import (
-	"context"
 	"errors"
 	"testing"
 	"testing/synctest"
@@ -11,7 +10,6 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/mem"
 )
 
 // edgeNetwork is the Network of a node that never serves.
@@ -22,15 +20,13 @@ func (e edgeNetwork) Serve(bool) { e.Network.Serve(false) }
 // withEdge runs a test on an owner and an edge, in virtual time. The owner has a failingStore.
 func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		owner := net.start(t, core, "owner", func(c *Config) { c.Role, c.Node.Shared, c.Store = RoleSoleOwner, false, &failingStore{Store: c.Store} })
-		edge := net.start(t, core, "edge", func(c *Config) {
+		net := newTestNet()
+		owner := net.start(t, "owner", func(c *Config) { c.Role, c.Node.Shared, c.Store = RoleSoleOwner, false, &failingStore{Store: c.Store} })
+		edge := net.start(t, "edge", func(c *Config) {
 			c.Role, c.Store, c.Network = RoleEdge, owner.node.StoreForEdges(), edgeNetwork{c.Network}
 		})
 		test(t, owner, edge)
-		edge.node.Stop(context.Background())
-		owner.node.Stop(context.Background())
-		<-time.After(10 * time.Second)
+		stopAll(edge, owner)
 	})
 }
 
@@ -68,9 +64,7 @@ func TestOwnerKeepsServing(t *testing.T) {
 // TestOwnerObeysUnannouncedSettings: a freeze counts even if the edge that committed it can no longer announce it.
 func TestOwnerObeysUnannouncedSettings(t *testing.T) {
 	withEdge(t, func(t *testing.T, owner, edge *member) {
-		edge.net.mu.Lock()
-		edge.net.unreachable = true
-		edge.net.mu.Unlock()
+		edge.net.locked(func() { edge.net.unreachable = true })
 		next := edge.node.Settings().Settings
 		next.Frozen = true
 		if _, err := edge.node.ChangeSettings(t.Context(), next.Version, next, "op", "test"); err != nil {

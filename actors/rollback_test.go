@@ -3,6 +3,7 @@ package actors
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,7 +25,7 @@ func (n *node) colourOf(x, y int) string {
 func (n *node) paint(user string, nonce uint64, x, y int, colour board.Colour) {
 	n.t.Helper()
 	o := n.Place(n.t.Context(), board.PlaceRequest{User: board.UserID(user), Nonce: nonce, At: board.Point{X: x, Y: y}, Colour: colour})
-	n.want(o, board.VerdictAccepted, board.CodeOK)
+	n.wantAccepted(o)
 }
 
 func (n *node) rollBack(j board.Job) board.Job {
@@ -49,22 +50,14 @@ func (n *node) rollBack(j board.Job) board.Job {
 	}
 	<-time.After(time.Second)
 	picture, err := n.picture(n.t.Context(), plan.Picture)
-	if err != nil || string(colourBytes(picture)) != string(colourBytes(plan.Colours)) {
+	if err != nil || !slices.Equal(picture, plan.Colours) {
 		n.t.Errorf("the picture of the dry run is not what came out (%v)", err)
 	}
 	return job
 }
 
-func colourBytes(colours []board.Colour) []byte {
-	b := make([]byte, len(colours))
-	for i, c := range colours {
-		b[i] = byte(c)
-	}
-	return b
-}
-
 func TestRollbackAndUndo(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
+	bubble(t, mem.New(), noCooldown, func(n *node) {
 		n.paint("ann", 1, 5, 5, 2) // long ago: stays
 		n.paint("bob", 1, 6, 5, 3)
 		<-time.After(2 * time.Minute)

@@ -13,15 +13,9 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/wire"
 )
 
 const alice = board.UserID("alice")
-
-func ref(session int) user.SessionRef {
-	return user.SessionRef{Node: "a:1", Session: wire.SessionID(session)}
-}
 
 // sentBoxes records the messages sent to mailboxes.
 type sentBoxes struct {
@@ -33,7 +27,6 @@ func (b *sentBoxes) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
 
 // sentNetwork is a network on which b:1 owns everything. It records the messages sent.
 type sentNetwork struct {
-	to   []string
 	sent []any
 }
 
@@ -42,12 +35,12 @@ func (n *sentNetwork) Peers() []Peer {
 	return []Peer{{Address: "a:1"}, {Address: "b:1", Serving: true}}
 }
 func (n *sentNetwork) Serve(bool) {}
-func (n *sentNetwork) Send(to string, data []byte) bool {
+func (n *sentNetwork) Send(_ string, data []byte) bool {
 	message, err := envelope.Decode(data)
 	if err != nil {
 		panic(err)
 	}
-	n.to, n.sent = append(n.to, to), append(n.sent, message)
+	n.sent = append(n.sent, message)
 	return true
 }
 
@@ -65,18 +58,18 @@ func TestForwardedOnce(t *testing.T) {
 		for i := range board.Shards {
 			p.shards = append(p.shards, actor.NewPID("a:1", shardName(i)))
 		}
-		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: ref(1), Forwarded: already}
+		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}, Forwarded: already}
 		p.receiveForUser(user.Addressed{User: alice, Message: place})
 		p.forwardIfNotOwner(alice.Shard(), user.Addressed{User: alice, Message: place})
 		p.applyOrForward(region.ApplyPlacements{Forwarded: already})
 		p.requeue(0, region.ApplyPlacements{Forwarded: already}) // left by a region that retires
 		p.requeue(0, region.PullBlock{From: "c:1"})
+		wantLocal, wantSent := 0, 5
 		if already {
-			if len(boxes.to) != 2 || len(network.sent) != 1 {
-				t.Errorf("sent on again: %v, here %v", network.sent, boxes.to)
-			}
-		} else if len(boxes.to) != 0 || len(network.sent) != 5 {
-			t.Errorf("sent on %v, here %v", network.sent, boxes.to)
+			wantLocal, wantSent = 2, 1
+		}
+		if len(boxes.to) != wantLocal || len(network.sent) != wantSent {
+			t.Errorf("delivered %v and forwarded %v, want %d and %d messages", boxes.to, network.sent, wantLocal, wantSent)
 		}
 		for _, m := range network.sent {
 			switch m := m.(type) {
@@ -96,8 +89,8 @@ func TestForwardedOnce(t *testing.T) {
 // TestRegionsComeAndGo spawns a region again while its predecessor waits for the outcome of its last commit.
 func TestRegionsComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, core := newTestNet(), mem.NewCore()
-		a := net.start(t, core, "a:1", nil).node
+		net := newTestNet()
+		a := net.start(t, "a:1", nil).node
 		id := board.BlockID(0).Region(100)
 		first := a.router.region(id)
 		a.router.forgetRegion(id)

@@ -22,10 +22,10 @@ func TestPlanInANode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
+	bubble(t, mem.Open(core), noCooldown, func(n *node) {
 		freeze(n, "a", time.Minute, true)
 		freeze(n, "b", 3*time.Minute, false)
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		<-time.After(time.Minute + settings.TickMs*time.Millisecond + time.Second)
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeFrozen)
 		if got := n.counter("placed_settings_plan_total", "carried_out"); got != 1 {
@@ -33,7 +33,7 @@ func TestPlanInANode(t *testing.T) {
 		}
 		freeze(n, "c", 2*time.Minute+time.Second, true)
 	})
-	bubble(t, mem.Open(core), func(c *Config) {}, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
+	bubble(t, mem.Open(core), nil, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
 		<-time.After(2 * time.Minute)
 		n.want(n.place("alice", 2, 3, 1, 1), board.VerdictRefused, board.CodeFrozen)
 	})

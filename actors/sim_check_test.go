@@ -159,7 +159,7 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	case row.Turn == old.Turn+1 && old.Turn > 0 && row.AtMs < old.AtMs+k.rules.Cooldowns.MinSince(old.SettingsVersion) &&
 		row.AtMs < old.AtMs+k.smallest(old.SettingsVersion, row.SettingsVersion):
 		w.fail("I1", "row of %s: charged at %d after %d", userID, row.AtMs, old.AtMs)
-	case row.Turn == old.Turn+1 && max(old.BannedUntilMs, row.BannedUntilMs) > row.AtMs && old.BannedUntilMs > row.AtMs && row.BannedUntilMs > row.AtMs:
+	case row.Turn == old.Turn+1 && old.BannedUntilMs > row.AtMs && row.BannedUntilMs > row.AtMs:
 		w.fail("ban", "row of %s: charged at %d, banned until %d", userID, row.AtMs, row.BannedUntilMs)
 	}
 	newest := userTurn{userID, row.Turn}

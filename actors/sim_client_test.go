@@ -18,7 +18,6 @@ type simClient struct {
 	sessions []*simSession
 	now      *simRequest
 	old      []*simRequest
-	accepted int
 	last     *simRequest // of the quiet phase
 	triedMs  int64
 }
@@ -150,14 +149,11 @@ func (c *simClient) giveUp() {
 
 // answered handles an answer to one of the user's sessions.
 func (c *simClient) answered(o *board.PlaceOutcome) {
-	if o.NextTurn > c.turn {
-		c.turn = o.NextTurn
-	}
+	c.turn = max(c.turn, o.NextTurn)
 	if o.Verdict == board.VerdictAccepted {
 		if r := c.w.check.requests[o.Nonce]; r != nil {
 			r.accepted = true
 		}
-		c.accepted++
 	}
 	if c.now == nil || c.now.nonce != o.Nonce {
 		return

@@ -23,7 +23,6 @@ type simMirror struct {
 	asked       bool
 	askedMs     int64
 	hashing     bool
-	healed      int
 }
 
 type simChunk struct {
@@ -288,7 +287,6 @@ func (m *simMirror) heartbeat(h *wire.Heartbeat) {
 		return
 	}
 	m.s.c.w.check.diverged(m)
-	m.healed++
 	m.hashing = true
 	cols, rows := board.ChunkGrid(m.settings.Width, m.settings.Height)
 	m.s.say(&wire.GetHashes{Chunks: wire.ChunkRect{Cols: cols, Rows: rows}})

@@ -201,7 +201,7 @@ func (k *checker) journals() {
 		}
 	}
 	for id, full := range k.blocks {
-		state, _ := w.replay(id)
+		state := w.replay(id)
 		if what := differ(full, state); what != "" {
 			w.fail("I6", "block %v from snapshot and tail: %s", id, what)
 		}

@@ -168,10 +168,10 @@ func (s simStore) PutSnapshot(_ context.Context, id board.BlockID, snapshot stor
 }
 
 // replay rebuilds a block with the product's code.
-func (w *world) replay(id board.BlockID) (*store.BlockState, uint64) {
-	state, version, err := store.ReplayBlock(context.Background(), mem.Open(w.core), id)
+func (w *world) replay(id board.BlockID) *store.BlockState {
+	state, _, err := store.ReplayBlock(context.Background(), mem.Open(w.core), id)
 	if err != nil {
 		w.fail("I6", "replay of block %v: %v", id, err)
 	}
-	return state, version
+	return state
 }

@@ -31,38 +31,27 @@ func simSeeds(t *testing.T) uint64 {
 	return n
 }
 
-// firstFailure runs seeds from..to on all processors and returns the lowest that fails, or 0.
-func firstFailure(from, to uint64) (seed uint64, placements int64) {
-	var next, failed, total atomic.Int64
-	next.Store(int64(from))
-	failed.Store(int64(to) + 1)
-	var group sync.WaitGroup
+// firstFailure runs the seeds from 1 to last on all processors, and returns the lowest one that fails, or 0.
+func firstFailure(last uint64) (failed uint64, placements int64) {
+	var next atomic.Uint64
+	var mu sync.Mutex // guards the results
+	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
-		group.Go(func() {
-			for {
-				seed := next.Add(1) - 1
-				if seed > int64(to) || seed >= failed.Load() {
-					return
+		workers.Go(func() {
+			for seed := next.Add(1); seed <= last; seed = next.Add(1) {
+				r := runSeed(seed, false)
+				mu.Lock()
+				placements += int64(r.placements)
+				if r.failure != nil && (failed == 0 || seed < failed) {
+					failed = seed
+					next.Store(last) // all lower seeds have started already
 				}
-				r := runSeed(uint64(seed), false)
-				total.Add(int64(r.placements))
-				if r.failure == nil {
-					continue
-				}
-				for {
-					lowest := failed.Load()
-					if seed >= lowest || failed.CompareAndSwap(lowest, seed) {
-						break
-					}
-				}
+				mu.Unlock()
 			}
 		})
 	}
-	group.Wait()
-	if lowest := failed.Load(); lowest <= int64(to) {
-		seed = uint64(lowest)
-	}
-	return seed, total.Load()
+	workers.Wait()
+	return failed, placements
 }
 
 // report replays a failing seed and prints how it came to fail.
@@ -86,7 +75,7 @@ const simTraceMax = 60
 // TestSim runs the actors under faults and checks every invariant.
 func TestSim(t *testing.T) {
 	seeds := simSeeds(t)
-	failed, placements := firstFailure(1, seeds)
+	failed, placements := firstFailure(seeds)
 	if failed != 0 {
 		report(t, failed)
 	}

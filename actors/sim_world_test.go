@@ -223,19 +223,14 @@ func (w *world) send(what string, deliver func()) {
 	}
 }
 
-// event runs one event whose time has come, and reports whether there was one.
-func (w *world) event() bool {
-	for range 6 {
-		if len(w.bag) == 0 {
-			return false
-		}
-		i := w.rand.IntN(len(w.bag))
-		if w.bag[i].atMs <= w.nowMs {
+// runRandomEvent tries a few random events, and runs the first one that is due.
+func (w *world) runRandomEvent() {
+	for try := 0; try < 6 && len(w.bag) > 0; try++ {
+		if i := w.rand.IntN(len(w.bag)); w.bag[i].atMs <= w.nowMs {
 			w.runEvent(i)
-			return true
+			return
 		}
 	}
-	return false
 }
 
 func (w *world) runEvent(i int) {
@@ -280,7 +275,7 @@ func (w *world) work() {
 		}
 		return
 	}
-	w.event()
+	w.runRandomEvent()
 }
 
 // drain works until nothing is left to do at this moment.
@@ -293,13 +288,7 @@ func (w *world) drain() {
 			w.next(w.rand.IntN(k))
 			continue
 		}
-		due := -1
-		for i := range w.bag {
-			if w.bag[i].atMs <= w.nowMs {
-				due = i
-				break
-			}
-		}
+		due := slices.IndexFunc(w.bag, func(e simEvent) bool { return e.atMs <= w.nowMs })
 		if due < 0 {
 			return
 		}

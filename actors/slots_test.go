@@ -3,8 +3,6 @@ package actors
 import (
 	"slices"
 	"testing"
-
-	"github.com/placed-board/placed/store/mem"
 )
 
 func TestSlotsAreGivenInOrderAndResized(t *testing.T) {
@@ -39,7 +37,7 @@ func TestSlotsAreGivenInOrderAndResized(t *testing.T) {
 
 // TestNodesShareTheStoresSlots: commits in flight are bounded for the store, not for each of its nodes.
 func TestNodesShareTheStoresSlots(t *testing.T) {
-	inCluster(t, nil, func(_ *testing.T, _ *testNet, _ *mem.Core, members []*member, through func(...*member)) []*member {
+	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
 		shares := func(want int, of ...*member) {
 			for _, m := range of {
 				m.node.until("a share of the slots", func() bool {
@@ -49,11 +47,10 @@ func TestNodesShareTheStoresSlots(t *testing.T) {
 				})
 			}
 		}
-		shares(10, members...)
-		through(members[0], members[1])
-		members[2].leave()
-		shares(16, members[:2]...)
-		return members[:2]
+		shares(10, c.nodes...)
+		c.sendTo(c.nodes[0], c.nodes[1])
+		c.nodes[2].leave()
+		shares(16, c.nodes[:2]...)
 	})
 	for nodes, want := range map[int]int{0: 32, 1: 32, 3: 10, 8: 4, 100: SlotsMin} {
 		if got := slotsPerNode(32, nodes); got != want {

@@ -14,7 +14,7 @@ import (
 // An actor restarts however often it panics. Otherwise placements would wait for ever in its mailbox.
 func TestActorsAlwaysRestart(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		for kind, crash := range map[string]func(){
 			"shard": func() { n.router.toShard(board.UserID("alice").Shard(), user.GetJobs{}) },
 			"feed":  func() { n.router.toFeed(feed.GetBody{}) },
@@ -25,8 +25,8 @@ func TestActorsAlwaysRestart(t *testing.T) {
 				crash()
 			}
 			n.until(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
-			n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
-			n.want(n.place("bob-"+kind, 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+			n.wantAccepted(n.place("bob-"+kind, 1, 1, 6, 6))
 		}
 	})
 }
@@ -35,7 +35,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 func TestFeedAsksUntilTheStoreAnswers(t *testing.T) {
 	st := mem.New()
 	bubble(t, st, nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		var asked atomic.Int64
 		st.SetScript(func(c mem.Call) mem.Outcome {
 			if c.Op == mem.OpBlocks && asked.Add(1) <= 3 {

@@ -18,7 +18,7 @@ import (
 
 func TestActorsReloadAfterAPanic(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		shard := board.UserID("alice").Shard()
 		block := board.Point{X: 3, Y: 4}.Block()
 		for _, crash := range []struct {
@@ -43,8 +43,8 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 				return o.Code != board.CodeBusy
 			})
 			n.want(o, board.VerdictRefused, board.CodeCooldown)
-			n.want(n.place("alice", 1, 1, 3, 4), board.VerdictAccepted, board.CodeOK)
-			n.want(n.place("bob-"+crash.kind, 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+			n.wantAccepted(n.place("bob-"+crash.kind, 1, 1, 6, 6))
 		}
 	})
 }
@@ -78,7 +78,7 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 						<-time.After(500 * time.Millisecond)
 						o = n.place(userID, 1, 7, i, i)
 					}
-					n.want(o, board.VerdictAccepted, board.CodeOK)
+					n.wantAccepted(o)
 				}
 				st.SetScript(nil)
 				if calls < 60 {
@@ -91,8 +91,8 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 
 func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 	core := mem.NewCore()
-	bubble(t, mem.Open(core), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+	bubble(t, mem.Open(core), noCooldown, func(n *node) {
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
 		n.until("not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
@@ -101,7 +101,7 @@ func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 		}
 		core.SetHealth(store.Health{FreeBytes: 1 << 40})
 		n.until("ready", func() bool { return n.Readiness().Ready })
-		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
 	})
 }
 
@@ -109,7 +109,7 @@ func TestClockJumps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clock := &jumpingClock{SystemClock: *NewSystemClock()}
 		n := start(t, mem.New(), func(c *Config) { c.Clock = clock })
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		clock.shift(10 * 60_000) // ahead: nothing is sealed until it has stayed there
 		n.want(n.place("bob", 1, 1, 1, 1), board.VerdictRefused, board.CodeClock)
 		if n.Readiness().Ready {
@@ -117,7 +117,7 @@ func TestClockJumps(t *testing.T) {
 		}
 		<-time.After(ClockStayMs * time.Millisecond)
 		n.until("trusted again", func() bool { return n.Readiness().Ready })
-		n.want(n.place("bob", 1, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("bob", 1, 2, 1, 1))
 		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		<-time.After(2 * time.Minute)
@@ -129,9 +129,9 @@ func TestClockJumps(t *testing.T) {
 func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
 	st := mem.New()
 	synctest.Test(t, func(t *testing.T) {
-		n := start(t, st, func(c *Config) { c.Board.CooldownMs = 0 })
+		n := start(t, st, noCooldown)
 		for i := range 300 {
-			n.want(n.place(fmt.Sprintf("user-%d", i%7), uint64(i/7+1), uint64(i), i, 299-i), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place(fmt.Sprintf("user-%d", i%7), uint64(i/7+1), uint64(i), i, 299-i))
 		}
 		<-time.After(time.Second)
 		before, _ := n.BoardBody()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -33,7 +34,16 @@ func bubble(t *testing.T, st *mem.Store, change func(*Config), do func(n *node))
 	})
 }
 
+// start starts a node without a cluster, and waits until it is ready.
 func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
+	t.Helper()
+	n := newNode(t, st, change)
+	n.until("ready", func() bool { return n.Readiness().Ready })
+	return n
+}
+
+// newNode starts a System with a board of 300x300 tiles and a cooldown of a minute. change may be nil.
+func newNode(t *testing.T, st *mem.Store, change func(*Config)) *node {
 	t.Helper()
 	registry := prometheus.NewRegistry()
 	c := DefaultConfig()
@@ -47,10 +57,10 @@ func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{System: s, t: t, registry: registry}
-	n.until("ready", func() bool { return s.Readiness().Ready })
-	return n
+	return &node{System: s, t: t, registry: registry}
 }
+
+func noCooldown(c *Config) { c.Board.CooldownMs = 0 }
 
 // stopClean verifies the board, stops the node and lets protoactor's dead-letter throttle end before the bubble does.
 func (n *node) stopClean() {
@@ -72,7 +82,7 @@ func (n *node) until(what string, ok func() bool) {
 	n.t.Fatalf("waited a minute for: %s", what)
 }
 
-// counter returns a counter of the registry whose first label has the value.
+// counter returns the value of a counter. If it has labels, label is the value of the first one.
 func (n *node) counter(name, label string) float64 {
 	n.t.Helper()
 	families, err := n.registry.Gather()
@@ -81,7 +91,7 @@ func (n *node) counter(name, label string) float64 {
 	}
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
-			if f.GetName() == name && len(m.GetLabel()) > 0 && m.GetLabel()[0].GetValue() == label {
+			if f.GetName() == name && (len(m.GetLabel()) == 0 || m.GetLabel()[0].GetValue() == label) {
 				return m.GetCounter().GetValue()
 			}
 		}
@@ -118,18 +128,19 @@ func (n *node) want(o board.PlaceOutcome, v board.Verdict, c board.Code) board.P
 	return o
 }
 
-// recordingConn records the messages to a session, except frames.
+func (n *node) wantAccepted(o board.PlaceOutcome) board.PlaceOutcome {
+	n.t.Helper()
+	return n.want(o, board.VerdictAccepted, board.CodeOK)
+}
+
+// recordingConn records the messages to a session.
 type recordingConn struct {
 	mu    sync.Mutex // guards heard
 	heard []wire.ServerMessage
 }
 
 func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
-	body := m[2:]
-	if m[1] == 126 {
-		body = m[4:]
-	}
-	if decoded, err := wire.DecodeServer(body); err == nil {
+	if decoded, err := wire.DecodeServer(coretest.Payload(m)); err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.heard = append(c.heard, decoded)

@@ -43,11 +43,7 @@ func journalOf(t *testing.T, st store.Store) []board.Placement {
 		t.Fatal(err)
 	}
 	for _, b := range blocks {
-		for entry, err := range st.Journal(t.Context(), store.Block(b), 1) {
-			if err != nil {
-				t.Fatal(err)
-			}
-			commit, err := store.DecodeBlockCommit(entry.Value)
+		for commit, err := range store.Commits(t.Context(), st, b, 1) {
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -124,7 +120,7 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 		compareHistories(n)
 		n.stopClean()
 		n = start(t, st, nil) // a new process continues the histories
-		n.want(n.place("user-3", 21, 21, 98, 0), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("user-3", 21, 21, 98, 0))
 		compareHistories(n)
 		n.stopClean()
 	})
@@ -132,8 +128,8 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 
 func TestHistoryRefusesInvalidPositions(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 5, 5), board.VerdictAccepted, board.CodeOK)
-		n.want(n.place("bob", 1, 1, 6, 6), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 5, 5))
+		n.wantAccepted(n.place("bob", 1, 1, 6, 6))
 		at := func(block board.BlockID, version uint64, index uint16) board.HistoryCursor {
 			return board.HistoryCursor{Entry: board.Entry{Block: block, Version: version}, Index: index}
 		}

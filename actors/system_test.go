@@ -76,19 +76,19 @@ func TestParallelSubmitsGiveOnePlacement(t *testing.T) {
 
 func TestRetriesGetTheSameAnswer(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		first := n.want(n.place("alice", 1, 11, 3, 4), board.VerdictAccepted, board.CodeOK)
-		again := n.want(n.place("alice", 1, 11, 3, 4), board.VerdictAccepted, board.CodeOK)
+		first := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
+		again := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		if again.Chunk != first.Chunk || again.Sequence != first.Sequence {
 			t.Errorf("first %+v, again %+v", first, again)
 		}
 		n.want(n.place("alice", 1, 12, 3, 4), board.VerdictRefused, board.CodeSuperseded)
 		n.want(n.place("alice", 7, 13, 3, 4), board.VerdictRefused, board.CodeTurn)
 		<-time.After(2 * time.Minute) // the actor of the user is gone by then
-		again = n.want(n.place("alice", 1, 11, 3, 4), board.VerdictAccepted, board.CodeOK)
+		again = n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		if again.Sequence != first.Sequence {
 			t.Errorf("after a while: %+v, want sequence %d", again, first.Sequence)
 		}
-		n.want(n.place("alice", 2, 14, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 2, 14, 3, 4))
 		n.want(n.place("alice", 1, 11, 3, 4), board.VerdictRefused, board.CodeSuperseded)
 	})
 }
@@ -96,7 +96,7 @@ func TestRetriesGetTheSameAnswer(t *testing.T) {
 func TestIdleUsersAreStopped(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		for i := range 100 {
-			n.want(n.place(fmt.Sprintf("user-%d", i), 1, 1, i, i), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place(fmt.Sprintf("user-%d", i), 1, 1, i, i))
 		}
 		if got := n.users.Load(); got != 100 {
 			t.Fatalf("%d user actors, want 100", got)
@@ -119,14 +119,14 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		})
 		n.until("the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
 		n.Disconnect(other) // while there is no actor
-		n.want(n.place("alice", 1, 5, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 5, 3, 4))
 		n.until("the session hears of the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
 		n.router.toUser("alice", user.GetIdle{}) // panics: no rules
 		n.until("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
-		n.want(n.place("alice", 2, 6, 3, 4), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 2, 6, 3, 4))
 		n.until("the session is registered again after a panic", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 6 })
 		})
@@ -188,7 +188,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 
 func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
-		n.want(n.place("alice", 1, 1, 250, 250), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 250, 250))
 		change := func(do func(*board.Settings)) {
 			next := n.Settings()
 			do(&next.Settings)
@@ -199,11 +199,11 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 		}
 		change(func(s *board.Settings) { s.CooldownMs = 24 * 3600 * 1000 })
 		<-time.After(time.Minute) // a longer cooldown does not extend a running one
-		n.want(n.place("alice", 2, 2, 250, 250), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 2, 2, 250, 250))
 		n.want(n.place("alice", 3, 3, 250, 250), board.VerdictRefused, board.CodeCooldown)
 		change(func(s *board.Settings) { s.CooldownMs = 1000 })
 		<-time.After(time.Second) // a shorter one shortens it
-		n.want(n.place("alice", 3, 3, 250, 250), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 3, 3, 250, 250))
 		change(func(s *board.Settings) { s.Frozen = true })
 		n.until("frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
 		n.want(n.place("bob", 1, 1, 0, 0), board.VerdictRefused, board.CodeFrozen)
@@ -221,13 +221,13 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 }
 
 func TestBanStopsOnlyNewPlacements(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+	bubble(t, mem.New(), noCooldown, func(n *node) {
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		if err := n.Ban(n.t.Context(), board.Ban{User: "alice", UntilMs: board.BannedForever, By: "op", Why: "spam", Reason: "No advertising, please."}); err != nil {
 			t.Fatal(err)
 		}
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeBanned)
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		status := func(untilMs int64, reason string) {
 			t.Helper()
 			if is, err := n.UserStatus(n.t.Context(), "alice"); err != nil || is.BannedUntil != untilMs || is.BanReason != reason {
@@ -250,7 +250,7 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 		if err := n.Ban(n.t.Context(), board.Ban{User: "alice", By: "other", Why: "sorry"}); err != nil {
 			t.Fatal(err)
 		}
-		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
 		n.until("the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
 		status(0, "")
 		listed(0, "other", "sorry", "") // the rows of placements and removals keep it
@@ -258,9 +258,9 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 }
 
 func TestClearWritesOnlyWhatDiffers(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
+	bubble(t, mem.New(), noCooldown, func(n *node) {
 		for i := range 120 {
-			n.want(n.place("alice", uint64(i+1), uint64(i+1), i, i), board.VerdictAccepted, board.CodeOK)
+			n.wantAccepted(n.place("alice", uint64(i+1), uint64(i+1), i, i))
 		}
 		job, err := n.Clear(n.t.Context(), board.Rect{X: 10, Y: 0, Width: 100, Height: 300}, "op", "test")
 		if err != nil {
@@ -293,21 +293,20 @@ func TestWatchPlacements(t *testing.T) {
 				t.Error("nothing is lost")
 			}
 		})
-		n.want(n.place("ann", 1, 9, 250, 20), board.VerdictAccepted, 0)
+		n.wantAccepted(n.place("ann", 1, 9, 250, 20))
 		if got, want := <-told, (board.PlacedTile{At: board.Point{X: 250, Y: 20}, Colour: 5, User: "ann"}); got != want {
 			t.Fatalf("told %+v, want %+v", got, want)
 		}
-		if body, err := wire.DecodeBoard(first(n.BoardBody())); err != nil || len(body.Chunks) != 1 {
+		encoded, _ := n.BoardBody()
+		if body, err := wire.DecodeBoard(encoded); err != nil || len(body.Chunks) != 1 {
 			t.Fatalf("the board does not show it yet: %v", err)
 		}
 	})
 }
 
-func first[A, B any](a A, _ B) A { return a }
-
 // TestKnownUsers: a user is known from the first session or row on, and is found by more than the exact name.
 func TestKnownUsers(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 0 }, func(n *node) {
+	bubble(t, mem.New(), noCooldown, func(n *node) {
 		known := func(userID board.UserID, want bool) {
 			t.Helper()
 			if got, err := n.KnownUser(n.t.Context(), userID); err != nil || got != want {
@@ -315,7 +314,7 @@ func TestKnownUsers(t *testing.T) {
 			}
 		}
 		known("alice", false)
-		n.want(n.place("alice", 1, 1, 1, 1), board.VerdictAccepted, board.CodeOK)
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		if err := n.Ban(n.t.Context(), board.Ban{User: "Alice", UntilMs: board.BannedForever, By: "op", Why: "in advance"}); err != nil {
 			t.Fatal(err)
 		}

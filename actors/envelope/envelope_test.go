@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -83,7 +84,7 @@ func TestEnvelopes(t *testing.T) {
 	cases := envelopeCases()
 	if *updateEnvelopes {
 		var out strings.Builder
-		for _, name := range sortedKeys(cases) {
+		for _, name := range slices.Sorted(maps.Keys(cases)) {
 			fmt.Fprintf(&out, "%s: %x\n", name, Encode(cases[name]))
 		}
 		if err := os.WriteFile(file, []byte(out.String()), 0o644); err != nil {
@@ -124,15 +125,6 @@ func TestEnvelopes(t *testing.T) {
 	if len(cases) > 0 || len(kinds) != int(kindShardLeft) {
 		t.Errorf("%d cases are not golden, %d kinds of %d are", len(cases), len(kinds), kindShardLeft)
 	}
-}
-
-func sortedKeys(cases map[string]any) []string {
-	var names []string
-	for name := range cases {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
 }
 
 // TestInvalidEnvelopes checks that decoding rejects another version, an unknown kind, trailing bytes and placements of another block.

@@ -47,8 +47,7 @@ func (r *feedRig) image(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile
 
 // tick makes a frame and returns its sections; nil when there is none.
 func (r *feedRig) tick() []wire.Section {
-	r.nowMs += TickMs
-	for _, e := range coretest.Only[ToSubscribers](r.send(Tick{})) {
+	for _, e := range coretest.Only[ToSubscribers](r.frame()) {
 		if m, ok := e.Message.(FramePublished); ok {
 			f := opened[*wire.Frame](r.t, m.Whole)
 			if f.Tick != m.Tick || len(m.Marks) != len(f.Sections) {
@@ -97,8 +96,7 @@ func (r *feedRig) resume(tick uint64) ResumeReply {
 func (r *feedRig) adopt(change func(*board.Settings)) SettingsPublished {
 	r.rules = coretest.Rules(r.rules, change)
 	r.send(SettingsChanged{r.rules})
-	r.nowMs += TickMs
-	return r.send(Tick{})[0].(ToSubscribers).Message.(SettingsPublished)
+	return r.frame()[0].(ToSubscribers).Message.(SettingsPublished)
 }
 
 var (

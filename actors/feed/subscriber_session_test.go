@@ -3,6 +3,7 @@ package feed
 import (
 	"testing"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -67,9 +68,7 @@ func TestSubscriberTellsRepairsApart(t *testing.T) {
 		t.Fatalf("got %+v, lagging %v, missed %v", got, x.lagging, x.missed)
 	}
 	r.tell(SubscriberTick{})
-	if got := c.take(t); len(got) != 0 {
-		t.Fatalf("asked twice: %+v", got)
-	}
+	coretest.None[wire.ServerMessage](t, c.take(t))
 	r.ask(GetRepair{Session: 1, RepairID: ask, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first question, late
 	got := c.take(t)
 	if len(got) != 2 || x.lagging {

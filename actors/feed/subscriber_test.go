@@ -23,9 +23,7 @@ func TestSubscriberOpens(t *testing.T) {
 		t.Fatalf("hello %+v", h)
 	}
 	r.frame(chunk0, 2, t3(2, 1))
-	if got := c.take(t); len(got) != 0 {
-		t.Fatalf("frames before Subscribe: %+v", got)
-	}
+	coretest.None[wire.ServerMessage](t, c.take(t))
 	r.tell(FromClient{Session: 3, Message: &wire.Subscribe{Whole: true}})
 	if b := only1[*wire.Base](t, c.take(t)); b.Tick != 2 || b.Resumed || !slices.Equal(b.Chunks, []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}) {
 		t.Fatalf("base %+v", b)
@@ -157,9 +155,7 @@ func TestSubscriberSendsParts(t *testing.T) {
 	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Col: 1, Row: 0, Cols: 1, Rows: 3}}})
 	only1[*wire.Base](t, c.take(t))
 	r.frame(chunk0, 1, t3(1, 1))
-	if got := c.take(t); len(got) != 0 {
-		t.Fatalf("another chunk: %+v", got)
-	}
+	coretest.None[wire.ServerMessage](t, c.take(t))
 	r.applied(chunk0, 2, t3(1, 2))
 	r.frame(chunk1, 1, t3(1, 3))
 	if f := only1[*wire.Frame](t, c.take(t)); len(f.Sections) != 1 || f.Sections[0].Chunk != chunk1 {
@@ -292,9 +288,7 @@ func TestSubscriberStartsLate(t *testing.T) {
 	r.tell(SubscriberTick{})
 	r.nowMs += feedTimeoutMs - 1
 	r.tell(SubscriberTick{})
-	if got := c.take(t); len(got) != 0 {
-		t.Fatalf("before it knows: %+v", got)
-	}
+	coretest.None[wire.ServerMessage](t, c.take(t))
 	r.mute = false
 	r.nowMs++
 	r.tell(SubscriberTick{}) // asks again

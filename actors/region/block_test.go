@@ -234,17 +234,17 @@ func TestBlockSnapshots(t *testing.T) {
 		r.nowMs += snapshotMs - 1
 		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs))
 		r.nowMs++
-		e := coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs)))
+		e := coretest.One[WriteSnapshot](t, r.block.Tick(r.nowMs))
 		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs))
 		r.send(SnapshotDone{Version: e.Snapshot.Version, Failed: true})
 		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs-1))
-		coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+snapshotMs))) // it failed, so it is retried
+		coretest.One[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs)) // it failed, so it is retried
 	})
 	t.Run("after a load with a tail", func(t *testing.T) {
 		r := newBlockRig(t)
 		place(r, 1)
 		r.restart(coretest.NodeA)
-		coretest.One[WriteSnapshot](t, slices.Clone(r.block.Tick(r.nowMs+snapshotMs)))
+		coretest.One[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs))
 	})
 	t.Run("on request", func(t *testing.T) {
 		r := newBlockRig(t)
@@ -289,12 +289,12 @@ func TestBlockLoads(t *testing.T) {
 
 	t.Run("newer settings and stores that are away are waited for", func(t *testing.T) {
 		b := NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
-		e := coretest.One[LoadBlock](t, slices.Clone(b.Receive(r.nowMs, EnsureLoaded{})))
+		e := coretest.One[LoadBlock](t, b.Receive(r.nowMs, EnsureLoaded{}))
 		newer := BlockLoaded{Generation: e.Generation, Head: store.Head{Owner: store.Owner{SettingsVersion: 2}}, State: store.NewBlockState()}
 		coretest.None[LoadBlock](t, b.Receive(r.nowMs, newer))
-		coretest.One[LoadBlock](t, slices.Clone(b.Tick(r.nowMs+partition.LoadRetryMs)))
+		coretest.One[LoadBlock](t, b.Tick(r.nowMs+partition.LoadRetryMs))
 		coretest.None[LoadBlock](t, b.Receive(r.nowMs+partition.LoadRetryMs, BlockLoaded{Generation: e.Generation, Failed: true}))
-		coretest.One[LoadBlock](t, slices.Clone(b.Tick(r.nowMs+2*partition.LoadRetryMs)))
+		coretest.One[LoadBlock](t, b.Tick(r.nowMs+2*partition.LoadRetryMs))
 		b.SetRules(coretest.Rules(r.rules, nil))
 		if b.Receive(r.nowMs, BlockLoaded{Generation: e.Generation - 1, State: store.NewBlockState()}); b.loaded {
 			t.Fatal("an answer to another core is taken")

@@ -32,7 +32,7 @@ func TestBlockYields(t *testing.T) {
 	r = newBlockRig(t)
 	lose(coretest.NodeB)
 	coretest.None[LoadBlock](t, r.block.Tick(r.nowMs))
-	coretest.One[LoadBlock](t, slices.Clone(r.block.Tick(r.nowMs+partition.YieldMsMax)))
+	coretest.One[LoadBlock](t, r.block.Tick(r.nowMs+partition.YieldMsMax))
 }
 
 // TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. The new owner

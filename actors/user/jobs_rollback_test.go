@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 )
 
@@ -55,33 +56,20 @@ func TestRollbackPlansAgain(t *testing.T) {
 	s.Receive(r.nowMs, StartJob{
 		Job: board.Job{Kind: "rollback", By: "op", Rect: clearRect, SinceMs: 1, AtMs: r.nowMs}, Reply: func(board.Job, error) {},
 	})
-	asks := func(effects []ShardEffect) *NeedRollbackPlan {
-		for _, e := range effects {
-			if n, ok := e.(NeedRollbackPlan); ok {
-				return &n
-			}
-		}
-		return nil
-	}
 	j := s.jobs.all[0]
 	chunk, _ := j.chunk(0)
-	if asks(s.Receive(r.nowMs+planTimeoutMs-1, ShardTick{})) != nil || asks(s.Receive(r.nowMs+planTimeoutMs, ShardTick{})) == nil {
-		t.Fatal("a plan that was not heard of is not asked for again after PlanAskMs")
-	}
+	coretest.None[NeedRollbackPlan](t, s.Receive(r.nowMs+planTimeoutMs-1, ShardTick{}))
+	coretest.One[NeedRollbackPlan](t, s.Receive(r.nowMs+planTimeoutMs, ShardTick{}))
 	r.nowMs += planTimeoutMs
-	if asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Failed: true})) != nil ||
-		asks(s.Receive(r.nowMs+chunkRetryMs, ShardTick{})) == nil {
-		t.Fatal("a plan that failed is not asked for again after ChunkAskMs")
-	}
+	coretest.None[NeedRollbackPlan](t, s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Failed: true}))
+	coretest.One[NeedRollbackPlan](t, s.Receive(r.nowMs+chunkRetryMs, ShardTick{}))
 	r.nowMs += chunkRetryMs
 	var many []PlannedTile
 	for tile := range uint16(board.ChunkTiles) {
 		many = append(many, PlannedTile{Tile: tile, Colour: 3})
 	}
-	if n := asks(s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Tiles: many})); n != nil {
-		t.Fatalf("asks %+v with a fresh plan that is not written yet", n)
-	}
-	if n := asks(s.Receive(r.nowMs+planMaxAgeMs, ShardTick{})); n == nil || n.Chunk != chunk {
-		t.Fatalf("asks %+v, want the old plan of chunk %v anew", n, chunk)
+	coretest.None[NeedRollbackPlan](t, s.Receive(r.nowMs, ChunkPlanned{Number: j.number, Chunk: chunk, Tiles: many}))
+	if got := coretest.One[NeedRollbackPlan](t, s.Receive(r.nowMs+planMaxAgeMs, ShardTick{})); got.Chunk != chunk {
+		t.Fatalf("requested a new plan for chunk %v, want %v", got.Chunk, chunk)
 	}
 }

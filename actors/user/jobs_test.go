@@ -268,7 +268,7 @@ func TestJobThatDoesNotDecode(t *testing.T) {
 	r.start(rect)
 	rows := append(r.store.Rows(store.Shard(board.OpsShard)), store.Row{Key: "broken", Value: []byte("{")})
 	late := NewShard(board.OpsShard, coretest.NodeB, r.shard.rules, coretest.Random())
-	load := coretest.One[LoadShard](t, slices.Clone(late.Receive(r.nowMs, ShardTick{})))
+	load := coretest.One[LoadShard](t, late.Receive(r.nowMs, ShardTick{}))
 	loaded := ShardLoaded{Generation: load.Generation, Head: r.store.Head(store.Shard(board.OpsShard)), Jobs: rows}
 	if p := coretest.One[ReportProblem](t, late.Receive(r.nowMs, loaded)); !errors.Is(p.Err, store.ErrCorrupt) {
 		t.Errorf("reported %v", p.Err)
@@ -338,7 +338,7 @@ func TestJobUnknown(t *testing.T) {
 		Job: board.Job{By: "op", Rect: clearRect}, Reply: func(_ board.Job, err error) { got = append(got, err) },
 	}))
 	coretest.One[TakeShardSlot](t, effects)
-	c := coretest.One[MakeShardCommit](t, slices.Clone(r.shard.Receive(r.nowMs, ShardSlotGranted{}))).Commit
+	c := coretest.One[MakeShardCommit](t, r.shard.Receive(r.nowMs, ShardSlotGranted{})).Commit
 	r.store.Commit(r.store.Rival(store.Shard(board.OpsShard), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
 	r.run(r.shard.Receive(r.nowMs, ShardCommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
 	if len(got) != 1 || got[0] == nil {

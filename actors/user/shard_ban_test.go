@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -26,7 +27,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 	effects := r.commit()
 	for i := range shardBansMax {
 		user := board.UserID(fmt.Sprintf("%s%02d", strings.Repeat("u", board.UserBytesMax-2), i))
-		if m := told[BanWritten](effects, user); len(m) != 1 || r.row(user).BanNote == nil || r.row(user).BanNote.By != user {
+		if m := coretest.Only[BanWritten](sentTo(user, effects)); len(m) != 1 || r.row(user).BanNote == nil || r.row(user).BanNote.By != user {
 			t.Fatalf("ban %d: %+v, row %+v", i, m, r.row(user))
 		}
 	}
@@ -40,12 +41,12 @@ func TestShardWritesBans(t *testing.T) {
 	for i := range shardBansMax {
 		ban(someone(i), int64(i+1))
 	}
-	if m := told[BanRefused](ban(alice, 7), alice); len(m) != 1 || m[0].To != ref(7) || m[0].Code != board.CodeBusy {
+	if m := coretest.One[BanRefused](t, sentTo(alice, ban(alice, 7))); m.To != ref(7) || m.Code != board.CodeBusy {
 		t.Fatalf("beyond %d bans: %+v", shardBansMax, m)
 	}
 	effects := r.commit()
 	for i := range shardBansMax {
-		if m := told[BanWritten](effects, someone(i)); len(m) != 1 || m[0].To != ref(i+1) || r.row(someone(i)).BannedUntilMs != int64(i+1) {
+		if m := coretest.One[BanWritten](t, sentTo(someone(i), effects)); m.To != ref(i+1) || r.row(someone(i)).BannedUntilMs != int64(i+1) {
 			t.Fatalf("ban %d: %+v", i, m)
 		}
 	}
@@ -59,9 +60,7 @@ func TestShardWritesBans(t *testing.T) {
 		t.Fatalf("row %+v, want %+v", r.row(alice), row)
 	}
 	r.placed(r.open()...)
-	r.nowMs += RemoveMs
-	r.send(ShardTick{})
-	r.commit()
+	r.commitRemovals()
 	if row.Sequence = 1; r.row(alice) != row || len(r.open()) != 0 {
 		t.Errorf("row %+v, want %+v", r.row(alice), row)
 	}

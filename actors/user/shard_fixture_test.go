@@ -89,6 +89,14 @@ func (r *shardRig) commit() []ShardEffect {
 	return r.apply(r.seal())
 }
 
+// commitRemovals waits until the shard removes its applied placements from the outbox.
+func (r *shardRig) commitRemovals() {
+	r.t.Helper()
+	r.nowMs += RemoveMs
+	r.send(ShardTick{})
+	r.commit()
+}
+
 func (r *shardRig) apply(c *store.Commit) []ShardEffect {
 	return r.send(ShardCommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)})
 }
@@ -102,6 +110,7 @@ func (r *shardRig) placed(placements ...store.Pending) []ShardEffect {
 	return r.send(m)
 }
 
+// open returns the outbox as the store has it.
 func (r *shardRig) open() []store.Pending {
 	state, err := store.DecodeShardState(r.index, r.store.Head(store.Shard(r.index)).State)
 	if err != nil {
@@ -110,15 +119,15 @@ func (r *shardRig) open() []store.Pending {
 	return state.Open
 }
 
-// told returns the messages of one kind to a user.
-func told[T Message](effects []ShardEffect, user board.UserID) []T {
-	var out []T
+// sentTo returns the messages that the effects send to a user.
+func sentTo(user board.UserID, effects []ShardEffect) []Message {
+	var messages []Message
 	for _, e := range coretest.Only[TellUser](effects) {
-		if m, ok := e.Message.(T); ok && e.User == user {
-			out = append(out, m)
+		if e.User == user {
+			messages = append(messages, e.Message)
 		}
 	}
-	return out
+	return messages
 }
 
 func someone(i int) board.UserID { return board.UserID(fmt.Sprintf("someone %d", i)) }

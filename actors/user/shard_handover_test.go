@@ -10,7 +10,7 @@ import (
 // TestShardThatNeverLoadedStopsItsUsers: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
 // forward their requests.
 func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
-	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{})
 	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
 	coretest.None[StopUsers](t, s.FromUser(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
@@ -22,7 +22,7 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 // TestShardHurriesWhenAMemberIsGone: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
 // older view serve them too.
 func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
-	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{})
 	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, MemberLeft: true}))
 
@@ -66,7 +66,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 func TestShardIsHandedOver(t *testing.T) {
 	mine := OwnerChanged{Owned: true, Handover: true}
 	away := func() *Shard {
-		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, func(*board.Settings) {}), coretest.Random())
+		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 		coretest.One[TellNextOwner](t, s.SetOwned(coretest.StartMs, OwnerChanged{}))
 		return s
 	}

@@ -71,12 +71,8 @@ func TestShardWaitsForAnUnknownCommit(t *testing.T) {
 	}
 	r.ask(bob, inBlock(0))
 	coretest.None[MakeShardCommit](t, r.send(ShardSlotGranted{}))
-	if made := told[PlacementRecorded](r.apply(c), alice); len(made) != 1 {
-		t.Fatalf("made %+v", made)
-	}
-	if made := told[PlacementRecorded](r.commit(), bob); len(made) != 1 {
-		t.Fatalf("made %+v", made)
-	}
+	coretest.One[PlacementRecorded](t, sentTo(alice, r.apply(c)))
+	coretest.One[PlacementRecorded](t, sentTo(bob, r.commit()))
 }
 
 // A user whose placement has waited unknownAfterMs for its commit hears "unknown", once.
@@ -87,27 +83,24 @@ func TestShardReportsUnknownOutcomes(t *testing.T) {
 	r.nowMs += 1000
 	r.ask(bob, inBlock(0))
 	r.nowMs += unknownAfterMs - 1001
-	if m := told[OutcomeUnknown](r.send(ShardTick{}), alice); len(m) != 0 {
-		t.Fatal("too early")
-	}
+	coretest.None[OutcomeUnknown](t, sentTo(alice, r.send(ShardTick{})))
 	r.nowMs++
 	effects := r.send(ShardTick{})
-	if m := told[OutcomeUnknown](effects, alice); len(m) != 1 || m[0].Turn != 1 || len(told[OutcomeUnknown](effects, bob)) != 0 {
-		t.Fatalf("in flight: %+v", effects)
+	if m := coretest.One[OutcomeUnknown](t, sentTo(alice, effects)); m.Turn != 1 {
+		t.Fatalf("got %+v, want turn 1", m)
 	}
+	coretest.None[OutcomeUnknown](t, sentTo(bob, effects))
 	read := coretest.One[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))
 	effects = r.send(RowRead{Generation: read.Generation, User: alice})
-	if loaded, unsure := told[RowLoaded](effects, alice), told[OutcomeUnknown](effects, alice); len(loaded) != 1 || loaded[0].Unrecorded == nil || len(unsure) != 1 {
-		t.Fatalf("a new actor of the user hears %+v", effects)
+	if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Unrecorded == nil {
+		t.Fatalf("a new actor of the user got %+v, want the unrecorded placement", m)
 	}
+	coretest.One[OutcomeUnknown](t, sentTo(alice, effects))
 	r.nowMs += 1000
 	effects = r.send(ShardTick{})
-	if m := told[OutcomeUnknown](effects, bob); len(m) != 1 || len(told[OutcomeUnknown](effects, alice)) != 0 {
-		t.Fatalf("queued: %+v", effects)
-	}
-	if m := told[PlacementRecorded](r.apply(c), alice); len(m) != 1 {
-		t.Errorf("made %+v", m)
-	}
+	coretest.One[OutcomeUnknown](t, sentTo(bob, effects)) // still queued
+	coretest.None[OutcomeUnknown](t, sentTo(alice, effects))
+	coretest.One[PlacementRecorded](t, sentTo(alice, r.apply(c)))
 }
 
 func TestShardReportsDelays(t *testing.T) {
@@ -115,17 +108,13 @@ func TestShardReportsDelays(t *testing.T) {
 	r.ask(alice, inBlock(0))
 	r.commit()
 	r.nowMs += chargedAfterMs - 1
-	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
-		t.Fatal("too early")
-	}
+	coretest.None[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{})))
 	r.nowMs++
-	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 1 || m[0].Turn != 1 {
+	if m := coretest.One[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{}))); m.Turn != 1 {
 		t.Fatalf("overdue %+v", m)
 	}
 	r.nowMs += chargedAfterMs
-	if m := told[PlacementDelayed](r.send(ShardTick{}), alice); len(m) != 0 {
-		t.Fatal("told twice")
-	}
+	coretest.None[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{})))
 }
 
 func TestShardLoads(t *testing.T) {
@@ -146,9 +135,7 @@ func TestShardLoads(t *testing.T) {
 		t.Errorf("the clock stands at %d, the head at %d", now, lastAt)
 	}
 	r.placed(r.open()...)
-	r.nowMs += RemoveMs
-	r.send(ShardTick{})
-	r.commit()
+	r.commitRemovals()
 	if row := r.row(alice); row.BannedUntilMs != coretest.StartMs-5 || row.Sequence != 1 {
 		t.Errorf("the removal wrote %+v", row)
 	}
@@ -158,11 +145,11 @@ func TestShardLoads(t *testing.T) {
 		r.send(SettingsChanged{newer})
 		r.commit()
 		late := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
-		load := coretest.One[LoadShard](t, slices.Clone(late.Receive(r.nowMs, ShardTick{})))
+		load := coretest.One[LoadShard](t, late.Receive(r.nowMs, ShardTick{}))
 		loaded := ShardLoaded{Generation: load.Generation, Head: r.store.Head(store.Shard(r.index))}
 		coretest.None[LoadShard](t, late.Receive(r.nowMs, loaded))
 		coretest.None[LoadShard](t, late.Receive(r.nowMs+partition.LoadRetryMs-1, ShardTick{}))
-		load = coretest.One[LoadShard](t, slices.Clone(late.Receive(r.nowMs+partition.LoadRetryMs, SettingsChanged{newer})))
+		load = coretest.One[LoadShard](t, late.Receive(r.nowMs+partition.LoadRetryMs, SettingsChanged{newer}))
 		loaded.Generation = load.Generation
 		if late.Receive(r.nowMs+partition.LoadRetryMs, loaded); !late.loaded {
 			t.Error("not loaded with the settings at hand")
@@ -170,7 +157,7 @@ func TestShardLoads(t *testing.T) {
 	})
 	t.Run("bytes that do not decode are reported", func(t *testing.T) {
 		bad := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
-		load := coretest.One[LoadShard](t, slices.Clone(bad.Receive(r.nowMs, ShardTick{})))
+		load := coretest.One[LoadShard](t, bad.Receive(r.nowMs, ShardTick{}))
 		head := store.Head{Version: 3, State: []byte{77}}
 		if p := coretest.One[ReportProblem](t, bad.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Head: head})); p.Err == nil || bad.loaded {
 			t.Errorf("report %+v", p)
@@ -178,14 +165,14 @@ func TestShardLoads(t *testing.T) {
 	})
 	t.Run("a store that is away is asked again", func(t *testing.T) {
 		away := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
-		load := coretest.One[LoadShard](t, slices.Clone(away.Receive(r.nowMs, ShardTick{})))
+		load := coretest.One[LoadShard](t, away.Receive(r.nowMs, ShardTick{}))
 		away.FromUser(r.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
 		effects := away.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Failed: true})
 		coretest.None[LoadShard](t, effects)
 		coretest.None[TellUser](t, effects) // one store node may be gone: the next try goes to another
 		coretest.One[LoadShard](t, away.Receive(r.nowMs+partition.LoadRetryMs, ShardTick{}))
 		effects = away.Receive(r.nowMs+partition.LoadRetryMs, ShardLoaded{Generation: load.Generation, Failed: true})
-		if m := told[RowLoaded](effects, alice); len(m) != 1 || !m[0].Failed || m[0].Instance != 7 || m[0].Generation != load.Generation {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); !m.Failed || m.Instance != 7 || m.Generation != load.Generation {
 			t.Errorf("whoever waits for the shard hears %+v", m) // and refuses placements, I8
 		}
 		coretest.One[LoadShard](t, away.Receive(r.nowMs+2*partition.LoadRetryMs, ShardTick{}))
@@ -201,10 +188,10 @@ func TestShardHealth(t *testing.T) {
 			r.commit()
 			r.ask(bob, inBlock(0))
 			effects := r.send(HealthChanged{Refusal: code})
-			if m := told[PlacementRejected](effects, bob); len(m) != 1 || m[0].Code != code || m[0].WaitMs != storeRetryMs {
+			if m := coretest.One[PlacementRejected](t, sentTo(bob, effects)); m.Code != code || m.WaitMs != storeRetryMs {
 				t.Fatalf("queued: %+v", m)
 			}
-			if m := told[PlacementRejected](r.ask(bob, inBlock(0)), bob); len(m) != 1 || m[0].Code != code {
+			if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(0)))); m.Code != code {
 				t.Fatalf("new: %+v", m)
 			}
 			effects = r.send(ShardSlotGranted{})
@@ -212,15 +199,15 @@ func TestShardHealth(t *testing.T) {
 			coretest.None[TakeShardSlot](t, effects) // no busy loop
 			r.placed(r.open()...)
 			r.nowMs += RemoveMs
-			if got, want := len(coretest.Only[TakeShardSlot](r.send(ShardTick{}))), 1; code == board.CodeClock && got != 0 || code != board.CodeClock && got != want {
-				t.Fatalf("pending placements land: asked for %d slots", got)
+			if code == board.CodeClock {
+				coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
+			} else {
+				coretest.One[TakeShardSlot](t, r.send(ShardTick{})) // removals are still committed
 			}
 			r.send(HealthChanged{})
 			r.turns[bob] = 0
 			coretest.None[TellUser](t, r.ask(bob, inBlock(1)))
-			if made := told[PlacementRecorded](r.commit(), bob); len(made) != 1 {
-				t.Errorf("once all is well: %+v", made)
-			}
+			coretest.One[PlacementRecorded](t, sentTo(bob, r.commit()))
 		})
 	}
 }
@@ -238,10 +225,8 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.commit()
 		e, row := read(t, r), r.row(alice)
 		r.placed(r.open()...)
-		r.nowMs += RemoveMs
-		r.send(ShardTick{})
-		r.commit()
-		if m := told[RowLoaded](answer(r, e, row), alice); len(m) != 1 || m[0].Row.Sequence != 1 || m[0].Pending {
+		r.commitRemovals()
+		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, row))); m.Row.Sequence != 1 || m.Pending {
 			t.Fatalf("loaded %+v", m)
 		}
 	})
@@ -253,18 +238,16 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.nowMs += chargedAfterMs
 		r.send(ShardTick{})
 		effects := answer(r, e, store.UserRow{})
-		if m := told[RowLoaded](effects, alice); len(m) != 1 || m[0].Row != r.row(alice) || !m[0].Pending {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Row != r.row(alice) || !m.Pending {
 			t.Fatalf("loaded %+v", m)
 		}
-		if m := told[PlacementDelayed](effects, alice); len(m) != 1 {
-			t.Error("not told that the placement is overdue")
-		}
+		coretest.One[PlacementDelayed](t, sentTo(alice, effects))
 	})
 	t.Run("with its placement in flight", func(t *testing.T) {
 		r := newShardRig(t)
 		r.ask(alice, inBlock(0))
 		r.store.Commit(r.seal()) // the answer is not here yet
-		m := told[RowLoaded](answer(r, read(t, r), r.row(alice)), alice)
+		m := coretest.Only[RowLoaded](sentTo(alice, answer(r, read(t, r), r.row(alice))))
 		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].Pending || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
 			t.Fatalf("loaded %+v", m)
 		}
@@ -273,12 +256,12 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r := newShardRig(t)
 		r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: 5})
 		e := read(t, r)
-		if m := told[RowLoaded](answer(r, e, store.UserRow{}), alice); len(m) != 1 || m[0].Row.BannedUntilMs != 5 {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, store.UserRow{}))); m.Row.BannedUntilMs != 5 {
 			t.Fatalf("queued: %+v", m)
 		}
 		e = read(t, r)
 		r.commit()
-		if m := told[RowLoaded](answer(r, e, store.UserRow{}), alice); len(m) != 1 || m[0].Row.BannedUntilMs != 5 {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, store.UserRow{}))); m.Row.BannedUntilMs != 5 {
 			t.Fatalf("written meanwhile: %+v", m)
 		}
 	})
@@ -294,7 +277,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		coretest.None[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))     // one is on its way
 		coretest.None[TellUser](t, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true})) // one store node may be gone
 		coretest.One[ReadRow](t, r.send(ShardTick{}))
-		if m := told[RowLoaded](r.send(RowRead{Generation: e.Generation, User: alice, Failed: true}), alice); len(m) != 1 || !m[0].Failed {
+		if m := coretest.One[RowLoaded](t, sentTo(alice, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true}))); !m.Failed {
 			t.Fatalf("loaded %+v", m)
 		}
 		coretest.One[ReadRow](t, r.send(ShardTick{}))
@@ -317,9 +300,7 @@ func TestShardFencesThePreviousOwner(t *testing.T) {
 	r.ask(bob, inBlock(0))
 	r.commit()
 	r.placed(r.open()...)
-	r.nowMs += RemoveMs
-	r.send(ShardTick{})
-	r.commit()
+	r.commitRemovals()
 	r.ask(alice, inBlock(0))
 	late := r.seal()
 

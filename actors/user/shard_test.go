@@ -14,7 +14,7 @@ func TestShardLimits(t *testing.T) {
 		for i := range ShardBlockUnconfirmedMax {
 			coretest.None[TellUser](t, r.ask(someone(i), inBlock(0)))
 		}
-		if m := told[PlacementRejected](r.ask(bob, inBlock(0)), bob); len(m) != 1 || m[0].Code != board.CodeBusy || m[0].WaitMs != BusyRetryMs {
+		if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(0)))); m.Code != board.CodeBusy || m.WaitMs != BusyRetryMs {
 			t.Fatalf("beyond %d placements of a block: %+v", ShardBlockUnconfirmedMax, m)
 		}
 		coretest.None[TellUser](t, r.ask(alice, inBlock(1)))
@@ -24,7 +24,7 @@ func TestShardLimits(t *testing.T) {
 		for i := range ShardUnconfirmedMax {
 			coretest.None[TellUser](t, r.ask(someone(i), inBlock(i/ShardBlockUnconfirmedMax)))
 		}
-		if m := told[PlacementRejected](r.ask(bob, inBlock(50)), bob); len(m) != 1 || m[0].Code != board.CodeBusy {
+		if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(50)))); m.Code != board.CodeBusy {
 			t.Fatalf("beyond %d placements: %+v", ShardUnconfirmedMax, m)
 		}
 		for len(r.shard.queue) > 0 { // a commit has room for a limited number of rows
@@ -41,7 +41,7 @@ func TestShardLimits(t *testing.T) {
 	t.Run("one placement a user", func(t *testing.T) {
 		r := newShardRig(t)
 		r.ask(alice, inBlock(0))
-		if m := told[PlacementRejected](r.ask(alice, inBlock(1)), alice); len(m) != 1 || m[0].Code != board.CodeBusy {
+		if m := coretest.One[PlacementRejected](t, sentTo(alice, r.ask(alice, inBlock(1)))); m.Code != board.CodeBusy {
 			t.Fatalf("a second placement: %+v", m)
 		}
 	})
@@ -50,14 +50,12 @@ func TestShardLimits(t *testing.T) {
 		r.ask(bob, inBlock(0))
 		r.commit() // stays pending and holds the low-water mark down
 		for i := range shardBlockTicketsMax {
-			if refused := told[PlacementRejected](r.ask(someone(i), inBlock(0)), someone(i)); len(refused) > 0 {
+			if refused := coretest.Only[PlacementRejected](sentTo(someone(i), r.ask(someone(i), inBlock(0)))); len(refused) > 0 {
 				if tickets := len(r.shard.blocks[0].ticketVersions); i < 200 || tickets+1 > shardBlockTicketsMax {
 					t.Fatalf("refused with %d tickets", tickets)
 				}
 				r.placed(r.open()...)
-				r.nowMs += RemoveMs
-				r.send(ShardTick{})
-				r.commit() // the low-water mark rises above all of them
+				r.commitRemovals() // the low-water mark rises above all of them
 				coretest.None[TellUser](t, r.ask(alice, inBlock(0)))
 				return
 			}
@@ -91,7 +89,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 			r.ask(alice, board.Point{X: 60, Y: 60})
 			c.change(r)
 			effects := r.send(ShardSlotGranted{})
-			refused := told[PlacementRejected](effects, alice)
+			refused := coretest.Only[PlacementRejected](sentTo(alice, effects))
 			if c.want == board.CodeOK {
 				if coretest.One[MakeShardCommit](t, effects); len(refused) != 0 {
 					t.Fatalf("refused: %+v", refused)
@@ -118,16 +116,14 @@ func TestShardCarriesTheSettingsOfTheSealing(t *testing.T) {
 	newer := coretest.Rules(r.rules, func(s *board.Settings) { s.CooldownMs = 5000 })
 	r.send(SettingsChanged{newer})
 	effects := r.commit()
-	made := told[PlacementRecorded](effects, alice)
+	made := coretest.Only[PlacementRecorded](sentTo(alice, effects))
 	if len(made) != 1 || made[0].Row.SettingsVersion != newer.Version() || made[0].Row != r.row(alice) {
 		t.Fatalf("made %+v, stored %+v", made, r.row(alice))
 	}
 	if r.store.Head(store.Shard(r.index)).Owner.SettingsVersion != newer.Version() {
 		t.Error("the head carries older settings")
 	}
-	if told := coretest.Only[TellUsers](effects); len(told) != 1 {
-		t.Errorf("users hear of the new settings %d times", len(told))
-	}
+	coretest.One[TellUsers](t, effects)
 }
 
 // Removals come before new placements, and a commit holds only the newest row of each user.
@@ -194,7 +190,7 @@ func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
 	r.ask(alice, inBlock(0))
 	r.commit()
 	effects := r.placed(r.open()...)
-	if m := told[PlacementApplied](effects, alice); len(m) != 1 || m[0].Sequence != 1 {
+	if m := coretest.One[PlacementApplied](t, sentTo(alice, effects)); m.Sequence != 1 {
 		t.Fatalf("placed: %+v", m)
 	}
 	coretest.None[TakeShardSlot](t, effects)
@@ -261,9 +257,7 @@ func TestShardLowWater(t *testing.T) {
 		t.Fatalf("low-water mark %d with ticket 2 open", lowWater())
 	}
 	r.placed(open[1])
-	r.nowMs += RemoveMs
-	r.send(ShardTick{})
-	r.commit() // commit 4
+	r.commitRemovals() // commit 4
 	if lowWater() != 5 || len(r.shard.blocks) != 0 {
 		t.Errorf("low-water mark %d with nothing open, %d blocks remembered", lowWater(), len(r.shard.blocks))
 	}
