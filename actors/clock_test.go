@@ -30,7 +30,7 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 			said := slices.ContainsFunc(m.node.Readiness().Reasons, func(r string) bool { return strings.Contains(r, "owns nothing") })
 			owns := slices.ContainsFunc(m.node.router.ownership.(*clusterOwnership).known.Load().shards[:], func(owner string) bool { return owner == m.address })
 			if said != want || owns == want {
-				t.Errorf("%s: says that it is odd: %v, owns something: %v", m.address, said, owns)
+				t.Errorf("%s: reports a wrong clock: %v, owns shards: %v; want %v, %v", m.address, said, owns, want, !want)
 			}
 		}
 		a, b := begin("a:1"), begin("b:1")
@@ -101,13 +101,13 @@ func TestDelayIsNotClockSkew(t *testing.T) {
 		}
 		clock.shift(400) // a jump of this node's clock shows at once
 		if got := skew(700, 50); got != 300 {
-			t.Errorf("after a jump of the own clock: %d", got)
+			t.Errorf("skew after this node's clock jumped = %d, want 300", got)
 		}
 		for range clockReadingsMax {
 			skew(-600, 100)
 		}
 		if got := skew(-600, 80); got != -1080 {
-			t.Errorf("a clock that was set back: %d", got)
+			t.Errorf("skew after the peer's clock was set back = %d, want -1080", got)
 		}
 		a.Stop(context.Background())
 		<-time.After(10 * time.Second)

@@ -35,8 +35,8 @@ type member struct {
 	address string
 	run     uint64
 	serving bool
-	served  bool // at any time
-	dead    bool // in the views of the others
+	served  bool // it has served at some time
+	dead    bool // the others consider it dead
 	cut     bool // nothing reaches it, nothing leaves it
 }
 
@@ -188,7 +188,7 @@ func placeUntil(t *testing.T, through func() *member, user string, nonce uint64,
 			begin = time.Now()
 			continue
 		case o.Verdict == board.VerdictRefused && !o.Code.Passing():
-			t.Errorf("%s: %v", user, o.Code)
+			t.Errorf("%s was refused for good: %v", user, o.Code)
 			return time.Since(begin), refused
 		case o.Verdict == board.VerdictRefused:
 			refused = append(refused, o.Code)
@@ -199,7 +199,7 @@ func placeUntil(t *testing.T, through func() *member, user string, nonce uint64,
 	return time.Since(begin), refused
 }
 
-// settleEqual waits until every node serves the same board, which replays from the journals.
+// settleEqual waits until every node serves the same board, and verifies it against the journals.
 func settleEqual(t *testing.T, members ...*member) {
 	t.Helper()
 	for _, m := range members {
@@ -234,7 +234,7 @@ func settleEqual(t *testing.T, members ...*member) {
 	}
 }
 
-// storm has users place through every node in turn, in a square of that side, until stopped.
+// storm makes users place through random nodes, within a square of side x side tiles, until stop is called.
 func storm(t *testing.T, members func() []*member, users, side int) (stop func() (placed int, slowest time.Duration)) {
 	var wait sync.WaitGroup
 	var mu sync.Mutex

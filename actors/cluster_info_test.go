@@ -16,7 +16,7 @@ func TestRegionsAndNodes(t *testing.T) {
 		<-time.After(time.Second)
 		regions := n.Regions(context.Background())
 		if len(regions) != 9 {
-			t.Fatalf("%d regions of a board of 300x300", len(regions))
+			t.Fatalf("got %d regions, want 9", len(regions))
 		}
 		for i, r := range regions {
 			want := uint64(0)
@@ -24,12 +24,12 @@ func TestRegionsAndNodes(t *testing.T) {
 				want = 1
 			}
 			if r.Owner != "alone" || r.Placements != want || r.PerSecond != float64(want)/rateSeconds || r.Rect.X != i%3*100 || r.Rect.Y != i/3*100 {
-				t.Errorf("region %+v", r)
+				t.Errorf("region %d = %+v, want %d placements on this node", i, r, want)
 			}
 		}
 		report := n.Cluster(context.Background())
 		if len(report.Members) != 1 || report.Members[0].Shards != board.Shards || !report.Members[0].Ready || report.Node != "alone" {
-			t.Errorf("cluster %+v", report)
+			t.Errorf("got %+v, want one ready member with all shards", report)
 		}
 	})
 }

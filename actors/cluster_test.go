@@ -22,7 +22,7 @@ import (
 func TestThreeNodesServeOneBoard(t *testing.T) {
 	slowest := inCluster(t, 0, nil)
 	if slowest > 2*time.Second {
-		t.Errorf("a placement took %v with nothing going wrong", slowest)
+		t.Errorf("a placement took %v without faults, want at most 2 s", slowest)
 	}
 }
 
@@ -36,7 +36,7 @@ func TestClusterNodeIsKilled(t *testing.T) {
 		c.nodes[2].kill()
 	})
 	if slowest > 6*time.Second {
-		t.Errorf("a placement took %v", slowest)
+		t.Errorf("a placement took %v, want at most 6 s", slowest)
 	}
 }
 
@@ -50,7 +50,7 @@ func TestClusterNodeDrainsAndAnotherJoins(t *testing.T) {
 		c.sendTo(c.nodes[0], c.nodes[1], d)
 	})
 	if slowest > 4*time.Second {
-		t.Errorf("a placement took %v", slowest)
+		t.Errorf("a placement took %v, want at most 4 s", slowest)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		hear := func(what string, fits func(wire.ServerMessage) bool) {
 			t.Helper()
 			for userID, c := range conns {
-				b.node.until(fmt.Sprintf("%s to hear %s", userID, what), func() bool { return c.has(fits) })
+				b.node.until(fmt.Sprintf("%s to receive %s", userID, what), func() bool { return c.has(fits) })
 			}
 		}
 		hear("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
@@ -105,7 +105,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		for userID := range conns {
 			a.node.wantAccepted(a.node.place(userID, 0, 1, 1, 1))
 		}
-		hear("of the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
+		hear("the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
 		stopAll(a, b)
 	})
 }
@@ -158,11 +158,11 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 			<-time.After(500 * time.Millisecond)
 		}
 		if _, took := crowd(); took > slow+time.Second {
-			t.Errorf("in the block where most place, a placement took %v", took)
+			t.Errorf("a placement in the busy block took %v, want at most %v", took, slow+time.Second)
 		}
 	})
 	if slowest > slow+time.Second {
-		t.Errorf("a placement took %v", slowest)
+		t.Errorf("a placement took %v, want at most %v", slowest, slow+time.Second)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestClusterQueries(t *testing.T) {
 				}
 				status, err := m.node.UserStatus(t.Context(), board.UserID(userID))
 				if err != nil || status.Turn != 2 || status.WaitMs < 50_000 {
-					t.Errorf("%s: %+v, %v", m.address, status, err)
+					t.Errorf("%s: status = %+v, %v; want turn 2 and a running cooldown", m.address, status, err)
 				}
 			}
 			b.node.want(b.node.place(userID, 0, 2, p.X, p.Y), board.VerdictRefused, board.CodeCooldown)
@@ -193,7 +193,7 @@ func TestClusterQueries(t *testing.T) {
 		b.node.want(b.node.place("user-1", 0, 3, 1, 1), board.VerdictRefused, board.CodeBanned)
 		for _, m := range []*member{a, b} {
 			if status, err := m.node.UserStatus(t.Context(), "user-1"); err != nil || status.BanReason != "Be kind." {
-				t.Errorf("%s: the banned user hears %+v, %v", m.address, status, err)
+				t.Errorf("%s: status = %+v, %v; want the ban's reason", m.address, status, err)
 			}
 		}
 		for i, m := range []*member{a, b} {
@@ -206,14 +206,14 @@ func TestClusterQueries(t *testing.T) {
 			})
 		}
 		if _, err := b.node.Clear(t.Context(), board.Rect{X: 0, Y: 0, Width: 1, Height: 1}, "not a name ", "test"); err == nil {
-			t.Error("a job of nobody was started")
+			t.Error("a job with an invalid author was started")
 		}
 		settleEqual(t, a, b)
 		stopAll(a, b)
 	})
 }
 
-// failingStore reports bad health while off is set.
+// failingStore reports bad health while failing is set.
 type failingStore struct {
 	store.Store
 	off atomic.Bool
@@ -287,7 +287,7 @@ func TestUnreachableOwner(t *testing.T) {
 		defer cancel()
 		o := a.node.Place(ctx, board.PlaceRequest{User: userID, Nonce: 1, At: board.Point{X: 1, Y: 1}, Colour: 5})
 		if o.Verdict != board.VerdictRefused || o.Code != board.CodeBusy || o.WaitMs != user.BusyRetryMs {
-			t.Errorf("%+v", o)
+			t.Errorf("got %+v, want busy with a retry hint", o)
 		}
 		n.locked(func() { n.unreachable = false })
 		placeUntil(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
@@ -306,11 +306,11 @@ func TestOutsiderJoins(t *testing.T) {
 		}
 		set(true)
 		if !a.node.winnerIsGone("b") || a.node.Readiness().Ready {
-			t.Errorf("a node that has met one outside the cluster is %+v", a.node.Readiness())
+			t.Errorf("after a commit by a non-member: got %+v, want not ready", a.node.Readiness())
 		}
 		set(false)
 		if r := a.node.Readiness(); strings.Contains(strings.Join(r.Reasons, " "), "no member") {
-			t.Errorf("the node from outside is a member now: %+v", r)
+			t.Errorf("the node has joined, but is still reported: %+v", r)
 		}
 		stopAll(a, b)
 	})
@@ -333,7 +333,7 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 		<-time.After(2 * time.Second)
 		for i := range 9 {
 			p := board.Point{X: i%3*100 + 7, Y: i/3*100 + 7}
-			placeUntil(t, func() *member { return c }, fmt.Sprintf("unheard-%d", i), 1, p)
+			placeUntil(t, func() *member { return c }, fmt.Sprintf("unpublished-%d", i), 1, p)
 		}
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()

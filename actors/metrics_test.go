@@ -16,7 +16,7 @@ func TestResendsAreCounted(t *testing.T) {
 		resends := func() float64 { return n.counter("placed_charges_resent_total", "") }
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		if resends() != 0 {
-			t.Fatalf("%v resends of a placement at ease", resends())
+			t.Fatalf("got %v resends without faults, want 0", resends())
 		}
 		st.SetScript(func(c mem.Call) mem.Outcome {
 			if c.Op == mem.OpCommit && c.Partition.Class == store.ClassBlock {

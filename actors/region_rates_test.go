@@ -37,10 +37,10 @@ func TestRegionRates(t *testing.T) {
 		<-time.After(time.Second)
 		rates := gatherRates(t, newRegionRates(n.Regions, "alone"))
 		if len(rates) != 9 || rates["02,01"] != 1.0/rateSeconds || rates["00,00"] != 0 {
-			t.Errorf("rates %v", rates)
+			t.Errorf("got %v, want 9 rates, with one placement in region 02,01", rates)
 		}
 		if rates := gatherRates(t, newRegionRates(n.Regions, "another")); len(rates) != 0 {
-			t.Errorf("rates %v of a node that owns nothing", rates)
+			t.Errorf("got %v, want no rates from a node that owns nothing", rates)
 		}
 	})
 }
@@ -57,7 +57,7 @@ func TestRegionRatesAreBounded(t *testing.T) {
 	}
 	rates := gatherRates(t, newRegionRates(func(context.Context) []board.RegionReport { return list }, "b"))
 	if len(rates) != regionRatesMax {
-		t.Fatalf("%d rates", len(rates))
+		t.Fatalf("got %d rates, want %d", len(rates), regionRatesMax)
 	}
 	for i := 9_999; i >= 9_801; i -= 2 {
 		if rates[fmt.Sprintf("%02d,%02d", i%100, i/100)] != float64(i) {
@@ -72,12 +72,12 @@ func TestBlockRates(t *testing.T) {
 	r.add(101, 1, 10)
 	r.add(101, 2, 5)
 	if got := r.perSecond(101); got[1] != 3 || got[2] != 0.5 {
-		t.Errorf("rates %v", got)
+		t.Errorf("got %v, want rates 3 and 0.5", got)
 	}
 	if got := r.perSecond(110); got[1] != 1 || got[2] != 0.5 {
-		t.Errorf("rates %v, the first second is over ten seconds ago", got)
+		t.Errorf("after the first second expired: got %v, want rates 1 and 0.5", got)
 	}
 	if got := r.perSecond(1 << 40); len(got) != 0 {
-		t.Errorf("rates %v of long ago", got)
+		t.Errorf("much later: got %v, want no rates", got)
 	}
 }

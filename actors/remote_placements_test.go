@@ -36,7 +36,7 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 					o = through.Place(ctx, r)
 				}
 				if took := time.Since(began); o.Verdict != board.VerdictAccepted || took > 1500*time.Millisecond {
-					t.Errorf("%s: %+v after %v", r.User, o, took)
+					t.Errorf("%s: got %+v after %v, want accepted within 1.5 s", r.User, o, took)
 				}
 			})
 		}
@@ -57,34 +57,34 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	}
 	add()
 	if o := answer(board.VerdictRefused, board.CodeCooldown, 7); o.Verdict != board.VerdictRefused || o.WaitMs != 9000 {
-		t.Errorf("the only copy: %+v", o)
+		t.Errorf("without a resend: got %+v, want the refusal unchanged", o)
 	}
 	if n := len(open.orphans(singleNode{"a:1"}, false)); n != 0 {
-		t.Errorf("%d are open after a final answer", n)
+		t.Errorf("got %d orphans after a final answer, want 0", n)
 	}
 	for code, want := range map[board.Code]board.Verdict{
 		board.CodeCooldown: board.VerdictUnknown, board.CodeBusy: board.VerdictUnknown, board.CodeSuperseded: board.VerdictRefused,
 	} {
 		add()
 		if n := len(open.orphans(singleNode{"b:1"}, false)); n != 0 {
-			t.Errorf("%d are sent again though their node is alive", n)
+			t.Errorf("got %d orphans while their node is alive, want 0", n)
 		}
 		if n := len(open.orphans(singleNode{"a:1"}, false)); n != 1 {
-			t.Errorf("%d are sent again", n)
+			t.Errorf("got %d orphans after their node left, want 1", n)
 		}
 		answer(board.VerdictRefused, board.CodeBusy, 8) // another placement
 		answer(board.VerdictCharged, board.CodeOK, 7)   // not final
 		if n := len(open.orphans(singleNode{"a:1"}, true)); n != 1 {
-			t.Errorf("%d are sent a third time", n)
+			t.Errorf("got %d orphans for the second resend, want 1", n)
 		}
 		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > user.BusyRetryMs || o.Code != board.CodeOK) {
-			t.Errorf("one of three copies, %v: %+v", code, o)
+			t.Errorf("%v after a resend: got %+v, want %v", code, o, want)
 		}
 	}
 	add()
 	open.forget(1)
 	if n := len(open.orphans(singleNode{"a:1"}, true)); n != 0 {
-		t.Errorf("%d of a session that is over", n)
+		t.Errorf("got %d orphans of a closed session, want 0", n)
 	}
 }
 

@@ -30,10 +30,10 @@ func TestMalformedEnvelopesAreLogged(t *testing.T) {
 		<-time.After(10 * time.Second)
 		synctest.Wait()
 		if n := strings.Count(log.String(), "does not decode\" node=b:1 error="); n != seconds {
-			t.Errorf("said %d times within %d s:\n%s", n, seconds, log.String())
+			t.Errorf("got %d log lines, want %d:\n%s", n, seconds, log.String())
 		}
 		if n := a.counter("placed_envelopes_total", "malformed"); n != flood*seconds {
-			t.Errorf("%v were counted", n)
+			t.Errorf("counted %v malformed envelopes, want %d", n, flood*seconds)
 		}
 	})
 }

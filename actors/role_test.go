@@ -37,14 +37,14 @@ func TestEdgeNeverBecomesAnOwner(t *testing.T) {
 		edge.node.Deliver("owner", envelope.Encode(user.Addressed{User: "ada", Message: place}))
 		<-time.After(time.Second)
 		if users := edge.node.users.Load(); users != 0 {
-			t.Errorf("the edge runs %d users", users)
+			t.Errorf("the edge runs %d user actors, want 0", users)
 		}
 		st, ctx, head := owner.node.StoreForEdges(), t.Context(), store.Head{Version: 1, Attempt: 1}
 		_, shardErr := st.Commit(ctx, &store.Commit{Partition: store.Shard(0), Head: head})
 		_, blockErr := st.Commit(ctx, &store.Commit{Partition: store.Block(0), Head: head, Rows: []store.Row{{Value: []byte{1}}}})
 		for i, err := range []error{shardErr, blockErr, st.Create(ctx, store.Meta{}), st.PutSnapshot(ctx, 0, store.Snapshot{Version: 1})} {
 			if !errors.Is(err, errOwnerOnly) {
-				t.Errorf("write %d of an edge: %v", i, err)
+				t.Errorf("write %d of an edge: got %v, want errOwnerOnly", i, err)
 			}
 		}
 	})
@@ -56,7 +56,7 @@ func TestOwnerKeepsServing(t *testing.T) {
 		owner.node.store.(*failingStore).off.Store(true)
 		<-time.After(time.Minute)
 		if !edge.node.OthersServe() || !edge.node.Readiness().Ready {
-			t.Errorf("the edge sees %+v and is %+v", edge.Peers(), edge.node.Readiness())
+			t.Errorf("peers = %+v, readiness = %+v; want a serving owner and a ready edge", edge.Peers(), edge.node.Readiness())
 		}
 	})
 }

@@ -29,7 +29,7 @@ type layer struct {
 	user   board.UserID // "": a clear
 	colour board.Colour
 	atMs   int64
-	job    string // of a clear
+	job    string // the ID of the clear
 }
 
 type modelJob struct {
@@ -131,7 +131,7 @@ func (m *moderated) start(t *rapid.T, j board.Job, users []board.UserID) {
 		t.Fatal(err)
 	}
 	if done := m.finish(t, j, users); done.Placed != plan.Tiles {
-		t.Fatalf("the dry run told of %d tiles, %d were written", plan.Tiles, done.Placed)
+		t.Fatalf("the dry run predicted %d tiles, %d were written", plan.Tiles, done.Placed)
 	}
 }
 
@@ -167,7 +167,7 @@ func (m *moderated) check(t *rapid.T) {
 			t.Fatal(err)
 		}
 		if want := m.colour(at); tile.Colour != want {
-			t.Fatalf("%v shows colour %d, want %d: on it were put %+v, and the jobs are %+v", at, tile.Colour, want, m.layers[at], m.jobs)
+			t.Fatalf("%v shows colour %d, want %d; layers %+v, jobs %+v", at, tile.Colour, want, m.layers[at], m.jobs)
 		}
 	}
 }

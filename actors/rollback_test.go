@@ -46,12 +46,12 @@ func (n *node) rollBack(j board.Job) board.Job {
 		return job.Done
 	})
 	if plan.Tiles != job.Placed || plan.Job.Rect != job.Rect {
-		n.t.Errorf("the dry run said %+v, the job %+v", plan, job)
+		n.t.Errorf("the dry run %+v differs from the job %+v", plan, job)
 	}
 	<-time.After(time.Second)
 	picture, err := n.picture(n.t.Context(), plan.Picture)
 	if err != nil || !slices.Equal(picture, plan.Colours) {
-		n.t.Errorf("the picture of the dry run is not what came out (%v)", err)
+		n.t.Errorf("the picture of the dry run differs from the board (%v)", err)
 	}
 	return job
 }
@@ -76,10 +76,10 @@ func TestRollbackAndUndo(t *testing.T) {
 			{5, 5}: "2 user", {6, 5}: "3 rollback", {7, 5}: "4 user", {150, 5}: "0 rollback", {250, 250}: "0 rollback",
 		} {
 			if got := n.colourOf(at[0], at[1]); got != want {
-				t.Errorf("tile %v after the roll-back: %s, want %s", at, got, want)
+				t.Errorf("tile %v after the rollback: %s, want %s", at, got, want)
 			}
 		}
-		n.paint("cyd", 1, 150, 5, 6) // after the roll-back: the undo leaves it alone
+		n.paint("cyd", 1, 150, 5, 6) // after the rollback: the undo leaves it alone
 		undo := n.rollBack(board.Job{Undoes: job.ID, By: "ops", Why: "not a vandal"})
 		if undo.Placed != 2 || undo.Undoes != job.ID {
 			t.Errorf("undo %+v, want two tiles", undo)
@@ -90,7 +90,7 @@ func TestRollbackAndUndo(t *testing.T) {
 			}
 		}
 		if job = n.rollBack(board.Job{Rect: board.Rect{X: 100, Width: 200, Height: 300}, SinceMs: since, By: "ops"}); job.Placed != 2 {
-			t.Errorf("roll-back of a place: %+v, want two tiles", job)
+			t.Errorf("rollback of a rectangle: %+v, want two tiles", job)
 		}
 		compareHistories(n) // operators' writes are in the tiles' histories and in no user's
 	})
@@ -100,14 +100,14 @@ func TestRollbacksRefused(t *testing.T) {
 	bubble(t, mem.New(), nil, func(n *node) {
 		rect, past := board.Rect{Width: 10, Height: 10}, time.Now().Add(-time.Hour).UnixMilli()
 		for what, j := range map[string]board.Job{
-			"no time":         {Rect: rect, By: "ops"},
-			"the future":      {Rect: rect, By: "ops", SinceMs: time.Now().Add(time.Hour).UnixMilli()},
-			"off the board":   {Rect: board.Rect{X: 300, Width: 5, Height: 5}, By: "ops", SinceMs: past},
-			"no such user":    {Rect: rect, By: "ops", SinceMs: past, User: "\x00"},
-			"nobody":          {Rect: rect, SinceMs: past},
-			"a long reason":   {Rect: rect, By: "ops", SinceMs: past, Why: strings.Repeat("x", board.WhyBytesMax+1)},
-			"no such job":     {By: "ops", Undoes: "00000000000000ff"},
-			"no job's number": {By: "ops", Undoes: "../jobs"},
+			"no time":        {Rect: rect, By: "ops"},
+			"the future":     {Rect: rect, By: "ops", SinceMs: time.Now().Add(time.Hour).UnixMilli()},
+			"off the board":  {Rect: board.Rect{X: 300, Width: 5, Height: 5}, By: "ops", SinceMs: past},
+			"no such user":   {Rect: rect, By: "ops", SinceMs: past, User: "\x00"},
+			"no author":      {Rect: rect, SinceMs: past},
+			"a long reason":  {Rect: rect, By: "ops", SinceMs: past, Why: strings.Repeat("x", board.WhyBytesMax+1)},
+			"no such job":    {By: "ops", Undoes: "00000000000000ff"},
+			"invalid job ID": {By: "ops", Undoes: "../jobs"},
 		} {
 			if _, err := n.Rollback(n.t.Context(), j); !errors.Is(err, board.ErrRefused) {
 				t.Errorf("%s: %v, want ErrRefused", what, err)
@@ -117,7 +117,7 @@ func TestRollbacksRefused(t *testing.T) {
 			}
 		}
 		if jobs, err := n.Jobs(n.t.Context()); err != nil || len(jobs) != 0 {
-			t.Errorf("jobs %+v, %v", jobs, err)
+			t.Errorf("Jobs = %+v, %v; want none", jobs, err)
 		}
 	})
 }

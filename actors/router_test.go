@@ -75,11 +75,11 @@ func TestForwardedOnce(t *testing.T) {
 			switch m := m.(type) {
 			case region.ApplyPlacements:
 				if !m.Forwarded {
-					t.Errorf("placements are sent on as if for the first time")
+					t.Error("forwarded placements are not marked as forwarded")
 				}
 			case region.PullBlock:
 				if m.From != "c:1" {
-					t.Errorf("the block would go to %s, c:1 asked", m.From)
+					t.Errorf("PullBlock.From = %s, want c:1", m.From)
 				}
 			}
 		}
@@ -95,7 +95,7 @@ func TestRegionsComeAndGo(t *testing.T) {
 		first := a.router.region(id)
 		a.router.forgetRegion(id)
 		if second := a.router.region(id); second.Id == first.Id {
-			t.Errorf("both are %s", first.Id)
+			t.Errorf("both regions have the name %s", first.Id)
 		}
 		a.Stop(context.Background())
 		<-time.After(10 * time.Second)

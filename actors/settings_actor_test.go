@@ -29,7 +29,7 @@ func TestPlanInANode(t *testing.T) {
 		<-time.After(time.Minute + settings.TickMs*time.Millisecond + time.Second)
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeFrozen)
 		if got := n.counter("placed_settings_plan_total", "carried_out"); got != 1 {
-			t.Errorf("%v steps are counted", got)
+			t.Errorf("counted %v planned changes, want 1", got)
 		}
 		freeze(n, "c", 2*time.Minute+time.Second, true)
 	})

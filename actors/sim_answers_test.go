@@ -47,23 +47,23 @@ func (k *checker) answer(id board.UserID, o *board.PlaceOutcome) {
 // answered checks that a session gets only answers for its own user, and none for a session of an earlier process (I8).
 func (k *checker) answered(s *simSession, o *board.PlaceOutcome) {
 	if r := k.requests[o.Nonce]; r == nil || r.user != s.c.id {
-		k.w.fail("I8", "session %d of %s gets another's answer: %+v", s.id, s.c.id, *o)
+		k.w.fail("I8", "session %d of %s got the answer for another user: %+v", s.id, s.c.id, *o)
 	}
 }
 
 // arrived checks that a message from another node was meant for this process, and is not forwarded in circles (I7).
 func (k *checker) arrived(p *simPacket, n *simNode) {
 	if p.meant != n.node.Incarnation {
-		k.w.fail("incarnation", "%s, run %x, takes a packet for run %x", n.node.Address, n.node.Incarnation, p.meant)
+		k.w.fail("incarnation", "%s, incarnation %x, accepted a packet for incarnation %x", n.node.Address, n.node.Incarnation, p.meant)
 	}
 	if p.hops > simForwardsMax {
-		k.w.fail("I7", "%s gets a message of kind %d that was sent on %d times", n.node.Address, p.envelope[1], p.hops-1)
+		k.w.fail("I7", "%s got a message of kind %d that was forwarded %d times", n.node.Address, p.envelope[1], p.hops-1)
 	}
 }
 
 // status checks that a session is not told of a turn that is not durable (I8).
 func (k *checker) status(s board.UserStatus) {
 	if durable := k.shard(s.User.Shard()).rows[s.User].Turn; s.Turn > durable+1 {
-		k.w.fail("I8", "%s hears of turn %d, durable is %d", s.User, s.Turn, durable)
+		k.w.fail("I8", "%s got next turn %d, but the last durable turn is %d", s.User, s.Turn, durable)
 	}
 }

@@ -25,12 +25,12 @@ type checker struct {
 	placed     map[placementKey]board.Placement
 	tickets    map[board.Ticket]bool
 	newest     map[board.UserID]board.Placement
-	entries    map[userTurn]board.Entry // where each user's turns stand in the journals
+	entries    map[userTurn]board.Entry // the journal entry of each turn
 	sealers    map[uint64]coreInstance  // by attempt id
 	attempts   map[attemptKey][]byte    // sealed heads and rows
-	written    map[board.UserID]int     // rows of the user in commits
+	written    map[board.UserID]int     // how often each user's row was written
 	placements int
-	beats      int
+	beats      int // how many matched a session's mirror
 }
 
 type userTurn struct {
@@ -57,7 +57,7 @@ type attemptKey struct {
 // shardSeen is the state of a shard according to its commits.
 type shardSeen struct {
 	state   store.ShardState
-	version uint64 // of the settings
+	version uint64 // the settings version
 	rows    map[board.UserID]store.UserRow
 }
 
@@ -158,9 +158,9 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 		w.fail("I3", "row of %s: sequence %d after %d", userID, row.Sequence, old.Sequence)
 	case row.Turn == old.Turn+1 && old.Turn > 0 && row.AtMs < old.AtMs+k.rules.Cooldowns.MinSince(old.SettingsVersion) &&
 		row.AtMs < old.AtMs+k.smallest(old.SettingsVersion, row.SettingsVersion):
-		w.fail("I1", "row of %s: charged at %d after %d", userID, row.AtMs, old.AtMs)
+		w.fail("I1", "row of %s: recorded at %d after %d", userID, row.AtMs, old.AtMs)
 	case row.Turn == old.Turn+1 && old.BannedUntilMs > row.AtMs && row.BannedUntilMs > row.AtMs:
-		w.fail("ban", "row of %s: charged at %d, banned until %d", userID, row.AtMs, row.BannedUntilMs)
+		w.fail("ban", "row of %s: recorded at %d, banned until %d", userID, row.AtMs, row.BannedUntilMs)
 	}
 	newest := userTurn{userID, row.Turn}
 	if row.Sequence == 0 && row.Turn > 0 {
@@ -213,7 +213,7 @@ func (k *checker) promises(c *store.Commit, seen *shardSeen, state *store.ShardS
 			continue
 		}
 		if _, twice := k.charged[key]; twice {
-			w.fail("I3", "%v: charged twice: %+v", c.Partition, o)
+			w.fail("I3", "%v: recorded twice: %+v", c.Partition, o)
 		}
 		k.charged[key] = o
 		if o.SettingsVersion != c.Head.Owner.SettingsVersion || o.AtMs != state.LastAtMs {
@@ -232,7 +232,7 @@ func (k *checker) promises(c *store.Commit, seen *shardSeen, state *store.ShardS
 	}
 	for _, o := range seen.state.Open {
 		if _, ok := k.placed[placementKey{o.User, o.Turn, o.Nonce}]; !ok && !open[o.Ticket] {
-			w.fail("I2", "%v: closed before it was placed: %+v", c.Partition, o)
+			w.fail("I2", "%v: removed from the outbox before it was applied: %+v", c.Partition, o)
 		}
 	}
 }
@@ -276,36 +276,36 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 	o, ok := k.charged[key]
 	if !ok || o.Ticket != p.Ticket || o.At != p.Point() || o.Colour != p.Colour || o.AtMs != p.AtMs || o.Kind != p.Kind ||
 		o.SettingsVersion != p.SettingsVersion || o.Node != p.Node {
-		w.fail("I2", "placement %+v is not what was charged: %+v", p, o)
+		w.fail("I2", "placement %+v differs from its outbox entry: %+v", p, o)
 	}
 	want := previous[p.Point()]
 	if chunk := full.Chunks[p.Chunk.Slot()]; want == 0 && chunk != nil {
 		want = chunk.Versions.At(int(p.Tile))
 	}
 	if p.PreviousVersion != want {
-		w.fail("I6", "placement %+v: the tile's version before was %d", p, want)
+		w.fail("I6", "placement %+v: want previous version %d", p, want)
 	}
 	k.placed[key], k.tickets[p.Ticket] = p, true
 	if p.Kind != board.KindUser {
 		if p.UserPrevious != (board.Entry{}) {
-			w.fail("I6", "placement %+v is in no user's history", p)
+			w.fail("I6", "an operator's placement %+v links to a user's history", p)
 		}
 		return
 	}
 	if want := k.entries[userTurn{p.User, p.Turn - 1}]; p.UserPrevious != want {
-		w.fail("I6", "placement %+v: the user's placement before is in %+v", p, want)
+		w.fail("I6", "placement %+v: want the user's previous placement in %+v", p, want)
 	}
 	k.entries[userTurn{p.User, p.Turn}] = in
 	r := k.requests[p.Nonce]
 	if r == nil || r.user != p.User || r.at != p.Point() || r.colour != p.Colour || r.turn != 0 && r.turn != p.Turn {
-		w.fail("I3", "placement %+v is not what was asked for: %+v", p, r)
+		w.fail("I3", "placement %+v differs from its request: %+v", p, r)
 	}
 	before, any := k.newest[p.User]
 	if p.Turn != before.Turn+1 {
 		w.fail("I3", "turn %d of %s after %d", p.Turn, p.User, before.Turn)
 	}
 	if any && p.AtMs < before.AtMs+k.smallest(before.SettingsVersion, p.SettingsVersion) {
-		w.fail("I1", "%s placed at %d and at %d, with at least %d between", p.User, before.AtMs, p.AtMs,
+		w.fail("I1", "%s placed at %d and at %d, want at least %d ms between them", p.User, before.AtMs, p.AtMs,
 			k.smallest(before.SettingsVersion, p.SettingsVersion))
 	}
 	k.newest[p.User] = p
@@ -340,7 +340,7 @@ func (k *checker) conflict(instance coreInstance, attempt uint64, r store.Result
 	}
 }
 
-// diverged is called when a mirror that should be right is not.
+// diverged reports a mirror whose hashes differ from a heartbeat.
 func (k *checker) diverged(m *simMirror) {
 	if m.s.n.feedCrashed {
 		return // a fresh feed has not seen every block again

@@ -18,21 +18,21 @@ type simClient struct {
 	sessions []*simSession
 	now      *simRequest
 	old      []*simRequest
-	last     *simRequest // of the quiet phase
+	last     *simRequest // the placement that must succeed after the faults have stopped
 	triedMs  int64
 }
 
 // simRequest is a placement as its user knows it: retries keep the turn and the nonce.
 type simRequest struct {
 	user     board.UserID
-	turn     uint64 // 0: whatever the turn is
+	turn     uint64 // 0: the next turn
 	nonce    uint64
 	at       board.Point
 	colour   board.Colour
 	accepted bool
 }
 
-// simHTTP marks sessions that stand for a waiting HTTP request: nobody hears the answer.
+// simHTTP marks sessions that stand for a waiting HTTP request: nobody reads the answer.
 const simHTTP wire.SessionID = 1 << 40
 
 // chooseShards picks the few shards that the users of this seed fall into.

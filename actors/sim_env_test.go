@@ -169,7 +169,7 @@ func (a *simActor) restart() {
 // simTask stands for a goroutine. It is a coroutine, so it runs only while the scheduler waits for it.
 type simTask struct {
 	run    func()
-	sealer coreInstance // of the commit that it sends
+	sealer coreInstance // the core whose commit it sends
 	next   func() (struct{}, bool)
 	yield  func(struct{}) bool
 	stop   func()

@@ -118,11 +118,11 @@ func (w *world) crashNode(n *simNode) {
 	next.serving = w.odds.nodes == 1
 	w.nodes[n.index] = next
 	if w.odds.nodes > 1 && w.chance(0.3) {
-		w.log("%s goes on, alone", n.node.Address)
+		w.log("%s keeps running in isolation", n.node.Address)
 		n.cutToMs = w.nowMs + 1<<40
 		n.see(nil)
 		w.ghosts = append(w.ghosts, n)
-		w.after(w.between(500, 8000), "ghost ends", n.end)
+		w.after(w.between(500, 8000), "zombie ends", n.end)
 	} else {
 		n.end()
 	}
@@ -207,10 +207,10 @@ func (w *world) moveSessions(n *simNode) {
 	}
 }
 
-// forgetSome lets a node forget a shard.
+// forgetSome makes a shard reload.
 func (w *world) forgetSome(n *simNode) {
 	s := w.pick(n.shards)
-	w.log("%s forgets", s.box.name)
+	w.log("%s reloads", s.box.name)
 	s.receive(processPaused{})
 }
 
@@ -226,17 +226,17 @@ func (w *world) repeatAfterReload(shard *simActor, request user.RequestPlacement
 // pauseNode pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
 func (w *world) pauseNode(n *simNode) {
 	n.standsToMs = w.nowMs + w.between(50, 8000)
-	w.log("%s stands still", n.node.Address)
+	w.log("%s is paused", n.node.Address)
 	for _, o := range w.nodes {
 		if o != n && w.chance(0.5) {
-			o.later(w.between(0, 4000), "misses a node", func() {
+			o.later(w.between(0, 4000), "drops a paused node", func() {
 				if n.isPaused() {
 					o.see(slices.DeleteFunc(slices.Clone(o.view.Members), func(m cluster.Member) bool { return m.Address == n.node.Address }))
 				}
 			})
 		}
 	}
-	n.later(w.between(0, 100), "goes on", func() {
+	n.later(w.between(0, 100), "resumes", func() {
 		w.gossip(n)
 		if w.chance(0.7) {
 			n.sys.Paused(0)

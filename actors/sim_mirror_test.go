@@ -16,9 +16,9 @@ type simMirror struct {
 	tick        uint64
 	complete    uint64 // no frame up to here is missing
 	incarnation uint64
-	based       bool // frames go on from the positions
+	based       bool // this connection has got its base, or resumes
 	everBased   bool
-	positioned  bool // the positions are those of the incarnation
+	positioned  bool // the chunks' positions come from this incarnation
 	loading     bool
 	asked       bool
 	askedMs     int64
@@ -27,10 +27,10 @@ type simMirror struct {
 
 type simChunk struct {
 	tiles    board.Tiles
-	held     uint64
-	position uint64
-	tick     uint64 // of the newest section: one of an older or the same tick is a repeat
-	wrong    bool
+	held     uint64 // the sequence of tiles
+	position uint64 // the sequence that the stream of frames has reached
+	tick     uint64 // the tick of the newest section; sections up to it are duplicates
+	wrong    bool   // its hash differs from the node's
 }
 
 func newSimMirror(s *simSession, settings board.Settings) *simMirror {
@@ -70,13 +70,13 @@ func (m *simMirror) hello(h *wire.Hello) {
 	m.positioned = m.positioned && m.incarnation == h.Incarnation
 	if m.positioned {
 		subscribe.Resume = &wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: m.complete}
-		m.based = true // the frames that follow go on from where the last connection ended
+		m.based = true // the frames that follow continue where the last connection ended
 	}
 	m.incarnation = h.Incarnation
 	m.s.say(subscribe)
 }
 
-// adopt takes new settings: chunks that leave the board are forgotten, new ones stand at 0.
+// adopt applies new settings. It forgets chunks that leave the board; new ones start at sequence 0.
 func (m *simMirror) adopt(s board.Settings) {
 	m.settings = s
 	for id := range m.chunks {
@@ -160,7 +160,7 @@ func (m *simMirror) frame(f *wire.Frame) {
 	if f.Repair {
 		m.asked = false
 	}
-	m.each(func(board.ChunkID, *simChunk) {})
+	m.each(func(board.ChunkID, *simChunk) {}) // creates missing chunks
 	for i := range f.Sections {
 		x := &f.Sections[i]
 		if c := m.chunks[x.Chunk]; c != nil && m.sees(x.Chunk) {
@@ -243,9 +243,9 @@ func (m *simMirror) next() {
 // String describes the mirror's position.
 func (m *simMirror) String() string {
 	if m == nil {
-		return "nothing heard"
+		return "no Hello yet"
 	}
-	text := fmt.Sprintf("based %v, loading %v, asked %v;", m.based, m.loading, m.asked)
+	text := fmt.Sprintf("has base %v, loading %v, repairing %v;", m.based, m.loading, m.asked)
 	m.each(func(id board.ChunkID, c *simChunk) {
 		if c.held != c.position || c.wrong {
 			text += fmt.Sprintf(" chunk %v: held %d, position %d, wrong %v;", id, c.held, c.position, c.wrong)
@@ -271,7 +271,7 @@ func (m *simMirror) heartbeat(h *wire.Heartbeat) {
 		return
 	}
 	if m.asked {
-		m.asked = false // the answer was lost with the node's notes, or is still under way
+		m.asked = false // the answer was dropped, or is still in flight
 		return
 	}
 	if !m.settled() || m.hashing {

@@ -32,8 +32,8 @@ var mutants = map[string][]patch{
 	"checks not repeated at sealing": {{"user/shard_seal.go", "CheckPlacement(entry.At, entry.Colour);", "OLD !MUTANT &&"}},
 	"removal over a newer placement": {fullCommits, {"user/shard_seal.go", "entry.previous != nil", "!MUTANT && OLD"}},
 	"ban forgotten by a removal":     {{"user/shard_seal.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
-	"clock follows the wall":         {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
-	"row read taken as it is":        {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"shard clock runs backwards":     {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
+	"stale row used":                 {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
 	"stale generation accepted": {
 		{"user/shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
 		{"user/shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
@@ -62,7 +62,7 @@ var mutants = map[string][]patch{
 
 	// Feed, subscribers and settings.
 	"gap in the feed ignored": {{"feed/feed.go", "c := f.chunk(t.Chunk)", "OLD; if MUTANT { c.received = max(c.received, t.Sequence-1) }"}},
-	"image of an old owner taken": {{
+	"outdated image accepted": {{
 		"feed/feed.go", "c := f.chunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},

@@ -18,11 +18,11 @@ const simBoard = "sim"
 // simForwardsMax is how often a message may travel between nodes: to its owner, and once more if that was the wrong node.
 const simForwardsMax = 2
 
-// simPacket is a packet under way.
+// simPacket is a packet in flight.
 type simPacket struct {
 	from     cluster.Identity
 	to       cluster.Member // as its sender knows it
-	meant    uint64         // the run that it is for
+	meant    uint64         // the incarnation that the sender addressed
 	envelope []byte
 	hops     int // deliveries of this message between nodes, this one included
 }
@@ -116,7 +116,7 @@ type hopped struct {
 	hops    int
 }
 
-// withHops marks what may be forwarded.
+// withHops adds the hop count to a message that may be forwarded.
 func (w *world) withHops(m any) any {
 	switch m.(type) {
 	case user.Addressed, region.ApplyPlacements:

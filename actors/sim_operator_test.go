@@ -20,9 +20,9 @@ type simBan struct {
 	user    board.UserID
 	untilMs int64
 	applied bool // durable
-	// copies have reached a user actor and may each be written once. The simulated network repeats messages; nodes never resend a ban.
+	// copies counts deliveries to a user actor; each may be written once. The simulated network repeats messages; nodes never resend a ban.
 	copies  int
-	earlier int // rows of the user in commits when it was asked for
+	earlier int // how often the user's row had been written before the request
 }
 
 // simJob is an operator's job.

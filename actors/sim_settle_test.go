@@ -113,7 +113,7 @@ func (c *simClient) calm() {
 		return
 	}
 	if w.nowMs < w.lastFromMs {
-		return // old messages may still be served by nodes that own nothing of it
+		return // old messages may still be served by nodes that are not the owner
 	}
 	if c.now == nil && c.last == nil {
 		c.last = &simRequest{user: c.id, turn: c.turn, nonce: w.rand.Uint64(), at: board.Point{X: w.rand.IntN(simSide), Y: w.rand.IntN(simSide)}, colour: 3}
@@ -131,7 +131,7 @@ func (c *simClient) calm() {
 	}
 }
 
-// settled describes what has not settled yet.
+// settled describes what has not settled yet, or returns "".
 func (w *world) settled() string {
 	for _, c := range w.clients {
 		if c.last == nil || !c.last.accepted || c.now != nil {
@@ -190,7 +190,7 @@ func (k *checker) journals() {
 	w := k.w
 	for key, o := range k.charged {
 		if _, ok := k.placed[key]; !ok {
-			w.fail("I2", "charged and never placed: %+v", o)
+			w.fail("I2", "recorded but never applied: %+v", o)
 		}
 	}
 	for _, r := range k.requests {
@@ -220,12 +220,12 @@ func (k *checker) journals() {
 // differ describes the visible differences between two states of a block. Low-water marks may be higher in memory.
 func differ(a, b *store.BlockState) string {
 	if a.Version != b.Version {
-		return "another version"
+		return "the versions differ"
 	}
 	for slot := range a.Chunks {
 		x, y := a.Chunks[slot], b.Chunks[slot]
 		if (x == nil) != (y == nil) || x != nil && !x.Equal(y) {
-			return "another chunk"
+			return "a chunk differs"
 		}
 	}
 	for shard, t := range a.Shards {
@@ -257,7 +257,7 @@ func (k *checker) replicas() {
 		}
 		for _, s := range n.subscribers {
 			if s.shell.(*subscriberActor).core.Hashes() != n.feedCore().Hashes() {
-				w.fail("I5", "%s has other hashes than the feed", s.box.name)
+				w.fail("I5", "%s and the feed have different hashes", s.box.name)
 			}
 		}
 	}
@@ -269,7 +269,7 @@ func (k *checker) replicas() {
 					want = full.Chunks[id.Slot()]
 				}
 				if have.held != want.Sequence || have.tiles != want.Tiles {
-					w.fail("I5", "session %d of %s on %s: chunk %v stands at %d (position %d, tick %d of %d), the journal at %d", s.id, c.id,
+					w.fail("I5", "session %d of %s on %s: chunk %v is at sequence %d (position %d, tick %d of %d), the journal at %d", s.id, c.id,
 						s.n.node.Address, id, have.held, have.position, have.tick, s.mirror.tick, want.Sequence)
 				}
 			})

@@ -59,7 +59,7 @@ func report(t *testing.T, seed uint64) {
 	t.Helper()
 	r := runSeed(seed, true)
 	if r.failure == nil {
-		t.Fatalf("seed %d failed, and does not when it is run again: the simulation is not deterministic", seed)
+		t.Fatalf("seed %d failed, but passed when replayed: the simulation is not deterministic", seed)
 	}
 	trace := r.trace
 	if len(trace) > simTraceMax && os.Getenv("PLACED_SIM_TRACE") != "all" {
@@ -80,7 +80,7 @@ func TestSim(t *testing.T) {
 		report(t, failed)
 	}
 	if placements < int64(seeds) {
-		t.Fatalf("%d seeds made %d placements only", seeds, placements)
+		t.Fatalf("%d seeds made only %d placements", seeds, placements)
 	}
 	t.Logf("%d seeds, %d placements", seeds, placements)
 }
@@ -118,7 +118,7 @@ func TestSimEndedProcess(t *testing.T) {
 	}
 }
 
-// TestSimSeed replays the seed of -sim.seed twice: it must go the same way, event by event.
+// TestSimSeed replays the seed of -sim.seed twice: both runs must have the same events.
 func TestSimSeed(t *testing.T) {
 	if r := runSeed(*simSeed, false); r.failure != nil {
 		report(t, *simSeed)
@@ -126,7 +126,7 @@ func TestSimSeed(t *testing.T) {
 	first, second := runSeed(*simSeed, true), runSeed(*simSeed, true)
 	for i := range min(len(first.trace), len(second.trace)) {
 		if simPointers.ReplaceAllString(first.trace[i], "") != simPointers.ReplaceAllString(second.trace[i], "") {
-			t.Fatalf("seed %d goes two ways:\n%s\n%s", *simSeed, first.trace[i], second.trace[i])
+			t.Fatalf("seed %d diverges when replayed:\n%s\n%s", *simSeed, first.trace[i], second.trace[i])
 		}
 	}
 	if len(first.trace) != len(second.trace) {

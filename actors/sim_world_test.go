@@ -31,7 +31,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// odds are the fault rates of one seed: probabilities per event, unless the name says otherwise.
+// odds holds the size and the fault rates of one seed.
 type odds struct {
 	nodes       int
 	users       int
@@ -41,23 +41,21 @@ type odds struct {
 	crowd       int // Config.SubscriberCrowd
 	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
-	lose, repeat, late float64 // of messages between actors that may live on different nodes
-	older              float64 // of the same messages: a very long delay
+	// Probabilities per message that may cross nodes.
+	lose, repeat, late, older float64
 
-	view, cut, drain, still float64 // per step, of a cluster
-	apart                   float64 // of nodes: their clocks are seconds off
+	// Probabilities per call of the store.
+	storeUnknown, storeLate, storeRival, storeSlow, storeFail float64
 
-	storeUnknown, storeLate, storeRival, storeSlow, storeFail float64 // of each call
-	outage                                                    float64 // per step: the store answers nothing for a while
+	// Probabilities per step. world.faults shows what they trigger.
+	view, cut, drain, still, outage             float64
+	crash, crashNode, crashFeed, forget, retire float64
+	settings, ban, job, idle, snapshot          float64
+	stall, reconnect, clock, leap, health       float64
 
-	crash, crashNode, crashFeed  float64 // per step
-	forget, clock, settings, ban float64 // per step
-	job, idle, snapshot          float64 // per step
-	stall, reconnect             float64 // per step
-	stale                        float64 // of requests of users to their shard
-	retire, health               float64 // per step
-	slow                         float64 // of actors
-	leap                         float64 // per step: seconds pass
+	apart float64 // per node: its clock is seconds off
+	slow  float64 // per actor: it rarely gets to run
+	stale float64 // per request of a user to its shard: it arrives again after a reload
 }
 
 // simFailure is what a check panics with.
@@ -78,15 +76,15 @@ type world struct {
 	nodes      []*simNode
 	ghosts     []*simNode       // old processes that keep running beside their successors
 	past       []cluster.Member // former members
-	hops       int              // of the message that is being handled
+	hops       int              // how often the current message has crossed the network
 	bag        []simEvent
-	boxes      int       // made so far
-	ready      []*box    // with messages; sorted, so that the order of a map iteration in the product has no effect
-	running    *simActor // handles a message now
+	boxes      int       // how many were made
+	ready      []*box    // mailboxes with messages; sorted, so that map iteration in the product cannot change a run
+	running    *simActor // the actor that is handling a message
 	tasks      []*simTask
-	task       *simTask // runs now
+	task       *simTask // the task that is running
 	clients    []*simClient
-	shards     []int // in use, ops last
+	shards     []int // the shards in use; the last one is the ops shard
 	check      *checker
 	bans       []*simBan
 	jobs       []*simJob
@@ -95,14 +93,14 @@ type world struct {
 	trace   []string
 }
 
-// simEvent happens once, not before its time.
+// simEvent runs once, at atMs or later.
 type simEvent struct {
 	atMs int64
 	what string
 	run  func()
 }
 
-// box is the mailbox of one actor: in order, nothing lost.
+// box holds the messages of one actor. It keeps their order and loses none.
 type box struct {
 	w       *world
 	n       *simNode // nil if the mailbox belongs to no node
@@ -112,7 +110,7 @@ type box struct {
 	number  int
 	listed  bool
 	closed  bool
-	slow    float64 // how often its actor does something else first
+	slow    float64 // the probability that the scheduler skips it
 }
 
 func (w *world) newBox(n *simNode, name string, receive func(any)) *box {
@@ -155,7 +153,7 @@ func (b *box) deliver() {
 	w.hops = 0
 }
 
-// next delivers a message of the box at index i of the ready ones.
+// next delivers a message from w.ready[i].
 func (w *world) next(i int) {
 	b := w.ready[i]
 	if len(b.queue) <= 1 {
@@ -196,11 +194,11 @@ func (w *world) after(ms int64, what string, run func()) {
 	w.bag = append(w.bag, simEvent{w.nowMs + ms, what, run})
 }
 
-// delay is how long a message is under way.
+// delay returns a random latency for a message.
 func (w *world) delay() int64 {
 	switch {
 	case w.quiet:
-		return 0 // a step of the quiet phase is longer than what counts as a clock that is off
+		return 0 // any delay would last a whole step of the quiet phase, and look like clock skew
 	case w.chance(0.6):
 		return w.between(0, 5)
 	case w.happens(w.odds.late):
@@ -282,7 +280,7 @@ func (w *world) work() {
 func (w *world) drain() {
 	for n := 0; ; n++ {
 		if n > 200_000 {
-			w.fail("stuck", "work never ends: %d boxes, %d events", len(w.ready), len(w.bag))
+			w.fail("stuck", "work never ends: %d mailboxes, %d events", len(w.ready), len(w.bag))
 		}
 		if k := len(w.ready); k > 0 {
 			w.next(w.rand.IntN(k))

@@ -19,19 +19,19 @@ func TestSlotsAreGivenInOrderAndResized(t *testing.T) {
 	}
 	want("two slots", 4, 0, 1)
 	s.release()
-	want("one is given back", 3, 0, 1, 2)
+	want("after a release", 3, 0, 1, 2)
 	s.resize(1)
 	s.release()
-	want("of two that are taken one is given back, and one is left", 3, 0, 1, 2)
+	want("after a release above the new limit", 3, 0, 1, 2)
 	s.release()
-	want("the only one is given back", 2, 0, 1, 2, 3)
+	want("after a release at the new limit", 2, 0, 1, 2, 3)
 	s.resize(3)
-	want("two more", 0, 0, 1, 2, 3, 4, 5)
+	want("after raising the limit", 0, 0, 1, 2, 3, 4, 5)
 	for range 3 {
 		s.release()
 	}
 	if s.taken != 0 {
-		t.Fatalf("%d slots are taken, and nobody has one", s.taken)
+		t.Fatalf("%d slots are taken after all were released", s.taken)
 	}
 }
 
@@ -58,6 +58,6 @@ func TestNodesShareTheStoresSlots(t *testing.T) {
 		}
 	}
 	if got := slotsPerNode(2, 5); got != 2 {
-		t.Errorf("%d slots of a store that takes 2 commits", got)
+		t.Errorf("got %d slots of a store with 2, want 2", got)
 	}
 }

@@ -31,7 +31,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 	})
 }
 
-// A feed that starts while the store is away shows the whole board once it is back.
+// A feed that starts while the store is down shows the whole board once it is back.
 func TestFeedAsksUntilTheStoreAnswers(t *testing.T) {
 	st := mem.New()
 	bubble(t, st, nil, func(n *node) {
@@ -49,7 +49,7 @@ func TestFeedAsksUntilTheStoreAnswers(t *testing.T) {
 			return ok && image.Sequence == 1
 		})
 		if asked.Load() != 4 {
-			t.Errorf("the store was asked %d times", asked.Load())
+			t.Errorf("the blocks were listed %d times, want 4", asked.Load())
 		}
 	})
 }

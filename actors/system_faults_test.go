@@ -73,7 +73,7 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 							break
 						}
 						if o.Verdict == board.VerdictRefused && o.Code != board.CodeBusy && o.Code != board.CodeStore {
-							t.Fatalf("user %d: %+v", i, o)
+							t.Fatalf("user %d: got %+v, want no final refusal", i, o)
 						}
 						<-time.After(500 * time.Millisecond)
 						o = n.place(userID, 1, 7, i, i)
@@ -82,7 +82,7 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 				}
 				st.SetScript(nil)
 				if calls < 60 {
-					t.Errorf("only %d commits", calls)
+					t.Errorf("got %d commits, want at least 60", calls)
 				}
 			})
 		})
@@ -97,7 +97,7 @@ func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 		n.until("not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
 		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
-			t.Errorf("reasons: %s", reasons)
+			t.Errorf("reasons = %q, want the free space", reasons)
 		}
 		core.SetHealth(store.Health{FreeBytes: 1 << 40})
 		n.until("ready", func() bool { return n.Readiness().Ready })

@@ -135,7 +135,7 @@ func (n *node) wantAccepted(o board.PlaceOutcome) board.PlaceOutcome {
 
 // recordingConn records the messages to a session.
 type recordingConn struct {
-	mu    sync.Mutex // guards heard
+	mu    sync.Mutex // guards received
 	heard []wire.ServerMessage
 }
 

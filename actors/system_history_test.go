@@ -28,7 +28,7 @@ func historyOf(t *testing.T, limit int, page func(board.HistoryCursor, int) ([]b
 			return all
 		}
 		if len(items) != limit {
-			t.Fatalf("a page of %d, and another one behind it", len(items))
+			t.Fatalf("got %d items before the last page, want %d", len(items), limit)
 		}
 		at = next
 	}
@@ -103,7 +103,7 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 				for i := range uint64(20) { // few tiles of two blocks, many of them in the same commit
 					o := n.place(fmt.Sprintf("user-%d", u), i+1, i+1, 98+(u+int(i)*7)%4, int(i)%2)
 					if o.Verdict != board.VerdictAccepted {
-						t.Errorf("user %d: %+v", u, o)
+						t.Errorf("user %d: got %+v, want accepted", u, o)
 					}
 					<-time.After(time.Duration(o.WaitMs) * time.Millisecond)
 				}

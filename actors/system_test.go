@@ -28,14 +28,14 @@ func TestThrottleIsExactForHours(t *testing.T) {
 					case board.VerdictAccepted:
 						accepted[u]++
 						if early := n.place(name, 0, 1<<40+nonce, 1, 1); early.Code != board.CodeCooldown {
-							t.Errorf("right after an acceptance: %+v", early)
+							t.Errorf("right after an acceptance: got %+v, want a cooldown", early)
 						}
 					default:
-						t.Errorf("user %d: %+v", u, o)
+						t.Errorf("user %d: got %+v, want accepted", u, o)
 					}
 					<-time.After(time.Duration(o.WaitMs-1) * time.Millisecond)
 					if early := n.place(name, 0, 1<<41+nonce, 1, 1); early.Code != board.CodeCooldown || early.WaitMs != 1 {
-						t.Errorf("one millisecond early: %+v", early)
+						t.Errorf("one millisecond early: got %+v, want a cooldown of 1 ms", early)
 					}
 					<-time.After(time.Millisecond)
 				}
@@ -66,7 +66,7 @@ func TestParallelSubmitsGiveOnePlacement(t *testing.T) {
 		wait.Wait()
 		// The ten copies with the winning nonce get the same answer. The others are superseded or told to wait.
 		if counts["accepted ok"] > 10 || counts["accepted ok"] < 1 {
-			t.Errorf("answers: %v", counts)
+			t.Errorf("answers = %v, want 1 to 10 accepted", counts)
 		}
 		if o := n.place("alice", 0, 999, 0, 0); o.Code != board.CodeCooldown || o.NextTurn != 2 {
 			t.Errorf("afterwards: %+v, want the second turn", o)
@@ -79,7 +79,7 @@ func TestRetriesGetTheSameAnswer(t *testing.T) {
 		first := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		again := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		if again.Chunk != first.Chunk || again.Sequence != first.Sequence {
-			t.Errorf("first %+v, again %+v", first, again)
+			t.Errorf("the first answer %+v differs from the retry's %+v", first, again)
 		}
 		n.want(n.place("alice", 1, 12, 3, 4), board.VerdictRefused, board.CodeSuperseded)
 		n.want(n.place("alice", 7, 13, 3, 4), board.VerdictRefused, board.CodeTurn)
@@ -114,13 +114,13 @@ func TestIdleUsersKeepTheirSessions(t *testing.T) {
 		conn := &recordingConn{}
 		id := n.Connect(conn, "alice")
 		other := n.Connect(&recordingConn{}, "alice")
-		n.until("the session hears its turn", func() bool {
+		n.until("the session receives its turn", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		})
 		n.until("the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
 		n.Disconnect(other) // while there is no actor
 		n.wantAccepted(n.place("alice", 1, 5, 3, 4))
-		n.until("the session hears of the placement", func() bool {
+		n.until("the session receives the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
 		n.router.toUser("alice", user.GetIdle{}) // panics: no rules
@@ -148,7 +148,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 					begun := time.Now()
 					o := n.place(name, turn, turn, int(turn*37+uint64(u)*11)%300, u*10)
 					if o.Verdict != board.VerdictAccepted {
-						t.Errorf("user %d turn %d: %+v", u, turn, o)
+						t.Errorf("user %d turn %d: got %+v, want accepted", u, turn, o)
 						return
 					}
 					mu.Lock()
@@ -215,7 +215,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 			t.Errorf("a tile outside a shrunk board did not come back: %+v, %v", details, err)
 		}
 		if _, err := n.ChangeSettings(n.t.Context(), 1, n.Settings().Settings, "test", ""); err != board.ErrConflict {
-			t.Errorf("a change on an old version: %v", err)
+			t.Errorf("a change on an old version: got %v, want ErrConflict", err)
 		}
 	})
 }
@@ -231,7 +231,7 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 		status := func(untilMs int64, reason string) {
 			t.Helper()
 			if is, err := n.UserStatus(n.t.Context(), "alice"); err != nil || is.BannedUntil != untilMs || is.BanReason != reason {
-				t.Errorf("alice hears %+v, %v; want a ban until %d because %q", is, err, untilMs, reason)
+				t.Errorf("status = %+v, %v; want a ban until %d because %q", is, err, untilMs, reason)
 			}
 		}
 		status(board.BannedForever, "No advertising, please.")
@@ -243,7 +243,7 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 			}
 			b := bans[0]
 			if b.User != "alice" || b.UntilMs != untilMs || b.By != by || b.Why != why || b.Reason != reason || b.AtMs == 0 {
-				t.Errorf("listed is %+v", b)
+				t.Errorf("got %+v, want alice's ban until %d by %s (%q, %q)", b, untilMs, by, why, reason)
 			}
 		}
 		listed(board.BannedForever, "op", "spam", "No advertising, please.")
@@ -290,12 +290,12 @@ func TestWatchPlacements(t *testing.T) {
 				told <- p
 			}
 			if lost {
-				t.Error("nothing is lost")
+				t.Error("got lost = true, want false")
 			}
 		})
 		n.wantAccepted(n.place("ann", 1, 9, 250, 20))
 		if got, want := <-told, (board.PlacedTile{At: board.Point{X: 250, Y: 20}, Colour: 5, User: "ann"}); got != want {
-			t.Fatalf("told %+v, want %+v", got, want)
+			t.Fatalf("got %+v, want %+v", got, want)
 		}
 		encoded, _ := n.BoardBody()
 		if body, err := wire.DecodeBoard(encoded); err != nil || len(body.Chunks) != 1 {
@@ -310,7 +310,7 @@ func TestKnownUsers(t *testing.T) {
 		known := func(userID board.UserID, want bool) {
 			t.Helper()
 			if got, err := n.KnownUser(n.t.Context(), userID); err != nil || got != want {
-				t.Errorf("%s known: %v, %v", userID, got, err)
+				t.Errorf("KnownUser(%s) = %v, %v; want %v", userID, got, err, want)
 			}
 		}
 		known("alice", false)
@@ -324,7 +324,7 @@ func TestKnownUsers(t *testing.T) {
 		for limit, want := range map[int]int{5: 2, 1: 1} {
 			found, err := n.FindUsers(n.t.Context(), func(u board.UserID) bool { return strings.EqualFold(string(u), "ALICE") }, limit)
 			if err != nil || len(found) != want {
-				t.Errorf("found %v, %v", found, err)
+				t.Errorf("FindUsers = %v, %v; want %d users", found, err, want)
 			}
 		}
 	})

@@ -100,7 +100,7 @@ func TestEnvelopes(t *testing.T) {
 		name, text, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		want, ok := cases[name]
 		if !ok {
-			t.Errorf("golden envelope %q is no case", name)
+			t.Errorf("golden envelope %q has no test case", name)
 			continue
 		}
 		delete(cases, name)
@@ -123,7 +123,7 @@ func TestEnvelopes(t *testing.T) {
 		}
 	}
 	if len(cases) > 0 || len(kinds) != int(kindShardLeft) {
-		t.Errorf("%d cases are not golden, %d kinds of %d are", len(cases), len(kinds), kindShardLeft)
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindShardLeft)
 	}
 }
 
@@ -134,10 +134,10 @@ func TestInvalidEnvelopes(t *testing.T) {
 	other.Block = 0
 	for what, b := range map[string][]byte{
 		"nothing": nil, "another version": append([]byte{Version + 1}, good[1:]...), "an unknown kind": {Version, 200, 1},
-		"bytes too many": append(good, 0), "placements of another block": Encode(other),
+		"trailing bytes": append(good, 0), "placements of another block": Encode(other),
 	} {
 		if m, err := Decode(b); err == nil {
-			t.Errorf("%s: %+v", what, m)
+			t.Errorf("%s: decoded %+v, want an error", what, m)
 		}
 	}
 }

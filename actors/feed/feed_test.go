@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// A chunk with a gap is held back until its image comes; the others flow.
+// A chunk with a gap is held back until its image arrives. Other chunks are not delayed.
 func TestFeedHoldsBackAGap(t *testing.T) {
 	r := newFeedRig(t)
 	r.applied(chunk0, 1, t3(5, 1))
@@ -21,7 +21,7 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	r.applied(chunk1, 1, t3(8, 2))
 	sections := r.tick()
 	if len(sections) != 2 || len(sections[0].Tiles) != 1 || sections[1].Chunk != chunk1 {
-		t.Fatalf("sections %+v", sections)
+		t.Fatalf("got %+v, want chunk 0 up to the gap, and chunk 1", sections)
 	}
 	r.nowMs += imagesRetryMs
 	coretest.One[RequestImages](t, r.send(Tick{})) // nobody answers: asked again, without a new placement
@@ -32,14 +32,14 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	r.applied(chunk0, 5, t3(5, 15))
 	sections = r.tick()
 	if len(sections) != 1 || sections[0].Kind != wire.SectionSet || sections[0].Sequence != 5 {
-		t.Fatalf("sections %+v", sections)
+		t.Fatalf("got %+v, want one image at sequence 5", sections)
 	}
 	r.nowMs += imagesRetryMs
 	coretest.None[RequestImages](t, r.send(Tick{}))
-	r.applied(chunk0, 2, t3(9, 9)) // old news
+	r.applied(chunk0, 2, t3(9, 9)) // a duplicate
 	r.image(chunk0, 3)
 	if sections = r.tick(); sections != nil {
-		t.Fatalf("old news makes a frame: %+v", sections)
+		t.Fatalf("got %+v, want no frame for outdated messages", sections)
 	}
 }
 
@@ -70,16 +70,16 @@ func TestFeedChoosesTheSection(t *testing.T) {
 			r.applied(chunk0, 1, c.tiles...)
 			s := r.tick()[0]
 			if s.Kind != c.kind || s.Width != c.width || len(s.Tiles) != c.count || s.Advance != c.advance {
-				t.Fatalf("section %+v", s)
+				t.Fatalf("got %+v, want kind %v, width %v, %d tiles, advance %d", s, c.kind, c.width, c.count, c.advance)
 			}
 			if s.Kind == wire.SectionSet && s.Sequence != uint64(len(c.tiles)) {
-				t.Errorf("image of sequence %d", s.Sequence)
+				t.Errorf("sequence = %d, want %d", s.Sequence, len(c.tiles))
 			}
 		})
 	}
 	r := newFeedRig(t)
 	if r.tick() != nil || r.feed.Tick() != 0 {
-		t.Error("a tick without changes takes a number")
+		t.Error("a tick without changes made a frame")
 	}
 }
 
@@ -95,23 +95,23 @@ func TestFeedRepairs(t *testing.T) {
 	run := r.repair(wire.ChunkAt{Chunk: chunk0, Sequence: newest - 2})
 	want := wire.Section{Chunk: chunk0, Kind: wire.SectionRun, Width: board.Width4, Sequence: newest - 2, Tiles: []wire.Tile{t3(264, 2), t3(265, 2)}}
 	if len(run) != 1 || !sameSection(run[0], want) {
-		t.Fatalf("run %+v", run)
+		t.Fatalf("got %+v, want %+v", run, want)
 	}
 	for _, held := range []uint64{0, newest - chunkRecentMax - 1, newest + 5} {
 		if s := r.repair(wire.ChunkAt{Chunk: chunk0, Sequence: held}); len(s) != 1 || s[0].Kind != wire.SectionSet || s[0].Sequence != newest {
-			t.Errorf("held %d: %+v", held, s)
+			t.Errorf("repair from sequence %d = %+v, want the newest image", held, s)
 		}
 	}
 	twice := r.repair(wire.ChunkAt{Chunk: far}, wire.ChunkAt{Chunk: chunk0}, wire.ChunkAt{Chunk: far})
 	if len(twice) != 2 || twice[0].Chunk != chunk0 {
-		t.Errorf("a chunk named twice: %+v", twice)
+		t.Errorf("a chunk named twice: got %+v, want two sorted sections", twice)
 	}
 	if s := r.repair(wire.ChunkAt{Chunk: chunk0, Sequence: newest}, wire.ChunkAt{Chunk: chunk1}, wire.ChunkAt{Chunk: board.NewChunkID(9, 9)}); s != nil {
-		t.Errorf("nothing to repair: %+v", s)
+		t.Errorf("got %+v, want no repair of current or unused chunks", s)
 	}
 	r.applied(chunk0, newest+1, t3(3, 3))
 	if s := r.repair(wire.ChunkAt{Chunk: chunk0, Sequence: newest}); s != nil {
-		t.Errorf("what has no frame yet is repaired: %+v", s)
+		t.Errorf("got %+v, want no repair before the next frame", s)
 	}
 }
 
@@ -127,21 +127,21 @@ func TestFeedResumes(t *testing.T) {
 	}{{5, 0}, {3, 2}, {0, 5}} {
 		m := r.resume(c.tick)
 		if !m.OK || len(m.Messages) != c.want || m.Tick != 5 {
-			t.Fatalf("resume from %d: %+v", c.tick, m)
+			t.Fatalf("resume from %d = %+v, want %d frames", c.tick, m, c.want)
 		}
 		for i, sealed := range m.Messages {
 			if f := opened[*wire.Frame](t, sealed); f.Tick != c.tick+uint64(i)+1 {
-				t.Errorf("frame %d", f.Tick)
+				t.Errorf("message %d after tick %d has tick %d", i, c.tick, f.Tick)
 			}
 		}
 	}
 	if r.resume(6).OK {
-		t.Error("resumed from a tick that is not there yet")
+		t.Error("resumed from a future tick")
 	}
 	r.nowMs += ringMs - 3*TickMs
 	r.tick()
 	if r.resume(1).OK || !r.resume(3).OK {
-		t.Error("frames older than the ring's time are kept, or younger ones are not")
+		t.Error("the ring does not hold exactly the frames of the last ringMs")
 	}
 	r.adopt(nil)
 	if r.resume(5).OK {
@@ -150,7 +150,7 @@ func TestFeedResumes(t *testing.T) {
 	r.applied(chunk0, 6, t3(9, 1))
 	r.tick()
 	if m := r.resume(6); !m.OK || len(m.Messages) != 0 {
-		t.Errorf("resume after it: %+v", m)
+		t.Errorf("resume after the change = %+v, want OK and no frames", m)
 	}
 
 	r = newFeedRig(t)
@@ -171,25 +171,25 @@ func TestFeedResumes(t *testing.T) {
 	}
 }
 
-// A feed that is made anew in a running process does not count from where its clients stand.
+// A restarted feed does not know which sequences its clients have, so it first sends each chunk as an image.
 func TestFeedRestarts(t *testing.T) {
 	r := newFeedRig(t)
 	r.feed = New(77, 88, 41, r.rules)
 	r.applied(chunk0, 1, t3(5, 1))
 	s := r.tick()
 	if r.feed.Tick() != 42 || len(s) != 1 || s[0].Kind != wire.SectionSet || s[0].Sequence != 1 {
-		t.Fatalf("tick %d, sections %+v", r.feed.Tick(), s)
+		t.Fatalf("tick %d, sections %+v; want tick 42 and one image", r.feed.Tick(), s)
 	}
 	if r.resume(41).OK || !r.resume(42).OK {
-		t.Error("frames of the feed before are taken for its own")
+		t.Error("want a resume only from ticks after the restart")
 	}
 	r.applied(chunk0, 2, t3(6, 1))
 	if s = r.tick(); s[0].Kind != wire.SectionRun {
-		t.Errorf("sections %+v", s)
+		t.Errorf("got %+v, want a run", s)
 	}
 }
 
-// Hashes, frames, tables and bodies cover every chunk that meets the board, and no other; tiles out of sight are kept.
+// Hashes, frames, tables and bodies cover every chunk that overlaps the board, and no other. Tiles outside a shrunk board are kept.
 func TestFeedShrinksAndGrows(t *testing.T) {
 	r := newFeedRig(t)
 	r.applied(chunk0, 1, t3(1, 1))
@@ -198,35 +198,35 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 	whole := r.feed.hashes
 	told := r.adopt(func(s *board.Settings) { s.Width = 100 })
 	if len(told.Table) != 1 || told.Table[0].Chunk != chunk0 || told.Hashes == whole || told.Tick != 1 {
-		t.Fatalf("shrunk: %+v", told)
+		t.Fatalf("after shrinking: got %+v, want only chunk 0 and new hashes", told)
 	}
 	if c := opened[*wire.SettingsChanged](t, told.Sealed); c.Settings.Width != 100 || c.Tick != 1 {
-		t.Fatalf("sessions hear %+v", c)
+		t.Fatalf("got %+v, want width 100 at tick 1", c)
 	}
 	r.applied(far, 2, t3(3, 3))
 	if s := r.tick(); s != nil {
-		t.Fatalf("a frame of what is out of sight: %+v", s)
+		t.Fatalf("got %+v, want no frame for a chunk off the board", s)
 	}
 	if s := r.repair(wire.ChunkAt{Chunk: far}); s != nil {
-		t.Fatalf("a repair of it: %+v", s)
+		t.Fatalf("got %+v, want no repair of a chunk off the board", s)
 	}
 	if b := body(t, r); len(b.Chunks) != 1 || b.Width != 100 {
-		t.Fatalf("body %+v", b)
+		t.Fatalf("body %+v, want one chunk and width 100", b)
 	}
 	told = r.adopt(func(s *board.Settings) { s.Width = 120 })
 	if len(told.Table) != 2 || told.Table[1].Sequence != 2 || told.Table[1].TilesHash != r.feed.chunks[far].tiles.Hash(far) {
-		t.Fatalf("grown: %+v", told.Table)
+		t.Fatalf("after growing: got %+v, want the far chunk at sequence 2", told.Table)
 	}
 	if b := body(t, r); len(b.Chunks) != 2 || b.Chunks[1].Sequence != 2 || b.Epoch != 77 || b.Incarnation != 88 {
-		t.Fatalf("body %+v", b)
+		t.Fatalf("body %+v, want both chunks", b)
 	}
 	m := coretest.One[ToSubscriber](t, r.send(GetTable{Subscriber: 3}))
 	if table := m.Message.(TableReply); m.Subscriber != 3 || !slices.Equal(table.Table, told.Table) || table.Hashes != told.Hashes || table.Rules != r.rules {
-		t.Errorf("table %+v", table)
+		t.Errorf("got %+v, want the table of %+v", table, told)
 	}
 	older := coretest.Rules(nil, nil)
 	if r.send(SettingsChanged{older}); r.feed.next != nil {
-		t.Error("older settings are taken")
+		t.Error("older settings were accepted")
 	}
 }
 
@@ -251,48 +251,48 @@ func TestFeedTellsTilesAndColours(t *testing.T) {
 	r.send(GetTiles{Chunk: chunk0, Reply: func(i region.ChunkImage) { now = i }})
 	r.send(GetTiles{Chunk: far, Reply: func(i region.ChunkImage) { empty = i }})
 	if now.Sequence != 2 || now.Tiles[51] != 7 || empty.Tiles != nil {
-		t.Fatalf("tiles with everything received: %+v %+v", now.Sequence, empty)
+		t.Fatalf("got sequence %d and %+v, want 2 and an empty chunk", now.Sequence, empty)
 	}
 	colour := func(p board.Point) Answered {
 		m := coretest.One[ToSubscriber](t, r.send(GetColour{Subscriber: 2, Answered: Answered{Session: 4, Outcome: board.PlaceOutcome{At: p}}}))
 		return m.Message.(Answered)
 	}
 	if a := colour(board.Point{X: 1, Y: 1}); !a.ColourLookedUp || !a.Outcome.TrueColour || a.Outcome.Colour != 1 || a.Session != 4 {
-		t.Errorf("colour as of the newest frame: %+v", a)
+		t.Errorf("got %+v, want colour 1, as in the newest frame", a)
 	}
 	if a := colour(board.Point{X: 500, Y: 1}); !a.ColourLookedUp || a.Outcome.TrueColour {
-		t.Errorf("colour off the board: %+v", a)
+		t.Errorf("got %+v, want no colour for a tile off the board", a)
 	}
 }
 
-// Those who watch hear every placement once, with its user, and of an image what it changes.
+// Watchers get every placement once, with its user. For an image, they get the tiles that it changes.
 func TestFeedTellsWatchers(t *testing.T) {
 	r := newFeedRig(t)
 	r.applied(chunk0, 1, t3(5, 1))
 	coretest.None[TellWatchers](t, r.frame())
 	r.feed.Watch()
 	tile := region.PublishedTile{Chunk: chunk0, Tile: 6, Colour: 2, Kind: board.KindClear, Sequence: 2, User: "ann"}
-	r.send(PlacementsPublished{Tiles: []region.PublishedTile{tile, tile}}) // a repeat is none
+	r.send(PlacementsPublished{Tiles: []region.PublishedTile{tile, tile}}) // the duplicate is ignored
 	told := coretest.One[TellWatchers](t, r.frame())
 	if want := []board.PlacedTile{{At: chunk0.Point(6), Colour: 2, Kind: board.KindClear, User: "ann"}}; !slices.Equal(told.Placed, want) || told.Lost {
-		t.Fatalf("told %+v", told)
+		t.Fatalf("got %+v, want %+v", told, want)
 	}
 	coretest.None[TellWatchers](t, r.frame())
 	r.applied(chunk0, 3, t3(7, 3))
 	r.image(chunk0, 9, t3(5, 1), t3(6, 4), t3(7, 3))
 	told = coretest.One[TellWatchers](t, r.frame())
 	if want := []board.PlacedTile{{At: chunk0.Point(7), Colour: 3}, {At: chunk0.Point(6), Colour: 4}}; !slices.Equal(told.Placed, want) || told.Lost {
-		t.Fatalf("of an image %+v", told)
+		t.Fatalf("after an image: got %+v, want %+v", told, want)
 	}
 }
 
-// A feed that has started again does not know what those who watch know.
+// A restarted feed does not know what its watchers have seen.
 func TestFeedThatStartedAgainTellsOfALoss(t *testing.T) {
 	r := newFeedRig(t)
 	r.feed = New(77, 88, 4, r.rules)
 	r.feed.Watch()
 	r.image(chunk0, 9, t3(5, 1))
 	if told := coretest.One[TellWatchers](t, r.frame()); !told.Lost {
-		t.Fatalf("told %+v", told)
+		t.Fatalf("got %+v, want Lost", told)
 	}
 }

@@ -28,7 +28,7 @@ func newFeedRig(t *testing.T) *feedRig {
 
 func (r *feedRig) send(m Message) []Effect { return slices.Clone(r.feed.Receive(r.nowMs, m)) }
 
-// applied tells of placements of one chunk from a sequence on.
+// applied sends consecutive placements of one chunk, starting at a sequence.
 func (r *feedRig) applied(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) []Effect {
 	m := PlacementsPublished{Block: chunk.Block()}
 	for i, x := range tiles {
@@ -76,14 +76,14 @@ func opened[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
 func (r *feedRig) repair(chunks ...wire.ChunkAt) []wire.Section {
 	m := coretest.One[ToSubscriber](r.t, r.send(GetRepair{Session: 5, RepairID: 6, Chunks: chunks})).Message.(RepairReply)
 	if m.Session != 5 || m.RepairID != 6 {
-		r.t.Fatalf("answer %+v", m)
+		r.t.Fatalf("got %+v, want session 5 and repair ID 6", m)
 	}
 	if m.Sealed == nil {
 		return nil
 	}
 	f := opened[*wire.Frame](r.t, m.Sealed)
 	if !f.Repair {
-		r.t.Fatal("no repairing frame")
+		r.t.Fatal("the frame is not marked as a repair")
 	}
 	return f.Sections
 }
@@ -92,7 +92,7 @@ func (r *feedRig) resume(tick uint64) ResumeReply {
 	return coretest.One[ToSubscriber](r.t, r.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeReply)
 }
 
-// adopt brings new settings into force and returns what the subscribers hear.
+// adopt applies new settings and returns the message to the subscribers.
 func (r *feedRig) adopt(change func(*board.Settings)) SettingsPublished {
 	r.rules = coretest.Rules(r.rules, change)
 	r.send(SettingsChanged{r.rules})
@@ -114,13 +114,13 @@ func sameSection(a wire.Section, b wire.Section) bool {
 		slices.Equal(a.Tiles, b.Tiles) && slices.Equal(a.Image, b.Image)
 }
 
-// frame lets the next tick come and returns all its effects.
+// frame advances to the next tick and returns all its effects.
 func (r *feedRig) frame() []Effect {
 	r.nowMs += TickMs
 	return r.send(Tick{})
 }
 
-// testConn is a socket that takes everything, or nothing more than one message.
+// testConn is a socket that accepts every write. While it is stalled, it buffers one and refuses the rest.
 type testConn struct {
 	sent    []wire.Sealed
 	tail    wire.Sealed
@@ -155,7 +155,7 @@ func (c *testConn) Flush() wire.WriteStatus {
 
 func (c *testConn) Close(code int, _ string) { c.closed = code }
 
-// take returns what came since, decoded.
+// take decodes and removes the messages sent so far.
 func (c *testConn) take(t *testing.T) []wire.ServerMessage {
 	t.Helper()
 	var out []wire.ServerMessage
@@ -170,7 +170,7 @@ func (c *testConn) take(t *testing.T) []wire.ServerMessage {
 	return out
 }
 
-// subscriberRig is a subscriber core beside a real feed core: what the subscriber asks, the feed answers at once.
+// subscriberRig is a subscriber core connected to a real feed core, which answers at once.
 type subscriberRig struct {
 	feedRig
 	sub  *Subscriber
@@ -184,7 +184,7 @@ func newSubscriberRig(t *testing.T) *subscriberRig {
 	return r
 }
 
-// tell gives the subscriber a message and carries its questions to the feed; it returns what goes to shards.
+// tell delivers a message, passes the resulting requests to the feed, and returns the messages for shards.
 func (r *subscriberRig) tell(m SubscriberMessage) []ToShard {
 	effects := slices.Clone(r.sub.Receive(r.nowMs, m))
 	for _, e := range coretest.Only[ToFeed](effects) {
@@ -195,7 +195,7 @@ func (r *subscriberRig) tell(m SubscriberMessage) []ToShard {
 	return coretest.Only[ToShard](effects)
 }
 
-// ask gives the feed a message and carries what it makes to the subscriber.
+// ask delivers a message, and passes the feed's output to the subscriber.
 func (r *subscriberRig) ask(m Message) {
 	for _, e := range r.feedRig.send(m) {
 		switch e := e.(type) {
@@ -220,7 +220,7 @@ func (r *subscriberRig) open(id wire.SessionID, userID board.UserID) *testConn {
 	return c
 }
 
-// live opens a session of the whole board and forgets what it has heard.
+// live opens a session of the whole board and discards its first messages.
 func (r *subscriberRig) live(id wire.SessionID) *testConn {
 	c := r.open(id, "")
 	r.tell(FromClient{Session: id, Message: &wire.Subscribe{Whole: true}})

@@ -8,14 +8,14 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestSubscriberRegistersAgain: a session whose user's owner says nothing, because it stood still or is another by now, asks again.
+// TestSubscriberRegistersAgain: a registration is retried until it is answered. The shard may have been paused or moved.
 func TestSubscriberRegistersAgain(t *testing.T) {
 	r := newSubscriberRig(t)
 	want := func(step string, registrations int, got []ToShard) {
 		t.Helper()
 		for _, e := range got {
 			if m, ok := e.Message.(user.RegisterSession); !ok || m.Session.Session != 3 || e.User != alice {
-				t.Errorf("%s: %+v", step, e)
+				t.Errorf("%s: got %+v, want a registration of session 3", step, e)
 			}
 		}
 		if len(got) != registrations {
@@ -23,19 +23,19 @@ func TestSubscriberRegistersAgain(t *testing.T) {
 		}
 	}
 	want("opened", 1, r.tell(SessionOpened{Session: 3, Conn: &testConn{}, User: alice}))
-	r.tell(SessionOpened{Session: 4, Conn: &testConn{}}) // nobody's
+	r.tell(SessionOpened{Session: 4, Conn: &testConn{}}) // a spectator
 	r.nowMs += HeartbeatMs - 1
-	want("the owner has time", 0, r.tell(SubscriberTick{}))
+	want("before the timeout", 0, r.tell(SubscriberTick{}))
 	for range 2 {
 		r.nowMs += HeartbeatMs
-		want("nothing was heard", 1, r.tell(SubscriberTick{}))
+		want("after the timeout", 1, r.tell(SubscriberTick{}))
 	}
-	want("heard", 0, r.tell(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
+	want("at the answer", 0, r.tell(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
 	r.nowMs += HeartbeatMs
-	want("heard", 0, r.tell(SubscriberTick{}))
-	want("the owner is another", 1, r.tell(RegisterAgain{Shard: alice.Shard()}))
+	want("after the answer", 0, r.tell(SubscriberTick{}))
+	want("after a change of owner", 1, r.tell(RegisterAgain{Shard: alice.Shard()}))
 	r.nowMs += HeartbeatMs
-	want("that one says nothing", 1, r.tell(SubscriberTick{}))
+	want("without an answer from the new owner", 1, r.tell(SubscriberTick{}))
 }
 
 // If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.

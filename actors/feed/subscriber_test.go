@@ -16,35 +16,35 @@ func TestSubscriberOpens(t *testing.T) {
 	c := &testConn{}
 	shard := r.tell(SessionOpened{Session: 3, Conn: c, User: alice})
 	if m, ok := shard[0].Message.(user.RegisterSession); len(shard) != 1 || !ok || m.Session != (user.SessionRef{Node: coretest.NodeA.Address, Session: 3}) {
-		t.Fatalf("registered %+v", shard)
+		t.Fatalf("got %+v, want a registration of session 3", shard)
 	}
 	h := only1[*wire.Hello](t, c.take(t))
 	if h.Epoch != 77 || h.Incarnation != 88 || h.Tick != 1 || h.User != alice || h.Known || h.Settings.Width != 120 || h.HeartbeatMs != HeartbeatMs {
-		t.Fatalf("hello %+v", h)
+		t.Fatalf("got %+v, want alice's Hello at tick 1", h)
 	}
 	r.frame(chunk0, 2, t3(2, 1))
 	coretest.None[wire.ServerMessage](t, c.take(t))
 	r.tell(FromClient{Session: 3, Message: &wire.Subscribe{Whole: true}})
 	if b := only1[*wire.Base](t, c.take(t)); b.Tick != 2 || b.Resumed || !slices.Equal(b.Chunks, []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}) {
-		t.Fatalf("base %+v", b)
+		t.Fatalf("got %+v, want a base with chunk 0 at sequence 2", b)
 	}
 	r.frame(chunk1, 1, t3(2, 1))
 	if f := only1[*wire.Frame](t, c.take(t)); f.Tick != 3 || f.Repair || f.Sections[0].Chunk != chunk1 {
-		t.Fatalf("frame %+v", f)
+		t.Fatalf("got %+v, want frame 3 with chunk 1", f)
 	}
 	r.tell(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 4, WaitMs: 5}})
 	if m := only1[*wire.Me](t, c.take(t)); m.Turn != 4 || m.WaitMs != 5 {
-		t.Fatalf("me %+v", m)
+		t.Fatalf("got %+v, want turn 4 and a wait of 5 ms", m)
 	}
 	shard = r.tell(SessionClosed{Session: 3})
 	if _, ok := shard[0].Message.(user.ForgetSession); !ok || len(r.sub.order) != 0 {
-		t.Errorf("closed: %+v", shard)
+		t.Errorf("got %+v, want ForgetSession and no session left", shard)
 	}
 	r.tell(SessionClosed{Session: 3})
 	r.frame(chunk1, 2, t3(2, 2))
 }
 
-// A refusal comes with the colour that the tile has; the feed is asked once, whatever it knows.
+// A refusal carries the tile's current colour. The subscriber asks the feed only once, even if it gets no colour.
 func TestSubscriberAnswers(t *testing.T) {
 	r := newSubscriberRig(t)
 	r.frame(chunk0, 1, t3(1, 9))
@@ -52,15 +52,15 @@ func TestSubscriberAnswers(t *testing.T) {
 	refused := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeFrozen, At: chunk0.Point(1)}
 	r.tell(Answered{Session: 1, Outcome: refused})
 	if p := only1[*wire.Placed](t, c.take(t)); !p.TrueColour || p.Colour != 9 {
-		t.Fatalf("refused: %+v", p)
+		t.Fatalf("got %+v, want the current colour 9", p)
 	}
 	r.feed.rules = coretest.Rules(nil, func(s *board.Settings) { s.Width, s.Height = 1, 1 }) // the feed knows other settings already
 	refused.At = chunk1.Point(1)
 	r.tell(Answered{Session: 1, Outcome: refused})
 	if p := only1[*wire.Placed](t, c.take(t)); p.TrueColour {
-		t.Fatalf("refused: %+v", p)
+		t.Fatalf("got %+v, want no colour for a tile off the board", p)
 	}
-	r.tell(Answered{Session: 99, Outcome: refused}) // gone
+	r.tell(Answered{Session: 99, Outcome: refused}) // a closed session
 }
 
 func TestSubscriberResumes(t *testing.T) {
@@ -76,32 +76,32 @@ func TestSubscriberResumes(t *testing.T) {
 	r.tell(FromClient{Session: 1, Message: resume(2)})
 	got := c.take(t)
 	if b, ok := got[len(got)-1].(*wire.Base); !ok || len(got) != 3 || !b.Resumed || b.Tick != 4 || got[0].(*wire.Frame).Tick != 3 {
-		t.Fatalf("resumed: %+v", got)
+		t.Fatalf("got %+v, want frames 3 and 4 and a resumed base", got)
 	}
 	for name, m := range map[string]*wire.Subscribe{
 		"another incarnation": {Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 89, Tick: 2}},
 		"another epoch":       {Whole: true, Resume: &wire.Resume{Epoch: 78, Incarnation: 88, Tick: 2}},
-		"a tick to come":      resume(9),
+		"a future tick":       resume(9),
 	} {
 		r.tell(FromClient{Session: 1, Message: m})
 		if b := only1[*wire.Base](t, c.take(t)); b.Resumed {
-			t.Errorf("%s: %+v", name, b)
+			t.Errorf("%s: got %+v, want a fresh base", name, b)
 		}
 	}
-	c.stalled = true // in the middle of what was missed
+	c.stalled = true // the socket fills up during the resume
 	r.tell(FromClient{Session: 1, Message: resume(1)})
 	c.stalled = false
 	r.tell(SubscriberTick{})
 	got = c.take(t)
 	if b, ok := got[len(got)-1].(*wire.Base); !ok || len(got) != 2 || b.Resumed || b.Chunks[0].Sequence != 4 {
-		t.Fatalf("the socket was full: %+v", got)
+		t.Fatalf("got %+v, want one frame and a fresh base", got)
 	}
-	r.mute = true // the feed has lost the question
+	r.mute = true // the feed has lost the request
 	r.tell(FromClient{Session: 1, Message: resume(1)})
 	r.nowMs += feedTimeoutMs
 	r.tell(SubscriberTick{})
 	if b := only1[*wire.Base](t, c.take(t)); b.Resumed {
-		t.Errorf("base %+v", b)
+		t.Errorf("got %+v, want a fresh base after the timeout", b)
 	}
 }
 
@@ -116,7 +116,7 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 			if b, ok := m.(*wire.Base); ok {
 				got++
 				if len(b.Chunks) != 1 || b.Chunks[0].Sequence != r.feed.chunks[chunk0].sequence {
-					t.Errorf("%s: base %+v", what, b)
+					t.Errorf("%s: got %+v, want the current sequence", what, b)
 				}
 			}
 		}
@@ -137,14 +137,14 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 	r.mute = true
 	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: 1}}})
 	r.tell(subscribe)
-	bases("a resumption that is not over", 2)
+	bases("an unfinished resume", 2)
 	c.stalled = true
 	for range 3 * sessionRepliesMax {
 		r.tell(subscribe)
 	}
 	c.stalled = false
 	r.tell(SubscriberTick{})
-	bases("more than anybody waits for", 1+sessionRepliesMax) // the first one filled the socket
+	bases("above the limit", 1+sessionRepliesMax) // the first one filled the socket
 }
 
 // A session of some chunks gets its part of a frame, and hashes of its part.
@@ -159,7 +159,7 @@ func TestSubscriberSendsParts(t *testing.T) {
 	r.applied(chunk0, 2, t3(1, 2))
 	r.frame(chunk1, 1, t3(1, 3))
 	if f := only1[*wire.Frame](t, c.take(t)); len(f.Sections) != 1 || f.Sections[0].Chunk != chunk1 {
-		t.Fatalf("frame %+v", f)
+		t.Fatalf("got %+v, want a frame with only chunk 1", f)
 	}
 	r.nowMs += HeartbeatMs
 	r.tell(SubscriberTick{Online: 4})
@@ -169,15 +169,15 @@ func TestSubscriberSendsParts(t *testing.T) {
 	}
 	r.tell(FromClient{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0}, {Chunk: chunk1}}}})
 	if f := only1[*wire.Frame](t, c.take(t)); !f.Repair || len(f.Sections) != 1 || f.Sections[0].Chunk != chunk1 {
-		t.Fatalf("repair %+v", f)
+		t.Fatalf("got %+v, want a repair of only chunk 1", f)
 	}
 	r.tell(FromClient{Session: 1, Message: &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 3, Rows: 3}}})
 	if h := only1[*wire.ChunkHashes](t, c.take(t)); len(h.Chunks) != 2 || h.Chunks[0].Chunk != chunk0 || h.Chunks[0].Sequence != 2 || h.Chunks[1].Tiles != want.Tiles {
-		t.Fatalf("hashes %+v", h)
+		t.Fatalf("got %+v, want the hashes of chunks 0 and 1", h)
 	}
 	r.tell(FromClient{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Cols: 200, Rows: 200}}})
 	if n := only1[*wire.Notice](t, c.take(t)); n.Code != board.CodeBadMessage {
-		t.Errorf("notice %+v", n)
+		t.Errorf("got %+v, want CodeBadMessage", n)
 	}
 }
 
@@ -212,7 +212,7 @@ func TestSubscriberHeartbeats(t *testing.T) {
 	r.nowMs += HeartbeatMs - 2*TickMs
 	r.tell(SubscriberTick{})
 	if len(a.take(t)) != 1 {
-		t.Fatal("too early")
+		t.Fatal("want only the frame before HeartbeatMs")
 	}
 	b.take(t)
 	b.stalled = true
@@ -222,13 +222,13 @@ func TestSubscriberHeartbeats(t *testing.T) {
 	got := a.take(t)
 	h, ok := got[len(got)-1].(*wire.Heartbeat)
 	if want := (board.Hashes{Tiles: board.TileHash(far.Point(1), 5), Sequences: board.SequenceHash(far, 3)}); !ok || h.Hashes != want {
-		t.Fatalf("heartbeat %+v", got)
+		t.Fatalf("got %+v, want a heartbeat with %+v", got, want)
 	}
 	b.stalled, r.mute = false, true // its socket takes bytes again; the feed has not answered yet
 	r.nowMs += HeartbeatMs
 	r.tell(SubscriberTick{})
 	if f := only1[*wire.Frame](t, b.take(t)); f.Tick != 2 {
-		t.Fatalf("a session that lags gets %+v", f)
+		t.Fatalf("the lagging session got %+v, want only frame 2", f)
 	}
 	a.take(t)
 	r.nowMs -= 3_600_000 // the wall clock jumps back
@@ -236,7 +236,7 @@ func TestSubscriberHeartbeats(t *testing.T) {
 	only1[*wire.Heartbeat](t, a.take(t))
 }
 
-// New settings reach every session once, in its place in the stream, and the chunks that come in are repaired.
+// New settings reach every session once, in order with the frames. Chunks that they add to the board are sent as a repair.
 func TestSubscriberSettings(t *testing.T) {
 	r := newSubscriberRig(t)
 	r.frame(chunk0, 1, t3(1, 1))
@@ -244,11 +244,11 @@ func TestSubscriberSettings(t *testing.T) {
 	c, slow := r.live(1), r.live(2)
 	r.change(func(s *board.Settings) { s.Width = 50 })
 	if m := only1[*wire.SettingsChanged](t, c.take(t)); m.Settings.Width != 50 || m.Tick != 2 {
-		t.Fatalf("settings %+v", m)
+		t.Fatalf("got %+v, want width 50 at tick 2", m)
 	}
 	slow.take(t)
 	if len(r.sub.table) != 1 {
-		t.Fatalf("table %+v", r.sub.table)
+		t.Fatalf("table %+v, want one chunk", r.sub.table)
 	}
 	slow.stalled = true
 	r.frame(chunk0, 2, t3(2, 1)) // the socket keeps it
@@ -256,26 +256,26 @@ func TestSubscriberSettings(t *testing.T) {
 	r.change(func(s *board.Settings) { s.Announcement = "hello" })
 	got := c.take(t)
 	if len(got) != 4 {
-		t.Fatalf("got %+v", got)
+		t.Fatalf("got %+v, want 4 messages", got)
 	}
 	if f := got[2].(*wire.Frame); !f.Repair || f.Sections[0].Chunk != far || f.Sections[0].Sequence != 0 {
-		t.Fatalf("the chunk that came in: %+v", f)
+		t.Fatalf("got %+v, want a repair of the added chunk", f)
 	}
 	slow.stalled = false
 	r.tell(SubscriberTick{})
 	got = slow.take(t)
 	if len(got) != 3 {
-		t.Fatalf("got %+v", got)
+		t.Fatalf("got %+v, want 3 messages", got)
 	}
 	if s, ok := got[1].(*wire.SettingsChanged); !ok || s.Settings.Announcement != "hello" {
-		t.Fatalf("settings %+v", got[1])
+		t.Fatalf("got %+v, want the newest settings", got[1])
 	}
 	if f := got[2].(*wire.Frame); !f.Repair || len(f.Sections) != 1 || f.Sections[0].Chunk != far {
-		t.Errorf("repair %+v", f)
+		t.Errorf("got %+v, want a repair of the added chunk", f)
 	}
 }
 
-// A subscriber that starts late learns from the feed where every chunk stands.
+// A subscriber that starts late gets the sequence of every chunk from the feed.
 func TestSubscriberStartsLate(t *testing.T) {
 	r := newSubscriberRig(t)
 	r.frame(chunk0, 1, t3(1, 1))
@@ -293,15 +293,15 @@ func TestSubscriberStartsLate(t *testing.T) {
 	r.nowMs++
 	r.tell(SubscriberTick{}) // asks again
 	if b := only1[*wire.Base](t, c.take(t)); len(b.Chunks) != 1 || b.Tick != 1 {
-		t.Errorf("base %+v", b)
+		t.Errorf("got %+v, want a base with one chunk at tick 1", b)
 	}
 	d := r.open(2, "")
 	if h := only1[*wire.Hello](t, d.take(t)); h.Settings.Announcement != "hello" || h.Tick != 1 {
-		t.Errorf("hello %+v", h)
+		t.Errorf("got %+v, want the newest settings at tick 1", h)
 	}
 	r.nowMs += HeartbeatMs
 	r.tell(SubscriberTick{})
 	if h := only1[*wire.Heartbeat](t, c.take(t)); h.Hashes != r.feed.hashes {
-		t.Errorf("heartbeat %+v", h)
+		t.Errorf("got %+v, want the feed's hashes", h)
 	}
 }

@@ -17,21 +17,21 @@ func TestCommitterResult(t *testing.T) {
 		{"applied", func(uint64) store.Result { return store.Result{Applied: true} }, OutcomeCommitted},
 		{"applied before, the answer was lost", func(own uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: own}} }, OutcomeCommitted},
 		{"somebody else made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 5, Attempt: 1}} }, OutcomeConflict},
-		{"somebody else went on", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 9, Attempt: 1}} }, OutcomeConflict},
+		{"somebody else made later versions", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 9, Attempt: 1}} }, OutcomeConflict},
 		{"nobody has made this version", func(uint64) store.Result { return store.Result{Head: store.Head{Version: 4, Attempt: 1}} }, OutcomeUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			k := Committer{partition: store.Shard(3), random: rand.Uint64, Version: 4}
 			if !k.RequestSlot() || k.RequestSlot() {
-				t.Fatal("a slot is asked for once")
+				t.Fatal("RequestSlot must return true exactly once")
 			}
 			k.WantsSlot = false
 			sealed := k.Seal(7, nil, nil)
 			if sealed.Head.Version != 5 || sealed.Head.Owner.SettingsVersion != 7 || sealed.Head.Attempt == 0 || k.RequestSlot() {
-				t.Fatalf("sealed %+v", sealed)
+				t.Fatalf("sealed %+v, want version 5 under settings 7", sealed)
 			}
 			if got := k.Result(sealed.Head.Attempt+1, store.Result{Applied: true}); got != OutcomeStale {
-				t.Fatalf("an answer to another commit: %v", got)
+				t.Fatalf("an answer to another commit: got %v, want OutcomeStale", got)
 			}
 			if got := k.Result(sealed.Head.Attempt, c.result(sealed.Head.Attempt)); got != c.want {
 				t.Fatalf("outcome %v, want %v", got, c.want)
@@ -41,7 +41,7 @@ func TestCommitterResult(t *testing.T) {
 				wantVersion = 5
 			}
 			if k.Version != wantVersion || (k.InFlight != nil) != (c.want == OutcomeUnknown) {
-				t.Errorf("version %d, in flight %v", k.Version, k.InFlight)
+				t.Errorf("version %d, in flight %v; want version %d", k.Version, k.InFlight, wantVersion)
 			}
 			if c.want != OutcomeUnknown && k.Result(sealed.Head.Attempt, store.Result{Applied: true}) != OutcomeStale {
 				t.Error("the same answer counts twice")

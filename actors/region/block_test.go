@@ -100,29 +100,29 @@ func TestBlockAppliesTicketsOnce(t *testing.T) {
 	r := newBlockRig(t)
 	a, b := r.pending(5, 0, tile, 1), r.pending(5, 1, board.Point{X: 60, Y: 4}, 2)
 	coretest.One[TakeSlot](t, r.place(5, a, b))
-	coretest.None[AnswerShard](t, r.place(5, a)) // under way
+	coretest.None[AnswerShard](t, r.place(5, a)) // already queued
 	effects := r.commit()
 	answer := coretest.One[AnswerShard](t, effects)
 	want := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: 1, Version: 1}, {Ticket: b.Ticket, Sequence: 1, Version: 1}}
 	if answer.To != coretest.NodeB.Address || answer.Message.Shard != 7 || !slices.Equal(answer.Message.Results, want) {
-		t.Fatalf("answered %+v", answer)
+		t.Fatalf("got %+v, want %+v for shard 7 on node B", answer, want)
 	}
 	if p := coretest.One[Publish](t, effects).Message; p.Version != 1 || len(p.Tiles) != 2 || p.Tiles[0] != (PublishedTile{Chunk: 0, Tile: uint16(tile.Tile()), Colour: 1, Sequence: 1, User: a.User}) {
-		t.Fatalf("published %+v", p)
+		t.Fatalf("published %+v, want both tiles at version 1", p)
 	}
 	if again := coretest.One[AnswerShard](t, r.place(5, a)); !slices.Equal(again.Message.Results, want[:1]) {
-		t.Fatalf("seen before: %+v", again)
+		t.Fatalf("a duplicate got %+v, want %+v", again, want[:1])
 	}
 	if c := r.last(); len(c.LowWaters) != 1 || c.LowWaters[0] != (store.LowWater{Shard: 7, Commit: 5}) {
-		t.Fatalf("low-water marks %+v", c.LowWaters)
+		t.Fatalf("low-water marks %+v, want 5 for shard 7", c.LowWaters)
 	}
 
 	settled := coretest.One[AnswerShard](t, r.place(6, a)).Message.Results
 	if len(settled) != 1 || !settled[0].BelowLowWater || settled[0].Ticket != a.Ticket {
-		t.Fatalf("below the low-water mark: %+v", settled)
+		t.Fatalf("got %+v, want BelowLowWater", settled)
 	}
 	if coretest.One[AnswerShard](t, r.place(1, a)); r.block.state.Shard(7).LowWater != 6 {
-		t.Fatal("a low-water mark that came late lowered it")
+		t.Fatal("a late message lowered the low-water mark")
 	}
 
 	// A new owner recognises the same tickets.
@@ -130,7 +130,7 @@ func TestBlockAppliesTicketsOnce(t *testing.T) {
 	r.commit()
 	r.restart(coretest.NodeB)
 	if again := coretest.One[AnswerShard](t, r.place(1, a, r.pending(6, 0, tile, 3))).Message.Results; !again[0].BelowLowWater || again[1].Sequence != 2 {
-		t.Fatalf("after a takeover: %+v", again)
+		t.Fatalf("after a takeover: got %+v, want both tickets recognised", again)
 	}
 }
 
@@ -152,7 +152,7 @@ func TestBlockOrdersPlacements(t *testing.T) {
 	known := TileState{}
 	r.send(GetTile{At: tile, Reply: func(k TileState) { known = k }})
 	if known != (TileState{OK: true, Colour: 4, Version: 2}) {
-		t.Errorf("tile %+v", known)
+		t.Errorf("got %+v, want colour 4 at version 2", known)
 	}
 }
 
@@ -185,10 +185,10 @@ func TestBlockCommitStaysInItsBounds(t *testing.T) {
 		many = append(many, r.pending(1<<41, i, tile, 1))
 	}
 	if r.place(1, many...); len(r.block.queue) != blockQueueMax {
-		t.Errorf("%d placements wait, at most %d", len(r.block.queue), blockQueueMax)
+		t.Errorf("%d placements are queued, want %d", len(r.block.queue), blockQueueMax)
 	}
 	r = newBlockRig(t)
-	coretest.None[TakeSlot](t, r.place(1, r.pending(1, 0, board.Point{X: 100, Y: 0}, 1))) // of another block
+	coretest.None[TakeSlot](t, r.place(1, r.pending(1, 0, board.Point{X: 100, Y: 0}, 1))) // a tile of another block
 }
 
 func TestBlockSnapshots(t *testing.T) {
@@ -200,7 +200,7 @@ func TestBlockSnapshots(t *testing.T) {
 		r.place(1, placements...)
 		return r.commit()
 	}
-	t.Run("when owners change too often for one of them to place so many", func(t *testing.T) {
+	t.Run("counting the placements of earlier owners", func(t *testing.T) {
 		r := newBlockRig(t)
 		for range snapshotPlacements - 1 {
 			place(r, 1)
@@ -220,11 +220,11 @@ func TestBlockSnapshots(t *testing.T) {
 		}
 		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // one is being written
 		if r.block.Flushed() {
-			t.Error("settled before the snapshot is written")
+			t.Error("Flushed = true before the snapshot is written")
 		}
 		r.send(SnapshotDone{Version: e.Snapshot.Version})
 		if !r.block.Flushed() {
-			t.Error("not settled after it")
+			t.Error("Flushed = false after the snapshot is written")
 		}
 		coretest.None[WriteSnapshot](t, r.send(SnapshotBlocks{})) // nothing has changed
 	})
@@ -240,7 +240,7 @@ func TestBlockSnapshots(t *testing.T) {
 		coretest.None[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs-1))
 		coretest.One[WriteSnapshot](t, r.block.Tick(r.nowMs+snapshotMs)) // it failed, so it is retried
 	})
-	t.Run("after a load with a tail", func(t *testing.T) {
+	t.Run("after replaying the journal", func(t *testing.T) {
 		r := newBlockRig(t)
 		place(r, 1)
 		r.restart(coretest.NodeA)
@@ -269,25 +269,25 @@ func TestBlockLoads(t *testing.T) {
 		r.send(GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
 	}
 	if len(known) != 1 || known[0].OK {
-		t.Fatalf("beyond %d questions: %+v", blockTileRequestsMax, known)
+		t.Fatalf("beyond %d requests: got %+v, want one failure", blockTileRequestsMax, known)
 	}
 	for range blockDeferredMax {
 		r.place(1, r.pending(3, 0, tile, 7))
 	}
 	if len(r.block.deferred) != blockDeferredMax {
-		t.Fatalf("%d messages wait", len(r.block.deferred))
+		t.Fatalf("%d messages are deferred, want blockDeferredMax", len(r.block.deferred))
 	}
 	effects := r.load(load)
 	if images := coretest.One[PublishImages](t, effects).Message; len(images.Chunks) != 1 || images.Chunks[0].Sequence != 1 || images.Chunks[0].Tiles[tile.Tile()] != 9 {
-		t.Fatalf("images %+v", images)
+		t.Fatalf("got %+v, want one chunk with the stored tile", images)
 	}
 	coretest.One[TakeSlot](t, effects)
 	if last := known[len(known)-1]; len(known) != blockTileRequestsMax+1 || !last.OK || last.Colour != 9 {
-		t.Fatalf("%d answers, the last %+v", len(known), last)
+		t.Fatalf("got %d answers ending with %+v, want one for each request and colour 9", len(known), last)
 	}
 	coretest.One[PublishImages](t, r.send(PullBlock{}))
 
-	t.Run("newer settings and stores that are away are waited for", func(t *testing.T) {
+	t.Run("it waits for newer settings and for the store", func(t *testing.T) {
 		b := NewBlock(0, coretest.NodeA, r.rules, coretest.Random())
 		e := coretest.One[LoadBlock](t, b.Receive(r.nowMs, EnsureLoaded{}))
 		newer := BlockLoaded{Generation: e.Generation, Head: store.Head{Owner: store.Owner{SettingsVersion: 2}}, State: store.NewBlockState()}
@@ -297,10 +297,10 @@ func TestBlockLoads(t *testing.T) {
 		coretest.One[LoadBlock](t, b.Tick(r.nowMs+2*partition.LoadRetryMs))
 		b.SetRules(coretest.Rules(r.rules, nil))
 		if b.Receive(r.nowMs, BlockLoaded{Generation: e.Generation - 1, State: store.NewBlockState()}); b.loaded {
-			t.Fatal("an answer to another core is taken")
+			t.Fatal("an answer to an earlier generation was accepted")
 		}
 		if b.Receive(r.nowMs, newer); !b.loaded {
-			t.Error("not loaded with the settings at hand")
+			t.Error("not loaded although the settings have arrived")
 		}
 	})
 }

@@ -22,7 +22,7 @@ func TestBlockYields(t *testing.T) {
 	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{r.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
 	forward := coretest.One[ForwardPlacements](t, r.send(m))
 	if forward.Address != coretest.NodeB.Address || !forward.Message.Forwarded || len(forward.Message.Placements) != 1 {
-		t.Fatalf("forwarded %+v", forward)
+		t.Fatalf("forwarded %+v, want one marked placement to node B", forward)
 	}
 	effects := r.load(r.send(forward.Message)) // already forwarded once, so it is served here
 	coretest.One[TakeSlot](t, effects)
@@ -47,7 +47,7 @@ func TestBlockMovesUnderLoad(t *testing.T) {
 	coretest.One[TakeSlot](t, r.load(r.apply(c)))
 	results := coretest.One[AnswerShard](t, r.apply(r.seal())).Message.Results
 	if len(results) != 2 || results[0].Ticket.Index != 0 || results[1].Sequence != results[0].Sequence+1 {
-		t.Errorf("placed %+v", results)
+		t.Errorf("confirmed %+v, want both tickets in order", results)
 	}
 }
 
@@ -59,7 +59,7 @@ func TestBlockRetires(t *testing.T) {
 		var left []board.Ticket
 		for _, m := range deliveries {
 			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.Forwarded {
-				t.Errorf("passed on as of shard %d of %s, forwarded: %v", m.Shard, m.From, m.Forwarded)
+				t.Errorf("got shard %d, sender %s, forwarded %v; want 7, node B, false", m.Shard, m.From, m.Forwarded)
 			}
 			for _, c := range m.Placements {
 				left = append(left, c.Ticket)
@@ -83,7 +83,7 @@ func TestBlockRetires(t *testing.T) {
 	coretest.One[DropSlot](t, r.send(SlotGranted{}))
 	r.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
 	if deliveries, _ := r.block.Retire(); len(deliveries) != 1 || !deliveries[0].Forwarded {
-		t.Errorf("what was forwarded is passed on as %+v", deliveries)
+		t.Errorf("got %+v, want one delivery that is still marked as forwarded", deliveries)
 	}
 
 	// A retired block answers waiting tile requests as not known, and passes placements on.
@@ -92,7 +92,7 @@ func TestBlockRetires(t *testing.T) {
 	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
 	loading.Receive(r.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
 	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(known) != 1 || known[0].OK {
-		t.Errorf("told %+v, passed on %+v", known, deliveries)
+		t.Errorf("got %+v and %+v, want one failed tile request and one delivery", known, deliveries)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestBlockThatAnotherNodeCommitted(t *testing.T) {
 	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: store.Head{}}))
 	images := coretest.One[PublishImages](t, r.load(r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))})))
 	if images.Message.Version != 1 || len(images.Message.Chunks) != 1 {
-		t.Errorf("published %+v", images)
+		t.Errorf("published %+v, want one chunk at version 1", images)
 	}
 }
 
@@ -123,7 +123,7 @@ func TestBlockChecksItsHead(t *testing.T) {
 	shared := coretest.NodeA
 	shared.Shared = true
 	r.restart(shared)
-	look := func(waitMs int64) CheckHead { // once, after waitMs and up to half of it
+	look := func(waitMs int64) CheckHead { // jitter adds up to 50%
 		t.Helper()
 		coretest.None[CheckHead](t, r.block.Tick(r.nowMs+waitMs-1))
 		r.nowMs += waitMs + waitMs/2

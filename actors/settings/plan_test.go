@@ -27,7 +27,7 @@ func TestPlanStepsAreCommits(t *testing.T) {
 	r := newWriterRig(t)
 	r.apply(r.change(1, planFreeze("2", coretest.StartMs+1000)))
 	if a := r.answer(0); a.err != nil || len(a.record.Plan) != 1 {
-		t.Fatalf("answer %+v", a)
+		t.Fatalf("got %+v, want one planned change", a)
 	}
 	coretest.None[MakeCommit](t, r.tick(coretest.StartMs+999))
 	effects := r.tick(coretest.StartMs + 1000)
@@ -36,19 +36,19 @@ func TestPlanStepsAreCommits(t *testing.T) {
 	effects = slices.Clone(r.writer.Receive(coretest.StartMs+1002, CommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
 	record := coretest.One[Announce](t, effects).Rules.Record
 	if !record.Frozen || len(record.Plan) != 0 || record.By != "zoe" || record.Why != "planned as 2: night" || record.AtMs != coretest.StartMs+1000 {
-		t.Errorf("announced %+v", record)
+		t.Errorf("announced %+v, want zoe's freeze and an empty plan", record)
 	}
 	if done := coretest.One[PlanStepDone](t, effects); done.Step.Change.ID != "2" || done.Step.Dropped != nil || done.Record.Version != 3 {
-		t.Errorf("done %+v", done)
+		t.Errorf("got %+v, want change 2 carried out as version 3", done)
 	}
 	coretest.None[MakeCommit](t, r.tick(coretest.StartMs+5000))
 	if len(r.answers) != 1 {
-		t.Errorf("%d answers", len(r.answers))
+		t.Errorf("got %d answers, want 1", len(r.answers))
 	}
 	// A change planned for the past is refused.
 	coretest.None[MakeCommit](t, r.change(3, planFreeze("4", coretest.StartMs)))
 	if a := r.answer(1); !errors.Is(a.err, board.ErrRefused) || !strings.Contains(a.err.Error(), "in the past") {
-		t.Errorf("a change planned for now: %+v", a)
+		t.Errorf("a change planned for now: got %+v, want ErrRefused", a)
 	}
 }
 
@@ -66,7 +66,7 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 	coretest.None[MakeCommit](t, effects)
 	coretest.None[MakeCommit](t, b.tick(coretest.StartMs+30))
 	if v := a.store.Head(store.Settings()).Version; v != 3 || b.writer.rules.Version() != 3 || !b.writer.rules.Settings().Frozen {
-		t.Errorf("version %d, %d", v, b.writer.rules.Version())
+		t.Errorf("the store has version %d and node B has %d, want the freeze as 3", v, b.writer.rules.Version())
 	}
 	// The commit of a planned change does not answer an operator's change that arrived meanwhile.
 	a.apply(a.change(3, planFreeze("4", coretest.StartMs+40)))
@@ -75,7 +75,7 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 	coretest.None[MakeCommit](t, a.change(4, hello))
 	a.apply(effects)
 	if got := a.answer(answered); !errors.Is(got.err, board.ErrConflict) || got.record.Version != 5 {
-		t.Errorf("a change meanwhile: %+v", got)
+		t.Errorf("a concurrent change got %+v, want ErrConflict at version 5", got)
 	}
 }
 
@@ -92,9 +92,9 @@ func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
 	done := coretest.One[PlanStepDone](t, effects)
 	if done.Step.Dropped == nil || len(done.Record.Plan) != 0 || len(done.Record.Palette) != 17 || done.Record.By != "placed" ||
 		!strings.Contains(done.Record.Why, "planned change 2 of zoe is dropped: palette shrinks") {
-		t.Errorf("done %+v", done)
+		t.Errorf("got %+v, want the change dropped with its reason", done)
 	}
 	if got := truncate("ä\nöü", 6); got != "ä; ö" {
-		t.Errorf("cut to %q", got)
+		t.Errorf("truncate = %q, want the first 6 bytes on one line", got)
 	}
 }

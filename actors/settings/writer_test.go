@@ -95,7 +95,7 @@ func (r *writerRig) read(effects []Effect) []Effect {
 func (r *writerRig) answer(i int) writerAnswer {
 	r.t.Helper()
 	if len(r.answers) <= i {
-		r.t.Fatalf("%d answers", len(r.answers))
+		r.t.Fatalf("got %d answers, want at least %d", len(r.answers), i+1)
 	}
 	return r.answers[i]
 }
@@ -104,7 +104,7 @@ func frozen(s *board.Settings) { s.Frozen = true }
 
 func hello(s *board.Settings) { s.Announcement = "hello" }
 
-// TestNewerSettingsSurviveAChange: a node of this version changes a setting, and nodes of a newer one find theirs as they were.
+// TestNewerSettingsSurviveAChange: a change keeps the settings that only a newer version of placed knows.
 func TestNewerSettingsSurviveAChange(t *testing.T) {
 	r := newWriterRig(t)
 	record := r.writer.rules.Record
@@ -138,7 +138,7 @@ func TestNewerSettingsSurviveAChange(t *testing.T) {
 		}
 	}
 	if last := r.answer(1).record; last.Version != 4 || last.Announcement != "all" || last.Frozen {
-		t.Errorf("%+v", last)
+		t.Errorf("got %+v, want the second change as version 4", last)
 	}
 }
 
@@ -150,14 +150,14 @@ func TestSettingsCompareAndSet(t *testing.T) {
 	}
 	rules := coretest.One[Announce](t, r.apply(effects)).Rules
 	if rules.Version() != 2 || !rules.Settings().Frozen || rules.Record.By != "op" || rules.Record.Why != "because" || rules.Cooldowns.Newest() != 2 {
-		t.Fatalf("announced %+v", rules.Record)
+		t.Fatalf("announced %+v, want the freeze as version 2", rules.Record)
 	}
 	if a := r.answer(0); a.err != nil || a.record.Version != 2 || a.record.AtMs != coretest.StartMs {
-		t.Fatalf("answer %+v", a)
+		t.Fatalf("got %+v, want version 2", a)
 	}
 	coretest.None[MakeCommit](t, r.change(1, hello))
 	if a := r.answer(1); !errors.Is(a.err, board.ErrConflict) || a.record.Version != 2 {
-		t.Fatalf("an old base: %+v", a)
+		t.Fatalf("an old base: got %+v, want ErrConflict at version 2", a)
 	}
 	for i, bad := range []func(*board.Settings){
 		func(s *board.Settings) { s.Width = 0 },
@@ -167,7 +167,7 @@ func TestSettingsCompareAndSet(t *testing.T) {
 	} {
 		coretest.None[MakeCommit](t, r.change(2, bad))
 		if a := r.answer(2 + i); a.err == nil || errors.Is(a.err, board.ErrConflict) {
-			t.Errorf("impossible settings %d: %+v", i, a)
+			t.Errorf("invalid settings %d: got %+v, want a validation error", i, a)
 		}
 	}
 	if r.store.Head(store.Settings()).Version != 2 {
@@ -183,13 +183,13 @@ func TestSettingsQueue(t *testing.T) {
 	}
 	r.change(9, hello)
 	if a := r.answer(0); !errors.Is(a.err, errBusy) {
-		t.Fatalf("beyond %d: %+v", queueMax, a)
+		t.Fatalf("beyond %d changes: got %+v, want errBusy", queueMax, a)
 	}
 	for range queueMax {
 		effects = r.apply(effects)
 	}
 	if v := r.store.Head(store.Settings()).Version; v != queueMax+1 || len(r.answers) != queueMax+1 {
-		t.Errorf("version %d, %d answers", v, len(r.answers))
+		t.Errorf("version %d, %d answers; want queueMax+1 for both", v, len(r.answers))
 	}
 }
 
@@ -201,20 +201,20 @@ func TestSettingsLostConflict(t *testing.T) {
 	coretest.One[ReadVersions](t, r.apply(effects))
 	coretest.None[MakeCommit](t, r.change(2, frozen)) // no answer before the winning version is read
 	if effects = r.send(VersionsRead{Failed: true}); len(coretest.Only[ReadVersions](effects)) != 1 {
-		t.Fatalf("the store was away: %+v", effects)
+		t.Fatalf("after a failed read: got %+v, want a retry", effects)
 	}
 	effects = r.read(effects)
 	if a := r.answer(0); !errors.Is(a.err, board.ErrConflict) || a.record.Announcement != "hello" {
-		t.Fatalf("the loser hears %+v", a)
+		t.Fatalf("the loser got %+v, want ErrConflict and the winning version", a)
 	}
 	if rules := coretest.One[Announce](t, effects).Rules; rules.Version() != 2 || rules.Settings().Announcement != "hello" {
-		t.Fatalf("announced %+v", rules.Record)
+		t.Fatalf("announced %+v, want the winning version", rules.Record)
 	}
 	if coretest.One[Announce](t, r.apply(effects)).Rules.Version() != 3 { // the one that waited has the right base
 		t.Error("the next change is lost")
 	}
 	if e := r.send(VersionsRead{Records: []board.SettingsRecord{{Settings: board.Settings{Version: 4}}}}); len(e) != 0 || r.writer.rules.Version() != 3 {
-		t.Error("an answer that nobody waits for is taken")
+		t.Error("an unrequested VersionsRead was accepted")
 	}
 }
 
@@ -226,10 +226,10 @@ func TestSettingsRecogniseOwnCommit(t *testing.T) {
 	r.put(coretest.Rules(&partition.Rules{Record: r.writer.sealed}, hello).Record, 77)
 	r.read(r.send(CommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
 	if a := r.answer(0); a.err != nil || a.record.Version != 2 || !a.record.Frozen {
-		t.Fatalf("answer %+v", a)
+		t.Fatalf("got %+v, want the freeze as version 2", a)
 	}
 	if r.writer.rules.Version() != 3 {
-		t.Errorf("version %d", r.writer.rules.Version())
+		t.Errorf("version %d, want 3", r.writer.rules.Version())
 	}
 }
 
@@ -241,11 +241,11 @@ func TestSettingsReadsNewerOnes(t *testing.T) {
 	coretest.None[MakeCommit](t, effects)
 	r.apply(r.read(effects))
 	if a := r.answer(0); a.err != nil || a.record.Version != 3 {
-		t.Fatalf("answer %+v", a)
+		t.Fatalf("got %+v, want version 3", a)
 	}
 	r.read(r.change(9, frozen)) // there is no such version
 	if a := r.answer(1); !errors.Is(a.err, board.ErrConflict) {
-		t.Errorf("answer %+v", a)
+		t.Errorf("got %+v, want ErrConflict", a)
 	}
 }
 
@@ -259,10 +259,10 @@ func TestSettingsRecords(t *testing.T) {
 		t.Fatalf("decoded %+v: %v", back, err)
 	}
 	if _, err := store.DecodeSettings([]byte("{")); !errors.Is(err, store.ErrCorrupt) {
-		t.Errorf("cut short: %v", err)
+		t.Errorf("truncated record: got %v, want ErrCorrupt", err)
 	}
 	record.Why = strings.Repeat("x", store.CommitRowBytesMax)
 	if _, err := store.EncodeSettings(record); err == nil {
-		t.Error("a record that no commit can carry is encoded")
+		t.Error("a record too large for a commit was encoded")
 	}
 }

@@ -38,10 +38,10 @@ func TestRollbackGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 	check(r, r.wait(), "no crash")
 	commits := r.commits - before
 	for stop := before + 1; stop <= before+commits && !t.Failed(); stop++ {
-		for _, lost := range []string{"nothing", "answers", "charges"} {
+		for _, lost := range []string{"nothing", "confirmations", "deliveries"} {
 			r := newOpsRig(t)
 			r.paint(clearRect)
-			r.stopAt, r.deaf, r.mute = stop, lost == "answers", lost == "charges"
+			r.stopAt, r.deaf, r.mute = stop, lost == "confirmations", lost == "deliveries"
 			start(r)
 			r.deaf, r.mute = false, false
 			check(r, r.wait(), fmt.Sprintf("crash at commit %d of %d, %s lost", stop-before, commits, lost))

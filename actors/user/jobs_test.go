@@ -23,9 +23,9 @@ type opsRig struct {
 	rules   *partition.Rules
 	tiles   map[board.Point]board.Colour
 	written map[board.Point]int
-	unheard []store.Pending // on the board, but not confirmed to the shard
+	unheard []store.Pending // placements that are on the board
 	deaf    bool            // PlacementsConfirmed is lost
-	mute    bool            // Delivery is lost too
+	mute    bool            // Delivery is lost
 	commits int
 	stopAt  int // crash after this many commits; 0: never
 	answers []error
@@ -177,7 +177,7 @@ func (r *opsRig) checkCleared(want int) {
 		}
 	}
 	if sum != want {
-		r.t.Errorf("%d tiles written, %d differed", sum, want)
+		r.t.Errorf("%d tiles written, want %d", sum, want)
 	}
 	for p, c := range r.tiles {
 		if c != 0 && clearRect.Contains(p) {
@@ -192,7 +192,7 @@ func TestClearWritesWhatDiffers(t *testing.T) {
 	want := r.paint(clearRect)
 	r.start(clearRect)
 	if len(r.answers) != 1 || r.answers[0] != nil {
-		t.Fatalf("answers %v", r.answers)
+		t.Fatalf("answers %v, want one nil", r.answers)
 	}
 	j := r.wait()
 	if j.Charged != want || j.Placed != want || j.By != "op" || j.Why != "sim" || j.Rect != clearRect {
@@ -217,10 +217,10 @@ func TestClearGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 		t.Fatalf("only %d commits to crash at", commits)
 	}
 	for stop := before + 1; stop <= before+commits; stop++ {
-		for _, lost := range []string{"nothing", "answers", "charges"} {
+		for _, lost := range []string{"nothing", "confirmations", "deliveries"} {
 			r := newOpsRig(t)
 			r.paint(clearRect)
-			r.stopAt, r.deaf, r.mute = stop, lost == "answers", lost == "charges"
+			r.stopAt, r.deaf, r.mute = stop, lost == "confirmations", lost == "deliveries"
 			r.start(clearRect)
 			r.deaf, r.mute = false, false
 			j := r.wait()
@@ -247,16 +247,16 @@ func TestClearStaysWithinTheShardsBounds(t *testing.T) {
 	r.deaf = true
 	r.start(rect)
 	if open := r.shard.Unfinished(); open > ShardUnconfirmedMax || open < ShardBlockUnconfirmedMax {
-		t.Fatalf("%d placements open", open)
+		t.Fatalf("%d placements are unfinished, want a number between the block's and the shard's limit", open)
 	}
 	for b, l := range r.shard.blocks {
 		if l.unconfirmed > ShardBlockUnconfirmedMax {
-			t.Fatalf("block %v has %d open", b, l.unconfirmed)
+			t.Fatalf("block %v has %d unconfirmed placements, above its limit", b, l.unconfirmed)
 		}
 	}
 	r.deaf = false
 	if j := r.wait(); j.Placed != 40*50 {
-		t.Errorf("job %+v", j)
+		t.Errorf("job %+v, want 2000 tiles placed", j)
 	}
 }
 
@@ -271,10 +271,10 @@ func TestJobThatDoesNotDecode(t *testing.T) {
 	load := coretest.One[LoadShard](t, late.Receive(r.nowMs, ShardTick{}))
 	loaded := ShardLoaded{Generation: load.Generation, Head: r.store.Head(store.Shard(board.OpsShard)), Jobs: rows}
 	if p := coretest.One[ReportProblem](t, late.Receive(r.nowMs, loaded)); !errors.Is(p.Err, store.ErrCorrupt) {
-		t.Errorf("reported %v", p.Err)
+		t.Errorf("reported %v, want ErrCorrupt", p.Err)
 	}
 	if !late.loaded || len(late.jobs.list()) != 1 {
-		t.Errorf("loaded %v with %d jobs", late.loaded, len(late.jobs.list()))
+		t.Errorf("loaded %v with %d jobs, want true and 1", late.loaded, len(late.jobs.list()))
 	}
 }
 
@@ -288,30 +288,30 @@ func TestJobOfAnOlderProgram(t *testing.T) {
 	}
 	want := store.Job{Number: 255, Rect: board.Rect{Width: 9, Height: 9}, Users: []board.UserID{"ann"}, SinceMs: 5, AtMs: 7}
 	if len(l.forPlan) != 1 || !reflect.DeepEqual(l.forPlan[0], want) {
-		t.Errorf("taken as %+v, want %+v", l.forPlan, want)
+		t.Errorf("got %+v, want %+v", l.forPlan, want)
 	}
 	if got := l.list()[0].Users; got != board.NewUserList("ann") {
-		t.Errorf("listed with users %q", got)
+		t.Errorf("listed with users %q, want ann", got)
 	}
 }
 
 func TestJobsRefused(t *testing.T) {
 	for name, j := range map[string]board.Job{
-		"by nobody":        {Rect: clearRect},
-		"by a long name":   {By: strings.Repeat("x", board.UserBytesMax+1), Rect: clearRect},
-		"another first":    {By: "op", Rect: clearRect, User: "ann", Users: board.NewUserList("bob", "ann")},
-		"users, no first":  {By: "op", Rect: clearRect, Users: board.NewUserList("bob")},
-		"too many users":   {By: "op", Rect: clearRect, User: "a", Users: board.NewUserList(slices.Repeat([]board.UserID{"a"}, board.JobUsersMax+1)...)},
-		"a long reason":    {By: "op", Why: strings.Repeat("x", board.WhyBytesMax+1), Rect: clearRect},
-		"nothing":          {By: "op", Rect: board.Rect{X: 1, Y: 1, Width: 0, Height: 4}},
-		"left of all":      {By: "op", Rect: board.Rect{X: -1, Y: 1, Width: 4, Height: 4}},
-		"beyond the limit": {By: "op", Rect: board.Rect{X: board.SideMax - 1, Y: 1, Width: 2, Height: 1}},
+		"no author":          {Rect: clearRect},
+		"a long author":      {By: strings.Repeat("x", board.UserBytesMax+1), Rect: clearRect},
+		"User is not first":  {By: "op", Rect: clearRect, User: "ann", Users: board.NewUserList("bob", "ann")},
+		"Users without User": {By: "op", Rect: clearRect, Users: board.NewUserList("bob")},
+		"too many users":     {By: "op", Rect: clearRect, User: "a", Users: board.NewUserList(slices.Repeat([]board.UserID{"a"}, board.JobUsersMax+1)...)},
+		"a long reason":      {By: "op", Why: strings.Repeat("x", board.WhyBytesMax+1), Rect: clearRect},
+		"an empty rectangle": {By: "op", Rect: board.Rect{X: 1, Y: 1, Width: 0, Height: 4}},
+		"a negative x":       {By: "op", Rect: board.Rect{X: -1, Y: 1, Width: 4, Height: 4}},
+		"beyond the limit":   {By: "op", Rect: board.Rect{X: board.SideMax - 1, Y: 1, Width: 2, Height: 1}},
 	} {
 		r := newOpsRig(t)
 		var got error
 		r.run(r.shard.Receive(r.nowMs, StartJob{Job: j, Reply: func(_ board.Job, err error) { got = err }}))
 		if got == nil || len(r.list()) != 0 {
-			t.Errorf("%s: %v", name, got)
+			t.Errorf("%s: got %v, want an error and no job", name, got)
 		}
 	}
 	r := newOpsRig(t)
@@ -321,7 +321,7 @@ func TestJobsRefused(t *testing.T) {
 		r.start(clearRect)
 	}
 	if last := r.answers[len(r.answers)-1]; last == nil || r.answers[jobsActiveMax-1] != nil {
-		t.Errorf("the last of %d jobs: %v", len(r.answers), last)
+		t.Errorf("the last of %d jobs: got %v, want only this one refused", len(r.answers), last)
 	}
 	var lost error
 	r.shard.Receive(r.nowMs, StartJob{Job: board.Job{By: "op", Rect: clearRect}, Reply: func(_ board.Job, err error) { lost = err }})
@@ -342,6 +342,6 @@ func TestJobUnknown(t *testing.T) {
 	r.store.Commit(r.store.Rival(store.Shard(board.OpsShard), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
 	r.run(r.shard.Receive(r.nowMs, ShardCommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
 	if len(got) != 1 || got[0] == nil {
-		t.Errorf("answers %v", got)
+		t.Errorf("answers %v, want one error", got)
 	}
 }

@@ -28,7 +28,7 @@ func TestTheLargestBansFitACommit(t *testing.T) {
 	for i := range shardBansMax {
 		user := board.UserID(fmt.Sprintf("%s%02d", strings.Repeat("u", board.UserBytesMax-2), i))
 		if m := coretest.Only[BanWritten](sentTo(user, effects)); len(m) != 1 || r.row(user).BanNote == nil || r.row(user).BanNote.By != user {
-			t.Fatalf("ban %d: %+v, row %+v", i, m, r.row(user))
+			t.Fatalf("ban %d: got %+v and row %+v, want it written with its note", i, m, r.row(user))
 		}
 	}
 }
@@ -42,12 +42,12 @@ func TestShardWritesBans(t *testing.T) {
 		ban(someone(i), int64(i+1))
 	}
 	if m := coretest.One[BanRefused](t, sentTo(alice, ban(alice, 7))); m.To != ref(7) || m.Code != board.CodeBusy {
-		t.Fatalf("beyond %d bans: %+v", shardBansMax, m)
+		t.Fatalf("beyond %d bans: got %+v, want busy", shardBansMax, m)
 	}
 	effects := r.commit()
 	for i := range shardBansMax {
 		if m := coretest.One[BanWritten](t, sentTo(someone(i), effects)); m.To != ref(i+1) || r.row(someone(i)).BannedUntilMs != int64(i+1) {
-			t.Fatalf("ban %d: %+v", i, m)
+			t.Fatalf("ban %d: got %+v, want it written and answered", i, m)
 		}
 	}
 	// A ban goes on top of the user's pending placement, and the removal keeps it.

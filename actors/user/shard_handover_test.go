@@ -31,7 +31,7 @@ func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 	r.commit()
 	coretest.None[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
 	if sent := coretest.One[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
-		t.Errorf("sent again is %+v", sent.Message)
+		t.Errorf("resent %+v, want one placement marked as forwarded", sent.Message)
 	}
 }
 
@@ -53,11 +53,11 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
 	coretest.One[TakeShardSlot](t, r.placed(r.open()...))
 	if n := r.shard.Unfinished(); n != 1 {
-		t.Errorf("%d open while a removal is not committed", n)
+		t.Errorf("Unfinished = %d before the removal is committed, want 1", n)
 	}
 	coretest.One[StopUsers](t, r.commit())
 	if open := r.open(); len(open) != 0 {
-		t.Errorf("open in the head is %+v", open)
+		t.Errorf("outbox = %+v, want it empty", open)
 	}
 }
 

@@ -32,7 +32,7 @@ func TestShardYields(t *testing.T) {
 	} {
 		forward := coretest.One[ForwardToOwner](t, r.shard.ForUser(r.nowMs, alice, m))
 		if _, again := MarkForwarded(forward.Message); forward.Address != coretest.NodeB.Address || !again {
-			t.Fatalf("forwarded %+v", forward)
+			t.Fatalf("forwarded %+v, want a marked message to node B", forward)
 		}
 	}
 	r.nowMs += partition.YieldMsMax
@@ -67,7 +67,7 @@ func TestShardWaitsForAnUnknownCommit(t *testing.T) {
 	r.ask(alice, inBlock(0))
 	c := r.seal()
 	if e := r.send(ShardCommitDone{Attempt: c.Head.Attempt, Result: store.Result{}}); len(e) != 0 {
-		t.Fatalf("effects %+v", e)
+		t.Fatalf("got %+v, want no effects", e)
 	}
 	r.ask(bob, inBlock(0))
 	coretest.None[MakeShardCommit](t, r.send(ShardSlotGranted{}))
@@ -111,7 +111,7 @@ func TestShardReportsDelays(t *testing.T) {
 	coretest.None[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{})))
 	r.nowMs++
 	if m := coretest.One[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{}))); m.Turn != 1 {
-		t.Fatalf("overdue %+v", m)
+		t.Fatalf("got %+v, want turn 1", m)
 	}
 	r.nowMs += chargedAfterMs
 	coretest.None[PlacementDelayed](t, sentTo(alice, r.send(ShardTick{})))
@@ -129,18 +129,18 @@ func TestShardLoads(t *testing.T) {
 	r.nowMs -= 5000
 	effects := r.load(r.send(ShardTick{}))
 	if sent := coretest.One[SendPlacements](t, effects).Message; len(sent.Placements) != 1 || sent.LowWater != 2 || sent.From != coretest.NodeB.Address {
-		t.Fatalf("sent %+v", sent)
+		t.Fatalf("sent %+v, want one placement from node B with low-water mark 2", sent)
 	}
 	if now := r.shard.Now(r.nowMs); now != lastAt {
-		t.Errorf("the clock stands at %d, the head at %d", now, lastAt)
+		t.Errorf("Now = %d, want the head's time %d", now, lastAt)
 	}
 	r.placed(r.open()...)
 	r.commitRemovals()
 	if row := r.row(alice); row.BannedUntilMs != coretest.StartMs-5 || row.Sequence != 1 {
-		t.Errorf("the removal wrote %+v", row)
+		t.Errorf("the removal wrote %+v, want the ban and sequence 1", row)
 	}
 
-	t.Run("newer settings are waited for", func(t *testing.T) {
+	t.Run("it waits for newer settings", func(t *testing.T) {
 		newer := coretest.Rules(r.rules, nil)
 		r.send(SettingsChanged{newer})
 		r.commit()
@@ -152,7 +152,7 @@ func TestShardLoads(t *testing.T) {
 		load = coretest.One[LoadShard](t, late.Receive(r.nowMs+partition.LoadRetryMs, SettingsChanged{newer}))
 		loaded.Generation = load.Generation
 		if late.Receive(r.nowMs+partition.LoadRetryMs, loaded); !late.loaded {
-			t.Error("not loaded with the settings at hand")
+			t.Error("not loaded although the settings have arrived")
 		}
 	})
 	t.Run("bytes that do not decode are reported", func(t *testing.T) {
@@ -160,10 +160,10 @@ func TestShardLoads(t *testing.T) {
 		load := coretest.One[LoadShard](t, bad.Receive(r.nowMs, ShardTick{}))
 		head := store.Head{Version: 3, State: []byte{77}}
 		if p := coretest.One[ReportProblem](t, bad.Receive(r.nowMs, ShardLoaded{Generation: load.Generation, Head: head})); p.Err == nil || bad.loaded {
-			t.Errorf("report %+v", p)
+			t.Errorf("got %+v, want an error and no loaded shard", p)
 		}
 	})
-	t.Run("a store that is away is asked again", func(t *testing.T) {
+	t.Run("a failed load is retried", func(t *testing.T) {
 		away := NewShard(r.index, coretest.NodeA, r.rules, coretest.Random())
 		load := coretest.One[LoadShard](t, away.Receive(r.nowMs, ShardTick{}))
 		away.FromUser(r.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
@@ -173,7 +173,7 @@ func TestShardLoads(t *testing.T) {
 		coretest.One[LoadShard](t, away.Receive(r.nowMs+partition.LoadRetryMs, ShardTick{}))
 		effects = away.Receive(r.nowMs+partition.LoadRetryMs, ShardLoaded{Generation: load.Generation, Failed: true})
 		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); !m.Failed || m.Instance != 7 || m.Generation != load.Generation {
-			t.Errorf("whoever waits for the shard hears %+v", m) // and refuses placements, I8
+			t.Errorf("the waiting user got %+v, want Failed", m)
 		}
 		coretest.One[LoadShard](t, away.Receive(r.nowMs+2*partition.LoadRetryMs, ShardTick{}))
 	})
@@ -189,10 +189,10 @@ func TestShardHealth(t *testing.T) {
 			r.ask(bob, inBlock(0))
 			effects := r.send(HealthChanged{Refusal: code})
 			if m := coretest.One[PlacementRejected](t, sentTo(bob, effects)); m.Code != code || m.WaitMs != storeRetryMs {
-				t.Fatalf("queued: %+v", m)
+				t.Fatalf("a queued placement got %+v, want %v", m, code)
 			}
 			if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(0)))); m.Code != code {
-				t.Fatalf("new: %+v", m)
+				t.Fatalf("a new placement got %+v, want %v", m, code)
 			}
 			effects = r.send(ShardSlotGranted{})
 			coretest.One[DropShardSlot](t, effects)
@@ -227,10 +227,10 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.placed(r.open()...)
 		r.commitRemovals()
 		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, row))); m.Row.Sequence != 1 || m.Pending {
-			t.Fatalf("loaded %+v", m)
+			t.Fatalf("loaded %+v, want an applied placement", m)
 		}
 	})
-	t.Run("with its placement open", func(t *testing.T) {
+	t.Run("with its placement pending", func(t *testing.T) {
 		r := newShardRig(t)
 		e := read(t, r)
 		r.ask(alice, inBlock(0))
@@ -239,7 +239,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.send(ShardTick{})
 		effects := answer(r, e, store.UserRow{})
 		if m := coretest.One[RowLoaded](t, sentTo(alice, effects)); m.Row != r.row(alice) || !m.Pending {
-			t.Fatalf("loaded %+v", m)
+			t.Fatalf("loaded %+v, want the stored row, pending", m)
 		}
 		coretest.One[PlacementDelayed](t, sentTo(alice, effects))
 	})
@@ -249,7 +249,7 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.store.Commit(r.seal()) // the answer is not here yet
 		m := coretest.Only[RowLoaded](sentTo(alice, answer(r, read(t, r), r.row(alice))))
 		if len(m) != 1 || m[0].Row.Turn != 0 || m[0].Pending || m[0].Unrecorded == nil || m[0].Unrecorded.Turn != 1 {
-			t.Fatalf("loaded %+v", m)
+			t.Fatalf("loaded %+v, want the old row, with turn 1 unrecorded", m)
 		}
 	})
 	t.Run("with a ban on its way", func(t *testing.T) {
@@ -257,12 +257,12 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: 5})
 		e := read(t, r)
 		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, store.UserRow{}))); m.Row.BannedUntilMs != 5 {
-			t.Fatalf("queued: %+v", m)
+			t.Fatalf("loaded %+v, want the queued ban", m)
 		}
 		e = read(t, r)
 		r.commit()
 		if m := coretest.One[RowLoaded](t, sentTo(alice, answer(r, e, store.UserRow{}))); m.Row.BannedUntilMs != 5 {
-			t.Fatalf("written meanwhile: %+v", m)
+			t.Fatalf("loaded %+v, want the ban that was written meanwhile", m)
 		}
 	})
 	t.Run("from a newer head", func(t *testing.T) {
@@ -271,18 +271,18 @@ func TestShardPassesRowsOnAsTheyAre(t *testing.T) {
 		coretest.None[TellUser](t, effects)
 		coretest.One[LoadShard](t, effects)
 	})
-	t.Run("not at all", func(t *testing.T) {
+	t.Run("when the read fails", func(t *testing.T) {
 		r := newShardRig(t)
 		e := read(t, r)
 		coretest.None[ReadRow](t, r.user(RequestRow{User: alice, Generation: r.shard.Generation()}))     // one is on its way
 		coretest.None[TellUser](t, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true})) // one store node may be gone
 		coretest.One[ReadRow](t, r.send(ShardTick{}))
 		if m := coretest.One[RowLoaded](t, sentTo(alice, r.send(RowRead{Generation: e.Generation, User: alice, Failed: true}))); !m.Failed {
-			t.Fatalf("loaded %+v", m)
+			t.Fatalf("loaded %+v, want Failed", m)
 		}
 		coretest.One[ReadRow](t, r.send(ShardTick{}))
 		if effects := r.send(RowRead{Generation: e.Generation - 1, User: alice}); len(effects) != 0 {
-			t.Errorf("an answer to the life before is passed on: %+v", effects)
+			t.Errorf("an answer to an earlier generation caused %+v, want nothing", effects)
 		}
 	})
 	t.Run("once the shard is loaded", func(t *testing.T) {
@@ -313,12 +313,12 @@ func TestShardFencesThePreviousOwner(t *testing.T) {
 	r.commit()
 	r.nowMs += partition.YieldMsMax
 	if sent := coretest.One[SendPlacements](t, r.load(r.send(ShardTick{}))).Message; len(sent.Placements) != 1 || sent.Placements[0].User != alice {
-		t.Fatalf("sent %+v", sent)
+		t.Fatalf("sent %+v, want alice's placement", sent)
 	}
 	r.nowMs += partition.HeadCheckMs + partition.HeadCheckMs/2
 	coretest.One[TakeShardSlot](t, r.send(ShardTick{}))
 	if c := r.seal(); len(c.Rows) != 0 {
-		t.Errorf("the fence writes %+v", c.Rows)
+		t.Errorf("the head check wrote %+v, want no rows", c.Rows)
 	}
 	r.apply(r.sealed)
 	r.nowMs += partition.HeadCheckMs
@@ -335,7 +335,7 @@ func TestShardIgnoresEarlierGenerations(t *testing.T) {
 		RequestBan{User: alice, Generation: old, UntilMs: 5},
 	} {
 		if effects := r.user(e); len(effects) != 0 {
-			t.Errorf("%T: %+v", e, effects)
+			t.Errorf("%T caused %+v, want nothing", e, effects)
 		}
 	}
 	if NewShard(3, coretest.NodeA, r.rules, coretest.Random()).Generation() == 0 {

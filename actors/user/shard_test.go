@@ -15,7 +15,7 @@ func TestShardLimits(t *testing.T) {
 			coretest.None[TellUser](t, r.ask(someone(i), inBlock(0)))
 		}
 		if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(0)))); m.Code != board.CodeBusy || m.WaitMs != BusyRetryMs {
-			t.Fatalf("beyond %d placements of a block: %+v", ShardBlockUnconfirmedMax, m)
+			t.Fatalf("beyond %d placements of a block: got %+v, want busy", ShardBlockUnconfirmedMax, m)
 		}
 		coretest.None[TellUser](t, r.ask(alice, inBlock(1)))
 	})
@@ -25,24 +25,24 @@ func TestShardLimits(t *testing.T) {
 			coretest.None[TellUser](t, r.ask(someone(i), inBlock(i/ShardBlockUnconfirmedMax)))
 		}
 		if m := coretest.One[PlacementRejected](t, sentTo(bob, r.ask(bob, inBlock(50)))); m.Code != board.CodeBusy {
-			t.Fatalf("beyond %d placements: %+v", ShardUnconfirmedMax, m)
+			t.Fatalf("beyond %d placements: got %+v, want busy", ShardUnconfirmedMax, m)
 		}
 		for len(r.shard.queue) > 0 { // a commit has room for a limited number of rows
 			c := r.seal()
 			if err := c.Validate(); err != nil || len(c.Rows) != store.CommitRowsMax {
-				t.Fatalf("%d rows: %v", len(c.Rows), err)
+				t.Fatalf("got %d rows, %v; want a full, valid commit", len(c.Rows), err)
 			}
 			r.apply(c)
 		}
 		if n := len(r.open()); n != ShardUnconfirmedMax {
-			t.Errorf("%d pending placements", n)
+			t.Errorf("got %d pending placements, want %d", n, ShardUnconfirmedMax)
 		}
 	})
-	t.Run("one placement a user", func(t *testing.T) {
+	t.Run("one placement per user", func(t *testing.T) {
 		r := newShardRig(t)
 		r.ask(alice, inBlock(0))
 		if m := coretest.One[PlacementRejected](t, sentTo(alice, r.ask(alice, inBlock(1)))); m.Code != board.CodeBusy {
-			t.Fatalf("a second placement: %+v", m)
+			t.Fatalf("a second placement got %+v, want busy", m)
 		}
 	})
 	t.Run("tickets above the low-water mark", func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestShardLimits(t *testing.T) {
 			r.commit()
 			r.placed(r.open()[1:]...)
 		}
-		t.Fatal("no limit")
+		t.Fatal("no placement was refused")
 	})
 }
 
@@ -82,7 +82,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 		{"banned in the same commit", func(r *shardRig) {
 			r.user(RequestBan{User: alice, Generation: r.shard.Generation(), UntilMs: r.nowMs + 1000})
 		}, board.CodeBanned},
-		{"the shard's clock stands still", func(r *shardRig) { r.nowMs -= 60_000 }, board.CodeOK},
+		{"the wall clock jumps back", func(r *shardRig) { r.nowMs -= 60_000 }, board.CodeOK},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newShardRig(t)
@@ -92,7 +92,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 			refused := coretest.Only[PlacementRejected](sentTo(alice, effects))
 			if c.want == board.CodeOK {
 				if coretest.One[MakeShardCommit](t, effects); len(refused) != 0 {
-					t.Fatalf("refused: %+v", refused)
+					t.Fatalf("got %+v, want no refusal", refused)
 				}
 				return
 			}
@@ -103,7 +103,7 @@ func TestShardChecksAgainAtSealing(t *testing.T) {
 				r.apply(commit.Commit)
 			}
 			if row := r.row(alice); row.Turn != 0 || len(r.open()) != 0 || r.shard.Unfinished() != 0 {
-				t.Errorf("charged: %+v", row)
+				t.Errorf("the refused placement was recorded: %+v", row)
 			}
 		})
 	}
@@ -118,7 +118,7 @@ func TestShardCarriesTheSettingsOfTheSealing(t *testing.T) {
 	effects := r.commit()
 	made := coretest.Only[PlacementRecorded](sentTo(alice, effects))
 	if len(made) != 1 || made[0].Row.SettingsVersion != newer.Version() || made[0].Row != r.row(alice) {
-		t.Fatalf("made %+v, stored %+v", made, r.row(alice))
+		t.Fatalf("got %+v, want the stored row %+v under the new settings", made, r.row(alice))
 	}
 	if r.store.Head(store.Shard(r.index)).Owner.SettingsVersion != newer.Version() {
 		t.Error("the head carries older settings")
@@ -135,17 +135,17 @@ func TestShardRemovesBeforeItRecords(t *testing.T) {
 	r.ask(alice, inBlock(1))
 	c := r.seal()
 	if len(c.Rows) != 1 || c.Rows[0].Key != string(alice) {
-		t.Fatalf("rows %+v", c.Rows)
+		t.Fatalf("rows %+v, want only alice's", c.Rows)
 	}
 	r.apply(c)
 	if open := r.open(); len(open) != 1 || open[0].Turn != 2 || r.row(alice).Turn != 2 {
-		t.Fatalf("open %+v, row %+v", open, r.row(alice))
+		t.Fatalf("outbox %+v, row %+v; want only turn 2", open, r.row(alice))
 	}
 	for i := range 3 { // another user gets a separate row
 		r.ask(someone(i), inBlock(i))
 	}
 	if c := r.seal(); len(c.Rows) != 3 {
-		t.Errorf("%d rows", len(c.Rows))
+		t.Errorf("got %d rows, want 3", len(c.Rows))
 	}
 }
 
@@ -163,14 +163,14 @@ func TestShardRemovesOnePlacementBeforeTheNext(t *testing.T) {
 	old.state = entryApplied
 	r.apply(c)
 	if open := r.open(); len(open) != 2 || open[0].Turn != 1 || open[1].User != bob {
-		t.Fatalf("open %+v", open)
+		t.Fatalf("outbox %+v, want alice's first placement and bob's", open)
 	}
 	r.commit()
 	if open := r.open(); len(open) != 2 || open[1].User != alice || open[1].Turn != 2 || r.row(alice).Turn != 2 {
-		t.Fatalf("open %+v", open)
+		t.Fatalf("outbox %+v, want bob's placement and alice's second", open)
 	}
 	if c := r.shard.users[alice]; c.previous != nil {
-		t.Error("the placements of before are kept")
+		t.Error("the entry still points to the previous one, which leaks memory")
 	}
 	// The same when the placement between the two was refused.
 	r.placed(r.open()[1])
@@ -191,7 +191,7 @@ func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
 	r.commit()
 	effects := r.placed(r.open()...)
 	if m := coretest.One[PlacementApplied](t, sentTo(alice, effects)); m.Sequence != 1 {
-		t.Fatalf("placed: %+v", m)
+		t.Fatalf("got %+v, want sequence 1", m)
 	}
 	coretest.None[TakeShardSlot](t, effects)
 	r.nowMs += RemoveMs - 1
@@ -200,7 +200,7 @@ func TestShardEmptiesOutboxWhenIdle(t *testing.T) {
 	coretest.One[TakeShardSlot](t, r.send(ShardTick{}))
 	r.commit()
 	if row := r.row(alice); len(r.open()) != 0 || row.Sequence != 1 {
-		t.Errorf("open %+v, row %+v", r.open(), row)
+		t.Errorf("outbox %+v, row %+v; want no entry and sequence 1", r.open(), row)
 	}
 	coretest.None[TakeShardSlot](t, r.send(ShardTick{}))
 }
@@ -211,25 +211,25 @@ func TestShardSendsUntilPlaced(t *testing.T) {
 	r.ask(bob, inBlock(3))
 	first := coretest.Only[SendPlacements](r.commit())
 	if len(first) != 2 || len(first[0].Message.Placements) != 1 || first[0].Message.LowWater != 1 || first[0].Message.From != coretest.NodeA.Address {
-		t.Fatalf("sent %+v", first)
+		t.Fatalf("sent %+v, want one delivery to each block", first)
 	}
 	r.nowMs += ResendMs - 1
 	coretest.None[SendPlacements](t, r.send(ShardTick{}))
 	r.nowMs++
 	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 2 || again[0].Message.Placements[0] != first[0].Message.Placements[0] {
-		t.Fatalf("sent again %+v", again)
+		t.Fatalf("resent %+v, want the same two deliveries", again)
 	}
 	r.nowMs -= 3_600_000 // the wall clock jumps back, which must not delay resends
 	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 2 {
-		t.Fatalf("after a jump back: %+v", again)
+		t.Fatalf("after a jump back: resent %+v, want two deliveries", again)
 	}
 	r.placed(first[0].Message.Placements...)
 	r.nowMs += ResendMs
 	if again := coretest.Only[SendPlacements](r.send(ShardTick{})); len(again) != 1 || again[0].Message.Block != inBlock(3).Block() {
-		t.Errorf("after one is placed: %+v", again)
+		t.Errorf("resent %+v, want only the unconfirmed placement", again)
 	}
 	if e := r.placed(first[0].Message.Placements...); len(coretest.Only[TellUser](e)) != 0 {
-		t.Errorf("placed twice: %+v", e)
+		t.Errorf("a duplicate confirmation caused %+v, want no message to the user", e)
 	}
 }
 
@@ -244,26 +244,26 @@ func TestShardLowWater(t *testing.T) {
 	open := r.open()
 	r.placed(open[0])
 	if lowWater() != 1 {
-		t.Fatalf("low-water mark %d with the removal still in memory", lowWater())
+		t.Fatalf("low-water mark %d with the removal still in memory, want 1", lowWater())
 	}
 	r.nowMs += RemoveMs
 	r.send(ShardTick{})
 	c := r.seal()
 	if lowWater() != 1 {
-		t.Fatalf("low-water mark %d with the removal in flight", lowWater())
+		t.Fatalf("low-water mark %d with the removal in flight, want 1", lowWater())
 	}
 	r.apply(c) // commit 3
 	if lowWater() != 2 {
-		t.Fatalf("low-water mark %d with ticket 2 open", lowWater())
+		t.Fatalf("low-water mark %d with ticket 2 pending, want 2", lowWater())
 	}
 	r.placed(open[1])
 	r.commitRemovals() // commit 4
 	if lowWater() != 5 || len(r.shard.blocks) != 0 {
-		t.Errorf("low-water mark %d with nothing open, %d blocks remembered", lowWater(), len(r.shard.blocks))
+		t.Errorf("low-water mark %d and %d blocks with an empty outbox, want 5 and 0", lowWater(), len(r.shard.blocks))
 	}
 }
 
-// If a block reports a pending ticket as settled, another owner has committed.
+// If a block reports a pending ticket as below the low-water mark, another owner has committed.
 func TestShardReloadsWhenSettled(t *testing.T) {
 	r := newShardRig(t)
 	r.ask(alice, inBlock(0))
@@ -271,10 +271,10 @@ func TestShardReloadsWhenSettled(t *testing.T) {
 	before := r.shard.Generation()
 	effects := r.send(PlacementsConfirmed{Shard: r.index, Results: []ConfirmedTicket{{Ticket: r.open()[0].Ticket, BelowLowWater: true}}})
 	if m, ok := coretest.One[TellUsers](t, effects).Message.(Reload); !ok || m.Generation != before+1 || r.shard.Generation() != before+1 {
-		t.Fatalf("users hear %+v", effects)
+		t.Fatalf("got %+v, want Reload with the next generation", effects)
 	}
 	if e := r.send(ShardLoaded{Generation: before}); len(e) != 0 || r.shard.loaded {
-		t.Fatal("an answer to the life before is taken")
+		t.Fatal("an answer to an earlier generation was accepted")
 	}
 	coretest.One[LoadShard](t, effects)
 }
@@ -287,13 +287,13 @@ func TestShardReportsActiveSettings(t *testing.T) {
 	newer := coretest.Rules(r.rules, nil)
 	coretest.One[TakeShardSlot](t, r.send(SettingsChanged{newer}))
 	if e := coretest.One[ShardObeys](t, r.commit()); e.Version != newer.Version() || e.PendingUnderOlder != 1 || e.Shard != r.index {
-		t.Fatalf("report %+v", e)
+		t.Fatalf("got %+v, want the new version and one older placement", e)
 	}
 	r.placed(open...)
 	r.nowMs += RemoveMs
 	r.send(ShardTick{})
 	if e := coretest.One[ShardObeys](t, r.commit()); e.PendingUnderOlder != 0 {
-		t.Fatalf("report %+v", e)
+		t.Fatalf("got %+v, want no older placement", e)
 	}
 	r.ask(bob, inBlock(0))
 	coretest.None[ShardObeys](t, r.commit())

@@ -73,12 +73,12 @@ func wantAnswer(t *testing.T, effects []Effect, session int, verdict board.Verdi
 	for _, a := range coretest.Only[Answer](effects) {
 		if a.To == ref(session) {
 			if a.Outcome.Verdict != verdict || a.Outcome.Code != code {
-				t.Fatalf("session %d hears %v %v, want %v %v", session, a.Outcome.Verdict, a.Outcome.Code, verdict, code)
+				t.Fatalf("session %d got %v %v, want %v %v", session, a.Outcome.Verdict, a.Outcome.Code, verdict, code)
 			}
 			return a.Outcome
 		}
 	}
-	t.Fatalf("session %d hears nothing in %+v", session, effects)
+	t.Fatalf("session %d got no answer in %+v", session, effects)
 	return board.PlaceOutcome{}
 }
 

@@ -36,7 +36,7 @@ func TestUserRefusesBeforeRecording(t *testing.T) {
 		{"cooldown, any turn", lastRow(), nil, 0, 44, p, 3, 4, board.CodeCooldown, 6000},
 		{"cooldown of another node's placement", store.UserRow{Turn: 1, Nonce: 1, AtMs: coretest.StartMs, SettingsVersion: 1, Node: 2, Sequence: 1}, nil, 2, 2, p, 3, 10, board.CodeCooldown, MaxClockSkewMs},
 		{"turn too high", lastRow(), nil, 5, 44, p, 3, 60, board.CodeTurn, 0},
-		{"turn of long ago", lastRow(), nil, 2, 22, p, 3, 60, board.CodeSuperseded, 0},
+		{"an old turn", lastRow(), nil, 2, 22, p, 3, 60, board.CodeSuperseded, 0},
 		{"last turn, another nonce", lastRow(), nil, 3, 34, p, 3, 60, board.CodeSuperseded, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -71,7 +71,7 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 		{"not accepted", 9, 99, board.VerdictRefused, board.CodeTurn},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := loadedRig(t, lastRow()) // of turn 3
+			r := loadedRig(t, lastRow()) // its last turn is 3
 			r.user.node.Shared = true
 			effects := r.place(1, c.turn, c.nonce)
 			coretest.None[Answer](t, effects)
@@ -84,7 +84,7 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 			effects = r.send(RowLoaded{Generation: 7, Row: later, Rules: r.rules})
 			coretest.None[Answer](t, effects)
 			if !r.user.loaded {
-				t.Error("the user waits for a row that is there")
+				t.Error("the user is not loaded after RowLoaded")
 			}
 		})
 	}
@@ -130,13 +130,13 @@ func TestUserAnswersARetryAlike(t *testing.T) {
 	for _, turn := range []uint64{1, 0} {
 		o := wantAnswer(t, r.place(2, turn, 11), 2, board.VerdictAccepted, board.CodeOK)
 		if o.Sequence != 5 || o.Turn != 1 || o.NextTurn != 2 || o.Chunk != o.At.Chunk() {
-			t.Errorf("a retry with turn %d hears %+v", turn, o)
+			t.Errorf("a retry with turn %d got %+v, want the first answer", turn, o)
 		}
 	}
 	r.nowMs += 10_000
 	coretest.One[RequestPlacement](t, r.place(1, 2, 22))
 	if o := wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictAccepted, board.CodeOK); o.Sequence != 5 {
-		t.Errorf("while the next placement is under way a retry hears %+v", o)
+		t.Errorf("a retry during the next placement got %+v, want sequence 5", o)
 	}
 	r.send(PlacementRecorded{Row: store.UserRow{Turn: 2, Nonce: 22, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}})
 	wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictRefused, board.CodeSuperseded)
@@ -146,7 +146,7 @@ func TestUserJoinsCopies(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	row := r.recorded(1, 1, 11)
 	if e := r.place(2, 1, 11); len(e) != 0 {
-		t.Fatalf("a copy is answered before there is an answer: %+v", e)
+		t.Fatalf("a retry of a pending placement caused %+v, want nothing yet", e)
 	}
 	r.place(2, 1, 11) // once more on the same session: one answer
 	wantAnswer(t, r.place(3, 1, 12), 3, board.VerdictRefused, board.CodeSuperseded)
@@ -156,7 +156,7 @@ func TestUserJoinsCopies(t *testing.T) {
 	overdue := r.send(PlacementDelayed{Turn: 1, Rules: r.rules})
 	for _, session := range []int{1, 2} {
 		if o := wantAnswer(t, overdue, session, board.VerdictCharged, board.CodeOK); o.Turn != 1 || o.Sequence != 0 {
-			t.Errorf("charged: %+v", o)
+			t.Errorf("got %+v, want turn 1 without a sequence", o)
 		}
 	}
 	wantAnswer(t, r.place(4, 0, 11), 4, board.VerdictCharged, board.CodeOK)
@@ -173,7 +173,7 @@ func TestUserBounds(t *testing.T) {
 	r := newUserRig(t)
 	for i := range waitingMax {
 		if n := len(coretest.Only[Answer](r.place(i, 1, uint64(i)))); n != 0 {
-			t.Fatal("answered before the row is there")
+			t.Fatal("answered before the row was loaded")
 		}
 	}
 	wantAnswer(t, r.place(99, 1, 99), 99, board.VerdictRefused, board.CodeBusy)
@@ -202,15 +202,15 @@ func TestUserReloadAnswersUnknown(t *testing.T) {
 	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
 	effects := r.send(Reload{Generation: 8})
 	if o := wantAnswer(t, effects, 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 {
-		t.Errorf("unknown: %+v", o)
+		t.Errorf("got %+v, want turn 1 and nonce 11", o)
 	}
 	wantAnswer(t, effects, 2, board.VerdictUnknown, board.CodeOK)
 	if ask := coretest.One[RequestRow](t, effects); ask.Generation != 8 {
-		t.Errorf("asked for the row of generation %d", ask.Generation)
+		t.Errorf("asked for the row of generation %d, want 8", ask.Generation)
 	}
 	r.place(3, 1, 11)
 	if e := r.send(RowLoaded{Generation: 7, Rules: r.rules}); len(e) != 0 {
-		t.Fatalf("a row of the life before is taken: %+v", e)
+		t.Fatalf("a row of an earlier generation caused %+v, want nothing", e)
 	}
 	row := store.UserRow{Turn: 1, Nonce: 11, At: board.Point{X: 5, Y: 6}, Colour: 3, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}
 	effects = r.send(RowLoaded{Generation: 8, Row: row, Pending: true, Rules: r.rules})
@@ -234,7 +234,7 @@ func TestUserAnswersUnknown(t *testing.T) {
 	r := loadedRig(t, store.UserRow{})
 	ask := coretest.One[RequestPlacement](t, r.place(1, 1, 11))
 	if o := wantAnswer(t, r.send(OutcomeUnknown{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != ask.At {
-		t.Errorf("unknown: %+v", o)
+		t.Errorf("got %+v, want the turn, nonce and tile of the request", o)
 	}
 	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1}))
 	wantAnswer(t, r.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
@@ -259,7 +259,7 @@ func TestUserRowCannotBeRead(t *testing.T) {
 	coretest.None[RequestRow](t, effects) // the shard asks again, at its own pace
 	effects = r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules})
 	if s := coretest.One[TellStatus](t, effects).Status; s.Turn != 4 || s.WaitMs != 10_000 {
-		t.Errorf("status %+v", s)
+		t.Errorf("status %+v, want turn 4 and a wait of 10 s", s)
 	}
 }
 
@@ -281,17 +281,17 @@ func TestUserBans(t *testing.T) {
 
 	r.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(3)})
 	r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(4)})
-	coretest.None[Answer](t, r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(7), Rules: r.rules})) // of an earlier actor of the user
+	coretest.None[Answer](t, r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(7), Rules: r.rules})) // meant for an earlier actor
 	effects = r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(2), Rules: r.rules})
 	wantAnswer(t, effects, 2, board.VerdictAccepted, board.CodeOK)
 	if n := len(coretest.Only[Answer](effects)); n != 1 {
-		t.Fatalf("%d bans are answered, one is durable", n)
+		t.Fatalf("%d bans are answered, want only the durable one", n)
 	}
 	wantAnswer(t, r.send(BanRefused{To: ref(3), Code: board.CodeBusy}), 3, board.VerdictRefused, board.CodeBusy)
 	effects = r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(4), Rules: r.rules})
 	wantAnswer(t, effects, 4, board.VerdictAccepted, board.CodeOK)
 	if s := coretest.One[TellStatus](t, effects).Status; s.BannedUntil != 0 { // the ban has ended
-		t.Errorf("status %+v", s)
+		t.Errorf("status %+v, want no ban", s)
 	}
 	coretest.One[RequestPlacement](t, r.place(1, 2, 22))
 }
@@ -301,10 +301,10 @@ func TestUserIgnoresRowsOfEarlierInstances(t *testing.T) {
 	r := newUserRig(t)
 	r.user = New(alice, coretest.NodeA, 7, 2)
 	if ask := coretest.One[RequestRow](t, r.place(1, 2, 22)); ask.Instance != 2 {
-		t.Fatalf("asked as life %d", ask.Instance)
+		t.Fatalf("Instance = %d, want 2", ask.Instance)
 	}
 	if effects := r.send(RowLoaded{Generation: 7, Instance: 1, Rules: r.rules}); len(effects) != 0 {
-		t.Fatalf("a row of an earlier life gives %+v", effects)
+		t.Fatalf("a row for an earlier instance caused %+v, want nothing", effects)
 	}
 	effects := r.send(RowLoaded{Generation: 7, Instance: 2, Row: lastRow(), Rules: r.rules})
 	coretest.None[RequestPlacement](t, effects)
@@ -362,12 +362,12 @@ func TestUserLeaves(t *testing.T) {
 	}
 	onward, effects := u.Leave()
 	if len(onward) != 1 || !onward[0].(PlaceTile).Forwarded || onward[0].(PlaceTile).Request.Nonce != 0 {
-		t.Errorf("onward go %+v", onward)
+		t.Errorf("forwarded %+v, want only the first request, marked", onward)
 	}
 	if len(effects) != 1 || effects[0].(Answer).Outcome.Code != board.CodeBusy || effects[0].(Answer).Outcome.Nonce != 1 {
-		t.Errorf("answered is %+v", effects)
+		t.Errorf("got %+v, want busy for the second request", effects)
 	}
 	if onward, effects = u.Leave(); len(onward)+len(effects) != 0 {
-		t.Errorf("again: %+v %+v", onward, effects)
+		t.Errorf("a second Leave returned %+v and %+v, want nothing", onward, effects)
 	}
 }
