@@ -25,12 +25,12 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		begin := func(address string) *member {
 			return net.start(t, address, func(c *Config) { c.Clock, c.Board.CooldownMs = clocks[address], 5000 })
 		}
-		odd := func(m *member, want bool) {
+		wantWrongClock := func(m *member, want bool) {
 			t.Helper()
-			said := slices.ContainsFunc(m.node.Readiness().Reasons, func(r string) bool { return strings.Contains(r, "owns nothing") })
+			reported := slices.ContainsFunc(m.node.Readiness().Reasons, func(r string) bool { return strings.Contains(r, "owns nothing") })
 			owns := slices.ContainsFunc(m.node.router.ownership.(*clusterOwnership).known.Load().shards[:], func(owner string) bool { return owner == m.address })
-			if said != want || owns == want {
-				t.Errorf("%s: reports a wrong clock: %v, owns shards: %v; want %v, %v", m.address, said, owns, want, !want)
+			if reported != want || owns == want {
+				t.Errorf("%s: reports a wrong clock: %v, owns shards: %v; want %v, %v", m.address, reported, owns, want, !want)
 			}
 		}
 		a, b := begin("a:1"), begin("b:1")
@@ -40,39 +40,39 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		if c.served {
 			t.Error("a node whose clock is ten minutes ahead has owned something")
 		}
-		odd(a, false)
-		odd(b, false)
-		odd(c, true)
+		wantWrongClock(a, false)
+		wantWrongClock(b, false)
+		wantWrongClock(c, true)
 		c.node.wantAccepted(c.node.place("user", 0, 1, 1, 1))
 		<-time.After(time.Second)
 		c.node.want(c.node.place("user", 0, 2, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		clocks["c:1"].shift(-600_000)
 		<-time.After(3 * time.Second)
-		odd(c, false)
+		wantWrongClock(c, false)
 
 		clocks["a:1"].shift(600_000)
 		<-time.After(3 * time.Second)
-		odd(a, true)
+		wantWrongClock(a, true)
 		c.node.wantAccepted(a.node.place("user", 0, 3, 1, 1))
 		a.node.want(a.node.place("user", 0, 4, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		<-time.After(70 * time.Second) // by now the node trusts the new time, which still differs from the others
-		odd(a, true)
+		wantWrongClock(a, true)
 		clocks["a:1"].shift(-600_000)
 		<-time.After(3 * time.Second)
-		odd(a, false)
+		wantWrongClock(a, false)
 
 		clocks["b:1"].shift(-600_000)
 		<-time.After(3 * time.Second)
-		odd(b, true)
+		wantWrongClock(b, true)
 		clocks["b:1"].shift(600_000) // the clock is right again, but has jumped: the others keep its share until it is trusted
 		<-time.After(3 * time.Second)
-		odd(b, true)
+		wantWrongClock(b, true)
 		for i := range 30 {
 			c.node.wantAccepted(a.node.place(fmt.Sprintf("user-%d", i), 0, 5, 1, 1))
 		}
 		<-time.After(70 * time.Second)
-		odd(b, false)
-		settleEqual(t, a, b, c)
+		wantWrongClock(b, false)
+		wantSameBoard(t, a, b, c)
 		stopAll(a, b, c)
 	})
 }
@@ -88,9 +88,9 @@ func TestDelayIsNotClockSkew(t *testing.T) {
 			wall := time.Now().UnixMilli()
 			_, mono := clock.Read()
 			a.receiveStatus("b:1", envelope.NodeStatus{Full: true, WallMs: wall + wrongMs - lateMs})
-			a.eachPeerStatus(func(_ string, told *peerStatus) {
+			a.eachPeerStatus(func(_ string, peer *peerStatus) {
 				now, _ := clock.Read()
-				skewMs = told.skewMs(now, mono)
+				skewMs = peer.skewMs(now, mono)
 			})
 			return skewMs
 		}

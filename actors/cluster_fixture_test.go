@@ -30,14 +30,14 @@ type testNet struct {
 
 // member is the Network of one node.
 type member struct {
-	net     *testNet
-	node    *node
-	address string
-	run     uint64
-	serving bool
-	served  bool // it has served at some time
-	dead    bool // the others consider it dead
-	cut     bool // nothing reaches it, nothing leaves it
+	net         *testNet
+	node        *node
+	address     string
+	incarnation uint64
+	serving     bool
+	served      bool // it has served at some time
+	dead        bool // the others consider it dead
+	cut         bool // nothing reaches it, nothing leaves it
 }
 
 func newTestNet() *testNet {
@@ -47,12 +47,12 @@ func newTestNet() *testNet {
 // start adds a node that serves.
 func (n *testNet) start(t *testing.T, address string, change func(*Config)) *member {
 	t.Helper()
-	m := &member{net: n, address: address, run: rand.Uint64()}
+	m := &member{net: n, address: address, incarnation: rand.Uint64()}
 	n.locked(func() { n.members = append(n.members, m) })
 	started := newNode(t, mem.Open(n.store), func(c *Config) {
 		h := fnv.New64()
 		_, _ = h.Write([]byte(address))
-		c.Node = Node{ID: h.Sum64(), Address: address, Incarnation: m.run, Shared: true}
+		c.Node = Node{ID: h.Sum64(), Address: address, Incarnation: m.incarnation, Shared: true}
 		c.Network = m
 		if change != nil {
 			change(c)
@@ -60,8 +60,8 @@ func (n *testNet) start(t *testing.T, address string, change func(*Config)) *mem
 	})
 	n.locked(func() { m.node = started })
 	started.Join()
-	started.until("the node to join", started.joined.Load)
-	started.until("ready", func() bool { return started.Readiness().Ready || started.clockWrong.Load() })
+	started.waitFor("the node to join", started.joined.Load)
+	started.waitFor("ready", func() bool { return started.Readiness().Ready || started.clockWrong.Load() })
 	return m
 }
 
@@ -75,7 +75,7 @@ func (n *testNet) locked(f func()) {
 // remove takes a member out of every view.
 func (n *testNet) remove(m *member) {
 	n.locked(func() { n.members = slices.DeleteFunc(n.members, func(o *member) bool { return o == m }) })
-	n.changed()
+	n.announceView()
 }
 
 // stopAll stops nodes, and lets their timers expire before the synctest bubble ends.
@@ -86,8 +86,8 @@ func stopAll(members ...*member) {
 	<-time.After(10 * time.Second)
 }
 
-// changed tells every node of the new view.
-func (n *testNet) changed() {
+// announceView tells every node of the new view.
+func (n *testNet) announceView() {
 	n.mu.Lock()
 	members := slices.DeleteFunc(slices.Clone(n.members), func(m *member) bool { return m.node == nil || m.cut })
 	n.mu.Unlock()
@@ -119,7 +119,7 @@ func (m *member) Peers() []Peer {
 	var peers []Peer
 	for _, other := range m.net.members {
 		if m.sees(other) {
-			peers = append(peers, Peer{Address: other.address, Incarnation: other.run, Serving: other.serving})
+			peers = append(peers, Peer{Address: other.address, Incarnation: other.incarnation, Serving: other.serving})
 		}
 	}
 	return peers
@@ -150,7 +150,7 @@ func (m *member) Send(to string, envelope []byte) bool {
 
 func (m *member) Serve(on bool) {
 	m.net.locked(func() { m.serving, m.served = on, m.served || on })
-	m.net.changed()
+	m.net.announceView()
 }
 
 // kill stops a node abruptly. The others notice after a while.
@@ -172,13 +172,13 @@ func (m *member) leave() {
 	m.net.remove(m)
 }
 
-// placeUntil retries one placement until it is accepted. It returns how long that took, and the refusals on the way.
-func placeUntil(t *testing.T, through func() *member, user string, nonce uint64, p board.Point) (took time.Duration, refused []board.Code) {
+// placeWithRetries retries one placement until it is accepted. It returns how long that took, and the refusals on the way.
+func placeWithRetries(t *testing.T, via func() *member, user string, nonce uint64, p board.Point) (took time.Duration, refused []board.Code) {
 	t.Helper()
 	begin := time.Now()
 	for time.Since(begin) < 2*time.Minute {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		o := through().node.Place(ctx, board.PlaceRequest{User: board.UserID(user), Nonce: nonce, At: p, Colour: 5})
+		o := via().node.Place(ctx, board.PlaceRequest{User: board.UserID(user), Nonce: nonce, At: p, Colour: 5})
 		cancel()
 		switch {
 		case o.Verdict == board.VerdictAccepted:
@@ -199,11 +199,11 @@ func placeUntil(t *testing.T, through func() *member, user string, nonce uint64,
 	return time.Since(begin), refused
 }
 
-// settleEqual waits until every node serves the same board, and verifies it against the journals.
-func settleEqual(t *testing.T, members ...*member) {
+// wantSameBoard waits until every node serves the same board, and verifies it against the journals.
+func wantSameBoard(t *testing.T, members ...*member) {
 	t.Helper()
 	for _, m := range members {
-		m.node.until("no pending placement", func() bool { return m.node.unfinishedPlacements() == 0 })
+		m.node.waitFor("no pending placement", func() bool { return m.node.unfinishedPlacements() == 0 })
 	}
 	body := func(m *member) string {
 		b, _ := m.node.BoardBody()
@@ -221,7 +221,7 @@ func settleEqual(t *testing.T, members ...*member) {
 		}
 		return chunks.String()
 	}
-	members[0].node.until("equal boards", func() bool {
+	members[0].node.waitFor("equal boards", func() bool {
 		for _, m := range members[1:] {
 			if body(m) != body(members[0]) {
 				return false
@@ -234,24 +234,24 @@ func settleEqual(t *testing.T, members ...*member) {
 	}
 }
 
-// storm makes users place through random nodes, within a square of side x side tiles, until stop is called.
-func storm(t *testing.T, members func() []*member, users, side int) (stop func() (placed int, slowest time.Duration)) {
-	var wait sync.WaitGroup
+// startLoad makes users place through random nodes, within a square of side x side tiles, until stop is called.
+func startLoad(t *testing.T, members func() []*member, users, side int) (stop func() (placed int, slowest time.Duration)) {
+	var group sync.WaitGroup
 	var mu sync.Mutex
-	placed, slowest, over := 0, time.Duration(0), make(chan struct{})
+	placed, slowest, done := 0, time.Duration(0), make(chan struct{})
 	for u := range users {
-		wait.Go(func() {
+		group.Go(func() {
 			for nonce := uint64(1); ; nonce++ {
 				select {
-				case <-over:
+				case <-done:
 					return
 				default:
 				}
-				through := func() *member {
+				via := func() *member {
 					all := members()
 					return all[rand.IntN(len(all))]
 				}
-				took, _ := placeUntil(t, through, fmt.Sprintf("user-%d-%d", side, u), uint64(u)<<32|nonce, board.Point{X: rand.IntN(side), Y: rand.IntN(side)})
+				took, _ := placeWithRetries(t, via, fmt.Sprintf("user-%d-%d", side, u), uint64(u)<<32|nonce, board.Point{X: rand.IntN(side), Y: rand.IntN(side)})
 				mu.Lock()
 				placed, slowest = placed+1, max(slowest, took)
 				mu.Unlock()
@@ -259,8 +259,8 @@ func storm(t *testing.T, members func() []*member, users, side int) (stop func()
 		})
 	}
 	return func() (int, time.Duration) {
-		close(over)
-		wait.Wait()
+		close(done)
+		group.Wait()
 		return placed, slowest
 	}
 }
@@ -292,7 +292,7 @@ func inCluster(t *testing.T, loss float64, faults func(*testing.T, *loadedCluste
 		}
 		c.locked(func() { c.loss = loss })
 		c.sendTo(c.nodes...)
-		stop := storm(t, c.currentTargets, 30, 300)
+		stop := startLoad(t, c.currentTargets, 30, 300)
 		<-time.After(3 * time.Second)
 		if faults != nil {
 			faults(t, c)
@@ -301,7 +301,7 @@ func inCluster(t *testing.T, loss float64, faults func(*testing.T, *loadedCluste
 		placed, slowest = stop()
 		c.locked(func() { c.loss = 0 })
 		remaining := c.currentTargets()
-		settleEqual(t, remaining...)
+		wantSameBoard(t, remaining...)
 		for _, m := range remaining {
 			if len(m.node.router.allRegions()) == 0 {
 				t.Errorf("%s runs no region", m.address)

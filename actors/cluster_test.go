@@ -59,7 +59,7 @@ func TestClusterNodeIsCutOff(t *testing.T) {
 	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
 		set := func(cut bool) {
 			c.locked(func() { c.nodes[2].cut = cut })
-			c.changed()
+			c.announceView()
 			if cut {
 				c.nodes[2].node.ViewChanged()
 			}
@@ -81,20 +81,20 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		a, b := net.start(t, "a:1", nil), net.start(t, "b:1", nil)
-		net.changed()
+		net.announceView()
 		conns := map[string]*recordingConn{}
 		for i := range 20 {
 			userID := fmt.Sprintf("user-%d", i)
 			conns[userID] = &recordingConn{}
 			b.node.Connect(conns[userID], board.UserID(userID))
 		}
-		hear := func(what string, fits func(wire.ServerMessage) bool) {
+		waitForAll := func(what string, match func(wire.ServerMessage) bool) {
 			t.Helper()
 			for userID, c := range conns {
-				b.node.until(fmt.Sprintf("%s to receive %s", userID, what), func() bool { return c.has(fits) })
+				b.node.waitFor(fmt.Sprintf("%s to receive %s", userID, what), func() bool { return c.has(match) })
 			}
 		}
-		hear("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
+		waitForAll("its turn", func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		for _, dead := range []bool{true, false} {
 			net.locked(func() { b.dead = dead })
 			a.node.ViewChanged()
@@ -105,7 +105,7 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 		for userID := range conns {
 			a.node.wantAccepted(a.node.place(userID, 0, 1, 1, 1))
 		}
-		hear("the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
+		waitForAll("the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
 		stopAll(a, b)
 	})
 }
@@ -146,10 +146,10 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 				return mem.Normal().After(time.Duration(5+rand.IntN(25)) * time.Millisecond)
 			})
 		}
-		crowd := storm(t, func() []*member { return c.nodes }, 120, 100) // in one block
+		stopLoad := startLoad(t, func() []*member { return c.nodes }, 120, 100) // in one block
 		for i := range 40 {
 			m, size := c.nodes[i%len(c.nodes)], []int{200, 300, 1000, 500, 100}[i%5]
-			m.node.until("the newest settings", func() bool { return m.node.Settings().Version == uint64(i+1) })
+			m.node.waitFor("the newest settings", func() bool { return m.node.Settings().Version == uint64(i+1) })
 			next := m.node.Settings().Settings
 			next.RegionSize = size
 			if _, err := m.node.ChangeSettings(context.Background(), next.Version, next, "op", "test"); err != nil {
@@ -157,7 +157,7 @@ func TestClusterRegionSizeChangesUnderLoad(t *testing.T) {
 			}
 			<-time.After(500 * time.Millisecond)
 		}
-		if _, took := crowd(); took > slow+time.Second {
+		if _, took := stopLoad(); took > slow+time.Second {
 			t.Errorf("a placement in the busy block took %v, want at most %v", took, slow+time.Second)
 		}
 	})
@@ -200,7 +200,7 @@ func TestClusterQueries(t *testing.T) {
 			if _, err := m.node.Clear(t.Context(), board.Rect{X: 0, Y: 0, Width: 100, Height: 100}, "op", "test"); err != nil {
 				t.Error(err)
 			}
-			m.node.until("the jobs to be done", func() bool {
+			m.node.waitFor("the jobs to be done", func() bool {
 				jobs, err := m.node.Jobs(t.Context())
 				return err == nil && len(jobs) == i+1 && !slices.ContainsFunc(jobs, func(j board.Job) bool { return !j.Done })
 			})
@@ -208,7 +208,7 @@ func TestClusterQueries(t *testing.T) {
 		if _, err := b.node.Clear(t.Context(), board.Rect{X: 0, Y: 0, Width: 1, Height: 1}, "not a name ", "test"); err == nil {
 			t.Error("a job with an invalid author was started")
 		}
-		settleEqual(t, a, b)
+		wantSameBoard(t, a, b)
 		stopAll(a, b)
 	})
 }
@@ -216,12 +216,12 @@ func TestClusterQueries(t *testing.T) {
 // failingStore reports bad health while failing is set.
 type failingStore struct {
 	store.Store
-	off atomic.Bool
+	failing atomic.Bool
 }
 
 // Health implements store.Store.
 func (f *failingStore) Health(ctx context.Context) store.Health {
-	if f.off.Load() {
+	if f.failing.Load() {
 		return store.Health{Err: store.ErrUnknown}
 	}
 	return f.Store.Health(ctx)
@@ -256,17 +256,17 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			}
 		}
 		expect("all is well", "abc")
-		stores[2].off.Store(true)
+		stores[2].failing.Store(true)
 		expect("one without the store", "ab")
 		if members[2].node.Readiness().Ready {
 			t.Error("a node without the store is ready")
 		}
 		for _, f := range stores {
-			f.off.Store(true)
+			f.failing.Store(true)
 		}
 		expect("all without the store", "abc")
 		for _, f := range stores {
-			f.off.Store(false)
+			f.failing.Store(false)
 		}
 		expect("all is well again", "abc")
 		stopAll(members...)
@@ -290,13 +290,13 @@ func TestUnreachableOwner(t *testing.T) {
 			t.Errorf("got %+v, want busy with a retry hint", o)
 		}
 		n.locked(func() { n.unreachable = false })
-		placeUntil(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
+		placeWithRetries(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
 		stopAll(a, b)
 	})
 }
 
-// TestOutsiderJoins: /readyz names a node that writes without being a member, until it joins.
-func TestOutsiderJoins(t *testing.T) {
+// TestNonMemberJoins: /readyz names a node that writes without being a member, until it joins.
+func TestNonMemberJoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNet()
 		a, b := n.start(t, "a", nil), n.start(t, "b", nil)
@@ -322,18 +322,18 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		a, b, c := net.start(t, "a:1", nil), net.start(t, "b:1", nil), net.start(t, "c:1", nil)
-		net.changed()
+		net.announceView()
 		for i := range 9 { // every block is touched, and loaded by its owner
 			p := board.Point{X: i % 3 * 100, Y: i / 3 * 100}
-			placeUntil(t, func() *member { return a }, fmt.Sprintf("early-%d", i), 1, p)
+			placeWithRetries(t, func() *member { return a }, fmt.Sprintf("early-%d", i), 1, p)
 		}
 		net.locked(func() { c.cut = true })
-		net.changed()
+		net.announceView()
 		c.node.ViewChanged()
 		<-time.After(2 * time.Second)
 		for i := range 9 {
 			p := board.Point{X: i%3*100 + 7, Y: i/3*100 + 7}
-			placeUntil(t, func() *member { return c }, fmt.Sprintf("unpublished-%d", i), 1, p)
+			placeWithRetries(t, func() *member { return c }, fmt.Sprintf("unpublished-%d", i), 1, p)
 		}
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
@@ -341,12 +341,12 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 		<-time.After(time.Minute) // head checks have become rarer meanwhile
 		for i := range 9 {
 			p := board.Point{X: i%3*100 + 7, Y: i/3*100 + 7}
-			a.node.until(fmt.Sprintf("the placement at %v", p), func() bool {
+			a.node.waitFor(fmt.Sprintf("the placement at %v", p), func() bool {
 				sequence, _, _, _ := a.node.ChunkImage(p.Chunk())
 				return sequence == 2
 			})
 		}
-		settleEqual(t, a, b)
+		wantSameBoard(t, a, b)
 		stopAll(a, b)
 	})
 }

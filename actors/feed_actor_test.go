@@ -35,7 +35,7 @@ func (c *slowConn) Close(int, string) {}
 
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // so that there is only one write slot
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		crowd := make([]slowConn, 2*feed.SubscriberCrowd*n.config.Subscribers)
 		for i := range crowd {
 			n.Receive(n.Connect(&crowd[i], ""), &wire.Subscribe{Whole: true})
@@ -44,7 +44,7 @@ func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 		placeAndSee := func(user string) {
 			before := healthy.frames.Load()
 			n.wantAccepted(n.place(user, 1, 1, 3, 4))
-			n.until("a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
+			n.waitFor("a frame after the tile of "+user, func() bool { return healthy.frames.Load() > before })
 		}
 		placeAndSee("alice")
 		crowd[0].broken.Store(true)

@@ -12,7 +12,7 @@ import (
 // A placement whose block cannot commit is sent again every user.ResendMs, and each time is counted.
 func TestResendsAreCounted(t *testing.T) {
 	st := mem.New()
-	bubble(t, st, nil, func(n *node) {
+	withNode(t, st, nil, func(n *node) {
 		resends := func() float64 { return n.counter("placed_charges_resent_total", "") }
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		if resends() != 0 {
@@ -25,7 +25,7 @@ func TestResendsAreCounted(t *testing.T) {
 			return mem.Normal()
 		})
 		n.want(n.place("bob", 1, 1, 5, 6), board.VerdictCharged, board.CodeOK)
-		n.until("two resends", func() bool { return resends() >= 2 })
+		n.waitFor("two resends", func() bool { return resends() >= 2 })
 		st.SetScript(nil)
 		<-time.After(2 * commitRetryMsMax * time.Millisecond)
 		n.wantAccepted(n.place("bob", 1, 1, 5, 6))

@@ -32,14 +32,14 @@ func readyNow(t *testing.T, n *node) (ready float64, missing map[string]float64)
 
 func TestReadyMetrics(t *testing.T) {
 	core := mem.NewCore()
-	bubble(t, mem.Open(core), nil, func(n *node) {
-		fine := map[string]float64{}
+	withNode(t, mem.Open(core), nil, func(n *node) {
+		allZero := map[string]float64{}
 		for _, reason := range []string{"blocks", "shards", "store", "space", "leapt", "clock", "store_here", "cut", "stranger", "draining"} {
-			fine[reason] = 0
+			allZero[reason] = 0
 		}
 		want := func(what string, ready float64, reasons ...string) {
 			t.Helper()
-			all := maps.Clone(fine)
+			all := maps.Clone(allZero)
 			for _, reason := range reasons {
 				all[reason] = 1
 			}
@@ -49,13 +49,13 @@ func TestReadyMetrics(t *testing.T) {
 		}
 		want("a node that serves", 1)
 		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
-		n.until("not ready", func() bool { return !n.Readiness().Ready })
+		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		want("a nearly full disk", 0, "space")
 		core.SetHealth(store.Health{Err: errors.New("away")})
-		n.until("the store's error", func() bool { _, missing := readyNow(t, n); return missing["store"] == 1 })
+		n.waitFor("the store's error", func() bool { _, missing := readyNow(t, n); return missing["store"] == 1 })
 		want("an unreachable store", 0, "store")
 		core.SetHealth(store.Health{FreeBytes: 1 << 40})
-		n.until("ready", func() bool { return n.Readiness().Ready })
+		n.waitFor("ready", func() bool { return n.Readiness().Ready })
 		n.draining.Store(true)
 		want("a node that drains", 0, "draining")
 		n.draining.Store(false)

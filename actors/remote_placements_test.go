@@ -12,9 +12,9 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestOpenPlacementsFollowTheirShard sends placements to shards and regions of a node that has just died. Each must be accepted soon after the
+// TestRemotePlacementsFollowTheirShard sends placements to shards and regions of a node that has just died. Each must be accepted soon after the
 // other nodes notice, without a retry by the client.
-func TestOpenPlacementsFollowTheirShard(t *testing.T) {
+func TestRemotePlacementsFollowTheirShard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		var members []*member
@@ -22,59 +22,59 @@ func TestOpenPlacementsFollowTheirShard(t *testing.T) {
 			members = append(members, net.start(t, address, nil))
 		}
 		<-time.After(2 * time.Second) // every shard has committed under the settings
-		var wait sync.WaitGroup
-		wait.Go(members[2].kill)
+		var group sync.WaitGroup
+		group.Go(members[2].kill)
 		synctest.Wait()
 		for i := range 120 {
-			wait.Go(func() {
-				through, began := members[i%2].node, time.Now()
+			group.Go(func() {
+				via, began := members[i%2].node, time.Now()
 				ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 				defer cancel()
 				r := board.PlaceRequest{User: board.UserID(fmt.Sprintf("user-%d", i)), Nonce: 1, At: board.Point{X: 11 * i % 300, Y: 7 * i % 300}, Colour: 5}
-				o := through.Place(ctx, r)
+				o := via.Place(ctx, r)
 				if o.Verdict == board.VerdictCharged { // its region ran on the dead node
-					o = through.Place(ctx, r)
+					o = via.Place(ctx, r)
 				}
 				if took := time.Since(began); o.Verdict != board.VerdictAccepted || took > 1500*time.Millisecond {
 					t.Errorf("%s: got %+v after %v, want accepted within 1.5 s", r.User, o, took)
 				}
 			})
 		}
-		wait.Wait()
-		settleEqual(t, members[:2]...)
+		group.Wait()
+		wantSameBoard(t, members[:2]...)
 		stopAll(members[:2]...)
 	})
 }
 
 // TestRefusalAfterAResendIsUnknown: refusals reach the client unchanged, unless the node has resent the placement by itself (I3).
 func TestRefusalAfterAResendIsUnknown(t *testing.T) {
-	var open remotePlacements
+	var remote remotePlacements
 	add := func() {
-		open.add(user.PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
+		remote.add(user.PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 3, Nonce: 7}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
 	}
 	answer := func(verdict board.Verdict, code board.Code, nonce uint64) board.PlaceOutcome {
-		return open.answered(1, board.PlaceOutcome{Verdict: verdict, Code: code, Turn: 3, Nonce: nonce, WaitMs: 9000})
+		return remote.answered(1, board.PlaceOutcome{Verdict: verdict, Code: code, Turn: 3, Nonce: nonce, WaitMs: 9000})
 	}
 	add()
 	if o := answer(board.VerdictRefused, board.CodeCooldown, 7); o.Verdict != board.VerdictRefused || o.WaitMs != 9000 {
 		t.Errorf("without a resend: got %+v, want the refusal unchanged", o)
 	}
-	if n := len(open.orphans(singleNode{"a:1"}, false)); n != 0 {
+	if n := len(remote.orphans(singleNode{"a:1"}, false)); n != 0 {
 		t.Errorf("got %d orphans after a final answer, want 0", n)
 	}
 	for code, want := range map[board.Code]board.Verdict{
 		board.CodeCooldown: board.VerdictUnknown, board.CodeBusy: board.VerdictUnknown, board.CodeSuperseded: board.VerdictRefused,
 	} {
 		add()
-		if n := len(open.orphans(singleNode{"b:1"}, false)); n != 0 {
+		if n := len(remote.orphans(singleNode{"b:1"}, false)); n != 0 {
 			t.Errorf("got %d orphans while their node is alive, want 0", n)
 		}
-		if n := len(open.orphans(singleNode{"a:1"}, false)); n != 1 {
+		if n := len(remote.orphans(singleNode{"a:1"}, false)); n != 1 {
 			t.Errorf("got %d orphans after their node left, want 1", n)
 		}
 		answer(board.VerdictRefused, board.CodeBusy, 8) // another placement
 		answer(board.VerdictCharged, board.CodeOK, 7)   // not final
-		if n := len(open.orphans(singleNode{"a:1"}, true)); n != 1 {
+		if n := len(remote.orphans(singleNode{"a:1"}, true)); n != 1 {
 			t.Errorf("got %d orphans for the second resend, want 1", n)
 		}
 		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > user.BusyRetryMs || o.Code != board.CodeOK) {
@@ -82,17 +82,17 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 		}
 	}
 	add()
-	open.forget(1)
-	if n := len(open.orphans(singleNode{"a:1"}, true)); n != 0 {
+	remote.forget(1)
+	if n := len(remote.orphans(singleNode{"a:1"}, true)); n != 0 {
 		t.Errorf("got %d orphans of a closed session, want 0", n)
 	}
 }
 
 // A refusal can be stuck on a broken link while the next owner accepts the placement. The client must not hear it afterwards (I3).
 func TestADelayedRefusalDoesNotFollowTheAcceptance(t *testing.T) {
-	var open remotePlacements
-	open.add(user.PlaceTile{Request: board.PlaceRequest{User: "alice", Turn: 5, Nonce: 9}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
-	open.answered(1, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 5, Nonce: 9, NextTurn: 6})
+	var remote remotePlacements
+	remote.add(user.PlaceTile{Request: board.PlaceRequest{User: "alice", Turn: 5, Nonce: 9}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
+	remote.answered(1, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 5, Nonce: 9, NextTurn: 6})
 	for _, c := range []struct {
 		code       board.Code
 		turn, next uint64
@@ -104,7 +104,7 @@ func TestADelayedRefusalDoesNotFollowTheAcceptance(t *testing.T) {
 		{board.CodeColour, 5, 0, board.VerdictRefused},
 	} {
 		refusal := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: c.code, Turn: c.turn, Nonce: 9, NextTurn: c.next}
-		if got := open.answered(1, refusal).Verdict; got != c.want {
+		if got := remote.answered(1, refusal).Verdict; got != c.want {
 			t.Errorf("%v for turn %d reaches the client as %v, want %v", c.code, c.turn, got, c.want)
 		}
 	}

@@ -53,7 +53,7 @@ func TestEdgeNeverBecomesAnOwner(t *testing.T) {
 // TestOwnerKeepsServing: a peer whose store fails yields to a node that is ready. An owner must not, or nobody would own the board.
 func TestOwnerKeepsServing(t *testing.T) {
 	withEdge(t, func(t *testing.T, owner, edge *member) {
-		owner.node.store.(*failingStore).off.Store(true)
+		owner.node.store.(*failingStore).failing.Store(true)
 		<-time.After(time.Minute)
 		if !edge.node.OthersServe() || !edge.node.Readiness().Ready {
 			t.Errorf("peers = %+v, readiness = %+v; want a serving owner and a ready edge", edge.Peers(), edge.node.Readiness())
@@ -70,6 +70,6 @@ func TestOwnerObeysUnannouncedSettings(t *testing.T) {
 		if _, err := edge.node.ChangeSettings(t.Context(), next.Version, next, "op", "test"); err != nil {
 			t.Fatal(err)
 		}
-		owner.node.until("the board to be frozen", func() bool { return owner.node.Settings().Frozen })
+		owner.node.waitFor("the board to be frozen", func() bool { return owner.node.Settings().Frozen })
 	})
 }

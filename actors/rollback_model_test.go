@@ -13,9 +13,9 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// moderated is a few tiles of a real board, on which users paint and operators clear and roll back. It also holds a naive model: every
+// rollbackModel is a few tiles of a real board, on which users paint and operators clear and roll back. It also holds a naive model: every
 // placement of each tile, and all jobs.
-type moderated struct {
+type rollbackModel struct {
 	*node
 	area   board.Rect // at the corner of four blocks
 	people []board.UserID
@@ -38,12 +38,12 @@ type modelJob struct {
 }
 
 // active: a job is active unless it was undone by one that is.
-func (m *moderated) active(j modelJob) bool {
+func (m *rollbackModel) active(j modelJob) bool {
 	return !slices.ContainsFunc(m.jobs, func(o modelJob) bool { return o.Undoes == j.ID && m.active(o) })
 }
 
 // counts: a layer counts unless its clear was undone, or an active rollback takes it back.
-func (m *moderated) counts(at board.Point, l layer) bool {
+func (m *rollbackModel) counts(at board.Point, l layer) bool {
 	return !slices.ContainsFunc(m.jobs, func(j modelJob) bool {
 		switch {
 		case j.ID == l.job:
@@ -56,7 +56,7 @@ func (m *moderated) counts(at board.Point, l layer) bool {
 }
 
 // colour: a tile shows the newest layer that counts.
-func (m *moderated) colour(at board.Point) board.Colour {
+func (m *rollbackModel) colour(at board.Point) board.Colour {
 	for _, l := range slices.Backward(m.layers[at]) {
 		if m.counts(at, l) {
 			return l.colour
@@ -65,18 +65,18 @@ func (m *moderated) colour(at board.Point) board.Colour {
 	return 0
 }
 
-func (m *moderated) point(t *rapid.T) board.Point {
+func (m *rollbackModel) point(t *rapid.T) board.Point {
 	return board.Point{X: m.area.X + rapid.IntRange(0, m.area.Width-1).Draw(t, "x"), Y: m.area.Y + rapid.IntRange(0, m.area.Height-1).Draw(t, "y")}
 }
 
-func (m *moderated) rect(t *rapid.T) board.Rect {
+func (m *rollbackModel) rect(t *rapid.T) board.Rect {
 	a, b := m.point(t), m.point(t)
 	r := board.Rect{X: min(a.X, b.X), Y: min(a.Y, b.Y)}
 	r.Width, r.Height = max(a.X, b.X)-r.X+1, max(a.Y, b.Y)-r.Y+1
 	return r
 }
 
-func (m *moderated) paint(t *rapid.T) {
+func (m *rollbackModel) paint(t *rapid.T) {
 	m.nonce++
 	at, user := m.point(t), rapid.SampledFrom(m.people).Draw(t, "user")
 	colour := board.Colour(rapid.IntRange(0, 5).Draw(t, "colour"))
@@ -91,7 +91,7 @@ func (m *moderated) paint(t *rapid.T) {
 	m.layers[at] = append(m.layers[at], layer{user: user, colour: colour, atMs: tile.AtMs})
 }
 
-func (m *moderated) clear(t *rapid.T) {
+func (m *rollbackModel) clear(t *rapid.T) {
 	job, err := m.Clear(t.Context(), m.rect(t), "ops", "")
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func (m *moderated) clear(t *rapid.T) {
 	}
 }
 
-func (m *moderated) rollBack(t *rapid.T) {
+func (m *rollbackModel) rollBack(t *rapid.T) {
 	users := rapid.SliceOfNDistinct(rapid.SampledFrom(m.people), 0, 3, rapid.ID).Draw(t, "users")
 	back := rapid.IntRange(1, 300).Draw(t, "ms back")
 	job := board.Job{Rect: m.rect(t), SinceMs: time.Now().UnixMilli() - int64(back), By: "ops", Users: board.NewUserList(users...)}
@@ -114,7 +114,7 @@ func (m *moderated) rollBack(t *rapid.T) {
 	m.start(t, job, users)
 }
 
-func (m *moderated) undo(t *rapid.T) {
+func (m *rollbackModel) undo(t *rapid.T) {
 	if len(m.jobs) == 0 {
 		t.Skip("nothing to undo")
 	}
@@ -122,7 +122,7 @@ func (m *moderated) undo(t *rapid.T) {
 }
 
 // start starts a job, and checks that it does what its dry run predicted.
-func (m *moderated) start(t *rapid.T, j board.Job, users []board.UserID) {
+func (m *rollbackModel) start(t *rapid.T, j board.Job, users []board.UserID) {
 	plan, err := m.PlanRollback(t.Context(), j)
 	if err != nil {
 		t.Fatal(err)
@@ -135,7 +135,7 @@ func (m *moderated) start(t *rapid.T, j board.Job, users []board.UserID) {
 	}
 }
 
-func (m *moderated) finish(t *rapid.T, j board.Job, users []board.UserID) board.Job {
+func (m *rollbackModel) finish(t *rapid.T, j board.Job, users []board.UserID) board.Job {
 	for range 6000 {
 		jobs, err := m.Jobs(t.Context())
 		if err != nil {
@@ -151,7 +151,7 @@ func (m *moderated) finish(t *rapid.T, j board.Job, users []board.UserID) board.
 	return j
 }
 
-func (m *moderated) tiles(yield func(board.Point) bool) {
+func (m *rollbackModel) tiles(yield func(board.Point) bool) {
 	for i := range m.area.Width * m.area.Height {
 		if !yield(board.Point{X: m.area.X + i%m.area.Width, Y: m.area.Y + i/m.area.Width}) {
 			return
@@ -159,7 +159,7 @@ func (m *moderated) tiles(yield func(board.Point) bool) {
 	}
 }
 
-func (m *moderated) check(t *rapid.T) {
+func (m *rollbackModel) check(t *rapid.T) {
 	<-time.After(time.Duration(rapid.IntRange(1, 50).Draw(t, "ms pass")) * time.Millisecond)
 	for at := range m.tiles {
 		tile, err := m.Tile(t.Context(), at)
@@ -183,12 +183,12 @@ func TestRollbacksAgreeWithANaiveModel(t *testing.T) {
 			const checksPerNode = 10 // every dry run reads all jobs of the board
 			if checks%checksPerNode == 0 {
 				if n != nil {
-					n.stopClean()
+					n.verifyAndStop()
 				}
 				n = start(t, mem.New(), func(c *Config) { c.Board.Width, c.Board.Height, c.Board.CooldownMs = 1200, 200, 0 })
 			}
 			corner := board.BlockSize * (1 + checks%checksPerNode)
-			m := &moderated{node: n, area: board.Rect{X: corner - 1, Y: board.BlockSize - 1, Width: 3, Height: 2}, layers: map[board.Point][]layer{}}
+			m := &rollbackModel{node: n, area: board.Rect{X: corner - 1, Y: board.BlockSize - 1, Width: 3, Height: 2}, layers: map[board.Point][]layer{}}
 			for _, name := range []string{"ann", "bob", "cyd", "dan"} {
 				m.people = append(m.people, board.UserID(fmt.Sprint(name, " ", checks)))
 			}
@@ -197,6 +197,6 @@ func TestRollbacksAgreeWithANaiveModel(t *testing.T) {
 				"": m.check, "paint": m.paint, "paint more": m.paint, "clear": m.clear, "roll back": m.rollBack, "undo": m.undo,
 			})
 		})
-		n.stopClean()
+		n.verifyAndStop()
 	})
 }

@@ -38,7 +38,7 @@ func (n *node) rollBack(j board.Job) board.Job {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	n.until("rolled back", func() bool {
+	n.waitFor("rolled back", func() bool {
 		jobs, err := n.Jobs(n.t.Context())
 		if err == nil && jobs[0].Done {
 			job = jobs[0]
@@ -57,7 +57,7 @@ func (n *node) rollBack(j board.Job) board.Job {
 }
 
 func TestRollbackAndUndo(t *testing.T) {
-	bubble(t, mem.New(), noCooldown, func(n *node) {
+	withNode(t, mem.New(), noCooldown, func(n *node) {
 		n.paint("ann", 1, 5, 5, 2) // long ago: stays
 		n.paint("bob", 1, 6, 5, 3)
 		<-time.After(2 * time.Minute)
@@ -97,7 +97,7 @@ func TestRollbackAndUndo(t *testing.T) {
 }
 
 func TestRollbacksRefused(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		rect, past := board.Rect{Width: 10, Height: 10}, time.Now().Add(-time.Hour).UnixMilli()
 		for what, j := range map[string]board.Job{
 			"no time":        {Rect: rect, By: "ops"},

@@ -17,25 +17,25 @@ import (
 
 const alice = board.UserID("alice")
 
-// sentBoxes records the messages sent to mailboxes.
-type sentBoxes struct {
+// recordingEnv records the messages sent to mailboxes.
+type recordingEnv struct {
 	environment
 	to []string
 }
 
-func (b *sentBoxes) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
+func (b *recordingEnv) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
 
-// sentNetwork is a network on which b:1 owns everything. It records the messages sent.
-type sentNetwork struct {
+// recordingNetwork is a network on which b:1 owns everything. It records the messages sent.
+type recordingNetwork struct {
 	sent []any
 }
 
-func (n *sentNetwork) Owner(string) string { return "b:1" }
-func (n *sentNetwork) Peers() []Peer {
+func (n *recordingNetwork) Owner(string) string { return "b:1" }
+func (n *recordingNetwork) Peers() []Peer {
 	return []Peer{{Address: "a:1"}, {Address: "b:1", Serving: true}}
 }
-func (n *sentNetwork) Serve(bool) {}
-func (n *sentNetwork) Send(_ string, data []byte) bool {
+func (n *recordingNetwork) Serve(bool) {}
+func (n *recordingNetwork) Send(_ string, data []byte) bool {
 	message, err := envelope.Decode(data)
 	if err != nil {
 		panic(err)
@@ -47,29 +47,29 @@ func (n *sentNetwork) Send(_ string, data []byte) bool {
 // TestForwardedOnce: a node that owns nothing forwards a message once. If it was forwarded before, the node serves it, or drops it if it comes
 // from a retired region.
 func TestForwardedOnce(t *testing.T) {
-	for _, already := range []bool{false, true} {
-		boxes, network := &sentBoxes{}, &sentNetwork{}
-		p := &router{
-			env: boxes, node: coretest.NodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
+	for _, forwarded := range []bool{false, true} {
+		env, network := &recordingEnv{}, &recordingNetwork{}
+		r := &router{
+			env: env, node: coretest.NodeA, network: network, ownership: newClusterOwnership(network), metrics: simMetrics,
 			regions:     map[board.RegionID]*actor.PID{},
 			spawnRegion: func(id board.RegionID) *actor.PID { return actor.NewPID("a:1", "region") },
 		}
-		p.rules.Store(coretest.Rules(nil, nil))
+		r.rules.Store(coretest.Rules(nil, nil))
 		for i := range board.Shards {
-			p.shards = append(p.shards, actor.NewPID("a:1", shardName(i)))
+			r.shards = append(r.shards, actor.NewPID("a:1", shardName(i)))
 		}
-		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}, Forwarded: already}
-		p.receiveForUser(user.Addressed{User: alice, Message: place})
-		p.forwardIfNotOwner(alice.Shard(), user.Addressed{User: alice, Message: place})
-		p.applyOrForward(region.ApplyPlacements{Forwarded: already})
-		p.requeue(0, region.ApplyPlacements{Forwarded: already}) // left by a region that retires
-		p.requeue(0, region.PullBlock{From: "c:1"})
+		place := user.PlaceTile{Request: board.PlaceRequest{User: alice, Nonce: 1}, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}, Forwarded: forwarded}
+		r.receiveForUser(user.Addressed{User: alice, Message: place})
+		r.forwardIfNotOwner(alice.Shard(), user.Addressed{User: alice, Message: place})
+		r.applyOrForward(region.ApplyPlacements{Forwarded: forwarded})
+		r.requeue(0, region.ApplyPlacements{Forwarded: forwarded}) // left by a region that retires
+		r.requeue(0, region.PullBlock{From: "c:1"})
 		wantLocal, wantSent := 0, 5
-		if already {
+		if forwarded {
 			wantLocal, wantSent = 2, 1
 		}
-		if len(boxes.to) != wantLocal || len(network.sent) != wantSent {
-			t.Errorf("delivered %v and forwarded %v, want %d and %d messages", boxes.to, network.sent, wantLocal, wantSent)
+		if len(env.to) != wantLocal || len(network.sent) != wantSent {
+			t.Errorf("delivered %v and forwarded %v, want %d and %d messages", env.to, network.sent, wantLocal, wantSent)
 		}
 		for _, m := range network.sent {
 			switch m := m.(type) {
@@ -86,8 +86,8 @@ func TestForwardedOnce(t *testing.T) {
 	}
 }
 
-// TestRegionsComeAndGo spawns a region again while its predecessor waits for the outcome of its last commit.
-func TestRegionsComeAndGo(t *testing.T) {
+// TestRespawnedRegionGetsANewName spawns a region again while its predecessor waits for the outcome of its last commit.
+func TestRespawnedRegionGetsANewName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		a := net.start(t, "a:1", nil).node

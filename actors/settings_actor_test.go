@@ -22,7 +22,7 @@ func TestPlanInANode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	bubble(t, mem.Open(core), noCooldown, func(n *node) {
+	withNode(t, mem.Open(core), noCooldown, func(n *node) {
 		freeze(n, "a", time.Minute, true)
 		freeze(n, "b", 3*time.Minute, false)
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
@@ -33,12 +33,12 @@ func TestPlanInANode(t *testing.T) {
 		}
 		freeze(n, "c", 2*time.Minute+time.Second, true)
 	})
-	bubble(t, mem.Open(core), nil, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
+	withNode(t, mem.Open(core), nil, func(n *node) { // each synctest bubble starts at the same time, so nothing is due
 		<-time.After(2 * time.Minute)
 		n.want(n.place("alice", 2, 3, 1, 1), board.VerdictRefused, board.CodeFrozen)
 	})
-	bubble(t, mem.Open(core), func(c *Config) { <-time.After(4 * time.Minute) }, func(n *node) { // both became due meanwhile
-		n.until("the plan to be carried out", func() bool { return len(n.Settings().Plan) == 0 })
+	withNode(t, mem.Open(core), func(c *Config) { <-time.After(4 * time.Minute) }, func(n *node) { // both became due meanwhile
+		n.waitFor("the plan to be carried out", func() bool { return len(n.Settings().Plan) == 0 })
 		n.want(n.place("alice", 2, 4, 1, 1), board.VerdictRefused, board.CodeFrozen)
 		history, err := n.SettingsHistory(n.t.Context())
 		if err != nil {

@@ -11,7 +11,7 @@ func (k *checker) sent(message any) {
 	case feed.StatusChanged:
 		k.status(m.Status)
 	case feed.Answered:
-		if ofBan(m.Session) {
+		if isBanSession(m.Session) {
 			k.w.banAnswered(m)
 		} else if u, ok := k.w.running.shell.(*userActor); ok {
 			k.answer(u.core.ID(), &m.Outcome)
@@ -29,7 +29,7 @@ func (k *checker) answer(id board.UserID, o *board.PlaceOutcome) {
 			w.fail("I8", "accepted %+v, journal has %v %+v", o, placed, p)
 		}
 	case board.VerdictCharged:
-		if _, ok := k.charged[key]; !ok {
+		if _, ok := k.recorded[key]; !ok {
 			w.fail("I8", "charged %+v, which is not durable", o)
 		}
 	case board.VerdictRefused:
@@ -53,8 +53,8 @@ func (k *checker) answered(s *simSession, o *board.PlaceOutcome) {
 
 // arrived checks that a message from another node was meant for this process, and is not forwarded in circles (I7).
 func (k *checker) arrived(p *simPacket, n *simNode) {
-	if p.meant != n.node.Incarnation {
-		k.w.fail("incarnation", "%s, incarnation %x, accepted a packet for incarnation %x", n.node.Address, n.node.Incarnation, p.meant)
+	if p.addressee != n.node.Incarnation {
+		k.w.fail("incarnation", "%s, incarnation %x, accepted a packet for incarnation %x", n.node.Address, n.node.Incarnation, p.addressee)
 	}
 	if p.hops > simForwardsMax {
 		k.w.fail("I7", "%s got a message of kind %d that was forwarded %d times", n.node.Address, p.envelope[1], p.hops-1)

@@ -19,9 +19,9 @@ type checker struct {
 	rules      *partition.Rules
 	records    map[uint64]*board.SettingsRecord
 	blocks     map[board.BlockID]*store.BlockState // full replay of the journals
-	shards     map[int]*shardSeen
+	shards     map[int]*shardModel
 	requests   map[uint64]*simRequest // by nonce
-	charged    map[placementKey]store.Pending
+	recorded   map[placementKey]store.Pending
 	placed     map[placementKey]board.Placement
 	tickets    map[board.Ticket]bool
 	newest     map[board.UserID]board.Placement
@@ -30,7 +30,7 @@ type checker struct {
 	attempts   map[attemptKey][]byte    // sealed heads and rows
 	written    map[board.UserID]int     // how often each user's row was written
 	placements int
-	beats      int // how many matched a session's mirror
+	heartbeats int // how many matched a session's mirror
 }
 
 type userTurn struct {
@@ -54,8 +54,8 @@ type attemptKey struct {
 	attempt   uint64
 }
 
-// shardSeen is the state of a shard according to its commits.
-type shardSeen struct {
+// shardModel is the state of a shard according to its commits.
+type shardModel struct {
 	state   store.ShardState
 	version uint64 // the settings version
 	rows    map[board.UserID]store.UserRow
@@ -63,8 +63,8 @@ type shardSeen struct {
 
 func newChecker(w *world) *checker {
 	return &checker{
-		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardSeen{},
-		requests: map[uint64]*simRequest{}, charged: map[placementKey]store.Pending{}, placed: map[placementKey]board.Placement{},
+		w: w, records: map[uint64]*board.SettingsRecord{}, blocks: map[board.BlockID]*store.BlockState{}, shards: map[int]*shardModel{},
+		requests: map[uint64]*simRequest{}, recorded: map[placementKey]store.Pending{}, placed: map[placementKey]board.Placement{},
 		tickets: map[board.Ticket]bool{}, newest: map[board.UserID]board.Placement{}, entries: map[userTurn]board.Entry{}, sealers: map[uint64]coreInstance{},
 		attempts: map[attemptKey][]byte{}, written: map[board.UserID]int{},
 	}
@@ -107,9 +107,9 @@ func (k *checker) applied(c *store.Commit) {
 	}
 }
 
-func (k *checker) shard(index int) *shardSeen {
+func (k *checker) shard(index int) *shardModel {
 	if k.shards[index] == nil {
-		k.shards[index] = &shardSeen{rows: map[board.UserID]store.UserRow{}}
+		k.shards[index] = &shardModel{rows: map[board.UserID]store.UserRow{}}
 	}
 	return k.shards[index]
 }
@@ -141,7 +141,7 @@ func (k *checker) shardApplied(c *store.Commit) {
 		rows[userID] = row
 		k.written[userID]++
 	}
-	k.promises(c, seen, &state, rows)
+	k.outbox(c, seen, &state, rows)
 	maps.Copy(seen.rows, rows)
 	seen.state, seen.version = state, c.Head.Owner.SettingsVersion
 }
@@ -157,7 +157,7 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 	case row.Turn == old.Turn && old.Sequence != 0 && row.Sequence != old.Sequence:
 		w.fail("I3", "row of %s: sequence %d after %d", userID, row.Sequence, old.Sequence)
 	case row.Turn == old.Turn+1 && old.Turn > 0 && row.AtMs < old.AtMs+k.rules.Cooldowns.MinSince(old.SettingsVersion) &&
-		row.AtMs < old.AtMs+k.smallest(old.SettingsVersion, row.SettingsVersion):
+		row.AtMs < old.AtMs+k.minCooldown(old.SettingsVersion, row.SettingsVersion):
 		w.fail("I1", "row of %s: recorded at %d after %d", userID, row.AtMs, old.AtMs)
 	case row.Turn == old.Turn+1 && old.BannedUntilMs > row.AtMs && row.BannedUntilMs > row.AtMs:
 		w.fail("ban", "row of %s: recorded at %d, banned until %d", userID, row.AtMs, row.BannedUntilMs)
@@ -184,10 +184,10 @@ func (k *checker) rowApplied(userID board.UserID, old, row store.UserRow) {
 
 // hadBan reports whether a commit may have written the ban without a visible change: it was there already, or another ban in the same commit
 // replaced it.
-func (k *checker) hadBan(b *simBan) bool { return k.written[b.user] > b.earlier }
+func (k *checker) hadBan(b *simBan) bool { return k.written[b.user] > b.writesBefore }
 
-// smallest returns the smallest cooldown of the settings versions from a to b (I1).
-func (k *checker) smallest(a, b uint64) int64 {
+// minCooldown returns the smallest cooldown of the settings versions from a to b (I1).
+func (k *checker) minCooldown(a, b uint64) int64 {
 	least := k.records[a].CooldownMs
 	for v := a; v <= b; v++ {
 		least = min(least, k.records[v].CooldownMs)
@@ -195,44 +195,44 @@ func (k *checker) smallest(a, b uint64) int64 {
 	return least
 }
 
-// promises checks the outbox of a commit: new entries are legal and complete, and none is removed before it is on the board.
-func (k *checker) promises(c *store.Commit, seen *shardSeen, state *store.ShardState, rows map[board.UserID]store.UserRow) {
+// outbox checks the outbox of a commit: new entries are legal and complete, and none is removed before it is on the board.
+func (k *checker) outbox(c *store.Commit, seen *shardModel, state *store.ShardState, rows map[board.UserID]store.UserRow) {
 	w := k.w
-	open, users := map[board.Ticket]bool{}, map[board.UserID]bool{}
+	inOutbox, users := map[board.Ticket]bool{}, map[board.UserID]bool{}
 	for i := range state.Open {
-		o := state.Open[i]
-		if o.Kind == board.KindUser && users[o.User] {
-			w.fail("I3", "%v: two pending placements of %s", c.Partition, o.User)
+		entry := state.Open[i]
+		if entry.Kind == board.KindUser && users[entry.User] {
+			w.fail("I3", "%v: two pending placements of %s", c.Partition, entry.User)
 		}
-		open[o.Ticket], users[o.User] = true, true
-		key := placementKey{o.User, o.Turn, o.Nonce}
-		if o.Ticket.Commit != c.Head.Version {
-			if k.charged[key] != o {
-				w.fail("I2", "%v: pending placement changed: %+v", c.Partition, o)
+		inOutbox[entry.Ticket], users[entry.User] = true, true
+		key := placementKey{entry.User, entry.Turn, entry.Nonce}
+		if entry.Ticket.Commit != c.Head.Version {
+			if k.recorded[key] != entry {
+				w.fail("I2", "%v: pending placement changed: %+v", c.Partition, entry)
 			}
 			continue
 		}
-		if _, twice := k.charged[key]; twice {
-			w.fail("I3", "%v: recorded twice: %+v", c.Partition, o)
+		if _, twice := k.recorded[key]; twice {
+			w.fail("I3", "%v: recorded twice: %+v", c.Partition, entry)
 		}
-		k.charged[key] = o
-		if o.SettingsVersion != c.Head.Owner.SettingsVersion || o.AtMs != state.LastAtMs {
-			w.fail("I1", "%v: placement under settings %d at %d in a commit of %d at %d", c.Partition, o.SettingsVersion, o.AtMs,
+		k.recorded[key] = entry
+		if entry.SettingsVersion != c.Head.Owner.SettingsVersion || entry.AtMs != state.LastAtMs {
+			w.fail("I1", "%v: placement under settings %d at %d in a commit of %d at %d", c.Partition, entry.SettingsVersion, entry.AtMs,
 				c.Head.Owner.SettingsVersion, state.LastAtMs)
 		}
-		if o.Kind != board.KindUser {
+		if entry.Kind != board.KindUser {
 			continue
 		}
-		if row := rows[o.User]; row.Turn != o.Turn || row.Nonce != o.Nonce || row.AtMs != o.AtMs || row.At != o.At {
-			w.fail("I3", "%v: placement %+v without its row: %+v", c.Partition, o, row)
+		if row := rows[entry.User]; row.Turn != entry.Turn || row.Nonce != entry.Nonce || row.AtMs != entry.AtMs || row.At != entry.At {
+			w.fail("I3", "%v: placement %+v without its row: %+v", c.Partition, entry, row)
 		}
-		if code := k.records[o.SettingsVersion].CheckPlacement(o.At, o.Colour); code != board.CodeOK {
-			w.fail("I1", "%v: placement %+v is refused by its own settings: %v", c.Partition, o, code)
+		if code := k.records[entry.SettingsVersion].CheckPlacement(entry.At, entry.Colour); code != board.CodeOK {
+			w.fail("I1", "%v: placement %+v is refused by its own settings: %v", c.Partition, entry, code)
 		}
 	}
-	for _, o := range seen.state.Open {
-		if _, ok := k.placed[placementKey{o.User, o.Turn, o.Nonce}]; !ok && !open[o.Ticket] {
-			w.fail("I2", "%v: removed from the outbox before it was applied: %+v", c.Partition, o)
+	for _, entry := range seen.state.Open {
+		if _, ok := k.placed[placementKey{entry.User, entry.Turn, entry.Nonce}]; !ok && !inOutbox[entry.Ticket] {
+			w.fail("I2", "%v: removed from the outbox before it was applied: %+v", c.Partition, entry)
 		}
 	}
 }
@@ -273,10 +273,10 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 	if t := full.Shards[p.Ticket.Shard]; t != nil && p.Ticket.Commit < t.LowWater { // Verify relies on it
 		w.fail("I3", "placed below the low-water mark %d: %+v", t.LowWater, p)
 	}
-	o, ok := k.charged[key]
-	if !ok || o.Ticket != p.Ticket || o.At != p.Point() || o.Colour != p.Colour || o.AtMs != p.AtMs || o.Kind != p.Kind ||
-		o.SettingsVersion != p.SettingsVersion || o.Node != p.Node {
-		w.fail("I2", "placement %+v differs from its outbox entry: %+v", p, o)
+	entry, ok := k.recorded[key]
+	if !ok || entry.Ticket != p.Ticket || entry.At != p.Point() || entry.Colour != p.Colour || entry.AtMs != p.AtMs || entry.Kind != p.Kind ||
+		entry.SettingsVersion != p.SettingsVersion || entry.Node != p.Node {
+		w.fail("I2", "placement %+v differs from its outbox entry: %+v", p, entry)
 	}
 	want := previous[p.Point()]
 	if chunk := full.Chunks[p.Chunk.Slot()]; want == 0 && chunk != nil {
@@ -300,13 +300,13 @@ func (k *checker) placement(in board.Entry, full *store.BlockState, previous map
 	if r == nil || r.user != p.User || r.at != p.Point() || r.colour != p.Colour || r.turn != 0 && r.turn != p.Turn {
 		w.fail("I3", "placement %+v differs from its request: %+v", p, r)
 	}
-	before, any := k.newest[p.User]
+	before, hasPlaced := k.newest[p.User]
 	if p.Turn != before.Turn+1 {
 		w.fail("I3", "turn %d of %s after %d", p.Turn, p.User, before.Turn)
 	}
-	if any && p.AtMs < before.AtMs+k.smallest(before.SettingsVersion, p.SettingsVersion) {
+	if hasPlaced && p.AtMs < before.AtMs+k.minCooldown(before.SettingsVersion, p.SettingsVersion) {
 		w.fail("I1", "%s placed at %d and at %d, want at least %d ms between them", p.User, before.AtMs, p.AtMs,
-			k.smallest(before.SettingsVersion, p.SettingsVersion))
+			k.minCooldown(before.SettingsVersion, p.SettingsVersion))
 	}
 	k.newest[p.User] = p
 }
@@ -369,7 +369,7 @@ func (k *checker) bounds(w *world) {
 			continue
 		}
 		awaiting, taken := len(n.sys.router.awaiting.list), n.sys.storeIO.slots.taken
-		if awaiting > AwaitingSettingsMax || taken > w.odds.slotsMax || taken < 0 {
+		if awaiting > AwaitingSettingsMax || taken > w.scenario.slotsMax || taken < 0 {
 			w.fail("I7", "%s keeps %d messages for newer settings, and uses %d slots", n.node.Address, awaiting, taken)
 		}
 	}
@@ -394,6 +394,6 @@ func (k *checker) handled(a *simActor) {
 		err = shell.core.Check()
 	}
 	if err != nil {
-		k.w.fail("I7", "%s: %v", a.box.name, err)
+		k.w.fail("I7", "%s: %v", a.mailbox.name, err)
 	}
 }

@@ -16,7 +16,7 @@ type simClient struct {
 	id       board.UserID
 	turn     uint64 // as the user knows it
 	sessions []*simSession
-	now      *simRequest
+	current  *simRequest
 	old      []*simRequest
 	last     *simRequest // the placement that must succeed after the faults have stopped
 	triedMs  int64
@@ -45,7 +45,7 @@ func (w *world) chooseShards() {
 }
 
 func (w *world) makeClients() {
-	for i := range w.odds.users {
+	for i := range w.scenario.users {
 		names := simNames[w.shards[i%(len(w.shards)-1)]]
 		c := &simClient{w: w, id: names[i], turn: 1}
 		w.clients = append(w.clients, c)
@@ -76,31 +76,31 @@ func (w *world) clientsAct() {
 func (c *simClient) act() {
 	w := c.w
 	switch {
-	case c.now == nil:
+	case c.current == nil:
 		turn := c.turn
 		if w.chance(0.1) {
 			turn = 0
 		} else if w.chance(0.03) {
 			turn += uint64(w.between(1, 3))
 		}
-		c.now = c.request(turn)
-		c.submit(c.now)
+		c.current = c.request(turn)
+		c.submit(c.current)
 		if w.chance(0.3) {
-			c.submit(c.now) // a double click, perhaps on another session
+			c.submit(c.current) // a double click, perhaps on another session
 		}
 		if w.chance(0.1) { // two placements of one turn at once
-			other := c.request(c.now.turn)
+			other := c.request(c.current.turn)
 			c.old = append(c.old, other)
 			c.submit(other)
 		}
 	case w.chance(0.3):
-		c.submit(c.now)
+		c.submit(c.current)
 	case len(c.old) > 0 && w.chance(0.3):
 		if r := c.old[w.rand.IntN(len(c.old))]; r.turn != 0 || w.chance(0.2) {
 			c.submit(r)
 		}
 	case w.chance(0.02):
-		c.giveUp()
+		c.endRequest()
 	}
 }
 
@@ -140,10 +140,10 @@ func (c *simClient) submit(r *simRequest) {
 	}
 }
 
-func (c *simClient) giveUp() {
-	if c.now != nil {
-		c.old = append(c.old, c.now)
-		c.now = nil
+func (c *simClient) endRequest() {
+	if c.current != nil {
+		c.old = append(c.old, c.current)
+		c.current = nil
 	}
 }
 
@@ -155,21 +155,21 @@ func (c *simClient) answered(o *board.PlaceOutcome) {
 			r.accepted = true
 		}
 	}
-	if c.now == nil || c.now.nonce != o.Nonce {
+	if c.current == nil || c.current.nonce != o.Nonce {
 		return
 	}
 	switch o.Verdict {
 	case board.VerdictAccepted:
-		c.giveUp()
+		c.endRequest()
 	case board.VerdictRefused:
 		switch o.Code {
 		case board.CodeBusy, board.CodeStore, board.CodeClock, board.CodeDraining:
 		case board.CodeTurn, board.CodeSuperseded:
 			c.turn = max(o.NextTurn, 1)
-			c.giveUp()
+			c.endRequest()
 		default:
 			if c.w.chance(0.5) {
-				c.giveUp()
+				c.endRequest()
 			}
 		}
 	case board.VerdictCharged, board.VerdictUnknown:
@@ -214,7 +214,7 @@ func (c *simConn) Flush() wire.WriteStatus {
 
 func (c *simConn) deliver(written wire.Sealed) {
 	for _, m := range coretest.Split(written) {
-		c.s.box.put(m)
+		c.s.mailbox.put(m)
 	}
 }
 
@@ -222,13 +222,13 @@ func (c *simConn) Close(int, string) { c.closed = true }
 
 // simSession is one connection of a user, with a mirror of the board kept as docs/protocol.md says.
 type simSession struct {
-	c      *simClient
-	n      *simNode
-	id     wire.SessionID
-	part   wire.ChunkRect // zero: the whole board
-	conn   *simConn
-	box    *box
-	mirror *simMirror
+	c       *simClient
+	n       *simNode
+	id      wire.SessionID
+	part    wire.ChunkRect // zero: the whole board
+	conn    *simConn
+	mailbox *mailbox
+	mirror  *simMirror
 }
 
 type simBody struct{ body []byte }
@@ -237,23 +237,23 @@ func (s *simSession) open() {
 	w := s.c.w
 	s.conn = &simConn{s: s}
 	s.id = s.n.sys.Connect(s.conn, s.c.id)
-	s.box = w.newBox(nil, fmt.Sprintf("%s/session%d of %s", s.n.node.Address, s.id, s.c.id), s.receive)
+	s.mailbox = w.newMailbox(nil, fmt.Sprintf("%s/session%d of %s", s.n.node.Address, s.id, s.c.id), s.receive)
 }
 
 // reconnect closes the connection and opens another, perhaps on another node, with the same mirror.
 func (s *simSession) reconnect(n *simNode) {
 	s.n.sys.Disconnect(s.id)
 	s.conn.closed = true
-	s.box.close()
+	s.mailbox.close()
 	s.n = n
 	if s.mirror != nil {
-		s.mirror.lost()
+		s.mirror.disconnected()
 	}
 	s.open()
 }
 
-// say sends a message to the node, through the codec.
-func (s *simSession) say(m wire.ClientMessage) {
+// send sends a message to the node, through the codec.
+func (s *simSession) send(m wire.ClientMessage) {
 	decoded, err := wire.DecodeClient(wire.AppendClient(nil, m))
 	if err != nil {
 		s.c.w.fail("wire", "%T%+v: %v", m, m, err)
@@ -267,7 +267,7 @@ func (s *simSession) receive(m any) {
 	w := s.c.w
 	if b, ok := m.(simBody); ok {
 		s.mirror.body(b.body)
-		s.mirror.next()
+		s.mirror.requestRepair()
 		return
 	}
 	sealed := m.(wire.Sealed)

@@ -58,7 +58,7 @@ func (e simEnv) Send(to *actor.PID, message any) {
 	case user.Addressed, region.ApplyPlacements, user.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.PullBlock, feed.Answered, feed.StatusChanged, user.ChunkPlanned:
 		if !n.arriving {
 			w.check.sent(m)
-			w.send("message", func() { a.box.put(m) })
+			w.send("message", func() { a.mailbox.put(m) })
 			return
 		}
 	case feed.RegisterAgain:
@@ -66,7 +66,7 @@ func (e simEnv) Send(to *actor.PID, message any) {
 			return
 		}
 	}
-	a.box.put(message)
+	a.mailbox.put(message)
 }
 
 // simActor runs one real shell, and is its actor.Context. Methods that no shell calls are left out.
@@ -76,7 +76,7 @@ type simActor struct {
 	pid      *actor.PID
 	producer actor.Producer
 	shell    actor.Actor
-	box      *box
+	mailbox  *mailbox
 	message  any
 	parent   *simActor
 	children []*simActor
@@ -85,7 +85,7 @@ type simActor struct {
 
 func (n *simNode) newActor(name string, producer actor.Producer) *simActor {
 	a := &simActor{n: n, pid: actor.NewPID(n.node.Address, name), producer: producer}
-	a.box = n.w.newBox(n, n.node.Address+"/"+name, a.receive)
+	a.mailbox = n.w.newMailbox(n, n.node.Address+"/"+name, a.receive)
 	n.actors[a.pid] = a
 	return a
 }
@@ -93,7 +93,7 @@ func (n *simNode) newActor(name string, producer actor.Producer) *simActor {
 func (a *simActor) Message() any              { return a.message }
 func (a *simActor) Self() *actor.PID          { return a.pid }
 func (a *simActor) Parent() *actor.PID        { return a.parent.pid }
-func (a *simActor) Send(to *actor.PID, m any) { a.n.actors[to].box.put(m) }
+func (a *simActor) Send(to *actor.PID, m any) { a.n.actors[to].mailbox.put(m) }
 
 // SpawnNamed starts a user actor; there are no other children.
 func (a *simActor) SpawnNamed(_ *actor.Props, name string) (*actor.PID, error) {
@@ -129,17 +129,17 @@ func (a *simActor) receive(m any) {
 	w.running = outer
 	w.check.handled(a)
 	a.stopPoisoned()
-	if request, ok := m.(user.RequestPlacement); ok && w.happens(w.odds.stale) {
+	if request, ok := m.(user.RequestPlacement); ok && w.happens(w.scenario.staleRequest) {
 		w.repeatAfterReload(a, request)
 	}
 }
 
 // stopPoisoned lets poisoned children finish before their parent's next message, as the inline dispatcher does.
 func (a *simActor) stopPoisoned() {
-	slices.SortFunc(a.poisoned, func(x, y *simActor) int { return x.box.compare(y.box) })
+	slices.SortFunc(a.poisoned, func(x, y *simActor) int { return x.mailbox.compare(y.mailbox) })
 	for _, c := range a.poisoned {
-		for len(c.box.queue) > 0 {
-			c.box.deliver()
+		for len(c.mailbox.queue) > 0 {
+			c.mailbox.deliver()
 		}
 	}
 	a.poisoned = nil
@@ -148,7 +148,7 @@ func (a *simActor) stopPoisoned() {
 func (a *simActor) stop() {
 	a.receive(&actor.Stopping{})
 	a.receive(&actor.Stopped{})
-	a.box.close()
+	a.mailbox.close()
 	delete(a.n.actors, a.pid)
 	siblings := &a.n.regions
 	if a.parent != nil {

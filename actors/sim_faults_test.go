@@ -12,33 +12,33 @@ import (
 
 // tickSome fires timers at irregular intervals.
 func (w *world) tickSome() {
-	all := append(slices.Clone(w.nodes), w.ghosts...)
+	all := append(slices.Clone(w.nodes), w.zombies...)
 	n := all[w.rand.IntN(len(all))]
 	if !n.up || n.isPaused() {
 		return
 	}
 	switch w.rand.IntN(6) {
 	case 0:
-		w.pick(n.shards).box.put(user.ShardTick{})
+		w.pick(n.shards).mailbox.put(user.ShardTick{})
 	case 1:
 		if len(n.regions) > 0 {
 			w.pick(n.regions).receive(regionTick{})
 		}
 	case 2, 3:
-		n.feed.box.put(feedPoll{})
+		n.feed.mailbox.put(feedPoll{})
 	case 4:
-		w.pick(n.subscribers).box.put(feed.SubscriberTick{Online: len(w.clients)})
+		w.pick(n.subscribers).mailbox.put(feed.SubscriberTick{Online: len(w.clients)})
 	case 5:
 		if w.chance(0.2) {
 			n.sendStatus()
-		} else if w.odds.nodes > 1 {
+		} else if w.scenario.nodes > 1 {
 			n.sys.router.flushDeltas()
 		}
 	}
 }
 
 func (w *world) faults() {
-	o := &w.odds
+	o := &w.scenario
 	n := w.someNode()
 	for _, f := range []struct {
 		p  float64
@@ -46,20 +46,20 @@ func (w *world) faults() {
 	}{
 		{o.crash, w.crashOne},
 		{o.crashNode, w.crashNode},
-		{o.view, w.mislead},
+		{o.wrongView, w.giveWrongView},
 		{o.cut, w.cut},
 		{o.drain, w.drainNode},
-		{o.still, w.pauseNode},
+		{o.pause, w.pauseNode},
 		{o.crashFeed, w.crashFeed},
 		{o.crashFeed, w.crashSubscriber},
-		{o.forget, w.forgetSome},
-		{o.clock, w.shiftClock},
+		{o.reload, w.reloadShard},
+		{o.clockShift, w.shiftClock},
 		{o.settings, w.changeSettings},
 		{o.ban, func(*simNode) { w.ban() }},
 		{o.job, func(*simNode) { w.startJob() }},
-		{o.idle, w.passivate},
+		{o.idle, w.stopIdleUsers},
 		{o.snapshot, w.snapshotSome},
-		{o.outage, func(*simNode) { w.down, w.upAtMs = true, w.nowMs+w.between(50, 3000) }},
+		{o.outage, func(*simNode) { w.storeDown, w.storeUpAtMs = true, w.nowMs+w.between(50, 3000) }},
 		{o.stall, func(*simNode) { w.stallSome() }},
 		{o.reconnect, func(*simNode) { w.reconnectSome() }},
 		{o.retire, w.retireSome},
@@ -70,8 +70,8 @@ func (w *world) faults() {
 			f.do(n)
 		}
 	}
-	if w.down && w.nowMs >= w.upAtMs {
-		w.down = false
+	if w.storeDown && w.nowMs >= w.storeUpAtMs {
+		w.storeDown = false
 	}
 }
 
@@ -98,8 +98,8 @@ func (w *world) crashOne(n *simNode) {
 // crash restarts an actor. It may also lose its waiting messages, except those that pass a store slot or a write slot.
 func (w *world) crash(a *simActor) {
 	keep := w.chance(0.55)
-	w.log("crash of %s, keeps its mailbox: %v", a.box.name, keep)
-	a.box.queue = slices.DeleteFunc(a.box.queue, func(m any) bool {
+	w.log("crash of %s, keeps its mailbox: %v", a.mailbox.name, keep)
+	a.mailbox.queue = slices.DeleteFunc(a.mailbox.queue, func(m any) bool {
 		switch m.(type) {
 		case user.ShardSlotGranted, region.SlotGranted, feed.WriteSlotGranted, writeSlotWanted, writeSlotFreed:
 			return false
@@ -113,52 +113,52 @@ func (w *world) crash(a *simActor) {
 // machine that was wrongly taken for dead.
 func (w *world) crashNode(n *simNode) {
 	w.log("crash of %s", n.node.Address)
-	w.past = append(w.past, n.member())
+	w.formerMembers = append(w.formerMembers, n.member())
 	next := newSimNode(w, n.index)
-	next.serving = w.odds.nodes == 1
+	next.serving = w.scenario.nodes == 1
 	w.nodes[n.index] = next
-	if w.odds.nodes > 1 && w.chance(0.3) {
+	if w.scenario.nodes > 1 && w.chance(0.3) {
 		w.log("%s keeps running in isolation", n.node.Address)
-		n.cutToMs = w.nowMs + 1<<40
-		n.see(nil)
-		w.ghosts = append(w.ghosts, n)
-		w.after(w.between(500, 8000), "zombie ends", n.end)
+		n.cutUntilMs = w.nowMs + 1<<40
+		n.setView(nil)
+		w.zombies = append(w.zombies, n)
+		w.after(w.between(500, 8000), "zombie ends", n.kill)
 	} else {
-		n.end()
+		n.kill()
 	}
-	if w.odds.nodes == 1 || !w.someNode().up || w.chance(0.5) {
-		next.begin()
+	if w.scenario.nodes == 1 || !w.someNode().up || w.chance(0.5) {
+		next.boot()
 	} else {
-		w.after(w.between(100, 5000), "node starts", next.begin)
+		w.after(w.between(100, 5000), "node starts", next.boot)
 	}
 	w.moveSessions(n)
 	w.gossip(next)
 }
 
-// begin starts a node that is down, and lets it serve after a while.
-func (n *simNode) begin() {
+// boot starts a node that is down, and lets it serve after a while.
+func (n *simNode) boot() {
 	if n.up || n.w.nodes[n.index] != n {
 		return // it is running, or was replaced before it could start
 	}
 	n.w.log("%s starts", n.node.Address)
 	n.start()
-	n.seeAll()
+	n.setTrueView()
 	n.w.gossip(n)
 	n.later(n.w.between(0, 500), "serves", func() { n.Serve(true) })
 }
 
-// end ends the node's process.
-func (n *simNode) end() {
+// kill ends the node's process.
+func (n *simNode) kill() {
 	n.up = false
 	for _, a := range n.actors {
-		a.box.close()
+		a.mailbox.close()
 	}
-	n.w.ghosts = slices.DeleteFunc(n.w.ghosts, func(o *simNode) bool { return o == n })
+	n.w.zombies = slices.DeleteFunc(n.w.zombies, func(o *simNode) bool { return o == n })
 }
 
 // drainNode lets a node give up what it owns. Then it leaves, or is killed before it is done, or stays.
 func (w *world) drainNode(n *simNode) {
-	if w.odds.nodes == 1 || !n.serving {
+	if w.scenario.nodes == 1 || !n.serving {
 		return
 	}
 	n.sys.draining.Store(true)
@@ -172,13 +172,13 @@ func (w *world) drainNode(n *simNode) {
 		case w.chance(0.7):
 			w.crashNode(n)
 		default:
-			n.stay()
+			n.cancelDrain()
 		}
 	})
 }
 
-// stay cancels the drain of a node.
-func (n *simNode) stay() {
+// cancelDrain cancels the drain of a node.
+func (n *simNode) cancelDrain() {
 	n.sys.draining.Store(false)
 	n.setHealth(board.CodeOK)
 	n.Serve(true)
@@ -207,10 +207,10 @@ func (w *world) moveSessions(n *simNode) {
 	}
 }
 
-// forgetSome makes a shard reload.
-func (w *world) forgetSome(n *simNode) {
+// reloadShard makes a shard reload.
+func (w *world) reloadShard(n *simNode) {
 	s := w.pick(n.shards)
-	w.log("%s reloads", s.box.name)
+	w.log("%s reloads", s.mailbox.name)
 	s.receive(processPaused{})
 }
 
@@ -218,20 +218,20 @@ func (w *world) forgetSome(n *simNode) {
 func (w *world) repeatAfterReload(shard *simActor, request user.RequestPlacement) {
 	shard.n.later(w.between(100, 8000), "stale request", func() {
 		if shard.shell.(*shardActor).core.Generation() != request.Generation {
-			shard.box.put(request)
+			shard.mailbox.put(request)
 		}
 	})
 }
 
 // pauseNode pauses a node's process. The others may notice. The node itself may notice soon after it resumes, with old messages still queued.
 func (w *world) pauseNode(n *simNode) {
-	n.standsToMs = w.nowMs + w.between(50, 8000)
+	n.pausedUntilMs = w.nowMs + w.between(50, 8000)
 	w.log("%s is paused", n.node.Address)
 	for _, o := range w.nodes {
 		if o != n && w.chance(0.5) {
 			o.later(w.between(0, 4000), "drops a paused node", func() {
 				if n.isPaused() {
-					o.see(slices.DeleteFunc(slices.Clone(o.view.Members), func(m cluster.Member) bool { return m.Address == n.node.Address }))
+					o.setView(slices.DeleteFunc(slices.Clone(o.view.Members), func(m cluster.Member) bool { return m.Address == n.node.Address }))
 				}
 			})
 		}
@@ -252,12 +252,12 @@ func (w *world) shiftClock(n *simNode) {
 	n.skewMs -= w.between(200, 20_000) // a jump back
 }
 
-func (w *world) passivate(n *simNode) {
+func (w *world) stopIdleUsers(n *simNode) {
 	for _, s := range n.shards {
 		for _, u := range s.children {
 			if w.chance(0.5) {
 				c := s.shell.(*shardActor).users[u.shell.(*userActor).core.ID()]
-				u.box.put(user.GetIdle{Messages: c.messages, Rules: n.rules()})
+				u.mailbox.put(user.GetIdle{Messages: c.messages, Rules: n.rules()})
 			}
 		}
 	}
@@ -266,7 +266,7 @@ func (w *world) passivate(n *simNode) {
 func (w *world) snapshotSome(n *simNode) {
 	for _, r := range n.regions {
 		if w.chance(0.5) {
-			r.box.put(region.SnapshotBlocks{Reply: func() {}})
+			r.mailbox.put(region.SnapshotBlocks{Reply: func() {}})
 		}
 	}
 }
@@ -275,7 +275,7 @@ func (w *world) retireSome(n *simNode) {
 	if len(n.regions) > 0 {
 		r := w.pick(n.regions)
 		n.sys.router.forgetRegion(r.shell.(*regionActor).id)
-		r.box.put(retireRegion{})
+		r.mailbox.put(retireRegion{})
 		n.sys.loadOwnedBlocks(w.core.Blocks())
 	}
 }

@@ -10,19 +10,19 @@ import (
 
 // simMirror is a board as one session sees it.
 type simMirror struct {
-	s           *simSession
-	settings    board.Settings
-	chunks      map[board.ChunkID]*simChunk
-	tick        uint64
-	complete    uint64 // no frame up to here is missing
-	incarnation uint64
-	based       bool // this connection has got its base, or resumes
-	everBased   bool
-	positioned  bool // the chunks' positions come from this incarnation
-	loading     bool
-	asked       bool
-	askedMs     int64
-	hashing     bool
+	s            *simSession
+	settings     board.Settings
+	chunks       map[board.ChunkID]*simChunk
+	tick         uint64
+	complete     uint64 // no frame up to here is missing
+	incarnation  uint64
+	hasBase      bool // this connection has got its base, or resumes
+	hadBase      bool
+	positioned   bool // the chunks' positions come from this incarnation
+	loading      bool
+	repairing    bool
+	repairAtMs   int64
+	awaitsHashes bool
 }
 
 type simChunk struct {
@@ -43,7 +43,7 @@ func (m *simMirror) each(visit func(board.ChunkID, *simChunk)) {
 	for row := range rows {
 		for col := range cols {
 			id := board.NewChunkID(col, row)
-			if !m.sees(id) {
+			if !m.follows(id) {
 				continue
 			}
 			if m.chunks[id] == nil {
@@ -54,30 +54,30 @@ func (m *simMirror) each(visit func(board.ChunkID, *simChunk)) {
 	}
 }
 
-func (m *simMirror) sees(id board.ChunkID) bool {
+func (m *simMirror) follows(id board.ChunkID) bool {
 	r := m.s.part
 	return m.settings.HasChunk(id) &&
 		(r.Cols == 0 || id.Col() >= r.Col && id.Col() < r.Col+r.Cols && id.Row() >= r.Row && id.Row() < r.Row+r.Rows)
 }
 
-func (m *simMirror) lost() {
-	m.loading, m.asked, m.hashing, m.based = false, false, false, false
+func (m *simMirror) disconnected() {
+	m.loading, m.repairing, m.awaitsHashes, m.hasBase = false, false, false, false
 }
 
 func (m *simMirror) hello(h *wire.Hello) {
-	m.adopt(h.Settings) // may be older than those of the previous node; the session uses them anyway
+	m.applySettings(h.Settings) // may be older than those of the previous node; the session uses them anyway
 	subscribe := &wire.Subscribe{Whole: m.s.part.Cols == 0, Chunks: m.s.part}
 	m.positioned = m.positioned && m.incarnation == h.Incarnation
 	if m.positioned {
 		subscribe.Resume = &wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: m.complete}
-		m.based = true // the frames that follow continue where the last connection ended
+		m.hasBase = true // the frames that follow continue where the last connection ended
 	}
 	m.incarnation = h.Incarnation
-	m.s.say(subscribe)
+	m.s.send(subscribe)
 }
 
-// adopt applies new settings. It forgets chunks that leave the board; new ones start at sequence 0.
-func (m *simMirror) adopt(s board.Settings) {
+// applySettings applies new settings. It forgets chunks that leave the board; new ones start at sequence 0.
+func (m *simMirror) applySettings(s board.Settings) {
 	m.settings = s
 	for id := range m.chunks {
 		if !s.HasChunk(id) {
@@ -93,13 +93,13 @@ func (m *simMirror) receive(message wire.ServerMessage) {
 	case *wire.Frame:
 		m.frame(x)
 	case *wire.SettingsChanged:
-		m.adopt(x.Settings) // in force for all that follows
+		m.applySettings(x.Settings) // in force for all that follows
 	case *wire.ChunkHashes:
 		m.hashes(x)
 	case *wire.Heartbeat:
 		m.heartbeat(x)
 	}
-	m.next()
+	m.requestRepair()
 }
 
 func (m *simMirror) base(b *wire.Base) {
@@ -108,12 +108,12 @@ func (m *simMirror) base(b *wire.Base) {
 	}
 	m.each(func(_ board.ChunkID, c *simChunk) { c.tick = b.Tick })
 	for _, at := range b.Chunks {
-		if c := m.chunks[at.Chunk]; c != nil && m.sees(at.Chunk) {
+		if c := m.chunks[at.Chunk]; c != nil && m.follows(at.Chunk) {
 			c.position = at.Sequence
 		}
 	}
-	first := !m.everBased
-	m.tick, m.complete, m.based, m.everBased, m.positioned = b.Tick, b.Tick, true, true, true
+	first := !m.hadBase
+	m.tick, m.complete, m.hasBase, m.hadBase, m.positioned = b.Tick, b.Tick, true, true, true
 	if first && m.s.part.Cols == 0 && m.s.c.w.chance(0.7) {
 		m.fetch()
 	}
@@ -123,10 +123,10 @@ func (m *simMirror) base(b *wire.Base) {
 func (m *simMirror) fetch() {
 	m.loading = true
 	s, id := m.s, m.s.id
-	s.n.feed.box.put(feed.GetBody{Reply: func(b feed.PublishedBody) {
+	s.n.feed.mailbox.put(feed.GetBody{Reply: func(b feed.PublishedBody) {
 		s.c.w.after(s.c.w.delay(), "board body", func() {
 			if s.id == id && !s.conn.closed {
-				s.box.put(simBody{b.Body})
+				s.mailbox.put(simBody{b.Body})
 			}
 		})
 	}})
@@ -143,7 +143,7 @@ func (m *simMirror) body(b []byte) {
 	m.loading = false
 	for _, from := range body.Chunks {
 		c := m.chunks[from.Chunk]
-		if c == nil || !m.sees(from.Chunk) || c.held >= from.Sequence {
+		if c == nil || !m.follows(from.Chunk) || c.held >= from.Sequence {
 			continue
 		}
 		if err := c.tiles.SetImage(from.Image, body.ColourWidth); err != nil {
@@ -154,16 +154,16 @@ func (m *simMirror) body(b []byte) {
 }
 
 func (m *simMirror) frame(f *wire.Frame) {
-	if !m.based {
+	if !m.hasBase {
 		return
 	}
 	if f.Repair {
-		m.asked = false
+		m.repairing = false
 	}
 	m.each(func(board.ChunkID, *simChunk) {}) // creates missing chunks
 	for i := range f.Sections {
 		x := &f.Sections[i]
-		if c := m.chunks[x.Chunk]; c != nil && m.sees(x.Chunk) {
+		if c := m.chunks[x.Chunk]; c != nil && m.follows(x.Chunk) {
 			c.apply(f, x)
 		}
 	}
@@ -216,9 +216,9 @@ func (c *simChunk) apply(f *wire.Frame, x *wire.Section) {
 	c.held = end
 }
 
-// next asks for what is missing.
-func (m *simMirror) next() {
-	if !m.based || m.loading || m.asked {
+// requestRepair asks for what is missing.
+func (m *simMirror) requestRepair() {
+	if !m.hasBase || m.loading || m.repairing {
 		return
 	}
 	var behind []wire.ChunkAt
@@ -232,11 +232,11 @@ func (m *simMirror) next() {
 	})
 	switch w := m.s.c.w; {
 	case len(behind) == 0:
-	case m.askedMs == w.nowMs: // a restarted feed cannot help before its next frame, so time has to pass
-		w.after(1, "client asks again", m.next)
+	case m.repairAtMs == w.nowMs: // a restarted feed cannot help before its next frame, so time has to pass
+		w.after(1, "client asks again", m.requestRepair)
 	default:
-		m.asked, m.askedMs = true, w.nowMs
-		m.s.say(&wire.Repair{Chunks: behind})
+		m.repairing, m.repairAtMs = true, w.nowMs
+		m.s.send(&wire.Repair{Chunks: behind})
 	}
 }
 
@@ -245,7 +245,7 @@ func (m *simMirror) String() string {
 	if m == nil {
 		return "no Hello yet"
 	}
-	text := fmt.Sprintf("has base %v, loading %v, repairing %v;", m.based, m.loading, m.asked)
+	text := fmt.Sprintf("has base %v, loading %v, repairing %v;", m.hasBase, m.loading, m.repairing)
 	m.each(func(id board.ChunkID, c *simChunk) {
 		if c.held != c.position || c.wrong {
 			text += fmt.Sprintf(" chunk %v: held %d, position %d, wrong %v;", id, c.held, c.position, c.wrong)
@@ -256,13 +256,13 @@ func (m *simMirror) String() string {
 
 // settled reports whether the mirror should equal the node's board.
 func (m *simMirror) settled() bool {
-	settled := m.based && !m.loading && !m.asked
+	settled := m.hasBase && !m.loading && !m.repairing
 	m.each(func(_ board.ChunkID, c *simChunk) { settled = settled && c.held == c.position && !c.wrong })
 	return settled
 }
 
 func (m *simMirror) heartbeat(h *wire.Heartbeat) {
-	if !m.based {
+	if !m.hasBase {
 		return
 	}
 	m.tick, m.complete = max(m.tick, h.Tick), max(m.tick, h.Tick)
@@ -270,11 +270,11 @@ func (m *simMirror) heartbeat(h *wire.Heartbeat) {
 		m.fetch() // the answer was lost with the feed
 		return
 	}
-	if m.asked {
-		m.asked = false // the answer was dropped, or is still in flight
+	if m.repairing {
+		m.repairing = false // the answer was dropped, or is still in flight
 		return
 	}
-	if !m.settled() || m.hashing {
+	if !m.settled() || m.awaitsHashes {
 		return
 	}
 	var own board.Hashes
@@ -283,17 +283,17 @@ func (m *simMirror) heartbeat(h *wire.Heartbeat) {
 		own.Sequences ^= board.SequenceHash(id, c.held)
 	})
 	if own == h.Hashes {
-		m.s.c.w.check.beats++
+		m.s.c.w.check.heartbeats++
 		return
 	}
 	m.s.c.w.check.diverged(m)
-	m.hashing = true
+	m.awaitsHashes = true
 	cols, rows := board.ChunkGrid(m.settings.Width, m.settings.Height)
-	m.s.say(&wire.GetHashes{Chunks: wire.ChunkRect{Cols: cols, Rows: rows}})
+	m.s.send(&wire.GetHashes{Chunks: wire.ChunkRect{Cols: cols, Rows: rows}})
 }
 
 func (m *simMirror) hashes(h *wire.ChunkHashes) {
-	m.hashing = false
+	m.awaitsHashes = false
 	want := map[board.ChunkID]wire.ChunkHash{}
 	for _, x := range h.Chunks {
 		want[x.Chunk] = x

@@ -20,11 +20,11 @@ const simForwardsMax = 2
 
 // simPacket is a packet in flight.
 type simPacket struct {
-	from     cluster.Identity
-	to       cluster.Member // as its sender knows it
-	meant    uint64         // the incarnation that the sender addressed
-	envelope []byte
-	hops     int // deliveries of this message between nodes, this one included
+	from      cluster.Identity
+	to        cluster.Member // as its sender knows it
+	addressee uint64         // the incarnation that the sender addressed
+	envelope  []byte
+	hops      int // deliveries of this message between nodes, this one included
 }
 
 // Owner implements Network.
@@ -59,7 +59,7 @@ func (n *simNode) Send(to string, data []byte) bool {
 	if m == nil || to == n.node.Address {
 		return false
 	}
-	p := &simPacket{from: n.identity(), to: *m, meant: m.Incarnation, envelope: data, hops: hops}
+	p := &simPacket{from: n.identity(), to: *m, addressee: m.Incarnation, envelope: data, hops: hops}
 	n.w.send("packet", func() { n.w.arrive(n, p) })
 	return true
 }
@@ -71,7 +71,7 @@ func (n *simNode) Serve(on bool) {
 	}
 	n.serving = on
 	n.w.log("%s serves: %v", n.node.Address, on)
-	n.see(n.view.Members)
+	n.setView(n.view.Members)
 	n.w.gossip(n)
 }
 
@@ -95,7 +95,7 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 	case n == nil || !n.up || n.isCut() || from.isCut():
 		return
 	case n.isPaused():
-		w.after(n.standsToMs-w.nowMs, "packet", func() { w.arrive(from, p) })
+		w.after(n.pausedUntilMs-w.nowMs, "packet", func() { w.arrive(from, p) })
 		return
 	}
 	own := n.identity()
@@ -110,8 +110,8 @@ func (w *world) arrive(from *simNode, p *simPacket) {
 	}
 }
 
-// hopped is a message in a mailbox that came from another node, and may have to go on to a third.
-type hopped struct {
+// relayed is a message in a mailbox that came from another node, and may have to go on to a third.
+type relayed struct {
 	message any
 	hops    int
 }
@@ -121,7 +121,7 @@ func (w *world) withHops(m any) any {
 	switch m.(type) {
 	case user.Addressed, region.ApplyPlacements:
 		if w.hops > 0 {
-			return hopped{m, w.hops}
+			return relayed{m, w.hops}
 		}
 	}
 	return m
@@ -134,7 +134,7 @@ func (n *simNode) later(ms int64, what string, do func()) {
 		switch {
 		case !n.up:
 		case n.isPaused():
-			n.w.after(n.standsToMs-n.w.nowMs, what, fire)
+			n.w.after(n.pausedUntilMs-n.w.nowMs, what, fire)
 		default:
 			do()
 		}
@@ -142,9 +142,9 @@ func (n *simNode) later(ms int64, what string, do func()) {
 	n.w.after(ms, what, fire)
 }
 
-// see gives a node a view, which it handles as the product does.
-func (n *simNode) see(members []cluster.Member) {
-	if !n.up || n.w.odds.nodes == 1 {
+// setView gives a node a view, which it handles as the product does.
+func (n *simNode) setView(members []cluster.Member) {
+	if !n.up || n.w.scenario.nodes == 1 {
 		return
 	}
 	members = slices.DeleteFunc(slices.Clone(members), func(m cluster.Member) bool { return m.Address == n.node.Address })
@@ -157,10 +157,10 @@ func (n *simNode) see(members []cluster.Member) {
 	n.sys.ViewChanged()
 }
 
-// seeAll gives a node the true view.
-func (n *simNode) seeAll() {
+// setTrueView gives a node the true view.
+func (n *simNode) setTrueView() {
 	if n.isCut() {
-		n.see(nil)
+		n.setView(nil)
 		return
 	}
 	var members []cluster.Member
@@ -169,24 +169,24 @@ func (n *simNode) seeAll() {
 			members = append(members, o.member())
 		}
 	}
-	n.see(members)
+	n.setView(members)
 }
 
 // gossip tells most other nodes about a node's change after a delay. Some miss it until the next change.
 func (w *world) gossip(about *simNode) {
 	for _, n := range w.nodes {
 		if n != about && (w.quiet || w.chance(0.7)) {
-			n.later(w.between(0, 3000), "gossip", n.seeAll)
+			n.later(w.between(0, 3000), "gossip", n.setTrueView)
 		}
 	}
 }
 
-// mislead gives a node a wrong view, in which a member is missing or outdated.
-func (w *world) mislead(n *simNode) {
+// giveWrongView gives a node a wrong view, in which a member is missing or outdated.
+func (w *world) giveWrongView(n *simNode) {
 	members := slices.Clone(n.view.Members)
 	switch i := w.rand.IntN(len(members)); w.rand.IntN(6) {
 	case 0, 1:
-		n.seeAll()
+		n.setTrueView()
 		return
 	case 2:
 		members = slices.Delete(members, i, i+1)
@@ -195,27 +195,27 @@ func (w *world) mislead(n *simNode) {
 	case 4:
 		members = nil
 	case 5: // a former member, perhaps with an old incarnation
-		if len(w.past) > 0 {
-			old := w.past[w.rand.IntN(len(w.past))]
+		if len(w.formerMembers) > 0 {
+			old := w.formerMembers[w.rand.IntN(len(w.formerMembers))]
 			members = append(slices.DeleteFunc(members, func(m cluster.Member) bool { return m.Address == old.Address }), old)
 		}
 	}
-	n.see(members)
+	n.setView(members)
 }
 
 // cut isolates a node for a while. Each node notices after its own delay.
 func (w *world) cut(n *simNode) {
-	n.cutToMs = w.nowMs + w.between(100, 6000)
+	n.cutUntilMs = w.nowMs + w.between(100, 6000)
 	w.log("%s is cut off", n.node.Address)
-	n.later(w.between(0, 2000), "is alone", n.seeAll)
+	n.later(w.between(0, 2000), "is alone", n.setTrueView)
 	w.gossip(n)
-	w.after(n.cutToMs-w.nowMs, "cut ends", func() {
-		n.later(w.between(0, 500), "is back", n.seeAll)
+	w.after(n.cutUntilMs-w.nowMs, "cut ends", func() {
+		n.later(w.between(0, 500), "is back", n.setTrueView)
 		w.gossip(n)
 	})
 }
 
-func (n *simNode) isCut() bool { return n.w.nowMs < n.cutToMs }
+func (n *simNode) isCut() bool { return n.w.nowMs < n.cutUntilMs }
 
 // isPaused reports whether the node's process is paused.
-func (n *simNode) isPaused() bool { return n.w.nowMs < n.standsToMs }
+func (n *simNode) isPaused() bool { return n.w.nowMs < n.pausedUntilMs }

@@ -30,13 +30,13 @@ type simNode struct {
 	shards, regions, subscribers []*simActor
 	feed, writer                 *simActor
 
-	view        *cluster.View
-	up          bool
-	serving     bool
-	arriving    bool // a packet is being delivered
-	feedCrashed bool
-	cutToMs     int64
-	standsToMs  int64
+	view          *cluster.View
+	up            bool
+	serving       bool
+	arriving      bool // a packet is being delivered
+	feedCrashed   bool
+	cutUntilMs    int64
+	pausedUntilMs int64
 }
 
 // simMetrics are required by the product's code, and never read.
@@ -44,7 +44,7 @@ var simMetrics = newMetrics(prometheus.NewRegistry())
 
 func newSimNode(w *world, index int) *simNode {
 	n := &simNode{w: w, index: index, node: Node{ID: uint64(100 + index), Address: fmt.Sprintf("node%d", index), Shared: true}}
-	if w.happens(w.odds.apart) {
+	if w.happens(w.scenario.skewedClock) {
 		n.skewMs = w.between(-20_000, 20_000)
 	}
 	return n
@@ -57,9 +57,9 @@ func (n *simNode) start() {
 	n.actors, n.view = map[*actor.PID]*simActor{}, cluster.NewView(1, []cluster.Member{n.member()})
 	config := Config{
 		Node: n.node, Store: simStore{mem.Open(w.core), n}, Clock: simClock{n},
-		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.odds.subscribers, SubscriberCrowd: w.odds.crowd, CrashPoint: func(string) {},
+		Logger: slog.New(simLog{slog.DiscardHandler, n}), Subscribers: w.scenario.subscribers, SubscriberCrowd: w.scenario.crowd, CrashPoint: func(string) {},
 	}
-	if w.odds.nodes > 1 {
+	if w.scenario.nodes > 1 {
 		config.Network = n
 	}
 	n.sys = newSystem(context.Background(), config, simEnv{n}, simMetrics)
@@ -70,7 +70,7 @@ func (n *simNode) start() {
 	for _, a := range slices.Concat([]*simActor{n.writer, n.feed}, n.subscribers, n.shards) {
 		a.start()
 	}
-	if w.odds.nodes > 1 {
+	if w.scenario.nodes > 1 {
 		n.sys.env.Go(n.sys.awaitBlocks)
 	}
 }
@@ -132,7 +132,7 @@ func (n *simNode) feedCore() *feed.Feed { return n.feed.shell.(*feedActor).core 
 
 // sendStatus sends the node's status to the others.
 func (n *simNode) sendStatus() {
-	if n.w.odds.nodes > 1 {
+	if n.w.scenario.nodes > 1 {
 		n.sys.sendStatus(n.feedCore().Counts())
 	}
 }

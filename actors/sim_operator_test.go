@@ -12,8 +12,8 @@ import (
 // simBanSession is the first of the sessions that stand for a waiting ban.
 const simBanSession wire.SessionID = 1 << 41
 
-// ofBan reports whether a session stands for a waiting ban.
-func ofBan(id wire.SessionID) bool { return id >= simBanSession && id < simBanSession+1<<20 }
+// isBanSession reports whether a session stands for a waiting ban.
+func isBanSession(id wire.SessionID) bool { return id >= simBanSession && id < simBanSession+1<<20 }
 
 // simBan is an operator's ban of a user.
 type simBan struct {
@@ -21,8 +21,8 @@ type simBan struct {
 	untilMs int64
 	applied bool // durable
 	// copies counts deliveries to a user actor; each may be written once. The simulated network repeats messages; nodes never resend a ban.
-	copies  int
-	earlier int // how often the user's row had been written before the request
+	copies       int
+	writesBefore int // how often the user's row had been written before the request
 }
 
 // simJob is an operator's job.
@@ -51,11 +51,11 @@ func (w *world) changeSettings(n *simNode) {
 			next.Protected = []board.Rect{{X: w.rand.IntN(100), Y: w.rand.IntN(100), Width: 40, Height: 40}}
 		}
 	}
-	w.ask(n, base.Version(), next)
+	w.submitSettings(n, base.Version(), next)
 }
 
-func (w *world) ask(n *simNode, base uint64, next board.Settings) {
-	n.writer.box.put(settings.Change{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
+func (w *world) submitSettings(n *simNode, base uint64, next board.Settings) {
+	n.writer.mailbox.put(settings.Change{Base: base, Next: next, By: "op", Why: "sim", Reply: func(r board.SettingsRecord, err error) {
 		if err == nil {
 			w.check.settingsMade(base, r)
 		}
@@ -67,7 +67,7 @@ func (w *world) pollSettings(n *simNode) { n.sys.announce(w.check.rules) }
 
 func (w *world) ban() {
 	c := w.clients[w.rand.IntN(len(w.clients))]
-	b := &simBan{user: c.id, earlier: w.check.written[c.id]}
+	b := &simBan{user: c.id, writesBefore: w.check.written[c.id]}
 	if w.chance(0.5) {
 		b.untilMs = w.nowMs + w.between(50, 6000)
 	}

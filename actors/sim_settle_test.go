@@ -21,36 +21,36 @@ const (
 
 // settle stops all faults. Then every invariant must hold within a time limit.
 func (w *world) settle() {
-	w.quiet, w.down = true, false
+	w.quiet, w.storeDown = true, false
 	w.log("quiet from here on")
 	w.repairNodes()
-	for i := range w.bag { // messages in flight still arrive, and a node that is not the owner may serve them
-		w.bag[i].atMs = min(w.bag[i].atMs, w.nowMs+simArriveMs)
+	for i := range w.events { // messages in flight still arrive, and a node that is not the owner may serve them
+		w.events[i].atMs = min(w.events[i].atMs, w.nowMs+simArriveMs)
 	}
-	w.lastFromMs = w.nowMs
-	if w.odds.nodes > 1 {
-		w.lastFromMs += simArriveMs + partition.ForwardedGraceMs + user.LeaveMs
+	w.lastPlacementsMs = w.nowMs
+	if w.scenario.nodes > 1 {
+		w.lastPlacementsMs += simArriveMs + partition.ForwardedGraceMs + user.LeaveMs
 	}
 	for _, c := range w.clients {
 		for _, s := range c.sessions {
 			s.conn.stalled = false
 		}
 	}
-	beats := 0
+	settledSteps := 0
 	for end := w.nowMs + simQuietMs; w.nowMs < end; w.nowMs += simQuietStepMs {
 		w.step++
-		w.calm()
-		w.drain()
+		w.quietStep()
+		w.runUntilIdle()
 		w.check.bounds(w)
-		if w.settled() == "" {
-			if beats++; beats > 2*feed.HeartbeatMs/simQuietStepMs {
+		if w.unsettled() == "" {
+			if settledSteps++; settledSteps > 2*feed.HeartbeatMs/simQuietStepMs {
 				break
 			}
 			continue
 		}
-		beats = 0
+		settledSteps = 0
 	}
-	if why := w.settled(); why != "" {
+	if why := w.unsettled(); why != "" {
 		w.fail("stuck", "%s", why)
 	}
 	w.check.journals()
@@ -59,82 +59,82 @@ func (w *world) settle() {
 
 // repairNodes restarts all nodes that are down, and gives each the true view and its share.
 func (w *world) repairNodes() {
-	for _, n := range slices.Clone(w.ghosts) {
-		n.end()
+	for _, n := range slices.Clone(w.zombies) {
+		n.kill()
 	}
 	for _, n := range w.nodes {
-		n.standsToMs, n.cutToMs = 0, 0
-		n.begin()
-		n.stay()
+		n.pausedUntilMs, n.cutUntilMs = 0, 0
+		n.boot()
+		n.cancelDrain()
 		n.skewMs = min(max(n.skewMs, -20_000), 120) // a clock that was ahead, or had fallen back further, was set right
-		if w.odds.nodes > 2 {
+		if w.scenario.nodes > 2 {
 			n.skewMs = max(n.skewMs, -120) // otherwise the node owns nothing, or none does
 		}
 	}
 	for _, n := range w.nodes {
-		n.seeAll()
+		n.setTrueView()
 		n.sys.ViewChanged()
-		if w.odds.nodes == 1 {
+		if w.scenario.nodes == 1 {
 			n.sys.env.Go(func() { n.sys.takeOver(false) }) // publishes again what the simulation has lost within the node
 		}
 	}
 }
 
-// calm lets every timer fire, opens the board, and lets each user place once more.
-func (w *world) calm() {
+// quietStep lets every timer fire, opens the board, and lets each user place once more.
+func (w *world) quietStep() {
 	newest := w.check.rules
 	if s := newest.Settings(); s.Frozen || s.CooldownMs > 400 || len(s.Protected) > 0 || s.Width != simSide {
 		next := *s
 		next.Frozen, next.CooldownMs, next.Protected, next.Width, next.Height = false, 400, nil, simSide, simSide
-		w.ask(w.nodes[0], newest.Version(), next)
+		w.submitSettings(w.nodes[0], newest.Version(), next)
 	}
 	for _, n := range w.nodes {
 		n.sys.announce(newest)
 		for _, s := range n.shards {
-			s.box.put(user.ShardTick{})
+			s.mailbox.put(user.ShardTick{})
 		}
 		for _, r := range n.regions {
 			r.receive(regionTick{})
 		}
 		n.sendStatus()
-		n.feed.box.put(feedPoll{})
+		n.feed.mailbox.put(feedPoll{})
 		n.sys.router.toSubscribers(feed.SubscriberTick{})
 	}
 	for _, c := range w.clients {
-		c.calm()
+		c.quietStep()
 	}
 }
 
-// calm finishes the user's current placement, then makes a last one.
-func (c *simClient) calm() {
+// quietStep finishes the user's current placement, then makes a last one.
+func (c *simClient) quietStep() {
 	w := c.w
 	if len(c.sessions) == 0 {
 		c.connect()
 		return
 	}
-	if w.nowMs < w.lastFromMs {
+	if w.nowMs < w.lastPlacementsMs {
 		return // old messages may still be served by nodes that are not the owner
 	}
-	if c.now == nil && c.last == nil {
+	if c.current == nil && c.last == nil {
 		c.last = &simRequest{user: c.id, turn: c.turn, nonce: w.rand.Uint64(), at: board.Point{X: w.rand.IntN(simSide), Y: w.rand.IntN(simSide)}, colour: 3}
 		w.check.requests[c.last.nonce] = c.last
-		c.now = c.last
+		c.current = c.last
 	}
-	if c.now == nil {
+	if c.current == nil {
 		if !c.last.accepted {
 			c.last = nil // refused: try again
 		}
 		return
 	}
 	if w.nowMs-c.triedMs >= 1000 {
-		c.submit(c.now)
+		c.submit(c.current)
 	}
 }
 
-// settled describes what has not settled yet, or returns "".
-func (w *world) settled() string {
+// unsettled describes what has not settled yet, or returns "".
+func (w *world) unsettled() string {
 	for _, c := range w.clients {
-		if c.last == nil || !c.last.accepted || c.now != nil {
+		if c.last == nil || !c.last.accepted || c.current != nil {
 			return "user " + string(c.id) + " still tries to place"
 		}
 		for _, s := range c.sessions {
@@ -154,7 +154,7 @@ func (w *world) settled() string {
 		}
 		for _, s := range n.shards {
 			if what := w.unfinished(s); what != "" {
-				return s.box.name + " " + what
+				return s.mailbox.name + " " + what
 			}
 		}
 	}
@@ -188,7 +188,7 @@ func (w *world) unfinished(a *simActor) string {
 // journals checks that the journals hold every recorded placement (I2), and that blocks rebuild to the same state (I6).
 func (k *checker) journals() {
 	w := k.w
-	for key, o := range k.charged {
+	for key, o := range k.recorded {
 		if _, ok := k.placed[key]; !ok {
 			w.fail("I2", "recorded but never applied: %+v", o)
 		}
@@ -202,14 +202,14 @@ func (k *checker) journals() {
 	}
 	for id, full := range k.blocks {
 		state := w.replay(id)
-		if what := differ(full, state); what != "" {
+		if what := diffBlocks(full, state); what != "" {
 			w.fail("I6", "block %v from snapshot and tail: %s", id, what)
 		}
 		for _, n := range w.nodes {
 			for _, r := range n.regions {
 				if b := r.shell.(*regionActor).byID[id]; b != nil && b.State() != nil && b.State().Version == full.Version {
-					if what := differ(full, b.State()); what != "" {
-						w.fail("I6", "%s: %s", r.box.name, what)
+					if what := diffBlocks(full, b.State()); what != "" {
+						w.fail("I6", "%s: %s", r.mailbox.name, what)
 					}
 				}
 			}
@@ -217,8 +217,8 @@ func (k *checker) journals() {
 	}
 }
 
-// differ describes the visible differences between two states of a block. Low-water marks may be higher in memory.
-func differ(a, b *store.BlockState) string {
+// diffBlocks describes the visible differences between two states of a block. Low-water marks may be higher in memory.
+func diffBlocks(a, b *store.BlockState) string {
 	if a.Version != b.Version {
 		return "the versions differ"
 	}
@@ -248,16 +248,16 @@ func (k *checker) replicas() {
 				chunk := id.Chunk(slot)
 				got := n.chunk(chunk)
 				if want != nil && (got.Sequence != want.Sequence || *got.Tiles != want.Tiles) {
-					w.fail("I5", "%s: chunk %v differs from the journal (sequence %d)", n.feed.box.name, chunk, want.Sequence)
+					w.fail("I5", "%s: chunk %v differs from the journal (sequence %d)", n.feed.mailbox.name, chunk, want.Sequence)
 				}
 			}
 		}
 		if err := n.feedCore().Check(); err != nil {
-			w.fail("I5", "%s: %v", n.feed.box.name, err)
+			w.fail("I5", "%s: %v", n.feed.mailbox.name, err)
 		}
 		for _, s := range n.subscribers {
 			if s.shell.(*subscriberActor).core.Hashes() != n.feedCore().Hashes() {
-				w.fail("I5", "%s and the feed have different hashes", s.box.name)
+				w.fail("I5", "%s and the feed have different hashes", s.mailbox.name)
 			}
 		}
 	}
@@ -275,7 +275,7 @@ func (k *checker) replicas() {
 			})
 		}
 	}
-	if len(w.clients) > 0 && k.beats == 0 {
+	if len(w.clients) > 0 && k.heartbeats == 0 {
 		w.fail("I5", "no heartbeat was compared")
 	}
 }

@@ -89,16 +89,16 @@ func TestSim(t *testing.T) {
 func TestSimEndedProcess(t *testing.T) {
 	for _, ends := range []bool{false, true} {
 		w := newWorld(1, false)
-		for w.odds.nodes > 1 {
+		for w.scenario.nodes > 1 {
 			w.stopTasks()
 			w = newWorld(w.seed+1, false)
 		}
 		defer w.stopTasks()
-		w.odds = odds{nodes: 1, slotsMax: 1} // no other faults
+		w.scenario = scenario{nodes: 1, slotsMax: 1} // no other faults
 		pass := func() {
 			for range 100 {
 				w.nowMs += 100
-				w.drain()
+				w.runUntilIdle()
 			}
 		}
 		pass()
@@ -108,7 +108,7 @@ func TestSimEndedProcess(t *testing.T) {
 		c.submit(r)
 		want := 1
 		if ends {
-			n.end()
+			n.kill()
 			want = 0
 		}
 		pass()

@@ -31,8 +31,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// odds holds the size and the fault rates of one seed.
-type odds struct {
+// scenario holds the size and the fault rates of one seed.
+type scenario struct {
 	nodes       int
 	users       int
 	steps       int
@@ -42,20 +42,20 @@ type odds struct {
 	speed       int // most messages and events per step; at a low speed, mailboxes fill up
 
 	// Probabilities per message that may cross nodes.
-	lose, repeat, late, older float64
+	lose, repeat, late, veryLate float64
 
 	// Probabilities per call of the store.
 	storeUnknown, storeLate, storeRival, storeSlow, storeFail float64
 
 	// Probabilities per step. world.faults shows what they trigger.
-	view, cut, drain, still, outage             float64
-	crash, crashNode, crashFeed, forget, retire float64
-	settings, ban, job, idle, snapshot          float64
-	stall, reconnect, clock, leap, health       float64
+	wrongView, cut, drain, pause, outage           float64
+	crash, crashNode, crashFeed, reload, retire    float64
+	settings, ban, job, idle, snapshot             float64
+	stall, reconnect, clockShift, timeJump, health float64
 
-	apart float64 // per node: its clock is seconds off
-	slow  float64 // per actor: it rarely gets to run
-	stale float64 // per request of a user to its shard: it arrives again after a reload
+	skewedClock  float64 // per node: its clock is seconds off
+	slowActor    float64 // per actor: it rarely gets to run
+	staleRequest float64 // per request of a user to its shard: it arrives again after a reload
 }
 
 // simFailure is what a check panics with.
@@ -63,31 +63,31 @@ type simFailure struct{ invariant, what string }
 
 // world is everything that one seed runs.
 type world struct {
-	seed       uint64
-	rand       *rand.Rand
-	odds       odds
-	nowMs      int64
-	step       int
-	quiet      bool  // faults have stopped
-	lastFromMs int64 // when users make their last placements
-	core       *mem.Core
-	down       bool // the store answers nothing
-	upAtMs     int64
-	nodes      []*simNode
-	ghosts     []*simNode       // old processes that keep running beside their successors
-	past       []cluster.Member // former members
-	hops       int              // how often the current message has crossed the network
-	bag        []simEvent
-	boxes      int       // how many were made
-	ready      []*box    // mailboxes with messages; sorted, so that map iteration in the product cannot change a run
-	running    *simActor // the actor that is handling a message
-	tasks      []*simTask
-	task       *simTask // the task that is running
-	clients    []*simClient
-	shards     []int // the shards in use; the last one is the ops shard
-	check      *checker
-	bans       []*simBan
-	jobs       []*simJob
+	seed             uint64
+	rand             *rand.Rand
+	scenario         scenario
+	nowMs            int64
+	step             int
+	quiet            bool  // faults have stopped
+	lastPlacementsMs int64 // when users make their last placements
+	core             *mem.Core
+	storeDown        bool // the store answers nothing
+	storeUpAtMs      int64
+	nodes            []*simNode
+	zombies          []*simNode       // old processes that keep running beside their successors
+	formerMembers    []cluster.Member // former members
+	hops             int              // how often the current message has crossed the network
+	events           []simEvent
+	mailboxes        int        // how many were made
+	ready            []*mailbox // mailboxes with messages; sorted, so that map iteration in the product cannot change a run
+	running          *simActor  // the actor that is handling a message
+	tasks            []*simTask
+	task             *simTask // the task that is running
+	clients          []*simClient
+	shards           []int // the shards in use; the last one is the ops shard
+	check            *checker
+	bans             []*simBan
+	jobs             []*simJob
 
 	tracing bool
 	trace   []string
@@ -100,8 +100,8 @@ type simEvent struct {
 	run  func()
 }
 
-// box holds the messages of one actor. It keeps their order and loses none.
-type box struct {
+// mailbox holds the messages of one actor. It keeps their order and loses none.
+type mailbox struct {
 	w       *world
 	n       *simNode // nil if the mailbox belongs to no node
 	name    string
@@ -113,37 +113,37 @@ type box struct {
 	slow    float64 // the probability that the scheduler skips it
 }
 
-func (w *world) newBox(n *simNode, name string, receive func(any)) *box {
-	w.boxes++
-	b := &box{number: w.boxes, w: w, n: n, name: name, receive: receive}
-	if w.happens(w.odds.slow) {
+func (w *world) newMailbox(n *simNode, name string, receive func(any)) *mailbox {
+	w.mailboxes++
+	b := &mailbox{number: w.mailboxes, w: w, n: n, name: name, receive: receive}
+	if w.happens(w.scenario.slowActor) {
 		b.slow = 0.8 + 0.19*w.rand.Float64()
 	}
 	return b
 }
 
 // put adds a message to the mailbox, unless its process has ended. Sessions have no process.
-func (b *box) put(m any) {
+func (b *mailbox) put(m any) {
 	if b.closed || b.n != nil && !b.n.up {
 		return
 	}
 	b.queue = append(b.queue, b.w.withHops(m))
 	if !b.listed {
 		b.listed = true
-		i, _ := slices.BinarySearchFunc(b.w.ready, b, (*box).compare)
+		i, _ := slices.BinarySearchFunc(b.w.ready, b, (*mailbox).compare)
 		b.w.ready = slices.Insert(b.w.ready, i, b)
 	}
 }
 
-func (b *box) compare(o *box) int { return b.number - o.number }
+func (b *mailbox) compare(o *mailbox) int { return b.number - o.number }
 
-func (b *box) close() { b.closed, b.queue = true, nil }
+func (b *mailbox) close() { b.closed, b.queue = true, nil }
 
 // deliver handles the oldest message.
-func (b *box) deliver() {
+func (b *mailbox) deliver() {
 	w, m := b.w, b.queue[0]
 	b.queue, w.hops = slices.Delete(b.queue, 0, 1), 0
-	if h, ok := m.(hopped); ok {
+	if h, ok := m.(relayed); ok {
 		m, w.hops = h.message, h.hops
 	}
 	if w.tracing {
@@ -153,8 +153,8 @@ func (b *box) deliver() {
 	w.hops = 0
 }
 
-// next delivers a message from w.ready[i].
-func (w *world) next(i int) {
+// deliverFrom delivers a message from w.ready[i].
+func (w *world) deliverFrom(i int) {
 	b := w.ready[i]
 	if len(b.queue) <= 1 {
 		b.listed, w.ready = false, slices.Delete(w.ready, i, i+1)
@@ -166,11 +166,11 @@ func (w *world) next(i int) {
 
 func (w *world) log(format string, args ...any) {
 	if w.tracing {
-		w.trace = append(w.trace, fmt.Sprintf("%5d %7d ", w.step, w.nowMs)+clip(fmt.Sprintf(format, args...)))
+		w.trace = append(w.trace, fmt.Sprintf("%5d %7d ", w.step, w.nowMs)+shorten(fmt.Sprintf(format, args...)))
 	}
 }
 
-func clip(s string) string {
+func shorten(s string) string {
 	s = strings.ReplaceAll(s, "github.com/placed-board/placed/", "")
 	if len(s) > 300 {
 		s = s[:300] + "..."
@@ -191,7 +191,7 @@ func (w *world) chance(p float64) bool { return w.rand.Float64() < p }
 func (w *world) between(a, b int64) int64 { return a + w.rand.Int64N(b-a+1) }
 
 func (w *world) after(ms int64, what string, run func()) {
-	w.bag = append(w.bag, simEvent{w.nowMs + ms, what, run})
+	w.events = append(w.events, simEvent{w.nowMs + ms, what, run})
 }
 
 // delay returns a random latency for a message.
@@ -201,9 +201,9 @@ func (w *world) delay() int64 {
 		return 0 // any delay would last a whole step of the quiet phase, and look like clock skew
 	case w.chance(0.6):
 		return w.between(0, 5)
-	case w.happens(w.odds.late):
+	case w.happens(w.scenario.late):
 		return w.between(100, 4000)
-	case w.happens(w.odds.older):
+	case w.happens(w.scenario.veryLate):
 		return w.between(4000, 40_000)
 	}
 	return w.between(0, 60)
@@ -211,20 +211,20 @@ func (w *world) delay() int64 {
 
 // send carries a message that may cross nodes: it may be lost, repeated, delayed, and overtaken by others.
 func (w *world) send(what string, deliver func()) {
-	if w.happens(w.odds.lose) {
+	if w.happens(w.scenario.lose) {
 		w.log("lost: %s", what)
 		return
 	}
 	w.after(w.delay(), what, deliver)
-	if w.happens(w.odds.repeat) {
+	if w.happens(w.scenario.repeat) {
 		w.after(w.delay(), what, deliver)
 	}
 }
 
 // runRandomEvent tries a few random events, and runs the first one that is due.
 func (w *world) runRandomEvent() {
-	for try := 0; try < 6 && len(w.bag) > 0; try++ {
-		if i := w.rand.IntN(len(w.bag)); w.bag[i].atMs <= w.nowMs {
+	for try := 0; try < 6 && len(w.events) > 0; try++ {
+		if i := w.rand.IntN(len(w.events)); w.events[i].atMs <= w.nowMs {
 			w.runEvent(i)
 			return
 		}
@@ -232,20 +232,20 @@ func (w *world) runRandomEvent() {
 }
 
 func (w *world) runEvent(i int) {
-	e := w.bag[i]
-	last := len(w.bag) - 1
-	w.bag[i] = w.bag[last]
-	w.bag[last] = simEvent{}
-	w.bag = w.bag[:last]
+	e := w.events[i]
+	last := len(w.events) - 1
+	w.events[i] = w.events[last]
+	w.events[last] = simEvent{}
+	w.events = w.events[:last]
 	w.log("event: %s", e.what)
 	e.run()
 }
 
 // run runs the phase with faults, then lets the world settle.
 func (w *world) run() {
-	for w.step = 0; w.step < w.odds.steps; w.step++ {
+	for w.step = 0; w.step < w.scenario.steps; w.step++ {
 		w.passTime()
-		for range 1 + w.rand.IntN(w.odds.speed) {
+		for range 1 + w.rand.IntN(w.scenario.speed) {
 			w.work()
 		}
 		w.tickSome()
@@ -258,7 +258,7 @@ func (w *world) run() {
 
 func (w *world) passTime() {
 	switch {
-	case w.happens(w.odds.leap):
+	case w.happens(w.scenario.timeJump):
 		w.nowMs += w.between(500, 15_000)
 	case w.chance(0.5):
 		w.nowMs += w.between(1, 20)
@@ -269,24 +269,24 @@ func (w *world) passTime() {
 func (w *world) work() {
 	if n := len(w.ready); n > 0 && w.chance(0.7) {
 		if i := w.rand.IntN(n); !w.happens(w.ready[i].slow) && (w.ready[i].n == nil || !w.ready[i].n.isPaused()) {
-			w.next(i)
+			w.deliverFrom(i)
 		}
 		return
 	}
 	w.runRandomEvent()
 }
 
-// drain works until nothing is left to do at this moment.
-func (w *world) drain() {
+// runUntilIdle works until nothing is left to do at this moment.
+func (w *world) runUntilIdle() {
 	for n := 0; ; n++ {
 		if n > 200_000 {
-			w.fail("stuck", "work never ends: %d mailboxes, %d events", len(w.ready), len(w.bag))
+			w.fail("stuck", "work never ends: %d mailboxes, %d events", len(w.ready), len(w.events))
 		}
 		if k := len(w.ready); k > 0 {
-			w.next(w.rand.IntN(k))
+			w.deliverFrom(w.rand.IntN(k))
 			continue
 		}
-		due := slices.IndexFunc(w.bag, func(e simEvent) bool { return e.atMs <= w.nowMs })
+		due := slices.IndexFunc(w.events, func(e simEvent) bool { return e.atMs <= w.nowMs })
 		if due < 0 {
 			return
 		}
@@ -328,11 +328,11 @@ func newWorld(seed uint64, tracing bool) *world {
 		seed: seed, rand: rand.New(rand.NewPCG(seed, 0x706c6163)), tracing: tracing,
 		nowMs: 1_000_000, core: mem.NewCore(),
 	}
-	w.odds = w.drawOdds()
+	w.scenario = w.drawScenario()
 	w.check = newChecker(w)
 	w.chooseShards()
 	w.createBoard()
-	for i := range w.odds.nodes {
+	for i := range w.scenario.nodes {
 		w.nodes = append(w.nodes, newSimNode(w, i))
 	}
 	for _, n := range w.nodes {
@@ -340,30 +340,30 @@ func newWorld(seed uint64, tracing bool) *world {
 		n.start()
 	}
 	for _, n := range w.nodes {
-		n.seeAll()
+		n.setTrueView()
 	}
 	w.makeClients()
 	return w
 }
 
-// drawOdds draws the fault rates of a seed. Each kind of fault is on or off, so that some seeds test it alone.
-func (w *world) drawOdds() odds {
+// drawScenario draws the fault rates of a seed. Each kind of fault is on or off, so that some seeds test it alone.
+func (w *world) drawScenario() scenario {
 	p := func(most float64) float64 {
 		if w.chance(0.4) {
 			return 0
 		}
 		return most * w.rand.Float64()
 	}
-	return odds{
+	return scenario{
 		nodes: []int{1, 1, 1, 2, 2, 3, 3, 4}[w.rand.IntN(8)], users: 2 + w.rand.IntN(5), steps: 150 + w.rand.IntN(600), slotsMax: 1 + w.rand.IntN(4),
-		lose: p(0.2), repeat: p(0.2), late: p(0.2), older: p(0.02), subscribers: 1 + w.rand.IntN(2),
+		lose: p(0.2), repeat: p(0.2), late: p(0.2), veryLate: p(0.02), subscribers: 1 + w.rand.IntN(2),
 		crowd: w.rand.IntN(6), speed: []int{5, 15, 40}[w.rand.IntN(3)],
-		view: p(0.03), cut: p(0.004), drain: p(0.004), still: p(0.006), apart: p(0.2),
+		wrongView: p(0.03), cut: p(0.004), drain: p(0.004), pause: p(0.006), skewedClock: p(0.2),
 		storeUnknown: p(0.2), storeLate: p(0.2), storeRival: p(0.03), storeSlow: p(0.3), storeFail: p(0.1), outage: p(0.004),
 		crash: p(0.02), crashNode: p(0.004), crashFeed: p(0.003),
-		forget: p(0.01), clock: p(0.01), settings: p(0.02), ban: p(0.01),
+		reload: p(0.01), clockShift: p(0.01), settings: p(0.02), ban: p(0.01),
 		job: p(0.005), idle: p(0.05), snapshot: p(0.02),
-		stall: p(0.05), reconnect: p(0.02), leap: p(0.02), stale: p(0.5), retire: p(0.02), health: p(0.01), slow: p(0.4),
+		stall: p(0.05), reconnect: p(0.02), timeJump: p(0.02), staleRequest: p(0.5), retire: p(0.02), health: p(0.01), slowActor: p(0.4),
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 // An actor restarts however often it panics. Otherwise placements would wait for ever in its mailbox.
 func TestActorsAlwaysRestart(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		for kind, crash := range map[string]func(){
 			"shard": func() { n.router.toShard(board.UserID("alice").Shard(), user.GetJobs{}) },
@@ -24,7 +24,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 			for range panics {
 				crash()
 			}
-			n.until(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
+			n.waitFor(kind+" restarts", func() bool { return n.counter("placed_actor_restarts_total", kind) == before+panics })
 			n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 			n.wantAccepted(n.place("bob-"+kind, 1, 1, 6, 6))
 		}
@@ -32,24 +32,24 @@ func TestActorsAlwaysRestart(t *testing.T) {
 }
 
 // A feed that starts while the store is down shows the whole board once it is back.
-func TestFeedAsksUntilTheStoreAnswers(t *testing.T) {
+func TestFeedRetriesUntilTheStoreAnswers(t *testing.T) {
 	st := mem.New()
-	bubble(t, st, nil, func(n *node) {
+	withNode(t, st, nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
-		var asked atomic.Int64
+		var calls atomic.Int64
 		st.SetScript(func(c mem.Call) mem.Outcome {
-			if c.Op == mem.OpBlocks && asked.Add(1) <= 3 {
+			if c.Op == mem.OpBlocks && calls.Add(1) <= 3 {
 				return mem.Fail(errors.New("away"))
 			}
 			return mem.Normal()
 		})
 		n.router.toFeed(feed.GetBody{}) // panics
-		n.until("the tile is back", func() bool {
+		n.waitFor("the tile is back", func() bool {
 			image, ok := n.chunk(n.t.Context(), board.Point{X: 3, Y: 4}.Chunk())
 			return ok && image.Sequence == 1
 		})
-		if asked.Load() != 4 {
-			t.Errorf("the blocks were listed %d times, want 4", asked.Load())
+		if calls.Load() != 4 {
+			t.Errorf("the blocks were listed %d times, want 4", calls.Load())
 		}
 	})
 }

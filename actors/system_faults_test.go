@@ -17,7 +17,7 @@ import (
 )
 
 func TestActorsReloadAfterAPanic(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
 		shard := board.UserID("alice").Shard()
 		block := board.Point{X: 3, Y: 4}.Block()
@@ -33,12 +33,12 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 		} {
 			before := n.counter("placed_actor_restarts_total", crash.kind)
 			crash.do()
-			n.until(crash.kind+" restarts", func() bool {
+			n.waitFor(crash.kind+" restarts", func() bool {
 				return n.counter("placed_actor_restarts_total", crash.kind) == before+1
 			})
 			// After the panics, cooldowns still hold and accepted placements are still known.
 			var o board.PlaceOutcome
-			n.until("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
+			n.waitFor("an answer", func() bool { // the reloaded shard answers busy until alice's placement is confirmed again
 				o = n.place("alice", 0, 2, 5, 5)
 				return o.Code != board.CodeBusy
 			})
@@ -56,7 +56,7 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			st := mem.New()
 			calls := 0
-			bubble(t, st, nil, func(n *node) {
+			withNode(t, st, nil, func(n *node) {
 				st.SetScript(func(c mem.Call) mem.Outcome {
 					if c.Op == mem.OpCommit {
 						if calls++; calls%3 == 0 {
@@ -91,16 +91,16 @@ func TestUnknownOutcomesAreSentAgain(t *testing.T) {
 
 func TestFullDiskRefusesOnlyNewPlacements(t *testing.T) {
 	core := mem.NewCore()
-	bubble(t, mem.Open(core), noCooldown, func(n *node) {
+	withNode(t, mem.Open(core), noCooldown, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		core.SetHealth(store.Health{FreeBytes: 1 << 20, Tight: true})
-		n.until("not ready", func() bool { return !n.Readiness().Ready })
+		n.waitFor("not ready", func() bool { return !n.Readiness().Ready })
 		n.want(n.place("alice", 2, 2, 1, 1), board.VerdictRefused, board.CodeStore)
 		if reasons := strings.Join(n.Readiness().Reasons, " "); !strings.Contains(reasons, "1 MiB") {
 			t.Errorf("reasons = %q, want the free space", reasons)
 		}
 		core.SetHealth(store.Health{FreeBytes: 1 << 40})
-		n.until("ready", func() bool { return n.Readiness().Ready })
+		n.waitFor("ready", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
 	})
 }
@@ -116,17 +116,17 @@ func TestClockJumps(t *testing.T) {
 			t.Error("ready with a clock that is not trusted")
 		}
 		<-time.After(ClockStayMs * time.Millisecond)
-		n.until("trusted again", func() bool { return n.Readiness().Ready })
+		n.waitFor("trusted again", func() bool { return n.Readiness().Ready })
 		n.wantAccepted(n.place("bob", 1, 2, 1, 1))
 		clock.shift(-30 * 60_000) // back: cooldowns stretch, never shrink
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
 		<-time.After(2 * time.Minute)
 		n.want(n.place("bob", 2, 3, 1, 1), board.VerdictRefused, board.CodeCooldown)
-		n.stopClean()
+		n.verifyAndStop()
 	})
 }
 
-func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
+func TestBoardSurvivesARestart(t *testing.T) {
 	st := mem.New()
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, st, noCooldown)
@@ -135,7 +135,7 @@ func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
 		}
 		<-time.After(time.Second)
 		before, _ := n.BoardBody()
-		n.stopClean()
+		n.verifyAndStop()
 		again := start(t, st, nil)
 		after, _ := again.BoardBody()
 		x, errX := wire.DecodeBoard(before)
@@ -148,6 +148,6 @@ func TestBoardComesBackFromSnapshotsAndJournals(t *testing.T) {
 				t.Errorf("chunk %d differs after a restart", x.Chunks[i].Chunk)
 			}
 		}
-		again.stopClean()
+		again.verifyAndStop()
 	})
 }

@@ -24,13 +24,13 @@ type node struct {
 	registry *prometheus.Registry
 }
 
-// bubble runs a test in virtual time, on a node that is ready.
-func bubble(t *testing.T, st *mem.Store, change func(*Config), do func(n *node)) {
+// withNode runs a test in virtual time, on a node that is ready.
+func withNode(t *testing.T, st *mem.Store, change func(*Config), do func(n *node)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, st, change)
 		do(n)
-		n.stopClean()
+		n.verifyAndStop()
 	})
 }
 
@@ -38,7 +38,7 @@ func bubble(t *testing.T, st *mem.Store, change func(*Config), do func(n *node))
 func start(t *testing.T, st *mem.Store, change func(*Config)) *node {
 	t.Helper()
 	n := newNode(t, st, change)
-	n.until("ready", func() bool { return n.Readiness().Ready })
+	n.waitFor("ready", func() bool { return n.Readiness().Ready })
 	return n
 }
 
@@ -62,16 +62,16 @@ func newNode(t *testing.T, st *mem.Store, change func(*Config)) *node {
 
 func noCooldown(c *Config) { c.Board.CooldownMs = 0 }
 
-// stopClean verifies the board, stops the node and lets protoactor's dead-letter throttle end before the bubble does.
-func (n *node) stopClean() {
+// verifyAndStop verifies the board, stops the node and lets protoactor's dead-letter throttle end before the bubble does.
+func (n *node) verifyAndStop() {
 	n.t.Helper()
 	n.verify()
 	n.Stop(context.Background())
 	<-time.After(5 * time.Second)
 }
 
-// until waits in virtual time for a condition, a minute at most.
-func (n *node) until(what string, ok func() bool) {
+// waitFor waits in virtual time for a condition, a minute at most.
+func (n *node) waitFor(what string, ok func() bool) {
 	n.t.Helper()
 	for range 6000 {
 		if ok() {
@@ -102,7 +102,7 @@ func (n *node) counter(name, label string) float64 {
 
 func (n *node) verify() {
 	n.t.Helper()
-	n.until("no pending placement", func() bool { return n.unfinishedPlacements() == 0 })
+	n.waitFor("no pending placement", func() bool { return n.unfinishedPlacements() == 0 })
 	<-time.After(300 * time.Millisecond) // the feed's next frame
 	report, err := n.Verify(n.t.Context(), nil)
 	if err != nil {
@@ -135,15 +135,15 @@ func (n *node) wantAccepted(o board.PlaceOutcome) board.PlaceOutcome {
 
 // recordingConn records the messages to a session.
 type recordingConn struct {
-	mu    sync.Mutex // guards received
-	heard []wire.ServerMessage
+	mu       sync.Mutex // guards received
+	received []wire.ServerMessage
 }
 
 func (c *recordingConn) Send(m wire.Sealed) wire.WriteStatus {
 	if decoded, err := wire.DecodeServer(coretest.Payload(m)); err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.heard = append(c.heard, decoded)
+		c.received = append(c.received, decoded)
 	}
 	return wire.WriteDone
 }
@@ -151,10 +151,10 @@ func (c *recordingConn) Flush() wire.WriteStatus { return wire.WriteDone }
 func (c *recordingConn) Close(int, string)       {}
 
 // has reports whether a matching message has arrived.
-func (c *recordingConn) has(fits func(wire.ServerMessage) bool) bool {
+func (c *recordingConn) has(match func(wire.ServerMessage) bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.heard, fits)
+	return slices.ContainsFunc(c.received, match)
 }
 
 // brokenConn panics at the first message.

@@ -93,13 +93,13 @@ func compareHistories(n *node) {
 	}
 }
 
-func TestHistoriesAreTheJournals(t *testing.T) {
+func TestHistoriesMatchTheJournals(t *testing.T) {
 	st := mem.New()
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, st, func(c *Config) { c.Board.CooldownMs = 100 })
-		var wait sync.WaitGroup
+		var group sync.WaitGroup
 		for u := range 8 {
-			wait.Go(func() {
+			group.Go(func() {
 				for i := range uint64(20) { // few tiles of two blocks, many of them in the same commit
 					o := n.place(fmt.Sprintf("user-%d", u), i+1, i+1, 98+(u+int(i)*7)%4, int(i)%2)
 					if o.Verdict != board.VerdictAccepted {
@@ -109,25 +109,25 @@ func TestHistoriesAreTheJournals(t *testing.T) {
 				}
 			})
 		}
-		wait.Wait()
+		group.Wait()
 		if _, err := n.Clear(t.Context(), board.Rect{X: 99, Width: 1, Height: 1}, "ops", "test"); err != nil {
 			t.Error(err)
 		}
-		n.until("cleared", func() bool {
+		n.waitFor("cleared", func() bool {
 			jobs, err := n.Jobs(t.Context())
 			return err == nil && len(jobs) == 1 && jobs[0].Done
 		})
 		compareHistories(n)
-		n.stopClean()
+		n.verifyAndStop()
 		n = start(t, st, nil) // a new process continues the histories
 		n.wantAccepted(n.place("user-3", 21, 21, 98, 0))
 		compareHistories(n)
-		n.stopClean()
+		n.verifyAndStop()
 	})
 }
 
 func TestHistoryRefusesInvalidPositions(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 5, 5))
 		n.wantAccepted(n.place("bob", 1, 1, 6, 6))
 		at := func(block board.BlockID, version uint64, index uint16) board.HistoryCursor {

@@ -14,12 +14,12 @@ import (
 )
 
 func TestThrottleIsExactForHours(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		const users, hours = 20, 1
-		var wait sync.WaitGroup
+		var group sync.WaitGroup
 		accepted := make([]int, users)
 		for u := range users {
-			wait.Go(func() {
+			group.Go(func() {
 				name := fmt.Sprintf("user-%d", u)
 				end := time.Now().Add(hours * time.Hour)
 				for nonce := uint64(1); time.Now().Before(end); nonce++ {
@@ -41,7 +41,7 @@ func TestThrottleIsExactForHours(t *testing.T) {
 				}
 			})
 		}
-		wait.Wait()
+		group.Wait()
 		for u, got := range accepted {
 			if want := hours * 60; got < want-1 || got > want+1 {
 				t.Errorf("user %d placed %d tiles in %d h, want %d", u, got, hours, want)
@@ -51,19 +51,19 @@ func TestThrottleIsExactForHours(t *testing.T) {
 }
 
 func TestParallelSubmitsGiveOnePlacement(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
-		var wait sync.WaitGroup
+	withNode(t, mem.New(), nil, func(n *node) {
+		var group sync.WaitGroup
 		var mu sync.Mutex
 		counts := map[string]int{}
 		for i := range 50 {
-			wait.Go(func() {
+			group.Go(func() {
 				o := n.place("alice", 1, uint64(100+i%5), i, i)
 				mu.Lock()
 				defer mu.Unlock()
 				counts[o.Verdict.String()+" "+o.Code.String()]++
 			})
 		}
-		wait.Wait()
+		group.Wait()
 		// The ten copies with the winning nonce get the same answer. The others are superseded or told to wait.
 		if counts["accepted ok"] > 10 || counts["accepted ok"] < 1 {
 			t.Errorf("answers = %v, want 1 to 10 accepted", counts)
@@ -75,7 +75,7 @@ func TestParallelSubmitsGiveOnePlacement(t *testing.T) {
 }
 
 func TestRetriesGetTheSameAnswer(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		first := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		again := n.wantAccepted(n.place("alice", 1, 11, 3, 4))
 		if again.Chunk != first.Chunk || again.Sequence != first.Sequence {
@@ -94,14 +94,14 @@ func TestRetriesGetTheSameAnswer(t *testing.T) {
 }
 
 func TestIdleUsersAreStopped(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		for i := range 100 {
 			n.wantAccepted(n.place(fmt.Sprintf("user-%d", i), 1, 1, i, i))
 		}
 		if got := n.users.Load(); got != 100 {
 			t.Fatalf("%d user actors, want 100", got)
 		}
-		n.until("idle users are stopped", func() bool { <-time.After(time.Second); return n.users.Load() == 0 })
+		n.waitFor("idle users are stopped", func() bool { <-time.After(time.Second); return n.users.Load() == 0 })
 		o := n.want(n.place("user-5", 1, 99, 0, 0), board.VerdictRefused, board.CodeSuperseded)
 		if o.NextTurn != 2 {
 			t.Errorf("a user that came back has next turn %d, want 2", o.NextTurn)
@@ -110,39 +110,39 @@ func TestIdleUsersAreStopped(t *testing.T) {
 }
 
 func TestIdleUsersKeepTheirSessions(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
+	withNode(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
 		conn := &recordingConn{}
 		id := n.Connect(conn, "alice")
 		other := n.Connect(&recordingConn{}, "alice")
-		n.until("the session receives its turn", func() bool {
+		n.waitFor("the session receives its turn", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { me, ok := m.(*wire.Me); return ok && me.Turn == 1 })
 		})
-		n.until("the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
+		n.waitFor("the idle user's actor is stopped", func() bool { return n.users.Load() == 0 })
 		n.Disconnect(other) // while there is no actor
 		n.wantAccepted(n.place("alice", 1, 5, 3, 4))
-		n.until("the session receives the placement", func() bool {
+		n.waitFor("the session receives the placement", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 5 })
 		})
 		n.router.toUser("alice", user.GetIdle{}) // panics: no rules
-		n.until("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
+		n.waitFor("the user restarts", func() bool { return n.counter("placed_actor_restarts_total", "user") == 1 })
 		<-time.After(time.Minute)
 		n.wantAccepted(n.place("alice", 2, 6, 3, 4))
-		n.until("the session is registered again after a panic", func() bool {
+		n.waitFor("the session is registered again after a panic", func() bool {
 			return conn.has(func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 6 })
 		})
 		n.Disconnect(id)
-		n.until("nobody is left", func() bool { return n.users.Load() == 0 && n.Online() == 0 })
+		n.waitFor("nobody is left", func() bool { return n.users.Load() == 0 && n.Online() == 0 })
 	})
 }
 
 func TestRegionSizeChangesUnderLoad(t *testing.T) {
-	bubble(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
+	withNode(t, mem.New(), func(c *Config) { c.Board.CooldownMs = 1000 }, func(n *node) {
 		stop := make(chan struct{})
-		var wait sync.WaitGroup
+		var group sync.WaitGroup
 		var worst time.Duration
 		var mu sync.Mutex
 		for u := range 30 {
-			wait.Go(func() {
+			group.Go(func() {
 				name := fmt.Sprintf("user-%d", u)
 				for turn := uint64(1); ; turn++ {
 					begun := time.Now()
@@ -169,7 +169,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", "resize"); err != nil {
 				t.Fatal(err)
 			}
-			n.until("old regions are gone", func() bool {
+			n.waitFor("old regions are gone", func() bool {
 				for id := range n.router.allRegions() {
 					if id.Size != size {
 						return false
@@ -179,15 +179,15 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 			})
 		}
 		close(stop)
-		wait.Wait()
+		group.Wait()
 		if worst > time.Second {
 			t.Errorf("a placement took %v across a change of the region size, want at most 1 s", worst)
 		}
 	})
 }
 
-func TestSettingsRuleFromTheNextCommit(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
+func TestSettingsApplyFromTheNextCommit(t *testing.T) {
+	withNode(t, mem.New(), nil, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 250, 250))
 		change := func(do func(*board.Settings)) {
 			next := n.Settings()
@@ -195,7 +195,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 			if _, err := n.ChangeSettings(n.t.Context(), next.Version, next.Settings, "test", ""); err != nil {
 				t.Fatal(err)
 			}
-			n.until("in force", func() bool { return n.Status(n.t.Context()).InForce })
+			n.waitFor("in force", func() bool { return n.Status(n.t.Context()).InForce })
 		}
 		change(func(s *board.Settings) { s.CooldownMs = 24 * 3600 * 1000 })
 		<-time.After(time.Minute) // a longer cooldown does not extend a running one
@@ -205,7 +205,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 		<-time.After(time.Second) // a shorter one shortens it
 		n.wantAccepted(n.place("alice", 3, 3, 250, 250))
 		change(func(s *board.Settings) { s.Frozen = true })
-		n.until("frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
+		n.waitFor("frozen fully", func() bool { return n.Status(n.t.Context()).FrozenFully })
 		n.want(n.place("bob", 1, 1, 0, 0), board.VerdictRefused, board.CodeFrozen)
 		change(func(s *board.Settings) { s.Frozen, s.Width = false, 200 })
 		n.want(n.place("bob", 1, 1, 250, 250), board.VerdictRefused, board.CodeBounds)
@@ -221,7 +221,7 @@ func TestSettingsRuleFromTheNextCommit(t *testing.T) {
 }
 
 func TestBanStopsOnlyNewPlacements(t *testing.T) {
-	bubble(t, mem.New(), noCooldown, func(n *node) {
+	withNode(t, mem.New(), noCooldown, func(n *node) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		if err := n.Ban(n.t.Context(), board.Ban{User: "alice", UntilMs: board.BannedForever, By: "op", Why: "spam", Reason: "No advertising, please."}); err != nil {
 			t.Fatal(err)
@@ -230,8 +230,8 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
 		status := func(untilMs int64, reason string) {
 			t.Helper()
-			if is, err := n.UserStatus(n.t.Context(), "alice"); err != nil || is.BannedUntil != untilMs || is.BanReason != reason {
-				t.Errorf("status = %+v, %v; want a ban until %d because %q", is, err, untilMs, reason)
+			if got, err := n.UserStatus(n.t.Context(), "alice"); err != nil || got.BannedUntil != untilMs || got.BanReason != reason {
+				t.Errorf("status = %+v, %v; want a ban until %d because %q", got, err, untilMs, reason)
 			}
 		}
 		status(board.BannedForever, "No advertising, please.")
@@ -251,14 +251,14 @@ func TestBanStopsOnlyNewPlacements(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.wantAccepted(n.place("alice", 2, 2, 1, 1))
-		n.until("the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
+		n.waitFor("the removal is written", func() bool { return n.unfinishedPlacements() == 0 })
 		status(0, "")
 		listed(0, "other", "sorry", "") // the rows of placements and removals keep it
 	})
 }
 
 func TestClearWritesOnlyWhatDiffers(t *testing.T) {
-	bubble(t, mem.New(), noCooldown, func(n *node) {
+	withNode(t, mem.New(), noCooldown, func(n *node) {
 		for i := range 120 {
 			n.wantAccepted(n.place("alice", uint64(i+1), uint64(i+1), i, i))
 		}
@@ -266,7 +266,7 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.until("the job is done", func() bool {
+		n.waitFor("the job is done", func() bool {
 			jobs, err := n.Jobs(n.t.Context())
 			return err == nil && len(jobs) == 1 && jobs[0].Done && jobs[0].ID == job.ID && jobs[0].Placed == 100
 		})
@@ -283,18 +283,18 @@ func TestClearWritesOnlyWhatDiffers(t *testing.T) {
 
 // Watchers get each placement with its user, once the board shows it.
 func TestWatchPlacements(t *testing.T) {
-	bubble(t, mem.New(), nil, func(n *node) {
-		told := make(chan board.PlacedTile, 10)
+	withNode(t, mem.New(), nil, func(n *node) {
+		watched := make(chan board.PlacedTile, 10)
 		n.WatchPlacements(func(placed []board.PlacedTile, lost bool) {
 			for _, p := range placed {
-				told <- p
+				watched <- p
 			}
 			if lost {
 				t.Error("got lost = true, want false")
 			}
 		})
 		n.wantAccepted(n.place("ann", 1, 9, 250, 20))
-		if got, want := <-told, (board.PlacedTile{At: board.Point{X: 250, Y: 20}, Colour: 5, User: "ann"}); got != want {
+		if got, want := <-watched, (board.PlacedTile{At: board.Point{X: 250, Y: 20}, Colour: 5, User: "ann"}); got != want {
 			t.Fatalf("got %+v, want %+v", got, want)
 		}
 		encoded, _ := n.BoardBody()
@@ -306,7 +306,7 @@ func TestWatchPlacements(t *testing.T) {
 
 // TestKnownUsers: a user is known from the first session or row on, and is found by more than the exact name.
 func TestKnownUsers(t *testing.T) {
-	bubble(t, mem.New(), noCooldown, func(n *node) {
+	withNode(t, mem.New(), noCooldown, func(n *node) {
 		known := func(userID board.UserID, want bool) {
 			t.Helper()
 			if got, err := n.KnownUser(n.t.Context(), userID); err != nil || got != want {

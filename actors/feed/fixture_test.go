@@ -13,54 +13,54 @@ import (
 
 const alice = board.UserID("alice")
 
-// feedRig is a feed core with the time and the rules of its messages. The board is 120x120: chunks 0..2 by 0..2.
-type feedRig struct {
+// feedFixture is a feed core with the time and the rules of its messages. The board is 120x120: chunks 0..2 by 0..2.
+type feedFixture struct {
 	t     *testing.T
 	feed  *Feed
 	nowMs int64
 	rules *partition.Rules
 }
 
-func newFeedRig(t *testing.T) *feedRig {
+func newFeedFixture(t *testing.T) *feedFixture {
 	rules := coretest.Rules(nil, func(s *board.Settings) { s.Width, s.Height = 120, 120 })
-	return &feedRig{t: t, feed: New(77, 88, 0, rules), nowMs: coretest.StartMs, rules: rules}
+	return &feedFixture{t: t, feed: New(77, 88, 0, rules), nowMs: coretest.StartMs, rules: rules}
 }
 
-func (r *feedRig) send(m Message) []Effect { return slices.Clone(r.feed.Receive(r.nowMs, m)) }
+func (f *feedFixture) send(m Message) []Effect { return slices.Clone(f.feed.Receive(f.nowMs, m)) }
 
-// applied sends consecutive placements of one chunk, starting at a sequence.
-func (r *feedRig) applied(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) []Effect {
+// publish sends consecutive placements of one chunk, starting at a sequence.
+func (f *feedFixture) publish(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) []Effect {
 	m := PlacementsPublished{Block: chunk.Block()}
 	for i, x := range tiles {
 		m.Tiles = append(m.Tiles, region.PublishedTile{Chunk: chunk, Tile: x.Index, Colour: x.Colour, Sequence: sequence + uint64(i)})
 	}
-	return r.send(m)
+	return f.send(m)
 }
 
-func (r *feedRig) image(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) []Effect {
+func (f *feedFixture) image(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) []Effect {
 	var image board.Tiles
 	for _, x := range tiles {
 		image[x.Index] = x.Colour
 	}
-	return r.send(BlockImages{Block: chunk.Block(), Chunks: []region.ChunkImage{{Chunk: chunk, Sequence: sequence, Tiles: &image}}})
+	return f.send(BlockImages{Block: chunk.Block(), Chunks: []region.ChunkImage{{Chunk: chunk, Sequence: sequence, Tiles: &image}}})
 }
 
 // tick makes a frame and returns its sections; nil when there is none.
-func (r *feedRig) tick() []wire.Section {
-	for _, e := range coretest.Only[ToSubscribers](r.frame()) {
+func (f *feedFixture) tick() []wire.Section {
+	for _, e := range coretest.Only[ToSubscribers](f.tickEffects()) {
 		if m, ok := e.Message.(FramePublished); ok {
-			f := opened[*wire.Frame](r.t, m.Whole)
-			if f.Tick != m.Tick || len(m.Marks) != len(f.Sections) {
-				r.t.Fatalf("frame %d has %d sections, its message says %d and %d", f.Tick, len(f.Sections), m.Tick, len(m.Marks))
+			frame := decode[*wire.Frame](f.t, m.Whole)
+			if frame.Tick != m.Tick || len(m.Marks) != len(frame.Sections) {
+				f.t.Fatalf("frame %d has %d sections, its message says %d and %d", frame.Tick, len(frame.Sections), m.Tick, len(m.Marks))
 			}
-			return f.Sections
+			return frame.Sections
 		}
 	}
 	return nil
 }
 
-// opened decodes a sealed message.
-func opened[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
+// decode decodes a sealed message.
+func decode[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
 	t.Helper()
 	decoded, err := wire.DecodeServer(coretest.Payload(m))
 	if err != nil {
@@ -73,39 +73,39 @@ func opened[T wire.ServerMessage](t *testing.T, m wire.Sealed) T {
 	return x
 }
 
-func (r *feedRig) repair(chunks ...wire.ChunkAt) []wire.Section {
-	m := coretest.One[ToSubscriber](r.t, r.send(GetRepair{Session: 5, RepairID: 6, Chunks: chunks})).Message.(RepairReply)
+func (f *feedFixture) repair(chunks ...wire.ChunkAt) []wire.Section {
+	m := coretest.One[ToSubscriber](f.t, f.send(GetRepair{Session: 5, RepairID: 6, Chunks: chunks})).Message.(RepairReply)
 	if m.Session != 5 || m.RepairID != 6 {
-		r.t.Fatalf("got %+v, want session 5 and repair ID 6", m)
+		f.t.Fatalf("got %+v, want session 5 and repair ID 6", m)
 	}
 	if m.Sealed == nil {
 		return nil
 	}
-	f := opened[*wire.Frame](r.t, m.Sealed)
-	if !f.Repair {
-		r.t.Fatal("the frame is not marked as a repair")
+	frame := decode[*wire.Frame](f.t, m.Sealed)
+	if !frame.Repair {
+		f.t.Fatal("the frame is not marked as a repair")
 	}
-	return f.Sections
+	return frame.Sections
 }
 
-func (r *feedRig) resume(tick uint64) ResumeReply {
-	return coretest.One[ToSubscriber](r.t, r.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeReply)
+func (f *feedFixture) resume(tick uint64) ResumeReply {
+	return coretest.One[ToSubscriber](f.t, f.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeReply)
 }
 
-// adopt applies new settings and returns the message to the subscribers.
-func (r *feedRig) adopt(change func(*board.Settings)) SettingsPublished {
-	r.rules = coretest.Rules(r.rules, change)
-	r.send(SettingsChanged{r.rules})
-	return r.frame()[0].(ToSubscribers).Message.(SettingsPublished)
+// applySettings applies new settings and returns the message to the subscribers.
+func (f *feedFixture) applySettings(change func(*board.Settings)) SettingsPublished {
+	f.rules = coretest.Rules(f.rules, change)
+	f.send(SettingsChanged{f.rules})
+	return f.tickEffects()[0].(ToSubscribers).Message.(SettingsPublished)
 }
 
 var (
-	chunk0 = board.NewChunkID(0, 0)
-	chunk1 = board.NewChunkID(1, 0)
-	far    = board.NewChunkID(2, 2)
+	chunk0   = board.NewChunkID(0, 0)
+	chunk1   = board.NewChunkID(1, 0)
+	farChunk = board.NewChunkID(2, 2)
 )
 
-func t3(index int, colour board.Colour) wire.Tile {
+func tile(index int, colour board.Colour) wire.Tile {
 	return wire.Tile{Index: uint16(index), Colour: colour}
 }
 
@@ -114,10 +114,10 @@ func sameSection(a wire.Section, b wire.Section) bool {
 		slices.Equal(a.Tiles, b.Tiles) && slices.Equal(a.Image, b.Image)
 }
 
-// frame advances to the next tick and returns all its effects.
-func (r *feedRig) frame() []Effect {
-	r.nowMs += TickMs
-	return r.send(Tick{})
+// tickEffects advances to the next tick and returns all its effects.
+func (f *feedFixture) tickEffects() []Effect {
+	f.nowMs += TickMs
+	return f.send(Tick{})
 }
 
 // testConn is a socket that accepts every write. While it is stalled, it buffers one and refuses the rest.
@@ -170,72 +170,72 @@ func (c *testConn) take(t *testing.T) []wire.ServerMessage {
 	return out
 }
 
-// subscriberRig is a subscriber core connected to a real feed core, which answers at once.
-type subscriberRig struct {
-	feedRig
-	sub  *Subscriber
-	mute bool // the feed does not answer
+// subscriberFixture is a subscriber core connected to a real feed core, which answers at once.
+type subscriberFixture struct {
+	feedFixture
+	sub      *Subscriber
+	feedDown bool // the feed does not answer
 }
 
-func newSubscriberRig(t *testing.T) *subscriberRig {
-	r := &subscriberRig{feedRig: *newFeedRig(t)}
-	r.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, r.rules, SubscriberCrowd)
-	r.ask(GetTable{})
-	return r
+func newSubscriberFixture(t *testing.T) *subscriberFixture {
+	f := &subscriberFixture{feedFixture: *newFeedFixture(t)}
+	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, SubscriberCrowd)
+	f.toFeed(GetTable{})
+	return f
 }
 
-// tell delivers a message, passes the resulting requests to the feed, and returns the messages for shards.
-func (r *subscriberRig) tell(m SubscriberMessage) []ToShard {
-	effects := slices.Clone(r.sub.Receive(r.nowMs, m))
+// toSubscriber delivers a message, passes the resulting requests to the feed, and returns the messages for shards.
+func (f *subscriberFixture) toSubscriber(m SubscriberMessage) []ToShard {
+	effects := slices.Clone(f.sub.Receive(f.nowMs, m))
 	for _, e := range coretest.Only[ToFeed](effects) {
-		if !r.mute {
-			r.ask(e.Message)
+		if !f.feedDown {
+			f.toFeed(e.Message)
 		}
 	}
 	return coretest.Only[ToShard](effects)
 }
 
-// ask delivers a message, and passes the feed's output to the subscriber.
-func (r *subscriberRig) ask(m Message) {
-	for _, e := range r.feedRig.send(m) {
+// toFeed delivers a message, and passes the feed's output to the subscriber.
+func (f *subscriberFixture) toFeed(m Message) {
+	for _, e := range f.feedFixture.send(m) {
 		switch e := e.(type) {
 		case ToSubscribers:
-			r.tell(e.Message)
+			f.toSubscriber(e.Message)
 		case ToSubscriber:
-			r.tell(e.Message)
+			f.toSubscriber(e.Message)
 		case RequestImages, TellWatchers:
 		}
 	}
 }
 
-func (r *subscriberRig) frame(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) {
-	r.applied(chunk, sequence, tiles...)
-	r.nowMs += TickMs
-	r.ask(Tick{})
+func (f *subscriberFixture) frame(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) {
+	f.publish(chunk, sequence, tiles...)
+	f.nowMs += TickMs
+	f.toFeed(Tick{})
 }
 
-func (r *subscriberRig) open(id wire.SessionID, userID board.UserID) *testConn {
+func (f *subscriberFixture) open(id wire.SessionID, userID board.UserID) *testConn {
 	c := &testConn{}
-	r.tell(SessionOpened{Session: id, Conn: c, User: userID})
+	f.toSubscriber(SessionOpened{Session: id, Conn: c, User: userID})
 	return c
 }
 
-// live opens a session of the whole board and discards its first messages.
-func (r *subscriberRig) live(id wire.SessionID) *testConn {
-	c := r.open(id, "")
-	r.tell(FromClient{Session: id, Message: &wire.Subscribe{Whole: true}})
+// openViewer opens a session of the whole board and discards its first messages.
+func (f *subscriberFixture) openViewer(id wire.SessionID) *testConn {
+	c := f.open(id, "")
+	f.toSubscriber(FromClient{Session: id, Message: &wire.Subscribe{Whole: true}})
 	c.sent = nil
 	return c
 }
 
-func (r *subscriberRig) change(change func(*board.Settings)) {
-	r.rules = coretest.Rules(r.rules, change)
-	r.ask(SettingsChanged{r.rules})
-	r.ask(Tick{})
+func (f *subscriberFixture) change(change func(*board.Settings)) {
+	f.rules = coretest.Rules(f.rules, change)
+	f.toFeed(SettingsChanged{f.rules})
+	f.toFeed(Tick{})
 }
 
-// only1 returns the only message, which is of the wanted type.
-func only1[T wire.ServerMessage](t *testing.T, messages []wire.ServerMessage) T {
+// onlyMessage returns the only message, which is of the wanted type.
+func onlyMessage[T wire.ServerMessage](t *testing.T, messages []wire.ServerMessage) T {
 	t.Helper()
 	if len(messages) == 1 {
 		if m, ok := messages[0].(T); ok {

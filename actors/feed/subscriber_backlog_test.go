@@ -12,37 +12,37 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-func newCrowdRig(t *testing.T) *subscriberRig {
-	r := newSubscriberRig(t)
-	r.sub.crowd = 0
-	return r
+func newCrowdFixture(t *testing.T) *subscriberFixture {
+	f := newSubscriberFixture(t)
+	f.sub.crowd = 0
+	return f
 }
 
 func TestCrowdGetsFramesAndHeartbeatInOneWrite(t *testing.T) {
-	r := newCrowdRig(t)
-	c := r.live(1)
-	r.frame(chunk0, 1, t3(1, 1))
-	r.frame(chunk0, 2, t3(2, 1))
+	f := newCrowdFixture(t)
+	c := f.openViewer(1)
+	f.frame(chunk0, 1, tile(1, 1))
+	f.frame(chunk0, 2, tile(2, 1))
 	if len(c.sent) != 0 {
 		t.Fatal("the subscriber wrote without a slot")
 	}
-	r.nowMs += HeartbeatMs / 2
-	r.tell(WriteSlotGranted{})
-	r.nowMs += HeartbeatMs / 2
-	r.tell(SubscriberTick{})
+	f.nowMs += HeartbeatMs / 2
+	f.toSubscriber(WriteSlotGranted{})
+	f.nowMs += HeartbeatMs / 2
+	f.toSubscriber(SubscriberTick{})
 	if len(c.sent) != 1 || c.sent[0].Count() != 3 {
 		t.Fatalf("want one write with three messages, got %x", c.sent)
 	}
-	if beat := only1[*wire.Heartbeat](t, c.take(t)[2:]); beat.Tick != 2 {
-		t.Errorf("the heartbeat has tick %d, want 2", beat.Tick)
+	if heartbeat := onlyMessage[*wire.Heartbeat](t, c.take(t)[2:]); heartbeat.Tick != 2 {
+		t.Errorf("the heartbeat has tick %d, want 2", heartbeat.Tick)
 	}
 }
 
 func TestBacklogIsBounded(t *testing.T) {
-	r := newCrowdRig(t)
-	c := r.live(1)
+	f := newCrowdFixture(t)
+	c := f.openViewer(1)
 	for i := range uint64(backlogMax) {
-		r.frame(chunk0, i+1, t3(1, 1))
+		f.frame(chunk0, i+1, tile(1, 1))
 	}
 	if got := len(coretest.Only[*wire.Frame](c.take(t))); got != backlogMax {
 		t.Errorf("got %d frames without a slot, want %d", got, backlogMax)
@@ -53,16 +53,16 @@ func TestBacklogIsBounded(t *testing.T) {
 func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		steps := rapid.SliceOfN(rapid.IntRange(0, 99), 20, 45).Draw(rt, "steps") // too few for a heartbeat
-		play := func(r *subscriberRig) []*testConn {
-			conns, sequence := []*testConn{r.live(0)}, uint64(0)
+		play := func(f *subscriberFixture) []*testConn {
+			conns, sequence := []*testConn{f.openViewer(0)}, uint64(0)
 			for _, step := range steps {
 				id := wire.SessionID(step / 10 % len(conns))
-				send := func(m wire.ClientMessage) { r.tell(FromClient{Session: id, Message: m}) }
+				send := func(m wire.ClientMessage) { f.toSubscriber(FromClient{Session: id, Message: m}) }
 				switch step % 10 {
 				case 0:
-					r.tell(WriteSlotGranted{})
+					f.toSubscriber(WriteSlotGranted{})
 				case 1:
-					conns = append(conns, r.live(wire.SessionID(len(conns))))
+					conns = append(conns, f.openViewer(wire.SessionID(len(conns))))
 				case 2:
 					send(&wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0}}})
 				case 3:
@@ -70,18 +70,18 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 				case 4:
 					send(&wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: sequence / 2}})
 				case 5:
-					r.tell(Answered{Session: id, Outcome: board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeCooldown}})
+					f.toSubscriber(Answered{Session: id, Outcome: board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeCooldown}})
 				case 6:
-					r.change(func(s *board.Settings) { s.CooldownMs++ })
+					f.change(func(s *board.Settings) { s.CooldownMs++ })
 				default:
 					sequence++
-					r.frame(chunk0, sequence, t3(1, 1))
+					f.frame(chunk0, sequence, tile(1, 1))
 				}
 			}
-			r.tell(WriteSlotGranted{})
+			f.toSubscriber(WriteSlotGranted{})
 			return conns
 		}
-		want, got := play(newSubscriberRig(t)), play(newCrowdRig(t))
+		want, got := play(newSubscriberFixture(t)), play(newCrowdFixture(t))
 		for i := range want {
 			if !bytes.Equal(slices.Concat(got[i].sent...), slices.Concat(want[i].sent...)) {
 				rt.Fatalf("session %d got %x in a crowd, and %x without one", i, got[i].sent, want[i].sent)
@@ -92,26 +92,26 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 
 // Otherwise the feed would make a repair for every session of a crowd, round after round.
 func TestALargeWriteCausesNoRepair(t *testing.T) {
-	r := newCrowdRig(t)
-	c := r.live(1)
-	r.mute, c.stalled = true, true
-	r.frame(chunk0, 1, t3(1, 1))
-	r.tell(WriteSlotGranted{})
-	r.frame(chunk0, 2, t3(2, 1))
+	f := newCrowdFixture(t)
+	c := f.openViewer(1)
+	f.feedDown, c.stalled = true, true
+	f.frame(chunk0, 1, tile(1, 1))
+	f.toSubscriber(WriteSlotGranted{})
+	f.frame(chunk0, 2, tile(2, 1))
 	c.stalled = false
-	r.tell(SubscriberTick{})
+	f.toSubscriber(SubscriberTick{})
 	if frames := coretest.Only[*wire.Frame](c.take(t)); len(frames) != 2 {
 		t.Errorf("got %d of 2 frames without the feed's help", len(frames))
 	}
 }
 
 func TestOnlyViewersMakeACrowd(t *testing.T) {
-	r := newSubscriberRig(t)
-	r.sub.crowd = 1
-	c := r.live(1)
-	r.open(2, "")
-	r.live(3)
-	r.tell(SessionClosed{Session: 3})
-	r.frame(chunk0, 1, t3(1, 1))
-	only1[*wire.Frame](t, c.take(t))
+	f := newSubscriberFixture(t)
+	f.sub.crowd = 1
+	c := f.openViewer(1)
+	f.open(2, "")
+	f.openViewer(3)
+	f.toSubscriber(SessionClosed{Session: 3})
+	f.frame(chunk0, 1, tile(1, 1))
+	onlyMessage[*wire.Frame](t, c.take(t))
 }

@@ -10,7 +10,7 @@ import (
 
 // TestSubscriberRegistersAgain: a registration is retried until it is answered. The shard may have been paused or moved.
 func TestSubscriberRegistersAgain(t *testing.T) {
-	r := newSubscriberRig(t)
+	f := newSubscriberFixture(t)
 	want := func(step string, registrations int, got []ToShard) {
 		t.Helper()
 		for _, e := range got {
@@ -22,39 +22,39 @@ func TestSubscriberRegistersAgain(t *testing.T) {
 			t.Errorf("%s: %d registrations, want %d", step, len(got), registrations)
 		}
 	}
-	want("opened", 1, r.tell(SessionOpened{Session: 3, Conn: &testConn{}, User: alice}))
-	r.tell(SessionOpened{Session: 4, Conn: &testConn{}}) // a spectator
-	r.nowMs += HeartbeatMs - 1
-	want("before the timeout", 0, r.tell(SubscriberTick{}))
+	want("opened", 1, f.toSubscriber(SessionOpened{Session: 3, Conn: &testConn{}, User: alice}))
+	f.toSubscriber(SessionOpened{Session: 4, Conn: &testConn{}}) // a spectator
+	f.nowMs += HeartbeatMs - 1
+	want("before the timeout", 0, f.toSubscriber(SubscriberTick{}))
 	for range 2 {
-		r.nowMs += HeartbeatMs
-		want("after the timeout", 1, r.tell(SubscriberTick{}))
+		f.nowMs += HeartbeatMs
+		want("after the timeout", 1, f.toSubscriber(SubscriberTick{}))
 	}
-	want("at the answer", 0, r.tell(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
-	r.nowMs += HeartbeatMs
-	want("after the answer", 0, r.tell(SubscriberTick{}))
-	want("after a change of owner", 1, r.tell(RegisterAgain{Shard: alice.Shard()}))
-	r.nowMs += HeartbeatMs
-	want("without an answer from the new owner", 1, r.tell(SubscriberTick{}))
+	want("at the answer", 0, f.toSubscriber(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
+	f.nowMs += HeartbeatMs
+	want("after the answer", 0, f.toSubscriber(SubscriberTick{}))
+	want("after a change of owner", 1, f.toSubscriber(RegisterAgain{Shard: alice.Shard()}))
+	f.nowMs += HeartbeatMs
+	want("without an answer from the new owner", 1, f.toSubscriber(SubscriberTick{}))
 }
 
 // If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.
 func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 	const crowd = 500
-	r := newSubscriberRig(t)
+	f := newSubscriberFixture(t)
 	for id := range wire.SessionID(crowd) {
-		r.open(id, alice)
-		r.tell(StatusChanged{Session: id})
+		f.open(id, alice)
+		f.toSubscriber(StatusChanged{Session: id})
 	}
-	r.open(crowd, alice)
-	if sent := r.tell(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
+	f.open(crowd, alice)
+	if sent := f.toSubscriber(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
 		t.Fatalf("%d registrations at once, want only that of the session that does not know its turn", len(sent))
 	}
-	r.tell(StatusChanged{Session: crowd})
+	f.toSubscriber(StatusChanged{Session: crowd})
 	registered := map[wire.SessionID]bool{}
 	for tick := range registerSpreadMs / SubscriberTickMs {
-		r.nowMs += SubscriberTickMs
-		sent := r.tell(SubscriberTick{})
+		f.nowMs += SubscriberTickMs
+		sent := f.toSubscriber(SubscriberTick{})
 		if len(sent) > 2 {
 			t.Fatalf("%d registrations in tick %d", len(sent), tick)
 		}
@@ -64,7 +64,7 @@ func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 		for _, e := range sent {
 			id := e.Message.(user.RegisterSession).Session.Session
 			registered[id] = true
-			r.tell(StatusChanged{Session: id})
+			f.toSubscriber(StatusChanged{Session: id})
 		}
 	}
 	if len(registered) != crowd {

@@ -11,51 +11,51 @@ import (
 )
 
 func TestBlockYields(t *testing.T) {
-	r := newBlockRig(t)
+	f := newBlockFixture(t)
 	lose := func(owner partition.Node) []Effect {
-		r.place(1, r.pending(8, int(r.turn), tile, 1))
-		c := r.seal()
-		r.store.Commit(r.store.Rival(store.Block(0), store.Owner{Address: owner.Address, SettingsVersion: 1}, 99))
-		return r.apply(c)
+		f.place(1, f.pending(8, int(f.turn), tile, 1))
+		c := f.seal()
+		f.store.Commit(f.store.Rival(store.Block(0), store.Owner{Address: owner.Address, SettingsVersion: 1}, 99))
+		return f.apply(c)
 	}
 	coretest.None[LoadBlock](t, lose(coretest.NodeB))
-	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{r.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
-	forward := coretest.One[ForwardPlacements](t, r.send(m))
+	m := ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{f.pending(1, 0, tile, 1)}, From: coretest.NodeA.Address}
+	forward := coretest.One[ForwardPlacements](t, f.send(m))
 	if forward.Address != coretest.NodeB.Address || !forward.Message.Forwarded || len(forward.Message.Placements) != 1 {
 		t.Fatalf("forwarded %+v, want one marked placement to node B", forward)
 	}
-	effects := r.load(r.send(forward.Message)) // already forwarded once, so it is served here
+	effects := f.load(f.send(forward.Message)) // already forwarded once, so it is served here
 	coretest.One[TakeSlot](t, effects)
-	r.commit()
+	f.commit()
 	coretest.One[LoadBlock](t, lose(coretest.NodeA)) // an earlier process of this node
 
-	r = newBlockRig(t)
+	f = newBlockFixture(t)
 	lose(coretest.NodeB)
-	coretest.None[LoadBlock](t, r.block.Tick(r.nowMs))
-	coretest.One[LoadBlock](t, r.block.Tick(r.nowMs+partition.YieldMsMax))
+	coretest.None[LoadBlock](t, f.block.Tick(f.nowMs))
+	coretest.One[LoadBlock](t, f.block.Tick(f.nowMs+partition.YieldMsMax))
 }
 
 // TestBlockMovesUnderLoad lets the previous owner commit once more, because it does not know yet that the block has moved. The new owner
 // reloads at once, and applies its queued placements without a resend.
 func TestBlockMovesUnderLoad(t *testing.T) {
-	r := newBlockRig(t)
-	r.block.SetRules(coretest.Rules(r.rules, nil))
-	r.place(1, r.pending(1, 0, tile, 1))
-	c := r.seal()
-	r.place(1, r.pending(1, 1, tile, 2))
-	r.store.Commit(r.store.Rival(store.Block(0), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
-	coretest.One[TakeSlot](t, r.load(r.apply(c)))
-	results := coretest.One[AnswerShard](t, r.apply(r.seal())).Message.Results
+	f := newBlockFixture(t)
+	f.block.SetRules(coretest.Rules(f.rules, nil))
+	f.place(1, f.pending(1, 0, tile, 1))
+	c := f.seal()
+	f.place(1, f.pending(1, 1, tile, 2))
+	f.store.Commit(f.store.Rival(store.Block(0), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
+	coretest.One[TakeSlot](t, f.load(f.apply(c)))
+	results := coretest.One[AnswerShard](t, f.apply(f.seal())).Message.Results
 	if len(results) != 2 || results[0].Ticket.Index != 0 || results[1].Sequence != results[0].Sequence+1 {
 		t.Errorf("confirmed %+v, want both tickets in order", results)
 	}
 }
 
 func TestBlockRetires(t *testing.T) {
-	r := newBlockRig(t)
+	f := newBlockFixture(t)
 	retire := func(busy bool, tickets ...board.Ticket) {
 		t.Helper()
-		deliveries, got := r.block.Retire()
+		deliveries, got := f.block.Retire()
 		var left []board.Ticket
 		for _, m := range deliveries {
 			if m.Shard != 7 || m.From != coretest.NodeB.Address || m.Forwarded {
@@ -65,32 +65,32 @@ func TestBlockRetires(t *testing.T) {
 				left = append(left, c.Ticket)
 			}
 		}
-		if got != busy || !slices.Equal(left, tickets) || len(r.block.queue) != 0 {
+		if got != busy || !slices.Equal(left, tickets) || len(f.block.queue) != 0 {
 			t.Fatalf("busy is %v, want %v; passed on: %v, want %v", got, busy, left, tickets)
 		}
 	}
-	first, second := r.pending(1, 0, tile, 1), r.pending(1, 1, tile, 2)
-	r.place(1, first)
+	first, second := f.pending(1, 0, tile, 1), f.pending(1, 1, tile, 2)
+	f.place(1, first)
 	retire(true, first.Ticket) // a requested slot must still be released
-	coretest.One[DropSlot](t, r.send(SlotGranted{}))
+	coretest.One[DropSlot](t, f.send(SlotGranted{}))
 	retire(false)
-	r.place(1, first)
-	c := r.seal()
-	r.place(1, second)
+	f.place(1, first)
+	c := f.seal()
+	f.place(1, second)
 	retire(true, second.Ticket) // a commit is in flight
-	coretest.One[AnswerShard](t, r.apply(c))
+	coretest.One[AnswerShard](t, f.apply(c))
 	retire(false)
-	coretest.One[DropSlot](t, r.send(SlotGranted{}))
-	r.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
-	if deliveries, _ := r.block.Retire(); len(deliveries) != 1 || !deliveries[0].Forwarded {
+	coretest.One[DropSlot](t, f.send(SlotGranted{}))
+	f.send(ApplyPlacements{Shard: 7, LowWater: 1, Placements: []store.Pending{second}, From: coretest.NodeB.Address, Forwarded: true})
+	if deliveries, _ := f.block.Retire(); len(deliveries) != 1 || !deliveries[0].Forwarded {
 		t.Errorf("got %+v, want one delivery that is still marked as forwarded", deliveries)
 	}
 
 	// A retired block answers waiting tile requests as not known, and passes placements on.
-	loading := NewBlock(0, coretest.NodeA, r.block.rules, coretest.Random())
+	loading := NewBlock(0, coretest.NodeA, f.block.rules, coretest.Random())
 	var known []TileState
-	loading.Receive(r.nowMs, GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
-	loading.Receive(r.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
+	loading.Receive(f.nowMs, GetTile{At: tile, Reply: func(k TileState) { known = append(known, k) }})
+	loading.Receive(f.nowMs, ApplyPlacements{Placements: []store.Pending{first}})
 	if deliveries, _ := loading.Retire(); len(deliveries) != 1 || len(known) != 1 || known[0].OK {
 		t.Errorf("got %+v and %+v, want one failed tile request and one delivery", known, deliveries)
 	}
@@ -98,18 +98,18 @@ func TestBlockRetires(t *testing.T) {
 
 // TestBlockThatAnotherNodeCommitted: a loaded block discovers a commit that another node never published.
 func TestBlockThatAnotherNodeCommitted(t *testing.T) {
-	r := newBlockRig(t)
-	here := r.block
-	r.restart(coretest.NodeB) // also acts as the owner
-	r.place(1, r.pending(1, 0, board.Point{X: 3, Y: 4}, 9))
-	r.apply(r.seal())
+	f := newBlockFixture(t)
+	here := f.block
+	f.restart(coretest.NodeB) // also acts as the owner
+	f.place(1, f.pending(1, 0, board.Point{X: 3, Y: 4}, 9))
+	f.apply(f.seal())
 
-	r.block = here
-	check := coretest.One[CheckHead](t, r.send(EnsureLoaded{}))
-	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Failed: true}))
-	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation + 1, Head: r.store.Head(store.Block(0))}))
-	coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: store.Head{}}))
-	images := coretest.One[PublishImages](t, r.load(r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))})))
+	f.block = here
+	check := coretest.One[CheckHead](t, f.send(EnsureLoaded{}))
+	coretest.None[LoadBlock](t, f.send(HeadChecked{Generation: check.Generation, Failed: true}))
+	coretest.None[LoadBlock](t, f.send(HeadChecked{Generation: check.Generation + 1, Head: f.store.Head(store.Block(0))}))
+	coretest.None[LoadBlock](t, f.send(HeadChecked{Generation: check.Generation, Head: store.Head{}}))
+	images := coretest.One[PublishImages](t, f.load(f.send(HeadChecked{Generation: check.Generation, Head: f.store.Head(store.Block(0))})))
 	if images.Message.Version != 1 || len(images.Message.Chunks) != 1 {
 		t.Errorf("published %+v, want one chunk at version 1", images)
 	}
@@ -117,29 +117,29 @@ func TestBlockThatAnotherNodeCommitted(t *testing.T) {
 
 // TestBlockChecksItsHead: periodic head checks find a commit that another node never announced.
 func TestBlockChecksItsHead(t *testing.T) {
-	r := newBlockRig(t)
-	coretest.None[CheckHead](t, r.block.Tick(r.nowMs+partition.HeadCheckMsMax)) // no other node serves the board
+	f := newBlockFixture(t)
+	coretest.None[CheckHead](t, f.block.Tick(f.nowMs+partition.HeadCheckMsMax)) // no other node serves the board
 
 	shared := coretest.NodeA
 	shared.Shared = true
-	r.restart(shared)
-	look := func(waitMs int64) CheckHead { // jitter adds up to 50%
+	f.restart(shared)
+	wantCheckAfter := func(waitMs int64) CheckHead { // jitter adds up to 50%
 		t.Helper()
-		coretest.None[CheckHead](t, r.block.Tick(r.nowMs+waitMs-1))
-		r.nowMs += waitMs + waitMs/2
-		return coretest.One[CheckHead](t, r.block.Tick(r.nowMs))
+		coretest.None[CheckHead](t, f.block.Tick(f.nowMs+waitMs-1))
+		f.nowMs += waitMs + waitMs/2
+		return coretest.One[CheckHead](t, f.block.Tick(f.nowMs))
 	}
 	for _, waitMs := range []int64{partition.HeadCheckMs, 2 * partition.HeadCheckMs, 4 * partition.HeadCheckMs, 8 * partition.HeadCheckMs, 16 * partition.HeadCheckMs, 32 * partition.HeadCheckMs, partition.HeadCheckMsMax, partition.HeadCheckMsMax} {
-		check := look(waitMs)
-		coretest.None[LoadBlock](t, r.send(HeadChecked{Generation: check.Generation, Head: r.store.Head(store.Block(0))}))
+		check := wantCheckAfter(waitMs)
+		coretest.None[LoadBlock](t, f.send(HeadChecked{Generation: check.Generation, Head: f.store.Head(store.Block(0))}))
 	}
-	r.block.ViewChanged(r.nowMs)
+	f.block.ViewChanged(f.nowMs)
 	for turn := range uint64(5) { // placements postpone the check, but do not lengthen the interval
-		r.nowMs += partition.HeadCheckMs / 2
-		r.place(1, r.pending(turn+1, 0, board.Point{X: 3, Y: 4}, 9))
-		r.apply(r.seal())
+		f.nowMs += partition.HeadCheckMs / 2
+		f.place(1, f.pending(turn+1, 0, board.Point{X: 3, Y: 4}, 9))
+		f.apply(f.seal())
 	}
-	check := look(partition.HeadCheckMs)
-	r.send(HeadChecked{Generation: check.Generation, Failed: true}) // the store is unavailable
-	look(partition.HeadCheckMs)
+	check := wantCheckAfter(partition.HeadCheckMs)
+	f.send(HeadChecked{Generation: check.Generation, Failed: true}) // the store is unavailable
+	wantCheckAfter(partition.HeadCheckMs)
 }

@@ -19,21 +19,21 @@ func planFreeze(id string, atMs int64) func(*board.Settings) {
 	}
 }
 
-func (r *writerRig) tick(atMs int64) []Effect {
-	return slices.Clone(r.writer.Receive(atMs, Tick{}))
+func (f *writerFixture) tick(atMs int64) []Effect {
+	return slices.Clone(f.writer.Receive(atMs, Tick{}))
 }
 
 func TestPlanStepsAreCommits(t *testing.T) {
-	r := newWriterRig(t)
-	r.apply(r.change(1, planFreeze("2", coretest.StartMs+1000)))
-	if a := r.answer(0); a.err != nil || len(a.record.Plan) != 1 {
+	f := newWriterFixture(t)
+	f.apply(f.change(1, planFreeze("2", coretest.StartMs+1000)))
+	if a := f.answer(0); a.err != nil || len(a.record.Plan) != 1 {
 		t.Fatalf("got %+v, want one planned change", a)
 	}
-	coretest.None[MakeCommit](t, r.tick(coretest.StartMs+999))
-	effects := r.tick(coretest.StartMs + 1000)
-	coretest.None[MakeCommit](t, r.tick(coretest.StartMs+1001)) // one in flight
+	coretest.None[MakeCommit](t, f.tick(coretest.StartMs+999))
+	effects := f.tick(coretest.StartMs + 1000)
+	coretest.None[MakeCommit](t, f.tick(coretest.StartMs+1001)) // one in flight
 	c := coretest.One[MakeCommit](t, effects).Commit
-	effects = slices.Clone(r.writer.Receive(coretest.StartMs+1002, CommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
+	effects = slices.Clone(f.writer.Receive(coretest.StartMs+1002, CommitDone{Attempt: c.Head.Attempt, Result: f.store.Commit(c)}))
 	record := coretest.One[Announce](t, effects).Rules.Record
 	if !record.Frozen || len(record.Plan) != 0 || record.By != "zoe" || record.Why != "planned as 2: night" || record.AtMs != coretest.StartMs+1000 {
 		t.Errorf("announced %+v, want zoe's freeze and an empty plan", record)
@@ -41,22 +41,22 @@ func TestPlanStepsAreCommits(t *testing.T) {
 	if done := coretest.One[PlanStepDone](t, effects); done.Step.Change.ID != "2" || done.Step.Dropped != nil || done.Record.Version != 3 {
 		t.Errorf("got %+v, want change 2 carried out as version 3", done)
 	}
-	coretest.None[MakeCommit](t, r.tick(coretest.StartMs+5000))
-	if len(r.answers) != 1 {
-		t.Errorf("got %d answers, want 1", len(r.answers))
+	coretest.None[MakeCommit](t, f.tick(coretest.StartMs+5000))
+	if len(f.answers) != 1 {
+		t.Errorf("got %d answers, want 1", len(f.answers))
 	}
 	// A change planned for the past is refused.
-	coretest.None[MakeCommit](t, r.change(3, planFreeze("4", coretest.StartMs)))
-	if a := r.answer(1); !errors.Is(a.err, board.ErrRefused) || !strings.Contains(a.err.Error(), "in the past") {
+	coretest.None[MakeCommit](t, f.change(3, planFreeze("4", coretest.StartMs)))
+	if a := f.answer(1); !errors.Is(a.err, board.ErrRefused) || !strings.Contains(a.err.Error(), "in the past") {
 		t.Errorf("a change planned for now: got %+v, want ErrRefused", a)
 	}
 }
 
 // TestPlanStepsHappenOnce: a change becomes due on two nodes. One commits it, and the other finds it gone from the plan.
 func TestPlanStepsHappenOnce(t *testing.T) {
-	a := newWriterRig(t)
+	a := newWriterFixture(t)
 	a.apply(a.change(1, planFreeze("2", coretest.StartMs+10)))
-	b := &writerRig{t: t, store: a.store, writer: NewWriter(coretest.NodeB, a.writer.rules, coretest.Random())}
+	b := &writerFixture{t: t, store: a.store, writer: NewWriter(coretest.NodeB, a.writer.rules, coretest.Random())}
 	fromA, fromB := a.tick(coretest.StartMs+20), b.tick(coretest.StartMs+20)
 	a.apply(fromA)
 	late := b.apply(fromB)
@@ -81,14 +81,14 @@ func TestPlanStepsHappenOnce(t *testing.T) {
 
 // TestPlanStepsThatBecameImpossibleAreDropped: the history records why.
 func TestPlanStepsThatBecameImpossibleAreDropped(t *testing.T) {
-	r := newWriterRig(t)
-	r.apply(r.change(1, func(s *board.Settings) {
+	f := newWriterFixture(t)
+	f.apply(f.change(1, func(s *board.Settings) {
 		s.AddPlan(board.PlannedChange{ID: "2", AtMs: coretest.StartMs + 10, By: "zoe", Patch: board.SettingsPatch{Palette: slices.Clone(s.Palette)}})
 	}))
-	r.apply(r.change(2, func(s *board.Settings) {
+	f.apply(f.change(2, func(s *board.Settings) {
 		s.Palette = append(slices.Clone(s.Palette), board.PaletteEntry{Name: "night", RGB: 5})
 	}))
-	effects := r.apply(r.tick(coretest.StartMs + 10))
+	effects := f.apply(f.tick(coretest.StartMs + 10))
 	done := coretest.One[PlanStepDone](t, effects)
 	if done.Step.Dropped == nil || len(done.Record.Plan) != 0 || len(done.Record.Palette) != 17 || done.Record.By != "placed" ||
 		!strings.Contains(done.Record.Why, "planned change 2 of zoe is dropped: palette shrinks") {

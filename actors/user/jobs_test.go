@@ -14,92 +14,92 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// opsRig runs the ops shard against a fake board that applies placements at once.
-type opsRig struct {
-	t       *testing.T
-	shard   *Shard
-	store   *mem.Core
-	nowMs   int64
-	rules   *partition.Rules
-	tiles   map[board.Point]board.Colour
-	written map[board.Point]int
-	unheard []store.Pending // placements that are on the board
-	deaf    bool            // PlacementsConfirmed is lost
-	mute    bool            // Delivery is lost
-	commits int
-	stopAt  int // crash after this many commits; 0: never
-	answers []error
-	jobs    []board.Job
+// opsFixture runs the ops shard against a fake board that applies placements at once.
+type opsFixture struct {
+	t                 *testing.T
+	shard             *Shard
+	store             *mem.Core
+	nowMs             int64
+	rules             *partition.Rules
+	tiles             map[board.Point]board.Colour
+	written           map[board.Point]int
+	applied           []store.Pending // placements that are on the board
+	loseConfirmations bool            // PlacementsConfirmed is lost
+	loseDeliveries    bool            // Delivery is lost
+	commits           int
+	stopAt            int // crash after this many commits; 0: never
+	answers           []error
+	jobs              []board.Job
 }
 
-func newOpsRig(t *testing.T) *opsRig {
-	r := &opsRig{t: t, store: mem.NewCore(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil), tiles: map[board.Point]board.Colour{}, written: map[board.Point]int{}}
-	r.restart()
-	return r
+func newOpsFixture(t *testing.T) *opsFixture {
+	f := &opsFixture{t: t, store: mem.NewCore(), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil), tiles: map[board.Point]board.Colour{}, written: map[board.Point]int{}}
+	f.restart()
+	return f
 }
 
-func (r *opsRig) restart() {
-	r.shard = NewShard(board.OpsShard, coretest.NodeA, r.rules, coretest.Random())
-	r.run(r.shard.Receive(r.nowMs, ShardTick{}))
+func (f *opsFixture) restart() {
+	f.shard = NewShard(board.OpsShard, coretest.NodeA, f.rules, coretest.Random())
+	f.run(f.shard.Receive(f.nowMs, ShardTick{}))
 }
 
 // run carries out effects until none are left, or until the commit that stopAt names.
-func (r *opsRig) run(effects []ShardEffect) {
+func (f *opsFixture) run(effects []ShardEffect) {
 	queue := slices.Clone(effects)
-	more := func(m ShardMessage) { queue = append(queue, r.shard.Receive(r.nowMs, m)...) }
+	deliver := func(m ShardMessage) { queue = append(queue, f.shard.Receive(f.nowMs, m)...) }
 	for len(queue) > 0 {
 		effect := queue[0]
 		queue = queue[1:]
 		switch e := effect.(type) {
 		case LoadShard:
 			p := store.Shard(board.OpsShard)
-			more(ShardLoaded{Generation: e.Generation, Head: r.store.Head(p), Jobs: r.store.Rows(p)})
+			deliver(ShardLoaded{Generation: e.Generation, Head: f.store.Head(p), Jobs: f.store.Rows(p)})
 		case TakeShardSlot:
-			more(ShardSlotGranted{})
+			deliver(ShardSlotGranted{})
 		case MakeShardCommit:
 			if err := e.Commit.Validate(); err != nil {
-				r.t.Fatal(err)
+				f.t.Fatal(err)
 			}
-			result := r.store.Commit(e.Commit)
-			r.commits++
-			if r.stopAt > 0 && r.commits == r.stopAt {
-				r.restart() // the answer never comes
+			result := f.store.Commit(e.Commit)
+			f.commits++
+			if f.stopAt > 0 && f.commits == f.stopAt {
+				f.restart() // the answer never comes
 				return
 			}
-			more(ShardCommitDone{Attempt: e.Commit.Head.Attempt, Result: result})
+			deliver(ShardCommitDone{Attempt: e.Commit.Head.Attempt, Result: result})
 		case SendPlacements:
-			r.place(e.Message, more)
+			f.place(e.Message, deliver)
 		case NeedRollbackPlan:
-			more(ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: r.planned(e.Chunk)})
+			deliver(ChunkPlanned{Number: e.Number, Chunk: e.Chunk, Tiles: f.planned(e.Chunk)})
 		case NeedChunk:
-			more(ChunkRead{Chunk: e.Chunk, Tiles: r.chunk(e.Chunk)})
+			deliver(ChunkRead{Chunk: e.Chunk, Tiles: f.chunk(e.Chunk)})
 		}
 	}
 }
 
 // place acts as the board: it applies each ticket once.
-func (r *opsRig) place(m Delivery, more func(ShardMessage)) {
-	if r.mute {
+func (f *opsFixture) place(m Delivery, deliver func(ShardMessage)) {
+	if f.loseDeliveries {
 		return
 	}
 	placed := PlacementsConfirmed{Shard: m.Shard, Block: m.Block}
 	for _, c := range m.Placements {
-		if !slices.Contains(r.unheard, c) {
-			r.written[c.At]++
-			r.tiles[c.At] = c.Colour
-			r.unheard = append(r.unheard, c)
+		if !slices.Contains(f.applied, c) {
+			f.written[c.At]++
+			f.tiles[c.At] = c.Colour
+			f.applied = append(f.applied, c)
 		}
 		placed.Results = append(placed.Results, ConfirmedTicket{Ticket: c.Ticket, Sequence: 1})
 	}
-	if !r.deaf {
-		more(placed)
+	if !f.loseConfirmations {
+		deliver(placed)
 	}
 }
 
 // chunk returns a chunk's tiles as the feed would, nil when there is none.
-func (r *opsRig) chunk(id board.ChunkID) *board.Tiles {
+func (f *opsFixture) chunk(id board.ChunkID) *board.Tiles {
 	var tiles *board.Tiles
-	for p, c := range r.tiles {
+	for p, c := range f.tiles {
 		if p.Chunk() == id {
 			if tiles == nil {
 				tiles = new(board.Tiles)
@@ -111,9 +111,9 @@ func (r *opsRig) chunk(id board.ChunkID) *board.Tiles {
 }
 
 // planned is what a rollback of everything to colour 7 would write.
-func (r *opsRig) planned(id board.ChunkID) []PlannedTile {
+func (f *opsFixture) planned(id board.ChunkID) []PlannedTile {
 	var tiles []PlannedTile
-	for p, c := range r.tiles {
+	for p, c := range f.tiles {
 		if p.Chunk() == id && c != 7 {
 			tiles = append(tiles, PlannedTile{Tile: uint16(p.Tile()), Colour: 7})
 		}
@@ -122,43 +122,43 @@ func (r *opsRig) planned(id board.ChunkID) []PlannedTile {
 	return tiles
 }
 
-func (r *opsRig) start(rect board.Rect) {
-	r.run(r.shard.Receive(r.nowMs, StartJob{
-		Job:   board.Job{Kind: "clear", By: "op", Why: "sim", Rect: rect, AtMs: r.nowMs},
-		Reply: func(_ board.Job, err error) { r.answers = append(r.answers, err) },
+func (f *opsFixture) start(rect board.Rect) {
+	f.run(f.shard.Receive(f.nowMs, StartJob{
+		Job:   board.Job{Kind: "clear", By: "op", Why: "sim", Rect: rect, AtMs: f.nowMs},
+		Reply: func(_ board.Job, err error) { f.answers = append(f.answers, err) },
 	}))
 }
 
-func (r *opsRig) list() []board.Job {
-	r.run(r.shard.Receive(r.nowMs, GetJobs{Reply: func(jobs []board.Job) { r.jobs = jobs }}))
-	return r.jobs
+func (f *opsFixture) list() []board.Job {
+	f.run(f.shard.Receive(f.nowMs, GetJobs{Reply: func(jobs []board.Job) { f.jobs = jobs }}))
+	return f.jobs
 }
 
 // wait lets time pass until the newest job is done.
-func (r *opsRig) wait() board.Job {
-	r.t.Helper()
+func (f *opsFixture) wait() board.Job {
+	f.t.Helper()
 	for range 100 {
-		if jobs := r.list(); len(jobs) > 0 && jobs[0].Done {
+		if jobs := f.list(); len(jobs) > 0 && jobs[0].Done {
 			return jobs[0]
 		}
-		r.nowMs += RemoveMs
-		r.run(r.shard.Receive(r.nowMs, ShardTick{}))
+		f.nowMs += RemoveMs
+		f.run(f.shard.Receive(f.nowMs, ShardTick{}))
 	}
-	r.t.Fatalf("the job never ends: %+v", r.jobs)
+	f.t.Fatalf("the job never ends: %+v", f.jobs)
 	return board.Job{}
 }
 
 // paint puts tiles on the board, blank ones too, in and around the rectangle; it returns how many differ inside it.
-func (r *opsRig) paint(rect board.Rect) int {
+func (f *opsFixture) paint(rect board.Rect) int {
 	n := 0
 	for i := range 400 {
 		p := board.Point{X: rect.X - 20 + i*7%(rect.Width+40), Y: rect.Y - 20 + i*13%(rect.Height+40)}
 		if p.X < 0 || p.Y < 0 {
 			continue
 		}
-		r.tiles[p] = board.Colour(i % 4)
+		f.tiles[p] = board.Colour(i % 4)
 	}
-	for p, c := range r.tiles {
+	for p, c := range f.tiles {
 		if c != 0 && rect.Contains(p) {
 			n++
 		}
@@ -168,63 +168,63 @@ func (r *opsRig) paint(rect board.Rect) int {
 
 var clearRect = board.Rect{X: 30, Y: 40, Width: 90, Height: 75}
 
-func (r *opsRig) checkCleared(want int) {
-	r.t.Helper()
+func (f *opsFixture) checkCleared(want int) {
+	f.t.Helper()
 	sum := 0
-	for p, n := range r.written {
+	for p, n := range f.written {
 		if sum += n; n != 1 || !clearRect.Contains(p) {
-			r.t.Errorf("%v was written %d times", p, n)
+			f.t.Errorf("%v was written %d times", p, n)
 		}
 	}
 	if sum != want {
-		r.t.Errorf("%d tiles written, want %d", sum, want)
+		f.t.Errorf("%d tiles written, want %d", sum, want)
 	}
-	for p, c := range r.tiles {
+	for p, c := range f.tiles {
 		if c != 0 && clearRect.Contains(p) {
-			r.t.Errorf("%v still has colour %d", p, c)
+			f.t.Errorf("%v still has colour %d", p, c)
 		}
 	}
 }
 
 // A clear writes the tiles that differ, each once, and its counts add up.
 func TestClearWritesWhatDiffers(t *testing.T) {
-	r := newOpsRig(t)
-	want := r.paint(clearRect)
-	r.start(clearRect)
-	if len(r.answers) != 1 || r.answers[0] != nil {
-		t.Fatalf("answers %v, want one nil", r.answers)
+	f := newOpsFixture(t)
+	want := f.paint(clearRect)
+	f.start(clearRect)
+	if len(f.answers) != 1 || f.answers[0] != nil {
+		t.Fatalf("answers %v, want one nil", f.answers)
 	}
-	j := r.wait()
+	j := f.wait()
 	if j.Charged != want || j.Placed != want || j.By != "op" || j.Why != "sim" || j.Rect != clearRect {
 		t.Errorf("job %+v, want %d tiles", j, want)
 	}
-	r.checkCleared(want)
-	r.start(clearRect)
-	if j := r.wait(); j.Charged != 0 {
+	f.checkCleared(want)
+	f.start(clearRect)
+	if j := f.wait(); j.Charged != 0 {
 		t.Errorf("a clear of blank tiles wrote %d", j.Charged)
 	}
 }
 
 // A clear continues after a crash at any of its commits. It skips no tile and writes none twice.
-func TestClearGoesOnAfterACrashAtEveryCommit(t *testing.T) {
-	r := newOpsRig(t)
-	want := r.paint(clearRect)
-	before := r.commits
-	r.start(clearRect)
-	r.wait()
-	commits := r.commits - before
+func TestClearResumesAfterACrashAtEveryCommit(t *testing.T) {
+	f := newOpsFixture(t)
+	want := f.paint(clearRect)
+	before := f.commits
+	f.start(clearRect)
+	f.wait()
+	commits := f.commits - before
 	if commits < 5 {
 		t.Fatalf("only %d commits to crash at", commits)
 	}
 	for stop := before + 1; stop <= before+commits; stop++ {
 		for _, lost := range []string{"nothing", "confirmations", "deliveries"} {
-			r := newOpsRig(t)
-			r.paint(clearRect)
-			r.stopAt, r.deaf, r.mute = stop, lost == "confirmations", lost == "deliveries"
-			r.start(clearRect)
-			r.deaf, r.mute = false, false
-			j := r.wait()
-			r.checkCleared(want)
+			f := newOpsFixture(t)
+			f.paint(clearRect)
+			f.stopAt, f.loseConfirmations, f.loseDeliveries = stop, lost == "confirmations", lost == "deliveries"
+			f.start(clearRect)
+			f.loseConfirmations, f.loseDeliveries = false, false
+			j := f.wait()
+			f.checkCleared(want)
 			if j.Charged != want || j.Placed != want {
 				t.Errorf("crash at commit %d: job %+v, want %d", stop, j, want)
 			}
@@ -237,40 +237,40 @@ func TestClearGoesOnAfterACrashAtEveryCommit(t *testing.T) {
 
 // A job has at most 32 pending placements for a block and 512 in all, and continues as they are confirmed.
 func TestClearStaysWithinTheShardsBounds(t *testing.T) {
-	r := newOpsRig(t)
+	f := newOpsFixture(t)
 	rect := board.Rect{X: 0, Y: 0, Width: 1000, Height: 1000}
 	for block := range 40 {
 		for i := range 50 {
-			r.tiles[board.Point{X: block%8*100 + i, Y: block/8*100 + i}] = 5
+			f.tiles[board.Point{X: block%8*100 + i, Y: block/8*100 + i}] = 5
 		}
 	}
-	r.deaf = true
-	r.start(rect)
-	if open := r.shard.Unfinished(); open > ShardUnconfirmedMax || open < ShardBlockUnconfirmedMax {
-		t.Fatalf("%d placements are unfinished, want a number between the block's and the shard's limit", open)
+	f.loseConfirmations = true
+	f.start(rect)
+	if n := f.shard.Unfinished(); n > ShardUnconfirmedMax || n < ShardBlockUnconfirmedMax {
+		t.Fatalf("%d placements are unfinished, want a number between the block's and the shard's limit", n)
 	}
-	for b, l := range r.shard.blocks {
+	for b, l := range f.shard.blocks {
 		if l.unconfirmed > ShardBlockUnconfirmedMax {
 			t.Fatalf("block %v has %d unconfirmed placements, above its limit", b, l.unconfirmed)
 		}
 	}
-	r.deaf = false
-	if j := r.wait(); j.Placed != 40*50 {
+	f.loseConfirmations = false
+	if j := f.wait(); j.Placed != 40*50 {
 		t.Errorf("job %+v, want 2000 tiles placed", j)
 	}
 }
 
 // A stored job that does not decode is reported; the others go on.
 func TestJobThatDoesNotDecode(t *testing.T) {
-	r := newOpsRig(t)
+	f := newOpsFixture(t)
 	rect := board.Rect{X: 10, Y: 10, Width: 30, Height: 30}
-	r.paint(rect)
-	r.start(rect)
-	rows := append(r.store.Rows(store.Shard(board.OpsShard)), store.Row{Key: "broken", Value: []byte("{")})
-	late := NewShard(board.OpsShard, coretest.NodeB, r.shard.rules, coretest.Random())
-	load := coretest.One[LoadShard](t, late.Receive(r.nowMs, ShardTick{}))
-	loaded := ShardLoaded{Generation: load.Generation, Head: r.store.Head(store.Shard(board.OpsShard)), Jobs: rows}
-	if p := coretest.One[ReportProblem](t, late.Receive(r.nowMs, loaded)); !errors.Is(p.Err, store.ErrCorrupt) {
+	f.paint(rect)
+	f.start(rect)
+	rows := append(f.store.Rows(store.Shard(board.OpsShard)), store.Row{Key: "broken", Value: []byte("{")})
+	late := NewShard(board.OpsShard, coretest.NodeB, f.shard.rules, coretest.Random())
+	load := coretest.One[LoadShard](t, late.Receive(f.nowMs, ShardTick{}))
+	loaded := ShardLoaded{Generation: load.Generation, Head: f.store.Head(store.Shard(board.OpsShard)), Jobs: rows}
+	if p := coretest.One[ReportProblem](t, late.Receive(f.nowMs, loaded)); !errors.Is(p.Err, store.ErrCorrupt) {
 		t.Errorf("reported %v, want ErrCorrupt", p.Err)
 	}
 	if !late.loaded || len(late.jobs.list()) != 1 {
@@ -279,7 +279,7 @@ func TestJobThatDoesNotDecode(t *testing.T) {
 }
 
 // A job stored by an older version has no list of users. It still rolls back the placements of its one user, and nothing else.
-func TestJobOfAnOlderProgram(t *testing.T) {
+func TestJobFromAnOlderVersion(t *testing.T) {
 	var l jobs
 	row := `{"id":"00000000000000ff","kind":"rollback","by":"op","why":"","rect":{"x":0,"y":0,"width":9,"height":9},"user":"ann","since_ms":5,"at_ms":7,` +
 		`"charged":1,"placed":1,"done":true,"cursor":{"chunk":1,"tile":0},"number":255}`
@@ -307,24 +307,24 @@ func TestJobsRefused(t *testing.T) {
 		"a negative x":       {By: "op", Rect: board.Rect{X: -1, Y: 1, Width: 4, Height: 4}},
 		"beyond the limit":   {By: "op", Rect: board.Rect{X: board.SideMax - 1, Y: 1, Width: 2, Height: 1}},
 	} {
-		r := newOpsRig(t)
+		f := newOpsFixture(t)
 		var got error
-		r.run(r.shard.Receive(r.nowMs, StartJob{Job: j, Reply: func(_ board.Job, err error) { got = err }}))
-		if got == nil || len(r.list()) != 0 {
+		f.run(f.shard.Receive(f.nowMs, StartJob{Job: j, Reply: func(_ board.Job, err error) { got = err }}))
+		if got == nil || len(f.list()) != 0 {
 			t.Errorf("%s: got %v, want an error and no job", name, got)
 		}
 	}
-	r := newOpsRig(t)
-	r.deaf = true
-	r.paint(clearRect)
+	f := newOpsFixture(t)
+	f.loseConfirmations = true
+	f.paint(clearRect)
 	for range jobsActiveMax + 1 {
-		r.start(clearRect)
+		f.start(clearRect)
 	}
-	if last := r.answers[len(r.answers)-1]; last == nil || r.answers[jobsActiveMax-1] != nil {
-		t.Errorf("the last of %d jobs: got %v, want only this one refused", len(r.answers), last)
+	if last := f.answers[len(f.answers)-1]; last == nil || f.answers[jobsActiveMax-1] != nil {
+		t.Errorf("the last of %d jobs: got %v, want only this one refused", len(f.answers), last)
 	}
 	var lost error
-	r.shard.Receive(r.nowMs, StartJob{Job: board.Job{By: "op", Rect: clearRect}, Reply: func(_ board.Job, err error) { lost = err }})
+	f.shard.Receive(f.nowMs, StartJob{Job: board.Job{By: "op", Rect: clearRect}, Reply: func(_ board.Job, err error) { lost = err }})
 	if lost == nil {
 		t.Error("a job beyond the bound is not refused")
 	}
@@ -332,15 +332,15 @@ func TestJobsRefused(t *testing.T) {
 
 // If the shard reloads while it records a job, the operator is told that the outcome is unknown.
 func TestJobUnknown(t *testing.T) {
-	r := newOpsRig(t)
+	f := newOpsFixture(t)
 	var got []error
-	effects := slices.Clone(r.shard.Receive(r.nowMs, StartJob{
+	effects := slices.Clone(f.shard.Receive(f.nowMs, StartJob{
 		Job: board.Job{By: "op", Rect: clearRect}, Reply: func(_ board.Job, err error) { got = append(got, err) },
 	}))
 	coretest.One[TakeShardSlot](t, effects)
-	c := coretest.One[MakeShardCommit](t, r.shard.Receive(r.nowMs, ShardSlotGranted{})).Commit
-	r.store.Commit(r.store.Rival(store.Shard(board.OpsShard), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
-	r.run(r.shard.Receive(r.nowMs, ShardCommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)}))
+	c := coretest.One[MakeShardCommit](t, f.shard.Receive(f.nowMs, ShardSlotGranted{})).Commit
+	f.store.Commit(f.store.Rival(store.Shard(board.OpsShard), store.Owner{Address: coretest.NodeB.Address, SettingsVersion: 1}, 99))
+	f.run(f.shard.Receive(f.nowMs, ShardCommitDone{Attempt: c.Head.Attempt, Result: f.store.Commit(c)}))
 	if len(got) != 1 || got[0] == nil {
 		t.Errorf("answers %v, want one error", got)
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// shardRig is a shard core on a store that answers when the test says so.
-type shardRig struct {
+// shardFixture is a shard core on a store that answers when the test says so.
+type shardFixture struct {
 	t      *testing.T
 	shard  *Shard
 	store  *mem.Core
@@ -24,97 +24,97 @@ type shardRig struct {
 	sealed *store.Commit
 }
 
-func newShardRig(t *testing.T) *shardRig {
-	r := &shardRig{
+func newShardFixture(t *testing.T) *shardFixture {
+	f := &shardFixture{
 		t: t, store: mem.NewCore(), index: alice.Shard(), nowMs: coretest.StartMs, turns: map[board.UserID]uint64{},
 		rules: coretest.Rules(nil, func(s *board.Settings) { s.CooldownMs = 0 }),
 	}
-	r.restart(coretest.NodeA)
-	return r
+	f.restart(coretest.NodeA)
+	return f
 }
 
 // restart makes a fresh core on the same store.
-func (r *shardRig) restart(node partition.Node) {
-	r.shard = NewShard(r.index, node, r.rules, coretest.Random())
-	r.load(r.send(ShardTick{}))
+func (f *shardFixture) restart(node partition.Node) {
+	f.shard = NewShard(f.index, node, f.rules, coretest.Random())
+	f.load(f.send(ShardTick{}))
 }
 
 // load answers LoadShard from the store.
-func (r *shardRig) load(effects []ShardEffect) []ShardEffect {
-	r.t.Helper()
-	e := coretest.One[LoadShard](r.t, effects)
-	loaded := ShardLoaded{Generation: e.Generation, Head: r.store.Head(store.Shard(r.index)), Rows: map[board.UserID]store.UserRow{}}
-	state, err := store.DecodeShardState(r.index, loaded.Head.State)
+func (f *shardFixture) load(effects []ShardEffect) []ShardEffect {
+	f.t.Helper()
+	e := coretest.One[LoadShard](f.t, effects)
+	loaded := ShardLoaded{Generation: e.Generation, Head: f.store.Head(store.Shard(f.index)), Rows: map[board.UserID]store.UserRow{}}
+	state, err := store.DecodeShardState(f.index, loaded.Head.State)
 	if err != nil {
-		r.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	for _, c := range state.Open {
-		loaded.Rows[c.User] = r.row(c.User)
+		loaded.Rows[c.User] = f.row(c.User)
 	}
-	return r.send(loaded)
+	return f.send(loaded)
 }
 
-func (r *shardRig) row(user board.UserID) store.UserRow {
-	value, _ := r.store.Row(store.Shard(r.index), string(user))
+func (f *shardFixture) row(user board.UserID) store.UserRow {
+	value, _ := f.store.Row(store.Shard(f.index), string(user))
 	row, _ := store.DecodeUserRow(value)
 	return row
 }
 
-func (r *shardRig) send(m ShardMessage) []ShardEffect {
-	return slices.Clone(r.shard.Receive(r.nowMs, m))
+func (f *shardFixture) send(m ShardMessage) []ShardEffect {
+	return slices.Clone(f.shard.Receive(f.nowMs, m))
 }
 
-func (r *shardRig) user(e Effect) []ShardEffect {
-	return slices.Clone(r.shard.FromUser(r.nowMs, e))
+func (f *shardFixture) fromUser(e Effect) []ShardEffect {
+	return slices.Clone(f.shard.FromUser(f.nowMs, e))
 }
 
-// ask asks for the user's next placement.
-func (r *shardRig) ask(user board.UserID, at board.Point) []ShardEffect {
-	r.turns[user]++
-	return r.user(RequestPlacement{
-		User: user, Generation: r.shard.Generation(), Turn: r.turns[user], Nonce: r.turns[user], At: at, Colour: 1, Before: r.row(user),
+// request asks for the user's next placement.
+func (f *shardFixture) request(user board.UserID, at board.Point) []ShardEffect {
+	f.turns[user]++
+	return f.fromUser(RequestPlacement{
+		User: user, Generation: f.shard.Generation(), Turn: f.turns[user], Nonce: f.turns[user], At: at, Colour: 1, Before: f.row(user),
 	})
 }
 
 // seal grants a slot and returns what the core gives to the store.
-func (r *shardRig) seal() *store.Commit {
-	r.t.Helper()
-	r.sealed = coretest.One[MakeShardCommit](r.t, r.send(ShardSlotGranted{})).Commit
-	return r.sealed
+func (f *shardFixture) seal() *store.Commit {
+	f.t.Helper()
+	f.sealed = coretest.One[MakeShardCommit](f.t, f.send(ShardSlotGranted{})).Commit
+	return f.sealed
 }
 
 // commit grants a slot, lets the store apply the commit, and tells the core.
-func (r *shardRig) commit() []ShardEffect {
-	r.t.Helper()
-	return r.apply(r.seal())
+func (f *shardFixture) commit() []ShardEffect {
+	f.t.Helper()
+	return f.apply(f.seal())
 }
 
 // commitRemovals waits until the shard removes its applied placements from the outbox.
-func (r *shardRig) commitRemovals() {
-	r.t.Helper()
-	r.nowMs += RemoveMs
-	r.send(ShardTick{})
-	r.commit()
+func (f *shardFixture) commitRemovals() {
+	f.t.Helper()
+	f.nowMs += RemoveMs
+	f.send(ShardTick{})
+	f.commit()
 }
 
-func (r *shardRig) apply(c *store.Commit) []ShardEffect {
-	return r.send(ShardCommitDone{Attempt: c.Head.Attempt, Result: r.store.Commit(c)})
+func (f *shardFixture) apply(c *store.Commit) []ShardEffect {
+	return f.send(ShardCommitDone{Attempt: c.Head.Attempt, Result: f.store.Commit(c)})
 }
 
-// placed tells the shard that placements are on the board.
-func (r *shardRig) placed(placements ...store.Pending) []ShardEffect {
-	m := PlacementsConfirmed{Shard: r.index, Block: placements[0].At.Block()}
+// confirm tells the shard that placements are on the board.
+func (f *shardFixture) confirm(placements ...store.Pending) []ShardEffect {
+	m := PlacementsConfirmed{Shard: f.index, Block: placements[0].At.Block()}
 	for i, c := range placements {
 		m.Results = append(m.Results, ConfirmedTicket{Ticket: c.Ticket, Sequence: uint64(i + 1)})
 	}
-	return r.send(m)
+	return f.send(m)
 }
 
-// open returns the outbox as the store has it.
-func (r *shardRig) open() []store.Pending {
-	state, err := store.DecodeShardState(r.index, r.store.Head(store.Shard(r.index)).State)
+// outbox returns the outbox as the store has it.
+func (f *shardFixture) outbox() []store.Pending {
+	state, err := store.DecodeShardState(f.index, f.store.Head(store.Shard(f.index)).State)
 	if err != nil {
-		r.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return state.Open
 }
@@ -130,7 +130,7 @@ func sentTo(user board.UserID, effects []ShardEffect) []Message {
 	return messages
 }
 
-func someone(i int) board.UserID { return board.UserID(fmt.Sprintf("someone %d", i)) }
+func nthUser(i int) board.UserID { return board.UserID(fmt.Sprintf("someone %d", i)) }
 
 // inBlock returns a tile of one of the hundred blocks.
 func inBlock(block int) board.Point {

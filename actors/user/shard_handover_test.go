@@ -19,18 +19,18 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 	coretest.None[StopUsers](t, s.SetOwned(coretest.StartMs+3, OwnerChanged{}))
 }
 
-// TestShardHurriesWhenAMemberIsGone: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
+// TestShardActsAtOnceWhenAMemberLeaves: the shard loads at once and resends pending placements. It marks them as forwarded, so that nodes with an
 // older view serve them too.
-func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
+func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
 	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 	s.SetOwned(coretest.StartMs, OwnerChanged{})
 	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs, OwnerChanged{Owned: true, MemberLeft: true}))
 
-	r := newShardRig(t)
-	r.ask(alice, board.Point{X: 1, Y: 1})
-	r.commit()
-	coretest.None[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
-	if sent := coretest.One[SendPlacements](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
+	f := newShardFixture(t)
+	f.request(alice, board.Point{X: 1, Y: 1})
+	f.commit()
+	coretest.None[SendPlacements](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
+	if sent := coretest.One[SendPlacements](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true, MemberLeft: true})); !sent.Message.Forwarded || len(sent.Message.Placements) != 1 {
 		t.Errorf("resent %+v, want one placement marked as forwarded", sent.Message)
 	}
 }
@@ -38,57 +38,57 @@ func TestShardHurriesWhenAMemberIsGone(t *testing.T) {
 // TestShardBecomesOwnedWhileServing: a shard that served forwarded messages reports its settings version again when this node becomes its owner.
 // Another node has reported for it meanwhile.
 func TestShardBecomesOwnedWhileServing(t *testing.T) {
-	r := newShardRig(t)
-	r.ask(alice, board.Point{X: 1, Y: 1})
-	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
-	coretest.One[ShardObeys](t, r.shard.SetOwned(r.nowMs, OwnerChanged{Owned: true}))
+	f := newShardFixture(t)
+	f.request(alice, board.Point{X: 1, Y: 1})
+	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.One[ShardObeys](t, f.shard.SetOwned(f.nowMs, OwnerChanged{Owned: true}))
 }
 
 // TestShardEmptiesOutboxBeforeItLeaves: a shard removes applied placements from the outbox before another node takes over. Otherwise their users
 // would get "busy" there.
 func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
-	r := newShardRig(t)
-	r.ask(alice, board.Point{X: 1, Y: 1})
-	r.commit()
-	coretest.None[StopUsers](t, r.shard.SetOwned(r.nowMs, OwnerChanged{})) // it waits for the placement
-	coretest.One[TakeShardSlot](t, r.placed(r.open()...))
-	if n := r.shard.Unfinished(); n != 1 {
+	f := newShardFixture(t)
+	f.request(alice, board.Point{X: 1, Y: 1})
+	f.commit()
+	coretest.None[StopUsers](t, f.shard.SetOwned(f.nowMs, OwnerChanged{})) // it waits for the placement
+	coretest.One[TakeShardSlot](t, f.confirm(f.outbox()...))
+	if n := f.shard.Unfinished(); n != 1 {
 		t.Errorf("Unfinished = %d before the removal is committed, want 1", n)
 	}
-	coretest.One[StopUsers](t, r.commit())
-	if open := r.open(); len(open) != 0 {
-		t.Errorf("outbox = %+v, want it empty", open)
+	coretest.One[StopUsers](t, f.commit())
+	if outbox := f.outbox(); len(outbox) != 0 {
+		t.Errorf("outbox = %+v, want it empty", outbox)
 	}
 }
 
 // TestShardIsHandedOver: the new owner loads once it has both ShardLeft and the new view, in either order. Without ShardLeft, it loads after
 // handoverMs.
 func TestShardIsHandedOver(t *testing.T) {
-	mine := OwnerChanged{Owned: true, Handover: true}
-	away := func() *Shard {
+	acquired := OwnerChanged{Owned: true, Handover: true}
+	unowned := func() *Shard {
 		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
 		coretest.One[TellNextOwner](t, s.SetOwned(coretest.StartMs, OwnerChanged{}))
 		return s
 	}
-	s := away()
-	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, mine))
+	s := unowned()
+	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, acquired))
 	coretest.None[LoadShard](t, s.Receive(coretest.StartMs+handoverMs-1, ShardTick{}))
 	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+handoverMs, ShardTick{}))
 
-	s = away()
-	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, mine))
+	s = unowned()
+	coretest.None[LoadShard](t, s.SetOwned(coretest.StartMs, acquired))
 	coretest.One[LoadShard](t, s.Receive(coretest.StartMs+1, ShardLeft{Shard: alice.Shard()}))
 
-	s = away()
+	s = unowned()
 	coretest.None[LoadShard](t, s.Receive(coretest.StartMs, ShardLeft{Shard: alice.Shard()}))
-	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs+1, mine))
+	coretest.One[LoadShard](t, s.SetOwned(coretest.StartMs+1, acquired))
 
-	r := newShardRig(t)
-	coretest.One[TellNextOwner](t, r.shard.SetOwned(r.nowMs, OwnerChanged{}))
-	r = newShardRig(t)
-	r.ask(alice, board.Point{X: 1, Y: 1})
-	coretest.None[TellNextOwner](t, r.shard.SetOwned(r.nowMs, OwnerChanged{}))
-	r.commit()
-	r.placed(r.open()...)
-	coretest.One[TellNextOwner](t, r.commit())
+	f := newShardFixture(t)
+	coretest.One[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{}))
+	f = newShardFixture(t)
+	f.request(alice, board.Point{X: 1, Y: 1})
+	coretest.None[TellNextOwner](t, f.shard.SetOwned(f.nowMs, OwnerChanged{}))
+	f.commit()
+	f.confirm(f.outbox()...)
+	coretest.One[TellNextOwner](t, f.commit())
 }

@@ -17,55 +17,55 @@ func ref(session int) SessionRef {
 	return SessionRef{Node: "a:1", Session: wire.SessionID(session)}
 }
 
-// userRig is a user core with the time and the rules of its messages.
-type userRig struct {
+// userFixture is a user core with the time and the rules of its messages.
+type userFixture struct {
 	t     *testing.T
 	user  *User
 	nowMs int64
 	rules *partition.Rules
 }
 
-func newUserRig(t *testing.T) *userRig {
-	return &userRig{t: t, user: New(alice, coretest.NodeA, 7, 0), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
+func newUserFixture(t *testing.T) *userFixture {
+	return &userFixture{t: t, user: New(alice, coretest.NodeA, 7, 0), nowMs: coretest.StartMs, rules: coretest.Rules(nil, nil)}
 }
 
-// loadedRig is a user whose row is loaded.
-func loadedRig(t *testing.T, row store.UserRow) *userRig {
-	r := newUserRig(t)
-	r.send(RegisterSession{User: alice, Session: ref(9)})
-	r.send(RowLoaded{Generation: 7, Row: row, Rules: r.rules})
-	return r
+// loadedFixture is a user whose row is loaded.
+func loadedFixture(t *testing.T, row store.UserRow) *userFixture {
+	f := newUserFixture(t)
+	f.send(RegisterSession{User: alice, Session: ref(9)})
+	f.send(RowLoaded{Generation: 7, Row: row, Rules: f.rules})
+	return f
 }
 
-func (r *userRig) send(m Message) []Effect { return slices.Clone(r.user.Receive(r.nowMs, m)) }
+func (f *userFixture) send(m Message) []Effect { return slices.Clone(f.user.Receive(f.nowMs, m)) }
 
-func (r *userRig) place(session int, turn, nonce uint64) []Effect {
-	return r.placeAt(session, turn, nonce, board.Point{X: 5, Y: 6}, 3)
+func (f *userFixture) place(session int, turn, nonce uint64) []Effect {
+	return f.placeAt(session, turn, nonce, board.Point{X: 5, Y: 6}, 3)
 }
 
-func (r *userRig) placeAt(session int, turn, nonce uint64, at board.Point, colour board.Colour) []Effect {
-	return r.send(PlaceTile{
-		Request: board.PlaceRequest{User: alice, Turn: turn, Nonce: nonce, At: at, Colour: colour}, ReplyTo: ref(session), Rules: r.rules,
+func (f *userFixture) placeAt(session int, turn, nonce uint64, at board.Point, colour board.Colour) []Effect {
+	return f.send(PlaceTile{
+		Request: board.PlaceRequest{User: alice, Turn: turn, Nonce: nonce, At: at, Colour: colour}, ReplyTo: ref(session), Rules: f.rules,
 	})
 }
 
 // recorded places a tile up to the moment when the shard has recorded it, and returns the user's new row.
-func (r *userRig) recorded(session int, turn, nonce uint64) store.UserRow {
-	r.t.Helper()
-	ask := coretest.One[RequestPlacement](r.t, r.place(session, turn, nonce))
+func (f *userFixture) recorded(session int, turn, nonce uint64) store.UserRow {
+	f.t.Helper()
+	request := coretest.One[RequestPlacement](f.t, f.place(session, turn, nonce))
 	row := store.UserRow{
-		Turn: ask.Turn, Nonce: ask.Nonce, At: ask.At, Colour: ask.Colour, AtMs: r.nowMs, SettingsVersion: r.rules.Version(), Node: coretest.NodeA.ID,
-		Ban: ask.Before.Ban,
+		Turn: request.Turn, Nonce: request.Nonce, At: request.At, Colour: request.Colour, AtMs: f.nowMs, SettingsVersion: f.rules.Version(), Node: coretest.NodeA.ID,
+		Ban: request.Before.Ban,
 	}
-	r.send(PlacementRecorded{Row: row})
+	f.send(PlacementRecorded{Row: row})
 	return row
 }
 
 // accepted brings a placement onto the board.
-func (r *userRig) accepted(session int, turn, nonce, sequence uint64) {
-	r.t.Helper()
-	row := r.recorded(session, turn, nonce)
-	r.send(PlacementApplied{Turn: row.Turn, Sequence: sequence, Rules: r.rules})
+func (f *userFixture) accepted(session int, turn, nonce, sequence uint64) {
+	f.t.Helper()
+	row := f.recorded(session, turn, nonce)
+	f.send(PlacementApplied{Turn: row.Turn, Sequence: sequence, Rules: f.rules})
 }
 
 func wantAnswer(t *testing.T, effects []Effect, session int, verdict board.Verdict, code board.Code) board.PlaceOutcome {

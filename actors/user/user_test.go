@@ -40,12 +40,12 @@ func TestUserRefusesBeforeRecording(t *testing.T) {
 		{"last turn, another nonce", lastRow(), nil, 3, 34, p, 3, 60, board.CodeSuperseded, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := loadedRig(t, c.row)
+			f := loadedFixture(t, c.row)
 			if c.change != nil {
-				r.rules = coretest.Rules(nil, c.change)
+				f.rules = coretest.Rules(nil, c.change)
 			}
-			r.nowMs += c.afterS * 1000
-			effects := r.placeAt(1, c.turn, c.nonce, c.at, c.colour)
+			f.nowMs += c.afterS * 1000
+			effects := f.placeAt(1, c.turn, c.nonce, c.at, c.colour)
 			o := wantAnswer(t, effects, 1, board.VerdictRefused, c.want)
 			coretest.None[RequestPlacement](t, effects)
 			if o.WaitMs != c.waitMs || o.NextTurn != c.row.Turn+1 || o.Nonce != c.nonce || o.At != c.at {
@@ -71,28 +71,28 @@ func TestUserReadsItsRowAgain(t *testing.T) {
 		{"not accepted", 9, 99, board.VerdictRefused, board.CodeTurn},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := loadedRig(t, lastRow()) // its last turn is 3
-			r.user.node.Shared = true
-			effects := r.place(1, c.turn, c.nonce)
+			f := loadedFixture(t, lastRow()) // its last turn is 3
+			f.user.node.Shared = true
+			effects := f.place(1, c.turn, c.nonce)
 			coretest.None[Answer](t, effects)
 			coretest.One[RequestRow](t, effects)
-			coretest.None[RequestRow](t, r.place(2, 12, 12)) // came after the row was asked for
-			effects = r.send(RowLoaded{Generation: 7, Row: later, Rules: r.rules})
+			coretest.None[RequestRow](t, f.place(2, 12, 12)) // came after the row was asked for
+			effects = f.send(RowLoaded{Generation: 7, Row: later, Rules: f.rules})
 			wantAnswer(t, effects, 1, c.verdict, c.code)
 			coretest.One[RequestRow](t, effects) // for the second
-			r.send(RowLoaded{Generation: 7, Failed: true, Rules: r.rules})
-			effects = r.send(RowLoaded{Generation: 7, Row: later, Rules: r.rules})
+			f.send(RowLoaded{Generation: 7, Failed: true, Rules: f.rules})
+			effects = f.send(RowLoaded{Generation: 7, Row: later, Rules: f.rules})
 			coretest.None[Answer](t, effects)
-			if !r.user.loaded {
+			if !f.user.loaded {
 				t.Error("the user is not loaded after RowLoaded")
 			}
 		})
 	}
-	r := loadedRig(t, lastRow())
-	r.user.node.Shared = true
-	r.nowMs = coretest.StartMs // within the cooldown
-	coretest.One[RequestRow](t, r.place(1, 4, 44))
-	wantAnswer(t, r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules}), 1, board.VerdictRefused, board.CodeCooldown)
+	f := loadedFixture(t, lastRow())
+	f.user.node.Shared = true
+	f.nowMs = coretest.StartMs // within the cooldown
+	coretest.One[RequestRow](t, f.place(1, 4, 44))
+	wantAnswer(t, f.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: f.rules}), 1, board.VerdictRefused, board.CodeCooldown)
 }
 
 // A shorter cooldown also helps users who are waiting. A longer one does not extend their wait (I1).
@@ -109,12 +109,12 @@ func TestUserCooldownOverChanges(t *testing.T) {
 		{"cut and raised again", []int64{2000, 60_000}, 2000, board.CodeOK},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := loadedRig(t, lastRow())
+			f := loadedFixture(t, lastRow())
 			for _, ms := range c.to {
-				r.rules = coretest.Rules(r.rules, func(s *board.Settings) { s.CooldownMs = ms })
+				f.rules = coretest.Rules(f.rules, func(s *board.Settings) { s.CooldownMs = ms })
 			}
-			r.nowMs += c.after
-			effects := r.place(1, 4, 44)
+			f.nowMs += c.after
+			effects := f.place(1, 4, 44)
 			if c.want == board.CodeOK {
 				coretest.One[RequestPlacement](t, effects)
 				return
@@ -124,43 +124,43 @@ func TestUserCooldownOverChanges(t *testing.T) {
 	}
 }
 
-func TestUserAnswersARetryAlike(t *testing.T) {
-	r := loadedRig(t, store.UserRow{})
-	r.accepted(1, 1, 11, 5)
+func TestUserRepeatsItsAnswerToARetry(t *testing.T) {
+	f := loadedFixture(t, store.UserRow{})
+	f.accepted(1, 1, 11, 5)
 	for _, turn := range []uint64{1, 0} {
-		o := wantAnswer(t, r.place(2, turn, 11), 2, board.VerdictAccepted, board.CodeOK)
+		o := wantAnswer(t, f.place(2, turn, 11), 2, board.VerdictAccepted, board.CodeOK)
 		if o.Sequence != 5 || o.Turn != 1 || o.NextTurn != 2 || o.Chunk != o.At.Chunk() {
 			t.Errorf("a retry with turn %d got %+v, want the first answer", turn, o)
 		}
 	}
-	r.nowMs += 10_000
-	coretest.One[RequestPlacement](t, r.place(1, 2, 22))
-	if o := wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictAccepted, board.CodeOK); o.Sequence != 5 {
+	f.nowMs += 10_000
+	coretest.One[RequestPlacement](t, f.place(1, 2, 22))
+	if o := wantAnswer(t, f.place(3, 1, 11), 3, board.VerdictAccepted, board.CodeOK); o.Sequence != 5 {
 		t.Errorf("a retry during the next placement got %+v, want sequence 5", o)
 	}
-	r.send(PlacementRecorded{Row: store.UserRow{Turn: 2, Nonce: 22, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}})
-	wantAnswer(t, r.place(3, 1, 11), 3, board.VerdictRefused, board.CodeSuperseded)
+	f.send(PlacementRecorded{Row: store.UserRow{Turn: 2, Nonce: 22, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}})
+	wantAnswer(t, f.place(3, 1, 11), 3, board.VerdictRefused, board.CodeSuperseded)
 }
 
-func TestUserJoinsCopies(t *testing.T) {
-	r := loadedRig(t, store.UserRow{})
-	row := r.recorded(1, 1, 11)
-	if e := r.place(2, 1, 11); len(e) != 0 {
+func TestRetriesJoinAnUnfinishedPlacement(t *testing.T) {
+	f := loadedFixture(t, store.UserRow{})
+	row := f.recorded(1, 1, 11)
+	if e := f.place(2, 1, 11); len(e) != 0 {
 		t.Fatalf("a retry of a pending placement caused %+v, want nothing yet", e)
 	}
-	r.place(2, 1, 11) // once more on the same session: one answer
-	wantAnswer(t, r.place(3, 1, 12), 3, board.VerdictRefused, board.CodeSuperseded)
-	wantAnswer(t, r.place(3, 2, 12), 3, board.VerdictRefused, board.CodeBusy)
-	wantAnswer(t, r.place(3, 0, 12), 3, board.VerdictRefused, board.CodeBusy)
+	f.place(2, 1, 11) // once more on the same session: one answer
+	wantAnswer(t, f.place(3, 1, 12), 3, board.VerdictRefused, board.CodeSuperseded)
+	wantAnswer(t, f.place(3, 2, 12), 3, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.place(3, 0, 12), 3, board.VerdictRefused, board.CodeBusy)
 
-	overdue := r.send(PlacementDelayed{Turn: 1, Rules: r.rules})
+	delayed := f.send(PlacementDelayed{Turn: 1, Rules: f.rules})
 	for _, session := range []int{1, 2} {
-		if o := wantAnswer(t, overdue, session, board.VerdictCharged, board.CodeOK); o.Turn != 1 || o.Sequence != 0 {
+		if o := wantAnswer(t, delayed, session, board.VerdictCharged, board.CodeOK); o.Turn != 1 || o.Sequence != 0 {
 			t.Errorf("got %+v, want turn 1 without a sequence", o)
 		}
 	}
-	wantAnswer(t, r.place(4, 0, 11), 4, board.VerdictCharged, board.CodeOK)
-	placed := r.send(PlacementApplied{Turn: row.Turn, Sequence: 2, Rules: r.rules})
+	wantAnswer(t, f.place(4, 0, 11), 4, board.VerdictCharged, board.CodeOK)
+	placed := f.send(PlacementApplied{Turn: row.Turn, Sequence: 2, Rules: f.rules})
 	for _, session := range []int{1, 2, 4, 9} { // session 9 is registered, so it gets the result too
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
 	}
@@ -170,184 +170,184 @@ func TestUserJoinsCopies(t *testing.T) {
 }
 
 func TestUserBounds(t *testing.T) {
-	r := newUserRig(t)
+	f := newUserFixture(t)
 	for i := range waitingMax {
-		if n := len(coretest.Only[Answer](r.place(i, 1, uint64(i)))); n != 0 {
+		if n := len(coretest.Only[Answer](f.place(i, 1, uint64(i)))); n != 0 {
 			t.Fatal("answered before the row was loaded")
 		}
 	}
-	wantAnswer(t, r.place(99, 1, 99), 99, board.VerdictRefused, board.CodeBusy)
-	wantAnswer(t, r.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.place(99, 1, 99), 99, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 
-	r = loadedRig(t, store.UserRow{})
+	f = loadedFixture(t, store.UserRow{})
 	for i := range retriesMax {
-		r.place(100+i, 1, 11)
+		f.place(100+i, 1, 11)
 	}
-	wantAnswer(t, r.place(99, 1, 11), 99, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.place(99, 1, 11), 99, board.VerdictRefused, board.CodeBusy)
 	for i := range SessionsMax + 3 {
-		r.send(RegisterSession{User: alice, Session: ref(1000 + i), Rules: r.rules})
+		f.send(RegisterSession{User: alice, Session: ref(1000 + i), Rules: f.rules})
 	}
-	if n := len(r.user.sessions); n != SessionsMax {
+	if n := len(f.user.sessions); n != SessionsMax {
 		t.Errorf("%d sessions, want %d", n, SessionsMax)
 	}
 	for i := range bansMax {
-		r.send(SetBan{User: alice, UntilMs: int64(i), ReplyTo: ref(50)})
+		f.send(SetBan{User: alice, UntilMs: int64(i), ReplyTo: ref(50)})
 	}
-	wantAnswer(t, r.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(98)}), 98, board.VerdictRefused, board.CodeBusy)
 }
 
 func TestUserReloadAnswersUnknown(t *testing.T) {
-	r := loadedRig(t, store.UserRow{})
-	r.recorded(1, 1, 11)
-	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
-	effects := r.send(Reload{Generation: 8})
+	f := loadedFixture(t, store.UserRow{})
+	f.recorded(1, 1, 11)
+	f.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
+	effects := f.send(Reload{Generation: 8})
 	if o := wantAnswer(t, effects, 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 {
 		t.Errorf("got %+v, want turn 1 and nonce 11", o)
 	}
 	wantAnswer(t, effects, 2, board.VerdictUnknown, board.CodeOK)
-	if ask := coretest.One[RequestRow](t, effects); ask.Generation != 8 {
-		t.Errorf("asked for the row of generation %d, want 8", ask.Generation)
+	if request := coretest.One[RequestRow](t, effects); request.Generation != 8 {
+		t.Errorf("asked for the row of generation %d, want 8", request.Generation)
 	}
-	r.place(3, 1, 11)
-	if e := r.send(RowLoaded{Generation: 7, Rules: r.rules}); len(e) != 0 {
+	f.place(3, 1, 11)
+	if e := f.send(RowLoaded{Generation: 7, Rules: f.rules}); len(e) != 0 {
 		t.Fatalf("a row of an earlier generation caused %+v, want nothing", e)
 	}
-	row := store.UserRow{Turn: 1, Nonce: 11, At: board.Point{X: 5, Y: 6}, Colour: 3, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}
-	effects = r.send(RowLoaded{Generation: 8, Row: row, Pending: true, Rules: r.rules})
+	row := store.UserRow{Turn: 1, Nonce: 11, At: board.Point{X: 5, Y: 6}, Colour: 3, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}
+	effects = f.send(RowLoaded{Generation: 8, Row: row, Pending: true, Rules: f.rules})
 	coretest.None[Answer](t, effects)
-	wantAnswer(t, r.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: r.rules}), 3, board.VerdictAccepted, board.CodeOK)
+	wantAnswer(t, f.send(PlacementApplied{Turn: 1, Sequence: 4, Rules: f.rules}), 3, board.VerdictAccepted, board.CodeOK)
 }
 
 // A restarted user actor must not request a second placement while the first is unfinished.
 func TestUserTakesOverAnUnfinishedPlacement(t *testing.T) {
-	r := newUserRig(t)
-	r.place(1, 1, 11)
-	effects := r.send(RowLoaded{Generation: 7, Unrecorded: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: r.rules})
+	f := newUserFixture(t)
+	f.place(1, 1, 11)
+	effects := f.send(RowLoaded{Generation: 7, Unrecorded: &store.Pending{User: alice, Turn: 1, Nonce: 11}, Rules: f.rules})
 	coretest.None[RequestPlacement](t, effects)
-	wantAnswer(t, r.place(2, 1, 12), 2, board.VerdictRefused, board.CodeBusy)
-	wantAnswer(t, r.send(PlacementRejected{Turn: 1, Code: board.CodeBusy, WaitMs: 5}), 1, board.VerdictRefused, board.CodeBusy)
-	coretest.One[RequestPlacement](t, r.place(1, 1, 11))
+	wantAnswer(t, f.place(2, 1, 12), 2, board.VerdictRefused, board.CodeBusy)
+	wantAnswer(t, f.send(PlacementRejected{Turn: 1, Code: board.CodeBusy, WaitMs: 5}), 1, board.VerdictRefused, board.CodeBusy)
+	coretest.One[RequestPlacement](t, f.place(1, 1, 11))
 }
 
 // If the outcome of a commit stays unknown, clients get "unknown" first and the final answer later (I8).
 func TestUserAnswersUnknown(t *testing.T) {
-	r := loadedRig(t, store.UserRow{})
-	ask := coretest.One[RequestPlacement](t, r.place(1, 1, 11))
-	if o := wantAnswer(t, r.send(OutcomeUnknown{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != ask.At {
+	f := loadedFixture(t, store.UserRow{})
+	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
+	if o := wantAnswer(t, f.send(OutcomeUnknown{Turn: 1}), 1, board.VerdictUnknown, board.CodeOK); o.Turn != 1 || o.Nonce != 11 || o.At != request.At {
 		t.Errorf("got %+v, want the turn, nonce and tile of the request", o)
 	}
-	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1}))
-	wantAnswer(t, r.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
-	wantAnswer(t, r.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
-	r.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: ask.At, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}})
-	coretest.None[Answer](t, r.place(4, 1, 11))
-	coretest.None[Answer](t, r.send(OutcomeUnknown{Turn: 1})) // too late: it is durable
-	placed := r.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: r.rules})
+	coretest.None[Answer](t, f.send(OutcomeUnknown{Turn: 1}))
+	wantAnswer(t, f.place(2, 1, 11), 2, board.VerdictUnknown, board.CodeOK)
+	wantAnswer(t, f.place(3, 1, 12), 3, board.VerdictRefused, board.CodeBusy)
+	f.send(PlacementRecorded{Row: store.UserRow{Turn: 1, Nonce: 11, At: request.At, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}})
+	coretest.None[Answer](t, f.place(4, 1, 11))
+	coretest.None[Answer](t, f.send(OutcomeUnknown{Turn: 1})) // too late: it is durable
+	placed := f.send(PlacementApplied{Turn: 1, Sequence: 3, Rules: f.rules})
 	for _, session := range []int{1, 2, 4} {
 		wantAnswer(t, placed, session, board.VerdictAccepted, board.CodeOK)
 	}
 }
 
 func TestUserRowCannotBeRead(t *testing.T) {
-	r := newUserRig(t)
-	coretest.One[RequestRow](t, r.send(RegisterSession{User: alice, Session: ref(9)}))
-	r.place(1, 1, 11)
-	r.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
-	effects := r.send(RowLoaded{Generation: 7, Failed: true, Rules: r.rules})
+	f := newUserFixture(t)
+	coretest.One[RequestRow](t, f.send(RegisterSession{User: alice, Session: ref(9)}))
+	f.place(1, 1, 11)
+	f.send(SetBan{User: alice, UntilMs: 5, ReplyTo: ref(2)})
+	effects := f.send(RowLoaded{Generation: 7, Failed: true, Rules: f.rules})
 	wantAnswer(t, effects, 1, board.VerdictRefused, board.CodeStore)
 	wantAnswer(t, effects, 2, board.VerdictRefused, board.CodeStore)
 	coretest.None[RequestRow](t, effects) // the shard asks again, at its own pace
-	effects = r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules})
+	effects = f.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: f.rules})
 	if s := coretest.One[TellStatus](t, effects).Status; s.Turn != 4 || s.WaitMs != 10_000 {
 		t.Errorf("status %+v, want turn 4 and a wait of 10 s", s)
 	}
 }
 
 func TestUserBans(t *testing.T) {
-	r := loadedRig(t, store.UserRow{})
-	ask := coretest.One[RequestPlacement](t, r.place(1, 1, 11))
-	if e := r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(2)}); len(e) != 0 {
+	f := loadedFixture(t, store.UserRow{})
+	request := coretest.One[RequestPlacement](t, f.place(1, 1, 11))
+	if e := f.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(2)}); len(e) != 0 {
 		t.Fatalf("a ban is written while a placement is on its way: %+v", e)
 	}
-	row := store.UserRow{Turn: 1, Nonce: 11, At: ask.At, Colour: ask.Colour, AtMs: r.nowMs, SettingsVersion: 1, Node: 1}
-	r.send(PlacementRecorded{Row: row})
-	effects := r.send(PlacementApplied{Turn: 1, Sequence: 6, Rules: r.rules})
+	row := store.UserRow{Turn: 1, Nonce: 11, At: request.At, Colour: request.Colour, AtMs: f.nowMs, SettingsVersion: 1, Node: 1}
+	f.send(PlacementRecorded{Row: row})
+	effects := f.send(PlacementApplied{Turn: 1, Sequence: 6, Rules: f.rules})
 	row.Sequence = 6
 	if ban := coretest.One[RequestBan](t, effects); ban.Before != row || ban.UntilMs != coretest.StartMs+99 {
 		t.Fatalf("ban %+v, want it on top of %+v", ban, row)
 	}
-	r.nowMs += 20_000
-	wantAnswer(t, r.place(1, 2, 22), 1, board.VerdictRefused, board.CodeBusy) // until the ban is written
+	f.nowMs += 20_000
+	wantAnswer(t, f.place(1, 2, 22), 1, board.VerdictRefused, board.CodeBusy) // until the ban is written
 
-	r.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(3)})
-	r.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(4)})
-	coretest.None[Answer](t, r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(7), Rules: r.rules})) // meant for an earlier actor
-	effects = r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(2), Rules: r.rules})
+	f.send(SetBan{User: alice, UntilMs: 7, ReplyTo: ref(3)})
+	f.send(SetBan{User: alice, UntilMs: coretest.StartMs + 99, ReplyTo: ref(4)})
+	coretest.None[Answer](t, f.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(7), Rules: f.rules})) // meant for an earlier actor
+	effects = f.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(2), Rules: f.rules})
 	wantAnswer(t, effects, 2, board.VerdictAccepted, board.CodeOK)
 	if n := len(coretest.Only[Answer](effects)); n != 1 {
 		t.Fatalf("%d bans are answered, want only the durable one", n)
 	}
-	wantAnswer(t, r.send(BanRefused{To: ref(3), Code: board.CodeBusy}), 3, board.VerdictRefused, board.CodeBusy)
-	effects = r.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(4), Rules: r.rules})
+	wantAnswer(t, f.send(BanRefused{To: ref(3), Code: board.CodeBusy}), 3, board.VerdictRefused, board.CodeBusy)
+	effects = f.send(BanWritten{UntilMs: coretest.StartMs + 99, To: ref(4), Rules: f.rules})
 	wantAnswer(t, effects, 4, board.VerdictAccepted, board.CodeOK)
 	if s := coretest.One[TellStatus](t, effects).Status; s.BannedUntil != 0 { // the ban has ended
 		t.Errorf("status %+v, want no ban", s)
 	}
-	coretest.One[RequestPlacement](t, r.place(1, 2, 22))
+	coretest.One[RequestPlacement](t, f.place(1, 2, 22))
 }
 
 // A restarted actor keeps its mailbox, which may hold an outdated row that the previous core requested.
 func TestUserIgnoresRowsOfEarlierInstances(t *testing.T) {
-	r := newUserRig(t)
-	r.user = New(alice, coretest.NodeA, 7, 2)
-	if ask := coretest.One[RequestRow](t, r.place(1, 2, 22)); ask.Instance != 2 {
-		t.Fatalf("Instance = %d, want 2", ask.Instance)
+	f := newUserFixture(t)
+	f.user = New(alice, coretest.NodeA, 7, 2)
+	if request := coretest.One[RequestRow](t, f.place(1, 2, 22)); request.Instance != 2 {
+		t.Fatalf("Instance = %d, want 2", request.Instance)
 	}
-	if effects := r.send(RowLoaded{Generation: 7, Instance: 1, Rules: r.rules}); len(effects) != 0 {
+	if effects := f.send(RowLoaded{Generation: 7, Instance: 1, Rules: f.rules}); len(effects) != 0 {
 		t.Fatalf("a row for an earlier instance caused %+v, want nothing", effects)
 	}
-	effects := r.send(RowLoaded{Generation: 7, Instance: 2, Row: lastRow(), Rules: r.rules})
+	effects := f.send(RowLoaded{Generation: 7, Instance: 2, Row: lastRow(), Rules: f.rules})
 	coretest.None[RequestPlacement](t, effects)
 }
 
 func TestUserIdle(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		rig  func(*userRig)
-		want bool
+		name  string
+		setUp func(*userFixture)
+		want  bool
 	}{
-		{"nothing known", func(*userRig) {}, true},
-		{"row asked for", func(r *userRig) { r.place(1, 1, 1) }, false},
-		{"ready", func(r *userRig) {
-			r.place(1, 2, 1)
-			r.send(RowLoaded{Generation: 7, Rules: r.rules})
+		{"nothing known", func(*userFixture) {}, true},
+		{"row asked for", func(f *userFixture) { f.place(1, 1, 1) }, false},
+		{"ready", func(f *userFixture) {
+			f.place(1, 2, 1)
+			f.send(RowLoaded{Generation: 7, Rules: f.rules})
 		}, true},
-		{"cooling down", func(r *userRig) {
-			r.place(1, 1, 1)
-			r.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: r.rules})
+		{"cooling down", func(f *userFixture) {
+			f.place(1, 1, 1)
+			f.send(RowLoaded{Generation: 7, Row: lastRow(), Rules: f.rules})
 		}, false},
-		{"placing", func(r *userRig) {
-			r.place(1, 1, 1)
-			r.send(RowLoaded{Generation: 7, Rules: r.rules})
+		{"placing", func(f *userFixture) {
+			f.place(1, 1, 1)
+			f.send(RowLoaded{Generation: 7, Rules: f.rules})
 		}, false},
-		{"a session", func(r *userRig) {
-			r.send(RegisterSession{User: alice, Session: ref(1)})
-			r.send(RowLoaded{Generation: 7, Rules: r.rules})
+		{"a session", func(f *userFixture) {
+			f.send(RegisterSession{User: alice, Session: ref(1)})
+			f.send(RowLoaded{Generation: 7, Rules: f.rules})
 		}, true}, // the shard keeps the session
-		{"a session that left", func(r *userRig) {
-			r.send(RegisterSession{User: alice, Session: ref(1)})
-			r.send(RowLoaded{Generation: 7, Rules: r.rules})
-			r.send(ForgetSession{User: alice, Session: ref(1)})
+		{"a session that left", func(f *userFixture) {
+			f.send(RegisterSession{User: alice, Session: ref(1)})
+			f.send(RowLoaded{Generation: 7, Rules: f.rules})
+			f.send(ForgetSession{User: alice, Session: ref(1)})
 		}, true},
-		{"a ban", func(r *userRig) {
-			r.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(1)})
-			r.send(RowLoaded{Generation: 7, Rules: r.rules})
+		{"a ban", func(f *userFixture) {
+			f.send(SetBan{User: alice, UntilMs: 1, ReplyTo: ref(1)})
+			f.send(RowLoaded{Generation: 7, Rules: f.rules})
 		}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := newUserRig(t)
-			c.rig(r)
-			if got := coretest.One[IdleReply](t, r.send(GetIdle{Messages: 4, Rules: r.rules})); got.Idle != c.want || got.Messages != 4 {
+			f := newUserFixture(t)
+			c.setUp(f)
+			if got := coretest.One[IdleReply](t, f.send(GetIdle{Messages: 4, Rules: f.rules})); got.Idle != c.want || got.Messages != 4 {
 				t.Errorf("idle %+v, want %v", got, c.want)
 			}
 		})
@@ -360,14 +360,14 @@ func TestUserLeaves(t *testing.T) {
 	for i, forwarded := range []bool{false, true} {
 		u.Receive(0, PlaceTile{Request: board.PlaceRequest{User: "user", Turn: 1, Nonce: uint64(i)}, ReplyTo: SessionRef{Session: 1}, Forwarded: forwarded})
 	}
-	onward, effects := u.Leave()
-	if len(onward) != 1 || !onward[0].(PlaceTile).Forwarded || onward[0].(PlaceTile).Request.Nonce != 0 {
-		t.Errorf("forwarded %+v, want only the first request, marked", onward)
+	toForward, effects := u.Leave()
+	if len(toForward) != 1 || !toForward[0].(PlaceTile).Forwarded || toForward[0].(PlaceTile).Request.Nonce != 0 {
+		t.Errorf("forwarded %+v, want only the first request, marked", toForward)
 	}
 	if len(effects) != 1 || effects[0].(Answer).Outcome.Code != board.CodeBusy || effects[0].(Answer).Outcome.Nonce != 1 {
 		t.Errorf("got %+v, want busy for the second request", effects)
 	}
-	if onward, effects = u.Leave(); len(onward)+len(effects) != 0 {
-		t.Errorf("a second Leave returned %+v and %+v, want nothing", onward, effects)
+	if toForward, effects = u.Leave(); len(toForward)+len(effects) != 0 {
+		t.Errorf("a second Leave returned %+v and %+v, want nothing", toForward, effects)
 	}
 }
