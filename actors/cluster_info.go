@@ -67,7 +67,8 @@ func (s *System) Cluster(context.Context) board.ClusterReport {
 	}}
 	s.eachPeerStatus(func(address string, peer *peerStatus) {
 		reports[address] = board.NodeReport{
-			Heard: true, Ready: peer.Ready, SkewMs: peer.skewMs(s.config.Clock.Read()), Sessions: peer.Sessions, Online: peer.Online, Regions: peer.Regions, Blocks: peer.BlocksLoaded,
+			Heard: true, Ready: peer.Ready, SkewMs: peer.skewMs(s.config.Clock.Read()),
+			Sessions: peer.Sessions, Online: peer.Online, Regions: peer.Regions, Blocks: peer.BlocksLoaded,
 			Users: peer.Users, SettingsVersion: peer.SettingsVersion,
 		}
 	})

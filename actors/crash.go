@@ -7,8 +7,8 @@ import "github.com/placed-board/placed/store"
 const (
 	// CrashBeforeShardCommit: nothing is durable. The client's retry is a new placement.
 	CrashBeforeShardCommit = "before-shard-commit"
-	// CrashAfterShardCommit: the placement is in the outbox, but the shard has not heard the store's answer. Its next owner finds the
-	// placement and sends it to its block. The client's retry joins it and hears "accepted".
+	// CrashAfterShardCommit: the placement is in the outbox, but the shard has not received the store's answer. Its next owner finds the
+	// placement and sends it to its block. The client's retry joins it and gets "accepted".
 	CrashAfterShardCommit = "after-shard-commit"
 	// CrashBeforeBlockCommit: the placement has reached its region, but only in memory. The outbox still has it, as above.
 	CrashBeforeBlockCommit = "before-block-commit"

@@ -163,7 +163,9 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.", func() float64 { return float64(s.subscriberTotals().Lagging) })
 	counter("placed_ws_lags_total", "Times that a session's socket was full.", func(c feed.SubscriberCounters) int64 { return c.Lags })
 	counter("placed_ws_recoveries_total", "Times that a lagging session caught up.", func(c feed.SubscriberCounters) int64 { return c.Recoveries })
-	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 { return c.RepliesDropped })
+	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.", func(c feed.SubscriberCounters) int64 {
+		return c.RepliesDropped
+	})
 	counter("placed_resync_requests_total", "Repairs asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Repairs })
 	counter("placed_resumes_total", "Resumes asked for by clients.", func(c feed.SubscriberCounters) int64 { return c.Resumes })
 }

@@ -45,7 +45,7 @@ func (s *System) eachNotReady(visit func(reason notReady, text string)) {
 	s.state.mu.Lock()
 	blocks, shards, health := len(s.state.missingBlocks), 0, s.state.health
 	for i, version := range s.state.shardSettings {
-		if version == 0 && s.router.ownership.ShardOwner(i) == s.node.Address {
+		if version == 0 && s.router.ownsShard(i) {
 			shards++
 		}
 	}

@@ -77,6 +77,7 @@ func (r *regionRates) Collect(metrics chan<- prometheus.Metric) {
 	list := slices.DeleteFunc(r.regions(context.Background()), func(report board.RegionReport) bool { return report.Owner != r.self })
 	slices.SortStableFunc(list, func(a, b board.RegionReport) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
 	for _, report := range list[:min(len(list), regionRatesMax)] {
-		metrics <- prometheus.MustNewConstMetric(r.desc, prometheus.GaugeValue, report.PerSecond, fmt.Sprintf("%02d", report.Col), fmt.Sprintf("%02d", report.Row))
+		col, row := fmt.Sprintf("%02d", report.Col), fmt.Sprintf("%02d", report.Row)
+		metrics <- prometheus.MustNewConstMetric(r.desc, prometheus.GaugeValue, report.PerSecond, col, row)
 	}
 }

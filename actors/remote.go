@@ -127,7 +127,7 @@ func (s *System) receiveJobRequest(m envelope.JobRequest) {
 	}
 	ops := s.router.shards[board.OpsShard]
 	switch {
-	case s.router.ownership.ShardOwner(board.OpsShard) != s.node.Address:
+	case !s.router.ownsShard(board.OpsShard):
 		reply(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
 		s.env.Send(ops, user.GetJobs{Reply: func(jobs []board.Job) { reply(jobs, nil) }})
@@ -158,7 +158,7 @@ func (s *System) reportNonMember(address string) {
 	s.nonMemberAddress.Store(&address) // first, because Readiness reads it as soon as the time is set
 	last := s.nonMemberAtMs.Swap(max(mono, 1))
 	if last == 0 || mono-last > nonMemberMs {
-		s.log.Warn("a node that this one does not see as a member has written to the board; nodes of one board have to join each other (--join)", "node", address)
+		s.log.Warn("a node outside the cluster has written to the board; all nodes of a board must join each other (--join)", "node", address)
 	}
 }
 

@@ -68,7 +68,7 @@ func (s *System) receiveStatus(from string, m envelope.NodeStatus) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	for _, shard := range m.Shards {
-		if s.router.ownership.ShardOwner(shard.Shard) == s.node.Address {
+		if s.router.ownsShard(shard.Shard) {
 			continue // the status is older than this node's view
 		}
 		s.state.shardSettings[shard.Shard], s.state.pendingUnderOlder[shard.Shard] = shard.Version, shard.PendingUnderOlder
@@ -133,7 +133,7 @@ func (s *System) sendStatus(counts []feed.BlockCount) {
 	}
 	s.state.mu.Lock()
 	for i, version := range s.state.shardSettings {
-		if s.router.ownership.ShardOwner(i) == s.node.Address {
+		if s.router.ownsShard(i) {
 			status.Shards = append(status.Shards, envelope.ShardStatus{Shard: i, Version: version, PendingUnderOlder: s.state.pendingUnderOlder[i]})
 		}
 	}

@@ -92,22 +92,26 @@ func (r *router) toShardAt(address string, shard int, message any) {
 func (r *router) withoutCallback(message any) any {
 	switch m := message.(type) {
 	case user.StartJob:
-		return envelope.JobRequest{Job: m.Job, To: r.addExpiringWaiter(waiter{jobs: func(reply envelope.JobsReply) {
+		onReply := func(reply envelope.JobsReply) {
 			if err := reply.Err(); err != nil || len(reply.Jobs) == 0 {
 				m.Reply(m.Job, err)
 			} else {
 				m.Reply(reply.Jobs[0], nil)
 			}
-		}})}
+		}
+		return envelope.JobRequest{Job: m.Job, To: r.addExpiringWaiter(waiter{jobs: onReply})}
 	case user.GetJobs:
-		return envelope.JobRequest{List: true, To: r.addExpiringWaiter(waiter{jobs: func(reply envelope.JobsReply) {
+		onReply := func(reply envelope.JobsReply) {
 			if reply.Err() == nil {
 				m.Reply(reply.Jobs) // otherwise the caller times out
 			}
-		}})}
+		}
+		return envelope.JobRequest{List: true, To: r.addExpiringWaiter(waiter{jobs: onReply})}
 	}
 	return message
 }
+
+func (r *router) ownsShard(shard int) bool { return r.ownership.ShardOwner(shard) == r.node.Address }
 
 // tellNextOwner tells the current owner of a shard that this node has left it.
 func (r *router) tellNextOwner(shard int) {

@@ -45,8 +45,8 @@ func (s *System) announceServing() {
 	}
 }
 
-// updateServing makes the node give up what it owns while its clock is wrong (more than user.MaxClockSkewMs from the median of the members), or while
-// the other nodes reach the store and this one does not.
+// updateServing makes the node give up what it owns while its clock is wrong (more than user.MaxClockSkewMs from the median of the members),
+// or while the other nodes reach the store and this one does not.
 func (s *System) updateServing() {
 	clockWrong, storeFailing := s.checkClock(), s.checkStore()
 	if s.config.Role != RolePeer {

@@ -40,7 +40,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case *actor.Started:
 		a.core = user.NewShard(a.index, a.sys.node, a.sys.router.rules.Load(), a.sys.env.Random)
 		a.sys.generations[a.index].Store(a.core.Generation())
-		a.ownershipChanged(ctx, wallMs, user.OwnerChanged{Owned: a.sys.router.ownership.ShardOwner(a.index) == a.sys.node.Address})
+		a.ownershipChanged(ctx, wallMs, user.OwnerChanged{Owned: a.sys.router.ownsShard(a.index)})
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
 	case *actor.Restarting:
 		a.sys.metrics.restarts.WithLabelValues("shard").Inc()

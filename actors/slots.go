@@ -2,8 +2,8 @@ package actors
 
 import "sync"
 
-// slots is a semaphore that never blocks. It limits how many commits of a node are in flight (I7). A partition seals its commit only when it gets a slot.
-// So commits grow under load, and a single placement does not wait.
+// slots is a semaphore that never blocks. It limits how many commits of a node are in flight (I7). A partition seals its commit only when it
+// gets a slot. So commits grow under load, and a single placement does not wait.
 type slots struct {
 	mu      sync.Mutex // guards the fields below
 	limit   int

@@ -77,8 +77,8 @@ func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {
 	}
 }
 
-// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscriberTickMs. They are staggered, so that
-// the heartbeats of a crowd do not occupy all processors at once.
+// tickSubscribers sends feed.SubscriberTick to the subscribers that are due at this poll. Each is due every feed.SubscriberTickMs. They are
+// staggered, so that the heartbeats of a crowd do not occupy all processors at once.
 func (s *System) tickSubscribers(poll int) {
 	const groups = feed.SubscriberTickMs / feed.PollMs
 	for i := poll % groups; i < s.config.Subscribers; i += groups {

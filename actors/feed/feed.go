@@ -24,8 +24,8 @@ const (
 
 // Feed holds the node's copy of the board and makes one frame a tick. It is the core of the feed actor.
 //
-// Regions send PlacementsPublished. Feed applies them at the next tick, encodes the changes once, and gives the frame to all subscribers. If a message is
-// missing, it drops the later placements of that chunk and asks the region for an image.
+// Regions send PlacementsPublished. Feed applies them at the next tick, encodes the changes once, and gives the frame to all subscribers. If
+// a message is missing, it drops the later placements of that chunk and asks the region for an image.
 type Feed struct {
 	epoch       uint64
 	incarnation uint64

@@ -5,7 +5,7 @@ import (
 	"github.com/placed-board/placed/actors/user"
 )
 
-// A signed-in session registers with its user's actor, to hear of bans and of placements from the user's other sessions. Its own placements
+// A signed-in session registers with its user's actor, to be notified of bans and of placements from the user's other sessions. Its own placements
 // are answered without that.
 
 // registerSpreadMs is the time over which a crowd registers with a new owner. Each registration costs the owner a read from the store, and
@@ -15,7 +15,7 @@ const registerSpreadMs = 120_000
 // registration is the state of one session's registration.
 type registration struct {
 	sentMs    int64 // when the unanswered request was sent; 0 if there is none
-	answered  bool  // the client has heard its turn at least once
+	answered  bool  // the client has received its turn at least once
 	forgotten bool  // the shard has lost the registration
 }
 

@@ -237,7 +237,8 @@ func CheckJob(j *board.Job) error {
 		return fmt.Errorf("actors: start job: %w: user %q is not the first of the users", board.ErrRefused, j.User)
 	}
 	if r := j.Rect; !r.Valid() && j.Undoes == "" {
-		return fmt.Errorf("actors: start job: %w: the rectangle (%d,%d %dx%d) does not lie within 0..%d", board.ErrRefused, r.X, r.Y, r.Width, r.Height, board.SideMax-1)
+		return fmt.Errorf("actors: start job: %w: the rectangle (%d,%d %dx%d) does not lie within 0..%d",
+			board.ErrRefused, r.X, r.Y, r.Width, r.Height, board.SideMax-1)
 	}
 	return nil
 }

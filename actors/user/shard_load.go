@@ -33,7 +33,8 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	s.loaded = true
 	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	s.conflict.Loaded()
-	s.commits.Version, s.obeyedVersion, s.lastAtMs = m.Head.Version, m.Head.Owner.SettingsVersion, state.LastAtMs
+	s.commits.Version = m.Head.Version
+	s.obeyedVersion, s.lastAtMs = m.Head.Owner.SettingsVersion, state.LastAtMs
 	if err := s.jobs.load(m.Jobs); err != nil {
 		s.emit(ReportProblem{What: "load the jobs", Err: err})
 	}
@@ -110,6 +111,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
+	// The row that was read can be ahead of the shard, or behind it.
 	latest := s.users[m.User]
 	if latest != nil && latest.state < entryRecorded {
 		loaded.Unrecorded = &latest.Pending
@@ -141,7 +143,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 	}
 }
 
-// newestBan returns the ban that the user's next placement will meet. That includes queued bans, because a commit writes them first.
+// newestBan returns the ban that applies to the user's next placement. That includes queued bans, because a commit writes them first.
 func (s *Shard) newestBan(read RowRead, changes *rowChanges) store.Ban {
 	newest := read.Row.Ban
 	if changes.hasBan {

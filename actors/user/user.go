@@ -168,6 +168,7 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		return
 	}
 	code, wait := u.check(wallMs, r, m.Rules)
+	// A second owner may have accepted this very turn. With an outdated row, its retry would look like a wrong turn or a running cooldown.
 	needsFreshRow := code == board.CodeTurn || code == board.CodeCooldown && r.Turn != 0
 	if needsFreshRow && u.rereadBeforeRefusing(m) {
 		return
