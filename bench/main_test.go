@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -192,6 +193,22 @@ func TestStormAgainstARealNode(t *testing.T) {
 				t.Errorf("%s: no line on %s:\n%s", loop, line, stdout)
 			}
 		}
+	}
+	t.Run("ended early", func(t *testing.T) { testStormEndedEarly(t, node.URL) })
+}
+
+// bench restart ends its first storm when the journals are long enough. It must not wait for the planned end.
+func testStormEndedEarly(t *testing.T, url string) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	st, err := (&targetFlags{URL: url}).open(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	flags := quietStorm(1, time.Hour)
+	flags.Users, flags.ClosedLoop = 2, true
+	if _, err := flags.storm(ctx, st, stormExtras{beside: endAfter(1)}); err != nil {
+		t.Fatal(err)
 	}
 }
 

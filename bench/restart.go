@@ -184,20 +184,25 @@ func (c *restartCommand) fill(ctx context.Context, st *stage, report *measure.Re
 	}
 	flags := quietStorm(c.Seed, fillWait)
 	flags.Users, flags.ClosedLoop = fillUsers, true
-	run, err := flags.storm(ctx, st, stormExtras{name: "fill", beside: func(ctx context.Context, s *load.Storm) error {
-		defer s.EndEarly()
-		for s.Accepted() < c.Placements {
-			if err := pause(ctx, fillPollEvery); err != nil {
-				return err
-			}
-		}
-		return nil
-	}})
+	run, err := flags.storm(ctx, st, stormExtras{name: "fill", beside: endAfter(c.Placements)})
 	if err != nil {
 		return fmt.Errorf("fill the journals: %w", err)
 	}
 	report.Checks = append(report.Checks, run.checks...)
 	return nil
+}
+
+// endAfter returns a task that ends a closed-loop storm once n placements are accepted.
+func endAfter(n int64) func(context.Context, *load.Storm) error {
+	return func(ctx context.Context, s *load.Storm) error {
+		defer s.EndEarly()
+		for s.Accepted() < n {
+			if err := pause(ctx, fillPollEvery); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 func (c *restartCommand) fillCassandra(ctx context.Context, st *stage, report *measure.Report, table *measure.Table, out *output) error {

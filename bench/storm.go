@@ -245,7 +245,8 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	}
 	err = s.Run(ctx)
 	endRun()
-	if err != nil {
+	endedEarly := f.ClosedLoop && time.Since(s.Start()) < plan.Warmup+plan.Duration
+	if err != nil || endedEarly {
 		endWindow()
 	}
 	beside.Wait()
