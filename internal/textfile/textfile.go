@@ -99,9 +99,10 @@ func ReadFile(path string) ([]byte, Encoding, error) {
 		return nil, "", err
 	}
 	defer file.Close()
-	r := NewReader(io.LimitReader(file, BytesMax+1))
+	limited := &io.LimitedReader{R: file, N: BytesMax + 1}
+	r := NewReader(limited)
 	text, err := io.ReadAll(r)
-	if err == nil && len(text) > BytesMax {
+	if limited.N == 0 { // count the file's bytes, because decoding can shorten the text
 		err = fmt.Errorf("the file has more than %d MiB", BytesMax>>20)
 	}
 	if err != nil {

@@ -92,6 +92,12 @@ func TestReadFileIsBounded(t *testing.T) {
 			t.Errorf("the error does not name the file: %v", err)
 		}
 	}
+	if err := os.WriteFile(path, []byte("\r\n"+strings.Repeat("a", BytesMax)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if text, _, err := ReadFile(path); err == nil {
+		t.Errorf("an oversized file with a Windows line end was truncated to %d bytes, want an error", len(text))
+	}
 	if _, _, err := ReadFile(t.TempDir()); err == nil {
 		t.Error("a folder was read")
 	}
