@@ -16,8 +16,7 @@ const ackInsertsMax = 3.0
 // runAckPairs alternates pairs of plain conditional inserts in sequence and an open-loop storm, at the same rate.
 func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
 	pairs := max(c.Pairs, 1)
-	table := &measure.Table{Title: fmt.Sprintf("at %g/s, from when they were due", c.Rate), Columns: append(measure.SummaryColumns("pair"), "ratio of p99")}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable(fmt.Sprintf("at %g/s, from when they were due", c.Rate), measure.SummaryColumns("pair", "ratio of p99"))
 	var ratios, p99s, inserts []float64
 	var checks [][]measure.Check
 	for pair := range pairs {
@@ -36,18 +35,15 @@ func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measu
 		ratios = append(ratios, float64(response.P99)/float64(max(1, base.P99)))
 		p99s, inserts = append(p99s, float64(response.P99)), append(inserts, float64(base.P99))
 		table.AddSummary(fmt.Sprintf("%d, two inserts", pair+1), base)
-		table.AddSummary(fmt.Sprintf("%d, acknowledgement", pair+1), response)
-		row := &table.Rows[len(table.Rows)-1]
-		*row = append(*row, fmt.Sprintf("%.3f", ratios[pair]))
+		table.AddSummary(fmt.Sprintf("%d, acknowledgement", pair+1), response, fmt.Sprintf("%.3f", ratios[pair]))
 		checks = append(checks, run.checks)
 	}
-	report.Figures["ackP99Ns"], report.Figures["twoInsertsP99Ns"] = measure.Median(p99s), measure.Median(inserts)
+	report.Figures["ackP99Ns"] = measure.Median(p99s)
+	report.Figures["twoInsertsP99Ns"] = measure.Median(inserts)
 	report.Figures["ackToInsertsRatio"] = measure.Median(ratios)
-	report.Checks = append(report.Checks, mergeChecks(checks)...)
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
-	report.Checks = append(report.Checks,
+	report.AddChecks(mergeChecks(checks)...)
+	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("p99 of the acknowledgement to that of two conditional inserts (%v), median of %d pairs",
 			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios), ackInsertsMax, "%.3f"))
 	return nil

@@ -34,11 +34,8 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 	}
 	defer rawSinks.Close()
 	defer raw.Close()
-	table := &measure.Table{
-		Title:   "fan-out, CPU time per delivery",
-		Columns: []string{"pair", "raw ns", "placed ns", "ratio", "frames per session per s", "bytes per frame"},
-	}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("fan-out, CPU time per delivery",
+		[]string{"pair", "raw ns", "placed ns", "ratio", "frames per session per s", "bytes per frame"})
 	var ratios, placed, rawNs []float64
 	cut := 0
 	for pair := range c.Pairs {
@@ -51,19 +48,23 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 			return err
 		}
 		if run.frames == 0 || run.cpu <= 0 {
-			report.Checks = append(report.Checks, measure.NotMeasured("fan-out through placed", fmt.Sprint(fanoutRatioMin), "no frames, or no CPU time to be read"))
+			report.AddChecks(measure.NotMeasured("fan-out through placed", fmt.Sprint(fanoutRatioMin), "no frames, or no CPU time to be read"))
 			return nil
 		}
 		ns, rawMedian := float64(run.cpu)/float64(run.frames), measure.Median(bursts.NsPerDelivery)
-		rawNs, placed, ratios, cut = append(rawNs, rawMedian), append(placed, ns), append(ratios, rawMedian/ns), cut+run.cut
+		rawNs, placed = append(rawNs, rawMedian), append(placed, ns)
+		ratios = append(ratios, rawMedian/ns)
+		cut += run.cut
 		table.Add(pair+1, fmt.Sprintf("%.0f", rawMedian), fmt.Sprintf("%.0f", ns), fmt.Sprintf("%.3f", rawMedian/ns),
 			fmt.Sprintf("%.1f", float64(run.frames)/float64(c.Connections)/c.Duration.Seconds()), fmt.Sprintf("%.0f", float64(run.bytes)/float64(run.frames)))
 	}
-	report.Figures["rawNsPerDelivery"], report.Figures["placedNsPerDelivery"] = measure.Median(rawNs), measure.Median(placed)
+	report.Figures["rawNsPerDelivery"] = measure.Median(rawNs)
+	report.Figures["placedNsPerDelivery"] = measure.Median(placed)
 	report.Figures["fanoutRatioMedian"] = measure.Median(ratios)
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		measure.Zero("sessions that were cut", cut, ""),
-		measure.AtLeast(fmt.Sprintf("raw loop's time per delivery to placed's, median of %d pairs", c.Pairs), measure.Median(ratios), fanoutRatioMin, "%.3f"))
+		measure.AtLeast(fmt.Sprintf("raw loop's time per delivery to placed's, median of %d pairs", c.Pairs),
+			measure.Median(ratios), fanoutRatioMin, "%.3f"))
 	return nil
 }
 
@@ -130,21 +131,17 @@ func measureFrames(ctx context.Context, st *stage, flags stormFlags, sinks *base
 }
 
 func statsAt(ctx context.Context, sinks *baseline.Sinks, at time.Time) (baseline.SinkStats, error) {
-	timer := time.NewTimer(time.Until(at))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return sinks.Stats(ctx)
-	case <-ctx.Done():
-		return baseline.SinkStats{}, ctx.Err()
+	if err := measure.TimerWait(ctx, at); err != nil {
+		return baseline.SinkStats{}, err
 	}
+	return sinks.Stats(ctx)
 }
 
 func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err error) {
 	if c.Pairs < 1 || c.Duration <= 0 {
 		return usageError(fmt.Errorf("pairs %d and duration %v must be above 0", c.Pairs, c.Duration))
 	}
-	st, err := (&targetFlags{Placed: c.Placed, Width: 1000, Height: 1000}).open(ctx)
+	st, err := c.open(ctx, boardSide, boardSide, 0)
 	if err != nil {
 		return err
 	}

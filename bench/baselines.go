@@ -2,8 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
+	"slices"
 	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
@@ -45,7 +46,7 @@ func (c *echoCommand) Run(ctx context.Context, out *output) error {
 		return err
 	}
 	reportEcho(report, result)
-	report.Checks = append(report.Checks, someData("echo round trips", result.Latency.Count))
+	report.AddChecks(someData("echo round trips", result.Latency.Count))
 	return out.finish(report)
 }
 
@@ -59,11 +60,8 @@ func reportEcho(report *measure.Report, result baseline.EchoResult) {
 	report.Figures["echoRoundTripsPerSecond"] = result.PerSecond
 	report.Figures["echoServerCPUNsPerRoundTrip"] = float64(result.ServerCPU)
 	report.Figures["echoClientCPUNsPerRoundTrip"] = float64(result.ClientCPU)
-	table := &measure.Table{Title: "echo", Columns: append(measure.SummaryColumns("latency"), "per s", "server us", "client us")}
-	table.AddSummary("round trip", result.Latency)
-	row := &table.Rows[0]
-	*row = append(*row, fmt.Sprintf("%.0f", result.PerSecond), micros(result.ServerCPU), micros(result.ClientCPU))
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("echo", measure.SummaryColumns("latency", "per s", "server us", "client us"))
+	table.AddSummary("round trip", result.Latency, fmt.Sprintf("%.0f", result.PerSecond), micros(result.ServerCPU), micros(result.ClientCPU))
 }
 
 func micros(d time.Duration) string { return fmt.Sprintf("%.1f", float64(d)/float64(time.Microsecond)) }
@@ -102,32 +100,21 @@ func (c *cassandraCommand) Run(ctx context.Context, out *output) error {
 	}
 	out.results = c.Results
 	report := out.start("INSERT ... IF NOT EXISTS of small rows through gocql, each in a partition of its own")
-	best, err := measureCassandra(ctx, report, baseline.CassandraConfig{
+	steps, err := baseline.Cassandra(ctx, baseline.CassandraConfig{
 		Hosts: c.Hosts, Concurrencies: c.Concurrencies, Warmup: c.Warmup, Duration: c.Duration, Seed: c.Seed,
 	})
 	if err != nil {
 		return err
 	}
-	report.Checks = append(report.Checks, someData("conditional inserts", best.Latency.Count))
-	return out.finish(report)
-}
-
-func measureCassandra(ctx context.Context, report *measure.Report, config baseline.CassandraConfig) (baseline.CassandraStep, error) {
-	steps, err := baseline.Cassandra(ctx, config)
-	if err != nil {
-		return baseline.CassandraStep{}, err
-	}
-	table := &measure.Table{Title: "conditional inserts", Columns: append(measure.SummaryColumns("concurrency"), "per s", "unknown")}
+	table := report.AddTable("conditional inserts", measure.SummaryColumns("concurrency", "per s", "unknown"))
 	for _, step := range steps {
-		table.AddSummary(fmt.Sprint(step.Concurrency), step.Latency)
-		row := &table.Rows[len(table.Rows)-1]
-		*row = append(*row, fmt.Sprintf("%.0f", step.PerSecond), fmt.Sprint(step.Unknown))
+		table.AddSummary(fmt.Sprint(step.Concurrency), step.Latency, fmt.Sprintf("%.0f", step.PerSecond), step.Unknown)
 	}
 	best, _ := baseline.BestStep(steps)
 	table.Title += fmt.Sprintf(": best %.0f/s at concurrency %d", best.PerSecond, best.Concurrency)
-	report.Tables = append(report.Tables, table)
 	report.Figures["conditionalInsertsPerSecond"] = best.PerSecond
-	return best, nil
+	report.AddChecks(someData("conditional inserts", best.Latency.Count))
+	return out.finish(report)
 }
 
 type fanoutCommand struct {
@@ -139,12 +126,12 @@ type fanoutCommand struct {
 	Pairs         int           `help:"With --against-placed: pairs." default:"5"`
 	Duration      time.Duration `help:"With --against-placed: time of the node's half of a pair." default:"5s"`
 	Seed          uint64        `help:"With --against-placed: seed of the placements." default:"1"`
-	Placed        string        `help:"Binary of bench's own node; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
+	targetOwnFlags
 }
 
 func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 	if c.Connections < 1 || c.FrameBytes < 1 || c.Bursts < 1 {
-		return usageError(fmt.Errorf("connections, frame bytes and bursts must be at least 1"))
+		return usageError(errors.New("connections, frame bytes and bursts must be at least 1"))
 	}
 	out.results = c.Results
 	if c.AgainstPlaced {
@@ -157,8 +144,7 @@ func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 	}
 	defer sinks.Close()
 	defer fanout.Close()
-	table := rawFanoutTable()
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("raw fan-out, CPU time", []string{"sender", "bursts", "median ns", "min ns", "max ns", "wall ns", "per s per core"})
 	for _, paused := range []bool{false, true} {
 		result, err := baseline.FanoutBursts(ctx, baseline.FanoutConfig{
 			Connections: c.Connections, FrameBytes: c.FrameBytes, Bursts: c.Bursts, Paused: paused,
@@ -166,32 +152,16 @@ func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 		if err != nil {
 			return err
 		}
-		name := "receivers reading"
+		name, figure := "receivers reading", "rawNsPerDelivery"
 		if paused {
-			name = "receivers paused"
+			name, figure = "receivers paused", "rawPausedNsPerDelivery"
 		}
-		addRawFanout(table, name, result)
-		median, _, _ := baseline.Spread(result.NsPerDelivery)
-		report.Figures[map[bool]string{false: "rawNsPerDelivery", true: "rawPausedNsPerDelivery"}[paused]] = median
-		report.Checks = append(report.Checks, measure.Zero("frames that a socket refused, "+name, result.Refused, ""))
+		ns := result.NsPerDelivery
+		median := measure.Median(ns)
+		table.Add(name, len(ns), fmt.Sprintf("%.0f", median), fmt.Sprintf("%.0f", slices.Min(ns)), fmt.Sprintf("%.0f", slices.Max(ns)),
+			fmt.Sprintf("%.0f", measure.Median(result.WallNs)), fmt.Sprintf("%.0f", 1e9/max(1, median)))
+		report.Figures[figure] = median
+		report.AddChecks(measure.Zero("frames that a socket refused, "+name, result.Refused, ""))
 	}
 	return out.finish(report)
-}
-
-func rawFanoutTable() *measure.Table {
-	return &measure.Table{Title: "raw fan-out, CPU time", Columns: []string{"sender", "bursts", "median ns", "min ns", "max ns", "wall ns", "per s per core"}}
-}
-
-func addRawFanout(table *measure.Table, name string, result baseline.FanoutResult) {
-	median, lowest, highest := baseline.Spread(result.NsPerDelivery)
-	wall, _, _ := baseline.Spread(result.WallNs)
-	table.Add(name, len(result.NsPerDelivery), fmt.Sprintf("%.0f", median), fmt.Sprintf("%.0f", lowest), fmt.Sprintf("%.0f", highest),
-		fmt.Sprintf("%.0f", wall), fmt.Sprintf("%.0f", 1e9/max(1, median)))
-}
-
-func dirOrTemp(dir string) string {
-	if dir == "" {
-		return os.TempDir()
-	}
-	return dir
 }

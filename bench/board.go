@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,13 +22,16 @@ const (
 	boardGzipMin   = 0.50
 	boardKnownMin  = 0.40
 	boardReaderP99 = 100 * time.Millisecond
-	boardPath      = "/api/v1/board"
-	boardFileName  = "board"
+)
+
+const (
+	boardPath     = "/api/v1/board"
+	boardFileName = "board"
 )
 
 type boardCommand struct {
 	resultsFlag
-	Placed      string        `help:"Binary of bench's own node; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
+	targetOwnFlags
 	Nginx       string        `help:"The nginx to compare with." default:"nginx" placeholder:"FILE"`
 	Connections int           `help:"Kept-alive connections, each with one request under way." default:"16"`
 	Pairs       int           `help:"Pairs of a run against placed and one against nginx, for each kind of answer." default:"15"`
@@ -52,9 +54,9 @@ type boardKind struct {
 }
 
 var boardKinds = []boardKind{
-	{"plain", "boardPlain", boardPlainMin, false, 200, false},
-	{"gzip", "boardGzip", boardGzipMin, true, 200, false},
-	{"304", "boardKnown", boardKnownMin, false, 304, true},
+	{name: "plain", figure: "boardPlain", limit: boardPlainMin, status: 200},
+	{name: "gzip", figure: "boardGzip", limit: boardGzipMin, status: 200, gzip: true},
+	{name: "304", figure: "boardKnown", limit: boardKnownMin, status: 304, etagged: true},
 }
 
 func (c *boardCommand) validate() error {
@@ -79,7 +81,7 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 		return fmt.Errorf("this command needs nginx to compare with: %w", err)
 	}
 	out.results = c.Results
-	st, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: 50 * time.Millisecond}).open(ctx)
+	st, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)
 	if err != nil {
 		return err
 	}
@@ -98,7 +100,7 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measure.Report) error {
 	storm := quietStorm(c.Seed, c.StormTime)
 	storm.Rate, storm.Users, storm.HotShare, storm.CooldownAware = c.StormRate, int(c.StormRate/2), 0, true
-	table := &measure.Table{Title: fmt.Sprintf("full boards during a storm of %g placements/s", c.StormRate), Columns: append(measure.SummaryColumns("form"), "bytes", "unsent")}
+	table := report.AddTable(fmt.Sprintf("full boards during a storm of %g placements/s", c.StormRate), measure.SummaryColumns("form", "bytes", "unsent"))
 	results := make([]baseline.HTTPResult, 2)
 	run, err := storm.storm(ctx, st, stormExtras{beside: func(ctx context.Context, s *load.Storm) error {
 		errs := make(chan error, len(results))
@@ -117,15 +119,12 @@ func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measur
 	if err != nil {
 		return err
 	}
-	report.Tables = append(report.Tables, table)
-	report.Checks = append(report.Checks, run.checks...)
+	report.AddChecks(run.checks...)
 	for i, kind := range boardKinds[:2] {
 		r := results[i]
-		table.AddSummary(kind.name, r.Latency)
-		row := &table.Rows[i]
-		*row = append(*row, fmt.Sprint(r.BodyBytes), fmt.Sprint(r.Unfulfilled))
+		table.AddSummary(kind.name, r.Latency, r.BodyBytes, r.Unfulfilled)
 		report.Figures[kind.figure+"StormP99Ns"] = float64(r.Latency.P99)
-		report.Checks = append(report.Checks,
+		report.AddChecks(
 			someData("boards read during the storm, "+kind.name, r.Latency.Count),
 			measure.Within("p99 of a full board during the storm, "+kind.name, r.Latency.P99, boardReaderP99))
 	}
@@ -134,9 +133,8 @@ func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measur
 
 // loop is the loop of a kind of answer against the node.
 func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
-	u, _ := url.Parse(st.url) // already used, so it is valid
 	config := baseline.HTTPConfig{
-		Address: u.Host, Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: st.node.PID(),
+		Address: st.addresses()[0], Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: st.node.PID(),
 	}
 	if kind.gzip {
 		config.Header = []string{"Accept-Encoding: gzip"}
@@ -168,11 +166,8 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 		return err
 	}
 	defer func() { err = errors.Join(err, nginx.Close()) }()
-	table := &measure.Table{
-		Title:   "requests per second and core",
-		Columns: []string{"answer", "pair", "bytes", "nginx us", "placed us", "nginx/s/core", "placed/s/core", "ratio"},
-	}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("requests per second and core",
+		[]string{"answer", "pair", "bytes", "nginx us", "placed us", "nginx/s/core", "placed/s/core", "ratio"})
 	for _, kind := range boardKinds {
 		if err := c.compare(ctx, st, nginx, kind, report, table); err != nil {
 			return err
@@ -189,8 +184,11 @@ func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.N
 	if kind.etagged {
 		for _, config := range []*baseline.HTTPConfig{&mine, &theirs} {
 			answer, err := baseline.AskHTTP(*config, nil)
-			if err != nil || answer.ETag == "" {
-				return fmt.Errorf("no tag from %s: %w", config.Address, errors.Join(err))
+			if err != nil {
+				return fmt.Errorf("fetch the ETag from %s: %w", config.Address, err)
+			}
+			if answer.ETag == "" {
+				return fmt.Errorf("%s sent no ETag", config.Address)
 			}
 			config.Header = append(config.Header, "If-None-Match: "+answer.ETag)
 		}
@@ -209,15 +207,17 @@ func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.N
 			return fmt.Errorf("%s: placed answers %d bytes, nginx %d", kind.name, placed.BodyBytes, other.BodyBytes)
 		}
 		if placed.CPU <= 0 || other.CPU <= 0 {
-			report.Checks = append(report.Checks, measure.NotMeasured("full board, "+kind.name, fmt.Sprint(kind.limit), "no processor time to be read"))
+			report.AddChecks(measure.NotMeasured("full board, "+kind.name, fmt.Sprint(kind.limit), "no processor time to be read"))
 			return nil
 		}
 		ratio := placed.PerCore() / other.PerCore()
 		ratios = append(ratios, ratio)
-		table.Add(kind.name, pair+1, placed.BodyBytes, micros(other.CPU), micros(placed.CPU), fmt.Sprintf("%.0f", other.PerCore()), fmt.Sprintf("%.0f", placed.PerCore()), fmt.Sprintf("%.3f", ratio))
+		table.Add(kind.name, pair+1, placed.BodyBytes, micros(other.CPU), micros(placed.CPU),
+			fmt.Sprintf("%.0f", other.PerCore()), fmt.Sprintf("%.0f", placed.PerCore()), fmt.Sprintf("%.3f", ratio))
 	}
 	report.Figures[kind.figure+"Ratio"] = measure.Median(ratios)
-	report.Checks = append(report.Checks,
-		measure.AtLeast(fmt.Sprintf("full board, %s: placed to nginx, requests per second and core, median of %d pairs", kind.name, c.Pairs), measure.Median(ratios), kind.limit, "%.3f"))
+	report.AddChecks(
+		measure.AtLeast(fmt.Sprintf("full board, %s: placed to nginx, requests per second and core, median of %d pairs", kind.name, c.Pairs),
+			measure.Median(ratios), kind.limit, "%.3f"))
 	return nil
 }

@@ -44,14 +44,13 @@ func (c *bytesCommand) Run(ctx context.Context, out *output) (err error) {
 	if err != nil {
 		return err
 	}
-	table := &measure.Table{Title: "bytes", Columns: []string{"sessions", "placements", "frames per session per s", "bytes per frame", "bytes per placement"}}
+	table := report.AddTable("bytes", []string{"sessions", "placements", "frames per session per s", "bytes per frame", "bytes per placement"})
 	frames := float64(run.frames) / float64(c.Sessions)
 	perPlacement := float64(run.bytes) / float64(c.Sessions) / float64(max(1, run.placements))
 	table.Add(c.Sessions, run.placements, fmt.Sprintf("%.2f", frames/c.Duration.Seconds()),
 		fmt.Sprintf("%.1f", float64(run.bytes)/float64(max(1, run.frames))), fmt.Sprintf("%.3f", perPlacement))
-	report.Tables = append(report.Tables, table)
 	report.Figures["bytesPerPlacementPerSession"] = perPlacement
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		someData("frames", run.frames),
 		measure.AtMost("bytes per placement per session", perPlacement, placementBytesMax, "%.3f"))
 	return out.finish(report)

@@ -14,7 +14,7 @@ const crossNodeMax = 1.7
 
 type clusterCommand struct {
 	resultsFlag
-	Placed         string        `help:"Binary of bench's own nodes; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
+	targetOwnFlags
 	CassandraHosts []string      `help:"Running Cassandra nodes, as host or host:port." default:"127.0.0.1"`
 	Keyspace       string        `help:"Begins the names of two keyspaces, which must not hold a board yet." default:"placed_bench"`
 	Nodes          int           `help:"Nodes of the board that one node's is compared with." default:"3"`
@@ -47,10 +47,11 @@ func (c *clusterCommand) flags(pair int) stormFlags {
 
 // open starts the nodes of one board, in a keyspace of its own.
 func (c *clusterCommand) open(ctx context.Context, nodes int) (*stage, error) {
-	return (&targetFlags{
-		cassandraFlags: cassandraFlags{Store: storeCassandra, CassandraHosts: c.CassandraHosts, Keyspace: fmt.Sprintf("%s_%d", c.Keyspace, nodes), Nodes: nodes},
-		Placed:         c.Placed, Width: boardSide, Height: boardSide, Cooldown: time.Duration(float64(c.Users) / c.Rate / 2 * float64(time.Second)).Truncate(time.Millisecond),
-	}).open(ctx)
+	interval := time.Duration(float64(c.Users) / c.Rate * float64(time.Second)) // between two placements of a user
+	flags := targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: (interval / 2).Truncate(time.Millisecond)}
+	flags.Store, flags.CassandraHosts, flags.Nodes = storeCassandra, c.CassandraHosts, nodes
+	flags.Keyspace = fmt.Sprintf("%s_%d", c.Keyspace, nodes)
+	return flags.open(ctx)
 }
 
 func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
@@ -67,8 +68,7 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	flags := c.flags(0)
 	report := out.start(stages[0].note(), stages[1].note(), flags.note(), "CPU time of the processes of placed alone, without the store's")
-	table := &measure.Table{Title: "CPU time per placement", Columns: []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"}}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("CPU time per placement", []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"})
 	var ratios []float64
 	var each [2][]float64
 	var checks [][]measure.Check
@@ -84,26 +84,29 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 			cost[i] = float64(run.serverCPU) / float64(max(1, run.result.InWindow)) / float64(time.Microsecond)
 			each[i] = append(each[i], cost[i])
 			response := run.latencies.Response.Summary()
-			row := []any{pair + 1, len(st.urls()), fmt.Sprintf("%.0f", run.result.PerSecond), measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ""}
+			ratio := ""
 			if i == 1 {
 				ratios = append(ratios, cost[1]/max(cost[0], 1e-3))
-				row[len(row)-1] = fmt.Sprintf("%.3f", ratios[pair])
+				ratio = fmt.Sprintf("%.3f", ratios[pair])
 			}
-			table.Add(row...)
+			table.Add(pair+1, len(st.urls()), fmt.Sprintf("%.0f", run.result.PerSecond),
+				measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ratio)
 			checks = append(checks, append(run.checks,
 				measure.AtLeast("share of the rate that was placed", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
 		}
 	}
-	report.Figures["serverCPUUsPerPlacementOneNode"], report.Figures["serverCPUUsPerPlacement"] = measure.Median(each[0]), measure.Median(each[1])
+	report.Figures["serverCPUUsPerPlacementOneNode"] = measure.Median(each[0])
+	report.Figures["serverCPUUsPerPlacement"] = measure.Median(each[1])
 	report.Figures["crossNodeRatio"] = measure.Median(ratios)
-	report.Checks = append(report.Checks, mergeChecks(checks)...)
+	report.AddChecks(mergeChecks(checks)...)
 	for _, st := range stages {
-		if check, ok := st.verify(ctx); ok {
+		for _, check := range st.verify(ctx) {
 			check.Name += fmt.Sprintf(", %d node(s)", len(st.urls()))
-			report.Checks = append(report.Checks, check)
+			report.AddChecks(check)
 		}
 	}
-	report.Checks = append(report.Checks,
-		measure.AtMost(fmt.Sprintf("CPU time per placement of %d nodes to one node's, median of %d pairs", c.Nodes, c.Pairs), measure.Median(ratios), crossNodeMax, "%.3f"))
+	report.AddChecks(
+		measure.AtMost(fmt.Sprintf("CPU time per placement of %d nodes to one node's, median of %d pairs", c.Nodes, c.Pairs),
+			measure.Median(ratios), crossNodeMax, "%.3f"))
 	return out.finish(report)
 }

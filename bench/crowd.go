@@ -77,17 +77,14 @@ func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
 	if err != nil {
 		return err
 	}
-	r := &crowdRun{
-		crowdCommand: c, stage: st,
-		latencies: &measure.Table{Title: "latency", Columns: measure.SummaryColumns("")},
-		totals:    &measure.Table{Title: "crowd", Columns: []string{"figure", "result"}},
-	}
+	r := &crowdRun{crowdCommand: c, stage: st}
 	defer func() { err = errors.Join(err, r.leave(ctx), st.close()) }()
 	if err := r.flags(0, c.Duration).plan(st).Validate(); err != nil {
 		return usageError(err)
 	}
 	r.report = out.start(st.note(), fmt.Sprintf("%d sessions, %d edges, %g placements/s by %d users, %d listeners", c.Sessions, c.Edges, c.Rate, c.Users, c.Listeners))
-	r.report.Tables = append(r.report.Tables, r.latencies, r.totals)
+	r.latencies = r.report.AddTable("latency", measure.SummaryColumns(""))
+	r.totals = r.report.AddTable("crowd", []string{"figure", "result"})
 	start := time.Now()
 	for _, step := range []struct {
 		name    string
@@ -109,14 +106,12 @@ func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
 		}
 		out.say("%3.0f s: %s", time.Since(start).Seconds(), step.name)
 		if err := step.run(ctx); err != nil {
-			r.check(measure.Zero("steps that could not finish", 1, fmt.Sprintf("%s: %v", step.name, err)))
+			r.report.AddChecks(measure.Zero("steps that could not finish", 1, fmt.Sprintf("%s: %v", step.name, err)))
 			break // the figures so far took minutes, so print them
 		}
 	}
-	r.check(mergeChecks(r.invariants)...)
-	if check, ok := st.verify(ctx); ok {
-		r.check(check)
-	}
+	r.report.AddChecks(mergeChecks(r.invariants)...)
+	r.report.AddChecks(st.verify(ctx)...)
 	return out.finish(r.report)
 }
 
@@ -184,7 +179,7 @@ func (r *crowdRun) placeInCrowd(ctx context.Context) (err error) {
 		return err
 	}
 	r.received = traffic{deliveries: after.Deliveries - before.Deliveries, bytes: after.Bytes - before.Bytes}
-	r.check(measure.Zero("sessions lost in the crowd", after.Closed+r.crowded.lost, ""))
+	r.report.AddChecks(measure.Zero("sessions lost in the crowd", after.Closed+r.crowded.lost, ""))
 	r.reportPlacements()
 	return nil
 }
@@ -206,7 +201,7 @@ func (r *crowdRun) measureMemory(ctx context.Context) error {
 // compareWithRaw measures a bare loop of sends, of the size and at the interval that the crowd got.
 func (r *crowdRun) compareWithRaw(ctx context.Context) error {
 	if r.received.deliveries == 0 {
-		r.check(measure.NotMeasured("cost of a delivery", "some frames", "no frame arrived within the measured time: raise --duration"))
+		r.report.AddChecks(measure.NotMeasured("cost of a delivery", "some frames", "no frame arrived within the measured time: raise --duration"))
 		return nil
 	}
 	raw, err := baseline.Fanout(ctx, baseline.FanoutConfig{

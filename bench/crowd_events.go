@@ -31,7 +31,7 @@ func (r *crowdRun) killEdge(ctx context.Context) error {
 	var accepted [3]int64 // one window before the kill, at the kill, and one window later
 	_, err := r.storm(ctx, "edge killed", r.flags(warmup, 2*r.Window), func(ctx context.Context, s *load.Storm) error {
 		count := func(window int) error {
-			err := pause(ctx, time.Until(s.Start().Add(warmup+time.Duration(window)*r.Window)))
+			err := measure.TimerWait(ctx, s.Start().Add(warmup+time.Duration(window)*r.Window))
 			accepted[window] = s.Accepted()
 			return err
 		}
@@ -63,7 +63,7 @@ func (r *crowdRun) killAndAwaitReturn(ctx context.Context) error {
 		}
 	}
 	r.total("reconnectSeconds", fmt.Sprintf("seconds until the killed edge's %d sessions are back", held), time.Since(start).Seconds())
-	r.check(
+	r.report.AddChecks(
 		measure.Zero("sessions that did not come back", r.Sessions-stats.Connected, ""),
 		measure.Zero("sessions lost by the other edges", stats.Closed-held, ""))
 	return nil
@@ -89,7 +89,7 @@ func (r *crowdRun) restartOwner(ctx context.Context) error {
 		return err
 	}
 	r.total("ownerReadySeconds", "seconds until the restarted owner is ready", r.stage.node.ReadyAfter.Seconds())
-	r.check(measure.Zero("sessions lost when the owner restarts", after.Closed-before.Closed+run.lost, ""))
+	r.report.AddChecks(measure.Zero("sessions lost when the owner restarts", after.Closed-before.Closed+run.lost, ""))
 	return nil
 }
 
@@ -113,7 +113,7 @@ func (r *crowdRun) rush(ctx context.Context) error {
 	r.latencies.AddSummary("page load until the board, rush", result.Waits)
 	r.total("pageLoadKiB", "KiB of a page load", float64(result.Bytes)/1024/float64(r.Visitors))
 	r.atMost("rushSlowestSeconds", fmt.Sprintf("seconds to the board, slowest of %d visitors", r.Visitors), result.Waits.Max.Seconds(), rushWaitMax.Seconds())
-	r.check(measure.Zero("visitors who got no board", result.Failed, result.FirstError))
+	r.report.AddChecks(measure.Zero("visitors who got no board", result.Failed, result.FirstError))
 	return nil
 }
 

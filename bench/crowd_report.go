@@ -19,10 +19,6 @@ const (
 	rushWaitMax        = 15 * time.Second // until the slowest visitor has the board
 )
 
-func (r *crowdRun) check(checks ...measure.Check) {
-	r.report.Checks = append(r.report.Checks, checks...)
-}
-
 // total records a figure without a limit. key is its name in the file of results.
 func (r *crowdRun) total(key, name string, value float64) {
 	r.report.Figures[key] = value
@@ -31,16 +27,16 @@ func (r *crowdRun) total(key, name string, value float64) {
 
 func (r *crowdRun) atMost(key, name string, value, limit float64) {
 	if value <= 0 {
-		r.check(measure.NotMeasured(name, fmt.Sprint("at most ", limit), "the run was too small or too short for this figure"))
+		r.report.AddChecks(measure.NotMeasured(name, fmt.Sprint("at most ", limit), "the run was too small or too short for this figure"))
 		return
 	}
 	r.report.Figures[key] = value
-	r.check(measure.AtMost(name, value, limit, "%.2f"))
+	r.report.AddChecks(measure.AtMost(name, value, limit, "%.2f"))
 }
 
 func (r *crowdRun) atLeast(key, name string, value, limit float64) {
 	r.report.Figures[key] = value
-	r.check(measure.AtLeast(name, value, limit, "%.3f"))
+	r.report.AddChecks(measure.AtLeast(name, value, limit, "%.3f"))
 }
 
 // quotient returns a/b, or 0 if b was not measured.
@@ -59,7 +55,7 @@ func (r *crowdRun) reportPlacements() {
 	r.total("bytesPerSessionSecond", "bytes/s to a session", float64(r.received.bytes)/sessionSeconds)
 	r.total("quietCores", "cores used by all nodes, no crowd", quotient(r.quiet.serverCPU, r.Window))
 	r.total("crowdCores", "cores used by all nodes, crowd", quotient(r.crowded.serverCPU, r.Duration))
-	r.check(measure.Schedule(r.crowded.latencies))
+	r.report.AddChecks(measure.Schedule(r.crowded.latencies))
 	r.atLeast("acceptedRatio", "accepted / planned placements", r.crowded.result.PerSecond/r.Rate, crowdAcceptedMin)
 	r.atMost("ackP50Ratio", "acknowledgement p50: crowd / no crowd", quotient(crowded.P50, quiet.P50), crowdAckP50Max)
 	r.atMost("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99), crowdAckP99Max)

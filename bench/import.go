@@ -48,7 +48,9 @@ func (c *importCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	history := filepath.Join(dir, "history.csv")
-	if err := (&generateCommand{Out: history, Rows: c.Rows, Users: max(c.Rows*importUsers/importRows, 1), Seed: c.Seed, Sorted: c.Sorted}).Run(out); err != nil {
+	users := max(c.Rows*importUsers/importRows, 1)
+	generator := generateCommand{Out: history, Rows: c.Rows, Users: users, Seed: c.Seed, Sorted: c.Sorted}
+	if err := generator.Run(out); err != nil {
 		return err
 	}
 	order := "in no order of time"
@@ -74,7 +76,7 @@ func (c *importCommand) Run(ctx context.Context, out *output) (err error) {
 
 // judge adds the figures and their limits.
 func (c *importCommand) judge(report *measure.Report, imported, exported measure.Usage) {
-	table := &measure.Table{Title: fmt.Sprintf("%d rows", c.Rows), Columns: []string{"what", "s", "CPU s", "rows/s", "MiB resident"}}
+	table := report.AddTable(fmt.Sprintf("%d rows", c.Rows), []string{"what", "s", "CPU s", "rows/s", "MiB resident"})
 	for _, r := range []struct {
 		name string
 		used measure.Usage
@@ -84,9 +86,8 @@ func (c *importCommand) judge(report *measure.Report, imported, exported measure
 		report.Figures[r.name+"Ns"], report.Figures[r.name+"CPUNs"] = float64(r.used.Wall), float64(r.used.CPU)
 		report.Figures[r.name+"ResidentBytes"] = float64(r.used.ResidentMax)
 	}
-	report.Tables = append(report.Tables, table)
 	portion := max(float64(c.Rows)/importRows, 0.01) // keeps the limits of tiny runs reachable
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		measure.Within("import", imported.Wall, time.Duration(float64(importMax)*portion)),
 		measure.AtLeast("rows imported a second", c.rate(imported), min(importRateMin, float64(c.Rows)), "%.0f"),
 		measure.AtMost("bytes resident during the import", float64(imported.ResidentMax), importResidentMax, "%.0f"),
@@ -102,9 +103,7 @@ func (c *importCommand) start(ctx context.Context, report *measure.Report, binar
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report.Checks = append(report.Checks, measure.Within("first start after it", st.node.ReadyAfter, restartCleanMax))
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
+	report.AddChecks(measure.Within("first start after it", st.node.ReadyAfter, restartCleanMax))
+	report.AddChecks(st.verify(ctx)...)
 	return nil
 }

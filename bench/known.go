@@ -20,25 +20,14 @@ const (
 
 // makeKnown has n users sign in and place a tile each by POST, as quickly as the node lets them.
 func makeKnown(ctx context.Context, st *stage, n int, out *output) error {
-	errs := make([]error, signInsAtOnce)
-	var next atomic.Int64
-	var failed atomic.Bool
-	var workers sync.WaitGroup
-	for worker := range signInsAtOnce {
-		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && !failed.Load(); i = int(next.Add(1)) - 1 {
-				if errs[worker] = becomeKnown(ctx, st, i); errs[worker] != nil {
-					failed.Store(true)
-					return
-				}
-				if (i+1)%knownSayEvery == 0 {
-					out.say("%d of %d users have placed a tile", i+1, n)
-				}
-			}
-		})
-	}
-	workers.Wait()
-	if err := errors.Join(errs...); err != nil {
+	err := forEachUser(n, func(i int) error {
+		err := becomeKnown(ctx, st, i)
+		if err == nil && (i+1)%knownSayEvery == 0 {
+			out.say("%d of %d users have placed a tile", i+1, n)
+		}
+		return err
+	})
+	if err != nil {
 		return fmt.Errorf("make users known: %w", err)
 	}
 	return nil
@@ -53,11 +42,30 @@ func becomeKnown(ctx context.Context, st *stage, i int) error {
 	for try := 1; ; try++ {
 		_, err := api.PostPlacement(ctx, fmt.Sprint(i), request)
 		problem, refused := errors.AsType[*client.Problem](err)
-		if err == nil || !refused || problem.Code != "busy" && problem.Code != "unknown" || try == knownTries {
+		retryable := refused && (problem.Code == "busy" || problem.Code == "unknown")
+		if !retryable || try == knownTries {
 			return err
 		}
 		if err := pause(ctx, knownRetry); err != nil {
 			return err
 		}
 	}
+}
+
+// forEachUser calls do for the users 0 to n-1, signInsAtOnce at a time. It starts no call after an error.
+func forEachUser(n int, do func(user int) error) error {
+	errs := make([]error, signInsAtOnce)
+	var failed atomic.Bool
+	var workers sync.WaitGroup
+	for worker := range signInsAtOnce {
+		workers.Go(func() {
+			for user := worker; user < n && !failed.Load(); user += signInsAtOnce {
+				if errs[worker] = do(user); errs[worker] != nil {
+					failed.Store(true)
+				}
+			}
+		})
+	}
+	workers.Wait()
+	return errors.Join(errs...)
 }

@@ -31,6 +31,38 @@ func bench(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), errs.String()
 }
 
+// benchReport runs a command line and returns its JSON report. A broken invariant fails the test. A missed limit does not, since the
+// machine may be busy.
+func benchReport(t *testing.T, args ...string) (report measure.Report, stdout, stderr string) {
+	t.Helper()
+	results := filepath.Join(t.TempDir(), "results.json")
+	code, stdout, stderr := bench(t, append(args, "--results", results)...)
+	t.Logf("exit code %d\n%s%s", code, stdout, stderr)
+	body, err := os.ReadFile(results)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(body, &report); err != nil {
+		t.Fatal(err)
+	}
+	for _, check := range report.Checks {
+		if check.Invariant && check.Outcome != measure.Pass {
+			t.Errorf("%s: %s %s", check.Name, check.Value, check.Detail)
+		}
+	}
+	return report, stdout, stderr
+}
+
+// wantFigures checks that the report has a positive value for each key.
+func wantFigures(t *testing.T, report measure.Report, keys ...string) {
+	t.Helper()
+	for _, key := range keys {
+		if got := report.Figures[key]; got <= 0 {
+			t.Errorf("%s = %v, want more than 0", key, got)
+		}
+	}
+}
+
 func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 	for _, args := range [][]string{
 		{"strom"},
@@ -100,52 +132,22 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 	}
 }
 
-func TestBaselinesPrintAndWriteTheirFigures(t *testing.T) {
-	results := filepath.Join(t.TempDir(), "results.json")
-	for figure, args := range map[string][]string{
-		"echoRoundTripsPerSecond": {"echo", "--sessions", "10", "--duration", "200ms", "--warmup", "50ms"},
-	} {
-		code, stdout, stderr := bench(t, append(args, "--results", results)...)
-		if code != measure.ExitPass || !strings.Contains(stdout, "PASS") {
-			t.Fatalf("bench %s: exit code %d\n%s%s", args[0], code, stdout, stderr)
-		}
-		body, err := os.ReadFile(results)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var report measure.Report
-		if err := json.Unmarshal(body, &report); err != nil || report.Figures[figure] <= 0 {
-			t.Errorf("%s is %v in the results, error %v", figure, report.Figures[figure], err)
-		}
+func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
+	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--duration", "200ms", "--warmup", "50ms")
+	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
+		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
 	}
+	wantFigures(t, report, "echoRoundTripsPerSecond")
 }
 
-// TestBoardAgainstNginx runs all of `bench board` in a second or two; its figures say nothing on a busy machine.
+// TestBoardAgainstNginx needs nginx, which make deps installs.
 func TestBoardAgainstNginx(t *testing.T) {
-	results := filepath.Join(t.TempDir(), "results.json")
-	code, stdout, stderr := bench(t, "board", "--pairs", "1", "--duration", "300ms", "--warmup", "50ms", "--connections", "4",
-		"--storm-rate", "200", "--storm-time", "1s", "--read-rate", "50", "--results", results)
-	if stderr != "" { // a figure off its limit is no error
-		t.Fatalf("exit code %d (nginx missing? run make deps)\n%s%s", code, stdout, stderr)
+	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "300ms", "--warmup", "50ms", "--connections", "4",
+		"--storm-rate", "200", "--storm-time", "1s", "--read-rate", "50")
+	if stderr != "" {
+		t.Errorf("got error %q, want none", stderr)
 	}
-	body, err := os.ReadFile(results)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var report measure.Report
-	if err := json.Unmarshal(body, &report); err != nil {
-		t.Fatal(err)
-	}
-	for _, figure := range []string{"boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns"} {
-		if report.Figures[figure] <= 0 {
-			t.Errorf("%s is %v\n%s", figure, report.Figures[figure], stdout)
-		}
-	}
-	for _, check := range report.Checks {
-		if check.Invariant && check.Outcome != measure.Pass {
-			t.Errorf("%+v", check)
-		}
-	}
+	wantFigures(t, report, "boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns")
 }
 
 func TestMergeChecksKeepsWhatDidNotPass(t *testing.T) {
@@ -214,31 +216,16 @@ func testStormEndedEarly(t *testing.T, url string) {
 
 // TestStormCountsCPUPastTheLastAnswer: with a placement each second the last answer comes long before the measured time ends.
 func TestStormCountsCPUPastTheLastAnswer(t *testing.T) {
-	results := filepath.Join(t.TempDir(), "results.json")
-	code, stdout, stderr := bench(t, "storm", "--users", "2", "--rate", "3", "--cooldown-aware", "--listeners", "1", "--warmup", "10ms", "--duration", "1s", "--results", results)
-	body, err := os.ReadFile(results)
-	if err != nil {
-		t.Fatalf("exit code %d: %v\n%s%s", code, err, stdout, stderr)
-	}
-	report := &measure.Report{}
-	if err := json.Unmarshal(body, report); err != nil {
-		t.Fatal(err)
-	}
-	if got := report.Figures["serverCPUNsPerPlacement"]; got <= 0 {
-		t.Fatalf("the server used %v ns a placement\n%s", got, stdout)
-	}
+	report, _, _ := benchReport(t, "storm", "--users", "2", "--rate", "3", "--cooldown-aware", "--listeners", "1", "--warmup", "10ms", "--duration", "1s")
+	wantFigures(t, report, "serverCPUNsPerPlacement")
 }
 
-// TestImport goes through a small history: everything but the rate, which a moment's work says nothing about, passes.
 func TestImport(t *testing.T) {
-	code, stdout, stderr := bench(t, "import", "--rows", "20000", "--results", filepath.Join(t.TempDir(), "results.json"))
-	for _, line := range []string{"bytes resident during the import", "violations found by the server's own replay of its journals  0 in 20000 placements"} {
-		if !strings.Contains(stdout, line) {
-			t.Errorf("code %d: no line %q in\n%s%s", code, line, stdout, stderr)
+	_, stdout, _ := benchReport(t, "import", "--rows", "20000")
+	for _, want := range []string{"bytes resident during the import", "violations found by the server's own replay of its journals  0 in 20000 placements"} {
+		if !strings.Contains(stdout, want) {
+			t.Errorf("the output lacks %q", want)
 		}
-	}
-	if strings.Contains(stdout, "FAIL     violations") {
-		t.Errorf("a broken invariant:\n%s", stdout)
 	}
 }
 

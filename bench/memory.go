@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"time"
 
@@ -89,30 +88,27 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	perSession := func(bytes int64) float64 { return float64(bytes) / 1024 / float64(c.Sessions) }
-	table := &measure.Table{Title: "memory", Columns: []string{"what", "MiB", "KiB per session"}}
-	add := func(what string, bytes int64, per bool) {
-		cell := ""
-		if per {
-			cell = fmt.Sprintf("%.2f", perSession(bytes))
-		}
-		table.Add(what, fmt.Sprintf("%.1f", float64(bytes)/(1<<20)), cell)
+	table := report.AddTable("memory", []string{"what", "MiB", "KiB per session"})
+	addCost := func(what string, bytes int64) {
+		table.Add(what, formatMiB(bytes), fmt.Sprintf("%.2f", perSession(bytes)))
 	}
-	add("server without sessions", before, false)
-	add(fmt.Sprintf("server with %d sessions", stats.Connected), after, false)
-	add("sessions, resident memory", after-before, true)
-	add("sessions, right after they connected", busy-before, true)
-	add("kernel, both ends of the sockets", slabAfter-slabBefore, true)
-	report.Tables = append(report.Tables, table)
+	table.Add("server without sessions", formatMiB(before), "")
+	table.Add(fmt.Sprintf("server with %d sessions", stats.Connected), formatMiB(after), "")
+	addCost("sessions, resident memory", after-before)
+	addCost("sessions, right after they connected", busy-before)
+	addCost("kernel, both ends of the sockets", slabAfter-slabBefore)
 	report.Figures["residentKiBPerSession"] = perSession(after - before)
 	if err := c.peak(st, report, table); err != nil {
 		return err
 	}
 	report.Figures["kernelKiBPerConnectionBothEnds"] = perSession(slabAfter - slabBefore)
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		measure.Zero("sessions that were cut", c.Sessions-stats.Connected, ""),
 		measure.AtMost("resident KiB per idle session", perSession(after-before), sessionMemoryMax, "%.2f"))
 	return out.finish(report)
 }
+
+func formatMiB(bytes int64) string { return fmt.Sprintf("%.1f", float64(bytes)/(1<<20)) }
 
 // peak checks the peak resident memory against its limit, if the run has users.
 func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.Table) error {
@@ -124,9 +120,9 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 		return err
 	}
 	mib := float64(peak) / (1 << 20)
-	table.Add("the most at any moment", fmt.Sprintf("%.1f", mib), "")
+	table.Add("the most at any moment", formatMiB(peak), "")
 	report.Figures["residentPeakMiB"] = mib
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("MiB resident at any moment, %d known users and %d sessions", c.Users, c.Sessions), mib, knownMemoryMax, "%.0f"))
 	return nil
 }
@@ -177,9 +173,6 @@ func freeMemory(ctx context.Context, n *target.Node) error {
 		return fmt.Errorf("collect garbage: %w", err)
 	}
 	defer answer.Body.Close()
-	if _, err := io.Copy(io.Discard, answer.Body); err != nil {
-		return fmt.Errorf("collect garbage: %w", err)
-	}
 	if answer.StatusCode != http.StatusNoContent {
 		return fmt.Errorf("collect garbage: %s", answer.Status)
 	}
@@ -187,14 +180,7 @@ func freeMemory(ctx context.Context, n *target.Node) error {
 }
 
 func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return measure.TimerWait(ctx, time.Now().Add(d))
 }
 
 type bigBoardCommand struct {
@@ -221,8 +207,7 @@ func (c *bigBoardCommand) Run(ctx context.Context, out *output) error {
 	}
 	out.results = c.Results
 	report := out.start("resident memory after a collection, placements on a square of blocks only")
-	table := &measure.Table{Title: "large board", Columns: []string{"board", "before MiB", "after MiB", "after a restart MiB", "ready after ms"}}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("large board", []string{"board", "before MiB", "after MiB", "after a restart MiB", "ready after ms"})
 	blocks := max(1, int(float64(c.Side/blockSide)*float64(c.Side/blockSide)*c.Touched))
 	smallSide := blockSide
 	for (smallSide/blockSide)*(smallSide/blockSide) < blocks {
@@ -238,7 +223,7 @@ func (c *bigBoardCommand) Run(ctx context.Context, out *output) error {
 		grown[i] = mib
 	}
 	report.Figures["bigBoardExtraMiB"] = grown[1] - grown[0]
-	report.Checks = append(report.Checks,
+	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("MiB that %dx%d tiles cost over %dx%d with as many touched blocks", c.Side, c.Side, smallSide, smallSide),
 			grown[1]-grown[0], bigBoardExtraMax, "%.1f"))
 	return out.finish(report)
@@ -251,8 +236,8 @@ func (c *bigBoardCommand) board(ctx context.Context, table *measure.Table, side 
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	var at [3]int64
-	if at[0], err = st.memory(ctx, settleMemory); err != nil {
+	empty, err := st.memory(ctx, settleMemory)
+	if err != nil {
 		return 0, err
 	}
 	storm := quietStorm(c.Seed, bigBoardDuration)
@@ -260,19 +245,17 @@ func (c *bigBoardCommand) board(ctx context.Context, table *measure.Table, side 
 	if _, err := storm.storm(ctx, st, stormExtras{}); err != nil {
 		return 0, err
 	}
-	if at[1], err = st.memory(ctx, settleMemory); err != nil {
+	painted, err := st.memory(ctx, settleMemory)
+	if err != nil {
 		return 0, err
 	}
 	if err := errors.Join(st.node.Stop(), st.node.Start(ctx)); err != nil {
 		return 0, err
 	}
-	if at[2], err = st.memory(ctx, settleMemory); err != nil {
+	reloaded, err := st.memory(ctx, settleMemory)
+	if err != nil {
 		return 0, err
 	}
-	row := []any{fmt.Sprintf("%dx%d", side, side)}
-	for _, bytes := range at {
-		row = append(row, fmt.Sprintf("%.1f", float64(bytes)/(1<<20)))
-	}
-	table.Add(append(row, measure.Millis(st.node.ReadyAfter))...)
-	return float64(at[2]) / (1 << 20), nil
+	table.Add(fmt.Sprintf("%dx%d", side, side), formatMiB(empty), formatMiB(painted), formatMiB(reloaded), measure.Millis(st.node.ReadyAfter))
+	return float64(reloaded) / (1 << 20), nil
 }

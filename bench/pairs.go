@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/bench/baseline"
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/measure"
 )
 
@@ -81,18 +80,17 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 		checks = append(checks, run.checks)
 		last = run
 	}
-	last.report(report, "")
-	report.Checks = append(report.Checks, mergeChecks(checks)...)
+	last.report(report)
 	report.Tables = append(report.Tables, table)
+	report.AddChecks(mergeChecks(checks)...)
 	report.Figures["ratioMedian"] = measure.Median(ratios)
 	if !cassandra {
 		report.Figures["bareRatioMedian"] = measure.Median(bareRatios)
 	}
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
-	report.Checks = append(report.Checks,
-		measure.AtLeast(fmt.Sprintf("placements/s to %s, median of %d pairs", name, c.Pairs), measure.Median(ratios), limit, "%.3f"))
+	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(
+		measure.AtLeast(fmt.Sprintf("placements/s to %s, median of %d pairs", name, c.Pairs),
+			measure.Median(ratios), limit, "%.3f"))
 	return nil
 }
 
@@ -135,15 +133,4 @@ func (c *stormCommand) conditionalInserts(ctx context.Context, sweep []int, out 
 		return step, errors.New("no conditional insert was applied")
 	}
 	return step, nil
-}
-
-// refusalLabels are the labels of all refusals, in the order of their codes.
-func refusalLabels() []string {
-	labels := make([]string, 0, len(board.Refusals))
-	for _, refusal := range board.Refusals {
-		if refusal.Code != board.CodeOK {
-			labels = append(labels, refusal.Label)
-		}
-	}
-	return labels
 }

@@ -30,8 +30,8 @@ type replayCommand struct {
 	URL       string        `help:"Node to replay to; without it a node of bench's own is built, started and stopped." placeholder:"URL"`
 	Admin     string        `help:"Admin listener of that node, for a replay of its journals at the end; the token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
 	Shared    bool          `help:"Others place tiles on that board meanwhile: placements that no answer explains are theirs."`
-	Placed    string        `help:"Binary of bench's own node; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
-	DataDir   string        `help:"Data folder of bench's own node; a temporary one without it." placeholder:"DIR"`
+	targetOwnFlags
+	DataDir string `help:"Data folder of bench's own node; a temporary one without it." placeholder:"DIR"`
 	resultsFlag
 	reportFlag
 }
@@ -76,13 +76,11 @@ func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	h.report(report)
-	run.report(report, "")
+	run.report(report)
 	report.Charts = run.curves.charts()
-	report.Checks = append(report.Checks, run.checks...)
-	report.Checks = append(report.Checks, measure.AtMost("rows left out for want of a session, share", float64(h.noneYet)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
+	report.AddChecks(run.checks...)
+	report.AddChecks(measure.AtMost("rows left out for want of a session, share", float64(h.noneYet)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
+	report.AddChecks(st.verify(ctx)...)
 	return out.finish(report)
 }
 
@@ -116,7 +114,7 @@ func (c *replayCommand) open(ctx context.Context) (*stage, error) {
 
 // report tells what became of the rows.
 func (h *history) report(report *measure.Report) {
-	table := &measure.Table{Title: "history", Columns: []string{"rows", "count"}}
+	table := report.AddTable("history", []string{"rows", "count"})
 	table.Add("replayed", h.sent)
 	table.Add("of these before their user's cooldown was over, as in the history", h.early)
 	table.Add("left out: no session was free", h.noneYet)
@@ -126,6 +124,6 @@ func (h *history) report(report *measure.Report) {
 	if h.badRow != nil {
 		report.Notes = append(report.Notes, "the first row that cannot be read: "+h.badRow.Error())
 	}
-	report.Tables = append(report.Tables, table)
-	report.Figures["replayedRows"], report.Figures["earlyRows"] = float64(h.sent), float64(h.early)
+	report.Figures["replayedRows"] = float64(h.sent)
+	report.Figures["earlyRows"] = float64(h.early)
 }

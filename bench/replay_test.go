@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,12 +35,9 @@ func TestHistoryIsReadInOrderOfTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.assign(10, 2, time.Minute)
-	var got []measure.Event
-	for e := range h.Events() {
-		got = append(got, e)
-	}
+	got := slices.Collect(h.Events())
 	want := []measure.Event{{X: 999, User: 0, Colour: 15}, {At: time.Second, User: 1, X: 1, Y: 2, Colour: 3}, {At: 31 * time.Second, User: 2, X: 5, Y: 5, Colour: 5}}
-	if fmt.Sprint(got) != fmt.Sprint(want) || h.duration() != 32*time.Second {
+	if !slices.Equal(got, want) || h.duration() != 32*time.Second {
 		t.Errorf("events %v in %v, want %v", got, h.duration(), want)
 	}
 	var bad *archive.RowError

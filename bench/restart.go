@@ -58,8 +58,7 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 	defer func() { err = errors.Join(err, st.close()) }()
 	report := out.start(st.note(), fmt.Sprintf("time from the start of all %d node(s) to the last one's first 200 of /readyz, and until every node's whole board has been fetched then; worst of %d",
 		len(st.urls()), c.Repeats))
-	table := &measure.Table{Title: fmt.Sprintf("restart with %d placements", c.Placements), Columns: []string{"after", "ready ms", "board complete ms"}}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable(fmt.Sprintf("restart with %d placements", c.Placements), []string{"after", "ready ms", "board complete ms"})
 	if err := c.fill(ctx, st, report, table, out); err != nil {
 		return err
 	}
@@ -80,7 +79,7 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 		}
 		note(afterStop, r)
 	}
-	report.Checks = append(report.Checks, measure.Zero("boards not back when readyz said so", notBack, example))
+	report.AddChecks(measure.Zero("boards not back when readyz said so", notBack, example))
 	for i := range c.Repeats {
 		out.say("kill %d of %d in a storm", i+1, c.Repeats)
 		run, r, err := c.killInAStorm(ctx, st, fmt.Sprintf("kill%d", i))
@@ -88,17 +87,19 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 			return err
 		}
 		note(afterKill, r)
-		for j := range run.checks {
-			run.checks[j].Name += fmt.Sprintf(", kill %d", i+1)
+		for _, check := range run.checks {
+			if check.Outcome != measure.Pass {
+				check.Name += fmt.Sprintf(", kill %d", i+1)
+				report.AddChecks(check)
+			}
 		}
-		report.Checks = append(report.Checks, failures(run.checks)...)
 	}
-	report.Figures["readyAfterCleanStopNs"], report.Figures["readyAfterKillNs"] = float64(worst[afterStop].ready), float64(worst[afterKill].ready)
-	report.Figures["completeAfterCleanStopNs"], report.Figures["completeAfterKillNs"] = float64(worst[afterStop].complete), float64(worst[afterKill].complete)
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
-	report.Checks = append(report.Checks, c.limits(worst)...)
+	report.Figures["readyAfterCleanStopNs"] = float64(worst[afterStop].ready)
+	report.Figures["readyAfterKillNs"] = float64(worst[afterKill].ready)
+	report.Figures["completeAfterCleanStopNs"] = float64(worst[afterStop].complete)
+	report.Figures["completeAfterKillNs"] = float64(worst[afterKill].complete)
+	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(c.limits(worst)...)
 	return out.finish(report)
 }
 
@@ -188,7 +189,7 @@ func (c *restartCommand) fill(ctx context.Context, st *stage, report *measure.Re
 	if err != nil {
 		return fmt.Errorf("fill the journals: %w", err)
 	}
-	report.Checks = append(report.Checks, run.checks...)
+	report.AddChecks(run.checks...)
 	return nil
 }
 
@@ -228,7 +229,7 @@ func (c *restartCommand) fillCassandra(ctx context.Context, st *stage, report *m
 		for _, chunk := range one {
 			on += int64(chunk.Sequence)
 		}
-		report.Checks = append(report.Checks, measure.Zero("placements missing on a board after the fill", int(c.Placements-on), ""))
+		report.AddChecks(measure.Zero("placements missing on a board after the fill", int(c.Placements-on), ""))
 	}
 	return nil
 }
@@ -250,15 +251,4 @@ func (c *restartCommand) killInAStorm(ctx context.Context, st *stage, name strin
 		return nil, back, fmt.Errorf("kill in a storm: %w", err)
 	}
 	return run, back, nil
-}
-
-// failures are the checks that did not pass.
-func failures(checks []measure.Check) []measure.Check {
-	var kept []measure.Check
-	for _, check := range checks {
-		if check.Outcome != measure.Pass {
-			kept = append(kept, check)
-		}
-	}
-	return kept
 }

@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"sync"
-	"sync/atomic"
 
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/client"
@@ -48,20 +45,13 @@ func clientFrame(message []byte) []byte {
 // signIn gets n identities.
 func signIn(ctx context.Context, st *stage, n int, name string) ([]string, error) {
 	tokens := make([]string, n)
-	errs := make([]error, signInsAtOnce)
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for worker := range signInsAtOnce {
-		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && errs[worker] == nil; i = int(next.Add(1)) - 1 {
-				api := &client.API{URL: st.url}
-				_, errs[worker] = api.Login(ctx, fmt.Sprintf("%s-%d", name, i))
-				tokens[i] = api.Token()
-			}
-		})
-	}
-	workers.Wait()
-	if err := errors.Join(errs...); err != nil {
+	err := forEachUser(n, func(i int) error {
+		api := &client.API{URL: st.url}
+		_, err := api.Login(ctx, fmt.Sprintf("%s-%d", name, i))
+		tokens[i] = api.Token()
+		return err
+	})
+	if err != nil {
 		return nil, fmt.Errorf("sign in: %w", err)
 	}
 	return tokens, nil

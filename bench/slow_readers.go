@@ -36,21 +36,19 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
 	report := out.start(st.note(), fmt.Sprintf("%d readers, %d of them stopped for %v in every second run; arrivals at the others", c.Readers, c.Stopped, c.Duration))
-	table := &measure.Table{Title: "arrival at healthy readers, from the send", Columns: append(measure.SummaryColumns("run"), "cut", "repaired chunks")}
-	report.Tables = append(report.Tables, table)
+	table := report.AddTable("arrival at healthy readers, from the send", measure.SummaryColumns("run", "cut", "repaired chunks"))
 	var ratios []float64
 	var checks [][]measure.Check
 	cut := 0
 	for pair := range c.Pairs {
 		var p99 [2]time.Duration
-		for i, stopped := range []bool{false, true} {
+		for i, label := range []string{"all reading", "some stopped"} {
+			stopped := i == 1
 			run, losses, err := c.run(ctx, st, pair, stopped)
 			if err != nil {
 				return err
 			}
-			table.AddSummary(fmt.Sprintf("%d, %s", pair+1, map[bool]string{false: "all read", true: "some stopped"}[stopped]), run.fanout)
-			row := &table.Rows[len(table.Rows)-1]
-			*row = append(*row, fmt.Sprint(losses), fmt.Sprint(run.listeners.Repairs))
+			table.AddSummary(fmt.Sprintf("%d, %s", pair+1, label), run.fanout, losses, run.listeners.Repairs)
 			p99[i] = run.fanout.P99
 			cut += int(losses)
 			checks = append(checks, run.checks)
@@ -58,10 +56,11 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
 	}
 	report.Figures["slowReadersP99Ratio"] = measure.Median(ratios)
-	report.Checks = append(report.Checks, mergeChecks(checks)...)
-	report.Checks = append(report.Checks,
+	report.AddChecks(mergeChecks(checks)...)
+	report.AddChecks(
 		measure.Zero(fmt.Sprintf("readers cut within %v", c.Duration), cut, ""),
-		measure.AtMost(fmt.Sprintf("p99 of the others with stopped readers to that without, median of %d pairs", c.Pairs), measure.Median(ratios), slowRatioMax, "%.3f"))
+		measure.AtMost(fmt.Sprintf("p99 of the others with stopped readers to that without, median of %d pairs", c.Pairs),
+			measure.Median(ratios), slowRatioMax, "%.3f"))
 	return out.finish(report)
 }
 
@@ -86,16 +85,15 @@ func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopp
 			if !stopped {
 				return nil
 			}
-			if err := pause(ctx, time.Until(s.Start().Add(flags.Warmup))); err != nil {
+			if err := measure.TimerWait(ctx, s.Start().Add(flags.Warmup)); err != nil {
 				return err
 			}
 			stall.Stop()
 			return nil
 		},
-		atEnd: func(_ context.Context, listeners *load.Listeners) error {
+		atEnd: func(listeners *load.Listeners) {
 			losses = listeners.Stats().Losses
 			stall.Resume()
-			return nil
 		},
 	}
 	run, err = flags.storm(ctx, st, extras)

@@ -140,9 +140,9 @@ func (st *stage) cpu() time.Duration {
 const verifyWait = 10 * time.Minute
 
 // verify has the server replay its journals.
-func (st *stage) verify(ctx context.Context) (measure.Check, bool) {
+func (st *stage) verify(ctx context.Context) []measure.Check {
 	if st.admin == nil {
-		return measure.Check{}, false
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyWait)
 	defer cancel()
@@ -151,7 +151,7 @@ func (st *stage) verify(ctx context.Context) (measure.Check, bool) {
 	if err != nil {
 		check := measure.NotMeasured(name, "0", err.Error())
 		check.Invariant = true
-		return check, true
+		return []measure.Check{check}
 	}
 	detail := ""
 	if len(report.Violations) > 0 {
@@ -159,5 +159,5 @@ func (st *stage) verify(ctx context.Context) (measure.Check, bool) {
 	}
 	check := measure.Zero(name, report.Count, detail)
 	check.Value += fmt.Sprintf(" in %d placements of %d users", report.Placements, report.Users)
-	return check, true
+	return []measure.Check{check}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/internal/measure"
@@ -118,32 +120,36 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, stopProfile()) }()
-	if acks || c.Pairs > 0 {
-		run := c.runPairs
-		if acks {
-			run = c.runAckPairs
-		}
-		if err := run(ctx, st, report, out); err != nil {
-			return err
-		}
-		return out.finish(report)
+	switch {
+	case acks:
+		err = c.runAckPairs(ctx, st, report, out)
+	case c.Pairs > 0:
+		err = c.runPairs(ctx, st, report, out)
+	default:
+		err = c.runOnce(ctx, st, report)
 	}
+	if err != nil {
+		return err
+	}
+	return out.finish(report)
+}
+
+// runOnce runs a single storm, without a baseline.
+func (c *stormCommand) runOnce(ctx context.Context, st *stage, report *measure.Report) error {
 	run, err := c.storm(ctx, st, stormExtras{})
 	if err != nil {
 		return err
 	}
-	run.report(report, "")
+	run.report(report)
 	report.Charts = run.curves.charts()
-	report.Checks = append(report.Checks, run.checks...)
+	report.AddChecks(run.checks...)
 	if c.LatencyLimits {
 		if err := c.latencyLimits(ctx, run, report); err != nil {
 			return err
 		}
 	}
-	if check, ok := st.verify(ctx); ok {
-		report.Checks = append(report.Checks, check)
-	}
-	return out.finish(report)
+	report.AddChecks(st.verify(ctx)...)
+	return nil
 }
 
 // profile writes a CPU profile of this process until stop is called; an empty path does nothing.
@@ -192,13 +198,13 @@ const settleWait = 15 * time.Second
 
 // stormExtras are what some commands add to a storm.
 type stormExtras struct {
-	events   *history                                                   // what is placed instead of the plan's events; nil for those
-	name     string                                                     // tells the users of several storms on one board apart
-	dial     func(listener int) load.DialFunc                           // opens a listener's connection; nil for a plain one
-	balancer load.Balancer                                              // moves sessions away from a dead node; nil for none
-	healthy  func(listener int) bool                                    // whose arrivals count; nil for all
-	beside   func(ctx context.Context, s *load.Storm) error             // runs while the storm does, and is waited for; nil for nothing
-	atEnd    func(ctx context.Context, listeners *load.Listeners) error // runs when the last placement is answered; nil for nothing
+	events   *history                                       // what is placed instead of the plan's events; nil for those
+	name     string                                         // tells the users of several storms on one board apart
+	dial     func(listener int) load.DialFunc               // opens a listener's connection; nil for a plain one
+	balancer load.Balancer                                  // moves sessions away from a dead node; nil for none
+	healthy  func(listener int) bool                        // whose arrivals count; nil for all
+	beside   func(ctx context.Context, s *load.Storm) error // runs while the storm does, and is waited for; nil for nothing
+	atEnd    func(*load.Listeners)                          // runs when the last placement is answered; nil for nothing
 }
 
 // storm runs one storm.
@@ -219,7 +225,8 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
-	sessions, err := load.OpenSessions(ctx, s, st.urls(), load.SessionOptions{Prefix: fmt.Sprintf("bench%s-%x", extras.name, time.Now().UnixNano()), Balancer: extras.balancer})
+	prefix := fmt.Sprintf("bench%s-%x", extras.name, time.Now().UnixNano())
+	sessions, err := load.OpenSessions(ctx, s, st.urls(), load.SessionOptions{Prefix: prefix, Balancer: extras.balancer})
 	if err != nil {
 		return nil, err
 	}
@@ -231,30 +238,11 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 		runtime.GOMAXPROCS(processors + 1)
 		defer runtime.GOMAXPROCS(processors)
 	}
-	s.Begin()
-	var beside sync.WaitGroup
-	runCtx, endRun := context.WithCancel(ctx)
-	defer endRun()
-	beside.Go(func() { run.churned, _ = sessions.Churn(runCtx) })
-	windowCtx, endWindow := context.WithCancel(ctx) // the last placement may be answered before the window ends
-	defer endWindow()
-	beside.Go(func() { run.serverCPU, run.clientCPU = windowCPU(windowCtx, st, s.Start(), plan) })
-	var besideErr error
-	if extras.beside != nil {
-		beside.Go(func() { besideErr = extras.beside(ctx, s) })
-	}
-	err = s.Run(ctx)
-	endRun()
-	endedEarly := f.ClosedLoop && time.Since(s.Start()) < plan.Warmup+plan.Duration
-	if err != nil || endedEarly {
-		endWindow()
-	}
-	beside.Wait()
-	if err == nil && extras.atEnd != nil {
-		err = extras.atEnd(ctx, listeners)
-	}
-	if err := errors.Join(err, besideErr); err != nil {
+	if err := run.sendLoad(ctx, st, s, sessions, extras); err != nil {
 		return nil, err
+	}
+	if extras.atEnd != nil {
+		extras.atEnd(listeners)
 	}
 	after, divergent, err := listeners.Settle(ctx, st.api, s.Ledger, settleWait)
 	if err != nil {
@@ -278,6 +266,31 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	return run, nil
 }
 
+// sendLoad sends the storm's placements. Meanwhile it churns connections, measures CPU time, and runs the command's background task.
+func (r *stormRun) sendLoad(ctx context.Context, st *stage, s *load.Storm, sessions *load.Sessions, extras stormExtras) error {
+	s.Begin()
+	from := s.Start().Add(r.flags.Warmup)
+	to := from.Add(r.flags.Duration)
+	var tasks sync.WaitGroup
+	churnCtx, stopChurn := context.WithCancel(ctx)
+	tasks.Go(func() { r.churned, _ = sessions.Churn(churnCtx) })
+	cpuCtx, stopCPU := context.WithCancel(ctx) // outlives s.Run, since the last answer may come before the measured time ends
+	defer stopCPU()
+	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuBetween(cpuCtx, st, from, to) })
+	var backgroundErr error
+	if extras.beside != nil {
+		tasks.Go(func() { backgroundErr = extras.beside(ctx, s) })
+	}
+	err := s.Run(ctx)
+	stopChurn()
+	endedEarly := r.flags.ClosedLoop && time.Now().Before(to)
+	if err != nil || endedEarly {
+		stopCPU()
+	}
+	tasks.Wait()
+	return errors.Join(err, backgroundErr)
+}
+
 // judge makes the verdict lines.
 func (r *stormRun) judge(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
 	r.checks = s.Ledger.Verdict(evidence)
@@ -295,39 +308,31 @@ func (r *stormRun) judge(s *load.Storm, evidence ledger.Evidence, divergent []st
 	}
 }
 
-// windowCPU is the CPU time that the server and this process use within the measured time, 0 when that is cut short.
-func windowCPU(ctx context.Context, st *stage, start time.Time, plan measure.PlanConfig) (server, client time.Duration) {
-	read := func(at time.Duration) (time.Duration, time.Duration, bool) {
-		timer := time.NewTimer(time.Until(start.Add(at)))
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			return 0, 0, false
-		}
-		own, _ := measure.ProcessCPU(os.Getpid())
-		return st.cpu(), own, true
-	}
-	serverBefore, clientBefore, ok := read(plan.Warmup)
-	if !ok {
+// cpuBetween returns the CPU time that the server and this process use between two times, or zeros if ctx ends first.
+func cpuBetween(ctx context.Context, st *stage, from, to time.Time) (serverCPU, clientCPU time.Duration) {
+	if measure.TimerWait(ctx, from) != nil {
 		return 0, 0
 	}
-	server, client, ok = read(plan.Warmup + plan.Duration)
-	if !ok {
+	clientBefore, _ := measure.ProcessCPU(os.Getpid())
+	serverBefore := st.cpu()
+	if measure.TimerWait(ctx, to) != nil {
 		return 0, 0
 	}
-	return server - serverBefore, client - clientBefore
+	clientAfter, _ := measure.ProcessCPU(os.Getpid())
+	return st.cpu() - serverBefore, clientAfter - clientBefore
 }
 
-// report adds the run's figures and tables; suffix ends the names of figures.
-func (r *stormRun) report(report *measure.Report, suffix string) {
+// report adds the run's figures and tables.
+func (r *stormRun) report(report *measure.Report) {
 	response, service := r.latencies.Response.Summary(), r.latencies.Service.Summary()
 	figures := report.Figures
-	figures["placementsPerSecond"+suffix] = r.result.PerSecond
-	figures["ackP50Ns"+suffix], figures["ackP99Ns"+suffix] = float64(response.P50), float64(response.P99)
-	figures["fanoutP50Ns"+suffix], figures["fanoutP99Ns"+suffix] = float64(r.fanout.P50), float64(r.fanout.P99)
+	figures["placementsPerSecond"] = r.result.PerSecond
+	figures["ackP50Ns"] = float64(response.P50)
+	figures["ackP99Ns"] = float64(response.P99)
+	figures["fanoutP50Ns"] = float64(r.fanout.P50)
+	figures["fanoutP99Ns"] = float64(r.fanout.P99)
 
-	table := &measure.Table{Title: "latency", Columns: measure.SummaryColumns("")}
+	table := report.AddTable("latency", measure.SummaryColumns(""))
 	if r.flags.ClosedLoop {
 		table.AddSummary("acknowledgement, from the send", service)
 	} else {
@@ -337,12 +342,12 @@ func (r *stormRun) report(report *measure.Report, suffix string) {
 	}
 	table.AddSummary("arrival at listeners, from the send", r.fanout)
 
-	counts := &measure.Table{Title: "placements", Columns: []string{"what", "count"}}
+	counts := report.AddTable("placements", []string{"what", "count"})
 	counts.Add("accepted per second", fmt.Sprintf("%.1f", r.result.PerSecond))
 	counts.Add("accepted, warm-up and end included", r.result.Totals.Accepted)
-	for _, code := range refusalLabels() {
-		if n := r.result.Refused[code]; n > 0 {
-			counts.Add("refused: "+code, n)
+	for _, refusal := range board.Refusals {
+		if n := r.result.Refused[refusal.Label]; n > 0 {
+			counts.Add("refused: "+refusal.Label, n)
 		}
 	}
 	counts.Add("answered: charged, not on the board yet", r.result.Charged)
@@ -360,9 +365,8 @@ func (r *stormRun) report(report *measure.Report, suffix string) {
 	if n := time.Duration(max(1, r.result.InWindow)); r.serverCPU > 0 {
 		counts.Add("CPU per placement, server, us", micros(r.serverCPU/n))
 		counts.Add("CPU per placement, clients, us", micros(r.clientCPU/n))
-		figures["serverCPUNsPerPlacement"+suffix] = float64(r.serverCPU / n)
+		figures["serverCPUNsPerPlacement"] = float64(r.serverCPU / n)
 	}
-	report.Tables = append(report.Tables, table, counts)
 }
 
 // Limits of the acknowledgement at a quiet rate.
@@ -374,21 +378,20 @@ const (
 
 // latencyLimits checks the acknowledgement latency against the fsync time of the node's disk.
 func (c *stormCommand) latencyLimits(ctx context.Context, run *stormRun, report *measure.Report) error {
-	dir := dirOrTemp(c.DataDir)
+	dir := cmp.Or(c.DataDir, os.TempDir())
 	fsync, err := baseline.Fsync(ctx, dir)
 	if err != nil {
 		return err
 	}
-	disk := &measure.Table{Title: "disk of " + dir, Columns: measure.SummaryColumns("latency")}
+	disk := report.AddTable("disk of "+dir, measure.SummaryColumns("latency"))
 	disk.AddSummary("append and fdatasync", fsync)
-	report.Tables = append(report.Tables, disk)
 	report.Figures["fsyncP50Ns"] = float64(fsync.P50)
 	disks, err := onDisk(dir)
 	if err != nil {
 		return err
 	}
 	response := run.latencies.Response.Summary()
-	report.Checks = append(report.Checks, disks,
+	report.AddChecks(disks,
 		measure.Within(fmt.Sprintf("acknowledgement p50, at %d fsyncs of %v and %v", ackP50Fsyncs, fsync.P50, ackP50Spare),
 			response.P50, ackP50Fsyncs*fsync.P50+ackP50Spare),
 		measure.Within("acknowledgement p99", response.P99, ackP99Max))

@@ -64,9 +64,3 @@ func TestBestStep(t *testing.T) {
 		t.Errorf("best step %+v", best)
 	}
 }
-
-func TestSpread(t *testing.T) {
-	if median, lowest, highest := Spread([]float64{3, 9, 1}); median != 3 || lowest != 1 || highest != 9 {
-		t.Errorf("spread %v %v %v, want 3 1 9", median, lowest, highest)
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -132,11 +133,6 @@ func Echo(ctx context.Context, config EchoConfig, serverArgs ...string) (EchoRes
 		return EchoResult{}, err
 	}
 	defer server.Close()
-	return echoAgainst(ctx, config, address, server.PID())
-}
-
-// echoAgainst measures against a running echo server.
-func echoAgainst(ctx context.Context, config EchoConfig, address string, serverPID int) (EchoResult, error) {
 	conns, err := dialEcho(ctx, address, config.Sessions)
 	defer func() {
 		for _, conn := range conns {
@@ -155,11 +151,10 @@ func echoAgainst(ctx context.Context, config EchoConfig, address string, serverP
 	for i, conn := range conns {
 		workers.Go(func() { loop.run(ctx, i, conn) })
 	}
-	var cpu cpuPair
-	waitUntil(ctx, loop.measureFrom)
-	before := readCPU(serverPID)
-	waitUntil(ctx, loop.end)
-	cpu = readCPU(serverPID).minus(before)
+	_ = measure.TimerWait(ctx, loop.measureFrom) // ctx is checked below
+	before := readCPU(server.PID())
+	_ = measure.TimerWait(ctx, loop.end)
+	cpu := readCPU(server.PID()).minus(before)
 	workers.Wait()
 	if err := ctx.Err(); err != nil {
 		return EchoResult{}, err
@@ -188,12 +183,7 @@ func dialEcho(ctx context.Context, address string, sessions int) ([]*websocket.C
 		})
 	}
 	workers.Wait()
-	opened := conns[:0]
-	for _, conn := range conns {
-		if conn != nil {
-			opened = append(opened, conn)
-		}
-	}
+	opened := slices.DeleteFunc(conns, func(conn *websocket.Conn) bool { return conn == nil })
 	if err := errors.Join(errs...); err != nil {
 		return opened, fmt.Errorf("open echo sessions: %w", err)
 	}
@@ -238,12 +228,3 @@ func readCPU(serverPID int) cpuPair {
 }
 
 func (p cpuPair) minus(q cpuPair) cpuPair { return cpuPair{p.server - q.server, p.client - q.client} }
-
-func waitUntil(ctx context.Context, at time.Time) {
-	timer := time.NewTimer(time.Until(at))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-}

@@ -82,7 +82,7 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 		}
 		want += int64(sent.Sent) * int64(len(frame))
 		arriveCtx, cancel := context.WithTimeout(ctx, fanoutArriveWait)
-		_, err := sinks.AwaitBytes(arriveCtx, want)
+		err := sinks.awaitBytes(arriveCtx, want)
 		cancel()
 		if err != nil {
 			return result, fmt.Errorf("burst %d: %w", burst, err)
@@ -92,7 +92,7 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 			result.WallNs = append(result.WallNs, float64(sent.Wall)/float64(max(1, sent.Sent)))
 			result.Refused += sent.Refused
 		}
-		if err := sleep(ctx, time.Until(next)); err != nil {
+		if err := measure.TimerWait(ctx, next); err != nil {
 			return result, err
 		}
 	}
@@ -100,15 +100,3 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 }
 
 const fanoutArriveWait = 20 * time.Second
-
-// Spread describes a series for a table: median, lowest and highest.
-func Spread(values []float64) (median, lowest, highest float64) {
-	if len(values) == 0 {
-		return 0, 0, 0
-	}
-	lowest, highest = values[0], values[0]
-	for _, v := range values {
-		lowest, highest = min(lowest, v), max(highest, v)
-	}
-	return measure.Median(values), lowest, highest
-}

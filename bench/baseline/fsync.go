@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/placed-board/placed/internal/measure"
@@ -22,7 +21,7 @@ func Fsync(ctx context.Context, dir string) (measure.Summary, error) {
 	if err != nil {
 		return measure.Summary{}, fmt.Errorf("measure fsync: %w", err)
 	}
-	defer os.Remove(filepath.Clean(file.Name()))
+	defer os.Remove(file.Name())
 	defer file.Close()
 	recorder := measure.NewRecorder()
 	block := make([]byte, fsyncAppendBytes)

@@ -44,8 +44,6 @@ func (c *HTTPConfig) request(path string) []byte {
 
 // HTTPResult is what a loop reached.
 type HTTPResult struct {
-	Requests    int64           // answered within the measured time
-	PerSecond   float64         // the same per second
 	CPU         time.Duration   // of the serving process per request, user and system; 0 where it cannot be read
 	Latency     measure.Summary // of one request
 	BodyBytes   int64           // of one answer
@@ -72,21 +70,19 @@ func HTTPLoop(ctx context.Context, config HTTPConfig) (HTTPResult, error) {
 	for i := range config.Connections {
 		workers.Go(func() { errs[i] = loop.run(ctx, i) })
 	}
-	waitUntil(ctx, loop.measureFrom)
+	_ = measure.TimerWait(ctx, loop.measureFrom) // ctx is checked below
 	before, _ := measure.ProcessCPU(config.PID)
 	counted := loop.answered.Load()
-	began := time.Now()
-	waitUntil(ctx, loop.end)
+	_ = measure.TimerWait(ctx, loop.end)
 	after, _ := measure.ProcessCPU(config.PID)
 	counted = loop.answered.Load() - counted
-	took := time.Since(began)
 	workers.Wait()
 	if err := errors.Join(append(errs, ctx.Err())...); err != nil {
 		return HTTPResult{}, fmt.Errorf("GET %s of %s: %w", config.Path, config.Address, err)
 	}
-	result := HTTPResult{Requests: counted, Latency: loop.latency.Summary(), BodyBytes: loop.bodyBytes.Load()}
+	result := HTTPResult{Latency: loop.latency.Summary(), BodyBytes: loop.bodyBytes.Load()}
 	if counted > 0 {
-		result.PerSecond, result.CPU = float64(counted)/took.Seconds(), (after-before)/time.Duration(counted)
+		result.CPU = (after - before) / time.Duration(counted)
 	}
 	if config.Every > 0 {
 		result.Unfulfilled = max(0, int64((config.Warmup+config.Duration)/config.Every)-loop.due.Load())
@@ -152,15 +148,13 @@ func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok b
 	if !at.Before(l.end) || now.After(l.end) {
 		return at, number, false
 	}
-	waitUntil(ctx, at)
-	return at, number, ctx.Err() == nil
+	return at, number, measure.TimerWait(ctx, at) == nil
 }
 
 // HTTPAnswer is what the loop looks at in an answer.
 type HTTPAnswer struct {
 	Status    int
 	ETag      string
-	Encoding  string
 	BodyBytes int64
 }
 
@@ -198,8 +192,6 @@ func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
 			}
 		case bytes.EqualFold(name, []byte("ETag")):
 			answer.ETag = string(value)
-		case bytes.EqualFold(name, []byte("Content-Encoding")):
-			answer.Encoding = string(value)
 		}
 	}
 	if answer.Status == 304 {
@@ -225,11 +217,10 @@ func AskHTTP(config HTTPConfig, out io.Writer) (HTTPAnswer, error) {
 	if _, err := conn.Write(config.request(config.Path)); err != nil {
 		return HTTPAnswer{}, err
 	}
-	var all bytes.Buffer
-	if _, err := all.ReadFrom(conn); err != nil {
+	raw, err := io.ReadAll(conn)
+	if err != nil {
 		return HTTPAnswer{}, err
 	}
-	raw := all.Bytes()
 	answer, err := ReadHTTPAnswer(bufio.NewReader(bytes.NewReader(raw)))
 	if err == nil && out != nil {
 		_, err = out.Write(raw[int64(len(raw))-answer.BodyBytes:])

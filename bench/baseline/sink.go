@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -45,9 +46,7 @@ func (s *SinkStats) add(other SinkStats) {
 	s.Closed += other.Closed
 	s.Bytes += other.Bytes
 	s.Deliveries += other.Deliveries
-	if s.Error == "" {
-		s.Error = other.Error
-	}
+	s.Error = cmp.Or(s.Error, other.Error)
 }
 
 // Sinks are processes that open many sockets to a server and read them as cheaply as the kernel allows, so that the
@@ -125,33 +124,26 @@ func (s *Sinks) ask(ctx context.Context, question any) (SinkStats, error) {
 	return all, nil
 }
 
-// AwaitBytes waits until the sinks have received at least want bytes in all.
-func (s *Sinks) AwaitBytes(ctx context.Context, want int64) (SinkStats, error) {
+// awaitBytes waits until the sinks have received at least want bytes in total.
+func (s *Sinks) awaitBytes(ctx context.Context, want int64) error {
 	for {
 		stats, err := s.Stats(ctx)
 		if err != nil || stats.Bytes >= want {
-			return stats, err
+			return err
 		}
-		if err := sleep(ctx, sinkPollEvery); err != nil {
-			return stats, fmt.Errorf("%d of %d bytes arrived: %w", stats.Bytes, want, err)
+		if err := measure.TimerWait(ctx, time.Now().Add(sinkPollEvery)); err != nil {
+			return fmt.Errorf("%d of %d bytes arrived: %w", stats.Bytes, want, err)
 		}
 	}
 }
 
 const sinkPollEvery = 10 * time.Millisecond
 
-func sleep(ctx context.Context, d time.Duration) error {
-	waitUntil(ctx, time.Now().Add(d))
-	return ctx.Err()
-}
-
 // Close ends the processes and with them their sockets.
 func (s *Sinks) Close() error {
 	var first error
 	for _, child := range s.children {
-		if err := child.Close(); err != nil && first == nil {
-			first = err
-		}
+		first = cmp.Or(first, child.Close())
 	}
 	return first
 }

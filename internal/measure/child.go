@@ -41,9 +41,7 @@ func StartSelf(args ...string) (*Child, error) {
 // StartChild starts the command. Its standard output is read line by line with Answer; its standard error is the run's
 // unless the command sets another.
 func StartChild(cmd *exec.Cmd) (*Child, error) {
-	if cmd.Stderr == nil {
-		cmd.Stderr = os.Stderr
-	}
+	cmd.Stderr = os.Stderr
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", cmd.Path, err)
@@ -109,9 +107,6 @@ func (c *Child) Ask(ctx context.Context, question, answer any) error {
 	}
 }
 
-// Signal sends a signal to the process.
-func (c *Child) Signal(signal os.Signal) error { return c.cmd.Process.Signal(signal) }
-
 // Close closes the standard input, which ends a helper, and kills what has not ended 20 s later.
 func (c *Child) Close() error {
 	_ = c.stdin.Close() // an error means it has ended already
@@ -120,7 +115,7 @@ func (c *Child) Close() error {
 
 // Stop sends the signal and waits for the end like Close: the way to stop a server.
 func (c *Child) Stop(signal os.Signal) error {
-	if err := c.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
+	if err := c.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("stop child: %w", err)
 	}
 	return c.wait()

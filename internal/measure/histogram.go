@@ -92,7 +92,6 @@ type Latencies struct {
 	// Second by second, warm-up included; nil for nothing.
 	Offered, Accepted *Timeline // offered: when due; accepted: when answered, with Response
 	sent              atomic.Int64
-	warmup            atomic.Int64
 }
 
 // NewLatencies returns the accounting for a run of this plan.
@@ -105,7 +104,6 @@ func NewLatencies(plan PlanConfig) *Latencies {
 func (l *Latencies) Sent(worker int, intended, ready, sent time.Duration) {
 	l.Offered.Add(intended, 0)
 	if !l.plan.Measured(intended) {
-		l.warmup.Add(1)
 		return
 	}
 	l.sent.Add(1)
@@ -124,6 +122,3 @@ func (l *Latencies) Answered(worker int, intended, sent, answered time.Duration)
 
 // MeasuredSent is the number of events sent after the warm-up.
 func (l *Latencies) MeasuredSent() int64 { return l.sent.Load() }
-
-// WarmupSent is the number of events sent during the warm-up.
-func (l *Latencies) WarmupSent() int64 { return l.warmup.Load() }

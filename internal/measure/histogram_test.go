@@ -89,8 +89,8 @@ func TestWarmupIsLeftOut(t *testing.T) {
 		latencies.Sent(0, event.At, 0, event.At)
 		latencies.Answered(0, event.At, event.At, event.At+latency)
 	}
-	if latencies.WarmupSent() != 10 || latencies.MeasuredSent() != 10 {
-		t.Fatalf("warm-up %d, measured %d, want 10 of each", latencies.WarmupSent(), latencies.MeasuredSent())
+	if got := latencies.MeasuredSent(); got != 10 {
+		t.Fatalf("got %d measured events, want 10", got)
 	}
 	if s := latencies.Response.Summary(); s.Count != 10 || !near(s.Max, time.Millisecond) {
 		t.Fatalf("%d responses up to %v, want 10 up to 1ms", s.Count, s.Max)

@@ -29,14 +29,15 @@ func (t *Table) Add(cells ...any) {
 	t.Rows = append(t.Rows, row)
 }
 
-// AddSummary appends one row of name, count, p50, p90, p99, p99.9 and max: the columns of SummaryColumns.
-func (t *Table) AddSummary(name string, s Summary) {
-	t.Add(name, s.Count, Millis(s.P50), Millis(s.P90), Millis(s.P99), Millis(s.P999), Millis(s.Max))
+// AddSummary appends a row for SummaryColumns: the name, the count, the percentiles, and any extra cells.
+func (t *Table) AddSummary(name string, s Summary, extra ...any) {
+	cells := []any{name, s.Count, Millis(s.P50), Millis(s.P90), Millis(s.P99), Millis(s.P999), Millis(s.Max)}
+	t.Add(append(cells, extra...)...)
 }
 
-// SummaryColumns are the headings that AddSummary fills; latencies are milliseconds.
-func SummaryColumns(first string) []string {
-	return []string{first, "n", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms"}
+// SummaryColumns returns the headings of the columns that AddSummary fills.
+func SummaryColumns(first string, extra ...string) []string {
+	return append([]string{first, "n", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms"}, extra...)
 }
 
 // Millis prints a duration as milliseconds with three digits after the point.
@@ -108,6 +109,16 @@ type Report struct {
 func NewReport(command string, now time.Time) *Report {
 	return &Report{Command: command, Started: now.UTC(), Host: ThisHost(), Figures: map[string]float64{}}
 }
+
+// AddTable appends an empty table and returns it.
+func (r *Report) AddTable(title string, columns []string) *Table {
+	table := &Table{Title: title, Columns: columns}
+	r.Tables = append(r.Tables, table)
+	return table
+}
+
+// AddChecks appends checks to the verdict.
+func (r *Report) AddChecks(checks ...Check) { r.Checks = append(r.Checks, checks...) }
 
 // PrintHeader writes what was run and where.
 func (r *Report) PrintHeader(out io.Writer) {

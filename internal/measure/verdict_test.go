@@ -95,10 +95,9 @@ func TestLimitsIncludeTheirEnds(t *testing.T) {
 func TestReportPrintsTablesAndChecksAndWritesJSON(t *testing.T) {
 	report := NewReport("bench storm --seed 7", time.Unix(1_000_000, 0))
 	report.Figures["placementsPerSecond"] = 333
-	table := &Table{Title: "placements", Columns: SummaryColumns("latency")}
+	table := report.AddTable("placements", SummaryColumns("latency"))
 	table.AddSummary("response", Summary{Count: 12, P50: 1500 * time.Microsecond})
-	report.Tables = append(report.Tables, table)
-	report.Checks = append(report.Checks, Zero("extra tiles", 2, "user 9: turns 3 and 4"))
+	report.AddChecks(Zero("extra tiles", 2, "user 9: turns 3 and 4"))
 	path := filepath.Join(t.TempDir(), "results.json")
 	var out bytes.Buffer
 	code, err := report.Finish(&out, path)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -136,14 +137,13 @@ func (f *filling) draw() {
 
 // block writes a block's journal.
 func (f *filling) block(ctx context.Context, block board.BlockID, placements []board.Placement) error {
-	for head := (store.Head{}); len(placements) > 0; {
-		n := min(len(placements), perCommit)
-		commit := store.BlockCommit{Placements: placements[:n]}
+	var head store.Head
+	for batch := range slices.Chunk(placements, perCommit) {
+		commit := store.BlockCommit{Placements: batch}
 		if err := f.commit(ctx, store.Block(block), &head, []store.Row{{Value: commit.AppendTo(nil)}}); err != nil {
 			return err
 		}
-		placements = placements[n:]
-		f.done.Add(int64(n))
+		f.done.Add(int64(len(batch)))
 	}
 	return nil
 }
@@ -157,12 +157,10 @@ func (f *filling) shard(ctx context.Context, shard int, rows []store.Row) error 
 	if head.Version == 0 {
 		head.State = (&store.ShardState{LastAtMs: time.Now().UnixMilli()}).AppendTo(nil)
 	}
-	for len(rows) > 0 {
-		n := min(len(rows), rowsMax)
-		if err := f.commit(ctx, store.Shard(shard), &head, rows[:n]); err != nil {
+	for batch := range slices.Chunk(rows, rowsMax) {
+		if err := f.commit(ctx, store.Shard(shard), &head, batch); err != nil {
 			return err
 		}
-		rows = rows[n:]
 	}
 	return nil
 }

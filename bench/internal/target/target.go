@@ -51,16 +51,16 @@ type Node struct {
 	// ReadyAfter is the time from the start of the process to the first 200 of /readyz.
 	ReadyAfter time.Duration
 
-	options   Options
-	gossip    []string // its cluster flags
-	started   bool     // it has been ready once
-	binary    string
-	temporary []string // folders to remove
-	others    []*Node  // further nodes of the same board, which end with this one
-	cmd       *exec.Cmd
-	log       *os.File
-	ended     chan struct{} // closed when the process has ended
-	endErr    error         // read after ended
+	options Options
+	gossip  []string // its cluster flags
+	started bool     // it has been ready once
+	binary  string
+	tempDir string  // removed by Close
+	others  []*Node // further nodes of the same board, which end with this one
+	cmd     *exec.Cmd
+	log     *os.File
+	ended   chan struct{} // closed when the process has ended
+	endErr  error         // read after ended
 }
 
 // Start builds the program if need be, starts it and waits until it is ready, for at most a minute. Of several nodes the
@@ -114,7 +114,7 @@ func start(ctx context.Context, o Options, gossip []string) (*Node, error) {
 	if err != nil {
 		return fail(err)
 	}
-	n.temporary = append(n.temporary, work)
+	n.tempDir = work
 	if n.DataDir == "" {
 		n.DataDir = filepath.Join(work, "data")
 	}
@@ -255,7 +255,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 		}
 		select {
 		case <-n.ended:
-			return fmt.Errorf("the node ended before it was ready: %w", errors.Join(n.endErr))
+			return fmt.Errorf("the node ended before it was ready: %v", n.cmd.ProcessState)
 		case <-ctx.Done():
 			return fmt.Errorf("the node is not ready: %w; it says %q", ctx.Err(), why)
 		case <-time.After(readyPollEvery):
@@ -325,8 +325,6 @@ func (n *Node) Close() error {
 	if n.log != nil {
 		errs = append(errs, n.log.Close())
 	}
-	for _, dir := range n.temporary {
-		errs = append(errs, os.RemoveAll(dir))
-	}
+	errs = append(errs, os.RemoveAll(n.tempDir))
 	return errors.Join(errs...)
 }
