@@ -13,10 +13,10 @@ import (
 // takes two such writes.
 const ackInsertsMax = 3.0
 
-// runAckPairs alternates pairs of plain conditional inserts in sequence and an open-loop storm, at the same rate.
+// runAckPairs alternates a baseline of two consecutive conditional inserts with an open-loop storm at the same rate.
 func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
 	pairs := max(c.Pairs, 1)
-	table := report.AddTable(fmt.Sprintf("at %g/s, from when they were due", c.Rate), measure.SummaryColumns("pair", "ratio of p99"))
+	table := report.AddTable(fmt.Sprintf("latency at %g/s, from the scheduled time", c.Rate), measure.SummaryColumns("pair", "ratio of p99"))
 	var ratios, p99s, inserts []float64
 	var checks [][]measure.Check
 	for pair := range pairs {
@@ -44,7 +44,7 @@ func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measu
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(st.verify(ctx)...)
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("p99 of the acknowledgement to that of two conditional inserts (%v), median of %d pairs",
+		measure.AtMost(fmt.Sprintf("p99: acknowledgement / two conditional inserts (%v), median of %d pairs",
 			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios), ackInsertsMax, "%.3f"))
 	return nil
 }

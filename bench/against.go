@@ -11,13 +11,13 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// fanoutRatioMin is the least share of the raw loop's rate that placed must reach.
+// fanoutRatioMin is the fraction of the raw loop's delivery rate that placed must reach.
 const fanoutRatioMin = 0.70
 
-// fanoutUsers place what the frames carry.
+// fanoutUsers is the number of users in a quietStorm.
 const fanoutUsers = 100
 
-// quietStorm is the load of commands that measure frames: 333 placements per second, without duplicates or retries.
+// quietStorm returns the load of commands that measure frames: 333 placements per second, without duplicates or retries.
 func quietStorm(seed uint64, duration time.Duration) stormFlags {
 	return stormFlags{
 		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: fanoutUsers, Seed: seed,
@@ -48,7 +48,7 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 			return err
 		}
 		if run.frames == 0 || run.cpu <= 0 {
-			report.AddChecks(measure.NotMeasured("fan-out through placed", fmt.Sprint(fanoutRatioMin), "no frames, or no CPU time to be read"))
+			report.AddChecks(measure.NotMeasured("fan-out through placed", fmt.Sprint(fanoutRatioMin), "no frames arrived, or CPU time is unavailable"))
 			return nil
 		}
 		ns, rawMedian := float64(run.cpu)/float64(run.frames), measure.Median(bursts.NsPerDelivery)
@@ -62,13 +62,13 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 	report.Figures["placedNsPerDelivery"] = measure.Median(placed)
 	report.Figures["fanoutRatioMedian"] = measure.Median(ratios)
 	report.AddChecks(
-		measure.Zero("sessions that were cut", cut, ""),
-		measure.AtLeast(fmt.Sprintf("raw loop's time per delivery to placed's, median of %d pairs", c.Pairs),
+		measure.Zero("disconnected sessions", cut, ""),
+		measure.AtLeast(fmt.Sprintf("CPU time per delivery: raw loop / placed, median of %d pairs", c.Pairs),
 			measure.Median(ratios), fanoutRatioMin, "%.3f"))
 	return nil
 }
 
-// throughPlaced is the node's half of a pair; the CPU time of its result is that of the deliveries alone.
+// throughPlaced measures placed's half of a pair. The CPU time in its result covers only the deliveries.
 func (c *fanoutCommand) throughPlaced(ctx context.Context, st *stage, pair int) (framesRun, error) {
 	storm := quietStorm(c.Seed+uint64(pair), c.Duration)
 	alone, err := measureFrames(ctx, st, storm, nil, fmt.Sprintf("alone%d", pair))
@@ -92,17 +92,16 @@ func (c *fanoutCommand) throughPlaced(ctx context.Context, st *stage, pair int) 
 	return run, nil
 }
 
-// framesRun is the server's cost and the sinks' traffic during a quiet storm.
+// framesRun holds the server's CPU time and the sinks' traffic during the measured time of a storm.
 type framesRun struct {
-	cpu        time.Duration // of the server within the measured time
-	frames     int64         // tick frames over all sinks within it
-	bytes      int64         // over all sinks within it
-	placements int64         // accepted within it
-	cut        int           // sessions that the server ended
+	cpu        time.Duration
+	frames     int64 // summed over all sinks
+	bytes      int64 // summed over all sinks
+	placements int64 // accepted
+	cut        int   // sessions that the server ended
 }
 
-// measureFrames runs a quiet storm without listeners of its own and reads the sinks (nil for none) at the ends of its
-// measured time.
+// measureFrames runs a storm, and counts what the sinks receive during its measured time. sinks may be nil.
 func measureFrames(ctx context.Context, st *stage, flags stormFlags, sinks *baseline.Sinks, name string) (framesRun, error) {
 	var before, after baseline.SinkStats
 	plan := flags.plan(st)
@@ -122,7 +121,7 @@ func measureFrames(ctx context.Context, st *stage, flags stormFlags, sinks *base
 	}
 	for _, check := range run.checks {
 		if check.Outcome == measure.Fail { // a late generator changes neither frames nor their cost
-			return framesRun{}, fmt.Errorf("the storm beside it did not pass: %s is %s (%s)", check.Name, check.Value, check.Detail)
+			return framesRun{}, fmt.Errorf("the storm failed a check: %s is %s (%s)", check.Name, check.Value, check.Detail)
 		}
 	}
 	return framesRun{
@@ -146,7 +145,7 @@ func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err 
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), "raw sends and frames of placed in turn, each to its own "+fmt.Sprint(c.Connections)+" sockets read by processes of their own")
+	report := out.start(st.note(), fmt.Sprintf("raw sends alternate with placed; each sends to %d sockets that other processes read", c.Connections))
 	if err := c.againstPlaced(ctx, report, st); err != nil {
 		return err
 	}

@@ -11,15 +11,15 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// loadFlags are shared by closed loops.
+// loadFlags set the length of a run.
 type loadFlags struct {
 	Duration time.Duration `help:"Measured time." default:"10s"`
-	Warmup   time.Duration `help:"Time before it, not measured." default:"2s"`
+	Warmup   time.Duration `help:"Warm-up time, which is not measured." default:"2s"`
 }
 
 func (f loadFlags) validate() error {
 	if f.Duration <= 0 || f.Warmup < 0 {
-		return usageError(fmt.Errorf("duration %v must be above 0, warm-up %v not below", f.Duration, f.Warmup))
+		return usageError(fmt.Errorf("duration %v must be above 0, and warm-up %v must not be negative", f.Duration, f.Warmup))
 	}
 	return nil
 }
@@ -27,7 +27,7 @@ func (f loadFlags) validate() error {
 type echoCommand struct {
 	loadFlags
 	resultsFlag
-	Sessions    int `help:"Sessions, each with one message under way." default:"2000"`
+	Sessions    int `help:"Sessions, each with one message in flight." default:"2000"`
 	PlaceBytes  int `help:"Bytes of a message." default:"24"`
 	AnswerBytes int `help:"Bytes of its answer." default:"24"`
 }
@@ -40,7 +40,7 @@ func (c *echoCommand) Run(ctx context.Context, out *output) error {
 		return usageError(fmt.Errorf("sessions %d and answer bytes %d must be at least 1", c.Sessions, c.AnswerBytes))
 	}
 	out.results = c.Results
-	report := out.start("closed loop over a bare gorilla server in a process of its own")
+	report := out.start("closed loop over a bare gorilla server in a separate process")
 	result, err := baseline.Echo(ctx, c.config(), append(selfEcho, fmt.Sprintf("--answer-bytes=%d", c.AnswerBytes))...)
 	if err != nil {
 		return err
@@ -66,17 +66,17 @@ func reportEcho(report *measure.Report, result baseline.EchoResult) {
 
 func micros(d time.Duration) string { return fmt.Sprintf("%.1f", float64(d)/float64(time.Microsecond)) }
 
-// someData fails a run that measured nothing.
+// someData returns a check that fails if a run measured nothing.
 func someData(name string, count int64) measure.Check {
 	return measure.AtLeast(name, float64(count), 1, "%.0f")
 }
 
-// onDisk is INVALID for a directory without a disk under it.
+// onDisk returns a check that is INVALID if dir is on a memory-backed file system.
 func onDisk(dir string) (measure.Check, error) {
 	memory, err := baseline.InMemory(dir)
-	check := measure.Check{Name: "store lies on a disk", Outcome: measure.Pass, Value: dir, Limit: "no memory file system"}
+	check := measure.Check{Name: "store is on a disk", Outcome: measure.Pass, Value: dir, Limit: "no memory file system"}
 	if memory {
-		check.Outcome, check.Detail = measure.Invalid, "a sync costs nothing there; choose another directory with --dir"
+		check.Outcome, check.Detail = measure.Invalid, "a sync costs nothing there; choose another directory with --data-dir"
 	}
 	return check, err
 }
@@ -85,8 +85,8 @@ type cassandraCommand struct {
 	loadFlags
 	resultsFlag
 	Hosts         []string `help:"Nodes, as host or host:port." default:"127.0.0.1"`
-	Concurrencies []int    `help:"Inserts under way at a time, one run each." default:"1,8,32,64,128"`
-	Seed          uint64   `help:"Seed of all random choices." default:"1"`
+	Concurrencies []int    `help:"Inserts in flight, one run each." default:"1,8,32,64,128"`
+	Seed          uint64   `help:"Random seed." default:"1"`
 }
 
 func (c *cassandraCommand) Run(ctx context.Context, out *output) error {
@@ -95,7 +95,7 @@ func (c *cassandraCommand) Run(ctx context.Context, out *output) error {
 	}
 	for _, n := range c.Concurrencies {
 		if n < 1 {
-			return usageError(fmt.Errorf("a concurrency of %d inserts nothing", n))
+			return usageError(fmt.Errorf("concurrency %d must be at least 1", n))
 		}
 	}
 	out.results = c.Results
@@ -121,10 +121,10 @@ type fanoutCommand struct {
 	resultsFlag
 	Connections   int           `help:"Sockets." default:"10000"`
 	FrameBytes    int           `help:"Bytes of the frame, its websocket header included." default:"107"`
-	Bursts        int           `help:"Frames sent to all, of each kind." default:"20"`
-	AgainstPlaced bool          `help:"Alternate with frames that a node of bench's own sends to as many sessions, and hold the median ratio to its limit."`
-	Pairs         int           `help:"With --against-placed: pairs." default:"5"`
-	Duration      time.Duration `help:"With --against-placed: time of the node's half of a pair." default:"5s"`
+	Bursts        int           `help:"How many times a frame is sent to all sockets in each run." default:"20"`
+	AgainstPlaced bool          `help:"Alternate with a node that sends frames to as many sessions, and check the median ratio."`
+	Pairs         int           `help:"With --against-placed: number of pairs of runs." default:"5"`
+	Duration      time.Duration `help:"With --against-placed: measured time of each run of the node." default:"5s"`
 	Seed          uint64        `help:"With --against-placed: seed of the placements." default:"1"`
 	targetOwnFlags
 }
@@ -137,7 +137,7 @@ func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 	if c.AgainstPlaced {
 		return c.runAgainstPlaced(ctx, out)
 	}
-	report := out.start("sendto(MSG_DONTWAIT) of one frame, over sockets read by processes of their own")
+	report := out.start("sendto(MSG_DONTWAIT) of one frame, to sockets that other processes read")
 	fanout, sinks, err := baseline.OpenRawFanout(ctx, c.Connections, selfSink...)
 	if err != nil {
 		return err

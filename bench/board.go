@@ -15,8 +15,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Limits of a full board's answer: requests per second and core against nginx serving the same bytes from files, and the
-// time to get one while a storm runs.
+// Limits for full boards: requests per CPU second as a fraction of nginx's, and the latency during a storm.
 const (
 	boardPlainMin  = 0.40
 	boardGzipMin   = 0.50
@@ -33,24 +32,24 @@ type boardCommand struct {
 	resultsFlag
 	targetOwnFlags
 	Nginx       string        `help:"The nginx to compare with." default:"nginx" placeholder:"FILE"`
-	Connections int           `help:"Kept-alive connections, each with one request under way." default:"16"`
-	Pairs       int           `help:"Pairs of a run against placed and one against nginx, for each kind of answer." default:"15"`
+	Connections int           `help:"Keep-alive connections, each with one request in flight." default:"16"`
+	Pairs       int           `help:"Pairs of runs (placed, then nginx) for each kind of response." default:"15"`
 	Duration    time.Duration `help:"Measured time of each run." default:"1s"`
-	Warmup      time.Duration `help:"Time before it, not measured." default:"500ms"`
+	Warmup      time.Duration `help:"Warm-up time, which is not measured." default:"500ms"`
 	StormRate   float64       `help:"Placements per second of the storm, which also fills the board." default:"5000"`
 	StormTime   time.Duration `help:"Measured time of the storm." default:"20s"`
-	ReadRate    float64       `help:"Full boards per second that are asked for during the storm, half of them gzip." default:"100"`
-	Seed        uint64        `help:"Seed of the placements." default:"1"`
+	ReadRate    float64       `help:"Full boards requested per second during the storm, half of them with gzip." default:"100"`
+	Seed        uint64        `help:"Random seed for the placements." default:"1"`
 }
 
-// boardKind is one kind of answer that is compared.
+// boardKind is a kind of response to compare.
 type boardKind struct {
 	name    string
 	figure  string
 	limit   float64
 	gzip    bool
 	status  int
-	etagged bool // the request carries the answer's tag
+	etagged bool // the request has If-None-Match with the current ETag
 }
 
 var boardKinds = []boardKind{
@@ -86,7 +85,7 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("%d connections; the same raw loop for both servers, processor time of the serving process", c.Connections))
+	report := out.start(st.note(), fmt.Sprintf("%d connections; both servers get the same client; CPU time is the server's", c.Connections))
 	if err := c.underStorm(ctx, st, report); err != nil {
 		return err
 	}
@@ -96,11 +95,11 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 	return out.finish(report)
 }
 
-// underStorm reads boards at a steady rate while a storm runs; requests are timed from when they were due.
+// underStorm requests boards at a fixed rate during a storm. Latency counts from each request's scheduled time.
 func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measure.Report) error {
 	storm := quietStorm(c.Seed, c.StormTime)
 	storm.Rate, storm.Users, storm.HotShare, storm.CooldownAware = c.StormRate, int(c.StormRate/2), 0, true
-	table := report.AddTable(fmt.Sprintf("full boards during a storm of %g placements/s", c.StormRate), measure.SummaryColumns("form", "bytes", "unsent"))
+	table := report.AddTable(fmt.Sprintf("full boards during a storm of %g placements/s", c.StormRate), measure.SummaryColumns("response", "bytes", "unsent"))
 	results := make([]baseline.HTTPResult, 2)
 	run, err := storm.storm(ctx, st, stormExtras{beside: func(ctx context.Context, s *load.Storm) error {
 		errs := make(chan error, len(results))
@@ -131,7 +130,7 @@ func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measur
 	return nil
 }
 
-// loop is the loop of a kind of answer against the node.
+// loop returns the HTTP load that requests one kind of response from the node.
 func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
 	config := baseline.HTTPConfig{
 		Address: st.addresses()[0], Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: st.node.PID(),
@@ -142,7 +141,7 @@ func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
 	return config
 }
 
-// againstNginx has nginx serve the very bytes that the node answers, and compares.
+// againstNginx copies the node's board to files, serves them with nginx, and compares the two servers.
 func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *measure.Report, binary string) (err error) {
 	files, err := os.MkdirTemp("", "bench-board-")
 	if err != nil {
@@ -166,8 +165,8 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 		return err
 	}
 	defer func() { err = errors.Join(err, nginx.Close()) }()
-	table := report.AddTable("requests per second and core",
-		[]string{"answer", "pair", "bytes", "nginx us", "placed us", "nginx/s/core", "placed/s/core", "ratio"})
+	table := report.AddTable("requests per CPU second",
+		[]string{"response", "pair", "bytes", "nginx us", "placed us", "nginx/s/core", "placed/s/core", "ratio"})
 	for _, kind := range boardKinds {
 		if err := c.compare(ctx, st, nginx, kind, report, table); err != nil {
 			return err
@@ -176,7 +175,7 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 	return nil
 }
 
-// compare alternates runs of one kind.
+// compare alternates runs against placed and nginx for one kind of response.
 func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.Nginx, kind boardKind, report *measure.Report, table *measure.Table) error {
 	mine := c.loop(st, kind)
 	theirs := mine
@@ -207,7 +206,7 @@ func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.N
 			return fmt.Errorf("%s: placed answers %d bytes, nginx %d", kind.name, placed.BodyBytes, other.BodyBytes)
 		}
 		if placed.CPU <= 0 || other.CPU <= 0 {
-			report.AddChecks(measure.NotMeasured("full board, "+kind.name, fmt.Sprint(kind.limit), "no processor time to be read"))
+			report.AddChecks(measure.NotMeasured("full board, "+kind.name, fmt.Sprint(kind.limit), "CPU time is unavailable"))
 			return nil
 		}
 		ratio := placed.PerCore() / other.PerCore()
@@ -217,7 +216,7 @@ func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.N
 	}
 	report.Figures[kind.figure+"Ratio"] = measure.Median(ratios)
 	report.AddChecks(
-		measure.AtLeast(fmt.Sprintf("full board, %s: placed to nginx, requests per second and core, median of %d pairs", kind.name, c.Pairs),
+		measure.AtLeast(fmt.Sprintf("full board, %s: placed / nginx, requests per CPU second, median of %d pairs", kind.name, c.Pairs),
 			measure.Median(ratios), kind.limit, "%.3f"))
 	return nil
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// placementBytesMax is what a placement may cost a session of the whole board on the wire, everything after the websocket
-// upgrade included and TCP and IP left out.
+// placementBytesMax limits the bytes that a whole-board session receives per placement. It includes websocket framing, but not TCP and IP.
 const placementBytesMax = 4.5
 
 type bytesCommand struct {
@@ -19,7 +18,7 @@ type bytesCommand struct {
 	Sessions int           `help:"Whole-board sessions." default:"20"`
 	Duration time.Duration `help:"Measured time." default:"20s"`
 	Rate     float64       `help:"Placements per second." default:"333"`
-	Seed     uint64        `help:"Seed of the placements." default:"1"`
+	Seed     uint64        `help:"Random seed for the placements." default:"1"`
 }
 
 func (c *bytesCommand) Run(ctx context.Context, out *output) (err error) {

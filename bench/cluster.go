@@ -16,15 +16,15 @@ type clusterCommand struct {
 	resultsFlag
 	targetOwnFlags
 	CassandraHosts []string      `help:"Running Cassandra nodes, as host or host:port." default:"127.0.0.1"`
-	Keyspace       string        `help:"Begins the names of two keyspaces, which must not hold a board yet." default:"placed_bench"`
-	Nodes          int           `help:"Nodes of the board that one node's is compared with." default:"3"`
-	Pairs          int           `help:"Pairs of a storm on one node and one on several." default:"5"`
+	Keyspace       string        `help:"Prefix of two keyspaces, which must not hold a board yet." default:"placed_bench"`
+	Nodes          int           `help:"Size of the cluster to compare with a single node." default:"3"`
+	Pairs          int           `help:"Pairs of storms (single node, then cluster)." default:"5"`
 	Rate           float64       `help:"Placements per second of each storm." default:"2000"`
-	Users          int           `help:"Placing users." default:"2000"`
+	Users          int           `help:"Users who place tiles." default:"2000"`
 	Listeners      int           `help:"Sessions that mirror the whole board." default:"100"`
-	Warmup         time.Duration `help:"Time of each storm that is not measured." default:"4s"`
+	Warmup         time.Duration `help:"Warm-up time of each storm, which is not measured." default:"4s"`
 	StormTime      time.Duration `help:"Measured time of each storm." default:"10s"`
-	Seed           uint64        `help:"Seed of the placements." default:"1"`
+	Seed           uint64        `help:"Random seed for the placements." default:"1"`
 }
 
 func (c *clusterCommand) validate() error {
@@ -38,14 +38,14 @@ func (c *clusterCommand) validate() error {
 	return flags.validate()
 }
 
-// flags are those of the storms of a pair; users place half as often as their cooldown lets them.
+// flags returns the load for both storms of a pair.
 func (c *clusterCommand) flags(pair int) stormFlags {
 	flags := quietStorm(c.Seed+uint64(pair), c.StormTime)
 	flags.Warmup, flags.Rate, flags.Users, flags.Listeners, flags.CooldownAware = c.Warmup, c.Rate, c.Users, c.Listeners, true
 	return flags
 }
 
-// open starts the nodes of one board, in a keyspace of its own.
+// open starts a board in a new keyspace. Its cooldown would let users place twice as often as they do.
 func (c *clusterCommand) open(ctx context.Context, nodes int) (*stage, error) {
 	interval := time.Duration(float64(c.Users) / c.Rate * float64(time.Second)) // between two placements of a user
 	flags := targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: (interval / 2).Truncate(time.Millisecond)}
@@ -67,7 +67,7 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 		defer func() { err = errors.Join(err, stages[i].close()) }()
 	}
 	flags := c.flags(0)
-	report := out.start(stages[0].note(), stages[1].note(), flags.note(), "CPU time of the processes of placed alone, without the store's")
+	report := out.start(stages[0].note(), stages[1].note(), flags.note(), "CPU time counts the placed processes, not Cassandra")
 	table := report.AddTable("CPU time per placement", []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"})
 	var ratios []float64
 	var each [2][]float64
@@ -92,7 +92,7 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 			table.Add(pair+1, len(st.urls()), fmt.Sprintf("%.0f", run.result.PerSecond),
 				measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ratio)
 			checks = append(checks, append(run.checks,
-				measure.AtLeast("share of the rate that was placed", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
+				measure.AtLeast("accepted / planned placements", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
 		}
 	}
 	report.Figures["serverCPUUsPerPlacementOneNode"] = measure.Median(each[0])
@@ -106,7 +106,7 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 		}
 	}
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("CPU time per placement of %d nodes to one node's, median of %d pairs", c.Nodes, c.Pairs),
+		measure.AtMost(fmt.Sprintf("CPU time per placement: %d nodes / one node, median of %d pairs", c.Nodes, c.Pairs),
 			measure.Median(ratios), crossNodeMax, "%.3f"))
 	return out.finish(report)
 }

@@ -17,18 +17,18 @@ type crowdCommand struct {
 	Sessions  int           `help:"Signed-in sessions that follow the whole board." default:"100000"`
 	Edges     int           `help:"Edges that hold the sessions; 0 for one node alone." default:"7"`
 	Rate      float64       `help:"Placements per second." default:"333"`
-	Users     int           `help:"Further sessions, which make the placements." default:"1000"`
-	Listeners int           `help:"Further sessions, which keep a board and compare it." default:"100"`
+	Users     int           `help:"Additional sessions that place tiles." default:"1000"`
+	Listeners int           `help:"Additional sessions that mirror the board and check it." default:"100"`
 	Visitors  int           `help:"People who open the page on one node within --window, after the crowd has left; 0 for none." default:"10000"`
 	Duration  time.Duration `help:"Measured time with the crowd." default:"20s"`
 	Window    time.Duration `help:"Length of the other steps: the run without a crowd, the crowd's warm-up, and the times around a fault." default:"10s"`
-	Seed      uint64        `help:"Seed of the placements." default:"1"`
+	Seed      uint64        `help:"Random seed for the placements." default:"1"`
 }
 
 const (
 	// crowdCooldown is short, so that few users reach the rate.
 	crowdCooldown = 50 * time.Millisecond
-	// nodeFilesSpare is how many of its open files a node does not give to sessions.
+	// nodeFilesSpare is how many file descriptors a node needs besides its sessions.
 	nodeFilesSpare = 1000
 	// The raw sends go to at most rawSocketsMax sockets, rawBursts times.
 	rawSocketsMax = 16_000
@@ -122,7 +122,7 @@ func (r *crowdRun) flags(warmup, duration time.Duration) *stormFlags {
 	}
 }
 
-// storm runs the storm of one step, and records its latencies and invariants. beside runs at the same time; it may be nil.
+// storm runs the storm of one step, and records its latencies and invariants. background runs at the same time; it may be nil.
 func (r *crowdRun) storm(ctx context.Context, when string, flags *stormFlags, beside func(context.Context, *load.Storm) error) (*stormRun, error) {
 	run, err := flags.storm(ctx, r.stage, stormExtras{balancer: r.stage.addresses(), beside: beside})
 	if err != nil {
@@ -194,7 +194,7 @@ func (r *crowdRun) measureMemory(ctx context.Context) error {
 		return err
 	}
 	r.total("residentMiB", "MiB resident in all nodes, garbage included", float64(busy)/(1<<20))
-	r.atMost("residentKiBPerSession", "KiB per session in all nodes, after a collection", float64(collected-r.memoryBefore)/1024/float64(r.Sessions), crowdSessionKiBMax)
+	r.atMost("residentKiBPerSession", "KiB per session in all nodes, after garbage collection", float64(collected-r.memoryBefore)/1024/float64(r.Sessions), crowdSessionKiBMax)
 	return nil
 }
 

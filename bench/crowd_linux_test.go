@@ -16,7 +16,7 @@ func TestCrowd(t *testing.T) {
 		"lost acknowledgements", "divergent boards", "sessions that did not come back", "sessions lost when the owner restarts", "visitors who got no board",
 	} {
 		if !slices.ContainsFunc(report.Checks, func(c measure.Check) bool { return c.Name == name }) {
-			t.Errorf("no verdict on %q", name)
+			t.Errorf("the report lacks the check %q", name)
 		}
 	}
 }

@@ -9,12 +9,12 @@ import (
 
 // Limits of a crowd. Ratios compare figures of one run.
 const (
-	crowdAcceptedMin   = 0.99 // accepted to planned placements
-	crowdAckP50Max     = 5    // acknowledgement with the crowd to that without
+	crowdAcceptedMin   = 0.99 // accepted / planned placements
+	crowdAckP50Max     = 5    // acknowledgement latency: crowd / no crowd
 	crowdAckP99Max     = 10
-	crowdScreenMax     = 4    // p99 from placement to screen, to one raw round over all sessions
-	crowdDeliveryMax   = 1.25 // processor time of a delivery to that of a raw send
-	crowdAfterKillMin  = 0.9  // accepted rate after an edge is killed to that before
+	crowdScreenMax     = 4    // p99 from placement to screen / a raw round (one raw send to every session)
+	crowdDeliveryMax   = 1.25 // CPU time: delivery / raw send
+	crowdAfterKillMin  = 0.9  // accepted rate: after an edge is killed / before
 	crowdSessionKiBMax = 8
 	rushWaitMax        = 15 * time.Second // until the slowest visitor has the board
 )
@@ -61,15 +61,15 @@ func (r *crowdRun) reportPlacements() {
 	r.atMost("ackP99Ratio", "acknowledgement p99: crowd / no crowd", quotient(crowded.P99, quiet.P99), crowdAckP99Max)
 }
 
-// reportDeliveries charges all processor time that the crowd adds to its deliveries.
+// reportDeliveries attributes all CPU time that the crowd adds to its deliveries.
 func (r *crowdRun) reportDeliveries(rawNs float64) {
 	addedNs := float64(r.crowded.serverCPU) - float64(r.quiet.serverCPU)*quotient(r.Duration, r.Window)
 	deliveryNs, roundNs := addedNs/float64(r.received.deliveries), rawNs*float64(r.Sessions)
-	r.total("deliveryUs", "processor time of a delivery, us", deliveryNs/1e3)
+	r.total("deliveryUs", "CPU time of a delivery, us", deliveryNs/1e3)
 	// Busy nodes batch their other work and get cheaper at it, so the difference above is a lower bound. This is the upper one.
 	r.total("deliveryAllInUs", "the same with all other work of the nodes, us", float64(r.crowded.serverCPU)/float64(r.received.deliveries)/1e3)
-	r.total("rawSendUs", "processor time of a raw send, us", rawNs/1e3)
+	r.total("rawSendUs", "CPU time of a raw send, us", rawNs/1e3)
 	r.total("rawRoundSeconds", "seconds of a raw round over all sessions", roundNs/1e9)
 	r.atMost("screenRatio", "placement to screen p99 / raw round", quotient(float64(r.crowded.fanout.P99), roundNs), crowdScreenMax)
-	r.atMost("deliveryRatio", "processor time: delivery / raw send", quotient(deliveryNs, rawNs), crowdDeliveryMax)
+	r.atMost("deliveryRatio", "CPU time: delivery / raw send", quotient(deliveryNs, rawNs), crowdDeliveryMax)
 }

@@ -15,7 +15,7 @@ func newCurves(s *load.Storm) *curves {
 	return c
 }
 
-// charts draws them.
+// charts returns the charts of the HTML report.
 func (c *curves) charts() []*measure.Chart {
 	percentiles := func(l *measure.Timeline) []measure.Line {
 		return []measure.Line{{Name: "p50", Points: l.Percentile(50)}, {Name: "p99", Points: l.Percentile(99)}, {Name: "max", Points: l.Percentile(100)}}
@@ -24,7 +24,7 @@ func (c *curves) charts() []*measure.Chart {
 		{Title: "Rate", Unit: "placements per second", Lines: []measure.Line{
 			{Name: "offered", Points: c.offered.Rate()}, {Name: "accepted", Points: c.accepted.Rate()}, {Name: "refused", Points: c.refused.Rate()},
 		}},
-		{Title: "Acknowledgement, from when the placement was due", Unit: "ms, logarithmic", Log: true, Lines: percentiles(&c.accepted)},
+		{Title: "Acknowledgement, from the scheduled time", Unit: "ms, logarithmic", Log: true, Lines: percentiles(&c.accepted)},
 		{Title: "Fan-out: from the send to the arrival at listeners", Unit: "ms, logarithmic", Log: true, Lines: percentiles(&c.fanout)},
 	}
 }

@@ -53,12 +53,12 @@ func (c *stormCommand) sessionsEcho(ctx context.Context, st *stage) (perSecond f
 	}
 	result := s.Result()
 	if other := result.SendFail + result.Unknown + result.Notices; other > 0 || result.InWindow == 0 {
-		return 0, fmt.Errorf("echo: %d round trips, %d of them without their answer", result.InWindow, other)
+		return 0, fmt.Errorf("echo: %d round trips, %d of them unanswered", result.InWindow, other)
 	}
 	return float64(result.InWindow) / c.Duration.Seconds(), nil
 }
 
-// echo is the rate of round trips of as many bare sessions against a bare echo, per second.
+// echo measures the round trips per second of plain websocket clients against an echo server.
 func (c *stormCommand) echo(ctx context.Context) (perSecond float64, err error) {
 	result, err := baseline.Echo(ctx, baseline.EchoConfig{
 		Sessions: c.Users, PlaceBytes: baseline.PlaceBytes, AnswerBytes: baseline.AnswerBytes, Warmup: c.Warmup, Duration: c.Duration,

@@ -12,13 +12,13 @@ import (
 	"strconv"
 )
 
-// The history of 2017, in numbers.
+// Properties of a generated history, modelled on r/place 2017.
 const (
 	historyBegin  = 1490918688000    // Unix milliseconds, 2017-03-31
-	historyMs     = 72 * 3600 * 1000 // how long it went on
+	historyMs     = 72 * 3600 * 1000 // duration
 	historyHeader = "ts,user,x_coordinate,y_coordinate,color\n"
-	hotPortion    = 5   // one placement in so many goes to a hot spot
-	hotSide       = 100 // tiles of a hot spot's side
+	hotPortion    = 5   // one in this many placements goes to the hot spot
+	hotSide       = 100 // side of the hot spot, in tiles
 )
 
 type generateCommand struct {
@@ -26,12 +26,12 @@ type generateCommand struct {
 	Rows   int64  `help:"Placements." default:"16500000"`
 	Users  int64  `help:"People who place." default:"1166924"`
 	Seed   uint64 `help:"Seed: the same seed makes the same file." default:"1"`
-	Sorted bool   `help:"In the order of time, as one of the two copies of 2017; otherwise in no order."`
+	Sorted bool   `help:"Sort the rows by time. By default, their order is random."`
 }
 
 func (c *generateCommand) Run(out *output) (err error) {
 	if c.Rows < 1 || c.Users < 1 {
-		return usageError(errors.New("a history has at least one row and one user"))
+		return usageError(errors.New("--rows and --users must be at least 1"))
 	}
 	to := out.out
 	if c.Out != "-" {
@@ -48,8 +48,8 @@ func (c *generateCommand) Run(out *output) (err error) {
 	return nil
 }
 
-// generate writes a history of the shape of 2017: whole seconds over three days, users of whom some place much more than others,
-// tiles all over 1000x1000 with a hot spot in the middle.
+// generate writes a history in the 2017 format. It spans three days in whole seconds, on 1000x1000 tiles with one hot spot. Some users
+// place much more often than others.
 func generate(to io.Writer, c *generateCommand) error {
 	w := bufio.NewWriterSize(to, 1<<20)
 	if _, err := w.WriteString(historyHeader); err != nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// historyRowsMax bounds what is replayed at a time, about 24 bytes a row in memory.
+// historyRowsMax limits a replay. A row takes about 24 bytes of memory.
 const historyRowsMax = 20_000_000
 
-// history is the part of a recorded history that is replayed, in the order of time.
+// history is the part of a recorded history that is replayed, sorted by time.
 type history struct {
 	rows  []historyRow
-	users int // who place in it
+	users int // distinct users in rows
 
 	bad     int   // rows that cannot be read
 	badRow  error // the first of them
@@ -44,8 +44,8 @@ type historyRow struct {
 
 // span is a part of a history.
 type span struct {
-	skip time.Duration // from the first row of all
-	most time.Duration // 0: to the end
+	skip time.Duration // from the earliest row
+	most time.Duration // 0: until the end
 }
 
 // readHistory reads the rows of files, in any order, and keeps those of a span that fit on the board.
@@ -103,13 +103,13 @@ func readHistory(files []string, settings *board.Settings, s span) (*history, er
 	return h, nil
 }
 
-// firstAt is the index of the first row that is not before a time.
+// firstAt returns the index of the first row at or after atMs.
 func (h *history) firstAt(atMs int64) int {
 	i, _ := slices.BinarySearchFunc(h.rows, atMs, func(r historyRow, at int64) int { return cmp.Compare(r.atMs, at) })
 	return i
 }
 
-// sessionRest is how much longer than the cooldown a session rests before it plays another user.
+// sessionRest is how long a session stays idle after a cooldown before it is reused for another user.
 const sessionRest = time.Second
 
 // assign maps rows to at most sessionsMax sessions, since a million users cannot all be signed in. A session plays one user until that
@@ -122,7 +122,7 @@ func (h *history) assign(sessionsMax int, speed float64, cooldown time.Duration)
 		since   time.Duration
 	}
 	playing := make(map[uint32]*resting, sessionsMax)
-	var queue []*resting // by since
+	var queue []*resting // oldest first
 	for i := range h.rows {
 		row := &h.rows[i]
 		at := h.at(row)
@@ -155,7 +155,7 @@ func (h *history) assign(sessionsMax int, speed float64, cooldown time.Duration)
 	}
 }
 
-// at is when a row is due in the replay.
+// at returns a row's scheduled time in the replay.
 func (h *history) at(row *historyRow) time.Duration {
 	return time.Duration(float64(row.atMs-h.firstMs) * float64(time.Millisecond) / h.speed)
 }

@@ -28,14 +28,14 @@ type importCommand struct {
 	resultsFlag
 	Rows   int64  `help:"Placements of the history." default:"16500000"`
 	Seed   uint64 `help:"Seed of the history." default:"1"`
-	Sorted bool   `help:"The history is in the order of time."`
-	Dir    string `help:"Directory for the history, the board and the export: 200 bytes a placement; a temporary one without it." placeholder:"DIR"`
+	Sorted bool   `help:"Sort the history by time."`
+	Dir    string `help:"Directory for the history, the board and the export, which take 200 bytes per placement. The default is a temporary one." placeholder:"DIR"`
 }
 
-// Run generates a history, imports and exports it, and starts a node on what came of it.
+// Run generates a history, imports and exports it, and starts a node on the imported board.
 func (c *importCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Rows < 1 {
-		return usageError(fmt.Errorf("%d rows are no history", c.Rows))
+		return usageError(fmt.Errorf("rows %d must be at least 1", c.Rows))
 	}
 	out.results = c.Results
 	dir, err := os.MkdirTemp(c.Dir, "bench-import-")
@@ -53,11 +53,11 @@ func (c *importCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := generator.Run(out); err != nil {
 		return err
 	}
-	order := "in no order of time"
+	order := "in random order"
 	if c.Sorted {
-		order = "in the order of time"
+		order = "sorted by time"
 	}
-	report := out.start(fmt.Sprintf("%d rows of the shape of 2017, %s, seed %d; the embedded store in %s", c.Rows, order, c.Seed, dir))
+	report := out.start(fmt.Sprintf("%d rows in the 2017 format, %s, seed %d; the embedded store in %s", c.Rows, order, c.Seed, dir))
 	data := filepath.Join(dir, "data")
 	imported, err := measure.RunToEnd(exec.CommandContext(ctx, binary, "import", "--quiet", "--data-dir", data, "--temp-dir", dir, history))
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *importCommand) judge(report *measure.Report, imported, exported measure
 	portion := max(float64(c.Rows)/importRows, 0.01) // keeps the limits of tiny runs reachable
 	report.AddChecks(
 		measure.Within("import", imported.Wall, time.Duration(float64(importMax)*portion)),
-		measure.AtLeast("rows imported a second", c.rate(imported), min(importRateMin, float64(c.Rows)), "%.0f"),
+		measure.AtLeast("rows imported per second", c.rate(imported), min(importRateMin, float64(c.Rows)), "%.0f"),
 		measure.AtMost("bytes resident during the import", float64(imported.ResidentMax), importResidentMax, "%.0f"),
 		measure.Within("export", exported.Wall, time.Duration(float64(exportMax)*portion)))
 }
@@ -103,7 +103,7 @@ func (c *importCommand) start(ctx context.Context, report *measure.Report, binar
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report.AddChecks(measure.Within("first start after it", st.node.ReadyAfter, restartCleanMax))
+	report.AddChecks(measure.Within("first start after the import", st.node.ReadyAfter, restartCleanMax))
 	report.AddChecks(st.verify(ctx)...)
 	return nil
 }

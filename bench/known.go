@@ -13,12 +13,12 @@ import (
 
 // Limits of makeKnown.
 const (
-	knownTries    = 60 // of a placement that is answered "busy"
+	knownTries    = 60 // attempts while the answer is busy or unknown
 	knownRetry    = 250 * time.Millisecond
-	knownSayEvery = 10_000 // users
+	knownSayEvery = 10_000 // users between two progress lines
 )
 
-// makeKnown has n users sign in and place a tile each by POST, as quickly as the node lets them.
+// makeKnown signs in n users and places one tile for each by POST.
 func makeKnown(ctx context.Context, st *stage, n int, out *output) error {
 	err := forEachUser(n, func(i int) error {
 		err := becomeKnown(ctx, st, i)
@@ -28,7 +28,7 @@ func makeKnown(ctx context.Context, st *stage, n int, out *output) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("make users known: %w", err)
+		return fmt.Errorf("create users: %w", err)
 	}
 	return nil
 }

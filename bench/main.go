@@ -1,7 +1,10 @@
 // Command bench measures placed from outside, compares it with baselines, and prints PASS or FAIL. Each command has its own file; start
 // with storm.go. README.md in this folder lists the commands.
 //
-// Exit codes: 0 all checks passed, 1 a check failed or the command could not be carried out, 2 unknown flag or impossible
+// A storm is a load test in which many users place tiles. A listener is a session that mirrors the board and checks it. A sink is a
+// helper process whose sessions only count what they receive. A pair is two consecutive runs whose figures are compared.
+//
+// Exit codes: 0 all checks passed, 1 a check failed or the command could not run, 2 unknown flag or invalid
 // value, 3 the load generator fell behind its schedule, so that the figures say nothing about the server.
 package main
 
@@ -25,34 +28,34 @@ import (
 
 // commands is the command line. Kong makes the names of commands and flags from those of the fields.
 type commands struct {
-	Storm       stormCommand       `cmd:"" help:"A placement storm: rate, latency, and whether the board is right."`
-	Crowd       crowdCommand       `cmd:"" help:"A large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
-	Replay      replayCommand      `cmd:"" help:"A recorded history through real sessions, faster than it was."`
-	Board       boardCommand       `cmd:"" help:"Full boards over HTTP: against nginx serving the same bytes, and during a storm."`
-	TileDetails tileDetailsCommand `cmd:"" help:"Details of random tiles during a storm, and what asking costs the storm."`
-	Memory      memoryCommand      `cmd:"" help:"Resident memory per idle session."`
-	BigBoard    bigBoardCommand    `cmd:"" help:"Resident memory of a large board that is hardly used."`
-	Bytes       bytesCommand       `cmd:"" help:"Bytes on the wire per placement and session."`
-	Restart     restartCommand     `cmd:"" help:"Time to be ready again with long journals, after a clean stop and after kill -9."`
-	Cluster     clusterCommand     `cmd:"" help:"What a placement costs several nodes on a running Cassandra, against one node."`
-	SlowReaders slowReadersCommand `cmd:"" help:"What stopped readers cost the others."`
-	Import      importCommand      `cmd:"" help:"Import and export of a history of the size of 2017: time, memory, and whether the board is right."`
-	Generate    generateCommand    `cmd:"" help:"Write a history in the shape of 2017, for import."`
+	Storm       stormCommand       `cmd:"" help:"Run a storm (many users placing tiles): measure rate and latency, and verify the board."`
+	Crowd       crowdCommand       `cmd:"" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
+	Replay      replayCommand      `cmd:"" help:"Replay a recorded history through real sessions, sped up."`
+	Board       boardCommand       `cmd:"" help:"Measure full-board requests, against nginx and during a storm."`
+	TileDetails tileDetailsCommand `cmd:"" help:"Measure tile-detail requests during a storm, and how much they delay placements."`
+	Memory      memoryCommand      `cmd:"" help:"Measure resident memory per idle session."`
+	BigBoard    bigBoardCommand    `cmd:"" help:"Measure resident memory of a large board that is hardly used."`
+	Bytes       bytesCommand       `cmd:"" help:"Measure bytes on the wire per placement and session."`
+	Restart     restartCommand     `cmd:"" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
+	Cluster     clusterCommand     `cmd:"" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
+	SlowReaders slowReadersCommand `cmd:"" help:"Measure how much stalled readers delay the others."`
+	Import      importCommand      `cmd:"" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
+	Generate    generateCommand    `cmd:"" help:"Write a history in the 2017 format, for import."`
 	Echo        echoCommand        `cmd:"" help:"Baseline: round trips of a bare websocket echo."`
 	Cassandra   cassandraCommand   `cmd:"" help:"Baseline: plain conditional inserts into a running Cassandra."`
-	Fanout      fanoutCommand      `cmd:"" help:"Baseline: a raw loop of sends of one frame to many sockets; or the same through placed, against it."`
+	Fanout      fanoutCommand      `cmd:"" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
 
 	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
 	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
-	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process full of reading sockets; started by bench itself."`
+	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process that reads many sockets; started by bench itself."`
 }
 
-// output is where a command writes: people's text and the file of results.
+// output holds the destinations of a command's report and progress lines.
 type output struct {
 	out      io.Writer
-	progress io.Writer // how far a long run is, a line a step
+	progress io.Writer // gets one line per step of a long run
 	results  string    // path of results.json; empty for none
-	page     string    // path of a page for people; empty for none
+	page     string    // path of the HTML report; empty for none
 	code     int       // exit code, set by finish
 }
 
@@ -84,10 +87,10 @@ type resultsFlag struct {
 
 // reportFlag is part of commands that can draw what they measure.
 type reportFlag struct {
-	Report string `help:"File for a page with curves of rate, latency and fan-out; it needs no other file." placeholder:"FILE.html"`
+	Report string `help:"File for a self-contained HTML report, with charts of rate, latency and fan-out." placeholder:"FILE.html"`
 }
 
-// errUsage marks values that no run can start with.
+// errUsage marks invalid flag values.
 var errUsage = errors.New("usage")
 
 func usageError(err error) error { return fmt.Errorf("%w: %w", errUsage, err) }
@@ -100,12 +103,12 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// run is main without the process around it.
+// run runs a command line and returns its exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var cli commands
 	exit := -1
 	parser, err := kong.New(&cli, kong.Name("bench"), kong.Writers(stdout, stderr),
-		kong.Description("Measures placed from outside, and the baselines it is held against."),
+		kong.Description("Measures placed from outside, and compares it with baselines."),
 		kong.Exit(func(code int) { exit = code }), kong.UsageOnError())
 	if err != nil {
 		fmt.Fprintln(stderr, "bench:", err)

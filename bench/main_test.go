@@ -155,7 +155,7 @@ func TestMergeChecksKeepsWhatDidNotPass(t *testing.T) {
 	other := measure.Zero("sequence gaps", 0, "")
 	merged := mergeChecks([][]measure.Check{{fine, other}, {broken, other}, {fine, other}})
 	if len(merged) != 2 || merged[0].Outcome != measure.Fail || !strings.Contains(merged[0].Detail, "run 2 of 3: user 1") || merged[1].Outcome != measure.Pass {
-		t.Errorf("merged to %+v", merged)
+		t.Errorf("got %+v, want the failure of run 2, then a pass", merged)
 	}
 }
 
@@ -187,12 +187,12 @@ func TestStormAgainstARealNode(t *testing.T) {
 	for _, loop := range []string{"--cooldown-aware", "--closed-loop"} {
 		code, stdout, stderr := bench(t, "storm", "--url", node.URL, "--admin", node.AdminURL, loop, "--duration", "2s", "--warmup", "500ms",
 			"--users", "100", "--rate", "300", "--listeners", "5", "--doublers", "4", "--results", results)
-		if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may slow the generator, never break a board
+		if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may delay the generator
 			t.Fatalf("%s: exit code %d\n%s%s", loop, code, stdout, stderr)
 		}
 		for _, line := range []string{"extra tiles", "lost acknowledgements", "sequence gaps", "divergent boards", "own replay of its journals"} {
 			if !strings.Contains(stdout, line) {
-				t.Errorf("%s: no line on %s:\n%s", loop, line, stdout)
+				t.Errorf("%s: the output lacks %s:\n%s", loop, line, stdout)
 			}
 		}
 	}
@@ -229,12 +229,12 @@ func TestImport(t *testing.T) {
 	}
 }
 
-// TestGenerateRepeats: a seed makes one history.
+// TestGenerateRepeats: equal seeds give equal histories.
 func TestGenerateRepeats(t *testing.T) {
 	_, one, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50")
 	_, two, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50")
 	_, other, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50", "--seed", "2")
 	if one != two || one == other || strings.Count(one, "\n") != 1001 {
-		t.Errorf("histories of %d, %d and %d bytes", len(one), len(two), len(other))
+		t.Errorf("got histories of %d, %d and %d bytes; want 1001 lines, and only the first two equal", len(one), len(two), len(other))
 	}
 }

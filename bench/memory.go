@@ -14,7 +14,7 @@ import (
 // sessionMemoryMax is the resident memory that an idle session may cost, in KiB.
 const sessionMemoryMax = 6.0
 
-// settleMemory is how long the server's memory is given to go back to the system after a collection.
+// settleMemory is how long to wait for the OS to reclaim freed memory.
 const settleMemory = 5 * time.Second
 
 // knownMemoryMax limits a node's peak resident memory with up to 100,000 users, in MiB.
@@ -25,14 +25,14 @@ type memoryCommand struct {
 	resultsFlag
 	cassandraFlags
 	Sessions   int           `help:"Idle sessions." default:"10000"`
-	Users      int           `help:"Users who have signed in and placed a tile each before, by POST; then the process's peak is held to a limit." default:"0"`
+	Users      int           `help:"Users who first sign in and place one tile each. If set, peak memory is checked too." default:"0"`
 	Idle       time.Duration `help:"How long the sessions do nothing before they count as idle." default:"45s"`
-	Spectators bool          `help:"Without an identity; otherwise every session is signed in as a user of its own."`
+	Spectators bool          `help:"Do not sign the sessions in. By default, each one is a different user."`
 }
 
-// targetOwnFlags are for commands that can only measure a node of bench's own.
+// targetOwnFlags is part of commands that start their own node.
 type targetOwnFlags struct {
-	Placed string `help:"Binary of bench's own node; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
+	Placed string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
 }
 
 // open starts the node.
@@ -42,7 +42,7 @@ func (f *targetOwnFlags) open(ctx context.Context, width, height int, cooldown t
 
 func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Sessions < 1 || c.Users < 0 || c.Idle < 0 {
-		return usageError(fmt.Errorf("sessions %d must be above 0, users %d and idle time %v not below", c.Sessions, c.Users, c.Idle))
+		return usageError(fmt.Errorf("sessions %d must be above 0; users %d and idle time %v must not be negative", c.Sessions, c.Users, c.Idle))
 	}
 	out.results = c.Results
 	flags := targetFlags{Placed: c.Placed, cassandraFlags: c.cassandraFlags, Width: boardSide, Height: boardSide, Cooldown: time.Second}
@@ -51,7 +51,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("resident memory of the server's process after %v of idling and a collection, whole-board sessions without traffic", c.Idle))
+	report := out.start(st.note(), fmt.Sprintf("resident memory of the server's process after %v of idling and a garbage collection, whole-board sessions without traffic", c.Idle))
 	if err := makeKnown(ctx, st, c.Users, out); err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	report.Figures["kernelKiBPerConnectionBothEnds"] = perSession(slabAfter - slabBefore)
 	report.AddChecks(
-		measure.Zero("sessions that were cut", c.Sessions-stats.Connected, ""),
+		measure.Zero("disconnected sessions", c.Sessions-stats.Connected, ""),
 		measure.AtMost("resident KiB per idle session", perSession(after-before), sessionMemoryMax, "%.2f"))
 	return out.finish(report)
 }
@@ -120,10 +120,10 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 		return err
 	}
 	mib := float64(peak) / (1 << 20)
-	table.Add("the most at any moment", formatMiB(peak), "")
+	table.Add("peak", formatMiB(peak), "")
 	report.Figures["residentPeakMiB"] = mib
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("MiB resident at any moment, %d known users and %d sessions", c.Users, c.Sessions), mib, knownMemoryMax, "%.0f"))
+		measure.AtMost(fmt.Sprintf("peak resident MiB, %d users and %d sessions", c.Users, c.Sessions), mib, knownMemoryMax, "%.0f"))
 	return nil
 }
 
@@ -187,15 +187,15 @@ type bigBoardCommand struct {
 	targetOwnFlags
 	resultsFlag
 	Side    int     `help:"Width and height of the large board, in tiles." default:"10000"`
-	Touched float64 `help:"Share of its blocks that are placed on." default:"0.01"`
-	Seed    uint64  `help:"Seed of the placements." default:"1"`
+	Touched float64 `help:"Fraction of its blocks that get placements." default:"0.01"`
+	Seed    uint64  `help:"Random seed for the placements." default:"1"`
 }
 
 // Limits of a large board that is hardly used, against a small board with as many touched blocks.
 const (
 	bigBoardExtraMax = 16.0 // MiB
 	blockSide        = 100  // tiles
-	// bigBoardRate places on every touched block within the run, many times over.
+	// bigBoardRate is high enough to reach every touched block many times.
 	bigBoardRate     = 2000
 	bigBoardDuration = 5 * time.Second
 )
@@ -203,10 +203,10 @@ const (
 // Run compares a large board with a small one on which as many blocks are touched.
 func (c *bigBoardCommand) Run(ctx context.Context, out *output) error {
 	if c.Side < 2*blockSide || !(c.Touched > 0 && c.Touched <= 1) {
-		return usageError(fmt.Errorf("side %d and touched share %v make no large board", c.Side, c.Touched))
+		return usageError(fmt.Errorf("side %d must be at least %d, and touched %v above 0 and at most 1", c.Side, 2*blockSide, c.Touched))
 	}
 	out.results = c.Results
-	report := out.start("resident memory after a collection, placements on a square of blocks only")
+	report := out.start("resident memory after a garbage collection, placements on a square of blocks only")
 	table := report.AddTable("large board", []string{"board", "before MiB", "after MiB", "after a restart MiB", "ready after ms"})
 	blocks := max(1, int(float64(c.Side/blockSide)*float64(c.Side/blockSide)*c.Touched))
 	smallSide := blockSide
@@ -224,7 +224,7 @@ func (c *bigBoardCommand) Run(ctx context.Context, out *output) error {
 	}
 	report.Figures["bigBoardExtraMiB"] = grown[1] - grown[0]
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("MiB that %dx%d tiles cost over %dx%d with as many touched blocks", c.Side, c.Side, smallSide, smallSide),
+		measure.AtMost(fmt.Sprintf("extra MiB of %dx%d tiles, compared to %dx%d with as many touched blocks", c.Side, c.Side, smallSide, smallSide),
 			grown[1]-grown[0], bigBoardExtraMax, "%.1f"))
 	return out.finish(report)
 }

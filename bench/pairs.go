@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Limits of the ratios of a closed-loop storm to its baseline in the same run.
+// Limits for the rate of a closed-loop storm, as a multiple of its baseline's rate.
 const (
 	echoRatioMin      = 0.45
 	cassandraRatioMin = 2.0
@@ -18,7 +18,7 @@ const (
 	cassandraCopiesRatioMin = 4.0
 )
 
-// concurrencies of the sweep of conditional inserts.
+// concurrencies are the numbers of parallel inserts that the Cassandra baseline tries.
 var concurrencies = []int{1, 8, 32, 64, 128}
 
 // runPairs alternates a baseline and a closed-loop storm. With Cassandra, the baseline is plain conditional inserts. Otherwise it is the
@@ -35,7 +35,7 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 	}
 	table := &measure.Table{Title: title, Columns: []string{"pair", name, "placements/s", "ratio"}}
 	if !cassandra {
-		table.Columns = append(table.Columns, "bare echo/s", "ratio to that")
+		table.Columns = append(table.Columns, "bare echo/s", "ratio to bare echo")
 	}
 	var ratios, bareRatios []float64
 	var checks [][]measure.Check
@@ -45,7 +45,7 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 		var base float64
 		var err error
 		if cassandra {
-			// The first pair looks for the best concurrency, the others go on with that.
+			// The first pair finds the best concurrency, and later pairs reuse it.
 			var step baseline.CassandraStep
 			step, err = c.conditionalInserts(ctx, sweep, out)
 			base, sweep = step.PerSecond, []int{step.Concurrency}
@@ -89,12 +89,12 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 	}
 	report.AddChecks(st.verify(ctx)...)
 	report.AddChecks(
-		measure.AtLeast(fmt.Sprintf("placements/s to %s, median of %d pairs", name, c.Pairs),
+		measure.AtLeast(fmt.Sprintf("ratio of placements/s to %s, median of %d pairs", name, c.Pairs),
 			measure.Median(ratios), limit, "%.3f"))
 	return nil
 }
 
-// mergeChecks makes one check of those that bear the same name in several runs: the first that did not pass, else the last.
+// mergeChecks keeps one check per name from several runs: the first that did not pass, or else the last.
 func mergeChecks(runs [][]measure.Check) []measure.Check {
 	var merged []measure.Check
 	place := map[string]int{}
@@ -117,7 +117,7 @@ func mergeChecks(runs [][]measure.Check) []measure.Check {
 	return merged
 }
 
-// conditionalInserts is the best of plain conditional inserts at the concurrencies.
+// conditionalInserts runs the Cassandra baseline at each concurrency and returns the fastest step.
 func (c *stormCommand) conditionalInserts(ctx context.Context, sweep []int, out *output) (baseline.CassandraStep, error) {
 	if len(sweep) > 1 {
 		out.say("conditional inserts at %d concurrencies, %v each", len(sweep), c.Warmup+c.Duration)

@@ -14,31 +14,31 @@ import (
 
 // Limits and sizes of a replay.
 const (
-	leftOutShareMax = 0.01 // of the rows, for want of a session
+	leftOutShareMax = 0.01 // fraction of the rows that may be skipped because no session is free
 	// replayCooldownShare shortens the cooldown, so that jitter does not refuse users who waited exactly one cooldown.
 	replayCooldownShare = 0.95
 )
 
 type replayCommand struct {
-	Files     []string      `arg:"" name:"file" help:"Histories as CSV, plain or gzip, in any order of time." type:"existingfile"`
-	Speed     float64       `help:"How many times faster than it was." default:"60"`
-	Skip      time.Duration `help:"Leave out this much of the history's beginning."`
+	Files     []string      `arg:"" name:"file" help:"Histories as CSV, plain or gzip, sorted or not." type:"existingfile"`
+	Speed     float64       `help:"Speed-up factor." default:"60"`
+	Skip      time.Duration `help:"Skip this much time at the start of the history."`
 	For       time.Duration `help:"Replay this much of the history; 0 for all of it."`
-	Cooldown  time.Duration `help:"Cooldown of the history. Bench's own node gets it divided by the speed, less 5%." default:"5m"`
-	Sessions  int           `help:"Sessions that play the users, each one user after another." default:"2000"`
+	Cooldown  time.Duration `help:"Cooldown of the history. A node that bench starts uses 95% of it, divided by --speed." default:"5m"`
+	Sessions  int           `help:"Sessions that place the tiles. Each is reused for many users." default:"2000"`
 	Listeners int           `help:"Sessions that mirror the whole board." default:"20"`
-	URL       string        `help:"Node to replay to; without it a node of bench's own is built, started and stopped." placeholder:"URL"`
-	Admin     string        `help:"Admin listener of that node, for a replay of its journals at the end; the token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
-	Shared    bool          `help:"Others place tiles on that board meanwhile: placements that no answer explains are theirs."`
+	URL       string        `help:"URL of a running node. By default, bench starts its own." placeholder:"URL"`
+	Admin     string        `help:"Admin URL of that node, to verify its journals at the end. The token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
+	Shared    bool          `help:"Other people use the board too, so do not count unexpected placements as errors."`
 	targetOwnFlags
-	DataDir string `help:"Data folder of bench's own node; a temporary one without it." placeholder:"DIR"`
+	DataDir string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
 	resultsFlag
 	reportFlag
 }
 
 func (c *replayCommand) validate() error {
 	if !(c.Speed > 0) || c.Skip < 0 || c.For < 0 || c.Cooldown < 0 {
-		return usageError(fmt.Errorf("speed %g must be above 0; skip %v, for %v and cooldown %v not below", c.Speed, c.Skip, c.For, c.Cooldown))
+		return usageError(fmt.Errorf("speed %g must be above 0; skip %v, for %v and cooldown %v must not be negative", c.Speed, c.Skip, c.For, c.Cooldown))
 	}
 	if c.Sessions < 1 || c.Listeners < 1 {
 		return usageError(fmt.Errorf("sessions %d and listeners %d must be at least 1", c.Sessions, c.Listeners))
@@ -46,7 +46,7 @@ func (c *replayCommand) validate() error {
 	return nil
 }
 
-// Run replays the files and judges the board like a storm's.
+// Run replays the files, and checks the board as a storm does.
 func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := c.validate(); err != nil {
 		return err
@@ -79,14 +79,14 @@ func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 	run.report(report)
 	report.Charts = run.curves.charts()
 	report.AddChecks(run.checks...)
-	report.AddChecks(measure.AtMost("rows left out for want of a session, share", float64(h.noneYet)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
+	report.AddChecks(measure.AtMost("fraction of rows without a free session", float64(h.noneYet)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
 	report.AddChecks(st.verify(ctx)...)
 	return out.finish(report)
 }
 
-// open starts a node with a board for the shape of the first file, or finds the one that was named.
+// open connects to --url, or starts a node whose size and palette fit the first file.
 func (c *replayCommand) open(ctx context.Context) (*stage, error) {
-	var palette []board.PaletteEntry // of a node of bench's own
+	var palette []board.PaletteEntry // nil with --url
 	flags := targetFlags{URL: c.URL, Admin: c.Admin, Shared: c.Shared, Placed: c.Placed, DataDir: c.DataDir, cassandraFlags: cassandraFlags{Store: "pebble"}}
 	if c.URL == "" {
 		first, err := archive.OpenReader(c.Files[0], 1, nil)
@@ -112,11 +112,11 @@ func (c *replayCommand) open(ctx context.Context) (*stage, error) {
 	return st, nil
 }
 
-// report tells what became of the rows.
+// report adds a table of replayed and skipped rows.
 func (h *history) report(report *measure.Report) {
 	table := report.AddTable("history", []string{"rows", "count"})
 	table.Add("replayed", h.sent)
-	table.Add("of these before their user's cooldown was over, as in the history", h.early)
+	table.Add("replayed during the user's cooldown, as in the history", h.early)
 	table.Add("left out: no session was free", h.noneYet)
 	table.Add("left out: more than one tile", h.areas)
 	table.Add("left out: beyond the board or its colours", h.outside)

@@ -50,7 +50,7 @@ func TestHistoryIsReadInOrderOfTime(t *testing.T) {
 		}
 	}
 	if _, err := readHistory([]string{path}, &settings, span{skip: time.Hour}); err == nil {
-		t.Error("a span without rows passes")
+		t.Error("got no error for a span without rows")
 	}
 }
 
@@ -89,7 +89,7 @@ func TestSessionsPlayOneUserAfterAnother(t *testing.T) {
 	}
 }
 
-// TestReplayThroughRealSessions replays a small history to a node of bench's own, and writes the page.
+// TestReplayThroughRealSessions replays a small history and writes the HTML report.
 func TestReplayThroughRealSessions(t *testing.T) {
 	lines := []string{"1490918688000,ann,1,1,1", "1490918689000,ann,2,2,2"} // the second is too early
 	for i := range 200 {
@@ -97,12 +97,12 @@ func TestReplayThroughRealSessions(t *testing.T) {
 	}
 	page := filepath.Join(t.TempDir(), "report.html")
 	code, stdout, stderr := bench(t, "replay", historyFile(t, lines...), "--speed", "100", "--sessions", "300", "--listeners", "2", "--results", "", "--report", page)
-	if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may slow the generator, never break a board
+	if code != measure.ExitPass && code != measure.ExitInvalid { // a busy machine may delay the generator
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	for _, line := range []string{"extra tiles", "divergent boards", "own replay of its journals", "left out: no session was free", "refused: cooldown"} {
 		if !strings.Contains(stdout, line) {
-			t.Errorf("no line on %s:\n%s", line, stdout)
+			t.Errorf("the output lacks %s:\n%s", line, stdout)
 		}
 	}
 	b, err := os.ReadFile(page)
@@ -132,7 +132,7 @@ func TestReplayOfABoardThatIsNotSentWhole(t *testing.T) {
 	}
 	for _, line := range []string{`PASS.*extra tiles`, `PASS.*divergent boards`, `replayed +200`, `arrival at listeners.* [1-9][0-9]* `} {
 		if !regexp.MustCompile(line).MatchString(stdout) {
-			t.Errorf("no line on %s:\n%s", line, stdout)
+			t.Errorf("the output lacks %s:\n%s", line, stdout)
 		}
 	}
 }

@@ -29,25 +29,25 @@ const (
 	fillPollEvery = 20 * time.Millisecond
 	killUsers     = 200
 	killDuration  = 6 * time.Second
-	killAfter     = 2 * time.Second // of the storm that the node is killed in
+	killAfter     = 2 * time.Second // from the start of the storm
 )
 
 type restartCommand struct {
 	targetOwnFlags
 	cassandraFlags
 	resultsFlag
-	DataDir    string `help:"Data folder of the node; a temporary one without it." placeholder:"DIR"`
+	DataDir    string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
 	Placements int64  `help:"Placements in the journals before the restarts." default:"1000000"`
 	Repeats    int    `help:"Restarts of each kind; the worst counts." default:"3"`
-	Seed       uint64 `help:"Seed of the placements." default:"1"`
+	Seed       uint64 `help:"Random seed for the placements." default:"1"`
 }
 
 func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Placements < 1 || c.Repeats < 1 {
-		return usageError(fmt.Errorf("%d placements fill no journal, or %d restarts are none", c.Placements, c.Repeats))
+		return usageError(fmt.Errorf("placements %d and repeats %d must be at least 1", c.Placements, c.Repeats))
 	}
 	if c.Store == "mem" {
-		return usageError(errors.New("the store mem keeps nothing over a restart"))
+		return usageError(errors.New("--store mem loses the board in a restart: choose pebble or cassandra"))
 	}
 	out.results = c.Results
 	flags := targetFlags{Placed: c.Placed, DataDir: c.DataDir, cassandraFlags: c.cassandraFlags, Width: boardSide, Height: boardSide}
@@ -56,7 +56,7 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("time from the start of all %d node(s) to the last one's first 200 of /readyz, and until every node's whole board has been fetched then; worst of %d",
+	report := out.start(st.note(), fmt.Sprintf("time until all %d node(s) are ready, and until each has served its full board; worst of %d",
 		len(st.urls()), c.Repeats))
 	table := report.AddTable(fmt.Sprintf("restart with %d placements", c.Placements), []string{"after", "ready ms", "board complete ms"})
 	if err := c.fill(ctx, st, report, table, out); err != nil {
@@ -79,7 +79,7 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 		}
 		note(afterStop, r)
 	}
-	report.AddChecks(measure.Zero("boards not back when readyz said so", notBack, example))
+	report.AddChecks(measure.Zero("boards that differ after a clean restart", notBack, example))
 	for i := range c.Repeats {
 		out.say("kill %d of %d in a storm", i+1, c.Repeats)
 		run, r, err := c.killInAStorm(ctx, st, fmt.Sprintf("kill%d", i))
@@ -124,11 +124,11 @@ func (c *restartCommand) limits(worst map[string]restarted) []measure.Check {
 	}
 }
 
-// restarted is how a restart went.
+// restarted is the result of one restart.
 type restarted struct {
-	ready      time.Duration // until every node said so
-	complete   time.Duration // until every node's whole board was here
-	difference string        // how such a board differs from the one before the stop, "" for not at all
+	ready      time.Duration // until every node's /readyz returned 200
+	complete   time.Duration // until every node had served its full board
+	difference string        // from the board before the stop; empty if all are equal
 }
 
 // restart stops all nodes gracefully and starts them again.

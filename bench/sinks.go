@@ -12,11 +12,11 @@ import (
 // websocketPath is where a node takes sessions.
 const websocketPath = "/api/v1/ws"
 
-// signInsAtOnce is how many identities are asked for at a time.
+// signInsAtOnce is the number of concurrent sign-in requests.
 const signInsAtOnce = 32
 
-// openSinks opens sessions that read the whole board as cheaply as sockets can be read. With signedIn every session has an
-// identity of its own; otherwise all are spectators.
+// openSinks opens sessions that subscribe to the whole board and only count what arrives. With signedIn, each is a different user.
+// Otherwise all are spectators.
 func openSinks(ctx context.Context, st *stage, sessions int, signedIn bool, name string) (*baseline.Sinks, error) {
 	config, err := sinkConfig(ctx, st, sessions, signedIn, name)
 	if err != nil {
@@ -42,7 +42,7 @@ func clientFrame(message []byte) []byte {
 	return append([]byte{binaryFinal, masked | byte(len(message)), 0, 0, 0, 0}, message...)
 }
 
-// signIn gets n identities.
+// signIn signs in n users and returns their tokens.
 func signIn(ctx context.Context, st *stage, n int, name string) ([]string, error) {
 	tokens := make([]string, n)
 	err := forEachUser(n, func(i int) error {

@@ -19,15 +19,16 @@ type slowReadersCommand struct {
 	Readers  int           `help:"Sessions that mirror the whole board." default:"400"`
 	Stopped  int           `help:"How many of them stop reading." default:"4"`
 	Rate     float64       `help:"Placements per second; enough to fill a stopped reader's buffers." default:"5000"`
-	Users    int           `help:"Placing users." default:"500"`
+	Users    int           `help:"Users who place tiles." default:"500"`
 	Duration time.Duration `help:"How long they stop." default:"10s"`
-	Pairs    int           `help:"Runs without and with stopped readers, in turn." default:"5"`
-	Seed     uint64        `help:"Seed of the placements." default:"1"`
+	Pairs    int           `help:"Pairs of runs (without, then with stopped readers)." default:"5"`
+	Seed     uint64        `help:"Random seed for the placements." default:"1"`
 }
 
 func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Stopped < 1 || c.Readers <= c.Stopped || c.Pairs < 1 || c.Duration <= 0 {
-		return usageError(fmt.Errorf("of %d readers %d cannot stop for %v in %d pairs", c.Readers, c.Stopped, c.Duration, c.Pairs))
+		return usageError(fmt.Errorf("stopped %d, duration %v and pairs %d must be above 0, and readers %d above stopped",
+			c.Stopped, c.Duration, c.Pairs, c.Readers))
 	}
 	out.results = c.Results
 	st, err := c.open(ctx, boardSide, boardSide, 0)
@@ -35,8 +36,8 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("%d readers, %d of them stopped for %v in every second run; arrivals at the others", c.Readers, c.Stopped, c.Duration))
-	table := report.AddTable("arrival at healthy readers, from the send", measure.SummaryColumns("run", "cut", "repaired chunks"))
+	report := out.start(st.note(), fmt.Sprintf("%d readers, %d of them stopped for %v in every second run; latency is measured at the others", c.Readers, c.Stopped, c.Duration))
+	table := report.AddTable("arrival at healthy readers, from the send", measure.SummaryColumns("run", "disconnects", "repaired chunks"))
 	var ratios []float64
 	var checks [][]measure.Check
 	cut := 0
@@ -58,14 +59,14 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 	report.Figures["slowReadersP99Ratio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(
-		measure.Zero(fmt.Sprintf("readers cut within %v", c.Duration), cut, ""),
-		measure.AtMost(fmt.Sprintf("p99 of the others with stopped readers to that without, median of %d pairs", c.Pairs),
+		measure.Zero(fmt.Sprintf("readers disconnected within %v", c.Duration), cut, ""),
+		measure.AtMost(fmt.Sprintf("p99 of healthy readers: with stopped readers / without, median of %d pairs", c.Pairs),
 			measure.Median(ratios), slowRatioMax, "%.3f"))
 	return out.finish(report)
 }
 
-// run runs one storm. With stopped, some readers stall for the measured time, but never the witness. All boards must be equal after they
-// resume.
+// run runs one storm. With stopped, some readers stall for the measured time. Listener 0 never stalls, because the checks use the
+// placements that it sees. All boards must be equal after the readers resume.
 func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopped bool) (run *stormRun, losses uint64, err error) {
 	flags := quietStorm(c.Seed+uint64(pair), c.Duration)
 	flags.Rate, flags.Users, flags.Listeners = c.Rate, c.Users, c.Readers

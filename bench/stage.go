@@ -16,44 +16,44 @@ import (
 
 // targetFlags say which server a command measures.
 type targetFlags struct {
-	URL     string `help:"Node to measure; without it a node of bench's own is built, started and stopped." placeholder:"URL"`
-	Admin   string `help:"Admin listener of that node, for a replay of its journals at the end; the token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
-	Shared  bool   `help:"Others place tiles on that board meanwhile: placements that no answer explains are theirs."`
-	Placed  string `help:"Binary of bench's own node; built from this module without it." placeholder:"FILE" env:"BENCH_PLACED"`
-	DataDir string `help:"Data folder of bench's own node; a temporary one without it." placeholder:"DIR"`
+	URL     string `help:"URL of a running node. By default, bench starts its own." placeholder:"URL"`
+	Admin   string `help:"Admin URL of that node, to verify its journals at the end. The token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
+	Shared  bool   `help:"Other people use the board too, so do not count unexpected placements as errors."`
+	Placed  string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
+	DataDir string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
 	cassandraFlags
-	Cooldown time.Duration `help:"Cooldown of bench's own node." default:"50ms"`
+	Cooldown time.Duration `help:"Cooldown of the node that bench starts." default:"50ms"`
 	Width    int           `help:"Width of its board, in tiles." default:"1000"`
 	Height   int           `help:"Height of its board, in tiles." default:"1000"`
 
-	edges int // of bench's own node
+	edges int // to start with the node
 }
 
-// cassandraFlags say where bench's own nodes keep their board.
+// cassandraFlags choose the store of the nodes that bench starts.
 type cassandraFlags struct {
-	Store          string   `help:"Store of bench's own node." enum:"pebble,cassandra,mem" default:"pebble"`
-	CassandraHosts []string `help:"With --store=cassandra." default:"127.0.0.1"`
-	Keyspace       string   `help:"With --store=cassandra; it must not hold a board yet." default:"placed_bench"`
-	Nodes          int      `help:"With --store=cassandra: nodes of bench's own on one board." default:"1"`
+	Store          string   `help:"Store of the node that bench starts." enum:"pebble,cassandra,mem" default:"pebble"`
+	CassandraHosts []string `help:"With --store=cassandra: its nodes, as host or host:port." default:"127.0.0.1"`
+	Keyspace       string   `help:"With --store=cassandra: the keyspace, which must not hold a board yet." default:"placed_bench"`
+	Nodes          int      `help:"With --store=cassandra: how many placed nodes to start." default:"1"`
 }
 
 const storeCassandra = "cassandra"
 
-// stage is the server under test with what bench knows of it.
+// stage is the server under test: one or more nodes that share a board.
 type stage struct {
 	url      string
 	api      *client.API
 	settings board.Settings
-	node     *target.Node   // nil when the server is not ours
-	front    []*target.Node // our nodes that take sessions
-	admin    *client.Admin  // nil when there is none
+	node     *target.Node   // nil with --url
+	front    []*target.Node // the started nodes that accept sessions
+	admin    *client.Admin  // nil with --url, unless --admin is set
 	sole     bool           // nobody else places
 }
 
-// open starts or finds the server.
+// open starts the server, or connects to --url.
 func (f *targetFlags) open(ctx context.Context) (*stage, error) {
 	if f.Nodes > 1 && (f.Store != storeCassandra || f.URL != "") {
-		return nil, usageError(errors.New("several nodes are bench's own, and share a board through --store cassandra"))
+		return nil, usageError(errors.New("--nodes needs --store cassandra, and cannot be combined with --url"))
 	}
 	st := &stage{url: f.URL, sole: !f.Shared}
 	if f.URL == "" {
@@ -94,7 +94,7 @@ func (st *stage) close() error {
 func (st *stage) note() string {
 	whose := "at " + st.url
 	if st.node != nil {
-		whose = "of bench's own at " + st.url
+		whose = "started by bench at " + st.url
 	}
 	return fmt.Sprintf("node %s, board %dx%d, cooldown %v", whose, st.settings.Width, st.settings.Height, st.cooldown())
 }
@@ -115,7 +115,7 @@ func (st *stage) urls() []string {
 	return urls
 }
 
-// addresses returns host:port of our nodes that take sessions.
+// addresses returns host:port of the started nodes that accept sessions.
 func (st *stage) addresses() []string {
 	var addresses []string
 	for _, n := range st.front {
@@ -124,7 +124,7 @@ func (st *stage) addresses() []string {
 	return addresses
 }
 
-// cpu is the CPU time of the server's processes so far, 0 when they are not ours.
+// cpu returns the CPU time that all nodes have used so far, or 0 with --url.
 func (st *stage) cpu() time.Duration {
 	if st.node == nil {
 		return 0
@@ -139,7 +139,7 @@ func (st *stage) cpu() time.Duration {
 
 const verifyWait = 10 * time.Minute
 
-// verify has the server replay its journals.
+// verify has the server verify its journals. It returns one check, or none without access to the admin API.
 func (st *stage) verify(ctx context.Context) []measure.Check {
 	if st.admin == nil {
 		return nil

@@ -23,16 +23,16 @@ import (
 type stormFlags struct {
 	loadFlags
 	Rate          float64 `help:"Placements per second to offer, all users together." default:"333"`
-	Users         int     `help:"Placing users." default:"2000"`
+	Users         int     `help:"Users who place tiles." default:"2000"`
 	Listeners     int     `help:"Sessions that mirror the whole board." default:"100"`
-	Seed          uint64  `help:"Seed of all random choices." default:"1"`
-	CooldownAware bool    `help:"Ask only users who may place; otherwise some come too early, and must be refused."`
-	ClosedLoop    bool    `help:"Every user places as soon as it may; --rate does not count."`
-	HotShare      float64 `help:"Share of the placements that go to the hot spot." default:"0.8"`
-	HotArea       float64 `help:"Share of the board that is the hot spot." default:"0.1"`
-	Doublers      int     `help:"Users who submit on several connections at once while others of theirs open and close; -1: 1 in 100, at most 20." default:"-1"`
-	Connections   int     `help:"Lasting connections of each of those." default:"3"`
-	RetryShare    float64 `help:"Share of the placements that are sent again later, with their old nonce." default:"0.05"`
+	Seed          uint64  `help:"Random seed." default:"1"`
+	CooldownAware bool    `help:"Schedule users only after their cooldown. Otherwise some place too early and must be refused."`
+	ClosedLoop    bool    `help:"Every user places as soon as it may; --rate is ignored."`
+	HotShare      float64 `help:"Fraction of the placements that go to the hot spot." default:"0.8"`
+	HotArea       float64 `help:"Fraction of the board that is the hot spot." default:"0.1"`
+	Doublers      int     `help:"Users who submit on several connections at once, and keep opening and closing more. -1 means 1% of users, at most 20." default:"-1"`
+	Connections   int     `help:"Permanent connections of each such user." default:"3"`
+	RetryShare    float64 `help:"Fraction of the placements that are sent again later, with their old nonce." default:"0.05"`
 }
 
 type stormCommand struct {
@@ -40,9 +40,9 @@ type stormCommand struct {
 	targetFlags
 	resultsFlag
 	reportFlag
-	LatencyLimits bool   `help:"Hold the acknowledgement to two fsyncs plus 1 ms (p50) and 20 ms (p99); with --store=cassandra to three times two conditional inserts (p99), in --pairs alternating runs."`
+	LatencyLimits bool   `help:"Check acknowledgement latency: p50 within two fsyncs plus 1 ms, p99 within 20 ms. With --store=cassandra: p99 within three times that of two conditional inserts, over --pairs runs."`
 	CPUProfile    string `help:"File for a CPU profile of bench itself, to see what the load generator costs." placeholder:"FILE"`
-	Pairs         int    `help:"Alternate a baseline (an echo by the same sessions, or conditional inserts) and a closed-loop storm so many times, and hold the median ratio to its limit." default:"0"`
+	Pairs         int    `help:"Alternate a baseline (echo server or conditional inserts) with a closed-loop storm this many times, and check the median ratio." default:"0"`
 }
 
 const doublersDefaultMax = 20
@@ -64,7 +64,7 @@ func (f *stormFlags) plan(st *stage) measure.PlanConfig {
 	return plan
 }
 
-// openColours is how many colours from the first on may be placed.
+// openColours returns the number of colours before the first closed one.
 func openColours(st *stage) int {
 	for i, entry := range st.settings.Palette {
 		if entry.Closed {
@@ -82,7 +82,7 @@ func (f *stormFlags) validate() error {
 		return err
 	}
 	if f.Listeners < 0 || f.Connections < 1 {
-		return usageError(fmt.Errorf("listeners %d must not be below 0, connections %d not below 1", f.Listeners, f.Connections))
+		return usageError(fmt.Errorf("listeners %d must not be negative, and connections %d must be at least 1", f.Listeners, f.Connections))
 	}
 	files := f.Users + max(f.Doublers, doublersDefaultMax)*f.Connections + f.Listeners + filesSpare
 	if limit := measure.FilesMax(); limit > 0 && files > limit {
@@ -96,11 +96,11 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	if c.Pairs > 0 && c.Report != "" {
-		return usageError(errors.New("a report is of one storm: leave out --pairs"))
+		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
 	acks := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
 	if acks && c.ClosedLoop {
-		return usageError(errors.New("latencies are of an open loop: leave out --closed-loop"))
+		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop"))
 	}
 	out.results, out.page = c.Results, c.Report
 	st, err := c.open(ctx)
@@ -178,7 +178,7 @@ func (f *stormFlags) note() string {
 	return fmt.Sprintf("%s, %d users, %d listeners, seed %d, %v after a warm-up of %v", kind, f.Users, f.Listeners, f.Seed, f.Duration, f.Warmup)
 }
 
-// stormRun is what one storm found.
+// stormRun holds the results of one storm.
 type stormRun struct {
 	flags     *stormFlags
 	result    load.Result
@@ -193,21 +193,21 @@ type stormRun struct {
 	curves    *curves
 }
 
-// settleWait is how long the mirrors may take to equal the board once nobody places any more.
+// settleWait is how long listeners may take to catch up after the last placement.
 const settleWait = 15 * time.Second
 
-// stormExtras are what some commands add to a storm.
+// stormExtras customize a storm. All fields are optional.
 type stormExtras struct {
-	events   *history                                       // what is placed instead of the plan's events; nil for those
+	events   *history                                       // replaces the plan's placements
 	name     string                                         // tells the users of several storms on one board apart
-	dial     func(listener int) load.DialFunc               // opens a listener's connection; nil for a plain one
-	balancer load.Balancer                                  // moves sessions away from a dead node; nil for none
-	healthy  func(listener int) bool                        // whose arrivals count; nil for all
-	beside   func(ctx context.Context, s *load.Storm) error // runs while the storm does, and is waited for; nil for nothing
-	atEnd    func(*load.Listeners)                          // runs when the last placement is answered; nil for nothing
+	dial     func(listener int) load.DialFunc               // opens a listener's connection
+	balancer load.Balancer                                  // moves sessions away from a dead node
+	healthy  func(listener int) bool                        // selects the listeners whose latency counts
+	beside   func(ctx context.Context, s *load.Storm) error // runs concurrently; the storm waits for it
+	atEnd    func(*load.Listeners)                          // runs when the last placement is answered
 }
 
-// storm runs one storm.
+// storm connects users and listeners, sends the load, and checks the answers against the board.
 func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (*stormRun, error) {
 	plan := f.plan(st)
 	before, err := st.api.Board(ctx)
@@ -233,7 +233,7 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 	defer sessions.Close()
 
 	if !f.ClosedLoop {
-		// The thread that paces an open loop sleeps in the kernel: it must not take a processor from the readers meanwhile.
+		// The thread that paces an open loop sleeps in the kernel. An extra processor keeps it from delaying the readers.
 		processors := runtime.GOMAXPROCS(0)
 		runtime.GOMAXPROCS(processors + 1)
 		defer runtime.GOMAXPROCS(processors)
@@ -291,7 +291,7 @@ func (r *stormRun) sendLoad(ctx context.Context, st *stage, s *load.Storm, sessi
 	return errors.Join(err, backgroundErr)
 }
 
-// judge makes the verdict lines.
+// judge sets r.checks.
 func (r *stormRun) judge(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
 	r.checks = s.Ledger.Verdict(evidence)
 	r.checks = append(r.checks,
@@ -336,7 +336,7 @@ func (r *stormRun) report(report *measure.Report) {
 	if r.flags.ClosedLoop {
 		table.AddSummary("acknowledgement, from the send", service)
 	} else {
-		table.AddSummary("acknowledgement, from the intended send", response)
+		table.AddSummary("acknowledgement, from the scheduled time", response)
 		table.AddSummary("acknowledgement, from the send", service)
 		table.AddSummary("generator's own lag", r.latencies.Lag.Summary())
 	}
@@ -352,14 +352,14 @@ func (r *stormRun) report(report *measure.Report) {
 	}
 	counts.Add("answered: charged, not on the board yet", r.result.Charged)
 	counts.Add("answered: unknown", r.result.Unknown)
-	counts.Add("copies beside another of the same user", r.result.Doubled)
-	counts.Add("retries of settled placements", r.result.Late)
-	counts.Add("sent again for want of an answer", r.result.Resent)
+	counts.Add("concurrent submissions by one user", r.result.Doubled)
+	counts.Add("retries of answered placements", r.result.Late)
+	counts.Add("retries after a timeout", r.result.Resent)
 	counts.Add("sends without a connection", r.result.SendFail)
 	counts.Add("notices", r.result.Notices)
 	counts.Add("no final answer", r.result.Totals.Doubtful)
-	counts.Add("events not sent, too many before them", r.result.Unsent)
-	counts.Add("connections of doublers that came and went", r.churned)
+	counts.Add("not sent: the user's queue was full", r.result.Unsent)
+	counts.Add("short-lived connections of --doublers", r.churned)
 	counts.Add("frames at listeners", r.listeners.Frames)
 	counts.Add("chunks repaired at listeners", r.listeners.Repairs)
 	if n := time.Duration(max(1, r.result.InWindow)); r.serverCPU > 0 {
@@ -369,7 +369,7 @@ func (r *stormRun) report(report *measure.Report) {
 	}
 }
 
-// Limits of the acknowledgement at a quiet rate.
+// Limits for acknowledgement latency under light load.
 const (
 	ackP50Fsyncs = 2
 	ackP50Spare  = time.Millisecond
@@ -392,7 +392,7 @@ func (c *stormCommand) latencyLimits(ctx context.Context, run *stormRun, report 
 	}
 	response := run.latencies.Response.Summary()
 	report.AddChecks(disks,
-		measure.Within(fmt.Sprintf("acknowledgement p50, at %d fsyncs of %v and %v", ackP50Fsyncs, fsync.P50, ackP50Spare),
+		measure.Within(fmt.Sprintf("acknowledgement p50, against %d fsyncs of %v plus %v", ackP50Fsyncs, fsync.P50, ackP50Spare),
 			response.P50, ackP50Fsyncs*fsync.P50+ackP50Spare),
 		measure.Within("acknowledgement p99", response.P99, ackP99Max))
 	return nil

@@ -12,19 +12,19 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Limits of tile details: the time to get them while a storm runs, and what asking for them may cost the storm.
+// Limits for tile details during a storm: their latency, and the factor by which they may slow placements.
 const (
 	tileReaderP99  = 20 * time.Millisecond
 	tileStormRatio = 1.5
-	tileReadsShort = 0.01 // share of the requests that may be due and not sent
+	tileReadsShort = 0.01 // fraction of the scheduled requests that may stay unsent
 )
 
 type tileDetailsCommand struct {
 	resultsFlag
 	targetOwnFlags
-	Connections int           `help:"Kept-alive connections that ask." default:"16"`
-	ReadRate    float64       `help:"Random tiles per second that are asked for in every second run." default:"1000"`
-	Pairs       int           `help:"Pairs of a storm without readers and one with them." default:"5"`
+	Connections int           `help:"Keep-alive connections for the requests." default:"16"`
+	ReadRate    float64       `help:"Requests per second for random tiles." default:"1000"`
+	Pairs       int           `help:"Pairs of storms (without, then with readers)." default:"5"`
 	StormRate   float64       `help:"Placements per second of the storm." default:"5000"`
 	StormTime   time.Duration `help:"Measured time of each storm." default:"10s"`
 	Seed        uint64        `help:"Seed of placements and tiles." default:"1"`
@@ -80,16 +80,16 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 	report.Figures["tileDetailsStormRatio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(
-		someData("tiles asked for", count),
-		measure.AtMost("share of the questions that were due and never sent", float64(unsent)/float64(max(1, count+unsent)), tileReadsShort, "%.3f"),
+		someData("tiles requested", count),
+		measure.AtMost("fraction of scheduled requests never sent", float64(unsent)/float64(max(1, count+unsent)), tileReadsShort, "%.3f"),
 		measure.Within(fmt.Sprintf("p99 of tile details during the storm, median of %d", c.Pairs), time.Duration(measure.Median(p99s)), tileReaderP99),
-		measure.AtMost(fmt.Sprintf("p99 of the acknowledgement with readers to that without, median of %d pairs", c.Pairs),
+		measure.AtMost(fmt.Sprintf("acknowledgement p99: with readers / without, median of %d pairs", c.Pairs),
 			measure.Median(ratios), tileStormRatio, "%.3f"))
 	report.AddChecks(st.verify(ctx)...)
 	return out.finish(report)
 }
 
-// run is one storm, with readers beside it or without.
+// run runs one storm. With reading, it requests tile details at the same time.
 func (c *tileDetailsCommand) run(ctx context.Context, st *stage, pair int, reading bool) (*stormRun, baseline.HTTPResult, error) {
 	var answers baseline.HTTPResult
 	storm := quietStorm(c.Seed+uint64(pair), c.StormTime)
@@ -106,7 +106,7 @@ func (c *tileDetailsCommand) run(ctx context.Context, st *stage, pair int, readi
 	return run, answers, err
 }
 
-// loop asks for a tile of the board at random, again and again.
+// loop returns the HTTP load that requests random tiles.
 func (c *tileDetailsCommand) loop(st *stage, pair uint64, warmup time.Duration) baseline.HTTPConfig {
 	return baseline.HTTPConfig{
 		Address: st.addresses()[0], Path: "/api/v1/tiles/X/Y", Status: 200, Connections: c.Connections, Warmup: warmup, Duration: c.StormTime, PID: st.node.PID(),

@@ -8,8 +8,8 @@ import (
 
 // Arguments that make this test binary run as a helper process.
 const (
-	helperEcho = "play-echo-server"
-	helperSink = "play-sink"
+	helperEcho = "helper-echo-server"
+	helperSink = "helper-sink"
 )
 
 func TestMain(m *testing.M) {
@@ -57,10 +57,10 @@ func TestFsyncSamples(t *testing.T) {
 
 func TestBestStep(t *testing.T) {
 	if _, ok := BestStep(nil); ok {
-		t.Error("no steps have a best one")
+		t.Error("BestStep(nil) found a step")
 	}
 	best, ok := BestStep([]CassandraStep{{Concurrency: 1, PerSecond: 300}, {Concurrency: 8, PerSecond: 900}, {Concurrency: 64, PerSecond: 700}})
 	if !ok || best.Concurrency != 8 {
-		t.Errorf("best step %+v", best)
+		t.Errorf("got %+v, want concurrency 8", best)
 	}
 }

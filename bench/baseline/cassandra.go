@@ -14,9 +14,9 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Waits and sizes of the Cassandra baseline.
+// Settings of the Cassandra baseline.
 const (
-	cassandraTimeout      = 12 * time.Second // of one statement; above the server's own
+	cassandraTimeout      = 12 * time.Second // of one statement; longer than the server's timeout
 	cassandraPayloadBytes = 24
 	replicasMax           = 3
 	cassandraKeyspace     = "placed_bench_baseline"
@@ -25,23 +25,23 @@ const (
 // CassandraConfig describes a sweep of plain conditional inserts.
 type CassandraConfig struct {
 	Hosts         []string      // host or host:port
-	Concurrencies []int         // statements under way at a time, one sweep step each
+	Concurrencies []int         // statements in flight, one sweep step each
 	Warmup        time.Duration // of each step, not measured
 	Duration      time.Duration // of each step, measured
 	Seed          uint64
 }
 
-// CassandraStep is what one concurrency reached.
+// CassandraStep is the result at one concurrency.
 type CassandraStep struct {
 	Concurrency int
 	PerSecond   float64 // applied inserts
 	Latency     measure.Summary
 	Replication int   // copies of each row
-	Unknown     int64 // statements whose outcome the driver could not tell; not in PerSecond
+	Unknown     int64 // inserts that timed out; not in PerSecond
 }
 
-// Cassandra runs `INSERT ... IF NOT EXISTS` of small rows, each in a partition of its own, at each concurrency. It makes
-// a keyspace of its own with as many replicas as placed's would have, three or one a node, and drops it at the end.
+// Cassandra runs `INSERT ... IF NOT EXISTS` at each concurrency, with one small row per partition. It uses a temporary keyspace with
+// the same replication as placed: one replica per node, up to three.
 func Cassandra(ctx context.Context, config CassandraConfig) (steps []CassandraStep, err error) {
 	session, replication, err := openCassandra(ctx, config.Hosts)
 	if err != nil {
@@ -59,7 +59,7 @@ func Cassandra(ctx context.Context, config CassandraConfig) (steps []CassandraSt
 	return steps, nil
 }
 
-// BestStep is the step with the highest rate, and false when there is none.
+// BestStep returns the step with the highest rate, or false if no insert was applied.
 func BestStep(steps []CassandraStep) (CassandraStep, bool) {
 	var best CassandraStep
 	for _, step := range steps {
@@ -143,14 +143,14 @@ func conditionalInsert(ctx context.Context, session *gocql.Session, id int64, pa
 // CassandraPairConfig describes pairs of conditional inserts in sequence, at a rate.
 type CassandraPairConfig struct {
 	Hosts    []string // host or host:port
-	Rate     float64  // pairs begun per second, however long the ones before take
+	Rate     float64  // pairs started per second, in an open loop
 	Warmup   time.Duration
 	Duration time.Duration // measured
 	Seed     uint64
 }
 
-// CassandraPairs begins a pair of plain conditional inserts at evenly spaced times, the second when the first is applied, and
-// returns how long they took from when they were due. An insert of unknown outcome is an error: the run is not comparable.
+// CassandraPairs runs two consecutive conditional inserts at a fixed rate, and returns their latency from the scheduled time.
+// Any failed insert, including a timeout, fails the run.
 func CassandraPairs(ctx context.Context, config CassandraPairConfig) (latency measure.Summary, err error) {
 	session, _, err := openCassandra(ctx, config.Hosts)
 	if err != nil {

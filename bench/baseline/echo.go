@@ -26,7 +26,7 @@ const (
 	AnswerBytes = 24
 )
 
-// Waits of the echo baseline.
+// Settings of the echo baseline.
 const (
 	echoDialWait    = 10 * time.Second
 	echoDialers     = 32 // connections opened at a time
@@ -36,14 +36,14 @@ const (
 
 // EchoConfig describes a closed loop of round trips.
 type EchoConfig struct {
-	Sessions    int           // connections, each with one message under way
+	Sessions    int           // connections, each with one message in flight
 	PlaceBytes  int           // payload of a message
 	AnswerBytes int           // payload of its answer
 	Warmup      time.Duration // not measured
 	Duration    time.Duration // measured
 }
 
-// EchoResult is what the closed loop reached.
+// EchoResult is the result of Echo.
 type EchoResult struct {
 	PerSecond float64         // round trips per second
 	Latency   measure.Summary // of one round trip
@@ -51,7 +51,7 @@ type EchoResult struct {
 	ClientCPU time.Duration   // the same for the clients' process
 }
 
-// echoReady is the line with which the server's process tells its address.
+// echoReady is the first line that the server process prints.
 type echoReady struct {
 	Address string `json:"address"`
 }
@@ -59,7 +59,7 @@ type echoReady struct {
 // EchoTalk defines the messages that an echo server sends.
 type EchoTalk struct {
 	Hello []byte // sent first on every connection; nil for nothing
-	// Answer returns the reply to a message. It may reuse before, the previous reply, which is nil at first.
+	// Answer returns the reply to a message. It may reuse buffer, which holds the previous reply and is nil at first.
 	Answer func(before, message []byte) []byte
 }
 
@@ -69,8 +69,8 @@ func SameAnswer(answerBytes int) EchoTalk {
 	return EchoTalk{Answer: func([]byte, []byte) []byte { return answer }}
 }
 
-// ServeEcho answers every message until in ends. It prints its address as one line of JSON to out: the body of the hidden
-// command `bench echo-server`.
+// ServeEcho implements the hidden command `bench echo-server`. It prints its address to out as JSON, and answers every message until
+// in is closed.
 func ServeEcho(in io.Reader, out io.Writer, talk EchoTalk) error {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -111,7 +111,7 @@ func ServeEcho(in io.Reader, out io.Writer, talk EchoTalk) error {
 	return nil
 }
 
-// StartEcho starts an echo server in a process of its own, this binary with serverArgs, and returns its address.
+// StartEcho starts an echo server in a child process, this binary with serverArgs, and returns its address.
 func StartEcho(ctx context.Context, serverArgs ...string) (server *measure.Child, address string, err error) {
 	server, err = measure.StartSelf(serverArgs...)
 	if err != nil {
@@ -126,7 +126,7 @@ func StartEcho(ctx context.Context, serverArgs ...string) (server *measure.Child
 	return server, ready.Address, nil
 }
 
-// Echo starts an echo server in a process of its own (this binary with serverArgs) and measures round trips against it.
+// Echo starts an echo server in a child process (this binary with serverArgs) and measures round trips against it.
 func Echo(ctx context.Context, config EchoConfig, serverArgs ...string) (EchoResult, error) {
 	server, address, err := StartEcho(ctx, serverArgs...)
 	if err != nil {
@@ -199,7 +199,7 @@ type echoLoop struct {
 }
 
 func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
-	// One absolute deadline instead of one per message: the loop ends by the clock well before it.
+	// One deadline covers all messages, since the loop ends well before it.
 	_ = conn.SetReadDeadline(l.end.Add(echoDialWait))
 	for sent := time.Now(); sent.Before(l.end) && ctx.Err() == nil; {
 		if err := conn.WriteMessage(websocket.BinaryMessage, l.message); err != nil {
@@ -220,7 +220,7 @@ func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
 
 type cpuPair struct{ server, client time.Duration }
 
-// readCPU reads both sides; what cannot be read stays 0.
+// readCPU returns the CPU time of both processes, or 0 where it is unavailable.
 func readCPU(serverPID int) cpuPair {
 	server, _ := measure.ProcessCPU(serverPID)
 	client, _ := measure.ProcessCPU(os.Getpid())

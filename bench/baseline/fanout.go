@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// FrameBytes is the size of a frame of a tick of 100 ms at 333 placements per second, with its websocket header.
+// FrameBytes is the size of a 100 ms frame at 333 placements per second, including its websocket header.
 const FrameBytes = 107
 
 // fanoutEvery is the time between two bursts: the tick of placed.
@@ -34,7 +34,7 @@ func (b BurstResult) PerDelivery() float64 {
 type FanoutConfig struct {
 	Connections int
 	FrameBytes  int
-	Bursts      int           // after one that is not counted
+	Bursts      int           // not counting one warm-up burst
 	Every       time.Duration // between bursts; at least fanoutEvery
 	Paused      bool          // the receivers stop reading during a burst and catch up after it: steadier, and a little cheaper
 }

@@ -15,8 +15,8 @@ const (
 	rawAcceptSeconds = 20
 )
 
-// RawFanout is the least that sending one frame to many sockets can cost: a loop of non-blocking sends over bare file
-// descriptors. Not safe for concurrent use.
+// RawFanout is the cheapest way to send one frame to many sockets: a loop of non-blocking sends on bare file descriptors.
+// It is not safe for concurrent use.
 type RawFanout struct {
 	listener int
 	address  string
@@ -56,7 +56,7 @@ func (f *RawFanout) listen() error {
 	return nil
 }
 
-// Accept waits for so many connections.
+// Accept accepts the given number of connections.
 func (f *RawFanout) Accept(connections int) error {
 	for range connections {
 		fd, err := accept(f.listener)

@@ -10,9 +10,10 @@ import (
 	"os"
 )
 
-var errOnlyLinux = fmt.Errorf("the raw fan-out needs epoll and non-blocking sends, so Linux: %w", errors.ErrUnsupported)
+var errOnlyLinux = fmt.Errorf("the raw fan-out needs Linux: %w", errors.ErrUnsupported)
 
-// RawFanout is a loop of non-blocking sends over bare file descriptors.
+// RawFanout is the cheapest way to send one frame to many sockets: a loop of non-blocking sends on bare file descriptors.
+// It is not safe for concurrent use.
 type RawFanout struct{}
 
 // Burst sends the frame to every connection once.
@@ -26,5 +27,5 @@ func OpenRawFanout(ctx context.Context, connections int, sinkArgs ...string) (*R
 	return nil, nil, errOnlyLinux
 }
 
-// RunSink is the body of the hidden command `bench sink`.
+// RunSink implements the hidden command `bench sink`.
 func RunSink(in *os.File, out io.Writer) error { return errOnlyLinux }

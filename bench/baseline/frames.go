@@ -2,11 +2,10 @@ package baseline
 
 import "encoding/binary"
 
-// frameCounter follows the framing of one websocket stream from the server, however the reads cut it, and counts whole
-// messages by the first byte of their payload. It keeps nothing of the payload.
+// frameCounter finds the frame boundaries in a server's websocket stream, however reads split it. It discards the payloads.
 type frameCounter struct {
 	left   uint64   // bytes of the current payload still to come
-	header [10]byte // of the next frame, as far as it has come
+	header [10]byte // the part of the next header received so far
 	have   uint8    // bytes in header
 	first  bool     // the next payload byte is the first of its frame
 }
@@ -52,7 +51,7 @@ func (c *frameCounter) feed(p []byte, data func(first byte), ping func()) (close
 	return closed
 }
 
-// payloadLength reads the header so far; complete says that all of it is here. Frames from a server carry no mask.
+// payloadLength parses the header. complete is false if bytes are missing. Frames from a server have no mask.
 func (c *frameCounter) payloadLength() (length uint64, complete bool) {
 	if c.have < 2 {
 		return 0, false

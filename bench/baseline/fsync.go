@@ -14,8 +14,7 @@ const (
 	fsyncAppendBytes = 512
 )
 
-// Fsync measures what one durable append costs on the disk of dir: a few hundred bytes added to a file, then a sync of
-// its data.
+// Fsync measures the latency of a small append and a data sync on the disk of dir.
 func Fsync(ctx context.Context, dir string) (measure.Summary, error) {
 	file, err := os.CreateTemp(dir, "bench-fsync-")
 	if err != nil {

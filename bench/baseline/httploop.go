@@ -23,18 +23,18 @@ const (
 	httpWait       = 20 * time.Second
 )
 
-// HTTPConfig describes a closed loop of requests over kept-alive connections, the same for every server.
+// HTTPConfig describes a loop of GET requests over keep-alive connections.
 type HTTPConfig struct {
-	Address     string                     // host:port
-	Path        string                     // of GET
-	PathOf      func(request int64) string // of the request with this number, from 0, instead of Path; nil for equal requests
-	Header      []string                   // further lines, as "Name: value"
-	Status      int                        // that every answer must have
-	Connections int                        // each with one request under way
+	Address     string // host:port
+	Path        string
+	PathOf      func(request int64) string // if set, returns the path of each request, numbered from 0
+	Header      []string                   // extra header lines, as "Name: value"
+	Status      int                        // expected in every response
+	Connections int                        // each with one request in flight
 	Warmup      time.Duration
 	Duration    time.Duration
 	PID         int           // of the serving process
-	Every       time.Duration // above 0: an open loop, one request each time over all connections, timed from when it was due
+	Every       time.Duration // interval between requests in an open loop; 0 for a closed loop
 }
 
 func (c *HTTPConfig) request(path string) []byte {
@@ -42,15 +42,15 @@ func (c *HTTPConfig) request(path string) []byte {
 	return []byte(strings.Join(lines, "\r\n") + "\r\n\r\n")
 }
 
-// HTTPResult is what a loop reached.
+// HTTPResult is the result of HTTPLoop.
 type HTTPResult struct {
 	CPU         time.Duration   // of the serving process per request, user and system; 0 where it cannot be read
 	Latency     measure.Summary // of one request
-	BodyBytes   int64           // of one answer
+	BodyBytes   int64           // of one response
 	Unfulfilled int64           // open loop: requests that were due and never sent
 }
 
-// PerCore is how many requests one second of processor time serves.
+// PerCore is how many requests one second of CPU time serves.
 func (r HTTPResult) PerCore() float64 {
 	if r.CPU <= 0 {
 		return 0
@@ -58,7 +58,7 @@ func (r HTTPResult) PerCore() float64 {
 	return float64(time.Second) / float64(r.CPU)
 }
 
-// HTTPLoop sends the request again and again and reads every answer to its end.
+// HTTPLoop repeats the request and reads each response in full.
 func HTTPLoop(ctx context.Context, config HTTPConfig) (HTTPResult, error) {
 	start := time.Now()
 	loop := &httpLoop{
@@ -106,7 +106,7 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 		return err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(l.end.Add(httpWait)) // one for all: the loop ends by the clock well before it
+	_ = conn.SetDeadline(l.end.Add(httpWait)) // covers all requests, since the loop ends well before it
 	in := bufio.NewReaderSize(conn, httpReadBuffer)
 	for ctx.Err() == nil {
 		sent, number, ok := l.next(ctx)
@@ -136,8 +136,7 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 	return nil
 }
 
-// next returns when the next request counts as sent, and its number; false when the time is over. In an open loop it waits
-// until it is due.
+// next returns the start time and number of the next request, or false when the run is over. In an open loop, it waits until that time.
 func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok bool) {
 	now := time.Now()
 	number = l.due.Add(1) - 1
@@ -151,16 +150,16 @@ func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok b
 	return at, number, measure.TimerWait(ctx, at) == nil
 }
 
-// HTTPAnswer is what the loop looks at in an answer.
+// HTTPAnswer holds the parts of a response that the benchmarks use.
 type HTTPAnswer struct {
 	Status    int
 	ETag      string
 	BodyBytes int64
 }
 
-var errNoLength = errors.New("the answer does not say how long it is")
+var errNoLength = errors.New("the response has no Content-Length")
 
-// ReadHTTPAnswer reads one answer to its end and keeps nothing of its body.
+// ReadHTTPAnswer reads one response and discards its body.
 func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
 	line, err := in.ReadSlice('\n')
 	if err != nil {
@@ -168,10 +167,10 @@ func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
 	}
 	var answer HTTPAnswer
 	if len(line) < len("HTTP/1.1 200") || !bytes.HasPrefix(line, []byte("HTTP/1.1 ")) {
-		return answer, fmt.Errorf("not an answer: %q", line)
+		return answer, fmt.Errorf("invalid status line %q", line)
 	}
 	if answer.Status, err = strconv.Atoi(string(line[9:12])); err != nil {
-		return answer, fmt.Errorf("not an answer: %q", line)
+		return answer, fmt.Errorf("invalid status line %q", line)
 	}
 	length := int64(-1)
 	for {
@@ -205,7 +204,7 @@ func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
 	return answer, err
 }
 
-// AskHTTP sends one such request over a connection of its own, and writes the body to out unless that is nil.
+// AskHTTP sends one request on a new connection. It writes the body to out, unless out is nil.
 func AskHTTP(config HTTPConfig, out io.Writer) (HTTPAnswer, error) {
 	conn, err := net.DialTimeout("tcp", config.Address, httpWait)
 	if err != nil {

@@ -19,9 +19,8 @@ type Nginx struct {
 	dir     string
 }
 
-// nginxConfig serves a folder with what Debian's own configuration sets (sendfile, tcp_nopush) and in one process, so that its
-// processor time is easily read; connections are never recycled and nothing is logged. It is filled in with its own folder,
-// its address and the folder of files.
+// nginxConfig uses Debian's defaults (sendfile, tcp_nopush), without a log or a limit on keep-alive. It runs one process, whose CPU time
+// is easy to read. The format arguments are the working folder, the address, and the folder to serve.
 const nginxConfig = `daemon off;
 master_process off;
 pid %[1]s/nginx.pid;
@@ -78,7 +77,7 @@ func StartNginx(ctx context.Context, binary, files string) (*Nginx, error) {
 		}
 		select {
 		case <-n.child.Done():
-			return fail(errors.New("it ended at once"))
+			return fail(errors.New("it exited before listening"))
 		case <-ctx.Done():
 			return fail(ctx.Err())
 		case <-time.After(10 * time.Millisecond):
@@ -86,10 +85,10 @@ func StartNginx(ctx context.Context, binary, files string) (*Nginx, error) {
 	}
 }
 
-// PID of the one process.
+// PID returns the process ID.
 func (n *Nginx) PID() int { return n.child.PID() }
 
-// Close ends it and removes its folder.
+// Close stops nginx and removes its folder.
 func (n *Nginx) Close() error {
 	var err error
 	if n.child != nil {

@@ -10,14 +10,14 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Sockets of one sink process: well below the 20,000 files that a process may hold.
+// sinkSocketsMax is the number of sockets per sink process, well below a limit of 20,000 open files.
 const sinkSocketsMax = 5000
 
 // SinkConfig is what a sink process connects to: its first line of standard input.
 type SinkConfig struct {
-	Addresses   []string `json:"addresses"`   // host:port on loopback, taken in turn
+	Addresses   []string `json:"addresses"`   // host:port on loopback, used round-robin
 	Connections int      `json:"connections"` // sockets to open
-	First       int      `json:"first"`       // number of the first of them among those of all processes
+	First       int      `json:"first"`       // index of this process's first socket among all sinks
 	Path        string   `json:"path"`        // of the websocket; empty: a bare TCP connection without any handshake
 	Protocol    string   `json:"protocol"`    // subprotocol asked for; empty for none
 	Tokens      []string `json:"tokens"`      // a bearer token for each connection; none: no identity
@@ -85,13 +85,12 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 	return s, nil
 }
 
-// Stats of all sinks together.
+// Stats returns the sum over all sinks.
 func (s *Sinks) Stats(ctx context.Context) (SinkStats, error) {
 	return s.ask(ctx, sinkCommand{Do: "stats"})
 }
 
-// StopReading makes the first count sockets of every process stop reading, or all when there are fewer; their receive
-// buffers fill up then.
+// StopReading stops reading the first count sockets of each process, so that their receive buffers fill up.
 func (s *Sinks) StopReading(ctx context.Context, count int) error {
 	_, err := s.ask(ctx, sinkCommand{Do: "stop", Count: count})
 	return err

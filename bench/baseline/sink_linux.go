@@ -16,14 +16,14 @@ import (
 const (
 	sinkReadBytes = 64 << 10
 	sinkEvents    = 512
-	// sinkReadEvery lets messages collect. Waking up for each one would take as much processor time from the server as sending it.
+	// sinkReadEvery lets messages collect. Waking up for each one would take as much CPU time from the server as sending it.
 	sinkReadEvery = 50 * time.Millisecond
 )
 
 // pongFrame answers a ping: final, masked with a mask of zeros, no payload.
 var pongFrame = []byte{0x8a, 0x80, 0, 0, 0, 0}
 
-// sink is one process full of sockets: one thread, one epoll set, no goroutine per socket.
+// sink reads all sockets of a process on one thread, with epoll.
 type sink struct {
 	config SinkConfig
 	epoll  int
@@ -41,8 +41,8 @@ type socket struct {
 	frames frameCounter
 }
 
-// RunSink is the body of the hidden command `bench sink`: it connects as its first line of input says, answers each later
-// line with its counts, and ends when its input does. The end of the process closes its sockets.
+// RunSink implements the hidden command `bench sink`. It reads a SinkConfig from in and connects. Then it answers each command with
+// SinkStats, until in is closed.
 func RunSink(in *os.File, out io.Writer) error {
 	lines := bufio.NewReader(in)
 	first, err := lines.ReadBytes('\n')

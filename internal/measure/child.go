@@ -12,15 +12,14 @@ import (
 	"time"
 )
 
-// How long a child may take to end after its standard input closed, and how long one answer of it may be.
 const (
-	childEndWait     = 20 * time.Second
-	childLineBytes   = 1 << 20
-	childAnswerQueue = 16
+	childEndWait     = 20 * time.Second // then a child that was told to exit is killed
+	childLineBytes   = 1 << 20          // longest line of output
+	childAnswerQueue = 16               // unread lines; more are dropped
 )
 
-// Child is a helper process of a bench run: a second copy of this binary, or a server. It lives no longer than the run,
-// because its standard input closes when the run ends, however it ends.
+// Child is a helper process: a copy of this binary, or a server. A copy exits when its standard input closes, so it never outlives
+// its parent.
 type Child struct {
 	cmd     *exec.Cmd
 	stdin   io.WriteCloser
@@ -38,8 +37,7 @@ func StartSelf(args ...string) (*Child, error) {
 	return StartChild(exec.Command(binary, args...))
 }
 
-// StartChild starts the command. Its standard output is read line by line with Answer; its standard error is the run's
-// unless the command sets another.
+// StartChild starts the command. Child.Call reads its standard output. Its standard error is that of this process.
 func StartChild(cmd *exec.Cmd) (*Child, error) {
 	cmd.Stderr = os.Stderr
 	stdin, err := cmd.StdinPipe()
@@ -72,22 +70,21 @@ func (c *Child) read(stdout io.Reader) {
 	close(c.answers)
 }
 
-// PID of the process.
+// PID returns the process ID.
 func (c *Child) PID() int { return c.cmd.Process.Pid }
 
 // Done is closed when the process has ended.
 func (c *Child) Done() <-chan struct{} { return c.done }
 
-// Ask sends one line of JSON and decodes the one line that answers it. A nil question only waits for a line; a nil
-// answer leaves the line unread.
+// Ask sends request as a line of JSON, and decodes the next line of output into reply. A nil argument skips that step.
 func (c *Child) Ask(ctx context.Context, question, answer any) error {
 	if question != nil {
 		line, err := json.Marshal(question)
 		if err != nil {
-			return fmt.Errorf("ask child: %w", err)
+			return fmt.Errorf("write to child: %w", err)
 		}
 		if _, err := c.stdin.Write(append(line, '\n')); err != nil {
-			return fmt.Errorf("ask child: %w", err)
+			return fmt.Errorf("write to child: %w", err)
 		}
 	}
 	if answer == nil {
@@ -107,13 +104,13 @@ func (c *Child) Ask(ctx context.Context, question, answer any) error {
 	}
 }
 
-// Close closes the standard input, which ends a helper, and kills what has not ended 20 s later.
+// Close closes the child's standard input and waits for it to exit. It kills the child after childEndWait.
 func (c *Child) Close() error {
 	_ = c.stdin.Close() // an error means it has ended already
 	return c.wait()
 }
 
-// Stop sends the signal and waits for the end like Close: the way to stop a server.
+// Stop sends a signal, and then waits like Close. Use it for servers.
 func (c *Child) Stop(signal os.Signal) error {
 	if err := c.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("stop child: %w", err)

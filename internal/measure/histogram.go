@@ -73,7 +73,7 @@ func (r *Recorder) Summary() Summary {
 // Summary is one distribution of latencies. In JSON all durations are nanoseconds.
 type Summary struct {
 	Count   int64         `json:"count"`
-	Clamped int64         `json:"clamped"` // values above the histogram's range, counted as its end
+	Clamped int64         `json:"clamped"` // values above the histogram's range, recorded as its maximum
 	P50     time.Duration `json:"p50Ns"`
 	P90     time.Duration `json:"p90Ns"`
 	P99     time.Duration `json:"p99Ns"`
@@ -89,12 +89,12 @@ type Latencies struct {
 	Response *Recorder
 	Service  *Recorder
 	Lag      *Recorder
-	// Second by second, warm-up included; nil for nothing.
-	Offered, Accepted *Timeline // offered: when due; accepted: when answered, with Response
+	// Optional per-second figures, which include the warm-up.
+	Offered, Accepted *Timeline // by intended send time and by answer time
 	sent              atomic.Int64
 }
 
-// NewLatencies returns the accounting for a run of this plan.
+// NewLatencies returns empty histograms for a run of this plan.
 func NewLatencies(plan PlanConfig) *Latencies {
 	return &Latencies{plan: plan, Response: NewRecorder(), Service: NewRecorder(), Lag: NewRecorder()}
 }
@@ -110,7 +110,7 @@ func (l *Latencies) Sent(worker int, intended, ready, sent time.Duration) {
 	l.Lag.Record(worker, sent-max(intended, ready))
 }
 
-// Answered notes the final answer of an event.
+// Answered records the final answer of an event.
 func (l *Latencies) Answered(worker int, intended, sent, answered time.Duration) {
 	l.Accepted.Add(answered, answered-intended)
 	if !l.plan.Measured(intended) {

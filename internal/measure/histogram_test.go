@@ -46,8 +46,7 @@ func TestRecorderTellsWhatItClamped(t *testing.T) {
 	}
 }
 
-// A server that stalls for a second keeps every later event waiting. The response times must show all of it, although
-// each single service time is short but one.
+// A server that stalls for a second delays the events behind it. Response times must show that, although only one service time is long.
 func TestResponseCountsFromTheIntendedTime(t *testing.T) {
 	plan := PlanConfig{Rate: 100, Duration: 10 * time.Second, Users: 1, Width: 1, Height: 1, Colours: 1}
 	latencies := NewLatencies(plan)

@@ -21,7 +21,7 @@ func TimerWait(ctx context.Context, until time.Time) error {
 	}
 }
 
-// preciseFrom is when PreciseWait leaves the runtime's timers, which round up to a millisecond, for the kernel's.
+// preciseFrom is the remaining time at which PreciseWait switches from Go's timers to the kernel's, which are more precise.
 const preciseFrom = 2 * time.Millisecond
 
 // PreciseWait waits to within some 50 us where the system allows it. It blocks a thread for the last two milliseconds, so
@@ -38,9 +38,8 @@ func PreciseWait(ctx context.Context, until time.Time) error {
 	return ctx.Err()
 }
 
-// Run hands every event to send at its intended time after start, as closely as wait allows, and never skips one: a late
-// event goes out at once and its lateness shows in Latencies.Lag. send must not block. It returns early with the context's
-// error when that ends.
+// Run calls send for each event at its intended time after start. A late event is sent at once, never skipped. send must not block.
+// If ctx ends first, Run returns its error.
 func Run(ctx context.Context, start time.Time, events iter.Seq[Event], wait Waiter, send func(Event)) error {
 	for event := range events {
 		at := start.Add(event.At)

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Point of a curve.
+// Point is a point of a curve.
 type Point struct{ X, Y float64 }
 
 // Line is one curve of a chart.
@@ -18,7 +18,7 @@ type Line struct {
 	Points []Point
 }
 
-// Chart is a picture of curves over the seconds of a run.
+// Chart plots curves over the seconds of a run.
 type Chart struct {
 	Title string
 	Unit  string // of the vertical axis
@@ -26,7 +26,7 @@ type Chart struct {
 	Lines []Line
 }
 
-// Size of a chart in units of its picture.
+// Size of a chart in SVG units.
 const (
 	chartWidth  = 960.0
 	chartHeight = 280.0
@@ -39,7 +39,7 @@ const (
 
 var chartColours = []string{"#0b6e99", "#d9730d", "#b3261e", "#4a7c2c"}
 
-// WritePage writes the report as one HTML file that needs nothing else: verdict, curves, tables.
+// WritePage writes the report as a self-contained HTML file.
 func (r *Report) WritePage(path string) error {
 	file, err := os.Create(path)
 	if err != nil {
@@ -122,7 +122,7 @@ func (c *Chart) svg() string {
 	return b.String()
 }
 
-// ranges are the last second and the ends of the vertical axis.
+// ranges returns the extent of both axes.
 func (c *Chart) ranges() (xMax, low, high float64) {
 	low, xMax = math.Inf(1), 1
 	for _, line := range c.Lines {

@@ -29,7 +29,7 @@ func TestTimelinePercentiles(t *testing.T) {
 	none.Add(0, 0)
 }
 
-// TestPageNeedsNothingElse writes a page with texts that would break it, and with curves of all shapes.
+// TestPageNeedsNothingElse writes a page with texts that need escaping, and with empty and extreme curves.
 func TestPageNeedsNothingElse(t *testing.T) {
 	r := NewReport(`bench storm --url "<script>alert(1)</script>"`, time.Now())
 	r.Notes = []string{"a & b"}
@@ -62,6 +62,6 @@ func TestPageNeedsNothingElse(t *testing.T) {
 		t.Errorf("%d charts", strings.Count(page, "<svg"))
 	}
 	if err := r.WritePage(filepath.Join(t.TempDir(), "no", "page.html")); err == nil {
-		t.Error("a folder that is not there passes")
+		t.Error("got no error for a missing folder")
 	}
 }

@@ -23,7 +23,7 @@ func ProcessCPU(pid int) (time.Duration, error) {
 	return time.Duration(used.Nano()), nil
 }
 
-// processClock in the lowest bits of a clock's number tells the kernel to count the running time of all threads.
+// processClock is CPUCLOCK_SCHED. In the low bits of a clock ID, it selects the run time of all threads.
 const processClock = 2
 
 // ProcessRSS is the resident memory of a process, in bytes.
@@ -32,7 +32,7 @@ func ProcessRSS(pid int) (int64, error) {
 	return kib * 1024, err
 }
 
-// ProcessPeakRSS is the most memory that a process has had resident at a time so far, in bytes.
+// ProcessPeakRSS is the peak resident memory of a process, in bytes.
 func ProcessPeakRSS(pid int) (int64, error) {
 	kib, err := procKiB(fmt.Sprintf("/proc/%d/status", pid), "VmHWM:")
 	return kib * 1024, err

@@ -15,7 +15,7 @@ func ProcessCPU(pid int) (time.Duration, error) { return 0, errOnlyLinux }
 // ProcessRSS is the resident memory of a process, in bytes.
 func ProcessRSS(pid int) (int64, error) { return 0, errOnlyLinux }
 
-// ProcessPeakRSS is the most memory that a process has had resident at a time so far, in bytes.
+// ProcessPeakRSS is the peak resident memory of a process, in bytes.
 func ProcessPeakRSS(pid int) (int64, error) { return 0, errOnlyLinux }
 
 // KernelSlab is the kernel's slab memory of the whole machine, in bytes.

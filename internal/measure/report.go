@@ -92,7 +92,7 @@ func ThisHost() Host {
 	return host
 }
 
-// Report is what one command found; results.json is its JSON.
+// Report holds the results of one command. It is written to results.json.
 type Report struct {
 	Command  string             `json:"command"` // with every flag that matters
 	Started  time.Time          `json:"started"`
@@ -150,7 +150,7 @@ func (r *Report) Finish(out io.Writer, path string) (int, error) {
 	return r.ExitCode, nil
 }
 
-// Median of the values, the mean of the middle two when their number is even, 0 for none.
+// Median returns the median, or 0 for no values.
 func Median(values []float64) float64 {
 	sorted := slices.Clone(values)
 	if len(sorted) == 0 {

@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// PlanConfig describes an open-loop run. Two plans of equal configs are equal, event for event.
+// PlanConfig describes an open-loop run. Equal configs yield the same events.
 type PlanConfig struct {
 	Seed     uint64        // of every random choice
 	Rate     float64       // intended placements per second, over all users
 	Warmup   time.Duration // at the start, sent but not measured
 	Duration time.Duration // measured part, after the warm-up
 	Users    int           // simulated users, numbered from 0
-	Cooldown time.Duration // when above 0, no user is planned twice within it (the plan asks only users who may place)
+	Cooldown time.Duration // when above 0, no user is planned twice within it
 
 	Width, Height int // board, in tiles
 	Colours       int // palette entries; colours are 0..Colours-1
@@ -49,13 +49,13 @@ type Event struct {
 	Act    Act
 }
 
-// Validate says what is wrong with the plan, or nil. A cooldown-aware plan must have enough users for its rate.
+// Validate returns the first problem of the plan. A plan with a cooldown must have enough users for its rate.
 func (c PlanConfig) Validate() error {
 	switch {
 	case c.Rate <= 0 || math.IsInf(c.Rate, 0) || math.IsNaN(c.Rate):
 		return fmt.Errorf("rate %v must be a positive number of placements per second", c.Rate)
 	case c.Duration <= 0 || c.Warmup < 0:
-		return fmt.Errorf("duration %v must be above 0 and warm-up %v not below 0", c.Duration, c.Warmup)
+		return fmt.Errorf("duration %v must be above 0 and warm-up %v must not be negative", c.Duration, c.Warmup)
 	case c.Users < 1:
 		return fmt.Errorf("users %d must be at least 1", c.Users)
 	case c.Width < 1 || c.Height < 1:
@@ -73,7 +73,7 @@ func (c PlanConfig) Validate() error {
 		}
 	}
 	if c.Doublers < 0 || c.Doublers > c.Users {
-		return fmt.Errorf("%d of %d users cannot submit doubly", c.Doublers, c.Users)
+		return fmt.Errorf("doublers %d must be between 0 and the %d users", c.Doublers, c.Users)
 	}
 	if c.Cooldown > 0 && c.Rate*c.Cooldown.Seconds() > float64(c.Users) {
 		return fmt.Errorf("%d users with a cooldown of %v can place %.0f times per second at most, not %.0f",
@@ -82,12 +82,12 @@ func (c PlanConfig) Validate() error {
 	return nil
 }
 
-// Planned is the number of events of the plan, the warm-up's included.
+// Planned returns the number of events, including the warm-up.
 func (c PlanConfig) Planned() int {
 	return int(c.Rate * (c.Warmup + c.Duration).Seconds())
 }
 
-// Events yields the plan in order of time. Arrivals are evenly spaced: a burst in the results is then the server's.
+// Events yields the plan in order of time. Arrivals are evenly spaced, so any burst in the results comes from the server.
 // With a Cooldown, users take turns in a shuffled order, which spaces each by Users/Rate seconds; without one, users
 // are drawn at random, so some come back too early and must be refused.
 func (c PlanConfig) Events() iter.Seq[Event] {
@@ -155,5 +155,5 @@ func (c PlanConfig) hotSpot(rng *rand.Rand) rectangle {
 	return rectangle{rng.IntN(c.Width - width + 1), rng.IntN(c.Height - height + 1), width, height}
 }
 
-// Measured says whether an event of this intended time counts, or belongs to the warm-up.
+// Measured reports whether an intended send time is after the warm-up.
 func (c PlanConfig) Measured(at time.Duration) bool { return at >= c.Warmup }

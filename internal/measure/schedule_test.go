@@ -117,7 +117,7 @@ func TestValidateNamesWhatIsWrong(t *testing.T) {
 	} {
 		plan := planForTest()
 		if err := plan.Validate(); err != nil {
-			t.Fatalf("the sound plan is refused: %v", err)
+			t.Fatalf("the valid plan is refused: %v", err)
 		}
 		if spoil(&plan); plan.Validate() == nil {
 			t.Errorf("a plan with a wrong %s is accepted", name)
@@ -141,7 +141,7 @@ func TestRunKeepsTheScheduleAndNeverSkips(t *testing.T) {
 			}
 			if !stalled && event.At >= 2*time.Second {
 				stalled = true
-				<-time.After(500 * time.Millisecond) // a stall of the generator: what follows is late, and sent all the same
+				<-time.After(500 * time.Millisecond) // the generator stalls; the next events are late, but still sent
 			}
 		})
 		if err != nil || sent != plan.Planned() {

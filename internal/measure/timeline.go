@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// Histograms of a Timeline: eight buckets an octave from 1 us to over 60 s, so a percentile is right to 9%.
+// Histograms of a Timeline: eight buckets per doubling from 1 us to over 60 s, so percentiles are accurate to 9%.
 const (
 	timelineOctaves = 26
 	timelineSteps   = 8
-	// timelineSecondsMax bounds a timeline; what is later counts for its last second.
+	// timelineSecondsMax bounds a timeline; later events are added to its last second.
 	timelineSecondsMax = 24 * 60 * 60
 )
 
-// Timeline counts events and keeps their durations second by second of a run. Use it by pointer; the zero value is empty.
+// Timeline counts events and their durations for each second of a run. The zero value is ready to use.
 type Timeline struct {
 	mu      sync.Mutex
 	seconds []*timelineSecond // guarded by mu

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Usage is what a command took from start to end.
+// Usage is the time and memory that a command used.
 type Usage struct {
 	Wall, CPU   time.Duration
 	ResidentMax int64 // bytes; 0 when not known

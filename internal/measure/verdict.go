@@ -9,8 +9,8 @@ import (
 // Exit codes of bench.
 const (
 	ExitPass    = 0 // every check passed
-	ExitFail    = 1 // a check failed, or the command could not be carried out
-	ExitUsage   = 2 // unknown flag or impossible value
+	ExitFail    = 1 // a check failed, or the command could not run
+	ExitUsage   = 2 // unknown flag or invalid value
 	ExitInvalid = 3 // the generator fell behind: the figures say nothing about the server
 )
 
@@ -56,7 +56,7 @@ func Within(name string, value, limit time.Duration) Check {
 	return Check{Name: name, Outcome: outcomeOf(value <= limit), Value: value.String(), Limit: "at most " + limit.String()}
 }
 
-// NotMeasured fails a check for which the run gave no figure: a check must not pass for want of data.
+// NotMeasured returns a failed check for a figure that the run could not measure.
 func NotMeasured(name, limit, why string) Check {
 	return Check{Name: name, Outcome: Fail, Value: "not measured", Limit: limit, Detail: why}
 }
@@ -68,14 +68,14 @@ func outcomeOf(ok bool) Outcome {
 	return Fail
 }
 
-// Rule of validity: a run counts only when the generator kept its schedule.
+// A run is valid only if the generator kept its schedule.
 const (
-	LagP99Max    = 50 * time.Millisecond // of (sent - the time it could have been sent)
+	LagP99Max    = 50 * time.Millisecond // from the time an event could be sent until it was
 	SentShareMin = 0.95                  // sent / planned, the warm-up left out of both
 )
 
 // Schedule checks that the generator kept the plan: INVALID when the 99th percentile of its own lateness is above
-// LagP99Max or when less than SentShareMin of the planned events left. Events of doublers are left out: see ActDouble.
+// LagP99Max or when less than SentShareMin of the planned events were sent. Doublers do not count: see ActDouble.
 func Schedule(latencies *Latencies) Check {
 	plan := latencies.plan
 	planned := 0
@@ -87,7 +87,7 @@ func Schedule(latencies *Latencies) Check {
 	return ScheduleOf(latencies, planned)
 }
 
-// ScheduleOf is Schedule for events that come from elsewhere: planned is how many are measured.
+// ScheduleOf is like Schedule for a replayed history. planned is the number of events in the measured time.
 func ScheduleOf(latencies *Latencies, planned int) Check {
 	return schedule(planned, latencies.MeasuredSent(), latencies.Lag.Summary())
 }
@@ -109,8 +109,8 @@ func schedule(planned int, sent int64, lag Summary) Check {
 	return check
 }
 
-// ExitCode follows from the checks: a broken invariant is 1 whatever else happened; then 3 when the generator was late;
-// then 1 for a figure off its limit; 1 as well when nothing was checked at all.
+// ExitCode returns the exit code for the checks. A broken invariant takes precedence over a late generator, and that over a missed
+// limit. A run without checks fails.
 func ExitCode(checks []Check) int {
 	code := ExitPass
 	if len(checks) == 0 {

@@ -42,10 +42,10 @@ func TestScheduleCountsOnlyTheMeasuredPart(t *testing.T) {
 		return Schedule(latencies)
 	}
 	if got := send(time.Second); got.Outcome != Pass {
-		t.Errorf("a plan sent but for its warm-up: %s, want PASS", got.Outcome)
+		t.Errorf("only the warm-up is unsent: %s, want PASS", got.Outcome)
 	}
 	if got := send(1200 * time.Millisecond); got.Outcome != Invalid {
-		t.Errorf("a plan sent to 80%%: %s, want INVALID", got.Outcome)
+		t.Errorf("80%% sent: %s, want INVALID", got.Outcome)
 	}
 }
 
@@ -60,10 +60,10 @@ func TestExitCode(t *testing.T) {
 	}{
 		{"nothing checked", nil, ExitFail},
 		{"all pass", []Check{fine, Zero("extra tiles", 0, "")}, ExitPass},
-		{"a figure off its limit", []Check{fine, figure}, ExitFail},
+		{"a missed limit", []Check{fine, figure}, ExitFail},
 		{"a late generator", []Check{late, fine}, ExitInvalid},
-		{"a late generator explains a figure", []Check{figure, late}, ExitInvalid},
-		{"a late generator explains no broken invariant", []Check{late, broken, fine}, ExitFail},
+		{"a late generator excuses a missed limit", []Check{figure, late}, ExitInvalid},
+		{"a late generator does not excuse a broken invariant", []Check{late, broken, fine}, ExitFail},
 	} {
 		if got := ExitCode(test.checks); got != test.want {
 			t.Errorf("%s: exit code %d, want %d", test.name, got, test.want)

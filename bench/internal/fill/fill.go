@@ -17,13 +17,13 @@ import (
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// Shape of what is written.
+// Sizes of commits, and limits for writing them.
 const (
-	perCommit   = 8      // placements of a block's commit: about those of a busy board over Cassandra
-	rowsMax     = 128    // users' rows of a shard's commit
-	usersMax    = 20_000 // whose placements they are
+	perCommit   = 8      // placements per block commit, typical of a busy board on Cassandra
+	rowsMax     = 128    // user rows per shard commit
+	usersMax    = 20_000 // distinct users
 	slots       = 64     // commits in flight
-	commitTries = 20     // of a commit of unknown outcome, each after commitPause
+	commitTries = 20     // attempts while a commit's outcome is unknown
 	commitPause = 200 * time.Millisecond
 	tellEvery   = 3 * time.Second
 )
@@ -32,7 +32,7 @@ const (
 type Config struct {
 	Hosts      []string // of Cassandra, host or host:port
 	Keyspace   string   // of a board that has been created and has no placement yet
-	Width      int      // of the board, in tiles, as Height
+	Width      int      // of the board, in tiles
 	Height     int
 	Colours    int // that may be placed
 	Placements int64
@@ -40,8 +40,7 @@ type Config struct {
 	Progress   func(done, total int64) // called every few seconds; may be nil
 }
 
-// Cassandra fills a board's journals and users' rows. Placements are of kind import: they had no turn, and the invariants of all
-// others hold for them.
+// Cassandra fills a board's journals and user rows. The placements have board.KindImport, so they need no turns.
 func Cassandra(ctx context.Context, c Config) error {
 	config := cassandra.DefaultConfig()
 	config.Hosts, config.Keyspace, config.Slots = c.Hosts, c.Keyspace, slots
@@ -86,7 +85,7 @@ func fillStore(ctx context.Context, st store.Store, c Config) error {
 	return together(tasks)
 }
 
-// together runs tasks, a bounded number at a time; after an error none begins.
+// together runs tasks with bounded concurrency. It starts none after an error.
 func together(tasks []func() error) error {
 	queue := make(chan func() error, len(tasks))
 	for _, task := range tasks {
@@ -115,7 +114,7 @@ func together(tasks []func() error) error {
 
 func userName(i int) board.UserID { return board.UserID(fmt.Sprintf("filled-%d", i)) }
 
-// draw makes all placements, evenly over the board, one a millisecond up to now, by the users in turn.
+// draw generates placements on random tiles, a millisecond apart and ending now. The users take turns.
 func (f *filling) draw() {
 	c := f.config
 	rng := rand.New(rand.NewPCG(c.Seed, 0))
@@ -176,7 +175,7 @@ func (f *filling) commit(ctx context.Context, p store.Partition, head *store.Hea
 		case err == nil && (r.Applied || r.Head.Version == head.Version && r.Head.Attempt == head.Attempt):
 			return nil
 		case err == nil:
-			return fmt.Errorf("%v is at version %d before commit %d: the board is not empty, or is served", p, r.Head.Version, head.Version)
+			return fmt.Errorf("%v is at version %d before commit %d: the board is not empty, or a node is serving it", p, r.Head.Version, head.Version)
 		case !errors.Is(err, store.ErrUnknown) || try == commitTries:
 			return err
 		}

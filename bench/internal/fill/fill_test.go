@@ -22,9 +22,9 @@ func TestFilledJournalsAreRight(t *testing.T) {
 		},
 	})
 	if err != nil || report.Count > 0 || int64(report.Placements) != c.Placements || report.Users != usersMax {
-		t.Errorf("%+v, %v", report, err)
+		t.Errorf("got %+v, %v; want %d placements by %d users and no violations", report, err, c.Placements, usersMax)
 	}
-	if err := fillStore(t.Context(), st, c); err == nil || !strings.Contains(err.Error(), "the board is not empty, or is served") {
-		t.Errorf("a second time: %v", err)
+	if err := fillStore(t.Context(), st, c); err == nil || !strings.Contains(err.Error(), "the board is not empty, or a node is serving it") {
+		t.Errorf("second fill: got %v, want an error that the board is not empty", err)
 	}
 }

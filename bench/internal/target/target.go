@@ -1,5 +1,5 @@
-// Package target runs a placed node of the bench's own: it builds the program, starts it on free ports with a folder of
-// its own, waits until it is ready, and stops or kills it.
+// Package target runs placed nodes for a benchmark. It builds the program, starts it on free ports, waits until it is ready, and stops
+// or kills it. Begin with Start.
 package target
 
 import (
@@ -37,7 +37,7 @@ type Options struct {
 	Store          string   // pebble, cassandra or mem; empty for the program's own default
 	CassandraHosts []string // with the store cassandra
 	Keyspace       string   // with the store cassandra
-	Nodes          int      // on one board, with the store cassandra; 0 and 1 for a node that gossips with nobody
+	Nodes          int      // on one board, with the store cassandra; 0 and 1 mean a single node
 	Edges          int      // of one node with the embedded store
 	Cooldown       time.Duration
 	Width, Height  int // of the board, in tiles; 0 for the program's own default
@@ -63,8 +63,7 @@ type Node struct {
 	endErr  error         // read after ended
 }
 
-// Start builds the program if need be, starts it and waits until it is ready, for at most a minute. Of several nodes the
-// first is returned, and each waits until the one before it is ready.
+// Start builds the program if necessary and starts the nodes one by one, waiting up to a minute for each. It returns the first node.
 func Start(ctx context.Context, o Options) (*Node, error) {
 	if o.Edges > 0 {
 		return startWithEdges(ctx, o)
@@ -130,7 +129,7 @@ func start(ctx context.Context, o Options, gossip []string) (*Node, error) {
 	return n, nil
 }
 
-// Binary returns the binary that is named, or builds one in dir.
+// Binary returns path if it is set. Otherwise it builds placed in dir and returns that path.
 func Binary(ctx context.Context, named, dir string) (string, error) {
 	if named != "" {
 		return named, nil
@@ -237,7 +236,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyWait)
 	defer cancel()
 	hc := &http.Client{Timeout: readyPollWait, Transport: &http.Transport{DisableKeepAlives: true}}
-	var why []byte // the node's newest answer
+	var why []byte // the latest body of /readyz
 	for {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL+"/readyz", nil)
 		if err != nil {
@@ -257,7 +256,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 		case <-n.ended:
 			return fmt.Errorf("the node ended before it was ready: %v", n.cmd.ProcessState)
 		case <-ctx.Done():
-			return fmt.Errorf("the node is not ready: %w; it says %q", ctx.Err(), why)
+			return fmt.Errorf("the node is not ready: %w; /readyz returned %q", ctx.Err(), why)
 		case <-time.After(readyPollEvery):
 		}
 	}
@@ -271,10 +270,10 @@ func (n *Node) logTail() string {
 	return string(bytes.TrimSpace(body[max(0, len(body)-logTailBytes):]))
 }
 
-// Nodes are all nodes of the board, this one first.
+// Nodes returns all nodes of the board, this one first.
 func (n *Node) Nodes() []*Node { return append([]*Node{n}, n.others...) }
 
-// PID of the process.
+// PID returns the process ID.
 func (n *Node) PID() int { return n.cmd.Process.Pid }
 
 // Admin returns the operators' API with the token that the node has made.
@@ -304,7 +303,7 @@ func (n *Node) end(signal os.Signal) error {
 		return fmt.Errorf("the node did not end within %v and was killed; the end of its log:\n%s", stopWait, n.logTail())
 	}
 	if n.endErr != nil && signal != syscall.SIGKILL {
-		return fmt.Errorf("the node ended badly: %w; the end of its log:\n%s", n.endErr, n.logTail())
+		return fmt.Errorf("the node exited with an error: %w; the end of its log:\n%s", n.endErr, n.logTail())
 	}
 	return nil
 }
