@@ -14,20 +14,20 @@ import (
 const ackInsertsMax = 3.0
 
 // runAckPairs alternates a baseline of two consecutive conditional inserts with an open-loop storm at the same rate.
-func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
+func (c *stormCommand) runAckPairs(ctx context.Context, srv *server, report *measure.Report, out *output) error {
 	pairs := max(c.Pairs, 1)
 	table := report.AddTable(fmt.Sprintf("latency at %g/s, from the scheduled time", c.Rate), measure.SummaryColumns("pair", "ratio of p99"))
 	var ratios, p99s, inserts []float64
 	var checks [][]measure.Check
 	for pair := range pairs {
-		out.say("pair %d of %d: two conditional inserts in sequence, then the storm", pair+1, pairs)
+		out.logf("pair %d of %d: two conditional inserts in sequence, then the storm", pair+1, pairs)
 		base, err := baseline.CassandraPairs(ctx, baseline.CassandraPairConfig{
 			Hosts: c.CassandraHosts, Rate: c.Rate, Warmup: c.Warmup, Duration: c.Duration, Seed: c.Seed + uint64(pair),
 		})
 		if err != nil {
 			return fmt.Errorf("pair %d: %w", pair+1, err)
 		}
-		run, err := c.storm(ctx, st, stormExtras{name: fmt.Sprintf("ack%d", pair+1)})
+		run, err := c.storm(ctx, srv, stormOptions{name: fmt.Sprintf("ack%d", pair+1)})
 		if err != nil {
 			return fmt.Errorf("pair %d: %w", pair+1, err)
 		}
@@ -42,7 +42,7 @@ func (c *stormCommand) runAckPairs(ctx context.Context, st *stage, report *measu
 	report.Figures["twoInsertsP99Ns"] = measure.Median(inserts)
 	report.Figures["ackToInsertsRatio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(srv.verify(ctx)...)
 	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("p99: acknowledgement / two conditional inserts (%v), median of %d pairs",
 			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios), ackInsertsMax, "%.3f"))

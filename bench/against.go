@@ -14,21 +14,21 @@ import (
 // fanoutRatioMin is the fraction of the raw loop's delivery rate that placed must reach.
 const fanoutRatioMin = 0.70
 
-// fanoutUsers is the number of users in a quietStorm.
-const fanoutUsers = 100
+// lightStormUsers is the number of users in a lightStorm.
+const lightStormUsers = 100
 
-// quietStorm returns the load of commands that measure frames: 333 placements per second, without duplicates or retries.
-func quietStorm(seed uint64, duration time.Duration) stormFlags {
+// lightStorm returns the load of commands that measure frames: 333 placements per second, without duplicates or retries.
+func lightStorm(seed uint64, duration time.Duration) stormFlags {
 	return stormFlags{
-		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: fanoutUsers, Seed: seed,
+		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: lightStormUsers, Seed: seed,
 		HotShare: 0.8, HotArea: 0.1, Connections: 1,
 	}
 }
 
 // againstPlaced measures placed's CPU time per delivered frame. It runs the same storm without and with listeners, and divides the
 // difference by the tick frames received. These runs alternate with raw bursts over as many sockets.
-func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Report, st *stage) error {
-	raw, rawSinks, err := baseline.OpenRawFanout(ctx, c.Connections, selfSink...)
+func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Report, srv *server) error {
+	raw, rawSinks, err := baseline.OpenRawFanout(ctx, c.Connections, sinkArgs...)
 	if err != nil {
 		return err
 	}
@@ -37,13 +37,13 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 	table := report.AddTable("fan-out, CPU time per delivery",
 		[]string{"pair", "raw ns", "placed ns", "ratio", "frames per session per s", "bytes per frame"})
 	var ratios, placed, rawNs []float64
-	cut := 0
+	disconnects := 0
 	for pair := range c.Pairs {
 		bursts, err := baseline.FanoutBursts(ctx, baseline.FanoutConfig{Connections: c.Connections, FrameBytes: c.FrameBytes, Bursts: c.Bursts}, raw, rawSinks)
 		if err != nil {
 			return err
 		}
-		run, err := c.throughPlaced(ctx, st, pair)
+		run, err := c.throughPlaced(ctx, srv, pair)
 		if err != nil {
 			return err
 		}
@@ -54,7 +54,7 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 		ns, rawMedian := float64(run.cpu)/float64(run.frames), measure.Median(bursts.NsPerDelivery)
 		rawNs, placed = append(rawNs, rawMedian), append(placed, ns)
 		ratios = append(ratios, rawMedian/ns)
-		cut += run.cut
+		disconnects += run.disconnects
 		table.Add(pair+1, fmt.Sprintf("%.0f", rawMedian), fmt.Sprintf("%.0f", ns), fmt.Sprintf("%.3f", rawMedian/ns),
 			fmt.Sprintf("%.1f", float64(run.frames)/float64(c.Connections)/c.Duration.Seconds()), fmt.Sprintf("%.0f", float64(run.bytes)/float64(run.frames)))
 	}
@@ -62,25 +62,25 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 	report.Figures["placedNsPerDelivery"] = measure.Median(placed)
 	report.Figures["fanoutRatioMedian"] = measure.Median(ratios)
 	report.AddChecks(
-		measure.Zero("disconnected sessions", cut, ""),
+		measure.Zero("disconnected sessions", disconnects, ""),
 		measure.AtLeast(fmt.Sprintf("CPU time per delivery: raw loop / placed, median of %d pairs", c.Pairs),
 			measure.Median(ratios), fanoutRatioMin, "%.3f"))
 	return nil
 }
 
 // throughPlaced measures placed's half of a pair. The CPU time in its result covers only the deliveries.
-func (c *fanoutCommand) throughPlaced(ctx context.Context, st *stage, pair int) (framesRun, error) {
-	storm := quietStorm(c.Seed+uint64(pair), c.Duration)
-	alone, err := measureFrames(ctx, st, storm, nil, fmt.Sprintf("alone%d", pair))
+func (c *fanoutCommand) throughPlaced(ctx context.Context, srv *server, pair int) (framesRun, error) {
+	storm := lightStorm(c.Seed+uint64(pair), c.Duration)
+	alone, err := measureFrames(ctx, srv, storm, nil, fmt.Sprintf("alone%d", pair))
 	if err != nil {
 		return framesRun{}, err
 	}
-	sinks, err := openSinks(ctx, st, c.Connections, false, "")
+	sinks, err := openSinks(ctx, srv, c.Connections, false, "")
 	if err != nil {
 		return framesRun{}, err
 	}
 	defer sinks.Close()
-	run, err := measureFrames(ctx, st, storm, sinks, fmt.Sprintf("with%d", pair))
+	run, err := measureFrames(ctx, srv, storm, sinks, fmt.Sprintf("with%d", pair))
 	if err != nil {
 		return framesRun{}, err
 	}
@@ -88,24 +88,24 @@ func (c *fanoutCommand) throughPlaced(ctx context.Context, st *stage, pair int) 
 	if err != nil {
 		return framesRun{}, err
 	}
-	run.cpu, run.cut = run.cpu-alone.cpu, stats.Closed
+	run.cpu, run.disconnects = run.cpu-alone.cpu, stats.Closed
 	return run, nil
 }
 
 // framesRun holds the server's CPU time and the sinks' traffic during the measured time of a storm.
 type framesRun struct {
-	cpu        time.Duration
-	frames     int64 // summed over all sinks
-	bytes      int64 // summed over all sinks
-	placements int64 // accepted
-	cut        int   // sessions that the server ended
+	cpu         time.Duration
+	frames      int64 // summed over all sinks
+	bytes       int64 // summed over all sinks
+	placements  int64 // accepted
+	disconnects int   // sessions that the server ended
 }
 
 // measureFrames runs a storm, and counts what the sinks receive during its measured time. sinks may be nil.
-func measureFrames(ctx context.Context, st *stage, flags stormFlags, sinks *baseline.Sinks, name string) (framesRun, error) {
+func measureFrames(ctx context.Context, srv *server, flags stormFlags, sinks *baseline.Sinks, name string) (framesRun, error) {
 	var before, after baseline.SinkStats
-	plan := flags.plan(st)
-	run, err := flags.storm(ctx, st, stormExtras{name: name, beside: func(ctx context.Context, s *load.Storm) error {
+	plan := flags.plan(srv)
+	run, err := flags.storm(ctx, srv, stormOptions{name: name, background: func(ctx context.Context, s *load.Storm) error {
 		if sinks == nil {
 			return nil
 		}
@@ -140,13 +140,13 @@ func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err 
 	if c.Pairs < 1 || c.Duration <= 0 {
 		return usageError(fmt.Errorf("pairs %d and duration %v must be above 0", c.Pairs, c.Duration))
 	}
-	st, err := c.open(ctx, boardSide, boardSide, 0)
+	srv, err := c.open(ctx, boardSide, boardSide, 0)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("raw sends alternate with placed; each sends to %d sockets that other processes read", c.Connections))
-	if err := c.againstPlaced(ctx, report, st); err != nil {
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("raw sends alternate with placed; each sends to %d sockets that other processes read", c.Connections))
+	if err := c.againstPlaced(ctx, report, srv); err != nil {
 		return err
 	}
 	return out.finish(report)

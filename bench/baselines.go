@@ -41,12 +41,12 @@ func (c *echoCommand) Run(ctx context.Context, out *output) error {
 	}
 	out.results = c.Results
 	report := out.start("closed loop over a bare gorilla server in a separate process")
-	result, err := baseline.Echo(ctx, c.config(), append(selfEcho, fmt.Sprintf("--answer-bytes=%d", c.AnswerBytes))...)
+	result, err := baseline.Echo(ctx, c.config(), append(echoArgs, fmt.Sprintf("--answer-bytes=%d", c.AnswerBytes))...)
 	if err != nil {
 		return err
 	}
 	reportEcho(report, result)
-	report.AddChecks(someData("echo round trips", result.Latency.Count))
+	report.AddChecks(checkNotEmpty("echo round trips", result.Latency.Count))
 	return out.finish(report)
 }
 
@@ -66,13 +66,13 @@ func reportEcho(report *measure.Report, result baseline.EchoResult) {
 
 func micros(d time.Duration) string { return fmt.Sprintf("%.1f", float64(d)/float64(time.Microsecond)) }
 
-// someData returns a check that fails if a run measured nothing.
-func someData(name string, count int64) measure.Check {
+// checkNotEmpty returns a check that fails if a run measured nothing.
+func checkNotEmpty(name string, count int64) measure.Check {
 	return measure.AtLeast(name, float64(count), 1, "%.0f")
 }
 
-// onDisk returns a check that is INVALID if dir is on a memory-backed file system.
-func onDisk(dir string) (measure.Check, error) {
+// checkOnDisk returns a check that is INVALID if dir is on a memory-backed file system.
+func checkOnDisk(dir string) (measure.Check, error) {
 	memory, err := baseline.InMemory(dir)
 	check := measure.Check{Name: "store is on a disk", Outcome: measure.Pass, Value: dir, Limit: "no memory file system"}
 	if memory {
@@ -113,7 +113,7 @@ func (c *cassandraCommand) Run(ctx context.Context, out *output) error {
 	best, _ := baseline.BestStep(steps)
 	table.Title += fmt.Sprintf(": best %.0f/s at concurrency %d", best.PerSecond, best.Concurrency)
 	report.Figures["conditionalInsertsPerSecond"] = best.PerSecond
-	report.AddChecks(someData("conditional inserts", best.Latency.Count))
+	report.AddChecks(checkNotEmpty("conditional inserts", best.Latency.Count))
 	return out.finish(report)
 }
 
@@ -126,7 +126,7 @@ type fanoutCommand struct {
 	Pairs         int           `help:"With --against-placed: number of pairs of runs." default:"5"`
 	Duration      time.Duration `help:"With --against-placed: measured time of each run of the node." default:"5s"`
 	Seed          uint64        `help:"With --against-placed: seed of the placements." default:"1"`
-	targetOwnFlags
+	binaryFlag
 }
 
 func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
@@ -138,7 +138,7 @@ func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 		return c.runAgainstPlaced(ctx, out)
 	}
 	report := out.start("sendto(MSG_DONTWAIT) of one frame, to sockets that other processes read")
-	fanout, sinks, err := baseline.OpenRawFanout(ctx, c.Connections, selfSink...)
+	fanout, sinks, err := baseline.OpenRawFanout(ctx, c.Connections, sinkArgs...)
 	if err != nil {
 		return err
 	}

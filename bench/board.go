@@ -19,7 +19,7 @@ import (
 const (
 	boardPlainMin  = 0.40
 	boardGzipMin   = 0.50
-	boardKnownMin  = 0.40
+	board304Min    = 0.40
 	boardReaderP99 = 100 * time.Millisecond
 )
 
@@ -30,7 +30,7 @@ const (
 
 type boardCommand struct {
 	resultsFlag
-	targetOwnFlags
+	binaryFlag
 	Nginx       string        `help:"The nginx to compare with." default:"nginx" placeholder:"FILE"`
 	Connections int           `help:"Keep-alive connections, each with one request in flight." default:"16"`
 	Pairs       int           `help:"Pairs of runs (placed, then nginx) for each kind of response." default:"15"`
@@ -44,18 +44,18 @@ type boardCommand struct {
 
 // boardKind is a kind of response to compare.
 type boardKind struct {
-	name    string
-	figure  string
-	limit   float64
-	gzip    bool
-	status  int
-	etagged bool // the request has If-None-Match with the current ETag
+	name        string
+	figure      string
+	limit       float64
+	gzip        bool
+	status      int
+	conditional bool // the request has If-None-Match with the current ETag
 }
 
 var boardKinds = []boardKind{
 	{name: "plain", figure: "boardPlain", limit: boardPlainMin, status: 200},
 	{name: "gzip", figure: "boardGzip", limit: boardGzipMin, status: 200, gzip: true},
-	{name: "304", figure: "boardKnown", limit: boardKnownMin, status: 304, etagged: true},
+	{name: "304", figure: "boardKnown", limit: board304Min, status: 304, conditional: true},
 }
 
 func (c *boardCommand) validate() error {
@@ -80,32 +80,32 @@ func (c *boardCommand) Run(ctx context.Context, out *output) (err error) {
 		return fmt.Errorf("this command needs nginx to compare with: %w", err)
 	}
 	out.results = c.Results
-	st, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)
+	srv, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("%d connections; both servers get the same client; CPU time is the server's", c.Connections))
-	if err := c.underStorm(ctx, st, report); err != nil {
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("%d connections; both servers get the same client; CPU time is the server's", c.Connections))
+	if err := c.underStorm(ctx, srv, report); err != nil {
 		return err
 	}
-	if err := c.againstNginx(ctx, st, report, nginx); err != nil {
+	if err := c.againstNginx(ctx, srv, report, nginx); err != nil {
 		return err
 	}
 	return out.finish(report)
 }
 
 // underStorm requests boards at a fixed rate during a storm. Latency counts from each request's scheduled time.
-func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measure.Report) error {
-	storm := quietStorm(c.Seed, c.StormTime)
+func (c *boardCommand) underStorm(ctx context.Context, srv *server, report *measure.Report) error {
+	storm := lightStorm(c.Seed, c.StormTime)
 	storm.Rate, storm.Users, storm.HotShare, storm.CooldownAware = c.StormRate, int(c.StormRate/2), 0, true
 	table := report.AddTable(fmt.Sprintf("full boards during a storm of %g placements/s", c.StormRate), measure.SummaryColumns("response", "bytes", "unsent"))
 	results := make([]baseline.HTTPResult, 2)
-	run, err := storm.storm(ctx, st, stormExtras{beside: func(ctx context.Context, s *load.Storm) error {
+	run, err := storm.storm(ctx, srv, stormOptions{background: func(ctx context.Context, s *load.Storm) error {
 		errs := make(chan error, len(results))
 		for i, kind := range boardKinds[:2] {
 			go func() {
-				config := c.loop(st, kind)
+				config := c.httpConfig(srv, kind)
 				config.Warmup, config.Duration = storm.Warmup, storm.Duration
 				config.Every = time.Duration(float64(len(results)) * float64(time.Second) / c.ReadRate)
 				var err error
@@ -121,19 +121,19 @@ func (c *boardCommand) underStorm(ctx context.Context, st *stage, report *measur
 	report.AddChecks(run.checks...)
 	for i, kind := range boardKinds[:2] {
 		r := results[i]
-		table.AddSummary(kind.name, r.Latency, r.BodyBytes, r.Unfulfilled)
+		table.AddSummary(kind.name, r.Latency, r.BodyBytes, r.Unsent)
 		report.Figures[kind.figure+"StormP99Ns"] = float64(r.Latency.P99)
 		report.AddChecks(
-			someData("boards read during the storm, "+kind.name, r.Latency.Count),
+			checkNotEmpty("boards read during the storm, "+kind.name, r.Latency.Count),
 			measure.Within("p99 of a full board during the storm, "+kind.name, r.Latency.P99, boardReaderP99))
 	}
 	return nil
 }
 
-// loop returns the HTTP load that requests one kind of response from the node.
-func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
+// httpConfig returns the HTTP load that requests one kind of response from the node.
+func (c *boardCommand) httpConfig(srv *server, kind boardKind) baseline.HTTPConfig {
 	config := baseline.HTTPConfig{
-		Address: st.addresses()[0], Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: st.node.PID(),
+		Address: srv.addresses()[0], Path: boardPath, Status: kind.status, Connections: c.Connections, Warmup: c.Warmup, Duration: c.Duration, PID: srv.node.PID(),
 	}
 	if kind.gzip {
 		config.Header = []string{"Accept-Encoding: gzip"}
@@ -142,7 +142,7 @@ func (c *boardCommand) loop(st *stage, kind boardKind) baseline.HTTPConfig {
 }
 
 // againstNginx copies the node's board to files, serves them with nginx, and compares the two servers.
-func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *measure.Report, binary string) (err error) {
+func (c *boardCommand) againstNginx(ctx context.Context, srv *server, report *measure.Report, binary string) (err error) {
 	files, err := os.MkdirTemp("", "bench-board-")
 	if err != nil {
 		return err
@@ -153,7 +153,7 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 	}
 	for i, name := range []string{boardFileName, boardFileName + ".gz"} {
 		var body bytes.Buffer
-		if _, err := baseline.AskHTTP(c.loop(st, boardKinds[i]), &body); err != nil {
+		if _, err := baseline.GetHTTP(c.httpConfig(srv, boardKinds[i]), &body); err != nil {
 			return fmt.Errorf("fetch the board: %w", err)
 		}
 		if err := os.WriteFile(filepath.Join(files, name), body.Bytes(), 0o644); err != nil {
@@ -168,7 +168,7 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 	table := report.AddTable("requests per CPU second",
 		[]string{"response", "pair", "bytes", "nginx us", "placed us", "nginx/s/core", "placed/s/core", "ratio"})
 	for _, kind := range boardKinds {
-		if err := c.compare(ctx, st, nginx, kind, report, table); err != nil {
+		if err := c.compare(ctx, srv, nginx, kind, report, table); err != nil {
 			return err
 		}
 	}
@@ -176,29 +176,29 @@ func (c *boardCommand) againstNginx(ctx context.Context, st *stage, report *meas
 }
 
 // compare alternates runs against placed and nginx for one kind of response.
-func (c *boardCommand) compare(ctx context.Context, st *stage, nginx *baseline.Nginx, kind boardKind, report *measure.Report, table *measure.Table) error {
-	mine := c.loop(st, kind)
-	theirs := mine
-	theirs.Address, theirs.Path, theirs.PID = nginx.Address, "/"+boardFileName, nginx.PID()
-	if kind.etagged {
-		for _, config := range []*baseline.HTTPConfig{&mine, &theirs} {
-			answer, err := baseline.AskHTTP(*config, nil)
+func (c *boardCommand) compare(ctx context.Context, srv *server, nginx *baseline.Nginx, kind boardKind, report *measure.Report, table *measure.Table) error {
+	placedLoad := c.httpConfig(srv, kind)
+	nginxLoad := placedLoad
+	nginxLoad.Address, nginxLoad.Path, nginxLoad.PID = nginx.Address, "/"+boardFileName, nginx.PID()
+	if kind.conditional {
+		for _, config := range []*baseline.HTTPConfig{&placedLoad, &nginxLoad} {
+			response, err := baseline.GetHTTP(*config, nil)
 			if err != nil {
 				return fmt.Errorf("fetch the ETag from %s: %w", config.Address, err)
 			}
-			if answer.ETag == "" {
+			if response.ETag == "" {
 				return fmt.Errorf("%s sent no ETag", config.Address)
 			}
-			config.Header = append(config.Header, "If-None-Match: "+answer.ETag)
+			config.Header = append(config.Header, "If-None-Match: "+response.ETag)
 		}
 	}
 	var ratios []float64
 	for pair := range c.Pairs {
-		placed, err := baseline.HTTPLoop(ctx, mine)
+		placed, err := baseline.HTTPLoop(ctx, placedLoad)
 		if err != nil {
 			return err
 		}
-		other, err := baseline.HTTPLoop(ctx, theirs)
+		other, err := baseline.HTTPLoop(ctx, nginxLoad)
 		if err != nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 const placementBytesMax = 4.5
 
 type bytesCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
 	Sessions int           `help:"Whole-board sessions." default:"20"`
 	Duration time.Duration `help:"Measured time." default:"20s"`
@@ -26,20 +26,20 @@ func (c *bytesCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(fmt.Errorf("sessions %d, duration %v and rate %g must be above 0", c.Sessions, c.Duration, c.Rate))
 	}
 	out.results = c.Results
-	st, err := c.open(ctx, boardSide, boardSide, 0)
+	srv, err := c.open(ctx, boardSide, boardSide, 0)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), "bytes after the websocket upgrade, frame headers and heartbeats included, TCP and IP left out")
-	sinks, err := openSinks(ctx, st, c.Sessions, false, "")
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), "bytes after the websocket upgrade, frame headers and heartbeats included, TCP and IP left out")
+	sinks, err := openSinks(ctx, srv, c.Sessions, false, "")
 	if err != nil {
 		return err
 	}
 	defer sinks.Close()
-	storm := quietStorm(c.Seed, c.Duration)
+	storm := lightStorm(c.Seed, c.Duration)
 	storm.Rate = c.Rate
-	run, err := measureFrames(ctx, st, storm, sinks, "")
+	run, err := measureFrames(ctx, srv, storm, sinks, "")
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (c *bytesCommand) Run(ctx context.Context, out *output) (err error) {
 		fmt.Sprintf("%.1f", float64(run.bytes)/float64(max(1, run.frames))), fmt.Sprintf("%.3f", perPlacement))
 	report.Figures["bytesPerPlacementPerSession"] = perPlacement
 	report.AddChecks(
-		someData("frames", run.frames),
+		checkNotEmpty("frames", run.frames),
 		measure.AtMost("bytes per placement per session", perPlacement, placementBytesMax, "%.3f"))
 	return out.finish(report)
 }

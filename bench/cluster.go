@@ -14,7 +14,7 @@ const crossNodeMax = 1.7
 
 type clusterCommand struct {
 	resultsFlag
-	targetOwnFlags
+	binaryFlag
 	CassandraHosts []string      `help:"Running Cassandra nodes, as host or host:port." default:"127.0.0.1"`
 	Keyspace       string        `help:"Prefix of two keyspaces, which must not hold a board yet." default:"placed_bench"`
 	Nodes          int           `help:"Size of the cluster to compare with a single node." default:"3"`
@@ -40,13 +40,13 @@ func (c *clusterCommand) validate() error {
 
 // flags returns the load for both storms of a pair.
 func (c *clusterCommand) flags(pair int) stormFlags {
-	flags := quietStorm(c.Seed+uint64(pair), c.StormTime)
+	flags := lightStorm(c.Seed+uint64(pair), c.StormTime)
 	flags.Warmup, flags.Rate, flags.Users, flags.Listeners, flags.CooldownAware = c.Warmup, c.Rate, c.Users, c.Listeners, true
 	return flags
 }
 
 // open starts a board in a new keyspace. Its cooldown would let users place twice as often as they do.
-func (c *clusterCommand) open(ctx context.Context, nodes int) (*stage, error) {
+func (c *clusterCommand) open(ctx context.Context, nodes int) (*server, error) {
 	interval := time.Duration(float64(c.Users) / c.Rate * float64(time.Second)) // between two placements of a user
 	flags := targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: (interval / 2).Truncate(time.Millisecond)}
 	flags.Store, flags.CassandraHosts, flags.Nodes = storeCassandra, c.CassandraHosts, nodes
@@ -59,49 +59,49 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	out.results = c.Results
-	var stages [2]*stage
+	var servers [2]*server
 	for i, nodes := range []int{1, c.Nodes} {
-		if stages[i], err = c.open(ctx, nodes); err != nil {
+		if servers[i], err = c.open(ctx, nodes); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, stages[i].close()) }()
+		defer func() { err = errors.Join(err, servers[i].close()) }()
 	}
 	flags := c.flags(0)
-	report := out.start(stages[0].note(), stages[1].note(), flags.note(), "CPU time counts the placed processes, not Cassandra")
+	report := out.start(servers[0].describe(), servers[1].describe(), flags.describe(), "CPU time counts the placed processes, not Cassandra")
 	table := report.AddTable("CPU time per placement", []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"})
 	var ratios []float64
-	var each [2][]float64
+	var costs [2][]float64
 	var checks [][]measure.Check
 	for pair := range c.Pairs {
 		var cost [2]float64
-		for i, st := range stages {
-			out.say("pair %d of %d: %d node(s)", pair+1, c.Pairs, len(st.urls()))
+		for i, srv := range servers {
+			out.logf("pair %d of %d: %d node(s)", pair+1, c.Pairs, len(srv.urls()))
 			flags := c.flags(pair)
-			run, err := flags.storm(ctx, st, stormExtras{name: fmt.Sprintf("cluster%d", pair)})
+			run, err := flags.storm(ctx, srv, stormOptions{name: fmt.Sprintf("cluster%d", pair)})
 			if err != nil {
 				return err
 			}
 			cost[i] = float64(run.serverCPU) / float64(max(1, run.result.InWindow)) / float64(time.Microsecond)
-			each[i] = append(each[i], cost[i])
+			costs[i] = append(costs[i], cost[i])
 			response := run.latencies.Response.Summary()
 			ratio := ""
 			if i == 1 {
 				ratios = append(ratios, cost[1]/max(cost[0], 1e-3))
 				ratio = fmt.Sprintf("%.3f", ratios[pair])
 			}
-			table.Add(pair+1, len(st.urls()), fmt.Sprintf("%.0f", run.result.PerSecond),
+			table.Add(pair+1, len(srv.urls()), fmt.Sprintf("%.0f", run.result.PerSecond),
 				measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ratio)
 			checks = append(checks, append(run.checks,
 				measure.AtLeast("accepted / planned placements", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
 		}
 	}
-	report.Figures["serverCPUUsPerPlacementOneNode"] = measure.Median(each[0])
-	report.Figures["serverCPUUsPerPlacement"] = measure.Median(each[1])
+	report.Figures["serverCPUUsPerPlacementOneNode"] = measure.Median(costs[0])
+	report.Figures["serverCPUUsPerPlacement"] = measure.Median(costs[1])
 	report.Figures["crossNodeRatio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
-	for _, st := range stages {
-		for _, check := range st.verify(ctx) {
-			check.Name += fmt.Sprintf(", %d node(s)", len(st.urls()))
+	for _, srv := range servers {
+		for _, check := range srv.verify(ctx) {
+			check.Name += fmt.Sprintf(", %d node(s)", len(srv.urls()))
 			report.AddChecks(check)
 		}
 	}

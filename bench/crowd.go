@@ -12,7 +12,7 @@ import (
 )
 
 type crowdCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
 	Sessions  int           `help:"Signed-in sessions that follow the whole board." default:"100000"`
 	Edges     int           `help:"Edges that hold the sessions; 0 for one node alone." default:"7"`
@@ -43,9 +43,9 @@ func (c *crowdCommand) validate() error {
 		return usageError(errors.New("--edges and --visitors must not be negative"))
 	}
 	survivors := max(1, c.Edges-1)
-	each := max((c.Sessions+c.Users+c.Listeners)/survivors, c.Visitors)
-	if limit := measure.FilesMax(); limit > 0 && each+nodeFilesSpare > limit {
-		return usageError(fmt.Errorf("a node would hold %d sessions, but a process may open only %d files: add --edges, or raise ulimit -n", each, limit))
+	perNode := max((c.Sessions+c.Users+c.Listeners)/survivors, c.Visitors)
+	if limit := measure.FilesMax(); limit > 0 && perNode+nodeFilesSpare > limit {
+		return usageError(fmt.Errorf("a node would hold %d sessions, but a process may open only %d files: add --edges, or raise ulimit -n", perNode, limit))
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (c *crowdCommand) validate() error {
 // crowdRun is one run of the command. Each step runs a storm of its own against the same board.
 type crowdRun struct {
 	*crowdCommand
-	stage      *stage
+	server     *server
 	report     *measure.Report
 	latencies  *measure.Table
 	totals     *measure.Table
@@ -73,16 +73,16 @@ func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	out.results = c.Results
-	st, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: crowdCooldown, edges: c.Edges}).open(ctx)
+	srv, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: crowdCooldown, edges: c.Edges}).open(ctx)
 	if err != nil {
 		return err
 	}
-	r := &crowdRun{crowdCommand: c, stage: st}
-	defer func() { err = errors.Join(err, r.leave(ctx), st.close()) }()
-	if err := r.flags(0, c.Duration).plan(st).Validate(); err != nil {
+	r := &crowdRun{crowdCommand: c, server: srv}
+	defer func() { err = errors.Join(err, r.disconnect(ctx), srv.close()) }()
+	if err := r.flags(0, c.Duration).plan(srv).Validate(); err != nil {
 		return usageError(err)
 	}
-	r.report = out.start(st.note(), fmt.Sprintf("%d sessions, %d edges, %g placements/s by %d users, %d listeners", c.Sessions, c.Edges, c.Rate, c.Users, c.Listeners))
+	r.report = out.start(srv.describe(), fmt.Sprintf("%d sessions, %d edges, %g placements/s by %d users, %d listeners", c.Sessions, c.Edges, c.Rate, c.Users, c.Listeners))
 	r.latencies = r.report.AddTable("latency", measure.SummaryColumns(""))
 	r.totals = r.report.AddTable("crowd", []string{"figure", "result"})
 	start := time.Now()
@@ -91,27 +91,27 @@ func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
 		applies bool
 		run     func(context.Context) error
 	}{
-		{"place without a crowd", true, r.placeQuietly},
+		{"place without a crowd", true, r.placeWithoutCrowd},
 		{"connect the crowd", true, r.connect},
 		{"place in the crowd", true, r.placeInCrowd},
 		{"measure memory", true, r.measureMemory},
 		{"kill an edge", c.Edges > 1, r.killEdge},
 		{"kill and restart the owner", c.Edges > 0, r.restartOwner},
-		{"disconnect the crowd", true, r.leave},
+		{"disconnect the crowd", true, r.disconnect},
 		{"open the page in a rush", c.Visitors > 0, r.rush},
 		{"compare with raw sends", true, r.compareWithRaw},
 	} {
 		if !step.applies {
 			continue
 		}
-		out.say("%3.0f s: %s", time.Since(start).Seconds(), step.name)
+		out.logf("%3.0f s: %s", time.Since(start).Seconds(), step.name)
 		if err := step.run(ctx); err != nil {
 			r.report.AddChecks(measure.Zero("steps that could not finish", 1, fmt.Sprintf("%s: %v", step.name, err)))
 			break // the figures so far took minutes, so print them
 		}
 	}
 	r.report.AddChecks(mergeChecks(r.invariants)...)
-	r.report.AddChecks(st.verify(ctx)...)
+	r.report.AddChecks(srv.verify(ctx)...)
 	return out.finish(r.report)
 }
 
@@ -123,8 +123,8 @@ func (r *crowdRun) flags(warmup, duration time.Duration) *stormFlags {
 }
 
 // storm runs the storm of one step, and records its latencies and invariants. background runs at the same time; it may be nil.
-func (r *crowdRun) storm(ctx context.Context, when string, flags *stormFlags, beside func(context.Context, *load.Storm) error) (*stormRun, error) {
-	run, err := flags.storm(ctx, r.stage, stormExtras{balancer: r.stage.addresses(), beside: beside})
+func (r *crowdRun) storm(ctx context.Context, label string, flags *stormFlags, background func(context.Context, *load.Storm) error) (*stormRun, error) {
+	run, err := flags.storm(ctx, r.server, stormOptions{balancer: r.server.addresses(), background: background})
 	if err != nil {
 		return nil, err
 	}
@@ -135,30 +135,30 @@ func (r *crowdRun) storm(ctx context.Context, when string, flags *stormFlags, be
 		}
 	}
 	r.invariants = append(r.invariants, invariants)
-	r.latencies.AddSummary("acknowledgement, "+when, run.latencies.Response.Summary())
-	r.latencies.AddSummary("placement to screen, "+when, run.fanout)
+	r.latencies.AddSummary("acknowledgement, "+label, run.latencies.Response.Summary())
+	r.latencies.AddSummary("placement to screen, "+label, run.fanout)
 	return run, nil
 }
 
-func (r *crowdRun) placeQuietly(ctx context.Context) (err error) {
+func (r *crowdRun) placeWithoutCrowd(ctx context.Context) (err error) {
 	if r.quiet, err = r.storm(ctx, "no crowd", r.flags(r.Window/5, r.Window), nil); err != nil {
 		return err
 	}
-	r.memoryBefore, err = r.stage.memory(ctx, 0)
+	r.memoryBefore, err = r.server.memory(ctx, 0)
 	return err
 }
 
 func (r *crowdRun) connect(ctx context.Context) error {
-	config, err := sinkConfig(ctx, r.stage, r.Sessions, true, "crowd")
+	config, err := sinkConfig(ctx, r.server, r.Sessions, true, "crowd")
 	if err != nil {
 		return err
 	}
 	config.Backoff = pageBackoff(r.Sessions)
-	r.sinks, err = baseline.OpenSinks(ctx, config, selfSink...)
+	r.sinks, err = baseline.OpenSinks(ctx, config, sinkArgs...)
 	return err
 }
 
-func (r *crowdRun) leave(context.Context) error {
+func (r *crowdRun) disconnect(context.Context) error {
 	sinks := r.sinks
 	if r.sinks = nil; sinks == nil {
 		return nil
@@ -185,11 +185,11 @@ func (r *crowdRun) placeInCrowd(ctx context.Context) (err error) {
 }
 
 func (r *crowdRun) measureMemory(ctx context.Context) error {
-	busy, err := r.stage.resident()
+	busy, err := r.server.resident()
 	if err != nil {
 		return err
 	}
-	collected, err := r.stage.memory(ctx, 0)
+	collected, err := r.server.memory(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func (r *crowdRun) compareWithRaw(ctx context.Context) error {
 	raw, err := baseline.Fanout(ctx, baseline.FanoutConfig{
 		Connections: min(r.Sessions, rawSocketsMax), FrameBytes: int(r.received.bytes / r.received.deliveries), Bursts: rawBursts,
 		Every: r.Duration * time.Duration(r.Sessions) / time.Duration(r.received.deliveries),
-	}, selfSink...)
+	}, sinkArgs...)
 	if err != nil {
 		return err
 	}

@@ -45,14 +45,14 @@ func (r *crowdRun) killEdge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.stage.front = r.stage.front[:r.Edges-1]
+	r.server.frontends = r.server.frontends[:r.Edges-1]
 	r.atLeast("afterKillRatio", "accepted rate: after an edge is killed / before", quotient(accepted[2]-accepted[1], accepted[1]-accepted[0]), crowdAfterKillMin)
 	return nil
 }
 
 func (r *crowdRun) killAndAwaitReturn(ctx context.Context) error {
 	start, held := time.Now(), r.Sessions/r.Edges
-	if err := r.stage.front[r.Edges-1].Kill(); err != nil {
+	if err := r.server.frontends[r.Edges-1].Kill(); err != nil {
 		return err
 	}
 	var stats baseline.SinkStats
@@ -76,10 +76,10 @@ func (r *crowdRun) restartOwner(ctx context.Context) error {
 		return err
 	}
 	run, err := r.storm(ctx, "owner restarted", r.flags(0, r.Window), func(ctx context.Context, _ *load.Storm) error {
-		if err := errors.Join(pause(ctx, r.Window/5), r.stage.node.Kill()); err != nil {
+		if err := errors.Join(sleep(ctx, r.Window/5), r.server.node.Kill()); err != nil {
 			return err
 		}
-		return r.stage.node.Start(ctx)
+		return r.server.node.Start(ctx)
 	})
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func (r *crowdRun) restartOwner(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.total("ownerReadySeconds", "seconds until the restarted owner is ready", r.stage.node.ReadyAfter.Seconds())
+	r.total("ownerReadySeconds", "seconds until the restarted owner is ready", r.server.node.ReadyAfter.Seconds())
 	r.report.AddChecks(measure.Zero("sessions lost when the owner restarts", after.Closed-before.Closed+run.lost, ""))
 	return nil
 }
@@ -98,14 +98,14 @@ func (r *crowdRun) rush(ctx context.Context) error {
 	var result load.RushResult
 	warmup := r.Window / 5
 	_, err := r.storm(ctx, "rush", r.flags(warmup, r.Window), func(ctx context.Context, _ *load.Storm) error {
-		if err := pause(ctx, warmup); err != nil {
+		if err := sleep(ctx, warmup); err != nil {
 			return err
 		}
-		child, err := measure.StartSelf(selfVisitors...)
+		child, err := measure.StartSelf(visitorsArgs...)
 		if err != nil {
 			return err
 		}
-		return errors.Join(child.Ask(ctx, load.Rush{URL: r.stage.urls()[0], Visitors: r.Visitors, Within: r.Window}, &result), child.Close())
+		return errors.Join(child.Call(ctx, load.Rush{URL: r.server.urls()[0], Visitors: r.Visitors, Within: r.Window}, &result), child.Close())
 	})
 	if err != nil {
 		return err

@@ -14,19 +14,19 @@ import (
 
 // acceptAll makes the echo server speak enough of the protocol for a storm. It accepts every placement without checking, storing or
 // broadcasting it.
-func acceptAll() baseline.EchoTalk {
+func acceptAll() baseline.EchoProtocol {
 	settings := board.DefaultSettings()
 	settings.CooldownMs = 0
 	hello := wire.AppendServer(nil, &wire.Hello{Protocol: wire.Protocol, Epoch: 1, Incarnation: 1, Settings: settings, User: "echo", Known: true, Turn: 1})
 	var sequence atomic.Uint64
-	return baseline.EchoTalk{Hello: hello, Answer: func(before, message []byte) []byte {
+	return baseline.EchoProtocol{Hello: hello, Answer: func(buffer, message []byte) []byte {
 		m, err := wire.DecodeClient(message)
 		place, ok := m.(*wire.Place)
 		if err != nil || !ok {
-			return before[:0] // an empty message: the client counts it as undecodable
+			return buffer[:0] // an empty message: the client counts it as undecodable
 		}
 		at := board.Point{X: place.X, Y: place.Y}
-		return wire.AppendServer(before[:0], &wire.Placed{PlaceOutcome: board.PlaceOutcome{
+		return wire.AppendServer(buffer[:0], &wire.Placed{PlaceOutcome: board.PlaceOutcome{
 			Verdict: board.VerdictAccepted, Turn: place.Turn, Nonce: place.Nonce, At: at, Colour: board.Colour(place.Colour),
 			Chunk: at.Chunk(), Sequence: sequence.Add(1), NextTurn: place.Turn + 1,
 		}})
@@ -34,13 +34,13 @@ func acceptAll() baseline.EchoTalk {
 }
 
 // sessionsEcho measures the round trips per second that the storm's own sessions reach against an echo server without a cooldown.
-func (c *stormCommand) sessionsEcho(ctx context.Context, st *stage) (perSecond float64, err error) {
-	server, address, err := baseline.StartEcho(ctx, selfAccept...)
+func (c *stormCommand) sessionsEcho(ctx context.Context, srv *server) (perSecond float64, err error) {
+	echo, address, err := baseline.StartEcho(ctx, acceptArgs...)
 	if err != nil {
 		return 0, err
 	}
-	defer server.Close()
-	plan := c.plan(st)
+	defer echo.Close()
+	plan := c.plan(srv)
 	plan.Doublers, plan.RetryShare, plan.Cooldown = 0, 0, 0
 	s := load.New(load.Config{Plan: plan, Closed: true, Connections: 1, Wait: measure.PreciseWait})
 	sessions, err := load.OpenSessions(ctx, s, []string{"http://" + address}, load.SessionOptions{Token: "echo"})
@@ -62,6 +62,6 @@ func (c *stormCommand) sessionsEcho(ctx context.Context, st *stage) (perSecond f
 func (c *stormCommand) echo(ctx context.Context) (perSecond float64, err error) {
 	result, err := baseline.Echo(ctx, baseline.EchoConfig{
 		Sessions: c.Users, PlaceBytes: baseline.PlaceBytes, AnswerBytes: baseline.AnswerBytes, Warmup: c.Warmup, Duration: c.Duration,
-	}, selfEcho...)
+	}, echoArgs...)
 	return result.PerSecond, err
 }

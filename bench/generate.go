@@ -17,7 +17,7 @@ const (
 	historyBegin  = 1490918688000    // Unix milliseconds, 2017-03-31
 	historyMs     = 72 * 3600 * 1000 // duration
 	historyHeader = "ts,user,x_coordinate,y_coordinate,color\n"
-	hotPortion    = 5   // one in this many placements goes to the hot spot
+	hotOneIn      = 5   // one in this many placements goes to the hot spot
 	hotSide       = 100 // side of the hot spot, in tiles
 )
 
@@ -64,7 +64,7 @@ func generate(to io.Writer, c *generateCommand) error {
 		}
 		user := int64(float64(c.Users) * r.Float64() * r.Float64())
 		x, y := r.IntN(boardSide), r.IntN(boardSide)
-		if r.IntN(hotPortion) == 0 {
+		if r.IntN(hotOneIn) == 0 {
 			x, y = boardSide/2+r.IntN(hotSide), boardSide/2+r.IntN(hotSide)
 		}
 		line = strconv.AppendInt(line[:0], historyBegin+second*1000, 10)

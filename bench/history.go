@@ -26,12 +26,12 @@ type history struct {
 	areas   int   // rows of more than one tile
 	outside int   // rows beyond the board or its colours
 
-	sent    int // rows that have a session
-	noneYet int // rows that found no session free
-	early   int // rows that came before their user's cooldown was over
-	used    int // sessions that are needed
-	speed   float64
-	firstMs int64
+	sent      int // rows that have a session
+	noSession int // rows that found no session free
+	early     int // rows that came before their user's cooldown was over
+	used      int // sessions that are needed
+	speed     float64
+	firstMs   int64
 }
 
 type historyRow struct {
@@ -44,8 +44,8 @@ type historyRow struct {
 
 // span is a part of a history.
 type span struct {
-	skip time.Duration // from the earliest row
-	most time.Duration // 0: until the end
+	skip   time.Duration // from the earliest row
+	length time.Duration // 0: until the end
 }
 
 // readHistory reads the rows of files, in any order, and keeps those of a span that fit on the board.
@@ -85,8 +85,8 @@ func readHistory(files []string, settings *board.Settings, s span) (*history, er
 	if len(h.rows) > 0 {
 		from := h.rows[0].atMs + s.skip.Milliseconds()
 		h.rows = h.rows[h.firstAt(from):]
-		if s.most > 0 {
-			h.rows = h.rows[:h.firstAt(from+s.most.Milliseconds())]
+		if s.length > 0 {
+			h.rows = h.rows[:h.firstAt(from+s.length.Milliseconds())]
 		}
 	}
 	if len(h.rows) == 0 {
@@ -109,48 +109,48 @@ func (h *history) firstAt(atMs int64) int {
 	return i
 }
 
-// sessionRest is how long a session stays idle after a cooldown before it is reused for another user.
-const sessionRest = time.Second
+// sessionReuseDelay is how long a session stays idle after a cooldown before it is reused for another user.
+const sessionReuseDelay = time.Second
 
 // assign maps rows to at most sessionsMax sessions, since a million users cannot all be signed in. A session plays one user until that
 // user's cooldown ends, and is then reused. A placement that was too early in the history is therefore too early in the replay.
 func (h *history) assign(sessionsMax int, speed float64, cooldown time.Duration) {
 	h.speed = speed
-	type resting struct {
+	type assignment struct {
 		session int32
 		user    uint32
 		since   time.Duration
 	}
-	playing := make(map[uint32]*resting, sessionsMax)
-	var queue []*resting // oldest first
+	byUser := make(map[uint32]*assignment, sessionsMax)
+	var queue []*assignment // oldest first
 	for i := range h.rows {
 		row := &h.rows[i]
 		at := h.at(row)
-		for len(queue) > 0 && len(playing) > 0 && queue[0].since+cooldown+sessionRest <= at && playing[queue[0].user] != queue[0] {
+		for len(queue) > 0 && len(byUser) > 0 && queue[0].since+cooldown+sessionReuseDelay <= at && byUser[queue[0].user] != queue[0] {
 			queue = queue[1:] // stale entry: the session was used again and requeued
 		}
-		now := playing[row.user]
+		current := byUser[row.user]
 		switch {
-		case now != nil:
-			if at-now.since < cooldown {
+		case current != nil:
+			if at-current.since < cooldown {
 				h.early++
 			}
 		case h.used < sessionsMax:
-			now = &resting{session: int32(h.used)}
+			current = &assignment{session: int32(h.used)}
 			h.used++
-		case len(queue) > 0 && queue[0].since+cooldown+sessionRest <= at:
-			now = queue[0]
+		case len(queue) > 0 && queue[0].since+cooldown+sessionReuseDelay <= at:
+			current = queue[0]
 			queue = queue[1:]
-			delete(playing, now.user)
+			delete(byUser, current.user)
 		default:
 			row.session = -1
-			h.noneYet++
+			h.noSession++
 			continue
 		}
-		row.session = now.session
+		row.session = current.session
 		h.sent++
-		last := &resting{session: now.session, user: row.user, since: at}
-		playing[row.user] = last
+		last := &assignment{session: current.session, user: row.user, since: at}
+		byUser[row.user] = last
 		queue = append(queue, last)
 	}
 }

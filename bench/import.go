@@ -24,7 +24,7 @@ const (
 )
 
 type importCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
 	Rows   int64  `help:"Placements of the history." default:"16500000"`
 	Seed   uint64 `help:"Seed of the history." default:"1"`
@@ -67,15 +67,15 @@ func (c *importCommand) Run(ctx context.Context, out *output) (err error) {
 	if err != nil {
 		return err
 	}
-	c.judge(report, imported, exported)
+	c.reportUsage(report, imported, exported)
 	if err := c.start(ctx, report, binary, data); err != nil {
 		return err
 	}
 	return out.finish(report)
 }
 
-// judge adds the figures and their limits.
-func (c *importCommand) judge(report *measure.Report, imported, exported measure.Usage) {
+// reportUsage adds the figures and their limits.
+func (c *importCommand) reportUsage(report *measure.Report, imported, exported measure.Usage) {
 	table := report.AddTable(fmt.Sprintf("%d rows", c.Rows), []string{"what", "s", "CPU s", "rows/s", "MiB resident"})
 	for _, r := range []struct {
 		name string
@@ -86,24 +86,24 @@ func (c *importCommand) judge(report *measure.Report, imported, exported measure
 		report.Figures[r.name+"Ns"], report.Figures[r.name+"CPUNs"] = float64(r.used.Wall), float64(r.used.CPU)
 		report.Figures[r.name+"ResidentBytes"] = float64(r.used.ResidentMax)
 	}
-	portion := max(float64(c.Rows)/importRows, 0.01) // keeps the limits of tiny runs reachable
+	scale := max(float64(c.Rows)/importRows, 0.01) // keeps the limits of tiny runs reachable
 	report.AddChecks(
-		measure.Within("import", imported.Wall, time.Duration(float64(importMax)*portion)),
+		measure.Within("import", imported.Wall, time.Duration(float64(importMax)*scale)),
 		measure.AtLeast("rows imported per second", c.rate(imported), min(importRateMin, float64(c.Rows)), "%.0f"),
 		measure.AtMost("bytes resident during the import", float64(imported.ResidentMax), importResidentMax, "%.0f"),
-		measure.Within("export", exported.Wall, time.Duration(float64(exportMax)*portion)))
+		measure.Within("export", exported.Wall, time.Duration(float64(exportMax)*scale)))
 }
 
 func (c *importCommand) rate(u measure.Usage) float64 { return float64(c.Rows) / u.Wall.Seconds() }
 
 // start serves the imported board, and checks its startup time and journals.
 func (c *importCommand) start(ctx context.Context, report *measure.Report, binary, data string) (err error) {
-	st, err := (&targetFlags{Placed: binary, DataDir: data, Width: boardSide, Height: boardSide}).open(ctx)
+	srv, err := (&targetFlags{Placed: binary, DataDir: data, Width: boardSide, Height: boardSide}).open(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report.AddChecks(measure.Within("first start after the import", st.node.ReadyAfter, restartCleanMax))
-	report.AddChecks(st.verify(ctx)...)
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report.AddChecks(measure.Within("first start after the import", srv.node.ReadyAfter, restartCleanMax))
+	report.AddChecks(srv.verify(ctx)...)
 	return nil
 }

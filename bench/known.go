@@ -11,19 +11,19 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// Limits of makeKnown.
+// Limits of createUsers.
 const (
-	knownTries    = 60 // attempts while the answer is busy or unknown
-	knownRetry    = 250 * time.Millisecond
-	knownSayEvery = 10_000 // users between two progress lines
+	placeAttempts   = 60 // attempts while the answer is busy or unknown
+	placeRetryDelay = 250 * time.Millisecond
+	progressUsers   = 10_000 // users between two progress lines
 )
 
-// makeKnown signs in n users and places one tile for each by POST.
-func makeKnown(ctx context.Context, st *stage, n int, out *output) error {
+// createUsers signs in n users and places one tile for each by POST.
+func createUsers(ctx context.Context, srv *server, n int, out *output) error {
 	err := forEachUser(n, func(i int) error {
-		err := becomeKnown(ctx, st, i)
-		if err == nil && (i+1)%knownSayEvery == 0 {
-			out.say("%d of %d users have placed a tile", i+1, n)
+		err := createUser(ctx, srv, i)
+		if err == nil && (i+1)%progressUsers == 0 {
+			out.logf("%d of %d users have placed a tile", i+1, n)
 		}
 		return err
 	})
@@ -33,33 +33,33 @@ func makeKnown(ctx context.Context, st *stage, n int, out *output) error {
 	return nil
 }
 
-func becomeKnown(ctx context.Context, st *stage, i int) error {
-	api := &client.API{URL: st.url}
+func createUser(ctx context.Context, srv *server, i int) error {
+	api := &client.API{URL: srv.url}
 	if _, err := api.Login(ctx, fmt.Sprintf("known-%d", i)); err != nil {
 		return err
 	}
-	request := client.PostRequest{X: i % st.settings.Width, Y: i / st.settings.Width % st.settings.Height, Colour: 1}
+	request := client.PostRequest{X: i % srv.settings.Width, Y: i / srv.settings.Width % srv.settings.Height, Colour: 1}
 	for try := 1; ; try++ {
 		_, err := api.PostPlacement(ctx, fmt.Sprint(i), request)
 		problem, refused := errors.AsType[*client.Problem](err)
 		retryable := refused && (problem.Code == "busy" || problem.Code == "unknown")
-		if !retryable || try == knownTries {
+		if !retryable || try == placeAttempts {
 			return err
 		}
-		if err := pause(ctx, knownRetry); err != nil {
+		if err := sleep(ctx, placeRetryDelay); err != nil {
 			return err
 		}
 	}
 }
 
-// forEachUser calls do for the users 0 to n-1, signInsAtOnce at a time. It starts no call after an error.
+// forEachUser calls do for the users 0 to n-1, signInWorkers at a time. It starts no call after an error.
 func forEachUser(n int, do func(user int) error) error {
-	errs := make([]error, signInsAtOnce)
+	errs := make([]error, signInWorkers)
 	var failed atomic.Bool
 	var workers sync.WaitGroup
-	for worker := range signInsAtOnce {
+	for worker := range signInWorkers {
 		workers.Go(func() {
-			for user := worker; user < n && !failed.Load(); user += signInsAtOnce {
+			for user := worker; user < n && !failed.Load(); user += signInWorkers {
 				if errs[worker] = do(user); errs[worker] != nil {
 					failed.Store(true)
 				}

@@ -59,8 +59,8 @@ type output struct {
 	code     int       // exit code, set by finish
 }
 
-// say prints a progress line.
-func (o *output) say(format string, a ...any) { fmt.Fprintf(o.progress, "bench: "+format+"\n", a...) }
+// logf prints a progress line.
+func (o *output) logf(format string, a ...any) { fmt.Fprintf(o.progress, "bench: "+format+"\n", a...) }
 
 // finish prints the report and keeps its exit code.
 func (o *output) finish(report *measure.Report) error {
@@ -137,10 +137,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 // Arguments that start this binary as a helper process.
 var (
-	selfEcho     = []string{"echo-server"}
-	selfAccept   = []string{"echo-server", "--accept"}
-	selfVisitors = []string{"visitors"}
-	selfSink     = []string{"sink"}
+	echoArgs     = []string{"echo-server"}
+	acceptArgs   = []string{"echo-server", "--accept"}
+	visitorsArgs = []string{"visitors"}
+	sinkArgs     = []string{"sink"}
 )
 
 type echoServerCommand struct {
@@ -149,11 +149,11 @@ type echoServerCommand struct {
 }
 
 func (c *echoServerCommand) Run() error {
-	talk := baseline.SameAnswer(c.AnswerBytes)
+	protocol := baseline.FixedAnswer(c.AnswerBytes)
 	if c.Accept {
-		talk = acceptAll()
+		protocol = acceptAll()
 	}
-	return baseline.ServeEcho(os.Stdin, os.Stdout, talk)
+	return baseline.ServeEcho(os.Stdin, os.Stdout, protocol)
 }
 
 type sinkCommand struct{}

@@ -17,7 +17,7 @@ import (
 
 // TestMain lets the test binary act as the helper processes that commands start.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && (os.Args[1] == selfEcho[0] || os.Args[1] == selfSink[0] || os.Args[1] == selfVisitors[0]) {
+	if len(os.Args) > 1 && (os.Args[1] == echoArgs[0] || os.Args[1] == sinkArgs[0] || os.Args[1] == visitorsArgs[0]) {
 		main()
 	}
 	os.Exit(m.Run())
@@ -150,16 +150,16 @@ func TestBoardAgainstNginx(t *testing.T) {
 	wantFigures(t, report, "boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns")
 }
 
-func TestMergeChecksKeepsWhatDidNotPass(t *testing.T) {
-	fine, broken := measure.Zero("extra tiles", 0, ""), measure.Zero("extra tiles", 2, "user 1")
+func TestMergeChecksKeepsFailures(t *testing.T) {
+	passed, broken := measure.Zero("extra tiles", 0, ""), measure.Zero("extra tiles", 2, "user 1")
 	other := measure.Zero("sequence gaps", 0, "")
-	merged := mergeChecks([][]measure.Check{{fine, other}, {broken, other}, {fine, other}})
+	merged := mergeChecks([][]measure.Check{{passed, other}, {broken, other}, {passed, other}})
 	if len(merged) != 2 || merged[0].Outcome != measure.Fail || !strings.Contains(merged[0].Detail, "run 2 of 3: user 1") || merged[1].Outcome != measure.Pass {
 		t.Errorf("got %+v, want the failure of run 2, then a pass", merged)
 	}
 }
 
-func TestClientFrameIsASubscribeThatTheServerReads(t *testing.T) {
+func TestClientFrame(t *testing.T) {
 	message := wire.AppendClient(nil, &wire.Subscribe{Whole: true})
 	frame := clientFrame(message)
 	if frame[0] != 0x82 || frame[1] != 0x80|byte(len(message)) || !bytes.Equal(frame[2:6], make([]byte, 4)) || !bytes.Equal(frame[6:], message) {
@@ -203,13 +203,13 @@ func TestStormAgainstARealNode(t *testing.T) {
 func testStormEndedEarly(t *testing.T, url string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	st, err := (&targetFlags{URL: url}).open(ctx)
+	srv, err := (&targetFlags{URL: url}).open(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
-	flags := quietStorm(1, time.Hour)
+	flags := lightStorm(1, time.Hour)
 	flags.Users, flags.ClosedLoop = 2, true
-	if _, err := flags.storm(ctx, st, stormExtras{beside: endAfter(1)}); err != nil {
+	if _, err := flags.storm(ctx, srv, stormOptions{background: endAfter(1)}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -229,8 +229,8 @@ func TestImport(t *testing.T) {
 	}
 }
 
-// TestGenerateRepeats: equal seeds give equal histories.
-func TestGenerateRepeats(t *testing.T) {
+// TestGenerateIsDeterministic: equal seeds give equal histories.
+func TestGenerateIsDeterministic(t *testing.T) {
 	_, one, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50")
 	_, two, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50")
 	_, other, _ := bench(t, "generate", "--out", "-", "--rows", "1000", "--users", "50", "--seed", "2")

@@ -14,29 +14,29 @@ import (
 // sessionMemoryMax is the resident memory that an idle session may cost, in KiB.
 const sessionMemoryMax = 6.0
 
-// settleMemory is how long to wait for the OS to reclaim freed memory.
-const settleMemory = 5 * time.Second
+// reclaimDelay is how long to wait for the OS to reclaim freed memory.
+const reclaimDelay = 5 * time.Second
 
-// knownMemoryMax limits a node's peak resident memory with up to 100,000 users, in MiB.
-const knownMemoryMax = 1024.0
+// peakMemoryMax limits a node's peak resident memory with up to 100,000 users, in MiB.
+const peakMemoryMax = 1024.0
 
 type memoryCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
-	cassandraFlags
+	storeFlags
 	Sessions   int           `help:"Idle sessions." default:"10000"`
 	Users      int           `help:"Users who first sign in and place one tile each. If set, peak memory is checked too." default:"0"`
 	Idle       time.Duration `help:"How long the sessions do nothing before they count as idle." default:"45s"`
 	Spectators bool          `help:"Do not sign the sessions in. By default, each one is a different user."`
 }
 
-// targetOwnFlags is part of commands that start their own node.
-type targetOwnFlags struct {
+// binaryFlag is part of commands that start their own node.
+type binaryFlag struct {
 	Placed string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
 }
 
 // open starts the node.
-func (f *targetOwnFlags) open(ctx context.Context, width, height int, cooldown time.Duration) (*stage, error) {
+func (f *binaryFlag) open(ctx context.Context, width, height int, cooldown time.Duration) (*server, error) {
 	return (&targetFlags{Placed: f.Placed, Width: width, Height: height, Cooldown: cooldown}).open(ctx)
 }
 
@@ -45,17 +45,17 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(fmt.Errorf("sessions %d must be above 0; users %d and idle time %v must not be negative", c.Sessions, c.Users, c.Idle))
 	}
 	out.results = c.Results
-	flags := targetFlags{Placed: c.Placed, cassandraFlags: c.cassandraFlags, Width: boardSide, Height: boardSide, Cooldown: time.Second}
-	st, err := flags.open(ctx)
+	flags := targetFlags{Placed: c.Placed, storeFlags: c.storeFlags, Width: boardSide, Height: boardSide, Cooldown: time.Second}
+	srv, err := flags.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("resident memory of the server's process after %v of idling and a garbage collection, whole-board sessions without traffic", c.Idle))
-	if err := makeKnown(ctx, st, c.Users, out); err != nil {
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("resident memory of the server's process after %v of idling and a garbage collection, whole-board sessions without traffic", c.Idle))
+	if err := createUsers(ctx, srv, c.Users, out); err != nil {
 		return err
 	}
-	before, err := st.memory(ctx, settleMemory)
+	before, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return err
 	}
@@ -63,19 +63,19 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	if err != nil {
 		return err
 	}
-	sinks, err := openSinks(ctx, st, c.Sessions, !c.Spectators, "idle")
+	sinks, err := openSinks(ctx, srv, c.Sessions, !c.Spectators, "idle")
 	if err != nil {
 		return err
 	}
 	defer sinks.Close()
-	busy, err := st.resident()
+	busy, err := srv.resident()
 	if err != nil {
 		return err
 	}
-	if err := pause(ctx, c.Idle); err != nil {
+	if err := sleep(ctx, c.Idle); err != nil {
 		return err
 	}
-	after, err := st.memory(ctx, settleMemory)
+	after, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	addCost("sessions, right after they connected", busy-before)
 	addCost("kernel, both ends of the sockets", slabAfter-slabBefore)
 	report.Figures["residentKiBPerSession"] = perSession(after - before)
-	if err := c.peak(st, report, table); err != nil {
+	if err := c.peak(srv, report, table); err != nil {
 		return err
 	}
 	report.Figures["kernelKiBPerConnectionBothEnds"] = perSession(slabAfter - slabBefore)
@@ -111,11 +111,11 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 func formatMiB(bytes int64) string { return fmt.Sprintf("%.1f", float64(bytes)/(1<<20)) }
 
 // peak checks the peak resident memory against its limit, if the run has users.
-func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.Table) error {
+func (c *memoryCommand) peak(srv *server, report *measure.Report, table *measure.Table) error {
 	if c.Users == 0 {
 		return nil
 	}
-	peak, err := measure.ProcessPeakRSS(st.node.PID())
+	peak, err := measure.ProcessPeakRSS(srv.node.PID())
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 	table.Add("peak", formatMiB(peak), "")
 	report.Figures["residentPeakMiB"] = mib
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("peak resident MiB, %d users and %d sessions", c.Users, c.Sessions), mib, knownMemoryMax, "%.0f"))
+		measure.AtMost(fmt.Sprintf("peak resident MiB, %d users and %d sessions", c.Users, c.Sessions), mib, peakMemoryMax, "%.0f"))
 	return nil
 }
 
@@ -131,23 +131,23 @@ func (c *memoryCommand) peak(st *stage, report *measure.Report, table *measure.T
 const boardSide = 1000
 
 // memory returns the resident bytes of all nodes after a garbage collection and a wait of settle.
-func (st *stage) memory(ctx context.Context, settle time.Duration) (int64, error) {
+func (srv *server) memory(ctx context.Context, settle time.Duration) (int64, error) {
 	for range 2 { // the second collection frees what finalizers held
-		for _, n := range st.node.Nodes() {
+		for _, n := range srv.node.Nodes() {
 			if err := freeMemory(ctx, n); err != nil {
 				return 0, err
 			}
 		}
 	}
-	if err := pause(ctx, settle); err != nil {
+	if err := sleep(ctx, settle); err != nil {
 		return 0, err
 	}
-	return st.resident()
+	return srv.resident()
 }
 
 // resident returns the resident bytes of all nodes.
-func (st *stage) resident() (total int64, err error) {
-	for _, n := range st.node.Nodes() {
+func (srv *server) resident() (total int64, err error) {
+	for _, n := range srv.node.Nodes() {
 		bytes, err := measure.ProcessRSS(n.PID())
 		if err != nil {
 			return 0, err
@@ -168,23 +168,23 @@ func freeMemory(ctx context.Context, n *target.Node) error {
 		return fmt.Errorf("collect garbage: %w", err)
 	}
 	request.Header.Set("Authorization", "Bearer "+admin.Token)
-	answer, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("collect garbage: %w", err)
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusNoContent {
-		return fmt.Errorf("collect garbage: %s", answer.Status)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusNoContent {
+		return fmt.Errorf("collect garbage: %s", response.Status)
 	}
 	return nil
 }
 
-func pause(ctx context.Context, d time.Duration) error {
+func sleep(ctx context.Context, d time.Duration) error {
 	return measure.TimerWait(ctx, time.Now().Add(d))
 }
 
 type bigBoardCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
 	Side    int     `help:"Width and height of the large board, in tiles." default:"10000"`
 	Touched float64 `help:"Fraction of its blocks that get placements." default:"0.01"`
@@ -213,49 +213,49 @@ func (c *bigBoardCommand) Run(ctx context.Context, out *output) error {
 	for (smallSide/blockSide)*(smallSide/blockSide) < blocks {
 		smallSide += blockSide
 	}
-	var grown [2]float64
+	var residentMiB [2]float64
 	for i, side := range []int{smallSide, c.Side} {
 		area := float64(smallSide) / float64(side)
 		mib, err := c.board(ctx, table, side, area*area)
 		if err != nil {
 			return err
 		}
-		grown[i] = mib
+		residentMiB[i] = mib
 	}
-	report.Figures["bigBoardExtraMiB"] = grown[1] - grown[0]
+	report.Figures["bigBoardExtraMiB"] = residentMiB[1] - residentMiB[0]
 	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("extra MiB of %dx%d tiles, compared to %dx%d with as many touched blocks", c.Side, c.Side, smallSide, smallSide),
-			grown[1]-grown[0], bigBoardExtraMax, "%.1f"))
+			residentMiB[1]-residentMiB[0], bigBoardExtraMax, "%.1f"))
 	return out.finish(report)
 }
 
 // board runs one node and returns its resident memory at the end, in MiB.
 func (c *bigBoardCommand) board(ctx context.Context, table *measure.Table, side int, hotArea float64) (mib float64, err error) {
-	st, err := c.open(ctx, side, side, 0)
+	srv, err := c.open(ctx, side, side, 0)
 	if err != nil {
 		return 0, err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	empty, err := st.memory(ctx, settleMemory)
+	defer func() { err = errors.Join(err, srv.close()) }()
+	empty, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return 0, err
 	}
-	storm := quietStorm(c.Seed, bigBoardDuration)
+	storm := lightStorm(c.Seed, bigBoardDuration)
 	storm.Rate, storm.HotShare, storm.HotArea = bigBoardRate, 1, hotArea
-	if _, err := storm.storm(ctx, st, stormExtras{}); err != nil {
+	if _, err := storm.storm(ctx, srv, stormOptions{}); err != nil {
 		return 0, err
 	}
-	painted, err := st.memory(ctx, settleMemory)
+	painted, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return 0, err
 	}
-	if err := errors.Join(st.node.Stop(), st.node.Start(ctx)); err != nil {
+	if err := errors.Join(srv.node.Stop(), srv.node.Start(ctx)); err != nil {
 		return 0, err
 	}
-	reloaded, err := st.memory(ctx, settleMemory)
+	reloaded, err := srv.memory(ctx, reclaimDelay)
 	if err != nil {
 		return 0, err
 	}
-	table.Add(fmt.Sprintf("%dx%d", side, side), formatMiB(empty), formatMiB(painted), formatMiB(reloaded), measure.Millis(st.node.ReadyAfter))
+	table.Add(fmt.Sprintf("%dx%d", side, side), formatMiB(empty), formatMiB(painted), formatMiB(reloaded), measure.Millis(srv.node.ReadyAfter))
 	return float64(reloaded) / (1 << 20), nil
 }

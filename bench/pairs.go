@@ -14,8 +14,8 @@ import (
 const (
 	echoRatioMin      = 0.45
 	cassandraRatioMin = 2.0
-	// cassandraCopiesRatioMin applies to a replicated Cassandra, where rounds cost more and batching gains more.
-	cassandraCopiesRatioMin = 4.0
+	// replicatedRatioMin applies to a replicated Cassandra, where rounds cost more and batching gains more.
+	replicatedRatioMin = 4.0
 )
 
 // concurrencies are the numbers of parallel inserts that the Cassandra baseline tries.
@@ -23,14 +23,14 @@ var concurrencies = []int{1, 8, 32, 64, 128}
 
 // runPairs alternates a baseline and a closed-loop storm. With Cassandra, the baseline is plain conditional inserts. Otherwise it is the
 // same sessions against an echo server, with an echo of bare sessions for reference.
-func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.Report, out *output) error {
+func (c *stormCommand) runPairs(ctx context.Context, srv *server, report *measure.Report, out *output) error {
 	cassandra := c.Store == storeCassandra && c.URL == ""
 	name, key, limit := "echo/s of the same sessions", "echoOfSessionsPerSecond", echoRatioMin
 	if cassandra {
 		name, key, limit = "conditional inserts/s", "conditionalInsertsPerSecond", cassandraRatioMin
 	}
 	title := "pairs"
-	if cooldown := st.cooldown(); cooldown > 0 {
+	if cooldown := srv.cooldown(); cooldown > 0 {
 		title += fmt.Sprintf("; %d users with a cooldown of %v place %.0f times per second at most", c.Users, cooldown, float64(c.Users)/cooldown.Seconds())
 	}
 	table := &measure.Table{Title: title, Columns: []string{"pair", name, "placements/s", "ratio"}}
@@ -50,17 +50,17 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 			step, err = c.conditionalInserts(ctx, sweep, out)
 			base, sweep = step.PerSecond, []int{step.Concurrency}
 			if step.Replication > 1 {
-				limit = cassandraCopiesRatioMin
+				limit = replicatedRatioMin
 			}
 		} else {
-			base, err = c.sessionsEcho(ctx, st)
+			base, err = c.sessionsEcho(ctx, srv)
 		}
 		if err != nil {
 			return fmt.Errorf("pair %d: %w", pair+1, err)
 		}
 		report.Figures[key] = base
-		out.say("pair %d of %d: %.0f %s; now the storm", pair+1, c.Pairs, base, name)
-		run, err := c.storm(ctx, st, stormExtras{name: fmt.Sprint(pair + 1)})
+		out.logf("pair %d of %d: %.0f %s; now the storm", pair+1, c.Pairs, base, name)
+		run, err := c.storm(ctx, srv, stormOptions{name: fmt.Sprint(pair + 1)})
 		if err != nil {
 			return fmt.Errorf("pair %d: %w", pair+1, err)
 		}
@@ -87,7 +87,7 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 	if !cassandra {
 		report.Figures["bareRatioMedian"] = measure.Median(bareRatios)
 	}
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(srv.verify(ctx)...)
 	report.AddChecks(
 		measure.AtLeast(fmt.Sprintf("ratio of placements/s to %s, median of %d pairs", name, c.Pairs),
 			measure.Median(ratios), limit, "%.3f"))
@@ -97,13 +97,13 @@ func (c *stormCommand) runPairs(ctx context.Context, st *stage, report *measure.
 // mergeChecks keeps one check per name from several runs: the first that did not pass, or else the last.
 func mergeChecks(runs [][]measure.Check) []measure.Check {
 	var merged []measure.Check
-	place := map[string]int{}
+	indexOf := map[string]int{}
 	for i, run := range runs {
 		for _, check := range run {
-			at, seen := place[check.Name]
+			at, seen := indexOf[check.Name]
 			if !seen {
 				at = len(merged)
-				place[check.Name] = at
+				indexOf[check.Name] = at
 				merged = append(merged, check)
 			}
 			if check.Outcome != measure.Pass && len(runs) > 1 {
@@ -120,7 +120,7 @@ func mergeChecks(runs [][]measure.Check) []measure.Check {
 // conditionalInserts runs the Cassandra baseline at each concurrency and returns the fastest step.
 func (c *stormCommand) conditionalInserts(ctx context.Context, sweep []int, out *output) (baseline.CassandraStep, error) {
 	if len(sweep) > 1 {
-		out.say("conditional inserts at %d concurrencies, %v each", len(sweep), c.Warmup+c.Duration)
+		out.logf("conditional inserts at %d concurrencies, %v each", len(sweep), c.Warmup+c.Duration)
 	}
 	steps, err := baseline.Cassandra(ctx, baseline.CassandraConfig{
 		Hosts: c.CassandraHosts, Concurrencies: sweep, Warmup: c.Warmup, Duration: c.Duration, Seed: c.Seed,

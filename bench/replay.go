@@ -30,7 +30,7 @@ type replayCommand struct {
 	URL       string        `help:"URL of a running node. By default, bench starts its own." placeholder:"URL"`
 	Admin     string        `help:"Admin URL of that node, to verify its journals at the end. The token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
 	Shared    bool          `help:"Other people use the board too, so do not count unexpected placements as errors."`
-	targetOwnFlags
+	binaryFlag
 	DataDir string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
 	resultsFlag
 	reportFlag
@@ -52,16 +52,16 @@ func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	out.results, out.page = c.Results, c.Report
-	st, err := c.open(ctx)
+	srv, err := c.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	h, err := readHistory(c.Files, &st.settings, span{skip: c.Skip, most: c.For})
+	defer func() { err = errors.Join(err, srv.close()) }()
+	h, err := readHistory(c.Files, &srv.settings, span{skip: c.Skip, length: c.For})
 	if err != nil {
 		return fmt.Errorf("read the history: %w", err)
 	}
-	h.assign(c.Sessions, c.Speed, st.cooldown())
+	h.assign(c.Sessions, c.Speed, srv.cooldown())
 	storm := stormFlags{
 		loadFlags: loadFlags{Duration: h.duration()}, Rate: float64(h.sent) / h.duration().Seconds(), Users: h.used, Listeners: c.Listeners, Connections: 1,
 	}
@@ -69,9 +69,9 @@ func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	begin := time.UnixMilli(h.firstMs).UTC().Format(time.DateTime)
-	report := out.start(st.note(), fmt.Sprintf("%d placements of %d users from %s UTC on, %g times as fast: %v, through %d sessions",
+	report := out.start(srv.describe(), fmt.Sprintf("%d placements of %d users from %s UTC on, %g times as fast: %v, through %d sessions",
 		len(h.rows), h.users, begin, c.Speed, h.duration().Round(time.Second), h.used))
-	run, err := storm.storm(ctx, st, stormExtras{name: "replay", events: h})
+	run, err := storm.storm(ctx, srv, stormOptions{name: "replay", events: h})
 	if err != nil {
 		return err
 	}
@@ -79,15 +79,15 @@ func (c *replayCommand) Run(ctx context.Context, out *output) (err error) {
 	run.report(report)
 	report.Charts = run.curves.charts()
 	report.AddChecks(run.checks...)
-	report.AddChecks(measure.AtMost("fraction of rows without a free session", float64(h.noneYet)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(measure.AtMost("fraction of rows without a free session", float64(h.noSession)/float64(len(h.rows)), leftOutShareMax, "%.4f"))
+	report.AddChecks(srv.verify(ctx)...)
 	return out.finish(report)
 }
 
 // open connects to --url, or starts a node whose size and palette fit the first file.
-func (c *replayCommand) open(ctx context.Context) (*stage, error) {
+func (c *replayCommand) open(ctx context.Context) (*server, error) {
 	var palette []board.PaletteEntry // nil with --url
-	flags := targetFlags{URL: c.URL, Admin: c.Admin, Shared: c.Shared, Placed: c.Placed, DataDir: c.DataDir, cassandraFlags: cassandraFlags{Store: "pebble"}}
+	flags := targetFlags{URL: c.URL, Admin: c.Admin, Shared: c.Shared, Placed: c.Placed, DataDir: c.DataDir, storeFlags: storeFlags{Store: "pebble"}}
 	if c.URL == "" {
 		first, err := archive.OpenReader(c.Files[0], 1, nil)
 		if err != nil {
@@ -100,16 +100,16 @@ func (c *replayCommand) open(ctx context.Context) (*stage, error) {
 		flags.Width, flags.Height, palette = layout.Width, layout.Height, layout.Palette
 		flags.Cooldown = time.Duration(float64(c.Cooldown) * replayCooldownShare / c.Speed).Truncate(time.Millisecond)
 	}
-	st, err := flags.open(ctx)
-	if err != nil || len(palette) <= len(st.settings.Palette) {
-		return st, err
+	srv, err := flags.open(ctx)
+	if err != nil || len(palette) <= len(srv.settings.Palette) {
+		return srv, err
 	}
-	record, err := st.admin.ChangeSettings(ctx, st.settings.Version, client.SettingsPatch{Palette: palette}, "the history's colours")
+	record, err := srv.admin.ChangeSettings(ctx, srv.settings.Version, client.SettingsPatch{Palette: palette}, "the history's colours")
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("give the node the history's colours: %w", err), st.close())
+		return nil, errors.Join(fmt.Errorf("give the node the history's colours: %w", err), srv.close())
 	}
-	st.settings = record.Settings
-	return st, nil
+	srv.settings = record.Settings
+	return srv, nil
 }
 
 // report adds a table of replayed and skipped rows.
@@ -117,7 +117,7 @@ func (h *history) report(report *measure.Report) {
 	table := report.AddTable("history", []string{"rows", "count"})
 	table.Add("replayed", h.sent)
 	table.Add("replayed during the user's cooldown, as in the history", h.early)
-	table.Add("left out: no session was free", h.noneYet)
+	table.Add("left out: no session was free", h.noSession)
 	table.Add("left out: more than one tile", h.areas)
 	table.Add("left out: beyond the board or its colours", h.outside)
 	table.Add("left out: cannot be read", h.bad)

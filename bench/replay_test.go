@@ -25,7 +25,7 @@ func historyFile(t *testing.T, lines ...string) string {
 	return path
 }
 
-func TestHistoryIsReadInOrderOfTime(t *testing.T) {
+func TestHistoryIsSortedByTime(t *testing.T) {
 	settings := board.DefaultSettings()
 	settings.Palette[4].Closed = true
 	path := historyFile(t, "1490918690000,bob,1,2,3", "1490918688000,ann,999,0,15", "1490918689000,bob,1000,0,1", "1490918689500,ann,0,0,16",
@@ -44,7 +44,7 @@ func TestHistoryIsReadInOrderOfTime(t *testing.T) {
 	if h.bad != 3 || !errors.As(h.badRow, &bad) || bad.Line != 4 || h.outside != 1 {
 		t.Errorf("%d bad rows, the first %v; %d beyond the board", h.bad, h.badRow, h.outside)
 	}
-	for s, rows := range map[span]int{{most: 2 * time.Second}: 1, {most: 2001 * time.Millisecond}: 2, {skip: time.Second}: 2, {skip: time.Minute, most: time.Hour}: 1} {
+	for s, rows := range map[span]int{{length: 2 * time.Second}: 1, {length: 2001 * time.Millisecond}: 2, {skip: time.Second}: 2, {skip: time.Minute, length: time.Hour}: 1} {
 		if h, err := readHistory([]string{path}, &settings, s); err != nil || len(h.rows) != rows {
 			t.Errorf("span %v: %v, want %d rows", s, err, rows)
 		}
@@ -54,8 +54,8 @@ func TestHistoryIsReadInOrderOfTime(t *testing.T) {
 	}
 }
 
-// TestSessionsPlayOneUserAfterAnother gives 3 sessions to 9 users: each plays one until that one's cooldown is over.
-func TestSessionsPlayOneUserAfterAnother(t *testing.T) {
+// TestSessionsAreReused gives 3 sessions to 9 users: each plays one until that one's cooldown is over.
+func TestSessionsAreReused(t *testing.T) {
 	settings := board.DefaultSettings()
 	const cooldown = 10 * time.Second
 	var lines []string
@@ -72,8 +72,8 @@ func TestSessionsPlayOneUserAfterAnother(t *testing.T) {
 	for e := range h.Events() {
 		sessions = append(sessions, e.User)
 	}
-	if fmt.Sprint(sessions) != "[0 1 2 0 1 2 0 1 2 2]" || h.early != 1 || h.noneYet != 0 || h.used != 3 || h.sent != 10 {
-		t.Errorf("sessions %v, %d early, %d without one, %d used", sessions, h.early, h.noneYet, h.used)
+	if fmt.Sprint(sessions) != "[0 1 2 0 1 2 0 1 2 2]" || h.early != 1 || h.noSession != 0 || h.used != 3 || h.sent != 10 {
+		t.Errorf("sessions %v, %d early, %d without one, %d used", sessions, h.early, h.noSession, h.used)
 	}
 	h.used, h.sent, h.early = 0, 0, 0
 	h.assign(2, 1, cooldown)
@@ -84,8 +84,8 @@ func TestSessionsPlayOneUserAfterAnother(t *testing.T) {
 		}
 		last[e.User] = e
 	}
-	if h.noneYet == 0 || h.sent+h.noneYet != 10 {
-		t.Errorf("%d left out, %d sent", h.noneYet, h.sent)
+	if h.noSession == 0 || h.sent+h.noSession != 10 {
+		t.Errorf("%d left out, %d sent", h.noSession, h.sent)
 	}
 }
 
@@ -116,8 +116,8 @@ func TestReplayThroughRealSessions(t *testing.T) {
 	}
 }
 
-// TestReplayOfABoardThatIsNotSentWhole replays rows of 2023, whose board has 6,000,000 tiles: listeners mirror it in parts.
-func TestReplayOfABoardThatIsNotSentWhole(t *testing.T) {
+// TestReplayOfALargeBoard replays rows of 2023, whose board has 6,000,000 tiles: listeners mirror it in parts.
+func TestReplayOfALargeBoard(t *testing.T) {
 	lines := []string{"timestamp,user,coordinate,pixel_color"}
 	for i := range 200 {
 		lines = append(lines, fmt.Sprintf("2023-07-20 13:%02d:%02d.1 UTC,user%d,\"%d,%d\",#FF4500", i/60, i%60, i, 14*i-1400, 9*i-900))

@@ -25,7 +25,7 @@ const (
 // Traffic of the restart command.
 const (
 	fillUsers     = 2000
-	fillWait      = 30 * time.Minute // for all placements
+	fillTimeout   = 30 * time.Minute // for all placements
 	fillPollEvery = 20 * time.Millisecond
 	killUsers     = 200
 	killDuration  = 6 * time.Second
@@ -33,8 +33,8 @@ const (
 )
 
 type restartCommand struct {
-	targetOwnFlags
-	cassandraFlags
+	binaryFlag
+	storeFlags
 	resultsFlag
 	DataDir    string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
 	Placements int64  `help:"Placements in the journals before the restarts." default:"1000000"`
@@ -50,43 +50,43 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(errors.New("--store mem loses the board in a restart: choose pebble or cassandra"))
 	}
 	out.results = c.Results
-	flags := targetFlags{Placed: c.Placed, DataDir: c.DataDir, cassandraFlags: c.cassandraFlags, Width: boardSide, Height: boardSide}
-	st, err := flags.open(ctx)
+	flags := targetFlags{Placed: c.Placed, DataDir: c.DataDir, storeFlags: c.storeFlags, Width: boardSide, Height: boardSide}
+	srv, err := flags.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("time until all %d node(s) are ready, and until each has served its full board; worst of %d",
-		len(st.urls()), c.Repeats))
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("time until all %d node(s) are ready, and until each has served its full board; worst of %d",
+		len(srv.urls()), c.Repeats))
 	table := report.AddTable(fmt.Sprintf("restart with %d placements", c.Placements), []string{"after", "ready ms", "board complete ms"})
-	if err := c.fill(ctx, st, report, table, out); err != nil {
+	if err := c.fill(ctx, srv, report, table, out); err != nil {
 		return err
 	}
-	worst := map[string]restarted{}
-	note := func(after string, r restarted) {
+	worst := map[string]restartResult{}
+	record := func(after string, r restartResult) {
 		table.Add(after, measure.Millis(r.ready), measure.Millis(r.complete))
-		worst[after] = restarted{ready: max(worst[after].ready, r.ready), complete: max(worst[after].complete, r.complete)}
+		worst[after] = restartResult{ready: max(worst[after].ready, r.ready), complete: max(worst[after].complete, r.complete)}
 	}
-	notBack := 0
+	differing := 0
 	example := ""
 	for range c.Repeats {
-		r, err := st.restart(ctx)
+		r, err := srv.restart(ctx)
 		if err != nil {
 			return err
 		}
 		if r.difference != "" {
-			notBack, example = notBack+1, r.difference
+			differing, example = differing+1, r.difference
 		}
-		note(afterStop, r)
+		record(afterStop, r)
 	}
-	report.AddChecks(measure.Zero("boards that differ after a clean restart", notBack, example))
+	report.AddChecks(measure.Zero("boards that differ after a clean restart", differing, example))
 	for i := range c.Repeats {
-		out.say("kill %d of %d in a storm", i+1, c.Repeats)
-		run, r, err := c.killInAStorm(ctx, st, fmt.Sprintf("kill%d", i))
+		out.logf("kill %d of %d in a storm", i+1, c.Repeats)
+		run, r, err := c.killInAStorm(ctx, srv, fmt.Sprintf("kill%d", i))
 		if err != nil {
 			return err
 		}
-		note(afterKill, r)
+		record(afterKill, r)
 		for _, check := range run.checks {
 			if check.Outcome != measure.Pass {
 				check.Name += fmt.Sprintf(", kill %d", i+1)
@@ -98,7 +98,7 @@ func (c *restartCommand) Run(ctx context.Context, out *output) (err error) {
 	report.Figures["readyAfterKillNs"] = float64(worst[afterKill].ready)
 	report.Figures["completeAfterCleanStopNs"] = float64(worst[afterStop].complete)
 	report.Figures["completeAfterKillNs"] = float64(worst[afterKill].complete)
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(srv.verify(ctx)...)
 	report.AddChecks(c.limits(worst)...)
 	return out.finish(report)
 }
@@ -111,7 +111,7 @@ const (
 )
 
 // limits checks the slowest restarts against the limits for the store.
-func (c *restartCommand) limits(worst map[string]restarted) []measure.Check {
+func (c *restartCommand) limits(worst map[string]restartResult) []measure.Check {
 	if c.Store == storeCassandra {
 		return []measure.Check{
 			measure.Within("board complete after a clean stop", worst[afterStop].complete, restartCassandraMax),
@@ -124,23 +124,23 @@ func (c *restartCommand) limits(worst map[string]restarted) []measure.Check {
 	}
 }
 
-// restarted is the result of one restart.
-type restarted struct {
+// restartResult is the result of one restart.
+type restartResult struct {
 	ready      time.Duration // until every node's /readyz returned 200
 	complete   time.Duration // until every node had served its full board
 	difference string        // from the board before the stop; empty if all are equal
 }
 
 // restart stops all nodes gracefully and starts them again.
-func (st *stage) restart(ctx context.Context) (restarted, error) {
-	before, err := st.board(ctx)
+func (srv *server) restart(ctx context.Context) (restartResult, error) {
+	before, err := srv.board(ctx)
 	if err != nil {
-		return restarted{}, err
+		return restartResult{}, err
 	}
-	if err := st.node.StopAll(); err != nil {
-		return restarted{}, err
+	if err := srv.node.StopAll(); err != nil {
+		return restartResult{}, err
 	}
-	r, boards, err := st.start(ctx)
+	r, boards, err := srv.start(ctx)
 	for _, after := range boards {
 		r.difference = cmp.Or(r.difference, ledger.Divergence(before, after))
 	}
@@ -148,30 +148,30 @@ func (st *stage) restart(ctx context.Context) (restarted, error) {
 }
 
 // start starts all nodes, and fetches each one's board as soon as all say that they are ready.
-func (st *stage) start(ctx context.Context) (r restarted, boards []ledger.Board, err error) {
+func (srv *server) start(ctx context.Context) (r restartResult, boards []ledger.Board, err error) {
 	begin := time.Now()
-	if err := st.node.StartAll(ctx); err != nil {
+	if err := srv.node.StartAll(ctx); err != nil {
 		return r, nil, err
 	}
 	r.ready = time.Since(begin)
-	for _, url := range st.urls() {
+	for _, url := range srv.urls() {
 		body, err := (&client.API{URL: url}).Board(ctx)
 		if err != nil {
 			return r, nil, fmt.Errorf("fetch the board: %w", err)
 		}
 		r.complete = time.Since(begin)
-		one, err := load.Board(body)
+		fetched, err := load.Board(body)
 		if err != nil {
 			return r, nil, err
 		}
-		boards = append(boards, one)
+		boards = append(boards, fetched)
 	}
 	return r, boards, nil
 }
 
 // board fetches the board.
-func (st *stage) board(ctx context.Context) (ledger.Board, error) {
-	body, err := st.api.Board(ctx)
+func (srv *server) board(ctx context.Context) (ledger.Board, error) {
+	body, err := srv.api.Board(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("fetch the board: %w", err)
 	}
@@ -179,13 +179,13 @@ func (st *stage) board(ctx context.Context) (ledger.Board, error) {
 }
 
 // fill fills the journals. Cassandra is written directly, so the next start finds no snapshots. The embedded store is filled by a storm.
-func (c *restartCommand) fill(ctx context.Context, st *stage, report *measure.Report, table *measure.Table, out *output) error {
+func (c *restartCommand) fill(ctx context.Context, srv *server, report *measure.Report, table *measure.Table, out *output) error {
 	if c.Store == storeCassandra {
-		return c.fillCassandra(ctx, st, report, table, out)
+		return c.fillCassandra(ctx, srv, report, table, out)
 	}
-	flags := quietStorm(c.Seed, fillWait)
+	flags := lightStorm(c.Seed, fillTimeout)
 	flags.Users, flags.ClosedLoop = fillUsers, true
-	run, err := flags.storm(ctx, st, stormExtras{name: "fill", beside: endAfter(c.Placements)})
+	run, err := flags.storm(ctx, srv, stormOptions{name: "fill", background: endAfter(c.Placements)})
 	if err != nil {
 		return fmt.Errorf("fill the journals: %w", err)
 	}
@@ -198,7 +198,7 @@ func endAfter(n int64) func(context.Context, *load.Storm) error {
 	return func(ctx context.Context, s *load.Storm) error {
 		defer s.EndEarly()
 		for s.Accepted() < n {
-			if err := pause(ctx, fillPollEvery); err != nil {
+			if err := sleep(ctx, fillPollEvery); err != nil {
 				return err
 			}
 		}
@@ -206,49 +206,49 @@ func endAfter(n int64) func(context.Context, *load.Storm) error {
 	}
 }
 
-func (c *restartCommand) fillCassandra(ctx context.Context, st *stage, report *measure.Report, table *measure.Table, out *output) error {
-	if err := st.node.StopAll(); err != nil {
+func (c *restartCommand) fillCassandra(ctx context.Context, srv *server, report *measure.Report, table *measure.Table, out *output) error {
+	if err := srv.node.StopAll(); err != nil {
 		return err
 	}
 	begin := time.Now()
 	err := fill.Cassandra(ctx, fill.Config{
-		Hosts: c.CassandraHosts, Keyspace: c.Keyspace, Width: st.settings.Width, Height: st.settings.Height, Colours: openColours(st),
-		Placements: c.Placements, Seed: c.Seed, Progress: func(done, total int64) { out.say("filling the journals: %d of %d placements", done, total) },
+		Hosts: c.CassandraHosts, Keyspace: c.Keyspace, Width: srv.settings.Width, Height: srv.settings.Height, Colours: openColours(srv),
+		Placements: c.Placements, Seed: c.Seed, Progress: func(done, total int64) { out.logf("filling the journals: %d of %d placements", done, total) },
 	})
 	if err != nil {
 		return err
 	}
-	out.say("filled within %v", time.Since(begin).Round(time.Second))
-	r, boards, err := st.start(ctx)
+	out.logf("filled within %v", time.Since(begin).Round(time.Second))
+	r, boards, err := srv.start(ctx)
 	if err != nil {
 		return err
 	}
 	table.Add(afterFill, measure.Millis(r.ready), measure.Millis(r.complete))
-	for _, one := range boards {
-		on := int64(0)
-		for _, chunk := range one {
-			on += int64(chunk.Sequence)
+	for _, fetched := range boards {
+		placements := int64(0)
+		for _, chunk := range fetched {
+			placements += int64(chunk.Sequence)
 		}
-		report.AddChecks(measure.Zero("placements missing on a board after the fill", int(c.Placements-on), ""))
+		report.AddChecks(measure.Zero("placements missing on a board after the fill", int(c.Placements-placements), ""))
 	}
 	return nil
 }
 
 // killInAStorm kills all nodes while users place, starts them again, and lets the storm end.
-func (c *restartCommand) killInAStorm(ctx context.Context, st *stage, name string) (*stormRun, restarted, error) {
-	flags := quietStorm(c.Seed, killDuration)
+func (c *restartCommand) killInAStorm(ctx context.Context, srv *server, name string) (*stormRun, restartResult, error) {
+	flags := lightStorm(c.Seed, killDuration)
 	flags.Users, flags.ClosedLoop = killUsers, true
-	var back restarted
-	run, err := flags.storm(ctx, st, stormExtras{name: name, beside: func(ctx context.Context, _ *load.Storm) error {
-		if err := errors.Join(pause(ctx, killAfter), st.node.KillAll()); err != nil {
+	var result restartResult
+	run, err := flags.storm(ctx, srv, stormOptions{name: name, background: func(ctx context.Context, _ *load.Storm) error {
+		if err := errors.Join(sleep(ctx, killAfter), srv.node.KillAll()); err != nil {
 			return err
 		}
 		var err error
-		back, _, err = st.start(ctx)
+		result, _, err = srv.start(ctx)
 		return err
 	}})
 	if err != nil {
-		return nil, back, fmt.Errorf("kill in a storm: %w", err)
+		return nil, result, fmt.Errorf("kill in a storm: %w", err)
 	}
-	return run, back, nil
+	return run, result, nil
 }

@@ -12,26 +12,26 @@ import (
 // websocketPath is where a node takes sessions.
 const websocketPath = "/api/v1/ws"
 
-// signInsAtOnce is the number of concurrent sign-in requests.
-const signInsAtOnce = 32
+// signInWorkers is the number of concurrent sign-in requests.
+const signInWorkers = 32
 
 // openSinks opens sessions that subscribe to the whole board and only count what arrives. With signedIn, each is a different user.
 // Otherwise all are spectators.
-func openSinks(ctx context.Context, st *stage, sessions int, signedIn bool, name string) (*baseline.Sinks, error) {
-	config, err := sinkConfig(ctx, st, sessions, signedIn, name)
+func openSinks(ctx context.Context, srv *server, sessions int, signedIn bool, name string) (*baseline.Sinks, error) {
+	config, err := sinkConfig(ctx, srv, sessions, signedIn, name)
 	if err != nil {
 		return nil, err
 	}
-	return baseline.OpenSinks(ctx, config, selfSink...)
+	return baseline.OpenSinks(ctx, config, sinkArgs...)
 }
 
-func sinkConfig(ctx context.Context, st *stage, sessions int, signedIn bool, name string) (config baseline.SinkConfig, err error) {
+func sinkConfig(ctx context.Context, srv *server, sessions int, signedIn bool, name string) (config baseline.SinkConfig, err error) {
 	config = baseline.SinkConfig{
-		Addresses: st.addresses(), Connections: sessions, Path: websocketPath, Protocol: client.Subprotocol,
+		Addresses: srv.addresses(), Connections: sessions, Path: websocketPath, Protocol: client.Subprotocol,
 		Hello: clientFrame(wire.AppendClient(nil, &wire.Subscribe{Whole: true})),
 	}
 	if signedIn {
-		config.Tokens, err = signIn(ctx, st, sessions, name)
+		config.Tokens, err = signIn(ctx, srv, sessions, name)
 	}
 	return config, err
 }
@@ -43,10 +43,10 @@ func clientFrame(message []byte) []byte {
 }
 
 // signIn signs in n users and returns their tokens.
-func signIn(ctx context.Context, st *stage, n int, name string) ([]string, error) {
+func signIn(ctx context.Context, srv *server, n int, name string) ([]string, error) {
 	tokens := make([]string, n)
 	err := forEachUser(n, func(i int) error {
-		api := &client.API{URL: st.url}
+		api := &client.API{URL: srv.url}
 		_, err := api.Login(ctx, fmt.Sprintf("%s-%d", name, i))
 		tokens[i] = api.Token()
 		return err

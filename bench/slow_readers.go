@@ -14,7 +14,7 @@ import (
 const slowRatioMax = 1.5
 
 type slowReadersCommand struct {
-	targetOwnFlags
+	binaryFlag
 	resultsFlag
 	Readers  int           `help:"Sessions that mirror the whole board." default:"400"`
 	Stopped  int           `help:"How many of them stop reading." default:"4"`
@@ -31,27 +31,27 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 			c.Stopped, c.Duration, c.Pairs, c.Readers))
 	}
 	out.results = c.Results
-	st, err := c.open(ctx, boardSide, boardSide, 0)
+	srv, err := c.open(ctx, boardSide, boardSide, 0)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("%d readers, %d of them stopped for %v in every second run; latency is measured at the others", c.Readers, c.Stopped, c.Duration))
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("%d readers, %d of them stopped for %v in every second run; latency is measured at the others", c.Readers, c.Stopped, c.Duration))
 	table := report.AddTable("arrival at healthy readers, from the send", measure.SummaryColumns("run", "disconnects", "repaired chunks"))
 	var ratios []float64
 	var checks [][]measure.Check
-	cut := 0
+	disconnects := 0
 	for pair := range c.Pairs {
 		var p99 [2]time.Duration
 		for i, label := range []string{"all reading", "some stopped"} {
 			stopped := i == 1
-			run, losses, err := c.run(ctx, st, pair, stopped)
+			run, losses, err := c.run(ctx, srv, pair, stopped)
 			if err != nil {
 				return err
 			}
 			table.AddSummary(fmt.Sprintf("%d, %s", pair+1, label), run.fanout, losses, run.listeners.Repairs)
 			p99[i] = run.fanout.P99
-			cut += int(losses)
+			disconnects += int(losses)
 			checks = append(checks, run.checks)
 		}
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
@@ -59,7 +59,7 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 	report.Figures["slowReadersP99Ratio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(
-		measure.Zero(fmt.Sprintf("readers disconnected within %v", c.Duration), cut, ""),
+		measure.Zero(fmt.Sprintf("readers disconnected within %v", c.Duration), disconnects, ""),
 		measure.AtMost(fmt.Sprintf("p99 of healthy readers: with stopped readers / without, median of %d pairs", c.Pairs),
 			measure.Median(ratios), slowRatioMax, "%.3f"))
 	return out.finish(report)
@@ -67,13 +67,13 @@ func (c *slowReadersCommand) Run(ctx context.Context, out *output) (err error) {
 
 // run runs one storm. With stopped, some readers stall for the measured time. Listener 0 never stalls, because the checks use the
 // placements that it sees. All boards must be equal after the readers resume.
-func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopped bool) (run *stormRun, losses uint64, err error) {
-	flags := quietStorm(c.Seed+uint64(pair), c.Duration)
+func (c *slowReadersCommand) run(ctx context.Context, srv *server, pair int, stopped bool) (run *stormRun, losses uint64, err error) {
+	flags := lightStorm(c.Seed+uint64(pair), c.Duration)
 	flags.Rate, flags.Users, flags.Listeners = c.Rate, c.Users, c.Readers
 	slow := func(listener int) bool { return listener >= 1 && listener <= c.Stopped }
 	var stall load.Stall
 	defer stall.Resume()
-	extras := stormExtras{
+	options := stormOptions{
 		name:    fmt.Sprintf("slow%d-%v", pair, stopped),
 		healthy: func(listener int) bool { return !slow(listener) },
 		dial: func(listener int) load.DialFunc {
@@ -82,7 +82,7 @@ func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopp
 			}
 			return nil
 		},
-		beside: func(ctx context.Context, s *load.Storm) error {
+		background: func(ctx context.Context, s *load.Storm) error {
 			if !stopped {
 				return nil
 			}
@@ -97,6 +97,6 @@ func (c *slowReadersCommand) run(ctx context.Context, st *stage, pair int, stopp
 			stall.Resume()
 		},
 	}
-	run, err = flags.storm(ctx, st, extras)
+	run, err = flags.storm(ctx, srv, options)
 	return run, losses, err
 }

@@ -21,7 +21,7 @@ type targetFlags struct {
 	Shared  bool   `help:"Other people use the board too, so do not count unexpected placements as errors."`
 	Placed  string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
 	DataDir string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
-	cassandraFlags
+	storeFlags
 	Cooldown time.Duration `help:"Cooldown of the node that bench starts." default:"50ms"`
 	Width    int           `help:"Width of its board, in tiles." default:"1000"`
 	Height   int           `help:"Height of its board, in tiles." default:"1000"`
@@ -29,8 +29,8 @@ type targetFlags struct {
 	edges int // to start with the node
 }
 
-// cassandraFlags choose the store of the nodes that bench starts.
-type cassandraFlags struct {
+// storeFlags choose the store of the nodes that bench starts.
+type storeFlags struct {
 	Store          string   `help:"Store of the node that bench starts." enum:"pebble,cassandra,mem" default:"pebble"`
 	CassandraHosts []string `help:"With --store=cassandra: its nodes, as host or host:port." default:"127.0.0.1"`
 	Keyspace       string   `help:"With --store=cassandra: the keyspace, which must not hold a board yet." default:"placed_bench"`
@@ -39,23 +39,23 @@ type cassandraFlags struct {
 
 const storeCassandra = "cassandra"
 
-// stage is the server under test: one or more nodes that share a board.
-type stage struct {
-	url      string
-	api      *client.API
-	settings board.Settings
-	node     *target.Node   // nil with --url
-	front    []*target.Node // the started nodes that accept sessions
-	admin    *client.Admin  // nil with --url, unless --admin is set
-	sole     bool           // nobody else places
+// server is the server under test: one or more nodes that share a board.
+type server struct {
+	url       string
+	api       *client.API
+	settings  board.Settings
+	node      *target.Node   // nil with --url
+	frontends []*target.Node // the started nodes that accept sessions
+	admin     *client.Admin  // nil with --url, unless --admin is set
+	exclusive bool           // nobody else places
 }
 
 // open starts the server, or connects to --url.
-func (f *targetFlags) open(ctx context.Context) (*stage, error) {
+func (f *targetFlags) open(ctx context.Context) (*server, error) {
 	if f.Nodes > 1 && (f.Store != storeCassandra || f.URL != "") {
 		return nil, usageError(errors.New("--nodes needs --store cassandra, and cannot be combined with --url"))
 	}
-	st := &stage{url: f.URL, sole: !f.Shared}
+	srv := &server{url: f.URL, exclusive: !f.Shared}
 	if f.URL == "" {
 		node, err := target.Start(ctx, target.Options{
 			Binary: f.Placed, DataDir: f.DataDir, Store: f.Store, CassandraHosts: f.CassandraHosts, Keyspace: f.Keyspace,
@@ -64,90 +64,90 @@ func (f *targetFlags) open(ctx context.Context) (*stage, error) {
 		if err != nil {
 			return nil, err
 		}
-		st.node, st.url, st.front = node, node.URL, node.Nodes()
+		srv.node, srv.url, srv.frontends = node, node.URL, node.Nodes()
 		if f.edges > 0 {
-			st.front = st.front[1:]
+			srv.frontends = srv.frontends[1:]
 		}
-		if st.admin, err = node.Admin(); err != nil {
-			return nil, errors.Join(err, st.close())
+		if srv.admin, err = node.Admin(); err != nil {
+			return nil, errors.Join(err, srv.close())
 		}
 	} else if f.Admin != "" {
-		st.admin = &client.Admin{URL: f.Admin, Token: os.Getenv("PLACED_ADMIN_TOKEN"), By: "bench"}
+		srv.admin = &client.Admin{URL: f.Admin, Token: os.Getenv("PLACED_ADMIN_TOKEN"), By: "bench"}
 	}
-	st.api = &client.API{URL: st.url}
-	config, err := st.api.Config(ctx)
+	srv.api = &client.API{URL: srv.url}
+	config, err := srv.api.Config(ctx)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("read the settings of %s: %w", st.url, err), st.close())
+		return nil, errors.Join(fmt.Errorf("read the settings of %s: %w", srv.url, err), srv.close())
 	}
-	st.settings = config.Settings
-	return st, nil
+	srv.settings = config.Settings
+	return srv, nil
 }
 
-func (st *stage) close() error {
-	if st.node == nil {
+func (srv *server) close() error {
+	if srv.node == nil {
 		return nil
 	}
-	return st.node.Close()
+	return srv.node.Close()
 }
 
-// note says what is measured, for the report's header.
-func (st *stage) note() string {
-	whose := "at " + st.url
-	if st.node != nil {
-		whose = "started by bench at " + st.url
+// describe says what is measured, for the report's header.
+func (srv *server) describe() string {
+	where := "at " + srv.url
+	if srv.node != nil {
+		where = "started by bench at " + srv.url
 	}
-	return fmt.Sprintf("node %s, board %dx%d, cooldown %v", whose, st.settings.Width, st.settings.Height, st.cooldown())
+	return fmt.Sprintf("node %s, board %dx%d, cooldown %v", where, srv.settings.Width, srv.settings.Height, srv.cooldown())
 }
 
-func (st *stage) cooldown() time.Duration {
-	return time.Duration(st.settings.CooldownMs) * time.Millisecond
+func (srv *server) cooldown() time.Duration {
+	return time.Duration(srv.settings.CooldownMs) * time.Millisecond
 }
 
 // urls returns the URLs of the nodes that take sessions.
-func (st *stage) urls() []string {
-	if st.node == nil {
-		return []string{st.url}
+func (srv *server) urls() []string {
+	if srv.node == nil {
+		return []string{srv.url}
 	}
 	var urls []string
-	for _, n := range st.front {
+	for _, n := range srv.frontends {
 		urls = append(urls, n.URL)
 	}
 	return urls
 }
 
 // addresses returns host:port of the started nodes that accept sessions.
-func (st *stage) addresses() []string {
+func (srv *server) addresses() []string {
 	var addresses []string
-	for _, n := range st.front {
+	for _, n := range srv.frontends {
 		addresses = append(addresses, strings.TrimPrefix(n.URL, "http://"))
 	}
 	return addresses
 }
 
 // cpu returns the CPU time that all nodes have used so far, or 0 with --url.
-func (st *stage) cpu() time.Duration {
-	if st.node == nil {
+func (srv *server) cpu() time.Duration {
+	if srv.node == nil {
 		return 0
 	}
 	total := time.Duration(0)
-	for _, n := range st.node.Nodes() {
+	for _, n := range srv.node.Nodes() {
 		used, _ := measure.ProcessCPU(n.PID())
 		total += used
 	}
 	return total
 }
 
-const verifyWait = 10 * time.Minute
+const verifyTimeout = 10 * time.Minute
 
 // verify has the server verify its journals. It returns one check, or none without access to the admin API.
-func (st *stage) verify(ctx context.Context) []measure.Check {
-	if st.admin == nil {
+func (srv *server) verify(ctx context.Context) []measure.Check {
+	if srv.admin == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, verifyWait)
+	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
 	const name = "violations found by the server's own replay of its journals"
-	report, err := st.admin.Verify(ctx, nil)
+	report, err := srv.admin.Verify(ctx, nil)
 	if err != nil {
 		check := measure.NotMeasured(name, "0", err.Error())
 		check.Invariant = true

@@ -48,30 +48,30 @@ type stormCommand struct {
 const doublersDefaultMax = 20
 
 // plan makes the schedule for a board.
-func (f *stormFlags) plan(st *stage) measure.PlanConfig {
+func (f *stormFlags) plan(srv *server) measure.PlanConfig {
 	doublers := f.Doublers
 	if doublers < 0 {
 		doublers = min(f.Users/100, doublersDefaultMax)
 	}
 	plan := measure.PlanConfig{
 		Seed: f.Seed, Rate: f.Rate, Warmup: f.Warmup, Duration: f.Duration, Users: f.Users,
-		Width: st.settings.Width, Height: st.settings.Height, Colours: openColours(st),
+		Width: srv.settings.Width, Height: srv.settings.Height, Colours: openColours(srv),
 		HotShare: f.HotShare, HotArea: f.HotArea, Doublers: doublers, RetryShare: f.RetryShare,
 	}
 	if f.CooldownAware {
-		plan.Cooldown = st.cooldown()
+		plan.Cooldown = srv.cooldown()
 	}
 	return plan
 }
 
 // openColours returns the number of colours before the first closed one.
-func openColours(st *stage) int {
-	for i, entry := range st.settings.Palette {
+func openColours(srv *server) int {
+	for i, entry := range srv.settings.Palette {
 		if entry.Closed {
 			return i
 		}
 	}
-	return len(st.settings.Palette)
+	return len(srv.settings.Palette)
 }
 
 // filesSpare is how many file descriptors a run needs besides its sessions.
@@ -98,35 +98,35 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Pairs > 0 && c.Report != "" {
 		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
-	acks := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
-	if acks && c.ClosedLoop {
+	ackPairs := c.LatencyLimits && c.Store == storeCassandra && c.URL == ""
+	if ackPairs && c.ClosedLoop {
 		return usageError(errors.New("--latency-limits needs an open loop: leave out --closed-loop"))
 	}
 	out.results, out.page = c.Results, c.Report
-	st, err := c.open(ctx)
+	srv, err := c.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	if err := c.plan(st).Validate(); err != nil && !c.ClosedLoop {
+	defer func() { err = errors.Join(err, srv.close()) }()
+	if err := c.plan(srv).Validate(); err != nil && !c.ClosedLoop {
 		return usageError(err)
 	}
-	if c.Pairs > 0 && !acks {
+	if c.Pairs > 0 && !ackPairs {
 		c.ClosedLoop = true
 	}
-	report := out.start(st.note(), c.note())
+	report := out.start(srv.describe(), c.describe())
 	stopProfile, err := profile(c.CPUProfile)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, stopProfile()) }()
 	switch {
-	case acks:
-		err = c.runAckPairs(ctx, st, report, out)
+	case ackPairs:
+		err = c.runAckPairs(ctx, srv, report, out)
 	case c.Pairs > 0:
-		err = c.runPairs(ctx, st, report, out)
+		err = c.runPairs(ctx, srv, report, out)
 	default:
-		err = c.runOnce(ctx, st, report)
+		err = c.runOnce(ctx, srv, report)
 	}
 	if err != nil {
 		return err
@@ -135,8 +135,8 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 }
 
 // runOnce runs a single storm, without a baseline.
-func (c *stormCommand) runOnce(ctx context.Context, st *stage, report *measure.Report) error {
-	run, err := c.storm(ctx, st, stormExtras{})
+func (c *stormCommand) runOnce(ctx context.Context, srv *server, report *measure.Report) error {
+	run, err := c.storm(ctx, srv, stormOptions{})
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (c *stormCommand) runOnce(ctx context.Context, st *stage, report *measure.R
 			return err
 		}
 	}
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(srv.verify(ctx)...)
 	return nil
 }
 
@@ -170,7 +170,7 @@ func profile(path string) (stop func() error, err error) {
 	}, nil
 }
 
-func (f *stormFlags) note() string {
+func (f *stormFlags) describe() string {
 	kind := fmt.Sprintf("open loop at %g/s", f.Rate)
 	if f.ClosedLoop {
 		kind = "closed loop"
@@ -193,40 +193,40 @@ type stormRun struct {
 	curves    *curves
 }
 
-// settleWait is how long listeners may take to catch up after the last placement.
-const settleWait = 15 * time.Second
+// catchUpTimeout is how long listeners may take to catch up after the last placement.
+const catchUpTimeout = 15 * time.Second
 
-// stormExtras customize a storm. All fields are optional.
-type stormExtras struct {
-	events   *history                                       // replaces the plan's placements
-	name     string                                         // tells the users of several storms on one board apart
-	dial     func(listener int) load.DialFunc               // opens a listener's connection
-	balancer load.Balancer                                  // moves sessions away from a dead node
-	healthy  func(listener int) bool                        // selects the listeners whose latency counts
-	beside   func(ctx context.Context, s *load.Storm) error // runs concurrently; the storm waits for it
-	atEnd    func(*load.Listeners)                          // runs when the last placement is answered
+// stormOptions customize a storm. All fields are optional.
+type stormOptions struct {
+	events     *history                                       // replaces the plan's placements
+	name       string                                         // tells the users of several storms on one board apart
+	dial       func(listener int) load.DialFunc               // opens a listener's connection
+	balancer   load.Balancer                                  // moves sessions away from a dead node
+	healthy    func(listener int) bool                        // selects the listeners whose latency counts
+	background func(ctx context.Context, s *load.Storm) error // runs concurrently; the storm waits for it
+	atEnd      func(*load.Listeners)                          // runs when the last placement is answered
 }
 
 // storm connects users and listeners, sends the load, and checks the answers against the board.
-func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (*stormRun, error) {
-	plan := f.plan(st)
-	before, err := st.api.Board(ctx)
+func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOptions) (*stormRun, error) {
+	plan := f.plan(srv)
+	before, err := srv.api.Board(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("fetch the board: %w", err)
 	}
-	listeners, err := load.Listen(ctx, st.urls(), &st.settings, f.Listeners, load.ListenOptions{Dial: extras.dial, Balancer: extras.balancer})
+	listeners, err := load.Listen(ctx, srv.urls(), &srv.settings, f.Listeners, load.ListenOptions{Dial: options.dial, Balancer: options.balancer})
 	if err != nil {
 		return nil, err
 	}
 	defer listeners.Close()
-	config := load.Config{Plan: plan, Closed: f.ClosedLoop, Cooldown: st.cooldown(), Connections: f.Connections, Wait: measure.PreciseWait}
-	if extras.events != nil {
-		config.Events = extras.events.Events()
+	config := load.Config{Plan: plan, Closed: f.ClosedLoop, Cooldown: srv.cooldown(), Connections: f.Connections, Wait: measure.PreciseWait}
+	if options.events != nil {
+		config.Events = options.events.Events()
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
-	prefix := fmt.Sprintf("bench%s-%x", extras.name, time.Now().UnixNano())
-	sessions, err := load.OpenSessions(ctx, s, st.urls(), load.SessionOptions{Prefix: prefix, Balancer: extras.balancer})
+	prefix := fmt.Sprintf("bench%s-%x", options.name, time.Now().UnixNano())
+	sessions, err := load.OpenSessions(ctx, s, srv.urls(), load.SessionOptions{Prefix: prefix, Balancer: options.balancer})
 	if err != nil {
 		return nil, err
 	}
@@ -238,36 +238,36 @@ func (f *stormFlags) storm(ctx context.Context, st *stage, extras stormExtras) (
 		runtime.GOMAXPROCS(processors + 1)
 		defer runtime.GOMAXPROCS(processors)
 	}
-	if err := run.sendLoad(ctx, st, s, sessions, extras); err != nil {
+	if err := run.sendLoad(ctx, srv, s, sessions, options); err != nil {
 		return nil, err
 	}
-	if extras.atEnd != nil {
-		extras.atEnd(listeners)
+	if options.atEnd != nil {
+		options.atEnd(listeners)
 	}
-	after, divergent, err := listeners.Settle(ctx, st.api, s.Ledger, settleWait)
+	after, divergent, err := listeners.Settle(ctx, srv.api, s.Ledger, catchUpTimeout)
 	if err != nil {
 		return nil, err
 	}
 	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
 	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
-		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: extras.healthy,
+		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: options.healthy,
 		User:     func(user int) bool { return user >= plan.Doublers }, // doublers cause their own delays
 		Timeline: &run.curves.fanout,
 	})
-	evidence := ledger.Evidence{Sole: st.sole, Seen: listeners.Seen()}
+	evidence := ledger.Evidence{Sole: srv.exclusive, Seen: listeners.Seen()}
 	if evidence.Before, err = load.Board(before); err != nil {
 		return nil, err
 	}
 	if evidence.After, err = load.Board(after); err != nil {
 		return nil, err
 	}
-	run.judge(s, evidence, divergent, extras.events)
+	run.check(s, evidence, divergent, options.events)
 	return run, nil
 }
 
 // sendLoad sends the storm's placements. Meanwhile it churns connections, measures CPU time, and runs the command's background task.
-func (r *stormRun) sendLoad(ctx context.Context, st *stage, s *load.Storm, sessions *load.Sessions, extras stormExtras) error {
+func (r *stormRun) sendLoad(ctx context.Context, srv *server, s *load.Storm, sessions *load.Sessions, options stormOptions) error {
 	s.Begin()
 	from := s.Start().Add(r.flags.Warmup)
 	to := from.Add(r.flags.Duration)
@@ -276,10 +276,10 @@ func (r *stormRun) sendLoad(ctx context.Context, st *stage, s *load.Storm, sessi
 	tasks.Go(func() { r.churned, _ = sessions.Churn(churnCtx) })
 	cpuCtx, stopCPU := context.WithCancel(ctx) // outlives s.Run, since the last answer may come before the measured time ends
 	defer stopCPU()
-	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuBetween(cpuCtx, st, from, to) })
+	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuBetween(cpuCtx, srv, from, to) })
 	var backgroundErr error
-	if extras.beside != nil {
-		tasks.Go(func() { backgroundErr = extras.beside(ctx, s) })
+	if options.background != nil {
+		tasks.Go(func() { backgroundErr = options.background(ctx, s) })
 	}
 	err := s.Run(ctx)
 	stopChurn()
@@ -291,8 +291,8 @@ func (r *stormRun) sendLoad(ctx context.Context, st *stage, s *load.Storm, sessi
 	return errors.Join(err, backgroundErr)
 }
 
-// judge sets r.checks.
-func (r *stormRun) judge(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
+// check sets r.checks.
+func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
 	r.checks = s.Ledger.Verdict(evidence)
 	r.checks = append(r.checks,
 		measure.Zero("divergent boards", len(divergent), strings.Join(divergent[:min(len(divergent), 3)], "; ")),
@@ -309,17 +309,17 @@ func (r *stormRun) judge(s *load.Storm, evidence ledger.Evidence, divergent []st
 }
 
 // cpuBetween returns the CPU time that the server and this process use between two times, or zeros if ctx ends first.
-func cpuBetween(ctx context.Context, st *stage, from, to time.Time) (serverCPU, clientCPU time.Duration) {
+func cpuBetween(ctx context.Context, srv *server, from, to time.Time) (serverCPU, clientCPU time.Duration) {
 	if measure.TimerWait(ctx, from) != nil {
 		return 0, 0
 	}
 	clientBefore, _ := measure.ProcessCPU(os.Getpid())
-	serverBefore := st.cpu()
+	serverBefore := srv.cpu()
 	if measure.TimerWait(ctx, to) != nil {
 		return 0, 0
 	}
 	clientAfter, _ := measure.ProcessCPU(os.Getpid())
-	return st.cpu() - serverBefore, clientAfter - clientBefore
+	return srv.cpu() - serverBefore, clientAfter - clientBefore
 }
 
 // report adds the run's figures and tables.
@@ -372,7 +372,7 @@ func (r *stormRun) report(report *measure.Report) {
 // Limits for acknowledgement latency under light load.
 const (
 	ackP50Fsyncs = 2
-	ackP50Spare  = time.Millisecond
+	ackP50Margin = time.Millisecond
 	ackP99Max    = 20 * time.Millisecond
 )
 
@@ -386,14 +386,14 @@ func (c *stormCommand) latencyLimits(ctx context.Context, run *stormRun, report 
 	disk := report.AddTable("disk of "+dir, measure.SummaryColumns("latency"))
 	disk.AddSummary("append and fdatasync", fsync)
 	report.Figures["fsyncP50Ns"] = float64(fsync.P50)
-	disks, err := onDisk(dir)
+	diskCheck, err := checkOnDisk(dir)
 	if err != nil {
 		return err
 	}
 	response := run.latencies.Response.Summary()
-	report.AddChecks(disks,
-		measure.Within(fmt.Sprintf("acknowledgement p50, against %d fsyncs of %v plus %v", ackP50Fsyncs, fsync.P50, ackP50Spare),
-			response.P50, ackP50Fsyncs*fsync.P50+ackP50Spare),
+	report.AddChecks(diskCheck,
+		measure.Within(fmt.Sprintf("acknowledgement p50, against %d fsyncs of %v plus %v", ackP50Fsyncs, fsync.P50, ackP50Margin),
+			response.P50, ackP50Fsyncs*fsync.P50+ackP50Margin),
 		measure.Within("acknowledgement p99", response.P99, ackP99Max))
 	return nil
 }

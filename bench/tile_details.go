@@ -16,12 +16,12 @@ import (
 const (
 	tileReaderP99  = 20 * time.Millisecond
 	tileStormRatio = 1.5
-	tileReadsShort = 0.01 // fraction of the scheduled requests that may stay unsent
+	tileUnsentMax  = 0.01 // fraction of the scheduled requests that may stay unsent
 )
 
 type tileDetailsCommand struct {
 	resultsFlag
-	targetOwnFlags
+	binaryFlag
 	Connections int           `help:"Keep-alive connections for the requests." default:"16"`
 	ReadRate    float64       `help:"Requests per second for random tiles." default:"1000"`
 	Pairs       int           `help:"Pairs of storms (without, then with readers)." default:"5"`
@@ -45,12 +45,12 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 		return err
 	}
 	out.results = c.Results
-	st, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)
+	srv, err := c.open(ctx, boardSide, boardSide, 50*time.Millisecond)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, st.close()) }()
-	report := out.start(st.note(), fmt.Sprintf("storms of %g/s for %v; in every second one %g random tiles/s over %d connections", c.StormRate, c.StormTime, c.ReadRate, c.Connections))
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("storms of %g/s for %v; in every second one %g random tiles/s over %d connections", c.StormRate, c.StormTime, c.ReadRate, c.Connections))
 	acks := report.AddTable("acknowledgements of the storm", measure.SummaryColumns("run"))
 	reads := report.AddTable("tile details during the storm, from the scheduled time", measure.SummaryColumns("pair", "unsent"))
 	var ratios, p99s []float64
@@ -60,7 +60,7 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 		var p99 [2]time.Duration
 		for i, label := range []string{"without readers", "with readers"} {
 			reading := i == 1
-			run, answers, err := c.run(ctx, st, pair, reading)
+			run, result, err := c.run(ctx, srv, pair, reading)
 			if err != nil {
 				return err
 			}
@@ -69,9 +69,9 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 			acks.AddSummary(fmt.Sprintf("%d, %s", pair+1, label), response)
 			checks = append(checks, run.checks)
 			if reading {
-				reads.AddSummary(fmt.Sprint(pair+1), answers.Latency, answers.Unfulfilled)
-				p99s = append(p99s, float64(answers.Latency.P99))
-				count, unsent = count+answers.Latency.Count, unsent+answers.Unfulfilled
+				reads.AddSummary(fmt.Sprint(pair+1), result.Latency, result.Unsent)
+				p99s = append(p99s, float64(result.Latency.P99))
+				count, unsent = count+result.Latency.Count, unsent+result.Unsent
 			}
 		}
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
@@ -80,40 +80,40 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 	report.Figures["tileDetailsStormRatio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(
-		someData("tiles requested", count),
-		measure.AtMost("fraction of scheduled requests never sent", float64(unsent)/float64(max(1, count+unsent)), tileReadsShort, "%.3f"),
+		checkNotEmpty("tiles requested", count),
+		measure.AtMost("fraction of scheduled requests never sent", float64(unsent)/float64(max(1, count+unsent)), tileUnsentMax, "%.3f"),
 		measure.Within(fmt.Sprintf("p99 of tile details during the storm, median of %d", c.Pairs), time.Duration(measure.Median(p99s)), tileReaderP99),
 		measure.AtMost(fmt.Sprintf("acknowledgement p99: with readers / without, median of %d pairs", c.Pairs),
 			measure.Median(ratios), tileStormRatio, "%.3f"))
-	report.AddChecks(st.verify(ctx)...)
+	report.AddChecks(srv.verify(ctx)...)
 	return out.finish(report)
 }
 
 // run runs one storm. With reading, it requests tile details at the same time.
-func (c *tileDetailsCommand) run(ctx context.Context, st *stage, pair int, reading bool) (*stormRun, baseline.HTTPResult, error) {
-	var answers baseline.HTTPResult
-	storm := quietStorm(c.Seed+uint64(pair), c.StormTime)
+func (c *tileDetailsCommand) run(ctx context.Context, srv *server, pair int, reading bool) (*stormRun, baseline.HTTPResult, error) {
+	var result baseline.HTTPResult
+	storm := lightStorm(c.Seed+uint64(pair), c.StormTime)
 	storm.Rate, storm.Users, storm.CooldownAware = c.StormRate, int(c.StormRate/2), true
-	extras := stormExtras{name: fmt.Sprintf("tiles%d-%v", pair, reading)}
+	options := stormOptions{name: fmt.Sprintf("tiles%d-%v", pair, reading)}
 	if reading {
-		extras.beside = func(ctx context.Context, _ *load.Storm) error {
+		options.background = func(ctx context.Context, _ *load.Storm) error {
 			var err error
-			answers, err = baseline.HTTPLoop(ctx, c.loop(st, uint64(pair), storm.Warmup))
+			result, err = baseline.HTTPLoop(ctx, c.httpConfig(srv, uint64(pair), storm.Warmup))
 			return err
 		}
 	}
-	run, err := storm.storm(ctx, st, extras)
-	return run, answers, err
+	run, err := storm.storm(ctx, srv, options)
+	return run, result, err
 }
 
-// loop returns the HTTP load that requests random tiles.
-func (c *tileDetailsCommand) loop(st *stage, pair uint64, warmup time.Duration) baseline.HTTPConfig {
+// httpConfig returns the HTTP load that requests random tiles.
+func (c *tileDetailsCommand) httpConfig(srv *server, pair uint64, warmup time.Duration) baseline.HTTPConfig {
 	return baseline.HTTPConfig{
-		Address: st.addresses()[0], Path: "/api/v1/tiles/X/Y", Status: 200, Connections: c.Connections, Warmup: warmup, Duration: c.StormTime, PID: st.node.PID(),
+		Address: srv.addresses()[0], Path: "/api/v1/tiles/X/Y", Status: 200, Connections: c.Connections, Warmup: warmup, Duration: c.StormTime, PID: srv.node.PID(),
 		Every: time.Duration(float64(time.Second) / c.ReadRate),
 		PathOf: func(request int64) string {
 			r := rand.New(rand.NewPCG(c.Seed<<32+pair, uint64(request)))
-			return fmt.Sprintf("/api/v1/tiles/%d/%d", r.IntN(st.settings.Width), r.IntN(st.settings.Height))
+			return fmt.Sprintf("/api/v1/tiles/%d/%d", r.IntN(srv.settings.Width), r.IntN(srv.settings.Height))
 		},
 	}
 }

@@ -28,7 +28,7 @@ const (
 
 // Settings of the echo baseline.
 const (
-	echoDialWait    = 10 * time.Second
+	echoTimeout     = 10 * time.Second
 	echoDialers     = 32 // connections opened at a time
 	echoReadBuffer  = 512
 	echoWriteBuffer = 512
@@ -56,22 +56,22 @@ type echoReady struct {
 	Address string `json:"address"`
 }
 
-// EchoTalk defines the messages that an echo server sends.
-type EchoTalk struct {
+// EchoProtocol defines the messages that an echo server sends.
+type EchoProtocol struct {
 	Hello []byte // sent first on every connection; nil for nothing
 	// Answer returns the reply to a message. It may reuse buffer, which holds the previous reply and is nil at first.
-	Answer func(before, message []byte) []byte
+	Answer func(buffer, message []byte) []byte
 }
 
-// SameAnswer answers every message with answerBytes bytes.
-func SameAnswer(answerBytes int) EchoTalk {
+// FixedAnswer answers every message with answerBytes bytes.
+func FixedAnswer(answerBytes int) EchoProtocol {
 	answer := bytes.Repeat([]byte{1}, answerBytes)
-	return EchoTalk{Answer: func([]byte, []byte) []byte { return answer }}
+	return EchoProtocol{Answer: func([]byte, []byte) []byte { return answer }}
 }
 
 // ServeEcho implements the hidden command `bench echo-server`. It prints its address to out as JSON, and answers every message until
 // in is closed.
-func ServeEcho(in io.Reader, out io.Writer, talk EchoTalk) error {
+func ServeEcho(in io.Reader, out io.Writer, protocol EchoProtocol) error {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return fmt.Errorf("echo server: %w", err)
@@ -83,7 +83,7 @@ func ServeEcho(in io.Reader, out io.Writer, talk EchoTalk) error {
 			return // Upgrade has answered
 		}
 		defer conn.Close()
-		if talk.Hello != nil && conn.WriteMessage(websocket.BinaryMessage, talk.Hello) != nil {
+		if protocol.Hello != nil && conn.WriteMessage(websocket.BinaryMessage, protocol.Hello) != nil {
 			return
 		}
 		var answer []byte
@@ -92,7 +92,7 @@ func ServeEcho(in io.Reader, out io.Writer, talk EchoTalk) error {
 			if err != nil {
 				return
 			}
-			answer = talk.Answer(answer, message)
+			answer = protocol.Answer(answer, message)
 			if err := conn.WriteMessage(websocket.BinaryMessage, answer); err != nil {
 				return
 			}
@@ -118,9 +118,9 @@ func StartEcho(ctx context.Context, serverArgs ...string) (server *measure.Child
 		return nil, "", err
 	}
 	var ready echoReady
-	readyCtx, cancel := context.WithTimeout(ctx, echoDialWait)
+	readyCtx, cancel := context.WithTimeout(ctx, echoTimeout)
 	defer cancel()
-	if err := server.Ask(readyCtx, nil, &ready); err != nil {
+	if err := server.Call(readyCtx, nil, &ready); err != nil {
 		return nil, "", errors.Join(fmt.Errorf("start echo server: %w", err), server.Close())
 	}
 	return server, ready.Address, nil
@@ -171,7 +171,7 @@ func Echo(ctx context.Context, config EchoConfig, serverArgs ...string) (EchoRes
 }
 
 func dialEcho(ctx context.Context, address string, sessions int) ([]*websocket.Conn, error) {
-	dialer := websocket.Dialer{ReadBufferSize: echoReadBuffer, WriteBufferSize: echoWriteBuffer, HandshakeTimeout: echoDialWait}
+	dialer := websocket.Dialer{ReadBufferSize: echoReadBuffer, WriteBufferSize: echoWriteBuffer, HandshakeTimeout: echoTimeout}
 	conns := make([]*websocket.Conn, sessions)
 	errs := make([]error, echoDialers)
 	var workers sync.WaitGroup
@@ -200,7 +200,7 @@ type echoLoop struct {
 
 func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
 	// One deadline covers all messages, since the loop ends well before it.
-	_ = conn.SetReadDeadline(l.end.Add(echoDialWait))
+	_ = conn.SetReadDeadline(l.end.Add(echoTimeout))
 	for sent := time.Now(); sent.Before(l.end) && ctx.Err() == nil; {
 		if err := conn.WriteMessage(websocket.BinaryMessage, l.message); err != nil {
 			l.failures.Add(1)

@@ -81,7 +81,7 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 			}
 		}
 		want += int64(sent.Sent) * int64(len(frame))
-		arriveCtx, cancel := context.WithTimeout(ctx, fanoutArriveWait)
+		arriveCtx, cancel := context.WithTimeout(ctx, deliveryTimeout)
 		err := sinks.awaitBytes(arriveCtx, want)
 		cancel()
 		if err != nil {
@@ -99,4 +99,4 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 	return result, nil
 }
 
-const fanoutArriveWait = 20 * time.Second
+const deliveryTimeout = 20 * time.Second

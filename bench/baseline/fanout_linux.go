@@ -23,8 +23,8 @@ type RawFanout struct {
 	conns    []int
 }
 
-// ListenRaw listens on a free port of 127.0.0.1.
-func ListenRaw() (*RawFanout, error) {
+// listenRaw listens on a free port of 127.0.0.1.
+func listenRaw() (*RawFanout, error) {
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, fmt.Errorf("raw fan-out: %w", err)
@@ -118,7 +118,7 @@ func (f *RawFanout) Close() {
 
 // OpenRawFanout listens, starts the sinks and accepts all their connections.
 func OpenRawFanout(ctx context.Context, connections int, sinkArgs ...string) (*RawFanout, *Sinks, error) {
-	fanout, err := ListenRaw()
+	fanout, err := listenRaw()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -39,7 +39,7 @@ func TestFanoutSpreadsItsConnectionsOverAddresses(t *testing.T) {
 	}
 }
 
-func TestBurstCountsWhatASocketRefuses(t *testing.T) {
+func TestBurstCountsFullSockets(t *testing.T) {
 	fanout, sinks, err := OpenRawFanout(t.Context(), 2, helperSink)
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,7 @@ func serverFrame(opcode byte, payload []byte) []byte {
 	return append(frame, payload...)
 }
 
-func TestFrameCounterCountsHoweverTheStreamIsCut(t *testing.T) {
+func TestFrameCounterHandlesSplitReads(t *testing.T) {
 	payload := func(n int, first byte) []byte {
 		p := make([]byte, n)
 		if n > 0 {

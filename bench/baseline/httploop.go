@@ -20,7 +20,7 @@ import (
 // Buffers and waits of the raw HTTP loop.
 const (
 	httpReadBuffer = 256 << 10 // a whole board takes few reads
-	httpWait       = 20 * time.Second
+	httpTimeout    = 20 * time.Second
 )
 
 // HTTPConfig describes a loop of GET requests over keep-alive connections.
@@ -44,10 +44,10 @@ func (c *HTTPConfig) request(path string) []byte {
 
 // HTTPResult is the result of HTTPLoop.
 type HTTPResult struct {
-	CPU         time.Duration   // of the serving process per request, user and system; 0 where it cannot be read
-	Latency     measure.Summary // of one request
-	BodyBytes   int64           // of one response
-	Unfulfilled int64           // open loop: requests that were due and never sent
+	CPU       time.Duration   // of the serving process per request, user and system; 0 where it cannot be read
+	Latency   measure.Summary // of one request
+	BodyBytes int64           // of one response
+	Unsent    int64           // open loop: requests that were due and never sent
 }
 
 // PerCore is how many requests one second of CPU time serves.
@@ -85,7 +85,7 @@ func HTTPLoop(ctx context.Context, config HTTPConfig) (HTTPResult, error) {
 		result.CPU = (after - before) / time.Duration(counted)
 	}
 	if config.Every > 0 {
-		result.Unfulfilled = max(0, int64((config.Warmup+config.Duration)/config.Every)-loop.due.Load())
+		result.Unsent = max(0, int64((config.Warmup+config.Duration)/config.Every)-loop.nextNumber.Load())
 	}
 	return result, nil
 }
@@ -97,16 +97,16 @@ type httpLoop struct {
 	latency                 *measure.Recorder
 	answered                atomic.Int64
 	bodyBytes               atomic.Int64
-	due                     atomic.Int64 // number of the next request
+	nextNumber              atomic.Int64 // number of the next request
 }
 
 func (l *httpLoop) run(ctx context.Context, worker int) error {
-	conn, err := net.DialTimeout("tcp", l.config.Address, httpWait)
+	conn, err := net.DialTimeout("tcp", l.config.Address, httpTimeout)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(l.end.Add(httpWait)) // covers all requests, since the loop ends well before it
+	_ = conn.SetDeadline(l.end.Add(httpTimeout)) // covers all requests, since the loop ends well before it
 	in := bufio.NewReaderSize(conn, httpReadBuffer)
 	for ctx.Err() == nil {
 		sent, number, ok := l.next(ctx)
@@ -120,15 +120,15 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 		if _, err := conn.Write(request); err != nil {
 			return err
 		}
-		answer, err := ReadHTTPAnswer(in)
+		response, err := readHTTPResponse(in)
 		if err != nil {
 			return err
 		}
-		if answer.Status != l.config.Status {
-			return fmt.Errorf("status %d instead of %d", answer.Status, l.config.Status)
+		if response.Status != l.config.Status {
+			return fmt.Errorf("status %d instead of %d", response.Status, l.config.Status)
 		}
 		l.answered.Add(1)
-		l.bodyBytes.Store(answer.BodyBytes)
+		l.bodyBytes.Store(response.BodyBytes)
 		if now := time.Now(); !sent.Before(l.measureFrom) && now.Before(l.end) {
 			l.latency.Record(worker, now.Sub(sent))
 		}
@@ -139,7 +139,7 @@ func (l *httpLoop) run(ctx context.Context, worker int) error {
 // next returns the start time and number of the next request, or false when the run is over. In an open loop, it waits until that time.
 func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok bool) {
 	now := time.Now()
-	number = l.due.Add(1) - 1
+	number = l.nextNumber.Add(1) - 1
 	if l.config.Every <= 0 {
 		return now, number, now.Before(l.end)
 	}
@@ -150,8 +150,8 @@ func (l *httpLoop) next(ctx context.Context) (sent time.Time, number int64, ok b
 	return at, number, measure.TimerWait(ctx, at) == nil
 }
 
-// HTTPAnswer holds the parts of a response that the benchmarks use.
-type HTTPAnswer struct {
+// HTTPResponse holds the parts of a response that the benchmarks use.
+type HTTPResponse struct {
 	Status    int
 	ETag      string
 	BodyBytes int64
@@ -159,24 +159,24 @@ type HTTPAnswer struct {
 
 var errNoLength = errors.New("the response has no Content-Length")
 
-// ReadHTTPAnswer reads one response and discards its body.
-func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
+// readHTTPResponse reads one response and discards its body.
+func readHTTPResponse(in *bufio.Reader) (HTTPResponse, error) {
 	line, err := in.ReadSlice('\n')
 	if err != nil {
-		return HTTPAnswer{}, err
+		return HTTPResponse{}, err
 	}
-	var answer HTTPAnswer
+	var response HTTPResponse
 	if len(line) < len("HTTP/1.1 200") || !bytes.HasPrefix(line, []byte("HTTP/1.1 ")) {
-		return answer, fmt.Errorf("invalid status line %q", line)
+		return response, fmt.Errorf("invalid status line %q", line)
 	}
-	if answer.Status, err = strconv.Atoi(string(line[9:12])); err != nil {
-		return answer, fmt.Errorf("invalid status line %q", line)
+	if response.Status, err = strconv.Atoi(string(line[9:12])); err != nil {
+		return response, fmt.Errorf("invalid status line %q", line)
 	}
 	length := int64(-1)
 	for {
 		line, err := in.ReadSlice('\n')
 		if err != nil {
-			return answer, err
+			return response, err
 		}
 		line = bytes.TrimRight(line, "\r\n")
 		if len(line) == 0 {
@@ -187,42 +187,42 @@ func ReadHTTPAnswer(in *bufio.Reader) (HTTPAnswer, error) {
 		switch {
 		case bytes.EqualFold(name, []byte("Content-Length")):
 			if length, err = strconv.ParseInt(string(value), 10, 64); err != nil {
-				return answer, fmt.Errorf("length %q: %w", value, err)
+				return response, fmt.Errorf("length %q: %w", value, err)
 			}
 		case bytes.EqualFold(name, []byte("ETag")):
-			answer.ETag = string(value)
+			response.ETag = string(value)
 		}
 	}
-	if answer.Status == 304 {
-		return answer, nil
+	if response.Status == 304 {
+		return response, nil
 	}
 	if length < 0 {
-		return answer, errNoLength
+		return response, errNoLength
 	}
-	answer.BodyBytes = length
+	response.BodyBytes = length
 	_, err = in.Discard(int(length))
-	return answer, err
+	return response, err
 }
 
-// AskHTTP sends one request on a new connection. It writes the body to out, unless out is nil.
-func AskHTTP(config HTTPConfig, out io.Writer) (HTTPAnswer, error) {
-	conn, err := net.DialTimeout("tcp", config.Address, httpWait)
+// GetHTTP sends one request on a new connection. It writes the body to out, unless out is nil.
+func GetHTTP(config HTTPConfig, out io.Writer) (HTTPResponse, error) {
+	conn, err := net.DialTimeout("tcp", config.Address, httpTimeout)
 	if err != nil {
-		return HTTPAnswer{}, err
+		return HTTPResponse{}, err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(httpWait))
+	_ = conn.SetDeadline(time.Now().Add(httpTimeout))
 	config.Header = append([]string{"Connection: close"}, config.Header...)
 	if _, err := conn.Write(config.request(config.Path)); err != nil {
-		return HTTPAnswer{}, err
+		return HTTPResponse{}, err
 	}
 	raw, err := io.ReadAll(conn)
 	if err != nil {
-		return HTTPAnswer{}, err
+		return HTTPResponse{}, err
 	}
-	answer, err := ReadHTTPAnswer(bufio.NewReader(bytes.NewReader(raw)))
+	response, err := readHTTPResponse(bufio.NewReader(bytes.NewReader(raw)))
 	if err == nil && out != nil {
-		_, err = out.Write(raw[int64(len(raw))-answer.BodyBytes:])
+		_, err = out.Write(raw[int64(len(raw))-response.BodyBytes:])
 	}
-	return answer, err
+	return response, err
 }

@@ -69,7 +69,7 @@ func StartNginx(ctx context.Context, binary, files string) (*Nginx, error) {
 	if n.child, err = measure.StartChild(exec.Command(binary, "-p", dir, "-e", "stderr", "-c", config)); err != nil {
 		return fail(err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, httpWait)
+	ctx, cancel := context.WithTimeout(ctx, httpTimeout)
 	defer cancel()
 	for {
 		if conn, err := net.Dial("tcp", n.Address); err == nil {

@@ -69,12 +69,12 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 		if len(config.Tokens) > 0 {
 			part.Tokens = config.Tokens[first:][:part.Connections]
 		}
-		if err := child.Ask(ctx, part, nil); err != nil {
+		if err := child.Call(ctx, part, nil); err != nil {
 			_ = s.Close()
 			return nil, fmt.Errorf("start sink: %w", err)
 		}
 	}
-	stats, err := s.ask(ctx, nil)
+	stats, err := s.call(ctx, nil)
 	if err == nil && stats.Connected != config.Connections {
 		err = fmt.Errorf("%d of %d sockets connected", stats.Connected, config.Connections)
 	}
@@ -87,27 +87,27 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 
 // Stats returns the sum over all sinks.
 func (s *Sinks) Stats(ctx context.Context) (SinkStats, error) {
-	return s.ask(ctx, sinkCommand{Do: "stats"})
+	return s.call(ctx, sinkCommand{Do: "stats"})
 }
 
 // StopReading stops reading the first count sockets of each process, so that their receive buffers fill up.
 func (s *Sinks) StopReading(ctx context.Context, count int) error {
-	_, err := s.ask(ctx, sinkCommand{Do: "stop", Count: count})
+	_, err := s.call(ctx, sinkCommand{Do: "stop", Count: count})
 	return err
 }
 
 // ResumeReading ends StopReading for all sockets.
 func (s *Sinks) ResumeReading(ctx context.Context) error {
-	_, err := s.ask(ctx, sinkCommand{Do: "resume", Count: sinkSocketsMax})
+	_, err := s.call(ctx, sinkCommand{Do: "resume", Count: sinkSocketsMax})
 	return err
 }
 
-func (s *Sinks) ask(ctx context.Context, question any) (SinkStats, error) {
+func (s *Sinks) call(ctx context.Context, request any) (SinkStats, error) {
 	parts := make([]SinkStats, len(s.children))
 	errs := make([]error, len(s.children))
 	var waits sync.WaitGroup
 	for i, child := range s.children {
-		waits.Go(func() { errs[i] = child.Ask(ctx, question, &parts[i]) })
+		waits.Go(func() { errs[i] = child.Call(ctx, request, &parts[i]) })
 	}
 	waits.Wait()
 	var all SinkStats

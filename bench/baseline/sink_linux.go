@@ -59,7 +59,7 @@ func RunSink(in *os.File, out io.Writer) error {
 	if err := s.connectAll(); err != nil {
 		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
 	}
-	if err := s.obey(sinkCommand{Do: "stats"}, out); err != nil {
+	if err := s.handle(sinkCommand{Do: "stats"}, out); err != nil {
 		return err
 	}
 	input := int32(in.Fd())
@@ -93,7 +93,7 @@ func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 			if err := json.Unmarshal(line, &command); err != nil {
 				return fmt.Errorf("sink: command %q: %w", line, err)
 			}
-			if err := s.obey(command, out); err != nil {
+			if err := s.handle(command, out); err != nil {
 				return err
 			}
 		}
@@ -103,13 +103,13 @@ func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 	}
 }
 
-func (s *sink) obey(command sinkCommand, out io.Writer) error {
+func (s *sink) handle(command sinkCommand, out io.Writer) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	events := uint32(unix.EPOLLIN)
 	switch command.Do {
 	case "stats":
-		return s.answer(out)
+		return s.writeStats(out)
 	case "stop":
 		events = 0
 	case "resume":
@@ -123,10 +123,10 @@ func (s *sink) obey(command sinkCommand, out io.Writer) error {
 			}
 		}
 	}
-	return s.answer(out)
+	return s.writeStats(out)
 }
 
-func (s *sink) answer(out io.Writer) error {
+func (s *sink) writeStats(out io.Writer) error {
 	return json.NewEncoder(out).Encode(SinkStats{Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes, Deliveries: s.deliveries})
 }
 

@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	childEndWait     = 20 * time.Second // then a child that was told to exit is killed
+	childExitTimeout = 20 * time.Second // then a child that was told to exit is killed
 	childLineBytes   = 1 << 20          // longest line of output
-	childAnswerQueue = 16               // unread lines; more are dropped
+	childLineQueue   = 16               // unread lines; more are dropped
 )
 
 // Child is a helper process: a copy of this binary, or a server. A copy exits when its standard input closes, so it never outlives
 // its parent.
 type Child struct {
-	cmd     *exec.Cmd
-	stdin   io.WriteCloser
-	answers chan string   // lines of its standard output
-	done    chan struct{} // closed when it has ended
-	err     error         // how it ended; read after done
+	cmd    *exec.Cmd
+	stdin  io.WriteCloser
+	output chan string   // lines of its standard output
+	done   chan struct{} // closed when it has ended
+	err    error         // how it ended; read after done
 }
 
 // StartSelf starts this same binary with the arguments.
@@ -51,7 +51,7 @@ func StartChild(cmd *exec.Cmd) (*Child, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", cmd.Path, err)
 	}
-	c := &Child{cmd: cmd, stdin: stdin, answers: make(chan string, childAnswerQueue), done: make(chan struct{})}
+	c := &Child{cmd: cmd, stdin: stdin, output: make(chan string, childLineQueue), done: make(chan struct{})}
 	go c.read(stdout)
 	return c, nil
 }
@@ -62,12 +62,12 @@ func (c *Child) read(stdout io.Reader) {
 	lines.Buffer(nil, childLineBytes)
 	for lines.Scan() {
 		select {
-		case c.answers <- lines.Text():
+		case c.output <- lines.Text():
 		default: // drop lines that nobody reads, such as a server's log
 		}
 	}
 	c.err = c.cmd.Wait()
-	close(c.answers)
+	close(c.output)
 }
 
 // PID returns the process ID.
@@ -76,10 +76,10 @@ func (c *Child) PID() int { return c.cmd.Process.Pid }
 // Done is closed when the process has ended.
 func (c *Child) Done() <-chan struct{} { return c.done }
 
-// Ask sends request as a line of JSON, and decodes the next line of output into reply. A nil argument skips that step.
-func (c *Child) Ask(ctx context.Context, question, answer any) error {
-	if question != nil {
-		line, err := json.Marshal(question)
+// Call sends request as a line of JSON, and decodes the next line of output into reply. A nil argument skips that step.
+func (c *Child) Call(ctx context.Context, request, reply any) error {
+	if request != nil {
+		line, err := json.Marshal(request)
 		if err != nil {
 			return fmt.Errorf("write to child: %w", err)
 		}
@@ -87,15 +87,15 @@ func (c *Child) Ask(ctx context.Context, question, answer any) error {
 			return fmt.Errorf("write to child: %w", err)
 		}
 	}
-	if answer == nil {
+	if reply == nil {
 		return nil
 	}
 	select {
-	case line, ok := <-c.answers:
+	case line, ok := <-c.output:
 		if !ok {
 			return fmt.Errorf("child ended without an answer: %w", errors.Join(c.err, io.ErrUnexpectedEOF))
 		}
-		if err := json.Unmarshal([]byte(line), answer); err != nil {
+		if err := json.Unmarshal([]byte(line), reply); err != nil {
 			return fmt.Errorf("answer of child %q: %w", line, err)
 		}
 		return nil
@@ -104,7 +104,7 @@ func (c *Child) Ask(ctx context.Context, question, answer any) error {
 	}
 }
 
-// Close closes the child's standard input and waits for it to exit. It kills the child after childEndWait.
+// Close closes the child's standard input and waits for it to exit. It kills the child after childExitTimeout.
 func (c *Child) Close() error {
 	_ = c.stdin.Close() // an error means it has ended already
 	return c.wait()
@@ -121,10 +121,10 @@ func (c *Child) Stop(signal os.Signal) error {
 func (c *Child) wait() error {
 	select {
 	case <-c.done:
-	case <-time.After(childEndWait):
+	case <-time.After(childExitTimeout):
 		_ = c.cmd.Process.Kill()
 		<-c.done
-		return fmt.Errorf("%s did not end within %v and was killed", c.cmd.Path, childEndWait)
+		return fmt.Errorf("%s did not end within %v and was killed", c.cmd.Path, childExitTimeout)
 	}
 	return c.err
 }

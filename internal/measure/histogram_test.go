@@ -36,7 +36,7 @@ func TestRecorderMergesItsStripes(t *testing.T) {
 	}
 }
 
-func TestRecorderTellsWhatItClamped(t *testing.T) {
+func TestRecorderCountsClampedValues(t *testing.T) {
 	recorder := NewRecorder()
 	recorder.Record(-3, 0)
 	recorder.Record(1, 2*time.Minute)

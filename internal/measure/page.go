@@ -105,7 +105,7 @@ func (c *Chart) svg() string {
 		fmt.Fprintf(&b, `<path d="M%g %.1fH%g" stroke="#e5e5e5"/><text x="%g" y="%.1f" text-anchor="end">%s</text>`,
 			chartLeft, y(v), chartWidth-chartRight, chartLeft-8, y(v)+4, number(v))
 	}
-	step := nice(xMax / chartTicks)
+	step := roundStep(xMax / chartTicks)
 	for v := 0.0; v <= xMax; v += step {
 		fmt.Fprintf(&b, `<text x="%.1f" y="%g" text-anchor="middle">%s s</text>`, x(v), chartHeight-8, number(v))
 	}
@@ -147,15 +147,15 @@ func (c *Chart) ticks(low, high float64) (ticks []float64) {
 		}
 		return ticks
 	}
-	step := nice(high / chartTicks)
+	step := roundStep(high / chartTicks)
 	for v := low; v <= high; v += step {
 		ticks = append(ticks, v)
 	}
 	return ticks
 }
 
-// nice rounds a step up to 1, 2 or 5 times a power of ten.
-func nice(step float64) float64 {
+// roundStep rounds a step up to 1, 2 or 5 times a power of ten.
+func roundStep(step float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(step)))
 	for _, m := range []float64{1, 2, 5} {
 		if m*power >= step {

@@ -29,8 +29,8 @@ func TestTimelinePercentiles(t *testing.T) {
 	none.Add(0, 0)
 }
 
-// TestPageNeedsNothingElse writes a page with texts that need escaping, and with empty and extreme curves.
-func TestPageNeedsNothingElse(t *testing.T) {
+// TestPageIsSelfContained writes a page with texts that need escaping, and with empty and extreme curves.
+func TestPageIsSelfContained(t *testing.T) {
 	r := NewReport(`bench storm --url "<script>alert(1)</script>"`, time.Now())
 	r.Notes = []string{"a & b"}
 	r.Checks = []Check{{Name: "<b>", Outcome: Fail, Value: "1", Limit: "0", Detail: "</td>"}}

@@ -79,8 +79,8 @@ type Host struct {
 	Revision string `json:"revision"` // of the bench's own source, "unknown" when it was built without version control
 }
 
-// ThisHost describes the machine and the binary.
-func ThisHost() Host {
+// thisHost describes the machine and the binary.
+func thisHost() Host {
 	host := Host{Cores: runtime.NumCPU(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH, Revision: "unknown"}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, setting := range info.Settings {
@@ -107,7 +107,7 @@ type Report struct {
 
 // NewReport starts the report of a command.
 func NewReport(command string, now time.Time) *Report {
-	return &Report{Command: command, Started: now.UTC(), Host: ThisHost(), Figures: map[string]float64{}}
+	return &Report{Command: command, Started: now.UTC(), Host: thisHost(), Figures: map[string]float64{}}
 }
 
 // AddTable appends an empty table and returns it.
@@ -136,7 +136,7 @@ func (r *Report) Finish(out io.Writer, path string) (int, error) {
 		table.Print(out)
 	}
 	fmt.Fprintln(out)
-	PrintChecks(out, r.Checks)
+	printChecks(out, r.Checks)
 	if path == "" {
 		return r.ExitCode, nil
 	}

@@ -141,8 +141,8 @@ func (d *Draws) Event(at time.Duration, user int) Event {
 func (d *Draws) Uint64() uint64 { return d.rng.Uint64() }
 
 // Up returns a random duration in [0, most).
-func (d *Draws) Up(most time.Duration) time.Duration {
-	return time.Duration(d.rng.Int64N(int64(max(1, most))))
+func (d *Draws) Up(limit time.Duration) time.Duration {
+	return time.Duration(d.rng.Int64N(int64(max(1, limit))))
 }
 
 type rectangle struct{ x, y, width, height int }

@@ -41,7 +41,7 @@ func TestEventsKeepTheRate(t *testing.T) {
 	}
 }
 
-func TestEventsStayOnTheBoardAndInTheShares(t *testing.T) {
+func TestEventDistribution(t *testing.T) {
 	plan := planForTest()
 	acts := map[Act]int{}
 	columns := make([]int, plan.Width)
@@ -76,7 +76,7 @@ func TestEventsStayOnTheBoardAndInTheShares(t *testing.T) {
 	between("hot columns", float64(busiest)/float64(total), 0.82, 0.92)
 }
 
-func TestCooldownAwarePlanNeverAsksAUserTooEarly(t *testing.T) {
+func TestPlanRespectsTheCooldown(t *testing.T) {
 	plan := planForTest()
 	plan.Cooldown = 400 * time.Millisecond
 	last := map[int]time.Duration{}
@@ -103,8 +103,8 @@ func TestCooldownAwarePlanNeverAsksAUserTooEarly(t *testing.T) {
 	}
 }
 
-func TestValidateNamesWhatIsWrong(t *testing.T) {
-	for name, spoil := range map[string]func(*PlanConfig){
+func TestValidateRejectsInvalidPlans(t *testing.T) {
+	for name, invalidate := range map[string]func(*PlanConfig){
 		"rate":     func(c *PlanConfig) { c.Rate = 0 },
 		"duration": func(c *PlanConfig) { c.Duration = 0 },
 		"warm-up":  func(c *PlanConfig) { c.Warmup = -1 },
@@ -119,7 +119,7 @@ func TestValidateNamesWhatIsWrong(t *testing.T) {
 		if err := plan.Validate(); err != nil {
 			t.Fatalf("the valid plan is refused: %v", err)
 		}
-		if spoil(&plan); plan.Validate() == nil {
+		if invalidate(&plan); plan.Validate() == nil {
 			t.Errorf("a plan with a wrong %s is accepted", name)
 		}
 	}

@@ -129,8 +129,8 @@ func ExitCode(checks []Check) int {
 	return code
 }
 
-// PrintChecks writes one line per check.
-func PrintChecks(out io.Writer, checks []Check) {
+// printChecks writes one line per check.
+func printChecks(out io.Writer, checks []Check) {
 	width := 0
 	for _, check := range checks {
 		width = max(width, len(check.Name))

@@ -50,7 +50,7 @@ func TestScheduleCountsOnlyTheMeasuredPart(t *testing.T) {
 }
 
 func TestExitCode(t *testing.T) {
-	fine, figure := AtLeast("rate", 2, 1, "%.0f"), AtLeast("rate", 0, 1, "%.0f")
+	passed, figure := AtLeast("rate", 2, 1, "%.0f"), AtLeast("rate", 0, 1, "%.0f")
 	broken := Zero("extra tiles", 1, "user 3")
 	late := Check{Outcome: Invalid}
 	for _, test := range []struct {
@@ -59,11 +59,11 @@ func TestExitCode(t *testing.T) {
 		want   int
 	}{
 		{"nothing checked", nil, ExitFail},
-		{"all pass", []Check{fine, Zero("extra tiles", 0, "")}, ExitPass},
-		{"a missed limit", []Check{fine, figure}, ExitFail},
-		{"a late generator", []Check{late, fine}, ExitInvalid},
+		{"all pass", []Check{passed, Zero("extra tiles", 0, "")}, ExitPass},
+		{"a missed limit", []Check{passed, figure}, ExitFail},
+		{"a late generator", []Check{late, passed}, ExitInvalid},
 		{"a late generator excuses a missed limit", []Check{figure, late}, ExitInvalid},
-		{"a late generator does not excuse a broken invariant", []Check{late, broken, fine}, ExitFail},
+		{"a late generator does not excuse a broken invariant", []Check{late, broken, passed}, ExitFail},
 	} {
 		if got := ExitCode(test.checks); got != test.want {
 			t.Errorf("%s: exit code %d, want %d", test.name, got, test.want)
@@ -71,7 +71,7 @@ func TestExitCode(t *testing.T) {
 	}
 }
 
-func TestLimitsIncludeTheirEnds(t *testing.T) {
+func TestLimitsAreInclusive(t *testing.T) {
 	for _, test := range []struct {
 		check Check
 		want  Outcome

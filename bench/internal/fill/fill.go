@@ -19,13 +19,13 @@ import (
 
 // Sizes of commits, and limits for writing them.
 const (
-	perCommit   = 8      // placements per block commit, typical of a busy board on Cassandra
-	rowsMax     = 128    // user rows per shard commit
-	usersMax    = 20_000 // distinct users
-	slots       = 64     // commits in flight
-	commitTries = 20     // attempts while a commit's outcome is unknown
-	commitPause = 200 * time.Millisecond
-	tellEvery   = 3 * time.Second
+	perCommit     = 8      // placements per block commit, typical of a busy board on Cassandra
+	rowsMax       = 128    // user rows per shard commit
+	usersMax      = 20_000 // distinct users
+	slots         = 64     // commits in flight
+	commitTries   = 20     // attempts while a commit's outcome is unknown
+	commitPause   = 200 * time.Millisecond
+	progressEvery = 3 * time.Second
 )
 
 // Config says what to fill and how far.
@@ -54,8 +54,8 @@ func Cassandra(ctx context.Context, c Config) error {
 	return nil
 }
 
-// filling is a fill in progress. It generates all placements first, so that blocks can be written concurrently.
-type filling struct {
+// filler is a fill in progress. It generates all placements first, so that blocks can be written concurrently.
+type filler struct {
 	config  Config
 	store   store.Store
 	journal map[board.BlockID][]board.Placement // of each block, perCommit to a commit
@@ -64,13 +64,13 @@ type filling struct {
 }
 
 func fillStore(ctx context.Context, st store.Store, c Config) error {
-	f := &filling{config: c, store: st, journal: map[board.BlockID][]board.Placement{}, newest: make([]board.Entry, min(usersMax, max(c.Placements, 1)))}
-	f.draw()
-	stop := f.tell()
+	f := &filler{config: c, store: st, journal: map[board.BlockID][]board.Placement{}, newest: make([]board.Entry, min(usersMax, max(c.Placements, 1)))}
+	f.generate()
+	stop := f.reportProgress()
 	defer stop()
 	var tasks []func() error
 	for block, placements := range f.journal {
-		tasks = append(tasks, func() error { return f.block(ctx, block, placements) })
+		tasks = append(tasks, func() error { return f.writeBlock(ctx, block, placements) })
 	}
 	shards := make([][]store.Row, board.UserShards)
 	for i, newest := range f.newest {
@@ -80,13 +80,13 @@ func fillStore(ctx context.Context, st store.Store, c Config) error {
 		}
 	}
 	for shard, rows := range shards {
-		tasks = append(tasks, func() error { return f.shard(ctx, shard, rows) })
+		tasks = append(tasks, func() error { return f.writeShard(ctx, shard, rows) })
 	}
-	return together(tasks)
+	return runAll(tasks)
 }
 
-// together runs tasks with bounded concurrency. It starts none after an error.
-func together(tasks []func() error) error {
+// runAll runs tasks with bounded concurrency. It starts none after an error.
+func runAll(tasks []func() error) error {
 	queue := make(chan func() error, len(tasks))
 	for _, task := range tasks {
 		queue <- task
@@ -114,8 +114,8 @@ func together(tasks []func() error) error {
 
 func userName(i int) board.UserID { return board.UserID(fmt.Sprintf("filled-%d", i)) }
 
-// draw generates placements on random tiles, a millisecond apart and ending now. The users take turns.
-func (f *filling) draw() {
+// generate generates placements on random tiles, a millisecond apart and ending now. The users take turns.
+func (f *filler) generate() {
 	c := f.config
 	rng := rand.New(rand.NewPCG(c.Seed, 0))
 	sequences := map[board.ChunkID]uint64{}
@@ -134,8 +134,8 @@ func (f *filling) draw() {
 	}
 }
 
-// block writes a block's journal.
-func (f *filling) block(ctx context.Context, block board.BlockID, placements []board.Placement) error {
+// writeBlock writes a block's journal.
+func (f *filler) writeBlock(ctx context.Context, block board.BlockID, placements []board.Placement) error {
 	var head store.Head
 	for batch := range slices.Chunk(placements, perCommit) {
 		commit := store.BlockCommit{Placements: batch}
@@ -147,8 +147,8 @@ func (f *filling) block(ctx context.Context, block board.BlockID, placements []b
 	return nil
 }
 
-// shard writes the rows of a shard's users. The head is there already: a shard commits when it has loaded.
-func (f *filling) shard(ctx context.Context, shard int, rows []store.Row) error {
+// writeShard writes the rows of a shard's users. The head is there already: a shard commits when it has loaded.
+func (f *filler) writeShard(ctx context.Context, shard int, rows []store.Row) error {
 	head, err := f.store.Head(ctx, store.Shard(shard))
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func (f *filling) shard(ctx context.Context, shard int, rows []store.Row) error 
 }
 
 // commit writes the commit after head and advances head. It retries the same bytes while the outcome is unknown.
-func (f *filling) commit(ctx context.Context, p store.Partition, head *store.Head, rows []store.Row) error {
+func (f *filler) commit(ctx context.Context, p store.Partition, head *store.Head, rows []store.Row) error {
 	head.Version++
 	head.Attempt = rand.Uint64() | 1
 	c := &store.Commit{Partition: p, Head: *head, Rows: rows}
@@ -187,15 +187,15 @@ func (f *filling) commit(ctx context.Context, p store.Partition, head *store.Hea
 	}
 }
 
-// tell reports progress until stop is called.
-func (f *filling) tell() (stop func()) {
+// reportProgress reports progress until stop is called.
+func (f *filler) reportProgress() (stop func()) {
 	if f.config.Progress == nil {
 		return func() {}
 	}
 	ended := make(chan struct{})
-	var teller sync.WaitGroup
-	teller.Go(func() {
-		tick := time.NewTicker(tellEvery)
+	var reporter sync.WaitGroup
+	reporter.Go(func() {
+		tick := time.NewTicker(progressEvery)
 		defer tick.Stop()
 		for {
 			select {
@@ -208,6 +208,6 @@ func (f *filling) tell() (stop func()) {
 	})
 	return func() {
 		close(ended)
-		teller.Wait()
+		reporter.Wait()
 	}
 }

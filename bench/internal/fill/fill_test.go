@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-func TestFilledJournalsAreRight(t *testing.T) {
+func TestFilledJournalsPassVerify(t *testing.T) {
 	st := mem.New()
 	c := Config{Width: 250, Height: 120, Colours: 16, Placements: 25_000, Seed: 1}
 	if err := fillStore(t.Context(), st, c); err != nil {

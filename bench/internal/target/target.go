@@ -23,10 +23,10 @@ import (
 
 // Timeouts for starting and stopping a node.
 const (
-	readyWait      = 60 * time.Second
+	readyTimeout   = 60 * time.Second
 	readyPollEvery = 2 * time.Millisecond
-	readyPollWait  = 2 * time.Second // of one request
-	stopWait       = 30 * time.Second
+	probeTimeout   = 2 * time.Second // of one request
+	stopTimeout    = 30 * time.Second
 	logTailBytes   = 4096
 )
 
@@ -51,16 +51,16 @@ type Node struct {
 	// ReadyAfter is the time from the start of the process to the first 200 of /readyz.
 	ReadyAfter time.Duration
 
-	options Options
-	gossip  []string // its cluster flags
-	started bool     // it has been ready once
-	binary  string
-	tempDir string  // removed by Close
-	others  []*Node // further nodes of the same board, which end with this one
-	cmd     *exec.Cmd
-	log     *os.File
-	ended   chan struct{} // closed when the process has ended
-	endErr  error         // read after ended
+	options      Options
+	clusterFlags []string
+	started      bool // it has been ready once
+	binary       string
+	tempDir      string  // removed by Close
+	others       []*Node // further nodes of the same board, which end with this one
+	cmd          *exec.Cmd
+	log          *os.File
+	exited       chan struct{} // closed when the process has ended
+	exitErr      error         // read after ended
 }
 
 // Start builds the program if necessary and starts the nodes one by one, waiting up to a minute for each. It returns the first node.
@@ -103,8 +103,8 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 // sessionKey is the key that the nodes share. It is fixed, because a benchmark board needs no secrecy.
 var sessionKey = "PLACED_SESSION_KEY=" + strings.Repeat("be", 32)
 
-func start(ctx context.Context, o Options, gossip []string) (*Node, error) {
-	n := &Node{options: o, gossip: gossip, DataDir: o.DataDir}
+func start(ctx context.Context, o Options, clusterFlags []string) (*Node, error) {
+	n := &Node{options: o, clusterFlags: clusterFlags, DataDir: o.DataDir}
 	fail := func(err error) (*Node, error) {
 		_ = n.Close()
 		return nil, fmt.Errorf("start a node: %w", err)
@@ -130,9 +130,9 @@ func start(ctx context.Context, o Options, gossip []string) (*Node, error) {
 }
 
 // Binary returns path if it is set. Otherwise it builds placed in dir and returns that path.
-func Binary(ctx context.Context, named, dir string) (string, error) {
-	if named != "" {
-		return named, nil
+func Binary(ctx context.Context, path, dir string) (string, error) {
+	if path != "" {
+		return path, nil
 	}
 	binary := filepath.Join(dir, "placed")
 	build := exec.CommandContext(ctx, "go", "build", "-o", binary, "github.com/placed-board/placed/cmd/placed")
@@ -153,18 +153,18 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.cmd = exec.Command(n.binary, n.arguments()...)
 	n.cmd.Stdout, n.cmd.Stderr = n.log, n.log
-	if n.gossip != nil {
+	if n.clusterFlags != nil {
 		n.cmd.Env = append(os.Environ(), sessionKey)
 	}
 	start := time.Now()
 	if err := n.cmd.Start(); err != nil {
 		return err
 	}
-	ended := make(chan struct{})
-	n.ended = ended
+	exited := make(chan struct{})
+	n.exited = exited
 	go func() {
-		n.endErr = n.cmd.Wait()
-		close(ended)
+		n.exitErr = n.cmd.Wait()
+		close(exited)
 	}()
 	if err := n.awaitReady(ctx); err != nil {
 		return fmt.Errorf("%w; the end of its log:\n%s", err, n.logTail())
@@ -175,21 +175,21 @@ func (n *Node) Start(ctx context.Context) error {
 
 // StartAll starts all nodes of the board again, at the same time.
 func (n *Node) StartAll(ctx context.Context) error {
-	return n.all(func(one *Node) error { return one.Start(ctx) })
+	return n.forEach(func(node *Node) error { return node.Start(ctx) })
 }
 
 // StopAll stops all nodes of the board gracefully, at the same time.
-func (n *Node) StopAll() error { return n.all((*Node).Stop) }
+func (n *Node) StopAll() error { return n.forEach((*Node).Stop) }
 
 // KillAll ends all processes of the board at once.
-func (n *Node) KillAll() error { return n.all((*Node).Kill) }
+func (n *Node) KillAll() error { return n.forEach((*Node).Kill) }
 
-func (n *Node) all(do func(*Node) error) error {
+func (n *Node) forEach(do func(*Node) error) error {
 	nodes := n.Nodes()
 	errs := make([]error, len(nodes))
 	var wait sync.WaitGroup
-	for i, one := range nodes {
-		wait.Go(func() { errs[i] = do(one) })
+	for i, node := range nodes {
+		wait.Go(func() { errs[i] = do(node) })
 	}
 	wait.Wait()
 	return errors.Join(errs...)
@@ -213,7 +213,7 @@ func (n *Node) arguments() []string {
 	if o.Width > 0 && o.Height > 0 {
 		args = append(args, fmt.Sprintf("--width=%d", o.Width), fmt.Sprintf("--height=%d", o.Height))
 	}
-	return append(args, n.gossip...)
+	return append(args, n.clusterFlags...)
 }
 
 func freePorts(n int) (ports []string, err error) {
@@ -233,30 +233,30 @@ func freePorts(n int) (ports []string, err error) {
 }
 
 func (n *Node) awaitReady(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, readyWait)
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	hc := &http.Client{Timeout: readyPollWait, Transport: &http.Transport{DisableKeepAlives: true}}
-	var why []byte // the latest body of /readyz
+	hc := &http.Client{Timeout: probeTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	var lastBody []byte // the latest body of /readyz
 	for {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL+"/readyz", nil)
 		if err != nil {
 			return err
 		}
-		if answer, err := hc.Do(request); err == nil {
-			said, err := io.ReadAll(io.LimitReader(answer.Body, logTailBytes))
-			_ = answer.Body.Close()
-			if answer.StatusCode == http.StatusOK {
+		if response, err := hc.Do(request); err == nil {
+			body, err := io.ReadAll(io.LimitReader(response.Body, logTailBytes))
+			_ = response.Body.Close()
+			if response.StatusCode == http.StatusOK {
 				return nil
 			}
 			if err == nil {
-				why = bytes.TrimSpace(said)
+				lastBody = bytes.TrimSpace(body)
 			}
 		}
 		select {
-		case <-n.ended:
+		case <-n.exited:
 			return fmt.Errorf("the node ended before it was ready: %v", n.cmd.ProcessState)
 		case <-ctx.Done():
-			return fmt.Errorf("the node is not ready: %w; /readyz returned %q", ctx.Err(), why)
+			return fmt.Errorf("the node is not ready: %w; /readyz returned %q", ctx.Err(), lastBody)
 		case <-time.After(readyPollEvery):
 		}
 	}
@@ -296,14 +296,14 @@ func (n *Node) end(signal os.Signal) error {
 		return fmt.Errorf("end the node: %w", err)
 	}
 	select {
-	case <-n.ended:
-	case <-time.After(stopWait):
+	case <-n.exited:
+	case <-time.After(stopTimeout):
 		_ = n.cmd.Process.Kill()
-		<-n.ended
-		return fmt.Errorf("the node did not end within %v and was killed; the end of its log:\n%s", stopWait, n.logTail())
+		<-n.exited
+		return fmt.Errorf("the node did not end within %v and was killed; the end of its log:\n%s", stopTimeout, n.logTail())
 	}
-	if n.endErr != nil && signal != syscall.SIGKILL {
-		return fmt.Errorf("the node exited with an error: %w; the end of its log:\n%s", n.endErr, n.logTail())
+	if n.exitErr != nil && signal != syscall.SIGKILL {
+		return fmt.Errorf("the node exited with an error: %w; the end of its log:\n%s", n.exitErr, n.logTail())
 	}
 	return nil
 }
@@ -316,7 +316,7 @@ func (n *Node) Close() error {
 	}
 	if n.cmd != nil && n.cmd.Process != nil {
 		select {
-		case <-n.ended:
+		case <-n.exited:
 		default:
 			errs = append(errs, n.Stop())
 		}
