@@ -15,7 +15,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"strings"
 	"syscall"
 	"time"
 
@@ -48,46 +47,6 @@ type commands struct {
 	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
 	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`
 	Sink       sinkCommand       `cmd:"" hidden:"" help:"A process that reads many sockets; started by bench itself."`
-}
-
-// output holds the destinations of a command's report and progress lines.
-type output struct {
-	out      io.Writer
-	progress io.Writer // gets one line per step of a long run
-	results  string    // path of results.json; empty for none
-	page     string    // path of the HTML report; empty for none
-	code     int       // exit code, set by finish
-}
-
-// logf prints a progress line.
-func (o *output) logf(format string, a ...any) { fmt.Fprintf(o.progress, "bench: "+format+"\n", a...) }
-
-// finish prints the report and keeps its exit code.
-func (o *output) finish(report *measure.Report) error {
-	code, err := report.Finish(o.out, o.results)
-	o.code = code
-	if err == nil && o.page != "" {
-		err = report.WritePage(o.page)
-	}
-	return err
-}
-
-// start makes a report of this command line and prints its header.
-func (o *output) start(notes ...string) *measure.Report {
-	report := measure.NewReport("bench "+strings.Join(os.Args[1:], " "), time.Now())
-	report.Notes = notes
-	report.PrintHeader(o.out)
-	return report
-}
-
-// resultsFlag is part of every command that measures.
-type resultsFlag struct {
-	Results string `help:"File for the figures as JSON; empty for none." default:"results.json" placeholder:"FILE"`
-}
-
-// reportFlag is part of commands that can draw what they measure.
-type reportFlag struct {
-	Report string `help:"File for a self-contained HTML report, with charts of rate, latency and fan-out." placeholder:"FILE.html"`
 }
 
 // errUsage marks invalid flag values.
@@ -159,3 +118,20 @@ func (c *echoServerCommand) Run() error {
 type sinkCommand struct{}
 
 func (c *sinkCommand) Run() error { return baseline.RunSink(os.Stdin, os.Stdout) }
+
+// loadFlags set the length of a run.
+type loadFlags struct {
+	Duration time.Duration `help:"Measured time." default:"10s"`
+	Warmup   time.Duration `help:"Warm-up time, which is not measured." default:"2s"`
+}
+
+func (f loadFlags) validate() error {
+	if f.Duration <= 0 || f.Warmup < 0 {
+		return usageError(fmt.Errorf("duration %v must be above 0, and warm-up %v must not be negative", f.Duration, f.Warmup))
+	}
+	return nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	return measure.TimerWait(ctx, time.Now().Add(d))
+}

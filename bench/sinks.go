@@ -3,17 +3,17 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/measure"
 	"github.com/placed-board/placed/wire"
 )
 
 // websocketPath is where a node takes sessions.
 const websocketPath = "/api/v1/ws"
-
-// signInWorkers is the number of concurrent sign-in requests.
-const signInWorkers = 32
 
 // openSinks opens sessions that subscribe to the whole board and only count what arrives. With signedIn, each is a different user.
 // Otherwise all are spectators.
@@ -42,17 +42,46 @@ func clientFrame(message []byte) []byte {
 	return append([]byte{binaryFinal, masked | byte(len(message)), 0, 0, 0, 0}, message...)
 }
 
-// signIn signs in n users and returns their tokens.
-func signIn(ctx context.Context, srv *server, n int, name string) ([]string, error) {
-	tokens := make([]string, n)
-	err := forEachUser(n, func(i int) error {
-		api := &client.API{URL: srv.url}
-		_, err := api.Login(ctx, fmt.Sprintf("%s-%d", name, i))
-		tokens[i] = api.Token()
+// framesRun holds the server's CPU time and the sinks' traffic during the measured time of a storm.
+type framesRun struct {
+	cpu         time.Duration
+	frames      int64 // summed over all sinks
+	bytes       int64 // summed over all sinks
+	placements  int64 // accepted
+	disconnects int   // sessions that the server ended
+}
+
+// measureFrames runs a storm, and counts what the sinks receive during its measured time. sinks may be nil.
+func measureFrames(ctx context.Context, srv *server, flags stormFlags, sinks *baseline.Sinks, name string) (framesRun, error) {
+	var before, after baseline.SinkStats
+	plan := flags.plan(srv)
+	run, err := flags.storm(ctx, srv, stormOptions{name: name, background: func(ctx context.Context, s *load.Storm) error {
+		if sinks == nil {
+			return nil
+		}
+		var err error
+		if before, err = statsAt(ctx, sinks, s.Start().Add(plan.Warmup)); err != nil {
+			return err
+		}
+		after, err = statsAt(ctx, sinks, s.Start().Add(plan.Warmup+plan.Duration))
 		return err
-	})
+	}})
 	if err != nil {
-		return nil, fmt.Errorf("sign in: %w", err)
+		return framesRun{}, err
 	}
-	return tokens, nil
+	for _, check := range run.checks {
+		if check.Outcome == measure.Fail { // a late generator changes neither frames nor their cost
+			return framesRun{}, fmt.Errorf("the storm failed a check: %s is %s (%s)", check.Name, check.Value, check.Detail)
+		}
+	}
+	return framesRun{
+		cpu: run.serverCPU, frames: after.Deliveries - before.Deliveries, bytes: after.Bytes - before.Bytes, placements: run.result.InWindow,
+	}, nil
+}
+
+func statsAt(ctx context.Context, sinks *baseline.Sinks, at time.Time) (baseline.SinkStats, error) {
+	if err := measure.TimerWait(ctx, at); err != nil {
+		return baseline.SinkStats{}, err
+	}
+	return sinks.Stats(ctx)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/internal/measure"
@@ -92,29 +91,6 @@ func (c *stormCommand) runPairs(ctx context.Context, srv *server, report *measur
 		measure.AtLeast(fmt.Sprintf("ratio of placements/s to %s, median of %d pairs", name, c.Pairs),
 			measure.Median(ratios), limit, "%.3f"))
 	return nil
-}
-
-// mergeChecks keeps one check per name from several runs: the first that did not pass, or else the last.
-func mergeChecks(runs [][]measure.Check) []measure.Check {
-	var merged []measure.Check
-	indexOf := map[string]int{}
-	for i, run := range runs {
-		for _, check := range run {
-			at, seen := indexOf[check.Name]
-			if !seen {
-				at = len(merged)
-				indexOf[check.Name] = at
-				merged = append(merged, check)
-			}
-			if check.Outcome != measure.Pass && len(runs) > 1 {
-				check.Detail = strings.TrimSpace(fmt.Sprintf("in run %d of %d: %s", i+1, len(runs), check.Detail))
-			}
-			if merged[at].Outcome == measure.Pass {
-				merged[at] = check
-			}
-		}
-	}
-	return merged
 }
 
 // conditionalInserts runs the Cassandra baseline at each concurrency and returns the fastest step.

@@ -4,25 +4,79 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
-	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/measure"
 )
+
+type fanoutCommand struct {
+	resultsFlag
+	Connections   int           `help:"Sockets." default:"10000"`
+	FrameBytes    int           `help:"Bytes of the frame, its websocket header included." default:"107"`
+	Bursts        int           `help:"How many times a frame is sent to all sockets in each run." default:"20"`
+	AgainstPlaced bool          `help:"Alternate with a node that sends frames to as many sessions, and check the median ratio."`
+	Pairs         int           `help:"With --against-placed: number of pairs of runs." default:"5"`
+	Duration      time.Duration `help:"With --against-placed: measured time of each run of the node." default:"5s"`
+	Seed          uint64        `help:"With --against-placed: seed of the placements." default:"1"`
+	binaryFlag
+}
+
+func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
+	if c.Connections < 1 || c.FrameBytes < 1 || c.Bursts < 1 {
+		return usageError(errors.New("connections, frame bytes and bursts must be at least 1"))
+	}
+	out.results = c.Results
+	if c.AgainstPlaced {
+		return c.runAgainstPlaced(ctx, out)
+	}
+	report := out.start("sendto(MSG_DONTWAIT) of one frame, to sockets that other processes read")
+	fanout, sinks, err := baseline.OpenRawFanout(ctx, c.Connections, sinkArgs...)
+	if err != nil {
+		return err
+	}
+	defer sinks.Close()
+	defer fanout.Close()
+	table := report.AddTable("raw fan-out, CPU time", []string{"sender", "bursts", "median ns", "min ns", "max ns", "wall ns", "per s per core"})
+	for _, paused := range []bool{false, true} {
+		result, err := baseline.FanoutBursts(ctx, baseline.FanoutConfig{
+			Connections: c.Connections, FrameBytes: c.FrameBytes, Bursts: c.Bursts, Paused: paused,
+		}, fanout, sinks)
+		if err != nil {
+			return err
+		}
+		name, figure := "receivers reading", "rawNsPerDelivery"
+		if paused {
+			name, figure = "receivers paused", "rawPausedNsPerDelivery"
+		}
+		ns := result.NsPerDelivery
+		median := measure.Median(ns)
+		table.Add(name, len(ns), fmt.Sprintf("%.0f", median), fmt.Sprintf("%.0f", slices.Min(ns)), fmt.Sprintf("%.0f", slices.Max(ns)),
+			fmt.Sprintf("%.0f", measure.Median(result.WallNs)), fmt.Sprintf("%.0f", 1e9/max(1, median)))
+		report.Figures[figure] = median
+		report.AddChecks(measure.Zero("frames that a socket refused, "+name, result.Refused, ""))
+	}
+	return out.finish(report)
+}
 
 // fanoutRatioMin is the fraction of the raw loop's delivery rate that placed must reach.
 const fanoutRatioMin = 0.70
 
-// lightStormUsers is the number of users in a lightStorm.
-const lightStormUsers = 100
-
-// lightStorm returns the load of commands that measure frames: 333 placements per second, without duplicates or retries.
-func lightStorm(seed uint64, duration time.Duration) stormFlags {
-	return stormFlags{
-		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: lightStormUsers, Seed: seed,
-		HotShare: 0.8, HotArea: 0.1, Connections: 1,
+func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err error) {
+	if c.Pairs < 1 || c.Duration <= 0 {
+		return usageError(fmt.Errorf("pairs %d and duration %v must be above 0", c.Pairs, c.Duration))
 	}
+	srv, err := c.open(ctx, boardSide, boardSide, 0)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, srv.close()) }()
+	report := out.start(srv.describe(), fmt.Sprintf("raw sends alternate with placed; each sends to %d sockets that other processes read", c.Connections))
+	if err := c.againstPlaced(ctx, report, srv); err != nil {
+		return err
+	}
+	return out.finish(report)
 }
 
 // againstPlaced measures placed's CPU time per delivered frame. It runs the same storm without and with listeners, and divides the
@@ -90,64 +144,4 @@ func (c *fanoutCommand) throughPlaced(ctx context.Context, srv *server, pair int
 	}
 	run.cpu, run.disconnects = run.cpu-alone.cpu, stats.Closed
 	return run, nil
-}
-
-// framesRun holds the server's CPU time and the sinks' traffic during the measured time of a storm.
-type framesRun struct {
-	cpu         time.Duration
-	frames      int64 // summed over all sinks
-	bytes       int64 // summed over all sinks
-	placements  int64 // accepted
-	disconnects int   // sessions that the server ended
-}
-
-// measureFrames runs a storm, and counts what the sinks receive during its measured time. sinks may be nil.
-func measureFrames(ctx context.Context, srv *server, flags stormFlags, sinks *baseline.Sinks, name string) (framesRun, error) {
-	var before, after baseline.SinkStats
-	plan := flags.plan(srv)
-	run, err := flags.storm(ctx, srv, stormOptions{name: name, background: func(ctx context.Context, s *load.Storm) error {
-		if sinks == nil {
-			return nil
-		}
-		var err error
-		if before, err = statsAt(ctx, sinks, s.Start().Add(plan.Warmup)); err != nil {
-			return err
-		}
-		after, err = statsAt(ctx, sinks, s.Start().Add(plan.Warmup+plan.Duration))
-		return err
-	}})
-	if err != nil {
-		return framesRun{}, err
-	}
-	for _, check := range run.checks {
-		if check.Outcome == measure.Fail { // a late generator changes neither frames nor their cost
-			return framesRun{}, fmt.Errorf("the storm failed a check: %s is %s (%s)", check.Name, check.Value, check.Detail)
-		}
-	}
-	return framesRun{
-		cpu: run.serverCPU, frames: after.Deliveries - before.Deliveries, bytes: after.Bytes - before.Bytes, placements: run.result.InWindow,
-	}, nil
-}
-
-func statsAt(ctx context.Context, sinks *baseline.Sinks, at time.Time) (baseline.SinkStats, error) {
-	if err := measure.TimerWait(ctx, at); err != nil {
-		return baseline.SinkStats{}, err
-	}
-	return sinks.Stats(ctx)
-}
-
-func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err error) {
-	if c.Pairs < 1 || c.Duration <= 0 {
-		return usageError(fmt.Errorf("pairs %d and duration %v must be above 0", c.Pairs, c.Duration))
-	}
-	srv, err := c.open(ctx, boardSide, boardSide, 0)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, srv.close()) }()
-	report := out.start(srv.describe(), fmt.Sprintf("raw sends alternate with placed; each sends to %d sockets that other processes read", c.Connections))
-	if err := c.againstPlaced(ctx, report, srv); err != nil {
-		return err
-	}
-	return out.finish(report)
 }

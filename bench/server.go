@@ -161,3 +161,16 @@ func (srv *server) verify(ctx context.Context) []measure.Check {
 	check.Value += fmt.Sprintf(" in %d placements of %d users", report.Placements, report.Users)
 	return []measure.Check{check}
 }
+
+// boardSide is the side of the board of 2017, in tiles.
+const boardSide = 1000
+
+// binaryFlag is part of commands that start their own node.
+type binaryFlag struct {
+	Placed string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
+}
+
+// open starts the node.
+func (f *binaryFlag) open(ctx context.Context, width, height int, cooldown time.Duration) (*server, error) {
+	return (&targetFlags{Placed: f.Placed, Width: width, Height: height, Cooldown: cooldown}).open(ctx)
+}

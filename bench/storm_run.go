@@ -1,0 +1,171 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/internal/load"
+	"github.com/placed-board/placed/internal/load/ledger"
+	"github.com/placed-board/placed/internal/measure"
+)
+
+// lightStormUsers is the number of users in a lightStorm.
+const lightStormUsers = 100
+
+// lightStorm returns the load of commands that measure frames: 333 placements per second, without duplicates or retries.
+func lightStorm(seed uint64, duration time.Duration) stormFlags {
+	return stormFlags{
+		loadFlags: loadFlags{Duration: duration, Warmup: time.Second}, Rate: 333, Users: lightStormUsers, Seed: seed,
+		HotShare: 0.8, HotArea: 0.1, Connections: 1,
+	}
+}
+
+// stormRun holds the results of one storm.
+type stormRun struct {
+	flags     *stormFlags
+	result    load.Result
+	latencies *measure.Latencies
+	fanout    measure.Summary
+	listeners load.ListenerStats
+	serverCPU time.Duration // within the measured time
+	clientCPU time.Duration
+	churned   int64
+	lost      int // connections of users and listeners that broke
+	checks    []measure.Check
+	curves    *curves
+}
+
+// catchUpTimeout is how long listeners may take to catch up after the last placement.
+const catchUpTimeout = 15 * time.Second
+
+// stormOptions customize a storm. All fields are optional.
+type stormOptions struct {
+	events     *history                                       // replaces the plan's placements
+	name       string                                         // tells the users of several storms on one board apart
+	dial       func(listener int) load.DialFunc               // opens a listener's connection
+	balancer   load.Balancer                                  // moves sessions away from a dead node
+	healthy    func(listener int) bool                        // selects the listeners whose latency counts
+	background func(ctx context.Context, s *load.Storm) error // runs concurrently; the storm waits for it
+	atEnd      func(*load.Listeners)                          // runs when the last placement is answered
+}
+
+// storm connects users and listeners, sends the load, and checks the answers against the board.
+func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOptions) (*stormRun, error) {
+	plan := f.plan(srv)
+	before, err := srv.api.Board(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("fetch the board: %w", err)
+	}
+	listeners, err := load.Listen(ctx, srv.urls(), &srv.settings, f.Listeners, load.ListenOptions{Dial: options.dial, Balancer: options.balancer})
+	if err != nil {
+		return nil, err
+	}
+	defer listeners.Close()
+	config := load.Config{Plan: plan, Closed: f.ClosedLoop, Cooldown: srv.cooldown(), Connections: f.Connections, Wait: measure.PreciseWait}
+	if options.events != nil {
+		config.Events = options.events.Events()
+	}
+	s := load.New(config)
+	run := &stormRun{flags: f, curves: newCurves(s)}
+	prefix := fmt.Sprintf("bench%s-%x", options.name, time.Now().UnixNano())
+	sessions, err := load.OpenSessions(ctx, s, srv.urls(), load.SessionOptions{Prefix: prefix, Balancer: options.balancer})
+	if err != nil {
+		return nil, err
+	}
+	defer sessions.Close()
+
+	if !f.ClosedLoop {
+		// The thread that paces an open loop sleeps in the kernel. An extra processor keeps it from delaying the readers.
+		processors := runtime.GOMAXPROCS(0)
+		runtime.GOMAXPROCS(processors + 1)
+		defer runtime.GOMAXPROCS(processors)
+	}
+	if err := run.sendLoad(ctx, srv, s, sessions, options); err != nil {
+		return nil, err
+	}
+	if options.atEnd != nil {
+		options.atEnd(listeners)
+	}
+	after, divergent, err := listeners.Settle(ctx, srv.api, s.Ledger, catchUpTimeout)
+	if err != nil {
+		return nil, err
+	}
+	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
+	run.lost = int(sessions.Losses() + run.listeners.Losses)
+	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
+		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: options.healthy,
+		User:     func(user int) bool { return user >= plan.Doublers }, // doublers cause their own delays
+		Timeline: &run.curves.fanout,
+	})
+	evidence := ledger.Evidence{Sole: srv.exclusive, Seen: listeners.Seen()}
+	if evidence.Before, err = load.Board(before); err != nil {
+		return nil, err
+	}
+	if evidence.After, err = load.Board(after); err != nil {
+		return nil, err
+	}
+	run.check(s, evidence, divergent, options.events)
+	return run, nil
+}
+
+// sendLoad sends the storm's placements. Meanwhile it churns connections, measures CPU time, and runs the command's background task.
+func (r *stormRun) sendLoad(ctx context.Context, srv *server, s *load.Storm, sessions *load.Sessions, options stormOptions) error {
+	s.Begin()
+	from := s.Start().Add(r.flags.Warmup)
+	to := from.Add(r.flags.Duration)
+	var tasks sync.WaitGroup
+	churnCtx, stopChurn := context.WithCancel(ctx)
+	tasks.Go(func() { r.churned, _ = sessions.Churn(churnCtx) })
+	cpuCtx, stopCPU := context.WithCancel(ctx) // outlives s.Run, since the last answer may come before the measured time ends
+	defer stopCPU()
+	tasks.Go(func() { r.serverCPU, r.clientCPU = cpuBetween(cpuCtx, srv, from, to) })
+	var backgroundErr error
+	if options.background != nil {
+		tasks.Go(func() { backgroundErr = options.background(ctx, s) })
+	}
+	err := s.Run(ctx)
+	stopChurn()
+	endedEarly := r.flags.ClosedLoop && time.Now().Before(to)
+	if err != nil || endedEarly {
+		stopCPU()
+	}
+	tasks.Wait()
+	return errors.Join(err, backgroundErr)
+}
+
+// check sets r.checks.
+func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
+	r.checks = s.Ledger.Verdict(evidence)
+	r.checks = append(r.checks,
+		measure.Zero("divergent boards", len(divergent), strings.Join(divergent[:min(len(divergent), 3)], "; ")),
+		measure.Zero("heartbeats that disagree with a mirror", int(r.listeners.Divergences), ""),
+		measure.Zero("placements never answered", s.Unanswered(), ""),
+		measure.AtLeast("placements on the board within the measured time", float64(r.result.InWindow), 1, "%.0f"))
+	switch {
+	case r.flags.ClosedLoop:
+	case events != nil:
+		r.checks = append(r.checks, measure.ScheduleOf(r.latencies, events.sent))
+	default:
+		r.checks = append(r.checks, measure.Schedule(r.latencies))
+	}
+}
+
+// cpuBetween returns the CPU time that the server and this process use between two times, or zeros if ctx ends first.
+func cpuBetween(ctx context.Context, srv *server, from, to time.Time) (serverCPU, clientCPU time.Duration) {
+	if measure.TimerWait(ctx, from) != nil {
+		return 0, 0
+	}
+	clientBefore, _ := measure.ProcessCPU(os.Getpid())
+	serverBefore := srv.cpu()
+	if measure.TimerWait(ctx, to) != nil {
+		return 0, 0
+	}
+	clientAfter, _ := measure.ProcessCPU(os.Getpid())
+	return srv.cpu() - serverBefore, clientAfter - clientBefore
+}
