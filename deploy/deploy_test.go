@@ -71,6 +71,19 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
+// readUntil reads a process's output until it matches pattern, and returns all that it read.
+func readUntil(t *testing.T, output io.Reader, pattern *regexp.Regexp) string {
+	t.Helper()
+	var printed string
+	for buffer := make([]byte, 4096); !pattern.MatchString(printed); {
+		n, err := output.Read(buffer)
+		if printed += string(buffer[:n]); err != nil {
+			t.Fatalf("wait for %q: %v; got\n%s", pattern, err, printed)
+		}
+	}
+	return printed
+}
+
 var printedURL = regexp.MustCompile(`operators\s+(http://\S+)`)
 
 // metricsOfANode returns the names of all metrics on a real node's /metrics, and of a member of a cluster.
@@ -91,13 +104,7 @@ func metricsOfANode(t *testing.T) map[string]bool {
 		_ = command.Process.Kill()
 		_ = command.Wait()
 	}()
-	var printed string
-	for buffer := make([]byte, 4096); !printedURL.MatchString(printed); {
-		n, err := output.Read(buffer)
-		if printed += string(buffer[:n]); err != nil {
-			t.Fatalf("placed did not print its addresses: %v\n%s", err, printed)
-		}
-	}
+	printed := readUntil(t, output, printedURL)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, printedURL.FindStringSubmatch(printed)[1]+"/metrics", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -136,13 +136,12 @@ func TestRules(t *testing.T) {
 }
 
 type service struct {
-	Image, Build string
-	Restart      string
-	Command      any
-	Volumes      []string
-	Environment  map[string]string
-	DependsOn    any `yaml:"depends_on"`
-	Networks     any // a list of names, or a map
+	Image       string
+	Restart     string
+	Command     any
+	Volumes     []string
+	Environment map[string]string
+	Networks    any // a list of names, or a map
 }
 
 // listensAt reports whether a node's gossip and messages are on its address of the network "nodes", and others join it there.
@@ -194,13 +193,6 @@ func TestCompose(t *testing.T) {
 	for _, path := range []string{"grafana/provisioning/datasources/prometheus.yaml", "grafana/provisioning/dashboards/placed.yaml"} {
 		var whatever map[string]any
 		parse(t, path, &whatever)
-	}
-}
-
-// TestUnitRestarts: systemd restarts the service after a failure, but not after a drain.
-func TestUnitRestarts(t *testing.T) {
-	if !strings.Contains(read(t, "systemd/placed.service"), "\nRestart=on-failure\n") {
-		t.Error("the unit does not restart on failure alone")
 	}
 }
 
@@ -266,7 +258,10 @@ func TestDurable(t *testing.T) {
 // TestUnit checks the unit's limits, and runs systemd-analyze on it if that is installed.
 func TestUnit(t *testing.T) {
 	unit := read(t, "systemd/placed.service")
-	for _, words := range []string{"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n"} {
+	for _, words := range []string{
+		"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n",
+		"\nRestart=on-failure\n", // a drained node must stay stopped
+	} {
 		if !strings.Contains(unit, words) {
 			t.Errorf("the unit lacks %q", words)
 		}

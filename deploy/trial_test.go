@@ -60,13 +60,7 @@ func testTrial(t *testing.T, script string) {
 		_ = trial.Process.Signal(syscall.SIGTERM)
 		_ = trial.Wait()
 	}()
-	var printed string
-	for buffer := make([]byte, 4096); !strings.Contains(printed, "Ctrl-C"); {
-		n, err := output.Read(buffer)
-		if printed += string(buffer[:n]); err != nil {
-			t.Fatalf("%v after %s", err, printed)
-		}
-	}
+	printed := readUntil(t, output, regexp.MustCompile("Ctrl-C"))
 	kills := regexp.MustCompile(`(?m)^  kill:   kill -9 (\d+)$`).FindAllStringSubmatch(printed, -1)
 	again := regexp.MustCompile(`(?m)^  again:  (.+)$`).FindAllStringSubmatch(printed, -1)
 	if len(kills) != 3 || len(again) != 3 {

@@ -5,6 +5,7 @@ package apidoc
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"mime"
@@ -72,7 +73,7 @@ func CheckAnswer(operation *openapi3.Operation, res *http.Response, body []byte)
 	}
 	if len(documented.Value.Content) == 0 {
 		if len(body) > 0 {
-			return fmt.Errorf("a body where none is documented")
+			return errors.New("a body where none is documented")
 		}
 		return nil
 	}
@@ -118,7 +119,7 @@ func checkJSON(schema *openapi3.SchemaRef, body []byte) error {
 		return err
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return fmt.Errorf("something follows the JSON value")
+		return errors.New("something follows the JSON value")
 	}
 	return schema.Value.VisitJSON(value, openapi3.EnableJSONSchema2020())
 }

@@ -173,14 +173,8 @@ func TestGoodTokens(t *testing.T) {
 // unsigned returns a token that says alg.
 func unsigned(t testing.TB, alg string) string {
 	t.Helper()
-	part := func(v any) string {
-		b, err := json.Marshal(v)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return base64.RawURLEncoding.EncodeToString(b)
-	}
-	return part(map[string]string{"alg": alg, "typ": "JWT"}) + "." + part(good()) + "."
+	header := map[string]string{"alg": alg, "typ": "JWT"}
+	return b64(marshal(t, header)) + "." + b64(marshal(t, good())) + "."
 }
 
 // TestBadTokens refuses each kind of bad token, says why, and tells nothing that it should not.
@@ -268,7 +262,12 @@ func edJWK(k ed25519.PublicKey, id string) map[string]string {
 
 func set(t testing.TB, keys ...map[string]string) []byte {
 	t.Helper()
-	b, err := json.Marshal(map[string]any{"keys": keys})
+	return marshal(t, map[string]any{"keys": keys})
+}
+
+func marshal(t testing.TB, v any) []byte {
+	t.Helper()
+	b, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -347,19 +346,11 @@ func TestKeySet(t *testing.T) {
 func TestUnusualKeys(t *testing.T) {
 	ed := edJWK(edKey().Public().(ed25519.PublicKey), "good")
 	entry := func(changes string) string {
-		b, err := json.Marshal(ed)
-		if err != nil {
-			t.Fatal(err)
-		}
 		var k map[string]any
-		if err := errors.Join(json.Unmarshal(b, &k), json.Unmarshal([]byte(changes), &k)); err != nil {
+		if err := errors.Join(json.Unmarshal(marshal(t, ed), &k), json.Unmarshal([]byte(changes), &k)); err != nil {
 			t.Fatal(err)
 		}
-		b, err = json.Marshal(k)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(b)
+		return string(marshal(t, k))
 	}
 	good := entry(`{}`)
 	token := func(header ...string) string { return sign(t, jwt.SigningMethodEdDSA, edKey(), with(nil), header...) }

@@ -22,6 +22,8 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
+var errPrivateKey = errors.New("a private key: give its public half, and keep this one with the provider")
+
 // key is one key of the provider: []byte for HS256, *rsa.PublicKey, or ed25519.PublicKey.
 type key struct {
 	id    string // "" when it has none
@@ -61,8 +63,8 @@ func (c *Config) loadKey() ([]key, error) {
 		if bytes.HasPrefix(secret, []byte("-----BEGIN")) {
 			return nil, errors.New("a PEM file is no secret: whoever knows the public key could sign")
 		}
-		if len(secret) < SecretBytesMin {
-			return nil, fmt.Errorf("a secret of %d bytes, at least %d are needed", len(secret), SecretBytesMin)
+		if err := c.fits(secret); err != nil {
+			return nil, err
 		}
 		return []key{{value: secret}}, secretfile.Check(c.KeyFile, secretfile.Group)
 	}
@@ -111,7 +113,7 @@ func parsePublic(content []byte) (crypto.PublicKey, error) {
 		}
 		return cert.PublicKey, nil
 	case "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY":
-		return nil, errors.New("a private key: give its public half, and keep this one with the provider")
+		return nil, errPrivateKey
 	}
 	return nil, fmt.Errorf("a PEM block of type %q, want PUBLIC KEY or CERTIFICATE", block.Type)
 }
@@ -226,7 +228,7 @@ func (c *Config) loadSet() ([]key, error) {
 // value decodes the key.
 func (k *jwk) value() (any, error) {
 	if k.D != "" {
-		return nil, errors.New("a private key: give its public half, and keep this one with the provider")
+		return nil, errPrivateKey
 	}
 	decode := func(name, text string) ([]byte, error) {
 		b, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))

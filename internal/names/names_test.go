@@ -3,6 +3,7 @@ package names
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -97,18 +98,10 @@ func TestNamesThatLookAlike(t *testing.T) {
 		"Ad a":       "[]",
 		"Боб":        "[]",
 	} {
-		if got := join(x.Like(name)); got != want {
+		if got := fmt.Sprint(x.Like(name)); got != want {
 			t.Errorf("%+q looks like %s, want %s", name, got, want)
 		}
 	}
-}
-
-func join(names []board.UserID) string {
-	text := make([]string, len(names))
-	for i, name := range names {
-		text[i] = string(name)
-	}
-	return "[" + strings.Join(text, ", ") + "]"
 }
 
 // TestReservedNames: nobody can pose as a user without a name, in any language of the page, or as an operator.

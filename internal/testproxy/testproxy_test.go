@@ -2,6 +2,7 @@ package testproxy
 
 import (
 	"bufio"
+	"io"
 	"net"
 	"testing"
 	"time"
@@ -25,11 +26,7 @@ func echo(t *testing.T) string {
 			}
 			go func() {
 				defer conn.Close()
-				for lines := bufio.NewScanner(conn); lines.Scan(); {
-					if _, err := conn.Write(append(lines.Bytes(), '\n')); err != nil {
-						return
-					}
-				}
+				_, _ = io.Copy(conn, conn)
 			}()
 		}
 	}()
