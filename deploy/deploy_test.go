@@ -25,19 +25,19 @@ import (
 
 // Settings of the placed process under test.
 const (
-	programWithin = 2 * time.Minute // to build it, on a busy machine
-	readyWithin   = 30 * time.Second
-	token         = "0123456789abcdef0123456789abcdef"
+	buildTimeout = 2 * time.Minute // to build it, on a busy machine
+	readyTimeout = 30 * time.Second
+	token        = "0123456789abcdef0123456789abcdef"
 )
 
-// scratch is where the program is built.
-var scratch string
+// buildDir is where the program is built.
+var buildDir string
 
-// program builds placed once for all tests.
-var program = sync.OnceValues(func() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), programWithin)
+// buildOnce builds placed once for all tests.
+var buildOnce = sync.OnceValues(func() (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), buildTimeout)
 	defer cancel()
-	path := filepath.Join(scratch, "placed")
+	path := filepath.Join(buildDir, "placed")
 	command := exec.CommandContext(ctx, "go", "build", "-o", path, "../cmd/placed")
 	command.Stderr = os.Stderr
 	return path, command.Run()
@@ -45,24 +45,24 @@ var program = sync.OnceValues(func() (string, error) {
 
 func TestMain(m *testing.M) {
 	var err error
-	if scratch, err = os.MkdirTemp("", "placed-deploy"); err != nil {
+	if buildDir, err = os.MkdirTemp("", "placed-deploy"); err != nil {
 		panic(err)
 	}
 	code := m.Run()
-	_ = os.RemoveAll(scratch)
+	_ = os.RemoveAll(buildDir)
 	os.Exit(code)
 }
 
-func built(t *testing.T) string {
+func placedBinary(t *testing.T) string {
 	t.Helper()
-	path, err := program()
+	path, err := buildOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return path
 }
 
-func read(t *testing.T, path string) string {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -86,10 +86,10 @@ func readUntil(t *testing.T, output io.Reader, pattern *regexp.Regexp) string {
 
 var printedURL = regexp.MustCompile(`operators\s+(http://\S+)`)
 
-// metricsOfANode returns the names of all metrics on a real node's /metrics, and of a member of a cluster.
-func metricsOfANode(t *testing.T) map[string]bool {
+// nodeMetrics returns the names of all metrics on a real node's /metrics, and of a member of a cluster.
+func nodeMetrics(t *testing.T) map[string]bool {
 	t.Helper()
-	command := exec.Command(built(t), "serve", "--store", "mem", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", t.TempDir())
+	command := exec.Command(placedBinary(t), "serve", "--store", "mem", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", t.TempDir())
 	command.Env = append(os.Environ(), "PLACED_ADMIN_TOKEN="+token)
 	output, err := command.StdoutPipe()
 	if err != nil {
@@ -98,7 +98,7 @@ func metricsOfANode(t *testing.T) map[string]bool {
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	limit := time.AfterFunc(readyWithin, func() { _ = command.Process.Kill() }) // then the reads below end
+	limit := time.AfterFunc(readyTimeout, func() { _ = command.Process.Kill() }) // then the reads below end
 	defer func() {
 		limit.Stop()
 		_ = command.Process.Kill()
@@ -123,15 +123,15 @@ func metricsOfANode(t *testing.T) map[string]bool {
 	for _, line := range regexp.MustCompile(`(?m)^([a-z0-9_]+)[{ ]`).FindAllStringSubmatch(string(text), -1) {
 		names[line[1]] = true
 	}
-	clusterMetrics(t, names)
+	addClusterMetrics(t, names)
 	registry := prometheus.NewRegistry()
 	cassandra.RegisterMetrics(registry)
-	add(t, names, registry)
+	addMetricNames(t, names, registry)
 	return names
 }
 
-// clusterMetrics adds the metrics of a cluster member, which a node on the memory store does not export.
-func clusterMetrics(t *testing.T, names map[string]bool) {
+// addClusterMetrics adds the metrics of a cluster member, which a node on the memory store does not export.
+func addClusterMetrics(t *testing.T, names map[string]bool) {
 	t.Helper()
 	registry := prometheus.NewRegistry()
 	config := cluster.DefaultConfig()
@@ -143,11 +143,11 @@ func clusterMetrics(t *testing.T, names map[string]bool) {
 		t.Fatal(err)
 	}
 	defer c.Leave()
-	add(t, names, registry)
+	addMetricNames(t, names, registry)
 }
 
-// add adds the names of what a registry has.
-func add(t *testing.T, names map[string]bool, registry *prometheus.Registry) {
+// addMetricNames adds the names of a registry's metrics.
+func addMetricNames(t *testing.T, names map[string]bool, registry *prometheus.Registry) {
 	t.Helper()
 	families, err := registry.Gather()
 	if err != nil {
@@ -166,9 +166,9 @@ var (
 	quoted     = regexp.MustCompile(`"[^"]*"`)
 )
 
-// TestMetricsExist: a node has every metric that rules and dashboard ask for.
+// TestMetricsExist: a node has every metric that the rules and the dashboard query.
 func TestMetricsExist(t *testing.T) {
-	have := metricsOfANode(t)
+	have := nodeMetrics(t)
 	seen := 0
 	for what, expressions := range map[string][]string{"alerts": ruleExpressions(t), "dashboard": dashboardExpressions(t)} {
 		for _, e := range expressions {
@@ -188,7 +188,7 @@ func TestMetricsExist(t *testing.T) {
 // help returns the output of placed serve --help.
 func help(t *testing.T) string {
 	t.Helper()
-	text, err := exec.CommandContext(t.Context(), built(t), "serve", "--help").CombinedOutput()
+	text, err := exec.CommandContext(t.Context(), placedBinary(t), "serve", "--help").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, text)
 	}
@@ -207,7 +207,7 @@ func TestFlagsExist(t *testing.T) {
 	serving := regexp.MustCompile(`(?m)(?:\[serve|placed serve)[^\]\n]*`)
 	seen := 0
 	for _, path := range []string{"../Dockerfile", "compose.yaml", "systemd/placed.service", "secrets"} {
-		file := read(t, path)
+		file := readFile(t, path)
 		for _, line := range serving.FindAllString(file, -1) {
 			for _, f := range flag.FindAllString(line, -1) {
 				seen++
@@ -230,17 +230,17 @@ func TestFlagsExist(t *testing.T) {
 
 // TestContainer: the binary is static, does not run as root, and has a health check on /livez.
 func TestContainer(t *testing.T) {
-	file := read(t, "../Dockerfile")
-	for _, words := range []string{"CGO_ENABLED=0", "\nUSER 10001", "HEALTHCHECK", "/livez", "./cmd/placed"} {
-		if !strings.Contains(file, words) {
-			t.Errorf("the Dockerfile lacks %q", words)
+	file := readFile(t, "../Dockerfile")
+	for _, want := range []string{"CGO_ENABLED=0", "\nUSER 10001", "HEALTHCHECK", "/livez", "./cmd/placed"} {
+		if !strings.Contains(file, want) {
+			t.Errorf("the Dockerfile lacks %q", want)
 		}
 	}
 	stages := regexp.MustCompile(`(?m)^FROM (\S+)`).FindAllStringSubmatch(file, -1)
 	if len(stages) != 2 {
-		t.Errorf("%d stages", len(stages))
+		t.Errorf("got %d stages, want 2", len(stages))
 	}
-	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(read(t, "../go.mod"))[1]
+	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readFile(t, "../go.mod"))[1]
 	if stages[0][1] != "golang:"+version+"-alpine" {
 		t.Errorf("built by %s, go.mod wants %s", stages[0][1], version)
 	}

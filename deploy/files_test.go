@@ -13,10 +13,10 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// parse reads a YAML file into a value; fields that the value lacks are left out.
-func parse(t *testing.T, path string, into any) {
+// parseYAML reads a YAML file into a value; fields that the value lacks are left out.
+func parseYAML(t *testing.T, path string, into any) {
 	t.Helper()
-	if err := yaml.Unmarshal([]byte(read(t, path)), into); err != nil {
+	if err := yaml.Unmarshal([]byte(readFile(t, path)), into); err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
 }
@@ -30,13 +30,13 @@ type rule struct {
 func rules(t *testing.T) []rule {
 	t.Helper()
 	var file struct{ Groups []struct{ Rules []rule } }
-	parse(t, "prometheus/alerts.yml", &file)
+	parseYAML(t, "prometheus/alerts.yml", &file)
 	var list []rule
 	for _, g := range file.Groups {
 		list = append(list, g.Rules...)
 	}
 	if len(list) < 15 {
-		t.Fatalf("%d rules", len(list))
+		t.Fatalf("got %d rules, want at least 15", len(list))
 	}
 	return list
 }
@@ -54,7 +54,7 @@ func ruleExpressions(t *testing.T) []string {
 func dashboardExpressions(t *testing.T) []string {
 	t.Helper()
 	var dashboard any
-	if err := json.Unmarshal([]byte(read(t, "grafana/placed.json")), &dashboard); err != nil {
+	if err := json.Unmarshal([]byte(readFile(t, "grafana/placed.json")), &dashboard); err != nil {
 		t.Fatal(err)
 	}
 	var list []string
@@ -78,27 +78,27 @@ func dashboardExpressions(t *testing.T) []string {
 	return list
 }
 
-// TestEveryAlertHasAPage checks that the alerts and the sections of docs/alerts.md match, and that each section is
+// TestEveryAlertIsDocumented checks that the alerts and the sections of docs/alerts.md match, and that each section is
 // complete.
-func TestEveryAlertHasAPage(t *testing.T) {
-	pages := map[string]string{}
-	for _, page := range strings.Split(read(t, "../docs/alerts.md"), "\n### ")[1:] {
-		name, text, _ := strings.Cut(page, "\n")
-		pages[name] = text
+func TestEveryAlertIsDocumented(t *testing.T) {
+	sections := map[string]string{}
+	for _, section := range strings.Split(readFile(t, "../docs/alerts.md"), "\n### ")[1:] {
+		name, text, _ := strings.Cut(section, "\n")
+		sections[name] = text
 	}
 	for _, r := range rules(t) {
 		for _, part := range []string{"- **Means:** ", "- **Look at:** ", "- **Do:** "} {
-			if !strings.Contains(pages[r.Alert], part) {
-				t.Errorf("the page of %s in docs/alerts.md lacks %q", r.Alert, part)
+			if !strings.Contains(sections[r.Alert], part) {
+				t.Errorf("the section on %s in docs/alerts.md lacks %q", r.Alert, part)
 			}
 		}
 		if s := r.Labels["severity"]; s != "page" && s != "ticket" || r.Annotations["summary"] == "" {
 			t.Errorf("%s: severity %q, summary %q", r.Alert, s, r.Annotations["summary"])
 		}
-		delete(pages, r.Alert)
+		delete(sections, r.Alert)
 	}
-	for name := range pages {
-		t.Errorf("docs/alerts.md has a page of %s, and there is no such alert", name)
+	for name := range sections {
+		t.Errorf("docs/alerts.md has a section on %s, but there is no such alert", name)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestEveryAlertHasAPage(t *testing.T) {
 func TestRules(t *testing.T) {
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
-		t.Fatal("promtool is not here: make deps")
+		t.Fatal("promtool is not installed: run make deps")
 	}
 	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"test", "rules", "alerts_test.yml"}, {"check", "config", "--syntax-only", "prometheus.yml"}} {
 		command := exec.CommandContext(t.Context(), promtool, args...)
@@ -120,7 +120,7 @@ func TestRules(t *testing.T) {
 			Cases []struct{ Alertname string } `yaml:"alert_rule_test"`
 		}
 	}
-	parse(t, "prometheus/alerts_test.yml", &file)
+	parseYAML(t, "prometheus/alerts_test.yml", &file)
 	tested := map[string]bool{}
 	for _, test := range file.Tests {
 		for _, c := range test.Cases {
@@ -144,7 +144,7 @@ type service struct {
 	Networks    any // a list of names, or a map
 }
 
-// listensAt reports whether a node's gossip and messages are on its address of the network "nodes", and others join it there.
+// listensAt reports whether a node listens for cluster traffic on its address in the network "nodes", and PLACED_JOIN lists that address.
 func (s service) listensAt(command string) bool {
 	networks, _ := s.Networks.(map[string]any)
 	nodes, _ := networks["nodes"].(map[string]any)
@@ -161,23 +161,23 @@ func TestCompose(t *testing.T) {
 		Networks map[string]struct{ Internal bool }
 		Volumes  map[string]any
 	}
-	parse(t, "compose.yaml", &file)
-	scraped := read(t, "prometheus/prometheus.yml")
+	parseYAML(t, "compose.yaml", &file)
+	scraped := readFile(t, "prometheus/prometheus.yml")
 	nodes := 0
 	for name, s := range file.Services {
 		if s.Image == "placed" {
 			nodes++
 			if !strings.Contains(scraped, `"`+name+s.Environment["PLACED_ADMIN_LISTEN"]+`"`) {
-				t.Errorf("Prometheus does not ask %s at %s", name, s.Environment["PLACED_ADMIN_LISTEN"])
+				t.Errorf("Prometheus does not scrape %s at %s", name, s.Environment["PLACED_ADMIN_LISTEN"])
 			}
 			if s.Restart != "on-failure" {
-				t.Errorf("%s: restart %q: what an operator has drained must not come back by itself, and what has failed must", name, s.Restart)
+				t.Errorf("%s: got restart %q, want on-failure, so that a drained node stays stopped", name, s.Restart)
 			}
 			if !file.Networks["nodes"].Internal || !s.listensAt(fmt.Sprint(s.Command)) {
-				t.Errorf("%s: has no keys, so it must listen on the network of the nodes alone", name)
+				t.Errorf("%s: has no keys, so it must listen only on the internal network", name)
 			}
 		} else if !regexp.MustCompile(`^[a-z]+(/[a-z]+)?:v?\d+\.\d+[0-9a-z.-]*$`).MatchString(s.Image) {
-			t.Errorf("%s: image %q", name, s.Image)
+			t.Errorf("%s: got image %q, want a plain name with a version", name, s.Image)
 		}
 		for _, v := range s.Volumes {
 			from, _, _ := strings.Cut(v, ":")
@@ -188,17 +188,17 @@ func TestCompose(t *testing.T) {
 		}
 	}
 	if nodes != 3 || len(file.Services) != 7 {
-		t.Errorf("%d nodes among %d services", nodes, len(file.Services))
+		t.Errorf("got %d nodes among %d services, want 3 among 7", nodes, len(file.Services))
 	}
 	for _, path := range []string{"grafana/provisioning/datasources/prometheus.yaml", "grafana/provisioning/dashboards/placed.yaml"} {
-		var whatever map[string]any
-		parse(t, path, &whatever)
+		var parsed map[string]any
+		parseYAML(t, path, &parsed)
 	}
 }
 
-// TestCacheOfCompose changes nginx's configuration as the compose file does and sees three nodes in it.
-func TestCacheOfCompose(t *testing.T) {
-	expression := regexp.MustCompile(`sed '([^']+)'`).FindStringSubmatch(read(t, "compose.yaml"))
+// TestComposeCache applies the compose file's sed command to nginx's configuration, which must then list the three nodes.
+func TestComposeCache(t *testing.T) {
+	expression := regexp.MustCompile(`sed '([^']+)'`).FindStringSubmatch(readFile(t, "compose.yaml"))
 	if expression == nil {
 		t.Fatal("no sed in compose.yaml")
 	}
@@ -207,11 +207,11 @@ func TestCacheOfCompose(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(out), "\tserver placed-1:8080; server placed-2:8080; server placed-3:8080;\n") || strings.Contains(string(out), "\tserver 127.0.0.1") {
-		t.Errorf("nginx would ask others than the three nodes:\n%s", out)
+		t.Errorf("nginx's upstreams are not the three nodes:\n%s", out)
 	}
 }
 
-// TestSecrets: two calls print what compose.yaml needs, and never the same.
+// TestSecrets: the script prints the variables that compose.yaml needs, with new values each time.
 func TestSecrets(t *testing.T) {
 	var printed [2]string
 	for i := range printed {
@@ -223,12 +223,12 @@ func TestSecrets(t *testing.T) {
 	}
 	lines := regexp.MustCompile(`(?m)^([A-Z_]+)=([0-9a-f]{64})$`).FindAllStringSubmatch(printed[0], -1)
 	for _, l := range lines {
-		if strings.Contains(printed[1], l[2]) || !strings.Contains(read(t, "compose.yaml"), "${"+l[1]+":?") {
-			t.Errorf("%s is printed twice, or nobody needs it", l[1])
+		if strings.Contains(printed[1], l[2]) || !strings.Contains(readFile(t, "compose.yaml"), "${"+l[1]+":?") {
+			t.Errorf("%s has the same value in two runs, or compose.yaml does not use it", l[1])
 		}
 	}
 	if len(lines) != 4 {
-		t.Errorf("%d secrets", len(lines))
+		t.Errorf("got %d secrets, want 4", len(lines))
 	}
 }
 
@@ -237,7 +237,7 @@ func TestDurable(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cassandra.yaml")
 	const shipped = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\ncommitlog_sync: periodic\ncommitlog_sync_period: 10000ms\n" +
 		"# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\npaxos_variant: v1\nseed_provider:\n  - class_name: x\n"
-	const wanted = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\n# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\n" +
+	const want = "cluster_name: 'Test Cluster'\n# commitlog_sync: group\n# periodic_commitlog_sync_lag_block:\ncommitlog_segment_size: 32MiB\n" +
 		"seed_provider:\n  - class_name: x\ncommitlog_sync: batch\npaxos_variant: v2\n"
 	if err := os.WriteFile(path, []byte(shipped), 0o600); err != nil {
 		t.Fatal(err)
@@ -246,29 +246,29 @@ func TestDurable(t *testing.T) {
 		if out, err := exec.CommandContext(t.Context(), "cassandra/durable", path).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		if got := read(t, path); got != wanted {
+		if got := readFile(t, path); got != want {
 			t.Fatalf("got\n%s", got)
 		}
 	}
-	if out, err := exec.CommandContext(t.Context(), "cassandra/durable", "compose.yaml").CombinedOutput(); err == nil || !strings.Contains(string(out), "no configuration of Cassandra") {
-		t.Errorf("compose.yaml was taken for Cassandra's: %v %s", err, out)
+	if out, err := exec.CommandContext(t.Context(), "cassandra/durable", "compose.yaml").CombinedOutput(); err == nil || !strings.Contains(string(out), "not a Cassandra configuration") {
+		t.Errorf("the script did not reject compose.yaml: %v %s", err, out)
 	}
 }
 
 // TestUnit checks the unit's limits, and runs systemd-analyze on it if that is installed.
 func TestUnit(t *testing.T) {
-	unit := read(t, "systemd/placed.service")
-	for _, words := range []string{
+	unit := readFile(t, "systemd/placed.service")
+	for _, want := range []string{
 		"\nLimitNOFILE=1048576\n", "\nTimeoutStopSec=90s\n", "\nDynamicUser=yes\n", "\nStateDirectory=placed\n", "\nProtectSystem=strict\n",
 		"\nRestart=on-failure\n", // a drained node must stay stopped
 	} {
-		if !strings.Contains(unit, words) {
-			t.Errorf("the unit lacks %q", words)
+		if !strings.Contains(unit, want) {
+			t.Errorf("the unit lacks %q", want)
 		}
 	}
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
-		t.Log("systemd-analyze is not here: the unit is not checked by it")
+		t.Log("systemd-analyze is not installed: skipping its check")
 		return
 	}
 	path := filepath.Join(t.TempDir(), "placed.service") // with a program that exists

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	module      = "github.com/placed-board/placed"
-	readyWithin = time.Minute // for a new board to answer, on a busy machine
+	module       = "github.com/placed-board/placed"
+	readyTimeout = time.Minute // for a new board to answer, on a busy machine
 )
 
 // run runs a command in dir, and returns what it printed.
@@ -92,7 +92,7 @@ func TestPackages(t *testing.T) {
 	var files []string
 	for _, platform := range platforms {
 		system, arch, _ := strings.Cut(platform, "/")
-		tarball := one(t, filepath.Join(out, "placed-v0.0.0-*-"+commit[:12]+"-"+system+"-"+arch+".tar.gz"))
+		tarball := globOne(t, filepath.Join(out, "placed-v0.0.0-*-"+commit[:12]+"-"+system+"-"+arch+".tar.gz"))
 		files = append(files, filepath.Base(tarball))
 		dir := t.TempDir()
 		run(t, dir, nil, "tar", "--strip-components=1", "-xf", tarball)
@@ -101,14 +101,14 @@ func TestPackages(t *testing.T) {
 			program += ".exe"
 		}
 		checkProgram(t, program, system, arch)
-		one(t, filepath.Join(dir, "LICENSE"))
+		globOne(t, filepath.Join(dir, "LICENSE"))
 		if platform == "linux/"+runtime.GOARCH {
 			serveBoard(t, program, commit)
 		}
 		if system != "linux" {
 			continue
 		}
-		debian := one(t, filepath.Join(out, "placed_0.0.0~*~"+commit[:12]+"_"+arch+".deb"))
+		debian := globOne(t, filepath.Join(out, "placed_0.0.0~*~"+commit[:12]+"_"+arch+".deb"))
 		files = append(files, filepath.Base(debian))
 		checkDebian(t, debian, arch, commit)
 	}
@@ -119,8 +119,8 @@ func TestPackages(t *testing.T) {
 	}
 }
 
-// one returns the only path that matches pattern.
-func one(t *testing.T, pattern string) string {
+// globOne returns the only path that matches pattern.
+func globOne(t *testing.T, pattern string) string {
 	t.Helper()
 	paths, err := filepath.Glob(pattern)
 	if err != nil || len(paths) != 1 {
@@ -167,7 +167,7 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 		t.Errorf("the unit does not start the program of the package:\n%s", unit)
 	}
 	if analyze, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Log("systemd-analyze is not here, and does not check the unit")
+		t.Log("systemd-analyze is not installed: skipping its check")
 	} else {
 		path := filepath.Join(t.TempDir(), "placed.service")
 		if err := os.WriteFile(path, []byte(strings.ReplaceAll(unit, "/usr/bin/placed", program)), 0o600); err != nil {
@@ -207,7 +207,7 @@ func serveBoard(t *testing.T, program, commit string) {
 	if got := run(t, dir, nil, program, "version"); !regexp.MustCompile(`^placed v0\.0\.0-\d{14}-` + commit[:12] + `$`).MatchString(got) {
 		t.Errorf("%s is %q, want the version of commit %s", program, got, commit)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), readyWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), readyTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, program, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data"))
 	command.Dir, command.Stderr = dir, t.Output()
@@ -260,7 +260,7 @@ func useBoard(t *testing.T, ctx context.Context, url string) {
 	}
 }
 
-// get returns the body of an answer that must not be empty.
+// get returns a response body, which must not be empty.
 func get(t *testing.T, ctx context.Context, url string) string {
 	t.Helper()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

@@ -32,13 +32,13 @@ func signIn(ctx context.Context, t *testing.T, remote *testprovider.Provider, p 
 	return p.Finish(ctx, attempt, remote.Agree(t, address, "7", "Ann").Query().Get("code"))
 }
 
-// Stored books hold these account IDs. If their form changes, people lose their names.
+// These account IDs are stored. If their format changes, people lose their names.
 func TestAccountIDs(t *testing.T) {
 	remote, openID, plain := start(t)
 	remote.SetFault(testprovider.Fault{Claims: map[string]any{"id": int64(1<<60 + 1)}})
 	for p, want := range map[*Provider]string{openID: remote.URL + " 7", plain: remote.URL + "/user#id 1152921504606846977"} {
 		if got, err := signIn(t.Context(), t, remote, p); err != nil || got != (Person{Account: want, Name: "Ann"}) {
-			t.Errorf("%s: %+v, %v", p.ID(), got, err)
+			t.Errorf("%s: got %+v, %v; want account %q", p.ID(), got, err, want)
 		}
 	}
 	fields := map[string]any{"global_name": nil, "username": "d", "login": "h", "given_name": "g"}
@@ -48,12 +48,12 @@ func TestAccountIDs(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, _ := providers[0].person("7", fields); got != want {
-			t.Errorf("%s: %+v", kind, got)
+			t.Errorf("%s: got %+v, want %+v", kind, got, want)
 		}
 	}
 }
 
-func TestWrongIDTokensSignNobodyIn(t *testing.T) {
+func TestInvalidIDTokensAreRejected(t *testing.T) {
 	remote, openID, _ := start(t)
 	for _, fault := range []testprovider.Fault{
 		{WrongKey: true},
@@ -64,21 +64,21 @@ func TestWrongIDTokensSignNobodyIn(t *testing.T) {
 	} {
 		remote.SetFault(fault)
 		if got, err := signIn(t.Context(), t, remote, openID); !errors.Is(err, ErrIDToken) {
-			t.Errorf("%+v: %+v, %v", fault, got, err)
+			t.Errorf("%+v: got %+v, %v; want ErrIDToken", fault, got, err)
 		}
 	}
 }
 
-func TestUnusableUsersSignNobodyIn(t *testing.T) {
+func TestInvalidUsersAreRejected(t *testing.T) {
 	remote, openID, plain := start(t)
 	long := strings.Repeat("x", subjectBytesMax+1)
 	for i, claims := range []map[string]any{
-		{"id": nil, "sub": nil}, {"id": true, "sub": true}, {"id": long, "sub": long}, {"name": strings.Repeat("x", answerBytesMax)},
+		{"id": nil, "sub": nil}, {"id": true, "sub": true}, {"id": long, "sub": long}, {"name": strings.Repeat("x", responseBytesMax)},
 	} {
 		remote.SetFault(testprovider.Fault{Claims: claims})
 		for _, p := range []*Provider{openID, plain} {
 			if got, err := signIn(t.Context(), t, remote, p); err == nil {
-				t.Errorf("case %d, %s: %s", i, p.ID(), got.Account)
+				t.Errorf("case %d, %s: got account %q, want an error", i, p.ID(), got.Account)
 			}
 		}
 	}
@@ -99,7 +99,7 @@ func TestSignInWorksAgainAfterAnOutage(t *testing.T) {
 			}
 			remote.SetFault(testprovider.Fault{Path: path, Answer: answer})
 			if got, err := signIn(t.Context(), t, remote, p); err == nil {
-				t.Errorf("%s is %s: %+v", path, name, got)
+				t.Errorf("%s is %s: got %+v, want an error", path, name, got)
 			}
 			remote.SetFault(testprovider.Fault{})
 			for deadline := time.Now().Add(time.Minute); ; { // a sign-in may still join the failed fetch of the keys
@@ -119,7 +119,7 @@ func TestSlowProviderTimesOut(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	if _, err := signIn(ctx, t, remote, openID); err == nil || ctx.Err() == nil || len(openID.slots) != 0 {
-		t.Errorf("%v, with %d slots in use", err, len(openID.slots))
+		t.Errorf("got %v and %d slots in use, want a timeout and none", err, len(openID.slots))
 	}
 }
 

@@ -24,8 +24,8 @@ const (
 	timeout = 10 * time.Second
 	// callsMax is how many sign-ins talk to one provider at once. Others wait until they time out.
 	callsMax = 16
-	// answerBytesMax bounds each answer of a provider. A longer one fails the sign-in.
-	answerBytesMax = 64 << 10
+	// responseBytesMax limits each response of a provider. A longer one fails the sign-in.
+	responseBytesMax = 64 << 10
 	// subjectBytesMax bounds a person's ID, as OpenID Connect does.
 	subjectBytesMax = 255
 )
@@ -47,7 +47,7 @@ type Person struct {
 	Name    string // unchecked, and may be empty
 }
 
-// Provider is one place to sign in. Its methods may be called from many goroutines.
+// Provider is a client of one identity provider. It is safe for concurrent use.
 type Provider struct {
 	cfg        Config
 	client     *http.Client
@@ -195,7 +195,7 @@ func (p *Provider) person(subject string, fields map[string]any) (Person, error)
 	return person, nil
 }
 
-// boundedTransport limits the size of answers, and checks addresses that come from a discovery document.
+// boundedTransport limits the size of responses, and checks addresses that come from a discovery document.
 type boundedTransport struct {
 	tlsOnly bool // a remote issuer may not point at plain HTTP ports of this machine
 }
@@ -207,7 +207,7 @@ func (t boundedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	response, err := http.DefaultTransport.RoundTrip(r)
 	if err == nil {
-		response.Body = http.MaxBytesReader(nil, response.Body, answerBytesMax)
+		response.Body = http.MaxBytesReader(nil, response.Body, responseBytesMax)
 	}
 	return response, err
 }

@@ -24,12 +24,12 @@ const (
 
 // Config sets the target interval between collections, and the memory to spend on it.
 type Config struct {
-	Apart       time.Duration // from one collection to the next
-	HeadroomMax int64         // most bytes of garbage; GOGC never falls below 100, though
+	Interval    time.Duration // from one collection to the next
+	HeadroomMax int64         // limit on garbage, in bytes; GOGC never falls below 100, though
 }
 
 // DefaultConfig returns a node's settings. They keep collections under 1% of the time, even under load.
-func DefaultConfig() Config { return Config{Apart: 5 * time.Second, HeadroomMax: 256 << 20} }
+func DefaultConfig() Config { return Config{Interval: 5 * time.Second, HeadroomMax: 256 << 20} }
 
 // Names of runtime/metrics.
 const (
@@ -103,16 +103,17 @@ func (p *pacer) observe(live, allocated uint64, now time.Time) bool {
 	if !grows {
 		next = max(next, low)
 	}
-	if next == p.percent || next > percentMin && 5*max(next-p.percent, p.percent-next) < p.percent {
-		return false // too small a change to stop the world for
+	minor := 5*max(next-p.percent, p.percent-next) < p.percent // under 20%: not worth stopping the world
+	if next == p.percent || minor && next > percentMin {
+		return false
 	}
 	p.percent = next
 	return true
 }
 
-// percent returns the GOGC that spaces collections by Apart, for a live heap in bytes and an allocation rate in bytes
+// percent returns the GOGC that spaces collections by Interval, for a live heap in bytes and an allocation rate in bytes
 // per second.
 func (c Config) percent(live uint64, rate float64) int {
-	headroom := min(rate*c.Apart.Seconds(), float64(c.HeadroomMax))
+	headroom := min(rate*c.Interval.Seconds(), float64(c.HeadroomMax))
 	return max(percentMin, int(100*headroom/float64(max(live, 1<<20))))
 }

@@ -6,39 +6,39 @@ import (
 	"time"
 )
 
-// Algorithms by which tokens may be signed. A node takes one of them.
+// Signature algorithms. A node accepts exactly one.
 const (
 	HS256 = "HS256" // a secret that the provider and the board share
 	RS256 = "RS256" // RSA with 2,048 bits or more
 	EdDSA = "EdDSA" // Ed25519
 )
 
-// Bounds of what is read.
+// Limits on tokens and keys.
 const (
-	// TokenBytesMax is the longest token that is looked at.
+	// TokenBytesMax limits a token. Longer ones are rejected without parsing.
 	TokenBytesMax = 6 * 1024
 	// SecretBytesMin is the shortest secret of HS256; a shorter one can be guessed from any token.
 	SecretBytesMin = 32
-	// keyFileBytesMax is the largest file of keys; keysMax the most keys in it.
+	// keyFileBytesMax and keysMax limit the size of a key file and the number of its keys.
 	keyFileBytesMax = 256 * 1024
 	keysMax         = 100
 	rsaBitsMin      = 2048
 )
 
-// Config says which tokens are good. One of KeyFile, JWKSFile and Secret is needed.
+// Config says which tokens are valid. Exactly one of KeyFile, JWKSFile and Secret is needed.
 type Config struct {
 	Algorithm string // HS256, RS256 or EdDSA
 	KeyFile   string // a public key or certificate as PEM; with HS256 the secret itself
 	JWKSFile  string // a JSON Web Key Set (RFC 7517)
 	Secret    []byte // of HS256, from the environment. It is never logged
-	Issuer    string // what the token's iss must be
-	Audience  string // what its aud must be or hold
-	Claim     string // whose text is the user's name: sub, preferred_username, ...
+	Issuer    string // the required iss claim
+	Audience  string // must be in the aud claim
+	Claim     string // the claim with the user's name: sub, preferred_username, ...
 	// Leeway is how far the provider's clock may differ.
 	Leeway time.Duration
 }
 
-// DefaultConfig takes the name from sub, with 30 s between the clocks.
+// DefaultConfig takes the name from sub, and allows 30 s of clock skew.
 func DefaultConfig() Config { return Config{Claim: "sub", Leeway: 30 * time.Second} }
 
 // Validate returns everything that is missing or impossible, joined into one error.
@@ -68,10 +68,10 @@ func (c *Config) Validate() error {
 		fail("the secret has %d bytes, at least %d are needed", n, SecretBytesMin)
 	}
 	if c.Issuer == "" {
-		fail("the issuer is needed: a token of another provider must not be good here")
+		fail("the issuer is needed, to reject tokens from other providers")
 	}
 	if c.Audience == "" {
-		fail("the audience is needed: a token meant for another service must not be good here")
+		fail("the audience is needed, to reject tokens meant for other services")
 	}
 	if c.Claim == "" {
 		fail("the claim with the user's name is needed")

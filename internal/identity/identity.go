@@ -1,7 +1,6 @@
-// Package identity checks what an identity provider outside of the board says of a person: signed tokens (JWT, RFC 7519).
+// Package identity verifies tokens (JWT, RFC 7519) that an external identity provider has signed. Begin with JWT.Verify.
 //
-// What is checked, and with which algorithm, is fixed by the configuration of the node. Nothing that a token says of itself
-// chooses how it is checked: a token of another algorithm is refused, whatever its signature.
+// The node's configuration fixes the algorithm. A token that names another one is rejected, whatever its signature.
 package identity
 
 import (
@@ -9,16 +8,16 @@ import (
 	"time"
 )
 
-// Verifier tells whose a token of an identity provider is.
+// Verifier verifies the tokens of an identity provider.
 type Verifier interface {
-	// Verify checks the token at the time now. The error of a token that is not good is a *Refusal.
+	// Verify checks the token at the time now. It returns a *Refusal for an invalid token.
 	Verify(token string, now time.Time) (Person, error)
 }
 
-// Person is who a good token names.
+// Person is the subject of a valid token.
 type Person struct {
 	Name    string    // as the token spells it; names.Parse accepts it
-	Expires time.Time // the token, leeway included
+	Expires time.Time // when the token expires, including the leeway
 }
 
 // Reason is why a token was refused: a label for counters.
@@ -26,27 +25,26 @@ type Reason string
 
 // The reasons.
 const (
-	ReasonLong      Reason = "too_long"  // above TokenBytesMax: not looked at
+	ReasonLong      Reason = "too_long"  // longer than TokenBytesMax
 	ReasonMalformed Reason = "malformed" // not a JWT at all
-	ReasonUnsigned  Reason = "unsigned"  // it says that it has no signature
-	ReasonAlgorithm Reason = "algorithm" // of another algorithm than the configured one
+	ReasonUnsigned  Reason = "unsigned"  // alg is "none" or missing
+	ReasonAlgorithm Reason = "algorithm" // alg is not the configured one
 	ReasonForged    Reason = "forged"    // not signed by a key of the provider
 	ReasonExpired   Reason = "expired"
-	ReasonEarly     Reason = "not_yet"  // of the future
-	ReasonIssuer    Reason = "issuer"   // of another provider
+	ReasonEarly     Reason = "not_yet"  // nbf or iat is in the future
+	ReasonIssuer    Reason = "issuer"   // from another provider
 	ReasonAudience  Reason = "audience" // meant for somebody else
 	ReasonClaims    Reason = "claims"   // a claim is missing, or has another type
 	ReasonUser      Reason = "user"     // the claim's text cannot be a name on the board
 )
 
-// Reasons are all of them.
+// Reasons lists every Reason.
 var Reasons = []Reason{
 	ReasonLong, ReasonMalformed, ReasonUnsigned, ReasonAlgorithm, ReasonForged, ReasonExpired, ReasonEarly, ReasonIssuer, ReasonAudience,
 	ReasonClaims, ReasonUser,
 }
 
-// Refusal is the error of a token that is not good. Its text is for people and holds nothing of the token but the name that it
-// claims.
+// Refusal is the error for an invalid token. Its text is shown to users, and reveals only the name in the token.
 type Refusal struct {
 	Reason Reason
 	Detail string

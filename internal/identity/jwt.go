@@ -17,15 +17,14 @@ func init() {
 	jwt.RegisterSigningMethod("Ed25519", func() jwt.SigningMethod { return jwt.SigningMethodEdDSA })
 }
 
-// JWT checks tokens by its configuration. It reads its files of keys anew when they change.
+// JWT is the Verifier for a Config. It reloads the key file when that changes.
 type JWT struct {
 	cfg  Config
 	keys func() []key
 }
 
-// NewJWT reads the keys. onReload is called after each later reload of changed files, with nil or the error; the keys from before then stay
-// good.
-func NewJWT(cfg Config, told func(error)) (*JWT, error) {
+// NewJWT reads the keys. onReload gets the result of each later reload. After a failed one, the previous keys stay in use.
+func NewJWT(cfg Config, onReload func(error)) (*JWT, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
@@ -36,11 +35,11 @@ func NewJWT(cfg Config, told func(error)) (*JWT, error) {
 		v.keys = func() []key { return keys }
 		return v, err
 	}
-	kept, err := reload.Open(cfg.loadKeys, told, path)
+	cached, err := reload.Open(cfg.loadKeys, onReload, path)
 	if err != nil {
 		return nil, err
 	}
-	v.keys = kept.Get
+	v.keys = cached.Get
 	return v, nil
 }
 
@@ -49,7 +48,7 @@ func (v *JWT) Verify(token string, now time.Time) (Person, error) {
 	if len(token) > TokenBytesMax {
 		return Person{}, refuse(ReasonLong, "the token is longer than %d bytes", TokenBytesMax)
 	}
-	if strings.ContainsAny(token, "\r\n") { // which decoders of base64 pass over: one token would have many spellings
+	if strings.ContainsAny(token, "\r\n") { // base64 decoders skip these, so one token would have many spellings
 		return Person{}, refuse(ReasonMalformed, "the token has line breaks")
 	}
 	parser := jwt.NewParser(
@@ -73,8 +72,7 @@ func (v *JWT) Verify(token string, now time.Time) (Person, error) {
 	return Person{Name: name, Expires: expires.Add(v.cfg.Leeway)}, nil
 }
 
-// keyFor returns the keys that may have signed the token: the one that it names, or all. The parser has made sure of the
-// algorithm by then, and every key fits that.
+// keyFor returns the keys that may have signed the token: the one that it names, or all. The parser has already checked the algorithm.
 func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	if _, critical := t.Header["crit"]; critical {
 		return nil, errors.New("the token asks for extensions (crit)")
@@ -85,8 +83,8 @@ func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	for _, k := range v.keys() {
 		switch {
 		case named && k.id != "" && k.id != id:
-		case k.fault != nil:
-			err = &unusableKey{k.fault}
+		case k.err != nil:
+			err = &unusableKeyError{k.err}
 		default:
 			set.Keys = append(set.Keys, k.value)
 		}
@@ -97,14 +95,14 @@ func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	return set, nil
 }
 
-// unusableKey says that the provider has published the token's key in a form that cannot be used.
-type unusableKey struct{ fault error }
+// unusableKeyError says that the provider has published the token's key in a form that cannot be used.
+type unusableKeyError struct{ err error }
 
-func (k *unusableKey) Error() string {
-	return "the token's key cannot be used here: " + k.fault.Error()
+func (k *unusableKeyError) Error() string {
+	return "the token's key cannot be used here: " + k.err.Error()
 }
 
-// name returns what the token calls its owner.
+// name returns the user's name from the configured claim.
 func (v *JWT) name(claims jwt.MapClaims) (string, *Refusal) {
 	name, ok := claims[v.cfg.Claim].(string)
 	if !ok {
@@ -116,7 +114,7 @@ func (v *JWT) name(claims jwt.MapClaims) (string, *Refusal) {
 	return name, nil
 }
 
-// refusal says why the parser did not take the token. parsed may be nil.
+// refusal converts a parser error to a Refusal. parsed may be nil.
 func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 	if parsed == nil || errors.Is(err, jwt.ErrTokenMalformed) {
 		return refuse(ReasonMalformed, "the token is not a JWT")
@@ -126,9 +124,9 @@ func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 	case algorithm == "" || strings.EqualFold(algorithm, "none"):
 		return refuse(ReasonUnsigned, "the token is not signed")
 	default:
-		return refuse(ReasonAlgorithm, "the token is signed by another algorithm than %s", v.cfg.Algorithm)
+		return refuse(ReasonAlgorithm, "the token is not signed with %s", v.cfg.Algorithm)
 	}
-	if key, ok := errors.AsType[*unusableKey](err); ok {
+	if key, ok := errors.AsType[*unusableKeyError](err); ok {
 		return refuse(ReasonForged, "%v", key)
 	}
 	for _, c := range []struct {
@@ -142,7 +140,7 @@ func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 		{jwt.ErrTokenExpired, ReasonExpired, "the token has expired"},
 		{jwt.ErrTokenNotValidYet, ReasonEarly, "the token is not valid yet"},
 		{jwt.ErrTokenUsedBeforeIssued, ReasonEarly, "the token was issued in the future"},
-		{jwt.ErrTokenInvalidIssuer, ReasonIssuer, "the token is of another issuer"},
+		{jwt.ErrTokenInvalidIssuer, ReasonIssuer, "the token is from another issuer"},
 		{jwt.ErrTokenInvalidAudience, ReasonAudience, "the token is meant for somebody else"},
 	} {
 		if errors.Is(err, c.is) {

@@ -28,7 +28,7 @@ var errPrivateKey = errors.New("a private key: give its public half, and keep th
 type key struct {
 	id    string // "" when it has none
 	value any
-	fault error // why a key of a set cannot be used; nil for all others
+	err   error // why a key of a set cannot be used; nil for all others
 }
 
 // loadKeys reads the configured keys; there is at least one, and each fits the algorithm.
@@ -54,16 +54,16 @@ func (c *Config) loadKeys() ([]key, error) {
 
 // loadKey reads the file of one key.
 func (c *Config) loadKey() ([]key, error) {
-	content, err := readSmall(c.KeyFile)
+	content, err := readKeyFile(c.KeyFile)
 	if err != nil {
 		return nil, err
 	}
 	if c.Algorithm == HS256 {
 		secret := bytes.TrimSpace(content)
 		if bytes.HasPrefix(secret, []byte("-----BEGIN")) {
-			return nil, errors.New("a PEM file is no secret: whoever knows the public key could sign")
+			return nil, errors.New("a PEM file cannot be the secret: anybody who knows the public key could sign")
 		}
-		if err := c.fits(secret); err != nil {
+		if err := c.checkKey(secret); err != nil {
 			return nil, err
 		}
 		return []key{{value: secret}}, secretfile.Check(c.KeyFile, secretfile.Group)
@@ -72,14 +72,14 @@ func (c *Config) loadKey() ([]key, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.fits(public); err != nil {
+	if err := c.checkKey(public); err != nil {
 		return nil, err
 	}
 	return []key{{value: public}}, nil
 }
 
-// readSmall reads a file of at most keyFileBytesMax bytes.
-func readSmall(path string) ([]byte, error) {
+// readKeyFile reads a file of at most keyFileBytesMax bytes.
+func readKeyFile(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -118,8 +118,8 @@ func parsePublic(content []byte) (crypto.PublicKey, error) {
 	return nil, fmt.Errorf("a PEM block of type %q, want PUBLIC KEY or CERTIFICATE", block.Type)
 }
 
-// fits checks the kind and the strength of a key.
-func (c *Config) fits(public any) error {
+// checkKey checks the kind and the strength of a key.
+func (c *Config) checkKey(public any) error {
 	switch k := public.(type) {
 	case *rsa.PublicKey:
 		if c.Algorithm == RS256 && k.N.BitLen() >= rsaBitsMin {
@@ -166,16 +166,16 @@ func (c *Config) isAlgorithm(alg string) bool {
 	return alg == c.Algorithm || c.Algorithm == EdDSA && alg == "Ed25519"
 }
 
-// signs reports whether the key is for signatures of the configured algorithm.
-func (c *Config) signs(k *jwk) bool {
+// isSigningKey reports whether the key is for signatures of the configured algorithm.
+func (c *Config) isSigningKey(k *jwk) bool {
 	return k.Kty == ktyOf[c.Algorithm] && (k.Use == "" || k.Use == "sig") && (k.Alg == "" || c.isAlgorithm(k.Alg)) &&
 		(k.KeyOps == nil || slices.Contains(k.KeyOps, "verify")) && (k.Kty != "OKP" || k.Crv == "Ed25519")
 }
 
-// loadSet reads a JSON Web Key Set, or a single key. Keys for other purposes and of other algorithms are passed over. So is a key that
-// cannot be used (RFC 7517, 5), unless it is the only one; tokens that name it hear why.
+// loadSet reads a JSON Web Key Set, or a single key. It skips keys for other purposes or algorithms. An unusable key is an error only if
+// no usable one remains (RFC 7517, section 5). Tokens that name it are refused with the reason.
 func (c *Config) loadSet() ([]key, error) {
-	content, err := readSmall(c.JWKSFile)
+	content, err := readKeyFile(c.JWKSFile)
 	if err != nil {
 		return nil, err
 	}
@@ -193,12 +193,12 @@ func (c *Config) loadSet() ([]key, error) {
 		return nil, fmt.Errorf("%d keys, at most %d", len(set.Keys), keysMax)
 	}
 	var keys []key
-	var fault error // of the first key that cannot be used
+	var firstErr error // of the first key that cannot be used
 	usable := 0
 	for i, text := range set.Keys {
 		var k jwk
 		err := json.Unmarshal(text, &k)
-		if !c.signs(&k) { // also after an error: Unmarshal has read what it could
+		if !c.isSigningKey(&k) { // also after an error: Unmarshal has read what it could
 			continue
 		}
 		found := key{id: k.Kid}
@@ -206,18 +206,18 @@ func (c *Config) loadSet() ([]key, error) {
 			found.value, err = k.value()
 		}
 		if err == nil {
-			err = c.fits(found.value)
+			err = c.checkKey(found.value)
 		}
 		if err != nil {
-			found.fault = fmt.Errorf("key %d (kid %q): %w", i+1, k.Kid, err)
-			fault = cmp.Or(fault, found.fault)
+			found.err = fmt.Errorf("key %d (kid %q): %w", i+1, k.Kid, err)
+			firstErr = cmp.Or(firstErr, found.err)
 		} else {
 			usable++
 		}
 		keys = append(keys, found)
 	}
 	if usable == 0 {
-		return nil, cmp.Or(fault, fmt.Errorf("none of its %d keys is for %s signatures", len(set.Keys), c.Algorithm))
+		return nil, cmp.Or(firstErr, fmt.Errorf("none of its %d keys is for %s signatures", len(set.Keys), c.Algorithm))
 	}
 	if c.Algorithm == HS256 {
 		return keys, secretfile.Check(c.JWKSFile, secretfile.Group)
@@ -253,7 +253,7 @@ func (k *jwk) value() (any, error) {
 	}
 	e, err := decode("e", k.E)
 	if err != nil || len(e) > 4 {
-		return nil, errors.New("e is missing or no exponent")
+		return nil, errors.New("e is missing or not a valid exponent")
 	}
 	exponent := int(new(big.Int).SetBytes(e).Int64())
 	if exponent < 3 || exponent%2 == 0 {

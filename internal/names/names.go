@@ -52,7 +52,7 @@ func Parse(text string) (board.UserID, error) {
 
 // visible returns the text without the invisible characters that change nothing, and with plain spaces.
 func visible(text string) string {
-	var seen strings.Builder
+	var out strings.Builder
 	runes := []rune(text)
 	before := rune(0) // the last character that shows
 	for i, r := range runes {
@@ -71,9 +71,9 @@ func visible(text string) string {
 		default:
 			before = r
 		}
-		seen.WriteRune(r)
+		out.WriteRune(r)
 	}
-	return seen.String()
+	return out.String()
 }
 
 // Existing parses the name of an existing user. It keeps a valid name as typed, because older boards have names that
@@ -86,16 +86,16 @@ func Existing(text string) (board.UserID, error) {
 }
 
 const (
-	wideSpace  = '\u3000'
-	nonJoiner  = '\u200c'
-	joiner     = '\u200d'
-	emojiStyle = '\ufe0f' // asks for the coloured form of the symbol before
-	noDots     = '\u2800' // Braille, without a dot
+	wideSpace    = '\u3000'
+	nonJoiner    = '\u200c'
+	joiner       = '\u200d'
+	emojiStyle   = '\ufe0f' // asks for the coloured form of the symbol before
+	brailleBlank = '\u2800' // Braille, without a dot
 )
 
 // invisible reports whether a character shows nothing by itself.
 func invisible(r rune) bool {
-	return r == noDots || unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) &&
+	return r == brailleBlank || unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) &&
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, r)
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestOneSpelling: whatever somebody types that looks the same becomes the same user.
-func TestOneSpelling(t *testing.T) {
+// TestChooseNormalizes: inputs that look the same are normalized to the same name.
+func TestChooseNormalizes(t *testing.T) {
 	for text, want := range map[string]board.UserID{
 		"Ada":                              "Ada",
 		"Ada\u034f":                        "Ada",
@@ -67,15 +67,15 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		if again, err := Parse(string(name)); again != name || err != nil {
-			t.Errorf("%+q is %+q, and that is %+q, %v", text, name, again, err)
+			t.Errorf("Parse(%+q) = %+q, but parsing that gives %+q, %v", text, name, again, err)
 		}
 		if stored, err := board.ParseUserID(string(name)); stored != name || err != nil {
-			t.Errorf("no record holds %+q: %v", name, err)
+			t.Errorf("board.ParseUserID does not preserve %+q: %v", name, err)
 		}
 	})
 }
 
-// TestNamesThatLookAlike: guests who cannot be told apart on the screen are found, all others are left alone.
+// TestNamesThatLookAlike: Like finds the names that look the same on screen, and no others.
 func TestNamesThatLookAlike(t *testing.T) {
 	x := NewIndex("Ada", "René", "Alice", "Tom", "O'Hara", "山田 太郎", "علی\u200cرضا", "Bob0")
 	for name, want := range map[board.UserID]string{
@@ -125,7 +125,7 @@ func TestReservedNames(t *testing.T) {
 	}
 	for _, text := range refused {
 		if got, err := Choose(text); !errors.Is(err, ErrReserved) || got != "" {
-			t.Errorf("%+q: %q, %v", text, got, err)
+			t.Errorf("%+q: got %q, %v; want ErrReserved", text, got, err)
 		}
 	}
 	for _, text := range []string{"Anon", "Anonymous", "Anona Lee", "Anonymous Mark", "anon 4fpcd", "Operator 7", "misplaced", "Anna 4fpc"} {

@@ -60,7 +60,7 @@ func (k *Kept[T]) Get() T {
 // check reloads the value if the files have changed. The caller holds k.mu.
 func (k *Kept[T]) check() {
 	now, err := k.stat() // before loading, so that the next check notices concurrent changes
-	if err == nil && same(now, k.seen) {
+	if err == nil && sameFiles(now, k.seen) {
 		k.failed = nil
 		return
 	}
@@ -69,7 +69,7 @@ func (k *Kept[T]) check() {
 		value, err = k.load()
 	}
 	if err != nil {
-		if k.failed == nil || !same(now, k.failed) {
+		if k.failed == nil || !sameFiles(now, k.failed) {
 			k.onReload(err)
 		}
 		k.failed = append([]fs.FileInfo{}, now...)
@@ -92,7 +92,7 @@ func (k *Kept[T]) stat() ([]fs.FileInfo, error) {
 	return all, nil
 }
 
-func same(a, b []fs.FileInfo) bool {
+func sameFiles(a, b []fs.FileInfo) bool {
 	return slices.EqualFunc(a, b, func(a, b fs.FileInfo) bool {
 		return os.SameFile(a, b) && a.ModTime().Equal(b.ModTime()) && a.Size() == b.Size()
 	})

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// due makes the next Get check the files.
-func due[T any](k *Kept[T]) { k.next.Store(0) }
+// expire makes the next Get check the files.
+func expire[T any](k *Kept[T]) { k.next.Store(0) }
 
 func write(t *testing.T, path, content string) {
 	t.Helper()
@@ -41,59 +41,59 @@ func TestReload(t *testing.T) {
 		}
 		return string(first) + string(second), err
 	}
-	var told []error
-	k, err := Open(load, func(err error) { told = append(told, err) }, a, b)
+	var reloads []error
+	k, err := Open(load, func(err error) { reloads = append(reloads, err) }, a, b)
 	if err != nil || k.Get() != "one1" {
 		t.Fatal(k.Get(), err)
 	}
 	for range 3 {
-		due(k)
+		expire(k)
 		k.Get()
 	}
-	if loads != 1 || len(told) != 0 {
-		t.Fatalf("%d loads of files that nobody touched", loads)
+	if loads != 1 || len(reloads) != 0 {
+		t.Fatalf("got %d loads of unchanged files, want 1", loads)
 	}
 	write(t, b, "2")
 	if k.Get() != "one1" {
-		t.Error("it looks before it is due")
+		t.Error("Get reloaded before a check was due")
 	}
-	due(k)
-	if got := k.Get(); got != "one2" || len(told) != 1 || told[0] != nil {
-		t.Errorf("%s %v", got, told)
+	expire(k)
+	if got := k.Get(); got != "one2" || len(reloads) != 1 || reloads[0] != nil {
+		t.Errorf("got %s after reloads %v, want one2 after 1", got, reloads)
 	}
 	write(t, a, "half")
 	for range 3 {
-		due(k)
+		expire(k)
 		if got := k.Get(); got != "one2" {
-			t.Errorf("half a file gives %s", got)
+			t.Errorf("got %s from a half-written file, want the old value", got)
 		}
 	}
-	if len(told) != 2 || told[1] == nil {
-		t.Errorf("told %v", told)
+	if len(reloads) != 2 || reloads[1] == nil {
+		t.Errorf("got reloads %v, want one success and one failure", reloads)
 	}
 	if err := os.Remove(a); err != nil {
 		t.Fatal(err)
 	}
-	due(k)
-	if got := k.Get(); got != "one2" || len(told) != 3 || !errors.Is(told[2], os.ErrNotExist) {
-		t.Errorf("%s %v", got, told)
+	expire(k)
+	if got := k.Get(); got != "one2" || len(reloads) != 3 || !errors.Is(reloads[2], os.ErrNotExist) {
+		t.Errorf("got %s after reloads %v, want one2 after 3", got, reloads)
 	}
 	write(t, a, "two")
-	due(k)
-	if got := k.Get(); got != "two2" || len(told) != 4 || told[3] != nil {
-		t.Errorf("%s %v", got, told)
+	expire(k)
+	if got := k.Get(); got != "two2" || len(reloads) != 4 || reloads[3] != nil {
+		t.Errorf("got %s after reloads %v, want two2 after 4", got, reloads)
 	}
 }
 
 func TestOpenFails(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	if _, err := Open(func() (int, error) { return 1, nil }, nil, missing); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), missing) {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want ErrNotExist with the path", err)
 	}
 	write(t, missing, "")
-	fault := errors.New("no key in it")
-	if _, err := Open(func() (int, error) { return 1, fault }, nil, missing); !errors.Is(err, fault) {
-		t.Errorf("%v", err)
+	loadErr := errors.New("no key in it")
+	if _, err := Open(func() (int, error) { return 1, loadErr }, nil, missing); !errors.Is(err, loadErr) {
+		t.Errorf("got %v, want %v", err, loadErr)
 	}
 }
 
@@ -109,9 +109,9 @@ func TestManyReaders(t *testing.T) {
 	for range 4 {
 		wg.Go(func() {
 			for range 200 {
-				due(k)
+				expire(k)
 				if k.Get() == "" {
-					t.Error("nothing")
+					t.Error("Get returned an empty value")
 				}
 			}
 		})
@@ -120,8 +120,8 @@ func TestManyReaders(t *testing.T) {
 		write(t, path, content)
 	}
 	wg.Wait()
-	due(k)
+	expire(k)
 	if got := k.Get(); got != "3" {
-		t.Errorf("at last %s", got)
+		t.Errorf("got %s, want 3", got)
 	}
 }

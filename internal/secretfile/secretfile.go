@@ -18,7 +18,8 @@ const (
 	Group Readers = 0o070
 )
 
-// Check returns an error, without the path, if others than the allowed readers have access to the file. Devices and pipes pass.
+// Check returns an error if anybody but the owner and the allowed readers can access the file. The error does not name the path.
+// Devices and pipes always pass.
 func Check(path string, allowed Readers) error {
 	info, err := os.Stat(path)
 	if err != nil {

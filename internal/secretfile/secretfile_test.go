@@ -19,7 +19,7 @@ func TestCheck(t *testing.T) {
 	for _, c := range []struct {
 		mode    fs.FileMode
 		allowed Readers
-		says    string // "": good
+		wantErr string // empty for no error
 	}{
 		{0o600, OwnerOnly, ""},
 		{0o400, OwnerOnly, ""},
@@ -34,14 +34,14 @@ func TestCheck(t *testing.T) {
 			t.Fatal(err)
 		}
 		err := Check(path, c.allowed)
-		if (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%#o for %#o: %v, want %q", c.mode, c.allowed, err, c.says)
+		if (err == nil) != (c.wantErr == "") || err != nil && !strings.Contains(err.Error(), c.wantErr) {
+			t.Errorf("%#o for %#o: %v, want %q", c.mode, c.allowed, err, c.wantErr)
 		}
 	}
 	if err := Check(os.DevNull, OwnerOnly); err != nil {
 		t.Errorf("a device: %v", err)
 	}
 	if err := Check(path+"x", OwnerOnly); err == nil {
-		t.Error("a file that is missing passes")
+		t.Error("got no error for a missing file")
 	}
 }

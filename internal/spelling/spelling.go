@@ -11,12 +11,12 @@ func Closest(word string, names []string) []string {
 	var found []string
 	best := -1
 	for _, name := range names {
-		unlike := Difference(word, name)
-		if unlike < 0 || best >= 0 && unlike > best {
+		score := Difference(word, name)
+		if score < 0 || best >= 0 && score > best {
 			continue
 		}
-		if unlike != best {
-			best, found = unlike, nil
+		if score != best {
+			best, found = score, nil
 		}
 		found = append(found, name)
 	}
@@ -29,27 +29,27 @@ const (
 	Within = 20 // the word is somewhere else in the name
 )
 
-// fillers removes the characters that comparisons ignore.
-var fillers = strings.NewReplacer("-", "", "_", "", " ", "")
+// separators removes the characters that comparisons ignore.
+var separators = strings.NewReplacer("-", "", "_", "", " ", "")
 
 // Difference scores how much a word differs from a name: 0 if they are equal, -1 if they are unrelated. It ignores
 // case, hyphens, underscores and spaces.
 func Difference(word, name string) int {
-	word, name = fillers.Replace(strings.ToLower(word)), fillers.Replace(strings.ToLower(name))
-	letters, more := utf8.RuneCountInString(word), utf8.RuneCountInString(name)
-	most := (min(letters, more) + 1) / 4
+	word, name = separators.Replace(strings.ToLower(word)), separators.Replace(strings.ToLower(name))
+	wordLen, nameLen := utf8.RuneCountInString(word), utf8.RuneCountInString(name)
+	editsMax := (min(wordLen, nameLen) + 1) / 4
 	if word == name {
 		return 0
 	}
-	if more-letters <= most && letters-more <= most {
-		if edits := editDistance([]rune(word), []rune(name)); edits <= most {
+	if nameLen-wordLen <= editsMax && wordLen-nameLen <= editsMax {
+		if edits := editDistance([]rune(word), []rune(name)); edits <= editsMax {
 			return edits
 		}
 	}
 	switch {
-	case letters >= 3 && strings.HasPrefix(name, word), more >= 3 && 2*more >= letters && strings.HasPrefix(word, name):
+	case wordLen >= 3 && strings.HasPrefix(name, word), nameLen >= 3 && 2*nameLen >= wordLen && strings.HasPrefix(word, name):
 		return Begin
-	case letters >= 4 && strings.Contains(name, word):
+	case wordLen >= 4 && strings.Contains(name, word):
 		return Within
 	}
 	return -1

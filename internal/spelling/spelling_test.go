@@ -14,7 +14,7 @@ func TestClosest(t *testing.T) {
 		"purple": "", "x": "", "to": "", "": "", "bob": "",
 	} {
 		if got := Closest(word, names); !slices.Equal(got, strings.Fields(want)) {
-			t.Errorf("%q is taken for %v, want %s", word, got, want)
+			t.Errorf("Closest(%q) = %v, want %s", word, got, want)
 		}
 	}
 }

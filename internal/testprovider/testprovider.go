@@ -35,7 +35,7 @@ const (
 
 // Fault is how the provider misbehaves. The zero value is no fault.
 type Fault struct {
-	Path     string // is answered by Answer
+	Path     string // requests for this path go to Answer
 	Answer   http.HandlerFunc
 	Claims   map[string]any // replace fields of ID tokens and of the user
 	WrongKey bool           // signs ID tokens with a key that it does not publish
@@ -99,52 +99,52 @@ func (p *Provider) Agree(t testing.TB, address, id, name string) *url.URL {
 	t.Helper()
 	query, ours := strings.CutPrefix(address, p.URL+"/authorize?")
 	request, _ := url.ParseQuery(query)
-	back, err := url.Parse(p.grant(request, id, name))
+	redirect, err := url.Parse(p.grant(request, id, name))
 	if !ours || err != nil || request.Get("client_id") != clientID || request.Get("code_challenge_method") != "S256" {
-		t.Fatalf("%q is no valid request to sign in", address)
+		t.Fatalf("%q is not a valid sign-in request", address)
 	}
-	return back
+	return redirect
 }
 
 // grant makes a code, and returns the address that brings it to the board.
 func (p *Provider) grant(request url.Values, id, name string) string {
 	code := rand.Text()
 	p.codes.Store(code, grant{request, id, name})
-	return backTo(request, "code", code)
+	return redirectURL(request, "code", code)
 }
 
-func backTo(request url.Values, key, value string) string {
+func redirectURL(request url.Values, key, value string) string {
 	return request.Get("redirect_uri") + "?" + url.Values{key: {value}, "state": {request.Get("state")}}.Encode()
 }
 
 func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
-	var answer any
+	var response any
 	switch fault := p.fault.Load(); r.URL.Path {
 	case fault.Path:
 		fault.Answer(w, r)
 		return
 	case "/authorize":
-		yes, no := p.grant(r.URL.Query(), "1", "Ann Lee"), backTo(r.URL.Query(), "error", "access_denied")
+		yes, no := p.grant(r.URL.Query(), "1", "Ann Lee"), redirectURL(r.URL.Query(), "error", "access_denied")
 		fmt.Fprintf(w, `<!doctype html><link rel="icon" href="data:,"><a href="%s">Yes</a> <a href="%s">No</a>`, html.EscapeString(yes), html.EscapeString(no))
 		return
 	case Discovery:
-		answer = map[string]any{
+		response = map[string]any{
 			"issuer": p.URL, "authorization_endpoint": p.URL + "/authorize", "token_endpoint": p.URL + Token, "jwks_uri": p.URL + Keys,
 			"id_token_signing_alg_values_supported": []string{"EdDSA"},
 		}
 	case Keys:
-		answer = map[string]any{"keys": []any{map[string]string{"kty": "OKP", "crv": "Ed25519", "x": encode(p.key.Public().(ed25519.PublicKey))}}}
+		response = map[string]any{"keys": []any{map[string]string{"kty": "OKP", "crv": "Ed25519", "x": encode(p.key.Public().(ed25519.PublicKey))}}}
 	case Token:
-		answer = p.exchange(r, fault)
+		response = p.exchange(r, fault)
 	case User:
-		answer, _ = p.tokens.Load(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
+		response, _ = p.tokens.Load(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
 	}
 	w.Header().Set("Content-Type", "application/json")
-	if answer == nil {
+	if response == nil {
 		w.WriteHeader(http.StatusBadRequest)
-		answer = map[string]string{"error": "invalid_grant"}
+		response = map[string]string{"error": "invalid_grant"}
 	}
-	json.NewEncoder(w).Encode(answer)
+	json.NewEncoder(w).Encode(response)
 }
 
 // exchange returns the tokens for a code, or nil if the request is invalid.

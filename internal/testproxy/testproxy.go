@@ -111,7 +111,7 @@ func (p *Proxy) accept() {
 	}
 }
 
-// chunk is what was read at once, and when it is to arrive.
+// chunk is the data of one read, with its delivery time.
 type chunk struct {
 	bytes []byte
 	due   time.Time

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-const settleMax = 10 * time.Second
+const waitTimeout = 10 * time.Second
 
 // echo starts an echo server.
 func echo(t *testing.T) string {
@@ -33,46 +33,46 @@ func echo(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// speaker is one connection through the proxy. Received lines arrive in heard, which is closed with the connection.
-type speaker struct {
-	t     *testing.T
-	conn  net.Conn
-	heard chan string
+// lineConn is one connection through the proxy. Received lines arrive in received, which is closed with the connection.
+type lineConn struct {
+	t        *testing.T
+	conn     net.Conn
+	received chan string
 }
 
-func dial(t *testing.T, p *Proxy) *speaker {
+func dial(t *testing.T, p *Proxy) *lineConn {
 	t.Helper()
 	conn, err := net.Dial("tcp4", p.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	s := &speaker{t, conn, make(chan string, 16)}
+	s := &lineConn{t, conn, make(chan string, 16)}
 	go func() {
-		defer close(s.heard)
+		defer close(s.received)
 		for lines := bufio.NewScanner(conn); lines.Scan(); {
-			s.heard <- lines.Text()
+			s.received <- lines.Text()
 		}
 	}()
 	return s
 }
 
-func (s *speaker) say(line string) {
+func (s *lineConn) send(line string) {
 	s.t.Helper()
 	if _, err := s.conn.Write([]byte(line + "\n")); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func (s *speaker) hears(want string) {
+func (s *lineConn) expect(want string) {
 	s.t.Helper()
 	select {
-	case line := <-s.heard:
+	case line := <-s.received:
 		if line != want {
-			s.t.Fatalf("heard %q, want %q", line, want)
+			s.t.Fatalf("got %q, want %q", line, want)
 		}
-	case <-time.After(settleMax):
-		s.t.Fatalf("nothing in %v, want %q", settleMax, want)
+	case <-time.After(waitTimeout):
+		s.t.Fatalf("nothing in %v, want %q", waitTimeout, want)
 	}
 }
 
@@ -80,44 +80,44 @@ func (s *speaker) hears(want string) {
 func TestProxy(t *testing.T) {
 	p := New(t, echo(t))
 	a := dial(t, p)
-	a.say("one")
-	a.hears("one")
+	a.send("one")
+	a.expect("one")
 	for _, d := range []Direction{ToServer, ToClient} {
 		p.Hold(d)
-		a.say("two")
-		a.say("three")
+		a.send("two")
+		a.send("three")
 		select {
-		case line := <-a.heard:
-			t.Fatalf("%q came through", line)
+		case line := <-a.received:
+			t.Fatalf("got %q while traffic was held", line)
 		case <-time.After(50 * time.Millisecond):
 		}
 		p.Release(d)
-		a.hears("two")
-		a.hears("three")
+		a.expect("two")
+		a.expect("three")
 
 		const delay = 50 * time.Millisecond
 		p.Delay(d, delay)
 		began := time.Now()
-		a.say("four")
-		a.hears("four")
+		a.send("four")
+		a.expect("four")
 		if took := time.Since(began); took < delay {
-			t.Errorf("direction %d: there and back in %v, with a delay of %v", d, took, delay)
+			t.Errorf("direction %d: round trip took %v, with a delay of %v", d, took, delay)
 		}
 		p.Delay(d, 0)
 	}
 	p.Hold(ToServer)
-	a.say("five")
+	a.send("five")
 	p.Cut()
 	p.Release(ToServer)
 	select {
-	case line, more := <-a.heard:
+	case line, more := <-a.received:
 		if more {
 			t.Errorf("%q came over a broken connection", line)
 		}
-	case <-time.After(settleMax):
+	case <-time.After(waitTimeout):
 		t.Error("the connection is not broken")
 	}
 	b := dial(t, p)
-	b.say("six")
-	b.hears("six")
+	b.send("six")
+	b.expect("six")
 }

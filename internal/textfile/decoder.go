@@ -12,10 +12,10 @@ import (
 // decoder turns bytes in UTF-8 or Windows-1252 into UTF-8 with "\n" as the only line end. The first byte beyond ASCII decides
 // which of the two it is. A later contradiction is an error, because a wrong guess would silently change people's names.
 type decoder struct {
-	utf8, western bool // what the bytes so far have shown
-	lines         int  // complete lines so far
-	before        byte // the last byte of Windows-1252
-	run           int  // consecutive accented letters up to that byte
+	utf8, windows1252 bool // the encoding detected so far
+	lines             int  // complete lines so far
+	before            byte // the last byte of Windows-1252
+	run               int  // consecutive accented letters up to that byte
 }
 
 // Reset implements transform.Transformer.
@@ -24,7 +24,7 @@ func (d *decoder) Reset() {}
 // Transform implements transform.Transformer.
 func (d *decoder) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	for read < len(src) {
-		if n := plain(src[read:]); n > 0 {
+		if n := plainPrefix(src[read:]); n > 0 {
 			n = copy(dst[written:], src[read:read+n])
 			if n == 0 {
 				return written, read, transform.ErrShortDst
@@ -47,8 +47,8 @@ func (d *decoder) Transform(dst, src []byte, atEOF bool) (written, read int, err
 	return written, read, nil
 }
 
-// plain returns how many bytes at the start of src are ASCII that stays as it is.
-func plain(src []byte) int {
+// plainPrefix returns how many bytes at the start of src are ASCII that stays as it is.
+func plainPrefix(src []byte) int {
 	for i, b := range src {
 		if b >= utf8.RuneSelf || b == '\r' || b == 0 {
 			return i
@@ -57,7 +57,7 @@ func plain(src []byte) int {
 	return len(src)
 }
 
-// next decodes a character that is not plain.
+// next decodes a character that plainPrefix stopped at.
 func (d *decoder) next(src []byte, atEOF bool) (r rune, size int, err error) {
 	switch src[0] {
 	case 0:
@@ -79,20 +79,20 @@ func (d *decoder) next(src []byte, atEOF bool) (r rune, size int, err error) {
 	r, size = utf8.DecodeRune(src)
 	valid := r != utf8.RuneError || size > 1
 	switch {
-	case valid && !d.western:
+	case valid && !d.windows1252:
 		d.utf8 = true
 		return r, size, nil
-	case d.utf8, valid && src[0] == 0xc3, !d.likely(src[0]): // 0xc3 begins the accented letters of UTF-8
+	case d.utf8, valid && src[0] == 0xc3, !d.plausible(src[0]): // 0xc3 begins the accented letters of UTF-8
 		return 0, 0, fmt.Errorf("line %d: %w", d.lines+1, ErrEncoding)
 	}
-	d.western = true
+	d.windows1252 = true
 	return charmap.Windows1252.DecodeByte(src[0]), 1, nil
 }
 
-// likely reports whether a byte makes sense as Windows-1252 after the ones before it. It rejects most texts in
+// plausible reports whether a byte makes sense as Windows-1252 after the ones before it. It rejects most texts in
 // Cyrillic, Greek or Chinese encodings, which have words of accented letters alone, and those of old Macs, where "é" is
 // Windows' "Ž".
-func (d *decoder) likely(b byte) bool {
+func (d *decoder) plausible(b byte) bool {
 	if b >= 0xc0 {
 		d.run++
 	} else {

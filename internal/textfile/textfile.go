@@ -1,5 +1,5 @@
 // Package textfile reads text files as people save them: in UTF-8, UTF-16 or Windows-1252, with or without a byte order mark,
-// and with the line ends of any system. Callers get UTF-8 without a mark, and lines that end in "\n".
+// and with the line ends of any system. Callers get UTF-8 without a mark, and lines that end in "\n". Begin with Reader.
 package textfile
 
 import (
@@ -59,7 +59,7 @@ func (r *Reader) Encoding() Encoding {
 	switch {
 	case r.marked != "":
 		return r.marked
-	case r.decoder.western:
+	case r.decoder.windows1252:
 		return Windows1252
 	}
 	return UTF8

@@ -24,8 +24,8 @@ func encode(t testing.TB, e encoding.Encoding, text string) string {
 	return out
 }
 
-// TestTextsAsPeopleSaveThem: the same names come out of every form in which editors and spreadsheets save them.
-func TestTextsAsPeopleSaveThem(t *testing.T) {
+// TestEncodingsAndLineEnds: the same names come out of every form in which editors and spreadsheets save them.
+func TestEncodingsAndLineEnds(t *testing.T) {
 	const names = "José\nZoë O’Brien\n\nÅsa Škoda\n"
 	little, big := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
 	windows := strings.ReplaceAll(names, "\n", "\r\n")
@@ -48,7 +48,7 @@ func TestTextsAsPeopleSaveThem(t *testing.T) {
 			r := NewReader(in)
 			text, err := io.ReadAll(r)
 			if err != nil || string(text) != names || r.Encoding() != c.want {
-				t.Errorf("%s, %s: %q, %v in %s", name, way, text, err, r.Encoding())
+				t.Errorf("%s, %s: got %q in %s, %v; want %q in %s", name, way, text, r.Encoding(), err, names, c.want)
 			}
 		}
 	}
