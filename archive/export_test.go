@@ -45,10 +45,7 @@ func playedBoard(t *testing.T) (*mem.Store, []board.Placement) {
 func histories(t *testing.T, st store.Store, user func(board.UserID) string) map[board.Point][]string {
 	t.Helper()
 	out := map[board.Point][]string{}
-	for p, err := range Placements(t.Context(), st, Span{}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, p := range collect(t, st, Span{}) {
 		out[p.Point()] = append(out[p.Point()], fmt.Sprintf("%s %d", user(p.User), p.Colour))
 	}
 	return out
@@ -77,9 +74,7 @@ func TestExportThenImport(t *testing.T) {
 				t.Fatalf("report %+v", report)
 			}
 			back := mem.New()
-			if _, err := Import(t.Context(), back, importConfig(write(t, "a.csv.gz", packed(first)))); err != nil {
-				t.Fatal(err)
-			}
+			mustImport(t, back, write(t, "a.csv.gz", packed(first)))
 			verified(t, back)
 			names := newPseudonyms(key)
 			user := func(u board.UserID) string {
@@ -204,9 +199,7 @@ func samePicture(t *testing.T, img image.Image, want *Picture) {
 func TestFilm(t *testing.T) {
 	st := mem.New()
 	path := write(t, "a.csv", history(3000, 9)) // times ascend in its journals
-	if _, err := Import(t.Context(), st, importConfig(path)); err != nil {
-		t.Fatal(err)
-	}
+	mustImport(t, st, path)
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
 	film := Film{Rect: rect, FromMs: 1490991480000 - 5000, ToMs: 1490991480000 + 120_000, StepMs: 2500}
 	var out bytes.Buffer

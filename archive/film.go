@@ -159,23 +159,15 @@ func RowDots(r *Reader) iter.Seq2[Dot, error] {
 			if errors.Is(err, io.EOF) {
 				return
 			}
-			if err == nil {
-				err = row.Area.Tiles(func(at board.Point) error {
-					if !yield(Dot{row.AtMs, at, row.Colour}, nil) {
-						return errStop
-					}
-					return nil
-				})
-				if err == nil {
-					continue
+			if err != nil {
+				yield(Dot{}, err)
+				return
+			}
+			for at := range row.Area.Tiles() {
+				if !yield(Dot{row.AtMs, at, row.Colour}, nil) {
+					return
 				}
 			}
-			if !errors.Is(err, errStop) {
-				yield(Dot{}, err)
-			}
-			return
 		}
 	}
 }
-
-var errStop = errors.New("iteration stopped")

@@ -20,43 +20,40 @@ import (
 // Spreadsheets and scripts re-save a history in many formats. Each of these files holds the same
 // placement.
 func TestResavedHistories(t *testing.T) {
-	want := func(r Row) string { return fmt.Sprint(r.AtMs, r.User, r.Colour, r.Area.Rect) }
+	want := Row{AtMs: 1491077462000, User: "AAA", Colour: 11, Area: Area{Rect: board.Rect{X: 9, Y: 2, Width: 1, Height: 1}}}
+	values := func(r Row) string { return fmt.Sprint(r.AtMs, r.User, r.Colour, r.Area.Rect) }
 	rows2017 := "1491077462000,AAA,9,2,11\n"
-	for name, c := range map[string]struct {
-		shape   Shape
-		content string
-	}{
-		"Excel in Germany":          {Shape2017, "ts;user;x_coordinate;y_coordinate;color\r\n1491077462000;AAA;9;2;11\r\n"},
-		"Excel with its mark":       {Shape2017, "sep=;\nts;user;x_coordinate;y_coordinate;color\n1491077462000;AAA;9;2;11\n"},
-		"tabs":                      {Shape2017, "ts\tuser\tx_coordinate\ty_coordinate\tcolor\n1491077462000\tAAA\t9\t2\t11\n"},
-		"pandas with an index":      {Shape2017, ",ts,user_hash,x_coordinate,y_coordinate,color\n0,1491077462000,AAA,9,2,11\n"},
-		"pandas with floats":        {Shape2017, Header2017 + "\n1491077462000.0,AAA,9.0,2.0,11.0\n"},
-		"pandas without names":      {Shape2017, "0,1,2,3,4\n" + rows2017},
-		"tabs with an index":        {Shape2017, "\tts\tuser\tx_coordinate\ty_coordinate\tcolor\n0\t1491077462000\tAAA\t9\t2\t11\n"},
-		"an empty line, no names":   {Shape2017, "\r\n" + rows2017},
-		"another order":             {Shape2017, "x,y,Color,User,Time\n9,2,11,AAA,1491077462000\n"},
-		"more columns":              {Shape2017, "ts,user,x_coordinate,y_coordinate,color,note,\n1491077462000,AAA,9,2,11,\"a, b\",\n"},
-		"quotes and spaces":         {Shape2017, "\"ts\", \"user\", \"x_coordinate\", \"y_coordinate\", \"color\"\n\"1491077462000\", \"AAA\", 9, 2, 11 \n"},
-		"a spreadsheet's numbers":   {Shape2017, "ts;user;x_coordinate;y_coordinate;color\n1,491077462000E+12;AAA;9,00E+00;2,0;1,10E+01\n"},
-		"no names":                  {Shape2017, rows2017},
-		"no names, but an index":    {Shape2017, "0," + rows2017},
-		"a title and empty lines":   {Shape2017, "Our evening\n\n" + Header2017 + "\n\n" + rows2017 + ",,,,\n\n"},
-		"an old Mac":                {Shape2017, Header2017 + "\r" + "1491077462000,AAA,9,2,11\r"},
-		"UTF-16":                    {Shape2017, wide(Header2017 + "\r\n" + rows2017)},
-		"pandas' index and numbers": {Shape2017, ",0,1,2,3,4\n0," + rows2017},
-		"no names, but a mark":      {Shape2017, "\ufeff" + rows2017},
-		"Python on Windows":         {Shape2022, "timestamp,user_id,pixel_color,coordinate\r\r\n2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\r\r\n"},
-		"2022, no names":            {Shape2022, "2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\n"},
-		"2022, semicolons":          {Shape2022, "timestamp;user_id;pixel_color;coordinate\n2017-04-01 20:11:02 UTC;AAA;#009EAA;9,2\n"},
-		"2022, another order":       {Shape2022, "coordinate,pixel_color,user_id,timestamp\n\"9,2\",#009EAA,AAA,2017-04-01 20:11:02 UTC\n"},
-		"2023, no names":            {Shape2023, "2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n"},
-		"2023, an index":            {Shape2023, "Unnamed: 0," + header2023 + "0,2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n"},
+	for name, content := range map[string]string{
+		"Excel in Germany":          "ts;user;x_coordinate;y_coordinate;color\r\n1491077462000;AAA;9;2;11\r\n",
+		"Excel with its mark":       "sep=;\nts;user;x_coordinate;y_coordinate;color\n1491077462000;AAA;9;2;11\n",
+		"tabs":                      "ts\tuser\tx_coordinate\ty_coordinate\tcolor\n1491077462000\tAAA\t9\t2\t11\n",
+		"pandas with an index":      ",ts,user_hash,x_coordinate,y_coordinate,color\n0,1491077462000,AAA,9,2,11\n",
+		"pandas with floats":        Header2017 + "\n1491077462000.0,AAA,9.0,2.0,11.0\n",
+		"pandas without names":      "0,1,2,3,4\n" + rows2017,
+		"tabs with an index":        "\tts\tuser\tx_coordinate\ty_coordinate\tcolor\n0\t1491077462000\tAAA\t9\t2\t11\n",
+		"an empty line, no names":   "\r\n" + rows2017,
+		"another order":             "x,y,Color,User,Time\n9,2,11,AAA,1491077462000\n",
+		"more columns":              "ts,user,x_coordinate,y_coordinate,color,note,\n1491077462000,AAA,9,2,11,\"a, b\",\n",
+		"quotes and spaces":         "\"ts\", \"user\", \"x_coordinate\", \"y_coordinate\", \"color\"\n\"1491077462000\", \"AAA\", 9, 2, 11 \n",
+		"a spreadsheet's numbers":   "ts;user;x_coordinate;y_coordinate;color\n1,491077462000E+12;AAA;9,00E+00;2,0;1,10E+01\n",
+		"no names":                  rows2017,
+		"no names, but an index":    "0," + rows2017,
+		"a title and empty lines":   "Our evening\n\n" + Header2017 + "\n\n" + rows2017 + ",,,,\n\n",
+		"an old Mac":                Header2017 + "\r" + "1491077462000,AAA,9,2,11\r",
+		"UTF-16":                    wide(Header2017 + "\r\n" + rows2017),
+		"pandas' index and numbers": ",0,1,2,3,4\n0," + rows2017,
+		"no names, but a mark":      "\ufeff" + rows2017,
+		"Python on Windows":         "timestamp,user_id,pixel_color,coordinate\r\r\n2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\r\r\n",
+		"2022, no names":            "2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\n",
+		"2022, semicolons":          "timestamp;user_id;pixel_color;coordinate\n2017-04-01 20:11:02 UTC;AAA;#009EAA;9,2\n",
+		"2022, another order":       "coordinate,pixel_color,user_id,timestamp\n\"9,2\",#009EAA,AAA,2017-04-01 20:11:02 UTC\n",
+		"2023, no names":            "2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
+		"2023, an index":            "Unnamed: 0," + header2023 + "0,2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, bad, err := rows(t, write(t, "history.csv", c.content))
-			same := Row{AtMs: 1491077462000, User: "AAA", Colour: 11, Area: Area{Rect: board.Rect{X: 9, Y: 2, Width: 1, Height: 1}}}
-			if err != nil || len(bad) > 0 || len(got) != 1 || want(got[0]) != want(same) {
-				t.Fatalf("%+v, %q, %v; want %+v", got, bad, err, same)
+			got, bad, err := rows(t, write(t, "history.csv", content))
+			if err != nil || len(bad) > 0 || len(got) != 1 || values(got[0]) != values(want) {
+				t.Fatalf("%+v, %q, %v; want %+v", got, bad, err, want)
 			}
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -287,7 +288,7 @@ func (im *importer) addRow(row *Row) error {
 			return fmt.Errorf("more than %d users", UsersMax)
 		}
 		number = uint32(len(im.users))
-		name := board.UserID(append([]byte(nil), row.User...)) // copy: row.User would keep its whole line alive
+		name := board.UserID(strings.Clone(string(row.User))) // copy: row.User would keep its whole line alive
 		im.users = append(im.users, name)
 		im.userNumbers[name] = number
 	}
@@ -299,13 +300,12 @@ func (im *importer) addRow(row *Row) error {
 	if im.sorter.count > PlacementsMax {
 		return fmt.Errorf("more than %d placements", PlacementsMax)
 	}
-	if row.Area.Rect.Width*row.Area.Rect.Height == 1 {
-		at := board.Point{X: row.Area.Rect.X, Y: row.Area.Rect.Y}
-		return im.sorter.add(newRecord(row.AtMs, row.Position, at, row.Colour, number))
+	for at := range row.Area.Tiles() {
+		if err := im.sorter.add(newRecord(row.AtMs, row.Position, at, row.Colour, number)); err != nil {
+			return err
+		}
 	}
-	return row.Area.Tiles(func(at board.Point) error {
-		return im.sorter.add(newRecord(row.AtMs, row.Position, at, row.Colour, number))
-	})
+	return nil
 }
 
 // PlacementsMax limits an import. A row with an area counts once for each tile.
@@ -358,11 +358,7 @@ func (im *importer) commitSettings(ctx context.Context, r board.SettingsRecord) 
 	if err != nil {
 		return err
 	}
-	c := &store.Commit{
-		Partition: store.Settings(), Head: store.Head{Version: r.Version, Attempt: attempt(), Owner: store.Owner{Address: importOwner, SettingsVersion: r.Version}},
-		Rows: []store.Row{{Value: value}},
-	}
-	return commit(ctx, im.store, c)
+	return commit(ctx, im.store, &store.Commit{Partition: store.Settings(), Head: importHead(r.Version, r.Version), Rows: []store.Row{{Value: value}}})
 }
 
 // ReadSettings returns every version of a board's settings; none when there is no board.

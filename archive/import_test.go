@@ -20,7 +20,14 @@ func importConfig(paths ...string) ImportConfig {
 	return ImportConfig{Paths: paths, Settings: board.DefaultSettings(), By: "test", NowMs: 1_700_000_000_000, BadRowsMax: -1}
 }
 
-// history returns the lines of a history of 2017 in a random order of times.
+func mustImport(t *testing.T, st store.Store, path string) {
+	t.Helper()
+	if _, err := Import(t.Context(), st, importConfig(path)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// history returns n unsorted rows in the 2017 format, with a header.
 func history(n int, seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 1))
 	var b strings.Builder
@@ -99,10 +106,7 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 	slices.SortStableFunc(want, func(a, b string) int { return strings.Compare(a[:13], b[:13]) })
 	var got []string
 	byTile := map[string]string{}
-	for p, err := range Placements(t.Context(), st, Span{}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, p := range collect(t, st, Span{}) {
 		at := p.Point()
 		line := fmt.Sprintf("%d,%s,%d,%d,%d", p.AtMs, p.User, at.X, at.Y, p.Colour)
 		byTile[at.String()] += line + "\n"
@@ -167,14 +171,11 @@ func walkHistories(t *testing.T, st store.Store, rows []string) {
 func TestInterruptedImportResumes(t *testing.T) {
 	path := write(t, "a.csv", history(4000, 3))
 	whole := mem.New()
-	if _, err := Import(t.Context(), whole, importConfig(path)); err != nil {
-		t.Fatal(err)
-	}
+	mustImport(t, whole, path)
 	want := content(t, whole)
 	cut := errors.New("cut off")
 	for at := int64(0); at < 10_000; at += 1 + at/3 {
-		core := mem.NewCore()
-		st := mem.Open(core)
+		st := mem.New()
 		var commits atomic.Int64
 		st.SetScript(func(call mem.Call) mem.Outcome {
 			if call.Commit != nil && commits.Add(1) > at {
@@ -187,7 +188,9 @@ func TestInterruptedImportResumes(t *testing.T) {
 		if !ended && !errors.Is(err, cut) {
 			t.Fatalf("cut at %d: %v", at, err)
 		}
-		if settings, err := ReadSettings(t.Context(), st); err != nil || (at > 0 && (len(settings) == 0 || settings[len(settings)-1].State == board.StateLoading) == ended) {
+		settings, err := ReadSettings(t.Context(), st)
+		opened := len(settings) > 0 && settings[len(settings)-1].State != board.StateLoading
+		if err != nil || opened != ended {
 			t.Fatalf("cut at %d: settings %+v, %v", at, settings, err)
 		}
 		st.SetScript(nil)
@@ -222,9 +225,7 @@ func TestImportSendsUnknownOutcomesAgain(t *testing.T) {
 		}
 		return mem.Normal()
 	})
-	if _, err := Import(t.Context(), st, importConfig(path)); err != nil {
-		t.Fatal(err)
-	}
+	mustImport(t, st, path)
 	verified(t, st)
 }
 
@@ -301,9 +302,7 @@ func TestImportCountsBadRows(t *testing.T) {
 func TestImportRefusesAnExistingBoard(t *testing.T) {
 	path := write(t, "a.csv", history(50, 1))
 	st := mem.New()
-	if _, err := Import(t.Context(), st, importConfig(path)); err != nil {
-		t.Fatal(err)
-	}
+	mustImport(t, st, path)
 	before := content(t, st)
 	if _, err := Import(t.Context(), st, importConfig(path)); !errors.Is(err, ErrBoardExists) {
 		t.Fatalf("%v", err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -147,7 +148,6 @@ type cursor struct {
 	pull   func() (store.JournalCommit, error, bool)
 	stop   func()
 	endMs  int64 // the walk ends at the first placement of this time or later; 0: at the end of the journal
-	begun  bool
 	commit store.JournalCommit
 	index  int   // of the current placement in commit
 	keyMs  int64 // the latest timestamp seen so far, by which cursors are merged
@@ -156,8 +156,7 @@ type cursor struct {
 // next advances to the next placement, and returns false at the end.
 func (c *cursor) next() (bool, error) {
 	c.index++
-	for !c.begun || c.index >= len(c.commit.Placements) {
-		c.begun = true
+	for c.index >= len(c.commit.Placements) {
 		commit, err, ok := c.pull()
 		if err != nil {
 			return false, fmt.Errorf("archive: %v: %w", store.Block(c.block), err)
@@ -176,7 +175,7 @@ func (c *cursor) next() (bool, error) {
 type cursorHeap []*cursor
 
 func newCursorHeap(cursors []*cursor) cursorHeap {
-	h := cursorHeap(append([]*cursor(nil), cursors...))
+	h := cursorHeap(slices.Clone(cursors))
 	for i := len(h)/2 - 1; i >= 0; i-- {
 		h.sink(i)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
@@ -26,6 +27,18 @@ func randomPlacements(n int) []board.Placement {
 		}
 	}
 	return list
+}
+
+// commitEach appends each placement to its block's journal, in a separate commit.
+func commitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
+	t.Helper()
+	for _, p := range placements {
+		block := store.Block(p.Chunk.Block())
+		value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
+		if applied, err := store.Append(t.Context(), st, block, st.Core().Head(block).Version+1, value); err != nil || !applied {
+			t.Fatalf("commit to %v: applied %v, %v", block, applied, err)
+		}
+	}
 }
 
 func collect(t *testing.T, st Journals, s Span) []board.Placement {

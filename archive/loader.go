@@ -227,10 +227,7 @@ func (l *loader) write(s *sealed, value []byte) error {
 		}
 		return nil
 	}
-	return commit(l.ctx, l.im.store, &store.Commit{
-		Partition: store.Block(s.block), Head: store.Head{Version: s.version, Attempt: attempt(), Owner: store.Owner{Address: importOwner, SettingsVersion: 1}},
-		Rows: []store.Row{{Value: value}},
-	})
+	return commit(l.ctx, l.im.store, &store.Commit{Partition: store.Block(s.block), Head: importHead(s.version, 1), Rows: []store.Row{{Value: value}}})
 }
 
 // userRows writes each user's row, with turn 0 and a link to the newest placement.
@@ -262,10 +259,7 @@ func (l *loader) userRows() error {
 }
 
 func (l *loader) userCommit(shard int, version uint64, users []uint32) *store.Commit {
-	c := &store.Commit{
-		Partition: store.Shard(shard),
-		Head:      store.Head{Version: version, Attempt: attempt(), Owner: store.Owner{Address: importOwner, SettingsVersion: 1}},
-	}
+	c := &store.Commit{Partition: store.Shard(shard), Head: importHead(version, 1)}
 	for _, number := range users {
 		row := store.UserRow{Newest: l.newest[number]}
 		c.Rows = append(c.Rows, store.Row{Key: string(l.im.users[number]), Value: row.AppendTo(nil)})
@@ -273,7 +267,11 @@ func (l *loader) userCommit(shard int, version uint64, users []uint32) *store.Co
 	return c
 }
 
-func attempt() uint64 { return max(rand.Uint64(), 1) }
+// importHead returns the head of an import's commit, with a new attempt ID.
+func importHead(version, settingsVersion uint64) store.Head {
+	owner := store.Owner{Address: importOwner, SettingsVersion: settingsVersion}
+	return store.Head{Version: version, Attempt: max(rand.Uint64(), 1), Owner: owner}
+}
 
 // commit makes a commit, and sends it again while its outcome is unknown.
 func commit(ctx context.Context, st store.Store, c *store.Commit) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -58,7 +59,7 @@ func TestPastBoards(t *testing.T) {
 				have.Set(c.Chunk.Point(tile), colour)
 			}
 		}
-		if got.Settings.Width != side || string(bytesOf(have)) != string(bytesOf(want)) {
+		if got.Settings.Width != side || !slices.Equal(have.Colours, want.Colours) {
 			t.Errorf("the board at %d differs, or its width %d does", atMs, got.Settings.Width)
 		}
 	}
@@ -75,18 +76,8 @@ func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 		}
 	}
 	nodes := []*Past{pastWithStep(readOnlyStore{st}, 16), pastWithStep(st, 16), nil}
-	versions := map[board.BlockID]uint64{}
 	for done := 0; done < len(all); done += 1500 {
-		for _, q := range all[done : done+1500] {
-			versions[q.Chunk.Block()]++
-			c := store.BlockCommit{Placements: []board.Placement{q}}
-			res, err := st.Commit(t.Context(), &store.Commit{
-				Partition: store.Block(q.Chunk.Block()), Head: store.Head{Version: versions[q.Chunk.Block()], Attempt: 1}, Rows: []store.Row{{Value: c.AppendTo(nil)}},
-			})
-			if err != nil || !res.Applied {
-				t.Fatal(res, err)
-			}
-		}
+		commitEach(t, st, all[done:done+1500])
 		nodes[2] = pastWithStep(st, 16)
 		for n := range 30 {
 			p := nodes[n%len(nodes)]
@@ -169,14 +160,6 @@ func TestPastOfALargeBoard(t *testing.T) {
 	if first, last, ok, err := p.Span(t.Context()); err != nil || !ok || first > last || first < 1000 {
 		t.Errorf("from %d to %d, %v, %v", first, last, ok, err)
 	}
-}
-
-func bytesOf(p *Picture) []byte {
-	b := make([]byte, len(p.Colours))
-	for i, c := range p.Colours {
-		b[i] = byte(c)
-	}
-	return b
 }
 
 // TestSettledBoards: a past board may be cached forever only when no placement of its time is pending.

@@ -48,12 +48,7 @@ func TestPictureOfALongHistory(t *testing.T) {
 			}
 			st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 		}
-		for _, p := range list[placements:] { // placements after the snapshots
-			b := store.Block(p.Chunk.Block())
-			version := st.Core().Head(b).Version + 1
-			value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
-			st.Core().Commit(&store.Commit{Partition: b, Head: store.Head{Version: version, Attempt: version}, Rows: []store.Row{{Value: value}}})
-		}
+		commitEach(t, st, list[placements:]) // after the snapshots
 		c := &countedStore{Store: st}
 		export(t, c, ExportConfig{Format: FormatPNG, Span: Span{Rect: rect}, Palette: board.DefaultPalette()})
 		got, err := BoardNow(t.Context(), st, rect)

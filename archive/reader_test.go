@@ -190,13 +190,12 @@ func TestBadFilesEndTheReading(t *testing.T) {
 func TestCircle(t *testing.T) {
 	a := Area{Rect: board.Rect{X: 10, Y: 20, Width: 5, Height: 5}, Circle: true}
 	n := 0
-	_ = a.Tiles(func(p board.Point) error {
+	for p := range a.Tiles() {
 		if dx, dy := p.X-12, p.Y-22; dx*dx+dy*dy > 4 {
 			t.Errorf("%v is not within the circle", p)
 		}
 		n++
-		return nil
-	})
+	}
 	if n != 13 {
 		t.Errorf("%d tiles, want 13", n)
 	}

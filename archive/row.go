@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"iter"
 
 	"github.com/placed-board/placed/board"
 )
@@ -26,20 +27,21 @@ type Area struct {
 	Circle bool // only the tiles within Rect.Width/2 of the middle one
 }
 
-// Tiles calls visit for every tile of the area, row by row.
-func (a *Area) Tiles(visit func(board.Point) error) error {
-	radius := a.Rect.Width / 2
-	for y := range a.Rect.Height {
-		for x := range a.Rect.Width {
-			if dx, dy := x-radius, y-radius; a.Circle && dx*dx+dy*dy > radius*radius {
-				continue
-			}
-			if err := visit(board.Point{X: a.Rect.X + x, Y: a.Rect.Y + y}); err != nil {
-				return err
+// Tiles yields the tiles of the area, row by row.
+func (a Area) Tiles() iter.Seq[board.Point] {
+	return func(yield func(board.Point) bool) {
+		radius := a.Rect.Width / 2
+		for y := range a.Rect.Height {
+			for x := range a.Rect.Width {
+				if dx, dy := x-radius, y-radius; a.Circle && dx*dx+dy*dy > radius*radius {
+					continue
+				}
+				if !yield(board.Point{X: a.Rect.X + x, Y: a.Rect.Y + y}) {
+					return
+				}
 			}
 		}
 	}
-	return nil
 }
 
 // RowError describes a bad row. Later rows can still be read.
