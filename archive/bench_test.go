@@ -53,21 +53,21 @@ func BenchmarkBoardAt(b *testing.B) {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
-	ask := func(p *Past) {
+	query := func(p *Past) {
 		if _, err := p.BoardAt(b.Context(), r.Int64N(placements*10)); err != nil {
 			b.Fatal(err)
 		}
 	}
 	b.Run("first", func(b *testing.B) {
 		for range b.N {
-			ask(NewPast(st, settings))
+			query(NewPast(st, settings))
 		}
 	})
 	b.Run("later", func(b *testing.B) {
 		p := NewPast(st, settings)
-		ask(p)
+		query(p)
 		for b.Loop() {
-			ask(p)
+			query(p)
 		}
 	})
 }
@@ -77,7 +77,7 @@ func BenchmarkBoardAt(b *testing.B) {
 //	go test -run '^$' -bench Reader -count 5 ./archive
 func BenchmarkReader(b *testing.B) {
 	const rows = 100_000
-	content := []byte(history(rows, 1))
+	content := []byte(randomHistory(rows, 1))
 	var row Row
 	for b.Loop() {
 		r, err := NewReader("history", bytes.NewReader(content), 1, nil)

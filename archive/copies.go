@@ -7,15 +7,15 @@ import (
 	"os"
 )
 
-// Copy is a duplicate file that an import skips, because the file Of starts with all of its rows.
+// Copy is a duplicate file that an import skips, because its rows are a prefix of those in the file Of.
 type Copy struct{ Path, Of string }
 
 // skipCopies drops files that were given twice, such as a file and its compressed copy. Otherwise their placements
 // would be imported twice. It compares rows, so names and encodings do not matter.
 func (im *importer) skipCopies(ctx context.Context) error {
 	paths := im.config.Paths
-	leftOut := make([]bool, len(paths))
-	alike := map[Row][]int{} // files by their first row
+	skipped := make([]bool, len(paths))
+	byFirstRow := map[Row][]int{} // files by their first row
 	for i, path := range paths {
 		first, err := im.firstRow(path)
 		if errors.Is(err, io.EOF) {
@@ -24,28 +24,28 @@ func (im *importer) skipCopies(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, j := range alike[first] {
-			if leftOut[j] {
+		for _, j := range byFirstRow[first] {
+			if skipped[j] {
 				continue
 			}
-			within, holds, err := im.compare(ctx, path, paths[j])
+			isPrefix, hasPrefix, err := im.compare(ctx, path, paths[j])
 			if err != nil {
 				return err
 			}
-			if within {
-				leftOut[i] = true
+			if isPrefix {
+				skipped[i] = true
 				im.report.Copies = append(im.report.Copies, Copy{Path: path, Of: paths[j]})
 				break
 			}
-			if holds {
-				leftOut[j] = true
+			if hasPrefix {
+				skipped[j] = true
 				im.report.Copies = append(im.report.Copies, Copy{Path: paths[j], Of: path})
 			}
 		}
-		alike[first] = append(alike[first], i)
+		byFirstRow[first] = append(byFirstRow[first], i)
 	}
 	for i, path := range paths {
-		if !leftOut[i] {
+		if !skipped[i] {
 			im.paths = append(im.paths, path)
 		}
 	}
@@ -62,8 +62,8 @@ func (im *importer) firstRow(path string) (Row, error) {
 	return row, errors.Join(err, r.Close())
 }
 
-// compare reports whether the rows of path are a prefix of those of other (within), or the reverse (holds).
-func (im *importer) compare(ctx context.Context, path, other string) (within, holds bool, err error) {
+// compare reports whether the rows of path are a prefix of those of other (isPrefix), or the reverse (hasPrefix).
+func (im *importer) compare(ctx context.Context, path, other string) (isPrefix, hasPrefix bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return false, false, err
@@ -84,10 +84,10 @@ func (im *importer) compare(ctx context.Context, path, other string) (within, ho
 		}
 		a, errA := readers[0].nextGood()
 		b, errB := readers[1].nextGood()
-		within, holds = errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
+		isPrefix, hasPrefix = errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
 		switch {
-		case within || holds:
-			return within, holds, nil
+		case isPrefix || hasPrefix:
+			return isPrefix, hasPrefix, nil
 		case errA != nil || errB != nil:
 			return false, false, errors.Join(errA, errB)
 		case a != b:

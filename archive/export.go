@@ -43,8 +43,8 @@ type ExportConfig struct {
 	// PseudonymKey keys the pseudonyms: exports with the same key give a user the same one. If it is empty, a random key is
 	// used and discarded.
 	PseudonymKey []byte
-	Palette      []board.PaletteEntry // of FormatPNG
-	Scale        int                  // of FormatPNG: the side of a tile in pixels; 0 means 1
+	Palette      []board.PaletteEntry // for FormatPNG
+	Scale        int                  // for FormatPNG: the side of a tile in pixels; 0 means 1
 	Progress     func(Progress)       // called with the placements written so far, without a total; may be nil
 }
 
@@ -75,8 +75,8 @@ func (c *ExportConfig) Validate() error {
 // ExportReport describes what an export wrote.
 type ExportReport struct {
 	Placements int64
-	// Raised is how many timestamps were moved up to that of the tile's previous placement, so that the rows of a tile keep their order when
-	// somebody sorts them by time. Two shards' clocks differ by milliseconds, and a placement may have waited for its node.
+	// Raised counts timestamps that were raised to that of the tile's previous placement, so that sorting by time keeps each tile's order.
+	// A journal can be out of order, because shards' clocks differ and placements can wait in an outbox.
 	Raised int64
 }
 

@@ -20,9 +20,9 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// playedBoard returns a board as a server leaves it: placements of several kinds, whose times do not always ascend in
+// liveBoard returns a board as a server leaves it: placements of several kinds, whose times do not always ascend in
 // their journals.
-func playedBoard(t *testing.T) (*mem.Store, []board.Placement) {
+func liveBoard(t *testing.T) (*mem.Store, []board.Placement) {
 	t.Helper()
 	r := rand.New(rand.NewPCG(5, 6))
 	sequences := map[board.ChunkID]uint64{}
@@ -41,7 +41,7 @@ func playedBoard(t *testing.T) (*mem.Store, []board.Placement) {
 	return st, list
 }
 
-// histories are the placements of each tile in their order.
+// histories returns the placements of each tile, in order.
 func histories(t *testing.T, st store.Store, user func(board.UserID) string) map[board.Point][]string {
 	t.Helper()
 	out := map[board.Point][]string{}
@@ -63,7 +63,7 @@ func export(t *testing.T, st Journals, c ExportConfig) (string, ExportReport) {
 
 // Importing an export gives the same board and tile histories, and exporting that gives the same rows.
 func TestExportThenImport(t *testing.T) {
-	st, list := playedBoard(t)
+	st, list := liveBoard(t)
 	key := []byte("sixteen bytes ok")
 	for name, c := range map[string]ExportConfig{
 		"names": {Format: FormatCSV, Names: true}, "pseudonyms": {Format: FormatCSV, PseudonymKey: key},
@@ -71,11 +71,11 @@ func TestExportThenImport(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			first, report := export(t, st, c)
 			if report.Placements != int64(len(list)) || report.Raised == 0 {
-				t.Fatalf("report %+v", report)
+				t.Fatalf("got report %+v", report)
 			}
-			back := mem.New()
-			mustImport(t, back, write(t, "a.csv.gz", packed(first)))
-			verified(t, back)
+			imported := mem.New()
+			mustImport(t, imported, tempFile(t, "a.csv.gz", gzipped(first)))
+			mustVerify(t, imported)
 			names := newPseudonyms(key)
 			user := func(u board.UserID) string {
 				if c.Names {
@@ -83,7 +83,7 @@ func TestExportThenImport(t *testing.T) {
 				}
 				return names.of(u)
 			}
-			want, got := histories(t, st, user), histories(t, back, func(u board.UserID) string { return string(u) })
+			want, got := histories(t, st, user), histories(t, imported, func(u board.UserID) string { return string(u) })
 			for at, w := range want {
 				if !slices.Equal(got[at], w) {
 					t.Fatalf("history of %v: %v, want %v", at, got[at], w)
@@ -91,11 +91,11 @@ func TestExportThenImport(t *testing.T) {
 			}
 			rect := board.Rect{Width: 200, Height: 200}
 			a, errA := BoardAt(t.Context(), st, rect, 1<<60)
-			b, errB := BoardAt(t.Context(), back, rect, 1<<60)
+			b, errB := BoardAt(t.Context(), imported, rect, 1<<60)
 			if errA != nil || errB != nil || !slices.Equal(a.Colours, b.Colours) {
-				t.Fatalf("another board (%v, %v)", errA, errB)
+				t.Fatalf("the imported board differs (%v, %v)", errA, errB)
 			}
-			again, report := export(t, back, ExportConfig{Format: FormatCSV, Names: true})
+			again, report := export(t, imported, ExportConfig{Format: FormatCSV, Names: true})
 			if report.Raised != 0 || !slices.Equal(sortedLines(again), sortedLines(first)) {
 				t.Fatalf("a second export differs: %+v", report)
 			}
@@ -106,14 +106,14 @@ func TestExportThenImport(t *testing.T) {
 func sortedLines(text string) []string { return slices.Sorted(strings.Lines(text)) }
 
 func TestExportHidesNames(t *testing.T) {
-	st, _ := playedBoard(t)
+	st, _ := liveBoard(t)
 	one, _ := export(t, st, ExportConfig{Format: FormatCSV})
 	two, _ := export(t, st, ExportConfig{Format: FormatCSV})
 	if strings.Contains(one, ",ada,") || strings.Contains(one, ",Zo") { // with commas, since a pseudonym may contain these letters
 		t.Error("names are in a pseudonymous export")
 	}
 	if one == two {
-		t.Error("two exports with random keys name users alike")
+		t.Error("two exports with random keys have the same pseudonyms")
 	}
 	users := map[string]bool{}
 	for line := range strings.Lines(one) {
@@ -130,7 +130,7 @@ func TestExportHidesNames(t *testing.T) {
 }
 
 func TestExportNDJSON(t *testing.T) {
-	st, list := playedBoard(t)
+	st, list := liveBoard(t)
 	out, _ := export(t, st, ExportConfig{Format: FormatNDJSON, Names: true, Span: Span{Rect: board.Rect{X: 100, Y: 100, Width: 100, Height: 100}}})
 	want := map[string]board.Placement{}
 	for _, p := range list {
@@ -157,12 +157,12 @@ func TestExportNDJSON(t *testing.T) {
 		n++
 	}
 	if n < 500 || n > 3000 {
-		t.Errorf("%d placements of the rectangle", n)
+		t.Errorf("got %d placements in the rectangle, want 500 to 3000", n)
 	}
 }
 
 func TestExportPNGAtATime(t *testing.T) {
-	st, _ := playedBoard(t)
+	st, _ := liveBoard(t)
 	rect := board.Rect{X: 90, Y: 90, Width: 20, Height: 20}
 	for _, toMs := range []int64{0, 1_600_000_010_000} {
 		out, _ := export(t, st, ExportConfig{Format: FormatPNG, Span: Span{Rect: rect, ToMs: toMs}, Palette: board.DefaultPalette()})
@@ -178,11 +178,11 @@ func TestExportPNGAtATime(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		samePicture(t, img, want)
+		checkPicture(t, img, want)
 	}
 }
 
-func samePicture(t *testing.T, img image.Image, want *Picture) {
+func checkPicture(t *testing.T, img image.Image, want *Picture) {
 	t.Helper()
 	palette := Palette(board.DefaultPalette())
 	for y := range want.Rect.Height {
@@ -198,7 +198,7 @@ func samePicture(t *testing.T, img image.Image, want *Picture) {
 // Playing the GIF shows the right board at each time, and ends with the newest.
 func TestFilm(t *testing.T) {
 	st := mem.New()
-	path := write(t, "a.csv", history(3000, 9)) // times ascend in its journals
+	path := tempFile(t, "a.csv", randomHistory(3000, 9)) // times ascend in its journals
 	mustImport(t, st, path)
 	rect := board.Rect{X: 85, Y: 50, Width: 30, Height: 60}
 	film := Film{Rect: rect, FromMs: 1490991480000 - 5000, ToMs: 1490991480000 + 120_000, StepMs: 2500}
@@ -222,7 +222,7 @@ func TestFilm(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		samePicture(t, canvas, want)
+		checkPicture(t, canvas, want)
 		tenths += g.Delay[i] / 10
 	}
 	if want := int(film.frames()); tenths != want || len(g.Image) >= want {
@@ -243,13 +243,13 @@ func TestFilm(t *testing.T) {
 	}
 }
 
-func TestExportRefuses(t *testing.T) {
+func TestExportRejectsInvalidConfigs(t *testing.T) {
 	for name, c := range map[string]ExportConfig{
 		"format": {Format: "xml"}, "span": {Format: FormatCSV, Span: Span{FromMs: 5, ToMs: 5}}, "key": {Format: FormatCSV, PseudonymKey: []byte("short")},
 		"rect": {Format: FormatCSV, Span: Span{Rect: board.Rect{X: -1, Width: 1, Height: 1}}}, "png": {Format: FormatPNG},
 	} {
 		if _, err := Export(t.Context(), mem.New(), &bytes.Buffer{}, c); err == nil {
-			t.Errorf("%s: taken", name)
+			t.Errorf("%s: got no error", name)
 		}
 	}
 }

@@ -21,7 +21,7 @@ const FramesMax = 100_000
 // ErrFilmLarge means that a GIF would exceed FilmPixelsMax.
 var ErrFilmLarge = errors.New("too large for a gif: use fewer frames, a rectangle, or frames as files")
 
-// Dot is one tile that was coloured.
+// Dot is a placement reduced to what a time-lapse needs.
 type Dot struct {
 	AtMs   int64
 	At     board.Point
@@ -44,7 +44,7 @@ type Film struct {
 	Rect         board.Rect
 	FromMs, ToMs int64
 	StepMs       int64
-	Scale        int // of a GIF: the side of a tile in pixels; 0 means 1
+	Scale        int // for a GIF: the side of a tile in pixels; 0 means 1
 }
 
 // Validate reports the first invalid field.

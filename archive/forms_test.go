@@ -25,42 +25,42 @@ func TestResavedHistories(t *testing.T) {
 	rows2017 := "1491077462000,AAA,9,2,11\n"
 	for name, content := range map[string]string{
 		"Excel in Germany":          "ts;user;x_coordinate;y_coordinate;color\r\n1491077462000;AAA;9;2;11\r\n",
-		"Excel with its mark":       "sep=;\nts;user;x_coordinate;y_coordinate;color\n1491077462000;AAA;9;2;11\n",
+		"Excel with a sep line":     "sep=;\nts;user;x_coordinate;y_coordinate;color\n1491077462000;AAA;9;2;11\n",
 		"tabs":                      "ts\tuser\tx_coordinate\ty_coordinate\tcolor\n1491077462000\tAAA\t9\t2\t11\n",
 		"pandas with an index":      ",ts,user_hash,x_coordinate,y_coordinate,color\n0,1491077462000,AAA,9,2,11\n",
 		"pandas with floats":        Header2017 + "\n1491077462000.0,AAA,9.0,2.0,11.0\n",
 		"pandas without names":      "0,1,2,3,4\n" + rows2017,
 		"tabs with an index":        "\tts\tuser\tx_coordinate\ty_coordinate\tcolor\n0\t1491077462000\tAAA\t9\t2\t11\n",
-		"an empty line, no names":   "\r\n" + rows2017,
+		"an empty line, no header":  "\r\n" + rows2017,
 		"another order":             "x,y,Color,User,Time\n9,2,11,AAA,1491077462000\n",
 		"more columns":              "ts,user,x_coordinate,y_coordinate,color,note,\n1491077462000,AAA,9,2,11,\"a, b\",\n",
 		"quotes and spaces":         "\"ts\", \"user\", \"x_coordinate\", \"y_coordinate\", \"color\"\n\"1491077462000\", \"AAA\", 9, 2, 11 \n",
 		"a spreadsheet's numbers":   "ts;user;x_coordinate;y_coordinate;color\n1,491077462000E+12;AAA;9,00E+00;2,0;1,10E+01\n",
-		"no names":                  rows2017,
-		"no names, but an index":    "0," + rows2017,
+		"no header":                 rows2017,
+		"no header, but an index":   "0," + rows2017,
 		"a title and empty lines":   "Our evening\n\n" + Header2017 + "\n\n" + rows2017 + ",,,,\n\n",
 		"an old Mac":                Header2017 + "\r" + "1491077462000,AAA,9,2,11\r",
-		"UTF-16":                    wide(Header2017 + "\r\n" + rows2017),
+		"UTF-16":                    toUTF16(Header2017 + "\r\n" + rows2017),
 		"pandas' index and numbers": ",0,1,2,3,4\n0," + rows2017,
-		"no names, but a mark":      "\ufeff" + rows2017,
+		"no header, but a BOM":      "\ufeff" + rows2017,
 		"Python on Windows":         "timestamp,user_id,pixel_color,coordinate\r\r\n2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\r\r\n",
-		"2022, no names":            "2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\n",
+		"2022, no header":           "2017-04-01 20:11:02 UTC,AAA,#009EAA,\"9,2\"\n",
 		"2022, semicolons":          "timestamp;user_id;pixel_color;coordinate\n2017-04-01 20:11:02 UTC;AAA;#009EAA;9,2\n",
 		"2022, another order":       "coordinate,pixel_color,user_id,timestamp\n\"9,2\",#009EAA,AAA,2017-04-01 20:11:02 UTC\n",
-		"2023, no names":            "2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
+		"2023, no header":           "2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
 		"2023, an index":            "Unnamed: 0," + header2023 + "0,2017-04-01 20:11:02 UTC,AAA,\"-1491,-998\",#009EAA\n",
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, bad, err := rows(t, write(t, "history.csv", content))
+			got, bad, err := readRows(t, tempFile(t, "history.csv", content))
 			if err != nil || len(bad) > 0 || len(got) != 1 || values(got[0]) != values(want) {
-				t.Fatalf("%+v, %q, %v; want %+v", got, bad, err, want)
+				t.Fatalf("got %+v, %q, %v; want %+v", got, bad, err, want)
 			}
 		})
 	}
 }
 
-// wide returns text in UTF-16 as Windows saves it.
-func wide(text string) string {
+// toUTF16 returns text in UTF-16 as Windows saves it.
+func toUTF16(text string) string {
 	b := []byte{0xff, 0xfe}
 	for _, unit := range utf16.Encode([]rune(text)) {
 		b = append(b, byte(unit), byte(unit>>8))
@@ -68,7 +68,7 @@ func wide(text string) string {
 	return string(b)
 }
 
-func TestTimesOfHistories(t *testing.T) {
+func TestParseTime(t *testing.T) {
 	for text, want := range map[string]int64{
 		"1491077462": 1491077462000, "1491077462.25": 1491077462250, "1491077462,25": 1491077462250,
 		"1491077462250": 1491077462250, "1491077462250.0": 1491077462250, "1.491077462250e+12": 1491077462250,
@@ -95,15 +95,15 @@ func TestTimesOfHistories(t *testing.T) {
 
 // "1,000" must not put a tile into column 1 of a board that also has a column 1000.
 func TestThousandsSeparatorsAreNotDecimals(t *testing.T) {
-	good, bad, err := rows(t, write(t, "history.csv", "ts;user;x;y;pixel_color\n1;a;1,000;0;#000000\n1;a;0;-1.000;#000000\n1;a;7.000;\u22121;#000000\n"))
+	good, bad, err := readRows(t, tempFile(t, "history.csv", "ts;user;x;y;pixel_color\n1;a;1,000;0;#000000\n1;a;0;-1.000;#000000\n1;a;7.000;\u22121;#000000\n"))
 	if err != nil || len(good) != 1 || good[0].Area.Rect.Y != 999 || len(bad) != 2 || !strings.Contains(bad[0], "thousands separators") {
-		t.Errorf("%+v, %q, %v", good, bad, err)
+		t.Errorf("got %+v, %q, %v", good, bad, err)
 	}
 }
 
 func TestRoundedNumbersAreRefused(t *testing.T) {
 	for _, text := range []string{"1.2E+03", "1.5", "1E+02", "E", "1E", "", "1E-01", "."} {
-		if n, err := wholeNumber(text); err == nil {
+		if n, err := parseInteger(text); err == nil {
 			t.Errorf("%q was read as %d", text, n)
 		}
 	}
@@ -116,7 +116,7 @@ func TestUnknownColumns(t *testing.T) {
 		"Our evening\nts;who;coordinate;hue\n1;a;2,3;4\n":         "line 2: " + ErrHeader.Error() + `: "ts;who;coordinate;hue" has no column for the user and the colour`,
 		"zeit,wer,spalte,zeile,farbe\n1491077462000,AAA,9,2,11\n": `line 1: ` + ErrHeader.Error() + `: "zeit,wer,spalte,zeile,farbe"; write a line like "ts,`,
 	} {
-		if _, _, err := rows(t, write(t, "history.csv", content)); !errors.Is(err, ErrHeader) || !strings.Contains(err.Error(), want) {
+		if _, _, err := readRows(t, tempFile(t, "history.csv", content)); !errors.Is(err, ErrHeader) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", content, err, want)
 		}
 	}
@@ -124,15 +124,15 @@ func TestUnknownColumns(t *testing.T) {
 
 // An import reads its files more than once. A pipe would lack its first rows the second time.
 func TestPipesAreRefused(t *testing.T) {
-	if _, _, err := rows(t, os.DevNull); err == nil || !strings.Contains(err.Error(), "save its content as a file") {
-		t.Errorf("%v", err)
+	if _, _, err := readRows(t, os.DevNull); err == nil || !strings.Contains(err.Error(), "save its content as a file") {
+		t.Errorf("got %v, want the advice to save a file", err)
 	}
 }
 
 // The first row of a file without a header must not be mistaken for one.
 func TestFirstRowIsNotAHeader(t *testing.T) {
 	for _, content := range []string{"1491077462000,1,2,3,4\n", "0,1491077462000,1,2,3,4\n", "1491077462000,user,2,3,4\n"} {
-		if good, bad, err := rows(t, write(t, "history.csv", content+content)); len(good) != 2 || len(bad) > 0 || err != nil || good[0].AtMs != 1491077462000 || good[0].Colour != 4 {
+		if good, bad, err := readRows(t, tempFile(t, "history.csv", content+content)); len(good) != 2 || len(bad) > 0 || err != nil || good[0].AtMs != 1491077462000 || good[0].Colour != 4 {
 			t.Errorf("%q: %+v, %q, %v", content, good, bad, err)
 		}
 	}
@@ -140,8 +140,8 @@ func TestFirstRowIsNotAHeader(t *testing.T) {
 
 // An ambiguous date aborts the import, because skipping such rows would lose part of the history.
 func TestAmbiguousDatesAreFatal(t *testing.T) {
-	path := write(t, "history.csv", Header2017+"\n13/02/2017 20:11,AAA,9,2,11\n01/02/2017 20:11,AAA,9,2,11\n")
-	good, _, err := rows(t, path)
+	path := tempFile(t, "history.csv", Header2017+"\n13/02/2017 20:11,AAA,9,2,11\n01/02/2017 20:11,AAA,9,2,11\n")
+	good, _, err := readRows(t, path)
 	if want := path + `:3: time "01/02/2017 20:11"`; len(good) != 1 || err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "2017-04-01") {
 		t.Fatalf("%d rows, %v; want %q and the fix", len(good), err, want)
 	}
@@ -166,60 +166,60 @@ func zipped(content string, names ...string) string {
 
 func TestCompressedHistories(t *testing.T) {
 	content := Header2017 + "\n1491077462000,AAA,9,2,11\n"
-	for name, packed := range map[string]string{
-		"gzip": packed(content), "zstd": zstandard(content), "zip": zipped(content, "__MACOSX/._A.CSV", "a/A.CSV"),
+	for name, compressed := range map[string]string{
+		"gzip": gzipped(content), "zstd": zstandard(content), "zip": zipped(content, "__MACOSX/._A.CSV", "a/A.CSV"),
 		"bzip2":          "\x42\x5a\x68\x39\x31\x41\x59\x26\x53\x59\x21\xfb\x57\x20\x00\x00\x1e\xdf\x80\x00\x10\x00\x04\x75\xa0\x20\x00\x00\x00\xae\x25\x9e\x60\x20\x00\x50\xa0\x00\x68\x19\x32\x06\x93\x29\xa7\xa9\xea\x32\x68\x34\xf1\x4f\x74\xab\x6e\xb8\xca\x9a\x0d\x54\x2b\x35\x38\xb5\x6c\x7b\x55\x2c\x0e\x67\xe0\x9d\x0c\x08\x1d\xe4\x43\x87\x28\x42\x7a\x05\x99\x0f\x72\xfc\x5d\xc9\x14\xe1\x42\x40\x87\xed\x5c\x80",
-		"zstd of UTF-16": zstandard(wide(content)),
+		"zstd of UTF-16": zstandard(toUTF16(content)),
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, bad, err := rows(t, write(t, "history", packed))
+			got, bad, err := readRows(t, tempFile(t, "history", compressed))
 			if err != nil || len(bad) > 0 || len(got) != 1 || got[0].AtMs != 1491077462000 || got[0].Colour != 11 {
-				t.Fatalf("%+v, %q, %v", got, bad, err)
+				t.Fatalf("got %+v, %q, %v", got, bad, err)
 			}
 		})
 	}
-	many := history(5000, 1)
+	many := randomHistory(5000, 1)
 	bomb := Header2017 + "\n" + strings.Repeat("1,a,1,2,3\n", 4<<20)
 	for name, c := range map[string]struct{ content, want string }{
-		"zstd cut short": {zstandard(many)[:20000], ErrCut.Error()},
-		"zip cut short":  {zipped(many, "a.csv")[:20000], ErrCut.Error()},
+		"zstd cut short": {zstandard(many)[:20000], ErrTruncated.Error()},
+		"zip cut short":  {zipped(many, "a.csv")[:20000], ErrTruncated.Error()},
 		"zstd bomb":      {zstandard(bomb), ErrBomb.Error()},
 		"zip bomb":       {zipped(bomb, "a.csv"), ErrBomb.Error()},
 		"two in a zip":   {zipped(many, "a.csv", "b.csv"), "holds 2 CSV files"},
 		"Excel":          {zipped(many, "[Content_Types].xml", "xl/workbook.xml"), "save it as CSV"},
 		"xz":             {"\xfd7zXZ\x00\x00\x04", "unxz"},
-		"tar in gzip":    {packed("a.csv" + strings.Repeat("\x00", 252) + "ustar\x00"), "tar"},
+		"tar in gzip":    {gzipped("a.csv" + strings.Repeat("\x00", 252) + "ustar\x00"), "tar"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, _, err := rows(t, write(t, "history", c.content)); err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Fatalf("%v, want %q", err, c.want)
+			if _, _, err := readRows(t, tempFile(t, "history", c.content)); err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Fatalf("got %v, want %q", err, c.want)
 			}
 		})
 	}
 }
 
 func TestWindows1252Names(t *testing.T) {
-	good, bad, err := rows(t, write(t, "history.csv", Header2017+"\n1,Jos\xe9,9,2,11\n2,José,9,2,11\n3,Ren\xe9,9,2,11\n"))
+	good, bad, err := readRows(t, tempFile(t, "history.csv", Header2017+"\n1,Jos\xe9,9,2,11\n2,José,9,2,11\n3,Ren\xe9,9,2,11\n"))
 	if err != nil || len(good) != 2 || good[0].User != "José" || good[1].User != "René" || len(bad) != 1 || !strings.Contains(bad[0], ":3: some letters") {
-		t.Fatalf("%+v, %q, %v", good, bad, err)
+		t.Fatalf("got %+v, %q, %v", good, bad, err)
 	}
 }
 
 // The same placements in two files are one history, not two.
 func TestCopiesAreImportedOnce(t *testing.T) {
-	content := history(3000, 1)
-	plain, gz := write(t, "a.csv", content), write(t, "a.csv.gz", packed(content))
-	resaved := write(t, "b.csv", strings.ReplaceAll(content, ",", ";"))
-	begin := write(t, "earlier.csv", content[:strings.LastIndex(content[:len(content)/2], "\n")+1])
+	content := randomHistory(3000, 1)
+	plain, gz := tempFile(t, "a.csv", content), tempFile(t, "a.csv.gz", gzipped(content))
+	resaved := tempFile(t, "b.csv", strings.ReplaceAll(content, ",", ";"))
+	begin := tempFile(t, "earlier.csv", content[:strings.LastIndex(content[:len(content)/2], "\n")+1])
 	first, _, _ := strings.Cut(content[len(Header2017)+1:], "\n")
-	other := write(t, "c.csv", Header2017+"\n"+first+"\n1491000000000,new,100,100,5\n") // only its first row is the same
+	other := tempFile(t, "c.csv", Header2017+"\n"+first+"\n1491000000000,new,100,100,5\n") // only its first row is the same
 	c := importConfig(begin, plain, gz, resaved, other, plain)
 	report, err := Import(t.Context(), mem.New(), c)
 	want := []Copy{{begin, plain}, {gz, plain}, {resaved, plain}, {plain, plain}}
 	if err != nil || report.Placements != 3002 || !slices.Equal(report.Copies, want) {
-		t.Fatalf("%+v, %v; want 3002 placements without %v", report, err, want)
+		t.Fatalf("got %+v, %v; want 3002 placements without %v", report, err, want)
 	}
-	if _, err := Import(t.Context(), mem.New(), importConfig(plain, write(t, "a.csv.gz", packed(content)[:1000]))); !errors.Is(err, ErrCut) {
-		t.Errorf("with a damaged copy: %v, want %v", err, ErrCut)
+	if _, err := Import(t.Context(), mem.New(), importConfig(plain, tempFile(t, "a.csv.gz", gzipped(content)[:1000]))); !errors.Is(err, ErrTruncated) {
+		t.Errorf("with a damaged copy: %v, want %v", err, ErrTruncated)
 	}
 }

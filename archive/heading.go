@@ -9,24 +9,24 @@ import (
 // headBytes is how much of a file is searched for the names of its columns.
 const headBytes = 64 << 10
 
-// headingLinesMax is how many lines are searched for the header, which may follow a title.
-const headingLinesMax = 20
+// headerLinesMax is how many lines are searched for the header, which may follow a title.
+const headerLinesMax = 20
 
 // columnsMax is the most columns that a file may have.
 const columnsMax = 24
 
 // columns says in which column of a row each value is.
 type columns struct {
-	shape                        Shape
-	count                        int
-	time, user, colour, place, y int  // place: the coordinate, or x if separate
-	separate                     bool // x and y have a column each
-	indexed                      bool // a colour is its index in the palette
-	circles                      bool
+	shape                    Shape
+	count                    int
+	time, user, colour, x, y int  // x holds the whole coordinate, unless separate is set
+	separate                 bool // x and y have a column each
+	indexed                  bool // a colour is its index in the palette
+	circles                  bool // a coordinate may describe a circle
 }
 
-// heading is the layout of a file, detected from its first lines.
-type heading struct {
+// header describes a file's format, as detected from its first lines.
+type header struct {
 	columns   columns
 	separator byte
 	lines     int // above the first row
@@ -34,9 +34,9 @@ type heading struct {
 
 // The columns of the public files. Some copies of them have no header line.
 var (
-	columns2017 = columns{shape: Shape2017, count: 5, time: 0, user: 1, place: 2, y: 3, colour: 4, separate: true, indexed: true}
-	columns2022 = columns{shape: Shape2022, count: 4, time: 0, user: 1, colour: 2, place: 3}
-	columns2023 = columns{shape: Shape2023, count: 4, time: 0, user: 1, place: 2, colour: 3, circles: true}
+	columns2017 = columns{shape: Shape2017, count: 5, time: 0, user: 1, x: 2, y: 3, colour: 4, separate: true, indexed: true}
+	columns2022 = columns{shape: Shape2022, count: 4, time: 0, user: 1, colour: 2, x: 3}
+	columns2023 = columns{shape: Shape2023, count: 4, time: 0, user: 1, x: 2, colour: 3, circles: true}
 )
 
 // pandasNames are the numbers that pandas gives to the columns of 2017 when they have no names.
@@ -53,16 +53,16 @@ var (
 	valueNames      = []string{"pixel_color", "pixel_colour"}
 )
 
-// headingOf finds the names of the columns in the first lines of a file. Without a header, it infers the columns from
+// detectHeader finds the names of the columns in the first lines of a file. Without a header, it infers the columns from
 // the first row. The error wraps ErrHeader.
-func headingOf(head string) (heading, error) {
-	fault, seen := ErrEmpty, 0
+func detectHeader(head string) (header, error) {
+	notFound, lineNumber := ErrEmpty, 0
 	for line := range strings.Lines(head) {
 		line = strings.TrimRight(line, "\r\n")
-		seen++
-		first := fault == ErrEmpty && strings.TrimSpace(line) != ""
+		lineNumber++
+		first := notFound == ErrEmpty && strings.TrimSpace(line) != ""
 		if first {
-			fault = fmt.Errorf("line 1: %w: %.80q; write a line like %q above the rows", ErrHeader, line, Header2017)
+			notFound = fmt.Errorf("line 1: %w: %.80q; write a line like %q above the rows", ErrHeader, line, Header2017)
 		}
 		for _, separator := range []byte{',', ';', '\t', '|'} {
 			fields, err := splitRow(line, separator, nil)
@@ -71,23 +71,23 @@ func headingOf(head string) (heading, error) {
 			}
 			c, missing := namedColumns(fields)
 			if len(missing) == 0 {
-				return heading{c, separator, seen}, nil
+				return header{c, separator, lineNumber}, nil
 			}
 			if c, ok := columnsOfRow(fields); ok {
 				if !first { // the lines above may be an unknown header with another column order
-					return heading{}, fault
+					return header{}, notFound
 				}
-				return heading{c, separator, 0}, nil
+				return header{c, separator, 0}, nil
 			}
 			if len(missing) < 3 {
-				return heading{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", seen, ErrHeader, line, strings.Join(missing, " and the "), Header2017)
+				return header{}, fmt.Errorf("line %d: %w: %.80q has no column for the %s; name it as in %q", lineNumber, ErrHeader, line, strings.Join(missing, " and the "), Header2017)
 			}
 		}
-		if seen == headingLinesMax {
+		if lineNumber == headerLinesMax {
 			break
 		}
 	}
-	return heading{}, fault
+	return header{}, notFound
 }
 
 // namedColumns finds the columns by their names in a header line. missing lists the values that have no column.
@@ -95,28 +95,28 @@ func namedColumns(names []string) (c columns, missing []string) {
 	if all := strings.Join(names, ","); all == pandasNames || all == ","+pandasNames {
 		names = strings.Split(strings.Replace(all, pandasNames, Header2017, 1), ",")
 	}
-	places := map[string]int{}
+	indexOf := map[string]int{}
 	for i := len(names) - 1; i >= 0; i-- {
-		places[strings.ReplaceAll(strings.ToLower(strings.TrimSpace(names[i])), " ", "_")] = i
+		indexOf[strings.ReplaceAll(strings.ToLower(strings.TrimSpace(names[i])), " ", "_")] = i
 	}
 	find := func(names []string) int {
 		for _, name := range names {
-			if i, ok := places[name]; ok {
+			if i, ok := indexOf[name]; ok {
 				return i
 			}
 		}
 		return -1
 	}
 	c = columns{
-		shape: Shape2017, count: len(names), time: find(timeNames), user: find(userNames), place: find(xNames), y: find(yNames), colour: find(indexNames),
+		shape: Shape2017, count: len(names), time: find(timeNames), user: find(userNames), x: find(xNames), y: find(yNames), colour: find(indexNames),
 	}
-	c.separate, c.indexed = c.place >= 0, c.colour >= 0
+	c.separate, c.indexed = c.x >= 0, c.colour >= 0
 	if !c.separate {
-		c.place, c.y = find(coordinateNames), 0
+		c.x, c.y = find(coordinateNames), 0
 	}
 	if !c.indexed {
 		c.colour, c.shape = find(valueNames), Shape2023
-		if _, ok := places["user_id"]; ok {
+		if _, ok := indexOf["user_id"]; ok {
 			c.shape = Shape2022
 		}
 		c.circles = c.shape == Shape2023
@@ -124,7 +124,7 @@ func namedColumns(names []string) (c columns, missing []string) {
 	for _, found := range []struct {
 		at   int
 		what string
-	}{{c.time, "time"}, {c.user, "user"}, {min(c.place, c.y), "coordinates"}, {c.colour, "colour"}} {
+	}{{c.time, "time"}, {c.user, "user"}, {min(c.x, c.y), "coordinates"}, {c.colour, "colour"}} {
 		if found.at < 0 {
 			missing = append(missing, found.what)
 		}
@@ -136,12 +136,12 @@ func namedColumns(names []string) (c columns, missing []string) {
 // number.
 func columnsOfRow(fields []string) (columns, bool) {
 	for _, c := range []columns{columns2017, columns2022, columns2023} {
-		before := len(fields) - c.count
-		if before != 0 && before != 1 {
+		offset := len(fields) - c.count
+		if offset != 0 && offset != 1 {
 			continue
 		}
-		c.count += before
-		c.time, c.user, c.colour, c.place, c.y = c.time+before, c.user+before, c.colour+before, c.place+before, c.y+before
+		c.count += offset
+		c.time, c.user, c.colour, c.x, c.y = c.time+offset, c.user+offset, c.colour+offset, c.x+offset, c.y+offset
 		if c.fits(fields) {
 			return c, true
 		}
@@ -155,10 +155,10 @@ func (c *columns) fits(fields []string) bool {
 		return false
 	}
 	if !c.separate {
-		return strings.HasPrefix(fields[c.colour], "#") && strings.Contains(fields[c.place], ",")
+		return strings.HasPrefix(fields[c.colour], "#") && strings.Contains(fields[c.x], ",")
 	}
-	for _, i := range []int{c.place, c.y, c.colour} {
-		if _, err := wholeNumber(fields[i]); err != nil {
+	for _, i := range []int{c.x, c.y, c.colour} {
+		if _, err := parseInteger(fields[i]); err != nil {
 			return false
 		}
 	}

@@ -20,13 +20,13 @@ const (
 type heatWindow struct {
 	span   Span
 	counts []uint32 // by tile, row by row
-	blocks map[board.BlockID]*counted
+	blocks map[board.BlockID]*countedRange
 }
 
-// counted is the part of a block's journal that a window counts: from start up to, but not including, end.
-type counted struct{ start, end position }
+// countedRange is the part of a block's journal that a window counts: from start up to, but not including, end.
+type countedRange struct{ start, end position }
 
-// position is the place of a placement in a block's journal.
+// position locates a placement in a block's journal.
 type position struct {
 	version uint64
 	index   int
@@ -61,7 +61,7 @@ func (p *Past) takeWindow(s Span) *heatWindow {
 			return w
 		}
 	}
-	return &heatWindow{counts: make([]uint32, s.Rect.Width*s.Rect.Height), blocks: map[board.BlockID]*counted{}}
+	return &heatWindow{counts: make([]uint32, s.Rect.Width*s.Rect.Height), blocks: map[board.BlockID]*countedRange{}}
 }
 
 func (w *heatWindow) moveTo(ctx context.Context, j Journals, s Span) error {
@@ -77,7 +77,7 @@ func (w *heatWindow) moveTo(ctx context.Context, j Journals, s Span) error {
 			if err != nil {
 				return err
 			}
-			c = &counted{start: position{version: version}, end: position{version: version}}
+			c = &countedRange{start: position{version: version}, end: position{version: version}}
 			w.blocks[b] = c
 		}
 		// The start moves first, and pushes the end along when it reaches it. So only placements that were counted are subtracted.

@@ -13,7 +13,7 @@ import (
 func TestHeatAgreesWithTheJournals(t *testing.T) {
 	st, placements := mem.New(), randomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
-	past := pastOf(st, 10_000_000)
+	past := newTestPast(st, 10_000_000)
 	for _, span := range [][2]int64{{0, 7000}, {5000, 12_000}, {5003, 12_003}, {4000, 11_000}, {6000, 8000}, {12_500, 19_500}, {14_000, 21_000}, {20_000, 27_000}, {26_000, 33_000}, {32_000, 39_000}} {
 		heat, err := past.Heat(t.Context(), span[0], span[1])
 		if err != nil {
@@ -41,9 +41,9 @@ func TestHeatAgreesWithTheJournals(t *testing.T) {
 }
 
 func TestHeatReadsOnlyWhatChanged(t *testing.T) {
-	st := &countedStore{Store: mem.New()}
+	st := &countingStore{Store: mem.New()}
 	storetest.CommitPlacements(t, st, randomPlacements(2000))
-	past := pastOf(st, 10_000_000)
+	past := newTestPast(st, 10_000_000)
 	var reads []int
 	for _, fromMs := range []int64{2000, 2100} {
 		st.reads = 0
@@ -59,9 +59,9 @@ func TestHeatReadsOnlyWhatChanged(t *testing.T) {
 
 func TestLastHourIsCountedInAdvance(t *testing.T) {
 	const hourMs = 3_600_000
-	st := &countedStore{Store: mem.New()}
+	st := &countingStore{Store: mem.New()}
 	storetest.CommitPlacements(t, st, randomPlacements(2000))
-	past := pastOf(st, hourMs)
+	past := newTestPast(st, hourMs)
 	if err := past.catchUp(t.Context()); err != nil {
 		t.Fatal(err)
 	}

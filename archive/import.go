@@ -20,7 +20,7 @@ type ImportConfig struct {
 	Layout     *Layout        // nil: the default for the files' shape
 	Settings   board.Settings // of the board when it opens; width, height and palette come from the layout
 	By         string         // the author in the settings' history
-	NowMs      int64          // of the settings and the board's creation
+	NowMs      int64          // the time recorded for the board's creation and its settings
 	TempDir    string         // for sorting; "" for the system's. It takes 24 bytes a placement
 	BadRowsMax int64          // more bad rows abort the import before it writes; negative: 1,000 or 1% of the good rows, whichever is more
 	// Progress is called many times a second. It may be nil.
@@ -31,8 +31,8 @@ type ImportConfig struct {
 
 // Bad rows that an import tolerates by default.
 const (
-	badRowsFree    = 1000 // always tolerated
-	badRowsPortion = 100  // one per this many good rows
+	badRowsAllowed    = 1000 // always tolerated
+	goodRowsPerBadRow = 100
 )
 
 // Validate reports all missing or invalid settings.
@@ -55,7 +55,7 @@ type Phase string
 
 // The phases of an import.
 const (
-	PhaseCompare Phase = "comparing" // files that begin alike, to find copies
+	PhaseCompare Phase = "comparing" // looks for duplicate files
 	PhaseRead    Phase = "reading"
 	PhaseWrite   Phase = "writing"
 	PhaseUsers   Phase = "users"
@@ -72,10 +72,10 @@ type ImportReport struct {
 	Shape      Shape
 	Rows       int64 // good rows in the files
 	BadRows    int64
-	Placements int64 // of the good rows: an area has several
+	Placements int64 // one for each tile of a good row
 	Users      int64
 	Blocks     int
-	FirstMs    int64 // of the placements
+	FirstMs    int64 // time of the first placement
 	LastMs     int64
 	Resumed    bool // an interrupted import of the same files was continued
 	Epoch      uint64
@@ -114,7 +114,7 @@ func Import(ctx context.Context, st store.Store, c ImportConfig) (ImportReport, 
 type importer struct {
 	store  store.Store
 	config *ImportConfig
-	paths  []string // of the config, without copies
+	paths  []string // config.Paths without duplicates
 	report ImportReport
 	layout Layout
 	sorter *sorter
@@ -221,7 +221,7 @@ func (im *importer) read(ctx context.Context) error {
 		}
 		return fmt.Errorf("%w: the files have only header lines", ErrNoRows)
 	}
-	return im.tooManyBad(im.report.Rows)
+	return im.checkBadRows(im.report.Rows)
 }
 
 // progressRows is the number of rows or placements between two progress reports.
@@ -264,19 +264,19 @@ func (im *importer) badRow(bad *RowError) error {
 		im.config.BadRow(bad)
 	}
 	if im.config.BadRowsMax >= 0 {
-		return im.tooManyBad(0)
+		return im.checkBadRows(0)
 	}
 	return nil
 }
 
-// tooManyBad returns an error if there are too many bad rows for the number of good ones.
-func (im *importer) tooManyBad(rows int64) error {
-	most := im.config.BadRowsMax
-	if most < 0 {
-		most = max(badRowsFree, rows/badRowsPortion)
+// checkBadRows returns an error if there are too many bad rows for the number of good ones.
+func (im *importer) checkBadRows(rows int64) error {
+	limit := im.config.BadRowsMax
+	if limit < 0 {
+		limit = max(badRowsAllowed, rows/goodRowsPerBadRow)
 	}
-	if im.report.BadRows > most {
-		return fmt.Errorf("%w: %d, at most %d may be left out; the first: %w", ErrBadRows, im.report.BadRows, most, im.firstBad)
+	if im.report.BadRows > limit {
+		return fmt.Errorf("%w: %d, at most %d may be left out; the first: %w", ErrBadRows, im.report.BadRows, limit, im.firstBad)
 	}
 	return nil
 }

@@ -27,8 +27,8 @@ func mustImport(t *testing.T, st store.Store, path string) {
 	}
 }
 
-// history returns n unsorted rows in the 2017 format, with a header.
-func history(n int, seed uint64) string {
+// randomHistory returns n unsorted rows in the 2017 format, with a header.
+func randomHistory(n int, seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 1))
 	var b strings.Builder
 	b.WriteString(Header2017 + "\n")
@@ -38,8 +38,8 @@ func history(n int, seed uint64) string {
 	return b.String()
 }
 
-// verified checks every invariant of the store's board.
-func verified(t *testing.T, st store.Store) board.VerifyReport {
+// mustVerify checks every invariant of the store's board.
+func mustVerify(t *testing.T, st store.Store) board.VerifyReport {
 	t.Helper()
 	report, err := store.Verify(t.Context(), st, store.VerifyOptions{
 		Settings: func(ctx context.Context) ([]board.SettingsRecord, error) { return ReadSettings(ctx, st) },
@@ -50,8 +50,8 @@ func verified(t *testing.T, st store.Store) board.VerifyReport {
 	return report
 }
 
-// content is everything that an import writes, attempt ids aside.
-func content(t *testing.T, st store.Store) (out []string) {
+// dumpStore returns everything that an import wrote, except attempt IDs.
+func dumpStore(t *testing.T, st store.Store) (out []string) {
 	t.Helper()
 	blocks, err := st.Blocks(t.Context())
 	if err != nil {
@@ -87,16 +87,16 @@ func TestImportKeepsTimesUsersAndOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer st.Close()
-	first, second := history(3000, 1), history(2000, 2)
-	c := importConfig(write(t, "a.csv", first), write(t, "b.csv.gz", packed(second)))
+	first, second := randomHistory(3000, 1), randomHistory(2000, 2)
+	c := importConfig(tempFile(t, "a.csv", first), tempFile(t, "b.csv.gz", gzipped(second)))
 	report, err := Import(t.Context(), st, c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if report.Placements != 5000 || report.Rows != 5000 || report.BadRows != 0 || report.Users != 50 || report.Blocks != 4 || report.Resumed || report.Shape != Shape2017 {
-		t.Errorf("report %+v", report)
+		t.Errorf("got report %+v", report)
 	}
-	if v := verified(t, st); v.Placements != 5000 || v.Users != 50 {
+	if v := mustVerify(t, st); v.Placements != 5000 || v.Users != 50 {
 		t.Errorf("verify counted %+v", v)
 	}
 	var want []string
@@ -162,61 +162,61 @@ func walkHistories(t *testing.T, st store.Store, rows []string) {
 		}
 		slices.Reverse(got)
 		if !slices.Equal(got, want) {
-			t.Fatalf("the history of %s has %d placements, want %d, or others", user, len(got), len(want))
+			t.Fatalf("the history of %s has %d placements, want %d; the lists differ", user, len(got), len(want))
 		}
 	}
 }
 
 // An import that is interrupted at any commit resumes, and writes exactly what an uninterrupted one writes.
 func TestInterruptedImportResumes(t *testing.T) {
-	path := write(t, "a.csv", history(4000, 3))
+	path := tempFile(t, "a.csv", randomHistory(4000, 3))
 	whole := mem.New()
 	mustImport(t, whole, path)
-	want := content(t, whole)
-	cut := errors.New("cut off")
+	want := dumpStore(t, whole)
+	errInterrupted := errors.New("cut off")
 	for at := int64(0); at < 10_000; at += 1 + at/3 {
 		st := mem.New()
 		var commits atomic.Int64
 		st.SetScript(func(call mem.Call) mem.Outcome {
 			if call.Commit != nil && commits.Add(1) > at {
-				return mem.Refuse(cut)
+				return mem.Refuse(errInterrupted)
 			}
 			return mem.Normal()
 		})
 		_, err := Import(t.Context(), st, importConfig(path))
-		ended := err == nil
-		if !ended && !errors.Is(err, cut) {
-			t.Fatalf("cut at %d: %v", at, err)
+		finished := err == nil
+		if !finished && !errors.Is(err, errInterrupted) {
+			t.Fatalf("interrupted at commit %d: %v", at, err)
 		}
 		settings, err := ReadSettings(t.Context(), st)
 		opened := len(settings) > 0 && settings[len(settings)-1].State != board.StateLoading
-		if err != nil || opened != ended {
-			t.Fatalf("cut at %d: settings %+v, %v", at, settings, err)
+		if err != nil || opened != finished {
+			t.Fatalf("interrupted at commit %d: settings %+v, %v", at, settings, err)
 		}
 		st.SetScript(nil)
-		if ended {
+		if finished {
 			return // there are no more commits
 		}
-		other := importConfig(write(t, "b.csv", history(4000, 4)))
+		other := importConfig(tempFile(t, "b.csv", randomHistory(4000, 4)))
 		if _, err := Import(t.Context(), st, other); at > 0 && !errors.Is(err, ErrOtherImport) {
-			t.Fatalf("cut at %d: other files: %v", at, err)
+			t.Fatalf("interrupted at commit %d: other files: %v", at, err)
 		} else if at == 0 {
 			continue // nothing was written: any import may begin
 		}
 		report, err := Import(t.Context(), st, importConfig(path))
 		if err != nil || !report.Resumed || report.Placements != 4000 {
-			t.Fatalf("cut at %d: %+v, %v", at, report, err)
+			t.Fatalf("interrupted at commit %d: %+v, %v", at, report, err)
 		}
-		if got := content(t, st); !slices.Equal(got, want) {
-			t.Fatalf("cut at %d: another board than without a cut", at)
+		if got := dumpStore(t, st); !slices.Equal(got, want) {
+			t.Fatalf("interrupted at commit %d: the board differs from that of an uninterrupted import", at)
 		}
-		verified(t, st)
+		mustVerify(t, st)
 	}
-	t.Fatal("the import has more commits than were cut")
+	t.Fatal("the import never finished")
 }
 
-func TestImportSendsUnknownOutcomesAgain(t *testing.T) {
-	path := write(t, "a.csv", history(1000, 3))
+func TestImportRetriesUnknownOutcomes(t *testing.T) {
+	path := tempFile(t, "a.csv", randomHistory(1000, 3))
 	st := mem.New()
 	var n atomic.Int64
 	st.SetScript(func(call mem.Call) mem.Outcome {
@@ -226,18 +226,18 @@ func TestImportSendsUnknownOutcomesAgain(t *testing.T) {
 		return mem.Normal()
 	})
 	mustImport(t, st, path)
-	verified(t, st)
+	mustVerify(t, st)
 }
 
 func TestImportOfAreas(t *testing.T) {
 	st := mem.New()
-	c := importConfig(write(t, "a.csv", header2023+"2023-07-20 13:00:26 UTC,m,\"-5,-5,4,4\",#000000\n"+
+	c := importConfig(tempFile(t, "a.csv", header2023+"2023-07-20 13:00:26 UTC,m,\"-5,-5,4,4\",#000000\n"+
 		"2023-07-20 13:00:27 UTC,m,\"{X: 0, Y: 0, R: 2}\",#FF4500\n2023-07-20 13:00:25 UTC,u,\"0,0\",#FFFFFF\n"))
 	report, err := Import(t.Context(), st, c)
 	if err != nil || report.Rows != 3 || report.Placements != 100+13+1 {
-		t.Fatalf("%+v, %v", report, err)
+		t.Fatalf("got %+v, %v", report, err)
 	}
-	verified(t, st)
+	mustVerify(t, st)
 	picture, err := BoardAt(t.Context(), st, board.Rect{X: 1490, Y: 990, Width: 20, Height: 20}, 1<<60)
 	if err != nil {
 		t.Fatal(err)
@@ -247,67 +247,67 @@ func TestImportOfAreas(t *testing.T) {
 		count[c]++
 	}
 	if count[28] != 87 || count[3] != 13 || count[0] != 300 {
-		t.Errorf("colours %v", count)
+		t.Errorf("got colour counts %v, want 87 of colour 28, 13 of 3 and 300 of 0", count)
 	}
 }
 
 // Whatever is wrong with the files is found before anything is written.
 func TestBadFilesImportNothing(t *testing.T) {
-	fine := write(t, "fine.csv", history(100, 1))
-	long := history(5000, 1)
+	valid := tempFile(t, "fine.csv", randomHistory(100, 1))
+	long := randomHistory(5000, 1)
 	for name, c := range map[string]struct {
 		paths []string
 		want  error
 	}{
-		"cut short second":   {[]string{fine, write(t, "b.csv", packed(long)[:1000])}, ErrCut},
-		"damaged at its end": {[]string{fine, write(t, "b.csv", packed(long)[:len(packed(long))-1])}, ErrCut},
-		"empty second":       {[]string{fine, write(t, "b.csv", "")}, ErrEmpty},
-		"wrong header":       {[]string{fine, write(t, "b.csv", "x,y\n")}, ErrHeader},
-		"no rows":            {[]string{write(t, "b.csv", Header2017+"\n")}, ErrNoRows},
-		"no good rows":       {[]string{write(t, "b.csv", Header2017+"\nnothing\n")}, ErrNoRows},
-		"many bad rows":      {[]string{fine, write(t, "b.csv", Header2017+strings.Repeat("\nnothing", 1001))}, ErrBadRows},
+		"cut short second":   {[]string{valid, tempFile(t, "b.csv", gzipped(long)[:1000])}, ErrTruncated},
+		"damaged at its end": {[]string{valid, tempFile(t, "b.csv", gzipped(long)[:len(gzipped(long))-1])}, ErrTruncated},
+		"empty second":       {[]string{valid, tempFile(t, "b.csv", "")}, ErrEmpty},
+		"wrong header":       {[]string{valid, tempFile(t, "b.csv", "x,y\n")}, ErrHeader},
+		"no rows":            {[]string{tempFile(t, "b.csv", Header2017+"\n")}, ErrNoRows},
+		"no good rows":       {[]string{tempFile(t, "b.csv", Header2017+"\nnothing\n")}, ErrNoRows},
+		"many bad rows":      {[]string{valid, tempFile(t, "b.csv", Header2017+strings.Repeat("\nnothing", 1001))}, ErrBadRows},
 	} {
 		t.Run(name, func(t *testing.T) {
 			st := mem.New()
 			if _, err := Import(t.Context(), st, importConfig(c.paths...)); !errors.Is(err, c.want) {
-				t.Fatalf("%v, want %v", err, c.want)
+				t.Fatalf("got %v, want %v", err, c.want)
 			}
 			if _, err := st.Meta(t.Context()); !errors.Is(err, store.ErrNotFound) {
-				t.Errorf("a board was begun: %v", err)
+				t.Errorf("a board was created: %v", err)
 			}
 		})
 	}
-	shapes := importConfig(fine, write(t, "c.csv", header2022+"2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2\"\n"))
+	shapes := importConfig(valid, tempFile(t, "c.csv", header2022+"2022-04-01 00:00:00 UTC,a,#FFFFFF,\"1,2\"\n"))
 	if _, err := Import(t.Context(), mem.New(), shapes); err == nil || !strings.Contains(err.Error(), "import them separately") {
 		t.Errorf("two shapes at once: %v", err)
 	}
 }
 
 func TestImportCountsBadRows(t *testing.T) {
-	content := history(50, 1) + "nothing\n1,a,5000,2,3\n"
-	path := write(t, "a.csv", content)
+	content := randomHistory(50, 1) + "nothing\n1,a,5000,2,3\n"
+	path := tempFile(t, "a.csv", content)
 	c := importConfig(path)
-	var told []string
-	c.BadRow = func(e *RowError) { told = append(told, e.Error()) }
+	var reported []string
+	c.BadRow = func(e *RowError) { reported = append(reported, e.Error()) }
 	report, err := Import(t.Context(), mem.New(), c)
-	if err != nil || report.BadRows != 2 || report.Rows != 50 || len(told) != 2 || !strings.HasPrefix(told[1], path+":53: coordinate (5000,2)") {
-		t.Fatalf("%+v, %q, %v", report, told, err)
+	if err != nil || report.BadRows != 2 || report.Rows != 50 || len(reported) != 2 || !strings.HasPrefix(reported[1], path+":53: coordinate (5000,2)") {
+		t.Fatalf("got %+v, %q, %v", report, reported, err)
 	}
 	c.BadRowsMax = 1
 	if _, err := Import(t.Context(), mem.New(), c); !errors.Is(err, ErrBadRows) || !strings.Contains(err.Error(), path+":52") {
-		t.Fatalf("%v", err)
+		t.Fatalf("got %v, want ErrBadRows naming line 52", err)
 	}
 }
 
 func TestImportRefusesAnExistingBoard(t *testing.T) {
-	path := write(t, "a.csv", history(50, 1))
+	path := tempFile(t, "a.csv", randomHistory(50, 1))
 	st := mem.New()
 	mustImport(t, st, path)
-	before := content(t, st)
+	before := dumpStore(t, st)
 	if _, err := Import(t.Context(), st, importConfig(path)); !errors.Is(err, ErrBoardExists) {
-		t.Fatalf("%v", err)
+		t.Fatalf("got %v, want ErrBoardExists", err)
 	}
-	if !slices.Equal(content(t, st), before) {
+	if !slices.Equal(dumpStore(t, st), before) {
 		t.Error("the board has changed")
 	}
 }
@@ -347,6 +347,6 @@ func TestSorterMergesRuns(t *testing.T) {
 		before = r
 	}
 	if n != 10_000 {
-		t.Fatalf("%d records", n)
+		t.Fatalf("got %d records, want 10000", n)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Journals is what reading a history needs of a store.
+// Journals is the part of a store that reading a history needs.
 type Journals interface {
 	Blocks(ctx context.Context) ([]board.BlockID, error)
 	Head(ctx context.Context, p store.Partition) (store.Head, error)
 	store.Replayable
 }
 
-// Span chooses placements of a history by time and place.
+// Span selects placements by time and area.
 type Span struct {
 	FromMs int64      // at this time or later
 	ToMs   int64      // before this time; 0: without end
@@ -38,7 +38,7 @@ func (s *Span) Contains(p *board.Placement) bool {
 // sequences always ascend. It ignores commits made after it opens a journal.
 //
 // Cost: about a microsecond a placement of the journals read, whether it is in the span or not (see Span.LateMs), and 100 KiB
-// of memory a block that has placements in the rectangle. Only blocks that meet the rectangle are read.
+// of memory a block that has placements in the rectangle. Only blocks that overlap the rectangle are read.
 func Placements(ctx context.Context, j Journals, s Span) iter.Seq2[board.Placement, error] {
 	return func(yield func(board.Placement, error) bool) {
 		cursors, err := openCursors(ctx, j, &s)
@@ -67,7 +67,7 @@ func Placements(ctx context.Context, j Journals, s Span) iter.Seq2[board.Placeme
 				heap[0] = heap[len(heap)-1]
 				heap = heap[:len(heap)-1]
 			}
-			heap.sink(0)
+			heap.siftDown(0)
 		}
 	}
 }
@@ -177,7 +177,7 @@ type cursorHeap []*cursor
 func newCursorHeap(cursors []*cursor) cursorHeap {
 	h := cursorHeap(slices.Clone(cursors))
 	for i := len(h)/2 - 1; i >= 0; i-- {
-		h.sink(i)
+		h.siftDown(i)
 	}
 	return h
 }
@@ -186,8 +186,8 @@ func (h cursorHeap) before(i, j int) bool {
 	return cmp.Or(cmp.Compare(h[i].keyMs, h[j].keyMs), cmp.Compare(h[i].block, h[j].block)) < 0
 }
 
-// sink moves the cursor at index i down to restore the heap order.
-func (h cursorHeap) sink(i int) {
+// siftDown moves the cursor at index i down to restore the heap order.
+func (h cursorHeap) siftDown(i int) {
 	for {
 		least := i
 		for child := 2*i + 1; child <= 2*i+2 && child < len(h); child++ {

@@ -100,7 +100,7 @@ func TestLatePlacementIsFound(t *testing.T) {
 	got := collect(t, st, Span{})
 	i := slices.IndexFunc(got, func(p board.Placement) bool { return p.AtMs == 5 })
 	if i < 100 {
-		t.Fatalf("the late one is number %d: before those that came before it", i)
+		t.Fatalf("the late placement has index %d, want at least 100 (journal order)", i)
 	}
 }
 
@@ -122,7 +122,7 @@ func TestBoardAt(t *testing.T) {
 		}
 	}
 	if _, err := BoardAt(t.Context(), st, board.Rect{X: -1, Width: 5, Height: 5}, 0); err == nil {
-		t.Fatal("an impossible rectangle was taken")
+		t.Fatal("got no error for an invalid rectangle")
 	}
 }
 
@@ -133,7 +133,7 @@ func TestReadingEndsWithTheContext(t *testing.T) {
 	cancel()
 	for _, err := range Placements(ctx, st, Span{}) {
 		if !errors.Is(err, context.Canceled) {
-			t.Fatalf("error %v", err)
+			t.Fatalf("got %v, want context.Canceled", err)
 		}
 		return
 	}

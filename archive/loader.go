@@ -15,11 +15,11 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Bounds of writing.
+// Limits of the loader.
 const (
 	commitPlacements = (store.CommitRowBytesMax - 32) / store.PlacementBytesMax // placements that always fit into a commit
-	loadersMax       = 8                                                        // goroutines that commit, each for its share of the blocks
-	loaderQueue      = 16                                                       // sealed commits that wait for each; then the merge waits
+	writerCount      = 8                                                        // goroutines that commit, each for its share of the blocks
+	writerQueue      = 16                                                       // sealed commits queued per goroutine; a full queue blocks the merge
 	commitTries      = 20                                                       // attempts while a commit's outcome is unknown; then the import fails and can be resumed
 	commitPause      = 500 * time.Millisecond                                   // between them
 )
@@ -33,17 +33,17 @@ const importOwner = "import"
 // Its output is deterministic, apart from attempt IDs. After an interruption it builds the same commits again, skips
 // those that a block's journal already has, and compares the last of them byte by byte.
 type loader struct {
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	im     *importer
-	blocks map[board.BlockID]*loading
-	newest []board.Entry // of each user
-	queues [loadersMax]chan sealed
-	wait   sync.WaitGroup
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	im      *importer
+	blocks  map[board.BlockID]*blockBuilder
+	newest  []board.Entry // of each user
+	queues  [writerCount]chan sealedCommit
+	writers sync.WaitGroup
 }
 
-// loading is a block that is being filled.
-type loading struct {
+// blockBuilder is a block that is being filled.
+type blockBuilder struct {
 	id      board.BlockID
 	state   *store.BlockState
 	written uint64 // version of the journal when the import began
@@ -51,28 +51,28 @@ type loading struct {
 	bloom   [64]uint64 // Bloom filter of the users in pending
 }
 
-// holds reports whether the block's pending commit has a placement of the user.
-func (b *loading) holds(user uint32, name board.UserID) bool {
+// hasPending reports whether the block's pending commit has a placement of the user.
+func (b *blockBuilder) hasPending(user uint32, name board.UserID) bool {
 	if b.bloom[user/64%64]&(1<<(user%64)) == 0 {
 		return false
 	}
 	return slices.ContainsFunc(b.pending, func(p board.Placement) bool { return p.User == name })
 }
 
-// sealed is a finished commit that waits to be written.
-type sealed struct {
+// sealedCommit is a finished commit that waits to be written.
+type sealedCommit struct {
 	block   board.BlockID
 	version uint64
 	commit  store.BlockCommit
-	written bool // the last one of an earlier run: compare instead of committing
+	exists  bool // the last one of an earlier run: compare instead of committing
 }
 
 func newLoader(ctx context.Context, im *importer) *loader {
-	l := &loader{im: im, blocks: map[board.BlockID]*loading{}, newest: make([]board.Entry, len(im.users))}
+	l := &loader{im: im, blocks: map[board.BlockID]*blockBuilder{}, newest: make([]board.Entry, len(im.users))}
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
 	for i := range l.queues {
-		l.queues[i] = make(chan sealed, loaderQueue)
-		l.wait.Go(func() { l.writeLoop(l.queues[i]) })
+		l.queues[i] = make(chan sealedCommit, writerQueue)
+		l.writers.Go(func() { l.writeLoop(l.queues[i]) })
 	}
 	return l
 }
@@ -86,7 +86,7 @@ func (l *loader) load(records *merge) error {
 	if err != nil {
 		l.cancel(err)
 	}
-	l.wait.Wait()
+	l.writers.Wait()
 	if err := context.Cause(l.ctx); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (l *loader) load(records *merge) error {
 			return err
 		}
 	}
-	return l.userRows()
+	return l.writeUserRows()
 }
 
 // merge seals the commits of all blocks, in the order of time.
@@ -120,7 +120,7 @@ func (l *loader) merge(records *merge) error {
 		if err != nil {
 			return err
 		}
-		if l.newest[r.user()].Block != b.id && b.holds(r.user(), l.im.users[r.user()]) {
+		if l.newest[r.user()].Block != b.id && b.hasPending(r.user(), l.im.users[r.user()]) {
 			// The user has placed here, elsewhere and here again. History links point to commits, not to placements (ADR 0010).
 			// With both placements in one commit, the links would form a cycle.
 			if err := l.seal(b); err != nil {
@@ -145,7 +145,7 @@ func (l *loader) merge(records *merge) error {
 	return nil
 }
 
-func (l *loader) block(id board.BlockID) (*loading, error) {
+func (l *loader) block(id board.BlockID) (*blockBuilder, error) {
 	if b := l.blocks[id]; b != nil {
 		return b, nil
 	}
@@ -153,13 +153,13 @@ func (l *loader) block(id board.BlockID) (*loading, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &loading{id: id, state: store.NewBlockState(), written: head.Version}
+	b := &blockBuilder{id: id, state: store.NewBlockState(), written: head.Version}
 	l.blocks[id] = b
 	return b, nil
 }
 
 // place adds a placement to the block's pending commit and to its state.
-func (l *loader) place(b *loading, r *record) {
+func (l *loader) place(b *blockBuilder, r *record) {
 	at, version := r.at(), b.state.Version+1
 	p := board.Placement{
 		Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: r.colour(), Kind: board.KindImport, User: l.im.users[r.user()],
@@ -182,18 +182,18 @@ func (l *loader) place(b *loading, r *record) {
 	b.pending = append(b.pending, p)
 }
 
-// seal hands the block's commit to its committer.
-func (l *loader) seal(b *loading) error {
+// seal finishes the block's pending commit and queues it for writing.
+func (l *loader) seal(b *blockBuilder) error {
 	b.state.Version++
 	clear(b.bloom[:])
-	s := sealed{block: b.id, version: b.state.Version, commit: store.BlockCommit{Placements: b.pending}, written: b.state.Version == b.written}
+	s := sealedCommit{block: b.id, version: b.state.Version, commit: store.BlockCommit{Placements: b.pending}, exists: b.state.Version == b.written}
 	if b.state.Version < b.written {
 		b.pending = b.pending[:0]
 		return nil
 	}
 	b.pending = nil
 	select {
-	case l.queues[(b.id.Row()*31+b.id.Col())%loadersMax] <- s:
+	case l.queues[(b.id.Row()*31+b.id.Col())%writerCount] <- s:
 		return nil
 	case <-l.ctx.Done():
 		return context.Cause(l.ctx)
@@ -201,7 +201,7 @@ func (l *loader) seal(b *loading) error {
 }
 
 // writeLoop writes sealed commits until the queue is closed. After a failure it discards them.
-func (l *loader) writeLoop(queue <-chan sealed) {
+func (l *loader) writeLoop(queue <-chan sealedCommit) {
 	var value []byte
 	for s := range queue {
 		if l.ctx.Err() != nil {
@@ -215,8 +215,8 @@ func (l *loader) writeLoop(queue <-chan sealed) {
 	}
 }
 
-func (l *loader) write(s *sealed, value []byte) error {
-	if s.written {
+func (l *loader) write(s *sealedCommit, value []byte) error {
+	if s.exists {
 		for entry, err := range l.im.store.Journal(l.ctx, store.Block(s.block), s.version) {
 			if err != nil {
 				return err
@@ -230,8 +230,8 @@ func (l *loader) write(s *sealed, value []byte) error {
 	return commit(l.ctx, l.im.store, &store.Commit{Partition: store.Block(s.block), Head: importHead(s.version, 1), Rows: []store.Row{{Value: value}}})
 }
 
-// userRows writes each user's row, with turn 0 and a link to the newest placement.
-func (l *loader) userRows() error {
+// writeUserRows writes each user's row, with turn 0 and a link to the newest placement.
+func (l *loader) writeUserRows() error {
 	byShard := make([][]uint32, board.UserShards)
 	for number, user := range l.im.users {
 		byShard[user.Shard()] = append(byShard[user.Shard()], uint32(number))
@@ -243,14 +243,14 @@ func (l *loader) userRows() error {
 			return err
 		}
 		for version := uint64(1); len(users) > 0; version++ {
-			some := users[:min(len(users), store.CommitRowsMax)]
-			users = users[len(some):]
-			done += int64(len(some))
+			batch := users[:min(len(users), store.CommitRowsMax)]
+			users = users[len(batch):]
+			done += int64(len(batch))
 			l.im.progress(PhaseUsers, done, l.im.report.Users)
 			if version <= head.Version {
 				continue
 			}
-			if err := commit(l.ctx, l.im.store, l.userCommit(shard, version, some)); err != nil {
+			if err := commit(l.ctx, l.im.store, l.userCommit(shard, version, batch)); err != nil {
 				return fmt.Errorf("%v commit %d: %w", store.Shard(shard), version, err)
 			}
 		}
@@ -273,7 +273,7 @@ func importHead(version, settingsVersion uint64) store.Head {
 	return store.Head{Version: version, Attempt: max(rand.Uint64(), 1), Owner: owner}
 }
 
-// commit makes a commit, and sends it again while its outcome is unknown.
+// commit writes c, and retries while its outcome is unknown.
 func commit(ctx context.Context, st store.Store, c *store.Commit) error {
 	for try := 1; ; try++ {
 		result, err := st.Commit(ctx, c)

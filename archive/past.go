@@ -18,14 +18,14 @@ const (
 	checkpointInterval = time.Minute
 )
 
-// Store is what Past needs of a store. It writes only checkpoints.
+// Store is the part of a store that Past needs. Past writes only checkpoints.
 type Store interface {
 	Journals
 	store.Committer
 	Health(ctx context.Context) store.Health
 }
 
-// Past answers questions about a board's past from its journals.
+// Past reconstructs past boards and heat maps from the journals.
 type Past struct {
 	store    Store
 	settings func(context.Context) ([]board.SettingsRecord, error)

@@ -15,8 +15,8 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// pastOf is a board of 200x200 that became 150x150 at 20,000 ms; its clock stands at nowMs.
-func pastOf(st Store, nowMs int64) *Past {
+// newTestPast returns the Past of a 200x200 board that shrinks to 150x150 at 20,000 ms. Its clock is fixed at nowMs.
+func newTestPast(st Store, nowMs int64) *Past {
 	first := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: 500}
 	first.Width, first.Height = 200, 200
 	second := first
@@ -32,7 +32,7 @@ func pastOf(st Store, nowMs int64) *Past {
 func TestPastBoards(t *testing.T) {
 	st, placements := mem.New(), randomPlacements(3000)
 	storetest.CommitPlacements(t, st, placements)
-	p := pastOf(st, 10_000_000)
+	p := newTestPast(st, 10_000_000)
 	for _, atMs := range []int64{0, 999, 1500, 15_000, 25_000, 1e9} {
 		got, err := p.BoardAt(t.Context(), atMs)
 		if err != nil {
@@ -65,8 +65,8 @@ func TestPastBoards(t *testing.T) {
 	}
 }
 
-// TestCheckpointsAgreeWithTheJournals asks for boards in any order while the journals grow, with placements that come long after their
-// time, and compares each with a replay (I6). Three nodes answer in turn: one restarts, and one cannot write.
+// TestCheckpointsAgreeWithTheJournals asks for boards in any order while the journals grow, with some placements committed
+// very late, and compares each with a replay (I6). Three nodes answer in turn: one restarts, and one cannot write.
 func TestCheckpointsAgreeWithTheJournals(t *testing.T) {
 	st, all := mem.New(), randomPlacements(6000)
 	r := rand.New(rand.NewPCG(3, 4))
@@ -118,7 +118,7 @@ func (readOnlyStore) Commit(context.Context, *store.Commit) (store.Result, error
 }
 
 func pastWithStep(st Store, step int) *Past {
-	p := pastOf(st, 10_000_000)
+	p := newTestPast(st, 10_000_000)
 	p.step = step
 	return p
 }
@@ -127,7 +127,7 @@ func pastWithStep(st Store, step int) *Past {
 func TestPastBoardsOfALongHistory(t *testing.T) {
 	const step, blocks = 64, 4
 	for _, placements := range []int{2000, 20_000} {
-		st := &countedStore{Store: mem.New()}
+		st := &countingStore{Store: mem.New()}
 		storetest.CommitPlacements(t, st, randomPlacements(placements))
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), checkpointInterval+time.Second)
@@ -135,13 +135,13 @@ func TestPastBoardsOfALongHistory(t *testing.T) {
 			pastWithStep(st, step).Run(ctx, slog.New(slog.DiscardHandler))
 		})
 		restarted := pastWithStep(st, step)
-		for i, most := range []int{placements/step + 2*blocks*step, blocks * step} {
+		for i, limit := range []int{placements/step + 2*blocks*step, blocks * step} {
 			st.reads = 0
 			if _, err := restarted.BoardAt(t.Context(), int64(placements*(3+i))); err != nil {
 				t.Fatal(err)
 			}
-			if st.reads > most {
-				t.Errorf("board %d of %d placements took %d reads, want at most %d", i+1, placements, st.reads, most)
+			if st.reads > limit {
+				t.Errorf("board %d of %d placements took %d reads, want at most %d", i+1, placements, st.reads, limit)
 			}
 		}
 	}
@@ -166,26 +166,26 @@ func TestPastOfALargeBoard(t *testing.T) {
 func TestSettledBoards(t *testing.T) {
 	const nowMs = 10_000_000
 	for name, c := range map[string]struct {
-		atMs, lastMs, openMs int64 // lastMs: of every shard; openMs: of a pending placement of shard 7, 0 for none
-		want                 bool
+		atMs, lastMs, pendingMs int64 // lastMs: of every shard; pendingMs: of a pending placement of shard 7, 0 for none
+		want                    bool
 	}{
-		"shards have gone on":            {nowMs - 5000, nowMs - 4000, 0, true},
-		"shards are idle, just now":      {nowMs - 5000, nowMs - 60_000, 0, false},
-		"shards are idle for long":       {nowMs - settledAfterMs - 1, 5, 0, true},
-		"a placement of before is open":  {nowMs - 5000, nowMs - 4000, nowMs - 6000, false},
-		"an old placement is still open": {nowMs - settledAfterMs - 1, nowMs, 17, false},
-		"a placement of after is open":   {nowMs - 5000, nowMs - 4000, nowMs - 4500, true},
-		"the same millisecond":           {nowMs - 5000, nowMs - 5000, 0, false},
+		"shard clocks have passed it": {nowMs - 5000, nowMs - 4000, 0, true},
+		"shards idle, recent time":    {nowMs - 5000, nowMs - 60_000, 0, false},
+		"shards idle, old time":       {nowMs - settledAfterMs - 1, 5, 0, true},
+		"earlier placement pending":   {nowMs - 5000, nowMs - 4000, nowMs - 6000, false},
+		"old placement still pending": {nowMs - settledAfterMs - 1, nowMs, 17, false},
+		"later placement pending":     {nowMs - 5000, nowMs - 4000, nowMs - 4500, true},
+		"the same millisecond":        {nowMs - 5000, nowMs - 5000, 0, false},
 	} {
 		core := mem.NewCore()
 		for shard := range board.Shards {
 			state := store.ShardState{LastAtMs: c.lastMs}
-			if shard == 7 && c.openMs > 0 {
-				state.Open = append(state.Open, store.Pending{Ticket: board.Ticket{Shard: 7, Commit: 1}, User: "u", AtMs: c.openMs})
+			if shard == 7 && c.pendingMs > 0 {
+				state.Open = append(state.Open, store.Pending{Ticket: board.Ticket{Shard: 7, Commit: 1}, User: "u", AtMs: c.pendingMs})
 			}
 			core.Commit(&store.Commit{Partition: store.Shard(shard), Head: store.Head{Version: 1, Attempt: 1, State: state.AppendTo(nil)}})
 		}
-		got, err := pastOf(mem.Open(core), nowMs).BoardAt(t.Context(), c.atMs)
+		got, err := newTestPast(mem.Open(core), nowMs).BoardAt(t.Context(), c.atMs)
 		if err != nil || got.Settled != c.want {
 			t.Errorf("%s: settled %v, want %v (%v)", name, got.Settled, c.want, err)
 		}

@@ -54,7 +54,7 @@ func Palette(entries []board.PaletteEntry) color.Palette {
 // BoardAt returns the board at a time. Each tile shows its last placement, in journal order, with that timestamp or an
 // earlier one. The rectangle must be valid.
 //
-// Cost: it reads the whole journal of each block that meets the rectangle, about half a microsecond a placement, one
+// Cost: it reads the whole journal of each block that overlaps the rectangle, about half a microsecond a placement, one
 // block after the other: 2 MiB of memory beside the picture. Callers should cache the result.
 func BoardAt(ctx context.Context, j Journals, r board.Rect, atMs int64) (*Picture, error) {
 	blocks, err := blocksOf(ctx, j, r)
@@ -79,7 +79,7 @@ func BoardAt(ctx context.Context, j Journals, r board.Rect, atMs int64) (*Pictur
 
 // BoardNow returns the newest board. The rectangle must be valid.
 //
-// Cost: it reads the newest snapshot of each block that meets the rectangle, and the journal after it, however long the history is.
+// Cost: it reads the newest snapshot of each block that overlaps the rectangle, and the journal after it, however long the history is.
 func BoardNow(ctx context.Context, j Journals, r board.Rect) (*Picture, error) {
 	blocks, err := blocksOf(ctx, j, r)
 	if err != nil {
@@ -103,7 +103,7 @@ func BoardNow(ctx context.Context, j Journals, r board.Rect) (*Picture, error) {
 	return out, nil
 }
 
-// blocksOf returns the blocks that meet a valid rectangle.
+// blocksOf returns the blocks that overlap a valid rectangle.
 func blocksOf(ctx context.Context, j Journals, r board.Rect) ([]board.BlockID, error) {
 	if !r.Valid() {
 		return nil, fmt.Errorf("archive: the rectangle (%d,%d %dx%d) does not lie within 0..%d", r.X, r.Y, r.Width, r.Height, board.SideMax-1)

@@ -12,13 +12,13 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// countedStore counts the journal entries and snapshots that are read.
-type countedStore struct {
+// countingStore counts the journal entries and snapshots that are read.
+type countingStore struct {
 	store.Store
 	reads int
 }
 
-func (c *countedStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+func (c *countingStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		for e, err := range c.Store.Journal(ctx, p, from) {
 			if c.reads++; !yield(e, err) {
@@ -28,9 +28,9 @@ func (c *countedStore) Journal(ctx context.Context, p store.Partition, from uint
 	}
 }
 
-func (c *countedStore) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+func (c *countingStore) Snapshot(ctx context.Context, b board.BlockID, limit uint64) (store.Snapshot, error) {
 	c.reads++
-	return c.Store.Snapshot(ctx, b, most)
+	return c.Store.Snapshot(ctx, b, limit)
 }
 
 // A picture of today's board comes from snapshots. It costs the same after a year as on the first day.
@@ -49,12 +49,12 @@ func TestPictureOfALongHistory(t *testing.T) {
 			st.Core().PutSnapshot(b, store.Snapshot{Version: state.Version, Data: state.AppendTo(nil)})
 		}
 		commitEach(t, st, list[placements:]) // after the snapshots
-		c := &countedStore{Store: st}
+		c := &countingStore{Store: st}
 		export(t, c, ExportConfig{Format: FormatPNG, Span: Span{Rect: rect}, Palette: board.DefaultPalette()})
 		got, err := BoardNow(t.Context(), st, rect)
 		want, errWant := BoardAt(t.Context(), st, rect, 1<<60)
 		if err != nil || errWant != nil || !slices.Equal(got.Colours, want.Colours) {
-			t.Fatalf("another board than the journals make (%v, %v)", err, errWant)
+			t.Fatalf("BoardNow differs from a replay of the journals (%v, %v)", err, errWant)
 		}
 		return c.reads
 	}

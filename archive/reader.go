@@ -33,12 +33,12 @@ var (
 type Reader struct {
 	path     string
 	file     *os.File // nil for a stream
-	packed   countingReader
+	input    countingReader
 	unpacker io.ReadCloser // nil if there is nothing to close
 	lines    *bufio.Reader
 	encoding textfile.Encoding // detected at the first non-ASCII character; "" until then
 	parser   *parser
-	heading  heading
+	header   header
 	number   int
 	line     int64
 	fields   [columnsMax + 1]string
@@ -73,7 +73,7 @@ func OpenReader(path string, number int, layout *Layout) (*Reader, error) {
 // NewReader reads a stream as OpenReader reads a file. The name appears in errors.
 func NewReader(name string, in io.Reader, number int, layout *Layout) (*Reader, error) {
 	r := &Reader{path: name, number: number}
-	r.packed.r = in
+	r.input.r = in
 	if err := r.open(layout); err != nil {
 		return nil, errors.Join(fmt.Errorf("archive: %s: %w", name, err), r.Close())
 	}
@@ -81,7 +81,7 @@ func NewReader(name string, in io.Reader, number int, layout *Layout) (*Reader, 
 }
 
 func (r *Reader) open(layout *Layout) error {
-	content, err := r.unpack(bufio.NewReaderSize(&r.packed, readBytes))
+	content, err := r.unpack(bufio.NewReaderSize(&r.input, readBytes))
 	if err != nil {
 		return err
 	}
@@ -89,8 +89,8 @@ func (r *Reader) open(layout *Layout) error {
 	if head, _ := r.lines.Peek(headBytes); needsDecoding(head) {
 		r.lines = bufio.NewReaderSize(textfile.NewReader(r.lines), readBytes)
 	}
-	if mark, _ := r.lines.Peek(len(utf8Mark)); string(mark) == utf8Mark {
-		_, _ = r.lines.Discard(len(utf8Mark)) // it is in the buffer
+	if mark, _ := r.lines.Peek(len(utf8BOM)); string(mark) == utf8BOM {
+		_, _ = r.lines.Discard(len(utf8BOM)) // it is in the buffer
 	}
 	head, err := r.lines.Peek(headBytes)
 	if len(head) == 0 {
@@ -99,25 +99,25 @@ func (r *Reader) open(layout *Layout) error {
 		}
 		return err
 	}
-	heading, err := headingOf(string(head))
+	header, err := detectHeader(string(head))
 	if err != nil {
 		return cmp.Or(unsupported(head), err)
 	}
-	for range heading.lines {
-		if _, err := r.nextLine(); err != nil && !errors.Is(err, errLong) {
+	for range header.lines {
+		if _, err := r.nextLine(); err != nil && !errors.Is(err, errLineTooLong) {
 			return err
 		}
 	}
 	if layout == nil {
-		own := heading.columns.shape.Layout()
+		own := header.columns.shape.Layout()
 		layout = &own
 	}
-	r.heading, r.parser = heading, newParser(heading.columns, *layout)
+	r.header, r.parser = header, newParser(header.columns, *layout)
 	return nil
 }
 
-// utf8Mark is the byte order mark that Windows puts before UTF-8.
-const utf8Mark = "\ufeff"
+// utf8BOM is the byte order mark that Windows puts before UTF-8.
+const utf8BOM = "\ufeff"
 
 // needsDecoding reports whether a file is in UTF-16, or has the line ends of old Macs. The rest is decoded row by row.
 func needsDecoding(head []byte) bool {
@@ -130,10 +130,10 @@ func needsDecoding(head []byte) bool {
 }
 
 // Shape returns the file's shape.
-func (r *Reader) Shape() Shape { return r.heading.columns.shape }
+func (r *Reader) Shape() Shape { return r.header.columns.shape }
 
 // ReadBytes returns how many bytes of the file have been read, before decompression.
-func (r *Reader) ReadBytes() int64 { return r.packed.n }
+func (r *Reader) ReadBytes() int64 { return r.input.n }
 
 // Close closes the file. It does not close a stream passed to NewReader.
 func (r *Reader) Close() error {
@@ -155,7 +155,7 @@ func (r *Reader) Next(row *Row) error {
 		if errors.Is(err, io.EOF) {
 			return io.EOF
 		}
-		if err != nil && !errors.Is(err, errLong) {
+		if err != nil && !errors.Is(err, errLineTooLong) {
 			return fmt.Errorf("archive: %s: after line %d: %w", r.path, r.line, err)
 		}
 		var text string
@@ -163,7 +163,7 @@ func (r *Reader) Next(row *Row) error {
 			text, err = r.decode(line)
 		}
 		if err == nil {
-			fields, err = splitRow(text, r.heading.separator, r.fields[:0])
+			fields, err = splitRow(text, r.header.separator, r.fields[:0])
 		}
 		if err != nil {
 			return &RowError{File: r.path, Line: r.line, Err: err}
@@ -218,10 +218,10 @@ func isASCII(line []byte) bool {
 	return true
 }
 
-var errLong = fmt.Errorf("longer than %d bytes", LineBytesMax)
+var errLineTooLong = fmt.Errorf("longer than %d bytes", LineBytesMax)
 
 // nextLine returns the next line without its line ending, valid until the next call. A line that is too long is skipped
-// with errLong.
+// with errLineTooLong.
 func (r *Reader) nextLine() ([]byte, error) {
 	line, err := r.lines.ReadSlice('\n')
 	if err != nil && (!errors.Is(err, io.EOF) || len(line) == 0) && !errors.Is(err, bufio.ErrBufferFull) {
@@ -236,7 +236,7 @@ func (r *Reader) nextLine() ([]byte, error) {
 		}
 	}
 	if long {
-		return nil, errLong
+		return nil, errLineTooLong
 	}
 	line = bytes.TrimSuffix(line, []byte{'\n'})
 	for len(line) > 0 && line[len(line)-1] == '\r' { // scripts on Windows end lines in "\r\r\n"

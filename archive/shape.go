@@ -116,30 +116,30 @@ func (p *parser) row(fields []string, row *Row) (err error) {
 		return err
 	}
 	if c.separate {
-		x, errX := wholeNumber(fields[c.place])
-		y, errY := wholeNumber(fields[c.y])
-		if l := &p.layout; mayBeThousands(fields[c.place], x, l.Origin.X, l.Width) || mayBeThousands(fields[c.y], y, l.Origin.Y, l.Height) {
-			return fmt.Errorf("coordinates %q, %q are ambiguous: save them without decimals or thousands separators", fields[c.place], fields[c.y])
+		x, errX := parseInteger(fields[c.x])
+		y, errY := parseInteger(fields[c.y])
+		if l := &p.layout; mayBeThousands(fields[c.x], x, l.Origin.X, l.Width) || mayBeThousands(fields[c.y], y, l.Origin.Y, l.Height) {
+			return fmt.Errorf("coordinates %q, %q are ambiguous: save them without decimals or thousands separators", fields[c.x], fields[c.y])
 		}
 		if err := errors.Join(errX, errY); err != nil {
-			return fmt.Errorf("coordinates %q, %q are not whole numbers: write them like 1200", fields[c.place], fields[c.y])
+			return fmt.Errorf("coordinates %q, %q are not whole numbers: write them like 1200", fields[c.x], fields[c.y])
 		}
 		row.Area, err = p.area(x, y, x, y)
 		return err
 	}
-	row.Area, err = p.place(fields[c.place])
+	row.Area, err = p.coordinate(fields[c.x])
 	return err
 }
 
-// mayBeThousands reports whether a text such as "1,000", which was read as n, is also a coordinate of the board if it means 1000.
+// mayBeThousands reports whether a text such as "1,000" is ambiguous: it was parsed as n, but n*1000 is on the board too.
 func mayBeThousands(text string, n, origin, size int) bool {
 	text = strings.TrimSpace(text)
 	return n != 0 && origin <= n*1000 && n*1000 < origin+size && (strings.HasSuffix(text, ",000") || strings.HasSuffix(text, ".000"))
 }
 
-// wholeNumber reads a number, also one that pandas or a spreadsheet has written as 12.0, 12,0 or 1.20E+01. It refuses 1.2E+03,
+// parseInteger reads a number, also one that pandas or a spreadsheet has written as 12.0, 12,0 or 1.20E+01. It refuses 1.2E+03,
 // which may be any number from 1150 to 1249.
-func wholeNumber(text string) (int, error) {
+func parseInteger(text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err == nil {
 		return n, nil
@@ -162,15 +162,15 @@ func wholeNumber(text string) (int, error) {
 
 func (p *parser) colour(text string) (board.Colour, error) {
 	if p.columns.indexed {
-		n, err := wholeNumber(text)
+		n, err := parseInteger(text)
 		if err != nil || n < 0 || n >= len(p.layout.Palette) {
 			return 0, fmt.Errorf("colour %q is not within 0..%d", text, len(p.layout.Palette)-1)
 		}
 		return board.Colour(n), nil
 	}
-	digits, marked := strings.CutPrefix(strings.TrimSpace(text), "#")
+	digits, hasHash := strings.CutPrefix(strings.TrimSpace(text), "#")
 	value, err := strconv.ParseUint(digits, 16, 24)
-	if err != nil || !marked || len(digits) != 6 {
+	if err != nil || !hasHash || len(digits) != 6 {
 		return 0, fmt.Errorf("colour %q is not of the form #RRGGBB", text)
 	}
 	c, ok := p.colours[uint32(value)]
@@ -180,9 +180,9 @@ func (p *parser) colour(text string) (board.Colour, error) {
 	return c, nil
 }
 
-// place parses "x,y", "x1,y1,x2,y2" and, where the shape has circles, "x,y,r" and "{X: x, Y: y, R: r}".
-func (p *parser) place(text string) (Area, error) {
-	fault := func() (Area, error) {
+// coordinate parses "x,y", "x1,y1,x2,y2" and, where the shape has circles, "x,y,r" and "{X: x, Y: y, R: r}".
+func (p *parser) coordinate(text string) (Area, error) {
+	invalid := func() (Area, error) {
 		return Area{}, fmt.Errorf("coordinate %q is not valid in a file of %s", text, p.columns.shape)
 	}
 	inner, circle := text, false
@@ -193,20 +193,20 @@ func (p *parser) place(text string) (Area, error) {
 	count := 0
 	for part := range strings.SplitSeq(inner, ",") {
 		if count == len(n) {
-			return fault()
+			return invalid()
 		}
 		part = strings.TrimSpace(part)
 		if circle {
 			name := []string{"X:", "Y:", "R:", ""}[count]
 			value, ok := strings.CutPrefix(part, name)
 			if name == "" || !ok {
-				return fault()
+				return invalid()
 			}
 			part = strings.TrimSpace(value)
 		}
 		v, err := strconv.Atoi(part)
 		if err != nil {
-			return fault()
+			return invalid()
 		}
 		n[count] = v
 		count++
@@ -219,7 +219,7 @@ func (p *parser) place(text string) (Area, error) {
 	case count == 3 && p.columns.circles:
 		return p.circle(n[0], n[1], n[2])
 	}
-	return fault()
+	return invalid()
 }
 
 // coordinateMax bounds coordinates, so that sums of them cannot overflow.

@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Bounds of sorting.
+// Limits of the sorter.
 const (
 	SortRowsMax    = 6_000_000  // placements held in memory, 24 bytes each; then they are sorted and go to a temporary file
 	UsersMax       = 50_000_000 // users of a history; each takes about 100 bytes of memory

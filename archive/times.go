@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// Times of a history, Unix milliseconds.
+// The range of valid timestamps, in Unix milliseconds, and their usual text format.
 const (
-	timeMsMin = 0             // 1970-01-01
-	timeMsMax = 4102444800000 // 2100-01-01, exclusive
-	timeForm  = "2006-01-02 15:04:05"
+	timeMsMin  = 0             // 1970-01-01
+	timeMsMax  = 4102444800000 // 2100-01-01, exclusive
+	timeLayout = "2006-01-02 15:04:05"
 
 	// Unix seconds from 2001-09-09 to 2099. The same dates in smaller units do not overlap this range.
 	secondsMin = 1_000_000_000
@@ -31,7 +31,7 @@ func parseTime(text string) (int64, error) {
 	ms := unixMs(n)
 	if err != nil {
 		var at time.Time
-		if at, err = time.Parse(timeForm, strings.TrimSuffix(text, " UTC")); err == nil {
+		if at, err = time.Parse(timeLayout, strings.TrimSuffix(text, " UTC")); err == nil {
 			ms = at.UnixMilli()
 		} else if ms, err = parseOtherTime(text); err != nil {
 			return 0, err
@@ -43,8 +43,7 @@ func parseTime(text string) (int64, error) {
 	return ms, nil
 }
 
-// unixMs returns Unix time in milliseconds. The number's size tells whether it has seconds, milliseconds, microseconds or
-// nanoseconds. Numbers outside of the ranges are milliseconds.
+// unixMs converts Unix time to milliseconds. It infers the unit (seconds to nanoseconds) from the magnitude, and defaults to milliseconds.
 func unixMs(n int64) int64 {
 	switch {
 	case secondsMin <= n && n < secondsMax:
@@ -62,9 +61,9 @@ var (
 	yearFirst    = regexp.MustCompile(`^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ]\s*(\d.*))?$`)
 	yearLast     = regexp.MustCompile(`^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2}),?(?:[T ]\s*(\d.*))?$`)
 	monthName    = regexp.MustCompile(`^(?:[A-Z]{3,9},? )??(\d{1,2}[- ])?([A-Z]{3})[A-Z]*[- ](\d{1,2},? )?(\d{4}),? (\d.*)$`)
-	universal    = regexp.MustCompile(`\s*(?:Z|UTC|GMT)$`)
-	beforeOffset = regexp.MustCompile(`\s+([-+]\d\d:?(?:\d\d)?)$`)
-	onlyClock    = regexp.MustCompile(`^\d+:\d\d([:.,]\d+)*$`)
+	utcSuffix    = regexp.MustCompile(`\s*(?:Z|UTC|GMT)$`)
+	spacedOffset = regexp.MustCompile(`\s+([-+]\d\d:?(?:\d\d)?)$`)
+	timeOfDay    = regexp.MustCompile(`^\d+:\d\d([:.,]\d+)*$`)
 )
 
 // parseOtherTime parses the formats that spreadsheets and other programs use when they re-save a file.
@@ -73,7 +72,7 @@ func parseOtherTime(text string) (int64, error) {
 	if number := numberLike.FindStringSubmatch(upper); number != nil {
 		return parseFloatTime(text, upper, len(number[1]), number[2])
 	}
-	if onlyClock.MatchString(upper) {
+	if timeOfDay.MatchString(upper) {
 		return 0, fmt.Errorf("time %q has no date: a spreadsheet has cut it off; format the column as text before you save", text)
 	}
 	year, month, day, clock := "", "", "", ""
@@ -96,7 +95,7 @@ func parseOtherTime(text string) (int64, error) {
 			month, day = part[1], part[3]
 		}
 	}
-	clock = beforeOffset.ReplaceAllString(universal.ReplaceAllString(clock, ""), "$1")
+	clock = spacedOffset.ReplaceAllString(utcSuffix.ReplaceAllString(clock, ""), "$1")
 	for _, form := range []string{"15:04:05", "15:04", "3:04:05 PM", "3:04 PM"} {
 		for _, zone := range []string{"", "-07:00", "-0700", "-07"} {
 			if at, err := time.Parse("2006-1-2 "+form+zone, year+"-"+month+"-"+day+" "+clock); err == nil {

@@ -23,15 +23,15 @@ import (
 const (
 	FileBytesMax   = 64 << 30 // of a file, unpacked
 	UnpackRatioMax = 200      // maximum compression ratio, once UnpackFreeBytes is exceeded
-	// UnpackFreeBytes is what a compressed file may unpack to, however small it is.
+	// UnpackFreeBytes is the decompressed size up to which any ratio is allowed.
 	UnpackFreeBytes = 16 << 20
 	zstdWindowMax   = 128 << 20 // bytes of memory; the zstd command has the same limit
 )
 
 // Errors that make a compressed file unreadable.
 var (
-	ErrCut  = errors.New("the compressed data ends too early: the file is cut short")
-	ErrBomb = errors.New("the file unpacks to far more than its size allows")
+	ErrTruncated = errors.New("the compressed data ends too early: the file is cut short")
+	ErrBomb      = errors.New("the file unpacks to far more than its size allows")
 
 	errDamaged = errors.New("the compressed data is damaged: download or copy the file again")
 )
@@ -45,7 +45,7 @@ func (r *Reader) unpack(in *bufio.Reader) (io.Reader, error) {
 		}
 		return nil, err
 	}
-	limit := &unpackLimit{r: in, packed: &r.packed}
+	limit := &unpackLimit{r: in, input: &r.input}
 	switch {
 	case bytes.HasPrefix(magic, []byte{0x1f, 0x8b}):
 		limit.r, err = gzip.NewReader(in)
@@ -63,17 +63,17 @@ func (r *Reader) unpack(in *bufio.Reader) (io.Reader, error) {
 		}
 		limit.r = r.unpacker
 	default:
-		limit.packed = nil
+		limit.input = nil
 	}
 	if err != nil {
-		return nil, unpackFault(err)
+		return nil, unpackError(err)
 	}
 	return limit, nil
 }
 
 // unzip opens the one history in a zip file.
 func (r *Reader) unzip() (io.ReadCloser, error) {
-	file, ok := r.packed.r.(*os.File)
+	file, ok := r.input.r.(*os.File)
 	if !ok {
 		return nil, errors.New("a zip file cannot be read as a stream: unpack it first")
 	}
@@ -81,9 +81,9 @@ func (r *Reader) unzip() (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	archive, err := zip.NewReader(&r.packed, info.Size())
+	archive, err := zip.NewReader(&r.input, info.Size())
 	if err != nil {
-		return nil, fmt.Errorf("%w, or damaged: %w", ErrCut, err) // the list of its files is at the end
+		return nil, fmt.Errorf("%w, or damaged: %w", ErrTruncated, err) // the list of its files is at the end
 	}
 	var found []*zip.File
 	for _, f := range archive.File {
@@ -138,13 +138,13 @@ func unsupported(head []byte) error {
 	return nil
 }
 
-// unpackFault maps a decompressor's error to ErrCut or errDamaged. It leaves io.EOF and file errors unchanged.
-func unpackFault(err error) error {
+// unpackError maps a decompressor's error to ErrTruncated or errDamaged. It leaves io.EOF and file errors unchanged.
+func unpackError(err error) error {
 	if _, disk := errors.AsType[*fs.PathError](err); disk || errors.Is(err, io.EOF) {
 		return err
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return ErrCut
+		return ErrTruncated
 	}
 	return fmt.Errorf("%w (%w)", errDamaged, err)
 }
@@ -171,10 +171,10 @@ func (c *countingReader) ReadAt(b []byte, offset int64) (int, error) {
 
 // unpackLimit fails when a file exceeds the limits on decompressed size. It repeats its first error.
 type unpackLimit struct {
-	r      io.Reader
-	packed *countingReader // nil: the file is not compressed
-	n      int64
-	err    error
+	r     io.Reader
+	input *countingReader // nil: the file is not compressed
+	n     int64
+	err   error
 }
 
 // Read implements io.Reader.
@@ -187,10 +187,10 @@ func (l *unpackLimit) Read(b []byte) (int, error) {
 	switch {
 	case l.n > FileBytesMax:
 		n, err = 0, fmt.Errorf("%w: more than %d GiB", ErrBomb, FileBytesMax>>30)
-	case l.packed != nil && l.n > UnpackFreeBytes && l.n > UnpackRatioMax*l.packed.n:
-		n, err = 0, fmt.Errorf("%w: %d bytes out of %d, more than %d times as many", ErrBomb, l.n, l.packed.n, UnpackRatioMax)
-	case l.packed != nil && err != nil:
-		err = unpackFault(err)
+	case l.input != nil && l.n > UnpackFreeBytes && l.n > UnpackRatioMax*l.input.n:
+		n, err = 0, fmt.Errorf("%w: %d bytes out of %d, more than %d times as many", ErrBomb, l.n, l.input.n, UnpackRatioMax)
+	case l.input != nil && err != nil:
+		err = unpackError(err)
 	}
 	l.err = err
 	return n, err
