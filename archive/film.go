@@ -136,20 +136,6 @@ func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board
 // gifDelayMax is the longest delay of a GIF frame, in hundredths of a second.
 const gifDelayMax = 1<<16 - 1
 
-// part draws a rectangle of the picture.
-func (p *Picture) part(r image.Rectangle, palette []board.PaletteEntry) *image.Paletted {
-	img := image.NewPaletted(r, Palette(palette))
-	for y := r.Min.Y; y < r.Max.Y; y++ {
-		row := img.Pix[(y-r.Min.Y)*img.Stride:]
-		for x := r.Min.X; x < r.Max.X; x++ {
-			if c := p.Colours[y*p.Rect.Width+x]; int(c) < len(palette) {
-				row[x-r.Min.X] = uint8(c)
-			}
-		}
-	}
-	return img
-}
-
 // RowDots yields the tiles of a reader's rows. It stops at the first error, including a bad row.
 func RowDots(r *Reader) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {

@@ -360,19 +360,3 @@ func (im *importer) commitSettings(ctx context.Context, r board.SettingsRecord) 
 	}
 	return commit(ctx, im.store, &store.Commit{Partition: store.Settings(), Head: importHead(r.Version, r.Version), Rows: []store.Row{{Value: value}}})
 }
-
-// ReadSettings returns every version of a board's settings; none when there is no board.
-func ReadSettings(ctx context.Context, st Journals) ([]board.SettingsRecord, error) {
-	var records []board.SettingsRecord
-	for entry, err := range st.Journal(ctx, store.Settings(), 1) {
-		var r board.SettingsRecord
-		if err == nil {
-			r, err = store.DecodeSettings(entry.Value)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("archive: settings: %w", err)
-		}
-		records = append(records, r)
-	}
-	return records, nil
-}

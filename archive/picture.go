@@ -114,3 +114,33 @@ func blocksOf(ctx context.Context, j Journals, r board.Rect) ([]board.BlockID, e
 	}
 	return slices.DeleteFunc(blocks, func(b board.BlockID) bool { return !r.Meets(b.Rect()) }), nil
 }
+
+// part draws a rectangle of the picture.
+func (p *Picture) part(r image.Rectangle, palette []board.PaletteEntry) *image.Paletted {
+	img := image.NewPaletted(r, Palette(palette))
+	for y := r.Min.Y; y < r.Max.Y; y++ {
+		row := img.Pix[(y-r.Min.Y)*img.Stride:]
+		for x := r.Min.X; x < r.Max.X; x++ {
+			if c := p.Colours[y*p.Rect.Width+x]; int(c) < len(palette) {
+				row[x-r.Min.X] = uint8(c)
+			}
+		}
+	}
+	return img
+}
+
+// enlarge draws each pixel as a square of scale by scale pixels. For a scale below 2, it returns img itself.
+func enlarge(img *image.Paletted, scale int) *image.Paletted {
+	if scale < 2 {
+		return img
+	}
+	r := image.Rectangle{Min: img.Rect.Min.Mul(scale), Max: img.Rect.Max.Mul(scale)}
+	out := image.NewPaletted(r, img.Palette)
+	for y := range r.Dy() {
+		from, to := img.Pix[y/scale*img.Stride:], out.Pix[y*out.Stride:]
+		for x := range r.Dx() {
+			to[x] = from[x/scale]
+		}
+	}
+	return out
+}
