@@ -79,7 +79,7 @@ func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err 
 	return out.finish(report)
 }
 
-// againstPlaced measures placed's CPU time per delivered frame. It runs the same storm without and with listeners, and divides the
+// againstPlaced measures placed's CPU time per delivered frame. It runs the same storm without and with sinks, and divides the
 // difference by the tick frames received. These runs alternate with raw bursts over as many sockets.
 func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Report, srv *server) error {
 	raw, rawSinks, err := baseline.OpenRawFanout(ctx, c.Connections, sinkArgs...)

@@ -63,7 +63,7 @@ func (s *sink) connect(number int, address string) error {
 	})
 }
 
-// dialer connects from a loopback address of this process alone, because one address has only about 28,000 ports.
+// dialer gives each sink process its own loopback source address, because one address has only about 28,000 ports.
 func (s *sink) dialer() *net.Dialer {
 	process := 1 + s.config.First/sinkSocketsMax
 	return &net.Dialer{
