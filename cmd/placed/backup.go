@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"github.com/placed-board/placed/store/backup"
 )
 
+// backupCommand is placed backup.
 type backupCommand struct {
 	File  string `arg:"" optional:"" help:"Archive to write; - for standard output (default: a name with the board's epoch and the time)."`
 	Admin string `help:"URL of a running node's admin listener (default: read --data-dir if it holds a stopped board, else http://localhost:8081)."`
@@ -55,11 +57,7 @@ func (c *backupCommand) source(ctx context.Context, s *streams) (func(io.Writer)
 			return nil, err
 		}
 	}
-	address := c.Admin
-	if address == "" {
-		address = "http://localhost:8081"
-	}
-	admin, err := adminOf(address, c.DataDir, c.By, c.adminTrust)
+	admin, err := adminOf(cmp.Or(c.Admin, defaultAdminURL), c.DataDir, c.By, c.adminTrust)
 	if err != nil {
 		return nil, err
 	}
@@ -120,12 +118,15 @@ func checked(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) 
 		_, err = io.Copy(io.Discard, tee)
 	}
 	_ = from.CloseWithError(err)
-	if cause := <-written; cause != nil && (err == nil || !errors.Is(cause, io.ErrClosedPipe) && !errors.Is(cause, err)) {
-		return m, cause // report the write error, not the damage that it caused
+	writeErr := <-written
+	stoppedByCheck := err != nil && (errors.Is(writeErr, io.ErrClosedPipe) || errors.Is(writeErr, err))
+	if writeErr != nil && !stoppedByCheck {
+		return m, writeErr // report the write error, not the damage that it caused
 	}
 	return m, err
 }
 
+// restoreCommand is placed restore.
 type restoreCommand struct {
 	File    string `arg:"" help:"Archive written by placed backup; - for standard input."`
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of the stopped node; created if missing."`

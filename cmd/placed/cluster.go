@@ -122,7 +122,8 @@ func (c *clusterFlags) loadTLS() (*cluster.TLS, error) {
 // clusterConfig returns the Config that the flags describe, with callbacks to the actors of n.
 func (c *clusterFlags) clusterConfig(n *node) (config cluster.Config, err error) {
 	config = cluster.DefaultConfig()
-	config.GossipListen, config.RemoteListen, config.Advertise, config.Join, config.Insecure = c.GossipListen, c.RemoteListen, c.Advertise, c.Join, c.Insecure
+	config.GossipListen, config.RemoteListen, config.Advertise = c.GossipListen, c.RemoteListen, c.Advertise
+	config.Join, config.Insecure = c.Join, c.Insecure
 	if n.role != actors.RolePeer {
 		config.ProbeInterval, config.ProbeTimeout = edgeProbeInterval, edgeProbeInterval/2
 	}
@@ -262,7 +263,8 @@ func (n *node) Peers() []actors.Peer {
 	seen := &seenPeers{view: v}
 	for _, m := range v.Members {
 		seen.peers = append(seen.peers, actors.Peer{
-			Address: m.Address, Incarnation: m.Incarnation, Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut, Edge: m.State == cluster.Edge,
+			Address: m.Address, Incarnation: m.Incarnation,
+			Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut, Edge: m.State == cluster.Edge,
 		})
 	}
 	n.peers.Store(seen)

@@ -21,6 +21,10 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
+// defaultAdminURL is the default of --admin.
+const defaultAdminURL = "http://localhost:8081"
+
+// ctlCommand is placed ctl: the flags that all its subcommands share, and the subcommands.
 type ctlCommand struct {
 	Admin string `default:"http://localhost:8081" help:"URL of the operators' listener."`
 	adminTrust
@@ -52,6 +56,7 @@ func (c *ctlCommand) admin() (*client.Admin, error) {
 	return adminOf(c.Admin, c.DataDir, c.By, c.adminTrust)
 }
 
+// adminOf returns a client of the operators' API at address. The token comes from PLACED_ADMIN_TOKEN, or else from dataDir.
 func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
@@ -79,7 +84,7 @@ func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, erro
 // line returns the command line of another command for the same node.
 func (c *ctlCommand) line(command string) string {
 	flags := ""
-	if c.Admin != "http://localhost:8081" && c.Admin != os.Getenv("PLACED_ADMIN") {
+	if c.Admin != defaultAdminURL && c.Admin != os.Getenv("PLACED_ADMIN") {
 		flags += " --admin " + shellWord(c.Admin)
 	}
 	if c.DataDir != kong.ExpandPath("./placed-data") && c.DataDir != kong.ExpandPath(os.Getenv("PLACED_DATA_DIR")) {
@@ -94,20 +99,27 @@ func (c *ctlCommand) line(command string) string {
 // operator returns the name for the audit log: by, or else the user of this process.
 func operator(by string) string { return cmp.Or(by, os.Getenv("USER"), "operator") }
 
-// call runs one request within the timeout, and prints the response as JSON or with the text function.
-func call[T any](ctx context.Context, root *commands, s *streams, ask func(context.Context, *client.Admin) (T, error), text func(*tabwriter.Writer, T)) error {
-	c := &root.Ctl
-	admin, err := c.admin()
+// send runs a request within --timeout, and returns the response.
+func send[T any](ctx context.Context, root *commands, request func(context.Context, *client.Admin) (T, error)) (response T, err error) {
+	admin, err := root.Ctl.admin()
+	if err != nil {
+		return response, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
+	defer cancel()
+	response, err = request(ctx, admin)
+	return response, explain(err)
+}
+
+// call sends a request, and prints the response as JSON or with printText.
+func call[T any](ctx context.Context, root *commands, s *streams,
+	request func(context.Context, *client.Admin) (T, error), printText func(*tabwriter.Writer, T),
+) error {
+	response, err := send(ctx, root, request)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	answer, err := ask(ctx, admin)
-	if err != nil {
-		return explain(err)
-	}
-	return c.print(s, answer, func(w *tabwriter.Writer) { text(w, answer) })
+	return root.Ctl.print(s, response, func(w *tabwriter.Writer) { printText(w, response) })
 }
 
 // explain turns a 422 response into a usage error.
@@ -118,6 +130,7 @@ func explain(err error) error {
 	return err
 }
 
+// print writes a response in the format of --output.
 func (c *ctlCommand) print(s *streams, answer any, text func(*tabwriter.Writer)) error {
 	if c.Output == "json" {
 		e := json.NewEncoder(s.out)

@@ -49,18 +49,11 @@ func (c *clearCommand) Run(ctx context.Context, root *commands, s *streams) erro
 
 // confirmClear asks before tiles are cleared.
 func confirmClear(ctx context.Context, root *commands, s *streams, rect board.Rect) error {
-	admin, err := root.Ctl.admin()
-	if err != nil {
+	plan, err := send(ctx, root, func(ctx context.Context, a *client.Admin) (board.RollbackPlan, error) {
+		return a.PlanClear(ctx, rect)
+	})
+	if err != nil || plan.Tiles == 0 {
 		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
-	defer cancel()
-	plan, err := admin.PlanClear(ctx, rect)
-	if err != nil {
-		return explain(err)
-	}
-	if plan.Tiles == 0 {
-		return nil
 	}
 	return ask(s, clearText(&plan))
 }
@@ -108,7 +101,7 @@ func (jobsCommand) Run(ctx context.Context, root *commands, s *streams) error {
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	fmt.Fprintln(w, "ID\tKIND\tRECT\tOF\tCHARGED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, rects([]board.Rect{j.Rect}), jobOf(j), j.Charged, j.Placed, j.Done, at(j.AtMs), j.By, j.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, rect(j.Rect), jobOf(j), j.Charged, j.Placed, j.Done, at(j.AtMs), j.By, j.Why)
 	}
 }
 

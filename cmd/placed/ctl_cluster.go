@@ -94,6 +94,8 @@ func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
 // shades are for rates, from none to the highest.
 const shades = " .:-=+*#%@"
 
+func ownerLetter(i int) byte { return 'a' + byte(i%26) }
+
 // regionMap draws the board: a letter for the owner of each region, and beside it how busy it is.
 func regionMap(regions []board.RegionReport) string {
 	var owners []string
@@ -111,7 +113,7 @@ func regionMap(regions []board.RegionReport) string {
 			b.WriteByte('\n')
 		}
 		owner := slices.Index(owners, r.Owner)
-		b.WriteByte("abcdefghijklmnopqrstuvwxyz"[owner%26])
+		b.WriteByte(ownerLetter(owner))
 		shade := 0
 		if r.PerSecond > 0 {
 			shade = 1 + int(r.PerSecond/most*float64(len(shades)-2))
@@ -120,7 +122,7 @@ func regionMap(regions []board.RegionReport) string {
 	}
 	b.WriteByte('\n')
 	for i, owner := range owners {
-		fmt.Fprintf(&b, "%c = %s\n", "abcdefghijklmnopqrstuvwxyz"[i%26], cmp.Or(owner, "nobody"))
+		fmt.Fprintf(&b, "%c = %s\n", ownerLetter(i), cmp.Or(owner, "nobody"))
 	}
 	fmt.Fprintf(&b, "%q: from 0 to %.1f placements a second\n", shades, most)
 	return b.String()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -64,24 +65,28 @@ func cancelOpening(s *board.Settings, change *client.SettingsChange) {
 	}
 	change.PlanRemove = append(change.PlanRemove, found.ID)
 	if found.Patch.Frozen = nil; !found.Patch.Empty() {
-		change.PlanAdd = append(change.PlanAdd[:len(change.PlanAdd):len(change.PlanAdd)], client.PlannedChange{AtMs: found.AtMs, Patch: found.Patch})
+		change.PlanAdd = append(slices.Clip(change.PlanAdd), client.PlannedChange{AtMs: found.AtMs, Patch: found.Patch})
 	}
 }
 
 // printOpening prints when the frozen board will reopen, and how to prevent that.
 func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board.SettingsRecord, now time.Time) {
-	next, ok := r.NextTurn()
-	asked := c.FrozenUntil.set() && next.AtMs >= c.FrozenUntil.ms(now)
-	switch {
-	case !r.Frozen || asked || !c.Frozen && !c.Paused && !c.FrozenUntil.set() && !c.CancelOpening:
-	case ok:
-		why := ""
-		if next.Why != "" {
-			why = ": " + next.Why
-		}
-		fmt.Fprintf(w, "\nThe board is frozen, but it opens by itself at %s (planned by %s%s).\nTo keep it frozen: %s\n",
-			at(next.AtMs), next.By, why, root.Ctl.line("settings set --cancel-opening"))
-	default:
-		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.Ctl.line("settings set --no-frozen"))
+	freezing := c.Frozen || c.Paused || c.FrozenUntil.set() || c.CancelOpening
+	if !r.Frozen || !freezing {
+		return
 	}
+	next, ok := r.NextTurn()
+	if c.FrozenUntil.set() && next.AtMs >= c.FrozenUntil.ms(now) {
+		return // the operator has just asked for this opening
+	}
+	if !ok {
+		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.Ctl.line("settings set --no-frozen"))
+		return
+	}
+	why := ""
+	if next.Why != "" {
+		why = ": " + next.Why
+	}
+	fmt.Fprintf(w, "\nThe board is frozen, but it opens by itself at %s (planned by %s%s).\nTo keep it frozen: %s\n",
+		at(next.AtMs), next.By, why, root.Ctl.line("settings set --cancel-opening"))
 }

@@ -41,7 +41,7 @@ func settingsChanges(old, next *board.Settings) []string {
 		say("region size %d", next.RegionSize)
 	}
 	if old.Frozen != next.Frozen {
-		say("%s", map[bool]string{true: "frozen", false: "no longer frozen"}[next.Frozen])
+		say("%s", either(next.Frozen, "frozen", "no longer frozen"))
 	}
 	out = append(out, paletteChanges(old.Palette, next.Palette)...)
 	out = append(out, listChanges("protected", old.Protected, next.Protected, rect)...)
@@ -53,7 +53,7 @@ func settingsChanges(old, next *board.Settings) []string {
 		say("announcement %q%s", next.Announcement, until)
 	}
 	if old.Paused != next.Paused && next.Frozen {
-		say("%s", map[bool]string{true: "paused", false: "closed"}[next.Paused])
+		say("%s", either(next.Paused, "paused", "closed"))
 	}
 	if old.KeepNames != next.KeepNames {
 		say("keep names %v", next.KeepNames)
@@ -109,7 +109,7 @@ func paletteChanges(old, next []board.PaletteEntry) []string {
 			what = append(what, fmt.Sprintf("#%06x %s", e.RGB, e.Name))
 		}
 		if e.Closed != was.Closed {
-			what = append(what, map[bool]string{true: "closed", false: "open again"}[e.Closed])
+			what = append(what, either(e.Closed, "closed", "open again"))
 		}
 		if len(what) > 0 {
 			out = append(out, fmt.Sprintf("colour %d %s", i, strings.Join(what, " ")))
@@ -147,4 +147,11 @@ func listChanges[T comparable](what string, old, next []T, text func(T) string) 
 		}
 	}
 	return out
+}
+
+func either(condition bool, ifTrue, ifFalse string) string {
+	if condition {
+		return ifTrue
+	}
+	return ifFalse
 }

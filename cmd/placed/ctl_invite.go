@@ -43,25 +43,25 @@ type inviteCreate struct {
 	invitePaper
 }
 
-// Run creates invites in batches of client.InvitesAskedMax and prints their links. If a batch fails, it still prints the earlier ones.
+// Run creates invites and prints their links. After a failure, it still prints those that were created.
 func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) error {
 	if c.NamesFrom != "" && c.Count != 0 {
 		return usageError{errors.New("give a number or --names-from, not both")}
 	}
-	guests, saved, err := readNames(c.NamesFrom)
+	guests, encoding, err := readNames(c.NamesFrom)
 	if err != nil {
 		return usageError{err}
 	}
-	if saved == textfile.Windows1252 {
-		fmt.Fprintf(s.err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, saved)
+	if encoding == textfile.Windows1252 {
+		fmt.Fprintf(s.err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, encoding)
 	}
-	left := c.Count
+	count := c.Count
 	switch {
 	case c.ValidFor < 0:
 		return usageError{fmt.Errorf("--valid-for %v is not in the future", c.ValidFor)}
 	case len(guests) > 0:
-		left = len(guests)
-	case left < 1:
+		count = len(guests)
+	case count < 1:
 		return usageError{errors.New("how many? placed ctl invite create 50")}
 	}
 	if err := c.taken(); err != nil {
@@ -70,42 +70,42 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) erro
 	if err := c.check(s, c.CSV == "" && (c.HTML == "" || root.Ctl.Output == "json")); err != nil {
 		return usageError{err}
 	}
-	admin, err := root.Ctl.admin()
-	if err != nil {
+	created, err := send(ctx, root, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
+		return c.create(ctx, a, count, guests)
+	})
+	if len(created) == 0 {
 		return err
 	}
-	var expires int64
+	return errors.Join(err, c.print(root, s, created))
+}
+
+// create creates count invites in batches. guests is empty, or has a name for each. If a batch fails, it also returns the earlier ones.
+func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, guests []string) ([]client.Invitation, error) {
+	var expiresMs int64
 	if c.ValidFor > 0 {
-		expires = time.Now().Add(c.ValidFor).UnixMilli()
+		expiresMs = time.Now().Add(c.ValidFor).UnixMilli()
 	}
-	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
-	defer cancel()
-	before, err := admin.Invites(ctx)
+	existing, err := a.Invites(ctx)
 	if err != nil {
-		return explain(err)
+		return nil, err
 	}
-	if err := roomFor(left, guests, before); err != nil {
-		return usageError{err}
+	if err := roomFor(count, guests, existing); err != nil {
+		return nil, usageError{err}
 	}
-	var made []client.Invitation
-	for left > 0 && err == nil {
-		part := min(left, client.InvitesAskedMax)
-		var some []client.Invitation
+	var created, batch []client.Invitation
+	for from := 0; from < count; from += client.InvitesAskedMax {
+		to := min(from+client.InvitesAskedMax, count)
 		if len(guests) > 0 {
-			some, err = admin.CreateInvites(ctx, 0, guests[len(guests)-left:len(guests)-left+part], expires, c.Why)
+			batch, err = a.CreateInvites(ctx, 0, guests[from:to], expiresMs, c.Why)
 		} else {
-			some, err = admin.CreateInvites(ctx, part, nil, expires, c.Why)
+			batch, err = a.CreateInvites(ctx, to-from, nil, expiresMs, c.Why)
 		}
-		made = append(made, some...)
-		left -= part
+		created = append(created, batch...)
+		if err != nil {
+			return created, fmt.Errorf("%d invites were made: %w", len(created), err)
+		}
 	}
-	if err != nil {
-		err = fmt.Errorf("%d invites were made: %w", len(made), explain(err))
-	}
-	if len(made) == 0 {
-		return err
-	}
-	return errors.Join(err, c.print(root, s, made))
+	return created, nil
 }
 
 // taken returns an error if an output file already has content, which may be the links of other guests.
@@ -122,14 +122,14 @@ func (c *inviteCreate) taken() error {
 }
 
 // roomFor returns an error if the invites would exceed the board's limit, or if a name already has one.
-func roomFor(count int, wanted []string, before []client.Invitation) error {
-	if room := invites.CountMax - len(before); count > room {
+func roomFor(count int, wanted []string, existing []client.Invitation) error {
+	if room := invites.CountMax - len(existing); count > room {
 		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, invites.CountMax)
 	}
 	known := names.NewIndex()
-	for i := range before {
-		if before[i].SignIn == "" || before[i].Link != "" { // names claimed in another sign-in mode can be handed out
-			known.Add(before[i].Name)
+	for i := range existing {
+		if existing[i].SignIn == "" || existing[i].Link != "" { // names claimed in another sign-in mode can be handed out
+			known.Add(existing[i].Name)
 		}
 	}
 	var taken []string
@@ -211,11 +211,7 @@ func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
 	c := csv.NewWriter(w)
 	rows := [][]string{{"id", "name", "state", "expires", "link"}}
 	for _, i := range invites {
-		expires := ""
-		if i.ExpiresMs != 0 {
-			expires = at(i.ExpiresMs)
-		}
-		rows = append(rows, []string{i.ID, safeCell(string(i.Name)), i.State, expires, i.Link})
+		rows = append(rows, []string{i.ID, safeCell(string(i.Name)), i.State, optionalTime(i.ExpiresMs), i.Link})
 	}
 	return c.WriteAll(rows)
 }
@@ -229,38 +225,27 @@ func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error 
 	if err := c.check(s, c.CSV == "" && root.Ctl.Output == "json"); err != nil {
 		return usageError{err}
 	}
+	list := func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) { return a.Invites(ctx) }
 	if c.CSV == "" && c.HTML == "" {
-		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) { return a.Invites(ctx) }, printInvites)
+		return call(ctx, root, s, list, printInvites)
 	}
-	admin, err := root.Ctl.admin()
+	all, err := send(ctx, root, list)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
-	defer cancel()
-	all, err := admin.Invites(ctx)
-	if err != nil {
-		return explain(err)
-	}
-	var good []client.Invitation
+	var valid []client.Invitation
 	for _, i := range all {
 		if i.Link != "" && i.Role == board.RoleNone { // a moderator's link must not end up among the guests' cards
-			good = append(good, i)
+			valid = append(valid, i)
 		}
 	}
-	return c.print(root, s, good)
+	return c.print(root, s, valid)
 }
 
 func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 	fmt.Fprintln(w, "ID\tSTATE\tNAME\tMADE\tBY\tUSED\tEXPIRES\tWHY")
-	when := func(ms int64) string {
-		if ms == 0 {
-			return ""
-		}
-		return at(ms)
-	}
 	for _, i := range invites {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, at(i.AtMs), i.By, when(i.UsedMs), when(i.ExpiresMs), i.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, at(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
 	}
 }
 
@@ -276,11 +261,19 @@ func (c *inviteRevoke) Run(ctx context.Context, root *commands, s *streams) erro
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
 		return a.RevokeInvites(ctx, c.Invites, c.Why)
-	}, func(w *tabwriter.Writer, gone []client.Invitation) {
-		if len(gone) == 0 {
+	}, func(w *tabwriter.Writer, revoked []client.Invitation) {
+		if len(revoked) == 0 {
 			fmt.Fprintln(w, "they were taken back before")
 			return
 		}
-		printInvites(w, gone)
+		printInvites(w, revoked)
 	})
+}
+
+// optionalTime formats Unix milliseconds, and returns "" for 0.
+func optionalTime(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return at(ms)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,10 +103,7 @@ func (moderatorList) Run(ctx context.Context, root *commands, s *streams) error 
 	}, func(w *tabwriter.Writer, list []client.Invitation) {
 		fmt.Fprintln(w, "NAME\tROLE\tEXPIRES")
 		for _, entry := range list {
-			expires := "never"
-			if entry.ExpiresMs != 0 {
-				expires = at(entry.ExpiresMs)
-			}
+			expires := cmp.Or(optionalTime(entry.ExpiresMs), "never")
 			fmt.Fprintf(w, "%s\t%s\t%s\n", entry.Name, entry.Role, expires)
 		}
 	})

@@ -25,7 +25,11 @@ type settingsGet struct{}
 
 // Run shows the newest settings.
 func (settingsGet) Run(ctx context.Context, root *commands, s *streams) error {
-	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) { return a.Settings(ctx) }, printSettings)
+	return call(ctx, root, s, getSettings, printSettings)
+}
+
+func getSettings(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
+	return a.Settings(ctx)
 }
 
 func printSettings(w *tabwriter.Writer, r board.SettingsRecord) {
@@ -137,15 +141,14 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 		return usageError{err}
 	}
 	change := client.SettingsChange{Base: c.Base, Why: c.Why}
-	yes, no := true, false
 	if c.FrozenUntil.set() {
 		if !c.pause(now) {
-			patch.Frozen = &yes
+			patch.Frozen = new(true)
 		}
-		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.ms(now), Patch: board.SettingsPatch{Frozen: &no}})
+		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.ms(now), Patch: board.SettingsPatch{Frozen: new(false)}})
 	}
 	if c.FrozenFrom.set() {
-		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenFrom.ms(now), Patch: board.SettingsPatch{Frozen: &yes}})
+		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenFrom.ms(now), Patch: board.SettingsPatch{Frozen: new(true)}})
 	}
 	added, err := parseRects(c.ProtectAdd)
 	if err != nil {
@@ -197,19 +200,13 @@ func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board
 	if patch.Width == nil && patch.Height == nil {
 		return nil
 	}
-	admin, err := root.Ctl.admin()
+	current, err := send(ctx, root, getSettings)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
-	defer cancel()
-	now, err := admin.Settings(ctx)
-	if err != nil {
-		return explain(err)
-	}
-	before := now.Settings
-	for i := range now.Plan {
-		if c := &now.Plan[i]; c.AtMs <= atMs { // the plan is sorted by time
+	before := current.Settings
+	for i := range current.Plan {
+		if c := &current.Plan[i]; c.AtMs <= atMs { // the plan is sorted by time
 			before = c.Patch.Apply(before)
 		}
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -32,7 +31,7 @@ func TestEdgeFlags(t *testing.T) {
 		command := serveCommand{Store: "pebble", clusterFlags: clusterFlags{EdgeOf: "localhost:7947"}}
 		c.change(&command)
 		err := command.checkEdge()
-		if errors.Is(err, errUsage) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if isUsageError(err) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("--edge-of %s: %v, want %q", command.EdgeOf, err, c.want)
 		}
 	}

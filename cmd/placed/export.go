@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,8 +18,10 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/secretfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
 )
 
+// exportCommand is placed export.
 type exportCommand struct {
 	Out    string `short:"o" default:"-" help:"Output file (.gz compresses it), or - for standard output. For the format frames, a directory."`
 	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,frames" help:"${enum}. csv uses the 2017 columns; auto follows the file extension."`
@@ -241,12 +244,8 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 		if err != nil {
 			return err
 		}
-		if film.FromMs == 0 {
-			film.FromMs = firstMs
-		}
-		if film.ToMs == 0 {
-			film.ToMs = lastMs
-		}
+		film.FromMs = cmp.Or(film.FromMs, firstMs)
+		film.ToMs = cmp.Or(film.ToMs, lastMs)
 	}
 	if film.StepMs == 0 {
 		film.StepMs = max((film.ToMs-film.FromMs)/int64(c.Films.Frames-1), 1)
@@ -307,7 +306,7 @@ func (c *exportCommand) source(s *streams) (exportSource, error) {
 		}
 		return &remoteSource{admin}, nil
 	}
-	dir := storeDir(c.DataDir)
+	dir := backup.DataDir{Dir: c.DataDir}.Board()
 	if _, err := os.Stat(dir); err != nil {
 		return nil, fmt.Errorf("no board to export: %w", err)
 	}

@@ -17,8 +17,10 @@ import (
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/backup"
 )
 
+// importCommand is placed import.
 type importCommand struct {
 	Files   []string `arg:"" optional:"" type:"path" help:"CSV files in the 2017, 2022 or 2023 format, optionally compressed, or folders of them."`
 	DataDir string   `default:"./placed-data" type:"path" help:"Data directory; it must not hold a board yet."`
@@ -42,9 +44,6 @@ type importCommand struct {
 
 // badRowsShown is how many invalid rows are printed.
 const badRowsShown = 20
-
-// storeDir returns the path of the embedded store in a data directory.
-func storeDir(dataDir string) string { return filepath.Join(dataDir, "board") }
 
 // Run imports, or removes what an interrupted import has left.
 func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
@@ -87,17 +86,20 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	if err = errors.Join(err, st.Close()); err != nil {
 		return c.explain(ctx, err)
 	}
-	took := time.Since(begun)
+	c.printReport(s, &report, time.Since(begun))
+	return nil
+}
+
+func (c *importCommand) printReport(s *streams, report *archive.ImportReport, took time.Duration) {
 	if report.Resumed {
 		fmt.Fprintln(s.out, "went on with an interrupted import of the same files")
 	}
-	for _, c := range report.Copies {
-		fmt.Fprintf(s.out, "left out %s: %s has the same placements\n", c.Path, c.Of)
+	for _, duplicate := range report.Copies {
+		fmt.Fprintf(s.out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
 	}
 	fmt.Fprintf(s.out, "imported %d placements of %d users from %d rows, %s to %s, in %v (%.0f rows/s); %d rows left out\n", report.Placements, report.Users,
 		report.Rows, at(report.FirstMs), at(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(), report.BadRows)
 	fmt.Fprintf(s.out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, c.DataDir)
-	return nil
 }
 
 // explain adds recovery advice to an error.
@@ -117,7 +119,10 @@ func (c *importCommand) explain(ctx context.Context, err error) error {
 
 // config builds the import configuration from the flags. Invalid values are usage errors.
 func (c *importCommand) config(s *streams) (archive.ImportConfig, error) {
-	config := archive.ImportConfig{NowMs: time.Now().UnixMilli(), TempDir: c.TempDir, BadRowsMax: c.BadRowsMax, By: operator(c.By), Settings: board.DefaultSettings()}
+	config := archive.ImportConfig{
+		NowMs: time.Now().UnixMilli(), TempDir: c.TempDir, BadRowsMax: c.BadRowsMax,
+		By: operator(c.By), Settings: board.DefaultSettings(),
+	}
 	var err error
 	if config.Settings.CooldownMs, err = wholeMs("cooldown", c.Cooldown); err != nil {
 		return config, err
@@ -153,16 +158,13 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 		var errX, errY error
 		layout.Origin.X, errX = strconv.Atoi(strings.TrimSpace(x))
 		layout.Origin.Y, errY = strconv.Atoi(strings.TrimSpace(y))
-		if far := 10 * board.SideMax; !ok || errX != nil || errY != nil || max(layout.Origin.X, layout.Origin.Y, -layout.Origin.X, -layout.Origin.Y) > far {
+		distance := max(layout.Origin.X, layout.Origin.Y, -layout.Origin.X, -layout.Origin.Y)
+		if !ok || errX != nil || errY != nil || distance > 10*board.SideMax {
 			return usageError{fmt.Errorf("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)}
 		}
 	}
-	if c.Width != 0 {
-		layout.Width = c.Width
-	}
-	if c.Height != 0 {
-		layout.Height = c.Height
-	}
+	layout.Width = cmp.Or(c.Width, layout.Width)
+	layout.Height = cmp.Or(c.Height, layout.Height)
 	if c.Palette != "" {
 		if layout.Palette, err = readPalette(c.Palette); err != nil {
 			return err
@@ -237,7 +239,7 @@ func openEmbedded(dataDir string, s *streams) (*replaceableStore, error) {
 
 // discard removes the store of an unfinished import.
 func (c *importCommand) discard(ctx context.Context, s *streams) error {
-	dir := storeDir(c.DataDir)
+	dir := backup.DataDir{Dir: c.DataDir}.Board()
 	if _, err := os.Stat(dir); err != nil {
 		return fmt.Errorf("nothing to discard: %w", err)
 	}

@@ -38,12 +38,14 @@ type commands struct {
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
 
-// errUsage marks a usage error, which exits with code 2.
-var errUsage = errors.New("")
-
+// usageError marks a mistake in the command line, which exits with code 2.
 type usageError struct{ error }
 
-func (usageError) Is(target error) bool { return target == errUsage }
+// isUsageError reports whether err is or wraps a usage error.
+func isUsageError(err error) bool {
+	_, ok := errors.AsType[usageError](err)
+	return ok
+}
 
 func (e usageError) Unwrap() error { return e.error }
 
@@ -72,10 +74,17 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 // newParser returns the parser of the command line, which also runs the command.
 func newParser(ctx context.Context, stdout, stderr io.Writer) (*kong.Kong, error) {
 	var c commands
-	parser, err := kong.New(&c, kong.Name("placed"), kong.Description("A collaborative pixel board."),
-		kong.DefaultEnvars("PLACED"), kong.Vars{"version": "placed " + version()}, kong.Writers(stdout, stderr),
-		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(readDuration)), kong.BindTo(ctx, (*context.Context)(nil)),
-		kong.Bind(&streams{stdout, stderr}, &c), kong.Exit(func(code int) { panic(exitCode(code)) }))
+	parser, err := kong.New(&c,
+		kong.Name("placed"),
+		kong.Description("A collaborative pixel board."),
+		kong.DefaultEnvars("PLACED"),
+		kong.Vars{"version": "placed " + version()},
+		kong.Writers(stdout, stderr),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(readDuration)),
+		kong.BindTo(ctx, (*context.Context)(nil)),
+		kong.Bind(&streams{stdout, stderr}, &c),
+		kong.Exit(func(code int) { panic(exitCode(code)) }),
+	)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +113,7 @@ func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (c
 	warnOfVariables(stderr, command.Selected(), unknown)
 	if err := command.Run(); err != nil {
 		fmt.Fprintf(stderr, "placed: %s\n", plainText(err))
-		if errors.Is(err, errUsage) {
+		if isUsageError(err) {
 			return 2
 		}
 		return 1

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -75,7 +74,7 @@ func TestPalettesThatAreWrong(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := readPalette(path)
-		if err == nil || !errors.Is(err, errUsage) || !strings.Contains(err.Error(), says) || !strings.Contains(err.Error(), path) {
+		if err == nil || !isUsageError(err) || !strings.Contains(err.Error(), says) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %+v, %v; want %q", text, got, err, says)
 		}
 	}

@@ -97,10 +97,11 @@ func requestText(e *url.Error) string {
 func fileText(e *fs.PathError) string {
 	folder := filepath.Dir(e.Path)
 	_, err := os.Stat(folder)
+	noFolder := errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist)
 	switch {
-	case errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) && strings.HasPrefix(filepath.Base(e.Path), "."): // our temporary file, whose name the user does not know
+	case noFolder && strings.HasPrefix(filepath.Base(e.Path), "."): // our temporary file, whose name the user does not know
 		return fmt.Sprintf("the folder %s does not exist", folder)
-	case errors.Is(e, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist):
+	case noFolder:
 		return fmt.Sprintf("%s: there is no folder %s", e.Path, folder)
 	case errors.Is(e, fs.ErrNotExist):
 		return e.Path + " does not exist"

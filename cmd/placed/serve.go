@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -103,26 +104,17 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 		return false, err
 	}
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), buildInfo())
-	actorsConfig := actors.DefaultConfig()
-	actorsConfig.Node = actors.Node{ID: xxhash.Sum64String(c.Listen), Address: c.Listen, Incarnation: rand.Uint64()}
-	if c.Store != "cassandra" {
-		actorsConfig.Node.ID, actorsConfig.Node.Address = 1, "alone" // an embedded store has one node, wherever it listens
-	}
-	actorsConfig.Store, actorsConfig.Logger, actorsConfig.Metrics = st, log, registry
-	actorsConfig.Board, actorsConfig.Version, actorsConfig.CrashPoint = initial, version(), crashPoint()
-	if wrong := wrongClock(); wrong != nil {
-		actorsConfig.Clock = wrong
-	}
-	net, err := c.joinCluster(ctx, &actorsConfig, config.SessionKey)
+	actorsConfig := c.actorsConfig(st, initial, log, registry)
+	member, err := c.joinCluster(ctx, &actorsConfig, config.SessionKey)
 	if err != nil {
 		return false, errors.Join(err, st.Close())
 	}
-	defer net.leave()
+	defer member.leave()
 	system, err := actors.Start(ctx, actorsConfig)
 	if err != nil {
 		return false, errors.Join(err, st.Close())
 	}
-	net.attach(system)
+	member.attach(system)
 	maintenance := &maintenance{dir: c.DataDir, store: st, system: system, log: log, restart: make(chan struct{}, 1)}
 	ctx, drain := context.WithCancel(ctx)
 	defer drain()
@@ -149,14 +141,29 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 		return false, errors.Join(err, st.Close())
 	}
 	c.announce(s, server, system, config.Auth)
-	net.announce(s)
+	member.announce(s)
 	go c.followAuth(ctx, maintenance, config)
 	if owner, ok := st.(*ownerStore); ok {
-		go owner.followOwner(ctx, net, registry, maintenance.startAnew)
+		go owner.followOwner(ctx, member, registry, maintenance.startAnew)
 	}
 	err = c.serve(ctx, server, maintenance)
 	c.keepPorts(server)
 	return len(maintenance.restart) > 0, err
+}
+
+// actorsConfig returns the configuration of a single node's actors. joinCluster adapts it to a cluster.
+func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log *slog.Logger, registry *prometheus.Registry) actors.Config {
+	config := actors.DefaultConfig()
+	config.Node = actors.Node{ID: xxhash.Sum64String(c.Listen), Address: c.Listen, Incarnation: rand.Uint64()}
+	if c.Store != "cassandra" {
+		config.Node.ID, config.Node.Address = 1, "alone" // an embedded store has one node, wherever it listens
+	}
+	config.Store, config.Logger, config.Metrics = st, log, registry
+	config.Board, config.Version, config.CrashPoint = initial, version(), crashPoint()
+	if wrong := wrongClock(); wrong != nil {
+		config.Clock = wrong
+	}
+	return config
 }
 
 // keepPorts keeps the ports that the kernel has chosen, for a restart.
@@ -167,48 +174,43 @@ func (c *serveCommand) keepPorts(server *transport.Server) {
 	}
 }
 
-// serve runs until ctx ends or a restart is needed, then drains.
-func (c *serveCommand) serve(ctx context.Context, server *transport.Server, k *maintenance) error {
-	log, system, st := k.log, k.system, k.store
-	over, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go func() {
-		select {
-		case <-k.restart:
-			k.restart <- struct{}{} // put it back for runOnce
-			cancel()
-		case <-over.Done():
-		}
-	}()
+// serve runs until ctx ends or a restart is requested. Then it drains the node, stops the actors and closes the store.
+func (c *serveCommand) serve(ctx context.Context, server *transport.Server, k *maintenance) (err error) {
 	failed := make(chan error, 1)
 	go func() { failed <- server.Run(context.Background()) }()
-	var err error
-	patience := stopTimeout
+	timedOut := false
 	select {
 	case err = <-failed:
-	case <-over.Done():
-		timeout := c.DrainNotice + drainTimeout
-		log.Info("stopping", "timeout", timeout)
-		drain, cancel := context.WithTimeout(context.Background(), timeout)
-		defer cancel()
-		drained := make(chan struct{})
-		go func() {
-			defer close(drained)
-			system.Drain(drain)
-		}()
-		if err := server.Drain(drain); err != nil {
-			log.Warn("drain was cut short", "error", err)
-		}
-		<-drained
-		if drain.Err() != nil {
-			patience = cutTimeout
-		}
+	case <-ctx.Done():
+		timedOut = c.drain(server, k.system, k.log)
+	case <-k.restart:
+		k.startAnew() // put the request back for runOnce
+		timedOut = c.drain(server, k.system, k.log)
 	}
 	err = errors.Join(err, server.Close())
-	stop, cancel := context.WithTimeout(context.Background(), patience)
+	timeout := stopTimeout
+	if timedOut {
+		timeout = cutTimeout
+	}
+	stopCtx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	system.Stop(stop)
-	return errors.Join(err, st.Close())
+	k.system.Stop(stopCtx)
+	return errors.Join(err, k.store.Close())
+}
+
+// drain moves the sessions away and lets the actors finish their pending placements.
+func (c *serveCommand) drain(server *transport.Server, system *actors.System, log *slog.Logger) (timedOut bool) {
+	timeout := c.DrainNotice + drainTimeout
+	log.Info("stopping", "timeout", timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	var wg sync.WaitGroup
+	wg.Go(func() { system.Drain(ctx) })
+	if err := server.Drain(ctx); err != nil {
+		log.Warn("drain was cut short", "error", err)
+	}
+	wg.Wait()
+	return ctx.Err() != nil
 }
 
 // listen opens both listeners. An error names the flag to change.
@@ -353,6 +355,7 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	if err := c.publicFlags.apply(&config); err != nil {
 		return config, err
 	}
+	// Placeholders let Validate check the flags before the real secrets are created.
 	config.AdminToken, config.SessionKey = strings.Repeat("0", transport.AdminTokenBytesMin), make([]byte, transport.SessionKeyBytes)
 	if err := config.Validate(); err != nil {
 		return config, usageError{err}

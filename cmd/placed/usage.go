@@ -46,17 +46,19 @@ func explainUsage(err error) string {
 		}
 		return fmt.Sprintf("there is no command %q%s (see %s --help)", match[1], typed.suggestCommand(match[1]), typed.line())
 	}
-	switch match := fromVariable.FindStringSubmatch(text); {
-	case match != nil:
+	if match := fromVariable.FindStringSubmatch(text); match != nil {
 		return fmt.Sprintf("the environment variable %s: %s", match[2], match[1]) + help
-	case missingWord.MatchString(text):
+	}
+	if missingWord.MatchString(text) {
 		return typed.missing() + help
 	}
 	if match := missingFlags.FindStringSubmatch(text); match != nil {
 		return fmt.Sprintf("%s needs %s", command.line(), match[1]) + help
 	}
 	if match := othersFlag.FindStringSubmatch(text); match != nil {
-		return fmt.Sprintf("%s is no flag of %s %s. If %q is a name, write: %s %s %s", match[1], command.line(), match[3], match[3], command.line(), match[2], match[3]) + help
+		flag, defaultCommand, word := match[1], match[2], match[3]
+		return fmt.Sprintf("%s is no flag of %s %s. If %q is a name, write: %s %s %s",
+			flag, command.line(), word, word, command.line(), defaultCommand, word) + help
 	}
 	return text + help
 }
