@@ -44,14 +44,14 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 	fmt.Fprintf(s.out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	c.announceSignIn(s, server)
 	if loopback {
-		fmt.Fprintf(s.out, "Only this machine reaches it. For the phones in the room: placed --listen :%s\n", port)
+		fmt.Fprintf(s.out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
 		return
 	}
 	if mode != auth.Open {
 		return
 	}
 	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
-		"New identities are limited to %d an hour and network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
+		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
 // warnOfBoard warns about flags that have no effect because the board already exists. It ignores flags at their default value.
@@ -73,7 +73,7 @@ func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 		}
 	}
 	if len(differ) > 0 {
-		fmt.Fprintf(s.err, "WARNING: %s changed nothing: this board exists and keeps its settings. placed ctl settings set changes them.\n",
+		fmt.Fprintf(s.err, "WARNING: %s changed nothing: this board already exists and keeps its settings. To change them, use placed ctl settings set.\n",
 			strings.Join(differ, ", "))
 	}
 }
@@ -84,7 +84,7 @@ func (c *serveCommand) where() string {
 	}
 	switch c.Store {
 	case "mem":
-		return "memory: it is lost at the end"
+		return "memory: it is lost on exit"
 	case "cassandra":
 		return "cassandra " + strings.Join(c.CassandraHosts, ",")
 	}

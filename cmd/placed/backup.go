@@ -21,7 +21,7 @@ import (
 // backupCommand is placed backup.
 type backupCommand struct {
 	File  string `arg:"" optional:"" help:"Archive to write; - for standard output (default: a name with the board's epoch and the time)."`
-	Admin string `help:"URL of a running node's admin listener (default: read --data-dir if it holds a stopped board, else http://localhost:8081)."`
+	Admin string `help:"URL of a running node's listener for operators (default: read --data-dir if it holds a stopped board, else http://localhost:8081)."`
 	adminTrust
 	DataDir string `default:"./placed-data" type:"path" help:"Directory with the board, or with the admin token of the node that serves it."`
 	By      string `env:"-" help:"Name to record in the log (default: your user name)."`
@@ -165,7 +165,7 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 		if c.Yes || missing != nil {
 			return nil
 		}
-		return ask(s, fmt.Sprintf("The board in %s is replaced by the board %s of %s (%d MiB).", c.DataDir, m.Epoch, at(m.AtMs), m.Bytes()>>20))
+		return ask(s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, at(m.AtMs), m.Bytes()>>20))
 	}
 	audit := backup.Audit{By: string(by), Why: "restored"}
 	if c.Why != "" {
@@ -182,12 +182,12 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(s.out, "%s has the board of %s, as a new one. Start placed, then: placed ctl verify\n", c.DataDir, at(m.AtMs))
+	fmt.Fprintf(s.out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, at(m.AtMs))
 	if settled.Bans+settled.Invites > 0 {
-		fmt.Fprintf(s.out, "Newer than the archive, and still in force: bans or pardons of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
+		fmt.Fprintf(s.out, "These changes are newer than the backup, and still apply: bans or unbans of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
 	}
 	if settled.Replaced != "" {
-		fmt.Fprintf(s.out, "The board that it had is kept in %s: delete it when nobody misses it.\n", settled.Replaced)
+		fmt.Fprintf(s.out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
 	}
 	return nil
 }
@@ -207,10 +207,10 @@ func ask(s *streams, what string) error {
 	if !interactive() {
 		return usageError{errors.New(what + " Confirm with --yes")}
 	}
-	fmt.Fprintf(s.err, "%s\nType yes to go on: ", what)
+	fmt.Fprintf(s.err, "%s\nType yes to continue: ", what)
 	var answer string
 	if _, err := fmt.Fscanln(os.Stdin, &answer); err != nil || strings.ToLower(answer) != "yes" {
-		return errors.New("not confirmed: nothing has changed (--yes confirms without a question)")
+		return errors.New("not confirmed: nothing has changed (--yes skips this question)")
 	}
 	return nil
 }

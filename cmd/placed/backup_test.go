@@ -125,7 +125,7 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	does("invite", "create", "1", "--why", "late")
 	s.stop()
 	r := callLine(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
-	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or pardons of 2 users, 2 changes of invites") {
+	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, 2 changes of invites") {
 		t.Fatalf("%+v", r)
 	}
 	s = invited(t, home)

@@ -38,7 +38,7 @@ type ctlCommand struct {
 	Unban     unbanCommand     `cmd:"" help:"Lift a ban."`
 	Invite    inviteCommand    `cmd:"" help:"Make, list and revoke guests' links."`
 	Moderator moderatorCommand `cmd:"" help:"Give and remove the roles moderator and host."`
-	Room      roomCommand      `cmd:"" help:"Require a code from new players."`
+	Room      roomCommand      `cmd:"" help:"Manage the room code that new players must enter."`
 	Clear     clearCommand     `cmd:"" help:"Set every tile of a rectangle back to colour 0."`
 	Rollback  rollbackCommand  `cmd:"" help:"Revert placements by user or area. Without --yes, only show a preview."`
 	Painters  paintersCommand  `cmd:"" help:"List who has painted in a rectangle."`
@@ -48,7 +48,7 @@ type ctlCommand struct {
 	Status    statusCommand    `cmd:"" help:"Show the node's status."`
 	Cluster   clusterCommand   `cmd:"" help:"Show the nodes of the board; drain one."`
 	Region    regionCommand    `cmd:"" help:"Show the regions; change their size."`
-	Verify    verifyCommand    `cmd:"" help:"Replay every journal and check the invariants I1 to I6."`
+	Verify    verifyCommand    `cmd:"" help:"Check the stored board for inconsistencies by replaying its history."`
 }
 
 // admin returns the client of the operators' API.
@@ -71,7 +71,7 @@ func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, erro
 		path := filepath.Join(dataDir, adminTokenFile)
 		content, err := textfile.ReadSecret(path)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("no admin token: %s does not exist. Start placed first, name its data directory by --data-dir, or set PLACED_ADMIN_TOKEN", path)
+			return nil, fmt.Errorf("no admin token: %s does not exist. Start placed first, set --data-dir to its data directory, or set PLACED_ADMIN_TOKEN", path)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read the admin token: %w", err)

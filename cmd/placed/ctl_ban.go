@@ -33,10 +33,10 @@ func (c *banAdd) Run(ctx context.Context, root *commands, s *streams) error {
 	if err != nil {
 		return usageError{err}
 	}
-	until, end := board.BannedForever, "without end"
+	until, end := board.BannedForever, "permanently"
 	if c.For != nil {
 		if *c.For <= 0 {
-			return usageError{fmt.Errorf("--for %v: give a longer time, such as 1h", *c.For)}
+			return usageError{fmt.Errorf("--for %v: give a positive duration, such as 1h", *c.For)}
 		}
 		until = time.Now().Add(*c.For).UnixMilli()
 		end = "until " + at(until)
@@ -44,7 +44,7 @@ func (c *banAdd) Run(ctx context.Context, root *commands, s *streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (map[string]any, error) {
 		user, err := a.BanUser(ctx, client.BanRequest{User: user, UntilMs: until, Why: c.Why, Reason: c.Reason, Unseen: c.Unseen})
 		if p, ok := errors.AsType[*client.Problem](err); ok && strings.HasPrefix(p.Detail, "nobody called") {
-			err = fmt.Errorf("%w. To ban somebody before they come, add --unseen", err)
+			err = fmt.Errorf("%w. To ban somebody who has not joined yet, add --unseen", err)
 		}
 		return map[string]any{"user": user, "until_ms": until}, err
 	}, func(w *tabwriter.Writer, set map[string]any) { fmt.Fprintf(w, "%s is banned %s\n", set["user"], end) })
@@ -76,7 +76,7 @@ func bannedText(untilMs, nowMs int64) string {
 	case untilMs == 0:
 		return "lifted"
 	case untilMs == board.BannedForever:
-		return "without end"
+		return "permanently"
 	case untilMs <= nowMs:
 		return "ended " + at(untilMs)
 	}

@@ -37,7 +37,7 @@ func (c *boardReset) Run(ctx context.Context, root *commands, s *streams) error 
 		return explain(err)
 	}
 	if !c.Yes {
-		what := fmt.Sprintf("The board %s is replaced by an empty one, for everybody; %d people are there. Its archive is written first.", status.Epoch, status.Online)
+		what := fmt.Sprintf("The board %s will be backed up, then replaced by an empty one. %d people are online.", status.Epoch, status.Online)
 		if err := ask(s, what); err != nil {
 			return err
 		}

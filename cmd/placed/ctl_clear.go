@@ -30,7 +30,7 @@ func (c *clearCommand) Run(ctx context.Context, root *commands, s *streams) erro
 		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.RollbackPlan, error) {
 			return a.PlanClear(ctx, rect)
 		}, func(w *tabwriter.Writer, p board.RollbackPlan) {
-			fmt.Fprintf(w, "%s\nNothing was changed: leave --dry-run out to do it.\n", clearText(&p))
+			fmt.Fprintf(w, "%s\nNothing was changed: to clear them, run this again without --dry-run.\n", clearText(&p))
 		})
 	}
 	if !c.Yes && interactive() {
@@ -60,7 +60,7 @@ func confirmClear(ctx context.Context, root *commands, s *streams, rect board.Re
 
 func clearText(p *board.RollbackPlan) string {
 	r := p.Job.Rect
-	return fmt.Sprintf("%d tiles would be set back to colour 0, in the %dx%d tiles from (%d,%d) on.", p.Tiles, r.Width, r.Height, r.X, r.Y)
+	return fmt.Sprintf("%d tiles would be set back to colour 0, in the %dx%d area at (%d,%d).", p.Tiles, r.Width, r.Height, r.X, r.Y)
 }
 
 // jobEvery is how often --wait polls a job.

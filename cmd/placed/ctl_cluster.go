@@ -32,12 +32,12 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 			name += " *"
 		}
 		if !m.Heard {
-			fmt.Fprintf(w, "%s\t%s, not heard of\t%d\n", name, nodeState(&m), m.Shards)
+			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\n", name, nodeState(&m), m.Shards)
 			continue
 		}
 		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%+d ms\n", name, nodeState(&m), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs)
 	}
-	fmt.Fprintf(w, "* as this node sees it\n")
+	fmt.Fprintf(w, "* the node that answered; this is its view\n")
 }
 
 func nodeState(m *board.NodeReport) string {
@@ -63,14 +63,14 @@ func (clusterDrain) Run(ctx context.Context, root *commands, s *streams) error {
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (asked, error) { return asked{a.URL}, a.DrainNode(ctx) },
 		func(w *tabwriter.Writer, d asked) {
-			fmt.Fprintf(w, "%s gives up what it owns, asks its sessions to move, and ends\n", d.Draining)
+			fmt.Fprintf(w, "%s is draining: it hands its work and sessions to other nodes, then exits\n", d.Draining)
 		})
 }
 
 type regionCommand struct {
 	List regionList `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
 	Top  regionTop  `cmd:"" help:"Show the busiest regions."`
-	Size regionSize `cmd:"" help:"Change the size of the regions, live."`
+	Size regionSize `cmd:"" help:"Change the region size while the board runs."`
 }
 
 type regionList struct{}
@@ -135,7 +135,7 @@ type regionTop struct {
 // Run shows the busiest regions.
 func (c regionTop) Run(ctx context.Context, root *commands, s *streams) error {
 	if c.Count < 1 {
-		return usageError{fmt.Errorf("--count %d is not above 0", c.Count)}
+		return usageError{fmt.Errorf("--count %d must be at least 1", c.Count)}
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) {
 		regions, err := a.Regions(ctx)
@@ -147,7 +147,7 @@ func (c regionTop) Run(ctx context.Context, root *commands, s *streams) error {
 }
 
 type regionSize struct {
-	Size int    `arg:"" help:"Side of a region in tiles, a multiple of 100."`
+	Size int    `arg:"" help:"Side length of a region in tiles, a multiple of 100."`
 	Why  string `required:"" help:"Note for the settings history."`
 }
 

@@ -72,7 +72,7 @@ func settingsChanges(old, next *board.Settings) []string {
 		say("state %s", next.State)
 	}
 	if old.SignIn != next.SignIn {
-		say("people sign in by --auth=%s", next.SignIn)
+		say("sign-in mode %s", next.SignIn)
 	}
 	return out
 }
@@ -91,7 +91,7 @@ func addressLimits(s *board.Settings) [3]addressLimit {
 
 func limitText(value int) string {
 	if value == 0 {
-		return "as each node's flag says"
+		return "set by each node's flag"
 	}
 	return strconv.Itoa(value)
 }

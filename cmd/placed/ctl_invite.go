@@ -36,7 +36,7 @@ type invitePaper struct {
 
 type inviteCreate struct {
 	Count     int           `arg:"" optional:"" help:"Number of unnamed invites. Each guest chooses a name at first use."`
-	NamesFrom string        `env:"-" type:"existingfile" help:"A file of names: one a line, or a CSV file with the heading \"name\". Each gets an invite."`
+	NamesFrom string        `env:"-" type:"existingfile" help:"A file of names: one per line, or a CSV file with the heading \"name\". Each gets an invite."`
 	ValidFor  time.Duration `env:"-" help:"How long the links work, such as 48h (default: no expiry)."`
 	Why       string        `env:"-" help:"Note to store with the invites."`
 	Force     bool          `env:"-" help:"Overwrite existing files. To get all links in one file, use invite list --html."`
@@ -141,7 +141,7 @@ func roomFor(count int, wanted []string, existing []client.Invitation) error {
 	if len(taken) == 0 {
 		return nil
 	}
-	return fmt.Errorf("no invites were made, these names have one, or look like one that has: %s", fewOf(taken))
+	return fmt.Errorf("no invites were made, because these names, or names that look like them, are taken: %s", fewOf(taken))
 }
 
 // fewOf joins the first ten items of a list, and counts the rest.
@@ -183,7 +183,7 @@ func (p *invitePaper) address(s *streams, invites []client.Invitation) {
 		local = local || strings.Contains(invites[i].Link, "://localhost:")
 	}
 	if local {
-		fmt.Fprintln(s.err, "These links work on this machine only: name the address that guests use by --url, or start placed with --public-url.")
+		fmt.Fprintln(s.err, "These links work on this machine only: set --url to the address that guests use, or start placed with --public-url.")
 	}
 }
 
@@ -250,20 +250,20 @@ func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 }
 
 type inviteRevoke struct {
-	Invites []string `arg:"" help:"Ids, users' names or links."`
+	Invites []string `arg:"" help:"Invite IDs, user names or links."`
 	Why     string   `env:"-" help:"Note to store with the invites."`
 }
 
 // Run revokes invites.
 func (c *inviteRevoke) Run(ctx context.Context, root *commands, s *streams) error {
 	if len(c.Invites) > client.InvitesAskedMax {
-		return usageError{fmt.Errorf("%d invites, at most %d at once", len(c.Invites), client.InvitesAskedMax)}
+		return usageError{fmt.Errorf("cannot revoke %d invites at once: the limit is %d", len(c.Invites), client.InvitesAskedMax)}
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
 		return a.RevokeInvites(ctx, c.Invites, c.Why)
 	}, func(w *tabwriter.Writer, revoked []client.Invitation) {
 		if len(revoked) == 0 {
-			fmt.Fprintln(w, "they were taken back before")
+			fmt.Fprintln(w, "These invites were already revoked.")
 			return
 		}
 		printInvites(w, revoked)

@@ -49,9 +49,9 @@ func (c *personalLink) show(ctx context.Context, root *commands, s *streams, ask
 
 type moderatorAdd struct {
 	personalLink
-	Role     string        `env:"-" default:"moderator" enum:"moderator,host" help:"${enum}. Hosts also change settings and name moderators."`
+	Role     string        `env:"-" default:"moderator" enum:"moderator,host" help:"${enum}. Hosts can also change settings and appoint moderators."`
 	Existing bool          `env:"-" xor:"who" help:"Give the role to the player who already has this name."`
-	NewLink  bool          `env:"-" xor:"who" help:"Move the name to a new link. The old link and its sign-ins end."`
+	NewLink  bool          `env:"-" xor:"who" help:"Move the name to a new link. The old link stops working, and its devices are signed out."`
 	ValidFor time.Duration `env:"-" help:"How long the link works, such as 12h (default: no expiry)."`
 	Why      string        `env:"-" help:"Note for the audit log."`
 }

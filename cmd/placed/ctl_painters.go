@@ -11,7 +11,7 @@ import (
 )
 
 type paintersCommand struct {
-	Rect  string `arg:"" help:"X,Y,WIDTH,HEIGHT."`
+	Rect  string `arg:"" help:"X,Y,WIDTH,HEIGHT in tiles."`
 	Since string `env:"-" help:"Start of the search: a duration such as 30m, or a time such as 22:00 (default: all history)."`
 }
 

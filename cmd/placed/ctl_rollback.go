@@ -17,7 +17,7 @@ type rollbackCommand struct {
 	User  []string `env:"-" sep:"none" placeholder:"NAME" help:"Revert this user's placements. Repeat it for up to 50 users."`
 	Rect  string   `env:"-" help:"Revert placements in the area X,Y,WIDTH,HEIGHT. Can be combined with --user."`
 	Since string   `env:"-" help:"Revert placements since this time: 30m (ago), 22:00 or '2026-12-24 20:00'."`
-	Undo  string   `env:"-" placeholder:"JOB" help:"Undo a clear, a roll-back or an undo; see ctl jobs."`
+	Undo  string   `env:"-" placeholder:"JOB" help:"Undo a clear, a rollback or another undo. placed ctl jobs lists their IDs."`
 	PNG   string   `env:"-" type:"path" placeholder:"FILE" default:"rollback.png" help:"File for the preview image of a dry run."`
 	Why   string   `env:"-" help:"Note to store with the job."`
 	Yes   bool     `env:"-" help:"Run the rollback instead of previewing it."`
@@ -47,15 +47,15 @@ func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *streams) e
 		return plan, err
 	}, func(w *tabwriter.Writer, p client.RollbackPlan) {
 		if c.Undo != "" && p.Tiles == 0 {
-			fmt.Fprintln(w, "No tile would change. If another roll-back has taken the same placements back, undo that one too: see placed ctl jobs.")
+			fmt.Fprintln(w, "No tile would change. If another rollback has reverted the same placements, undo that one too: see placed ctl jobs.")
 			return
 		}
-		fmt.Fprintf(w, "%d tiles would change, %d placements be taken back, since %s.\n", p.Tiles, p.Placements, at(p.Job.SinceMs))
+		fmt.Fprintf(w, "%d tiles would change, %d placements would be reverted, since %s.\n", p.Tiles, p.Placements, at(p.Job.SinceMs))
 		if len(p.PNG) > 0 {
 			r := p.Picture
-			fmt.Fprintf(w, "%s shows the result: %dx%d tiles from (%d,%d) on.\n", c.PNG, r.Width, r.Height, r.X, r.Y)
+			fmt.Fprintf(w, "%s shows the result: the %dx%d area at (%d,%d).\n", c.PNG, r.Width, r.Height, r.X, r.Y)
 		}
-		fmt.Fprintln(w, "Nothing was changed: say --yes to do it.")
+		fmt.Fprintln(w, "Nothing was changed: add --yes to run the rollback.")
 	})
 }
 
@@ -69,7 +69,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		return r, nil
 	}
 	if len(c.User) == 0 && c.Rect == "" {
-		return r, errors.New("say whose placements (--user), where (--rect) or both; or a job (--undo)")
+		return r, errors.New("choose what to revert with --user, --rect or both, or undo a job with --undo")
 	}
 	if c.Rect != "" {
 		rect, err := parseRect(c.Rect)
@@ -79,7 +79,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		r.Rect = &rect
 	}
 	if len(c.User) > board.JobUsersMax {
-		return r, fmt.Errorf("--user names %d users: at most %d in one roll-back", len(c.User), board.JobUsersMax)
+		return r, fmt.Errorf("--user names %d users: at most %d in one rollback", len(c.User), board.JobUsersMax)
 	}
 	users := make([]board.UserID, len(c.User))
 	for i, name := range c.User {

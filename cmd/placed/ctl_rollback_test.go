@@ -52,7 +52,7 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 		t.Fatalf("painted %v", got)
 	}
 	both := []string{"rollback", "--user", "eve", "--user", "mallory, esq.", "--since", "1h"}
-	if r := s.ctl(append(both, "--png", filepath.Join(t.TempDir(), "result.png"))...); !strings.HasPrefix(r.stdout, "2 tiles would change, 4 placements be taken back") {
+	if r := s.ctl(append(both, "--png", filepath.Join(t.TempDir(), "result.png"))...); !strings.HasPrefix(r.stdout, "2 tiles would change, 4 placements would be reverted") {
 		t.Errorf("the dry run: %+v", r)
 	}
 	var job board.Job
@@ -109,7 +109,7 @@ func TestClearDryRun(t *testing.T) {
 		decode(t, s.ctl("-o", "json", "clear", "0,0,2,9", "--dry-run"), &plan)
 		return plan.Tiles == 2
 	})
-	if r := s.ctl("clear", "0,0,2,9", "--dry-run"); !strings.HasPrefix(r.stdout, "2 tiles would be set back to colour 0, in the 2x9 tiles from (0,0) on.\n") {
+	if r := s.ctl("clear", "0,0,2,9", "--dry-run"); !strings.HasPrefix(r.stdout, "2 tiles would be set back to colour 0, in the 2x9 area at (0,0).\n") {
 		t.Errorf("the dry run: %+v", r)
 	}
 	if got := s.colours(3); !slices.Equal(got, []board.Colour{2, 3, 3}) {

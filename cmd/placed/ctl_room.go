@@ -9,7 +9,7 @@ import (
 )
 
 type roomCommand struct {
-	New  roomNew  `cmd:"" help:"Make a new code. People who are signed in stay."`
+	New  roomNew  `cmd:"" help:"Make a new code. Players who are signed in stay signed in."`
 	Off  roomOff  `cmd:"" help:"Let everybody in without a code."`
 	Show roomShow `cmd:"" help:"Show the code and its link."`
 }

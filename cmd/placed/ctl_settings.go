@@ -15,7 +15,7 @@ import (
 )
 
 type settingsCommand struct {
-	Get     settingsGet     `cmd:"" help:"Show the newest settings."`
+	Get     settingsGet     `cmd:"" help:"Show the current settings."`
 	Set     settingsSet     `cmd:"" help:"Change the given settings and keep the others."`
 	Plan    settingsPlan    `cmd:"" help:"Schedule changes for later."`
 	History settingsHistory `cmd:"" help:"Show every version: who, when and why."`
@@ -97,20 +97,20 @@ type patchFlags struct {
 	Width        *int           `env:"-" help:"Width in tiles."`
 	Height       *int           `env:"-" help:"Height in tiles."`
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
-	RegionSize   *int           `env:"-" help:"Side of a region in tiles, a multiple of 100."`
+	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
 	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
 	Paused       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
 	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
 	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
 	Protect      []string       `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protected areas; replaces the list. May be repeated."`
 	NoProtect    bool           `env:"-" help:"Remove all protected areas."`
-	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour a line as #FF0000; replaces the palette, which may only grow."`
+	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour per line, such as #FF0000; replaces the palette, which may only grow."`
 
 	AnnouncementUntil when `env:"-" placeholder:"TIME" help:"When the announcement ends."`
 
 	KeepNames    bool           `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
-	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, as 2m."`
+	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, such as 2m."`
 
 	ConnectionsPerAddress *int `env:"-" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`
 	RequestsPerSecond     *int `env:"-" help:"Maximum HTTP request rate per address; 0 uses each node's flag."`
@@ -214,7 +214,7 @@ func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board
 	if next.Width < 1 || next.Height < 1 || 2*next.Width*next.Height >= before.Width*before.Height {
 		return nil
 	}
-	return ask(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d, for everybody; what lies outside comes back when it grows again.",
+	return ask(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
 		before.Width, before.Height, next.Width, next.Height))
 }
 
@@ -265,7 +265,7 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 			if len(areas) == 0 {
 				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas", rect(r))
 			}
-			return nil, fmt.Errorf("the area %s is not protected. These are: %s", rect(r), rects(areas))
+			return nil, fmt.Errorf("the area %s is not protected. The protected areas are: %s", rect(r), rects(areas))
 		}
 		next = slices.DeleteFunc(next, func(other board.Rect) bool { return other == r })
 	}

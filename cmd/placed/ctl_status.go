@@ -21,10 +21,10 @@ func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error 
 			if !st.Readiness.Ready {
 				ready = "not ready: " + strings.Join(st.Readiness.Reasons, "; ")
 			}
-			force := "in force"
+			force := "active"
 			switch {
 			case !st.InForce:
-				force = "not in force in every shard yet"
+				force = "not yet active in every shard"
 			case st.FrozenFully:
 				force = "frozen"
 			}
@@ -62,7 +62,7 @@ func (verifyCommand) Run(ctx context.Context, root *commands, s *streams) error 
 		}
 	})
 	if err == nil && report.Count > 0 {
-		return fmt.Errorf("the stored board has %d inconsistencies: keep a backup and the log, and report it", report.Count)
+		return fmt.Errorf("the stored board has %d inconsistencies: keep a backup and the log, and report this as a bug", report.Count)
 	}
 	return err
 }

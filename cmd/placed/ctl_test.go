@@ -32,7 +32,7 @@ func TestSettingsChanges(t *testing.T) {
 		"connections per address 500": func(s *board.Settings) { s.ConnectionsPerAddress = 500 },
 		"requests per second 50":      func(s *board.Settings) { s.RequestsPerSecond = 50 },
 
-		"sign-ins per hour as each node's flag says": func(s *board.Settings) { s.SignInsPerHour = 0 },
+		"sign-ins per hour set by each node's flag": func(s *board.Settings) { s.SignInsPerHour = 0 },
 
 		"cooldown 1s; frozen": func(s *board.Settings) { s.CooldownMs, s.Frozen = 1000, true },
 	} {

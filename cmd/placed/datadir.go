@@ -66,7 +66,7 @@ func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 		return nil, err
 	}
 	if settled.Replaced != "" {
-		log.Info("the board was replaced: delete the old one when nobody misses it", "old", settled.Replaced, "newer_bans_kept", settled.Bans,
+		log.Info("the board was replaced: delete the old one when you no longer need it", "old", settled.Replaced, "newer_bans_kept", settled.Bans,
 			"newer_invite_changes_kept", settled.Invites)
 	}
 	config := pebble.DefaultConfig(home.Board())

@@ -41,7 +41,7 @@ func (c *serveCommand) checkEdge() error {
 	case c.Store != "pebble":
 		return usageError{errors.New("an edge uses the store of its owner: leave out --store")}
 	case c.Auth != "":
-		return usageError{errors.New("people sign in to an edge as they do to its owner: give --auth to the owner only")}
+		return usageError{errors.New("an edge uses the sign-in mode of its owner: give --auth to the owner only")}
 	case !cluster.IsLoopback(host) && !c.Insecure && (c.GossipKeys == "" || c.ClusterCert == ""):
 		return usageError{fmt.Errorf("--edge-of %s is not on the loopback interface, so the edge needs the cluster's keys: "+
 			"give --gossip-keys, --cluster-cert, --cluster-key and --cluster-ca, or --insecure on a network that only you can use", c.EdgeOf)}

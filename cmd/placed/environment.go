@@ -96,7 +96,7 @@ func warnOfVariables(out io.Writer, command *kong.Node, unknown []string) {
 		case meant != "":
 			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. Did you mean %s?\n", name, meant)
 		case command.Name == "serve":
-			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. placed serve --help names those that do.\n", name)
+			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. placed serve --help lists the valid ones.\n", name)
 		}
 	}
 }

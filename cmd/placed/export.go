@@ -29,7 +29,7 @@ type exportCommand struct {
 	From  string   `placeholder:"TIME" help:"Start time: 22:00, '2026-12-24 20:00', 2h (ago) or Unix time (default: the first placement)."`
 	To    string   `placeholder:"TIME" help:"Export placements before this time (default: up to the last one)."`
 	At    string   `placeholder:"TIME" help:"For png: show the board at this time (default: now)."`
-	Rect  string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Only these tiles."`
+	Rect  string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Export only this area."`
 	Names bool     `help:"Write user names instead of keyed hashes."`
 	Key   string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
 	Films struct { // for the formats gif and frames
@@ -39,7 +39,7 @@ type exportCommand struct {
 	} `embed:"" group:"Films (gif and frames):"`
 
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of a stopped node; with --admin, where its admin token is."`
-	Admin   string `placeholder:"URL" help:"URL of a running node's admin listener, such as http://localhost:8081."`
+	Admin   string `placeholder:"URL" help:"URL of a running node's listener for operators, such as http://localhost:8081."`
 	adminTrust
 	Quiet bool `help:"Do not show progress."`
 }
@@ -98,7 +98,7 @@ const (
 
 func (c *exportCommand) format() (archive.Format, error) {
 	if c.Format == string(formatFrames) && c.Out == "-" {
-		return "", usageError{errors.New("frames need a directory: -o")}
+		return "", usageError{errors.New("--format frames needs a directory: add -o DIRECTORY")}
 	}
 	if c.Format != "auto" {
 		return archive.Format(c.Format), nil
@@ -272,7 +272,7 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
 	})
 	if err == nil {
-		fmt.Fprintf(s.out, "%d pictures in %s; a film: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+		fmt.Fprintf(s.out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
 	}
 	return err
 }

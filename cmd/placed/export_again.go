@@ -86,9 +86,9 @@ func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *e
 			}
 		}
 	}
-	fmt.Fprintf(s.err, "this board again: placed import --width %d --height %d%s %s\n", width, height, palette, shellWord(file))
+	fmt.Fprintf(s.err, "to recreate this board: placed import --width %d --height %d%s %s\n", width, height, palette, shellWord(file))
 	if coloured && c.Out == "-" {
-		fmt.Fprintf(s.err, "its %d colours: an export to a file (-o) writes them beside it\n", len(settings.Palette))
+		fmt.Fprintf(s.err, "to get a PALETTE file with its %d colours, export to a file with -o\n", len(settings.Palette))
 	}
 }
 

@@ -346,7 +346,7 @@ func TestFilmCommand(t *testing.T) {
 			t.Fatalf("%+v", r)
 		}
 		r := callLine(t.Context(), "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "3")
-		_, line, _ := strings.Cut(r.stdout, "a film: ")
+		_, line, _ := strings.Cut(r.stdout, "to make a video: ")
 		if out, err := exec.Command("sh", "-c", strings.TrimSpace(line)+" -v error -y").CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v, %s", line, err, out)
 		}

@@ -112,7 +112,7 @@ func (c *importCommand) explain(ctx context.Context, err error) error {
 	case errors.Is(err, archive.ErrBoardExists):
 		return fmt.Errorf("%w: give an empty --data-dir (%s has a board)", err, c.DataDir)
 	case errors.Is(err, archive.ErrBadRows):
-		return fmt.Errorf("%w: nothing is imported; is it the right --origin, --width, --height and --palette? --bad-rows-max allows more", err)
+		return fmt.Errorf("%w: nothing was imported. Check --origin, --width, --height and --palette, or raise --bad-rows-max", err)
 	}
 	return err
 }
@@ -206,7 +206,7 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 			}
 		}
 		if len(paths) == before {
-			return nil, usageError{fmt.Errorf("no *.csv in %s, also none as .csv.gz, .csv.zst, .csv.bz2 or .csv.zip: it has %s", name, cmp.Or(fewOf(others), "no files"))}
+			return nil, usageError{fmt.Errorf("no *.csv, *.csv.gz, *.csv.zst, *.csv.bz2 or *.csv.zip in %s: it has %s", name, cmp.Or(fewOf(others), "no files"))}
 		}
 		if len(others) > 0 {
 			fmt.Fprintf(out, "not imported from %s: %s. Histories end in .csv, or in .csv.gz, .csv.zst, .csv.bz2 or .csv.zip\n", name, fewOf(others))
@@ -227,7 +227,7 @@ func badRows(bar *progressBar, out, file io.Writer) func(*archive.RowError) {
 			fmt.Fprintln(out, "left out:", e)
 		case n == badRowsShown+1:
 			bar.clear()
-			fmt.Fprintln(out, "more rows are left out and counted; --bad-rows-file names all of them")
+			fmt.Fprintln(out, "more rows are left out; use --bad-rows-file to list them all")
 		}
 	}
 }
@@ -252,7 +252,7 @@ func (c *importCommand) discard(ctx context.Context, s *streams) error {
 		return err
 	}
 	if n := len(settings); n > 0 && settings[n-1].State != board.StateLoading {
-		return fmt.Errorf("%s holds a board that is open: nothing is removed", dir)
+		return fmt.Errorf("%s holds a complete board, so nothing is removed", dir)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("remove the unfinished board: %w", err)

@@ -33,8 +33,8 @@ func TestLimitsAreSettings(t *testing.T) {
 	}
 	set("--sign-ins-per-hour", "0")
 	for command, words := range map[string][]string{
-		"get":     {"connections per address", "300", "5000", "as each node's flag says"},
-		"history": {"requests per second 5000", "sign-ins per hour as each node's flag says"},
+		"get":     {"connections per address", "300", "5000", "set by each node's flag"},
+		"history": {"requests per second 5000", "sign-ins per hour set by each node's flag"},
 	} {
 		r := s.ctl("settings", command)
 		for _, w := range words {

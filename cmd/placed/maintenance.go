@@ -46,7 +46,7 @@ func (k *maintenance) Reset(ctx context.Context, by, why string) error {
 		return errAskOwner
 	}
 	if _, ok := k.store.(*replaceableStore); !ok {
-		return fmt.Errorf("%w: a board kept in %s is not reset: start placed on another keyspace", board.ErrRefused, k.store.Capabilities().Name)
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, k.store.Capabilities().Name)
 	}
 	audit := backup.Audit{By: by, Why: "reset"}
 	if why != "" {
@@ -55,7 +55,7 @@ func (k *maintenance) Reset(ctx context.Context, by, why string) error {
 	if err := (backup.DataDir{Dir: k.dir}).Reset(ctx, k.system.Settings(), audit, k.log); err != nil {
 		return refusedBy(err)
 	}
-	k.log.Info("the board is reset: the node starts anew", "by", by, "why", why)
+	k.log.Info("the board was reset: the node restarts", "by", by, "why", why)
 	k.startAnew()
 	return nil
 }

@@ -211,7 +211,7 @@ func listed(lines []string, from int) ([]guest, error) {
 	guests = guests[:0]
 	for _, r := range rows {
 		if len(r.cells) > 1 && len(rows) > 1 {
-			return nil, fmt.Errorf("line %d has %d columns, and nothing says which has the names: write the heading \"name\" above that column, or one name a line", r.line, len(r.cells))
+			return nil, fmt.Errorf("line %d has %d columns, and it is unclear which one has the names: write the heading \"name\" above that column, or write one name per line", r.line, len(r.cells))
 		}
 		for _, cell := range r.cells {
 			guests = append(guests, guest{cell, r.line})

@@ -33,7 +33,7 @@ func plainText(err error) string {
 	text := err.Error()
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		if problem.Newest != nil {
-			return fmt.Sprintf("nothing has changed: the settings are at version %d by now. Look at them (placed ctl settings get), then try again", problem.Newest.Version)
+			return fmt.Sprintf("nothing has changed: the settings are now at version %d. Check them (placed ctl settings get), then try again", problem.Newest.Version)
 		}
 		text = strings.Replace(requestPrefix.ReplaceAllString(text, ""), problem.Error(), problemText(problem), 1)
 	}
@@ -51,15 +51,15 @@ func plainText(err error) string {
 func problemText(p *client.Problem) string {
 	switch {
 	case p.Code == "admin_token" && os.Getenv("PLACED_ADMIN_TOKEN") != "":
-		return "the node does not take the admin token in PLACED_ADMIN_TOKEN: it has another one"
+		return "the node rejects the admin token in PLACED_ADMIN_TOKEN: correct the variable, or unset it to use the token in --data-dir"
 	case p.Code == "admin_token":
-		return "the node does not take the admin token: --data-dir has to name its data directory"
+		return "the node rejects the admin token: set --data-dir to that node's data directory"
 	case p.Code == "not_found" && p.Detail == "":
-		return "that address is not for operators: --admin names the one that placed prints as \"operators\" when it starts"
+		return "that address is not for operators: set --admin to the one that placed prints as \"operators\" when it starts"
 	case strings.Contains(p.Detail, "HTTP request to an HTTPS server"):
 		return "the node speaks TLS: write https:// instead of http://"
 	case p.Code == "":
-		return fmt.Sprintf("the answer is \"%d %s\", which does not come from placed. --admin names the node", p.Status, p.Title)
+		return fmt.Sprintf("the answer is \"%d %s\", which does not come from placed. Check the address in --admin", p.Status, p.Title)
 	}
 	text := p.Text()
 	if wait := p.RetryAfter(); wait > 0 {
@@ -78,9 +78,9 @@ func requestText(e *url.Error) string {
 	certificate, _ := errors.AsType[*tls.CertificateVerificationError](e)
 	switch {
 	case errors.Is(e, syscall.ECONNREFUSED):
-		return fmt.Sprintf("nobody listens at %s. Is placed running? --admin names another address for operators", node)
+		return fmt.Sprintf("nobody listens at %s. Is placed running? If it uses another address, set --admin", node)
 	case errors.Is(e, context.DeadlineExceeded) || e.Timeout():
-		return fmt.Sprintf("%s has not answered in time. For placed ctl, --timeout allows more", node)
+		return fmt.Sprintf("%s did not answer in time. To let placed ctl wait longer, raise --timeout", node)
 	case errors.Is(e, context.Canceled):
 		return "interrupted"
 	case name != nil && name.IsNotFound:
@@ -90,7 +90,7 @@ func requestText(e *url.Error) string {
 	case certificate != nil:
 		return fmt.Sprintf("the certificate of %s is not trusted (%v). If it is your node's, name it with --admin-ca FILE", node, certificate.Err)
 	}
-	return fmt.Sprintf("%s does not answer as it should: %v", node, e.Err)
+	return fmt.Sprintf("the request to %s failed: %v", node, e.Err)
 }
 
 // fileText explains why a file cannot be used.

@@ -49,10 +49,10 @@ type serveCommand struct {
 	clusterFlags   `embed:"" group:"Edges, and several nodes on Cassandra:"`
 	publicFlags    `embed:"" group:"Signing in, TLS and proxies:"`
 
-	Width      int           `default:"1000" group:"A board that does not exist yet:" help:"Width in tiles, 1 to 10000."`
-	Height     int           `default:"1000" group:"A board that does not exist yet:" help:"Height in tiles, 1 to 10000."`
-	Cooldown   time.Duration `default:"5m" group:"A board that does not exist yet:" help:"Wait between a user's placements, 0 to 24h."`
-	RegionSize int           `default:"100" group:"A board that does not exist yet:" help:"Side of a region in tiles, a multiple of 100."`
+	Width      int           `default:"1000" group:"For a new board only:" help:"Width in tiles, 1 to 10000."`
+	Height     int           `default:"1000" group:"For a new board only:" help:"Height in tiles, 1 to 10000."`
+	Cooldown   time.Duration `default:"5m" group:"For a new board only:" help:"Wait between a user's placements, 0 to 24h."`
+	RegionSize int           `default:"100" group:"For a new board only:" help:"Side length of a region in tiles, a multiple of 100."`
 
 	Unlimited             []addresses `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
 	ConnectionsPerAddress int         `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
@@ -63,7 +63,7 @@ type serveCommand struct {
 
 	AllowedOrigins []string `help:"Other origins that may open sessions, such as https://example.org."`
 	BasePath       string   `help:"Prefix of all public paths, such as /board. A proxy must not strip it."`
-	EmbedOrigins   []string `help:"Origins whose pages may show the board in a frame, as https://example.org."`
+	EmbedOrigins   []string `help:"Origins whose pages may show the board in a frame, such as https://example.org."`
 	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy."`
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
 	LogLevel       string   `default:"info" enum:"debug,info,warn,error" help:"Log level: ${enum}."`

@@ -186,7 +186,7 @@ func TestServeToOthers(t *testing.T) {
 			t.Errorf("%s was printed and answers %d", url, code)
 		}
 	}
-	if !strings.Contains(s.stdout.String(), "lost at the end") {
+	if !strings.Contains(s.stdout.String(), "lost on exit") {
 		t.Errorf("a board in memory does not say so: %s", s.stdout.String())
 	}
 }

@@ -173,7 +173,7 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 			continue // the newest settings decide
 		}
 		if err != nil {
-			return fmt.Errorf("change how people sign in to %s: %w", mode, err)
+			return fmt.Errorf("change the sign-in mode to %s: %w", mode, err)
 		}
 	}
 	f.Auth = "" // the flag counts once: if the node restarts by itself, the settings decide
@@ -206,11 +206,11 @@ func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config tra
 			continue
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
-			k.log.Error("people sign in to this board in another way now, and this node lacks the flags for it: start it again with them", "auth", mode, "err", err)
+			k.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
 			served = mode // log only once
 			continue
 		}
-		k.log.Info("people sign in to this board in another way now: the node restarts", "auth", mode)
+		k.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
 		k.startAnew()
 		return
 	}

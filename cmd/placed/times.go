@@ -156,18 +156,18 @@ func parseWhen(text string, now time.Time) (when, error) {
 	}
 	switch {
 	case slashedDate.MatchString(lower):
-		return when{}, fmt.Errorf("%q may begin with the day or with the month: write it like 2026-12-24", text)
+		return when{}, fmt.Errorf("%q could be day/month or month/day: write it like 2026-12-24", text)
 	case onlyDigits.MatchString(number) && number != "0" && len(number) < 4:
 		return when{}, fmt.Errorf("%q has no unit: write %sm for minutes, or %s:00 for a time of day", text, number, number)
 	}
-	return when{}, fmt.Errorf("%q is no time: write it like %s", text, timeExample)
+	return when{}, fmt.Errorf("%q is not a time: write it like %s", text, timeExample)
 }
 
 // unixWhen parses a Unix time. The length gives the unit: 9 to 11 digits for seconds, 12 to 14 for milliseconds, and so on.
 func unixWhen(digits string) (when, error) {
 	n, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil {
-		return when{}, fmt.Errorf("%q is no Unix time", digits)
+		return when{}, fmt.Errorf("%q is not a Unix time", digits)
 	}
 	switch len(digits) {
 	case 9, 10, 11:
@@ -277,7 +277,7 @@ func (w *when) Validate() error {
 // sinceTime parses --since, which must be in the past.
 func sinceTime(text string, now time.Time) (time.Time, error) {
 	if text == "" {
-		return now, errors.New("say since when: --since 30m, --since 22:00 or --since \"2026-12-24 20:00\"")
+		return now, errors.New("add a start time: --since 30m, --since 22:00 or --since \"2026-12-24 20:00\"")
 	}
 	w, err := parseWhen(text, now)
 	if err != nil {

@@ -39,10 +39,10 @@ func explainUsage(err error) string {
 	}
 	if match := unknownWord.FindStringSubmatch(text); match != nil {
 		if quoted := quotedWords(parse.Context, match[1]); quoted != "" {
-			return fmt.Sprintf("%q is a word too many. Names and texts with spaces need quotes: %s %s", match[1], typed.line(), quoted) + help
+			return fmt.Sprintf("%q is one argument too many. Names and texts with spaces need quotes: %s %s", match[1], typed.line(), quoted) + help
 		}
 		if len(typed.Children) == 0 {
-			return fmt.Sprintf("%q is a word too many%s", match[1], command.suggestFlag(match[1])) + help
+			return fmt.Sprintf("%q is one argument too many%s", match[1], command.suggestFlag(match[1])) + help
 		}
 		return fmt.Sprintf("there is no command %q%s (see %s --help)", match[1], typed.suggestCommand(match[1]), typed.line())
 	}
@@ -57,7 +57,7 @@ func explainUsage(err error) string {
 	}
 	if match := othersFlag.FindStringSubmatch(text); match != nil {
 		flag, defaultCommand, word := match[1], match[2], match[3]
-		return fmt.Sprintf("%s is no flag of %s %s. If %q is a name, write: %s %s %s",
+		return fmt.Sprintf("%s is not a flag of %s %s. If %q is a name, write: %s %s %s",
 			flag, command.line(), word, word, command.line(), defaultCommand, word) + help
 	}
 	return text + help
@@ -177,7 +177,7 @@ func (c commandNode) missing() string {
 	for _, child := range c.Children {
 		names = append(names, child.Name)
 	}
-	return fmt.Sprintf("%s what? Add one of: %s", c.line(), strings.Join(names, ", "))
+	return fmt.Sprintf("%s needs a subcommand. Add one of: %s", c.line(), strings.Join(names, ", "))
 }
 
 // quotedWords returns the last parsed value and the words after it, in quotes. It returns "" if that value cannot contain spaces.
