@@ -14,7 +14,7 @@ func TestCtlOverTLS(t *testing.T) {
 	ca := testcert.NewAuthority(t, t.TempDir())
 	cert, key := ca.Sign("node", "localhost") // the certificate does not name 127.0.0.1
 	other := testcert.Written(t, t.TempDir())
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--tls-cert", cert, "--tls-key", key)
+	s := serve(t, "--store", "mem", "--tls-cert", cert, "--tls-key", key)
 	if r := s.ctl("status"); r.code != 0 {
 		t.Errorf("plain HTTP on the operators' listener worked before there was a certificate, now: %+v", r)
 	}
@@ -45,14 +45,14 @@ func TestCtlOverTLS(t *testing.T) {
 	if _, err := os.Stat(archive); err != nil {
 		t.Error(err)
 	}
-	plain := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
+	plain := serve(t, "--store", "mem")
 	plain.admin = "https" + strings.TrimPrefix(plain.admin, "http")
 	failsWith(t, plain.ctl("status"), "write http://")
 }
 
 // TestOpenOperatorsAreTold: a node warns once at startup if other machines can reach its admin listener without TLS.
 func TestOpenOperatorsAreTold(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
+	s := startPlaced(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
 	if n := strings.Count(s.stderr.String(), "without TLS"); n != 1 {
 		t.Errorf("%d warnings: %s", n, s.stderr.String())
 	}

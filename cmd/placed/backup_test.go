@@ -14,7 +14,7 @@ import (
 // TestBackupAndRestore backs up a running and a stopped node, then restores into an empty directory and over a board.
 // Harmful restores are refused.
 func TestBackupAndRestore(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "300")
+	s := serve(t, "--width", "200", "--height", "300")
 	dir := t.TempDir()
 	running, stopped := filepath.Join(dir, "running.tar"), filepath.Join(dir, "stopped.tar")
 	works := func(r result, words ...string) {
@@ -22,11 +22,7 @@ func TestBackupAndRestore(t *testing.T) {
 		if r.code != 0 || r.stderr != "" {
 			t.Fatalf("%+v", r)
 		}
-		for _, word := range words {
-			if !strings.Contains(r.stdout, word) {
-				t.Errorf("%q does not speak of %q", r.stdout, word)
-			}
-		}
+		wantContains(t, r.stdout, words...)
 	}
 	call := func(args ...string) result { return callLine(t.Context(), args...) }
 	works(call("backup", running, "--admin", s.admin, "--data-dir", s.dir), running)
@@ -45,42 +41,31 @@ func TestBackupAndRestore(t *testing.T) {
 	if r := call("restore", running, "--data-dir", fresh); r.code != 2 && !strings.Contains(r.stderr, "not confirmed") {
 		t.Errorf("a restore that nobody confirmed: %+v", r)
 	}
-	damaged := filepath.Join(dir, "damaged.tar")
-	b, err := os.ReadFile(running)
-	if err == nil {
-		err = os.WriteFile(damaged, b[:len(b)/2], 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	whole := readText(t, running)
+	damaged := tempFile(t, "damaged.tar", whole[:len(whole)/2])
 	failsWith(t, call("restore", damaged, "--data-dir", fresh, "--yes"), "damaged")
 
 	t.Setenv("PLACED_DATA_DIR", fresh)
-	again := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0")
+	again := serve(t)
 	var history []board.SettingsRecord
 	decode(t, again.ctl("-o", "json", "settings", "history"), &history)
 	if len(history) != 2 || history[1].Why != "restored: moved" || history[1].By != "zoe" || history[1].Height != 300 {
 		t.Errorf("the history is %+v", history)
 	}
-	var report board.VerifyReport
-	if decode(t, again.ctl("-o", "json", "verify"), &report); report.Count != 0 {
-		t.Errorf("verify finds %+v", report)
-	}
+	again.verify()
 }
 
 // TestBoardResetInMemory: a board in memory cannot be backed up, so it cannot be reset.
 func TestBoardResetInMemory(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200", "--store", "mem")
+	s := serve(t, "--width", "200", "--height", "200", "--store", "mem")
 	failsWith(t, s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar")), "mem", "not reset")
 }
 
 // TestBoardResetKeepsBans resets a running board: bans, pardons and settings stay as they are.
 func TestBoardResetKeepsBans(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200")
+	s := serve(t, "--width", "200", "--height", "200")
 	for _, args := range [][]string{{"ban", "eve", "--why", "spam", "--unseen"}, {"ban", "ann", "--unseen"}, {"unban", "ann"}, {"settings", "set", "--cooldown", "7s", "--frozen"}} {
-		if r := s.ctl(args...); r.code != 0 {
-			t.Fatalf("%v: %+v", args, r)
-		}
+		s.mustCtl(args...)
 	}
 	r := s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar"))
 	if r.code != 0 || !strings.Contains(r.stdout, "replaced") {
@@ -92,8 +77,7 @@ func TestBoardResetKeepsBans(t *testing.T) {
 	if len(bans) != 2 || bans[0].User != "ann" || bans[0].UntilMs != 0 || bans[1].User != "eve" || bans[1].Why != "spam" || bans[1].UntilMs != board.BannedForever {
 		t.Errorf("banned are %+v", bans)
 	}
-	var record board.SettingsRecord
-	decode(t, s.ctl("-o", "json", "settings", "get"), &record)
+	record := s.settings("get")
 	if record.Version != 1 || record.CooldownMs != 7000 || !record.Frozen || record.Width != 200 || record.Why != "reset" {
 		t.Errorf("the settings are %+v", record)
 	}
@@ -104,25 +88,14 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	dir := t.TempDir()
 	home, archive := filepath.Join(dir, "data"), filepath.Join(dir, "x.tar")
 	s := invited(t, home)
-	does := func(args ...string) {
-		t.Helper()
-		if r := s.ctl(args...); r.code != 0 {
-			t.Fatalf("%v: %+v", args, r)
-		}
-	}
-	names := filepath.Join(dir, "names")
-	if err := os.WriteFile(names, []byte("Ann\nBob\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	does("invite", "create", "--names-from", names)
-	does("ban", "ann", "--unseen", "--why", "mistake")
-	if r := callLine(t.Context(), "backup", archive, "--admin", s.admin, "--data-dir", s.dir); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
-	does("unban", "ann")
-	does("ban", "eve", "--unseen", "--why", "spam")
-	does("invite", "revoke", "Bob")
-	does("invite", "create", "1", "--why", "late")
+	names := writeText(t, filepath.Join(dir, "names"), "Ann\nBob\n")
+	s.mustCtl("invite", "create", "--names-from", names)
+	s.mustCtl("ban", "ann", "--unseen", "--why", "mistake")
+	mustRun(t, "backup", archive, "--admin", s.admin, "--data-dir", s.dir)
+	s.mustCtl("unban", "ann")
+	s.mustCtl("ban", "eve", "--unseen", "--why", "spam")
+	s.mustCtl("invite", "revoke", "Bob")
+	s.mustCtl("invite", "create", "1", "--why", "late")
 	s.stop()
 	r := callLine(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
 	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, 2 changes of invites") {
@@ -142,8 +115,5 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	if s.ask(&invites, "invite", "list"); len(invites) != 3 || invites[1].State != "revoked" || invites[2].Why != "late" {
 		t.Errorf("the invites are %+v", invites)
 	}
-	var report board.VerifyReport
-	if decode(t, s.ctl("-o", "json", "verify"), &report); report.Count != 0 {
-		t.Errorf("verify finds %+v", report)
-	}
+	s.verify()
 }

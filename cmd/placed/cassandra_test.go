@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -14,16 +13,10 @@ import (
 
 // TestCassandraPassword: the password comes from a file or the environment, and never appears in messages.
 func TestCassandraPassword(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(path, []byte("from the file\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	windows := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(windows, []byte("\xff\xfep\x00w\x00\r\x00\n\x00"), 0o600); err != nil { // as PowerShell writes it
-		t.Fatal(err)
-	}
+	path := tempFile(t, "password", "from the file\n")
+	windows := tempFile(t, "password", "\xff\xfep\x00w\x00\r\x00\n\x00") // as PowerShell writes it
 	f := cassandraFlags{CassandraHosts: []string{"db"}, CassandraKeyspace: "placed", CassandraConsistency: "LOCAL_QUORUM", CassandraSerialConsistency: "LOCAL_SERIAL"}
-	f.CassandraTimeout = 3e9
+	f.CassandraTimeout = 3 * time.Second
 	t.Setenv(cassandraPassword, "from the environment")
 	for _, c := range []struct{ user, file, want string }{
 		{"", "", ""},
@@ -50,7 +43,7 @@ func TestCassandraPassword(t *testing.T) {
 // TestCassandraTLSIsTurnedOn: setting a CA is enough to enable TLS.
 func TestCassandraTLSIsTurnedOn(t *testing.T) {
 	f := cassandraFlags{CassandraHosts: []string{"db"}, CassandraKeyspace: "placed", CassandraConsistency: "LOCAL_QUORUM", CassandraSerialConsistency: "LOCAL_SERIAL"}
-	f.CassandraTimeout, f.CassandraCA = 3e9, "ca.pem"
+	f.CassandraTimeout, f.CassandraCA = 3*time.Second, "ca.pem"
 	if got, err := f.config(nil, nil); err != nil || !got.TLS || got.TLSCAFile != "ca.pem" {
 		t.Errorf("%+v, %v", got, err)
 	}

@@ -20,11 +20,7 @@ import (
 func TestGossipKeysAtHangup(t *testing.T) {
 	dir, core := t.TempDir(), mem.NewCore()
 	write := func(file string, keys ...string) string {
-		path := filepath.Join(dir, file)
-		if err := os.WriteFile(path, []byte(strings.Join(keys, "\n")+"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
+		return writeText(t, filepath.Join(dir, file), strings.Join(keys, "\n")+"\n")
 	}
 	var logs []*lockedBuffer
 	join := func(keys string, others ...*node) *node {

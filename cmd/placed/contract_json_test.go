@@ -13,7 +13,7 @@ import (
 
 // TestReleasedJSON: scripts that read what placed ctl prints with -o json still find their fields. It runs every command on one board.
 func TestReleasedJSON(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
+	s := serve(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
 	r := &recorder{s: s}
 	link := r.run("invite create", "2", "--valid-for", "24h", "--why", "guests").([]any)[0].(map[string]any)["link"].(string)
 	guest := &client.API{URL: s.board}

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -98,14 +97,11 @@ func secretVariables(t *testing.T) []string {
 	}
 	var names []string
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.HasSuffix(file, "_test.go") || strings.Contains(string(text), "//go:build ") {
+		text := readText(t, file)
+		if strings.HasSuffix(file, "_test.go") || strings.Contains(text, "//go:build ") {
 			continue
 		}
-		for _, match := range regexp.MustCompile(`"(PLACED_[A-Z_]+)"`).FindAllStringSubmatch(string(text), -1) {
+		for _, match := range regexp.MustCompile(`"(PLACED_[A-Z_]+)"`).FindAllStringSubmatch(text, -1) {
 			names = append(names, match[1])
 		}
 	}
@@ -114,17 +110,12 @@ func secretVariables(t *testing.T) []string {
 
 // TestReleasedMetrics: dashboards and alerts still find their metrics, with the same labels.
 func TestReleasedMetrics(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--public-metrics")
-	player := &client.API{URL: s.board}
-	if _, err := player.Login(t.Context(), "ann"); err != nil {
-		t.Fatal(err)
-	}
+	s := serve(t, "--public-metrics")
+	player := s.login("ann")
 	if _, err := player.PostPlacement(t.Context(), "one", client.PostRequest{X: 1, Y: 1, Colour: 3}); err != nil {
 		t.Fatal(err)
 	}
-	if r := s.ctl("settings", "set", "--cooldown", "1s"); r.code != 0 {
-		t.Fatal(r.stderr)
-	}
+	s.mustCtl("settings", "set", "--cooldown", "1s")
 	await(t, "all three kinds of commits to be counted", func() bool {
 		text := s.metrics()
 		return strings.Contains(text, `op="commit_shard"`) && strings.Contains(text, `op="commit_block"`) && strings.Contains(text, `op="commit_settings"`)
@@ -200,11 +191,8 @@ func metricLines(text string) []string {
 
 // TestReleasedRoutes: programs that speak HTTP with a node still reach it.
 func TestReleasedRoutes(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--public-metrics")
-	text, err := os.ReadFile(released + "routes.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := serve(t, "--public-metrics")
+	text := readText(t, released+"routes.txt")
 	document, err := apidoc.Load("../../docs/openapi.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -213,7 +201,7 @@ func TestReleasedRoutes(t *testing.T) {
 	for _, match := range regexp.MustCompile(`route="\w+ (/[^"]*)"`).FindAllStringSubmatch(s.metrics(), -1) {
 		paths = append(paths, strings.TrimSuffix(match[1], "{$}"))
 	}
-	for _, line := range contract.Lines(string(text)) {
+	for _, line := range contract.Lines(text) {
 		paths = append(paths, line[strings.Index(line, "/"):])
 	}
 	slices.Sort(paths)

@@ -11,7 +11,7 @@ import (
 
 // TestNamesInPaths signs in, bans, pardons and asks for the history of players whose names mean something in a URL.
 func TestNamesInPaths(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
+	s := serve(t, "--store", "mem")
 	for _, name := range []string{
 		".", "..", "...", "/", "//", "/..", "../..", "a/b", "%", "%2e", "%2E%2E", "%2F", "?", "who?why=x", "#", "a b", "+", "a+b", ";", `\`, "..;", "&by=eve", ":", "list",
 	} {
@@ -40,16 +40,11 @@ func TestNamesInPaths(t *testing.T) {
 
 // TestBanReason: the user reads the reason, and never the moderators' note; a later ban without one has none.
 func TestBanReason(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
-	api := client.API{URL: s.board}
-	if _, err := api.Login(t.Context(), "ann"); err != nil {
-		t.Fatal(err)
-	}
+	s := serve(t, "--store", "mem")
+	api := s.login("ann")
 	ban := func(args ...string) {
 		t.Helper()
-		if r := s.ctl(append([]string{"ban", "ann", "--unseen", "--why", "third time"}, args...)...); r.code != 0 {
-			t.Fatalf("%+v", r)
-		}
+		s.mustCtl(append([]string{"ban", "ann", "--unseen", "--why", "third time"}, args...)...)
 	}
 	ban("--reason", "No advertising, please.")
 	if me, err := api.Me(t.Context()); err != nil || me.BannedUntilMs != board.BannedForever || me.Reason != "No advertising, please." {

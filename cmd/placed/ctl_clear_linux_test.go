@@ -43,7 +43,7 @@ func atTerminal(t *testing.T, typed string, do func()) {
 
 // TestClearAsks: on a terminal, clear needs confirmation or --yes. In a script it needs neither.
 func TestClearAsks(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	painted := func() {
 		t.Helper()
 		s.paint("ann", 0, 2)

@@ -9,16 +9,14 @@ import (
 
 // TestGuestsHearOfTheClosing: a planned closing reaches open sessions, new ones and the configuration, and is gone with the plan.
 func TestGuestsHearOfTheClosing(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	before, err := client.Dial(t.Context(), s.board, client.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer before.Close()
 	begun := time.Now()
-	if r := s.ctl("settings", "set", "--frozen-from", "+2h"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s.mustCtl("settings", "set", "--frozen-from", "+2h")
 	await(t, "an open session to hear of the closing", func() bool { return before.Settings().ClosesMs != 0 })
 	closesMs := before.Settings().ClosesMs
 	if at := time.UnixMilli(closesMs); at.Before(begun.Add(2*time.Hour-time.Second)) || at.After(time.Now().Add(2*time.Hour)) {
@@ -36,8 +34,6 @@ func TestGuestsHearOfTheClosing(t *testing.T) {
 	if err != nil || config.Settings.ClosesMs != closesMs || config.Settings.Plan != nil {
 		t.Errorf("the configuration says %d, %v; want %d and no plan", config.Settings.ClosesMs, err, closesMs)
 	}
-	if r := s.ctl("settings", "plan", "remove", "2"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s.mustCtl("settings", "plan", "remove", "2")
 	await(t, "sessions to hear that it stays open", func() bool { return before.Settings().ClosesMs == 0 && later.Settings().ClosesMs == 0 })
 }

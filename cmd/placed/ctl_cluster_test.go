@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -37,11 +36,8 @@ func TestRegionMap(t *testing.T) {
 
 // TestRegionCommands shows the regions of a board, the busiest first, and changes their size.
 func TestRegionCommands(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "300", "--height", "200", "--cooldown", "0s")
-	api := &client.API{URL: s.board}
-	if _, err := api.Login(t.Context(), "ann"); err != nil {
-		t.Fatal(err)
-	}
+	s := serve(t, "--store", "mem", "--width", "300", "--height", "200", "--cooldown", "0s")
+	api := s.login("ann")
 	for i, at := range []board.Point{{X: 10, Y: 10}, {X: 250, Y: 150}, {X: 251, Y: 150}, {X: 252, Y: 150}, {X: 150, Y: 50}, {X: 151, Y: 50}} {
 		if _, err := api.PostPlacement(t.Context(), fmt.Sprint(i), client.PostRequest{X: at.X, Y: at.Y, Colour: 3}); err != nil {
 			t.Fatal(err)
@@ -66,7 +62,7 @@ func TestRegionCommands(t *testing.T) {
 		t.Errorf("the busiest are %+v", top)
 	}
 	lines := strings.Split(works("region", "top", "-n", "1"), "\n")
-	if len(lines) != 3 || !slices.Equal(strings.Fields(lines[1])[:1], []string{"2,1"}) {
+	if len(lines) != 3 || strings.Fields(lines[1])[0] != "2,1" {
 		t.Errorf("region top: %q", lines)
 	}
 	for size, want := range map[string]int{"100": 6, "200": 2} {
@@ -85,8 +81,6 @@ func TestRegionCommands(t *testing.T) {
 		}
 	}
 	for want, args := range map[string][]string{"--count 0": {"top", "-n", "0"}, "region size 150": {"size", "150", "--why", "a test"}, "--why": {"size", "200"}} {
-		if r := s.ctl(append([]string{"region"}, args...)...); r.code != 2 || !oneLineOnly(r.stderr) || !strings.Contains(r.stderr, want) {
-			t.Errorf("%v: code %d, %q", args, r.code, r.stderr)
-		}
+		wantExit(t, s.ctl(append([]string{"region"}, args...)...), 2, want)
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/placed-board/placed/board"
 )
 
 // commandLine finds the command that an answer tells people to run.
@@ -15,20 +13,14 @@ var commandLine = regexp.MustCompile(`(?m)placed (ctl .*)$`)
 
 // TestFreezingNamesThePlannedOpening: an emergency freeze names the opening that would end it, and the command that it prints cancels that.
 func TestFreezingNamesThePlannedOpening(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
-	settings := func(args ...string) board.SettingsRecord {
-		t.Helper()
-		var r board.SettingsRecord
-		decode(t, s.ctl(append([]string{"-o", "json", "--by", "ann", "settings"}, args...)...), &r)
-		return r
-	}
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	for name, plan := range map[string][]string{
 		"an evening with a pause":                   {"set", "--frozen-from", "+1h", "--frozen-until", "+2h", "--why", "supper"},
 		"an opening that also changes the cooldown": {"plan", "add", "--at", "+2h", "--no-frozen", "--cooldown", "9s", "--why", "supper"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			settings("set", "--no-frozen")
-			planned := settings(plan...).Plan
+			s.settings("set", "--no-frozen")
+			planned := s.settings(append(plan, "--by", "ann")...).Plan
 			opensMs := planned[len(planned)-1].AtMs
 			r := s.ctl("settings", "set", "--frozen", "--why", "vandals")
 			if r.code != 0 || !strings.Contains(r.stdout, "opens by itself at "+at(opensMs)) || !strings.Contains(r.stdout, "ann: supper") {
@@ -41,17 +33,17 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 			if r := callLine(t.Context(), strings.Fields(cancel[1])...); r.code != 0 || !strings.Contains(r.stdout, "frozen until you open it") {
 				t.Errorf("%s: %+v", cancel[1], r)
 			}
-			now := settings("get")
+			now := s.settings("get")
 			if next, ok := now.NextTurn(); !now.Frozen || ok {
 				t.Errorf("the board still opens: %+v", next)
 			}
 			for i := range now.Plan { // other planned changes stay
-				settings("plan", "remove", now.Plan[i].ID)
+				s.settings("plan", "remove", now.Plan[i].ID)
 			}
 			if name != "an evening with a pause" && (len(now.Plan) != 1 || *now.Plan[0].Patch.CooldownMs != 9000) {
 				t.Errorf("left of the plan is %+v", now.Plan)
 			}
-			if r := s.ctl("settings", "set", "--cancel-opening"); r.code != 0 || settings("get").Version != settings("set", "--cancel-opening").Version {
+			if r := s.ctl("settings", "set", "--cancel-opening"); r.code != 0 || s.settings("get").Version != s.settings("set", "--cancel-opening").Version {
 				t.Errorf("without an opening: %+v", r)
 			}
 		})
@@ -63,10 +55,9 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 
 // TestProtectOneArea adds and removes areas, also by many operators at once.
 func TestProtectOneArea(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	areas := func() string {
-		var r board.SettingsRecord
-		decode(t, s.ctl("-o", "json", "settings", "get"), &r)
+		r := s.settings("get")
 		return rects(r.Protected)
 	}
 	for _, step := range []struct{ args, areas string }{
@@ -102,10 +93,9 @@ func TestProtectOneArea(t *testing.T) {
 }
 
 func TestOperatorsPauseOrClose(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	for _, flag := range []string{"--paused", "--frozen", "--paused", "--no-frozen"} {
-		var r board.SettingsRecord
-		decode(t, s.ctl("-o", "json", "settings", "set", flag), &r)
+		r := s.settings("set", flag)
 		if r.Frozen != (flag != "--no-frozen") || r.Paused != (flag == "--paused") {
 			t.Errorf("after %s: frozen %v, paused %v", flag, r.Frozen, r.Paused)
 		}

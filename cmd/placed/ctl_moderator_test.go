@@ -15,7 +15,7 @@ import (
 func serveOpen(t *testing.T, dir string) *serving {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
-	return serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
+	return serve(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
 }
 
 // wantRole checks the role that a link brings. An unnamed link gets the name Zoe.
@@ -33,34 +33,22 @@ func (s *serving) wantRole(link string, want board.Role) {
 // Neither a restore nor a reset may bring a removed role back, or free a name.
 func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	dir, archive := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
-	offline := func(args ...string) {
-		t.Helper()
-		var out strings.Builder
-		if run(t.Context(), args, &out, &out) != 0 {
-			t.Fatal(out.String())
-		}
-	}
 	s := serveOpen(t, dir)
-	hostLink, err := os.ReadFile(filepath.Join(dir, hostLinkFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	hostLink := readText(t, filepath.Join(dir, hostLinkFile))
 	var ada client.Invitation
 	s.ask(&ada, "moderator", "add", "Ada")
 	s.wantRole(ada.Link, board.RoleModerator)
 	if link, list := s.ctl("moderator", "link", "Ada"), s.ctl("moderator", "list"); !strings.Contains(link.stdout, ada.Link) || !strings.Contains(list.stdout, "Ada") {
 		t.Errorf("%+v, %+v", link, list)
 	}
-	offline("backup", "--admin", s.admin, archive)
-	s.wantRole(string(hostLink), board.RoleHost)
+	mustRun(t, "backup", "--admin", s.admin, archive)
+	s.wantRole(hostLink, board.RoleHost)
 	s.ask(new(board.Invite), "moderator", "remove", "Ada")
 	failsWith(t, s.ctl("moderator", "add", "Ada"), "--existing")
-	if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); err != nil {
-		t.Fatal(err)
-	}
+	s.login("Ann")
 	unchanged := func() {
 		t.Helper()
-		s.wantRole(string(hostLink), board.RoleHost)
+		s.wantRole(hostLink, board.RoleHost)
 		s.wantRole(ada.Link, board.RoleNone)
 		if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusConflict {
 			t.Errorf("Ann's name is free: %v", err)
@@ -70,12 +58,10 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 		}
 	}
 	s.stop()
-	offline("restore", "--yes", archive)
+	mustRun(t, "restore", "--yes", archive)
 	s = serveOpen(t, dir)
 	unchanged()
-	if r := s.ctl("board", "reset", "--yes", "--backup", archive+"2"); r.code != 0 {
-		t.Fatal(r.stderr)
-	}
+	s.mustCtl("board", "reset", "--yes", "--backup", archive+"2")
 	s.stop()
 	s = serveOpen(t, dir)
 	unchanged()

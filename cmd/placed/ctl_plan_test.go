@@ -6,66 +6,48 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/placed-board/placed/board"
 )
 
 // TestPlan adds, lists and removes planned changes, and checks that they take effect, even after a restart.
 func TestPlan(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	args := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200"}
+	args := []string{"--width", "200", "--height", "200"}
 	s := serve(t, args...)
-	ctl := func(args ...string) board.SettingsRecord {
-		t.Helper()
-		var r board.SettingsRecord
-		decode(t, s.ctl(append([]string{"-o", "json", "settings"}, args...)...), &r)
-		return r
-	}
-	r := ctl("set", "--frozen-until", "+2h", "--frozen-from", "+3h", "--announcement", "soon", "--announcement-until", "+1h", "--why", "tonight")
+	r := s.settings("set", "--frozen-until", "+2h", "--frozen-from", "+3h", "--announcement", "soon", "--announcement-until", "+1h", "--why", "tonight")
 	if !r.Frozen || len(r.Plan) != 2 || r.Plan[0].ID != "2.1" || *r.Plan[0].Patch.Frozen || !*r.Plan[1].Patch.Frozen || r.AnnouncementUntilMs == 0 || r.Plan[0].Why != "tonight" || r.Plan[0].By == "" {
 		t.Fatalf("the settings are %+v", r)
 	}
-	r = ctl("plan", "add", "--at", "+90m", "--cooldown", "10s", "--width", "400", "--announcement", "faster", "--announcement-until", "+10m", "--why", "speed")
+	r = s.settings("plan", "add", "--at", "+90m", "--cooldown", "10s", "--width", "400", "--announcement", "faster", "--announcement-until", "+10m", "--why", "speed")
 	if c := r.Plan[0]; c.ID != "3" || *c.Patch.AnnouncementUntilMs-c.AtMs != 600_000 {
 		t.Errorf("planned is %+v", r.Plan)
 	}
 	if r := s.ctl("settings", "plan", "add", "--at", "+2h", "--width", "150"); r.code == 0 || !strings.Contains(r.stderr, "from 400x200 to 150x200") || !strings.Contains(r.stderr, "--yes") {
 		t.Errorf("a planned shrink of the wider board to come, without --yes: code %d, %q", r.code, r.stderr)
 	}
-	shrunk := ctl("plan", "add", "--at", "+4h", "--width", "150", "--yes").Plan
-	ctl("plan", "remove", shrunk[len(shrunk)-1].ID)
-	ctl("plan", "remove", "2.2", "--why", "longer")
+	shrunk := s.settings("plan", "add", "--at", "+4h", "--width", "150", "--yes").Plan
+	s.settings("plan", "remove", shrunk[len(shrunk)-1].ID)
+	s.settings("plan", "remove", "2.2", "--why", "longer")
 	list := s.ctl("settings", "plan", "list")
-	for _, words := range []string{"3 ", "cooldown 10s", "size 400x200", `announcement "faster" until`, "2.1", "no longer frozen", "speed"} {
-		if !strings.Contains(list.stdout, words) {
-			t.Errorf("the list does not speak of %q:\n%s", words, list.stdout)
-		}
-	}
+	wantContains(t, list.stdout, "3 ", "cooldown 10s", "size 400x200", `announcement "faster" until`, "2.1", "no longer frozen", "speed")
 	for words, args := range map[string][]string{
 		"--at: 2001-01-01T01:00:00+01:00 is in the past": {"plan", "add", "--at", "2001-01-01T00:00:00Z", "--cooldown", "1s"},
 		"a year ahead": {"plan", "add", "--at", "2201-01-01T00:00:00Z", "--cooldown", "1s"},
 		"impossible":   {"plan", "add", "--at", "+1m", "--width", "0"},
 	} {
-		if r := s.ctl(append([]string{"settings"}, args...)...); r.code != 2 || !oneLineOnly(r.stderr) || !strings.Contains(r.stderr, words) {
-			t.Errorf("%s: %+v", words, r)
-		}
+		wantExit(t, s.ctl(append([]string{"settings"}, args...)...), 2, words)
 	}
 	failsWith(t, s.ctl("settings", "plan", "remove", "99"), "99")
 	history := s.ctl("settings", "history")
-	for _, words := range []string{"planned 2.1 at ", "no longer planned 2.2", `announcement "soon" until`, "longer"} {
-		if !strings.Contains(history.stdout, words) {
-			t.Errorf("the history does not speak of %q:\n%s", words, history.stdout)
-		}
-	}
+	wantContains(t, history.stdout, "planned 2.1 at ", "no longer planned 2.2", `announcement "soon" until`, "longer")
 
-	ctl("plan", "add", "--at", "+1s", "--cooldown", "77s", "--why", "in a moment")
-	await(t, "the plan to come true", func() bool { return ctl("get").CooldownMs == 77_000 })
-	dueMs := ctl("plan", "add", "--at", "+1s", "--cooldown", "88s").Plan[0].AtMs
+	s.settings("plan", "add", "--at", "+1s", "--cooldown", "77s", "--why", "in a moment")
+	await(t, "the plan to come true", func() bool { return s.settings("get").CooldownMs == 77_000 })
+	dueMs := s.settings("plan", "add", "--at", "+1s", "--cooldown", "88s").Plan[0].AtMs
 	s.stop()
 	await(t, "its time", func() bool { return time.Now().UnixMilli() > dueMs })
 	s = serve(t, args...)
-	await(t, "what was due meanwhile", func() bool { return ctl("get").CooldownMs == 88_000 })
-	if r := ctl("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
+	await(t, "what was due meanwhile", func() bool { return s.settings("get").CooldownMs == 88_000 })
+	if r := s.settings("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
 		t.Errorf("after the restart %+v", r)
 	}
 }
@@ -73,11 +55,10 @@ func TestPlan(t *testing.T) {
 // TestFrozenReplaces: new opening and closing times replace the old ones.
 func TestFrozenReplaces(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200")
+	s := serve(t, "--width", "200", "--height", "200")
 	planned := func(args ...string) string {
 		t.Helper()
-		var r board.SettingsRecord
-		decode(t, s.ctl(append([]string{"-o", "json", "settings"}, args...)...), &r)
+		r := s.settings(args...)
 		var out []string
 		if !r.Frozen {
 			out = append(out, "open now")

@@ -15,10 +15,7 @@ import (
 // paint has a user place a tile of column x.
 func (s *serving) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
-	api := client.API{URL: s.board}
-	if _, err := api.Login(s.t.Context(), user); err != nil {
-		s.t.Fatal(err)
-	}
+	api := s.login(user)
 	o, err := api.PostPlacement(s.t.Context(), fmt.Sprint(time.Now().UnixNano()), client.PostRequest{X: x, Colour: int(colour)})
 	if err != nil || o.Verdict != "accepted" {
 		s.t.Fatalf("%s paints: %+v, %v", user, o, err)
@@ -41,11 +38,12 @@ func (s *serving) colours(n int) []board.Colour {
 
 // TestRollbackOfSeveralUsers: repeated --user makes one job of all of them, which every list of jobs names.
 func TestRollbackOfSeveralUsers(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
-	for x, users := range []string{"ann eve mallory, esq.", "ann mallory, esq. eve", "eve ann"} {
-		users = strings.ReplaceAll(users, "mallory, esq.", "mallory,_esq.")
-		for user := range strings.FieldsSeq(users) {
-			s.paint(strings.ReplaceAll(user, "_", " "), x, map[byte]board.Colour{'a': 2, 'e': 6, 'm': 5}[user[0]])
+	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	const mallory = "mallory, esq." // a comma must not split the name
+	colours := map[string]board.Colour{"ann": 2, "eve": 6, mallory: 5}
+	for x, users := range [][]string{{"ann", "eve", mallory}, {"ann", mallory, "eve"}, {"eve", "ann"}} {
+		for _, user := range users {
+			s.paint(user, x, colours[user])
 		}
 	}
 	if got := s.colours(3); !slices.Equal(got, []board.Colour{5, 6, 2}) {
@@ -75,9 +73,7 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	for i := range board.JobUsersMax + 1 {
 		many = append(many, "--user", fmt.Sprint("user ", i))
 	}
-	if r := s.ctl(many...); r.code != 2 || !strings.Contains(r.stderr, "at most 50") {
-		t.Errorf("51 users: %+v", r)
-	}
+	wantExit(t, s.ctl(many...), 2, "at most 50")
 }
 
 // publicHistory checks that a tile that was put back has all released fields, with "moderator" in place of the operator's name.
@@ -100,7 +96,7 @@ func (s *serving) publicHistory(x int) {
 
 // TestClearDryRun: it tells how many tiles would change, and changes none.
 func TestClearDryRun(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	s.paint("ann", 0, 2)
 	s.paint("ann", 1, 3)
 	s.paint("ann", 2, 3)

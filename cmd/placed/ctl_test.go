@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -57,11 +56,8 @@ func TestStatusIsDocumented(t *testing.T) {
 	if err := json.Unmarshal(b, &fields); err != nil {
 		t.Fatal(err)
 	}
-	doc, err := os.ReadFile(filepath.Join("..", "..", "docs", "operations.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, ok := strings.Cut(string(doc), "| field of status | ")
+	doc := readText(t, filepath.Join("..", "..", "docs", "operations.md"))
+	_, table, ok := strings.Cut(doc, "| field of status | ")
 	table, _, _ = strings.Cut(table, "\n\n")
 	if !ok {
 		t.Fatal("docs/operations.md has no table of the fields of status")

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,12 +23,9 @@ type deskRoute struct {
 
 // deskRoutes reads that table, and checks that it lists every route of docs/openapi.yaml, which in turn lists every served one.
 func deskRoutes(t *testing.T) []deskRoute {
-	text, err := os.ReadFile("../../docs/moderation.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readText(t, "../../docs/moderation.md")
 	var routes []deskRoute
-	for _, m := range regexp.MustCompile("(?m)^\\| `([A-Z]+) (/[^`?]*)[^`]*` \\| (\\w+) ").FindAllStringSubmatch(string(text), -1) {
+	for _, m := range regexp.MustCompile("(?m)^\\| `([A-Z]+) (/[^`?]*)[^`]*` \\| (\\w+) ").FindAllStringSubmatch(text, -1) {
 		routes = append(routes, deskRoute{m[1], m[2], board.Role(m[3])})
 	}
 	for path, item := range apiDocument(t).Paths.Map() {

@@ -362,7 +362,7 @@ func TestDeskEnlargesPictures(t *testing.T) {
 // TestDeskDownloadsAndCtl runs the whole program, on its default store.
 func TestDeskDownloadsAndCtl(t *testing.T) {
 	t.Setenv("PLACED_ADMIN_TOKEN", deskAdminToken)
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100")
+	s := serve(t, "--width", "100", "--height", "100")
 	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: deskAdminToken}}
 	hal := n.staff("Hal", board.RoleHost)
 	hal.desk("GET", "/export?format=gif", "").want(409, "nothing to film")

@@ -5,8 +5,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/placed-board/placed/board"
 )
 
 // TestEnvironmentOfFiles starts a board with variables as env files, compose and Windows editors leave them.
@@ -21,16 +19,15 @@ func TestEnvironmentOfFiles(t *testing.T) {
 	} {
 		t.Setenv(name, value)
 	}
-	s := serve(t)
-	var record board.SettingsRecord
-	t.Setenv("PLACED_COOLDOWNN", "") // ctl would warn of it too
+	s := startPlaced(t)
+	// ctl would warn about these too. t.Setenv above restores them.
 	os.Unsetenv("PLACED_COOLDOWNN")
 	os.Unsetenv("PLACED_TOKEN")
-	decode(t, s.ctl("-o", "json", "settings", "get"), &record)
+	record := s.settings("get")
 	if record.Width != 500 || record.Height != 1000 || record.CooldownMs != 30_000 {
 		t.Errorf("the board is %+v", record)
 	}
-	decode(t, s.ctl("-o", "json", "settings", "set", "--width", `"0600"`, "--cooldown", "'1 min'"), &record)
+	record = s.settings("set", "--width", `"0600"`, "--cooldown", "'1 min'")
 	if record.Width != 600 || record.CooldownMs != 60_000 {
 		t.Errorf("after flags in quotes, the board is %+v", record)
 	}
@@ -38,14 +35,10 @@ func TestEnvironmentOfFiles(t *testing.T) {
 		t.Errorf("public metrics answer %d", code)
 	}
 	said := s.stderr.String()
-	for _, words := range []string{
+	wantContains(t, said,
 		"PLACED_COOLDOWNN does nothing. Did you mean PLACED_COOLDOWN?", "PLACED_TOKEN does nothing. Did you mean PLACED_ADMIN_TOKEN?",
 		"PLACED_SOMETHING_ELSE does nothing.",
-	} {
-		if !strings.Contains(said, words) {
-			t.Errorf("the start does not say %q:\n%s", words, said)
-		}
-	}
+	)
 	if strings.Contains(said, "SERVICE_HOST") || strings.Contains(said, "8080_TCP") {
 		t.Errorf("the start speaks of what every container has: %s", said)
 	}

@@ -28,9 +28,7 @@ func board2017(t *testing.T) (dir string, rows []string) {
 	for i := range 300 {
 		rows = append(rows, fmt.Sprintf("%d,user%d,%d,%d,%d", 1490991480000+i*1000, i%7, i%150, i%90, i%16))
 	}
-	if r := callLine(t.Context(), "import", "--data-dir", dir, "--quiet", history(t, rows...)); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	mustRun(t, "import", "--data-dir", dir, "--quiet", history(t, rows...))
 	return dir, rows
 }
 
@@ -51,10 +49,7 @@ func TestExportOfAStoppedBoard(t *testing.T) {
 		t.Errorf("a second of it: %+v", r)
 	}
 	out := t.TempDir()
-	key := filepath.Join(out, "key")
-	if err := os.WriteFile(key, []byte("a key of sixteen bytes and more"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	key := writeText(t, filepath.Join(out, "key"), "a key of sixteen bytes and more")
 	if a, b := export("--pseudonym-key-file", key), export("--pseudonym-key-file", key); a.code != 0 || a.stdout != b.stdout {
 		t.Errorf("one key gives two exports: %+v, %+v", a, b)
 	}
@@ -63,9 +58,7 @@ func TestExportOfAStoppedBoard(t *testing.T) {
 		t.Errorf("packed: %+v", r)
 	}
 	again := filepath.Join(t.TempDir(), "again")
-	if r := callLine(t.Context(), "import", "--data-dir", again, packed); r.code != 0 {
-		t.Fatalf("importing it again: %+v", r)
-	}
+	mustRun(t, "import", "--data-dir", again, packed)
 	if r := callLine(t.Context(), "export", "--data-dir", again, "--names"); r.stdout != want {
 		t.Errorf("exported again: %.300s", r.stdout)
 	}
@@ -77,22 +70,14 @@ func pictures(t *testing.T, out string, export func(...string) result) {
 	if r := export("-o", filepath.Join(out, "at.png"), "--at", "1490991480000", "--rect", "0,0,150,90"); r.code != 0 {
 		t.Errorf("png: %+v", r)
 	}
-	file, err := os.Open(filepath.Join(out, "at.png"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
+	file := strings.NewReader(readText(t, filepath.Join(out, "at.png")))
 	if img, err := png.Decode(file); err != nil || img.Bounds().Dx() != 150 || img.Bounds().Dy() != 90 {
 		t.Errorf("png: %v", err)
 	}
 	if r := export("-o", filepath.Join(out, "a.gif"), "--frames", "10", "--rect", "0,0,150,90"); r.code != 0 || !strings.Contains(r.stdout, "a.gif") {
 		t.Errorf("gif: %+v", r)
 	}
-	film, err := os.Open(filepath.Join(out, "a.gif"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer film.Close()
+	film := strings.NewReader(readText(t, filepath.Join(out, "a.gif")))
 	if g, err := gif.DecodeAll(film); err != nil || len(g.Image) != 10 || g.LoopCount != 0 {
 		t.Errorf("gif: %v", err)
 	}
@@ -109,10 +94,8 @@ func pictures(t *testing.T, out string, export func(...string) result) {
 func TestExportOfARunningBoard(t *testing.T) {
 	dir, rows := board2017(t)
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0")
-	if r := callLine(t.Context(), "export"); r.code != 1 || !strings.Contains(r.stderr, "--admin http://") {
-		t.Errorf("of the store of a running one: %+v", r)
-	}
+	s := serve(t)
+	failsWith(t, callLine(t.Context(), "export"), "--admin http://")
 	export := func(args ...string) result {
 		return callLine(t.Context(), append([]string{"export", "--admin", s.admin}, args...)...)
 	}
@@ -156,7 +139,7 @@ func TestExportOfARunningBoard(t *testing.T) {
 func TestExportOfThePast(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200")
+	s := serve(t, "--width", "200", "--height", "200")
 	palette := filepath.Join(t.TempDir(), "palette")
 	entries := board.DefaultPalette()
 	entries[0].RGB = 0x123456
@@ -164,11 +147,8 @@ func TestExportOfThePast(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(palette, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var changed board.SettingsRecord
-	decode(t, s.ctl("-o", "json", "settings", "set", "--width", "100", "--height", "90", "--palette-file", palette, "--yes"), &changed)
+	writeText(t, palette, string(text))
+	changed := s.settings("set", "--width", "100", "--height", "90", "--palette-file", palette, "--yes")
 	before := strconv.FormatInt(changed.AtMs-1, 10)
 	check := func(how string, picture io.Reader, width, height int, ground uint32) {
 		t.Helper()
@@ -191,12 +171,10 @@ func TestExportOfThePast(t *testing.T) {
 		if r := callLine(t.Context(), append(args, "--at", before)...); r.code != 0 {
 			t.Errorf("%s, what the board had then: %s", how, r.stderr)
 		}
-		if r := callLine(t.Context(), args...); r.code != 2 || r.stdout != "" || !strings.Contains(r.stderr, "100x90") {
-			t.Errorf("%s, outside of the board: code %d, %s", how, r.code, r.stderr)
-		}
+		wantExit(t, callLine(t.Context(), args...), 2, "100x90")
 	}
 	export("of a node", "--admin", s.admin)
-	admin, err := (&ctlCommand{Admin: s.admin, DataDir: dir}).admin()
+	admin, err := adminOf(s.admin, dir, "", adminTrust{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,10 +189,7 @@ func TestExportOfThePast(t *testing.T) {
 
 func TestExportRefuses(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "none")
-	short := filepath.Join(t.TempDir(), "key")
-	if err := os.WriteFile(short, []byte("short"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	short := tempFile(t, "key", "short")
 	for args, c := range map[string]struct {
 		code int
 		want string
@@ -235,9 +210,7 @@ func TestExportRefuses(t *testing.T) {
 	} {
 		t.Run(args, func(t *testing.T) {
 			r := callLine(t.Context(), append([]string{"export", "--data-dir", dir}, strings.Fields(args)...)...)
-			if r.code != c.code || !strings.Contains(r.stderr, c.want) || !oneLineOnly(r.stderr) || r.stdout != "" {
-				t.Fatalf("%+v, want code %d and %q", r, c.code, c.want)
-			}
+			wantExit(t, r, c.code, c.want)
 			if _, err := os.Stat(dir); err == nil {
 				t.Error("the data directory was made")
 			}
@@ -250,7 +223,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	out := t.TempDir()
 	dir := filepath.Join(out, "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "300", "--height", "200", "--cooldown", "0s")
+	s := serve(t, "--width", "300", "--height", "200", "--cooldown", "0s")
 	entries := board.DefaultPalette()
 	for i := range 16 {
 		entries = append(entries, board.PaletteEntry{Name: fmt.Sprint("more ", i), RGB: uint32(i)})
@@ -259,26 +232,16 @@ func TestExportSaysHowToImport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	palette := filepath.Join(out, "palette")
-	if err := os.WriteFile(palette, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if r := s.ctl("settings", "set", "--palette-file", palette); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	palette := writeText(t, filepath.Join(out, "palette"), string(text))
+	s.mustCtl("settings", "set", "--palette-file", palette)
 	await(t, "the colours to be in force", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
-	api := &client.API{URL: s.board}
-	if _, err := api.Login(t.Context(), `a, "b"`); err != nil {
-		t.Fatal(err)
-	}
+	api := s.login(`a, "b"`)
 	for i, p := range []client.PostRequest{{X: 249, Y: 1, Colour: 31}, {X: 3, Y: 149, Colour: 17}, {X: 4, Y: 4, Colour: 1}} {
 		if outcome, err := api.PostPlacement(t.Context(), fmt.Sprint(i), p); err != nil {
 			t.Fatalf("%+v: %+v %v", p, outcome, err)
 		}
 	}
-	if r := s.ctl("settings", "set", "--width", "100", "--height", "120", "--yes"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s.mustCtl("settings", "set", "--width", "100", "--height", "120", "--yes")
 	again := func(name string, args ...string) {
 		t.Helper()
 		file := filepath.Join(out, name+".csv.gz")
@@ -301,10 +264,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	s.stop()
 	again("stopped")
 
-	own := filepath.Join(out, "own.palette.json")
-	if err := os.WriteFile(own, []byte("[]"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	own := writeText(t, filepath.Join(out, "own.palette.json"), "[]")
 	r := callLine(t.Context(), "export", "-o", filepath.Join(out, "own.csv"))
 	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" || !strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
 		t.Errorf("%+v, left %q, %v", r, kept, err)
@@ -326,6 +286,9 @@ func TestExtent(t *testing.T) {
 			t.Fatalf("in pieces of %d: %dx%d", size, e.width, e.height)
 		}
 	}
+}
+
+func TestShellWord(t *testing.T) {
 	for path, want := range map[string]string{"a/b-1.csv": "a/b-1.csv", "my file": "'my file'", "it's": `'it'\''s'`} {
 		if got := shellWord(path); got != want {
 			t.Errorf("%s: %s", path, got)
@@ -338,13 +301,9 @@ func TestFilmCommand(t *testing.T) {
 	work := t.TempDir()
 	t.Chdir(work)
 	dir := filepath.Join(work, "data")
-	if r := callLine(t.Context(), "import", "--data-dir", dir, "--quiet", "--width", "31", "--height", "17", history(t, "1490979533000,ann,1,2,5", "1490979593000,bob,2,2,7")); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	mustRun(t, "import", "--data-dir", dir, "--quiet", "--width", "31", "--height", "17", history(t, "1490979533000,ann,1,2,5", "1490979593000,bob,2,2,7"))
 	for _, folder := range []string{"frames", "our evening", `Ann's "100%" film: 1`} {
-		if r := callLine(t.Context(), "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "9"); r.code != 0 {
-			t.Fatalf("%+v", r)
-		}
+		mustRun(t, "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "9")
 		r := callLine(t.Context(), "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "3")
 		_, line, _ := strings.Cut(r.stdout, "to make a video: ")
 		if out, err := exec.Command("sh", "-c", strings.TrimSpace(line)+" -v error -y").CombinedOutput(); err != nil {

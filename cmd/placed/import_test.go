@@ -17,11 +17,7 @@ import (
 // history writes a history of 2017 and returns its path.
 func history(t *testing.T, rows ...string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, []byte(archive.Header2017+"\n"+strings.Join(rows, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return tempFile(t, "history.csv", archive.Header2017+"\n"+strings.Join(rows, "\n")+"\n")
 }
 
 // TestImportThenServe: an imported board is served, with its times and users, and its journals pass verify.
@@ -40,7 +36,7 @@ func TestImportThenServe(t *testing.T) {
 	if r := callLine(t.Context(), "import", "--discard"); r.code != 1 || !strings.Contains(r.stderr, "nothing is removed") {
 		t.Errorf("discarding an open board: %+v", r)
 	}
-	s := serve(t, "serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0")
+	s := serve(t)
 	tile, err := (&client.API{URL: s.board}).Tile(t.Context(), 4, 33)
 	if err != nil || tile.User != "ada" || tile.Colour != 13 || tile.AtMs != 1490991480000 || tile.Kind != "import" {
 		t.Errorf("tile %+v, %v", tile, err)
@@ -66,12 +62,8 @@ func TestInterruptedImportIsNotServed(t *testing.T) {
 	if r := callLine(t.Context(), "import", "--data-dir", dir, path); r.code != 1 || !strings.Contains(r.stderr, "placed import --discard") {
 		t.Fatalf("import of something else: %+v", r)
 	}
-	if r := callLine(t.Context(), "import", "--data-dir", dir, "--discard"); r.code != 0 {
-		t.Fatalf("discard: %+v", r)
-	}
-	if r := callLine(t.Context(), "import", "--data-dir", dir, path); r.code != 0 {
-		t.Fatalf("import: %+v", r)
-	}
+	mustRun(t, "import", "--data-dir", dir, "--discard")
+	mustRun(t, "import", "--data-dir", dir, path)
 }
 
 // begin creates the state of an import that was interrupted after its first commit.
@@ -99,10 +91,7 @@ func begin(t *testing.T, dir string) {
 func TestImportRefuses(t *testing.T) {
 	empty := t.TempDir()
 	path := history(t, "1490991480000,ada,4,33,13")
-	wrong := filepath.Join(empty, "wrong.txt")
-	if err := os.WriteFile(wrong, []byte("hello\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	wrong := writeText(t, filepath.Join(empty, "wrong.txt"), "hello\n")
 	for args, c := range map[string]struct {
 		code int
 		want string
@@ -150,9 +139,7 @@ func TestImportOfAFolder(t *testing.T) {
 	dir, folder := t.TempDir(), t.TempDir()
 	one, two := archive.Header2017+"\n1490991480000,ada,4,33,13\n", archive.Header2017+"\n1490991490000,ada,5,33,13\n"
 	for name, content := range map[string]string{"a.csv": one, "copy.CSV.GZ": gzipped(t, one), "B.CSV": two, "._a.csv": "macOS", "notes.txt": "hello"} {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeText(t, filepath.Join(folder, name), content)
 	}
 	r := callLine(t.Context(), "import", "--data-dir", dir, folder)
 	copied := "left out " + filepath.Join(folder, "copy.CSV.GZ") + ": " + filepath.Join(folder, "a.csv") + " has the same placements"

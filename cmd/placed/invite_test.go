@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/csv"
-	"encoding/json"
 	"errors"
 	"image"
 	"image/color"
@@ -12,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -25,27 +25,7 @@ import (
 func invited(t *testing.T, dir string) *serving {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100", "--cooldown", "0s", "--auth", "invite")
-	return s
-}
-
-// ask runs placed ctl and decodes its JSON.
-func (s *serving) ask(out any, args ...string) {
-	s.t.Helper()
-	r := s.ctl(append([]string{"-o", "json"}, args...)...)
-	if r.code != 0 {
-		s.t.Fatalf("%v: code %d, %s", args, r.code, r.stderr)
-	}
-	if err := json.Unmarshal([]byte(r.stdout), out); err != nil {
-		s.t.Fatalf("%v: %v: %s", args, err, r.stdout)
-	}
-}
-
-func statusOf(err error) int {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
-		return p.Status
-	}
-	return 0
+	return serve(t, "--width", "100", "--height", "100", "--cooldown", "0s", "--auth", "invite")
 }
 
 // TestInvites creates links and uses them on several devices. It checks invalid links, a revocation during a session, and a restart.
@@ -79,29 +59,7 @@ func TestInvites(t *testing.T) {
 	bobs := bob.Token()
 
 	api := &client.API{URL: s.board}
-	for name, c := range map[string]struct {
-		link, name string
-		status     int
-	}{
-		"no name yet":      {made[2].Link, "", 422},
-		"a taken name":     {made[2].Link, "ANN", 409},
-		"a reserved name":  {made[2].Link, "anon-x", 422},
-		"an empty code":    {"", "x", 403},
-		"a changed code":   {made[2].Link[:len(made[2].Link)-1] + "~", "x", 403},
-		"the id alone":     {made[2].ID, "x", 403},
-		"one bit changed":  {flipped(made[2].Link), "x", 403},
-		"code with a tail": {made[2].Link + "A", "x", 403},
-	} {
-		if _, err := api.UseInvite(ctx, c.link, c.name); statusOf(err) != c.status {
-			t.Errorf("%s: %v, want %d", name, err, c.status)
-		}
-	}
-	if _, err := api.Login(ctx, "Ann"); statusOf(err) != http.StatusForbidden {
-		t.Errorf("by name alone: %v", err)
-	}
-	if _, err := api.Anonymous(ctx); statusOf(err) != http.StatusForbidden {
-		t.Errorf("anonymous: %v", err)
-	}
+	checkRefusedSignIns(ctx, t, api, made[2])
 
 	if r := s.ctl("invite", "revoke", "bob", "--why", "spam"); r.code != 0 || !strings.Contains(r.stdout, "revoked") {
 		t.Fatalf("%d %s %s", r.code, r.stdout, r.stderr)
@@ -116,9 +74,7 @@ func TestInvites(t *testing.T) {
 	if r := s.ctl("invite", "revoke", made[3].Link); r.code != 0 || !strings.Contains(r.stdout, made[3].ID) {
 		t.Errorf("by link: %d %s %s", r.code, r.stdout, r.stderr)
 	}
-	if r := s.ctl("invite", "revoke", "nobody"); r.code != 1 || !strings.Contains(r.stderr, "nobody") {
-		t.Errorf("%d %s", r.code, r.stderr)
-	}
+	failsWith(t, s.ctl("invite", "revoke", "nobody"), "nobody")
 	if ann.State() == client.StateClosed {
 		t.Error("somebody else's session ended")
 	}
@@ -141,7 +97,35 @@ func TestInvites(t *testing.T) {
 	_ = again.Close()
 }
 
-// flipped changes the last bit of a link's id.
+// checkRefusedSignIns tries bad names and damaged links of an unused invite, and sign-ins without a link. The name Ann must be taken.
+func checkRefusedSignIns(ctx context.Context, t *testing.T, api *client.API, unused client.Invitation) {
+	t.Helper()
+	for name, c := range map[string]struct {
+		link, name string
+		status     int
+	}{
+		"no name yet":      {unused.Link, "", 422},
+		"a taken name":     {unused.Link, "ANN", 409},
+		"a reserved name":  {unused.Link, "anon-x", 422},
+		"an empty code":    {"", "x", 403},
+		"a changed code":   {unused.Link[:len(unused.Link)-1] + "~", "x", 403},
+		"the id alone":     {unused.ID, "x", 403},
+		"one bit changed":  {flipped(unused.Link), "x", 403},
+		"code with a tail": {unused.Link + "A", "x", 403},
+	} {
+		if _, err := api.UseInvite(ctx, c.link, c.name); statusOf(err) != c.status {
+			t.Errorf("%s: %v, want %d", name, err, c.status)
+		}
+	}
+	if _, err := api.Login(ctx, "Ann"); statusOf(err) != http.StatusForbidden {
+		t.Errorf("by name alone: %v", err)
+	}
+	if _, err := api.Anonymous(ctx); statusOf(err) != http.StatusForbidden {
+		t.Errorf("anonymous: %v", err)
+	}
+}
+
+// flipped changes one character of the ID in a link.
 func flipped(link string) string {
 	at := strings.Index(link, "#invite=") + len("#invite=") + 3
 	other := byte('A')
@@ -156,35 +140,25 @@ func TestInvitesOnPaper(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))
 	names, page, table := filepath.Join(dir, "names.txt"), filepath.Join(dir, "page.html"), filepath.Join(dir, "links.csv")
-	if err := os.WriteFile(names, []byte("\ufeffAda\r\n\n  Zoë \n<b>Bob</b>\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeText(t, names, "\ufeffAda\r\n\n  Zoë \n<b>Bob</b>\n")
 	if r := s.ctl("invite", "create", "--names-from", names, "--valid-for", "48h", "--html", page, "--csv", table, "--title", "Night of <Tiles>", "--url", "https://board.example.org/"); r.code != 0 || r.stdout != "" {
 		t.Fatalf("%d %s %s", r.code, r.stdout, r.stderr)
 	}
-	if r := s.ctl("invite", "create", "3", "--html", page); r.code != 2 || !strings.Contains(r.stderr, "--force") {
-		t.Errorf("written over: %+v", r)
-	}
+	wantExit(t, s.ctl("invite", "create", "3", "--html", page), 2, "--force")
 	if r := s.ctl("invite", "create", "1", "--html", filepath.Join(dir, "other.html")); r.code != 0 {
 		t.Errorf("another file: %+v", r)
 	}
-	content, err := os.ReadFile(table)
-	if err != nil {
-		t.Fatal(err)
-	}
-	rows, err := csv.NewReader(strings.NewReader(string(content))).ReadAll()
+	content := readText(t, table)
+	rows, err := csv.NewReader(strings.NewReader(content)).ReadAll()
 	if err != nil || len(rows) != 4 || rows[1][1] != "Ada" || rows[2][1] != "Zoë" || rows[3][1] != "<b>Bob</b>" || rows[1][3] == "" {
 		t.Fatalf("%q %v", rows, err)
 	}
-	html, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(string(html), "<b>Bob</b>") || !strings.Contains(string(html), "Zoë") || strings.Count(string(html), "<h2>Night of &lt;Tiles&gt;</h2>") != strings.Count(string(html), "<svg") {
+	html := readText(t, page)
+	if strings.Contains(html, "<b>Bob</b>") || !strings.Contains(html, "Zoë") || strings.Count(html, "<h2>Night of &lt;Tiles&gt;</h2>") != strings.Count(html, "<svg") {
 		t.Error("names are not escaped, or missing")
 	}
 	for _, word := range []string{"src=", "href=", "<script", "url(", "@import", "<link"} {
-		if strings.Contains(string(html), word) {
+		if strings.Contains(html, word) {
 			t.Errorf("the page asks somebody for something: %s", word)
 		}
 	}
@@ -193,7 +167,7 @@ func TestInvitesOnPaper(t *testing.T) {
 			t.Errorf("%s may be read by others: %v %v", path, info.Mode(), err)
 		}
 	}
-	codes := regexp.MustCompile(`<svg viewBox="0 0 (\d+) \d+".*?<path d="([^"]+)"`).FindAllStringSubmatch(string(html), -1)
+	codes := regexp.MustCompile(`<svg viewBox="0 0 (\d+) \d+".*?<path d="([^"]+)"`).FindAllStringSubmatch(html, -1)
 	if len(codes) != 3 {
 		t.Fatalf("%d codes", len(codes))
 	}
@@ -202,7 +176,7 @@ func TestInvitesOnPaper(t *testing.T) {
 		if !strings.HasPrefix(link, "https://board.example.org/#invite=") {
 			t.Errorf("link %s", link)
 		}
-		if read, err := goqr.Decode(drawn(t, code[2])); err != nil || read != link {
+		if read, err := goqr.Decode(drawn(code[2])); err != nil || read != link {
 			t.Errorf("a scanner reads %q, %v; the link is %s", read, err, link)
 		}
 	}
@@ -218,22 +192,13 @@ func TestInviteNamesTaken(t *testing.T) {
 	names, page := filepath.Join(dir, "names.txt"), filepath.Join(dir, "page.html")
 	create := func(content string) result {
 		t.Helper()
-		if err := os.WriteFile(names, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeText(t, names, content)
 		return s.ctl("invite", "create", "--names-from", names, "--html", page)
 	}
 	refused := func(content string, words ...string) {
 		t.Helper()
 		r := create(content)
-		if r.code != 2 || !oneLineOnly(r.stderr) {
-			t.Errorf("%q: %+v", content, r)
-		}
-		for _, word := range words {
-			if !strings.Contains(r.stderr, word) {
-				t.Errorf("%q does not name %s", r.stderr, word)
-			}
-		}
+		wantExit(t, r, 2, words...)
 		if _, err := os.Stat(page); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%q left a page behind: %v", content, err)
 		}
@@ -253,15 +218,15 @@ func TestInviteNamesTaken(t *testing.T) {
 }
 
 // drawn paints a path of unit squares as a picture, ten pixels a module.
-func drawn(t *testing.T, path string) image.Image {
-	t.Helper()
+func drawn(path string) image.Image {
 	const scale, side = 10, 70
 	picture := image.NewGray(image.Rect(0, 0, side*scale, side*scale))
 	for i := range picture.Pix {
 		picture.Pix[i] = 255
 	}
 	for _, m := range regexp.MustCompile(`M(\d+) (\d+)h1v1h-1z`).FindAllStringSubmatch(path, -1) {
-		x, y := number(t, m[1]), number(t, m[2])
+		x, _ := strconv.Atoi(m[1])
+		y, _ := strconv.Atoi(m[2])
 		for dy := range scale {
 			for dx := range scale {
 				picture.SetGray(x*scale+dx, y*scale+dy, color.Gray{})
@@ -271,24 +236,13 @@ func drawn(t *testing.T, path string) image.Image {
 	return picture
 }
 
-func number(t *testing.T, text string) int {
-	t.Helper()
-	n := 0
-	for _, r := range text {
-		n = 10*n + int(r-'0')
-	}
-	return n
-}
-
 // TestInviteUsage: invalid commands fail with one line and create nothing. A board without invites says so.
 func TestInviteUsage(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))
 	empty, long := filepath.Join(dir, "empty"), filepath.Join(dir, "long")
 	for path, content := range map[string]string{empty: "\n\n", long: strings.Repeat("x", 49)} {
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeText(t, path, content)
 	}
 	for _, c := range []struct {
 		args []string
@@ -309,16 +263,12 @@ func TestInviteUsage(t *testing.T) {
 		{[]string{"create", "3", "--csv", filepath.Join(dir, "no", "such")}, 2, "such"},
 		{[]string{"revoke"}, 2, "invites"},
 	} {
-		if r := s.ctl(append([]string{"invite"}, c.args...)...); r.code != c.code || !strings.Contains(r.stderr, c.says) {
-			t.Errorf("%v: code %d, %s", c.args, r.code, r.stderr)
-		}
+		wantExit(t, s.ctl(append([]string{"invite"}, c.args...)...), c.code, c.says)
 	}
 	var made []client.Invitation
 	if s.ask(&made, "invite", "list"); len(made) != 0 {
 		t.Errorf("%d invites were made", len(made))
 	}
-	proxied := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
-	if r := proxied.ctl("invite", "create", "3"); r.code != 1 || !strings.Contains(r.stderr, "--auth=invite") {
-		t.Errorf("a board without invites: %d %s", r.code, r.stderr)
-	}
+	proxied := serve(t, "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
+	failsWith(t, proxied.ctl("invite", "create", "3"), "--auth=invite")
 }

@@ -23,9 +23,7 @@ func modeOf(t *testing.T, path string) fs.FileMode {
 // openFile makes a file that everybody can read, as a shell does for a redirected output.
 func openFile(t *testing.T, path, content string) *os.File {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeText(t, path, content)
 	if err := os.Chmod(path, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -41,9 +39,7 @@ func openFile(t *testing.T, path, content string) *os.File {
 func TestLinksAreSecretInFiles(t *testing.T) {
 	dir := t.TempDir()
 	s := invited(t, filepath.Join(dir, "data"))
-	if r := s.ctl("invite", "create", "1"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s.mustCtl("invite", "create", "1")
 	for name, c := range map[string]struct {
 		args   []string // for ctl invite; FILE is replaced by the path, else the file is standard output
 		secret bool
@@ -72,14 +68,11 @@ func TestLinksAreSecretInFiles(t *testing.T) {
 		} else {
 			run(t.Context(), args, out, &errs)
 		}
-		content, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if (modeOf(t, path) == 0o600) != c.secret || strings.Contains(string(content), "#invite=") != c.secret {
+		content := readText(t, path)
+		if (modeOf(t, path) == 0o600) != c.secret || strings.Contains(content, "#invite=") != c.secret {
 			t.Errorf("%s: mode %#o, %q", name, modeOf(t, path), content)
 		}
-		if strings.Contains(errs.String(), "other users could read") != c.secret || toFile && c.secret && strings.Contains(string(content), "old and long") {
+		if strings.Contains(errs.String(), "other users could read") != c.secret || toFile && c.secret && strings.Contains(content, "old and long") {
 			t.Errorf("%s: said %q, written %q", name, errs.String(), content)
 		}
 	}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -44,10 +42,7 @@ func TestNameLists(t *testing.T) {
 		"a line end in a name":   {"name,table\n\"Ada\nLovelace\",3\nBob,4\n", []string{"Ada Lovelace", "Bob"}},
 		"headings in other form": {"TABLE,USER_NAME\n3,Bob\n", []string{"Bob"}},
 	} {
-		path := filepath.Join(t.TempDir(), "names")
-		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := tempFile(t, "names", c.text)
 		if got, saved, err := readNames(path); err != nil || !slices.Equal(got, c.want) || saved != textfile.UTF8 {
 			t.Errorf("%s: %q in %s, %v; want %q", name, got, saved, err, c.want)
 		}
@@ -73,10 +68,7 @@ func TestNameListsThatAreUnclear(t *testing.T) {
 		"twice":                {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},
 		"a heading and no one": {"name;table\n", []string{"no names"}},
 	} {
-		path := filepath.Join(t.TempDir(), "names")
-		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := tempFile(t, "names", c.text)
 		names, _, err := readNames(path)
 		if err == nil {
 			t.Errorf("%s: taken as %q", name, names)

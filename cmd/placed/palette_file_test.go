@@ -2,8 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -36,10 +34,7 @@ func TestPaletteFiles(t *testing.T) {
 		"one a line":          {"ffffff\n0a0b0c\n", bare},
 		"with names":          {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {
-		path := filepath.Join(t.TempDir(), "palette")
-		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := tempFile(t, "palette", c.text)
 		if got, err := readPalette(path); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, c.want)
 		}
@@ -69,10 +64,7 @@ func TestPalettesThatAreWrong(t *testing.T) {
 		`[7]`:                                          "is not a palette entry",
 		"GIMP Palette\n255 0 0 red\n":                  `line 1: "GIMP" is not a colour`,
 	} {
-		path := filepath.Join(t.TempDir(), "palette")
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := tempFile(t, "palette", text)
 		got, err := readPalette(path)
 		if err == nil || !isUsageError(err) || !strings.Contains(err.Error(), says) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %+v, %v; want %q", text, got, err, says)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"net"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -14,20 +13,15 @@ var internals = regexp.MustCompile(`\b(client|transport|actors|archive|store|boa
 
 // TestErrorsSayWhatToDo makes commands fail against a real node, and reads what they say.
 func TestErrorsSayWhatToDo(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200")
-	if r := s.ctl("ban", "--unseen", "John Smith"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s := serve(t, "--width", "200", "--height", "200")
+	s.mustCtl("ban", "--unseen", "John Smith")
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer taken.Close()
 	other := filepath.Join(t.TempDir(), "data")
-	text := filepath.Join(t.TempDir(), "text")
-	if err := os.WriteFile(text, []byte("hello"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	text := tempFile(t, "text", "hello")
 	ctl := []string{"ctl", "--admin", s.admin, "--data-dir", s.dir}
 	at := func(admin string) []string { return []string{"ctl", "--admin", admin, "--data-dir", s.dir, "status"} }
 	start := []string{"serve", "--data-dir", other, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}

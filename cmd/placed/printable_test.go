@@ -4,14 +4,10 @@ import (
 	"archive/tar"
 	"bytes"
 	"encoding/json"
-	"log/slog"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"unicode"
-
-	"github.com/placed-board/placed/board"
 )
 
 // TestPrintable: control characters are escaped, and names in any script are unchanged.
@@ -41,7 +37,7 @@ func commanding(text string) bool {
 // TestNothingTypedCommandsTheTerminal checks the output for a board whose notes and messages contain escape sequences.
 func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 	const evil = "\x1b]0;owned\x07\u009b2J"
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100")
+	s := serve(t, "--width", "100", "--height", "100")
 	for _, args := range [][]string{
 		{"settings", "set", "--announcement", evil},
 		{"settings", "set", "--why", evil, "--frozen"},
@@ -59,8 +55,7 @@ func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 			t.Errorf("%q prints %q, %q", args, r.stdout, r.stderr)
 		}
 	}
-	var record board.SettingsRecord
-	if decode(t, s.ctl("-o", "json", "settings", "get"), &record); record.Announcement != evil {
+	if record := s.settings("get"); record.Announcement != evil {
 		t.Errorf("as JSON it is %q", record.Announcement)
 	}
 	s.stop()
@@ -86,9 +81,7 @@ func TestNoFileCommandsTheTerminal(t *testing.T) {
 	_ = w.Close()
 	history := "ts,user,x_coordinate,y_coordinate,color\n1,a" + evil + ",1,2,3\n1," + evil + ",x" + evil + ",2,3\n"
 	for name, content := range map[string]string{"a.tar": archive.String(), "a" + evil + ".csv": history} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeText(t, filepath.Join(dir, name), content)
 	}
 	for _, args := range [][]string{
 		{"restore", filepath.Join(dir, "a.tar"), "--data-dir", filepath.Join(dir, "b")},
@@ -99,14 +92,5 @@ func TestNoFileCommandsTheTerminal(t *testing.T) {
 		if commanding(r.stdout+r.stderr) || !strings.Contains(r.stderr, "owned") {
 			t.Errorf("%q prints %q, %q", args, r.stdout, r.stderr)
 		}
-	}
-}
-
-// TestLogLinesAreQuoted: the handler of the log makes values printable by itself.
-func TestLogLinesAreQuoted(t *testing.T) {
-	var out bytes.Buffer
-	slog.New(slog.NewTextHandler(&out, nil)).Info("a\x1b[31m", "user", "\x1b]0;x\x07")
-	if commanding(out.String()) {
-		t.Errorf("%q", out.String())
 	}
 }

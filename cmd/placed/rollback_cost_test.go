@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 
@@ -69,10 +67,7 @@ func rollbackReads(t *testing.T, own, others int) int {
 	for i := range own {
 		history = fmt.Appendf(history, "%d,eve,%d,0,5\n", firstMs+i*others/own, i*53%200)
 	}
-	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, history, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := tempFile(t, "history.csv", string(history))
 	st := &countedStore{Store: mem.New()}
 	if _, err := archive.Import(t.Context(), st, archive.ImportConfig{Paths: []string{path}, Settings: board.DefaultSettings(), By: "test", NowMs: firstMs + 1e6}); err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,16 +10,6 @@ import (
 	"github.com/placed-board/placed/internal/testcert"
 	"github.com/placed-board/placed/internal/textfile"
 )
-
-// savedAs writes a private file and returns its path.
-func savedAs(t *testing.T, dir, name, text string) string {
-	t.Helper()
-	path := filepath.Join(dir, name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
 
 // Certificates, keys and tokens mean the same, whichever editor saved them.
 func TestSecretsAsEditorsSaveThem(t *testing.T) {
@@ -32,13 +21,13 @@ func TestSecretsAsEditorsSaveThem(t *testing.T) {
 	} {
 		t.Run(editor, func(t *testing.T) {
 			dir, secret := t.TempDir(), strings.Repeat("ab", 32)
-			save := func(name, text string) string { return savedAs(t, dir, name, convert(text)) }
+			save := func(name, text string) string { return writeText(t, filepath.Join(dir, name), convert(text)) }
 			pair := testcert.New(t, dir, 1)
 			cert, key := save("cert", string(pair.CertPEM)), save("key", string(pair.KeyPEM))
 			save(adminTokenFile, secret+"\n")
 			save(sessionKeyFile, strings.Repeat("cd", 32)+"\n")
 			t.Setenv("PLACED_DATA_DIR", dir)
-			s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
+			s := serve(t, "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
 			if r := s.ctl("--admin-ca", cert, "status"); r.code != 0 {
 				t.Errorf("ctl status: %+v", r)
 			}
@@ -65,7 +54,7 @@ func TestJoinedCertificates(t *testing.T) {
 	pair := testcert.Written(t, dir)
 	cert := strings.TrimSpace(string(pair.CertPEM))
 	for _, between := range []string{"", "\r\n\ufeff"} {
-		if got, err := textfile.ReadKeyPair(savedAs(t, dir, "chain", cert+between+cert), pair.KeyFile); len(got.Certificate) != 2 {
+		if got, err := textfile.ReadKeyPair(writeText(t, filepath.Join(dir, "chain"), cert+between+cert), pair.KeyFile); len(got.Certificate) != 2 {
 			t.Errorf("joined by %q: %d certificates, %v", between, len(got.Certificate), err)
 		}
 	}
@@ -75,7 +64,7 @@ func TestKeysInOtherFormats(t *testing.T) {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
 	for key, says := range map[string]string{"\x30\x82\x01": "convert it to PEM", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n": "has a password"} {
-		if _, err := textfile.ReadKeyPair(pair.CertFile, savedAs(t, dir, "other", key)); err == nil || !strings.Contains(err.Error(), says) {
+		if _, err := textfile.ReadKeyPair(pair.CertFile, writeText(t, filepath.Join(dir, "other"), key)); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %v, want %q", key, err, says)
 		}
 	}

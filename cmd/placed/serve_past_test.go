@@ -14,7 +14,7 @@ func TestNodeKeepsThePastCurrent(t *testing.T) {
 		_ = pprof.Lookup("goroutine").WriteTo(&stacks, 1)
 		return strings.Contains(stacks.String(), "archive.(*Past).Run")
 	}
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
+	s := serve(t, "--store", "mem")
 	await(t, "Past.Run to start", running)
 	s.stop()
 	await(t, "Past.Run to stop with the node", func() bool { return !running() })

@@ -1,142 +1,21 @@
 package main
 
 import (
-	"bytes"
-	"context"
-	"crypto/tls"
-	"encoding/json"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
 )
 
-// Bounds of a node in this process.
-const (
-	serveWithin = 30 * time.Second
-	askWithin   = 10 * time.Second
-)
-
-// lockedBuffer is what a command prints, read while it runs.
-type lockedBuffer struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
-
-// serving is placed serve in this process.
-type serving struct {
-	t              *testing.T
-	dir            string
-	stdout, stderr lockedBuffer
-	cancel         context.CancelFunc
-	code           chan int
-	board, admin   string // URLs, as printed
-}
-
-var printedURL = regexp.MustCompile(`https?://[^\s]+`)
-
-// serve starts placed with the arguments and returns when it has printed its addresses and is ready.
-func serve(t *testing.T, args ...string) *serving {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	s := &serving{t: t, dir: filepath.Join(t.TempDir(), "data"), cancel: cancel, code: make(chan int, 1)}
-	if dir := os.Getenv("PLACED_DATA_DIR"); dir != "" {
-		s.dir = dir
-	} else {
-		args = append(args, "--data-dir", s.dir)
-	}
-	go func() { s.code <- run(ctx, args, &s.stdout, &s.stderr) }()
-	t.Cleanup(func() { s.stop() })
-	await(t, "placed to be ready", func() bool {
-		select {
-		case code := <-s.code:
-			s.code <- code
-			t.Fatalf("placed ended with code %d: %s", code, s.stderr.String())
-		default:
-		}
-		urls := printedURL.FindAllString(s.stdout.String(), -1)
-		if len(urls) < 2 {
-			return false
-		}
-		s.board, s.admin = urls[0], urls[len(urls)-1]
-		return status(s.board+"/readyz") == http.StatusOK
-	})
-	return s
-}
-
-// stop ends placed as a signal does, and returns its exit code.
-func (s *serving) stop() int {
-	s.t.Helper()
-	s.cancel()
-	select {
-	case code := <-s.code:
-		s.code <- code
-		return code
-	case <-time.After(serveWithin):
-		s.t.Fatalf("placed did not stop within %v: %s", serveWithin, s.stderr.String())
-		return -1
-	}
-}
-
-// ctl runs placed ctl against it.
-func (s *serving) ctl(args ...string) result {
-	return callLine(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
-}
-
-// statusClient skips certificate checks, because it sends nothing secret.
-var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-
-func status(url string) int {
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return 0
-	}
-	response, err := statusClient.Do(request)
-	if err != nil {
-		return 0
-	}
-	_ = response.Body.Close()
-	return response.StatusCode
-}
-
-func await(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	end := time.Now().Add(serveWithin)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(end) {
-			t.Fatalf("waited %v for %s", serveWithin, what)
-		}
-		<-tick.C
-	}
-}
-
 // TestDrainNotice: a stopping node accepts connections while it reports not ready. The drain timeout starts afterwards.
 func TestDrainNotice(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--drain-notice", "3s")
+	s := serve(t, "--store", "mem", "--drain-notice", "3s")
 	s.cancel()
 	await(t, "readyz to fail while the listener accepts", func() bool { return status(s.board+"/readyz") == http.StatusServiceUnavailable })
 	if code := s.stop(); code != 0 {
@@ -149,13 +28,9 @@ func TestDrainNotice(t *testing.T) {
 
 // TestServeOnLoopback: serve prints working addresses and how to let others in, keeps its secrets private, and exits with code 0.
 func TestServeOnLoopback(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "300", "--cooldown", "90s")
+	s := serve(t, "--width", "300", "--cooldown", "90s")
 	out := s.stdout.String()
-	for _, words := range []string{"300x1000", "1m30s", s.dir, "admin-token", "--listen :"} {
-		if !strings.Contains(out, words) {
-			t.Errorf("the start does not speak of %q:\n%s", words, out)
-		}
-	}
+	wantContains(t, out, "300x1000", "1m30s", s.dir, "admin-token", "--listen :")
 	if strings.Contains(s.stderr.String(), "WARN") {
 		t.Errorf("a board on loopback warns: %s", s.stderr.String())
 	}
@@ -177,7 +52,7 @@ func TestServeOnLoopback(t *testing.T) {
 
 // TestServeToOthers: off loopback a start prints the addresses for others, and warns of what --auth=open means there.
 func TestServeToOthers(t *testing.T) {
-	s := serve(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
+	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
 	if said := s.stderr.String(); !strings.Contains(said, "WARNING") || !strings.Contains(said, "--auth=open") {
 		t.Errorf("no warning: %q", said)
 	}
@@ -200,9 +75,8 @@ func TestServeByEnvironment(t *testing.T) {
 	t.Setenv("PLACED_HEIGHT", "200")
 	t.Setenv("PLACED_COOLDOWN", "7s")
 	t.Setenv("PLACED_ADMIN_TOKEN", strings.Repeat("t", 32))
-	s := serve(t, "--height", "400")
-	var record board.SettingsRecord
-	decode(t, s.ctl("-o", "json", "settings", "get"), &record)
+	s := startPlaced(t, "--height", "400")
+	record := s.settings("get")
 	if record.Width != 200 || record.Height != 400 || record.CooldownMs != 7000 {
 		t.Errorf("the board is %+v", record)
 	}
@@ -210,37 +84,12 @@ func TestServeByEnvironment(t *testing.T) {
 		t.Errorf("a token was written though the environment gives one: %v", err)
 	}
 	// Variables that describe a new board must not affect settings set.
-	decode(t, s.ctl("-o", "json", "settings", "set", "--frozen"), &record)
+	record = s.settings("set", "--frozen")
 	if record.Width != 200 || record.Height != 400 || record.CooldownMs != 7000 || !record.Frozen {
 		t.Errorf("freezing made the board %+v", record)
 	}
 	if r := s.ctl("settings", "set"); r.code != 2 {
 		t.Errorf("a change of nothing: %+v", r)
-	}
-}
-
-func decode(t *testing.T, r result, into any) {
-	t.Helper()
-	if r.code != 0 || r.stderr != "" {
-		t.Fatalf("code %d, stderr %q", r.code, r.stderr)
-	}
-	decoder := json.NewDecoder(strings.NewReader(r.stdout))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
-		t.Fatalf("%v in %q", err, r.stdout)
-	}
-}
-
-// failsWith checks that a command failed with one line that contains the words.
-func failsWith(t *testing.T, r result, words ...string) {
-	t.Helper()
-	if r.code != 1 || r.stdout != "" || !oneLineOnly(r.stderr) {
-		t.Errorf("code %d, stdout %q, stderr %q; want code 1 and one line on stderr", r.code, r.stdout, r.stderr)
-	}
-	for _, word := range words {
-		if !strings.Contains(r.stderr, word) {
-			t.Errorf("%q does not speak of %q", r.stderr, word)
-		}
 	}
 }
 
@@ -253,10 +102,7 @@ func TestStartsThatFail(t *testing.T) {
 	defer l.Close()
 	taken := l.Addr().String()
 	dir := t.TempDir()
-	file := filepath.Join(dir, "file")
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := writeText(t, filepath.Join(dir, "file"), "")
 	serveIn := func(dir string, args ...string) result {
 		return callLine(t.Context(), append([]string{"serve", "--data-dir", dir, "--admin-listen", "127.0.0.1:0", "--listen", "127.0.0.1:0"}, args...)...)
 	}
@@ -305,7 +151,7 @@ func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
 
 // TestCtl: every command prints a table for people and JSON for programs, and says in one line what went wrong.
 func TestCtl(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "200", "--height", "200", "--store", "mem")
+	s := serve(t, "--width", "200", "--height", "200", "--store", "mem")
 	picture := filepath.Join(t.TempDir(), "rollback.png")
 	for _, args := range [][]string{
 		{"settings", "get"},
@@ -341,10 +187,7 @@ func TestCtl(t *testing.T) {
 	if len(bans) != 1 || bans[0].UntilMs != 0 || bans[0].By == "" || bans[0].AtMs == 0 {
 		t.Errorf("bans are %+v", bans)
 	}
-	var report board.VerifyReport
-	if decode(t, s.ctl("-o", "json", "verify"), &report); report.Count != 0 {
-		t.Errorf("verify finds %+v", report)
-	}
+	s.verify()
 	if r := s.ctl("settings", "set", "--width", "0"); r.code != 2 || !oneLineOnly(r.stderr) || strings.Count(r.stderr, "width 0") != 1 {
 		t.Errorf("impossible settings: %+v, want code 2 and one line that says so once", r)
 	}

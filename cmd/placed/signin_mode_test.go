@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -46,7 +45,7 @@ func TestSignInIsRemembered(t *testing.T) {
 	start := func(dir, want string, args ...string) *serving {
 		t.Helper()
 		t.Setenv("PLACED_DATA_DIR", dir)
-		s := serve(t, append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}, args...)...)
+		s := serve(t, args...)
 		if got := s.signsInBy(); got != want {
 			t.Errorf("%v: people sign in by %s, want %s", args, got, want)
 		}
@@ -77,9 +76,7 @@ func TestSignInIsRemembered(t *testing.T) {
 			t.Errorf("%v does not tell how people sign in: %s", args, r.stdout)
 		}
 	}
-	if r := s.ctl("board", "reset", "--yes", "--backup", backup); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	s.mustCtl("board", "reset", "--yes", "--backup", backup)
 	stays := func(s *serving) {
 		t.Helper()
 		if got := s.signsInBy(); got != "invite" {
@@ -93,9 +90,7 @@ func TestSignInIsRemembered(t *testing.T) {
 	}
 	stays(s)
 	s.stop()
-	if r := callLine(t.Context(), "restore", backup, "--data-dir", dir, "--yes"); r.code != 0 {
-		t.Fatalf("%+v", r)
-	}
+	mustRun(t, "restore", backup, "--data-dir", dir, "--yes")
 	s = start(dir, "invite")
 	stays(s)
 	s.stop()
@@ -117,12 +112,9 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 	} {
 		t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 		t.Setenv("PLACED_JWT_SECRET", key)
-		listen := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
-		serve(t, slices.Concat(listen, c.flags, []string{"--auth", mode})...).stop()
-		if r := callLine(t.Context(), listen...); r.code != 2 || !strings.Contains(r.stderr, "--auth="+mode) || !strings.Contains(r.stderr, c.missing) || !oneLineOnly(r.stderr) {
-			t.Errorf("%s without its flags: %+v", mode, r)
-		}
-		s := serve(t, slices.Concat(listen, c.flags)...)
+		serve(t, append(c.flags, "--auth", mode)...).stop()
+		wantExit(t, callLine(t.Context(), freePorts...), 2, "--auth="+mode, c.missing)
+		s := serve(t, c.flags...)
 		if got := s.signsInBy(); got != mode {
 			t.Errorf("with its flags, but without --auth=%s, people sign in by %s", mode, got)
 		}

@@ -22,7 +22,7 @@ import (
 // TestTLSFromEndToEnd plays over TLS: the Go client signs in, mirrors the board and places a tile, which another one sees.
 func TestTLSFromEndToEnd(t *testing.T) {
 	pair := testcert.Written(t, t.TempDir())
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100", "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile)
+	s := serve(t, "--width", "100", "--height", "100", "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile)
 	ctx, cancel := context.WithTimeout(t.Context(), askWithin)
 	defer cancel()
 	dial := func(name string) *client.Session {
@@ -61,9 +61,7 @@ func TestTLSFilesAreChecked(t *testing.T) {
 		{[]string{"--tls-cert", filepath.Join(dir, "none.pem"), "--tls-key", key}, 1, "none.pem"},
 	} {
 		r := callLine(t.Context(), append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data")}, c.args...)...)
-		if r.code != c.code || !strings.Contains(r.stderr, c.says) {
-			t.Errorf("%v: code %d, %s", c.args, r.code, r.stderr)
-		}
+		wantExit(t, r, c.code, c.says)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); err == nil {
 		t.Error("something was written")
@@ -122,7 +120,7 @@ func TestJWTFromEndToEnd(t *testing.T) {
 	if err := os.WriteFile(keyFile, pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--width", "100", "--height", "100", "--store", "mem", "--auth", "jwt",
+	s := serve(t, "--width", "100", "--height", "100", "--store", "mem", "--auth", "jwt",
 		"--jwt-alg", "EdDSA", "--jwt-key-file", keyFile, "--jwt-issuer", "https://login.example.org", "--jwt-audience", "placed", "--jwt-claim", "preferred_username")
 	token := func(key ed25519.PrivateKey) string {
 		text, err := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{

@@ -46,9 +46,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 		"ctl settings set --frozen --frozen-until 1h --width 5": "--frozen and --frozen-until",
 	} {
 		r := callLine(canceled(t), strings.Fields(line)...)
-		if r.code != 2 || !oneLineOnly(r.stderr) || !strings.Contains(r.stderr, says) {
-			t.Errorf("%s: code %d, %q; want one line with %q", line, r.code, r.stderr, says)
-		}
+		wantExit(t, r, 2, says)
 		for _, internal := range []string{"EOL", "envar", "<nil>", "unexpected", "STRING"} {
 			if strings.Contains(r.stderr, internal) {
 				t.Errorf("%s: %q speaks of %q", line, r.stderr, internal)

@@ -1,23 +1,10 @@
 package main
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/placed-board/placed/board"
 )
-
-// TestMain runs the tests in a zone other than UTC, to expose accidental use of UTC.
-func TestMain(m *testing.M) {
-	zone, err := time.LoadLocation("Europe/Warsaw")
-	if err != nil {
-		panic(err)
-	}
-	time.Local = zone
-	os.Exit(m.Run())
-}
 
 func TestDurations(t *testing.T) {
 	for text, want := range map[string]time.Duration{
@@ -119,12 +106,11 @@ func TestTimesOfOneEvening(t *testing.T) {
 
 // TestPlanByTheClock plans changes by time of day, and expects output in local time.
 func TestPlanByTheClock(t *testing.T) {
-	s := serve(t, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem", "--width", "200", "--height", "200")
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	begun := time.Now()
 	clock := begun.Add(-time.Minute) // already past, so it means tomorrow
 	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
-	var record board.SettingsRecord
-	decode(t, s.ctl("-o", "json", "settings", "get"), &record)
+	record := s.settings("get")
 	if r.code != 0 || len(record.Plan) != 1 {
 		t.Fatalf("%+v, planned is %+v", r, record.Plan)
 	}

@@ -1,38 +1,16 @@
 package main
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 )
 
-// result is the outcome of one command line.
-type result struct {
-	code           int
-	stdout, stderr string
-}
-
-// callLine runs a command line in this process.
-func callLine(ctx context.Context, args ...string) result {
-	var out, errs lockedBuffer
-	code := run(ctx, args, &out, &errs)
-	return result{code, out.String(), errs.String()}
-}
-
-// oneLineOnly reports whether text is exactly one line with words in it.
-func oneLineOnly(text string) bool {
-	return len(strings.TrimSpace(text)) > 10 && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
-}
-
 // TestWrongUsage: an unknown flag or invalid value gets a one-line error that names it, exit code 2, and no side effects.
 func TestWrongUsage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	noColour := filepath.Join(t.TempDir(), "palette.json")
-	if err := os.WriteFile(noColour, []byte("[]"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	noColour := tempFile(t, "palette.json", "[]")
 	for _, c := range []struct {
 		args  string
 		names string // what the line must name
@@ -135,9 +113,7 @@ func TestWrongUsage(t *testing.T) {
 				args = append(args, "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", "")
 			}
 			r := callLine(canceled(t), args...)
-			if r.code != 2 || r.stdout != "" || !oneLineOnly(r.stderr) {
-				t.Errorf("code %d, stdout %q, stderr %q; want code 2 and one line on stderr", r.code, r.stdout, r.stderr)
-			}
+			wantExit(t, r, 2)
 			if !strings.HasPrefix(r.stderr, "placed: ") || !strings.Contains(r.stderr, c.names) {
 				t.Errorf("%q does not name %q", r.stderr, c.names)
 			}
@@ -147,13 +123,6 @@ func TestWrongUsage(t *testing.T) {
 			}
 		})
 	}
-}
-
-// canceled returns a cancelled context, so a command that is wrongly accepted ends immediately.
-func canceled(t *testing.T) context.Context {
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	return ctx
 }
 
 // TestWrongEnvironment: environment variables are parsed and validated like flags.
@@ -169,9 +138,7 @@ func TestWrongEnvironment(t *testing.T) {
 			t.Setenv("PLACED_LISTEN", "127.0.0.1:0")
 			t.Setenv("PLACED_ADMIN_LISTEN", "127.0.0.1:0")
 			r := callLine(canceled(t))
-			if r.code != 2 || r.stdout != "" || !oneLineOnly(r.stderr) {
-				t.Errorf("code %d, stdout %q, stderr %q; want code 2 and one line on stderr", r.code, r.stdout, r.stderr)
-			}
+			wantExit(t, r, 2)
 			if _, err := os.Stat(dir); !os.IsNotExist(err) {
 				t.Errorf("the data directory was made: %v", err)
 			}
@@ -192,11 +159,7 @@ func TestHelpAndVersion(t *testing.T) {
 		if r.code != 0 || r.stderr != "" {
 			t.Errorf("%s: code %d, stderr %q", args, r.code, r.stderr)
 		}
-		for _, word := range words {
-			if !strings.Contains(r.stdout, word) {
-				t.Errorf("%s does not speak of %q:\n%s", args, word, r.stdout)
-			}
-		}
+		wantContains(t, r.stdout, words...)
 	}
 	if r := callLine(t.Context(), "version"); !oneLineOnly(r.stdout) {
 		t.Errorf("version prints %q", r.stdout)

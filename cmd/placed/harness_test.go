@@ -1,0 +1,303 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+// This file has the helpers that run placed inside the test process.
+
+// TestMain runs the tests in a zone other than UTC, to expose accidental use of UTC.
+func TestMain(m *testing.M) {
+	zone, err := time.LoadLocation("Europe/Warsaw")
+	if err != nil {
+		panic(err)
+	}
+	time.Local = zone
+	os.Exit(m.Run())
+}
+
+// Bounds of a node in this process.
+const (
+	serveWithin = 30 * time.Second
+	askWithin   = 10 * time.Second
+)
+
+// lockedBuffer is what a command prints, read while it runs.
+type lockedBuffer struct {
+	mu sync.Mutex // guards b
+	b  bytes.Buffer
+}
+
+func (l *lockedBuffer) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.Write(p)
+}
+
+func (l *lockedBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.String()
+}
+
+// serving is placed serve in this process.
+type serving struct {
+	t              *testing.T
+	dir            string
+	stdout, stderr lockedBuffer
+	cancel         context.CancelFunc
+	code           chan int
+	board, admin   string // URLs, as printed
+}
+
+var printedURL = regexp.MustCompile(`https?://[^\s]+`)
+
+// freePorts are the flags that let the kernel choose both ports, on loopback.
+var freePorts = []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
+
+// serve starts a node on free ports, and waits until it is ready.
+func serve(t *testing.T, flags ...string) *serving {
+	t.Helper()
+	return startPlaced(t, slices.Concat(freePorts, flags)...)
+}
+
+// startPlaced starts a node and waits until it is ready. It uses a temporary data directory, unless PLACED_DATA_DIR is set.
+func startPlaced(t *testing.T, args ...string) *serving {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	s := &serving{t: t, dir: filepath.Join(t.TempDir(), "data"), cancel: cancel, code: make(chan int, 1)}
+	if dir := os.Getenv("PLACED_DATA_DIR"); dir != "" {
+		s.dir = dir
+	} else {
+		args = append(args, "--data-dir", s.dir)
+	}
+	go func() { s.code <- run(ctx, args, &s.stdout, &s.stderr) }()
+	t.Cleanup(func() { s.stop() })
+	await(t, "placed to be ready", func() bool {
+		select {
+		case code := <-s.code:
+			s.code <- code
+			t.Fatalf("placed ended with code %d: %s", code, s.stderr.String())
+		default:
+		}
+		urls := printedURL.FindAllString(s.stdout.String(), -1)
+		if len(urls) < 2 {
+			return false
+		}
+		s.board, s.admin = urls[0], urls[len(urls)-1]
+		return status(s.board+"/readyz") == http.StatusOK
+	})
+	return s
+}
+
+// stop ends placed as a signal does, and returns its exit code.
+func (s *serving) stop() int {
+	s.t.Helper()
+	s.cancel()
+	select {
+	case code := <-s.code:
+		s.code <- code
+		return code
+	case <-time.After(serveWithin):
+		s.t.Fatalf("placed did not stop within %v: %s", serveWithin, s.stderr.String())
+		return -1
+	}
+}
+
+// ctl runs placed ctl against it.
+func (s *serving) ctl(args ...string) result {
+	return callLine(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
+}
+
+// mustCtl is like ctl, but stops the test if the command fails.
+func (s *serving) mustCtl(args ...string) result {
+	s.t.Helper()
+	r := s.ctl(args...)
+	if r.code != 0 {
+		s.t.Fatalf("ctl %v: got %+v, want exit code 0", args, r)
+	}
+	return r
+}
+
+// ask runs placed ctl and decodes its JSON into out. Unlike decode, it allows warnings.
+func (s *serving) ask(out any, args ...string) {
+	s.t.Helper()
+	r := s.mustCtl(append([]string{"-o", "json"}, args...)...)
+	if err := json.Unmarshal([]byte(r.stdout), out); err != nil {
+		s.t.Fatalf("ctl %v: %v in %s", args, err, r.stdout)
+	}
+}
+
+// settings runs a subcommand of placed ctl settings, and returns the settings that it prints.
+func (s *serving) settings(args ...string) (record board.SettingsRecord) {
+	s.t.Helper()
+	decode(s.t, s.ctl(append([]string{"-o", "json", "settings"}, args...)...), &record)
+	return record
+}
+
+// verify fails the test if placed ctl verify finds a violation.
+func (s *serving) verify() {
+	s.t.Helper()
+	var report board.VerifyReport
+	if decode(s.t, s.ctl("-o", "json", "verify"), &report); report.Count != 0 {
+		s.t.Errorf("verify: got %+v, want no violations", report)
+	}
+}
+
+// login signs a player in by name.
+func (s *serving) login(name string) *client.API {
+	s.t.Helper()
+	api := &client.API{URL: s.board}
+	if _, err := api.Login(s.t.Context(), name); err != nil {
+		s.t.Fatal(err)
+	}
+	return api
+}
+
+// statusClient skips certificate checks, because it sends nothing secret.
+var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+
+func status(url string) int {
+	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return 0
+	}
+	response, err := statusClient.Do(request)
+	if err != nil {
+		return 0
+	}
+	_ = response.Body.Close()
+	return response.StatusCode
+}
+
+func await(t *testing.T, what string, ok func() bool) {
+	t.Helper()
+	end := time.Now().Add(serveWithin)
+	tick := time.NewTicker(5 * time.Millisecond)
+	defer tick.Stop()
+	for !ok() {
+		if time.Now().After(end) {
+			t.Fatalf("waited %v for %s", serveWithin, what)
+		}
+		<-tick.C
+	}
+}
+
+// result is the outcome of one command line.
+type result struct {
+	code           int
+	stdout, stderr string
+}
+
+// callLine runs a command line in this process.
+func callLine(ctx context.Context, args ...string) result {
+	var out, errs lockedBuffer
+	code := run(ctx, args, &out, &errs)
+	return result{code, out.String(), errs.String()}
+}
+
+// mustRun is like callLine, but stops the test if the command fails.
+func mustRun(t *testing.T, args ...string) {
+	t.Helper()
+	if r := callLine(t.Context(), args...); r.code != 0 {
+		t.Fatalf("%v: got %+v, want exit code 0", args, r)
+	}
+}
+
+// oneLineOnly reports whether text is exactly one line with words in it.
+func oneLineOnly(text string) bool {
+	return len(strings.TrimSpace(text)) > 10 && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
+}
+
+// canceled returns a cancelled context, so a command that is wrongly accepted ends immediately.
+func canceled(t *testing.T) context.Context {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	return ctx
+}
+
+func decode(t *testing.T, r result, into any) {
+	t.Helper()
+	if r.code != 0 || r.stderr != "" {
+		t.Fatalf("code %d, stderr %q", r.code, r.stderr)
+	}
+	decoder := json.NewDecoder(strings.NewReader(r.stdout))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(into); err != nil {
+		t.Fatalf("%v in %q", err, r.stdout)
+	}
+}
+
+// failsWith checks that a command exited with code 1 and a one-line error that contains the words.
+func failsWith(t *testing.T, r result, words ...string) {
+	t.Helper()
+	wantExit(t, r, 1, words...)
+}
+
+// wantExit is like failsWith, for any exit code.
+func wantExit(t *testing.T, r result, code int, words ...string) {
+	t.Helper()
+	if r.code != code || r.stdout != "" || !oneLineOnly(r.stderr) {
+		t.Errorf("got %+v, want exit code %d and one line on stderr", r, code)
+	}
+	wantContains(t, r.stderr, words...)
+}
+
+func wantContains(t *testing.T, got string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if !strings.Contains(got, word) {
+			t.Errorf("got %q, want it to contain %q", got, word)
+		}
+	}
+}
+
+func statusOf(err error) int {
+	if p, ok := errors.AsType[*client.Problem](err); ok {
+		return p.Status
+	}
+	return 0
+}
+
+// writeText writes a private file and returns its path.
+func writeText(t *testing.T, path, text string) string {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// tempFile is writeText in a new temporary directory.
+func tempFile(t *testing.T, name, text string) string {
+	t.Helper()
+	return writeText(t, filepath.Join(t.TempDir(), name), text)
+}
+
+// readText returns the content of a file.
+func readText(t *testing.T, path string) string {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(content)
+}
