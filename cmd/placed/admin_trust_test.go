@@ -16,15 +16,15 @@ func TestCtlOverTLS(t *testing.T) {
 	other := testcert.Written(t, t.TempDir())
 	s := serve(t, "--store", "mem", "--tls-cert", cert, "--tls-key", key)
 	if r := s.ctl("status"); r.code != 0 {
-		t.Errorf("plain HTTP on the operators' listener worked before there was a certificate, now: %+v", r)
+		t.Errorf("plain HTTP on the operators' listener: got %+v, want exit code 0", r)
 	}
 	s.admin = "https" + strings.TrimPrefix(s.admin, "http")
 	byName := strings.Replace(s.admin, "127.0.0.1", "localhost", 1)
 	for _, c := range []struct{ what, admin, trust, says string }{
 		{"the node's own certificate", s.admin, cert, ""},
-		{"the authority's, by name", byName, ca.File, ""},
-		{"the authority's, at an address that the certificate lacks", s.admin, ca.File, "127.0.0.1"},
-		{"another one", byName, other.CertFile, "is not the one in --admin-ca"},
+		{"the CA's certificate, by name", byName, ca.File, ""},
+		{"the CA's certificate, at an address that the certificate lacks", s.admin, ca.File, "127.0.0.1"},
+		{"another certificate", byName, other.CertFile, "is not the one in --admin-ca"},
 		{"a file without a certificate", byName, key, "no certificate in it"},
 		{"no file", byName, filepath.Join(s.dir, "nothing"), "--admin-ca"},
 		{"nothing", byName, "", "--admin-ca FILE"},
@@ -54,6 +54,6 @@ func TestCtlOverTLS(t *testing.T) {
 func TestOpenOperatorsAreTold(t *testing.T) {
 	s := startPlaced(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
 	if n := strings.Count(s.stderr.String(), "without TLS"); n != 1 {
-		t.Errorf("%d warnings: %s", n, s.stderr.String())
+		t.Errorf("got %d warnings, want 1: %s", n, s.stderr.String())
 	}
 }

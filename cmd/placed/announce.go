@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// announce prints every address that works, and how to let the phones in the room in.
+// announce prints the node's addresses and limits at startup.
 func (c *serveCommand) announce(s *streams, server *transport.Server, system *actors.System, mode auth.Mode) {
 	settings := system.Settings()
 	fmt.Fprintf(s.out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
@@ -60,15 +60,15 @@ func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 	usual := board.DefaultSettings() // the flags' defaults
 	cooldown, cooldownUsual := milliseconds(is.CooldownMs), milliseconds(usual.CooldownMs)
 	for _, f := range []struct {
-		name          string
-		given, differ bool
+		name           string
+		given, differs bool
 	}{
 		{"--width", c.Width != usual.Width, c.Width != is.Width},
 		{"--height", c.Height != usual.Height, c.Height != is.Height},
 		{"--cooldown", c.Cooldown != cooldownUsual, c.Cooldown != cooldown},
 		{"--region-size", c.RegionSize != usual.RegionSize, c.RegionSize != is.RegionSize},
 	} {
-		if f.given && f.differ {
+		if f.given && f.differs {
 			differ = append(differ, f.name)
 		}
 	}
@@ -78,6 +78,7 @@ func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
 	}
 }
 
+// where describes where the board is stored.
 func (c *serveCommand) where() string {
 	if c.EdgeOf != "" {
 		return "the store of its owner, " + c.EdgeOf

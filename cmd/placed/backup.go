@@ -64,7 +64,7 @@ func (c *backupCommand) source(ctx context.Context, s *streams) (func(io.Writer)
 	return archiveOf(ctx, admin), nil
 }
 
-// archiveOf asks a node for its archive.
+// archiveOf returns a function that writes a running node's backup.
 func archiveOf(ctx context.Context, a *client.Admin) func(io.Writer) error {
 	return func(w io.Writer) error {
 		body, err := a.Backup(ctx)

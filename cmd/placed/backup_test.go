@@ -20,7 +20,7 @@ func TestBackupAndRestore(t *testing.T) {
 	works := func(r result, words ...string) {
 		t.Helper()
 		if r.code != 0 || r.stderr != "" {
-			t.Fatalf("%+v", r)
+			t.Fatalf("got %+v, want success without warnings", r)
 		}
 		wantContains(t, r.stdout, words...)
 	}
@@ -30,7 +30,7 @@ func TestBackupAndRestore(t *testing.T) {
 	failsWith(t, call("restore", running, "--data-dir", s.dir, "--yes"), "another placed uses the data in "+s.dir)
 	failsWith(t, call("backup", filepath.Join(dir, "x.tar"), "--admin", "http://127.0.0.1:1", "--data-dir", s.dir), "127.0.0.1:1")
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
-		t.Errorf("failed backups have left %v, %v", entries, err)
+		t.Errorf("after failed backups: got files %v, %v; want only the first backup", entries, err)
 	}
 	s.stop()
 	works(call("backup", stopped, "--data-dir", s.dir), stopped)
@@ -39,7 +39,7 @@ func TestBackupAndRestore(t *testing.T) {
 	works(call("restore", running, "--data-dir", fresh, "--by", "zoe"), "placed ctl verify")
 	works(call("restore", stopped, "--data-dir", fresh, "--yes", "--by", "zoe", "--why", "moved"), "replaced-")
 	if r := call("restore", running, "--data-dir", fresh); r.code != 2 && !strings.Contains(r.stderr, "not confirmed") {
-		t.Errorf("a restore that nobody confirmed: %+v", r)
+		t.Errorf("restore without --yes: got %+v, want a refusal", r)
 	}
 	whole := readText(t, running)
 	damaged := tempFile(t, "damaged.tar", whole[:len(whole)/2])
@@ -50,7 +50,7 @@ func TestBackupAndRestore(t *testing.T) {
 	var history []board.SettingsRecord
 	decode(t, again.ctl("-o", "json", "settings", "history"), &history)
 	if len(history) != 2 || history[1].Why != "restored: moved" || history[1].By != "zoe" || history[1].Height != 300 {
-		t.Errorf("the history is %+v", history)
+		t.Errorf("got history %+v, want zoe's restore as version 2", history)
 	}
 	again.verify()
 }
@@ -61,7 +61,7 @@ func TestBoardResetInMemory(t *testing.T) {
 	failsWith(t, s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar")), "mem", "not reset")
 }
 
-// TestBoardResetKeepsBans resets a running board: bans, pardons and settings stay as they are.
+// TestBoardResetKeepsBans resets a running board: bans, unbans and settings stay as they are.
 func TestBoardResetKeepsBans(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "200")
 	for _, args := range [][]string{{"ban", "eve", "--why", "spam", "--unseen"}, {"ban", "ann", "--unseen"}, {"unban", "ann"}, {"settings", "set", "--cooldown", "7s", "--frozen"}} {
@@ -69,17 +69,17 @@ func TestBoardResetKeepsBans(t *testing.T) {
 	}
 	r := s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar"))
 	if r.code != 0 || !strings.Contains(r.stdout, "replaced") {
-		t.Fatalf("%+v", r)
+		t.Fatalf("got %+v, want the board replaced", r)
 	}
 	var bans []board.Ban
 	decode(t, s.ctl("-o", "json", "ban", "list", "--all"), &bans)
 	slices.SortFunc(bans, func(a, b board.Ban) int { return strings.Compare(string(a.User), string(b.User)) })
 	if len(bans) != 2 || bans[0].User != "ann" || bans[0].UntilMs != 0 || bans[1].User != "eve" || bans[1].Why != "spam" || bans[1].UntilMs != board.BannedForever {
-		t.Errorf("banned are %+v", bans)
+		t.Errorf("got bans %+v, want eve banned and ann unbanned", bans)
 	}
 	record := s.settings("get")
 	if record.Version != 1 || record.CooldownMs != 7000 || !record.Frozen || record.Width != 200 || record.Why != "reset" {
-		t.Errorf("the settings are %+v", record)
+		t.Errorf("got settings %+v, want the old values as version 1", record)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	s.stop()
 	r := callLine(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
 	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, 2 changes of invites") {
-		t.Fatalf("%+v", r)
+		t.Fatalf("got %+v, want a restore that keeps the newer changes", r)
 	}
 	s = invited(t, home)
 	var bans []board.Ban
@@ -109,11 +109,11 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 		until[b.User] = b.UntilMs
 	}
 	if len(until) != 2 || until["eve"] != board.BannedForever || until["ann"] != 0 {
-		t.Errorf("banned are %+v", bans)
+		t.Errorf("got bans %+v, want eve banned and ann unbanned", bans)
 	}
 	var invites []client.Invitation
 	if s.ask(&invites, "invite", "list"); len(invites) != 3 || invites[1].State != "revoked" || invites[2].Why != "late" {
-		t.Errorf("the invites are %+v", invites)
+		t.Errorf("got invites %+v, want the later revocation and invite too", invites)
 	}
 	s.verify()
 }

@@ -32,11 +32,11 @@ func TestCassandraPassword(t *testing.T) {
 	}
 	f.CassandraPasswordFile = path + "x"
 	if _, err := f.config(nil, nil); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("a file that is not there: %v", err)
+		t.Errorf("missing file: got %v, want os.ErrNotExist", err)
 	}
 	f.CassandraPasswordFile, f.CassandraReplication = path, "none"
 	if _, err := f.config(nil, nil); err == nil || strings.Contains(err.Error(), "from the") {
-		t.Errorf("wrong usage: %v", err)
+		t.Errorf("got %v, want an error without the password", err)
 	}
 }
 
@@ -45,7 +45,7 @@ func TestCassandraTLSIsTurnedOn(t *testing.T) {
 	f := cassandraFlags{CassandraHosts: []string{"db"}, CassandraKeyspace: "placed", CassandraConsistency: "LOCAL_QUORUM", CassandraSerialConsistency: "LOCAL_SERIAL"}
 	f.CassandraTimeout, f.CassandraCA = 3*time.Second, "ca.pem"
 	if got, err := f.config(nil, nil); err != nil || !got.TLS || got.TLSCAFile != "ca.pem" {
-		t.Errorf("%+v, %v", got, err)
+		t.Errorf("got %+v, %v; want TLS with ca.pem", got, err)
 	}
 }
 

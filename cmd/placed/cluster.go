@@ -77,7 +77,7 @@ func (c *serveCommand) role() actors.Role {
 }
 
 // joinCluster joins the other nodes before the actors start, so that their first view is right, and adds the cluster to the actors' Config.
-// It returns nil for a node alone.
+// It returns nil for a single node.
 func (c *serveCommand) joinCluster(ctx context.Context, a *actors.Config, sessionKey []byte) (*node, error) {
 	if c.GossipListen == "" && c.EdgeOf == "" {
 		return nil, nil
@@ -220,7 +220,7 @@ func (n *node) leave() {
 	n.Leave()
 }
 
-// announce prints where others join.
+// announce prints the addresses at which other nodes join.
 func (n *node) announce(s *streams) {
 	if n == nil {
 		return

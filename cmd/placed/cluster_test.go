@@ -87,6 +87,6 @@ func TestGossipKeysAtHangup(t *testing.T) {
 	c := join(write("next", next), a)
 	together(3, a, b, c)
 	if n := len(stranger.View().Members); n != 1 {
-		t.Errorf("a node with the old key sees %d members", n)
+		t.Errorf("a node with the old key sees %d members, want only itself", n)
 	}
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// released is where the lists of the released interface are.
+// released holds the lists of the released interface.
 const released = "../../internal/contract/testdata/"
 
 // TestReleasedFlags: scripts and unit files that start placed still work.
@@ -142,7 +142,7 @@ func clusterMetrics(t *testing.T) string {
 	return answer.Body.String()
 }
 
-// metrics returns what /metrics says.
+// metrics returns the body of /metrics.
 func (s *serving) metrics() string {
 	s.t.Helper()
 	response, err := http.Get(s.board + "/metrics")

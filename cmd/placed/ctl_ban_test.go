@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestNamesInPaths signs in, bans, pardons and asks for the history of players whose names mean something in a URL.
+// TestNamesInPaths signs in, bans, unbans and reads the history of players whose names have special characters of URLs.
 func TestNamesInPaths(t *testing.T) {
 	s := serve(t, "--store", "mem")
 	for _, name := range []string{
@@ -27,18 +27,18 @@ func TestNamesInPaths(t *testing.T) {
 			t.Errorf("ban %q: %+v", name, r)
 		}
 		if me, err := api.Me(t.Context()); err != nil || me.BannedUntilMs != board.BannedForever {
-			t.Errorf("%q is banned: %+v, %v", name, me, err)
+			t.Errorf("%q after ban: got %+v, %v; want banned", name, me, err)
 		}
 		if r := s.ctl("unban", "--why", "a/b?c", "--", name); r.code != 0 {
 			t.Errorf("unban %q: %+v", name, r)
 		}
 		if me, err := api.Me(t.Context()); err != nil || me.BannedUntilMs != 0 {
-			t.Errorf("%q is pardoned: %+v, %v", name, me, err)
+			t.Errorf("%q after unban: got %+v, %v; want no ban", name, me, err)
 		}
 	}
 }
 
-// TestBanReason: the user reads the reason, and never the moderators' note; a later ban without one has none.
+// TestBanReason: the user sees the reason, but not the moderators' note. A later ban does not inherit the reason.
 func TestBanReason(t *testing.T) {
 	s := serve(t, "--store", "mem")
 	api := s.login("ann")
@@ -48,22 +48,22 @@ func TestBanReason(t *testing.T) {
 	}
 	ban("--reason", "No advertising, please.")
 	if me, err := api.Me(t.Context()); err != nil || me.BannedUntilMs != board.BannedForever || me.Reason != "No advertising, please." {
-		t.Errorf("ann reads %+v, %v", me, err)
+		t.Errorf("Me: got %+v, %v; want the ban and its reason", me, err)
 	}
 	_, err := api.PostPlacement(t.Context(), "k", client.PostRequest{X: 1, Y: 2, Colour: 3})
 	if p, ok := errors.AsType[*client.Problem](err); !ok || p.BannedUntilMs != board.BannedForever || p.Reason != "No advertising, please." {
-		t.Errorf("her placement: %v", err)
+		t.Errorf("placement: got %v, want a refusal with the reason", err)
 	}
 	var bans []board.Ban
 	decode(t, s.ctl("-o", "json", "ban", "list"), &bans)
 	if len(bans) != 1 || bans[0].Reason != "No advertising, please." || bans[0].Why != "third time" {
-		t.Errorf("moderators read %+v", bans)
+		t.Errorf("got bans %+v, want one with the reason and the note", bans)
 	}
 	if r := s.ctl("ban", "list"); !strings.Contains(r.stdout, "No advertising, please.") {
-		t.Errorf("the list: %s", r.stdout)
+		t.Errorf("ban list lacks the reason: %s", r.stdout)
 	}
 	ban()
 	if me, err := api.Me(t.Context()); err != nil || me.BannedUntilMs == 0 || me.Reason != "" {
-		t.Errorf("after a ban without a reason ann reads %+v, %v", me, err)
+		t.Errorf("after a ban without a reason: got %+v, %v; want no reason", me, err)
 	}
 }

@@ -52,16 +52,16 @@ func TestClearAsks(t *testing.T) {
 	painted()
 	atTerminal(t, "no", func() {
 		if r := s.ctl("clear", "0,0,9,9", "--wait"); r.code == 0 || !strings.Contains(r.stderr, "1 tiles") || !strings.Contains(r.stderr, "not confirmed") {
-			t.Errorf("no: %+v", r)
+			t.Errorf("answering no: got %+v, want a question and a refusal", r)
 		}
 	})
 	if got := s.colours(1); !slices.Equal(got, []board.Colour{2}) {
-		t.Errorf("cleared although somebody said no: %v", got)
+		t.Errorf("after answering no: got colours %v, want [2]", got)
 	}
 	cleared := func(what string, r result) {
 		t.Helper()
 		if got := s.colours(1); r.code != 0 || !slices.Equal(got, []board.Colour{0}) {
-			t.Errorf("%s: %+v, the tile has colour %v", what, r, got)
+			t.Errorf("%s: got %+v and colours %v, want the tile cleared", what, r, got)
 		}
 	}
 	atTerminal(t, "yes", func() { cleared("yes", s.ctl("clear", "0,0,9,9", "--wait")) })

@@ -56,7 +56,7 @@ func nodeState(m *board.NodeReport) string {
 
 type clusterDrain struct{}
 
-// Run asks for the drain.
+// Run starts the drain.
 func (clusterDrain) Run(ctx context.Context, root *commands, s *streams) error {
 	type asked struct {
 		Draining string `json:"draining"`
@@ -91,7 +91,7 @@ func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
 	}
 }
 
-// shades are for rates, from none to the highest.
+// shades show placement rates, from zero to the highest.
 const shades = " .:-=+*#%@"
 
 func ownerLetter(i int) byte { return 'a' + byte(i%26) }

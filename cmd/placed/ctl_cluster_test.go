@@ -30,7 +30,7 @@ func TestRegionMap(t *testing.T) {
 		regions[i].PerSecond = 0
 	}
 	if got := regionMap(regions); !strings.HasPrefix(got, "c b c \na b c \n") {
-		t.Errorf("of a quiet board\n%s", got)
+		t.Errorf("idle board: got\n%s\nwant no shades", got)
 	}
 }
 
@@ -59,11 +59,11 @@ func TestRegionCommands(t *testing.T) {
 		return len(top) == 2 && top[0].Placements == 3 && top[1].Placements == 2
 	})
 	if top[0].Col != 2 || top[0].Row != 1 || top[1].Col != 1 || top[1].Row != 0 {
-		t.Errorf("the busiest are %+v", top)
+		t.Errorf("got %+v, want regions 2,1 and 1,0", top)
 	}
 	lines := strings.Split(works("region", "top", "-n", "1"), "\n")
 	if len(lines) != 3 || strings.Fields(lines[1])[0] != "2,1" {
-		t.Errorf("region top: %q", lines)
+		t.Errorf("region top: got %q, want only region 2,1", lines)
 	}
 	for size, want := range map[string]int{"100": 6, "200": 2} {
 		if printed := works("region", "size", size, "--why", "a test"); !strings.Contains(printed, size) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// commandLine finds the command that an answer tells people to run.
+// commandLine finds the command that an output suggests.
 var commandLine = regexp.MustCompile(`(?m)placed (ctl .*)$`)
 
 // TestFreezingNamesThePlannedOpening: an emergency freeze names the opening that would end it, and the command that it prints cancels that.
@@ -24,7 +24,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 			opensMs := planned[len(planned)-1].AtMs
 			r := s.ctl("settings", "set", "--frozen", "--why", "vandals")
 			if r.code != 0 || !strings.Contains(r.stdout, "opens by itself at "+at(opensMs)) || !strings.Contains(r.stdout, "ann: supper") {
-				t.Fatalf("freezing is answered by %+v, and the board opens at %s", r, at(opensMs))
+				t.Fatalf("got %+v, want a warning about the opening at %s", r, at(opensMs))
 			}
 			cancel := commandLine.FindStringSubmatch(r.stdout)
 			if cancel == nil {
@@ -41,7 +41,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 				s.settings("plan", "remove", now.Plan[i].ID)
 			}
 			if name != "an evening with a pause" && (len(now.Plan) != 1 || *now.Plan[0].Patch.CooldownMs != 9000) {
-				t.Errorf("left of the plan is %+v", now.Plan)
+				t.Errorf("got plan %+v, want only the cooldown change", now.Plan)
 			}
 			if r := s.ctl("settings", "set", "--cancel-opening"); r.code != 0 || s.settings("get").Version != s.settings("set", "--cancel-opening").Version {
 				t.Errorf("without an opening: %+v", r)
@@ -49,7 +49,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 		})
 	}
 	if r := s.ctl("settings", "set", "--frozen-until", "+1h"); r.code != 0 || strings.Contains(r.stdout, "by itself") {
-		t.Errorf("an opening that was asked for is no surprise: %+v", r)
+		t.Errorf("got %+v, want no warning about a requested opening", r)
 	}
 }
 
@@ -69,12 +69,12 @@ func TestProtectOneArea(t *testing.T) {
 		{"--protect-remove 1,1,1,1", "2,2,2,2"},
 	} {
 		if r := s.ctl(append([]string{"settings", "set"}, strings.Fields(step.args)...)...); r.code != 0 || areas() != step.areas {
-			t.Fatalf("%s: %+v, protected are %q, want %q", step.args, r, areas(), step.areas)
+			t.Fatalf("%s: %+v: got areas %q, want %q", step.args, r, areas(), step.areas)
 		}
 	}
 	failsWith(t, s.ctl("settings", "set", "--protect-remove", "2,2,2,3"), "2,2,2,3", "2,2,2,2")
 	if r := s.ctl("settings", "set", "--protect-remove", "2,2"); r.code != 2 {
-		t.Errorf("half an area: %+v", r)
+		t.Errorf("incomplete area: got %+v, want exit code 2", r)
 	}
 	var operators sync.WaitGroup
 	for i := range 8 {
@@ -86,7 +86,7 @@ func TestProtectOneArea(t *testing.T) {
 	}
 	operators.Wait()
 	if got := strings.Fields(areas()); len(got) != 9 {
-		t.Errorf("8 operators protected an area each, and %d areas are protected: %v", len(got), got)
+		t.Errorf("got %d areas after 8 concurrent additions, want 9: %v", len(got), got)
 	}
 	s.ctl("settings", "set", "--no-protect")
 	failsWith(t, s.ctl("settings", "set", "--protect-remove", "2,2,2,2"), "no protected areas")

@@ -77,7 +77,7 @@ func settingsChanges(old, next *board.Settings) []string {
 	return out
 }
 
-// addressLimit is a limit of one network address.
+// addressLimit is a limit that applies to each client address.
 type addressLimit struct {
 	name  string
 	value int // 0: the flag of each node decides

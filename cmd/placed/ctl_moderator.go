@@ -26,7 +26,7 @@ type personalLink struct {
 	URL  string `name:"url" env:"-" help:"The page's URL, such as https://board.example.org (default: the server's --public-url)."`
 }
 
-// show prints the link of the entry that ask returns.
+// show prints the link of the entry that request returns.
 func (c *personalLink) show(ctx context.Context, root *commands, s *streams, ask func(context.Context, *client.Admin) (client.Invitation, error)) error {
 	paper := invitePaper{URL: c.URL}
 	if err := paper.check(s, true); err != nil {

@@ -18,7 +18,7 @@ func serveOpen(t *testing.T, dir string) *serving {
 	return serve(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
 }
 
-// wantRole checks the role that a link brings. An unnamed link gets the name Zoe.
+// wantRole checks the role that a link grants. An unnamed link gets the name Zoe.
 func (s *serving) wantRole(link string, want board.Role) {
 	s.t.Helper()
 	api := &client.API{URL: s.board}
@@ -38,7 +38,8 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	var ada client.Invitation
 	s.ask(&ada, "moderator", "add", "Ada")
 	s.wantRole(ada.Link, board.RoleModerator)
-	if link, list := s.ctl("moderator", "link", "Ada"), s.ctl("moderator", "list"); !strings.Contains(link.stdout, ada.Link) || !strings.Contains(list.stdout, "Ada") {
+	if link, list := s.ctl("moderator", "link", "Ada"), s.ctl("moderator", "list"); !strings.Contains(link.stdout, ada.Link) ||
+		!strings.Contains(list.stdout, "Ada") {
 		t.Errorf("%+v, %+v", link, list)
 	}
 	mustRun(t, "backup", "--admin", s.admin, archive)
@@ -81,7 +82,7 @@ func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
 		s.ask(&room, "room", "new")
 		o.Room, o.TokenFile = room.Code, filepath.Join(t.TempDir(), "missing", "token")
 		if dial(o) == nil {
-			t.Error("signed in without a place for the token")
+			t.Error("signed in although the token file cannot be written")
 		}
 		o.TokenFile = filepath.Join(t.TempDir(), "token")
 		for range 2 {
@@ -91,7 +92,7 @@ func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
 			s.ask(&room, "room", "new")
 		}
 		if o.TokenFile = ""; dial(o) == nil {
-			t.Errorf("%+v came back without its token", o)
+			t.Errorf("%+v signed in again without its token", o)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.Planne
 	}
 }
 
-// patchText lists the settings that a patch sets, even if they have that value already; for lists only the changes.
+// patchText lists the settings that a patch sets, even those that already have that value. For lists, it shows only the changes.
 func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	settings.Plan = nil
 	next := p.Apply(settings)

@@ -14,15 +14,17 @@ func TestPlan(t *testing.T) {
 	args := []string{"--width", "200", "--height", "200"}
 	s := serve(t, args...)
 	r := s.settings("set", "--frozen-until", "+2h", "--frozen-from", "+3h", "--announcement", "soon", "--announcement-until", "+1h", "--why", "tonight")
-	if !r.Frozen || len(r.Plan) != 2 || r.Plan[0].ID != "2.1" || *r.Plan[0].Patch.Frozen || !*r.Plan[1].Patch.Frozen || r.AnnouncementUntilMs == 0 || r.Plan[0].Why != "tonight" || r.Plan[0].By == "" {
-		t.Fatalf("the settings are %+v", r)
+	if !r.Frozen || len(r.Plan) != 2 || r.Plan[0].ID != "2.1" || *r.Plan[0].Patch.Frozen || !*r.Plan[1].Patch.Frozen ||
+		r.AnnouncementUntilMs == 0 || r.Plan[0].Why != "tonight" || r.Plan[0].By == "" {
+		t.Fatalf("got %+v, want a frozen board with a planned opening and closing", r)
 	}
 	r = s.settings("plan", "add", "--at", "+90m", "--cooldown", "10s", "--width", "400", "--announcement", "faster", "--announcement-until", "+10m", "--why", "speed")
 	if c := r.Plan[0]; c.ID != "3" || *c.Patch.AnnouncementUntilMs-c.AtMs != 600_000 {
-		t.Errorf("planned is %+v", r.Plan)
+		t.Errorf("got plan %+v, want change 3 first, with an announcement for 10 minutes", r.Plan)
 	}
-	if r := s.ctl("settings", "plan", "add", "--at", "+2h", "--width", "150"); r.code == 0 || !strings.Contains(r.stderr, "from 400x200 to 150x200") || !strings.Contains(r.stderr, "--yes") {
-		t.Errorf("a planned shrink of the wider board to come, without --yes: code %d, %q", r.code, r.stderr)
+	if r := s.ctl("settings", "plan", "add", "--at", "+2h", "--width", "150"); r.code == 0 || !strings.Contains(r.stderr, "from 400x200 to 150x200") ||
+		!strings.Contains(r.stderr, "--yes") {
+		t.Errorf("shrinking after a planned growth: got code %d, %q; want a request for --yes", r.code, r.stderr)
 	}
 	shrunk := s.settings("plan", "add", "--at", "+4h", "--width", "150", "--yes").Plan
 	s.settings("plan", "remove", shrunk[len(shrunk)-1].ID)
@@ -41,14 +43,14 @@ func TestPlan(t *testing.T) {
 	wantContains(t, history.stdout, "planned 2.1 at ", "no longer planned 2.2", `announcement "soon" until`, "longer")
 
 	s.settings("plan", "add", "--at", "+1s", "--cooldown", "77s", "--why", "in a moment")
-	await(t, "the plan to come true", func() bool { return s.settings("get").CooldownMs == 77_000 })
+	await(t, "the planned change to apply", func() bool { return s.settings("get").CooldownMs == 77_000 })
 	dueMs := s.settings("plan", "add", "--at", "+1s", "--cooldown", "88s").Plan[0].AtMs
 	s.stop()
-	await(t, "its time", func() bool { return time.Now().UnixMilli() > dueMs })
+	await(t, "the change to become due", func() bool { return time.Now().UnixMilli() > dueMs })
 	s = serve(t, args...)
-	await(t, "what was due meanwhile", func() bool { return s.settings("get").CooldownMs == 88_000 })
+	await(t, "the overdue change to apply", func() bool { return s.settings("get").CooldownMs == 88_000 })
 	if r := s.settings("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
-		t.Errorf("after the restart %+v", r)
+		t.Errorf("after the restart: got %+v, want the planned change applied and two left", r)
 	}
 }
 

@@ -24,7 +24,7 @@ type rollbackCommand struct {
 	Wait  bool     `env:"-" help:"With --yes: wait until it is done."`
 }
 
-// Run shows what a roll-back would do, or with --yes starts it.
+// Run shows what a rollback would do, or with --yes starts it.
 func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *streams) error {
 	request, err := c.request(time.Now())
 	if err != nil {
@@ -59,7 +59,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *streams) e
 	})
 }
 
-// request checks the flags.
+// request builds the request from the flags.
 func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error) {
 	r := client.RollbackRequest{Undo: c.Undo, Why: c.Why}
 	if c.Undo != "" {

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// paint has a user place a tile of column x.
+// paint places the tile (x, 0) as the user.
 func (s *serving) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
 	api := s.login(user)
@@ -36,7 +36,7 @@ func (s *serving) colours(n int) []board.Colour {
 	return colours
 }
 
-// TestRollbackOfSeveralUsers: repeated --user makes one job of all of them, which every list of jobs names.
+// TestRollbackOfSeveralUsers: repeated --user creates one job, and the job list names all its users.
 func TestRollbackOfSeveralUsers(t *testing.T) {
 	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	const mallory = "mallory, esq." // a comma must not split the name
@@ -47,26 +47,26 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 		}
 	}
 	if got := s.colours(3); !slices.Equal(got, []board.Colour{5, 6, 2}) {
-		t.Fatalf("painted %v", got)
+		t.Fatalf("got colours %v, want [5 6 2]", got)
 	}
 	both := []string{"rollback", "--user", "eve", "--user", "mallory, esq.", "--since", "1h"}
 	if r := s.ctl(append(both, "--png", filepath.Join(t.TempDir(), "result.png"))...); !strings.HasPrefix(r.stdout, "2 tiles would change, 4 placements would be reverted") {
-		t.Errorf("the dry run: %+v", r)
+		t.Errorf("dry run: got %+v, want 2 tiles", r)
 	}
 	var job board.Job
 	decode(t, s.ctl(append([]string{"-o", "json"}, append(both, "--yes", "--wait")...)...), &job)
 	if job.User != "eve" || job.Users != board.NewUserList("eve", "mallory, esq.") || job.Placed != 2 {
-		t.Errorf("the job is %+v", job)
+		t.Errorf("got job %+v, want both users and 2 tiles", job)
 	}
 	if got := s.colours(3); !slices.Equal(got, []board.Colour{2, 2, 2}) {
-		t.Errorf("after the roll-back %v, want ann's colour everywhere", got)
+		t.Errorf("after the rollback: got %v, want ann's colour everywhere", got)
 	}
 	if r := s.ctl("jobs"); !strings.Contains(r.stdout, "eve, mallory, esq. since ") {
-		t.Errorf("the list of jobs: %s", r.stdout)
+		t.Errorf("the job list lacks a user: %s", r.stdout)
 	}
 	var jobs []board.Job
 	if decode(t, s.ctl("-o", "json", "jobs"), &jobs); len(jobs) != 1 || jobs[0] != job {
-		t.Errorf("the list of jobs: %+v", jobs)
+		t.Errorf("got jobs %+v, want only %+v", jobs, job)
 	}
 	s.publicHistory(1)
 	many := []string{"rollback", "--since", "1h"}
@@ -76,12 +76,13 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	wantExit(t, s.ctl(many...), 2, "at most 50")
 }
 
-// publicHistory checks that a tile that was put back has all released fields, with "moderator" in place of the operator's name.
+// publicHistory checks that a reverted tile has all released fields, with "moderator" in place of the operator's name.
 func (s *serving) publicHistory(x int) {
 	s.t.Helper()
 	api := client.API{URL: s.board}
 	tile, err := api.Tile(s.t.Context(), x, 0)
-	if want := (board.TileDetails{X: x, Colour: 2, Placed: true, User: "moderator", AtMs: tile.AtMs, Kind: "rollback", Sequence: tile.Sequence}); err != nil || tile != want || tile.AtMs == 0 {
+	want := board.TileDetails{X: x, Colour: 2, Placed: true, User: "moderator", AtMs: tile.AtMs, Kind: "rollback", Sequence: tile.Sequence}
+	if err != nil || tile != want || tile.AtMs == 0 {
 		s.t.Errorf("the tile is %+v, %v; want %+v", tile, err, want)
 	}
 	page, err := api.TileHistory(s.t.Context(), x, 0, "", 0)
@@ -94,7 +95,7 @@ func (s *serving) publicHistory(x int) {
 	}
 }
 
-// TestClearDryRun: it tells how many tiles would change, and changes none.
+// TestClearDryRun: a dry run prints how many tiles would change, and changes none.
 func TestClearDryRun(t *testing.T) {
 	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	s.paint("ann", 0, 2)
@@ -106,9 +107,9 @@ func TestClearDryRun(t *testing.T) {
 		return plan.Tiles == 2
 	})
 	if r := s.ctl("clear", "0,0,2,9", "--dry-run"); !strings.HasPrefix(r.stdout, "2 tiles would be set back to colour 0, in the 2x9 area at (0,0).\n") {
-		t.Errorf("the dry run: %+v", r)
+		t.Errorf("dry run: got %+v, want 2 tiles", r)
 	}
 	if got := s.colours(3); !slices.Equal(got, []board.Colour{2, 3, 3}) {
-		t.Errorf("after the dry run %v", got)
+		t.Errorf("after the dry run: got %v, want [2 3 3]", got)
 	}
 }

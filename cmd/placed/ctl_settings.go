@@ -80,7 +80,7 @@ func rects(list []board.Rect) string {
 	return strings.Join(out, " ")
 }
 
-// rect writes a rectangle as parseRect reads it.
+// rect formats a rectangle as "x,y,width,height".
 func rect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }
 
 type settingsHistory struct{}

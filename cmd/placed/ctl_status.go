@@ -39,7 +39,7 @@ func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error 
 
 type verifyCommand struct{}
 
-// Run verifies the board, with progress on a terminal; it fails when an invariant is broken.
+// Run verifies the board and prints its progress. It fails if an invariant is broken.
 func (verifyCommand) Run(ctx context.Context, root *commands, s *streams) error {
 	admin, err := root.Ctl.admin()
 	if err != nil {

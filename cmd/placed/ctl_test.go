@@ -66,12 +66,12 @@ func TestStatusIsDocumented(t *testing.T) {
 		names, _, _ := strings.Cut(strings.TrimPrefix(row, "| "), " |")
 		for name := range strings.SplitSeq(names, ", ") {
 			if _, ok := fields[name]; !ok {
-				t.Errorf("docs/operations.md tells of %q, which status does not have", name)
+				t.Errorf("docs/operations.md lists %q, which status does not have", name)
 			}
 			delete(fields, name)
 		}
 	}
 	for name := range fields {
-		t.Errorf("docs/operations.md does not tell of %q", name)
+		t.Errorf("docs/operations.md does not list %q", name)
 	}
 }

@@ -58,7 +58,7 @@ func TestDeskRoutesAndRoles(t *testing.T) {
 			r := v.desk(route.method, route.path, "")
 			if !role.Includes(route.role) {
 				r.want(403, "ask a host")
-			} else if !slices.Contains([]int{200, 400, 409}, r.status) { // the handler may miss its arguments
+			} else if !slices.Contains([]int{200, 400, 409}, r.status) { // the handler may reject the empty request
 				t.Errorf("%s as %s: %d %s", r.request, role, r.status, r.body)
 			}
 			if r.header.Get("Cache-Control") != problem.CacheNone || r.header.Get("Access-Control-Allow-Origin") != "" {

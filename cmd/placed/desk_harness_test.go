@@ -120,7 +120,7 @@ func (n *deskNode) link(name string, role board.Role) string {
 	return decoded[client.Invitation](n.operator.send("POST", "/admin/v1/moderators", body).want(200)).Link
 }
 
-// open signs in by a link.
+// open signs in with a personal link.
 func (n *deskNode) open(link string) visitor {
 	n.t.Helper()
 	v := n.stranger()
@@ -128,6 +128,7 @@ func (n *deskNode) open(link string) visitor {
 	return v
 }
 
+// staff gives a name a role, and signs in as that person.
 func (n *deskNode) staff(name string, role board.Role) visitor {
 	n.t.Helper()
 	return n.open(n.link(name, role))
@@ -201,7 +202,7 @@ func decoded[T any](r reply) (v T) {
 	return v
 }
 
-// paint places a tile. It retries with the same key while the nodes hand over their shares.
+// paint places a tile. It retries with the same key while the nodes hand over their partitions.
 func (v visitor) paint(x, y, colour int) {
 	v.t.Helper()
 	v.header = http.Header{"Idempotency-Key": {rand.Text()}}

@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/store/remote"
 )
 
-// An edge is a cluster node that owns nothing and uses the store of its owner. This file finds the owner and stays in touch with it.
+// An edge is a cluster node that owns nothing and uses the store of its owner. This file finds the owner and keeps the connection to it.
 
 const (
 	// ownerPollEvery is how often an edge asks for the ownerInfo.
@@ -71,7 +71,7 @@ func (o *ownerStore) call(ctx context.Context, request []byte) ([]byte, error) {
 	return reply, nil
 }
 
-// openOwnerStore connects to the owner, and fails if this edge does not fit it.
+// openOwnerStore connects to the owner, and fails if its protocol or session key differs from this edge's.
 func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, sessionKey []byte) (*ownerStore, error) {
 	tls, err := c.loadTLS()
 	if err != nil {

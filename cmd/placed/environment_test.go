@@ -25,14 +25,14 @@ func TestEnvironmentOfFiles(t *testing.T) {
 	os.Unsetenv("PLACED_TOKEN")
 	record := s.settings("get")
 	if record.Width != 500 || record.Height != 1000 || record.CooldownMs != 30_000 {
-		t.Errorf("the board is %+v", record)
+		t.Errorf("got %+v, want 500x1000 and a cooldown of 30 s", record)
 	}
 	record = s.settings("set", "--width", `"0600"`, "--cooldown", "'1 min'")
 	if record.Width != 600 || record.CooldownMs != 60_000 {
-		t.Errorf("after flags in quotes, the board is %+v", record)
+		t.Errorf("quoted flags: got %+v, want width 600 and a cooldown of 60 s", record)
 	}
 	if code := status(s.board + "/metrics"); code != 200 {
-		t.Errorf("public metrics answer %d", code)
+		t.Errorf("/metrics: got status %d, want 200", code)
 	}
 	said := s.stderr.String()
 	wantContains(t, said,
@@ -40,7 +40,7 @@ func TestEnvironmentOfFiles(t *testing.T) {
 		"PLACED_SOMETHING_ELSE does nothing.",
 	)
 	if strings.Contains(said, "SERVICE_HOST") || strings.Contains(said, "8080_TCP") {
-		t.Errorf("the start speaks of what every container has: %s", said)
+		t.Errorf("got a warning about the variables that containers inject: %s", said)
 	}
 }
 
@@ -80,6 +80,6 @@ func TestSecretsAreKnown(t *testing.T) {
 		t.Fatal(err)
 	}
 	if unknown, err := tidyEnvironment(parser.Model); err != nil || len(unknown) > 0 {
-		t.Errorf("unknown are %v, %v: add secrets to secretNames", unknown, err)
+		t.Errorf("got unknown variables %v, %v: add secrets to secretNames", unknown, err)
 	}
 }

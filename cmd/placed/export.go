@@ -44,7 +44,7 @@ type exportCommand struct {
 	Quiet bool `help:"Do not show progress."`
 }
 
-// Run exports.
+// Run writes the export.
 func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 	format, err := c.format()
 	if err != nil {
@@ -90,7 +90,7 @@ func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 	return explain(err)
 }
 
-// Formats of films, which this command makes itself.
+// Formats of films. archive.Export handles the other formats.
 const (
 	formatGIF    archive.Format = "gif"
 	formatFrames archive.Format = "frames"
@@ -205,7 +205,7 @@ func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource
 	return nil
 }
 
-// write writes the output.
+// write calls fill with the writer of --out.
 func (c *exportCommand) write(s *streams, fill func(io.Writer) error) error {
 	if c.Out == "-" {
 		return fill(s.data())

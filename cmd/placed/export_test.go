@@ -45,17 +45,18 @@ func TestExportOfAStoppedBoard(t *testing.T) {
 	if r := export(); r.code != 0 || strings.Contains(r.stdout, "user3") || strings.Count(r.stdout, "\n") != 301 {
 		t.Errorf("under pseudonyms: %+v", r)
 	}
-	if r := export("--names", "--from", "2017-03-31T20:18:00Z", "--to", "1490991481000"); r.code != 0 || strings.Count(r.stdout, "\n") != 2 || !strings.HasSuffix(r.stdout, rows[0]+"\n") {
-		t.Errorf("a second of it: %+v", r)
+	if r := export("--names", "--from", "2017-03-31T20:18:00Z", "--to", "1490991481000"); r.code != 0 || strings.Count(r.stdout, "\n") != 2 ||
+		!strings.HasSuffix(r.stdout, rows[0]+"\n") {
+		t.Errorf("a span of one second: %+v", r)
 	}
 	out := t.TempDir()
 	key := writeText(t, filepath.Join(out, "key"), "a key of sixteen bytes and more")
 	if a, b := export("--pseudonym-key-file", key), export("--pseudonym-key-file", key); a.code != 0 || a.stdout != b.stdout {
-		t.Errorf("one key gives two exports: %+v, %+v", a, b)
+		t.Errorf("two exports with the same key differ: %+v, %+v", a, b)
 	}
 	packed := filepath.Join(out, "a.csv.gz")
 	if r := export("--names", "-o", packed); r.code != 0 || !strings.Contains(r.stdout, "exported 300 placements") {
-		t.Errorf("packed: %+v", r)
+		t.Errorf("compressed: %+v", r)
 	}
 	again := filepath.Join(t.TempDir(), "again")
 	mustRun(t, "import", "--data-dir", again, packed)
@@ -110,7 +111,7 @@ func TestExportOfARunningBoard(t *testing.T) {
 		t.Errorf("png: %+v", r)
 	}
 	if r := export("-o", filepath.Join(out, "whole.gif"), "--frames", "5"); r.code != 0 {
-		t.Errorf("gif of no span: %+v", r)
+		t.Errorf("gif without --from and --to: %+v", r)
 	}
 	if r := export("-o", filepath.Join(out, "recent.csv"), "--from=-1h"); r.code != 0 || !strings.Contains(r.stdout, "exported 0 placements") {
 		t.Errorf("the last hour of an old board: %+v", r)
@@ -124,14 +125,14 @@ func TestExportOfARunningBoard(t *testing.T) {
 	t.Setenv("PLACED_ADMIN", s.admin)
 	photo := filepath.Join(out, "BOARD.PNG")
 	if r := callLine(t.Context(), "export", "-o", photo); r.code != 0 {
-		t.Errorf("of the node that PLACED_ADMIN names: %+v", r)
+		t.Errorf("export with PLACED_ADMIN: %+v", r)
 	}
 	if b, err := os.ReadFile(photo); err != nil || !bytes.HasPrefix(b, []byte("\x89PNG")) {
-		t.Errorf("%s is no picture: %v", photo, err)
+		t.Errorf("%s is not a PNG: %v", photo, err)
 	}
 	left, err := os.ReadDir(out)
 	if err != nil || len(left) != 5 {
-		t.Errorf("left behind: %v, %v", left, err)
+		t.Errorf("got files %v, %v; want only the 5 exports", left, err)
 	}
 }
 
@@ -169,11 +170,11 @@ func TestExportOfThePast(t *testing.T) {
 		check(how+", now", strings.NewReader(now.stdout), 100, 90, 0x123456)
 		args = append(args, "--rect", "150,0,10,10")
 		if r := callLine(t.Context(), append(args, "--at", before)...); r.code != 0 {
-			t.Errorf("%s, what the board had then: %s", how, r.stderr)
+			t.Errorf("%s, an area that was on the board then: %s", how, r.stderr)
 		}
 		wantExit(t, callLine(t.Context(), args...), 2, "100x90")
 	}
-	export("of a node", "--admin", s.admin)
+	export("from a node", "--admin", s.admin)
 	admin, err := adminOf(s.admin, dir, "", adminTrust{})
 	if err != nil {
 		t.Fatal(err)
@@ -184,7 +185,7 @@ func TestExportOfThePast(t *testing.T) {
 	}
 	check("over HTTP", &picture, 200, 200, 0xffffff)
 	s.stop()
-	export("of a store", "--data-dir", dir)
+	export("from a store", "--data-dir", dir)
 }
 
 func TestExportRefuses(t *testing.T) {
@@ -234,7 +235,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	}
 	palette := writeText(t, filepath.Join(out, "palette"), string(text))
 	s.mustCtl("settings", "set", "--palette-file", palette)
-	await(t, "the colours to be in force", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
+	await(t, "the colours to be active", func() bool { return strings.Contains(s.ctl("-o", "json", "status").stdout, `"in_force": true`) })
 	api := s.login(`a, "b"`)
 	for i, p := range []client.PostRequest{{X: 249, Y: 1, Colour: 31}, {X: 3, Y: 149, Colour: 17}, {X: 4, Y: 4, Colour: 1}} {
 		if outcome, err := api.PostPlacement(t.Context(), fmt.Sprint(i), p); err != nil {
@@ -252,12 +253,14 @@ func TestExportSaysHowToImport(t *testing.T) {
 			t.Fatalf("%+v\nwant %s", exported, want)
 		}
 		made := filepath.Join(out, name)
-		if r := callLine(t.Context(), append(strings.Fields(command), "--data-dir", made, "--quiet")...); r.code != 0 || !strings.Contains(r.stdout, "imported 3 placements") {
-			t.Fatalf("%+v", r)
+		if r := callLine(t.Context(), append(strings.Fields(command), "--data-dir", made, "--quiet")...); r.code != 0 ||
+			!strings.Contains(r.stdout, "imported 3 placements") {
+			t.Fatalf("got %+v, want 3 placements imported", r)
 		}
 		before, after := callLine(t.Context(), append([]string{"export", "--names"}, args...)...), callLine(t.Context(), "export", "--names", "--data-dir", made)
-		if before.stdout != after.stdout || strings.Count(after.stdout, "\n") != 4 || !strings.Contains(after.stderr, "--width 250 --height 150 --palette PALETTE FILE\n") {
-			t.Errorf("%+v became %+v", before, after)
+		if before.stdout != after.stdout || strings.Count(after.stdout, "\n") != 4 ||
+			!strings.Contains(after.stderr, "--width 250 --height 150 --palette PALETTE FILE\n") {
+			t.Errorf("the export %+v differs after an import: %+v", before, after)
 		}
 	}
 	again("running", "--admin", s.admin)
@@ -266,8 +269,9 @@ func TestExportSaysHowToImport(t *testing.T) {
 
 	own := writeText(t, filepath.Join(out, "own.palette.json"), "[]")
 	r := callLine(t.Context(), "export", "-o", filepath.Join(out, "own.csv"))
-	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" || !strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
-		t.Errorf("%+v, left %q, %v", r, kept, err)
+	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" ||
+		!strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
+		t.Errorf("got %+v and the palette file %q, %v; want a warning and the file unchanged", r, kept, err)
 	}
 }
 
@@ -283,7 +287,7 @@ func TestExtent(t *testing.T) {
 			}
 		}
 		if e.width != 57 || e.height != 35 || out.String() != rows {
-			t.Fatalf("in pieces of %d: %dx%d", size, e.width, e.height)
+			t.Fatalf("in pieces of %d: got %dx%d, want 57x35", size, e.width, e.height)
 		}
 	}
 }
@@ -291,7 +295,7 @@ func TestExtent(t *testing.T) {
 func TestShellWord(t *testing.T) {
 	for path, want := range map[string]string{"a/b-1.csv": "a/b-1.csv", "my file": "'my file'", "it's": `'it'\''s'`} {
 		if got := shellWord(path); got != want {
-			t.Errorf("%s: %s", path, got)
+			t.Errorf("%s: got %s, want %s", path, got, want)
 		}
 	}
 }

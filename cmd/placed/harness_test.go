@@ -32,13 +32,13 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// Bounds of a node in this process.
+// Time limits: for a condition to hold, and for one request.
 const (
 	serveWithin = 30 * time.Second
 	askWithin   = 10 * time.Second
 )
 
-// lockedBuffer is what a command prints, read while it runs.
+// lockedBuffer holds a command's output. Tests may read it while the command runs.
 type lockedBuffer struct {
 	mu sync.Mutex // guards b
 	b  bytes.Buffer
@@ -56,7 +56,7 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-// serving is placed serve in this process.
+// serving is a node that runs in this process.
 type serving struct {
 	t              *testing.T
 	dir            string
@@ -120,7 +120,7 @@ func (s *serving) stop() int {
 	}
 }
 
-// ctl runs placed ctl against it.
+// ctl runs placed ctl against the node.
 func (s *serving) ctl(args ...string) result {
 	return callLine(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
 }
@@ -173,6 +173,7 @@ func (s *serving) login(name string) *client.API {
 // statusClient skips certificate checks, because it sends nothing secret.
 var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
+// status returns the status of a GET request, or 0 if it fails.
 func status(url string) int {
 	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
 	defer cancel()
@@ -188,6 +189,7 @@ func status(url string) int {
 	return response.StatusCode
 }
 
+// await polls until ok returns true, and stops the test after serveWithin.
 func await(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	end := time.Now().Add(serveWithin)
@@ -234,6 +236,7 @@ func canceled(t *testing.T) context.Context {
 	return ctx
 }
 
+// decode checks that a command succeeded without warnings, and decodes its JSON strictly.
 func decode(t *testing.T, r result, into any) {
 	t.Helper()
 	if r.code != 0 || r.stderr != "" {
@@ -270,6 +273,7 @@ func wantContains(t *testing.T, got string, words ...string) {
 	}
 }
 
+// statusOf returns the HTTP status in a client's error, or 0.
 func statusOf(err error) int {
 	if p, ok := errors.AsType[*client.Problem](err); ok {
 		return p.Status

@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// history writes a history of 2017 and returns its path.
+// history writes a CSV file in the 2017 format, and returns its path.
 func history(t *testing.T, rows ...string) string {
 	t.Helper()
 	return tempFile(t, "history.csv", archive.Header2017+"\n"+strings.Join(rows, "\n")+"\n")
@@ -28,7 +28,7 @@ func TestImportThenServe(t *testing.T) {
 	r := callLine(t.Context(), "import", path, "--quiet")
 	if r.code != 0 || !strings.Contains(r.stdout, "imported 3 placements of 2 users from 3 rows") || !strings.Contains(r.stdout, "1 rows left out") ||
 		!strings.Contains(r.stderr, path+":5: 1 columns") {
-		t.Fatalf("%+v", r)
+		t.Fatalf("got %+v, want 3 rows imported and line 5 left out", r)
 	}
 	if r := callLine(t.Context(), "import", path); r.code != 1 || !strings.Contains(r.stderr, "holds a board already") || !oneLineOnly(lastLine(r.stderr)) {
 		t.Errorf("a second import: %+v", r)
@@ -39,7 +39,7 @@ func TestImportThenServe(t *testing.T) {
 	s := serve(t)
 	tile, err := (&client.API{URL: s.board}).Tile(t.Context(), 4, 33)
 	if err != nil || tile.User != "ada" || tile.Colour != 13 || tile.AtMs != 1490991480000 || tile.Kind != "import" {
-		t.Errorf("tile %+v, %v", tile, err)
+		t.Errorf("got tile %+v, %v; want ada's imported placement", tile, err)
 	}
 	if r := s.ctl("verify"); r.code != 0 {
 		t.Errorf("verify: %+v", r)
@@ -56,7 +56,8 @@ func TestInterruptedImportIsNotServed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	path := history(t, "1490991480000,ada,4,33,13")
 	begin(t, dir)
-	if r := callLine(t.Context(), "serve", "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", ""); r.code != 1 || !strings.Contains(r.stderr, "has not ended") {
+	if r := callLine(t.Context(), "serve", "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", ""); r.code != 1 ||
+		!strings.Contains(r.stderr, "has not ended") {
 		t.Fatalf("serve: %+v", r)
 	}
 	if r := callLine(t.Context(), "import", "--data-dir", dir, path); r.code != 1 || !strings.Contains(r.stderr, "placed import --discard") {
@@ -130,7 +131,7 @@ func TestBadRowsAreShownAndWritten(t *testing.T) {
 	written, err := os.ReadFile(list)
 	if r.code != 0 || strings.Count(r.stderr, "left out: ") != badRowsShown || err != nil || strings.Count(string(written), "\n") != 50 ||
 		!strings.Contains(string(written), path+":52: ") {
-		t.Fatalf("%+v, %q, %v", r, written, err)
+		t.Fatalf("got %+v and the file %q, %v; want 20 rows printed and 50 written", r, written, err)
 	}
 }
 

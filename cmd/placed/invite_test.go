@@ -37,7 +37,7 @@ func TestInvites(t *testing.T) {
 	var made []client.Invitation
 	s.ask(&made, "invite", "create", "4", "--why", "evening")
 	if len(made) != 4 || !strings.HasPrefix(made[0].Link, s.board+"/#invite=") || made[0].State != "open" {
-		t.Fatalf("%+v", made)
+		t.Fatalf("got %+v, want 4 open invites", made)
 	}
 	play := func(link, name string) *client.Session {
 		t.Helper()
@@ -50,10 +50,10 @@ func TestInvites(t *testing.T) {
 	}
 	ann, phone := play(made[0].Link, "Ann"), play(made[0].Link, "")
 	if ann.User() != "Ann" || phone.User() != "Ann" {
-		t.Errorf("one link is %q and %q", ann.User(), phone.User())
+		t.Errorf("one link signs in as %q and %q, want Ann twice", ann.User(), phone.User())
 	}
 	if outcome, err := phone.Place(ctx, board.Point{X: 1, Y: 2}, 3); err != nil || outcome.Verdict == board.VerdictRefused {
-		t.Errorf("%+v %v", outcome, err)
+		t.Errorf("got %+v, %v; want the tile placed", outcome, err)
 	}
 	bob := play(made[1].Link, "Bob")
 	bobs := bob.Token()
@@ -62,14 +62,14 @@ func TestInvites(t *testing.T) {
 	checkRefusedSignIns(ctx, t, api, made[2])
 
 	if r := s.ctl("invite", "revoke", "bob", "--why", "spam"); r.code != 0 || !strings.Contains(r.stdout, "revoked") {
-		t.Fatalf("%d %s %s", r.code, r.stdout, r.stderr)
+		t.Fatalf("got %+v, want success", r)
 	}
-	await(t, "the session of one who is sent away to end", func() bool { return bob.State() == client.StateClosed })
+	await(t, "the revoked user's session to end", func() bool { return bob.State() == client.StateClosed })
 	if _, err := api.UseInvite(ctx, made[1].Link, ""); statusOf(err) != http.StatusForbidden {
-		t.Errorf("a link that was taken back: %v", err)
+		t.Errorf("revoked link: got %v, want 403", err)
 	}
 	if _, err := client.Dial(ctx, s.board, client.Options{Token: bobs}); err == nil || !strings.Contains(err.Error(), "taken back") {
-		t.Errorf("the token of one who was sent away: %v", err)
+		t.Errorf("revoked user's token: got %v, want a refusal", err)
 	}
 	if r := s.ctl("invite", "revoke", made[3].Link); r.code != 0 || !strings.Contains(r.stdout, made[3].ID) {
 		t.Errorf("by link: %d %s %s", r.code, r.stdout, r.stderr)
@@ -110,7 +110,7 @@ func checkRefusedSignIns(ctx context.Context, t *testing.T, api *client.API, unu
 		"an empty code":    {"", "x", 403},
 		"a changed code":   {unused.Link[:len(unused.Link)-1] + "~", "x", 403},
 		"the id alone":     {unused.ID, "x", 403},
-		"one bit changed":  {flipped(unused.Link), "x", 403},
+		"a changed ID":     {flipped(unused.Link), "x", 403},
 		"code with a tail": {unused.Link + "A", "x", 403},
 	} {
 		if _, err := api.UseInvite(ctx, c.link, c.name); statusOf(err) != c.status {
@@ -118,10 +118,10 @@ func checkRefusedSignIns(ctx context.Context, t *testing.T, api *client.API, unu
 		}
 	}
 	if _, err := api.Login(ctx, "Ann"); statusOf(err) != http.StatusForbidden {
-		t.Errorf("by name alone: %v", err)
+		t.Errorf("sign-in by name: got %v, want 403", err)
 	}
 	if _, err := api.Anonymous(ctx); statusOf(err) != http.StatusForbidden {
-		t.Errorf("anonymous: %v", err)
+		t.Errorf("anonymous sign-in: got %v, want 403", err)
 	}
 }
 
@@ -142,7 +142,7 @@ func TestInvitesOnPaper(t *testing.T) {
 	names, page, table := filepath.Join(dir, "names.txt"), filepath.Join(dir, "page.html"), filepath.Join(dir, "links.csv")
 	writeText(t, names, "\ufeffAda\r\n\n  Zoë \n<b>Bob</b>\n")
 	if r := s.ctl("invite", "create", "--names-from", names, "--valid-for", "48h", "--html", page, "--csv", table, "--title", "Night of <Tiles>", "--url", "https://board.example.org/"); r.code != 0 || r.stdout != "" {
-		t.Fatalf("%d %s %s", r.code, r.stdout, r.stderr)
+		t.Fatalf("got %+v, want success", r)
 	}
 	wantExit(t, s.ctl("invite", "create", "3", "--html", page), 2, "--force")
 	if r := s.ctl("invite", "create", "1", "--html", filepath.Join(dir, "other.html")); r.code != 0 {
@@ -151,15 +151,16 @@ func TestInvitesOnPaper(t *testing.T) {
 	content := readText(t, table)
 	rows, err := csv.NewReader(strings.NewReader(content)).ReadAll()
 	if err != nil || len(rows) != 4 || rows[1][1] != "Ada" || rows[2][1] != "Zoë" || rows[3][1] != "<b>Bob</b>" || rows[1][3] == "" {
-		t.Fatalf("%q %v", rows, err)
+		t.Fatalf("got rows %q, %v; want a heading and 3 guests", rows, err)
 	}
 	html := readText(t, page)
-	if strings.Contains(html, "<b>Bob</b>") || !strings.Contains(html, "Zoë") || strings.Count(html, "<h2>Night of &lt;Tiles&gt;</h2>") != strings.Count(html, "<svg") {
+	if strings.Contains(html, "<b>Bob</b>") || !strings.Contains(html, "Zoë") ||
+		strings.Count(html, "<h2>Night of &lt;Tiles&gt;</h2>") != strings.Count(html, "<svg") {
 		t.Error("names are not escaped, or missing")
 	}
 	for _, word := range []string{"src=", "href=", "<script", "url(", "@import", "<link"} {
 		if strings.Contains(html, word) {
-			t.Errorf("the page asks somebody for something: %s", word)
+			t.Errorf("the page loads an external resource: %s", word)
 		}
 	}
 	for _, path := range []string{page, table} {
@@ -169,12 +170,12 @@ func TestInvitesOnPaper(t *testing.T) {
 	}
 	codes := regexp.MustCompile(`<svg viewBox="0 0 (\d+) \d+".*?<path d="([^"]+)"`).FindAllStringSubmatch(html, -1)
 	if len(codes) != 3 {
-		t.Fatalf("%d codes", len(codes))
+		t.Fatalf("got %d QR codes, want 3", len(codes))
 	}
 	for i, code := range codes {
 		link := rows[i+1][4]
 		if !strings.HasPrefix(link, "https://board.example.org/#invite=") {
-			t.Errorf("link %s", link)
+			t.Errorf("got link %s, want the address in --url", link)
 		}
 		if read, err := goqr.Decode(drawn(code[2])); err != nil || read != link {
 			t.Errorf("a scanner reads %q, %v; the link is %s", read, err, link)
@@ -205,7 +206,7 @@ func TestInviteNamesTaken(t *testing.T) {
 	}
 	refused("Ann\n\nBob\nann\n", `"ann" in line 4`, "first in line 1")
 	if r := create("Ann\nBob\n"); r.code != 0 {
-		t.Fatalf("%+v", r)
+		t.Fatalf("got %+v, want success", r)
 	}
 	if err := os.Remove(page); err != nil {
 		t.Fatal(err)
@@ -217,7 +218,7 @@ func TestInviteNamesTaken(t *testing.T) {
 	}
 }
 
-// drawn paints a path of unit squares as a picture, ten pixels a module.
+// drawn draws the SVG path of a QR code, at ten pixels per square.
 func drawn(path string) image.Image {
 	const scale, side = 10, 70
 	picture := image.NewGray(image.Rect(0, 0, side*scale, side*scale))

@@ -6,13 +6,14 @@ import (
 	"testing"
 )
 
-// TestLimitsAreSettings turns a visitor away, does what the log says, and lets the visitor in, all without a restart.
+// TestLimitsAreSettings hits a rate limit, then raises it as the log advises, without a restart.
 func TestLimitsAreSettings(t *testing.T) {
 	s := serve(t, "--store", "mem", "--unlimited", "192.0.2.0/24")
-	if r := s.settings("set", "--requests-per-second", "1", "--connections-per-address", "300", "--sign-ins-per-hour", "7"); r.RequestsPerSecond != 1 || r.ConnectionsPerAddress != 300 || r.SignInsPerHour != 7 {
-		t.Errorf("the settings are %+v", r.Settings)
+	r := s.settings("set", "--requests-per-second", "1", "--connections-per-address", "300", "--sign-ins-per-hour", "7")
+	if r.RequestsPerSecond != 1 || r.ConnectionsPerAddress != 300 || r.SignInsPerHour != 7 {
+		t.Errorf("got %+v, want the limits 1, 300 and 7", r.Settings)
 	}
-	await(t, "a visitor to be turned away", func() bool { return status(s.board+"/") == http.StatusTooManyRequests })
+	await(t, "a request to be rate-limited", func() bool { return status(s.board+"/") == http.StatusTooManyRequests })
 	const advice = "placed ctl settings set --requests-per-second"
 	if log := s.stderr.String(); strings.Count(log, advice) != 1 {
 		t.Errorf("the log does not say once how to raise the limit:\n%s", log)
@@ -20,7 +21,7 @@ func TestLimitsAreSettings(t *testing.T) {
 	s.settings("set", "--requests-per-second", "5000")
 	for range 100 {
 		if got := status(s.board + "/"); got != http.StatusOK {
-			t.Fatalf("after the limit was raised: %d", got)
+			t.Fatalf("after the limit was raised: got status %d, want 200", got)
 		}
 	}
 	s.settings("set", "--sign-ins-per-hour", "0")

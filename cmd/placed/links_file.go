@@ -34,7 +34,7 @@ func makePrivate(f *os.File) (wasShared bool, err error) {
 	if err == nil {
 		info, err = f.Stat()
 	}
-	if err != nil || info.Mode().Perm()&others != 0 { // somebody else's file, or a disk without modes
+	if err != nil || info.Mode().Perm()&others != 0 { // somebody else's file, or a file system without permissions
 		return false, fmt.Errorf("%s can be read by other users, and the links are secret: write them to a file in your home directory", f.Name())
 	}
 	return true, nil
@@ -56,7 +56,7 @@ func prepareLinks(path string, s *streams) error {
 	return err
 }
 
-// prepareOutput does the same for the standard output, which a shell may have redirected to a file.
+// prepareOutput makes standard output private, if a shell has redirected it to a file.
 func prepareOutput(s *streams) error {
 	f, ok := bare(s.out).(*os.File)
 	if !ok {

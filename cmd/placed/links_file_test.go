@@ -44,14 +44,14 @@ func TestLinksAreSecretInFiles(t *testing.T) {
 		args   []string // for ctl invite; FILE is replaced by the path, else the file is standard output
 		secret bool
 	}{
-		"an existing file":    {[]string{"create", "1", "--force", "--csv", "FILE"}, true},
-		"an existing page":    {[]string{"create", "1", "--force", "--html", "FILE"}, true},
-		"a list in a file":    {[]string{"list", "--csv", "FILE"}, true},
-		"the output":          {[]string{"create", "1"}, true},
-		"the output as JSON":  {[]string{"create", "1", "-o", "json"}, true},
-		"a list as JSON":      {[]string{"list", "-o", "json"}, true},
-		"a list without them": {[]string{"list"}, false},
-		"a refused file":      {[]string{"create", "1", "--csv", "FILE"}, false},
+		"an existing file":     {[]string{"create", "1", "--force", "--csv", "FILE"}, true},
+		"an existing page":     {[]string{"create", "1", "--force", "--html", "FILE"}, true},
+		"a list in a file":     {[]string{"list", "--csv", "FILE"}, true},
+		"the output":           {[]string{"create", "1"}, true},
+		"the output as JSON":   {[]string{"create", "1", "-o", "json"}, true},
+		"a list as JSON":       {[]string{"list", "-o", "json"}, true},
+		"a list without links": {[]string{"list"}, false},
+		"a refused file":       {[]string{"create", "1", "--csv", "FILE"}, false},
 	} {
 		path := filepath.Join(dir, strings.ReplaceAll(name, " ", "-"))
 		out := openFile(t, path, "old and long enough to be seen behind what replaces it\n")
@@ -73,7 +73,7 @@ func TestLinksAreSecretInFiles(t *testing.T) {
 			t.Errorf("%s: mode %#o, %q", name, modeOf(t, path), content)
 		}
 		if strings.Contains(errs.String(), "other users could read") != c.secret || toFile && c.secret && strings.Contains(content, "old and long") {
-			t.Errorf("%s: said %q, written %q", name, errs.String(), content)
+			t.Errorf("%s: got stderr %q and content %q", name, errs.String(), content)
 		}
 	}
 }

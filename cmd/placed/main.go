@@ -55,7 +55,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// run parses and carries out one command line, and returns the exit code.
+// run parses and runs one command line, and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	stdout, stderr = printable{stdout}, printable{stderr}
 	parser, err := newParser(ctx, stdout, stderr)
@@ -91,7 +91,7 @@ func newParser(ctx context.Context, stdout, stderr io.Writer) (*kong.Kong, error
 	return parser, tidyValues(parser)
 }
 
-// exitCode carries the exit of --help out of the parser.
+// exitCode is the panic value that stops the parser after --help or --version, in place of os.Exit.
 type exitCode int
 
 // parseAndRun parses and runs a command, and returns the exit code. It warns about the environment variables in unknown.

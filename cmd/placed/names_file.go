@@ -20,7 +20,7 @@ type guest struct {
 	line int
 }
 
-// readNames reads names from a list with one per line, or from a table with headings. saved is the file's encoding.
+// readNames reads names from a list with one per line, or from a table with headings. It also returns the file's encoding.
 func readNames(path string) (list []string, saved textfile.Encoding, err error) {
 	if path == "" {
 		return nil, "", nil

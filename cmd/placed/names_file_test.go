@@ -15,17 +15,17 @@ func TestNameLists(t *testing.T) {
 		text string
 		want []string
 	}{
-		"one a line":             {"José\n\n  Lovelace, Ada \nBob", guests},
+		"one per line":           {"José\n\n  Lovelace, Ada \nBob", guests},
 		"in quotes":              {"\"José\"\n\"Lovelace, Ada\"\n\"Bob\"\n", guests},
 		"with a heading":         {"Names:\nJosé\n\"Lovelace, Ada\"\nBob\n", guests},
 		"a table":                {"table,name,e-mail\n3,José,jose@example.org\n,\"Lovelace, Ada\",\n7,Bob,\n,,\n", guests},
 		"a table of semicolons":  {"Name;Table\nJosé;3\nLovelace, Ada;4\nBob;\n;\n", guests},
-		"of tabs":                {"table\tguest name\r\n3\tJosé\r\n4\tLovelace, Ada\r\n5\tBob\r\n", guests},
+		"a table of tabs":        {"table\tguest name\r\n3\tJosé\r\n4\tLovelace, Ada\r\n5\tBob\r\n", guests},
 		"with a title":           {"Friday;;\n;;\nNo;Guest name;Table\n1;José;3\n2;Lovelace, Ada;3\n3;Bob;3\n", guests},
-		"told to Excel":          {"sep=;\nname;table\nJosé;3\nLovelace, Ada;4\nBob;1\n", guests},
+		"Excel's separator line": {"sep=;\nname;table\nJosé;3\nLovelace, Ada;4\nBob;1\n", guests},
 		"first and last names":   {"Order,First Name,Last Name\n1,Ada,Lovelace\n2,José,\n", []string{"Ada Lovelace", "José"}},
-		"of a German host":       {"Vorname;Nachname;Tisch\nAda;Lovelace;3\n", []string{"Ada Lovelace"}},
-		"of a French one":        {"\"Nom\";\"Prénom\"\n\"Lovelace\";\"Ada\"\n", []string{"Ada Lovelace"}},
+		"German headings":        {"Vorname;Nachname;Tisch\nAda;Lovelace;3\n", []string{"Ada Lovelace"}},
+		"French headings":        {"\"Nom\";\"Prénom\"\n\"Lovelace\";\"Ada\"\n", []string{"Ada Lovelace"}},
 		"an empty second column": {"José;\nLovelace, Ada;\nBob;\n", guests},
 		"on one line":            {"José; Lovelace, Ada; Bob\n", guests},
 		"commas on one line":     {"Ann, Bob, Cleo\n", []string{"Ann", "Bob", "Cleo"}},
@@ -55,28 +55,28 @@ func TestNameListsThatAreUnclear(t *testing.T) {
 		text string
 		says []string
 	}{
-		"two columns":          {"Ann;red\nBob;blue\n", []string{"line 1 has 2 columns", "heading"}},
-		"a word for guests":    {"Ann;Guest\nBob;Host\n", []string{"2 columns"}},
-		"an address":           {"Ann, ann@example.org\nBob, bob@example.org\n", []string{"2 columns"}},
-		"a quote in a table":   {"name,table\nThe \"Rock\",3\n", []string{"line 2", "twice"}},
-		"a name on two lines":  {"name\n\"Ada\nLovelace\"\n", []string{"line 2", "one line"}},
-		"lost letters":         {"Ann\nJos\ufffd\n", []string{"line 2", "UTF-8"}},
-		"a workbook":           {"PK\x03\x04\x00\x00", []string{"CSV"}},
-		"too long":             {"Ann\n" + strings.Repeat("x", 50) + "\n", []string{"in line 2", "by 2"}},
-		"placed's own names":   {"operator\n", []string{"line 1", "only placed itself"}},
-		"look alike":           {"Ada\n\u0410da\n", []string{"in line 2", "first in line 1"}},
-		"twice":                {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},
-		"a heading and no one": {"name;table\n", []string{"no names"}},
+		"two columns":         {"Ann;red\nBob;blue\n", []string{"line 1 has 2 columns", "heading"}},
+		"a word for guests":   {"Ann;Guest\nBob;Host\n", []string{"2 columns"}},
+		"an address":          {"Ann, ann@example.org\nBob, bob@example.org\n", []string{"2 columns"}},
+		"a quote in a table":  {"name,table\nThe \"Rock\",3\n", []string{"line 2", "twice"}},
+		"a name on two lines": {"name\n\"Ada\nLovelace\"\n", []string{"line 2", "one line"}},
+		"lost letters":        {"Ann\nJos\ufffd\n", []string{"line 2", "UTF-8"}},
+		"a workbook":          {"PK\x03\x04\x00\x00", []string{"CSV"}},
+		"too long":            {"Ann\n" + strings.Repeat("x", 50) + "\n", []string{"in line 2", "by 2"}},
+		"placed's own names":  {"operator\n", []string{"line 1", "only placed itself"}},
+		"look alike":          {"Ada\n\u0410da\n", []string{"in line 2", "first in line 1"}},
+		"twice":               {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},
+		"only a heading":      {"name;table\n", []string{"no names"}},
 	} {
 		path := tempFile(t, "names", c.text)
 		names, _, err := readNames(path)
 		if err == nil {
-			t.Errorf("%s: taken as %q", name, names)
+			t.Errorf("%s: got %q, want an error", name, names)
 			continue
 		}
 		for _, word := range append(c.says, path) {
 			if !strings.Contains(err.Error(), word) {
-				t.Errorf("%s: %q does not say %q", name, err, word)
+				t.Errorf("%s: got %q, want it to contain %q", name, err, word)
 			}
 		}
 	}

@@ -38,7 +38,7 @@ const (
 	ownerAddressFile = "owner-address"
 )
 
-// ownerInfo tells an edge whether it fits the owner, and how to join it. Every version must be able to read it, so only add fields.
+// ownerInfo tells an edge whether it is compatible with the owner, and how to join it. Every version must be able to read it, so only add fields.
 type ownerInfo struct {
 	ownerIdentity
 	Version     string   `json:"version"` // of the program, for error messages

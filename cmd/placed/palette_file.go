@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
-// readPalette reads the colours of a board from a file: a JSON list, the answer of /api/v1/config, or one hexadecimal colour a
+// readPalette reads the colours of a board from a file: a JSON list, the response of /api/v1/config, or one hexadecimal colour per
 // line. An entry without a colour is an error, since it would turn tiles black. So is a file without entries.
 func readPalette(path string) ([]board.PaletteEntry, error) {
 	text, _, err := textfile.ReadFile(path)
@@ -76,7 +76,7 @@ func paletteLines(text string) ([]board.PaletteEntry, error) {
 	return palette, nil
 }
 
-// named returns an entry. A colour without a name is called by its value.
+// named returns an entry. An unnamed colour gets its hexadecimal value as its name.
 func named(name string, rgb uint32) board.PaletteEntry {
 	if name == "" {
 		name = fmt.Sprintf("#%06X", rgb)

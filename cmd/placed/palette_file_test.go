@@ -21,18 +21,18 @@ func TestPaletteFiles(t *testing.T) {
 		text string
 		want []board.PaletteEntry
 	}{
-		"as export writes it": {string(plain), named},
-		"saved by Windows":    {"\ufeff" + strings.ReplaceAll(string(plain), "\n", "\r\n"), named},
-		"/api/v1/config":      {`{"epoch":"1","settings":{"width":9,"palette":` + string(plain) + `}}`, named},
-		"settings get":        {`{"width":9,"palette":` + string(plain) + `}`, named},
-		"hex":                 {`[{"name":"white","hex":"#ffffff"},{"name":"blue","hex":"0A0B0C","closed":true}]`, named},
-		"colour and color":    {`[{"name":"white","colour":"#FFF"},{"name":"blue","Color":658188.0,"closed":true}]`, named},
-		"rgb as text":         {`[{"name":"white","rgb":"0xFFFFFF"},{"name":"blue","rgb":"#0a0b0c","closed":true}]`, named},
-		"of a palette editor": {`[{"name":"white","hex":"ffffff","rgb":[255,255,255],"cmyk":[0,0,0,0]},{"name":"blue","hex":"0a0b0c","rgb":[10,11,12],"closed":true}]`, named},
-		"colours alone":       {`["#FFFFFF","0a0b0c"]`, bare},
-		"from a spreadsheet":  {"#fff\twhite\n", named[:1]},
-		"one a line":          {"ffffff\n0a0b0c\n", bare},
-		"with names":          {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
+		"as export writes it":   {string(plain), named},
+		"saved by Windows":      {"\ufeff" + strings.ReplaceAll(string(plain), "\n", "\r\n"), named},
+		"/api/v1/config":        {`{"epoch":"1","settings":{"width":9,"palette":` + string(plain) + `}}`, named},
+		"settings get":          {`{"width":9,"palette":` + string(plain) + `}`, named},
+		"hex":                   {`[{"name":"white","hex":"#ffffff"},{"name":"blue","hex":"0A0B0C","closed":true}]`, named},
+		"colour and color":      {`[{"name":"white","colour":"#FFF"},{"name":"blue","Color":658188.0,"closed":true}]`, named},
+		"rgb as text":           {`[{"name":"white","rgb":"0xFFFFFF"},{"name":"blue","rgb":"#0a0b0c","closed":true}]`, named},
+		"from a palette editor": {`[{"name":"white","hex":"ffffff","rgb":[255,255,255],"cmyk":[0,0,0,0]},{"name":"blue","hex":"0a0b0c","rgb":[10,11,12],"closed":true}]`, named},
+		"colours alone":         {`["#FFFFFF","0a0b0c"]`, bare},
+		"from a spreadsheet":    {"#fff\twhite\n", named[:1]},
+		"one per line":          {"ffffff\n0a0b0c\n", bare},
+		"with names":            {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {
 		path := tempFile(t, "palette", c.text)
 		if got, err := readPalette(path); err != nil || !slices.Equal(got, c.want) {

@@ -11,7 +11,7 @@ import (
 // internals matches details that must not appear in users' errors: packages, requests, statuses and Go terms.
 var internals = regexp.MustCompile(`\b(client|transport|actors|archive|store|board|pebble|backup|cluster): |/admin/v1|\b(GET|POST|PUT|DELETE|Get|Post|Put)\b|\b[45]\d\d\b|\([a-z]+_?[a-z]+\):|netip|dial tcp|context |no such file|resource temp|unexpected`)
 
-// TestErrorsSayWhatToDo makes commands fail against a real node, and reads what they say.
+// TestErrorsSayWhatToDo makes commands fail against a real node, and checks their messages.
 func TestErrorsSayWhatToDo(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "200")
 	s.mustCtl("ban", "--unseen", "John Smith")
@@ -26,7 +26,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	at := func(admin string) []string { return []string{"ctl", "--admin", admin, "--data-dir", s.dir, "status"} }
 	start := []string{"serve", "--data-dir", other, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 	for _, c := range []struct {
-		args []string // separate arguments, or one command line
+		args []string
 		says string
 	}{
 		{append(ctl, "unban", "John"), `did you mean "John Smith"?`},
@@ -67,7 +67,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 			t.Errorf("%q: code %d, %q; want one line with %q", c.args, r.code, r.stderr, c.says)
 		}
 		if found := internals.FindString(r.stderr); found != "" {
-			t.Errorf("%q: %q speaks of %q", c.args, r.stderr, found)
+			t.Errorf("%q: %q exposes the internal detail %q", c.args, r.stderr, found)
 		}
 	}
 }

@@ -56,11 +56,11 @@ func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 		}
 	}
 	if record := s.settings("get"); record.Announcement != evil {
-		t.Errorf("as JSON it is %q", record.Announcement)
+		t.Errorf("got the announcement %q in JSON, want it unchanged", record.Announcement)
 	}
 	s.stop()
 	if commanding(s.stderr.String()) {
-		t.Errorf("the log is %q", s.stderr.String())
+		t.Errorf("the log has control characters: %q", s.stderr.String())
 	}
 }
 

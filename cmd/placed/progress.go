@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/archive"
 )
 
-// How often progress shows: on a terminal, and as lines of a log.
+// How often progress is printed on a terminal and in a log, and the bar's width in characters.
 const (
 	barEvery  = 200 * time.Millisecond
 	lineEvery = 10 * time.Second

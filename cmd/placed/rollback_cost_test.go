@@ -51,13 +51,13 @@ func TestRollbackJobReadsInProportion(t *testing.T) {
 			reads := rollbackReads(t, own, others)
 			t.Logf("%d placements among %d of others: %d reads", own, others, reads)
 			if most := readsPerJob + readsPerPlacement*own; reads > most || reads < own {
-				t.Errorf("want %d to %d reads", own, most)
+				t.Errorf("got %d reads, want %d to %d", reads, own, most)
 			}
 		}
 	}
 }
 
-// rollbackReads imports a history in which eve has own placements, rolls them back, and returns the reads of the job.
+// rollbackReads imports a history in which own placements are eve's. It rolls them back, and counts the job's reads.
 func rollbackReads(t *testing.T, own, others int) int {
 	const firstMs = 1_490_991_480_000
 	history := []byte(archive.Header2017 + "\n")

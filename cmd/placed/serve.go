@@ -84,7 +84,7 @@ func (c *serveCommand) Run(ctx context.Context, s *streams) error {
 }
 
 // runOnce opens the store, serves until shutdown, and closes the store. restart reports whether the node must start again, because the board
-// was reset or people sign in another way.
+// was reset or the sign-in mode changed.
 func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, err error) {
 	log := c.logger(s)
 	initial, err := c.board()
@@ -293,7 +293,7 @@ func (c *serveCommand) board() (board.Settings, error) {
 	return b, nil
 }
 
-// wholeMs returns a duration in milliseconds; one that is not a whole number of them is a usage error.
+// wholeMs returns a duration in milliseconds. A fraction of a millisecond is a usage error.
 func wholeMs(name string, d time.Duration) (int64, error) {
 	if d%time.Millisecond != 0 {
 		return 0, usageError{fmt.Errorf("%s %v is not a whole number of milliseconds", name, d)}

@@ -36,7 +36,7 @@ func TestServeOnLoopback(t *testing.T) {
 	}
 	for _, url := range printedURL.FindAllString(out, -1) {
 		if code := status(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
-			t.Errorf("%s was printed and answers %d", url, code)
+			t.Errorf("%s was printed, but returns status %d", url, code)
 		}
 	}
 	for _, file := range []string{adminTokenFile, metricsTokenFile, sessionKeyFile} {
@@ -50,7 +50,7 @@ func TestServeOnLoopback(t *testing.T) {
 	}
 }
 
-// TestServeToOthers: off loopback a start prints the addresses for others, and warns of what --auth=open means there.
+// TestServeToOthers: on all interfaces, serve prints its network addresses and warns about --auth=open.
 func TestServeToOthers(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
 	if said := s.stderr.String(); !strings.Contains(said, "WARNING") || !strings.Contains(said, "--auth=open") {
@@ -58,7 +58,7 @@ func TestServeToOthers(t *testing.T) {
 	}
 	for _, url := range printedURL.FindAllString(s.stdout.String(), -1) {
 		if code := status(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
-			t.Errorf("%s was printed and answers %d", url, code)
+			t.Errorf("%s was printed, but returns status %d", url, code)
 		}
 	}
 	if !strings.Contains(s.stdout.String(), "lost on exit") {
@@ -78,7 +78,7 @@ func TestServeByEnvironment(t *testing.T) {
 	s := startPlaced(t, "--height", "400")
 	record := s.settings("get")
 	if record.Width != 200 || record.Height != 400 || record.CooldownMs != 7000 {
-		t.Errorf("the board is %+v", record)
+		t.Errorf("got %+v, want 200x400 and a cooldown of 7 s", record)
 	}
 	if _, err := os.Stat(filepath.Join(s.dir, adminTokenFile)); !os.IsNotExist(err) {
 		t.Errorf("a token was written though the environment gives one: %v", err)
@@ -86,10 +86,10 @@ func TestServeByEnvironment(t *testing.T) {
 	// Variables that describe a new board must not affect settings set.
 	record = s.settings("set", "--frozen")
 	if record.Width != 200 || record.Height != 400 || record.CooldownMs != 7000 || !record.Frozen {
-		t.Errorf("freezing made the board %+v", record)
+		t.Errorf("got %+v, want the board frozen and otherwise unchanged", record)
 	}
 	if r := s.ctl("settings", "set"); r.code != 2 {
-		t.Errorf("a change of nothing: %+v", r)
+		t.Errorf("settings set without flags: got %+v, want exit code 2", r)
 	}
 }
 
@@ -129,7 +129,7 @@ func TestStartsThatFail(t *testing.T) {
 	}
 }
 
-// TestServeWarnsOfFlagsForANewBoard: a board that exists keeps its size, and the start says so.
+// TestServeWarnsOfFlagsForANewBoard: a board that exists keeps its size, and serve warns about that.
 func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
 	is := board.DefaultSettings()
 	is.Width, is.CooldownMs = 300, 90_000
@@ -144,7 +144,7 @@ func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
 		var out strings.Builder
 		c.command.warnOfBoard(&streams{err: &out}, is)
 		if got := out.String(); c.says == "" && got != "" || !strings.Contains(got, c.says) {
-			t.Errorf("%+v: %q", c.command, got)
+			t.Errorf("%+v: got %q, want %q", c.command, got, c.says)
 		}
 	}
 }
@@ -180,12 +180,12 @@ func TestCtl(t *testing.T) {
 	var history []board.SettingsRecord
 	decode(t, s.ctl("-o", "json", "settings", "history"), &history)
 	if last := history[len(history)-1]; len(history) != 7 || last.Version != 7 || history[1].Why != "test" || history[1].By == "" || len(history[3].Protected) != 2 {
-		t.Errorf("the history is %+v", history)
+		t.Errorf("got history %+v, want 7 versions with their notes", history)
 	}
 	var bans []board.Ban
 	decode(t, s.ctl("-o", "json", "ban", "list", "--all"), &bans)
 	if len(bans) != 1 || bans[0].UntilMs != 0 || bans[0].By == "" || bans[0].AtMs == 0 {
-		t.Errorf("bans are %+v", bans)
+		t.Errorf("got bans %+v, want one lifted ban", bans)
 	}
 	s.verify()
 	if r := s.ctl("settings", "set", "--width", "0"); r.code != 2 || !oneLineOnly(r.stderr) || strings.Count(r.stderr, "width 0") != 1 {
@@ -193,10 +193,10 @@ func TestCtl(t *testing.T) {
 	}
 	failsWith(t, s.ctl("settings", "set", "--width", "500", "--base", "2"), "nothing has changed", "version 7")
 	if r := s.ctl("settings", "set", "--width", "20"); r.code == 0 || !strings.Contains(r.stderr, "shrinks from 200x200 to 20x200") {
-		t.Errorf("a board shrinks to a tenth unasked: %+v", r)
+		t.Errorf("shrinking without --yes: got %+v, want a refusal", r)
 	}
 	if r := s.ctl("settings", "set", "--width", "20", "--yes"); r.code != 0 {
-		t.Errorf("a board that is to shrink: %+v", r)
+		t.Errorf("shrinking with --yes: got %+v, want exit code 0", r)
 	}
 	failsWith(t, s.ctl("ban", "Somebody"), "nobody called", `"somebody"`)
 	failsWith(t, s.ctl("unban", "nobody at all"), "nobody called")
@@ -204,7 +204,7 @@ func TestCtl(t *testing.T) {
 	failsWith(t, s.ctl("clear", "5000,5000,5,5"))
 	failsWith(t, s.ctl("rollback", "--undo", "17", "--yes"), "no job")
 	if png, err := os.ReadFile(picture); err != nil || !strings.HasPrefix(string(png), "\x89PNG") {
-		t.Errorf("the picture of a roll-back: %v", err)
+		t.Errorf("the rollback preview is not a PNG: %v", err)
 	}
 	failsWith(t, callLine(t.Context(), "ctl", "--admin", s.admin, "--data-dir", t.TempDir(), "status"), "no admin token", "PLACED_ADMIN_TOKEN")
 	failsWith(t, callLine(t.Context(), "ctl", "--admin", "http://127.0.0.1:1", "--data-dir", s.dir, "status"), "127.0.0.1:1")

@@ -176,7 +176,7 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 			return fmt.Errorf("change the sign-in mode to %s: %w", mode, err)
 		}
 	}
-	f.Auth = "" // the flag counts once: if the node restarts by itself, the settings decide
+	f.Auth = "" // the flag applies only once: if the node restarts by itself, the settings decide
 	return nil
 }
 
@@ -189,8 +189,8 @@ func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (str
 	return cmp.Or(mode, string(auth.Open)), err
 }
 
-// followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new way logs an
-// error and goes on as before.
+// followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
+// error and keeps the old one.
 func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config transport.Config) {
 	ticker := time.NewTicker(authLookEvery)
 	defer ticker.Stop()

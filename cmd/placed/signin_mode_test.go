@@ -47,7 +47,7 @@ func TestSignInIsRemembered(t *testing.T) {
 		t.Setenv("PLACED_DATA_DIR", dir)
 		s := serve(t, args...)
 		if got := s.signsInBy(); got != want {
-			t.Errorf("%v: people sign in by %s, want %s", args, got, want)
+			t.Errorf("%v: got mode %s, want %s", args, got, want)
 		}
 		return s
 	}
@@ -64,29 +64,29 @@ func TestSignInIsRemembered(t *testing.T) {
 	token := ann.Token()
 	_ = ann.Close()
 	if _, err := (&client.API{URL: s.board}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusForbidden {
-		t.Errorf("the name is there to be taken: %v", err)
+		t.Errorf("sign-in by name: got %v, want 403", err)
 	}
 	var history []board.SettingsRecord
 	s.ask(&history, "settings", "history")
 	if len(history) != 2 || history[0].SignIn != "open" || history[1].SignIn != "invite" || history[1].By == "" || history[1].Why != "started with --auth=invite" {
-		t.Errorf("the history is %+v", history)
+		t.Errorf("got history %+v, want open, then invite", history)
 	}
 	for _, args := range [][]string{{"settings", "get"}, {"settings", "history"}} {
 		if r := s.ctl(args...); !strings.Contains(r.stdout, "invite") {
-			t.Errorf("%v does not tell how people sign in: %s", args, r.stdout)
+			t.Errorf("%v does not print the sign-in mode: %s", args, r.stdout)
 		}
 	}
 	s.mustCtl("board", "reset", "--yes", "--backup", backup)
 	stays := func(s *serving) {
 		t.Helper()
 		if got := s.signsInBy(); got != "invite" {
-			t.Errorf("people sign in by %s", got)
+			t.Errorf("got mode %s, want invite", got)
 		}
-		restart, err := client.Dial(t.Context(), s.board, client.Options{Token: token})
+		session, err := client.Dial(t.Context(), s.board, client.Options{Token: token})
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = restart.Close()
+		_ = session.Close()
 	}
 	stays(s)
 	s.stop()
@@ -116,7 +116,7 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 		wantExit(t, callLine(t.Context(), freePorts...), 2, "--auth="+mode, c.missing)
 		s := serve(t, c.flags...)
 		if got := s.signsInBy(); got != mode {
-			t.Errorf("with its flags, but without --auth=%s, people sign in by %s", mode, got)
+			t.Errorf("with its flags, but without --auth=%s: got mode %s", mode, got)
 		}
 		s.stop()
 	}
@@ -133,7 +133,7 @@ type member struct {
 func (m *member) settle(t *testing.T) {
 	t.Helper()
 	if err := m.settleAuth(t.Context(), m.maintenance, &m.config); err != nil {
-		t.Errorf("settle: %v", err)
+		t.Errorf("settleAuth: %v", err)
 	}
 }
 
@@ -182,20 +182,20 @@ func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 			continue
 		}
 		go m.followAuth(t.Context(), m.maintenance, m.config)
-		await(t, "the node to start anew", func() bool { return len(m.restart) > 0 })
+		await(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
 		if m.settle(t); m.config.Auth != auth.Invite {
-			t.Errorf("node %d has people sign in by %s", i, m.config.Auth)
+			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)
 		}
 	}
 	history, err := members[0].system.SettingsHistory(t.Context())
 	if err != nil || len(history) > 3 || history[len(history)-1].SignIn != "invite" {
-		t.Errorf("the history is %+v, %v", history, err)
+		t.Errorf("got history %+v, %v; want at most 3 versions, ending in invite", history, err)
 	}
 
 	old := mem.NewCore()
 	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
 	m := joinAs(t, old, "")
 	if m.settle(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {
-		t.Errorf("on an old board with invites people sign in by %s, and its settings have version %d", m.config.Auth, m.system.Settings().Version)
+		t.Errorf("old board with invites: got mode %s at version %d, want invite at version 1", m.config.Auth, m.system.Settings().Version)
 	}
 }

@@ -37,11 +37,11 @@ func TestTLSFromEndToEnd(t *testing.T) {
 	ann, bob := dial("ann"), dial("bob")
 	at := board.Point{X: 3, Y: 4}
 	if outcome, err := ann.Place(ctx, at, 5); err != nil || outcome.Verdict == board.VerdictRefused {
-		t.Fatalf("%+v %v", outcome, err)
+		t.Fatalf("got %+v, %v; want the tile placed", outcome, err)
 	}
-	await(t, "the other one to see it", func() bool { colour, known := bob.Tile(at); return known && colour == 5 })
+	await(t, "bob to see the tile", func() bool { colour, known := bob.Tile(at); return known && colour == 5 })
 	if _, err := client.Dial(ctx, s.board, client.Options{}); err == nil || !strings.Contains(err.Error(), "certificate") {
-		t.Errorf("one who does not trust the certificate: %v", err)
+		t.Errorf("untrusted certificate: got %v, want a certificate error", err)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestTLSFilesAreChecked(t *testing.T) {
 		wantExit(t, r, c.code, c.says)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); err == nil {
-		t.Error("something was written")
+		t.Error("the data directory was created")
 	}
 }
 
@@ -101,7 +101,7 @@ func TestJWTFlags(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); err == nil {
-		t.Error("something was written")
+		t.Error("the data directory was created")
 	}
 }
 
@@ -146,6 +146,6 @@ func TestJWTFromEndToEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := client.Dial(ctx, s.board, client.Options{Token: token(stranger)}); err == nil || !strings.Contains(err.Error(), "identity provider") {
-		t.Errorf("a stranger's token: %v", err)
+		t.Errorf("token signed with another key: got %v, want a refusal", err)
 	}
 }

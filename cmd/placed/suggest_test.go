@@ -49,7 +49,7 @@ func TestUsageSaysWhatToType(t *testing.T) {
 		wantExit(t, r, 2, says)
 		for _, internal := range []string{"EOL", "envar", "<nil>", "unexpected", "STRING"} {
 			if strings.Contains(r.stderr, internal) {
-				t.Errorf("%s: %q speaks of %q", line, r.stderr, internal)
+				t.Errorf("%s: %q exposes the internal detail %q", line, r.stderr, internal)
 			}
 		}
 	}

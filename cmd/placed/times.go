@@ -15,7 +15,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// This file reads times and durations as people type them, and writes times. Times without a zone are local ones.
+// This file parses times and durations as people type them. Times without a zone are local.
 
 // at formats Unix milliseconds as local time with its offset.
 func at(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02T15:04:05-07:00") }
@@ -76,7 +76,7 @@ func parseDuration(text string) (time.Duration, error) {
 	return time.Duration(sum), nil
 }
 
-// readDuration reads the durations of all flags.
+// readDuration is the kong.MapperFunc for all flags of type time.Duration.
 func readDuration(flag *kong.DecodeContext, target reflect.Value) error {
 	var text string
 	if err := flag.Scan.PopValueInto("duration", &text); err != nil {
@@ -95,7 +95,7 @@ type when struct {
 	sign     int           // of the duration: 1, -1, or 0 without one
 }
 
-// timeExample is in errors about times.
+// timeExample appears in errors about times.
 const timeExample = `22:00, "2026-12-24 20:00" or 2h`
 
 // Accepted layouts of dates and times. Input is in lower case; month names match in any case.
@@ -221,6 +221,7 @@ func onDay(t time.Time, days int, clock time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day()+days, clock.Hour(), clock.Minute(), clock.Second(), 0, t.Location())
 }
 
+// set reports whether w holds a time.
 func (w *when) set() bool { return *w != when{} }
 
 // after resolves w as a future time. A time of day means its next occurrence after start.

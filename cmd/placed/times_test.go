@@ -81,7 +81,7 @@ func TestTimes(t *testing.T) {
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
 	} {
 		if w, err := parseWhen(text, now); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q is taken for %+v, %v; want an error with %q", text, w, err, says)
+			t.Errorf("%q parses as %+v, %v; want an error with %q", text, w, err, says)
 		}
 	}
 }
@@ -112,16 +112,17 @@ func TestPlanByTheClock(t *testing.T) {
 	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
 	record := s.settings("get")
 	if r.code != 0 || len(record.Plan) != 1 {
-		t.Fatalf("%+v, planned is %+v", r, record.Plan)
+		t.Fatalf("got %+v and plan %+v, want one planned change", r, record.Plan)
 	}
 	opens := time.UnixMilli(record.Plan[0].AtMs)
 	if opens.Format("15:04:05") != clock.Format("15:04")+":00" || !opens.After(begun) || opens.After(begun.Add(25*time.Hour)) {
-		t.Errorf("it opens at %v", opens)
+		t.Errorf("got opening time %v, want tomorrow at the given time", opens)
 	}
 	if want := opens.Format("2006-01-02T15:04:05-07:00"); !strings.Contains(r.stdout, want) || strings.HasSuffix(want, "+00:00") {
-		t.Errorf("the answer does not speak of %s: %s", want, r.stdout)
+		t.Errorf("the output lacks %s: %s", want, r.stdout)
 	}
-	if r := s.ctl("rollback", "--rect", "0,0,9,9", "--since", clock.Format("15:04"), "--yes"); r.code != 0 || !strings.Contains(r.stdout, "since "+clock.Format("2006-01-02T15:04")) {
-		t.Errorf("a roll-back since a minute ago: %+v", r)
+	if r := s.ctl("rollback", "--rect", "0,0,9,9", "--since", clock.Format("15:04"), "--yes"); r.code != 0 ||
+		!strings.Contains(r.stdout, "since "+clock.Format("2006-01-02T15:04")) {
+		t.Errorf("a rollback since a minute ago: %+v", r)
 	}
 }

@@ -63,7 +63,7 @@ func explainUsage(err error) string {
 	return text + help
 }
 
-// commandNode is a command of the command line, as far as it was understood.
+// commandNode is a command in the parser's tree.
 type commandNode struct{ *kong.Node }
 
 // commandOf returns the selected command and the typed one. They differ if a group's default command was implied.
