@@ -27,29 +27,29 @@ func (f adminTrust) client(host string) (*http.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--admin-ca: %w", err)
 	}
-	authorities, own := x509.NewCertPool(), [][]byte{}
+	authorities, pinned := x509.NewCertPool(), [][]byte{}
 	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {
 			authorities.AddCert(c)
-			own = append(own, c.Raw)
+			pinned = append(pinned, c.Raw)
 		}
 	}
-	if len(own) == 0 {
+	if len(pinned) == 0 {
 		return nil, fmt.Errorf("--admin-ca %s: there is no certificate in it", f.AdminCA)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.TLSClientConfig = &tls.Config{
 		InsecureSkipVerify: true, // VerifyConnection verifies the certificate
 		VerifyConnection: func(c tls.ConnectionState) error {
-			shown := c.PeerCertificates[0]
-			if slices.ContainsFunc(own, func(raw []byte) bool { return bytes.Equal(raw, shown.Raw) }) {
+			leaf := c.PeerCertificates[0]
+			if slices.ContainsFunc(pinned, func(raw []byte) bool { return bytes.Equal(raw, leaf.Raw) }) {
 				return nil
 			}
-			between := x509.NewCertPool()
+			intermediates := x509.NewCertPool()
 			for _, c := range c.PeerCertificates[1:] {
-				between.AddCert(c)
+				intermediates.AddCert(c)
 			}
-			if _, err := shown.Verify(x509.VerifyOptions{DNSName: host, Roots: authorities, Intermediates: between}); err != nil {
+			if _, err := leaf.Verify(x509.VerifyOptions{DNSName: host, Roots: authorities, Intermediates: intermediates}); err != nil {
 				return fmt.Errorf("the certificate of %s is not the one in --admin-ca %s, nor signed by it: %w", host, f.AdminCA, err)
 			}
 			return nil

@@ -20,7 +20,7 @@ func TestCtlOverTLS(t *testing.T) {
 	}
 	s.admin = "https" + strings.TrimPrefix(s.admin, "http")
 	byName := strings.Replace(s.admin, "127.0.0.1", "localhost", 1)
-	for _, c := range []struct{ what, admin, trust, says string }{
+	for _, c := range []struct{ what, admin, trust, want string }{
 		{"the node's own certificate", s.admin, cert, ""},
 		{"the CA's certificate, by name", byName, ca.File, ""},
 		{"the CA's certificate, at an address that the certificate lacks", s.admin, ca.File, "127.0.0.1"},
@@ -30,16 +30,16 @@ func TestCtlOverTLS(t *testing.T) {
 		{"nothing", byName, "", "--admin-ca FILE"},
 	} {
 		t.Setenv("PLACED_ADMIN_CA", c.trust)
-		r := callLine(t.Context(), "ctl", "--admin", c.admin, "--data-dir", s.dir, "status")
-		if c.says == "" && r.code != 0 {
+		r := runPlaced(t.Context(), "ctl", "--admin", c.admin, "--data-dir", s.dir, "status")
+		if c.want == "" && r.code != 0 {
 			t.Errorf("trusting %s: %+v", c.what, r)
 		}
-		if c.says != "" {
-			failsWith(t, r, c.says)
+		if c.want != "" {
+			failsWith(t, r, c.want)
 		}
 	}
 	archive := filepath.Join(t.TempDir(), "board.png")
-	if r := callLine(t.Context(), "export", "--admin", s.admin, "--admin-ca", cert, "--data-dir", s.dir, "--out", archive, "--quiet"); r.code != 0 {
+	if r := runPlaced(t.Context(), "export", "--admin", s.admin, "--admin-ca", cert, "--data-dir", s.dir, "--out", archive, "--quiet"); r.code != 0 {
 		t.Errorf("an export over TLS: %+v", r)
 	}
 	if _, err := os.Stat(archive); err != nil {
@@ -50,8 +50,8 @@ func TestCtlOverTLS(t *testing.T) {
 	failsWith(t, plain.ctl("status"), "write http://")
 }
 
-// TestOpenOperatorsAreTold: a node warns once at startup if other machines can reach its admin listener without TLS.
-func TestOpenOperatorsAreTold(t *testing.T) {
+// TestExposedAdminListenerWarns: a node warns once at startup if other machines can reach its admin listener without TLS.
+func TestExposedAdminListenerWarns(t *testing.T) {
 	s := startPlaced(t, "--listen", "127.0.0.1:0", "--admin-listen", ":0", "--store", "mem")
 	if n := strings.Count(s.stderr.String(), "without TLS"); n != 1 {
 		t.Errorf("got %d warnings, want 1: %s", n, s.stderr.String())

@@ -20,8 +20,8 @@ import (
 func (c *serveCommand) announce(s *streams, server *transport.Server, system *actors.System, mode auth.Mode) {
 	settings := system.Settings()
 	fmt.Fprintf(s.out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
-		time.Duration(settings.CooldownMs)*time.Millisecond, c.where())
-	c.warnOfBoard(s, settings.Settings)
+		time.Duration(settings.CooldownMs)*time.Millisecond, c.storeLocation())
+	c.warnIgnoredFlags(s, settings.Settings)
 	host, port, err := net.SplitHostPort(server.Addr().String())
 	if err != nil {
 		return
@@ -54,32 +54,32 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
-// warnOfBoard warns about flags that have no effect because the board already exists. It ignores flags at their default value.
-func (c *serveCommand) warnOfBoard(s *streams, is board.Settings) {
-	var differ []string
-	usual := board.DefaultSettings() // the flags' defaults
-	cooldown, cooldownUsual := milliseconds(is.CooldownMs), milliseconds(usual.CooldownMs)
+// warnIgnoredFlags warns about flags that have no effect because the board already exists. It ignores flags at their default value.
+func (c *serveCommand) warnIgnoredFlags(s *streams, current board.Settings) {
+	var ignored []string
+	defaults := board.DefaultSettings() // the flags' defaults
+	cooldown, defaultCooldown := milliseconds(current.CooldownMs), milliseconds(defaults.CooldownMs)
 	for _, f := range []struct {
 		name           string
 		given, differs bool
 	}{
-		{"--width", c.Width != usual.Width, c.Width != is.Width},
-		{"--height", c.Height != usual.Height, c.Height != is.Height},
-		{"--cooldown", c.Cooldown != cooldownUsual, c.Cooldown != cooldown},
-		{"--region-size", c.RegionSize != usual.RegionSize, c.RegionSize != is.RegionSize},
+		{"--width", c.Width != defaults.Width, c.Width != current.Width},
+		{"--height", c.Height != defaults.Height, c.Height != current.Height},
+		{"--cooldown", c.Cooldown != defaultCooldown, c.Cooldown != cooldown},
+		{"--region-size", c.RegionSize != defaults.RegionSize, c.RegionSize != current.RegionSize},
 	} {
 		if f.given && f.differs {
-			differ = append(differ, f.name)
+			ignored = append(ignored, f.name)
 		}
 	}
-	if len(differ) > 0 {
+	if len(ignored) > 0 {
 		fmt.Fprintf(s.err, "WARNING: %s changed nothing: this board already exists and keeps its settings. To change them, use placed ctl settings set.\n",
-			strings.Join(differ, ", "))
+			strings.Join(ignored, ", "))
 	}
 }
 
-// where describes where the board is stored.
-func (c *serveCommand) where() string {
+// storeLocation describes where the board is stored.
+func (c *serveCommand) storeLocation() string {
 	if c.EdgeOf != "" {
 		return "the store of its owner, " + c.EdgeOf
 	}

@@ -46,9 +46,9 @@ func (c *backupCommand) Run(ctx context.Context, s *streams) error {
 
 // source returns a function that writes the archive.
 func (c *backupCommand) source(ctx context.Context, s *streams) (func(io.Writer) error, error) {
-	home := backup.DataDir{Dir: c.DataDir}
-	_, missing := os.Stat(home.Board())
-	if c.Admin == "" && missing == nil {
+	dir := backup.DataDir{Dir: c.DataDir}
+	_, statErr := os.Stat(dir.Board())
+	if c.Admin == "" && statErr == nil {
 		st, err := openEmbedded(c.DataDir, s)
 		if err == nil {
 			return func(w io.Writer) error { return errors.Join(backup.Write(ctx, w, st, version()), st.Close()) }, nil
@@ -90,7 +90,7 @@ func saveArchive(path string, write func(io.Writer) error) (string, backup.Manif
 	if err != nil {
 		return path, backup.Manifest{}, err
 	}
-	m, err := checked(f, write)
+	m, err := copyVerified(f, write)
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
 		if path == "" {
 			path = fmt.Sprintf("placed-%s-%s.tar", m.Epoch, m.At().Format("20060102T150405Z"))
@@ -103,21 +103,21 @@ func saveArchive(path string, write func(io.Writer) error) (string, backup.Manif
 	return path, m, nil
 }
 
-// checked copies an archive to w and verifies it while copying.
-func checked(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) {
-	from, to := io.Pipe()
+// copyVerified copies an archive to w and verifies it while copying.
+func copyVerified(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) {
+	reader, writer := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		err := write(to)
+		err := write(writer)
 		written <- err
-		_ = to.CloseWithError(err)
+		_ = writer.CloseWithError(err)
 	}()
-	tee := io.TeeReader(from, w)
+	tee := io.TeeReader(reader, w)
 	m, err := backup.Check(tee)
 	if err == nil {
 		_, err = io.Copy(io.Discard, tee)
 	}
-	_ = from.CloseWithError(err)
+	_ = reader.CloseWithError(err)
 	writeErr := <-written
 	stoppedByCheck := err != nil && (errors.Is(writeErr, io.ErrClosedPipe) || errors.Is(writeErr, err))
 	if writeErr != nil && !stoppedByCheck {
@@ -150,19 +150,19 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 		defer f.Close()
 		in = f
 	}
-	home := backup.DataDir{Dir: c.DataDir}
-	lock, err := lockData(home)
+	dir := backup.DataDir{Dir: c.DataDir}
+	lock, err := lockData(dir)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
 	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	if _, err := home.Settle(log); err != nil {
+	if _, err := dir.Settle(log); err != nil {
 		return err
 	}
-	confirm := func(m *backup.Manifest) error {
-		_, missing := os.Stat(home.Board())
-		if c.Yes || missing != nil {
+	confirmReplace := func(m *backup.Manifest) error {
+		_, statErr := os.Stat(dir.Board())
+		if c.Yes || statErr != nil {
 			return nil
 		}
 		return ask(s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, at(m.AtMs), m.Bytes()>>20))
@@ -174,11 +174,11 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 	if len(audit.Why) > board.WhyBytesMax {
 		return usageError{fmt.Errorf("--why: at most %d bytes", board.WhyBytesMax-len("restored: "))}
 	}
-	m, err := home.Restore(ctx, in, audit, log, confirm)
+	m, err := dir.Restore(ctx, in, audit, log, confirmReplace)
 	if err != nil {
 		return err
 	}
-	settled, err := home.Settle(log)
+	settled, err := dir.Settle(log)
 	if err != nil {
 		return err
 	}

@@ -17,15 +17,15 @@ func TestBackupAndRestore(t *testing.T) {
 	s := serve(t, "--width", "200", "--height", "300")
 	dir := t.TempDir()
 	running, stopped := filepath.Join(dir, "running.tar"), filepath.Join(dir, "stopped.tar")
-	works := func(r result, words ...string) {
+	wantSuccess := func(r result, words ...string) {
 		t.Helper()
 		if r.code != 0 || r.stderr != "" {
 			t.Fatalf("got %+v, want success without warnings", r)
 		}
 		wantContains(t, r.stdout, words...)
 	}
-	call := func(args ...string) result { return callLine(t.Context(), args...) }
-	works(call("backup", running, "--admin", s.admin, "--data-dir", s.dir), running)
+	call := func(args ...string) result { return runPlaced(t.Context(), args...) }
+	wantSuccess(call("backup", running, "--admin", s.admin, "--data-dir", s.dir), running)
 	failsWith(t, call("backup", running, "--admin", s.admin, "--data-dir", s.dir), running, "exists")
 	failsWith(t, call("restore", running, "--data-dir", s.dir, "--yes"), "another placed uses the data in "+s.dir)
 	failsWith(t, call("backup", filepath.Join(dir, "x.tar"), "--admin", "http://127.0.0.1:1", "--data-dir", s.dir), "127.0.0.1:1")
@@ -33,11 +33,11 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Errorf("after failed backups: got files %v, %v; want only the first backup", entries, err)
 	}
 	s.stop()
-	works(call("backup", stopped, "--data-dir", s.dir), stopped)
+	wantSuccess(call("backup", stopped, "--data-dir", s.dir), stopped)
 
 	fresh := filepath.Join(t.TempDir(), "data")
-	works(call("restore", running, "--data-dir", fresh, "--by", "zoe"), "placed ctl verify")
-	works(call("restore", stopped, "--data-dir", fresh, "--yes", "--by", "zoe", "--why", "moved"), "replaced-")
+	wantSuccess(call("restore", running, "--data-dir", fresh, "--by", "zoe"), "placed ctl verify")
+	wantSuccess(call("restore", stopped, "--data-dir", fresh, "--yes", "--by", "zoe", "--why", "moved"), "replaced-")
 	if r := call("restore", running, "--data-dir", fresh); r.code != 2 && !strings.Contains(r.stderr, "not confirmed") {
 		t.Errorf("restore without --yes: got %+v, want a refusal", r)
 	}
@@ -83,11 +83,11 @@ func TestBoardResetKeepsBans(t *testing.T) {
 	}
 }
 
-// TestRestoreLetsNobodyBackIn: bans and revocations made after the backup survive a restore.
-func TestRestoreLetsNobodyBackIn(t *testing.T) {
+// TestRestoreKeepsNewerBansAndRevocations: bans and revocations made after the backup survive a restore.
+func TestRestoreKeepsNewerBansAndRevocations(t *testing.T) {
 	dir := t.TempDir()
 	home, archive := filepath.Join(dir, "data"), filepath.Join(dir, "x.tar")
-	s := invited(t, home)
+	s := serveInviteOnly(t, home)
 	names := writeText(t, filepath.Join(dir, "names"), "Ann\nBob\n")
 	s.mustCtl("invite", "create", "--names-from", names)
 	s.mustCtl("ban", "ann", "--unseen", "--why", "mistake")
@@ -97,11 +97,11 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 	s.mustCtl("invite", "revoke", "Bob")
 	s.mustCtl("invite", "create", "1", "--why", "late")
 	s.stop()
-	r := callLine(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
+	r := runPlaced(t.Context(), "restore", archive, "--data-dir", s.dir, "--yes")
 	if r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, "bans or unbans of 2 users, 2 changes of invites") {
 		t.Fatalf("got %+v, want a restore that keeps the newer changes", r)
 	}
-	s = invited(t, home)
+	s = serveInviteOnly(t, home)
 	var bans []board.Ban
 	decode(t, s.ctl("-o", "json", "ban", "list", "--all"), &bans)
 	until := map[board.UserID]int64{}
@@ -112,7 +112,7 @@ func TestRestoreLetsNobodyBackIn(t *testing.T) {
 		t.Errorf("got bans %+v, want eve banned and ann unbanned", bans)
 	}
 	var invites []client.Invitation
-	if s.ask(&invites, "invite", "list"); len(invites) != 3 || invites[1].State != "revoked" || invites[2].Why != "late" {
+	if s.ctlJSON(&invites, "invite", "list"); len(invites) != 3 || invites[1].State != "revoked" || invites[2].Why != "late" {
 		t.Errorf("got invites %+v, want the later revocation and invite too", invites)
 	}
 	s.verify()

@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// cassandraPassword is the variable with the password of --cassandra-user: other processes can read flags.
-const cassandraPassword = "PLACED_CASSANDRA_PASSWORD"
+// cassandraPasswordVariable is the variable with the password of --cassandra-user: other processes can read flags.
+const cassandraPasswordVariable = "PLACED_CASSANDRA_PASSWORD"
 
 // cassandraFlags say where Cassandra is and how a board is kept there.
 type cassandraFlags struct {
@@ -60,7 +60,7 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 	c.TLSCAFile, c.TLSCertFile, c.TLSKeyFile, c.TLSServerName = f.CassandraCA, f.CassandraCert, f.CassandraKey, f.CassandraServerName
 	c.ReadPEM, c.Log, c.Metrics = textfile.ReadPEM, log, metrics
 	var err error
-	if c.Username, c.Password, err = f.signIn(); err != nil {
+	if c.Username, c.Password, err = f.credentials(); err != nil {
 		return c, err
 	}
 	if err := c.Validate(); err != nil {
@@ -69,9 +69,9 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 	return c, nil
 }
 
-// signIn returns Cassandra's user name and password.
+// credentials returns Cassandra's user name and password.
 // Without --cassandra-user, it ignores a password in the environment, which may be another program's.
-func (f *cassandraFlags) signIn() (user, password string, err error) {
+func (f *cassandraFlags) credentials() (user, password string, err error) {
 	if f.CassandraUser == "" {
 		if f.CassandraPasswordFile != "" {
 			return "", "", usageError{errors.New("--cassandra-password-file needs --cassandra-user")}
@@ -79,9 +79,9 @@ func (f *cassandraFlags) signIn() (user, password string, err error) {
 		return "", "", nil
 	}
 	if f.CassandraPasswordFile == "" {
-		if password = os.Getenv(cassandraPassword); password == "" {
+		if password = os.Getenv(cassandraPasswordVariable); password == "" {
 			return "", "", usageError{fmt.Errorf("--cassandra-user %s needs a password: put it in %s or in the file of --cassandra-password-file",
-				f.CassandraUser, cassandraPassword)}
+				f.CassandraUser, cassandraPasswordVariable)}
 		}
 		return f.CassandraUser, password, nil
 	}

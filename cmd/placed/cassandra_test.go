@@ -17,7 +17,7 @@ func TestCassandraPassword(t *testing.T) {
 	windows := tempFile(t, "password", "\xff\xfep\x00w\x00\r\x00\n\x00") // as PowerShell writes it
 	f := cassandraFlags{CassandraHosts: []string{"db"}, CassandraKeyspace: "placed", CassandraConsistency: "LOCAL_QUORUM", CassandraSerialConsistency: "LOCAL_SERIAL"}
 	f.CassandraTimeout = 3 * time.Second
-	t.Setenv(cassandraPassword, "from the environment")
+	t.Setenv(cassandraPasswordVariable, "from the environment")
 	for _, c := range []struct{ user, file, want string }{
 		{"", "", ""},
 		{"ann", "", "from the environment"},
@@ -50,7 +50,7 @@ func TestCassandraTLSIsTurnedOn(t *testing.T) {
 }
 
 // With a shorter timeout than Cassandra's own 5 s, the node would give up on reads that still succeed.
-func TestCassandraTimeoutOutlastsTheServers(t *testing.T) {
+func TestCassandraTimeoutExceedsServerTimeout(t *testing.T) {
 	flag, _ := reflect.TypeFor[cassandraFlags]().FieldByName("CassandraTimeout")
 	if got, err := time.ParseDuration(flag.Tag.Get("default")); err != nil || got != cassandra.TimeoutDefault || got <= 5*time.Second {
 		t.Errorf("the flag's default is %v (%v), the store's %v", got, err, cassandra.TimeoutDefault)

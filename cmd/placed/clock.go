@@ -12,18 +12,18 @@ import (
 	"github.com/placed-board/placed/actors"
 )
 
-// clockLookEvery is how often the file with the clock offset is read.
-const clockLookEvery = 10 * time.Millisecond
+// clockPollEvery is how often the file with the clock offset is read.
+const clockPollEvery = 10 * time.Millisecond
 
-// wrongClock returns a clock with an offset such as "10m" or "-3s", which it keeps reading from the file in PLACED_CLOCK_FILE.
+// testClock returns a clock with an offset such as "10m" or "-3s", which it keeps reading from the file in PLACED_CLOCK_FILE.
 // It returns nil if the variable is unset. Only test builds have this.
-func wrongClock() actors.Clock {
+func testClock() actors.Clock {
 	file := os.Getenv("PLACED_CLOCK_FILE")
 	if file == "" {
 		return nil
 	}
 	c := &shiftedClock{clock: actors.NewSystemClock()}
-	look := func() {
+	reload := func() {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			panic(fmt.Sprintf("PLACED_CLOCK_FILE: %v", err))
@@ -33,10 +33,10 @@ func wrongClock() actors.Clock {
 			c.shiftMs.Store(d.Milliseconds())
 		}
 	}
-	look()
+	reload()
 	go func() {
-		for range time.Tick(clockLookEvery) {
-			look()
+		for range time.Tick(clockPollEvery) {
+			reload()
 		}
 	}()
 	return c

@@ -61,7 +61,7 @@ type node struct {
 	log      *slog.Logger
 	keysFile string
 	system   atomic.Pointer[actors.System]
-	peers    atomic.Pointer[seenPeers]
+	peers    atomic.Pointer[cachedPeers]
 	stop     context.CancelFunc
 }
 
@@ -178,14 +178,14 @@ func (n *node) reloadOnHangup() {
 			case <-ctx.Done():
 				return
 			case <-hangup:
-				n.readKeys()
+				n.reloadKeys()
 			}
 		}
 	}()
 }
 
-// readKeys reloads the gossip keys. Without a key file it only logs: SIGHUP must still be handled, or it would end the process.
-func (n *node) readKeys() {
+// reloadKeys reloads the gossip keys. Without a key file it only logs: SIGHUP must still be handled, or it would end the process.
+func (n *node) reloadKeys() {
 	if n.keysFile == "" {
 		n.log.Info("nothing to read again at SIGHUP: there is no --gossip-keys file")
 		return
@@ -248,8 +248,8 @@ func (n *node) Serve(on bool) {
 	n.SetState(context.Background(), state)
 }
 
-// seenPeers caches the peers of one view.
-type seenPeers struct {
+// cachedPeers caches the peers of one view.
+type cachedPeers struct {
 	view  *cluster.View
 	peers []actors.Peer
 }
@@ -257,16 +257,16 @@ type seenPeers struct {
 // Peers implements actors.Network.
 func (n *node) Peers() []actors.Peer {
 	v := n.View()
-	if seen := n.peers.Load(); seen != nil && seen.view == v {
-		return seen.peers
+	if cached := n.peers.Load(); cached != nil && cached.view == v {
+		return cached.peers
 	}
-	seen := &seenPeers{view: v}
+	cached := &cachedPeers{view: v}
 	for _, m := range v.Members {
-		seen.peers = append(seen.peers, actors.Peer{
+		cached.peers = append(cached.peers, actors.Peer{
 			Address: m.Address, Incarnation: m.Incarnation,
 			Serving: m.State == cluster.Serving, Cut: m.State == cluster.Cut, Edge: m.State == cluster.Edge,
 		})
 	}
-	n.peers.Store(seen)
-	return seen.peers
+	n.peers.Store(cached)
+	return cached.peers
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// TestGossipKeysAtHangup rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster.md.
+// TestGossipKeysReloadOnSIGHUP rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster.md.
 // They stay connected, and end up with only the new key. A file without keys changes nothing.
-func TestGossipKeysAtHangup(t *testing.T) {
+func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	dir, core := t.TempDir(), mem.NewCore()
 	write := func(file string, keys ...string) string {
 		return writeText(t, filepath.Join(dir, file), strings.Join(keys, "\n")+"\n")
@@ -41,7 +41,7 @@ func TestGossipKeysAtHangup(t *testing.T) {
 		t.Cleanup(n.leave)
 		return n
 	}
-	together := func(members int, nodes ...*node) {
+	awaitMembers := func(members int, nodes ...*node) {
 		t.Helper()
 		await(t, "the nodes to see each other", func() bool {
 			for _, n := range nodes {
@@ -74,19 +74,19 @@ func TestGossipKeysAtHangup(t *testing.T) {
 	keys := write("keys", old)
 	a := join(keys)
 	b := join(keys, a)
-	together(2, a, b)
+	awaitMembers(2, a, b)
 	for i, step := range [][]string{{old, next}, {next, old}, {next}} {
 		write("keys", step...)
 		hangup("gossip keys read again", i+1)
-		together(2, a, b)
+		awaitMembers(2, a, b)
 	}
 	write("keys", "no key")
 	hangup("cannot reload the gossip keys", 1)
 
-	stranger := join(write("old", old), a)
+	outdated := join(write("old", old), a)
 	c := join(write("next", next), a)
-	together(3, a, b, c)
-	if n := len(stranger.View().Members); n != 1 {
+	awaitMembers(3, a, b, c)
+	if n := len(outdated.View().Members); n != 1 {
 		t.Errorf("a node with the old key sees %d members, want only itself", n)
 	}
 }

@@ -49,21 +49,21 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("invite revoke", "Ann", "--why", "a test")
 	r.run("board reset", "--yes", "--backup", filepath.Join(t.TempDir(), "backup.tar"))
 	r.run("cluster drain")
-	contract.Check(t, released+"json.txt", r.lines)
+	contract.Check(t, contractDir+"json.txt", r.lines)
 }
 
 // recorder runs commands and collects the fields that they print.
 type recorder struct {
-	s     *serving
+	s     *testNode
 	lines []string
 }
 
 func (r *recorder) run(command string, args ...string) any {
 	r.s.t.Helper()
-	var answer any
-	r.s.ask(&answer, append(strings.Fields(command), args...)...)
-	r.add("ctl "+command+":", "", answer)
-	return answer
+	var response any
+	r.s.ctlJSON(&response, append(strings.Fields(command), args...)...)
+	r.add("ctl "+command+":", "", response)
+	return response
 }
 
 // add adds a JSON value with its type, and all that is in it. A null has no type.

@@ -23,8 +23,8 @@ import (
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// released holds the lists of the released interface.
-const released = "../../internal/contract/testdata/"
+// contractDir holds the lists of the released interface.
+const contractDir = "../../internal/contract/testdata/"
 
 // TestReleasedFlags: scripts and unit files that start placed still work.
 func TestReleasedFlags(t *testing.T) {
@@ -33,8 +33,8 @@ func TestReleasedFlags(t *testing.T) {
 		t.Fatal(err)
 	}
 	flags, variables := commandLines(parser.Model.Node)
-	contract.Check(t, released+"flags.txt", flags)
-	contract.Check(t, released+"variables.txt", append(variables, secretVariables(t)...))
+	contract.Check(t, contractDir+"flags.txt", flags)
+	contract.Check(t, contractDir+"variables.txt", append(variables, secretVariables(t)...))
 }
 
 // commandLines returns what can be typed after a command, and the environment variables that stand for flags.
@@ -120,7 +120,7 @@ func TestReleasedMetrics(t *testing.T) {
 		text := s.metrics()
 		return strings.Contains(text, `op="commit_shard"`) && strings.Contains(text, `op="commit_block"`) && strings.Contains(text, `op="commit_settings"`)
 	})
-	contract.Check(t, released+"metrics.txt", metricLines(s.metrics()+clusterMetrics(t)))
+	contract.Check(t, contractDir+"metrics.txt", metricLines(s.metrics()+clusterMetrics(t)))
 }
 
 // clusterMetrics returns the metrics that only nodes of a Cassandra cluster have.
@@ -137,13 +137,13 @@ func clusterMetrics(t *testing.T) string {
 		t.Fatal(err)
 	}
 	defer c.Leave()
-	answer := httptest.NewRecorder()
-	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/metrics", nil))
-	return answer.Body.String()
+	response := httptest.NewRecorder()
+	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	return response.Body.String()
 }
 
 // metrics returns the body of /metrics.
-func (s *serving) metrics() string {
+func (s *testNode) metrics() string {
 	s.t.Helper()
 	response, err := http.Get(s.board + "/metrics")
 	if err != nil {
@@ -162,8 +162,8 @@ var (
 	metricLabel = regexp.MustCompile(`(\w+)="((?:[^"\\]|\\.)*)"`)
 	// histogramPart ends the names of the series that make up a histogram.
 	histogramPart = regexp.MustCompile(`_(bucket|sum|count)$`)
-	// openLabels have any value: they name versions, places and histogram buckets.
-	openLabels = []string{"version", "col", "row", "le"}
+	// freeFormLabels have any value: they name versions, places and histogram buckets.
+	freeFormLabels = []string{"version", "col", "row", "le"}
 )
 
 // metricLines returns placed's metrics out of the text format of Prometheus, with their types, labels and the values of labels.
@@ -179,7 +179,7 @@ func metricLines(text string) []string {
 		}
 		name = histogramPart.ReplaceAllString(name, "")
 		for _, label := range metricLabel.FindAllStringSubmatch(labels, -1) {
-			if slices.Contains(openLabels, label[1]) {
+			if slices.Contains(freeFormLabels, label[1]) {
 				lines = append(lines, name+" "+label[1])
 			} else {
 				lines = append(lines, name+" "+label[0])
@@ -192,7 +192,7 @@ func metricLines(text string) []string {
 // TestReleasedRoutes: programs that speak HTTP with a node still reach it.
 func TestReleasedRoutes(t *testing.T) {
 	s := serve(t, "--public-metrics")
-	text := readText(t, released+"routes.txt")
+	text := readText(t, contractDir+"routes.txt")
 	document, err := apidoc.Load("../../docs/openapi.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -214,11 +214,11 @@ func TestReleasedRoutes(t *testing.T) {
 			routes = append(routes, "operators "+method+" "+path)
 		}
 	}
-	contract.Check(t, released+"routes.txt", routes)
+	contract.Check(t, contractDir+"routes.txt", routes)
 }
 
 // methods returns a URL's methods except HEAD, as the node lists them in a 405 response.
-func (s *serving) methods(url string) []string {
+func (s *testNode) methods(url string) []string {
 	s.t.Helper()
 	request, err := http.NewRequestWithContext(s.t.Context(), "NOSUCHMETHOD", regexp.MustCompile(`\{\w+\}`).ReplaceAllString(url, "1"), nil)
 	if err != nil {

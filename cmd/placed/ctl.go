@@ -81,8 +81,8 @@ func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, erro
 	return &client.Admin{URL: strings.TrimRight(address, "/"), Token: token, By: operator(by), HTTPClient: httpClient}, nil
 }
 
-// line returns the command line of another command for the same node.
-func (c *ctlCommand) line(command string) string {
+// commandLine returns the command line of another command for the same node.
+func (c *ctlCommand) commandLine(command string) string {
 	flags := ""
 	if c.Admin != defaultAdminURL && c.Admin != os.Getenv("PLACED_ADMIN") {
 		flags += " --admin " + shellWord(c.Admin)
@@ -131,11 +131,11 @@ func explain(err error) error {
 }
 
 // print writes a response in the format of --output.
-func (c *ctlCommand) print(s *streams, answer any, text func(*tabwriter.Writer)) error {
+func (c *ctlCommand) print(s *streams, response any, text func(*tabwriter.Writer)) error {
 	if c.Output == "json" {
 		e := json.NewEncoder(s.out)
 		e.SetIndent("", "  ")
-		return e.Encode(answer)
+		return e.Encode(response)
 	}
 	w := tabwriter.NewWriter(s.out, 0, 4, 2, ' ', 0)
 	text(w)

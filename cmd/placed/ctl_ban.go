@@ -47,7 +47,9 @@ func (c *banAdd) Run(ctx context.Context, root *commands, s *streams) error {
 			err = fmt.Errorf("%w. To ban somebody who has not joined yet, add --unseen", err)
 		}
 		return map[string]any{"user": user, "until_ms": until}, err
-	}, func(w *tabwriter.Writer, set map[string]any) { fmt.Fprintf(w, "%s is banned %s\n", set["user"], end) })
+	}, func(w *tabwriter.Writer, result map[string]any) {
+		fmt.Fprintf(w, "%s is banned %s\n", result["user"], end)
+	})
 }
 
 type banList struct {
@@ -97,5 +99,7 @@ func (c *unbanCommand) Run(ctx context.Context, root *commands, s *streams) erro
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (map[string]any, error) {
 		user, err := a.Unban(ctx, user, c.Why)
 		return map[string]any{"user": user}, err
-	}, func(w *tabwriter.Writer, set map[string]any) { fmt.Fprintf(w, "%s may place again\n", set["user"]) })
+	}, func(w *tabwriter.Writer, result map[string]any) {
+		fmt.Fprintf(w, "%s may place again\n", result["user"])
+	})
 }

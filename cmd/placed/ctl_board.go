@@ -22,8 +22,8 @@ type boardReset struct {
 
 // Timing of a reset.
 const (
-	resetTimeout = time.Minute // for the node to come back
-	resetPause   = 100 * time.Millisecond
+	resetTimeout   = time.Minute // for the node to come back
+	resetPollEvery = 100 * time.Millisecond
 )
 
 // Run backs up, resets, and waits for the new board.
@@ -71,7 +71,7 @@ func awaitBoard(ctx context.Context, a *client.Admin, before string) (epoch stri
 		select {
 		case <-ctx.Done():
 			return "", errors.Join(errors.New("the board was reset, but the node is not serving it yet: check its log"), err)
-		case <-time.After(resetPause):
+		case <-time.After(resetPollEvery):
 		}
 	}
 }

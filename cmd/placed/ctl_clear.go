@@ -63,8 +63,8 @@ func clearText(p *board.RollbackPlan) string {
 	return fmt.Sprintf("%d tiles would be set back to colour 0, in the %dx%d area at (%d,%d).", p.Tiles, r.Width, r.Height, r.X, r.Y)
 }
 
-// jobEvery is how often --wait polls a job.
-const jobEvery = 200 * time.Millisecond
+// jobPollEvery is how often --wait polls a job.
+const jobPollEvery = 200 * time.Millisecond
 
 // waitForJob polls until the job is done.
 func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job, error) {
@@ -74,7 +74,7 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 			select {
 			case <-ctx.Done():
 				err = ctx.Err()
-			case <-time.After(jobEvery):
+			case <-time.After(jobPollEvery):
 			}
 		}
 	}
@@ -101,12 +101,12 @@ func (jobsCommand) Run(ctx context.Context, root *commands, s *streams) error {
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	fmt.Fprintln(w, "ID\tKIND\tRECT\tOF\tCHARGED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, rect(j.Rect), jobOf(j), j.Charged, j.Placed, j.Done, at(j.AtMs), j.By, j.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, formatRect(j.Rect), jobScope(j), j.Charged, j.Placed, j.Done, at(j.AtMs), j.By, j.Why)
 	}
 }
 
-// jobOf describes which placements a rollback reverts.
-func jobOf(j board.Job) string {
+// jobScope describes which placements a rollback reverts.
+func jobScope(j board.Job) string {
 	switch {
 	case j.Undoes != "":
 		return "job " + j.Undoes

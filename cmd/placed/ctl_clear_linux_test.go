@@ -41,15 +41,15 @@ func atTerminal(t *testing.T, typed string, do func()) {
 	do()
 }
 
-// TestClearAsks: on a terminal, clear needs confirmation or --yes. In a script it needs neither.
-func TestClearAsks(t *testing.T) {
+// TestClearNeedsConfirmation: on a terminal, clear needs confirmation or --yes. In a script it needs neither.
+func TestClearNeedsConfirmation(t *testing.T) {
 	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
-	painted := func() {
+	paintTile := func() {
 		t.Helper()
 		s.paint("ann", 0, 2)
 		await(t, "the tile on the board", func() bool { return strings.HasPrefix(s.ctl("clear", "0,0,9,9", "--dry-run").stdout, "1 tiles") })
 	}
-	painted()
+	paintTile()
 	atTerminal(t, "no", func() {
 		if r := s.ctl("clear", "0,0,9,9", "--wait"); r.code == 0 || !strings.Contains(r.stderr, "1 tiles") || !strings.Contains(r.stderr, "not confirmed") {
 			t.Errorf("answering no: got %+v, want a question and a refusal", r)
@@ -58,16 +58,16 @@ func TestClearAsks(t *testing.T) {
 	if got := s.colours(1); !slices.Equal(got, []board.Colour{2}) {
 		t.Errorf("after answering no: got colours %v, want [2]", got)
 	}
-	cleared := func(what string, r result) {
+	wantCleared := func(what string, r result) {
 		t.Helper()
 		if got := s.colours(1); r.code != 0 || !slices.Equal(got, []board.Colour{0}) {
 			t.Errorf("%s: got %+v and colours %v, want the tile cleared", what, r, got)
 		}
 	}
-	atTerminal(t, "yes", func() { cleared("yes", s.ctl("clear", "0,0,9,9", "--wait")) })
-	painted()
-	atTerminal(t, "no", func() { cleared("--yes", s.ctl("clear", "0,0,9,9", "--wait", "--yes")) })
-	painted()
+	atTerminal(t, "yes", func() { wantCleared("yes", s.ctl("clear", "0,0,9,9", "--wait")) })
+	paintTile()
+	atTerminal(t, "no", func() { wantCleared("--yes", s.ctl("clear", "0,0,9,9", "--wait", "--yes")) })
+	paintTile()
 	null, err := os.Open(os.DevNull)
 	if err != nil {
 		t.Fatal(err)
@@ -75,5 +75,5 @@ func TestClearAsks(t *testing.T) {
 	defer null.Close()
 	defer func(stdin *os.File) { os.Stdin = stdin }(os.Stdin)
 	os.Stdin = null
-	cleared("a script", s.ctl("clear", "0,0,9,9", "--wait"))
+	wantCleared("a script", s.ctl("clear", "0,0,9,9", "--wait"))
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestGuestsHearOfTheClosing: a planned closing reaches open sessions, new ones and the configuration. Removing it reaches them too.
-func TestGuestsHearOfTheClosing(t *testing.T) {
+// TestPlannedClosingReachesClients: a planned closing reaches open sessions, new ones and the configuration. Removing it reaches them too.
+func TestPlannedClosingReachesClients(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	before, err := client.Dial(t.Context(), s.board, client.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer before.Close()
-	begun := time.Now()
+	start := time.Now()
 	s.mustCtl("settings", "set", "--frozen-from", "+2h")
 	await(t, "an open session to receive the closing time", func() bool { return before.Settings().ClosesMs != 0 })
 	closesMs := before.Settings().ClosesMs
-	if at := time.UnixMilli(closesMs); at.Before(begun.Add(2*time.Hour-time.Second)) || at.After(time.Now().Add(2*time.Hour)) {
+	if at := time.UnixMilli(closesMs); at.Before(start.Add(2*time.Hour-time.Second)) || at.After(time.Now().Add(2*time.Hour)) {
 		t.Errorf("got closing time %v, want two hours from now", at)
 	}
 	later, err := client.Dial(t.Context(), s.board, client.Options{})

@@ -58,11 +58,11 @@ type clusterDrain struct{}
 
 // Run starts the drain.
 func (clusterDrain) Run(ctx context.Context, root *commands, s *streams) error {
-	type asked struct {
+	type result struct {
 		Draining string `json:"draining"`
 	}
-	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (asked, error) { return asked{a.URL}, a.DrainNode(ctx) },
-		func(w *tabwriter.Writer, d asked) {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (result, error) { return result{a.URL}, a.DrainNode(ctx) },
+		func(w *tabwriter.Writer, d result) {
 			fmt.Fprintf(w, "%s is draining: it hands its work and sessions to other nodes, then exits\n", d.Draining)
 		})
 }
@@ -87,7 +87,7 @@ func (regionList) Run(ctx context.Context, root *commands, s *streams) error {
 func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
 	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\n")
 	for _, r := range regions {
-		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\n", r.Col, r.Row, rect(r.Rect), cmp.Or(r.Owner, "nobody"), r.Placements, r.PerSecond)
+		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), cmp.Or(r.Owner, "nobody"), r.Placements, r.PerSecond)
 	}
 }
 
@@ -99,12 +99,12 @@ func ownerLetter(i int) byte { return 'a' + byte(i%26) }
 // regionMap draws the board: a letter for the owner of each region, and beside it how busy it is.
 func regionMap(regions []board.RegionReport) string {
 	var owners []string
-	most := 0.0
+	maxRate := 0.0
 	for _, r := range regions {
 		if !slices.Contains(owners, r.Owner) {
 			owners = append(owners, r.Owner)
 		}
-		most = max(most, r.PerSecond)
+		maxRate = max(maxRate, r.PerSecond)
 	}
 	slices.Sort(owners)
 	var b strings.Builder
@@ -116,7 +116,7 @@ func regionMap(regions []board.RegionReport) string {
 		b.WriteByte(ownerLetter(owner))
 		shade := 0
 		if r.PerSecond > 0 {
-			shade = 1 + int(r.PerSecond/most*float64(len(shades)-2))
+			shade = 1 + int(r.PerSecond/maxRate*float64(len(shades)-2))
 		}
 		b.WriteByte(shades[shade])
 	}
@@ -124,7 +124,7 @@ func regionMap(regions []board.RegionReport) string {
 	for i, owner := range owners {
 		fmt.Fprintf(&b, "%c = %s\n", ownerLetter(i), cmp.Or(owner, "nobody"))
 	}
-	fmt.Fprintf(&b, "%q: from 0 to %.1f placements a second\n", shades, most)
+	fmt.Fprintf(&b, "%q: from 0 to %.1f placements a second\n", shades, maxRate)
 	return b.String()
 }
 
@@ -154,10 +154,10 @@ type regionSize struct {
 // Run changes the region size.
 func (c regionSize) Run(ctx context.Context, root *commands, s *streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
-		now, err := a.Settings(ctx)
+		current, err := a.Settings(ctx)
 		if err != nil {
-			return now, err
+			return current, err
 		}
-		return a.ChangeSettings(ctx, now.Version, client.SettingsPatch{RegionSize: &c.Size}, c.Why)
+		return a.ChangeSettings(ctx, current.Version, client.SettingsPatch{RegionSize: &c.Size}, c.Why)
 	}, printSettings)
 }

@@ -43,7 +43,7 @@ func TestRegionCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	works := func(args ...string) string {
+	wantSuccess := func(args ...string) string {
 		t.Helper()
 		r := s.ctl(args...)
 		if r.code != 0 || r.stderr != "" {
@@ -53,7 +53,7 @@ func TestRegionCommands(t *testing.T) {
 	}
 	var top []board.RegionReport
 	await(t, "the busiest regions to be known", func() bool {
-		if err := json.Unmarshal([]byte(works("region", "top", "-n", "2", "--output", "json")), &top); err != nil {
+		if err := json.Unmarshal([]byte(wantSuccess("region", "top", "-n", "2", "--output", "json")), &top); err != nil {
 			t.Fatal(err)
 		}
 		return len(top) == 2 && top[0].Placements == 3 && top[1].Placements == 2
@@ -61,22 +61,22 @@ func TestRegionCommands(t *testing.T) {
 	if top[0].Col != 2 || top[0].Row != 1 || top[1].Col != 1 || top[1].Row != 0 {
 		t.Errorf("got %+v, want regions 2,1 and 1,0", top)
 	}
-	lines := strings.Split(works("region", "top", "-n", "1"), "\n")
+	lines := strings.Split(wantSuccess("region", "top", "-n", "1"), "\n")
 	if len(lines) != 3 || strings.Fields(lines[1])[0] != "2,1" {
 		t.Errorf("region top: got %q, want only region 2,1", lines)
 	}
 	for size, want := range map[string]int{"100": 6, "200": 2} {
-		if printed := works("region", "size", size, "--why", "a test"); !strings.Contains(printed, size) {
+		if printed := wantSuccess("region", "size", size, "--why", "a test"); !strings.Contains(printed, size) {
 			t.Errorf("region size %s: %s", size, printed)
 		}
 		var regions []board.RegionReport
 		await(t, "regions of "+size, func() bool {
-			if err := json.Unmarshal([]byte(works("region", "list", "--output", "json")), &regions); err != nil {
+			if err := json.Unmarshal([]byte(wantSuccess("region", "list", "--output", "json")), &regions); err != nil {
 				t.Fatal(err)
 			}
 			return len(regions) == want
 		})
-		if listed := works("region", "list"); !strings.Contains(listed, "\na = "+regions[0].Owner+"\n") {
+		if listed := wantSuccess("region", "list"); !strings.Contains(listed, "\na = "+regions[0].Owner+"\n") {
 			t.Errorf("no map in\n%s", listed)
 		}
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// pause reports whether the flags schedule a pause: the board closes in the future and reopens later.
+// schedulesPause reports whether the flags schedule a pause: the board closes in the future and reopens later.
 // Otherwise --frozen-until closes the board now.
-func (c *settingsSet) pause(now time.Time) bool {
+func (c *settingsSet) schedulesPause(now time.Time) bool {
 	return c.FrozenFrom.set() && c.FrozenUntil.set() && c.FrozenFrom.ms(now) < c.FrozenUntil.ms(now)
 }
 
-// replaced returns the IDs of the planned openings and closings that the flags replace. plan is sorted by time.
+// replacedPlanIDs returns the IDs of the planned openings and closings that the flags replace. plan is sorted by time.
 // Entries that also change other settings stay. So do later cycles, because a plan may close and open the board every night.
-func (c *settingsSet) replaced(plan []board.PlannedChange, now time.Time) (ids []string) {
+func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time) (ids []string) {
 	closings := 0
 	for i := range plan {
 		p := &plan[i]
@@ -45,21 +45,21 @@ func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) b
 		return false
 	}
 	before := atMs < c.FrozenUntil.ms(now)
-	if c.pause(now) {
+	if c.schedulesPause(now) {
 		return closings == 1 || before && atMs > c.FrozenFrom.ms(now)
 	}
 	return closings == 0 || before
 }
 
-// opening returns the next planned opening, even if the board is open now.
-func opening(s board.Settings) (board.PlannedChange, bool) {
+// nextOpening returns the next planned opening, even if the board is open now.
+func nextOpening(s board.Settings) (board.PlannedChange, bool) {
 	s.Frozen = true
 	return s.NextTurn()
 }
 
 // cancelOpening removes the next opening from the plan. Other settings in the same change stay planned.
 func cancelOpening(s *board.Settings, change *client.SettingsChange) {
-	found, ok := opening(*s)
+	found, ok := nextOpening(*s)
 	if !ok {
 		return
 	}
@@ -80,7 +80,7 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board
 		return // the operator has just asked for this opening
 	}
 	if !ok {
-		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.Ctl.line("settings set --no-frozen"))
+		fmt.Fprintf(w, "\nThe board is frozen until you open it: %s\n", root.Ctl.commandLine("settings set --no-frozen"))
 		return
 	}
 	why := ""
@@ -88,5 +88,5 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board
 		why = ": " + next.Why
 	}
 	fmt.Fprintf(w, "\nThe board is frozen, but it opens by itself at %s (planned by %s%s).\nTo keep it frozen: %s\n",
-		at(next.AtMs), next.By, why, root.Ctl.line("settings set --cancel-opening"))
+		at(next.AtMs), next.By, why, root.Ctl.commandLine("settings set --cancel-opening"))
 }

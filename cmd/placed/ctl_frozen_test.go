@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// commandLine finds the command that an output suggests.
-var commandLine = regexp.MustCompile(`(?m)placed (ctl .*)$`)
+// suggestedCommand finds the command that an output suggests.
+var suggestedCommand = regexp.MustCompile(`(?m)placed (ctl .*)$`)
 
 // TestFreezingNamesThePlannedOpening: an emergency freeze names the opening that would end it, and the command that it prints cancels that.
 func TestFreezingNamesThePlannedOpening(t *testing.T) {
@@ -26,11 +26,11 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 			if r.code != 0 || !strings.Contains(r.stdout, "opens by itself at "+at(opensMs)) || !strings.Contains(r.stdout, "ann: supper") {
 				t.Fatalf("got %+v, want a warning about the opening at %s", r, at(opensMs))
 			}
-			cancel := commandLine.FindStringSubmatch(r.stdout)
+			cancel := suggestedCommand.FindStringSubmatch(r.stdout)
 			if cancel == nil {
 				t.Fatalf("no command to run in %s", r.stdout)
 			}
-			if r := callLine(t.Context(), strings.Fields(cancel[1])...); r.code != 0 || !strings.Contains(r.stdout, "frozen until you open it") {
+			if r := runPlaced(t.Context(), strings.Fields(cancel[1])...); r.code != 0 || !strings.Contains(r.stdout, "frozen until you open it") {
 				t.Errorf("%s: %+v", cancel[1], r)
 			}
 			now := s.settings("get")
@@ -58,7 +58,7 @@ func TestProtectOneArea(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	areas := func() string {
 		r := s.settings("get")
-		return rects(r.Protected)
+		return formatRects(r.Protected)
 	}
 	for _, step := range []struct{ args, areas string }{
 		{"--protect-add 1,2,3,4", "1,2,3,4"},

@@ -30,49 +30,49 @@ func milliseconds(ms int64) time.Duration { return time.Duration(ms) * time.Mill
 // For lists, it names the added and removed entries.
 func settingsChanges(old, next *board.Settings) []string {
 	var out []string
-	say := func(format string, a ...any) { out = append(out, fmt.Sprintf(format, a...)) }
+	add := func(format string, a ...any) { out = append(out, fmt.Sprintf(format, a...)) }
 	if old.Width != next.Width || old.Height != next.Height {
-		say("size %dx%d", next.Width, next.Height)
+		add("size %dx%d", next.Width, next.Height)
 	}
 	if old.CooldownMs != next.CooldownMs {
-		say("cooldown %v", milliseconds(next.CooldownMs))
+		add("cooldown %v", milliseconds(next.CooldownMs))
 	}
 	if old.RegionSize != next.RegionSize {
-		say("region size %d", next.RegionSize)
+		add("region size %d", next.RegionSize)
 	}
 	if old.Frozen != next.Frozen {
-		say("%s", either(next.Frozen, "frozen", "no longer frozen"))
+		add("%s", either(next.Frozen, "frozen", "no longer frozen"))
 	}
 	out = append(out, paletteChanges(old.Palette, next.Palette)...)
-	out = append(out, listChanges("protected", old.Protected, next.Protected, rect)...)
+	out = append(out, listChanges("protected", old.Protected, next.Protected, formatRect)...)
 	if old.Announcement != next.Announcement || old.AnnouncementUntilMs != next.AnnouncementUntilMs {
 		until := ""
 		if next.AnnouncementUntilMs != 0 {
 			until = " until " + at(next.AnnouncementUntilMs)
 		}
-		say("announcement %q%s", next.Announcement, until)
+		add("announcement %q%s", next.Announcement, until)
 	}
 	if old.Paused != next.Paused && next.Frozen {
-		say("%s", either(next.Paused, "paused", "closed"))
+		add("%s", either(next.Paused, "paused", "closed"))
 	}
 	if old.KeepNames != next.KeepNames {
-		say("keep names %v", next.KeepNames)
+		add("keep names %v", next.KeepNames)
 	}
 	if old.NewcomerWaitMs != next.NewcomerWaitMs {
-		say("newcomers wait %v", milliseconds(next.NewcomerWaitMs))
+		add("newcomers wait %v", milliseconds(next.NewcomerWaitMs))
 	}
 	was := addressLimits(old)
 	for i, limit := range addressLimits(next) {
 		if limit != was[i] {
-			say("%s %s", limit.name, limitText(limit.value))
+			add("%s %s", limit.name, limitText(limit.value))
 		}
 	}
 	out = append(out, planChanges(old, next)...)
 	if old.State != next.State {
-		say("state %s", next.State)
+		add("state %s", next.State)
 	}
 	if old.SignIn != next.SignIn {
-		say("sign-in mode %s", next.SignIn)
+		add("sign-in mode %s", next.SignIn)
 	}
 	return out
 }

@@ -26,8 +26,8 @@ type inviteCommand struct {
 	Revoke inviteRevoke `cmd:"" help:"Revoke invites, and end their users' sessions."`
 }
 
-// invitePaper holds the flags that choose where links are written. Links are secret, so only the owner may read the files.
-type invitePaper struct {
+// linkOutput holds the flags that choose where links are written. Links are secret, so only the owner may read the files.
+type linkOutput struct {
 	CSV   string `name:"csv" env:"-" type:"path" help:"Write the links to this file as CSV instead of printing them."`
 	HTML  string `name:"html" env:"-" type:"path" help:"Write a page of QR codes to print."`
 	Title string `env:"-" help:"Title for each card, such as the event's name."`
@@ -40,7 +40,7 @@ type inviteCreate struct {
 	ValidFor  time.Duration `env:"-" help:"How long the links work, such as 48h (default: no expiry)."`
 	Why       string        `env:"-" help:"Note to store with the invites."`
 	Force     bool          `env:"-" help:"Overwrite existing files. To get all links in one file, use invite list --html."`
-	invitePaper
+	linkOutput
 }
 
 // Run creates invites and prints their links. After a failure, it still prints those that were created.
@@ -64,10 +64,10 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) erro
 	case count < 1:
 		return usageError{errors.New("how many? placed ctl invite create 50")}
 	}
-	if err := c.taken(); err != nil {
+	if err := c.checkOverwrite(); err != nil {
 		return usageError{err}
 	}
-	if err := c.check(s, c.CSV == "" && (c.HTML == "" || root.Ctl.Output == "json")); err != nil {
+	if err := c.prepare(s, c.CSV == "" && (c.HTML == "" || root.Ctl.Output == "json")); err != nil {
 		return usageError{err}
 	}
 	created, err := send(ctx, root, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
@@ -89,7 +89,7 @@ func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, g
 	if err != nil {
 		return nil, err
 	}
-	if err := roomFor(count, guests, existing); err != nil {
+	if err := checkAvailable(count, guests, existing); err != nil {
 		return nil, usageError{err}
 	}
 	var created, batch []client.Invitation
@@ -108,8 +108,8 @@ func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, g
 	return created, nil
 }
 
-// taken returns an error if an output file already has content, which may be the links of other guests.
-func (c *inviteCreate) taken() error {
+// checkOverwrite returns an error if an output file already has content, which may be the links of other guests.
+func (c *inviteCreate) checkOverwrite() error {
 	for _, path := range []string{c.CSV, c.HTML} {
 		if path == "" || c.Force {
 			continue
@@ -121,8 +121,8 @@ func (c *inviteCreate) taken() error {
 	return nil
 }
 
-// roomFor returns an error if the invites would exceed the board's limit, or if a name already has one.
-func roomFor(count int, wanted []string, existing []client.Invitation) error {
+// checkAvailable returns an error if the invites would exceed the board's limit, or if a name already has one.
+func checkAvailable(count int, wanted []string, existing []client.Invitation) error {
 	if room := invites.CountMax - len(existing); count > room {
 		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, invites.CountMax)
 	}
@@ -153,8 +153,8 @@ func fewOf(list []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(list[:shown], ", "), len(list)-shown)
 }
 
-// check validates the flags and makes the output private, before any invite is created. printed is true if links go to standard output.
-func (p *invitePaper) check(s *streams, printed bool) error {
+// prepare validates the flags and makes the output private, before any invite is created. printed is true if links go to standard output.
+func (p *linkOutput) prepare(s *streams, printed bool) error {
 	u, err := url.Parse(p.URL)
 	if p.URL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.Fragment != "") {
 		return fmt.Errorf("--url %q is not of the form https://host", p.URL)
@@ -173,8 +173,8 @@ func (p *invitePaper) check(s *streams, printed bool) error {
 	return nil
 }
 
-// address puts --url into the links, and warns of links that work only on this machine.
-func (p *invitePaper) address(s *streams, invites []client.Invitation) {
+// applyURL puts --url into the links, and warns of links that work only on this machine.
+func (p *linkOutput) applyURL(s *streams, invites []client.Invitation) {
 	local := false
 	for i := range invites {
 		if _, code, ok := strings.Cut(invites[i].Link, "#"); ok && p.URL != "" {
@@ -188,8 +188,8 @@ func (p *invitePaper) address(s *streams, invites []client.Invitation) {
 }
 
 // print writes the links to the outputs that the flags select.
-func (p *invitePaper) print(root *commands, s *streams, invites []client.Invitation) error {
-	p.address(s, invites)
+func (p *linkOutput) print(root *commands, s *streams, invites []client.Invitation) error {
+	p.applyURL(s, invites)
 	if p.HTML != "" {
 		if err := writeLinks(p.HTML, func(w io.Writer) error { return writeInvitePage(w, p.Title, invites) }); err != nil {
 			return err
@@ -217,12 +217,12 @@ func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
 }
 
 type inviteList struct {
-	invitePaper
+	linkOutput
 }
 
 // Run lists the invites. With --csv or --html, it writes the valid links again.
 func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error {
-	if err := c.check(s, c.CSV == "" && root.Ctl.Output == "json"); err != nil {
+	if err := c.prepare(s, c.CSV == "" && root.Ctl.Output == "json"); err != nil {
 		return usageError{err}
 	}
 	list := func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) { return a.Invites(ctx) }

@@ -27,15 +27,15 @@ type personalLink struct {
 }
 
 // show prints the link of the entry that request returns.
-func (c *personalLink) show(ctx context.Context, root *commands, s *streams, ask func(context.Context, *client.Admin) (client.Invitation, error)) error {
-	paper := invitePaper{URL: c.URL}
-	if err := paper.check(s, true); err != nil {
+func (c *personalLink) show(ctx context.Context, root *commands, s *streams, request func(context.Context, *client.Admin) (client.Invitation, error)) error {
+	output := linkOutput{URL: c.URL}
+	if err := output.prepare(s, true); err != nil {
 		return usageError{err}
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) {
-		entry, err := ask(ctx, a)
+		entry, err := request(ctx, a)
 		list := []client.Invitation{entry}
-		paper.address(s, list)
+		output.applyURL(s, list)
 		return list[0], err
 	}, func(_ *tabwriter.Writer, entry client.Invitation) {
 		if entry.Link == "" {
@@ -86,7 +86,7 @@ func (c *moderatorLink) Run(ctx context.Context, root *commands, s *streams) err
 				return entry, nil
 			}
 		}
-		return client.Invitation{}, fmt.Errorf("%q has no role: see %s", c.Name, root.Ctl.line("moderator list"))
+		return client.Invitation{}, fmt.Errorf("%q has no role: see %s", c.Name, root.Ctl.commandLine("moderator list"))
 	})
 }
 

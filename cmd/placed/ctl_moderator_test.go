@@ -12,14 +12,14 @@ import (
 )
 
 // serveOpen starts an open board on which this machine counts as remote.
-func serveOpen(t *testing.T, dir string) *serving {
+func serveOpen(t *testing.T, dir string) *testNode {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
 	return serve(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
 }
 
 // wantRole checks the role that a link grants. An unnamed link gets the name Zoe.
-func (s *serving) wantRole(link string, want board.Role) {
+func (s *testNode) wantRole(link string, want board.Role) {
 	s.t.Helper()
 	api := &client.API{URL: s.board}
 	if _, err := api.UseInvite(s.t.Context(), strings.TrimSpace(link), "Zoe"); err != nil {
@@ -36,7 +36,7 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	s := serveOpen(t, dir)
 	hostLink := readText(t, filepath.Join(dir, hostLinkFile))
 	var ada client.Invitation
-	s.ask(&ada, "moderator", "add", "Ada")
+	s.ctlJSON(&ada, "moderator", "add", "Ada")
 	s.wantRole(ada.Link, board.RoleModerator)
 	if link, list := s.ctl("moderator", "link", "Ada"), s.ctl("moderator", "list"); !strings.Contains(link.stdout, ada.Link) ||
 		!strings.Contains(list.stdout, "Ada") {
@@ -44,10 +44,10 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	}
 	mustRun(t, "backup", "--admin", s.admin, archive)
 	s.wantRole(hostLink, board.RoleHost)
-	s.ask(new(board.Invite), "moderator", "remove", "Ada")
+	s.ctlJSON(new(board.Invite), "moderator", "remove", "Ada")
 	failsWith(t, s.ctl("moderator", "add", "Ada"), "--existing")
 	s.login("Ann")
-	unchanged := func() {
+	checkUnchanged := func() {
 		t.Helper()
 		s.wantRole(hostLink, board.RoleHost)
 		s.wantRole(ada.Link, board.RoleNone)
@@ -61,14 +61,14 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	s.stop()
 	mustRun(t, "restore", "--yes", archive)
 	s = serveOpen(t, dir)
-	unchanged()
+	checkUnchanged()
 	s.mustCtl("board", "reset", "--yes", "--backup", archive+"2")
 	s.stop()
 	s = serveOpen(t, dir)
-	unchanged()
+	checkUnchanged()
 }
 
-func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
+func TestBotsReconnectWithATokenFile(t *testing.T) {
 	s := serveOpen(t, filepath.Join(t.TempDir(), "data"))
 	dial := func(o client.Options) error {
 		session, err := client.Dial(t.Context(), s.board, o)
@@ -79,7 +79,7 @@ func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
 	}
 	for _, o := range []client.Options{{Name: "bot"}, {Anonymous: true}} {
 		var room client.Room
-		s.ask(&room, "room", "new")
+		s.ctlJSON(&room, "room", "new")
 		o.Room, o.TokenFile = room.Code, filepath.Join(t.TempDir(), "missing", "token")
 		if dial(o) == nil {
 			t.Error("signed in although the token file cannot be written")
@@ -89,7 +89,7 @@ func TestProgramsComeBackWithTheirTokenFile(t *testing.T) {
 			if err := dial(o); err != nil {
 				t.Errorf("%+v: %v", o, err)
 			}
-			s.ask(&room, "room", "new")
+			s.ctlJSON(&room, "room", "new")
 		}
 		if o.TokenFile = ""; dial(o) == nil {
 			t.Errorf("%+v signed in again without its token", o)

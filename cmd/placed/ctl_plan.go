@@ -103,7 +103,7 @@ func (c *planAdd) Run(ctx context.Context, root *commands, s *streams) error {
 	atMs := c.At.ms(time.Now())
 	patch, err := c.patch(time.UnixMilli(atMs))
 	if err == nil && patch.Empty() {
-		err = errNothing
+		err = errNothingToChange
 	}
 	if err != nil {
 		return usageError{err}
@@ -113,7 +113,7 @@ func (c *planAdd) Run(ctx context.Context, root *commands, s *streams) error {
 			return err
 		}
 	}
-	return planned(ctx, root, s, client.SettingsChange{PlanAdd: []client.PlannedChange{{AtMs: atMs, Patch: patch}}, Why: c.Why})
+	return changePlan(ctx, root, s, client.SettingsChange{PlanAdd: []client.PlannedChange{{AtMs: atMs, Patch: patch}}, Why: c.Why})
 }
 
 type planRemove struct {
@@ -123,11 +123,11 @@ type planRemove struct {
 
 // Run takes changes off the plan.
 func (c *planRemove) Run(ctx context.Context, root *commands, s *streams) error {
-	return planned(ctx, root, s, client.SettingsChange{PlanRemove: c.ID, Why: c.Why})
+	return changePlan(ctx, root, s, client.SettingsChange{PlanRemove: c.ID, Why: c.Why})
 }
 
-// planned makes a change and shows the plan.
-func planned(ctx context.Context, root *commands, s *streams, change client.SettingsChange) error {
+// changePlan makes a change and shows the plan.
+func changePlan(ctx context.Context, root *commands, s *streams, change client.SettingsChange) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
 		return changeSettings(ctx, a, change, nil)
 	}, func(w *tabwriter.Writer, r board.SettingsRecord) { printPlan(w, r.Settings, r.Plan) })

@@ -54,8 +54,8 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// TestFrozenReplaces: new opening and closing times replace the old ones.
-func TestFrozenReplaces(t *testing.T) {
+// TestFrozenTimesReplacePlannedOnes: new opening and closing times replace the old ones.
+func TestFrozenTimesReplacePlannedOnes(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	s := serve(t, "--width", "200", "--height", "200")
 	planned := func(args ...string) string {

@@ -13,7 +13,7 @@ import (
 )
 
 // paint places the tile (x, 0) as the user.
-func (s *serving) paint(user string, x int, colour board.Colour) {
+func (s *testNode) paint(user string, x int, colour board.Colour) {
 	s.t.Helper()
 	api := s.login(user)
 	o, err := api.PostPlacement(s.t.Context(), fmt.Sprint(time.Now().UnixNano()), client.PostRequest{X: x, Colour: int(colour)})
@@ -23,7 +23,7 @@ func (s *serving) paint(user string, x int, colour board.Colour) {
 }
 
 // colours returns the colours of the first tiles of row 0.
-func (s *serving) colours(n int) []board.Colour {
+func (s *testNode) colours(n int) []board.Colour {
 	s.t.Helper()
 	colours := make([]board.Colour, n)
 	for x := range colours {
@@ -68,7 +68,7 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	if decode(t, s.ctl("-o", "json", "jobs"), &jobs); len(jobs) != 1 || jobs[0] != job {
 		t.Errorf("got jobs %+v, want only %+v", jobs, job)
 	}
-	s.publicHistory(1)
+	s.checkPublicHistory(1)
 	many := []string{"rollback", "--since", "1h"}
 	for i := range board.JobUsersMax + 1 {
 		many = append(many, "--user", fmt.Sprint("user ", i))
@@ -76,8 +76,8 @@ func TestRollbackOfSeveralUsers(t *testing.T) {
 	wantExit(t, s.ctl(many...), 2, "at most 50")
 }
 
-// publicHistory checks that a reverted tile has all released fields, with "moderator" in place of the operator's name.
-func (s *serving) publicHistory(x int) {
+// checkPublicHistory checks that a reverted tile has all released fields, with "moderator" in place of the operator's name.
+func (s *testNode) checkPublicHistory(x int) {
 	s.t.Helper()
 	api := client.API{URL: s.board}
 	tile, err := api.Tile(s.t.Context(), x, 0)
@@ -86,12 +86,12 @@ func (s *serving) publicHistory(x int) {
 		s.t.Errorf("the tile is %+v, %v; want %+v", tile, err, want)
 	}
 	page, err := api.TileHistory(s.t.Context(), x, 0, "", 0)
-	var told []string
+	var got []string
 	for _, p := range page.Items {
-		told = append(told, fmt.Sprintf("%s %s %d", p.Kind, p.User, p.Colour))
+		got = append(got, fmt.Sprintf("%s %s %d", p.Kind, p.User, p.Colour))
 	}
-	if want := []string{"rollback moderator 2", "user eve 6", "user mallory, esq. 5", "user ann 2"}; err != nil || !slices.Equal(told, want) {
-		s.t.Errorf("the tile's history is %q, %v; want %q", told, err, want)
+	if want := []string{"rollback moderator 2", "user eve 6", "user mallory, esq. 5", "user ann 2"}; err != nil || !slices.Equal(got, want) {
+		s.t.Errorf("the tile's history is %q, %v; want %q", got, err, want)
 	}
 }
 

@@ -48,7 +48,7 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	if r.AnnouncementUntilMs != 0 {
 		until = " (until " + at(r.AnnouncementUntilMs) + ")"
 	}
-	fmt.Fprintf(w, "announcement\t%s%s\nprotected\t%s\n", r.Announcement, until, rects(r.Protected))
+	fmt.Fprintf(w, "announcement\t%s%s\nprotected\t%s\n", r.Announcement, until, formatRects(r.Protected))
 	if r.SignIn != "" {
 		fmt.Fprintf(w, "sign-in\t%s (--auth)\n", r.SignIn)
 	}
@@ -72,16 +72,16 @@ func printPalette(w *tabwriter.Writer, palette []board.PaletteEntry) {
 	}
 }
 
-func rects(list []board.Rect) string {
+func formatRects(list []board.Rect) string {
 	var out []string
 	for _, r := range list {
-		out = append(out, rect(r))
+		out = append(out, formatRect(r))
 	}
 	return strings.Join(out, " ")
 }
 
-// rect formats a rectangle as "x,y,width,height".
-func rect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }
+// formatRect formats a rectangle as "x,y,width,height".
+func formatRect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }
 
 type settingsHistory struct{}
 
@@ -142,7 +142,7 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 	}
 	change := client.SettingsChange{Base: c.Base, Why: c.Why}
 	if c.FrozenUntil.set() {
-		if !c.pause(now) {
+		if !c.schedulesPause(now) {
 			patch.Frozen = new(true)
 		}
 		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.ms(now), Patch: board.SettingsPatch{Frozen: new(false)}})
@@ -159,7 +159,7 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 		return usageError{err}
 	}
 	if patch.Empty() && len(change.PlanAdd)+len(added)+len(removed) == 0 && !c.CancelOpening {
-		return usageError{errNothing}
+		return usageError{errNothingToChange}
 	}
 	if !c.Yes {
 		if err := confirmShrink(ctx, root, s, &patch, now.UnixMilli()); err != nil {
@@ -168,7 +168,7 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
 		return changeSettings(ctx, a, change, func(newest *board.Settings, change *client.SettingsChange) error {
-			change.PlanRemove = c.replaced(newest.Plan, now)
+			change.PlanRemove = c.replacedPlanIDs(newest.Plan, now)
 			if c.CancelOpening {
 				cancelOpening(newest, change)
 			}
@@ -263,9 +263,9 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 	for _, r := range removed {
 		if !slices.Contains(next, r) {
 			if len(areas) == 0 {
-				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas", rect(r))
+				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas", formatRect(r))
 			}
-			return nil, fmt.Errorf("the area %s is not protected. The protected areas are: %s", rect(r), rects(areas))
+			return nil, fmt.Errorf("the area %s is not protected. The protected areas are: %s", formatRect(r), formatRects(areas))
 		}
 		next = slices.DeleteFunc(next, func(other board.Rect) bool { return other == r })
 	}
@@ -277,8 +277,8 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 	return next, nil
 }
 
-// errNothing says that no setting was named.
-var errNothing = errors.New("nothing to change: name at least one setting")
+// errNothingToChange says that no setting was named.
+var errNothingToChange = errors.New("nothing to change: name at least one setting")
 
 // patch builds a patch from the flags. The end of an announcement may be relative to start.
 func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {

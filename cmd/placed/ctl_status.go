@@ -21,15 +21,15 @@ func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error 
 			if !st.Readiness.Ready {
 				ready = "not ready: " + strings.Join(st.Readiness.Reasons, "; ")
 			}
-			force := "active"
+			settingsState := "active"
 			switch {
 			case !st.InForce:
-				force = "not yet active in every shard"
+				settingsState = "not yet active in every shard"
 			case st.FrozenFully:
-				force = "frozen"
+				settingsState = "frozen"
 			}
 			fmt.Fprintf(w, "state\t%s\nversion\t%s\nstore\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nsettings\tversion %d, %s\n",
-				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.SettingsVersion, force)
+				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.SettingsVersion, settingsState)
 			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
 			for _, warning := range st.Warnings {
 				fmt.Fprintf(w, "warning\t%s\n", warning)

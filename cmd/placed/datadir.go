@@ -19,14 +19,14 @@ type replaceableStore struct {
 }
 
 // Capabilities implements store.Store.
-func (h *replaceableStore) Capabilities() store.Capabilities {
-	c := h.Store.Capabilities()
-	c.Shared = h.shared
+func (s *replaceableStore) Capabilities() store.Capabilities {
+	c := s.Store.Capabilities()
+	c.Shared = s.shared
 	return c
 }
 
 // Close implements store.Store.
-func (h *replaceableStore) Close() error { return errors.Join(h.Store.Close(), h.lock.Close()) }
+func (s *replaceableStore) Close() error { return errors.Join(s.Store.Close(), s.lock.Close()) }
 
 // lockedError says that another placed uses a data directory; it wraps store.ErrLocked.
 type lockedError struct {
@@ -41,18 +41,18 @@ func (e lockedError) Error() string {
 func (e lockedError) Unwrap() error { return e.error }
 
 // lockData keeps other processes out of a data directory until it is closed.
-func lockData(home backup.DataDir) (io.Closer, error) {
-	lock, err := home.Lock()
+func lockData(dataDir backup.DataDir) (io.Closer, error) {
+	lock, err := dataDir.Lock()
 	if errors.Is(err, store.ErrLocked) {
-		err = lockedError{err, home.Dir}
+		err = lockedError{err, dataDir.Dir}
 	}
 	return lock, err
 }
 
 // openHome opens the board of a data directory, after finishing an interrupted restore or reset.
 func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
-	home := backup.DataDir{Dir: dir}
-	lock, err := lockData(home)
+	dataDir := backup.DataDir{Dir: dir}
+	lock, err := lockData(dataDir)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 			err = errors.Join(err, lock.Close())
 		}
 	}()
-	settled, err := home.Settle(log)
+	settled, err := dataDir.Settle(log)
 	if err != nil {
 		return nil, err
 	}
@@ -69,12 +69,12 @@ func openHome(dir string, log *slog.Logger) (_ *replaceableStore, err error) {
 		log.Info("the board was replaced: delete the old one when you no longer need it", "old", settled.Replaced, "newer_bans_kept", settled.Bans,
 			"newer_invite_changes_kept", settled.Invites)
 	}
-	config := pebble.DefaultConfig(home.Board())
+	config := pebble.DefaultConfig(dataDir.Board())
 	config.Logger = log
 	st, err := pebble.Open(config)
 	if err != nil {
 		return nil, err
 	}
-	home.KeepPrivate(log)
+	dataDir.KeepPrivate(log)
 	return &replaceableStore{Store: st, lock: lock}, nil
 }

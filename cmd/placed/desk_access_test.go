@@ -49,7 +49,7 @@ func wantAllRefused(v visitor, status int, text string) {
 
 func TestDeskRoutesAndRoles(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
-	wantAllRefused(n.stranger(), 401, "personal link")
+	wantAllRefused(n.signedOut(), 401, "personal link")
 	wantAllRefused(n.operator.at(n), 401, `"token"`)
 	wantAllRefused(n.player("ann"), 403, `"role"`)
 	for name, role := range map[string]board.Role{"Ada": board.RoleModerator, "Hal": board.RoleHost} {
@@ -75,14 +75,14 @@ func TestDeskRoutesAndRoles(t *testing.T) {
 
 func TestDeskRefusesOtherSites(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
-	signedIn := n.stranger().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, n.link("Hal", board.RoleHost))).want(200)
+	signedIn := n.signedOut().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, n.link("Hal", board.RoleHost))).want(200)
 	cookie, _, _ := strings.Cut(signedIn.header.Get("Set-Cookie"), ";")
-	browser := n.stranger()
+	browser := n.signedOut()
 	for _, header := range []http.Header{
 		{"Origin": {"https://other.example"}},
 		{"Origin": {"null"}},
-		{"Origin": {friendlySite}},
-		{"Origin": {friendlySite}, "Sec-Fetch-Site": {"same-site"}},
+		{"Origin": {allowedOrigin}},
+		{"Origin": {allowedOrigin}, "Sec-Fetch-Site": {"same-site"}},
 		{"Sec-Fetch-Site": {"cross-site"}},
 	} {
 		header.Set("Cookie", cookie)
@@ -97,18 +97,18 @@ func TestDeskRefusesOldLinks(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
 	squatter := n.player("Ada")
 	replaced := n.link("Ada", board.RoleHost)
-	oldPhone := n.open(replaced)
+	oldPhone := n.useLink(replaced)
 	if r := squatter.desk("GET", "/", ""); r.status != 401 && r.status != 403 {
 		t.Errorf("the player who had the name before: %d %s", r.status, r.body)
 	}
 	revoked := n.link("Ada", board.RoleHost)
-	newPhone := n.open(revoked)
+	newPhone := n.useLink(revoked)
 	wantAllRefused(oldPhone, 401, `"token"`)
 	newPhone.overview()
 	n.operator.send("POST", "/admin/v1/invites/revoke", `{"invites":["Ada"]}`).want(200)
 	wantAllRefused(newPhone, 401, `"token"`)
 	for _, link := range []string{replaced, revoked} {
-		n.stranger().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(403)
+		n.signedOut().send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(403)
 	}
 }
 
@@ -170,8 +170,8 @@ func TestDeskLimitsBansByRole(t *testing.T) {
 func TestDeskKeepsLinksPersonal(t *testing.T) {
 	n := startDeskNodes(t, 1)[0]
 	hal := n.staff("Hal", board.RoleHost)
-	link := decoded[admin.Invitation](hal.desk("POST", "/moderators", `{"name":"Ada","role":"moderator"}`).want(200)).Link
-	n.open(link).overview()
+	link := decodeReply[admin.Invitation](hal.desk("POST", "/moderators", `{"name":"Ada","role":"moderator"}`).want(200)).Link
+	n.useLink(link).overview()
 	for _, r := range []reply{
 		hal.desk("GET", "/moderators", ""), hal.desk("GET", "/invites", ""), hal.desk("POST", "/moderators", `{"name":"Ada","role":"host"}`),
 		hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`), hal.desk("GET", "/invites", ""),

@@ -27,8 +27,8 @@ import (
 const (
 	deskPath       = "/api/v1/desk"
 	deskAdminToken = "the-admin-token-of-the-desk-tests"
-	// friendlySite may place tiles, but not moderate.
-	friendlySite = "https://friend.example"
+	// allowedOrigin may place tiles, but not moderate.
+	allowedOrigin = "https://friend.example"
 )
 
 // deskNode is a whole node on a store in memory, which it may share with others.
@@ -46,7 +46,7 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 	var members []*member
 	var nodes []*deskNode
 	for range count {
-		m := joinAs(t, core, "open", members...)
+		m := startMember(t, core, "open", members...)
 		members, nodes = append(members, m), append(nodes, serveMember(t, m))
 	}
 	settings := members[0].system.Settings().Settings
@@ -64,13 +64,13 @@ func startDeskNodes(t *testing.T, count int) []*deskNode {
 func serveMember(t *testing.T, m *member) *deskNode {
 	t.Helper()
 	m.config.Listen, m.config.AdminListen, m.config.AdminToken = "127.0.0.1:0", "127.0.0.1:0", deskAdminToken
-	m.config.AllowedOrigins = []string{friendlySite}
+	m.config.AllowedOrigins = []string{allowedOrigin}
 	deps := transport.Deps{
 		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
 		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: exporter{m.store, m.system}, Log: m.log, Registry: prometheus.NewRegistry(),
 	}
-	closeBook, err := m.openSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
-	t.Cleanup(closeBook)
+	closeInvites, err := m.openSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
+	t.Cleanup(closeInvites)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,12 +104,12 @@ func (v visitor) at(n *deskNode) visitor {
 	return v
 }
 
-func (n *deskNode) stranger() visitor { return visitor{t: n.t, url: n.url} }
+func (n *deskNode) signedOut() visitor { return visitor{t: n.t, url: n.url} }
 
 func (n *deskNode) player(name string) visitor {
 	n.t.Helper()
-	v := n.stranger()
-	v.token = decoded[client.SignedIn](v.send("POST", "/api/login/"+name, "").want(200)).Token
+	v := n.signedOut()
+	v.token = decodeReply[client.SignedIn](v.send("POST", "/api/login/"+name, "").want(200)).Token
 	return v
 }
 
@@ -117,21 +117,21 @@ func (n *deskNode) player(name string) visitor {
 func (n *deskNode) link(name string, role board.Role) string {
 	n.t.Helper()
 	body := fmt.Sprintf(`{"name":%q,"role":%q,"new_link":true,"by":"setup"}`, name, role)
-	return decoded[client.Invitation](n.operator.send("POST", "/admin/v1/moderators", body).want(200)).Link
+	return decodeReply[client.Invitation](n.operator.send("POST", "/admin/v1/moderators", body).want(200)).Link
 }
 
-// open signs in with a personal link.
-func (n *deskNode) open(link string) visitor {
+// useLink signs in with a personal link.
+func (n *deskNode) useLink(link string) visitor {
 	n.t.Helper()
-	v := n.stranger()
-	v.token = decoded[client.SignedIn](v.send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(200)).Token
+	v := n.signedOut()
+	v.token = decodeReply[client.SignedIn](v.send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, link)).want(200)).Token
 	return v
 }
 
 // staff gives a name a role, and signs in as that person.
 func (n *deskNode) staff(name string, role board.Role) visitor {
 	n.t.Helper()
-	return n.open(n.link(name, role))
+	return n.useLink(n.link(name, role))
 }
 
 // reply is a response that was read to its end.
@@ -194,7 +194,7 @@ func (r reply) want(status int, texts ...string) reply {
 	return r
 }
 
-func decoded[T any](r reply) (v T) {
+func decodeReply[T any](r reply) (v T) {
 	r.t.Helper()
 	if err := json.Unmarshal(r.body, &v); err != nil {
 		r.t.Fatalf("%s: %v", r.request, err)
@@ -213,7 +213,7 @@ func (v visitor) paint(x, y, colour int) {
 
 func (v visitor) overview() desk.Overview {
 	v.t.Helper()
-	return decoded[desk.Overview](v.desk("GET", "/", "").want(200))
+	return decodeReply[desk.Overview](v.desk("GET", "/", "").want(200))
 }
 
 // change sends fields of a change of settings, based on the node's current version.
@@ -226,7 +226,7 @@ func (v visitor) change(fields string) reply {
 func (v visitor) log() []string {
 	v.t.Helper()
 	var lines []string
-	for _, e := range slices.Backward(decoded[[]desk.LogEntry](v.desk("GET", "/log", "").want(200))) {
+	for _, e := range slices.Backward(decodeReply[[]desk.LogEntry](v.desk("GET", "/log", "").want(200))) {
 		if e.By != "setup" && e.Changes["sign_in"] == nil {
 			lines = append(lines, e.By+" "+e.What+" "+e.Target+strings.Join(slices.Sorted(maps.Keys(e.Changes)), ","))
 		}

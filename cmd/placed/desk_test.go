@@ -81,32 +81,32 @@ func TestDeskEvening(t *testing.T) {
 	}
 	ann.paint(3, 0, 6)
 	finish := paintInBackground(t, nodes)
-	tool := func(method, path, body string) reply {
+	timed := func(method, path, body string) reply {
 		defer func(began time.Time) { t.Logf("%s %s took %v", method, path, time.Since(began)) }(time.Now())
 		return ada.desk(method, path, body)
 	}
 
 	ann.send("POST", "/api/v1/reports", `{"x":2,"y":0,"reason":"picture"}`).want(202)
 	await(t, "the report on the other node", func() bool { return ada.overview().OpenReports == 1 })
-	report := decoded[[]board.Report](tool("GET", "/reports", "").want(200, `"user":"track"`))[0]
-	tool("GET", "/painters?rect=0,0,1000,1000", "").want(200, `"tick"`, `"trick"`, `"track"`)
+	report := decodeReply[[]board.Report](timed("GET", "/reports", "").want(200, `"user":"track"`))[0]
+	timed("GET", "/painters?rect=0,0,1000,1000", "").want(200, `"tick"`, `"trick"`, `"track"`)
 	for _, name := range []string{"tick", "trick", "track"} {
-		tool("POST", "/bans", fmt.Sprintf(`{"user":%q,"reason":"Be kind.","by":"Hal"}`, name)).want(200) // by is ignored
+		timed("POST", "/bans", fmt.Sprintf(`{"user":%q,"reason":"Be kind.","by":"Hal"}`, name)).want(200) // by is ignored
 	}
 	troll.send("GET", "/api/v1/me", "").want(200, "Be kind.")
 	const trolls = `{"users":["tick","trick","track"],"since_ms":1,"dry_run":%t}`
-	tool("POST", "/rollback", fmt.Sprintf(trolls, true)).want(200, `"tiles":3`)
-	job := decoded[board.Job](tool("POST", "/rollback", fmt.Sprintf(trolls, false)).want(202))
+	timed("POST", "/rollback", fmt.Sprintf(trolls, true)).want(200, `"tiles":3`)
+	job := decodeReply[board.Job](timed("POST", "/rollback", fmt.Sprintf(trolls, false)).want(202))
 	nodes[0].awaitRow(5, 5, 0, 6)
 	for _, path := range []string{"/api/v1/tiles/0/0", "/api/v1/tiles/0/0/history"} {
 		if r := troll.send("GET", path, "").want(200, "rollback"); bytes.Contains(r.body, []byte("Ada")) {
 			t.Errorf("%s names the moderator: %s", path, r.body)
 		}
 	}
-	tool("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, job.ID)).want(202)
+	timed("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, job.ID)).want(202)
 	nodes[0].awaitRow(10, 11, 12, 6)
-	tool("POST", "/reports/"+report.ID, `{"state":"settled"}`).want(200)
-	tool("GET", "/log", "").want(200)
+	timed("POST", "/reports/"+report.ID, `{"state":"settled"}`).want(200)
+	timed("GET", "/log", "").want(200)
 	hal = hal.at(nodes[1])
 	hal.desk("DELETE", "/bans/tick?by=Ada", "").want(200)
 	hal.change(`"patch":{"protected":[{"x":0,"y":0,"width":4,"height":1}]}`).want(200)
@@ -144,8 +144,8 @@ func TestDeskTwoModeratorsAtOnce(t *testing.T) {
 	nodes[0].player("troll").paint(0, 0, 9)
 	ann.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(202)
 
-	replies := both("POST", "/reports/"+decoded[[]board.Report](ada.desk("GET", "/reports", ""))[0].ID, `{"state":"settled"}`)
-	replies[1].want(409, decoded[board.Report](replies[0].want(200)).By+" has already settled")
+	replies := both("POST", "/reports/"+decodeReply[[]board.Report](ada.desk("GET", "/reports", ""))[0].ID, `{"state":"settled"}`)
+	replies[1].want(409, decodeReply[board.Report](replies[0].want(200)).By+" has already settled")
 
 	for _, r := range both("POST", "/rollback", rollBackTroll) {
 		r.want(202)
@@ -180,7 +180,7 @@ func TestDeskRoleRemovedDuringAJob(t *testing.T) {
 	troll.paint(0, 0, 9)
 	troll.paint(1, 0, 9)
 	held, release := n.holdBlocks(mem.OpCommit)
-	undo := fmt.Sprintf(`{"undo":%q,"dry_run":false}`, decoded[board.Job](ada.desk("POST", "/rollback", rollBackTroll).want(202)).ID)
+	undo := fmt.Sprintf(`{"undo":%q,"dry_run":false}`, decodeReply[board.Job](ada.desk("POST", "/rollback", rollBackTroll).want(202)).ID)
 	await(t, "the job to write", func() bool { return held.Load() > 0 && hal.overview().JobsRunning == 1 })
 	hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`).want(200)
 	ada.desk("POST", "/rollback", undo).want(403, "Hal removed your role")
@@ -228,7 +228,7 @@ func TestDeskRectangles(t *testing.T) {
 		(<-replies).want(200, `"troll"`)
 	}
 
-	job := decoded[board.Job](ada.desk("POST", "/rollback", `{"rect":{"x":0,"y":0,"width":1000,"height":1000},"since_ms":1,"dry_run":false}`).want(202))
+	job := decodeReply[board.Job](ada.desk("POST", "/rollback", `{"rect":{"x":0,"y":0,"width":1000,"height":1000},"since_ms":1,"dry_run":false}`).want(202))
 	n.awaitRow(0)
 	ada.desk("POST", "/rollback", fmt.Sprintf(`{"undo":%q,"dry_run":false}`, job.ID)).want(202)
 	n.awaitRow(9)
@@ -261,7 +261,7 @@ func TestDeskBadReports(t *testing.T) {
 	} {
 		ann.send("POST", "/api/v1/reports", body).want(status)
 	}
-	n.stranger().send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(401)
+	n.signedOut().send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(401)
 	n.operator.send("POST", "/admin/v1/bans", `{"user":"troll"}`).want(200)
 	troll.send("POST", "/api/v1/reports", `{"x":0,"y":0,"reason":"bot"}`).want(403, `"banned"`)
 	n.operator.send("GET", "/admin/v1/reports", "").want(200, "[]")
@@ -310,7 +310,7 @@ func TestDeskFloodOfReports(t *testing.T) {
 			r.want(429, "Try again in")
 		}
 	}
-	reports := decoded[[]board.Report](hal.desk("GET", "/reports", ""))
+	reports := decodeReply[[]board.Report](hal.desk("GET", "/reports", ""))
 	if len(reports) != invites.ReportsPerHour || slices.ContainsFunc(reports, func(r board.Report) bool { return r.Count != flooders }) {
 		t.Errorf("reports: %+v", reports)
 	}
@@ -330,7 +330,7 @@ func TestDeskFilmLeavesOutTrolls(t *testing.T) {
 		}
 		return slices.ContainsFunc(film.Image, func(frame *image.Paletted) bool { return slices.Contains(frame.Pix, colour) })
 	}
-	job := decoded[board.Job](hal.desk("POST", "/rollback", rollBackTroll).want(202))
+	job := decodeReply[board.Job](hal.desk("POST", "/rollback", rollBackTroll).want(202))
 	n.awaitRow(5, 0)
 	if shows(9) || !shows(5) {
 		t.Error("the film must show Ann's tile and none of the troll's")
@@ -384,7 +384,7 @@ func TestDeskDownloadsAndCtl(t *testing.T) {
 	}
 
 	hal.send("POST", "/api/v1/reports", `{"x":2,"y":2,"reason":"text","text":"a rude word"}`).want(202)
-	id := decoded[[]board.Report](hal.desk("GET", "/reports", ""))[0].ID
+	id := decodeReply[[]board.Report](hal.desk("GET", "/reports", ""))[0].ID
 	for command, want := range map[string]string{
 		"painters 2,2,5,5 --since 1h": "troll",
 		"painters 50,50,5,5":          "Nobody",

@@ -27,8 +27,8 @@ const (
 	rejectionsMax = 6
 )
 
-// errOwnerAway says that the owner does not answer. If that interrupts the start of an edge, the edge starts again.
-var errOwnerAway = errors.New("the owner does not answer")
+// errOwnerUnreachable says that the owner does not answer. If that interrupts the start of an edge, the edge starts again.
+var errOwnerUnreachable = errors.New("the owner does not answer")
 
 // checkEdge refuses flags that do not go with --edge-of.
 func (c *serveCommand) checkEdge() error {
@@ -64,9 +64,9 @@ func (o *ownerStore) call(ctx context.Context, request []byte) ([]byte, error) {
 	reply, err := o.client.Call(ctx, callStore, request)
 	switch {
 	case errors.Is(err, cluster.ErrNoConnection):
-		return nil, fmt.Errorf("%w: %w", errOwnerAway, store.ErrClosed)
+		return nil, fmt.Errorf("%w: %w", errOwnerUnreachable, store.ErrClosed)
 	case err != nil:
-		return nil, fmt.Errorf("%w: %w", errOwnerAway, err)
+		return nil, fmt.Errorf("%w: %w", errOwnerUnreachable, err)
 	}
 	return reply, nil
 }
@@ -102,7 +102,7 @@ func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, ses
 func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (ownerInfo, error) {
 	var loggedAt time.Time
 	for rejections := 0; ; {
-		info, err := askOwner(ctx, client)
+		info, err := fetchOwnerInfo(ctx, client)
 		switch {
 		case err == nil:
 			return info, nil
@@ -120,7 +120,7 @@ func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (
 			log.Warn("waiting for the owner, which must run with --gossip-listen", "error", err)
 		}
 		if !awaitNextPoll(ctx) {
-			return info, errOwnerAway
+			return info, errOwnerUnreachable
 		}
 	}
 }
@@ -155,8 +155,8 @@ func (o *ownerStore) startEdge(ctx context.Context, n *node, config cluster.Conf
 		awaitNextPoll(ctx)
 	}
 	n.Leave()
-	if info, err := askOwner(ctx, o.client); err != nil || info.Incarnation != o.info.Incarnation {
-		return errOwnerAway
+	if info, err := fetchOwnerInfo(ctx, o.client); err != nil || info.Incarnation != o.info.Incarnation {
+		return errOwnerUnreachable
 	}
 	return fmt.Errorf("cannot gossip with the owner at %s: check that both have the same --gossip-keys, and that the port is open (%w)", o.info.Gossip, err)
 }
@@ -170,7 +170,7 @@ func (o *ownerStore) followOwner(ctx context.Context, n *node, metrics prometheu
 	log := n.log.With("owner", o.info.Address)
 	var loggedAt time.Time // zero while connected
 	for awaitNextPoll(ctx) {
-		info, err := askOwner(ctx, o.client)
+		info, err := fetchOwnerInfo(ctx, o.client)
 		if err == nil && info.ownerIdentity != o.info.ownerIdentity {
 			log.Warn("the owner has another board, version or session key now: this edge restarts")
 			restart()

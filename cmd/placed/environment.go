@@ -14,10 +14,10 @@ import (
 )
 
 // secretNames are the variables that hold secrets. They have no flags.
-var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPassword, "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
+var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPasswordVariable, "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
 
 // externalSecrets come from other systems, so spaces and quotes may be a part of them.
-var externalSecrets = []string{cassandraPassword, "PLACED_JWT_SECRET"}
+var externalSecrets = []string{cassandraPasswordVariable, "PLACED_JWT_SECRET"}
 
 // emptyFlags are the flags for which an empty variable means "none". Other empty variables count as unset.
 var emptyFlags = []string{"admin-listen", "unlimited"}
@@ -91,10 +91,10 @@ func warnOfVariables(out io.Writer, command *kong.Node, unknown []string) {
 		}
 	}
 	for _, name := range unknown {
-		meant := variables[meantFlag(word(name), slices.Sorted(maps.Keys(variables)))]
+		suggestion := variables[closestFlag(word(name), slices.Sorted(maps.Keys(variables)))]
 		switch {
-		case meant != "":
-			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. Did you mean %s?\n", name, meant)
+		case suggestion != "":
+			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. Did you mean %s?\n", name, suggestion)
 		case command.Name == "serve":
 			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. placed serve --help lists the valid ones.\n", name)
 		}

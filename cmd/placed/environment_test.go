@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestEnvironmentOfFiles starts a board with variables as env files, compose and Windows editors leave them.
-func TestEnvironmentOfFiles(t *testing.T) {
+// TestVariablesFromEnvFiles starts a board with variables as env files, compose and Windows editors leave them.
+func TestVariablesFromEnvFiles(t *testing.T) {
 	for name, value := range map[string]string{
 		"PLACED_LISTEN": "127.0.0.1:0\r", "PLACED_ADMIN_LISTEN": "'127.0.0.1:0'", "PLACED_STORE": "Mem", "PLACED_WIDTH": "0500\r\n", "PLACED_HEIGHT": "",
 		"PLACED_COOLDOWN": `"30 s"`, "PLACED_TRUSTED_PROXIES": "10.0.0.1, 10.0.0.2", "PLACED_ALLOWED_ORIGINS": "https://A.example/, https://b.example:443,",
@@ -31,23 +31,23 @@ func TestEnvironmentOfFiles(t *testing.T) {
 	if record.Width != 600 || record.CooldownMs != 60_000 {
 		t.Errorf("quoted flags: got %+v, want width 600 and a cooldown of 60 s", record)
 	}
-	if code := status(s.board + "/metrics"); code != 200 {
+	if code := getStatus(s.board + "/metrics"); code != 200 {
 		t.Errorf("/metrics: got status %d, want 200", code)
 	}
-	said := s.stderr.String()
-	wantContains(t, said,
+	stderr := s.stderr.String()
+	wantContains(t, stderr,
 		"PLACED_COOLDOWNN does nothing. Did you mean PLACED_COOLDOWN?", "PLACED_TOKEN does nothing. Did you mean PLACED_ADMIN_TOKEN?",
 		"PLACED_SOMETHING_ELSE does nothing.",
 	)
-	if strings.Contains(said, "SERVICE_HOST") || strings.Contains(said, "8080_TCP") {
-		t.Errorf("got a warning about the variables that containers inject: %s", said)
+	if strings.Contains(stderr, "SERVICE_HOST") || strings.Contains(stderr, "8080_TCP") {
+		t.Errorf("got a warning about the variables that containers inject: %s", stderr)
 	}
 }
 
 // TestEmptyVariables: an empty variable counts as unset, unless it means something. Secrets of other systems stay as they are.
 func TestEmptyVariables(t *testing.T) {
 	for name, value := range map[string]string{
-		"PLACED_ADMIN_LISTEN": `""`, "PLACED_UNLIMITED": "", "PLACED_COOLDOWN": "", "PLACED_ADMIN_TOKEN": " ", cassandraPassword: " a\"\r\n", "PLACED_JWT_SECRET": `"b"`,
+		"PLACED_ADMIN_LISTEN": `""`, "PLACED_UNLIMITED": "", "PLACED_COOLDOWN": "", "PLACED_ADMIN_TOKEN": " ", cassandraPasswordVariable: " a\"\r\n", "PLACED_JWT_SECRET": `"b"`,
 	} {
 		t.Setenv(name, value)
 	}
@@ -58,7 +58,7 @@ func TestEmptyVariables(t *testing.T) {
 	if _, err := tidyEnvironment(parser.Model); err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"PLACED_ADMIN_LISTEN": "", "PLACED_UNLIMITED": "", cassandraPassword: ` a"`, "PLACED_JWT_SECRET": `"b"`} {
+	for name, want := range map[string]string{"PLACED_ADMIN_LISTEN": "", "PLACED_UNLIMITED": "", cassandraPasswordVariable: ` a"`, "PLACED_JWT_SECRET": `"b"`} {
 		if value, ok := os.LookupEnv(name); !ok || value != want {
 			t.Errorf("%s is %q (set: %v), want %q", name, value, ok, want)
 		}

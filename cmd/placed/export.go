@@ -175,9 +175,9 @@ func timeFlag(flag, text string, endMs int64) (int64, error) {
 
 // stream exports CSV, NDJSON or PNG.
 func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource, config *archive.ExportConfig, settings *board.Settings) error {
-	begun := time.Now()
+	start := time.Now()
 	var report archive.ExportReport
-	var rows extent
+	var rows extentWriter
 	err := c.write(s, func(w io.Writer) (err error) {
 		if config.Format == archive.FormatCSV {
 			rows.w = w
@@ -193,7 +193,7 @@ func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource
 	if c.Out == "-" {
 		return nil
 	}
-	took := time.Since(begun)
+	took := time.Since(start)
 	if config.Format == archive.FormatPNG {
 		_, err := fmt.Fprintf(s.out, "the board is in %s\n", c.Out)
 		return err
@@ -225,8 +225,8 @@ func writeFile(path string, fill func(io.Writer) error) (err error) {
 		}
 	}()
 	if strings.HasSuffix(strings.ToLower(path), ".gz") {
-		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
-		err = errors.Join(fill(packed), packed.Close())
+		compressed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
+		err = errors.Join(fill(compressed), compressed.Close())
 	} else {
 		err = fill(file)
 	}

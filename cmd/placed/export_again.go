@@ -20,15 +20,15 @@ import (
 // A CSV history includes neither the board's size nor its palette.
 // importHint prints the import flags that recreate the board, and writes the palette to a separate file.
 
-// extent is a writer that records the board size that its CSV rows (in the 2017 format) need.
-type extent struct {
+// extentWriter is a writer that records the board size that its CSV rows (in the 2017 format) need.
+type extentWriter struct {
 	w             io.Writer
 	rest          []byte // an incomplete row from earlier writes
 	width, height int
 }
 
 // Write implements io.Writer.
-func (e *extent) Write(b []byte) (int, error) {
+func (e *extentWriter) Write(b []byte) (int, error) {
 	n, err := e.w.Write(b)
 	for rows := b[:n]; len(rows) > 0; {
 		end := bytes.IndexByte(rows, '\n')
@@ -48,7 +48,7 @@ func (e *extent) Write(b []byte) (int, error) {
 }
 
 // row looks at the last three columns: x, y and the colour. Names may hold commas.
-func (e *extent) row(row []byte) {
+func (e *extentWriter) row(row []byte) {
 	colour := bytes.LastIndexByte(row, ',')
 	y := bytes.LastIndexByte(row[:max(colour, 0)], ',')
 	x := bytes.LastIndexByte(row[:max(y, 0)], ',')
@@ -64,18 +64,18 @@ func (e *extent) row(row []byte) {
 
 // importHint prints the import command that recreates the exported board, unless no flags are needed. A board that has shrunk gets the size
 // that holds all its rows.
-func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *extent) {
-	plain := archive.Shape2017.Layout()
+func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *extentWriter) {
+	standard := archive.Shape2017.Layout()
 	width, height := max(settings.Width, rows.width), max(settings.Height, rows.height)
-	coloured := !slices.Equal(settings.Palette, plain.Palette)
-	if rows.width == 0 || width == plain.Width && height == plain.Height && !coloured {
+	customPalette := !slices.Equal(settings.Palette, standard.Palette)
+	if rows.width == 0 || width == standard.Width && height == standard.Height && !customPalette {
 		return
 	}
 	file, palette := c.Out, ""
 	if file == "-" {
 		file = "FILE"
 	}
-	if coloured {
+	if customPalette {
 		palette = " --palette PALETTE"
 		if c.Out != "-" {
 			path := csvSuffix.ReplaceAllString(c.Out, "") + ".palette.json"
@@ -87,7 +87,7 @@ func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *e
 		}
 	}
 	fmt.Fprintf(s.err, "to recreate this board: placed import --width %d --height %d%s %s\n", width, height, palette, shellWord(file))
-	if coloured && c.Out == "-" {
+	if customPalette && c.Out == "-" {
 		fmt.Fprintf(s.err, "to get a PALETTE file with its %d colours, export to a file with -o\n", len(settings.Palette))
 	}
 }

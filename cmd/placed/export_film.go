@@ -39,13 +39,13 @@ func (e exporter) film(ctx context.Context, w io.Writer, span archive.Span, pale
 	steps := int64(frames - 1)
 	stepMs := (lastMs-firstMs)/steps + 1
 	film := archive.Film{Rect: span.Rect, FromMs: lastMs - steps*stepMs, ToMs: lastMs + servedFilmHold*stepMs, StepMs: stepMs, Scale: scale}
-	counts, err := e.system.RollbackFilter(ctx, span.Rect)
+	keep, err := e.system.RollbackFilter(ctx, span.Rect)
 	if err != nil {
 		return err
 	}
 	dots := func(yield func(archive.Dot, error) bool) {
 		for p, err := range archive.Placements(ctx, e.store, archive.Span{Rect: span.Rect, ToMs: lastMs + 1}) {
-			if err == nil && !counts(&p) {
+			if err == nil && !keep(&p) {
 				continue
 			}
 			if !yield(archive.Dot{AtMs: p.AtMs, At: p.Point(), Colour: p.Colour}, err) {

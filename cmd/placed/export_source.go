@@ -85,11 +85,11 @@ func (r *remoteSource) settings(ctx context.Context, toMs int64) (board.Settings
 }
 
 func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
-	ask := client.ExportQuery{Format: string(c.Format), FromMs: c.Span.FromMs, ToMs: c.Span.ToMs, Names: c.Names, Key: c.PseudonymKey}
+	query := client.ExportQuery{Format: string(c.Format), FromMs: c.Span.FromMs, ToMs: c.Span.ToMs, Names: c.Names, Key: c.PseudonymKey}
 	if (c.Span.Rect != board.Rect{}) {
-		ask.Rect = &c.Span.Rect
+		query.Rect = &c.Span.Rect
 	}
-	n, err := r.admin.Export(ctx, ask, w)
+	n, err := r.admin.Export(ctx, query, w)
 	return archive.ExportReport{Placements: n}, err
 }
 
@@ -152,19 +152,19 @@ type exporter struct {
 const enlargedSideMax = 4096
 
 // Export implements admin.Exporter.
-func (e exporter) Export(ctx context.Context, w io.Writer, ask admin.ExportQuery) (int64, error) {
+func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
-		Format: archive.Format(ask.Format), Span: archive.Span{FromMs: ask.FromMs, ToMs: ask.ToMs}, Names: ask.Names, PseudonymKey: ask.Key,
-		Scale: max(ask.Scale, 1),
+		Format: archive.Format(query.Format), Span: archive.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
+		Scale: max(query.Scale, 1),
 	}
 	records, err := archive.ReadSettings(ctx, e.store)
 	if err != nil {
 		return 0, err
 	}
-	settings := settingsBefore(records, ask.ToMs) // a served board always has settings
+	settings := settingsBefore(records, query.ToMs) // a served board always has settings
 	c.Palette = settings.Palette
-	if ask.Rect != nil {
-		c.Span.Rect = *ask.Rect
+	if query.Rect != nil {
+		c.Span.Rect = *query.Rect
 	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
 		c.Span.Rect = settings.Bounds()
 	}

@@ -21,22 +21,22 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// board2017 imports a small history and returns the data directory and the rows by time.
-func board2017(t *testing.T) (dir string, rows []string) {
+// importSmallBoard imports a small history and returns the data directory and the rows by time.
+func importSmallBoard(t *testing.T) (dir string, rows []string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "data")
 	for i := range 300 {
 		rows = append(rows, fmt.Sprintf("%d,user%d,%d,%d,%d", 1490991480000+i*1000, i%7, i%150, i%90, i%16))
 	}
-	mustRun(t, "import", "--data-dir", dir, "--quiet", history(t, rows...))
+	mustRun(t, "import", "--data-dir", dir, "--quiet", writeHistory(t, rows...))
 	return dir, rows
 }
 
 // TestExportOfAStoppedBoard: what was imported comes out again, whole and in parts.
 func TestExportOfAStoppedBoard(t *testing.T) {
-	dir, rows := board2017(t)
+	dir, rows := importSmallBoard(t)
 	export := func(args ...string) result {
-		return callLine(t.Context(), append([]string{"export", "--data-dir", dir}, args...)...)
+		return runPlaced(t.Context(), append([]string{"export", "--data-dir", dir}, args...)...)
 	}
 	want := "ts,user,x_coordinate,y_coordinate,color\n" + strings.Join(rows, "\n") + "\n"
 	if r := export("--names"); r.code != 0 || r.stdout != want {
@@ -54,19 +54,19 @@ func TestExportOfAStoppedBoard(t *testing.T) {
 	if a, b := export("--pseudonym-key-file", key), export("--pseudonym-key-file", key); a.code != 0 || a.stdout != b.stdout {
 		t.Errorf("two exports with the same key differ: %+v, %+v", a, b)
 	}
-	packed := filepath.Join(out, "a.csv.gz")
-	if r := export("--names", "-o", packed); r.code != 0 || !strings.Contains(r.stdout, "exported 300 placements") {
+	compressed := filepath.Join(out, "a.csv.gz")
+	if r := export("--names", "-o", compressed); r.code != 0 || !strings.Contains(r.stdout, "exported 300 placements") {
 		t.Errorf("compressed: %+v", r)
 	}
 	again := filepath.Join(t.TempDir(), "again")
-	mustRun(t, "import", "--data-dir", again, packed)
-	if r := callLine(t.Context(), "export", "--data-dir", again, "--names"); r.stdout != want {
+	mustRun(t, "import", "--data-dir", again, compressed)
+	if r := runPlaced(t.Context(), "export", "--data-dir", again, "--names"); r.stdout != want {
 		t.Errorf("exported again: %.300s", r.stdout)
 	}
-	pictures(t, out, export)
+	checkPictures(t, out, export)
 }
 
-func pictures(t *testing.T, out string, export func(...string) result) {
+func checkPictures(t *testing.T, out string, export func(...string) result) {
 	t.Helper()
 	if r := export("-o", filepath.Join(out, "at.png"), "--at", "1490991480000", "--rect", "0,0,150,90"); r.code != 0 {
 		t.Errorf("png: %+v", r)
@@ -93,12 +93,12 @@ func pictures(t *testing.T, out string, export func(...string) result) {
 
 // TestExportOfARunningBoard: the operators' listener streams the same bytes, and a film can be made of it.
 func TestExportOfARunningBoard(t *testing.T) {
-	dir, rows := board2017(t)
+	dir, rows := importSmallBoard(t)
 	t.Setenv("PLACED_DATA_DIR", dir)
 	s := serve(t)
-	failsWith(t, callLine(t.Context(), "export"), "--admin http://")
+	failsWith(t, runPlaced(t.Context(), "export"), "--admin http://")
 	export := func(args ...string) result {
-		return callLine(t.Context(), append([]string{"export", "--admin", s.admin}, args...)...)
+		return runPlaced(t.Context(), append([]string{"export", "--admin", s.admin}, args...)...)
 	}
 	if r := export("--names"); r.code != 0 || !strings.HasSuffix(r.stdout, strings.Join(rows, "\n")+"\n") {
 		t.Errorf("names: %+v", r)
@@ -124,7 +124,7 @@ func TestExportOfARunningBoard(t *testing.T) {
 	}
 	t.Setenv("PLACED_ADMIN", s.admin)
 	photo := filepath.Join(out, "BOARD.PNG")
-	if r := callLine(t.Context(), "export", "-o", photo); r.code != 0 {
+	if r := runPlaced(t.Context(), "export", "-o", photo); r.code != 0 {
 		t.Errorf("export with PLACED_ADMIN: %+v", r)
 	}
 	if b, err := os.ReadFile(photo); err != nil || !bytes.HasPrefix(b, []byte("\x89PNG")) {
@@ -151,28 +151,28 @@ func TestExportOfThePast(t *testing.T) {
 	writeText(t, palette, string(text))
 	changed := s.settings("set", "--width", "100", "--height", "90", "--palette-file", palette, "--yes")
 	before := strconv.FormatInt(changed.AtMs-1, 10)
-	check := func(how string, picture io.Reader, width, height int, ground uint32) {
+	check := func(how string, picture io.Reader, width, height int, background uint32) {
 		t.Helper()
 		img, err := png.Decode(picture)
 		if err != nil {
 			t.Fatalf("%s: %v", how, err)
 		}
 		r, g, b, _ := img.At(0, 0).RGBA()
-		if size, rgb := img.Bounds().Size(), r>>8<<16|g>>8<<8|b>>8; size != image.Pt(width, height) || rgb != ground {
-			t.Errorf("%s: %v on #%06x, want %dx%d on #%06x", how, size, rgb, width, height, ground)
+		if size, rgb := img.Bounds().Size(), r>>8<<16|g>>8<<8|b>>8; size != image.Pt(width, height) || rgb != background {
+			t.Errorf("%s: %v on #%06x, want %dx%d on #%06x", how, size, rgb, width, height, background)
 		}
 	}
 	export := func(how string, args ...string) {
 		t.Helper()
 		args = append([]string{"export", "--format", "png"}, args...)
-		then, now := callLine(t.Context(), append(args, "--at", before)...), callLine(t.Context(), args...)
+		then, now := runPlaced(t.Context(), append(args, "--at", before)...), runPlaced(t.Context(), args...)
 		check(how+", then", strings.NewReader(then.stdout), 200, 200, 0xffffff)
 		check(how+", now", strings.NewReader(now.stdout), 100, 90, 0x123456)
 		args = append(args, "--rect", "150,0,10,10")
-		if r := callLine(t.Context(), append(args, "--at", before)...); r.code != 0 {
+		if r := runPlaced(t.Context(), append(args, "--at", before)...); r.code != 0 {
 			t.Errorf("%s, an area that was on the board then: %s", how, r.stderr)
 		}
-		wantExit(t, callLine(t.Context(), args...), 2, "100x90")
+		wantExit(t, runPlaced(t.Context(), args...), 2, "100x90")
 	}
 	export("from a node", "--admin", s.admin)
 	admin, err := adminOf(s.admin, dir, "", adminTrust{})
@@ -210,7 +210,7 @@ func TestExportRefuses(t *testing.T) {
 		"--admin http://127.0.0.1:1":            {1, "no admin token"},
 	} {
 		t.Run(args, func(t *testing.T) {
-			r := callLine(t.Context(), append([]string{"export", "--data-dir", dir}, strings.Fields(args)...)...)
+			r := runPlaced(t.Context(), append([]string{"export", "--data-dir", dir}, strings.Fields(args)...)...)
 			wantExit(t, r, c.code, c.want)
 			if _, err := os.Stat(dir); err == nil {
 				t.Error("the data directory was made")
@@ -243,44 +243,44 @@ func TestExportSaysHowToImport(t *testing.T) {
 		}
 	}
 	s.mustCtl("settings", "set", "--width", "100", "--height", "120", "--yes")
-	again := func(name string, args ...string) {
+	roundTrip := func(name string, args ...string) {
 		t.Helper()
 		file := filepath.Join(out, name+".csv.gz")
-		exported := callLine(t.Context(), append([]string{"export", "--names", "-o", file}, args...)...)
+		exported := runPlaced(t.Context(), append([]string{"export", "--names", "-o", file}, args...)...)
 		_, command, found := strings.Cut(strings.TrimSpace(exported.stderr), "placed ")
 		want := fmt.Sprintf("import --width 250 --height 150 --palette %s %s", filepath.Join(out, name+".palette.json"), file)
 		if exported.code != 0 || !found || command != want {
 			t.Fatalf("%+v\nwant %s", exported, want)
 		}
 		made := filepath.Join(out, name)
-		if r := callLine(t.Context(), append(strings.Fields(command), "--data-dir", made, "--quiet")...); r.code != 0 ||
+		if r := runPlaced(t.Context(), append(strings.Fields(command), "--data-dir", made, "--quiet")...); r.code != 0 ||
 			!strings.Contains(r.stdout, "imported 3 placements") {
 			t.Fatalf("got %+v, want 3 placements imported", r)
 		}
-		before, after := callLine(t.Context(), append([]string{"export", "--names"}, args...)...), callLine(t.Context(), "export", "--names", "--data-dir", made)
+		before, after := runPlaced(t.Context(), append([]string{"export", "--names"}, args...)...), runPlaced(t.Context(), "export", "--names", "--data-dir", made)
 		if before.stdout != after.stdout || strings.Count(after.stdout, "\n") != 4 ||
 			!strings.Contains(after.stderr, "--width 250 --height 150 --palette PALETTE FILE\n") {
 			t.Errorf("the export %+v differs after an import: %+v", before, after)
 		}
 	}
-	again("running", "--admin", s.admin)
+	roundTrip("running", "--admin", s.admin)
 	s.stop()
-	again("stopped")
+	roundTrip("stopped")
 
 	own := writeText(t, filepath.Join(out, "own.palette.json"), "[]")
-	r := callLine(t.Context(), "export", "-o", filepath.Join(out, "own.csv"))
+	r := runPlaced(t.Context(), "export", "-o", filepath.Join(out, "own.csv"))
 	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" ||
 		!strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
 		t.Errorf("got %+v and the palette file %q, %v; want a warning and the file unchanged", r, kept, err)
 	}
 }
 
-// TestExtent reads rows that come in pieces of every size.
-func TestExtent(t *testing.T) {
+// TestExtentWriter reads rows that come in pieces of every size.
+func TestExtentWriter(t *testing.T) {
 	const rows = archive.Header2017 + "\n1,\"a,9999,9999,b\",12,34,5\n2,c,56,7,31\n3,d,0,0,0\n"
 	for size := 1; size <= len(rows); size++ {
 		var out bytes.Buffer
-		e := extent{w: &out}
+		e := extentWriter{w: &out}
 		for piece := range slices.Chunk([]byte(rows), size) {
 			if n, err := e.Write(piece); n != len(piece) || err != nil {
 				t.Fatal(n, err)
@@ -305,10 +305,10 @@ func TestFilmCommand(t *testing.T) {
 	work := t.TempDir()
 	t.Chdir(work)
 	dir := filepath.Join(work, "data")
-	mustRun(t, "import", "--data-dir", dir, "--quiet", "--width", "31", "--height", "17", history(t, "1490979533000,ann,1,2,5", "1490979593000,bob,2,2,7"))
+	mustRun(t, "import", "--data-dir", dir, "--quiet", "--width", "31", "--height", "17", writeHistory(t, "1490979533000,ann,1,2,5", "1490979593000,bob,2,2,7"))
 	for _, folder := range []string{"frames", "our evening", `Ann's "100%" film: 1`} {
 		mustRun(t, "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "9")
-		r := callLine(t.Context(), "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "3")
+		r := runPlaced(t.Context(), "export", "--data-dir", dir, "-o", folder, "--format", "frames", "--frames", "3")
 		_, line, _ := strings.Cut(r.stdout, "to make a video: ")
 		if out, err := exec.Command("sh", "-c", strings.TrimSpace(line)+" -v error -y").CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v, %s", line, err, out)

@@ -34,8 +34,8 @@ func TestMain(m *testing.M) {
 
 // Time limits: for a condition to hold, and for one request.
 const (
-	serveWithin = 30 * time.Second
-	askWithin   = 10 * time.Second
+	awaitTimeout   = 30 * time.Second
+	requestTimeout = 10 * time.Second
 )
 
 // lockedBuffer holds a command's output. Tests may read it while the command runs.
@@ -56,8 +56,8 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-// serving is a node that runs in this process.
-type serving struct {
+// testNode is a node that runs in this process.
+type testNode struct {
 	t              *testing.T
 	dir            string
 	stdout, stderr lockedBuffer
@@ -72,16 +72,16 @@ var printedURL = regexp.MustCompile(`https?://[^\s]+`)
 var freePorts = []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 
 // serve starts a node on free ports, and waits until it is ready.
-func serve(t *testing.T, flags ...string) *serving {
+func serve(t *testing.T, flags ...string) *testNode {
 	t.Helper()
 	return startPlaced(t, slices.Concat(freePorts, flags)...)
 }
 
 // startPlaced starts a node and waits until it is ready. It uses a temporary data directory, unless PLACED_DATA_DIR is set.
-func startPlaced(t *testing.T, args ...string) *serving {
+func startPlaced(t *testing.T, args ...string) *testNode {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	s := &serving{t: t, dir: filepath.Join(t.TempDir(), "data"), cancel: cancel, code: make(chan int, 1)}
+	s := &testNode{t: t, dir: filepath.Join(t.TempDir(), "data"), cancel: cancel, code: make(chan int, 1)}
 	if dir := os.Getenv("PLACED_DATA_DIR"); dir != "" {
 		s.dir = dir
 	} else {
@@ -101,32 +101,32 @@ func startPlaced(t *testing.T, args ...string) *serving {
 			return false
 		}
 		s.board, s.admin = urls[0], urls[len(urls)-1]
-		return status(s.board+"/readyz") == http.StatusOK
+		return getStatus(s.board+"/readyz") == http.StatusOK
 	})
 	return s
 }
 
 // stop ends placed as a signal does, and returns its exit code.
-func (s *serving) stop() int {
+func (s *testNode) stop() int {
 	s.t.Helper()
 	s.cancel()
 	select {
 	case code := <-s.code:
 		s.code <- code
 		return code
-	case <-time.After(serveWithin):
-		s.t.Fatalf("placed did not stop within %v: %s", serveWithin, s.stderr.String())
+	case <-time.After(awaitTimeout):
+		s.t.Fatalf("placed did not stop within %v: %s", awaitTimeout, s.stderr.String())
 		return -1
 	}
 }
 
 // ctl runs placed ctl against the node.
-func (s *serving) ctl(args ...string) result {
-	return callLine(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
+func (s *testNode) ctl(args ...string) result {
+	return runPlaced(s.t.Context(), append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir}, args...)...)
 }
 
 // mustCtl is like ctl, but stops the test if the command fails.
-func (s *serving) mustCtl(args ...string) result {
+func (s *testNode) mustCtl(args ...string) result {
 	s.t.Helper()
 	r := s.ctl(args...)
 	if r.code != 0 {
@@ -135,8 +135,8 @@ func (s *serving) mustCtl(args ...string) result {
 	return r
 }
 
-// ask runs placed ctl and decodes its JSON into out. Unlike decode, it allows warnings.
-func (s *serving) ask(out any, args ...string) {
+// ctlJSON runs placed ctl and decodes its JSON into out. Unlike decode, it allows warnings.
+func (s *testNode) ctlJSON(out any, args ...string) {
 	s.t.Helper()
 	r := s.mustCtl(append([]string{"-o", "json"}, args...)...)
 	if err := json.Unmarshal([]byte(r.stdout), out); err != nil {
@@ -145,14 +145,14 @@ func (s *serving) ask(out any, args ...string) {
 }
 
 // settings runs a subcommand of placed ctl settings, and returns the settings that it prints.
-func (s *serving) settings(args ...string) (record board.SettingsRecord) {
+func (s *testNode) settings(args ...string) (record board.SettingsRecord) {
 	s.t.Helper()
 	decode(s.t, s.ctl(append([]string{"-o", "json", "settings"}, args...)...), &record)
 	return record
 }
 
 // verify fails the test if placed ctl verify finds a violation.
-func (s *serving) verify() {
+func (s *testNode) verify() {
 	s.t.Helper()
 	var report board.VerifyReport
 	if decode(s.t, s.ctl("-o", "json", "verify"), &report); report.Count != 0 {
@@ -161,7 +161,7 @@ func (s *serving) verify() {
 }
 
 // login signs a player in by name.
-func (s *serving) login(name string) *client.API {
+func (s *testNode) login(name string) *client.API {
 	s.t.Helper()
 	api := &client.API{URL: s.board}
 	if _, err := api.Login(s.t.Context(), name); err != nil {
@@ -173,9 +173,9 @@ func (s *serving) login(name string) *client.API {
 // statusClient skips certificate checks, because it sends nothing secret.
 var statusClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
-// status returns the status of a GET request, or 0 if it fails.
-func status(url string) int {
-	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
+// getStatus returns the status of a GET request, or 0 if it fails.
+func getStatus(url string) int {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -189,15 +189,15 @@ func status(url string) int {
 	return response.StatusCode
 }
 
-// await polls until ok returns true, and stops the test after serveWithin.
+// await polls until ok returns true, and stops the test after awaitTimeout.
 func await(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	end := time.Now().Add(serveWithin)
+	end := time.Now().Add(awaitTimeout)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for !ok() {
 		if time.Now().After(end) {
-			t.Fatalf("waited %v for %s", serveWithin, what)
+			t.Fatalf("waited %v for %s", awaitTimeout, what)
 		}
 		<-tick.C
 	}
@@ -209,23 +209,23 @@ type result struct {
 	stdout, stderr string
 }
 
-// callLine runs a command line in this process.
-func callLine(ctx context.Context, args ...string) result {
+// runPlaced runs a command line in this process.
+func runPlaced(ctx context.Context, args ...string) result {
 	var out, errs lockedBuffer
 	code := run(ctx, args, &out, &errs)
 	return result{code, out.String(), errs.String()}
 }
 
-// mustRun is like callLine, but stops the test if the command fails.
+// mustRun is like runPlaced, but stops the test if the command fails.
 func mustRun(t *testing.T, args ...string) {
 	t.Helper()
-	if r := callLine(t.Context(), args...); r.code != 0 {
+	if r := runPlaced(t.Context(), args...); r.code != 0 {
 		t.Fatalf("%v: got %+v, want exit code 0", args, r)
 	}
 }
 
-// oneLineOnly reports whether text is exactly one line with words in it.
-func oneLineOnly(text string) bool {
+// isOneLine reports whether text is exactly one line with words in it.
+func isOneLine(text string) bool {
 	return len(strings.TrimSpace(text)) > 10 && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
 }
 
@@ -258,7 +258,7 @@ func failsWith(t *testing.T, r result, words ...string) {
 // wantExit is like failsWith, for any exit code.
 func wantExit(t *testing.T, r result, code int, words ...string) {
 	t.Helper()
-	if r.code != code || r.stdout != "" || !oneLineOnly(r.stderr) {
+	if r.code != code || r.stdout != "" || !isOneLine(r.stderr) {
 		t.Errorf("got %+v, want exit code %d and one line on stderr", r, code)
 	}
 	wantContains(t, r.stderr, words...)

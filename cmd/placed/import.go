@@ -61,14 +61,14 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	config.Progress = bar.show
 	config.BadRow = badRows(bar, s.err, io.Discard)
 	if c.BadRowsFile != "" {
-		file, failed := os.Create(c.BadRowsFile)
-		if failed != nil {
-			return fmt.Errorf("file for bad rows: %w", failed)
+		file, fileErr := os.Create(c.BadRowsFile)
+		if fileErr != nil {
+			return fmt.Errorf("file for bad rows: %w", fileErr)
 		}
 		list := bufio.NewWriter(file) // keeps its first error for Flush
 		defer func() {
-			if failed := errors.Join(list.Flush(), file.Close()); failed != nil {
-				err = errors.Join(err, fmt.Errorf("the file for bad rows is incomplete: %w", failed))
+			if fileErr := errors.Join(list.Flush(), file.Close()); fileErr != nil {
+				err = errors.Join(err, fmt.Errorf("the file for bad rows is incomplete: %w", fileErr))
 			}
 		}()
 		config.BadRow = badRows(bar, s.err, list)
@@ -77,7 +77,7 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	if err != nil {
 		return err
 	}
-	begun := time.Now()
+	start := time.Now()
 	report, err := archive.Import(ctx, st, config)
 	if err == nil {
 		_ = archive.WriteCheckpoints(ctx, st) // the board is complete; a node writes any checkpoints that are missing
@@ -86,7 +86,7 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	if err = errors.Join(err, st.Close()); err != nil {
 		return c.explain(ctx, err)
 	}
-	c.printReport(s, &report, time.Since(begun))
+	c.printReport(s, &report, time.Since(start))
 	return nil
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// history writes a CSV file in the 2017 format, and returns its path.
-func history(t *testing.T, rows ...string) string {
+// writeHistory writes a CSV file in the 2017 format, and returns its path.
+func writeHistory(t *testing.T, rows ...string) string {
 	t.Helper()
 	return tempFile(t, "history.csv", archive.Header2017+"\n"+strings.Join(rows, "\n")+"\n")
 }
@@ -24,16 +24,16 @@ func history(t *testing.T, rows ...string) string {
 func TestImportThenServe(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	path := history(t, "1490991480000,ada,4,33,13", "1490991470000,bob,4,33,5", "1490991490000,ada,999,999,3", "nonsense")
-	r := callLine(t.Context(), "import", path, "--quiet")
+	path := writeHistory(t, "1490991480000,ada,4,33,13", "1490991470000,bob,4,33,5", "1490991490000,ada,999,999,3", "nonsense")
+	r := runPlaced(t.Context(), "import", path, "--quiet")
 	if r.code != 0 || !strings.Contains(r.stdout, "imported 3 placements of 2 users from 3 rows") || !strings.Contains(r.stdout, "1 rows left out") ||
 		!strings.Contains(r.stderr, path+":5: 1 columns") {
 		t.Fatalf("got %+v, want 3 rows imported and line 5 left out", r)
 	}
-	if r := callLine(t.Context(), "import", path); r.code != 1 || !strings.Contains(r.stderr, "holds a board already") || !oneLineOnly(lastLine(r.stderr)) {
+	if r := runPlaced(t.Context(), "import", path); r.code != 1 || !strings.Contains(r.stderr, "holds a board already") || !isOneLine(lastLine(r.stderr)) {
 		t.Errorf("a second import: %+v", r)
 	}
-	if r := callLine(t.Context(), "import", "--discard"); r.code != 1 || !strings.Contains(r.stderr, "nothing is removed") {
+	if r := runPlaced(t.Context(), "import", "--discard"); r.code != 1 || !strings.Contains(r.stderr, "nothing is removed") {
 		t.Errorf("discarding an open board: %+v", r)
 	}
 	s := serve(t)
@@ -54,21 +54,21 @@ func lastLine(text string) string {
 // TestInterruptedImportIsNotServed: serve refuses a partly imported board until the import is finished or discarded.
 func TestInterruptedImportIsNotServed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	path := history(t, "1490991480000,ada,4,33,13")
-	begin(t, dir)
-	if r := callLine(t.Context(), "serve", "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", ""); r.code != 1 ||
+	path := writeHistory(t, "1490991480000,ada,4,33,13")
+	interruptImport(t, dir)
+	if r := runPlaced(t.Context(), "serve", "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", ""); r.code != 1 ||
 		!strings.Contains(r.stderr, "has not ended") {
 		t.Fatalf("serve: %+v", r)
 	}
-	if r := callLine(t.Context(), "import", "--data-dir", dir, path); r.code != 1 || !strings.Contains(r.stderr, "placed import --discard") {
+	if r := runPlaced(t.Context(), "import", "--data-dir", dir, path); r.code != 1 || !strings.Contains(r.stderr, "placed import --discard") {
 		t.Fatalf("import of something else: %+v", r)
 	}
 	mustRun(t, "import", "--data-dir", dir, "--discard")
 	mustRun(t, "import", "--data-dir", dir, path)
 }
 
-// begin creates the state of an import that was interrupted after its first commit.
-func begin(t *testing.T, dir string) {
+// interruptImport creates the state of an import that was interrupted after its first commit.
+func interruptImport(t *testing.T, dir string) {
 	t.Helper()
 	st, err := openEmbedded(dir, &streams{os.Stdout, os.Stderr})
 	if err != nil {
@@ -91,7 +91,7 @@ func begin(t *testing.T, dir string) {
 
 func TestImportRefuses(t *testing.T) {
 	empty := t.TempDir()
-	path := history(t, "1490991480000,ada,4,33,13")
+	path := writeHistory(t, "1490991480000,ada,4,33,13")
 	wrong := writeText(t, filepath.Join(empty, "wrong.txt"), "hello\n")
 	for args, c := range map[string]struct {
 		code int
@@ -113,8 +113,8 @@ func TestImportRefuses(t *testing.T) {
 	} {
 		t.Run(args, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")
-			r := callLine(t.Context(), append([]string{"import", "--data-dir", dir, "--quiet"}, strings.Fields(args)...)...)
-			if r.code != c.code || !strings.Contains(r.stderr, c.want) || !oneLineOnly(lastLine(r.stderr)) {
+			r := runPlaced(t.Context(), append([]string{"import", "--data-dir", dir, "--quiet"}, strings.Fields(args)...)...)
+			if r.code != c.code || !strings.Contains(r.stderr, c.want) || !isOneLine(lastLine(r.stderr)) {
 				t.Fatalf("%+v, want code %d and %q", r, c.code, c.want)
 			}
 		})
@@ -126,8 +126,8 @@ func TestBadRowsAreShownAndWritten(t *testing.T) {
 	for i := range 50 {
 		rows = append(rows, fmt.Sprintf("bad %d", i))
 	}
-	path, list := history(t, rows...), filepath.Join(t.TempDir(), "bad.txt")
-	r := callLine(t.Context(), "import", "--data-dir", filepath.Join(t.TempDir(), "data"), "--bad-rows-file", list, path)
+	path, list := writeHistory(t, rows...), filepath.Join(t.TempDir(), "bad.txt")
+	r := runPlaced(t.Context(), "import", "--data-dir", filepath.Join(t.TempDir(), "data"), "--bad-rows-file", list, path)
 	written, err := os.ReadFile(list)
 	if r.code != 0 || strings.Count(r.stderr, "left out: ") != badRowsShown || err != nil || strings.Count(string(written), "\n") != 50 ||
 		!strings.Contains(string(written), path+":52: ") {
@@ -142,7 +142,7 @@ func TestImportOfAFolder(t *testing.T) {
 	for name, content := range map[string]string{"a.csv": one, "copy.CSV.GZ": gzipped(t, one), "B.CSV": two, "._a.csv": "macOS", "notes.txt": "hello"} {
 		writeText(t, filepath.Join(folder, name), content)
 	}
-	r := callLine(t.Context(), "import", "--data-dir", dir, folder)
+	r := runPlaced(t.Context(), "import", "--data-dir", dir, folder)
 	copied := "left out " + filepath.Join(folder, "copy.CSV.GZ") + ": " + filepath.Join(folder, "a.csv") + " has the same placements"
 	if r.code != 0 || !strings.Contains(r.stdout, "imported 2 placements") || !strings.Contains(r.stdout, copied) || !strings.Contains(r.stderr, "notes.txt") {
 		t.Fatalf("%+v, want 2 placements, %q, and notes.txt named", r, copied)

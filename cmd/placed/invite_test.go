@@ -21,8 +21,8 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// invited starts an invite-only board on a persistent store.
-func invited(t *testing.T, dir string) *serving {
+// serveInviteOnly starts an invite-only board on a persistent store.
+func serveInviteOnly(t *testing.T, dir string) *testNode {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
 	return serve(t, "--width", "100", "--height", "100", "--cooldown", "0s", "--auth", "invite")
@@ -31,13 +31,13 @@ func invited(t *testing.T, dir string) *serving {
 // TestInvites creates links and uses them on several devices. It checks invalid links, a revocation during a session, and a restart.
 func TestInvites(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	s := invited(t, dir)
-	ctx, cancel := context.WithTimeout(t.Context(), serveWithin)
+	s := serveInviteOnly(t, dir)
+	ctx, cancel := context.WithTimeout(t.Context(), awaitTimeout)
 	defer cancel()
-	var made []client.Invitation
-	s.ask(&made, "invite", "create", "4", "--why", "evening")
-	if len(made) != 4 || !strings.HasPrefix(made[0].Link, s.board+"/#invite=") || made[0].State != "open" {
-		t.Fatalf("got %+v, want 4 open invites", made)
+	var created []client.Invitation
+	s.ctlJSON(&created, "invite", "create", "4", "--why", "evening")
+	if len(created) != 4 || !strings.HasPrefix(created[0].Link, s.board+"/#invite=") || created[0].State != "open" {
+		t.Fatalf("got %+v, want 4 open invites", created)
 	}
 	play := func(link, name string) *client.Session {
 		t.Helper()
@@ -48,30 +48,30 @@ func TestInvites(t *testing.T) {
 		t.Cleanup(func() { _ = session.Close() })
 		return session
 	}
-	ann, phone := play(made[0].Link, "Ann"), play(made[0].Link, "")
+	ann, phone := play(created[0].Link, "Ann"), play(created[0].Link, "")
 	if ann.User() != "Ann" || phone.User() != "Ann" {
 		t.Errorf("one link signs in as %q and %q, want Ann twice", ann.User(), phone.User())
 	}
 	if outcome, err := phone.Place(ctx, board.Point{X: 1, Y: 2}, 3); err != nil || outcome.Verdict == board.VerdictRefused {
 		t.Errorf("got %+v, %v; want the tile placed", outcome, err)
 	}
-	bob := play(made[1].Link, "Bob")
-	bobs := bob.Token()
+	bob := play(created[1].Link, "Bob")
+	bobToken := bob.Token()
 
 	api := &client.API{URL: s.board}
-	checkRefusedSignIns(ctx, t, api, made[2])
+	checkRefusedSignIns(ctx, t, api, created[2])
 
 	if r := s.ctl("invite", "revoke", "bob", "--why", "spam"); r.code != 0 || !strings.Contains(r.stdout, "revoked") {
 		t.Fatalf("got %+v, want success", r)
 	}
 	await(t, "the revoked user's session to end", func() bool { return bob.State() == client.StateClosed })
-	if _, err := api.UseInvite(ctx, made[1].Link, ""); statusOf(err) != http.StatusForbidden {
+	if _, err := api.UseInvite(ctx, created[1].Link, ""); statusOf(err) != http.StatusForbidden {
 		t.Errorf("revoked link: got %v, want 403", err)
 	}
-	if _, err := client.Dial(ctx, s.board, client.Options{Token: bobs}); err == nil || !strings.Contains(err.Error(), "taken back") {
+	if _, err := client.Dial(ctx, s.board, client.Options{Token: bobToken}); err == nil || !strings.Contains(err.Error(), "taken back") {
 		t.Errorf("revoked user's token: got %v, want a refusal", err)
 	}
-	if r := s.ctl("invite", "revoke", made[3].Link); r.code != 0 || !strings.Contains(r.stdout, made[3].ID) {
+	if r := s.ctl("invite", "revoke", created[3].Link); r.code != 0 || !strings.Contains(r.stdout, created[3].ID) {
 		t.Errorf("by link: %d %s %s", r.code, r.stdout, r.stderr)
 	}
 	failsWith(t, s.ctl("invite", "revoke", "nobody"), "nobody")
@@ -84,9 +84,9 @@ func TestInvites(t *testing.T) {
 	if code := s.stop(); code != 0 {
 		t.Fatalf("code %d: %s", code, s.stderr.String())
 	}
-	s = invited(t, dir)
+	s = serveInviteOnly(t, dir)
 	var after []client.Invitation
-	s.ask(&after, "invite", "list")
+	s.ctlJSON(&after, "invite", "list")
 	if len(after) != 4 || after[0].Name != "Ann" || after[1].State != "revoked" || after[1].Link != "" || after[2].State != "open" {
 		t.Errorf("after a restart: %+v", after)
 	}
@@ -110,7 +110,7 @@ func checkRefusedSignIns(ctx context.Context, t *testing.T, api *client.API, unu
 		"an empty code":    {"", "x", 403},
 		"a changed code":   {unused.Link[:len(unused.Link)-1] + "~", "x", 403},
 		"the id alone":     {unused.ID, "x", 403},
-		"a changed ID":     {flipped(unused.Link), "x", 403},
+		"a changed ID":     {corruptID(unused.Link), "x", 403},
 		"code with a tail": {unused.Link + "A", "x", 403},
 	} {
 		if _, err := api.UseInvite(ctx, c.link, c.name); statusOf(err) != c.status {
@@ -125,8 +125,8 @@ func checkRefusedSignIns(ctx context.Context, t *testing.T, api *client.API, unu
 	}
 }
 
-// flipped changes one character of the ID in a link.
-func flipped(link string) string {
+// corruptID changes one character of the ID in a link.
+func corruptID(link string) string {
 	at := strings.Index(link, "#invite=") + len("#invite=") + 3
 	other := byte('A')
 	if link[at] == 'A' {
@@ -135,10 +135,10 @@ func flipped(link string) string {
 	return link[:at] + string(other) + link[at+1:]
 }
 
-// TestInvitesOnPaper prints links as CSV and as a self-contained page, and scans the QR codes.
-func TestInvitesOnPaper(t *testing.T) {
+// TestPrintedInvites prints links as CSV and as a self-contained page, and scans the QR codes.
+func TestPrintedInvites(t *testing.T) {
 	dir := t.TempDir()
-	s := invited(t, filepath.Join(dir, "data"))
+	s := serveInviteOnly(t, filepath.Join(dir, "data"))
 	names, page, table := filepath.Join(dir, "names.txt"), filepath.Join(dir, "page.html"), filepath.Join(dir, "links.csv")
 	writeText(t, names, "\ufeffAda\r\n\n  Zoë \n<b>Bob</b>\n")
 	if r := s.ctl("invite", "create", "--names-from", names, "--valid-for", "48h", "--html", page, "--csv", table, "--title", "Night of <Tiles>", "--url", "https://board.example.org/"); r.code != 0 || r.stdout != "" {
@@ -177,7 +177,7 @@ func TestInvitesOnPaper(t *testing.T) {
 		if !strings.HasPrefix(link, "https://board.example.org/#invite=") {
 			t.Errorf("got link %s, want the address in --url", link)
 		}
-		if read, err := goqr.Decode(drawn(code[2])); err != nil || read != link {
+		if read, err := goqr.Decode(drawQR(code[2])); err != nil || read != link {
 			t.Errorf("a scanner reads %q, %v; the link is %s", read, err, link)
 		}
 	}
@@ -189,14 +189,14 @@ func TestInvitesOnPaper(t *testing.T) {
 // TestInviteNamesTaken: the error lists the unusable names, and neither invites nor an empty page are created.
 func TestInviteNamesTaken(t *testing.T) {
 	dir := t.TempDir()
-	s := invited(t, filepath.Join(dir, "data"))
+	s := serveInviteOnly(t, filepath.Join(dir, "data"))
 	names, page := filepath.Join(dir, "names.txt"), filepath.Join(dir, "page.html")
 	create := func(content string) result {
 		t.Helper()
 		writeText(t, names, content)
 		return s.ctl("invite", "create", "--names-from", names, "--html", page)
 	}
-	refused := func(content string, words ...string) {
+	wantRefused := func(content string, words ...string) {
 		t.Helper()
 		r := create(content)
 		wantExit(t, r, 2, words...)
@@ -204,22 +204,22 @@ func TestInviteNamesTaken(t *testing.T) {
 			t.Errorf("%q left a page behind: %v", content, err)
 		}
 	}
-	refused("Ann\n\nBob\nann\n", `"ann" in line 4`, "first in line 1")
+	wantRefused("Ann\n\nBob\nann\n", `"ann" in line 4`, "first in line 1")
 	if r := create("Ann\nBob\n"); r.code != 0 {
 		t.Fatalf("got %+v, want success", r)
 	}
 	if err := os.Remove(page); err != nil {
 		t.Fatal(err)
 	}
-	refused("x\nBOB\nCleo\nAnn\n", `"BOB", "Ann"`)
-	var made []client.Invitation
-	if s.ask(&made, "invite", "list"); len(made) != 2 {
-		t.Errorf("%d invites were made", len(made))
+	wantRefused("x\nBOB\nCleo\nAnn\n", `"BOB", "Ann"`)
+	var created []client.Invitation
+	if s.ctlJSON(&created, "invite", "list"); len(created) != 2 {
+		t.Errorf("%d invites were made", len(created))
 	}
 }
 
-// drawn draws the SVG path of a QR code, at ten pixels per square.
-func drawn(path string) image.Image {
+// drawQR draws the SVG path of a QR code, at ten pixels per square.
+func drawQR(path string) image.Image {
 	const scale, side = 10, 70
 	picture := image.NewGray(image.Rect(0, 0, side*scale, side*scale))
 	for i := range picture.Pix {
@@ -240,7 +240,7 @@ func drawn(path string) image.Image {
 // TestInviteUsage: invalid commands fail with one line and create nothing. A board without invites says so.
 func TestInviteUsage(t *testing.T) {
 	dir := t.TempDir()
-	s := invited(t, filepath.Join(dir, "data"))
+	s := serveInviteOnly(t, filepath.Join(dir, "data"))
 	empty, long := filepath.Join(dir, "empty"), filepath.Join(dir, "long")
 	for path, content := range map[string]string{empty: "\n\n", long: strings.Repeat("x", 49)} {
 		writeText(t, path, content)
@@ -248,7 +248,7 @@ func TestInviteUsage(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		code int
-		says string
+		want string
 	}{
 		{[]string{"create"}, 2, "how many"},
 		{[]string{"create", "0"}, 2, "how many"},
@@ -264,11 +264,11 @@ func TestInviteUsage(t *testing.T) {
 		{[]string{"create", "3", "--csv", filepath.Join(dir, "no", "such")}, 2, "such"},
 		{[]string{"revoke"}, 2, "invites"},
 	} {
-		wantExit(t, s.ctl(append([]string{"invite"}, c.args...)...), c.code, c.says)
+		wantExit(t, s.ctl(append([]string{"invite"}, c.args...)...), c.code, c.want)
 	}
-	var made []client.Invitation
-	if s.ask(&made, "invite", "list"); len(made) != 0 {
-		t.Errorf("%d invites were made", len(made))
+	var created []client.Invitation
+	if s.ctlJSON(&created, "invite", "list"); len(created) != 0 {
+		t.Errorf("%d invites were made", len(created))
 	}
 	proxied := serve(t, "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
 	failsWith(t, proxied.ctl("invite", "create", "3"), "--auth=invite")

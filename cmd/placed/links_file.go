@@ -43,14 +43,14 @@ func makePrivate(f *os.File) (wasShared bool, err error) {
 // prepareLinks checks that path is writable and makes it private, before any invite is created.
 // If the check creates the file, it removes it again.
 func prepareLinks(path string, s *streams) error {
-	_, missing := os.Stat(path)
+	_, statErr := os.Stat(path)
 	f, wasShared, err := openLinks(path)
 	if err != nil {
 		return err
 	}
-	tellShared(s, path, wasShared)
+	warnIfShared(s, path, wasShared)
 	err = f.Close()
-	if errors.Is(missing, fs.ErrNotExist) {
+	if errors.Is(statErr, fs.ErrNotExist) {
 		err = errors.Join(err, os.Remove(path))
 	}
 	return err
@@ -63,11 +63,11 @@ func prepareOutput(s *streams) error {
 		return nil
 	}
 	wasShared, err := makePrivate(f)
-	tellShared(s, "the output file", wasShared)
+	warnIfShared(s, "the output file", wasShared)
 	return err
 }
 
-func tellShared(s *streams, file string, wasShared bool) {
+func warnIfShared(s *streams, file string, wasShared bool) {
 	if wasShared {
 		fmt.Fprintf(s.err, "Links are secret, and other users could read %s: from now on only you can.\n", file)
 	}

@@ -20,8 +20,8 @@ func modeOf(t *testing.T, path string) fs.FileMode {
 	return info.Mode().Perm()
 }
 
-// openFile makes a file that everybody can read, as a shell does for a redirected output.
-func openFile(t *testing.T, path, content string) *os.File {
+// worldReadableFile makes a file that everybody can read, as a shell does for a redirected output.
+func worldReadableFile(t *testing.T, path, content string) *os.File {
 	t.Helper()
 	writeText(t, path, content)
 	if err := os.Chmod(path, 0o644); err != nil {
@@ -38,7 +38,7 @@ func openFile(t *testing.T, path, content string) *os.File {
 // TestLinksAreSecretInFiles: whatever file the links of guests go to, other users of the machine cannot read it.
 func TestLinksAreSecretInFiles(t *testing.T) {
 	dir := t.TempDir()
-	s := invited(t, filepath.Join(dir, "data"))
+	s := serveInviteOnly(t, filepath.Join(dir, "data"))
 	s.mustCtl("invite", "create", "1")
 	for name, c := range map[string]struct {
 		args   []string // for ctl invite; FILE is replaced by the path, else the file is standard output
@@ -54,7 +54,7 @@ func TestLinksAreSecretInFiles(t *testing.T) {
 		"a refused file":       {[]string{"create", "1", "--csv", "FILE"}, false},
 	} {
 		path := filepath.Join(dir, strings.ReplaceAll(name, " ", "-"))
-		out := openFile(t, path, "old and long enough to be seen behind what replaces it\n")
+		out := worldReadableFile(t, path, "old and long enough to be seen behind what replaces it\n")
 		args := append([]string{"ctl", "--admin", s.admin, "--data-dir", s.dir, "invite"}, c.args...)
 		toFile := false
 		for i := range args {

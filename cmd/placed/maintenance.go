@@ -22,18 +22,18 @@ type maintenance struct {
 	restart chan struct{} // buffered, size 1: the node must restart, with the new board or a new sign-in mode
 }
 
-var errAskOwner = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
+var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
 // Backup implements admin.Maintenance.
-func (k *maintenance) Backup(ctx context.Context, w io.Writer) error {
-	if _, edge := k.store.(*ownerStore); edge {
-		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errAskOwner)
+func (m *maintenance) Backup(ctx context.Context, w io.Writer) error {
+	if _, edge := m.store.(*ownerStore); edge {
+		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, and download the backup there", errEdgeHasNoData)
 	}
-	return refusedBy(backup.Write(ctx, w, k.store, version()))
+	return asRefusal(backup.Write(ctx, w, m.store, version()))
 }
 
-// refusedBy wraps an error in board.ErrRefused if the store refused the operation without changing anything.
-func refusedBy(err error) error {
+// asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
+func asRefusal(err error) error {
 	if errors.Is(err, backup.ErrUnable) || errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
 		return fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
@@ -41,29 +41,29 @@ func refusedBy(err error) error {
 }
 
 // Reset implements admin.Maintenance. After the restart, the node serves the new board, with the bans and invites of this one.
-func (k *maintenance) Reset(ctx context.Context, by, why string) error {
-	if _, edge := k.store.(*ownerStore); edge {
-		return errAskOwner
+func (m *maintenance) Reset(ctx context.Context, by, why string) error {
+	if _, edge := m.store.(*ownerStore); edge {
+		return errEdgeHasNoData
 	}
-	if _, ok := k.store.(*replaceableStore); !ok {
-		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, k.store.Capabilities().Name)
+	if _, ok := m.store.(*replaceableStore); !ok {
+		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, m.store.Capabilities().Name)
 	}
 	audit := backup.Audit{By: by, Why: "reset"}
 	if why != "" {
 		audit.Why += ": " + why
 	}
-	if err := (backup.DataDir{Dir: k.dir}).Reset(ctx, k.system.Settings(), audit, k.log); err != nil {
-		return refusedBy(err)
+	if err := (backup.DataDir{Dir: m.dir}).Reset(ctx, m.system.Settings(), audit, m.log); err != nil {
+		return asRefusal(err)
 	}
-	k.log.Info("the board was reset: the node restarts", "by", by, "why", why)
-	k.startAnew()
+	m.log.Info("the board was reset: the node restarts", "by", by, "why", why)
+	m.requestRestart()
 	return nil
 }
 
-// startAnew restarts the node within this process.
-func (k *maintenance) startAnew() {
+// requestRestart restarts the node within this process.
+func (m *maintenance) requestRestart() {
 	select {
-	case k.restart <- struct{}{}:
+	case m.restart <- struct{}{}:
 	default: // a restart is already pending
 	}
 }

@@ -21,22 +21,22 @@ type guest struct {
 }
 
 // readNames reads names from a list with one per line, or from a table with headings. It also returns the file's encoding.
-func readNames(path string) (list []string, saved textfile.Encoding, err error) {
+func readNames(path string) (list []string, encoding textfile.Encoding, err error) {
 	if path == "" {
 		return nil, "", nil
 	}
-	text, saved, err := textfile.ReadFile(path)
+	text, encoding, err := textfile.ReadFile(path)
 	if err != nil {
 		return nil, "", err
 	}
-	guests, err := guestsOf(string(text))
+	guests, err := parseGuests(string(text))
 	if err == nil && len(guests) == 0 {
 		err = errors.New("there are no names in it: write one name per line")
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}
-	var doubles, wrong []string
+	var duplicates, invalid []string
 	seen, lines := names.NewIndex(), map[board.UserID]int{}
 	for _, g := range guests {
 		user, err := names.Choose(g.name)
@@ -44,24 +44,24 @@ func readNames(path string) (list []string, saved textfile.Encoding, err error) 
 			err = errors.New("letters were lost when the file was saved: write them again, and save it as UTF-8")
 		}
 		if err != nil {
-			wrong = append(wrong, fmt.Sprintf("%q in line %d (%v)", g.name, g.line, err))
+			invalid = append(invalid, fmt.Sprintf("%q in line %d (%v)", g.name, g.line, err))
 			continue
 		}
 		if like := seen.Like(user); len(like) > 0 {
-			doubles = append(doubles, fmt.Sprintf("%q in line %d (first in line %d)", g.name, g.line, lines[like[0]]))
+			duplicates = append(duplicates, fmt.Sprintf("%q in line %d (first in line %d)", g.name, g.line, lines[like[0]]))
 			continue
 		}
 		seen.Add(user)
 		lines[user] = g.line
 		list = append(list, string(user))
 	}
-	if len(wrong) > 0 {
-		return nil, "", fmt.Errorf("%s: invalid names: %s", path, fewOf(wrong))
+	if len(invalid) > 0 {
+		return nil, "", fmt.Errorf("%s: invalid names: %s", path, fewOf(invalid))
 	}
-	if len(doubles) > 0 {
-		return nil, "", fmt.Errorf("%s: duplicate names, or names that look alike: %s", path, fewOf(doubles))
+	if len(duplicates) > 0 {
+		return nil, "", fmt.Errorf("%s: duplicate names, or names that look alike: %s", path, fewOf(duplicates))
 	}
-	return list, saved, nil
+	return list, encoding, nil
 }
 
 // row is a row of a table, or a line of a list.
@@ -80,28 +80,28 @@ var (
 	totalRow = regexp.MustCompile(`(?i)^(grand total|totals?|summe|gesamt|razem):?( +-?\d[\d.,]*)+$`)
 )
 
-// guestsOf returns the names of a list or table.
-func guestsOf(text string) ([]guest, error) {
+// parseGuests returns the names of a list or table.
+func parseGuests(text string) ([]guest, error) {
 	text = codeFence.ReplaceAllString(text, "")
 	for _, separator := range ";\t," {
-		rows, err := rowsOf(text, separator)
+		rows, err := parseRows(text, separator)
 		for i := range min(len(rows), headingRowsMax) {
 			if columns := nameColumns(rows[i].cells); columns != nil && len(rows[i].cells) > 1 {
-				return guestsUnder(columns, rows[i+1:]), err
+				return guestsOfTable(columns, rows[i+1:]), err
 			}
 		}
 	}
 	lines := strings.Split(text, "\n")
 	for i := range min(len(lines), headingRowsMax) {
 		if nameColumns([]string{strings.Trim(lines[i], "\";,:\t ")}) != nil {
-			return listed(lines, i+1)
+			return guestsOfList(lines, i+1)
 		}
 	}
-	return listed(lines, 0)
+	return guestsOfList(lines, 0)
 }
 
-// rowsOf parses a table and skips empty rows. On an error, it also returns the rows read so far.
-func rowsOf(text string, separator rune) ([]row, error) {
+// parseRows parses a table and skips empty rows. On an error, it also returns the rows read so far.
+func parseRows(text string, separator rune) ([]row, error) {
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = separator, -1, separator != '\t'
 	var rows []row
@@ -164,8 +164,8 @@ func nameColumns(cells []string) []int {
 	return nil
 }
 
-// guestsUnder joins the columns of each row. It skips rows without a name, and a last row of sums.
-func guestsUnder(columns []int, rows []row) []guest {
+// guestsOfTable joins the columns of each row. It skips rows without a name, and a last row of sums.
+func guestsOfTable(columns []int, rows []row) []guest {
 	if last := len(rows) - 1; last > 0 && totalRow.MatchString(strings.TrimSpace(strings.Join(rows[last].cells, " "))) {
 		rows = rows[:last]
 	}
@@ -184,9 +184,9 @@ func guestsUnder(columns []int, rows []row) []guest {
 	return guests
 }
 
-// listed returns the names in lines[from:], one per line. It rejects a table without headings, because any column could hold the names.
+// guestsOfList returns the names in lines[from:], one per line. It rejects a table without headings, because any column could hold the names.
 // A table with a single row, or one filled cell per row, is accepted.
-func listed(lines []string, from int) ([]guest, error) {
+func guestsOfList(lines []string, from int) ([]guest, error) {
 	var rows []row
 	guests, table := []guest{}, true
 	for i, line := range lines[from:] {
@@ -195,15 +195,15 @@ func listed(lines []string, from int) ([]guest, error) {
 			return nil, fmt.Errorf("line %d has a quote that is not closed: write each name on one line", from+i+1)
 		}
 		cells := lineCells(line)
-		full := slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" })
-		if len(full) == 0 {
+		filled := slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" })
+		if len(filled) == 0 {
 			continue
 		}
 		if len(cells) == 1 {
 			line, table = cells[0], false
 		}
 		guests = append(guests, guest{strings.TrimSpace(line), from + i + 1})
-		rows = append(rows, row{from + i + 1, full})
+		rows = append(rows, row{from + i + 1, filled})
 	}
 	if !table {
 		return guests, nil

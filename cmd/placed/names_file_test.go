@@ -49,11 +49,11 @@ func TestNameLists(t *testing.T) {
 	}
 }
 
-// TestNameListsThatAreUnclear: an invite's name is permanent, so an ambiguous list creates no invites.
-func TestNameListsThatAreUnclear(t *testing.T) {
+// TestAmbiguousNameLists: an invite's name is permanent, so an ambiguous list creates no invites.
+func TestAmbiguousNameLists(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string
-		says []string
+		want []string
 	}{
 		"two columns":         {"Ann;red\nBob;blue\n", []string{"line 1 has 2 columns", "heading"}},
 		"a word for guests":   {"Ann;Guest\nBob;Host\n", []string{"2 columns"}},
@@ -74,7 +74,7 @@ func TestNameListsThatAreUnclear(t *testing.T) {
 			t.Errorf("%s: got %q, want an error", name, names)
 			continue
 		}
-		for _, word := range append(c.says, path) {
+		for _, word := range append(c.want, path) {
 			if !strings.Contains(err.Error(), word) {
 				t.Errorf("%s: got %q, want it to contain %q", name, err, word)
 			}
@@ -82,8 +82,8 @@ func TestNameListsThatAreUnclear(t *testing.T) {
 	}
 }
 
-// TestCellsAreNoFormulas: what a guest chose as a name does not run in the host's spreadsheet, and placed reads it back as it was.
-func TestCellsAreNoFormulas(t *testing.T) {
+// TestFormulasAreEscaped: what a guest chose as a name does not run in the host's spreadsheet, and placed reads it back as it was.
+func TestFormulasAreEscaped(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann": "Ann", "O'Brien": "O'Brien", "a-b=c": "a-b=c", "": "",
 		"=1+1": "'=1+1", "+49": "'+49", "-Ann-": "'-Ann-", "@ann": "'@ann", "\tx": "'\tx", "\rx": "'\rx", "＝1": "'＝1",

@@ -7,5 +7,5 @@ import "github.com/placed-board/placed/actors"
 // crashPoint returns nil: only test builds have crash points.
 func crashPoint() func(point string) { return nil }
 
-// wrongClock returns nil: only test builds can shift the clock.
-func wrongClock() actors.Clock { return nil }
+// testClock returns nil: only test builds can shift the clock.
+func testClock() actors.Clock { return nil }

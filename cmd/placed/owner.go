@@ -99,8 +99,8 @@ func (n *node) ownerCalls(epoch uint64, dataDir string, sessionKey []byte) map[s
 	}
 }
 
-// askOwner fetches the ownerInfo of a node.
-func askOwner(ctx context.Context, client *cluster.Client) (info ownerInfo, err error) {
+// fetchOwnerInfo fetches the ownerInfo of a node.
+func fetchOwnerInfo(ctx context.Context, client *cluster.Client) (info ownerInfo, err error) {
 	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
 	defer cancel()
 	reply, err := client.Call(ctx, callInfo, nil)
@@ -149,7 +149,7 @@ func refuseCopy(ctx context.Context, addressFile string, epoch uint64, tls *clus
 		return err
 	}
 	defer client.Close()
-	if info, err := askOwner(ctx, client); err != nil || info.Epoch != epoch {
+	if info, err := fetchOwnerInfo(ctx, client); err != nil || info.Epoch != epoch {
 		return nil
 	}
 	return fmt.Errorf("%s is a copy of the board that %s is serving, and a board has only one owner: to add this machine, use --edge-of %[2]s; "+

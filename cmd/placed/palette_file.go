@@ -20,7 +20,7 @@ func readPalette(path string) ([]board.PaletteEntry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("palette: %w", err)
 	}
-	palette, err := paletteOf(bytes.TrimSpace(text))
+	palette, err := parsePalette(bytes.TrimSpace(text))
 	if err != nil {
 		return nil, usageError{fmt.Errorf("palette %s: %w", path, err)}
 	}
@@ -29,7 +29,7 @@ func readPalette(path string) ([]board.PaletteEntry, error) {
 
 var errNoPalette = errors.New(`no colours in it: write a list like [{"name": "white", "rgb": "#FFFFFF"}]`)
 
-func paletteOf(text []byte) ([]board.PaletteEntry, error) {
+func parsePalette(text []byte) ([]board.PaletteEntry, error) {
 	if len(text) == 0 {
 		return nil, errNoPalette
 	}
@@ -71,13 +71,13 @@ func paletteLines(text string) ([]board.PaletteEntry, error) {
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
-		palette = append(palette, named(strings.TrimSpace(name), rgb))
+		palette = append(palette, newEntry(strings.TrimSpace(name), rgb))
 	}
 	return palette, nil
 }
 
-// named returns an entry. An unnamed colour gets its hexadecimal value as its name.
-func named(name string, rgb uint32) board.PaletteEntry {
+// newEntry returns an entry. An unnamed colour gets its hexadecimal value as its name.
+func newEntry(name string, rgb uint32) board.PaletteEntry {
 	if name == "" {
 		name = fmt.Sprintf("#%06X", rgb)
 	}
@@ -88,7 +88,7 @@ func named(name string, rgb uint32) board.PaletteEntry {
 func paletteEntry(value any) (board.PaletteEntry, error) {
 	if _, ok := value.(string); ok {
 		rgb, err := parseColour(value)
-		return named("", rgb), err
+		return newEntry("", rgb), err
 	}
 	fields, ok := value.(map[string]any)
 	if !ok {
@@ -113,23 +113,23 @@ func paletteEntry(value any) (board.PaletteEntry, error) {
 			rgb, found = other, true
 		}
 		if err == nil && !ok {
-			shown, _ := json.Marshal(field)
-			err = fmt.Errorf("%s cannot be %s", key, shown)
+			encoded, _ := json.Marshal(field)
+			err = fmt.Errorf("%s cannot be %s", key, encoded)
 		}
 		if err != nil {
-			return board.PaletteEntry{}, fmt.Errorf("%s%w", label(fields), err)
+			return board.PaletteEntry{}, fmt.Errorf("%s%w", errorPrefix(fields), err)
 		}
 	}
 	if !found {
-		return board.PaletteEntry{}, fmt.Errorf(`%sit has no colour: add one, like "rgb": "#FF0000"`, label(fields))
+		return board.PaletteEntry{}, fmt.Errorf(`%sit has no colour: add one, like "rgb": "#FF0000"`, errorPrefix(fields))
 	}
-	entry := named(name, rgb)
+	entry := newEntry(name, rgb)
 	entry.Closed = closed
 	return entry, nil
 }
 
-// label returns an entry's name as a prefix for errors, or "" if it has none.
-func label(fields map[string]any) string {
+// errorPrefix returns an entry's name as a prefix for errors, or "" if it has none.
+func errorPrefix(fields map[string]any) string {
 	if name, ok := fields["name"].(string); ok {
 		return strconv.Quote(name) + ": "
 	}
@@ -138,8 +138,8 @@ func label(fields map[string]any) string {
 
 // parseColour reads a number below 0x1000000, a hexadecimal colour as "#F00", "#FF0000" or "FF0000", or a list of red, green and blue.
 func parseColour(value any) (uint32, error) {
-	shown, _ := json.Marshal(value) // cannot fail for a string or a decoded JSON value
-	fault := fmt.Errorf(`%s is not a colour: write it like "#FF0000"`, shown)
+	encoded, _ := json.Marshal(value) // cannot fail for a string or a decoded JSON value
+	errInvalid := fmt.Errorf(`%s is not a colour: write it like "#FF0000"`, encoded)
 	switch v := value.(type) {
 	case float64:
 		if v >= 0 && v <= 0xffffff && v == math.Trunc(v) {
@@ -156,15 +156,15 @@ func parseColour(value any) (uint32, error) {
 	case []any:
 		rgb := uint32(0)
 		for _, part := range v {
-			share, ok := part.(float64)
-			if !ok || share < 0 || share > 255 || share != math.Trunc(share) || len(v) != 3 {
-				return 0, fault
+			channel, ok := part.(float64)
+			if !ok || channel < 0 || channel > 255 || channel != math.Trunc(channel) || len(v) != 3 {
+				return 0, errInvalid
 			}
-			rgb = rgb<<8 | uint32(share)
+			rgb = rgb<<8 | uint32(channel)
 		}
 		if len(v) == 3 {
 			return rgb, nil
 		}
 	}
-	return 0, fault
+	return 0, errInvalid
 }

@@ -41,9 +41,9 @@ func TestPaletteFiles(t *testing.T) {
 	}
 }
 
-// TestPalettesThatAreWrong: a missing colour must not turn tiles black. The error names the entry and the fix.
-func TestPalettesThatAreWrong(t *testing.T) {
-	for text, says := range map[string]string{
+// TestInvalidPalettes: a missing colour must not turn tiles black. The error names the entry and the fix.
+func TestInvalidPalettes(t *testing.T) {
+	for text, want := range map[string]string{
 		"":                     "no colours",
 		"[]":                   "no colours",
 		`{"colours":["#fff"]}`: "no colours",
@@ -66,8 +66,8 @@ func TestPalettesThatAreWrong(t *testing.T) {
 	} {
 		path := tempFile(t, "palette", text)
 		got, err := readPalette(path)
-		if err == nil || !isUsageError(err) || !strings.Contains(err.Error(), says) || !strings.Contains(err.Error(), path) {
-			t.Errorf("%s: %+v, %v; want %q", text, got, err, says)
+		if err == nil || !isUsageError(err) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
+			t.Errorf("%s: %+v, %v; want %q", text, got, err, want)
 		}
 	}
 }

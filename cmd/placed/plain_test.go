@@ -27,7 +27,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	start := []string{"serve", "--data-dir", other, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 	for _, c := range []struct {
 		args []string
-		says string
+		want string
 	}{
 		{append(ctl, "unban", "John"), `did you mean "John Smith"?`},
 		{append(ctl, "unban", "jon smith"), `did you mean "John Smith"?`},
@@ -62,9 +62,9 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		{append(start, "--tls-cert", text), "--tls-key"},
 		{append(start, "--allowed-origins", "example.org"), "https://host"},
 	} {
-		r := callLine(t.Context(), c.args...)
-		if r.code == 0 || !oneLineOnly(r.stderr) || !strings.Contains(r.stderr, c.says) {
-			t.Errorf("%q: code %d, %q; want one line with %q", c.args, r.code, r.stderr, c.says)
+		r := runPlaced(t.Context(), c.args...)
+		if r.code == 0 || !isOneLine(r.stderr) || !strings.Contains(r.stderr, c.want) {
+			t.Errorf("%q: code %d, %q; want one line with %q", c.args, r.code, r.stderr, c.want)
 		}
 		if found := internals.FindString(r.stderr); found != "" {
 			t.Errorf("%q: %q exposes the internal detail %q", c.args, r.stderr, found)

@@ -29,13 +29,13 @@ func TestPrintable(t *testing.T) {
 	}
 }
 
-// commanding reports whether the text has characters that control a terminal.
-func commanding(text string) bool {
+// hasControlCharacters reports whether the text has characters that control a terminal.
+func hasControlCharacters(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' })
 }
 
-// TestNothingTypedCommandsTheTerminal checks the output for a board whose notes and messages contain escape sequences.
-func TestNothingTypedCommandsTheTerminal(t *testing.T) {
+// TestControlCharactersInNotesAreEscaped checks the output for a board whose notes and messages contain escape sequences.
+func TestControlCharactersInNotesAreEscaped(t *testing.T) {
 	const evil = "\x1b]0;owned\x07\u009b2J"
 	s := serve(t, "--width", "100", "--height", "100")
 	for _, args := range [][]string{
@@ -51,7 +51,7 @@ func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 		{"ban", "no" + evil + "body"},
 		{"settings", "set", "--protect", evil},
 	} {
-		if r := s.ctl(args...); commanding(r.stdout + r.stderr) {
+		if r := s.ctl(args...); hasControlCharacters(r.stdout + r.stderr) {
 			t.Errorf("%q prints %q, %q", args, r.stdout, r.stderr)
 		}
 	}
@@ -59,13 +59,13 @@ func TestNothingTypedCommandsTheTerminal(t *testing.T) {
 		t.Errorf("got the announcement %q in JSON, want it unchanged", record.Announcement)
 	}
 	s.stop()
-	if commanding(s.stderr.String()) {
+	if hasControlCharacters(s.stderr.String()) {
 		t.Errorf("the log has control characters: %q", s.stderr.String())
 	}
 }
 
-// TestNoFileCommandsTheTerminal: escape sequences in archives and histories do not reach the terminal.
-func TestNoFileCommandsTheTerminal(t *testing.T) {
+// TestControlCharactersInFilesAreEscaped: escape sequences in archives and histories do not reach the terminal.
+func TestControlCharactersInFilesAreEscaped(t *testing.T) {
 	const evil = "\x1b]0;owned\x07"
 	dir := t.TempDir()
 	manifest, err := json.Marshal(map[string]any{"format": 99, "version": evil, "store": "pebble"})
@@ -88,8 +88,8 @@ func TestNoFileCommandsTheTerminal(t *testing.T) {
 		{"import", filepath.Join(dir, "a"+evil+".csv"), "--data-dir", filepath.Join(dir, "c")},
 		{"import", "--" + evil},
 	} {
-		r := callLine(t.Context(), args...)
-		if commanding(r.stdout+r.stderr) || !strings.Contains(r.stderr, "owned") {
+		r := runPlaced(t.Context(), args...)
+		if hasControlCharacters(r.stdout+r.stderr) || !strings.Contains(r.stderr, "owned") {
 			t.Errorf("%q prints %q, %q", args, r.stdout, r.stderr)
 		}
 	}

@@ -19,12 +19,12 @@ const (
 
 // progressBar shows a command's progress. It redraws one line on a terminal, and prints periodic lines elsewhere.
 type progressBar struct {
-	out    io.Writer
-	quiet  bool
-	phase  archive.Phase
-	begun  time.Time // when the phase began
-	last   time.Time // when progress was last shown
-	showed bool      // the line on the terminal is not empty
+	out   io.Writer
+	quiet bool
+	phase archive.Phase
+	start time.Time // when the phase began
+	last  time.Time // when progress was last shown
+	drawn bool      // the line on the terminal is not empty
 }
 
 // show prints the progress if an update is due. Otherwise it is cheap.
@@ -35,7 +35,7 @@ func (b *progressBar) show(p archive.Progress) {
 	}
 	if p.Phase != b.phase {
 		b.clear()
-		b.phase, b.begun, b.last = p.Phase, now, now
+		b.phase, b.start, b.last = p.Phase, now, now
 		return
 	}
 	every := lineEvery
@@ -46,28 +46,28 @@ func (b *progressBar) show(p archive.Progress) {
 		return
 	}
 	b.last = now
-	portion := 0.0
+	fraction := 0.0
 	if p.Total > 0 {
-		portion = min(float64(p.Done)/float64(p.Total), 1)
+		fraction = min(float64(p.Done)/float64(p.Total), 1)
 	}
 	left := ""
-	if portion > 0.01 {
-		left = ", " + time.Duration(float64(now.Sub(b.begun))*(1-portion)/portion).Round(time.Second).String() + " left"
+	if fraction > 0.01 {
+		left = ", " + time.Duration(float64(now.Sub(b.start))*(1-fraction)/fraction).Round(time.Second).String() + " left"
 	}
 	if !terminal(b.out) {
-		fmt.Fprintf(b.out, "%s: %3.0f%%%s\n", p.Phase, portion*100, left)
+		fmt.Fprintf(b.out, "%s: %3.0f%%%s\n", p.Phase, fraction*100, left)
 		return
 	}
-	full := int(portion * barWidth)
-	fmt.Fprintf(bare(b.out), "\r%-8s [%s%s] %3.0f%%%-12s", p.Phase, strings.Repeat("#", full), strings.Repeat(".", barWidth-full), portion*100, left)
-	b.showed = true
+	full := int(fraction * barWidth)
+	fmt.Fprintf(bare(b.out), "\r%-8s [%s%s] %3.0f%%%-12s", p.Phase, strings.Repeat("#", full), strings.Repeat(".", barWidth-full), fraction*100, left)
+	b.drawn = true
 }
 
 // clear empties the line for other output.
 func (b *progressBar) clear() {
-	if b.showed {
+	if b.drawn {
 		fmt.Fprintf(bare(b.out), "\r%*s\r", barWidth+40, "")
-		b.showed = false
+		b.drawn = false
 	}
 }
 

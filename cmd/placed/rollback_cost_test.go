@@ -17,13 +17,13 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// countedStore counts the journal entries, snapshots and single rows that are read.
-type countedStore struct {
+// countingStore counts the journal entries, snapshots and single rows that are read.
+type countingStore struct {
 	store.Store
 	reads atomic.Int64
 }
 
-func (c *countedStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
+func (c *countingStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		for entry, err := range c.Store.Journal(ctx, p, from) {
 			if c.reads.Add(1); !yield(entry, err) {
@@ -33,12 +33,12 @@ func (c *countedStore) Journal(ctx context.Context, p store.Partition, from uint
 	}
 }
 
-func (c *countedStore) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
+func (c *countingStore) Snapshot(ctx context.Context, b board.BlockID, most uint64) (store.Snapshot, error) {
 	c.reads.Add(1)
 	return c.Store.Snapshot(ctx, b, most)
 }
 
-func (c *countedStore) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+func (c *countingStore) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
 	c.reads.Add(1)
 	return c.Store.Row(ctx, p, key)
 }
@@ -68,7 +68,7 @@ func rollbackReads(t *testing.T, own, others int) int {
 		history = fmt.Appendf(history, "%d,eve,%d,0,5\n", firstMs+i*others/own, i*53%200)
 	}
 	path := tempFile(t, "history.csv", string(history))
-	st := &countedStore{Store: mem.New()}
+	st := &countingStore{Store: mem.New()}
 	if _, err := archive.Import(t.Context(), st, archive.ImportConfig{Paths: []string{path}, Settings: board.DefaultSettings(), By: "test", NowMs: firstMs + 1e6}); err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ func TestSecretsAsEditorsSaveThem(t *testing.T) {
 				t.Errorf("gossip keys %x, %v", keys, err)
 			}
 			flags := cassandraFlags{CassandraUser: "ann", CassandraPasswordFile: save("password", "a b \n\n")}
-			if _, password, err := flags.signIn(); password != "a b " {
+			if _, password, err := flags.credentials(); password != "a b " {
 				t.Errorf("password %q, %v", password, err)
 			}
 		})
@@ -63,25 +63,25 @@ func TestJoinedCertificates(t *testing.T) {
 func TestKeysInOtherFormats(t *testing.T) {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
-	for key, says := range map[string]string{"\x30\x82\x01": "convert it to PEM", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n": "has a password"} {
-		if _, err := textfile.ReadKeyPair(pair.CertFile, writeText(t, filepath.Join(dir, "other"), key)); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", key, err, says)
+	for key, want := range map[string]string{"\x30\x82\x01": "convert it to PEM", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n": "has a password"} {
+		if _, err := textfile.ReadKeyPair(pair.CertFile, writeText(t, filepath.Join(dir, "other"), key)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", key, err, want)
 		}
 	}
 }
 
 func TestMistakesInJSONAreNamed(t *testing.T) {
-	for text, says := range map[string]string{
+	for text, want := range map[string]string{
 		"[{},\n]":          "line 2: JSON allows no comma before ]",
 		"// ours\n[]":      "line 1: JSON allows no comments",
 		"```json\n[]\n```": "line 1: this is a Markdown code block",
 		"[{“name”: 1}]":    "line 1: JSON needs straight double quotes",
 	} {
-		_, ofPalette := paletteOf([]byte(text))
-		_, ofAccounts := accounts.Parse([]byte(text))
-		for _, err := range []error{ofPalette, ofAccounts} {
-			if err == nil || !strings.Contains(err.Error(), says) {
-				t.Errorf("%q: %v, want %q", text, err, says)
+		_, paletteErr := parsePalette([]byte(text))
+		_, accountsErr := accounts.Parse([]byte(text))
+		for _, err := range []error{paletteErr, accountsErr} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%q: %v, want %q", text, err, want)
 			}
 		}
 	}

@@ -13,12 +13,12 @@ import (
 func TestSecretFilesOfNodes(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "secret")
-	openFile(t, path, strings.Repeat("ab", 16)+"\n")
+	worldReadableFile(t, path, strings.Repeat("ab", 16)+"\n")
 	if _, err := readGossipKeys(path); err == nil || !strings.Contains(err.Error(), "--gossip-keys "+path) || !strings.Contains(err.Error(), "chmod o=") {
 		t.Errorf("gossip keys: %v", err)
 	}
 	f := cassandraFlags{CassandraUser: "ann", CassandraPasswordFile: path}
-	if _, _, err := f.signIn(); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "chmod o=") {
+	if _, _, err := f.credentials(); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "chmod o=") {
 		t.Errorf("Cassandra's password: %v", err)
 	}
 	if err := os.Chmod(path, 0o640); err != nil {
@@ -27,7 +27,7 @@ func TestSecretFilesOfNodes(t *testing.T) {
 	if keys, err := readGossipKeys(path); err != nil || len(keys) != 1 {
 		t.Errorf("gossip keys for a group: %d, %v", len(keys), err)
 	}
-	if _, password, err := f.signIn(); err != nil || len(password) != 32 {
+	if _, password, err := f.credentials(); err != nil || len(password) != 32 {
 		t.Errorf("a password for a group: %v", err)
 	}
 }

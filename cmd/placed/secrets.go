@@ -27,7 +27,7 @@ func adminToken(dir string) (string, error) {
 func metricsToken(dir string) (string, error) {
 	path := filepath.Join(dir, metricsTokenFile)
 	token, err := secret("PLACED_METRICS_TOKEN", path)
-	if _, missing := os.Stat(path); err != nil && errors.Is(missing, fs.ErrNotExist) {
+	if _, statErr := os.Stat(path); err != nil && errors.Is(statErr, fs.ErrNotExist) {
 		return "", nil
 	}
 	return token, err

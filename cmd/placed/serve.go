@@ -32,10 +32,10 @@ import (
 
 // Timeouts for shutting down and for opening the store.
 const (
-	drainTimeout = 10 * time.Second // starts after --drain-notice
-	stopTimeout  = 10 * time.Second // to write snapshots
-	cutTimeout   = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
-	openTimeout  = 60 * time.Second
+	drainTimeout     = 10 * time.Second // starts after --drain-notice
+	stopTimeout      = 10 * time.Second // to write snapshots
+	shortStopTimeout = time.Second      // replaces stopTimeout if the drain timed out: a stuck store is unlikely to recover
+	openTimeout      = 60 * time.Second
 )
 
 type serveCommand struct {
@@ -54,12 +54,12 @@ type serveCommand struct {
 	Cooldown   time.Duration `default:"5m" group:"For a new board only:" help:"Wait between a user's placements, 0 to 24h."`
 	RegionSize int           `default:"100" group:"For a new board only:" help:"Side length of a region in tiles, a multiple of 100."`
 
-	Unlimited             []addresses `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
-	ConnectionsPerAddress int         `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
-	RequestsPerSecond     int         `default:"1000" group:"Limits:" help:"Maximum HTTP request rate per address. The live settings can override it."`
-	SignInsPerHour        int         `default:"500" group:"Limits:" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48. The live settings can override it."`
-	MessagesPerSecond     int         `default:"20" group:"Limits:" help:"Maximum message rate per session."`
-	SessionsMax           int         `default:"100000" group:"Limits:" help:"Maximum websocket sessions on this node."`
+	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and prefixes to which no limit applies."`
+	ConnectionsPerAddress int        `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
+	RequestsPerSecond     int        `default:"1000" group:"Limits:" help:"Maximum HTTP request rate per address. The live settings can override it."`
+	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48. The live settings can override it."`
+	MessagesPerSecond     int        `default:"20" group:"Limits:" help:"Maximum message rate per session."`
+	SessionsMax           int        `default:"100000" group:"Limits:" help:"Maximum websocket sessions on this node."`
 
 	AllowedOrigins []string `help:"Other origins that may open sessions, such as https://example.org."`
 	BasePath       string   `help:"Prefix of all public paths, such as /board. A proxy must not strip it."`
@@ -74,7 +74,7 @@ func (c *serveCommand) Run(ctx context.Context, s *streams) error {
 	go collect.Pace(ctx, collect.DefaultConfig())
 	for {
 		restart, err := c.runOnce(ctx, s)
-		if errors.Is(err, errOwnerAway) {
+		if errors.Is(err, errOwnerUnreachable) {
 			restart, err = awaitNextPoll(ctx), nil
 		}
 		if err != nil || !restart || ctx.Err() != nil {
@@ -87,7 +87,7 @@ func (c *serveCommand) Run(ctx context.Context, s *streams) error {
 // was reset or the sign-in mode changed.
 func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, err error) {
 	log := c.logger(s)
-	initial, err := c.board()
+	initial, err := c.initialSettings()
 	if err != nil {
 		return false, err
 	}
@@ -144,7 +144,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, e
 	member.announce(s)
 	go c.followAuth(ctx, maintenance, config)
 	if owner, ok := st.(*ownerStore); ok {
-		go owner.followOwner(ctx, member, registry, maintenance.startAnew)
+		go owner.followOwner(ctx, member, registry, maintenance.requestRestart)
 	}
 	err = c.serve(ctx, server, maintenance)
 	c.keepPorts(server)
@@ -160,8 +160,8 @@ func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log 
 	}
 	config.Store, config.Logger, config.Metrics = st, log, registry
 	config.Board, config.Version, config.CrashPoint = initial, version(), crashPoint()
-	if wrong := wrongClock(); wrong != nil {
-		config.Clock = wrong
+	if clock := testClock(); clock != nil {
+		config.Clock = clock
 	}
 	return config
 }
@@ -175,27 +175,27 @@ func (c *serveCommand) keepPorts(server *transport.Server) {
 }
 
 // serve runs until ctx ends or a restart is requested. Then it drains the node, stops the actors and closes the store.
-func (c *serveCommand) serve(ctx context.Context, server *transport.Server, k *maintenance) (err error) {
+func (c *serveCommand) serve(ctx context.Context, server *transport.Server, m *maintenance) (err error) {
 	failed := make(chan error, 1)
 	go func() { failed <- server.Run(context.Background()) }()
 	timedOut := false
 	select {
 	case err = <-failed:
 	case <-ctx.Done():
-		timedOut = c.drain(server, k.system, k.log)
-	case <-k.restart:
-		k.startAnew() // put the request back for runOnce
-		timedOut = c.drain(server, k.system, k.log)
+		timedOut = c.drain(server, m.system, m.log)
+	case <-m.restart:
+		m.requestRestart() // put the request back for runOnce
+		timedOut = c.drain(server, m.system, m.log)
 	}
 	err = errors.Join(err, server.Close())
 	timeout := stopTimeout
 	if timedOut {
-		timeout = cutTimeout
+		timeout = shortStopTimeout
 	}
 	stopCtx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	k.system.Stop(stopCtx)
-	return errors.Join(err, k.store.Close())
+	m.system.Stop(stopCtx)
+	return errors.Join(err, m.store.Close())
 }
 
 // drain moves the sessions away and lets the actors finish their pending placements.
@@ -225,11 +225,11 @@ func (c *serveCommand) listen(server *transport.Server) error {
 	return nil
 }
 
-// addresses is an IP prefix. A bare address matches only itself.
-type addresses struct{ netip.Prefix }
+// ipPrefix is an IP prefix. A bare address matches only itself.
+type ipPrefix struct{ netip.Prefix }
 
 // UnmarshalText reads "10.0.0.0/8", "10.0.0.1" or "::1".
-func (a *addresses) UnmarshalText(text []byte) error {
+func (a *ipPrefix) UnmarshalText(text []byte) error {
 	if address, err := netip.ParseAddr(string(text)); err == nil {
 		address = address.Unmap().WithZone("")
 		a.Prefix = netip.PrefixFrom(address, address.BitLen())
@@ -241,7 +241,7 @@ func (a *addresses) UnmarshalText(text []byte) error {
 	return nil
 }
 
-func prefixes(list []addresses) []netip.Prefix {
+func prefixes(list []ipPrefix) []netip.Prefix {
 	var out []netip.Prefix
 	for _, a := range list {
 		out = append(out, a.Prefix)
@@ -277,8 +277,8 @@ func (c *serveCommand) logger(s *streams) *slog.Logger {
 	return slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: level}))
 }
 
-// board returns the initial settings for a new board.
-func (c *serveCommand) board() (board.Settings, error) {
+// initialSettings returns the initial settings for a new board.
+func (c *serveCommand) initialSettings() (board.Settings, error) {
 	b := board.DefaultSettings()
 	b.Width, b.Height, b.RegionSize = c.Width, c.Height, c.RegionSize
 	b.KeepNames = true
@@ -347,8 +347,8 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	config.Unlimited, config.ConnectionsPerAddress = prefixes(c.Unlimited), c.ConnectionsPerAddress
 	config.RequestsPerSecond, config.SignInsPerHour = c.RequestsPerSecond, c.SignInsPerHour
 	config.MessagesPerSecond, config.SessionsMax = c.MessagesPerSecond, sessionsWithin(c.SessionsMax, openFileLimit())
-	config.BasePath, config.EmbedOrigins = c.BasePath, origins(c.EmbedOrigins)
-	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = origins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
+	config.BasePath, config.EmbedOrigins = c.BasePath, normaliseOrigins(c.EmbedOrigins)
+	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = normaliseOrigins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
 	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.EdgeOf == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
 		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
 	}

@@ -8,7 +8,7 @@ import (
 
 // Without Past.Run, the first visitor to a past board waits while the node reads all new commits. Its first round starts only after a
 // minute, so this test looks for its goroutine.
-func TestNodeKeepsThePastCurrent(t *testing.T) {
+func TestNodeUpdatesCheckpoints(t *testing.T) {
 	running := func() bool {
 		var stacks strings.Builder
 		_ = pprof.Lookup("goroutine").WriteTo(&stacks, 1)

@@ -17,7 +17,7 @@ import (
 func TestDrainNotice(t *testing.T) {
 	s := serve(t, "--store", "mem", "--drain-notice", "3s")
 	s.cancel()
-	await(t, "readyz to fail while the listener accepts", func() bool { return status(s.board+"/readyz") == http.StatusServiceUnavailable })
+	await(t, "readyz to fail while the listener accepts", func() bool { return getStatus(s.board+"/readyz") == http.StatusServiceUnavailable })
 	if code := s.stop(); code != 0 {
 		t.Errorf("code %d: %s", code, s.stderr.String())
 	}
@@ -35,7 +35,7 @@ func TestServeOnLoopback(t *testing.T) {
 		t.Errorf("a board on loopback warns: %s", s.stderr.String())
 	}
 	for _, url := range printedURL.FindAllString(out, -1) {
-		if code := status(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
+		if code := getStatus(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
 			t.Errorf("%s was printed, but returns status %d", url, code)
 		}
 	}
@@ -50,14 +50,14 @@ func TestServeOnLoopback(t *testing.T) {
 	}
 }
 
-// TestServeToOthers: on all interfaces, serve prints its network addresses and warns about --auth=open.
-func TestServeToOthers(t *testing.T) {
+// TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses and warns about --auth=open.
+func TestServeOnAllInterfaces(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
-	if said := s.stderr.String(); !strings.Contains(said, "WARNING") || !strings.Contains(said, "--auth=open") {
-		t.Errorf("no warning: %q", said)
+	if stderr := s.stderr.String(); !strings.Contains(stderr, "WARNING") || !strings.Contains(stderr, "--auth=open") {
+		t.Errorf("no warning: %q", stderr)
 	}
 	for _, url := range printedURL.FindAllString(s.stdout.String(), -1) {
-		if code := status(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
+		if code := getStatus(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
 			t.Errorf("%s was printed, but returns status %d", url, code)
 		}
 	}
@@ -93,8 +93,8 @@ func TestServeByEnvironment(t *testing.T) {
 	}
 }
 
-// TestStartsThatFail: a failed start explains why in one line.
-func TestStartsThatFail(t *testing.T) {
+// TestStartupErrors: a failed start explains why in one line.
+func TestStartupErrors(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func TestStartsThatFail(t *testing.T) {
 	dir := t.TempDir()
 	file := writeText(t, filepath.Join(dir, "file"), "")
 	serveIn := func(dir string, args ...string) result {
-		return callLine(t.Context(), append([]string{"serve", "--data-dir", dir, "--admin-listen", "127.0.0.1:0", "--listen", "127.0.0.1:0"}, args...)...)
+		return runPlaced(t.Context(), append([]string{"serve", "--data-dir", dir, "--admin-listen", "127.0.0.1:0", "--listen", "127.0.0.1:0"}, args...)...)
 	}
 	failsWith(t, serveIn(filepath.Join(dir, "a"), "--listen", taken), taken, "in use", "with --listen")
 	failsWith(t, serveIn(filepath.Join(dir, "b"), "--admin-listen", taken), taken, "in use", "with --admin-listen")
@@ -124,27 +124,27 @@ func TestStartsThatFail(t *testing.T) {
 	failsWith(t, serveIn(filepath.Join(dir, "d")), "PLACED_SESSION_KEY")
 	t.Setenv("PLACED_SESSION_KEY", "abcd")
 	r := serveIn(filepath.Join(dir, "e"))
-	if r.code == 0 || !oneLineOnly(r.stderr) || !strings.Contains(r.stderr, "session key") {
+	if r.code == 0 || !isOneLine(r.stderr) || !strings.Contains(r.stderr, "session key") {
 		t.Errorf("a short session key: %+v", r)
 	}
 }
 
 // TestServeWarnsOfFlagsForANewBoard: a board that exists keeps its size, and serve warns about that.
 func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
-	is := board.DefaultSettings()
-	is.Width, is.CooldownMs = 300, 90_000
+	current := board.DefaultSettings()
+	current.Width, current.CooldownMs = 300, 90_000
 	for _, c := range []struct {
 		command serveCommand
-		says    string
+		want    string
 	}{
 		{serveCommand{Width: 300, Height: 1000, Cooldown: 90 * time.Second, RegionSize: 100}, ""},
 		{serveCommand{Width: 1000, Height: 1000, Cooldown: 5 * time.Minute, RegionSize: 100}, ""},
 		{serveCommand{Width: 500, Height: 400, Cooldown: time.Second, RegionSize: 200}, "--width, --height, --cooldown, --region-size changed nothing"},
 	} {
 		var out strings.Builder
-		c.command.warnOfBoard(&streams{err: &out}, is)
-		if got := out.String(); c.says == "" && got != "" || !strings.Contains(got, c.says) {
-			t.Errorf("%+v: got %q, want %q", c.command, got, c.says)
+		c.command.warnIgnoredFlags(&streams{err: &out}, current)
+		if got := out.String(); c.want == "" && got != "" || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q, want %q", c.command, got, c.want)
 		}
 	}
 }
@@ -188,7 +188,7 @@ func TestCtl(t *testing.T) {
 		t.Errorf("got bans %+v, want one lifted ban", bans)
 	}
 	s.verify()
-	if r := s.ctl("settings", "set", "--width", "0"); r.code != 2 || !oneLineOnly(r.stderr) || strings.Count(r.stderr, "width 0") != 1 {
+	if r := s.ctl("settings", "set", "--width", "0"); r.code != 2 || !isOneLine(r.stderr) || strings.Count(r.stderr, "width 0") != 1 {
 		t.Errorf("impossible settings: %+v, want code 2 and one line that says so once", r)
 	}
 	failsWith(t, s.ctl("settings", "set", "--width", "500", "--base", "2"), "nothing has changed", "version 7")
@@ -206,8 +206,8 @@ func TestCtl(t *testing.T) {
 	if png, err := os.ReadFile(picture); err != nil || !strings.HasPrefix(string(png), "\x89PNG") {
 		t.Errorf("the rollback preview is not a PNG: %v", err)
 	}
-	failsWith(t, callLine(t.Context(), "ctl", "--admin", s.admin, "--data-dir", t.TempDir(), "status"), "no admin token", "PLACED_ADMIN_TOKEN")
-	failsWith(t, callLine(t.Context(), "ctl", "--admin", "http://127.0.0.1:1", "--data-dir", s.dir, "status"), "127.0.0.1:1")
+	failsWith(t, runPlaced(t.Context(), "ctl", "--admin", s.admin, "--data-dir", t.TempDir(), "status"), "no admin token", "PLACED_ADMIN_TOKEN")
+	failsWith(t, runPlaced(t.Context(), "ctl", "--admin", "http://127.0.0.1:1", "--data-dir", s.dir, "status"), "127.0.0.1:1")
 	t.Setenv("PLACED_ADMIN_TOKEN", "the wrong token")
 	failsWith(t, s.ctl("status"), "admin token", "PLACED_ADMIN_TOKEN")
 	failsWith(t, s.ctl("verify"), "admin token", "PLACED_ADMIN_TOKEN")

@@ -36,15 +36,15 @@ type publicFlags struct {
 	PublicURL    string        `name:"public-url" help:"The page's URL, such as https://board.example.org. Used in links and for account providers."`
 	SignInURL    string        `name:"sign-in-url" help:"Where people sign in, with jwt and proxy: the page sends them there."`
 
-	TLSCert        string      `type:"path" help:"PEM certificate chain for both listeners; reloaded when it changes. The operators' listener also accepts plain HTTP."`
-	TLSKey         string      `type:"path" help:"Private key for --tls-cert, PEM."`
-	TrustedProxies []addresses `placeholder:"ADDRESS,..." help:"Addresses of caches and proxies whose X-Forwarded-For header is trusted."`
+	TLSCert        string     `type:"path" help:"PEM certificate chain for both listeners; reloaded when it changes. The operators' listener also accepts plain HTTP."`
+	TLSKey         string     `type:"path" help:"Private key for --tls-cert, PEM."`
+	TrustedProxies []ipPrefix `placeholder:"ADDRESS,..." help:"Addresses of caches and proxies whose X-Forwarded-For header is trusted."`
 
 	DrainNotice time.Duration `default:"0s" help:"How long a stopping node keeps accepting connections while /readyz fails, so that load balancers notice first."`
 }
 
 // apply copies the flags to config and checks their files, before anything is written.
-// Without --auth, settleAuth sets the sign-in mode later.
+// Without --auth, resolveAuth sets the sign-in mode later.
 func (f *publicFlags) apply(config *transport.Config) error {
 	config.AuthHeader, config.JWTCookie = f.AuthHeader, f.JWTCookie
 	config.AuthRecheck, config.SignInURL, config.PublicURL = f.AuthRecheck, f.SignInURL, f.PublicURL
@@ -122,53 +122,53 @@ func (f *publicFlags) applyAccounts(config *transport.Config) error {
 }
 
 // openSignIn sets the sign-in mode and opens the invites service, which records who owns each name. The returned function closes it.
-func (f *publicFlags) openSignIn(ctx context.Context, k *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
-	nothing := func() {}
-	if err := f.settleAuth(ctx, k, config); err != nil {
-		return nothing, err
+func (f *publicFlags) openSignIn(ctx context.Context, m *maintenance, node actors.Node, config *transport.Config, deps *transport.Deps) (func(), error) {
+	noop := func() {}
+	if err := f.resolveAuth(ctx, m, config); err != nil {
+		return noop, err
 	}
-	book, err := invites.Open(ctx, invites.Config{
-		SignIn: string(config.Auth), Store: k.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: k.log,
-		Epoch: k.system.Epoch(),
+	service, err := invites.Open(ctx, invites.Config{
+		SignIn: string(config.Auth), Store: m.store, Owner: store.Owner{Address: node.Address, Incarnation: node.Incarnation}, Log: m.log,
+		Epoch: m.system.Epoch(),
 	})
 	if err != nil {
-		return nothing, err
+		return noop, err
 	}
-	deps.Invites = book
-	return book.Close, nil
+	deps.Invites = service
+	return service.Close, nil
 }
 
 const (
 	// authTimeout bounds how long a starting node tries to store the sign-in mode.
 	authTimeout = 10 * time.Second
-	// authLookEvery is how often a node checks whether another node has changed the sign-in mode.
-	authLookEvery = time.Second
+	// authPollEvery is how often a node checks whether another node has changed the sign-in mode.
+	authPollEvery = time.Second
 )
 
-// settleAuth takes the sign-in mode from --auth, or else from the board.
+// resolveAuth takes the sign-in mode from --auth, or else from the board.
 // It stores a changed mode in the settings, for other nodes and later starts. An unchanged mode creates no new version.
-func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *transport.Config) error {
+func (f *publicFlags) resolveAuth(ctx context.Context, m *maintenance, config *transport.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
 	defer cancel()
 	for {
-		settings := k.system.Settings()
-		kept, err := keptAuth(ctx, settings.Settings, k.store)
+		settings := m.system.Settings()
+		stored, err := storedAuth(ctx, settings.Settings, m.store)
 		if err != nil {
 			return err
 		}
 		mode := f.Auth
 		if mode == "" {
-			mode = kept
+			mode = stored
 			if err := errors.Join(f.applyAuth(config, mode), config.Validate()); err != nil {
 				return usageError{fmt.Errorf("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)}
 			}
 		}
-		if mode == kept {
+		if mode == stored {
 			break
 		}
 		next := settings.Settings
 		next.SignIn = mode
-		_, err = k.system.ChangeSettings(ctx, settings.Version, next, operator(""), "started with --auth="+mode)
+		_, err = m.system.ChangeSettings(ctx, settings.Version, next, operator(""), "started with --auth="+mode)
 		if errors.Is(err, board.ErrConflict) {
 			continue // the newest settings decide
 		}
@@ -180,8 +180,8 @@ func (f *publicFlags) settleAuth(ctx context.Context, k *maintenance, config *tr
 	return nil
 }
 
-// keptAuth returns the board's sign-in mode. For boards older than that setting, it infers the mode from their invites.
-func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
+// storedAuth returns the board's sign-in mode. For boards older than that setting, it infers the mode from their invites.
+func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
 	if settings.SignIn != "" {
 		return settings.SignIn, nil
 	}
@@ -191,8 +191,8 @@ func keptAuth(ctx context.Context, settings board.Settings, st store.Store) (str
 
 // followAuth restarts the node after another node was started with another --auth. A node that lacks the flags for the new mode logs an
 // error and keeps the old one.
-func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config transport.Config) {
-	ticker := time.NewTicker(authLookEvery)
+func (f *publicFlags) followAuth(ctx context.Context, m *maintenance, config transport.Config) {
+	ticker := time.NewTicker(authPollEvery)
 	defer ticker.Stop()
 	served := string(config.Auth)
 	for {
@@ -201,17 +201,17 @@ func (f *publicFlags) followAuth(ctx context.Context, k *maintenance, config tra
 			return
 		case <-ticker.C:
 		}
-		mode := k.system.Settings().SignIn
+		mode := m.system.Settings().SignIn
 		if mode == "" || mode == served {
 			continue
 		}
 		if err := errors.Join(f.applyAuth(&config, mode), config.Validate()); err != nil {
-			k.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
+			m.log.Error("the board's sign-in mode has changed, and this node lacks the flags for it: restart it with them", "auth", mode, "err", err)
 			served = mode // log only once
 			continue
 		}
-		k.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
-		k.startAnew()
+		m.log.Info("the board's sign-in mode has changed: the node restarts", "auth", mode)
+		m.requestRestart()
 		return
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 )
 
-// signsInBy returns the sign-in mode that the page sees.
-func (s *serving) signsInBy() string {
+// signInMode returns the sign-in mode that the page sees.
+func (s *testNode) signInMode() string {
 	s.t.Helper()
 	res, err := http.Get(s.board + "/api/v1/config")
 	if err != nil {
@@ -42,11 +42,11 @@ func (s *serving) signsInBy() string {
 // The mode also survives a reset and a restore, until --auth changes it.
 func TestSignInIsRemembered(t *testing.T) {
 	dir, backup := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
-	start := func(dir, want string, args ...string) *serving {
+	start := func(dir, want string, args ...string) *testNode {
 		t.Helper()
 		t.Setenv("PLACED_DATA_DIR", dir)
 		s := serve(t, args...)
-		if got := s.signsInBy(); got != want {
+		if got := s.signInMode(); got != want {
 			t.Errorf("%v: got mode %s, want %s", args, got, want)
 		}
 		return s
@@ -55,9 +55,9 @@ func TestSignInIsRemembered(t *testing.T) {
 	start(dir, "invite", "--auth", "invite").stop()
 
 	s := start(dir, "invite")
-	var made []client.Invitation
-	s.ask(&made, "invite", "create", "1")
-	ann, err := client.Dial(t.Context(), s.board, client.Options{Invite: made[0].Link, Name: "Ann"})
+	var created []client.Invitation
+	s.ctlJSON(&created, "invite", "create", "1")
+	ann, err := client.Dial(t.Context(), s.board, client.Options{Invite: created[0].Link, Name: "Ann"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func TestSignInIsRemembered(t *testing.T) {
 		t.Errorf("sign-in by name: got %v, want 403", err)
 	}
 	var history []board.SettingsRecord
-	s.ask(&history, "settings", "history")
+	s.ctlJSON(&history, "settings", "history")
 	if len(history) != 2 || history[0].SignIn != "open" || history[1].SignIn != "invite" || history[1].By == "" || history[1].Why != "started with --auth=invite" {
 		t.Errorf("got history %+v, want open, then invite", history)
 	}
@@ -77,9 +77,9 @@ func TestSignInIsRemembered(t *testing.T) {
 		}
 	}
 	s.mustCtl("board", "reset", "--yes", "--backup", backup)
-	stays := func(s *serving) {
+	checkInviteOnly := func(s *testNode) {
 		t.Helper()
-		if got := s.signsInBy(); got != "invite" {
+		if got := s.signInMode(); got != "invite" {
 			t.Errorf("got mode %s, want invite", got)
 		}
 		session, err := client.Dial(t.Context(), s.board, client.Options{Token: token})
@@ -88,11 +88,11 @@ func TestSignInIsRemembered(t *testing.T) {
 		}
 		_ = session.Close()
 	}
-	stays(s)
+	checkInviteOnly(s)
 	s.stop()
 	mustRun(t, "restore", backup, "--data-dir", dir, "--yes")
 	s = start(dir, "invite")
-	stays(s)
+	checkInviteOnly(s)
 	s.stop()
 	t.Setenv("PLACED_AUTH", "open")
 	start(dir, "open").stop()
@@ -113,9 +113,9 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 		t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 		t.Setenv("PLACED_JWT_SECRET", key)
 		serve(t, append(c.flags, "--auth", mode)...).stop()
-		wantExit(t, callLine(t.Context(), freePorts...), 2, "--auth="+mode, c.missing)
+		wantExit(t, runPlaced(t.Context(), freePorts...), 2, "--auth="+mode, c.missing)
 		s := serve(t, c.flags...)
-		if got := s.signsInBy(); got != mode {
+		if got := s.signInMode(); got != mode {
 			t.Errorf("with its flags, but without --auth=%s: got mode %s", mode, got)
 		}
 		s.stop()
@@ -130,14 +130,14 @@ type member struct {
 	config transport.Config
 }
 
-func (m *member) settle(t *testing.T) {
+func (m *member) mustResolveAuth(t *testing.T) {
 	t.Helper()
-	if err := m.settleAuth(t.Context(), m.maintenance, &m.config); err != nil {
-		t.Errorf("settleAuth: %v", err)
+	if err := m.resolveAuth(t.Context(), m.maintenance, &m.config); err != nil {
+		t.Errorf("resolveAuth: %v", err)
 	}
 }
 
-func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *member {
+func startMember(t *testing.T, core *mem.Core, mode string, others ...*member) *member {
 	t.Helper()
 	flags := serveCommand{Store: "cassandra", clusterFlags: clusterFlags{GossipListen: "127.0.0.1:0", RemoteListen: "127.0.0.1:0"}}
 	for _, other := range others {
@@ -165,25 +165,25 @@ func joinAs(t *testing.T, core *mem.Core, mode string, others ...*member) *membe
 	return m
 }
 
-// TestNodesAgreeHowPeopleSignIn: nodes start together and only one has --auth=invite; the others restart to follow it.
+// TestNodesAgreeOnSignInMode: nodes start together and only one has --auth=invite; the others restart to follow it.
 // An old board with invites counts as invite-only.
-func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
+func TestNodesAgreeOnSignInMode(t *testing.T) {
 	core := mem.NewCore()
-	members := []*member{joinAs(t, core, "")}
-	members = append(members, joinAs(t, core, "invite", members...))
-	members = append(members, joinAs(t, core, "", members...))
-	var together sync.WaitGroup
+	members := []*member{startMember(t, core, "")}
+	members = append(members, startMember(t, core, "invite", members...))
+	members = append(members, startMember(t, core, "", members...))
+	var wg sync.WaitGroup
 	for _, m := range members {
-		together.Go(func() { m.settle(t) })
+		wg.Go(func() { m.mustResolveAuth(t) })
 	}
-	together.Wait()
+	wg.Wait()
 	for i, m := range members {
 		if m.config.Auth == auth.Invite {
 			continue
 		}
 		go m.followAuth(t.Context(), m.maintenance, m.config)
 		await(t, "the node to request a restart", func() bool { return len(m.restart) > 0 })
-		if m.settle(t); m.config.Auth != auth.Invite {
+		if m.mustResolveAuth(t); m.config.Auth != auth.Invite {
 			t.Errorf("node %d: got mode %s, want invite", i, m.config.Auth)
 		}
 	}
@@ -194,8 +194,8 @@ func TestNodesAgreeHowPeopleSignIn(t *testing.T) {
 
 	old := mem.NewCore()
 	old.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"made","ids":["a"]}`)}}})
-	m := joinAs(t, old, "")
-	if m.settle(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {
+	m := startMember(t, old, "")
+	if m.mustResolveAuth(t); m.config.Auth != auth.Invite || m.system.Settings().Version != 1 {
 		t.Errorf("old board with invites: got mode %s at version %d, want invite at version 1", m.config.Auth, m.system.Settings().Version)
 	}
 }

@@ -23,7 +23,7 @@ import (
 func TestTLSFromEndToEnd(t *testing.T) {
 	pair := testcert.Written(t, t.TempDir())
 	s := serve(t, "--width", "100", "--height", "100", "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile)
-	ctx, cancel := context.WithTimeout(t.Context(), askWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), requestTimeout)
 	defer cancel()
 	dial := func(name string) *client.Session {
 		t.Helper()
@@ -53,15 +53,15 @@ func TestTLSFilesAreChecked(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		code int
-		says string
+		want string
 	}{
 		{[]string{"--tls-cert", cert}, 2, "both a certificate and a key"},
 		{[]string{"--tls-key", key}, 2, "both a certificate and a key"},
 		{[]string{"--tls-cert", key, "--tls-key", cert}, 1, "cert.pem"},
 		{[]string{"--tls-cert", filepath.Join(dir, "none.pem"), "--tls-key", key}, 1, "none.pem"},
 	} {
-		r := callLine(t.Context(), append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data")}, c.args...)...)
-		wantExit(t, r, c.code, c.says)
+		r := runPlaced(t.Context(), append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data")}, c.args...)...)
+		wantExit(t, r, c.code, c.want)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); err == nil {
 		t.Error("the data directory was created")
@@ -73,30 +73,30 @@ func TestJWTFlags(t *testing.T) {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
 	cert, key := pair.CertFile, pair.KeyFile
-	whole := []string{"--auth", "jwt", "--jwt-issuer", "i", "--jwt-audience", "a"}
+	required := []string{"--auth", "jwt", "--jwt-issuer", "i", "--jwt-audience", "a"}
 	for _, c := range []struct {
 		args   []string
 		secret string
 		code   int
-		says   string
+		want   string
 	}{
 		{[]string{"--auth", "jwt"}, "", 2, "issuer"},
 		{[]string{"--auth", "magic"}, "", 2, "--auth"},
-		{append([]string{"--jwt-alg", "none"}, whole...), "", 2, "--jwt-alg"},
-		{append([]string{"--jwt-alg", "HS256"}, whole...), "", 2, "needs --jwt-key-file or --jwks-file"},
-		{append([]string{"--jwt-alg", "HS256"}, whole...), "short", 2, "at least 32"},
-		{append([]string{"--jwt-alg", "RS256"}, whole...), "a secret of at least thirty-two bytes", 2, "public key"},
-		{append([]string{"--jwt-alg", "EdDSA", "--jwt-key-file", filepath.Join(dir, "none.pem")}, whole...), "", 1, "none.pem"},
-		{append([]string{"--jwt-alg", "EdDSA", "--jwt-key-file", key}, whole...), "", 1, "private"},
-		{append([]string{"--jwt-alg", "Ed25519", "--jwt-key-file", key}, whole...), "", 1, "private"},
-		{append([]string{"--jwt-alg", "RS256", "--jwt-key-file", cert}, whole...), "", 1, "RS256"},
+		{append([]string{"--jwt-alg", "none"}, required...), "", 2, "--jwt-alg"},
+		{append([]string{"--jwt-alg", "HS256"}, required...), "", 2, "needs --jwt-key-file or --jwks-file"},
+		{append([]string{"--jwt-alg", "HS256"}, required...), "short", 2, "at least 32"},
+		{append([]string{"--jwt-alg", "RS256"}, required...), "a secret of at least thirty-two bytes", 2, "public key"},
+		{append([]string{"--jwt-alg", "EdDSA", "--jwt-key-file", filepath.Join(dir, "none.pem")}, required...), "", 1, "none.pem"},
+		{append([]string{"--jwt-alg", "EdDSA", "--jwt-key-file", key}, required...), "", 1, "private"},
+		{append([]string{"--jwt-alg", "Ed25519", "--jwt-key-file", key}, required...), "", 1, "private"},
+		{append([]string{"--jwt-alg", "RS256", "--jwt-key-file", cert}, required...), "", 1, "RS256"},
 		{[]string{"--jwt-issuer", "i"}, "", 2, "--auth=jwt"},
 		{[]string{"--auth", "proxy"}, "", 2, "--trusted-proxies"},
 		{[]string{"--auth", "proxy", "--trusted-proxies", "10.0.0.1", "--auth-header", "a b"}, "", 2, "header"},
 	} {
 		t.Setenv("PLACED_JWT_SECRET", c.secret)
-		r := callLine(t.Context(), append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data")}, c.args...)...)
-		if r.code != c.code || !strings.Contains(r.stderr, c.says) || !oneLineOnly(r.stderr) || (c.secret != "" && strings.Contains(r.stderr, c.secret)) {
+		r := runPlaced(t.Context(), append([]string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--data-dir", filepath.Join(dir, "data")}, c.args...)...)
+		if r.code != c.code || !strings.Contains(r.stderr, c.want) || !isOneLine(r.stderr) || (c.secret != "" && strings.Contains(r.stderr, c.secret)) {
 			t.Errorf("%v: code %d, %s", c.args, r.code, r.stderr)
 		}
 	}
@@ -131,7 +131,7 @@ func TestJWTFromEndToEnd(t *testing.T) {
 		}
 		return text
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), askWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), requestTimeout)
 	defer cancel()
 	session, err := client.Dial(ctx, s.board, client.Options{Token: token(private), Whole: true, Mirror: true})
 	if err != nil {
@@ -141,11 +141,11 @@ func TestJWTFromEndToEnd(t *testing.T) {
 	if outcome, err := session.Place(ctx, board.Point{X: 1, Y: 2}, 3); err != nil || outcome.Verdict == board.VerdictRefused || session.User() != "ada" {
 		t.Errorf("%q: %+v %v", session.User(), outcome, err)
 	}
-	_, stranger, err := ed25519.GenerateKey(rand.Reader)
+	_, otherKey, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := client.Dial(ctx, s.board, client.Options{Token: token(stranger)}); err == nil || !strings.Contains(err.Error(), "identity provider") {
+	if _, err := client.Dial(ctx, s.board, client.Options{Token: token(otherKey)}); err == nil || !strings.Contains(err.Error(), "identity provider") {
 		t.Errorf("token signed with another key: got %v, want a refusal", err)
 	}
 }

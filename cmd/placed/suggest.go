@@ -9,8 +9,8 @@ import (
 
 // This file suggests replacements for unknown flags and commands.
 
-// flagMeanings maps words that people try as flags to real flags. The first one that the command has is suggested.
-var flagMeanings = meanings(`
+// flagSynonyms maps words that people try as flags to real flags. The first one that the command has is suggested.
+var flagSynonyms = parseSynonyms(`
 	duration time length minutes hours days until end expires: for valid-for frozen-until to
 	message msg text banner notice announce say news: announcement reason
 	freeze pause lock close closed stop: frozen
@@ -40,8 +40,8 @@ var flagMeanings = meanings(`
 	limit rate: requests-per-second
 `)
 
-// commandMeanings maps words that people try as commands to real commands.
-var commandMeanings = meanings(`
+// commandSynonyms maps words that people try as commands to real commands.
+var commandSynonyms = parseSynonyms(`
 	pardon unblock forgive allow unmute: ctl unban
 	block kick mute exclude: ctl ban
 	freeze pause lock close: ctl settings set --frozen
@@ -65,31 +65,31 @@ var commandMeanings = meanings(`
 	picture image png film gif timelapse: export
 `)
 
-// meanings parses lines of the form "word word: meaning".
-func meanings(table string) map[string]string {
+// parseSynonyms parses lines of the form "word word: meaning".
+func parseSynonyms(table string) map[string]string {
 	out := map[string]string{}
 	for line := range strings.Lines(strings.TrimSpace(table)) {
-		words, meant, _ := strings.Cut(line, ":")
+		words, suggestion, _ := strings.Cut(line, ":")
 		for word := range strings.FieldsSeq(words) {
-			out[word] = strings.TrimSpace(meant)
+			out[word] = strings.TrimSpace(suggestion)
 		}
 	}
 	return out
 }
 
-// meantFlag returns the best suggestion for an unknown flag, or "". Names have no leading hyphens.
-func meantFlag(name string, flags []string) string {
-	alike := spelling.Closest(name, flags)
-	if len(alike) > 0 && spelling.Difference(name, alike[0]) < spelling.Begin {
-		return alike[0]
+// closestFlag returns the best suggestion for an unknown flag, or "". Names have no leading hyphens.
+func closestFlag(name string, flags []string) string {
+	similar := spelling.Closest(name, flags)
+	if len(similar) > 0 && spelling.Difference(name, similar[0]) < spelling.Begin {
+		return similar[0]
 	}
-	for meant := range strings.FieldsSeq(flagMeanings[strings.ToLower(name)]) {
-		if slices.Contains(flags, meant) {
-			return meant
+	for suggestion := range strings.FieldsSeq(flagSynonyms[strings.ToLower(name)]) {
+		if slices.Contains(flags, suggestion) {
+			return suggestion
 		}
 	}
-	if len(alike) > 0 {
-		return alike[0]
+	if len(similar) > 0 {
+		return similar[0]
 	}
 	return ""
 }

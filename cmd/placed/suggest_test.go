@@ -7,7 +7,7 @@ import (
 
 // TestUsageSaysWhatToType: an invalid command line gets a suggestion.
 func TestUsageSaysWhatToType(t *testing.T) {
-	for line, says := range map[string]string{
+	for line, want := range map[string]string{
 		"ctl rollback --user Ann Lee": `--user "Ann Lee"`,
 		"ctl pardon ann":              "Did you mean: placed ctl unban",
 		"ctl unbann ann":              "Did you mean: placed ctl unban",
@@ -45,8 +45,8 @@ func TestUsageSaysWhatToType(t *testing.T) {
 		"ctl settings set --width 1,000":                        `"1,000" is not a whole number`,
 		"ctl settings set --frozen --frozen-until 1h --width 5": "--frozen and --frozen-until",
 	} {
-		r := callLine(canceled(t), strings.Fields(line)...)
-		wantExit(t, r, 2, says)
+		r := runPlaced(canceled(t), strings.Fields(line)...)
+		wantExit(t, r, 2, want)
 		for _, internal := range []string{"EOL", "envar", "<nil>", "unexpected", "STRING"} {
 			if strings.Contains(r.stderr, internal) {
 				t.Errorf("%s: %q exposes the internal detail %q", line, r.stderr, internal)
@@ -55,10 +55,10 @@ func TestUsageSaysWhatToType(t *testing.T) {
 	}
 }
 
-// TestNoSuggestionAtRandom: a word that resembles no command or flag gets no suggestion.
-func TestNoSuggestionAtRandom(t *testing.T) {
+// TestNoSuggestionForUnrelatedWords: a word that resembles no command or flag gets no suggestion.
+func TestNoSuggestionForUnrelatedWords(t *testing.T) {
 	for _, line := range []string{"juggle", "ctl dance", "--unknown", "ctl status --purple", "version 2"} {
-		if r := callLine(canceled(t), strings.Fields(line)...); r.code != 2 || strings.Contains(r.stderr, "mean") {
+		if r := runPlaced(canceled(t), strings.Fields(line)...); r.code != 2 || strings.Contains(r.stderr, "mean") {
 			t.Errorf("%s: %+v", line, r)
 		}
 	}

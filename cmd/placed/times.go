@@ -196,18 +196,18 @@ func parseClock(text string) (time.Time, bool) {
 
 // parseDate parses a lower-case date with an optional time and zone. The defaults are midnight and local time.
 func parseDate(text string) (time.Time, bool) {
-	place := time.Local
+	location := time.Local
 	if universalZone.MatchString(text) {
-		text, place = universalZone.ReplaceAllString(text, "$1"), time.UTC
+		text, location = universalZone.ReplaceAllString(text, "$1"), time.UTC
 	}
 	text = clockSpace.ReplaceAllString(dateSeparator.ReplaceAllString(text, "$1 $2"), "$1$2")
 	for _, date := range dateForms {
-		if t, err := time.ParseInLocation(date, text, place); err == nil {
+		if t, err := time.ParseInLocation(date, text, location); err == nil {
 			return t, true
 		}
 		for _, clock := range clockForms {
 			for _, zone := range zoneForms {
-				if t, err := time.ParseInLocation(date+" "+clock+zone, text, place); err == nil {
+				if t, err := time.ParseInLocation(date+" "+clock+zone, text, location); err == nil {
 					return t, true
 				}
 			}

@@ -17,11 +17,11 @@ func TestDurations(t *testing.T) {
 			t.Errorf("%q is %v, %v; want %v", text, got, err, want)
 		}
 	}
-	for text, says := range map[string]string{
+	for text, want := range map[string]string{
 		"30": "30s", "1:30": "1h30m", "": "24h", "soon": "24h", "5 monkeys": "24h", "m": "24h", "5m later": "24h", "1 month": "24h", "999999999 weeks": "too long",
 	} {
-		if got, err := parseDuration(text); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q is %v, %v; want an error with %q", text, got, err, says)
+		if got, err := parseDuration(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q is %v, %v; want an error with %q", text, got, err, want)
 		}
 	}
 }
@@ -76,18 +76,18 @@ func TestTimes(t *testing.T) {
 			t.Errorf("%q is %s for a plan and %s for --since; want %s and %s", text, next, last, want.next, want.last)
 		}
 	}
-	for text, says := range map[string]string{
+	for text, want := range map[string]string{
 		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "not a time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
 	} {
-		if w, err := parseWhen(text, now); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q parses as %+v, %v; want an error with %q", text, w, err, says)
+		if w, err := parseWhen(text, now); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q parses as %+v, %v; want an error with %q", text, w, err, want)
 		}
 	}
 }
 
-// TestTimesOfOneEvening: a time of day paired with a date is resolved relative to that date.
-func TestTimesOfOneEvening(t *testing.T) {
+// TestTimeOfDayPairedWithDate: a time of day paired with a date is resolved relative to that date.
+func TestTimeOfDayPairedWithDate(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.Local)
 	for _, c := range [][4]string{
 		{"2026-12-24 20:00", "23:00", "2026-12-24T20:00:00+01:00", "2026-12-24T23:00:00+01:00"},
@@ -104,18 +104,18 @@ func TestTimesOfOneEvening(t *testing.T) {
 	}
 }
 
-// TestPlanByTheClock plans changes by time of day, and expects output in local time.
-func TestPlanByTheClock(t *testing.T) {
+// TestPlanByTimeOfDay plans changes by time of day, and expects output in local time.
+func TestPlanByTimeOfDay(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
-	begun := time.Now()
-	clock := begun.Add(-time.Minute) // already past, so it means tomorrow
+	start := time.Now()
+	clock := start.Add(-time.Minute) // already past, so it means tomorrow
 	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
 	record := s.settings("get")
 	if r.code != 0 || len(record.Plan) != 1 {
 		t.Fatalf("got %+v and plan %+v, want one planned change", r, record.Plan)
 	}
 	opens := time.UnixMilli(record.Plan[0].AtMs)
-	if opens.Format("15:04:05") != clock.Format("15:04")+":00" || !opens.After(begun) || opens.After(begun.Add(25*time.Hour)) {
+	if opens.Format("15:04:05") != clock.Format("15:04")+":00" || !opens.After(start) || opens.After(start.Add(25*time.Hour)) {
 		t.Errorf("got opening time %v, want tomorrow at the given time", opens)
 	}
 	if want := opens.Format("2006-01-02T15:04:05-07:00"); !strings.Contains(r.stdout, want) || strings.HasSuffix(want, "+00:00") {

@@ -17,12 +17,12 @@ import (
 // This file says what is wrong with a command line, and what to type instead.
 
 var (
-	unknownFlag  = regexp.MustCompile(`^unknown flag (--?)([^\s,]*)`)
-	unknownWord  = regexp.MustCompile(`^unexpected argument (.*?)(?:, did you mean .*)?$`)
-	missingWord  = regexp.MustCompile(`^expected (one of )?"`)
-	missingFlags = regexp.MustCompile(`^missing flags: (.*)$`)
-	fromVariable = regexp.MustCompile(`(?s)^--\S+: (.*) \(from envar (\w+)=.*\)$`)
-	othersFlag   = regexp.MustCompile(`^flag (--\S+) applies to the default command "(\w+)", not "(\w+)"$`)
+	unknownFlag        = regexp.MustCompile(`^unknown flag (--?)([^\s,]*)`)
+	unknownWord        = regexp.MustCompile(`^unexpected argument (.*?)(?:, did you mean .*)?$`)
+	missingWord        = regexp.MustCompile(`^expected (one of )?"`)
+	missingFlags       = regexp.MustCompile(`^missing flags: (.*)$`)
+	fromVariable       = regexp.MustCompile(`(?s)^--\S+: (.*) \(from envar (\w+)=.*\)$`)
+	defaultCommandFlag = regexp.MustCompile(`^flag (--\S+) applies to the default command "(\w+)", not "(\w+)"$`)
 )
 
 // explainUsage rewrites a parser error to say what to type instead.
@@ -55,7 +55,7 @@ func explainUsage(err error) string {
 	if match := missingFlags.FindStringSubmatch(text); match != nil {
 		return fmt.Sprintf("%s needs %s", command.line(), match[1]) + help
 	}
-	if match := othersFlag.FindStringSubmatch(text); match != nil {
+	if match := defaultCommandFlag.FindStringSubmatch(text); match != nil {
 		flag, defaultCommand, word := match[1], match[2], match[3]
 		return fmt.Sprintf("%s is not a flag of %s %s. If %q is a name, write: %s %s %s",
 			flag, command.line(), word, word, command.line(), defaultCommand, word) + help
@@ -100,8 +100,8 @@ func (c commandNode) suggestFlag(name string) string {
 			flags = append(flags, flag.Name)
 		}
 	}
-	if meant := meantFlag(name, flags); meant != "" {
-		return ". Did you mean --" + meant + "?"
+	if suggestion := closestFlag(name, flags); suggestion != "" {
+		return ". Did you mean --" + suggestion + "?"
 	}
 	near := c.leaves()
 	if c.Parent != nil {
@@ -152,12 +152,12 @@ func (c commandNode) suggestCommand(word string) string {
 			}
 		}
 		collect(group)
-		if alike := spelling.Closest(word, names); len(alike) > 0 && spelling.Difference(word, alike[0]) < spelling.Within {
-			return ". Did you mean: " + lines[alike[0]]
+		if similar := spelling.Closest(word, names); len(similar) > 0 && spelling.Difference(word, similar[0]) < spelling.Within {
+			return ". Did you mean: " + lines[similar[0]]
 		}
 	}
-	if meant := commandMeanings[strings.ToLower(word)]; meant != "" {
-		return ". Did you mean: placed " + meant
+	if suggestion := commandSynonyms[strings.ToLower(word)]; suggestion != "" {
+		return ". Did you mean: placed " + suggestion
 	}
 	return ""
 }

@@ -112,7 +112,7 @@ func TestWrongUsage(t *testing.T) {
 			if strings.HasPrefix(c.args, "serve") || strings.HasPrefix(c.args, "--") {
 				args = append(args, "--data-dir", dir, "--listen", "127.0.0.1:0", "--admin-listen", "")
 			}
-			r := callLine(canceled(t), args...)
+			r := runPlaced(canceled(t), args...)
 			wantExit(t, r, 2)
 			if !strings.HasPrefix(r.stderr, "placed: ") || !strings.Contains(r.stderr, c.names) {
 				t.Errorf("%q does not name %q", r.stderr, c.names)
@@ -137,7 +137,7 @@ func TestWrongEnvironment(t *testing.T) {
 			t.Setenv("PLACED_DATA_DIR", dir)
 			t.Setenv("PLACED_LISTEN", "127.0.0.1:0")
 			t.Setenv("PLACED_ADMIN_LISTEN", "127.0.0.1:0")
-			r := callLine(canceled(t))
+			r := runPlaced(canceled(t))
 			wantExit(t, r, 2)
 			if _, err := os.Stat(dir); !os.IsNotExist(err) {
 				t.Errorf("the data directory was made: %v", err)
@@ -155,13 +155,13 @@ func TestHelpAndVersion(t *testing.T) {
 		"version":             {"placed "},
 		"--version":           {"placed "},
 	} {
-		r := callLine(t.Context(), strings.Fields(args)...)
+		r := runPlaced(t.Context(), strings.Fields(args)...)
 		if r.code != 0 || r.stderr != "" {
 			t.Errorf("%s: code %d, stderr %q", args, r.code, r.stderr)
 		}
 		wantContains(t, r.stdout, words...)
 	}
-	if r := callLine(t.Context(), "version"); !oneLineOnly(r.stdout) {
+	if r := runPlaced(t.Context(), "version"); !isOneLine(r.stdout) {
 		t.Errorf("version prints %q", r.stdout)
 	}
 }
@@ -171,7 +171,7 @@ func TestUnlimitedAddresses(t *testing.T) {
 	for text, want := range map[string]string{
 		"10.0.0.1": "10.0.0.1/32", "::1": "::1/128", "::ffff:10.0.0.1": "10.0.0.1/32", "10.0.0.0/8": "10.0.0.0/8", "fe80::/10": "fe80::/10",
 	} {
-		var a addresses
+		var a ipPrefix
 		if err := a.UnmarshalText([]byte(text)); err != nil || a.String() != want {
 			t.Errorf("%s is %v (%v), want %s", text, a, err, want)
 		}

@@ -93,13 +93,13 @@ func typeOf(value *kong.Value) reflect.Type {
 	return value.Target.Type().Elem()
 }
 
-// origins returns origins as browsers send them: in lower case, without a slash at the end and without the usual port.
-func origins(list []string) []string {
+// normaliseOrigins returns origins as browsers send them: in lower case, without a slash at the end and without the usual port.
+func normaliseOrigins(list []string) []string {
 	var out []string
 	for _, text := range list {
 		if u, err := url.Parse(text); err == nil && u.Host != "" && strings.Trim(u.Path, "/") == "" && u.RawQuery == "" {
-			usual := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
-			text = u.Scheme + "://" + strings.TrimSuffix(strings.ToLower(u.Host), usual)
+			defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
+			text = u.Scheme + "://" + strings.TrimSuffix(strings.ToLower(u.Host), defaultPort)
 		}
 		out = append(out, text)
 	}
