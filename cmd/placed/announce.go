@@ -11,15 +11,16 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
 
 // announce prints the node's addresses and limits at startup.
-func (c *serveCommand) announce(s *streams, server *transport.Server, system *actors.System, mode auth.Mode) {
+func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system *actors.System, mode auth.Mode) {
 	settings := system.Settings()
-	fmt.Fprintf(s.out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
+	fmt.Fprintf(s.Out, "placed %s: a board of %dx%d tiles, cooldown %v, kept in %s\n", version(), settings.Width, settings.Height,
 		time.Duration(settings.CooldownMs)*time.Millisecond, c.storeLocation())
 	c.warnIgnoredFlags(s, settings.Settings)
 	host, port, err := net.SplitHostPort(server.Addr().String())
@@ -28,10 +29,10 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 	}
 	address, err := netip.ParseAddr(host)
 	loopback := err == nil && address.IsLoopback()
-	fmt.Fprintf(s.out, "  board      %slocalhost:%s%s\n", c.scheme(), port, c.BasePath)
+	fmt.Fprintf(s.Out, "  board      %slocalhost:%s%s\n", c.scheme(), port, c.BasePath)
 	if !loopback {
 		for _, a := range lan.Addresses(address) {
-			fmt.Fprintf(s.out, "             %s%s%s\n", c.scheme(), net.JoinHostPort(a, port), c.BasePath)
+			fmt.Fprintf(s.Out, "             %s%s%s\n", c.scheme(), net.JoinHostPort(a, port), c.BasePath)
 		}
 	}
 	if a := server.AdminAddr(); a != nil {
@@ -39,23 +40,23 @@ func (c *serveCommand) announce(s *streams, server *transport.Server, system *ac
 		if tcp, ok := a.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
 			scheme = c.scheme()
 		}
-		fmt.Fprintf(s.out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, adminTokenFile))
+		fmt.Fprintf(s.Out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, adminTokenFile))
 	}
-	fmt.Fprintf(s.out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
+	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	c.announceSignIn(s, server)
 	if loopback {
-		fmt.Fprintf(s.out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
+		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
 		return
 	}
 	if mode != auth.Open {
 		return
 	}
-	fmt.Fprintf(s.err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
+	fmt.Fprintf(s.Err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
 		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
 // warnIgnoredFlags warns about flags that have no effect because the board already exists. It ignores flags at their default value.
-func (c *serveCommand) warnIgnoredFlags(s *streams, current board.Settings) {
+func (c *serveCommand) warnIgnoredFlags(s *cli.Streams, current board.Settings) {
 	var ignored []string
 	defaults := board.DefaultSettings() // the flags' defaults
 	cooldown, defaultCooldown := milliseconds(current.CooldownMs), milliseconds(defaults.CooldownMs)
@@ -73,7 +74,7 @@ func (c *serveCommand) warnIgnoredFlags(s *streams, current board.Settings) {
 		}
 	}
 	if len(ignored) > 0 {
-		fmt.Fprintf(s.err, "WARNING: %s changed nothing: this board already exists and keeps its settings. To change them, use placed ctl settings set.\n",
+		fmt.Fprintf(s.Err, "WARNING: %s changed nothing: this board already exists and keeps its settings. To change them, use placed ctl settings set.\n",
 			strings.Join(ignored, ", "))
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/lan"
-	"github.com/placed-board/placed/internal/qr"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -20,9 +20,9 @@ import (
 const hostLinkFile = "host-link"
 
 // announceSignIn prints the addresses to register at account providers, and the first host's link until the board has a host.
-func (c *serveCommand) announceSignIn(s *streams, server *transport.Server) {
+func (c *serveCommand) announceSignIn(s *cli.Streams, server *transport.Server) {
 	for _, provider := range server.Auth().Providers() {
-		fmt.Fprintf(s.out, "  accounts   redirect address for %s: %s\n", provider.Title, server.Auth().RedirectURL(provider.ID))
+		fmt.Fprintf(s.Out, "  accounts   redirect address for %s: %s\n", provider.Title, server.Auth().RedirectURL(provider.ID))
 	}
 	code, path := server.Auth().HostCode(), filepath.Join(c.DataDir, hostLinkFile)
 	if code == "" {
@@ -31,22 +31,22 @@ func (c *serveCommand) announceSignIn(s *streams, server *transport.Server) {
 	}
 	page := cmp.Or(strings.TrimRight(c.PublicURL, "/"), c.pageAddress(server.Addr()))
 	link := page + "/" + auth.InviteMark + code
-	if !terminal(s.out) {
+	if !cli.IsTerminal(s.Out) {
 		where := "your link to the host's tools is in " + path
-		if writeLinks(path, func(w io.Writer) error { _, err := fmt.Fprintln(w, link); return err }) != nil {
+		if cli.WriteLinkFile(path, func(w io.Writer) error { _, err := fmt.Fprintln(w, link); return err }) != nil {
 			where = "for a link to the host's tools: placed ctl moderator add NAME --role host"
 		}
-		fmt.Fprintf(s.out, "  host       %s\n", where)
+		fmt.Fprintf(s.Out, "  host       %s\n", where)
 		return
 	}
-	fmt.Fprintf(s.out, "  host       %s\n             Open this link to get the host's tools. Keep it secret.\n", link)
+	fmt.Fprintf(s.Out, "  host       %s\n             Open this link to get the host's tools. Keep it secret.\n", link)
 	if strings.Contains(page, "://localhost:") {
 		return
 	}
 	if strings.HasPrefix(page, "http:") {
-		fmt.Fprintln(s.out, "             Without HTTPS, others on this network could copy your sign-in.")
+		fmt.Fprintln(s.Out, "             Without HTTPS, others on this network could copy your sign-in.")
 	}
-	printQR(s, link)
+	cli.PrintQR(s, link)
 }
 
 // pageAddress returns the address of a listener that a phone is most likely to reach.
@@ -57,11 +57,4 @@ func (c *serveCommand) pageAddress(listener net.Addr) string {
 		host = others[0]
 	}
 	return c.scheme() + net.JoinHostPort(host, fmt.Sprint(own.Port())) + c.BasePath
-}
-
-// printQR draws a link as a QR code, if the output is a terminal.
-func printQR(s *streams, link string) {
-	if code, err := qr.New(link); err == nil && terminal(s.out) {
-		io.WriteString(bare(s.out), code.Terminal())
-	}
 }

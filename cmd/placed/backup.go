@@ -10,10 +10,10 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -28,24 +28,24 @@ type backupCommand struct {
 }
 
 // Run writes a backup. It reads the data directory if no node uses it, and otherwise downloads the backup from the node.
-func (c *backupCommand) Run(ctx context.Context, s *streams) error {
+func (c *backupCommand) Run(ctx context.Context, s *cli.Streams) error {
 	write, err := c.source(ctx, s)
 	if err != nil {
 		return err
 	}
 	if c.File == "-" {
-		return explain(write(s.data()))
+		return cli.UsageIfInvalid(write(s.Data()))
 	}
 	path, m, err := saveArchive(c.File, write)
 	if err != nil {
-		return explain(err)
+		return cli.UsageIfInvalid(err)
 	}
-	_, err = fmt.Fprintf(s.out, "%s: %d MiB, the board %s as of %s\n", path, m.Bytes()>>20, m.Epoch, at(m.AtMs))
+	_, err = fmt.Fprintf(s.Out, "%s: %d MiB, the board %s as of %s\n", path, m.Bytes()>>20, m.Epoch, cli.FormatTime(m.AtMs))
 	return err
 }
 
 // source returns a function that writes the archive.
-func (c *backupCommand) source(ctx context.Context, s *streams) (func(io.Writer) error, error) {
+func (c *backupCommand) source(ctx context.Context, s *cli.Streams) (func(io.Writer) error, error) {
 	dir := backup.DataDir{Dir: c.DataDir}
 	_, statErr := os.Stat(dir.Board())
 	if c.Admin == "" && statErr == nil {
@@ -136,10 +136,10 @@ type restoreCommand struct {
 }
 
 // Run replaces the board by the one in an archive. The old board is kept beside it.
-func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
+func (c *restoreCommand) Run(ctx context.Context, s *cli.Streams) error {
 	by, err := board.ParseUserID(operator(c.By))
 	if err != nil {
-		return usageError{fmt.Errorf("--by: %w", err)}
+		return cli.Usagef("--by: %w", err)
 	}
 	in := io.Reader(os.Stdin)
 	if c.File != "-" {
@@ -156,7 +156,7 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 		return err
 	}
 	defer lock.Close()
-	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	log := slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	if _, err := dir.Settle(log); err != nil {
 		return err
 	}
@@ -165,14 +165,14 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 		if c.Yes || statErr != nil {
 			return nil
 		}
-		return ask(s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, at(m.AtMs), m.Bytes()>>20))
+		return cli.Confirm(s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, cli.FormatTime(m.AtMs), m.Bytes()>>20))
 	}
 	audit := backup.Audit{By: string(by), Why: "restored"}
 	if c.Why != "" {
 		audit.Why += ": " + c.Why
 	}
 	if len(audit.Why) > board.WhyBytesMax {
-		return usageError{fmt.Errorf("--why: at most %d bytes", board.WhyBytesMax-len("restored: "))}
+		return cli.Usagef("--why: at most %d bytes", board.WhyBytesMax-len("restored: "))
 	}
 	m, err := dir.Restore(ctx, in, audit, log, confirmReplace)
 	if err != nil {
@@ -182,35 +182,12 @@ func (c *restoreCommand) Run(ctx context.Context, s *streams) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(s.out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, at(m.AtMs))
+	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, cli.FormatTime(m.AtMs))
 	if settled.Bans+settled.Invites > 0 {
-		fmt.Fprintf(s.out, "These changes are newer than the backup, and still apply: bans or unbans of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
+		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
 	}
 	if settled.Replaced != "" {
-		fmt.Fprintf(s.out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
-	}
-	return nil
-}
-
-// interactive reports whether standard input is a terminal, at which somebody can answer.
-func interactive() bool {
-	in, err := os.Stdin.Stat()
-	if err != nil || in.Mode()&os.ModeCharDevice == 0 {
-		return false
-	}
-	null, err := os.Stat(os.DevNull) // a character device, too
-	return err != nil || !os.SameFile(in, null)
-}
-
-// ask prompts for confirmation of a destructive action. It fails without a terminal.
-func ask(s *streams, what string) error {
-	if !interactive() {
-		return usageError{errors.New(what + " Confirm with --yes")}
-	}
-	fmt.Fprintf(s.err, "%s\nType yes to continue: ", what)
-	var answer string
-	if _, err := fmt.Fscanln(os.Stdin, &answer); err != nil || strings.ToLower(answer) != "yes" {
-		return errors.New("not confirmed: nothing has changed (--yes skips this question)")
+		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/secretfile"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/store/cassandra"
@@ -64,7 +64,7 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 		return c, err
 	}
 	if err := c.Validate(); err != nil {
-		return c, usageError{err}
+		return c, cli.UsageError(err)
 	}
 	return c, nil
 }
@@ -74,14 +74,14 @@ func (f *cassandraFlags) config(log *slog.Logger, metrics prometheus.Registerer)
 func (f *cassandraFlags) credentials() (user, password string, err error) {
 	if f.CassandraUser == "" {
 		if f.CassandraPasswordFile != "" {
-			return "", "", usageError{errors.New("--cassandra-password-file needs --cassandra-user")}
+			return "", "", cli.Usagef("--cassandra-password-file needs --cassandra-user")
 		}
 		return "", "", nil
 	}
 	if f.CassandraPasswordFile == "" {
 		if password = os.Getenv(cassandraPasswordVariable); password == "" {
-			return "", "", usageError{fmt.Errorf("--cassandra-user %s needs a password: put it in %s or in the file of --cassandra-password-file",
-				f.CassandraUser, cassandraPasswordVariable)}
+			return "", "", cli.Usagef("--cassandra-user %s needs a password: put it in %s or in the file of --cassandra-password-file",
+				f.CassandraUser, cassandraPasswordVariable)
 		}
 		return f.CassandraUser, password, nil
 	}
@@ -93,7 +93,7 @@ func (f *cassandraFlags) credentials() (user, password string, err error) {
 		return "", "", fmt.Errorf("--cassandra-password-file %s: %w", f.CassandraPasswordFile, err)
 	}
 	if password = trailingLines.ReplaceAllString(string(text), ""); password == "" {
-		return "", "", usageError{fmt.Errorf("--cassandra-password-file %s is empty", f.CassandraPasswordFile)}
+		return "", "", cli.Usagef("--cassandra-password-file %s is empty", f.CassandraPasswordFile)
 	}
 	return f.CassandraUser, password, nil
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/secretfile"
 )
 
@@ -45,11 +45,11 @@ type clusterFlags struct {
 func (c *clusterFlags) checkCluster(storeName string) error {
 	switch {
 	case len(c.Join) > 0 && storeName != "cassandra":
-		return usageError{fmt.Errorf("--store %s belongs to a single node, so it cannot join others: add edges with --edge-of, or share a board through --store cassandra", storeName)}
+		return cli.Usagef("--store %s belongs to a single node, so it cannot join others: add edges with --edge-of, or share a board through --store cassandra", storeName)
 	case len(c.Join) > 0 && c.GossipListen == "":
-		return usageError{errors.New("--join needs --gossip-listen, this node's own gossip address")}
+		return cli.Usagef("--join needs --gossip-listen, this node's own gossip address")
 	case (c.ClusterCert == "") != (c.ClusterKey == "") || (c.ClusterCert == "") != (c.ClusterCA == ""):
-		return usageError{errors.New("--cluster-cert, --cluster-key and --cluster-ca must be given together")}
+		return cli.Usagef("--cluster-cert, --cluster-key and --cluster-ca must be given together")
 	}
 	return nil
 }
@@ -221,13 +221,13 @@ func (n *node) leave() {
 }
 
 // announce prints the addresses at which other nodes join.
-func (n *node) announce(s *streams) {
+func (n *node) announce(s *cli.Streams) {
 	if n == nil {
 		return
 	}
-	fmt.Fprintf(s.out, "  cluster    gossip %s, messages %s, %d members (placed ctl cluster status)\n", n.GossipAddress(), n.Address(), len(n.Peers()))
+	fmt.Fprintf(s.Out, "  cluster    gossip %s, messages %s, %d members (placed ctl cluster status)\n", n.GossipAddress(), n.Address(), len(n.Peers()))
 	if n.role == actors.RoleSoleOwner {
-		fmt.Fprintf(s.out, "  edges      placed --edge-of %s\n", n.Address())
+		fmt.Fprintf(s.Out, "  edges      placed --edge-of %s\n", n.Address())
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/apidoc"
 	"github.com/placed-board/placed/internal/contract"
 	"github.com/placed-board/placed/store/cassandra"
@@ -28,7 +29,7 @@ const contractDir = "../../internal/contract/testdata/"
 
 // TestReleasedFlags: scripts and unit files that start placed still work.
 func TestReleasedFlags(t *testing.T) {
-	parser, err := newParser(t.Context(), io.Discard, io.Discard)
+	parser, err := newParser(t.Context(), cli.NewStreams(io.Discard, io.Discard))
 	if err != nil {
 		t.Fatal(err)
 	}

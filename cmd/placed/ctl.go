@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/textfile"
 )
 
@@ -60,7 +60,7 @@ func (c *ctlCommand) admin() (*client.Admin, error) {
 func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, usageError{fmt.Errorf("--admin %q is not a URL: write it like http://localhost:8081", address)}
+		return nil, cli.Usagef("--admin %q is not a URL: write it like http://localhost:8081", address)
 	}
 	httpClient, err := trust.client(u.Hostname())
 	if err != nil {
@@ -85,13 +85,13 @@ func adminOf(address, dataDir, by string, trust adminTrust) (*client.Admin, erro
 func (c *ctlCommand) commandLine(command string) string {
 	flags := ""
 	if c.Admin != defaultAdminURL && c.Admin != os.Getenv("PLACED_ADMIN") {
-		flags += " --admin " + shellWord(c.Admin)
+		flags += " --admin " + cli.ShellQuote(c.Admin)
 	}
 	if c.DataDir != kong.ExpandPath("./placed-data") && c.DataDir != kong.ExpandPath(os.Getenv("PLACED_DATA_DIR")) {
-		flags += " --data-dir " + shellWord(c.DataDir)
+		flags += " --data-dir " + cli.ShellQuote(c.DataDir)
 	}
 	if c.AdminCA != "" && c.AdminCA != kong.ExpandPath(os.Getenv("PLACED_ADMIN_CA")) {
-		flags += " --admin-ca " + shellWord(c.AdminCA)
+		flags += " --admin-ca " + cli.ShellQuote(c.AdminCA)
 	}
 	return "placed ctl" + flags + " " + command
 }
@@ -108,11 +108,11 @@ func send[T any](ctx context.Context, root *commands, request func(context.Conte
 	ctx, cancel := context.WithTimeout(ctx, root.Ctl.Timeout)
 	defer cancel()
 	response, err = request(ctx, admin)
-	return response, explain(err)
+	return response, cli.UsageIfInvalid(err)
 }
 
 // call sends a request, and prints the response as JSON or with printText.
-func call[T any](ctx context.Context, root *commands, s *streams,
+func call[T any](ctx context.Context, root *commands, s *cli.Streams,
 	request func(context.Context, *client.Admin) (T, error), printText func(*tabwriter.Writer, T),
 ) error {
 	response, err := send(ctx, root, request)
@@ -122,22 +122,14 @@ func call[T any](ctx context.Context, root *commands, s *streams,
 	return root.Ctl.print(s, response, func(w *tabwriter.Writer) { printText(w, response) })
 }
 
-// explain turns a 422 response into a usage error.
-func explain(err error) error {
-	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Status == http.StatusUnprocessableEntity {
-		return usageError{err}
-	}
-	return err
-}
-
 // print writes a response in the format of --output.
-func (c *ctlCommand) print(s *streams, response any, text func(*tabwriter.Writer)) error {
+func (c *ctlCommand) print(s *cli.Streams, response any, text func(*tabwriter.Writer)) error {
 	if c.Output == "json" {
-		e := json.NewEncoder(s.out)
+		e := json.NewEncoder(s.Out)
 		e.SetIndent("", "  ")
 		return e.Encode(response)
 	}
-	w := tabwriter.NewWriter(s.out, 0, 4, 2, ' ', 0)
+	w := tabwriter.NewWriter(s.Out, 0, 4, 2, ' ', 0)
 	text(w)
 	return w.Flush()
 }

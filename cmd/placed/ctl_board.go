@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type boardCommand struct {
@@ -27,28 +28,28 @@ const (
 )
 
 // Run backs up, resets, and waits for the new board.
-func (c *boardReset) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *boardReset) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	admin, err := root.Ctl.admin()
 	if err != nil {
 		return err
 	}
 	status, err := admin.Status(ctx)
 	if err != nil {
-		return explain(err)
+		return cli.UsageIfInvalid(err)
 	}
 	if !c.Yes {
 		what := fmt.Sprintf("The board %s will be backed up, then replaced by an empty one. %d people are online.", status.Epoch, status.Online)
-		if err := ask(s, what); err != nil {
+		if err := cli.Confirm(s, what); err != nil {
 			return err
 		}
 	}
 	path, _, err := saveArchive(c.Backup, archiveOf(ctx, admin))
 	if err != nil {
-		return explain(fmt.Errorf("the board was not reset, because the backup failed: %w", err))
+		return cli.UsageIfInvalid(fmt.Errorf("the board was not reset, because the backup failed: %w", err))
 	}
-	fmt.Fprintf(s.err, "backed up to %s\n", path)
+	fmt.Fprintf(s.Err, "backed up to %s\n", path)
 	if err := admin.Reset(ctx, status.Epoch, c.Why); err != nil {
-		return explain(err)
+		return cli.UsageIfInvalid(err)
 	}
 	epoch, err := awaitBoard(ctx, admin, status.Epoch)
 	if err != nil {

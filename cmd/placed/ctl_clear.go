@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type clearCommand struct {
@@ -21,10 +22,10 @@ type clearCommand struct {
 }
 
 // Run starts a clear, and with --wait waits for its end. At a terminal it asks first.
-func (c *clearCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *clearCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	rect, err := parseRect(c.Rect)
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	if c.DryRun {
 		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.RollbackPlan, error) {
@@ -33,7 +34,7 @@ func (c *clearCommand) Run(ctx context.Context, root *commands, s *streams) erro
 			fmt.Fprintf(w, "%s\nNothing was changed: to clear them, run this again without --dry-run.\n", clearText(&p))
 		})
 	}
-	if !c.Yes && interactive() {
+	if !c.Yes && cli.Interactive() {
 		if err := confirmClear(ctx, root, s, rect); err != nil {
 			return err
 		}
@@ -48,14 +49,14 @@ func (c *clearCommand) Run(ctx context.Context, root *commands, s *streams) erro
 }
 
 // confirmClear asks before tiles are cleared.
-func confirmClear(ctx context.Context, root *commands, s *streams, rect board.Rect) error {
+func confirmClear(ctx context.Context, root *commands, s *cli.Streams, rect board.Rect) error {
 	plan, err := send(ctx, root, func(ctx context.Context, a *client.Admin) (board.RollbackPlan, error) {
 		return a.PlanClear(ctx, rect)
 	})
 	if err != nil || plan.Tiles == 0 {
 		return err
 	}
-	return ask(s, clearText(&plan))
+	return cli.Confirm(s, clearText(&plan))
 }
 
 func clearText(p *board.RollbackPlan) string {
@@ -94,14 +95,14 @@ func findJob(ctx context.Context, a *client.Admin, id string) (board.Job, error)
 type jobsCommand struct{}
 
 // Run lists the jobs.
-func (jobsCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (jobsCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.Job, error) { return a.Jobs(ctx) }, printJobs)
 }
 
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	fmt.Fprintln(w, "ID\tKIND\tRECT\tOF\tCHARGED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, formatRect(j.Rect), jobScope(j), j.Charged, j.Placed, j.Done, at(j.AtMs), j.By, j.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, formatRect(j.Rect), jobScope(j), j.Charged, j.Placed, j.Done, cli.FormatTime(j.AtMs), j.By, j.Why)
 	}
 }
 
@@ -113,7 +114,7 @@ func jobScope(j board.Job) string {
 	case j.SinceMs == 0:
 		return "-"
 	case j.User == "":
-		return "since " + at(j.SinceMs)
+		return "since " + cli.FormatTime(j.SinceMs)
 	}
 	names := []string{string(j.User)}
 	for _, user := range j.Users.Users() {
@@ -121,5 +122,5 @@ func jobScope(j board.Job) string {
 			names = append(names, string(user))
 		}
 	}
-	return fmt.Sprintf("%s since %s", strings.Join(names, ", "), at(j.SinceMs))
+	return fmt.Sprintf("%s since %s", strings.Join(names, ", "), cli.FormatTime(j.SinceMs))
 }

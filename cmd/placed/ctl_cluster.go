@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type clusterCommand struct {
@@ -20,7 +21,7 @@ type clusterCommand struct {
 type clusterStatus struct{}
 
 // Run shows the nodes.
-func (clusterStatus) Run(ctx context.Context, root *commands, s *streams) error {
+func (clusterStatus) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.ClusterReport, error) { return a.Cluster(ctx) }, printCluster)
 }
 
@@ -57,7 +58,7 @@ func nodeState(m *board.NodeReport) string {
 type clusterDrain struct{}
 
 // Run starts the drain.
-func (clusterDrain) Run(ctx context.Context, root *commands, s *streams) error {
+func (clusterDrain) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	type result struct {
 		Draining string `json:"draining"`
 	}
@@ -76,7 +77,7 @@ type regionCommand struct {
 type regionList struct{}
 
 // Run shows the regions.
-func (regionList) Run(ctx context.Context, root *commands, s *streams) error {
+func (regionList) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) { return a.Regions(ctx) },
 		func(w *tabwriter.Writer, regions []board.RegionReport) {
 			printRegions(w, regions)
@@ -133,9 +134,9 @@ type regionTop struct {
 }
 
 // Run shows the busiest regions.
-func (c regionTop) Run(ctx context.Context, root *commands, s *streams) error {
+func (c regionTop) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	if c.Count < 1 {
-		return usageError{fmt.Errorf("--count %d must be at least 1", c.Count)}
+		return cli.Usagef("--count %d must be at least 1", c.Count)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) {
 		regions, err := a.Regions(ctx)
@@ -152,7 +153,7 @@ type regionSize struct {
 }
 
 // Run changes the region size.
-func (c regionSize) Run(ctx context.Context, root *commands, s *streams) error {
+func (c regionSize) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
 		current, err := a.Settings(ctx)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // schedulesPause reports whether the flags schedule a pause: the board closes in the future and reopens later.
@@ -88,5 +89,5 @@ func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board
 		why = ": " + next.Why
 	}
 	fmt.Fprintf(w, "\nThe board is frozen, but it opens by itself at %s (planned by %s%s).\nTo keep it frozen: %s\n",
-		at(next.AtMs), next.By, why, root.Ctl.commandLine("settings set --cancel-opening"))
+		cli.FormatTime(next.AtMs), next.By, why, root.Ctl.commandLine("settings set --cancel-opening"))
 }

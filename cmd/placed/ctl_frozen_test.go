@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // suggestedCommand finds the command that an output suggests.
@@ -23,8 +25,8 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 			planned := s.settings(append(plan, "--by", "ann")...).Plan
 			opensMs := planned[len(planned)-1].AtMs
 			r := s.ctl("settings", "set", "--frozen", "--why", "vandals")
-			if r.code != 0 || !strings.Contains(r.stdout, "opens by itself at "+at(opensMs)) || !strings.Contains(r.stdout, "ann: supper") {
-				t.Fatalf("got %+v, want a warning about the opening at %s", r, at(opensMs))
+			if r.code != 0 || !strings.Contains(r.stdout, "opens by itself at "+cli.FormatTime(opensMs)) || !strings.Contains(r.stdout, "ann: supper") {
+				t.Fatalf("got %+v, want a warning about the opening at %s", r, cli.FormatTime(opensMs))
 			}
 			cancel := suggestedCommand.FindStringSubmatch(r.stdout)
 			if cancel == nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/invites"
@@ -44,31 +45,31 @@ type inviteCreate struct {
 }
 
 // Run creates invites and prints their links. After a failure, it still prints those that were created.
-func (c *inviteCreate) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *inviteCreate) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	if c.NamesFrom != "" && c.Count != 0 {
-		return usageError{errors.New("give a number or --names-from, not both")}
+		return cli.Usagef("give a number or --names-from, not both")
 	}
 	guests, encoding, err := readNames(c.NamesFrom)
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	if encoding == textfile.Windows1252 {
-		fmt.Fprintf(s.err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, encoding)
+		fmt.Fprintf(s.Err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, encoding)
 	}
 	count := c.Count
 	switch {
 	case c.ValidFor < 0:
-		return usageError{fmt.Errorf("--valid-for %v is not in the future", c.ValidFor)}
+		return cli.Usagef("--valid-for %v is not in the future", c.ValidFor)
 	case len(guests) > 0:
 		count = len(guests)
 	case count < 1:
-		return usageError{errors.New("how many? placed ctl invite create 50")}
+		return cli.Usagef("how many? placed ctl invite create 50")
 	}
 	if err := c.checkOverwrite(); err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	if err := c.prepare(s, c.CSV == "" && (c.HTML == "" || root.Ctl.Output == "json")); err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	created, err := send(ctx, root, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
 		return c.create(ctx, a, count, guests)
@@ -90,7 +91,7 @@ func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, g
 		return nil, err
 	}
 	if err := checkAvailable(count, guests, existing); err != nil {
-		return nil, usageError{err}
+		return nil, cli.UsageError(err)
 	}
 	var created, batch []client.Invitation
 	for from := 0; from < count; from += client.InvitesAskedMax {
@@ -141,20 +142,11 @@ func checkAvailable(count int, wanted []string, existing []client.Invitation) er
 	if len(taken) == 0 {
 		return nil
 	}
-	return fmt.Errorf("no invites were made, because these names, or names that look like them, are taken: %s", fewOf(taken))
-}
-
-// fewOf joins the first ten items of a list, and counts the rest.
-func fewOf(list []string) string {
-	const shown = 10
-	if len(list) <= shown {
-		return strings.Join(list, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(list[:shown], ", "), len(list)-shown)
+	return fmt.Errorf("no invites were made, because these names, or names that look like them, are taken: %s", cli.FormatList(taken))
 }
 
 // prepare validates the flags and makes the output private, before any invite is created. printed is true if links go to standard output.
-func (p *linkOutput) prepare(s *streams, printed bool) error {
+func (p *linkOutput) prepare(s *cli.Streams, printed bool) error {
 	u, err := url.Parse(p.URL)
 	if p.URL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.Fragment != "") {
 		return fmt.Errorf("--url %q is not of the form https://host", p.URL)
@@ -163,18 +155,18 @@ func (p *linkOutput) prepare(s *streams, printed bool) error {
 		if path == "" {
 			continue
 		}
-		if err := prepareLinks(path, s); err != nil {
+		if err := cli.PrepareLinkFile(path, s); err != nil {
 			return err
 		}
 	}
 	if printed {
-		return prepareOutput(s)
+		return cli.PrepareLinkOutput(s)
 	}
 	return nil
 }
 
 // applyURL puts --url into the links, and warns of links that work only on this machine.
-func (p *linkOutput) applyURL(s *streams, invites []client.Invitation) {
+func (p *linkOutput) applyURL(s *cli.Streams, invites []client.Invitation) {
 	local := false
 	for i := range invites {
 		if _, code, ok := strings.Cut(invites[i].Link, "#"); ok && p.URL != "" {
@@ -183,28 +175,28 @@ func (p *linkOutput) applyURL(s *streams, invites []client.Invitation) {
 		local = local || strings.Contains(invites[i].Link, "://localhost:")
 	}
 	if local {
-		fmt.Fprintln(s.err, "These links work on this machine only: set --url to the address that guests use, or start placed with --public-url.")
+		fmt.Fprintln(s.Err, "These links work on this machine only: set --url to the address that guests use, or start placed with --public-url.")
 	}
 }
 
 // print writes the links to the outputs that the flags select.
-func (p *linkOutput) print(root *commands, s *streams, invites []client.Invitation) error {
+func (p *linkOutput) print(root *commands, s *cli.Streams, invites []client.Invitation) error {
 	p.applyURL(s, invites)
 	if p.HTML != "" {
-		if err := writeLinks(p.HTML, func(w io.Writer) error { return writeInvitePage(w, p.Title, invites) }); err != nil {
+		if err := cli.WriteLinkFile(p.HTML, func(w io.Writer) error { return writeInvitePage(w, p.Title, invites) }); err != nil {
 			return err
 		}
-		fmt.Fprintf(s.err, "%s: open it in a browser and print it\n", p.HTML)
+		fmt.Fprintf(s.Err, "%s: open it in a browser and print it\n", p.HTML)
 	}
 	switch {
 	case p.CSV != "":
-		return writeLinks(p.CSV, func(w io.Writer) error { return writeInviteCSV(w, invites) })
+		return cli.WriteLinkFile(p.CSV, func(w io.Writer) error { return writeInviteCSV(w, invites) })
 	case root.Ctl.Output == "json":
 		return root.Ctl.print(s, invites, nil)
 	case p.HTML != "":
 		return nil
 	}
-	return writeInviteCSV(s.data(), invites)
+	return writeInviteCSV(s.Data(), invites)
 }
 
 func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
@@ -221,9 +213,9 @@ type inviteList struct {
 }
 
 // Run lists the invites. With --csv or --html, it writes the valid links again.
-func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *inviteList) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	if err := c.prepare(s, c.CSV == "" && root.Ctl.Output == "json"); err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	list := func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) { return a.Invites(ctx) }
 	if c.CSV == "" && c.HTML == "" {
@@ -245,7 +237,7 @@ func (c *inviteList) Run(ctx context.Context, root *commands, s *streams) error 
 func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
 	fmt.Fprintln(w, "ID\tSTATE\tNAME\tMADE\tBY\tUSED\tEXPIRES\tWHY")
 	for _, i := range invites {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, at(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, cli.FormatTime(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
 	}
 }
 
@@ -255,9 +247,9 @@ type inviteRevoke struct {
 }
 
 // Run revokes invites.
-func (c *inviteRevoke) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *inviteRevoke) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	if len(c.Invites) > client.InvitesAskedMax {
-		return usageError{fmt.Errorf("cannot revoke %d invites at once: the limit is %d", len(c.Invites), client.InvitesAskedMax)}
+		return cli.Usagef("cannot revoke %d invites at once: the limit is %d", len(c.Invites), client.InvitesAskedMax)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
 		return a.RevokeInvites(ctx, c.Invites, c.Why)
@@ -275,5 +267,5 @@ func optionalTime(ms int64) string {
 	if ms == 0 {
 		return ""
 	}
-	return at(ms)
+	return cli.FormatTime(ms)
 }

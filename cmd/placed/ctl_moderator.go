@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -27,10 +28,10 @@ type personalLink struct {
 }
 
 // show prints the link of the entry that request returns.
-func (c *personalLink) show(ctx context.Context, root *commands, s *streams, request func(context.Context, *client.Admin) (client.Invitation, error)) error {
+func (c *personalLink) show(ctx context.Context, root *commands, s *cli.Streams, request func(context.Context, *client.Admin) (client.Invitation, error)) error {
 	output := linkOutput{URL: c.URL}
 	if err := output.prepare(s, true); err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) {
 		entry, err := request(ctx, a)
@@ -39,11 +40,11 @@ func (c *personalLink) show(ctx context.Context, root *commands, s *streams, req
 		return list[0], err
 	}, func(_ *tabwriter.Writer, entry client.Invitation) {
 		if entry.Link == "" {
-			fmt.Fprintf(s.out, "%s is a %s, and signs in as usual.\n", entry.Name, entry.Role)
+			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.Name, entry.Role)
 			return
 		}
-		fmt.Fprintf(s.out, "%s is a %s. This link is their password:\n%s\n", entry.Name, entry.Role, entry.Link)
-		printQR(s, entry.Link)
+		fmt.Fprintf(s.Out, "%s is a %s. This link is their password:\n%s\n", entry.Name, entry.Role, entry.Link)
+		cli.PrintQR(s, entry.Link)
 	})
 }
 
@@ -57,10 +58,10 @@ type moderatorAdd struct {
 }
 
 // Run gives the role.
-func (c *moderatorAdd) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *moderatorAdd) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	request := board.RoleRequest{Name: board.UserID(c.Name), Role: board.Role(c.Role), Existing: c.Existing, NewLink: c.NewLink, Why: c.Why}
 	if c.ValidFor < 0 {
-		return usageError{fmt.Errorf("--valid-for %v is not in the future", c.ValidFor)}
+		return cli.Usagef("--valid-for %v is not in the future", c.ValidFor)
 	}
 	if c.ValidFor > 0 {
 		request.ExpiresMs = time.Now().Add(c.ValidFor).UnixMilli()
@@ -75,7 +76,7 @@ func (c *moderatorAdd) Run(ctx context.Context, root *commands, s *streams) erro
 type moderatorLink struct{ personalLink }
 
 // Run prints the link.
-func (c *moderatorLink) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *moderatorLink) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return c.show(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) {
 		list, err := a.Moderators(ctx)
 		if err != nil {
@@ -93,7 +94,7 @@ func (c *moderatorLink) Run(ctx context.Context, root *commands, s *streams) err
 type moderatorList struct{}
 
 // Run lists the roles, without links.
-func (moderatorList) Run(ctx context.Context, root *commands, s *streams) error {
+func (moderatorList) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
 		list, err := a.Moderators(ctx)
 		for i := range list {
@@ -115,7 +116,7 @@ type moderatorRemove struct {
 }
 
 // Run removes the role.
-func (c *moderatorRemove) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *moderatorRemove) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Invite, error) {
 		entry, err := a.SetRole(ctx, board.RoleRequest{Name: board.UserID(c.Name), Why: c.Why})
 		return entry.Invite, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type paintersCommand struct {
@@ -16,14 +17,14 @@ type paintersCommand struct {
 }
 
 // Run lists who has painted in a rectangle.
-func (c *paintersCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *paintersCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	rect, err := parseRect(c.Rect)
 	since := time.UnixMilli(0)
 	if err == nil && c.Since != "" {
 		since, err = sinceTime(c.Since, time.Now())
 	}
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Painters, error) {
 		return a.Painters(ctx, rect, since.UnixMilli())
@@ -41,7 +42,7 @@ func printPainters(w *tabwriter.Writer, painters board.Painters) {
 		if p.BannedUntilMs != 0 {
 			banned = "yes"
 		}
-		fmt.Fprintf(w, "%s\t%d\t%d\t%s\t%s\t%s\n", p.User, p.Tiles, p.Placements, at(p.FirstMs), at(p.LastMs), banned)
+		fmt.Fprintf(w, "%s\t%d\t%d\t%s\t%s\t%s\n", p.User, p.Tiles, p.Placements, cli.FormatTime(p.FirstMs), cli.FormatTime(p.LastMs), banned)
 	}
 	if painters.More {
 		fmt.Fprintln(w, "More people have painted there. Choose a smaller rectangle, or use --since.")

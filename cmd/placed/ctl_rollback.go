@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/names"
 )
 
@@ -25,10 +26,10 @@ type rollbackCommand struct {
 }
 
 // Run shows what a rollback would do, or with --yes starts it.
-func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	request, err := c.request(time.Now())
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	if c.Yes {
 		return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Job, error) {
@@ -50,7 +51,7 @@ func (c *rollbackCommand) Run(ctx context.Context, root *commands, s *streams) e
 			fmt.Fprintln(w, "No tile would change. If another rollback has reverted the same placements, undo that one too: see placed ctl jobs.")
 			return
 		}
-		fmt.Fprintf(w, "%d tiles would change, %d placements would be reverted, since %s.\n", p.Tiles, p.Placements, at(p.Job.SinceMs))
+		fmt.Fprintf(w, "%d tiles would change, %d placements would be reverted, since %s.\n", p.Tiles, p.Placements, cli.FormatTime(p.Job.SinceMs))
 		if len(p.PNG) > 0 {
 			r := p.Picture
 			fmt.Fprintf(w, "%s shows the result: the %dx%d area at (%d,%d).\n", c.PNG, r.Width, r.Height, r.X, r.Y)

@@ -6,6 +6,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type roomCommand struct {
@@ -19,7 +20,7 @@ type roomNew struct {
 }
 
 // Run makes a new code.
-func (c *roomNew) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *roomNew) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Room, error) { return a.SetRoom(ctx, true, c.Why) }, printRoom)
 }
 
@@ -28,14 +29,14 @@ type roomOff struct {
 }
 
 // Run turns the code off.
-func (c *roomOff) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *roomOff) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Room, error) { return a.SetRoom(ctx, false, c.Why) }, printRoom)
 }
 
 type roomShow struct{}
 
 // Run shows the code.
-func (roomShow) Run(ctx context.Context, root *commands, s *streams) error {
+func (roomShow) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Room, error) { return a.Room(ctx) }, printRoom)
 }
 

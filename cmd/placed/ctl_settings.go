@@ -12,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type settingsCommand struct {
@@ -24,7 +25,7 @@ type settingsCommand struct {
 type settingsGet struct{}
 
 // Run shows the newest settings.
-func (settingsGet) Run(ctx context.Context, root *commands, s *streams) error {
+func (settingsGet) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, getSettings, printSettings)
 }
 
@@ -46,7 +47,7 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	}
 	until := ""
 	if r.AnnouncementUntilMs != 0 {
-		until = " (until " + at(r.AnnouncementUntilMs) + ")"
+		until = " (until " + cli.FormatTime(r.AnnouncementUntilMs) + ")"
 	}
 	fmt.Fprintf(w, "announcement\t%s%s\nprotected\t%s\n", r.Announcement, until, formatRects(r.Protected))
 	if r.SignIn != "" {
@@ -59,7 +60,7 @@ func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	for _, text := range planTexts(r.Settings) {
 		fmt.Fprintf(w, "planned\t%s\n", text)
 	}
-	fmt.Fprintf(w, "changed\t%s by %s: %s\ncolours\t%d\n", at(r.AtMs), r.By, r.Why, len(r.Palette))
+	fmt.Fprintf(w, "changed\t%s by %s: %s\ncolours\t%d\n", cli.FormatTime(r.AtMs), r.By, r.Why, len(r.Palette))
 }
 
 func printPalette(w *tabwriter.Writer, palette []board.PaletteEntry) {
@@ -86,7 +87,7 @@ func formatRect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.
 type settingsHistory struct{}
 
 // Run shows every version.
-func (settingsHistory) Run(ctx context.Context, root *commands, s *streams) error {
+func (settingsHistory) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.SettingsRecord, error) {
 		return a.SettingsHistory(ctx)
 	}, printHistory)
@@ -133,12 +134,12 @@ type settingsSet struct {
 }
 
 // Run changes the settings.
-func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error {
+func (c *settingsSet) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	now := time.Now()
 	c.FrozenFrom, c.FrozenUntil = sameDay(c.FrozenFrom, c.FrozenUntil)
 	patch, err := c.patch(now)
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	change := client.SettingsChange{Base: c.Base, Why: c.Why}
 	if c.FrozenUntil.set() {
@@ -152,14 +153,14 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 	}
 	added, err := parseRects(c.ProtectAdd)
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	removed, err := parseRects(c.ProtectRemove)
 	if err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	if patch.Empty() && len(change.PlanAdd)+len(added)+len(removed) == 0 && !c.CancelOpening {
-		return usageError{errNothingToChange}
+		return cli.UsageError(errNothingToChange)
 	}
 	if !c.Yes {
 		if err := confirmShrink(ctx, root, s, &patch, now.UnixMilli()); err != nil {
@@ -196,7 +197,7 @@ func (c *settingsSet) Run(ctx context.Context, root *commands, s *streams) error
 
 // confirmShrink asks for confirmation if the patch, applied at atMs, shrinks the board to less than half its area.
 // That is often a missing digit.
-func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board.SettingsPatch, atMs int64) error {
+func confirmShrink(ctx context.Context, root *commands, s *cli.Streams, patch *board.SettingsPatch, atMs int64) error {
 	if patch.Width == nil && patch.Height == nil {
 		return nil
 	}
@@ -214,7 +215,7 @@ func confirmShrink(ctx context.Context, root *commands, s *streams, patch *board
 	if next.Width < 1 || next.Height < 1 || 2*next.Width*next.Height >= before.Width*before.Height {
 		return nil
 	}
-	return ask(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
+	return cli.Confirm(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
 		before.Width, before.Height, next.Width, next.Height))
 }
 

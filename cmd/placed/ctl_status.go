@@ -9,12 +9,13 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type statusCommand struct{}
 
 // Run shows the status.
-func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (statusCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Status, error) { return a.Status(ctx) },
 		func(w *tabwriter.Writer, st board.Status) {
 			ready := "ready"
@@ -40,7 +41,7 @@ func (statusCommand) Run(ctx context.Context, root *commands, s *streams) error 
 type verifyCommand struct{}
 
 // Run verifies the board and prints its progress. It fails if an invariant is broken.
-func (verifyCommand) Run(ctx context.Context, root *commands, s *streams) error {
+func (verifyCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	admin, err := root.Ctl.admin()
 	if err != nil {
 		return err
@@ -49,7 +50,7 @@ func (verifyCommand) Run(ctx context.Context, root *commands, s *streams) error 
 	report, err := admin.Verify(ctx, func(done, total int) {
 		if time.Since(last) > time.Second {
 			last = time.Now()
-			fmt.Fprintf(s.err, "verified %d of %d blocks\n", done, total)
+			fmt.Fprintf(s.Err, "verified %d of %d blocks\n", done, total)
 		}
 	})
 	if err != nil {

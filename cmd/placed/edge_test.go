@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // TestEdgeFlags: mistakes in the flags are refused before the edge connects to anything.
@@ -31,7 +32,7 @@ func TestEdgeFlags(t *testing.T) {
 		command := serveCommand{Store: "pebble", clusterFlags: clusterFlags{EdgeOf: "localhost:7947"}}
 		c.change(&command)
 		err := command.checkEdge()
-		if isUsageError(err) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if cli.IsUsageError(err) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("--edge-of %s: %v, want %q", command.EdgeOf, err, c.want)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // TestVariablesFromEnvFiles starts a board with variables as env files, compose and Windows editors leave them.
@@ -51,7 +53,7 @@ func TestEmptyVariables(t *testing.T) {
 	} {
 		t.Setenv(name, value)
 	}
-	parser, err := newParser(t.Context(), io.Discard, io.Discard)
+	parser, err := newParser(t.Context(), cli.NewStreams(io.Discard, io.Discard))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +77,7 @@ func TestSecretsAreKnown(t *testing.T) {
 	for _, name := range secretVariables(t) {
 		t.Setenv(name, strings.Repeat("x", 32))
 	}
-	parser, err := newParser(t.Context(), io.Discard, io.Discard)
+	parser, err := newParser(t.Context(), cli.NewStreams(io.Discard, io.Discard))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/secretfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -45,7 +46,7 @@ type exportCommand struct {
 }
 
 // Run writes the export.
-func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
+func (c *exportCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
 	format, err := c.format()
 	if err != nil {
 		return err
@@ -56,10 +57,10 @@ func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 	}
 	if c.Key != "" {
 		if err := secretfile.Check(c.Key, secretfile.Group); err != nil { // a warning: the export does no harm by itself
-			fmt.Fprintf(s.err, "--pseudonym-key-file %s: %v\n", c.Key, err)
+			fmt.Fprintf(s.Err, "--pseudonym-key-file %s: %v\n", c.Key, err)
 		}
 	}
-	bar := &progressBar{out: s.err, quiet: c.Quiet || c.Out == "-"}
+	bar := &progressBar{out: s.Err, quiet: c.Quiet || c.Out == "-"}
 	config.Progress = bar.show
 	src, err := c.source(s)
 	if err != nil {
@@ -68,14 +69,14 @@ func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 	defer func() { err = errors.Join(err, src.close()) }()
 	settings, err := src.settings(ctx, config.Span.ToMs)
 	if err != nil {
-		return explain(err)
+		return cli.UsageIfInvalid(err)
 	}
 	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may include tiles outside the current bounds
 		if (config.Span.Rect == board.Rect{}) {
 			config.Span.Rect = settings.Bounds()
 		}
 		if !config.Span.Rect.Meets(settings.Bounds()) {
-			return usageError{fmt.Errorf("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)}
+			return cli.Usagef("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)
 		}
 	}
 	config.Palette = settings.Palette
@@ -87,7 +88,7 @@ func (c *exportCommand) Run(ctx context.Context, s *streams) (err error) {
 		err = c.stream(ctx, s, src, &config, &settings)
 	}
 	bar.clear()
-	return explain(err)
+	return cli.UsageIfInvalid(err)
 }
 
 // Formats of films. archive.Export handles the other formats.
@@ -98,7 +99,7 @@ const (
 
 func (c *exportCommand) format() (archive.Format, error) {
 	if c.Format == string(formatFrames) && c.Out == "-" {
-		return "", usageError{errors.New("--format frames needs a directory: add -o DIRECTORY")}
+		return "", cli.Usagef("--format frames needs a directory: add -o DIRECTORY")
 	}
 	if c.Format != "auto" {
 		return archive.Format(c.Format), nil
@@ -112,7 +113,7 @@ func (c *exportCommand) format() (archive.Format, error) {
 	if c.Out == "-" {
 		return archive.FormatCSV, nil
 	}
-	return "", usageError{fmt.Errorf("%s has an unknown extension: use .csv, .ndjson, .png or .gif, or add --format", c.Out)}
+	return "", cli.Usagef("%s has an unknown extension: use .csv, .ndjson, .png or .gif, or add --format", c.Out)
 }
 
 // config builds the export configuration from the flags.
@@ -130,13 +131,13 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 			return config, err
 		}
 		if c.From != "" || c.To != "" {
-			return config, usageError{errors.New("--at cannot be combined with --from or --to")}
+			return config, cli.Usagef("--at cannot be combined with --from or --to")
 		}
 		config.Span.ToMs = atMs + 1
 	}
 	if c.Rect != "" {
 		if config.Span.Rect, err = parseRect(c.Rect); err != nil {
-			return config, usageError{err}
+			return config, cli.UsageError(err)
 		}
 	}
 	if c.Key != "" {
@@ -144,14 +145,14 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 			return config, fmt.Errorf("pseudonym key: %w", err)
 		}
 		if c.Names {
-			return config, usageError{errors.New("give --names or --pseudonym-key-file, not both")}
+			return config, cli.Usagef("give --names or --pseudonym-key-file, not both")
 		}
 	}
 	if c.Films.Frames < 2 || c.Films.Frames > archive.FramesMax || c.Films.Every < 0 || c.Films.Fps < 1 || c.Films.Fps > 50 {
-		return config, usageError{fmt.Errorf("--frames must be 2 to %d, --every must be positive, and --fps must be 1 to 50", archive.FramesMax)}
+		return config, cli.Usagef("--frames must be 2 to %d, --every must be positive, and --fps must be 1 to 50", archive.FramesMax)
 	}
 	if err := config.Validate(); err != nil {
-		return config, usageError{err}
+		return config, cli.UsageError(err)
 	}
 	return config, nil
 }
@@ -165,7 +166,7 @@ func timeFlag(flag, text string, endMs int64) (int64, error) {
 	end := time.Now()
 	w, err := parseWhen(text, end)
 	if err != nil {
-		return 0, usageError{fmt.Errorf("%s: %w", flag, err)}
+		return 0, cli.Usagef("%s: %w", flag, err)
 	}
 	if w.duration == 0 && endMs != 0 {
 		end = time.UnixMilli(endMs)
@@ -174,7 +175,7 @@ func timeFlag(flag, text string, endMs int64) (int64, error) {
 }
 
 // stream exports CSV, NDJSON or PNG.
-func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource, config *archive.ExportConfig, settings *board.Settings) error {
+func (c *exportCommand) stream(ctx context.Context, s *cli.Streams, src exportSource, config *archive.ExportConfig, settings *board.Settings) error {
 	start := time.Now()
 	var report archive.ExportReport
 	var rows extentWriter
@@ -195,20 +196,20 @@ func (c *exportCommand) stream(ctx context.Context, s *streams, src exportSource
 	}
 	took := time.Since(start)
 	if config.Format == archive.FormatPNG {
-		_, err := fmt.Fprintf(s.out, "the board is in %s\n", c.Out)
+		_, err := fmt.Fprintf(s.Out, "the board is in %s\n", c.Out)
 		return err
 	}
-	fmt.Fprintf(s.out, "exported %d placements to %s in %v\n", report.Placements, c.Out, took.Round(100*time.Millisecond))
+	fmt.Fprintf(s.Out, "exported %d placements to %s in %v\n", report.Placements, c.Out, took.Round(100*time.Millisecond))
 	if report.Raised > 0 {
-		fmt.Fprintf(s.out, "%d timestamps were moved up to that of the tile's previous placement, so that sorting by time keeps each tile's order\n", report.Raised)
+		fmt.Fprintf(s.Out, "%d timestamps were moved up to that of the tile's previous placement, so that sorting by time keeps each tile's order\n", report.Raised)
 	}
 	return nil
 }
 
 // write calls fill with the writer of --out.
-func (c *exportCommand) write(s *streams, fill func(io.Writer) error) error {
+func (c *exportCommand) write(s *cli.Streams, fill func(io.Writer) error) error {
 	if c.Out == "-" {
-		return fill(s.data())
+		return fill(s.Data())
 	}
 	return writeFile(c.Out, fill)
 }
@@ -237,7 +238,7 @@ func writeFile(path string, fill func(io.Writer) error) (err error) {
 }
 
 // film writes a gif, or the pictures of a span as numbered files.
-func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
+func (c *exportCommand) film(ctx context.Context, s *cli.Streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
 	film := archive.Film{Rect: config.Span.Rect, FromMs: config.Span.FromMs, ToMs: config.Span.ToMs, StepMs: c.Films.Every.Milliseconds()}
 	if film.FromMs == 0 || film.ToMs == 0 {
 		firstMs, lastMs, err := src.times(ctx)
@@ -251,7 +252,7 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 		film.StepMs = max((film.ToMs-film.FromMs)/int64(c.Films.Frames-1), 1)
 	}
 	if err := film.Validate(); err != nil {
-		return usageError{err}
+		return cli.UsageError(err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop() // stops reading the remaining placements
@@ -259,7 +260,7 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 	if format == formatGIF {
 		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
 		if err == nil && c.Out != "-" {
-			fmt.Fprintf(s.out, "the film is in %s\n", c.Out)
+			fmt.Fprintf(s.Out, "the film is in %s\n", c.Out)
 		}
 		return err
 	}
@@ -272,7 +273,7 @@ func (c *exportCommand) film(ctx context.Context, s *streams, src exportSource, 
 		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
 	})
 	if err == nil {
-		fmt.Fprintf(s.out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
 	}
 	return err
 }
@@ -285,7 +286,7 @@ func filmCommand(folder string, count, fps int) string {
 	if !filepath.IsAbs(pictures) && strings.Contains(pictures, ":") {
 		pictures = "./" + pictures // else ffmpeg reads what is before the colon as a protocol
 	}
-	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, shellWord(pictures), count)
+	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, cli.ShellQuote(pictures), count)
 }
 
 func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry) error {
@@ -298,7 +299,7 @@ func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry)
 }
 
 // source opens the board to export: a running node or a data directory.
-func (c *exportCommand) source(s *streams) (exportSource, error) {
+func (c *exportCommand) source(s *cli.Streams) (exportSource, error) {
 	if c.Admin != "" {
 		admin, err := adminOf(c.Admin, c.DataDir, "", c.adminTrust)
 		if err != nil {

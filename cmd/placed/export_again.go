@@ -11,10 +11,10 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // A CSV history includes neither the board's size nor its palette.
@@ -64,7 +64,7 @@ func (e *extentWriter) row(row []byte) {
 
 // importHint prints the import command that recreates the exported board, unless no flags are needed. A board that has shrunk gets the size
 // that holds all its rows.
-func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *extentWriter) {
+func (c *exportCommand) importHint(s *cli.Streams, settings *board.Settings, rows *extentWriter) {
 	standard := archive.Shape2017.Layout()
 	width, height := max(settings.Width, rows.width), max(settings.Height, rows.height)
 	customPalette := !slices.Equal(settings.Palette, standard.Palette)
@@ -80,15 +80,15 @@ func (c *exportCommand) importHint(s *streams, settings *board.Settings, rows *e
 		if c.Out != "-" {
 			path := csvSuffix.ReplaceAllString(c.Out, "") + ".palette.json"
 			if err := writePalette(path, settings.Palette); err != nil {
-				fmt.Fprintf(s.err, "the board's %d colours are not written: %v\n", len(settings.Palette), err)
+				fmt.Fprintf(s.Err, "the board's %d colours are not written: %v\n", len(settings.Palette), err)
 			} else {
-				palette = " --palette " + shellWord(path)
+				palette = " --palette " + cli.ShellQuote(path)
 			}
 		}
 	}
-	fmt.Fprintf(s.err, "to recreate this board: placed import --width %d --height %d%s %s\n", width, height, palette, shellWord(file))
+	fmt.Fprintf(s.Err, "to recreate this board: placed import --width %d --height %d%s %s\n", width, height, palette, cli.ShellQuote(file))
 	if customPalette && c.Out == "-" {
-		fmt.Fprintf(s.err, "to get a PALETTE file with its %d colours, export to a file with -o\n", len(settings.Palette))
+		fmt.Fprintf(s.Err, "to get a PALETTE file with its %d colours, export to a file with -o\n", len(settings.Palette))
 	}
 }
 
@@ -114,12 +114,4 @@ func writePalette(path string, palette []board.PaletteEntry) error {
 		_, err := w.Write(text)
 		return err
 	})
-}
-
-// shellWord quotes a path for a shell, if necessary.
-func shellWord(path string) string {
-	if strings.Trim(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./+:@%,=") == "" {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
 }

@@ -292,14 +292,6 @@ func TestExtentWriter(t *testing.T) {
 	}
 }
 
-func TestShellWord(t *testing.T) {
-	for path, want := range map[string]string{"a/b-1.csv": "a/b-1.csv", "my file": "'my file'", "it's": `'it'\''s'`} {
-		if got := shellWord(path); got != want {
-			t.Errorf("%s: got %s, want %s", path, got, want)
-		}
-	}
-}
-
 // TestFilmCommand: the printed ffmpeg command makes a film of a board of odd size, whatever the folder's name.
 func TestFilmCommand(t *testing.T) {
 	work := t.TempDir()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/store/backup"
 )
 
@@ -46,10 +47,10 @@ type importCommand struct {
 const badRowsShown = 20
 
 // Run imports, or removes what an interrupted import has left.
-func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
+func (c *importCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
 	if c.Discard {
 		if len(c.Files) > 0 {
-			return usageError{errors.New("--discard imports nothing: name no files")}
+			return cli.Usagef("--discard imports nothing: name no files")
 		}
 		return c.discard(ctx, s)
 	}
@@ -57,9 +58,9 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	if err != nil {
 		return err
 	}
-	bar := &progressBar{out: s.err, quiet: c.Quiet}
+	bar := &progressBar{out: s.Err, quiet: c.Quiet}
 	config.Progress = bar.show
-	config.BadRow = badRows(bar, s.err, io.Discard)
+	config.BadRow = badRows(bar, s.Err, io.Discard)
 	if c.BadRowsFile != "" {
 		file, fileErr := os.Create(c.BadRowsFile)
 		if fileErr != nil {
@@ -71,7 +72,7 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 				err = errors.Join(err, fmt.Errorf("the file for bad rows is incomplete: %w", fileErr))
 			}
 		}()
-		config.BadRow = badRows(bar, s.err, list)
+		config.BadRow = badRows(bar, s.Err, list)
 	}
 	st, err := openEmbedded(c.DataDir, s)
 	if err != nil {
@@ -90,16 +91,16 @@ func (c *importCommand) Run(ctx context.Context, s *streams) (err error) {
 	return nil
 }
 
-func (c *importCommand) printReport(s *streams, report *archive.ImportReport, took time.Duration) {
+func (c *importCommand) printReport(s *cli.Streams, report *archive.ImportReport, took time.Duration) {
 	if report.Resumed {
-		fmt.Fprintln(s.out, "went on with an interrupted import of the same files")
+		fmt.Fprintln(s.Out, "went on with an interrupted import of the same files")
 	}
 	for _, duplicate := range report.Copies {
-		fmt.Fprintf(s.out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
+		fmt.Fprintf(s.Out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
 	}
-	fmt.Fprintf(s.out, "imported %d placements of %d users from %d rows, %s to %s, in %v (%.0f rows/s); %d rows left out\n", report.Placements, report.Users,
-		report.Rows, at(report.FirstMs), at(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(), report.BadRows)
-	fmt.Fprintf(s.out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, c.DataDir)
+	fmt.Fprintf(s.Out, "imported %d placements of %d users from %d rows, %s to %s, in %v (%.0f rows/s); %d rows left out\n", report.Placements, report.Users,
+		report.Rows, cli.FormatTime(report.FirstMs), cli.FormatTime(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(), report.BadRows)
+	fmt.Fprintf(s.Out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, c.DataDir)
 }
 
 // explain adds recovery advice to an error.
@@ -118,7 +119,7 @@ func (c *importCommand) explain(ctx context.Context, err error) error {
 }
 
 // config builds the import configuration from the flags. Invalid values are usage errors.
-func (c *importCommand) config(s *streams) (archive.ImportConfig, error) {
+func (c *importCommand) config(s *cli.Streams) (archive.ImportConfig, error) {
 	config := archive.ImportConfig{
 		NowMs: time.Now().UnixMilli(), TempDir: c.TempDir, BadRowsMax: c.BadRowsMax,
 		By: operator(c.By), Settings: board.DefaultSettings(),
@@ -128,14 +129,14 @@ func (c *importCommand) config(s *streams) (archive.ImportConfig, error) {
 		return config, err
 	}
 	config.Settings.RegionSize, config.Settings.Frozen = c.RegionSize, c.Frozen
-	if config.Paths, err = historyFiles(c.Files, s.err); err != nil {
+	if config.Paths, err = historyFiles(c.Files, s.Err); err != nil {
 		return config, err
 	}
 	if err := c.layout(&config); err != nil {
 		return config, err
 	}
 	if err := config.Validate(); err != nil {
-		return config, usageError{err}
+		return config, cli.UsageError(err)
 	}
 	return config, nil
 }
@@ -160,7 +161,7 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 		layout.Origin.Y, errY = strconv.Atoi(strings.TrimSpace(y))
 		distance := max(layout.Origin.X, layout.Origin.Y, -layout.Origin.X, -layout.Origin.Y)
 		if !ok || errX != nil || errY != nil || distance > 10*board.SideMax {
-			return usageError{fmt.Errorf("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)}
+			return cli.Usagef("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)
 		}
 	}
 	layout.Width = cmp.Or(c.Width, layout.Width)
@@ -173,7 +174,7 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 	s := config.Settings
 	s.Width, s.Height, s.Palette = layout.Width, layout.Height, layout.Palette
 	if err := s.Validate(); err != nil {
-		return usageError{fmt.Errorf("impossible board: %w", err)}
+		return cli.Usagef("impossible board: %w", err)
 	}
 	config.Layout = &layout
 	return nil
@@ -185,7 +186,7 @@ var historyName = regexp.MustCompile(`(?i)\.(csv|tsv)(\.(gz|gzip|zst|bz2|zip))?$
 // historyFiles expands each folder in names to its history files, sorted by name. It reports skipped files to out.
 func historyFiles(names []string, out io.Writer) ([]string, error) {
 	if len(names) == 0 {
-		return nil, usageError{errors.New("which files? Write: placed import FILE")}
+		return nil, cli.Usagef("which files? Write: placed import FILE")
 	}
 	var paths []string
 	for _, name := range names {
@@ -206,10 +207,10 @@ func historyFiles(names []string, out io.Writer) ([]string, error) {
 			}
 		}
 		if len(paths) == before {
-			return nil, usageError{fmt.Errorf("no *.csv, *.csv.gz, *.csv.zst, *.csv.bz2 or *.csv.zip in %s: it has %s", name, cmp.Or(fewOf(others), "no files"))}
+			return nil, cli.Usagef("no *.csv, *.csv.gz, *.csv.zst, *.csv.bz2 or *.csv.zip in %s: it has %s", name, cmp.Or(cli.FormatList(others), "no files"))
 		}
 		if len(others) > 0 {
-			fmt.Fprintf(out, "not imported from %s: %s. Histories end in .csv, or in .csv.gz, .csv.zst, .csv.bz2 or .csv.zip\n", name, fewOf(others))
+			fmt.Fprintf(out, "not imported from %s: %s. Histories end in .csv, or in .csv.gz, .csv.zst, .csv.bz2 or .csv.zip\n", name, cli.FormatList(others))
 		}
 	}
 	return paths, nil
@@ -233,12 +234,12 @@ func badRows(bar *progressBar, out, file io.Writer) func(*archive.RowError) {
 }
 
 // openEmbedded opens the store of a data directory that no other process uses.
-func openEmbedded(dataDir string, s *streams) (*replaceableStore, error) {
-	return openHome(dataDir, slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: slog.LevelWarn})))
+func openEmbedded(dataDir string, s *cli.Streams) (*replaceableStore, error) {
+	return openHome(dataDir, slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelWarn})))
 }
 
 // discard removes the store of an unfinished import.
-func (c *importCommand) discard(ctx context.Context, s *streams) error {
+func (c *importCommand) discard(ctx context.Context, s *cli.Streams) error {
 	dir := backup.DataDir{Dir: c.DataDir}.Board()
 	if _, err := os.Stat(dir); err != nil {
 		return fmt.Errorf("nothing to discard: %w", err)
@@ -257,6 +258,6 @@ func (c *importCommand) discard(ctx context.Context, s *streams) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("remove the unfinished board: %w", err)
 	}
-	fmt.Fprintf(s.out, "removed the unfinished board in %s\n", dir)
+	fmt.Fprintf(s.Out, "removed the unfinished board in %s\n", dir)
 	return nil
 }

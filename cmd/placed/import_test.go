@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/store"
 )
 
@@ -70,7 +71,7 @@ func TestInterruptedImportIsNotServed(t *testing.T) {
 // interruptImport creates the state of an import that was interrupted after its first commit.
 func interruptImport(t *testing.T, dir string) {
 	t.Helper()
-	st, err := openEmbedded(dir, &streams{os.Stdout, os.Stderr})
+	st, err := openEmbedded(dir, cli.NewStreams(os.Stdout, os.Stderr))
 	if err != nil {
 		t.Fatal(err)
 	}

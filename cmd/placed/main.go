@@ -14,7 +14,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -24,6 +23,8 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 type commands struct {
@@ -38,17 +39,6 @@ type commands struct {
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
 
-// usageError marks a mistake in the command line, which exits with code 2.
-type usageError struct{ error }
-
-// isUsageError reports whether err is or wraps a usage error.
-func isUsageError(err error) bool {
-	_, ok := errors.AsType[usageError](err)
-	return ok
-}
-
-func (e usageError) Unwrap() error { return e.error }
-
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -57,32 +47,32 @@ func main() {
 
 // run parses and runs one command line, and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	stdout, stderr = printable{stdout}, printable{stderr}
-	parser, err := newParser(ctx, stdout, stderr)
+	s := cli.NewStreams(stdout, stderr)
+	parser, err := newParser(ctx, s)
 	if err != nil {
-		fmt.Fprintln(stderr, "placed:", err)
+		fmt.Fprintln(s.Err, "placed:", err)
 		return 1
 	}
 	unknown, err := tidyEnvironment(parser.Model)
 	if err != nil {
-		fmt.Fprintln(stderr, "placed:", err)
+		fmt.Fprintln(s.Err, "placed:", err)
 		return 1
 	}
-	return parseAndRun(parser, args, unknown, stderr)
+	return parseAndRun(parser, args, unknown, s.Err)
 }
 
 // newParser returns the parser of the command line, which also runs the command.
-func newParser(ctx context.Context, stdout, stderr io.Writer) (*kong.Kong, error) {
+func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
 	var c commands
 	parser, err := kong.New(&c,
 		kong.Name("placed"),
 		kong.Description("A collaborative pixel board."),
 		kong.DefaultEnvars("PLACED"),
 		kong.Vars{"version": "placed " + version()},
-		kong.Writers(stdout, stderr),
+		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(readDuration)),
 		kong.BindTo(ctx, (*context.Context)(nil)),
-		kong.Bind(&streams{stdout, stderr}, &c),
+		kong.Bind(s, &c),
 		kong.Exit(func(code int) { panic(exitCode(code)) }),
 	)
 	if err != nil {
@@ -112,8 +102,8 @@ func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (c
 	}
 	warnOfVariables(stderr, command.Selected(), unknown)
 	if err := command.Run(); err != nil {
-		fmt.Fprintf(stderr, "placed: %s\n", plainText(err))
-		if isUsageError(err) {
+		fmt.Fprintf(stderr, "placed: %s\n", cli.ErrorText(err))
+		if cli.IsUsageError(err) {
 			return 2
 		}
 		return 1
@@ -121,13 +111,10 @@ func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (c
 	return 0
 }
 
-// streams are a command's outputs, which escape control characters. For exact bytes, use the data method.
-type streams struct{ out, err io.Writer }
-
 type versionCommand struct{}
 
 // Run prints the version.
-func (versionCommand) Run(s *streams) error {
-	_, err := fmt.Fprintln(s.out, "placed", version())
+func (versionCommand) Run(s *cli.Streams) error {
+	_, err := fmt.Fprintln(s.Out, "placed", version())
 	return err
 }

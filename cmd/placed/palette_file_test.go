@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // TestPaletteFiles reads colours in the forms in which people have them.
 func TestPaletteFiles(t *testing.T) {
 	named := []board.PaletteEntry{{Name: "white", RGB: 0xffffff}, {Name: "blue", RGB: 0x0a0b0c, Closed: true}}
-	bare := []board.PaletteEntry{{Name: "#FFFFFF", RGB: 0xffffff}, {Name: "#0A0B0C", RGB: 0x0a0b0c}}
+	unnamed := []board.PaletteEntry{{Name: "#FFFFFF", RGB: 0xffffff}, {Name: "#0A0B0C", RGB: 0x0a0b0c}}
 	plain, err := json.MarshalIndent(named, "", "\t")
 	if err != nil {
 		t.Fatal(err)
@@ -29,9 +30,9 @@ func TestPaletteFiles(t *testing.T) {
 		"colour and color":      {`[{"name":"white","colour":"#FFF"},{"name":"blue","Color":658188.0,"closed":true}]`, named},
 		"rgb as text":           {`[{"name":"white","rgb":"0xFFFFFF"},{"name":"blue","rgb":"#0a0b0c","closed":true}]`, named},
 		"from a palette editor": {`[{"name":"white","hex":"ffffff","rgb":[255,255,255],"cmyk":[0,0,0,0]},{"name":"blue","hex":"0a0b0c","rgb":[10,11,12],"closed":true}]`, named},
-		"colours alone":         {`["#FFFFFF","0a0b0c"]`, bare},
+		"colours alone":         {`["#FFFFFF","0a0b0c"]`, unnamed},
 		"from a spreadsheet":    {"#fff\twhite\n", named[:1]},
-		"one per line":          {"ffffff\n0a0b0c\n", bare},
+		"one per line":          {"ffffff\n0a0b0c\n", unnamed},
 		"with names":            {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {
 		path := tempFile(t, "palette", c.text)
@@ -66,7 +67,7 @@ func TestInvalidPalettes(t *testing.T) {
 	} {
 		path := tempFile(t, "palette", text)
 		got, err := readPalette(path)
-		if err == nil || !isUsageError(err) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
+		if err == nil || !cli.IsUsageError(err) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %+v, %v; want %q", text, got, err, want)
 		}
 	}

@@ -23,7 +23,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	other := filepath.Join(t.TempDir(), "data")
 	text := tempFile(t, "text", "hello")
 	ctl := []string{"ctl", "--admin", s.admin, "--data-dir", s.dir}
-	at := func(admin string) []string { return []string{"ctl", "--admin", admin, "--data-dir", s.dir, "status"} }
+	statusAt := func(admin string) []string { return []string{"ctl", "--admin", admin, "--data-dir", s.dir, "status"} }
 	start := []string{"serve", "--data-dir", other, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 	for _, c := range []struct {
 		args []string
@@ -43,11 +43,11 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		{append(ctl, "clear", "5000,5000,5,5"), "does not lie on the board"},
 		{append(ctl, "rollback", "--undo", "17", "--yes"), `there is no job "17"`},
 		{append(ctl, "--timeout", "1us", "ban", "list"), "--timeout"},
-		{at(s.board), "is not for operators"},
-		{at("http://127.0.0.1:1"), "Is placed running?"},
-		{at(strings.Replace(s.admin, "http:", "https:", 1)), "write http://"},
-		{at("http://no.such.host.invalid"), `no host called "no.such.host.invalid"`},
-		{at("localhost:8081"), "http://localhost:8081"},
+		{statusAt(s.board), "is not for operators"},
+		{statusAt("http://127.0.0.1:1"), "Is placed running?"},
+		{statusAt(strings.Replace(s.admin, "http:", "https:", 1)), "write http://"},
+		{statusAt("http://no.such.host.invalid"), `no host called "no.such.host.invalid"`},
+		{statusAt("localhost:8081"), "http://localhost:8081"},
 		{[]string{"ctl", "--admin", s.admin, "--data-dir", other, "status"}, "--data-dir"},
 		{[]string{"export", "--data-dir", s.dir}, "--admin http://"},
 		{[]string{"export", "--data-dir", s.dir, "--admin", s.admin, "-o", filepath.Join(other, "x.csv")}, "the folder " + other},

@@ -3,11 +3,11 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // How often progress is printed on a terminal and in a log, and the bar's width in characters.
@@ -39,7 +39,7 @@ func (b *progressBar) show(p archive.Progress) {
 		return
 	}
 	every := lineEvery
-	if terminal(b.out) {
+	if cli.IsTerminal(b.out) {
 		every = barEvery
 	}
 	if now.Sub(b.last) < every {
@@ -54,29 +54,19 @@ func (b *progressBar) show(p archive.Progress) {
 	if fraction > 0.01 {
 		left = ", " + time.Duration(float64(now.Sub(b.start))*(1-fraction)/fraction).Round(time.Second).String() + " left"
 	}
-	if !terminal(b.out) {
+	if !cli.IsTerminal(b.out) {
 		fmt.Fprintf(b.out, "%s: %3.0f%%%s\n", p.Phase, fraction*100, left)
 		return
 	}
 	full := int(fraction * barWidth)
-	fmt.Fprintf(bare(b.out), "\r%-8s [%s%s] %3.0f%%%-12s", p.Phase, strings.Repeat("#", full), strings.Repeat(".", barWidth-full), fraction*100, left)
+	fmt.Fprintf(cli.Raw(b.out), "\r%-8s [%s%s] %3.0f%%%-12s", p.Phase, strings.Repeat("#", full), strings.Repeat(".", barWidth-full), fraction*100, left)
 	b.drawn = true
 }
 
 // clear empties the line for other output.
 func (b *progressBar) clear() {
 	if b.drawn {
-		fmt.Fprintf(bare(b.out), "\r%*s\r", barWidth+40, "")
+		fmt.Fprintf(cli.Raw(b.out), "\r%*s\r", barWidth+40, "")
 		b.drawn = false
 	}
-}
-
-// terminal reports whether w is a terminal.
-func terminal(w io.Writer) bool {
-	file, ok := bare(w).(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := file.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"math/rand/v2"
-	"net"
 	"net/netip"
 	"os"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/collect"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -70,7 +70,7 @@ type serveCommand struct {
 }
 
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
-func (c *serveCommand) Run(ctx context.Context, s *streams) error {
+func (c *serveCommand) Run(ctx context.Context, s *cli.Streams) error {
 	go collect.Pace(ctx, collect.DefaultConfig())
 	for {
 		restart, err := c.runOnce(ctx, s)
@@ -85,7 +85,7 @@ func (c *serveCommand) Run(ctx context.Context, s *streams) error {
 
 // runOnce opens the store, serves until shutdown, and closes the store. restart reports whether the node must start again, because the board
 // was reset or the sign-in mode changed.
-func (c *serveCommand) runOnce(ctx context.Context, s *streams) (restart bool, err error) {
+func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart bool, err error) {
 	log := c.logger(s)
 	initial, err := c.initialSettings()
 	if err != nil {
@@ -166,14 +166,6 @@ func (c *serveCommand) actorsConfig(st store.Store, initial board.Settings, log 
 	return config
 }
 
-// keepPorts keeps the ports that the kernel has chosen, for a restart.
-func (c *serveCommand) keepPorts(server *transport.Server) {
-	c.Listen = server.Addr().String()
-	if a := server.AdminAddr(); a != nil {
-		c.AdminListen = a.String()
-	}
-}
-
 // serve runs until ctx ends or a restart is requested. Then it drains the node, stops the actors and closes the store.
 func (c *serveCommand) serve(ctx context.Context, server *transport.Server, m *maintenance) (err error) {
 	failed := make(chan error, 1)
@@ -213,18 +205,6 @@ func (c *serveCommand) drain(server *transport.Server, system *actors.System, lo
 	return ctx.Err() != nil
 }
 
-// listen opens both listeners. An error names the flag to change.
-func (c *serveCommand) listen(server *transport.Server) error {
-	err := server.Listen()
-	switch {
-	case errors.Is(err, transport.ErrAdminListen):
-		return listenError("--admin-listen", c.AdminListen, err)
-	case err != nil:
-		return listenError("--listen", c.Listen, err)
-	}
-	return nil
-}
-
 // ipPrefix is an IP prefix. A bare address matches only itself.
 type ipPrefix struct{ netip.Prefix }
 
@@ -249,32 +229,12 @@ func prefixes(list []ipPrefix) []netip.Prefix {
 	return out
 }
 
-// checkAddresses validates the listen addresses.
-func (c *serveCommand) checkAddresses() error {
-	for _, a := range []struct{ flag, address string }{{"--listen", c.Listen}, {"--admin-listen", c.AdminListen}} {
-		if a.flag == "--admin-listen" && a.address == "" {
-			continue
-		}
-		_, port, err := net.SplitHostPort(a.address)
-		if err == nil {
-			_, err = net.LookupPort("tcp", port)
-		}
-		if err != nil {
-			return usageError{fmt.Errorf("%s %s has no valid port: write it like localhost:8080, or :8080 for all addresses of this machine", a.flag, a.address)}
-		}
-	}
-	if _, port, _ := net.SplitHostPort(c.Listen); c.Listen == c.AdminListen && port != "0" {
-		return usageError{fmt.Errorf("--listen and --admin-listen are both %s: give each a port of its own", c.Listen)}
-	}
-	return nil
-}
-
-func (c *serveCommand) logger(s *streams) *slog.Logger {
+func (c *serveCommand) logger(s *cli.Streams) *slog.Logger {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(c.LogLevel)); err != nil {
 		level = slog.LevelInfo // the parser lets only the names of levels through
 	}
-	return slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: level}))
+	return slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: level}))
 }
 
 // initialSettings returns the initial settings for a new board.
@@ -288,7 +248,7 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 		return b, err
 	}
 	if err := b.Validate(); err != nil {
-		return b, usageError{err}
+		return b, cli.UsageError(err)
 	}
 	return b, nil
 }
@@ -296,7 +256,7 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 // wholeMs returns a duration in milliseconds. A fraction of a millisecond is a usage error.
 func wholeMs(name string, d time.Duration) (int64, error) {
 	if d%time.Millisecond != 0 {
-		return 0, usageError{fmt.Errorf("%s %v is not a whole number of milliseconds", name, d)}
+		return 0, cli.Usagef("%s %v is not a whole number of milliseconds", name, d)
 	}
 	return d.Milliseconds(), nil
 }
@@ -358,7 +318,7 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 	// Placeholders let Validate check the flags before the real secrets are created.
 	config.AdminToken, config.SessionKey = strings.Repeat("0", transport.AdminTokenBytesMin), make([]byte, transport.SessionKeyBytes)
 	if err := config.Validate(); err != nil {
-		return config, usageError{err}
+		return config, cli.UsageError(err)
 	}
 	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
 		return config, fmt.Errorf("data directory: %w", err)

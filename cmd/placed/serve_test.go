@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // TestDrainNotice: a stopping node accepts connections while it reports not ready. The drain timeout starts afterwards.
@@ -142,7 +143,7 @@ func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
 		{serveCommand{Width: 500, Height: 400, Cooldown: time.Second, RegionSize: 200}, "--width, --height, --cooldown, --region-size changed nothing"},
 	} {
 		var out strings.Builder
-		c.command.warnIgnoredFlags(&streams{err: &out}, current)
+		c.command.warnIgnoredFlags(&cli.Streams{Err: &out}, current)
 		if got := out.String(); c.want == "" && got != "" || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want %q", c.command, got, c.want)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/internal/textfile"
@@ -72,7 +73,7 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 	}
 	if config.Auth != auth.JWT {
 		if f.JWTAlg+f.JWTKeyFile+f.JWKSFile+f.JWTIssuer+f.JWTAudience+f.JWTCookie != "" {
-			return usageError{fmt.Errorf("the flags --jwt-... are for --auth=jwt, and this is --auth=%s", mode)}
+			return cli.Usagef("the flags --jwt-... are for --auth=jwt, and this is --auth=%s", mode)
 		}
 		return nil
 	}
@@ -88,7 +89,7 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 		}
 	}
 	if len(missing) > 0 {
-		return usageError{fmt.Errorf("--auth=jwt also needs %s", strings.Join(missing, ", "))}
+		return cli.Usagef("--auth=jwt also needs %s", strings.Join(missing, ", "))
 	}
 	config.JWT = identity.DefaultConfig()
 	config.JWT.Algorithm, config.JWT.KeyFile, config.JWT.JWKSFile = f.JWTAlg, f.JWTKeyFile, f.JWKSFile
@@ -98,7 +99,7 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 	}
 	config.JWT.Secret = []byte(os.Getenv("PLACED_JWT_SECRET"))
 	if err := config.JWT.Validate(); err != nil {
-		return usageError{fmt.Errorf("--auth=jwt: %w", err)}
+		return cli.Usagef("--auth=jwt: %w", err)
 	}
 	if _, err := identity.NewJWT(config.JWT, nil); err != nil {
 		return fmt.Errorf("--auth=jwt: %w", err)
@@ -110,13 +111,13 @@ func (f *publicFlags) applyAuth(config *transport.Config, mode string) error {
 func (f *publicFlags) applyAccounts(config *transport.Config) error {
 	if config.Auth != auth.Accounts {
 		if f.AccountsFile != "" {
-			return usageError{fmt.Errorf("--accounts-file is for --auth=accounts, and this is --auth=%s", config.Auth)}
+			return cli.Usagef("--accounts-file is for --auth=accounts, and this is --auth=%s", config.Auth)
 		}
 		return nil
 	}
 	config.Accounts = accounts.Source{File: f.AccountsFile, Text: os.Getenv("PLACED_ACCOUNTS")}
 	if _, err := config.Accounts.Load(); err != nil {
-		return usageError{fmt.Errorf("%s: %w", cmp.Or(f.AccountsFile, "--auth=accounts"), err)}
+		return cli.Usagef("%s: %w", cmp.Or(f.AccountsFile, "--auth=accounts"), err)
 	}
 	return nil
 }
@@ -160,7 +161,7 @@ func (f *publicFlags) resolveAuth(ctx context.Context, m *maintenance, config *t
 		if mode == "" {
 			mode = stored
 			if err := errors.Join(f.applyAuth(config, mode), config.Validate()); err != nil {
-				return usageError{fmt.Errorf("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)}
+				return cli.Usagef("this board was last served with --auth=%s: %w; or choose another way to sign in with --auth", mode, err)
 			}
 		}
 		if mode == stored {

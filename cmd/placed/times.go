@@ -13,12 +13,11 @@ import (
 	_ "time/tzdata" // TZ works in containers too, which rarely have time zones
 
 	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 // This file parses times and durations as people type them. Times without a zone are local.
-
-// at formats Unix milliseconds as local time with its offset.
-func at(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02T15:04:05-07:00") }
 
 // units are the units of durations, by each of their names.
 var units = func() map[string]time.Duration {
@@ -270,7 +269,7 @@ func (w *when) ms(start time.Time) int64 { return w.after(start).UnixMilli() }
 func (w *when) Validate() error {
 	now := time.Now()
 	if t := w.after(now); w.set() && !t.After(now) {
-		return fmt.Errorf("%s is in the past", at(t.UnixMilli()))
+		return fmt.Errorf("%s is in the past", cli.FormatTime(t.UnixMilli()))
 	}
 	return nil
 }
@@ -286,7 +285,7 @@ func sinceTime(text string, now time.Time) (time.Time, error) {
 	}
 	t := w.before(now)
 	if !t.Before(now) {
-		return now, fmt.Errorf("--since: %s is not in the past", at(t.UnixMilli()))
+		return now, fmt.Errorf("--since: %s is not in the past", cli.FormatTime(t.UnixMilli()))
 	}
 	return t, nil
 }

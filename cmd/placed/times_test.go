@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
 func TestDurations(t *testing.T) {
@@ -72,7 +74,7 @@ func TestTimes(t *testing.T) {
 			t.Errorf("%q: %v", text, err)
 			continue
 		}
-		if next, last := at(w.after(now).UnixMilli()), at(w.before(now).UnixMilli()); next != want.next || last != want.last {
+		if next, last := cli.FormatTime(w.after(now).UnixMilli()), cli.FormatTime(w.before(now).UnixMilli()); next != want.next || last != want.last {
 			t.Errorf("%q is %s for a plan and %s for --since; want %s and %s", text, next, last, want.next, want.last)
 		}
 	}
@@ -98,8 +100,8 @@ func TestTimeOfDayPairedWithDate(t *testing.T) {
 		a, errA := parseWhen(c[0], now)
 		b, errB := parseWhen(c[1], now)
 		a, b = sameDay(a, b)
-		if errA != nil || errB != nil || at(a.ms(now)) != c[2] || at(b.ms(now)) != c[3] {
-			t.Errorf("%s and %s are %s and %s, want %s and %s", c[0], c[1], at(a.ms(now)), at(b.ms(now)), c[2], c[3])
+		if errA != nil || errB != nil || cli.FormatTime(a.ms(now)) != c[2] || cli.FormatTime(b.ms(now)) != c[3] {
+			t.Errorf("%s and %s are %s and %s, want %s and %s", c[0], c[1], cli.FormatTime(a.ms(now)), cli.FormatTime(b.ms(now)), c[2], c[3])
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/internal/spelling"
 )
 
@@ -29,9 +30,9 @@ var (
 func explainUsage(err error) string {
 	parse, ok := errors.AsType[*kong.ParseError](err)
 	if !ok || parse.Context == nil {
-		return plainText(err)
+		return cli.ErrorText(err)
 	}
-	text := plainText(err)
+	text := cli.ErrorText(err)
 	command, typed := commandOf(parse.Context)
 	help := " (see " + command.line() + " --help)"
 	if match := unknownFlag.FindStringSubmatch(text); match != nil {

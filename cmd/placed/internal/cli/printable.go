@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"fmt"
@@ -40,20 +40,4 @@ func (p printable) Write(text []byte) (int, error) {
 		return 0, err
 	}
 	return len(text), nil
-}
-
-// data returns the writer for exact bytes, such as an archive. On a terminal, it still escapes them.
-func (s *streams) data() io.Writer {
-	if terminal(s.out) {
-		return s.out
-	}
-	return bare(s.out)
-}
-
-// bare unwraps a printable writer.
-func bare(w io.Writer) io.Writer {
-	if p, ok := w.(printable); ok {
-		return p.w
-	}
-	return w
 }

@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"bufio"
@@ -8,9 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"runtime"
+
+	"github.com/placed-board/placed/internal/qr"
 )
 
-// Files of invite links: whoever reads a link can play as that guest.
+// This file writes invite links. They must stay private: whoever reads a link can play as that guest.
 
 // openLinks opens a file, or creates it, and makes it private. wasShared reports whether other users could read it before.
 func openLinks(path string) (f *os.File, wasShared bool, err error) {
@@ -40,9 +42,9 @@ func makePrivate(f *os.File) (wasShared bool, err error) {
 	return true, nil
 }
 
-// prepareLinks checks that path is writable and makes it private, before any invite is created.
+// PrepareLinkFile checks that path is writable and makes it private, before any invite is created.
 // If the check creates the file, it removes it again.
-func prepareLinks(path string, s *streams) error {
+func PrepareLinkFile(path string, s *Streams) error {
 	_, statErr := os.Stat(path)
 	f, wasShared, err := openLinks(path)
 	if err != nil {
@@ -56,9 +58,9 @@ func prepareLinks(path string, s *streams) error {
 	return err
 }
 
-// prepareOutput makes standard output private, if a shell has redirected it to a file.
-func prepareOutput(s *streams) error {
-	f, ok := bare(s.out).(*os.File)
+// PrepareLinkOutput makes standard output private, if a shell has redirected it to a file.
+func PrepareLinkOutput(s *Streams) error {
+	f, ok := Raw(s.Out).(*os.File)
 	if !ok {
 		return nil
 	}
@@ -67,14 +69,14 @@ func prepareOutput(s *streams) error {
 	return err
 }
 
-func warnIfShared(s *streams, file string, wasShared bool) {
+func warnIfShared(s *Streams, file string, wasShared bool) {
 	if wasShared {
-		fmt.Fprintf(s.err, "Links are secret, and other users could read %s: from now on only you can.\n", file)
+		fmt.Fprintf(s.Err, "Links are secret, and other users could read %s: from now on only you can.\n", file)
 	}
 }
 
-// writeLinks replaces the content of a file of links.
-func writeLinks(path string, write func(io.Writer) error) error {
+// WriteLinkFile replaces the content of a file of links.
+func WriteLinkFile(path string, write func(io.Writer) error) error {
 	f, _, err := openLinks(path)
 	if err != nil {
 		return err
@@ -86,4 +88,11 @@ func writeLinks(path string, write func(io.Writer) error) error {
 	}
 	b := bufio.NewWriter(f)
 	return errors.Join(write(b), b.Flush(), f.Close())
+}
+
+// PrintQR draws a link as a QR code, if the output is a terminal.
+func PrintQR(s *Streams, link string) {
+	if code, err := qr.New(link); err == nil && IsTerminal(s.Out) {
+		io.WriteString(Raw(s.Out), code.Terminal())
+	}
 }

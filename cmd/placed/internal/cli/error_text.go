@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"context"
@@ -28,8 +28,8 @@ var (
 	requestPrefix     = regexp.MustCompile(`client: [A-Z]+ /\S*: `)
 )
 
-// plainText returns an error in one line for people: what happened, then what to do.
-func plainText(err error) string {
+// ErrorText returns an error in one line for people: what happened, then what to do.
+func ErrorText(err error) string {
 	text := err.Error()
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		if problem.Newest != nil {
@@ -109,17 +109,4 @@ func fileText(e *fs.PathError) string {
 		return "no permission for " + e.Path
 	}
 	return fmt.Sprintf("%s: %v", e.Path, e.Err)
-}
-
-// listenError explains why listening on an address failed, and which flag to change.
-func listenError(flag, address string, err error) error {
-	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
-		return fmt.Errorf("%s is in use. Is another placed running? Choose another address with %s", address, flag)
-	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fmt.Errorf("this machine does not have the address %s. Choose another one with %s; :8080 stands for all of them", address, flag)
-	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the port of %s needs administrator rights. Choose one above 1023 with %s", address, flag)
-	}
-	return fmt.Errorf("%w. Choose another address with %s", err, flag)
 }

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"syscall"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/transport"
+)
+
+// listenError explains why listening on an address failed, and which flag to change.
+func listenError(flag, address string, err error) error {
+	switch {
+	case errors.Is(err, syscall.EADDRINUSE):
+		return fmt.Errorf("%s is in use. Is another placed running? Choose another address with %s", address, flag)
+	case errors.Is(err, syscall.EADDRNOTAVAIL):
+		return fmt.Errorf("this machine does not have the address %s. Choose another one with %s; :8080 stands for all of them", address, flag)
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Errorf("the port of %s needs administrator rights. Choose one above 1023 with %s", address, flag)
+	}
+	return fmt.Errorf("%w. Choose another address with %s", err, flag)
+}
+
+// listen opens both listeners. An error names the flag to change.
+func (c *serveCommand) listen(server *transport.Server) error {
+	err := server.Listen()
+	switch {
+	case errors.Is(err, transport.ErrAdminListen):
+		return listenError("--admin-listen", c.AdminListen, err)
+	case err != nil:
+		return listenError("--listen", c.Listen, err)
+	}
+	return nil
+}
+
+// keepPorts keeps the ports that the kernel has chosen, for a restart.
+func (c *serveCommand) keepPorts(server *transport.Server) {
+	c.Listen = server.Addr().String()
+	if a := server.AdminAddr(); a != nil {
+		c.AdminListen = a.String()
+	}
+}
+
+// checkAddresses validates the listen addresses.
+func (c *serveCommand) checkAddresses() error {
+	for _, a := range []struct{ flag, address string }{{"--listen", c.Listen}, {"--admin-listen", c.AdminListen}} {
+		if a.flag == "--admin-listen" && a.address == "" {
+			continue
+		}
+		_, port, err := net.SplitHostPort(a.address)
+		if err == nil {
+			_, err = net.LookupPort("tcp", port)
+		}
+		if err != nil {
+			return cli.Usagef("%s %s has no valid port: write it like localhost:8080, or :8080 for all addresses of this machine", a.flag, a.address)
+		}
+	}
+	if _, port, _ := net.SplitHostPort(c.Listen); c.Listen == c.AdminListen && port != "0" {
+		return cli.Usagef("--listen and --admin-listen are both %s: give each a port of its own", c.Listen)
+	}
+	return nil
+}
