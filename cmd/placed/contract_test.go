@@ -92,12 +92,10 @@ func flagLines(command string, flag *kong.Flag) []string {
 // secretVariables finds the variables that have no flag by scanning the product's source files.
 func secretVariables(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	files, _ := filepath.Glob("*.go") // Glob fails only for a malformed pattern
+	internal, _ := filepath.Glob("internal/*/*.go")
 	var names []string
-	for _, file := range files {
+	for _, file := range append(files, internal...) {
 		text := readText(t, file)
 		if strings.HasSuffix(file, "_test.go") || strings.Contains(text, "//go:build ") {
 			continue

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 )
 
 type clearCommand struct {
@@ -23,7 +24,7 @@ type clearCommand struct {
 
 // Run starts a clear, and with --wait waits for its end. At a terminal it asks first.
 func (c *clearCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
-	rect, err := parseRect(c.Rect)
+	rect, err := parse.Rect(c.Rect)
 	if err != nil {
 		return cli.UsageError(err)
 	}

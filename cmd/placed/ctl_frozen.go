@@ -14,7 +14,7 @@ import (
 // schedulesPause reports whether the flags schedule a pause: the board closes in the future and reopens later.
 // Otherwise --frozen-until closes the board now.
 func (c *settingsSet) schedulesPause(now time.Time) bool {
-	return c.FrozenFrom.set() && c.FrozenUntil.set() && c.FrozenFrom.ms(now) < c.FrozenUntil.ms(now)
+	return c.FrozenFrom.IsSet() && c.FrozenUntil.IsSet() && c.FrozenFrom.AfterMs(now) < c.FrozenUntil.AfterMs(now)
 }
 
 // replacedPlanIDs returns the IDs of the planned openings and closings that the flags replace. plan is sorted by time.
@@ -29,7 +29,7 @@ func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time)
 			continue
 		}
 		if *p.Patch.Frozen {
-			if closings++; closings == 1 && c.FrozenFrom.set() {
+			if closings++; closings == 1 && c.FrozenFrom.IsSet() {
 				ids = append(ids, p.ID)
 			}
 		} else if c.replacesOpening(p.AtMs, closings, now) {
@@ -42,12 +42,12 @@ func (c *settingsSet) replacedPlanIDs(plan []board.PlannedChange, now time.Time)
 // replacesOpening reports whether --frozen-until replaces the opening at atMs. closings is the number of planned closings before it.
 // Openings before the start of a pause stay in the plan.
 func (c *settingsSet) replacesOpening(atMs int64, closings int, now time.Time) bool {
-	if !c.FrozenUntil.set() {
+	if !c.FrozenUntil.IsSet() {
 		return false
 	}
-	before := atMs < c.FrozenUntil.ms(now)
+	before := atMs < c.FrozenUntil.AfterMs(now)
 	if c.schedulesPause(now) {
-		return closings == 1 || before && atMs > c.FrozenFrom.ms(now)
+		return closings == 1 || before && atMs > c.FrozenFrom.AfterMs(now)
 	}
 	return closings == 0 || before
 }
@@ -72,12 +72,12 @@ func cancelOpening(s *board.Settings, change *client.SettingsChange) {
 
 // printOpening prints when the frozen board will reopen, and how to prevent that.
 func (c *settingsSet) printOpening(w *tabwriter.Writer, root *commands, r *board.SettingsRecord, now time.Time) {
-	freezing := c.Frozen || c.Paused || c.FrozenUntil.set() || c.CancelOpening
+	freezing := c.Frozen || c.Paused || c.FrozenUntil.IsSet() || c.CancelOpening
 	if !r.Frozen || !freezing {
 		return
 	}
 	next, ok := r.NextTurn()
-	if c.FrozenUntil.set() && next.AtMs >= c.FrozenUntil.ms(now) {
+	if c.FrozenUntil.IsSet() && next.AtMs >= c.FrozenUntil.AfterMs(now) {
 		return // the operator has just asked for this opening
 	}
 	if !ok {

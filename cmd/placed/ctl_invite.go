@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/invites"
@@ -49,7 +50,7 @@ func (c *inviteCreate) Run(ctx context.Context, root *commands, s *cli.Streams) 
 	if c.NamesFrom != "" && c.Count != 0 {
 		return cli.Usagef("give a number or --names-from, not both")
 	}
-	guests, encoding, err := readNames(c.NamesFrom)
+	guests, encoding, err := parse.NamesFile(c.NamesFrom)
 	if err != nil {
 		return cli.UsageError(err)
 	}
@@ -203,7 +204,7 @@ func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
 	c := csv.NewWriter(w)
 	rows := [][]string{{"id", "name", "state", "expires", "link"}}
 	for _, i := range invites {
-		rows = append(rows, []string{i.ID, safeCell(string(i.Name)), i.State, optionalTime(i.ExpiresMs), i.Link})
+		rows = append(rows, []string{i.ID, parse.EscapeCell(string(i.Name)), i.State, optionalTime(i.ExpiresMs), i.Link})
 	}
 	return c.WriteAll(rows)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 )
 
 type paintersCommand struct {
@@ -18,10 +19,10 @@ type paintersCommand struct {
 
 // Run lists who has painted in a rectangle.
 func (c *paintersCommand) Run(ctx context.Context, root *commands, s *cli.Streams) error {
-	rect, err := parseRect(c.Rect)
+	rect, err := parse.Rect(c.Rect)
 	since := time.UnixMilli(0)
 	if err == nil && c.Since != "" {
-		since, err = sinceTime(c.Since, time.Now())
+		since, err = parse.Since(c.Since, time.Now())
 	}
 	if err != nil {
 		return cli.UsageError(err)

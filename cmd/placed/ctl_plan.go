@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 )
 
 type settingsPlan struct {
@@ -93,7 +94,7 @@ func planTexts(settings board.Settings) []string {
 }
 
 type planAdd struct {
-	At when `required:"" env:"-" placeholder:"TIME" help:"When: 22:00, '2026-12-24 20:00' or 2h. --announcement-until then counts from there."`
+	At parse.When `required:"" env:"-" placeholder:"TIME" help:"When: 22:00, '2026-12-24 20:00' or 2h. --announcement-until then counts from there."`
 	patchFlags
 	Why string `env:"-" help:"Note for the plan and the settings history."`
 	Yes bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
@@ -101,7 +102,7 @@ type planAdd struct {
 
 // Run plans a change.
 func (c *planAdd) Run(ctx context.Context, root *commands, s *cli.Streams) error {
-	atMs := c.At.ms(time.Now())
+	atMs := c.At.AfterMs(time.Now())
 	patch, err := c.patch(time.UnixMilli(atMs))
 	if err == nil && patch.Empty() {
 		err = errNothingToChange

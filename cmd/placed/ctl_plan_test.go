@@ -108,3 +108,26 @@ func TestFrozenTimesReplacePlannedOnes(t *testing.T) {
 		}
 	}
 }
+
+// TestPlanByTimeOfDay plans changes by time of day, and expects output in local time.
+func TestPlanByTimeOfDay(t *testing.T) {
+	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	start := time.Now()
+	clock := start.Add(-time.Minute) // already past, so it means tomorrow
+	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
+	record := s.settings("get")
+	if r.code != 0 || len(record.Plan) != 1 {
+		t.Fatalf("got %+v and plan %+v, want one planned change", r, record.Plan)
+	}
+	opens := time.UnixMilli(record.Plan[0].AtMs)
+	if opens.Format("15:04:05") != clock.Format("15:04")+":00" || !opens.After(start) || opens.After(start.Add(25*time.Hour)) {
+		t.Errorf("got opening time %v, want tomorrow at the given time", opens)
+	}
+	if want := opens.Format("2006-01-02T15:04:05-07:00"); !strings.Contains(r.stdout, want) || strings.HasSuffix(want, "+00:00") {
+		t.Errorf("the output lacks %s: %s", want, r.stdout)
+	}
+	if r := s.ctl("rollback", "--rect", "0,0,9,9", "--since", clock.Format("15:04"), "--yes"); r.code != 0 ||
+		!strings.Contains(r.stdout, "since "+clock.Format("2006-01-02T15:04")) {
+		t.Errorf("a rollback since a minute ago: %+v", r)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/internal/names"
 )
 
@@ -73,7 +74,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		return r, errors.New("choose what to revert with --user, --rect or both, or undo a job with --undo")
 	}
 	if c.Rect != "" {
-		rect, err := parseRect(c.Rect)
+		rect, err := parse.Rect(c.Rect)
 		if err != nil {
 			return r, err
 		}
@@ -95,7 +96,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 	} else {
 		r.Users = board.NewUserList(users...)
 	}
-	since, err := sinceTime(c.Since, now)
+	since, err := parse.Since(c.Since, now)
 	r.SinceMs = since.UnixMilli()
 	return r, err
 }

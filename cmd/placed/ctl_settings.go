@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 )
 
 type settingsCommand struct {
@@ -107,7 +108,7 @@ type patchFlags struct {
 	NoProtect    bool           `env:"-" help:"Remove all protected areas."`
 	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour per line, such as #FF0000; replaces the palette, which may only grow."`
 
-	AnnouncementUntil when `env:"-" placeholder:"TIME" help:"When the announcement ends."`
+	AnnouncementUntil parse.When `env:"-" placeholder:"TIME" help:"When the announcement ends."`
 
 	KeepNames    bool           `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
@@ -121,8 +122,8 @@ type patchFlags struct {
 // settingsSet changes settings now. --frozen-from and --frozen-until also plan a change for later.
 type settingsSet struct {
 	patchFlags
-	FrozenUntil when `env:"-" xor:"until,opening" placeholder:"TIME" help:"Freeze the board until this time (22:00, '2026-12-24 20:00' or 2h). Starts at --frozen-from if that is before this time, else now. Replaces the planned opening."`
-	FrozenFrom  when `env:"-" placeholder:"TIME" help:"Freeze the board at this time. Replaces the planned closing."`
+	FrozenUntil parse.When `env:"-" xor:"until,opening" placeholder:"TIME" help:"Freeze the board until this time (22:00, '2026-12-24 20:00' or 2h). Starts at --frozen-from if that is before this time, else now. Replaces the planned opening."`
+	FrozenFrom  parse.When `env:"-" placeholder:"TIME" help:"Freeze the board at this time. Replaces the planned closing."`
 
 	CancelOpening bool     `env:"-" xor:"opening" help:"Take the next opening off the plan: a frozen board stays frozen until you open it (--no-frozen)."`
 	ProtectAdd    []string `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protect one more area. May be repeated."`
@@ -136,26 +137,26 @@ type settingsSet struct {
 // Run changes the settings.
 func (c *settingsSet) Run(ctx context.Context, root *commands, s *cli.Streams) error {
 	now := time.Now()
-	c.FrozenFrom, c.FrozenUntil = sameDay(c.FrozenFrom, c.FrozenUntil)
+	c.FrozenFrom, c.FrozenUntil = parse.SameDay(c.FrozenFrom, c.FrozenUntil)
 	patch, err := c.patch(now)
 	if err != nil {
 		return cli.UsageError(err)
 	}
 	change := client.SettingsChange{Base: c.Base, Why: c.Why}
-	if c.FrozenUntil.set() {
+	if c.FrozenUntil.IsSet() {
 		if !c.schedulesPause(now) {
 			patch.Frozen = new(true)
 		}
-		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.ms(now), Patch: board.SettingsPatch{Frozen: new(false)}})
+		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenUntil.AfterMs(now), Patch: board.SettingsPatch{Frozen: new(false)}})
 	}
-	if c.FrozenFrom.set() {
-		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenFrom.ms(now), Patch: board.SettingsPatch{Frozen: new(true)}})
+	if c.FrozenFrom.IsSet() {
+		change.PlanAdd = append(change.PlanAdd, client.PlannedChange{AtMs: c.FrozenFrom.AfterMs(now), Patch: board.SettingsPatch{Frozen: new(true)}})
 	}
-	added, err := parseRects(c.ProtectAdd)
+	added, err := parse.Rects(c.ProtectAdd)
 	if err != nil {
 		return cli.UsageError(err)
 	}
-	removed, err := parseRects(c.ProtectRemove)
+	removed, err := parse.Rects(c.ProtectRemove)
 	if err != nil {
 		return cli.UsageError(err)
 	}
@@ -293,12 +294,12 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 	if c.Paused {
 		p.Frozen, p.Paused = &c.Paused, &c.Paused
 	}
-	if c.AnnouncementUntil.set() {
-		ms := c.AnnouncementUntil.ms(start)
+	if c.AnnouncementUntil.IsSet() {
+		ms := c.AnnouncementUntil.AfterMs(start)
 		p.AnnouncementUntilMs = &ms
 	}
 	if c.Cooldown != nil {
-		ms, err := wholeMs("cooldown", *c.Cooldown)
+		ms, err := parse.WholeMs("cooldown", *c.Cooldown)
 		if err != nil {
 			return p, err
 		}
@@ -308,14 +309,14 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 		p.KeepNames = &c.KeepNames
 	}
 	if c.NewcomerWait != nil {
-		ms, err := wholeMs("newcomer-wait", *c.NewcomerWait)
+		ms, err := parse.WholeMs("newcomer-wait", *c.NewcomerWait)
 		if err != nil {
 			return p, err
 		}
 		p.NewcomerWaitMs = &ms
 	}
 	if len(c.Protect) > 0 || c.NoProtect {
-		areas, err := parseRects(c.Protect)
+		areas, err := parse.Rects(c.Protect)
 		if err != nil {
 			return p, err
 		}
@@ -323,33 +324,9 @@ func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
 	}
 	if c.PaletteFile != "" {
 		var err error
-		if p.Palette, err = readPalette(c.PaletteFile); err != nil {
+		if p.Palette, err = parse.PaletteFile(c.PaletteFile); err != nil {
 			return p, err
 		}
 	}
 	return p, nil
-}
-
-// parseRects reads a list of rectangles; it is never nil.
-func parseRects(texts []string) ([]board.Rect, error) {
-	list := []board.Rect{}
-	for _, text := range texts {
-		r, err := parseRect(text)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, r)
-	}
-	return list, nil
-}
-
-// parseRect reads "x,y,width,height".
-func parseRect(text string) (board.Rect, error) {
-	var r board.Rect
-	var rest string
-	n, _ := fmt.Sscanf(text+" ", "%d,%d,%d,%d%s", &r.X, &r.Y, &r.Width, &r.Height, &rest)
-	if n != 4 || r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 {
-		return r, fmt.Errorf("%q is not an area: write it as X,Y,WIDTH,HEIGHT in tiles, like 10,20,100,50", text)
-	}
-	return r, nil
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
 )
 
 // TestVariablesFromEnvFiles starts a board with variables as env files, compose and Windows editors leave them.
@@ -57,7 +58,7 @@ func TestEmptyVariables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := tidyEnvironment(parser.Model); err != nil {
+	if _, err := cmdline.NormaliseEnvironment(parser.Model); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]string{"PLACED_ADMIN_LISTEN": "", "PLACED_UNLIMITED": "", cassandraPasswordVariable: ` a"`, "PLACED_JWT_SECRET": `"b"`} {
@@ -81,7 +82,7 @@ func TestSecretsAreKnown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if unknown, err := tidyEnvironment(parser.Model); err != nil || len(unknown) > 0 {
+	if unknown, err := cmdline.NormaliseEnvironment(parser.Model); err != nil || len(unknown) > 0 {
 		t.Errorf("got unknown variables %v, %v: add secrets to secretNames", unknown, err)
 	}
 }

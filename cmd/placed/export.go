@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/internal/secretfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -136,7 +137,7 @@ func (c *exportCommand) config() (config archive.ExportConfig, err error) {
 		config.Span.ToMs = atMs + 1
 	}
 	if c.Rect != "" {
-		if config.Span.Rect, err = parseRect(c.Rect); err != nil {
+		if config.Span.Rect, err = parse.Rect(c.Rect); err != nil {
 			return config, cli.UsageError(err)
 		}
 	}
@@ -164,14 +165,14 @@ func timeFlag(flag, text string, endMs int64) (int64, error) {
 		return 0, nil
 	}
 	end := time.Now()
-	w, err := parseWhen(text, end)
+	w, err := parse.Time(text, end)
 	if err != nil {
 		return 0, cli.Usagef("%s: %w", flag, err)
 	}
-	if w.duration == 0 && endMs != 0 {
+	if !w.IsDuration() && endMs != 0 {
 		end = time.UnixMilli(endMs)
 	}
-	return w.before(end).UnixMilli(), nil
+	return w.Before(end).UnixMilli(), nil
 }
 
 // stream exports CSV, NDJSON or PNG.

@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/store/backup"
 )
 
@@ -125,7 +126,7 @@ func (c *importCommand) config(s *cli.Streams) (archive.ImportConfig, error) {
 		By: operator(c.By), Settings: board.DefaultSettings(),
 	}
 	var err error
-	if config.Settings.CooldownMs, err = wholeMs("cooldown", c.Cooldown); err != nil {
+	if config.Settings.CooldownMs, err = parse.WholeMs("cooldown", c.Cooldown); err != nil {
 		return config, err
 	}
 	config.Settings.RegionSize, config.Settings.Frozen = c.RegionSize, c.Frozen
@@ -167,7 +168,7 @@ func (c *importCommand) layout(config *archive.ImportConfig) error {
 	layout.Width = cmp.Or(c.Width, layout.Width)
 	layout.Height = cmp.Or(c.Height, layout.Height)
 	if c.Palette != "" {
-		if layout.Palette, err = readPalette(c.Palette); err != nil {
+		if layout.Palette, err = parse.PaletteFile(c.Palette); err != nil {
 			return err
 		}
 	}

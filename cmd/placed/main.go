@@ -25,6 +25,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
 )
 
 type commands struct {
@@ -53,7 +54,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(s.Err, "placed:", err)
 		return 1
 	}
-	unknown, err := tidyEnvironment(parser.Model)
+	unknown, err := cmdline.NormaliseEnvironment(parser.Model)
 	if err != nil {
 		fmt.Fprintln(s.Err, "placed:", err)
 		return 1
@@ -70,7 +71,7 @@ func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
 		kong.DefaultEnvars("PLACED"),
 		kong.Vars{"version": "placed " + version()},
 		kong.Writers(s.Out, s.Err),
-		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(readDuration)),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(s, &c),
 		kong.Exit(func(code int) { panic(exitCode(code)) }),
@@ -78,7 +79,7 @@ func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parser, tidyValues(parser)
+	return parser, cmdline.NormaliseValues(parser)
 }
 
 // exitCode is the panic value that stops the parser after --help or --version, in place of os.Exit.
@@ -97,10 +98,10 @@ func parseAndRun(parser *kong.Kong, args, unknown []string, stderr io.Writer) (c
 	}()
 	command, err := parser.Parse(args)
 	if err != nil {
-		fmt.Fprintf(stderr, "placed: %s\n", explainUsage(err))
+		fmt.Fprintf(stderr, "placed: %s\n", cmdline.Explain(err))
 		return 2
 	}
-	warnOfVariables(stderr, command.Selected(), unknown)
+	cmdline.WarnUnknownVariables(stderr, command.Selected(), unknown)
 	if err := command.Run(); err != nil {
 		fmt.Fprintf(stderr, "placed: %s\n", cli.ErrorText(err))
 		if cli.IsUsageError(err) {

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/testcert"
 	"github.com/placed-board/placed/internal/textfile"
 )
@@ -66,23 +65,6 @@ func TestKeysInOtherFormats(t *testing.T) {
 	for key, want := range map[string]string{"\x30\x82\x01": "convert it to PEM", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n": "has a password"} {
 		if _, err := textfile.ReadKeyPair(pair.CertFile, writeText(t, filepath.Join(dir, "other"), key)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", key, err, want)
-		}
-	}
-}
-
-func TestMistakesInJSONAreNamed(t *testing.T) {
-	for text, want := range map[string]string{
-		"[{},\n]":          "line 2: JSON allows no comma before ]",
-		"// ours\n[]":      "line 1: JSON allows no comments",
-		"```json\n[]\n```": "line 1: this is a Markdown code block",
-		"[{“name”: 1}]":    "line 1: JSON needs straight double quotes",
-	} {
-		_, paletteErr := parsePalette([]byte(text))
-		_, accountsErr := accounts.Parse([]byte(text))
-		for _, err := range []error{paletteErr, accountsErr} {
-			if err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("%q: %v, want %q", text, err, want)
-			}
 		}
 	}
 }

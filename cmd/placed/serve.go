@@ -4,13 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io/fs"
 	"log/slog"
 	"math/rand/v2"
-	"net/netip"
-	"os"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,8 +16,8 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/internal/collect"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -205,30 +200,6 @@ func (c *serveCommand) drain(server *transport.Server, system *actors.System, lo
 	return ctx.Err() != nil
 }
 
-// ipPrefix is an IP prefix. A bare address matches only itself.
-type ipPrefix struct{ netip.Prefix }
-
-// UnmarshalText reads "10.0.0.0/8", "10.0.0.1" or "::1".
-func (a *ipPrefix) UnmarshalText(text []byte) error {
-	if address, err := netip.ParseAddr(string(text)); err == nil {
-		address = address.Unmap().WithZone("")
-		a.Prefix = netip.PrefixFrom(address, address.BitLen())
-		return nil
-	}
-	if err := a.Prefix.UnmarshalText(text); err != nil {
-		return fmt.Errorf("%q is not an address: write it like 10.0.0.1, or 10.0.0.0/8 for a whole network", text)
-	}
-	return nil
-}
-
-func prefixes(list []ipPrefix) []netip.Prefix {
-	var out []netip.Prefix
-	for _, a := range list {
-		out = append(out, a.Prefix)
-	}
-	return out
-}
-
 func (c *serveCommand) logger(s *cli.Streams) *slog.Logger {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(c.LogLevel)); err != nil {
@@ -244,21 +215,13 @@ func (c *serveCommand) initialSettings() (board.Settings, error) {
 	b.KeepNames = true
 	b.SignIn = cmp.Or(c.Auth, string(auth.Open))
 	var err error
-	if b.CooldownMs, err = wholeMs("cooldown", c.Cooldown); err != nil {
+	if b.CooldownMs, err = parse.WholeMs("cooldown", c.Cooldown); err != nil {
 		return b, err
 	}
 	if err := b.Validate(); err != nil {
 		return b, cli.UsageError(err)
 	}
 	return b, nil
-}
-
-// wholeMs returns a duration in milliseconds. A fraction of a millisecond is a usage error.
-func wholeMs(name string, d time.Duration) (int64, error) {
-	if d%time.Millisecond != 0 {
-		return 0, cli.Usagef("%s %v is not a whole number of milliseconds", name, d)
-	}
-	return d.Milliseconds(), nil
 }
 
 // openStore opens the chosen store.
@@ -297,46 +260,6 @@ func asStore[S store.Store](s S, err error) (store.Store, error) {
 		return nil, err
 	}
 	return s, nil
-}
-
-// transportConfig returns the server's configuration, with secrets from the environment or the data directory.
-// It validates the flags before it writes anything.
-func (c *serveCommand) transportConfig() (transport.Config, error) {
-	config := transport.DefaultConfig()
-	config.Listen, config.AdminListen, config.Version, config.Web = c.Listen, c.AdminListen, version(), web.FS()
-	config.Unlimited, config.ConnectionsPerAddress = prefixes(c.Unlimited), c.ConnectionsPerAddress
-	config.RequestsPerSecond, config.SignInsPerHour = c.RequestsPerSecond, c.SignInsPerHour
-	config.MessagesPerSecond, config.SessionsMax = c.MessagesPerSecond, sessionsWithin(c.SessionsMax, openFileLimit())
-	config.BasePath, config.EmbedOrigins = c.BasePath, normaliseOrigins(c.EmbedOrigins)
-	config.AllowedOrigins, config.SecureCookies, config.PublicMetrics = normaliseOrigins(c.AllowedOrigins), c.SecureCookies, c.PublicMetrics
-	if _, err := os.Stat(c.DataDir); c.Auth == "" && c.EdgeOf == "" && c.Store != "cassandra" && errors.Is(err, fs.ErrNotExist) {
-		c.Auth = string(auth.Open) // a new board: no settings say how people sign in
-	}
-	if err := c.publicFlags.apply(&config); err != nil {
-		return config, err
-	}
-	// Placeholders let Validate check the flags before the real secrets are created.
-	config.AdminToken, config.SessionKey = strings.Repeat("0", transport.AdminTokenBytesMin), make([]byte, transport.SessionKeyBytes)
-	if err := config.Validate(); err != nil {
-		return config, cli.UsageError(err)
-	}
-	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
-		return config, fmt.Errorf("data directory: %w", err)
-	}
-	var err error
-	if config.AdminToken, err = adminToken(c.DataDir); err != nil {
-		return config, err
-	}
-	if config.MetricsToken, err = metricsToken(c.DataDir); err != nil {
-		return config, err
-	}
-	if config.SessionKey, err = sessionKey(c.DataDir); err != nil {
-		return config, err
-	}
-	if err := config.Validate(); err != nil {
-		return config, fmt.Errorf("%w. Secrets are in variables (PLACED_ADMIN_TOKEN, PLACED_METRICS_TOKEN, PLACED_SESSION_KEY), else in %s", err, c.DataDir)
-	}
-	return config, nil
 }
 
 func buildInfo() prometheus.Collector {

@@ -1,4 +1,4 @@
-package main
+package parse
 
 import (
 	"encoding/csv"
@@ -21,8 +21,8 @@ type guest struct {
 	line int
 }
 
-// readNames reads names from a list with one per line, or from a table with headings. It also returns the file's encoding.
-func readNames(path string) (list []string, encoding textfile.Encoding, err error) {
+// NamesFile reads names from a list with one per line, or from a table with headings. It also returns the file's encoding.
+func NamesFile(path string) (list []string, encoding textfile.Encoding, err error) {
 	if path == "" {
 		return nil, "", nil
 	}
@@ -115,7 +115,7 @@ func parseRows(text string, separator rune) ([]row, error) {
 			return rows, fmt.Errorf(`%w: put names with quotes between quotes, and write each " in them twice`, err)
 		}
 		for i := range cells {
-			cells[i] = strings.TrimSpace(strings.NewReplacer("\n", " ", "\t", " ").Replace(plainCell(cells[i])))
+			cells[i] = strings.TrimSpace(strings.NewReplacer("\n", " ", "\t", " ").Replace(unescapeCell(cells[i])))
 		}
 		for len(cells) > 0 && cells[len(cells)-1] == "" {
 			cells = cells[:len(cells)-1]
@@ -231,7 +231,7 @@ func lineCells(line string) []string {
 			cells = strings.Split(line, string(separator)) // quotes within a name
 		}
 		for i := range cells {
-			cells[i] = strings.TrimSpace(plainCell(cells[i]))
+			cells[i] = strings.TrimSpace(unescapeCell(cells[i]))
 		}
 		fullName := separator == ',' && len(cells) == 2 && strings.Contains(line, ", ") && !strings.ContainsAny(cells[1], "@0123456789")
 		switch {

@@ -1,4 +1,4 @@
-package main
+package parse
 
 import (
 	"strings"
@@ -8,6 +8,17 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 )
 
+// useWarsawTime sets a local zone other than UTC for the test, to expose accidental use of UTC.
+func useWarsawTime(t *testing.T) {
+	zone, err := time.LoadLocation("Europe/Warsaw")
+	if err != nil {
+		t.Fatal(err)
+	}
+	previous := time.Local
+	time.Local = zone
+	t.Cleanup(func() { time.Local = previous })
+}
+
 func TestDurations(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"30s": 30 * time.Second, "1h30m": 90 * time.Minute, "-5m": -5 * time.Minute, "1us": time.Microsecond, "0": 0,
@@ -15,14 +26,14 @@ func TestDurations(t *testing.T) {
 		"1 h 30 min": 90 * time.Minute, "1 hour and 5 minutes": 65 * time.Minute, "1 hour, 5 minutes": 65 * time.Minute, "1.5 hours": 90 * time.Minute,
 		"1,5h": 90 * time.Minute, "5 Min": 5 * time.Minute, " 10m ": 10 * time.Minute, "500 ms": 500 * time.Millisecond, "90S": 90 * time.Second,
 	} {
-		if got, err := parseDuration(text); err != nil || got != want {
+		if got, err := Duration(text); err != nil || got != want {
 			t.Errorf("%q is %v, %v; want %v", text, got, err, want)
 		}
 	}
 	for text, want := range map[string]string{
 		"30": "30s", "1:30": "1h30m", "": "24h", "soon": "24h", "5 monkeys": "24h", "m": "24h", "5m later": "24h", "1 month": "24h", "999999999 weeks": "too long",
 	} {
-		if got, err := parseDuration(text); err == nil || !strings.Contains(err.Error(), want) {
+		if got, err := Duration(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is %v, %v; want an error with %q", text, got, err, want)
 		}
 	}
@@ -30,6 +41,7 @@ func TestDurations(t *testing.T) {
 
 // TestTimes resolves each form as a future and a past time. The clock shows 21:30 in Warsaw (UTC+1 in winter).
 func TestTimes(t *testing.T) {
+	useWarsawTime(t)
 	now := time.Date(2026, 12, 23, 21, 30, 0, 0, time.Local)
 	for text, want := range map[string]struct{ next, last string }{
 		"22:00":          {"2026-12-23T22:00:00+01:00", "2026-12-22T22:00:00+01:00"},
@@ -69,12 +81,12 @@ func TestTimes(t *testing.T) {
 		if want.last == "" {
 			want.last = want.next
 		}
-		w, err := parseWhen(text, now)
-		if err != nil || !w.set() {
+		w, err := Time(text, now)
+		if err != nil || !w.IsSet() {
 			t.Errorf("%q: %v", text, err)
 			continue
 		}
-		if next, last := cli.FormatTime(w.after(now).UnixMilli()), cli.FormatTime(w.before(now).UnixMilli()); next != want.next || last != want.last {
+		if next, last := cli.FormatTime(w.After(now).UnixMilli()), cli.FormatTime(w.Before(now).UnixMilli()); next != want.next || last != want.last {
 			t.Errorf("%q is %s for a plan and %s for --since; want %s and %s", text, next, last, want.next, want.last)
 		}
 	}
@@ -82,7 +94,7 @@ func TestTimes(t *testing.T) {
 		"": "22:00", "+": "22:00", "+0s": "22:00", "soon": "22:00", "tomorrow": "22:00", "tomorrow evening": "not a time of day", "25:00": "22:00", "2017": "22:00", "2026-13-24": "22:00",
 		"20": "20:00", "+2": "2m", "12/24/2026": "2026-12-24", "2026-12-24 20:00 CET": "22:00",
 	} {
-		if w, err := parseWhen(text, now); err == nil || !strings.Contains(err.Error(), want) {
+		if w, err := Time(text, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q parses as %+v, %v; want an error with %q", text, w, err, want)
 		}
 	}
@@ -90,6 +102,7 @@ func TestTimes(t *testing.T) {
 
 // TestTimeOfDayPairedWithDate: a time of day paired with a date is resolved relative to that date.
 func TestTimeOfDayPairedWithDate(t *testing.T) {
+	useWarsawTime(t)
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.Local)
 	for _, c := range [][4]string{
 		{"2026-12-24 20:00", "23:00", "2026-12-24T20:00:00+01:00", "2026-12-24T23:00:00+01:00"},
@@ -97,34 +110,11 @@ func TestTimeOfDayPairedWithDate(t *testing.T) {
 		{"20:00", "23:00", "2026-12-01T20:00:00+01:00", "2026-12-01T23:00:00+01:00"},
 		{"+2h", "13:00", "2026-12-01T14:00:00+01:00", "2026-12-01T13:00:00+01:00"},
 	} {
-		a, errA := parseWhen(c[0], now)
-		b, errB := parseWhen(c[1], now)
-		a, b = sameDay(a, b)
-		if errA != nil || errB != nil || cli.FormatTime(a.ms(now)) != c[2] || cli.FormatTime(b.ms(now)) != c[3] {
-			t.Errorf("%s and %s are %s and %s, want %s and %s", c[0], c[1], cli.FormatTime(a.ms(now)), cli.FormatTime(b.ms(now)), c[2], c[3])
+		a, errA := Time(c[0], now)
+		b, errB := Time(c[1], now)
+		a, b = SameDay(a, b)
+		if errA != nil || errB != nil || cli.FormatTime(a.AfterMs(now)) != c[2] || cli.FormatTime(b.AfterMs(now)) != c[3] {
+			t.Errorf("%s and %s are %s and %s, want %s and %s", c[0], c[1], cli.FormatTime(a.AfterMs(now)), cli.FormatTime(b.AfterMs(now)), c[2], c[3])
 		}
-	}
-}
-
-// TestPlanByTimeOfDay plans changes by time of day, and expects output in local time.
-func TestPlanByTimeOfDay(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
-	start := time.Now()
-	clock := start.Add(-time.Minute) // already past, so it means tomorrow
-	r := s.ctl("settings", "set", "--frozen-until", clock.Format("15:04"))
-	record := s.settings("get")
-	if r.code != 0 || len(record.Plan) != 1 {
-		t.Fatalf("got %+v and plan %+v, want one planned change", r, record.Plan)
-	}
-	opens := time.UnixMilli(record.Plan[0].AtMs)
-	if opens.Format("15:04:05") != clock.Format("15:04")+":00" || !opens.After(start) || opens.After(start.Add(25*time.Hour)) {
-		t.Errorf("got opening time %v, want tomorrow at the given time", opens)
-	}
-	if want := opens.Format("2006-01-02T15:04:05-07:00"); !strings.Contains(r.stdout, want) || strings.HasSuffix(want, "+00:00") {
-		t.Errorf("the output lacks %s: %s", want, r.stdout)
-	}
-	if r := s.ctl("rollback", "--rect", "0,0,9,9", "--since", clock.Format("15:04"), "--yes"); r.code != 0 ||
-		!strings.Contains(r.stdout, "since "+clock.Format("2006-01-02T15:04")) {
-		t.Errorf("a rollback since a minute ago: %+v", r)
 	}
 }

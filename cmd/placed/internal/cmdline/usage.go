@@ -1,4 +1,6 @@
-package main
+// Package cmdline makes kong, the command-line parser, more forgiving. It normalises flag values and environment variables, and rewrites
+// the parser's errors to say what to type instead. Begin reading at Explain.
+package cmdline
 
 import (
 	"errors"
@@ -12,10 +14,9 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/internal/spelling"
 )
-
-// This file says what is wrong with a command line, and what to type instead.
 
 var (
 	unknownFlag        = regexp.MustCompile(`^unknown flag (--?)([^\s,]*)`)
@@ -26,20 +27,20 @@ var (
 	defaultCommandFlag = regexp.MustCompile(`^flag (--\S+) applies to the default command "(\w+)", not "(\w+)"$`)
 )
 
-// explainUsage rewrites a parser error to say what to type instead.
-func explainUsage(err error) string {
-	parse, ok := errors.AsType[*kong.ParseError](err)
-	if !ok || parse.Context == nil {
+// Explain rewrites a parser error to say what to type instead.
+func Explain(err error) string {
+	parseErr, ok := errors.AsType[*kong.ParseError](err)
+	if !ok || parseErr.Context == nil {
 		return cli.ErrorText(err)
 	}
 	text := cli.ErrorText(err)
-	command, typed := commandOf(parse.Context)
+	command, typed := commandOf(parseErr.Context)
 	help := " (see " + command.line() + " --help)"
 	if match := unknownFlag.FindStringSubmatch(text); match != nil {
 		return fmt.Sprintf("there is no flag %s%s here%s", match[1], match[2], command.suggestFlag(match[2])) + help
 	}
 	if match := unknownWord.FindStringSubmatch(text); match != nil {
-		if quoted := quotedWords(parse.Context, match[1]); quoted != "" {
+		if quoted := quotedWords(parseErr.Context, match[1]); quoted != "" {
 			return fmt.Sprintf("%q is one argument too many. Names and texts with spaces need quotes: %s %s", match[1], typed.line(), quoted) + help
 		}
 		if len(typed.Children) == 0 {
@@ -211,5 +212,5 @@ func takesSpaces(value *kong.Value) bool {
 	if value.IsSlice() && value.Tag.Sep != ',' { // a repeated flag, such as --user
 		kind = kind.Elem()
 	}
-	return value.Enum == "" && (kind.Kind() == reflect.String || kind == reflect.TypeFor[time.Duration]() || kind == reflect.TypeFor[when]())
+	return value.Enum == "" && (kind.Kind() == reflect.String || kind == reflect.TypeFor[time.Duration]() || kind == reflect.TypeFor[parse.When]())
 }

@@ -1,4 +1,4 @@
-package main
+package parse
 
 import (
 	"bytes"
@@ -14,9 +14,9 @@ import (
 	"github.com/placed-board/placed/internal/textfile"
 )
 
-// readPalette reads the colours of a board from a file: a JSON list, the response of /api/v1/config, or one hexadecimal colour per
+// PaletteFile reads the colours of a board from a file: a JSON list, the response of /api/v1/config, or one hexadecimal colour per
 // line. An entry without a colour is an error, since it would turn tiles black. So is a file without entries.
-func readPalette(path string) ([]board.PaletteEntry, error) {
+func PaletteFile(path string) ([]board.PaletteEntry, error) {
 	text, _, err := textfile.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("palette: %w", err)

@@ -1,6 +1,8 @@
-package main
+package parse
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -42,8 +44,8 @@ func TestNameLists(t *testing.T) {
 		"a line end in a name":   {"name,table\n\"Ada\nLovelace\",3\nBob,4\n", []string{"Ada Lovelace", "Bob"}},
 		"headings in other form": {"TABLE,USER_NAME\n3,Bob\n", []string{"Bob"}},
 	} {
-		path := tempFile(t, "names", c.text)
-		if got, saved, err := readNames(path); err != nil || !slices.Equal(got, c.want) || saved != textfile.UTF8 {
+		path := tempFile(t, c.text)
+		if got, saved, err := NamesFile(path); err != nil || !slices.Equal(got, c.want) || saved != textfile.UTF8 {
 			t.Errorf("%s: %q in %s, %v; want %q", name, got, saved, err, c.want)
 		}
 	}
@@ -68,8 +70,8 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"twice":               {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},
 		"only a heading":      {"name;table\n", []string{"no names"}},
 	} {
-		path := tempFile(t, "names", c.text)
-		names, _, err := readNames(path)
+		path := tempFile(t, c.text)
+		names, _, err := NamesFile(path)
 		if err == nil {
 			t.Errorf("%s: got %q, want an error", name, names)
 			continue
@@ -89,9 +91,19 @@ func TestFormulasAreEscaped(t *testing.T) {
 		"=1+1": "'=1+1", "+49": "'+49", "-Ann-": "'-Ann-", "@ann": "'@ann", "\tx": "'\tx", "\rx": "'\rx", "＝1": "'＝1",
 		"'=1": "''=1", "''": "''", "x;=1+1": "x;'=1+1", "x,-1": "x,'-1",
 	} {
-		got := safeCell(text)
-		if got != want || plainCell(got) != text {
-			t.Errorf("%q became %q, want %q, and came back as %q", text, got, want, plainCell(got))
+		got := EscapeCell(text)
+		if got != want || unescapeCell(got) != text {
+			t.Errorf("%q became %q, want %q, and came back as %q", text, got, want, unescapeCell(got))
 		}
 	}
+}
+
+// tempFile writes text to a new file and returns its path.
+func tempFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "input")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }

@@ -1,4 +1,4 @@
-package main
+package parse
 
 import "regexp"
 
@@ -9,8 +9,8 @@ var (
 	safeFormula = regexp.MustCompile(`(^|[;,\t])'('*[=+\-@\t\r＝＋－＠])`)
 )
 
-// safeCell escapes text that a spreadsheet would run as a formula.
-func safeCell(text string) string { return formula.ReplaceAllString(text, "${1}'${2}") }
+// EscapeCell escapes text that a spreadsheet would run as a formula.
+func EscapeCell(text string) string { return formula.ReplaceAllString(text, "${1}'${2}") }
 
-// plainCell reverses safeCell.
-func plainCell(cell string) string { return safeFormula.ReplaceAllString(cell, "${1}${2}") }
+// unescapeCell reverses EscapeCell.
+func unescapeCell(cell string) string { return safeFormula.ReplaceAllString(cell, "${1}${2}") }

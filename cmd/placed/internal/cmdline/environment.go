@@ -1,4 +1,4 @@
-package main
+package cmdline
 
 import (
 	"errors"
@@ -14,10 +14,10 @@ import (
 )
 
 // secretNames are the variables that hold secrets. They have no flags.
-var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", cassandraPasswordVariable, "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
+var secretNames = []string{"PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_SESSION_KEY", "PLACED_CASSANDRA_PASSWORD", "PLACED_ACCOUNTS", "PLACED_JWT_SECRET"}
 
 // externalSecrets come from other systems, so spaces and quotes may be a part of them.
-var externalSecrets = []string{cassandraPasswordVariable, "PLACED_JWT_SECRET"}
+var externalSecrets = []string{"PLACED_CASSANDRA_PASSWORD", "PLACED_JWT_SECRET"}
 
 // emptyFlags are the flags for which an empty variable means "none". Other empty variables count as unset.
 var emptyFlags = []string{"admin-listen", "unlimited"}
@@ -25,9 +25,9 @@ var emptyFlags = []string{"admin-listen", "unlimited"}
 // serviceVariable matches the variables that Kubernetes and Docker inject for a service called placed.
 var serviceVariable = regexp.MustCompile(`^PLACED_(.*_)?(SERVICE_(HOST|PORT.*)|PORT|PORT_\d+_.*)$`)
 
-// tidyEnvironment normalises the PLACED_ variables and returns the unknown ones.
+// NormaliseEnvironment normalises the PLACED_ variables and returns the unknown ones.
 // Env files often leave quotes, spaces or CRLF around values, and compose files set empty variables.
-func tidyEnvironment(model *kong.Application) (unknown []string, err error) {
+func NormaliseEnvironment(model *kong.Application) (unknown []string, err error) {
 	flags := map[string]string{} // by variable
 	for _, name := range secretNames {
 		flags[name] = ""
@@ -52,14 +52,14 @@ func tidyEnvironment(model *kong.Application) (unknown []string, err error) {
 			}
 			continue
 		}
-		tidy := strings.TrimRight(value, "\r\n")
+		normalised := strings.TrimRight(value, "\r\n")
 		if !slices.Contains(externalSecrets, name) {
-			tidy = unquote(value)
+			normalised = unquote(value)
 		}
-		if tidy == "" && !slices.Contains(emptyFlags, flag) {
+		if normalised == "" && !slices.Contains(emptyFlags, flag) {
 			err = errors.Join(err, os.Unsetenv(name))
-		} else if tidy != value {
-			err = errors.Join(err, os.Setenv(name, tidy))
+		} else if normalised != value {
+			err = errors.Join(err, os.Setenv(name, normalised))
 		}
 	}
 	slices.Sort(unknown)
@@ -75,9 +75,9 @@ func unquote(value string) string {
 	return value
 }
 
-// warnOfVariables warns about unknown PLACED_ variables and suggests known ones.
+// WarnUnknownVariables warns about unknown PLACED_ variables and suggests known ones.
 // Other software may use the prefix too, so only serve warns about names that do not look like typos.
-func warnOfVariables(out io.Writer, command *kong.Node, unknown []string) {
+func WarnUnknownVariables(out io.Writer, command *kong.Node, unknown []string) {
 	word := func(variable string) string {
 		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(variable, "PLACED_")), "_", "-")
 	}

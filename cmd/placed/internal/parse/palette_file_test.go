@@ -1,4 +1,4 @@
-package main
+package parse
 
 import (
 	"encoding/json"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/internal/accounts"
 )
 
 // TestPaletteFiles reads colours in the forms in which people have them.
@@ -35,8 +36,8 @@ func TestPaletteFiles(t *testing.T) {
 		"one per line":          {"ffffff\n0a0b0c\n", unnamed},
 		"with names":            {"#fff white\n\n#0a0b0c  deep blue\n", []board.PaletteEntry{named[0], {Name: "deep blue", RGB: 0x0a0b0c}}},
 	} {
-		path := tempFile(t, "palette", c.text)
-		if got, err := readPalette(path); err != nil || !slices.Equal(got, c.want) {
+		path := tempFile(t, c.text)
+		if got, err := PaletteFile(path); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, c.want)
 		}
 	}
@@ -65,10 +66,27 @@ func TestInvalidPalettes(t *testing.T) {
 		`[7]`:                                          "is not a palette entry",
 		"GIMP Palette\n255 0 0 red\n":                  `line 1: "GIMP" is not a colour`,
 	} {
-		path := tempFile(t, "palette", text)
-		got, err := readPalette(path)
+		path := tempFile(t, text)
+		got, err := PaletteFile(path)
 		if err == nil || !cli.IsUsageError(err) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %+v, %v; want %q", text, got, err, want)
+		}
+	}
+}
+
+func TestMistakesInJSONAreNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"[{},\n]":          "line 2: JSON allows no comma before ]",
+		"// ours\n[]":      "line 1: JSON allows no comments",
+		"```json\n[]\n```": "line 1: this is a Markdown code block",
+		"[{“name”: 1}]":    "line 1: JSON needs straight double quotes",
+	} {
+		_, paletteErr := parsePalette([]byte(text))
+		_, accountsErr := accounts.Parse([]byte(text))
+		for _, err := range []error{paletteErr, accountsErr} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%q: %v, want %q", text, err, want)
+			}
 		}
 	}
 }

@@ -1,8 +1,7 @@
-package main
+package cmdline
 
 import (
 	"fmt"
-	"net/url"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -10,26 +9,28 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
 )
 
-// tidyValues makes all flags and arguments accept numbers with leading zeros, lists with spaces, and choices in any case.
-func tidyValues(parser *kong.Kong) error {
+// NormaliseValues makes all flags and arguments accept numbers with leading zeros, lists with spaces, and choices in any case.
+func NormaliseValues(parser *kong.Kong) error {
 	return kong.Visit(parser.Model, func(node kong.Visitable, next kong.Next) error {
 		if value, ok := node.(*kong.Value); ok {
-			value.Mapper = tidyMapper{value.Mapper, value}
+			value.Mapper = normalisingMapper{value.Mapper, value}
 		}
 		return next(nil)
 	})
 }
 
-// tidyMapper normalises a value before the wrapped mapper decodes it.
-type tidyMapper struct {
+// normalisingMapper normalises a value before the wrapped mapper decodes it.
+type normalisingMapper struct {
 	kong.Mapper
 	value *kong.Value
 }
 
 // Decode implements kong.Mapper.
-func (m tidyMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
+func (m normalisingMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
 	token := ctx.Scan.Peek()
 	isBool := m.value.IsBool()
 	if !token.IsValue() && !isBool {
@@ -39,20 +40,20 @@ func (m tidyMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 		return fmt.Errorf("a value is missing: write %s", m.value.Summary())
 	}
 	if text, ok := token.Value.(string); ok && (!isBool || token.Type == kong.FlagValueToken) {
-		tidy, err := tidyText(m.value, text)
+		normalised, err := normalise(m.value, text)
 		if err != nil {
 			return err
 		}
 		ctx.Scan.Pop()
-		ctx.Scan.PushToken(kong.Token{Value: tidy, Type: token.Type})
+		ctx.Scan.PushToken(kong.Token{Value: normalised, Type: token.Type})
 	}
 	return m.Mapper.Decode(ctx, target)
 }
 
 var leadingZeros = regexp.MustCompile(`^([+-]?)0+(\d+)$`)
 
-// tidyText normalises a value for its mapper, or explains why it is invalid.
-func tidyText(value *kong.Value, text string) (string, error) {
+// normalise normalises a value for its mapper, or explains why it is invalid.
+func normalise(value *kong.Value, text string) (string, error) {
 	trimmed := unquote(text)
 	kind := typeOf(value)
 	switch {
@@ -79,7 +80,7 @@ func tidyText(value *kong.Value, text string) (string, error) {
 			return "", fmt.Errorf("%q is not a whole number: write it like 500", text)
 		}
 		return number, nil
-	case kind == reflect.TypeFor[time.Duration](), kind == reflect.TypeFor[when]():
+	case kind == reflect.TypeFor[time.Duration](), kind == reflect.TypeFor[parse.When]():
 		return trimmed, nil
 	}
 	return text, nil
@@ -93,15 +94,13 @@ func typeOf(value *kong.Value) reflect.Type {
 	return value.Target.Type().Elem()
 }
 
-// normaliseOrigins returns origins as browsers send them: in lower case, without a slash at the end and without the usual port.
-func normaliseOrigins(list []string) []string {
-	var out []string
-	for _, text := range list {
-		if u, err := url.Parse(text); err == nil && u.Host != "" && strings.Trim(u.Path, "/") == "" && u.RawQuery == "" {
-			defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
-			text = u.Scheme + "://" + strings.TrimSuffix(strings.ToLower(u.Host), defaultPort)
-		}
-		out = append(out, text)
+// DecodeDuration is the kong.MapperFunc for all flags of type time.Duration.
+func DecodeDuration(flag *kong.DecodeContext, target reflect.Value) error {
+	var text string
+	if err := flag.Scan.PopValueInto("duration", &text); err != nil {
+		return err
 	}
-	return out
+	d, err := parse.Duration(text)
+	target.SetInt(int64(d))
+	return err
 }

@@ -1,0 +1,31 @@
+package parse
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/board"
+)
+
+// Rect reads "x,y,width,height".
+func Rect(text string) (board.Rect, error) {
+	var r board.Rect
+	var rest string
+	n, _ := fmt.Sscanf(text+" ", "%d,%d,%d,%d%s", &r.X, &r.Y, &r.Width, &r.Height, &rest)
+	if n != 4 || r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 {
+		return r, fmt.Errorf("%q is not an area: write it as X,Y,WIDTH,HEIGHT in tiles, like 10,20,100,50", text)
+	}
+	return r, nil
+}
+
+// Rects reads a list of rectangles; it is never nil.
+func Rects(texts []string) ([]board.Rect, error) {
+	list := []board.Rect{}
+	for _, text := range texts {
+		r, err := Rect(text)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, r)
+	}
+	return list, nil
+}
