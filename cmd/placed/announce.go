@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
@@ -40,7 +41,7 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 		if tcp, ok := a.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
 			scheme = c.scheme()
 		}
-		fmt.Fprintf(s.Out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, adminTokenFile))
+		fmt.Fprintf(s.Out, "  operators  %s%s   (placed ctl status; token in %s)\n", scheme, a, filepath.Join(c.DataDir, datadir.AdminTokenFile))
 	}
 	fmt.Fprintf(s.Out, "  sessions   %s\n", describeSessionLimit(c.SessionsMax, openFileLimit()))
 	c.announceSignIn(s, server)
@@ -59,14 +60,13 @@ func (c *serveCommand) announce(s *cli.Streams, server *transport.Server, system
 func (c *serveCommand) warnIgnoredFlags(s *cli.Streams, current board.Settings) {
 	var ignored []string
 	defaults := board.DefaultSettings() // the flags' defaults
-	cooldown, defaultCooldown := milliseconds(current.CooldownMs), milliseconds(defaults.CooldownMs)
 	for _, f := range []struct {
 		name           string
 		given, differs bool
 	}{
 		{"--width", c.Width != defaults.Width, c.Width != current.Width},
 		{"--height", c.Height != defaults.Height, c.Height != current.Height},
-		{"--cooldown", c.Cooldown != defaultCooldown, c.Cooldown != cooldown},
+		{"--cooldown", c.Cooldown.Milliseconds() != defaults.CooldownMs, c.Cooldown.Milliseconds() != current.CooldownMs},
 		{"--region-size", c.RegionSize != defaults.RegionSize, c.RegionSize != current.RegionSize},
 	} {
 		if f.given && f.differs {

@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/apidoc"
 	"github.com/placed-board/placed/internal/contract"
 	"github.com/placed-board/placed/store/cassandra"
@@ -223,7 +224,7 @@ func (s *testNode) methods(url string) []string {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	token, err := adminToken(s.dir)
+	token, err := datadir.AdminToken(s.dir)
 	if err != nil {
 		s.t.Fatal(err)
 	}

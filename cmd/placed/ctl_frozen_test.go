@@ -59,8 +59,11 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 func TestProtectOneArea(t *testing.T) {
 	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
 	areas := func() string {
-		r := s.settings("get")
-		return formatRects(r.Protected)
+		var texts []string
+		for _, r := range s.settings("get").Protected {
+			texts = append(texts, fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height))
+		}
+		return strings.Join(texts, " ")
 	}
 	for _, step := range []struct{ args, areas string }{
 		{"--protect-add 1,2,3,4", "1,2,3,4"},

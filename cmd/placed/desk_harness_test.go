@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/apidoc"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"
@@ -67,7 +68,7 @@ func serveMember(t *testing.T, m *member) *deskNode {
 	m.config.AllowedOrigins = []string{allowedOrigin}
 	deps := transport.Deps{
 		Sessions: m.system, Placer: m.system, Board: m.system, Admin: m.system, ClusterInfo: m.system, History: m.system,
-		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: exporter{m.store, m.system}, Log: m.log, Registry: prometheus.NewRegistry(),
+		Past: struct{ transport.Past }{}, Maintenance: m.maintenance, Exporter: transfer.NewExporter(m.store, m.system), Log: m.log, Registry: prometheus.NewRegistry(),
 	}
 	closeInvites, err := m.openSignIn(t.Context(), m.maintenance, actors.Node{Address: "test", Incarnation: 1}, &m.config, &deps)
 	t.Cleanup(closeInvites)

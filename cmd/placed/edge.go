@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/remote"
 )
@@ -90,7 +91,7 @@ func (c *serveCommand) openOwnerStore(ctx context.Context, log *slog.Logger, ses
 			o.info.Version, o.info.Protocol, version(), edgeProtocol())
 	case o.info.SessionKey != fingerprint(sessionKey):
 		err = fmt.Errorf("that board has another session key: if the address is right, copy the file %s from the owner's data directory to %s, "+
-			"or give both the same PLACED_SESSION_KEY", sessionKeyFile, c.DataDir)
+			"or give both the same PLACED_SESSION_KEY", datadir.SessionKeyFile, c.DataDir)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("--edge-of %s: %w", c.EdgeOf, err), o.client.Close())

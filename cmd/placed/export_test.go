@@ -11,14 +11,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 )
 
 // importSmallBoard imports a small history and returns the data directory and the rows by time.
@@ -175,7 +174,7 @@ func TestExportOfThePast(t *testing.T) {
 		wantExit(t, runPlaced(t.Context(), args...), 2, "100x90")
 	}
 	export("from a node", "--admin", s.admin)
-	admin, err := adminOf(s.admin, dir, "", adminTrust{})
+	admin, err := ctl.NewAdmin(s.admin, dir, "", ctl.AdminTrust{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,23 +271,6 @@ func TestExportSaysHowToImport(t *testing.T) {
 	if kept, err := os.ReadFile(own); r.code != 0 || err != nil || string(kept) != "[]" ||
 		!strings.Contains(r.stderr, "are not written: "+own+" exists") || !strings.Contains(r.stderr, "--palette PALETTE") {
 		t.Errorf("got %+v and the palette file %q, %v; want a warning and the file unchanged", r, kept, err)
-	}
-}
-
-// TestExtentWriter reads rows that come in pieces of every size.
-func TestExtentWriter(t *testing.T) {
-	const rows = archive.Header2017 + "\n1,\"a,9999,9999,b\",12,34,5\n2,c,56,7,31\n3,d,0,0,0\n"
-	for size := 1; size <= len(rows); size++ {
-		var out bytes.Buffer
-		e := extentWriter{w: &out}
-		for piece := range slices.Chunk([]byte(rows), size) {
-			if n, err := e.Write(piece); n != len(piece) || err != nil {
-				t.Fatal(n, err)
-			}
-		}
-		if e.width != 57 || e.height != 35 || out.String() != rows {
-			t.Fatalf("in pieces of %d: got %dx%d, want 57x35", size, e.width, e.height)
-		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/store"
 )
 
@@ -71,7 +71,7 @@ func TestInterruptedImportIsNotServed(t *testing.T) {
 // interruptImport creates the state of an import that was interrupted after its first commit.
 func interruptImport(t *testing.T, dir string) {
 	t.Helper()
-	st, err := openEmbedded(dir, cli.NewStreams(os.Stdout, os.Stderr))
+	st, err := datadir.OpenQuietly(dir, os.Stderr)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +130,7 @@ func TestBadRowsAreShownAndWritten(t *testing.T) {
 	path, list := writeHistory(t, rows...), filepath.Join(t.TempDir(), "bad.txt")
 	r := runPlaced(t.Context(), "import", "--data-dir", filepath.Join(t.TempDir(), "data"), "--bad-rows-file", list, path)
 	written, err := os.ReadFile(list)
-	if r.code != 0 || strings.Count(r.stderr, "left out: ") != badRowsShown || err != nil || strings.Count(string(written), "\n") != 50 ||
+	if r.code != 0 || strings.Count(r.stderr, "left out: ") != 20 || err != nil || strings.Count(string(written), "\n") != 50 ||
 		!strings.Contains(string(written), path+":52: ") {
 		t.Fatalf("got %+v and the file %q, %v; want 20 rows printed and 50 written", r, written, err)
 	}

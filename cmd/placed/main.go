@@ -1,15 +1,24 @@
 // Command placed serves a collaborative pixel board, and is the operators' tool for a running one.
 //
 //	placed [serve]   serve a board: alone on an embedded store, or on Cassandra
-//	placed ctl ...   settings, bans, clearing, status, verification
-//	placed import    make a board of placement histories in CSV files
+//	placed ctl ...   operate a running board: settings, bans, rollbacks, status
+//	placed import    create a board from placement histories in CSV files
 //	placed export    write a board's history, pictures of it, or a film
-//	placed backup    the board in one archive
-//	placed restore   and back
-//	placed version   the program's version
+//	placed backup    write the board to one archive
+//	placed restore   replace the board by an archive
+//	placed version   print the program's version
 //
-// Every flag of serve also comes from an environment variable, PLACED_ and the flag's name. Exit codes: 0 done, 1 failed,
-// 2 wrong usage.
+// Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir. The exit code is 0 for success, 1 for a failure
+// and 2 for wrong usage.
+//
+// This package has the flags and wiring of a node. Begin reading at serveCommand.runOnce. The rest is in internal/:
+//
+//	ctl       placed ctl
+//	transfer  placed import, export, backup and restore
+//	datadir   the embedded store and the secrets in the data directory
+//	cmdline   lenient flag values, and suggestions for mistyped commands
+//	parse     times, rectangles, guest lists and palettes
+//	cli       output, confirmations and error texts
 package main
 
 import (
@@ -26,16 +35,18 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
 	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 )
 
 type commands struct {
-	Serve   serveCommand   `cmd:"" default:"withargs" help:"Serve a board (the default)."`
-	Ctl     ctlCommand     `cmd:"" help:"Operate a running board."`
-	Import  importCommand  `cmd:"" help:"Create a board from placement histories in CSV files."`
-	Export  exportCommand  `cmd:"" help:"Write a board's history, pictures of it, or a film."`
-	Backup  backupCommand  `cmd:"" help:"Back up the board of a running or stopped node."`
-	Restore restoreCommand `cmd:"" help:"Restore a backup on a stopped node."`
-	Version versionCommand `cmd:"" help:"Print the version."`
+	Serve   serveCommand            `cmd:"" default:"withargs" help:"Serve a board (the default)."`
+	Ctl     ctl.Command             `cmd:"" help:"Operate a running board."`
+	Import  transfer.ImportCommand  `cmd:"" help:"Create a board from placement histories in CSV files."`
+	Export  transfer.ExportCommand  `cmd:"" help:"Write a board's history, pictures of it, or a film."`
+	Backup  transfer.BackupCommand  `cmd:"" help:"Back up the board of a running or stopped node."`
+	Restore transfer.RestoreCommand `cmd:"" help:"Restore a backup on a stopped node."`
+	Version versionCommand          `cmd:"" help:"Print the version."`
 
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
 }
@@ -64,8 +75,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 // newParser returns the parser of the command line, which also runs the command.
 func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
-	var c commands
-	parser, err := kong.New(&c,
+	parser, err := kong.New(&commands{},
 		kong.Name("placed"),
 		kong.Description("A collaborative pixel board."),
 		kong.DefaultEnvars("PLACED"),
@@ -73,7 +83,7 @@ func newParser(ctx context.Context, s *cli.Streams) (*kong.Kong, error) {
 		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),
 		kong.BindTo(ctx, (*context.Context)(nil)),
-		kong.Bind(s, &c),
+		kong.Bind(s, transfer.Version(version())),
 		kong.Exit(func(code int) { panic(exitCode(code)) }),
 	)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -45,7 +46,7 @@ func (m *maintenance) Reset(ctx context.Context, by, why string) error {
 	if _, edge := m.store.(*ownerStore); edge {
 		return errEdgeHasNoData
 	}
-	if _, ok := m.store.(*replaceableStore); !ok {
+	if _, ok := m.store.(*datadir.Store); !ok {
 		return fmt.Errorf("%w: a board kept in %s cannot be reset: start placed on another keyspace", board.ErrRefused, m.store.Capabilities().Name)
 	}
 	audit := backup.Audit{By: by, Why: "reset"}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/testcert"
 	"github.com/placed-board/placed/internal/textfile"
 )
@@ -23,14 +24,14 @@ func TestSecretsAsEditorsSaveThem(t *testing.T) {
 			save := func(name, text string) string { return writeText(t, filepath.Join(dir, name), convert(text)) }
 			pair := testcert.New(t, dir, 1)
 			cert, key := save("cert", string(pair.CertPEM)), save("key", string(pair.KeyPEM))
-			save(adminTokenFile, secret+"\n")
-			save(sessionKeyFile, strings.Repeat("cd", 32)+"\n")
+			save(datadir.AdminTokenFile, secret+"\n")
+			save(datadir.SessionKeyFile, strings.Repeat("cd", 32)+"\n")
 			t.Setenv("PLACED_DATA_DIR", dir)
 			s := serve(t, "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
 			if r := s.ctl("--admin-ca", cert, "status"); r.code != 0 {
 				t.Errorf("ctl status: %+v", r)
 			}
-			if token, err := adminToken(dir); token != secret {
+			if token, err := datadir.AdminToken(dir); token != secret {
 				t.Errorf("admin token %q, %v", token, err)
 			}
 			if _, err := cluster.LoadTLS(cert, key, cert, "localhost"); err != nil {

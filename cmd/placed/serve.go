@@ -17,7 +17,9 @@ import (
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
+	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 	"github.com/placed-board/placed/internal/collect"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -119,7 +121,7 @@ func (c *serveCommand) runOnce(ctx context.Context, s *cli.Streams) (restart boo
 	}
 	deps := transport.Deps{
 		Sessions: system, Placer: system, Board: system, Admin: system, ClusterInfo: system, Drain: drain, History: system,
-		Past: past, Maintenance: maintenance, Exporter: exporter{st, system}, Log: log, Registry: registry,
+		Past: past, Maintenance: maintenance, Exporter: transfer.NewExporter(st, system), Log: log, Registry: registry,
 		LegacyAPI: legacyAPI(config, system, registry),
 	}
 	closeInvites, err := c.openSignIn(ctx, maintenance, actorsConfig.Node, &config, &deps)
@@ -245,11 +247,11 @@ func (c *serveCommand) openStore(ctx context.Context, log *slog.Logger, metrics 
 		}
 		return asStore(c.cassandraFlags.open(ctx, config))
 	default:
-		st, err := openHome(c.DataDir, log)
+		st, err := datadir.Open(c.DataDir, log)
 		if err != nil {
 			return nil, err
 		}
-		st.shared = shared
+		st.Shared = shared
 		return st, nil
 	}
 }

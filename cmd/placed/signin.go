@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/internal/accounts"
 	"github.com/placed-board/placed/internal/identity"
 	"github.com/placed-board/placed/internal/textfile"
@@ -169,7 +170,7 @@ func (f *publicFlags) resolveAuth(ctx context.Context, m *maintenance, config *t
 		}
 		next := settings.Settings
 		next.SignIn = mode
-		_, err = m.system.ChangeSettings(ctx, settings.Version, next, operator(""), "started with --auth="+mode)
+		_, err = m.system.ChangeSettings(ctx, settings.Version, next, ctl.Operator(""), "started with --auth="+mode)
 		if errors.Is(err, board.ErrConflict) {
 			continue // the newest settings decide
 		}

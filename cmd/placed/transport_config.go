@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -40,13 +41,13 @@ func (c *serveCommand) transportConfig() (transport.Config, error) {
 		return config, fmt.Errorf("data directory: %w", err)
 	}
 	var err error
-	if config.AdminToken, err = adminToken(c.DataDir); err != nil {
+	if config.AdminToken, err = datadir.AdminToken(c.DataDir); err != nil {
 		return config, err
 	}
-	if config.MetricsToken, err = metricsToken(c.DataDir); err != nil {
+	if config.MetricsToken, err = datadir.MetricsToken(c.DataDir); err != nil {
 		return config, err
 	}
-	if config.SessionKey, err = sessionKey(c.DataDir); err != nil {
+	if config.SessionKey, err = datadir.SessionKey(c.DataDir); err != nil {
 		return config, err
 	}
 	if err := config.Validate(); err != nil {

@@ -1,0 +1,76 @@
+package ctl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// DownloadBackup returns a function that writes a running node's backup.
+func DownloadBackup(ctx context.Context, a *client.Admin) func(io.Writer) error {
+	return func(w io.Writer) error {
+		body, err := a.Backup(ctx)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(w, body)
+		return errors.Join(err, body.Close())
+	}
+}
+
+// SaveBackup writes an archive to a temporary file, verifies and syncs it, and renames it to path. An empty path gets a generated name.
+// It fails if the given path exists.
+func SaveBackup(path string, write func(io.Writer) error) (string, backup.Manifest, error) {
+	dir := "."
+	if path != "" {
+		dir = filepath.Dir(path)
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+			return path, backup.Manifest{}, errors.Join(err, fmt.Errorf("%s exists: choose another name", path))
+		}
+	}
+	f, err := os.CreateTemp(dir, ".placed-backup-*") // readable by its owner alone
+	if err != nil {
+		return path, backup.Manifest{}, err
+	}
+	m, err := copyVerified(f, write)
+	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
+		if path == "" {
+			path = fmt.Sprintf("placed-%s-%s.tar", m.Epoch, m.At().Format("20060102T150405Z"))
+		}
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return path, m, errors.Join(err, os.Remove(f.Name()))
+	}
+	return path, m, nil
+}
+
+// copyVerified copies an archive to w and verifies it while copying.
+func copyVerified(w io.Writer, write func(io.Writer) error) (backup.Manifest, error) {
+	reader, writer := io.Pipe()
+	written := make(chan error, 1)
+	go func() {
+		err := write(writer)
+		written <- err
+		_ = writer.CloseWithError(err)
+	}()
+	tee := io.TeeReader(reader, w)
+	m, err := backup.Check(tee)
+	if err == nil {
+		_, err = io.Copy(io.Discard, tee)
+	}
+	_ = reader.CloseWithError(err)
+	writeErr := <-written
+	stoppedByCheck := err != nil && (errors.Is(writeErr, io.ErrClosedPipe) || errors.Is(writeErr, err))
+	if writeErr != nil && !stoppedByCheck {
+		return m, writeErr // report the write error, not the damage that it caused
+	}
+	return m, err
+}

@@ -1,0 +1,66 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"text/tabwriter"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+)
+
+type clusterCommand struct {
+	Status clusterStatus `cmd:"" help:"Show the cluster as this node sees it."`
+	Drain  clusterDrain  `cmd:"" help:"Drain this node: hand over its partitions, move its sessions to other nodes, and stop it."`
+}
+
+type clusterStatus struct{}
+
+// Run shows the nodes.
+func (clusterStatus) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.ClusterReport, error) { return a.Cluster(ctx) }, printCluster)
+}
+
+func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
+	fmt.Fprintf(w, "node\tstate\tshards\tregions\tblocks\tsessions\tpeople\tusers\tsettings\tclock\n")
+	for _, m := range r.Members {
+		name := m.Address
+		if name == r.Node {
+			name += " *"
+		}
+		if !m.Heard {
+			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\n", name, nodeState(&m), m.Shards)
+			continue
+		}
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%+d ms\n", name, nodeState(&m), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs)
+	}
+	fmt.Fprintf(w, "* the node that answered; this is its view\n")
+}
+
+func nodeState(m *board.NodeReport) string {
+	switch {
+	case m.Edge && m.Heard && !m.Ready:
+		return "edge, not ready"
+	case m.Edge:
+		return "edge"
+	case !m.Serving:
+		return "draining or joining"
+	case m.Heard && !m.Ready:
+		return "serves, not ready"
+	}
+	return "serves"
+}
+
+type clusterDrain struct{}
+
+// Run starts the drain.
+func (clusterDrain) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	type result struct {
+		Draining string `json:"draining"`
+	}
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (result, error) { return result{a.URL}, a.DrainNode(ctx) },
+		func(w *tabwriter.Writer, d result) {
+			fmt.Fprintf(w, "%s is draining: it hands its work and sessions to other nodes, then exits\n", d.Draining)
+		})
+}

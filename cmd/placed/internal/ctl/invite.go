@@ -1,0 +1,197 @@
+package ctl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"text/tabwriter"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/invites"
+)
+
+type inviteCommand struct {
+	Create inviteCreate `cmd:"" help:"Make invites, one link for each guest, and print them."`
+	List   inviteList   `cmd:"" help:"Show all invites: who used them, which are left."`
+	Revoke inviteRevoke `cmd:"" help:"Revoke invites, and end their users' sessions."`
+}
+
+type inviteCreate struct {
+	Count     int           `arg:"" optional:"" help:"Number of unnamed invites. Each guest chooses a name at first use."`
+	NamesFrom string        `env:"-" type:"existingfile" help:"A file of names: one per line, or a CSV file with the heading \"name\". Each gets an invite."`
+	ValidFor  time.Duration `env:"-" help:"How long the links work, such as 48h (default: no expiry)."`
+	Why       string        `env:"-" help:"Note to store with the invites."`
+	Force     bool          `env:"-" help:"Overwrite existing files. To get all links in one file, use invite list --html."`
+	linkOutput
+}
+
+// Run creates invites and prints their links. After a failure, it still prints those that were created.
+func (c *inviteCreate) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	if c.NamesFrom != "" && c.Count != 0 {
+		return cli.Usagef("give a number or --names-from, not both")
+	}
+	guests, encoding, err := parse.NamesFile(c.NamesFrom)
+	if err != nil {
+		return cli.UsageError(err)
+	}
+	if encoding == textfile.Windows1252 {
+		fmt.Fprintf(s.Err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, encoding)
+	}
+	count := c.Count
+	switch {
+	case c.ValidFor < 0:
+		return cli.Usagef("--valid-for %v is not in the future", c.ValidFor)
+	case len(guests) > 0:
+		count = len(guests)
+	case count < 1:
+		return cli.Usagef("how many? placed ctl invite create 50")
+	}
+	if err := c.checkOverwrite(); err != nil {
+		return cli.UsageError(err)
+	}
+	if err := c.prepare(s, c.CSV == "" && (c.HTML == "" || root.Output == "json")); err != nil {
+		return cli.UsageError(err)
+	}
+	created, err := send(ctx, root, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
+		return c.create(ctx, a, count, guests)
+	})
+	if len(created) == 0 {
+		return err
+	}
+	return errors.Join(err, c.print(root, s, created))
+}
+
+// create creates count invites in batches. guests is empty, or has a name for each. If a batch fails, it also returns the earlier ones.
+func (c *inviteCreate) create(ctx context.Context, a *client.Admin, count int, guests []string) ([]client.Invitation, error) {
+	var expiresMs int64
+	if c.ValidFor > 0 {
+		expiresMs = time.Now().Add(c.ValidFor).UnixMilli()
+	}
+	existing, err := a.Invites(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkAvailable(count, guests, existing); err != nil {
+		return nil, cli.UsageError(err)
+	}
+	var created, batch []client.Invitation
+	for from := 0; from < count; from += client.InvitesAskedMax {
+		to := min(from+client.InvitesAskedMax, count)
+		if len(guests) > 0 {
+			batch, err = a.CreateInvites(ctx, 0, guests[from:to], expiresMs, c.Why)
+		} else {
+			batch, err = a.CreateInvites(ctx, to-from, nil, expiresMs, c.Why)
+		}
+		created = append(created, batch...)
+		if err != nil {
+			return created, fmt.Errorf("%d invites were made: %w", len(created), err)
+		}
+	}
+	return created, nil
+}
+
+// checkOverwrite returns an error if an output file already has content, which may be the links of other guests.
+func (c *inviteCreate) checkOverwrite() error {
+	for _, path := range []string{c.CSV, c.HTML} {
+		if path == "" || c.Force {
+			continue
+		}
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+			return fmt.Errorf("%s exists: name another file, or add --force to overwrite it; `placed ctl invite list --html FILE` prints all links in one", path)
+		}
+	}
+	return nil
+}
+
+// checkAvailable returns an error if the invites would exceed the board's limit, or if a name already has one.
+func checkAvailable(count int, wanted []string, existing []client.Invitation) error {
+	if room := invites.CountMax - len(existing); count > room {
+		return fmt.Errorf("%d invites are too many: the board has room for %d more (%d in total, including revoked ones)", count, room, invites.CountMax)
+	}
+	known := names.NewIndex()
+	for i := range existing {
+		if existing[i].SignIn == "" || existing[i].Link != "" { // names claimed in another sign-in mode can be handed out
+			known.Add(existing[i].Name)
+		}
+	}
+	var taken []string
+	for _, name := range wanted {
+		if len(known.Like(board.UserID(name))) > 0 {
+			taken = append(taken, strconv.Quote(name))
+		}
+	}
+	if len(taken) == 0 {
+		return nil
+	}
+	return fmt.Errorf("no invites were made, because these names, or names that look like them, are taken: %s", cli.FormatList(taken))
+}
+
+type inviteList struct {
+	linkOutput
+}
+
+// Run lists the invites. With --csv or --html, it writes the valid links again.
+func (c *inviteList) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	if err := c.prepare(s, c.CSV == "" && root.Output == "json"); err != nil {
+		return cli.UsageError(err)
+	}
+	list := func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) { return a.Invites(ctx) }
+	if c.CSV == "" && c.HTML == "" {
+		return call(ctx, root, s, list, printInvites)
+	}
+	all, err := send(ctx, root, list)
+	if err != nil {
+		return err
+	}
+	var valid []client.Invitation
+	for _, i := range all {
+		if i.Link != "" && i.Role == board.RoleNone { // a moderator's link must not end up among the guests' cards
+			valid = append(valid, i)
+		}
+	}
+	return c.print(root, s, valid)
+}
+
+func printInvites(w *tabwriter.Writer, invites []client.Invitation) {
+	fmt.Fprintln(w, "ID\tSTATE\tNAME\tMADE\tBY\tUSED\tEXPIRES\tWHY")
+	for _, i := range invites {
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", i.ID, i.State, i.Name, cli.FormatTime(i.AtMs), i.By, optionalTime(i.UsedMs), optionalTime(i.ExpiresMs), i.Why)
+	}
+}
+
+type inviteRevoke struct {
+	Invites []string `arg:"" help:"Invite IDs, user names or links."`
+	Why     string   `env:"-" help:"Note to store with the invites."`
+}
+
+// Run revokes invites.
+func (c *inviteRevoke) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	if len(c.Invites) > client.InvitesAskedMax {
+		return cli.Usagef("cannot revoke %d invites at once: the limit is %d", len(c.Invites), client.InvitesAskedMax)
+	}
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
+		return a.RevokeInvites(ctx, c.Invites, c.Why)
+	}, func(w *tabwriter.Writer, revoked []client.Invitation) {
+		if len(revoked) == 0 {
+			fmt.Fprintln(w, "These invites were already revoked.")
+			return
+		}
+		printInvites(w, revoked)
+	})
+}
+
+// optionalTime formats Unix milliseconds, and returns "" for 0.
+func optionalTime(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return cli.FormatTime(ms)
+}

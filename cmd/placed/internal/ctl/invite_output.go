@@ -1,0 +1,84 @@
+package ctl
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+)
+
+// linkOutput holds the flags that choose where links are written. Links are secret, so only the owner may read the files.
+type linkOutput struct {
+	CSV   string `name:"csv" env:"-" type:"path" help:"Write the links to this file as CSV instead of printing them."`
+	HTML  string `name:"html" env:"-" type:"path" help:"Write a page of QR codes to print."`
+	Title string `env:"-" help:"Title for each card, such as the event's name."`
+	URL   string `name:"url" env:"-" help:"The page's URL, such as https://board.example.org (default: the server's --public-url)."`
+}
+
+// prepare validates the flags and makes the output private, before any invite is created. printed is true if links go to standard output.
+func (p *linkOutput) prepare(s *cli.Streams, printed bool) error {
+	u, err := url.Parse(p.URL)
+	if p.URL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.Fragment != "") {
+		return fmt.Errorf("--url %q is not of the form https://host", p.URL)
+	}
+	for _, path := range []string{p.CSV, p.HTML} {
+		if path == "" {
+			continue
+		}
+		if err := cli.PrepareLinkFile(path, s); err != nil {
+			return err
+		}
+	}
+	if printed {
+		return cli.PrepareLinkOutput(s)
+	}
+	return nil
+}
+
+// applyURL puts --url into the links, and warns of links that work only on this machine.
+func (p *linkOutput) applyURL(s *cli.Streams, invites []client.Invitation) {
+	local := false
+	for i := range invites {
+		if _, code, ok := strings.Cut(invites[i].Link, "#"); ok && p.URL != "" {
+			invites[i].Link = strings.TrimRight(p.URL, "/") + "/#" + code
+		}
+		local = local || strings.Contains(invites[i].Link, "://localhost:")
+	}
+	if local {
+		fmt.Fprintln(s.Err, "These links work on this machine only: set --url to the address that guests use, or start placed with --public-url.")
+	}
+}
+
+// print writes the links to the outputs that the flags select.
+func (p *linkOutput) print(root *Command, s *cli.Streams, invites []client.Invitation) error {
+	p.applyURL(s, invites)
+	if p.HTML != "" {
+		if err := cli.WriteLinkFile(p.HTML, func(w io.Writer) error { return writeInvitePage(w, p.Title, invites) }); err != nil {
+			return err
+		}
+		fmt.Fprintf(s.Err, "%s: open it in a browser and print it\n", p.HTML)
+	}
+	switch {
+	case p.CSV != "":
+		return cli.WriteLinkFile(p.CSV, func(w io.Writer) error { return writeInviteCSV(w, invites) })
+	case root.Output == "json":
+		return root.print(s, invites, nil)
+	case p.HTML != "":
+		return nil
+	}
+	return writeInviteCSV(s.Data(), invites)
+}
+
+func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
+	c := csv.NewWriter(w)
+	rows := [][]string{{"id", "name", "state", "expires", "link"}}
+	for _, i := range invites {
+		rows = append(rows, []string{i.ID, parse.EscapeCell(string(i.Name)), i.State, optionalTime(i.ExpiresMs), i.Link})
+	}
+	return c.WriteAll(rows)
+}

@@ -1,0 +1,67 @@
+package ctl
+
+import (
+	"fmt"
+	"html/template"
+	"io"
+
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/qr"
+)
+
+// invitePage is a sheet of cards to print and cut up. It loads no external resources.
+var invitePage = template.Must(template.New("invites").Parse(`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<meta name="referrer" content="no-referrer">
+<title>{{or .Title "Invites"}}</title>
+<style>
+body { font: 11pt/1.3 sans-serif; margin: 8mm; }
+main { display: grid; grid-template-columns: repeat(3, 1fr); }
+section { border: 1px dashed #999; padding: 4mm; text-align: center; break-inside: avoid; }
+svg { width: 38mm; height: 38mm; }
+h2 { font-size: 1em; margin: 0 0 2mm; }
+b { display: block; min-height: 1.3em; }
+small { display: block; font-size: 7pt; overflow-wrap: anywhere; }
+</style>
+</head>
+<body>
+<main>
+{{range .Cards}}<section>{{if $.Title}}<h2>{{$.Title}}</h2>{{end}}{{.Code}}<b>{{.Name}}</b>Scan it, or open the link. It is yours alone.<small>{{.Link}}</small></section>
+{{end}}</main>
+</body>
+</html>
+`))
+
+// writeInvitePage writes a page with a QR code for each invite, under a title unless that is empty.
+func writeInvitePage(w io.Writer, title string, invites []client.Invitation) error {
+	type card struct {
+		Name, Link string
+		Code       template.HTML
+	}
+	cards := make([]card, 0, len(invites))
+	for _, i := range invites {
+		code, err := svgOf(i.Link)
+		if err != nil {
+			return fmt.Errorf("QR code of invite %s: %w", i.ID, err)
+		}
+		cards = append(cards, card{Name: string(i.Name), Link: i.Link, Code: template.HTML(code)}) // safe: only numbers and fixed text
+	}
+	return invitePage.Execute(w, struct {
+		Title string
+		Cards []card
+	}{title, cards})
+}
+
+// svgOf draws the text as a QR code.
+func svgOf(text string) (string, error) {
+	code, err := qr.New(text)
+	if err != nil {
+		return "", err
+	}
+	side := code.Size()
+	return fmt.Sprintf(`<svg viewBox="0 0 %d %d" role="img" aria-label="QR code"><rect width="%d" height="%d" fill="#fff"/><path d="%s"/></svg>`,
+		side, side, side, side, code.Path()), nil
+}

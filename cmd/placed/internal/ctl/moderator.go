@@ -1,0 +1,126 @@
+package ctl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"text/tabwriter"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/transport/problem"
+)
+
+type moderatorCommand struct {
+	Add    moderatorAdd    `cmd:"" help:"Give somebody a role, and print their personal link."`
+	List   moderatorList   `cmd:"" help:"Show who has a role."`
+	Link   moderatorLink   `cmd:"" help:"Print somebody's link again."`
+	Remove moderatorRemove `cmd:"" help:"Remove a role. The person can still play."`
+}
+
+// personalLink holds the flags of commands that print one person's link.
+type personalLink struct {
+	Name string `arg:"" help:"The person's name on the board."`
+	URL  string `name:"url" env:"-" help:"The page's URL, such as https://board.example.org (default: the server's --public-url)."`
+}
+
+// show prints the link of the entry that request returns.
+func (c *personalLink) show(ctx context.Context, root *Command, s *cli.Streams, request func(context.Context, *client.Admin) (client.Invitation, error)) error {
+	output := linkOutput{URL: c.URL}
+	if err := output.prepare(s, true); err != nil {
+		return cli.UsageError(err)
+	}
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) {
+		entry, err := request(ctx, a)
+		list := []client.Invitation{entry}
+		output.applyURL(s, list)
+		return list[0], err
+	}, func(_ *tabwriter.Writer, entry client.Invitation) {
+		if entry.Link == "" {
+			fmt.Fprintf(s.Out, "%s is a %s, and signs in as usual.\n", entry.Name, entry.Role)
+			return
+		}
+		fmt.Fprintf(s.Out, "%s is a %s. This link is their password:\n%s\n", entry.Name, entry.Role, entry.Link)
+		cli.PrintQR(s, entry.Link)
+	})
+}
+
+type moderatorAdd struct {
+	personalLink
+	Role     string        `env:"-" default:"moderator" enum:"moderator,host" help:"${enum}. Hosts can also change settings and appoint moderators."`
+	Existing bool          `env:"-" xor:"who" help:"Give the role to the player who already has this name."`
+	NewLink  bool          `env:"-" xor:"who" help:"Move the name to a new link. The old link stops working, and its devices are signed out."`
+	ValidFor time.Duration `env:"-" help:"How long the link works, such as 12h (default: no expiry)."`
+	Why      string        `env:"-" help:"Note for the audit log."`
+}
+
+// Run gives the role.
+func (c *moderatorAdd) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	request := board.RoleRequest{Name: board.UserID(c.Name), Role: board.Role(c.Role), Existing: c.Existing, NewLink: c.NewLink, Why: c.Why}
+	if c.ValidFor < 0 {
+		return cli.Usagef("--valid-for %v is not in the future", c.ValidFor)
+	}
+	if c.ValidFor > 0 {
+		request.ExpiresMs = time.Now().Add(c.ValidFor).UnixMilli()
+	}
+	err := c.show(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) { return a.SetRole(ctx, request) })
+	if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == problem.NameTaken {
+		return fmt.Errorf("%s (see --existing and --new-link)", p.Detail)
+	}
+	return err
+}
+
+type moderatorLink struct{ personalLink }
+
+// Run prints the link.
+func (c *moderatorLink) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return c.show(ctx, root, s, func(ctx context.Context, a *client.Admin) (client.Invitation, error) {
+		list, err := a.Moderators(ctx)
+		if err != nil {
+			return client.Invitation{}, err
+		}
+		for _, entry := range list {
+			if string(entry.Name) == c.Name {
+				return entry, nil
+			}
+		}
+		return client.Invitation{}, fmt.Errorf("%q has no role: see %s", c.Name, root.commandLine("moderator list"))
+	})
+}
+
+type moderatorList struct{}
+
+// Run lists the roles, without links.
+func (moderatorList) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]client.Invitation, error) {
+		list, err := a.Moderators(ctx)
+		for i := range list {
+			list[i].Link = ""
+		}
+		return list, err
+	}, func(w *tabwriter.Writer, list []client.Invitation) {
+		fmt.Fprintln(w, "NAME\tROLE\tEXPIRES")
+		for _, entry := range list {
+			expires := cmp.Or(optionalTime(entry.ExpiresMs), "never")
+			fmt.Fprintf(w, "%s\t%s\t%s\n", entry.Name, entry.Role, expires)
+		}
+	})
+}
+
+type moderatorRemove struct {
+	Name string `arg:"" help:"The person's name on the board."`
+	Why  string `env:"-" help:"Note for the audit log."`
+}
+
+// Run removes the role.
+func (c *moderatorRemove) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Invite, error) {
+		entry, err := a.SetRole(ctx, board.RoleRequest{Name: board.UserID(c.Name), Why: c.Why})
+		return entry.Invite, err
+	}, func(w *tabwriter.Writer, entry board.Invite) {
+		fmt.Fprintf(w, "%s no longer has a role, and can still play.\n", entry.Name)
+	})
+}

@@ -1,0 +1,109 @@
+package ctl
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+)
+
+type regionCommand struct {
+	List regionList `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
+	Top  regionTop  `cmd:"" help:"Show the busiest regions."`
+	Size regionSize `cmd:"" help:"Change the region size while the board runs."`
+}
+
+type regionList struct{}
+
+// Run shows the regions.
+func (regionList) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) { return a.Regions(ctx) },
+		func(w *tabwriter.Writer, regions []board.RegionReport) {
+			printRegions(w, regions)
+			fmt.Fprint(w, regionMap(regions))
+		})
+}
+
+func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
+	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\n")
+	for _, r := range regions {
+		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), cmp.Or(r.Owner, "nobody"), r.Placements, r.PerSecond)
+	}
+}
+
+// shades show placement rates, from zero to the highest.
+const shades = " .:-=+*#%@"
+
+func ownerLetter(i int) byte { return 'a' + byte(i%26) }
+
+// regionMap draws the board: a letter for the owner of each region, and beside it how busy it is.
+func regionMap(regions []board.RegionReport) string {
+	var owners []string
+	maxRate := 0.0
+	for _, r := range regions {
+		if !slices.Contains(owners, r.Owner) {
+			owners = append(owners, r.Owner)
+		}
+		maxRate = max(maxRate, r.PerSecond)
+	}
+	slices.Sort(owners)
+	var b strings.Builder
+	for i, r := range regions {
+		if r.Col == 0 && i > 0 {
+			b.WriteByte('\n')
+		}
+		owner := slices.Index(owners, r.Owner)
+		b.WriteByte(ownerLetter(owner))
+		shade := 0
+		if r.PerSecond > 0 {
+			shade = 1 + int(r.PerSecond/maxRate*float64(len(shades)-2))
+		}
+		b.WriteByte(shades[shade])
+	}
+	b.WriteByte('\n')
+	for i, owner := range owners {
+		fmt.Fprintf(&b, "%c = %s\n", ownerLetter(i), cmp.Or(owner, "nobody"))
+	}
+	fmt.Fprintf(&b, "%q: from 0 to %.1f placements a second\n", shades, maxRate)
+	return b.String()
+}
+
+type regionTop struct {
+	Count int `short:"n" default:"10" help:"Number of regions to show."`
+}
+
+// Run shows the busiest regions.
+func (c regionTop) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	if c.Count < 1 {
+		return cli.Usagef("--count %d must be at least 1", c.Count)
+	}
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) {
+		regions, err := a.Regions(ctx)
+		slices.SortStableFunc(regions, func(a, b board.RegionReport) int {
+			return cmp.Or(cmp.Compare(b.PerSecond, a.PerSecond), cmp.Compare(b.Placements, a.Placements))
+		})
+		return regions[:min(len(regions), c.Count)], err
+	}, printRegions)
+}
+
+type regionSize struct {
+	Size int    `arg:"" help:"Side length of a region in tiles, a multiple of 100."`
+	Why  string `required:"" help:"Note for the settings history."`
+}
+
+// Run changes the region size.
+func (c regionSize) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
+		current, err := a.Settings(ctx)
+		if err != nil {
+			return current, err
+		}
+		return a.ChangeSettings(ctx, current.Version, client.SettingsPatch{RegionSize: &c.Size}, c.Why)
+	}, printSettings)
+}

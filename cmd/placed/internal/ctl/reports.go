@@ -1,0 +1,42 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"text/tabwriter"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+)
+
+type reportsCommand struct {
+	Settle  string `env:"-" xor:"state" placeholder:"ID" help:"Close a report that you have dealt with."`
+	Dismiss string `env:"-" xor:"state" placeholder:"ID" help:"Close a report because nothing is wrong."`
+}
+
+// Run lists players' reports, or closes one.
+func (c *reportsCommand) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	id, state := c.Settle, board.ReportSettled
+	if c.Dismiss != "" {
+		id, state = c.Dismiss, board.ReportDismissed
+	}
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.Report, error) {
+		if id == "" {
+			return a.Reports(ctx)
+		}
+		report, err := a.SettleReport(ctx, id, state)
+		return []board.Report{report}, err
+	}, printReports)
+}
+
+func printReports(w *tabwriter.Writer, reports []board.Report) {
+	if len(reports) == 0 {
+		fmt.Fprintln(w, "There are no reports.")
+		return
+	}
+	fmt.Fprintln(w, "ID\tAT\tTILE\tPAINTER\tCOUNT\tSTATE\tBY\tREASON\tTEXT")
+	for _, r := range reports {
+		fmt.Fprintf(w, "%s\t%s\t%d,%d\t%s\t%d\t%s\t%s\t%s\t%s\n", r.ID, cli.FormatTime(r.AtMs), r.X, r.Y, r.User, r.Count, r.State, r.By, r.Reason, r.Text)
+	}
+}

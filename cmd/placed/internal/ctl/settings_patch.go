@@ -1,0 +1,154 @@
+package ctl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+)
+
+// patchFlags hold the settings to change. They ignore the environment, where variables such as PLACED_WIDTH describe a new board.
+type patchFlags struct {
+	Width        *int           `env:"-" help:"Width in tiles."`
+	Height       *int           `env:"-" help:"Height in tiles."`
+	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
+	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
+	Frozen       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
+	Paused       bool           `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
+	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
+	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
+	Protect      []string       `env:"-" sep:"none" placeholder:"X,Y,W,H" help:"Protected areas; replaces the list. May be repeated."`
+	NoProtect    bool           `env:"-" help:"Remove all protected areas."`
+	PaletteFile  string         `env:"-" type:"existingfile" help:"JSON list of {name, rgb, closed}, or one colour per line, such as #FF0000; replaces the palette, which may only grow."`
+
+	AnnouncementUntil parse.When `env:"-" placeholder:"TIME" help:"When the announcement ends."`
+
+	KeepNames    bool           `env:"-" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
+	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
+	NewcomerWait *time.Duration `env:"-" help:"How long new players wait before their first tile, such as 2m."`
+
+	ConnectionsPerAddress *int `env:"-" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`
+	RequestsPerSecond     *int `env:"-" help:"Maximum HTTP request rate per address; 0 uses each node's flag."`
+	SignInsPerHour        *int `env:"-" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48; 0 uses each node's flag."`
+}
+
+// errNothingToChange says that no setting was named.
+var errNothingToChange = errors.New("nothing to change: name at least one setting")
+
+// patch builds a patch from the flags. The end of an announcement may be relative to start.
+func (c *patchFlags) patch(start time.Time) (board.SettingsPatch, error) {
+	p := board.SettingsPatch{
+		Width: c.Width, Height: c.Height, RegionSize: c.RegionSize, Announcement: c.Announcement,
+		ConnectionsPerAddress: c.ConnectionsPerAddress, RequestsPerSecond: c.RequestsPerSecond, SignInsPerHour: c.SignInsPerHour,
+	}
+	if c.Frozen || c.NoFrozen {
+		p.Frozen = &c.Frozen
+	}
+	if c.Paused {
+		p.Frozen, p.Paused = &c.Paused, &c.Paused
+	}
+	if c.AnnouncementUntil.IsSet() {
+		ms := c.AnnouncementUntil.AfterMs(start)
+		p.AnnouncementUntilMs = &ms
+	}
+	if c.Cooldown != nil {
+		ms, err := parse.WholeMs("cooldown", *c.Cooldown)
+		if err != nil {
+			return p, err
+		}
+		p.CooldownMs = &ms
+	}
+	if c.KeepNames || c.NoKeepNames {
+		p.KeepNames = &c.KeepNames
+	}
+	if c.NewcomerWait != nil {
+		ms, err := parse.WholeMs("newcomer-wait", *c.NewcomerWait)
+		if err != nil {
+			return p, err
+		}
+		p.NewcomerWaitMs = &ms
+	}
+	if len(c.Protect) > 0 || c.NoProtect {
+		areas, err := parse.Rects(c.Protect)
+		if err != nil {
+			return p, err
+		}
+		p.Protected = &areas
+	}
+	if c.PaletteFile != "" {
+		var err error
+		if p.Palette, err = parse.PaletteFile(c.PaletteFile); err != nil {
+			return p, err
+		}
+	}
+	return p, nil
+}
+
+// confirmShrink asks for confirmation if the patch, applied at atMs, shrinks the board to less than half its area.
+// That is often a missing digit.
+func confirmShrink(ctx context.Context, root *Command, s *cli.Streams, patch *board.SettingsPatch, atMs int64) error {
+	if patch.Width == nil && patch.Height == nil {
+		return nil
+	}
+	current, err := send(ctx, root, getSettings)
+	if err != nil {
+		return err
+	}
+	before := current.Settings
+	for i := range current.Plan {
+		if c := &current.Plan[i]; c.AtMs <= atMs { // the plan is sorted by time
+			before = c.Patch.Apply(before)
+		}
+	}
+	next := patch.Apply(before)
+	if next.Width < 1 || next.Height < 1 || 2*next.Width*next.Height >= before.Width*before.Height {
+		return nil
+	}
+	return cli.Confirm(s, fmt.Sprintf("The board shrinks from %dx%d to %dx%d for everybody. The tiles outside are hidden until it grows again.",
+		before.Width, before.Height, next.Width, next.Height))
+}
+
+// A change without a base version is retried when it conflicts with another operator's.
+// conflictTries bounds the attempts, and conflictPause the random pause between them.
+const (
+	conflictTries = 50
+	conflictPause = 50 * time.Millisecond
+)
+
+// changeSettings applies a change to its base version, or to the newest. If edit is not nil, it adapts the change to the newest settings.
+// An empty change creates no version.
+func changeSettings(ctx context.Context, a *client.Admin, change client.SettingsChange, edit func(*board.Settings, *client.SettingsChange) error) (board.SettingsRecord, error) {
+	for try := 1; ; try++ {
+		newest, err := a.Settings(ctx)
+		if err != nil {
+			return newest, err
+		}
+		next := change
+		if next.Base == 0 {
+			next.Base = newest.Version
+		}
+		if edit != nil {
+			if err := edit(&newest.Settings, &next); err != nil {
+				return newest, err
+			}
+		}
+		if next.Patch == nil && len(next.PlanAdd)+len(next.PlanRemove) == 0 {
+			return newest, nil
+		}
+		record, err := a.Change(ctx, next)
+		if !errors.Is(err, board.ErrConflict) || change.Base != 0 || try >= conflictTries {
+			return record, err
+		}
+		select {
+		case <-ctx.Done():
+			return record, ctx.Err()
+		case <-time.After(rand.N(conflictPause)):
+		}
+	}
+}

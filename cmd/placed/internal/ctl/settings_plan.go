@@ -1,0 +1,136 @@
+package ctl
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+)
+
+type settingsPlan struct {
+	List   planList   `cmd:"" help:"Show what is planned."`
+	Add    planAdd    `cmd:"" help:"Plan a change."`
+	Remove planRemove `cmd:"" help:"Take changes off the plan."`
+}
+
+type planList struct{}
+
+// Run shows the plan.
+func (planList) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	var settings board.Settings
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.PlannedChange, error) {
+		r, err := a.Settings(ctx)
+		settings = r.Settings
+		return append([]board.PlannedChange{}, r.Plan...), err
+	}, func(w *tabwriter.Writer, plan []board.PlannedChange) { printPlan(w, settings, plan) })
+}
+
+func printPlan(w *tabwriter.Writer, settings board.Settings, plan []board.PlannedChange) {
+	fmt.Fprintln(w, "ID\tAT\tCHANGES\tPLANNED\tBY\tWHY")
+	for i := range plan {
+		c := &plan[i]
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", c.ID, cli.FormatTime(c.AtMs), patchText(settings, &c.Patch), cli.FormatTime(c.MadeMs), c.By, c.Why)
+		settings = c.Patch.Apply(settings)
+	}
+}
+
+// patchText lists the settings that a patch sets, even those that already have that value. For lists, it shows only the changes.
+func patchText(settings board.Settings, p *board.SettingsPatch) string {
+	settings.Plan = nil
+	next := p.Apply(settings)
+	old := next // the fields that the patch sets are made to differ below
+	old.Palette, old.Protected = settings.Palette, settings.Protected
+	if p.Width != nil || p.Height != nil {
+		old.Width = 0
+	}
+	if p.CooldownMs != nil {
+		old.CooldownMs = -1
+	}
+	if p.RegionSize != nil {
+		old.RegionSize = 0
+	}
+	if p.Frozen != nil {
+		old.Frozen = !next.Frozen
+	}
+	if p.Announcement != nil || p.AnnouncementUntilMs != nil {
+		old.AnnouncementUntilMs = -1
+	}
+	if p.KeepNames != nil {
+		old.KeepNames = !next.KeepNames
+	}
+	if p.NewcomerWaitMs != nil {
+		old.NewcomerWaitMs = -1
+	}
+	if p.ConnectionsPerAddress != nil {
+		old.ConnectionsPerAddress = -1
+	}
+	if p.RequestsPerSecond != nil {
+		old.RequestsPerSecond = -1
+	}
+	if p.SignInsPerHour != nil {
+		old.SignInsPerHour = -1
+	}
+	return cmp.Or(strings.Join(settingsChanges(&old, &next), "; "), "nothing")
+}
+
+// planTexts describes each planned change, relative to the ones before it.
+func planTexts(settings board.Settings) []string {
+	var out []string
+	for i := range settings.Plan {
+		c := &settings.Plan[i]
+		out = append(out, fmt.Sprintf("%s at %s: %s", c.ID, cli.FormatTime(c.AtMs), patchText(settings, &c.Patch)))
+		plan := settings.Plan
+		settings = c.Patch.Apply(settings)
+		settings.Plan = plan
+	}
+	return out
+}
+
+type planAdd struct {
+	At parse.When `required:"" env:"-" placeholder:"TIME" help:"When: 22:00, '2026-12-24 20:00' or 2h. --announcement-until then counts from there."`
+	patchFlags
+	Why string `env:"-" help:"Note for the plan and the settings history."`
+	Yes bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
+}
+
+// Run plans a change.
+func (c *planAdd) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	atMs := c.At.AfterMs(time.Now())
+	patch, err := c.patch(time.UnixMilli(atMs))
+	if err == nil && patch.Empty() {
+		err = errNothingToChange
+	}
+	if err != nil {
+		return cli.UsageError(err)
+	}
+	if !c.Yes {
+		if err := confirmShrink(ctx, root, s, &patch, atMs); err != nil {
+			return err
+		}
+	}
+	return changePlan(ctx, root, s, client.SettingsChange{PlanAdd: []client.PlannedChange{{AtMs: atMs, Patch: patch}}, Why: c.Why})
+}
+
+type planRemove struct {
+	ID  []string `arg:"" help:"IDs of the changes, as shown by plan list."`
+	Why string   `env:"-" help:"Note for the settings history."`
+}
+
+// Run takes changes off the plan.
+func (c *planRemove) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return changePlan(ctx, root, s, client.SettingsChange{PlanRemove: c.ID, Why: c.Why})
+}
+
+// changePlan makes a change and shows the plan.
+func changePlan(ctx context.Context, root *Command, s *cli.Streams, change client.SettingsChange) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
+		return changeSettings(ctx, a, change, nil)
+	}, func(w *tabwriter.Writer, r board.SettingsRecord) { printPlan(w, r.Settings, r.Plan) })
+}

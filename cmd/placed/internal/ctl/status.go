@@ -1,0 +1,69 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+)
+
+type statusCommand struct{}
+
+// Run shows the status.
+func (statusCommand) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.Status, error) { return a.Status(ctx) },
+		func(w *tabwriter.Writer, st board.Status) {
+			ready := "ready"
+			if !st.Readiness.Ready {
+				ready = "not ready: " + strings.Join(st.Readiness.Reasons, "; ")
+			}
+			settingsState := "active"
+			switch {
+			case !st.InForce:
+				settingsState = "not yet active in every shard"
+			case st.FrozenFully:
+				settingsState = "frozen"
+			}
+			fmt.Fprintf(w, "state\t%s\nversion\t%s\nstore\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nsettings\tversion %d, %s\n",
+				ready, st.Version, st.Store, st.Epoch, st.Sessions, st.Online, st.SettingsVersion, settingsState)
+			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
+			for _, warning := range st.Warnings {
+				fmt.Fprintf(w, "warning\t%s\n", warning)
+			}
+		})
+}
+
+type verifyCommand struct{}
+
+// Run verifies the board and prints its progress. It fails if an invariant is broken.
+func (verifyCommand) Run(ctx context.Context, root *Command, s *cli.Streams) error {
+	admin, err := root.admin()
+	if err != nil {
+		return err
+	}
+	last := time.Now()
+	report, err := admin.Verify(ctx, func(done, total int) {
+		if time.Since(last) > time.Second {
+			last = time.Now()
+			fmt.Fprintf(s.Err, "verified %d of %d blocks\n", done, total)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	err = root.print(s, report, func(w *tabwriter.Writer) {
+		fmt.Fprintf(w, "blocks\t%d\ncommits\t%d\nplacements\t%d\nusers\t%d\nviolations\t%d\n", report.Blocks, report.Commits, report.Placements, report.Users, report.Count)
+		for _, v := range report.Violations {
+			fmt.Fprintf(w, "%s\t%s\n", v.Invariant, v.What)
+		}
+	})
+	if err == nil && report.Count > 0 {
+		return fmt.Errorf("the stored board has %d inconsistencies: keep a backup and the log, and report this as a bug", report.Count)
+	}
+	return err
+}

@@ -1,0 +1,86 @@
+// Package datadir opens what a data directory holds: the embedded store and the secrets. Begin reading at Open.
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// Store is the embedded store in a data directory that this process has locked.
+type Store struct {
+	*pebble.Store
+	lock   io.Closer
+	Shared bool // edges use the store, too
+}
+
+// Capabilities implements store.Store.
+func (s *Store) Capabilities() store.Capabilities {
+	c := s.Store.Capabilities()
+	c.Shared = s.Shared
+	return c
+}
+
+// Close implements store.Store.
+func (s *Store) Close() error { return errors.Join(s.Store.Close(), s.lock.Close()) }
+
+// lockedError says that another placed uses a data directory; it wraps store.ErrLocked.
+type lockedError struct {
+	error
+	dir string
+}
+
+func (e lockedError) Error() string {
+	return fmt.Sprintf("another placed uses the data in %s: stop it first, or name another --data-dir", e.dir)
+}
+
+func (e lockedError) Unwrap() error { return e.error }
+
+// Lock keeps other processes out of a data directory until the returned lock is closed.
+func Lock(dataDir backup.DataDir) (io.Closer, error) {
+	lock, err := dataDir.Lock()
+	if errors.Is(err, store.ErrLocked) {
+		err = lockedError{err, dataDir.Dir}
+	}
+	return lock, err
+}
+
+// Open opens the board of a data directory, after finishing an interrupted restore or reset.
+func Open(dir string, log *slog.Logger) (_ *Store, err error) {
+	dataDir := backup.DataDir{Dir: dir}
+	lock, err := Lock(dataDir)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, lock.Close())
+		}
+	}()
+	settled, err := dataDir.Settle(log)
+	if err != nil {
+		return nil, err
+	}
+	if settled.Replaced != "" {
+		log.Info("the board was replaced: delete the old one when you no longer need it", "old", settled.Replaced, "newer_bans_kept", settled.Bans,
+			"newer_invite_changes_kept", settled.Invites)
+	}
+	config := pebble.DefaultConfig(dataDir.Board())
+	config.Logger = log
+	st, err := pebble.Open(config)
+	if err != nil {
+		return nil, err
+	}
+	dataDir.KeepPrivate(log)
+	return &Store{Store: st, lock: lock}, nil
+}
+
+// OpenQuietly is Open for commands other than serve. It logs only warnings and errors, to stderr.
+func OpenQuietly(dataDir string, stderr io.Writer) (*Store, error) {
+	return Open(dataDir, slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
+}

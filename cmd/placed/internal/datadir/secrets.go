@@ -1,0 +1,55 @@
+package datadir
+
+import (
+	"encoding/hex"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/placed-board/placed/transport/auth"
+)
+
+// Files of secrets in the data directory, made at the first start and readable by their owner only.
+const (
+	AdminTokenFile   = "admin-token"
+	MetricsTokenFile = "metrics-token"
+	SessionKeyFile   = "session-key"
+)
+
+// AdminToken returns the operators' token: PLACED_ADMIN_TOKEN, or the one in the data directory, made when it is missing.
+func AdminToken(dir string) (string, error) {
+	return secret("PLACED_ADMIN_TOKEN", filepath.Join(dir, AdminTokenFile))
+}
+
+// MetricsToken returns the token that reads /metrics and nothing else: PLACED_METRICS_TOKEN, or the one in the data directory, made when
+// it is missing. A node that may not write there has none: its metrics need the admin token.
+func MetricsToken(dir string) (string, error) {
+	path := filepath.Join(dir, MetricsTokenFile)
+	token, err := secret("PLACED_METRICS_TOKEN", path)
+	if _, statErr := os.Stat(path); err != nil && errors.Is(statErr, fs.ErrNotExist) {
+		return "", nil
+	}
+	return token, err
+}
+
+// SessionKey returns the key that signs sessions: PLACED_SESSION_KEY (hexadecimal), or the one in the data directory.
+func SessionKey(dir string) ([]byte, error) {
+	text, err := secret("PLACED_SESSION_KEY", filepath.Join(dir, SessionKeyFile))
+	if err != nil {
+		return nil, err
+	}
+	key, err := hex.DecodeString(text)
+	if err != nil {
+		return nil, errors.New("the session key (PLACED_SESSION_KEY or " + filepath.Join(dir, SessionKeyFile) + ") is not hexadecimal")
+	}
+	return key, nil
+}
+
+// secret returns a secret from the environment, else from its file.
+func secret(variable, path string) (string, error) {
+	if v := os.Getenv(variable); v != "" {
+		return v, nil
+	}
+	return auth.LoadSecret(path)
+}

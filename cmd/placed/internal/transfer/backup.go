@@ -1,0 +1,67 @@
+// Package transfer implements the commands that copy a board to and from files: placed backup, restore, import and export.
+// Packages archive and store/backup do the work; this one has the flags and messages. Begin reading at the Run method of a command.
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// Version is the program's version, which a backup records. The parser passes it to BackupCommand.Run.
+type Version string
+
+// BackupCommand is placed backup.
+type BackupCommand struct {
+	File  string `arg:"" optional:"" help:"Archive to write; - for standard output (default: a name with the board's epoch and the time)."`
+	Admin string `help:"URL of a running node's listener for operators (default: read --data-dir if it holds a stopped board, else http://localhost:8081)."`
+	ctl.AdminTrust
+	DataDir string `default:"./placed-data" type:"path" help:"Directory with the board, or with the admin token of the node that serves it."`
+	By      string `env:"-" help:"Name to record in the log (default: your user name)."`
+}
+
+// Run writes a backup. It reads the data directory if no node uses it, and otherwise downloads the backup from the node.
+func (c *BackupCommand) Run(ctx context.Context, s *cli.Streams, version Version) error {
+	write, err := c.source(ctx, s, version)
+	if err != nil {
+		return err
+	}
+	if c.File == "-" {
+		return cli.UsageIfInvalid(write(s.Data()))
+	}
+	path, m, err := ctl.SaveBackup(c.File, write)
+	if err != nil {
+		return cli.UsageIfInvalid(err)
+	}
+	_, err = fmt.Fprintf(s.Out, "%s: %d MiB, the board %s as of %s\n", path, m.Bytes()>>20, m.Epoch, cli.FormatTime(m.AtMs))
+	return err
+}
+
+// source returns a function that writes the archive.
+func (c *BackupCommand) source(ctx context.Context, s *cli.Streams, version Version) (func(io.Writer) error, error) {
+	dir := backup.DataDir{Dir: c.DataDir}
+	_, statErr := os.Stat(dir.Board())
+	if c.Admin == "" && statErr == nil {
+		st, err := datadir.OpenQuietly(c.DataDir, s.Err)
+		if err == nil {
+			return func(w io.Writer) error { return errors.Join(backup.Write(ctx, w, st, string(version)), st.Close()) }, nil
+		}
+		if !errors.Is(err, store.ErrLocked) {
+			return nil, err
+		}
+	}
+	admin, err := ctl.NewAdmin(cmp.Or(c.Admin, ctl.DefaultAdminURL), c.DataDir, c.By, c.AdminTrust)
+	if err != nil {
+		return nil, err
+	}
+	return ctl.DownloadBackup(ctx, admin), nil
+}

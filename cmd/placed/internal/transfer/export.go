@@ -1,0 +1,325 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"image/png"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/gzip"
+
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+	"github.com/placed-board/placed/internal/secretfile"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// ExportCommand is placed export.
+type ExportCommand struct {
+	Out    string `short:"o" default:"-" help:"Output file (.gz compresses it), or - for standard output. For the format frames, a directory."`
+	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,frames" help:"${enum}. csv uses the 2017 columns; auto follows the file extension."`
+
+	From  string   `placeholder:"TIME" help:"Start time: 22:00, '2026-12-24 20:00', 2h (ago) or Unix time (default: the first placement)."`
+	To    string   `placeholder:"TIME" help:"Export placements before this time (default: up to the last one)."`
+	At    string   `placeholder:"TIME" help:"For png: show the board at this time (default: now)."`
+	Rect  string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Export only this area."`
+	Names bool     `help:"Write user names instead of keyed hashes."`
+	Key   string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
+	Films struct { // for the formats gif and frames
+		Frames int           `default:"100" help:"Number of frames."`
+		Every  time.Duration `help:"Board time between frames; overrides --frames."`
+		Fps    int           `default:"10" help:"Frames per second in playback."`
+	} `embed:"" group:"Films (gif and frames):"`
+
+	DataDir string `default:"./placed-data" type:"path" help:"Data directory of a stopped node; with --admin, where its admin token is."`
+	Admin   string `placeholder:"URL" help:"URL of a running node's listener for operators, such as http://localhost:8081."`
+	ctl.AdminTrust
+	Quiet bool `help:"Do not show progress."`
+}
+
+// Run writes the export.
+func (c *ExportCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
+	format, err := c.format()
+	if err != nil {
+		return err
+	}
+	config, err := c.config()
+	if err != nil {
+		return err
+	}
+	if c.Key != "" {
+		if err := secretfile.Check(c.Key, secretfile.Group); err != nil { // a warning: the export does no harm by itself
+			fmt.Fprintf(s.Err, "--pseudonym-key-file %s: %v\n", c.Key, err)
+		}
+	}
+	bar := &progressBar{out: s.Err, quiet: c.Quiet || c.Out == "-"}
+	config.Progress = bar.show
+	src, err := c.source(s)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, src.close()) }()
+	settings, err := src.settings(ctx, config.Span.ToMs)
+	if err != nil {
+		return cli.UsageIfInvalid(err)
+	}
+	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may include tiles outside the current bounds
+		if (config.Span.Rect == board.Rect{}) {
+			config.Span.Rect = settings.Bounds()
+		}
+		if !config.Span.Rect.Meets(settings.Bounds()) {
+			return cli.Usagef("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)
+		}
+	}
+	config.Palette = settings.Palette
+	switch format {
+	case formatGIF, formatFrames:
+		err = c.film(ctx, s, src, format, &config)
+	default:
+		config.Format = format
+		err = c.stream(ctx, s, src, &config, &settings)
+	}
+	bar.clear()
+	return cli.UsageIfInvalid(err)
+}
+
+// Formats of films. archive.Export handles the other formats.
+const (
+	formatGIF    archive.Format = "gif"
+	formatFrames archive.Format = "frames"
+)
+
+func (c *ExportCommand) format() (archive.Format, error) {
+	if c.Format == string(formatFrames) && c.Out == "-" {
+		return "", cli.Usagef("--format frames needs a directory: add -o DIRECTORY")
+	}
+	if c.Format != "auto" {
+		return archive.Format(c.Format), nil
+	}
+	name := strings.TrimSuffix(strings.ToLower(c.Out), ".gz") // cameras and Windows write BOARD.PNG
+	for _, f := range []archive.Format{archive.FormatCSV, archive.FormatNDJSON, archive.FormatPNG, formatGIF} {
+		if strings.HasSuffix(name, "."+string(f)) {
+			return f, nil
+		}
+	}
+	if c.Out == "-" {
+		return archive.FormatCSV, nil
+	}
+	return "", cli.Usagef("%s has an unknown extension: use .csv, .ndjson, .png or .gif, or add --format", c.Out)
+}
+
+// config builds the export configuration from the flags.
+func (c *ExportCommand) config() (config archive.ExportConfig, err error) {
+	config.Names, config.Format = c.Names, archive.FormatCSV
+	if config.Span.ToMs, err = timeFlag("--to", c.To, 0); err != nil {
+		return config, err
+	}
+	if config.Span.FromMs, err = timeFlag("--from", c.From, config.Span.ToMs); err != nil {
+		return config, err
+	}
+	if c.At != "" {
+		atMs, err := timeFlag("--at", c.At, 0)
+		if err != nil {
+			return config, err
+		}
+		if c.From != "" || c.To != "" {
+			return config, cli.Usagef("--at cannot be combined with --from or --to")
+		}
+		config.Span.ToMs = atMs + 1
+	}
+	if c.Rect != "" {
+		if config.Span.Rect, err = parse.Rect(c.Rect); err != nil {
+			return config, cli.UsageError(err)
+		}
+	}
+	if c.Key != "" {
+		if config.PseudonymKey, err = os.ReadFile(c.Key); err != nil {
+			return config, fmt.Errorf("pseudonym key: %w", err)
+		}
+		if c.Names {
+			return config, cli.Usagef("give --names or --pseudonym-key-file, not both")
+		}
+	}
+	if c.Films.Frames < 2 || c.Films.Frames > archive.FramesMax || c.Films.Every < 0 || c.Films.Fps < 1 || c.Films.Fps > 50 {
+		return config, cli.Usagef("--frames must be 2 to %d, --every must be positive, and --fps must be 1 to 50", archive.FramesMax)
+	}
+	if err := config.Validate(); err != nil {
+		return config, cli.UsageError(err)
+	}
+	return config, nil
+}
+
+// timeFlag parses a flag into Unix milliseconds, or 0 if it is empty.
+// A time of day means its last occurrence before endMs, or before now if endMs is 0.
+func timeFlag(flag, text string, endMs int64) (int64, error) {
+	if text == "" || text == "0" {
+		return 0, nil
+	}
+	end := time.Now()
+	w, err := parse.Time(text, end)
+	if err != nil {
+		return 0, cli.Usagef("%s: %w", flag, err)
+	}
+	if !w.IsDuration() && endMs != 0 {
+		end = time.UnixMilli(endMs)
+	}
+	return w.Before(end).UnixMilli(), nil
+}
+
+// stream exports CSV, NDJSON or PNG.
+func (c *ExportCommand) stream(ctx context.Context, s *cli.Streams, src exportSource, config *archive.ExportConfig, settings *board.Settings) error {
+	start := time.Now()
+	var report archive.ExportReport
+	var rows extentWriter
+	err := c.write(s, func(w io.Writer) (err error) {
+		if config.Format == archive.FormatCSV {
+			rows.w = w
+			w = &rows
+		}
+		report, err = src.export(ctx, *config, w)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	c.importHint(s, settings, &rows)
+	if c.Out == "-" {
+		return nil
+	}
+	took := time.Since(start)
+	if config.Format == archive.FormatPNG {
+		_, err := fmt.Fprintf(s.Out, "the board is in %s\n", c.Out)
+		return err
+	}
+	fmt.Fprintf(s.Out, "exported %d placements to %s in %v\n", report.Placements, c.Out, took.Round(100*time.Millisecond))
+	if report.Raised > 0 {
+		fmt.Fprintf(s.Out, "%d timestamps were moved up to that of the tile's previous placement, so that sorting by time keeps each tile's order\n", report.Raised)
+	}
+	return nil
+}
+
+// write calls fill with the writer of --out.
+func (c *ExportCommand) write(s *cli.Streams, fill func(io.Writer) error) error {
+	if c.Out == "-" {
+		return fill(s.Data())
+	}
+	return writeFile(c.Out, fill)
+}
+
+// writeFile writes a file atomically. It compresses the content if the name ends in .gz.
+func writeFile(path string, fill func(io.Writer) error) (err error) {
+	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, os.Remove(file.Name()))
+		}
+	}()
+	if strings.HasSuffix(strings.ToLower(path), ".gz") {
+		compressed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // fails only for an invalid level
+		err = errors.Join(fill(compressed), compressed.Close())
+	} else {
+		err = fill(file)
+	}
+	if err = errors.Join(err, file.Chmod(0o644), file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), path)
+}
+
+// film writes a gif, or the pictures of a span as numbered files.
+func (c *ExportCommand) film(ctx context.Context, s *cli.Streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
+	film := archive.Film{Rect: config.Span.Rect, FromMs: config.Span.FromMs, ToMs: config.Span.ToMs, StepMs: c.Films.Every.Milliseconds()}
+	if film.FromMs == 0 || film.ToMs == 0 {
+		firstMs, lastMs, err := src.times(ctx)
+		if err != nil {
+			return err
+		}
+		film.FromMs = cmp.Or(film.FromMs, firstMs)
+		film.ToMs = cmp.Or(film.ToMs, lastMs)
+	}
+	if film.StepMs == 0 {
+		film.StepMs = max((film.ToMs-film.FromMs)/int64(c.Films.Frames-1), 1)
+	}
+	if err := film.Validate(); err != nil {
+		return cli.UsageError(err)
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop() // stops reading the remaining placements
+	dots := src.dots(ctx, film.Rect, film.ToMs+1)
+	if format == formatGIF {
+		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
+		if err == nil && c.Out != "-" {
+			fmt.Fprintf(s.Out, "the film is in %s\n", c.Out)
+		}
+		return err
+	}
+	if err := os.MkdirAll(c.Out, 0o755); err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	n := 0
+	err := film.Frames(dots, func(_ int64, p *archive.Picture, _ archive.Changed) error {
+		n++
+		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
+	})
+	if err == nil {
+		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+	}
+	return err
+}
+
+// filmCommand returns the ffmpeg command that turns the frames in a folder into a video.
+// It pads the size to even numbers, which most players need.
+// It limits the frame count, because the folder may hold frames from an earlier export.
+func filmCommand(folder string, count, fps int) string {
+	pictures := filepath.Join(strings.ReplaceAll(folder, "%", "%%"), "frame-%06d.png")
+	if !filepath.IsAbs(pictures) && strings.Contains(pictures, ":") {
+		pictures = "./" + pictures // else ffmpeg reads what is before the colon as a protocol
+	}
+	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, cli.ShellQuote(pictures), count)
+}
+
+func writePicture(path string, p *archive.Picture, palette []board.PaletteEntry) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
+	return errors.Join(encoder.Encode(file, p.Image(palette)), file.Close())
+}
+
+// source opens the board to export: a running node or a data directory.
+func (c *ExportCommand) source(s *cli.Streams) (exportSource, error) {
+	if c.Admin != "" {
+		admin, err := ctl.NewAdmin(c.Admin, c.DataDir, "", c.AdminTrust)
+		if err != nil {
+			return nil, err
+		}
+		return &remoteSource{admin}, nil
+	}
+	dir := backup.DataDir{Dir: c.DataDir}.Board()
+	if _, err := os.Stat(dir); err != nil {
+		return nil, fmt.Errorf("no board to export: %w", err)
+	}
+	st, err := datadir.OpenQuietly(c.DataDir, s.Err)
+	if errors.Is(err, store.ErrLocked) {
+		return nil, fmt.Errorf("a running placed is using the data in %s. To export from it, add --admin http://localhost:8081", c.DataDir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &localSource{st}, nil
+}

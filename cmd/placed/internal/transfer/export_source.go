@@ -1,0 +1,140 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"io"
+	"iter"
+
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/store"
+)
+
+// exportSource is a board to export: a local store or a running node.
+type exportSource interface {
+	// settings returns the settings that were active just before toMs, or the newest if toMs is 0.
+	settings(ctx context.Context, toMs int64) (board.Settings, error)
+	export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error)
+	times(ctx context.Context) (firstMs, lastMs int64, err error)
+	dots(ctx context.Context, r board.Rect, toMs int64) iter.Seq2[archive.Dot, error]
+	close() error
+}
+
+// localSource exports from a store that no other process uses.
+type localSource struct{ store store.Store }
+
+func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
+	records, err := archive.ReadSettings(ctx, l.store)
+	if err != nil {
+		return board.Settings{}, err
+	}
+	if len(records) == 0 {
+		return board.Settings{}, errors.New("the store holds no board")
+	}
+	if newest := records[len(records)-1].Settings; newest.State == board.StateLoading {
+		return newest, errors.New("an import of this board is unfinished: finish it before you export")
+	}
+	return settingsBefore(records, toMs), nil
+}
+
+// settingsBefore returns the settings that were active just before toMs, or the newest if toMs is 0.
+// A picture of the past uses the size and palette of that time.
+func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
+	if toMs == 0 {
+		return records[len(records)-1].Settings
+	}
+	return archive.SettingsAt(records, toMs-1)
+}
+
+func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
+	return archive.Export(ctx, l.store, w, c)
+}
+
+func (l *localSource) times(ctx context.Context) (firstMs, lastMs int64, err error) {
+	firstMs, lastMs, ok, err := archive.Times(ctx, l.store)
+	if err == nil && !ok {
+		err = errors.New("nobody has placed a tile yet")
+	}
+	return firstMs, lastMs, err
+}
+
+func (l *localSource) dots(ctx context.Context, r board.Rect, toMs int64) iter.Seq2[archive.Dot, error] {
+	return archive.Dots(ctx, l.store, r, toMs)
+}
+
+func (l *localSource) close() error { return l.store.Close() }
+
+// remoteSource exports through a node's admin listener.
+type remoteSource struct{ admin *client.Admin }
+
+func (r *remoteSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
+	if toMs == 0 {
+		record, err := r.admin.Settings(ctx)
+		return record.Settings, err
+	}
+	records, err := r.admin.SettingsHistory(ctx)
+	if err != nil || len(records) == 0 {
+		return board.Settings{}, err
+	}
+	return settingsBefore(records, toMs), nil
+}
+
+func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
+	query := client.ExportQuery{Format: string(c.Format), FromMs: c.Span.FromMs, ToMs: c.Span.ToMs, Names: c.Names, Key: c.PseudonymKey}
+	if (c.Span.Rect != board.Rect{}) {
+		query.Rect = &c.Span.Rect
+	}
+	n, err := r.admin.Export(ctx, query, w)
+	return archive.ExportReport{Placements: n}, err
+}
+
+// times scans the whole history for the times of the first and last placements.
+func (r *remoteSource) times(ctx context.Context) (firstMs, lastMs int64, err error) {
+	settings, err := r.settings(ctx, 0)
+	if err != nil {
+		return 0, 0, err
+	}
+	for dot, err := range r.dots(ctx, settings.Bounds(), 0) {
+		if err != nil {
+			return 0, 0, err
+		}
+		if firstMs == 0 || dot.AtMs < firstMs {
+			firstMs = dot.AtMs
+		}
+		lastMs = max(lastMs, dot.AtMs)
+	}
+	if firstMs == 0 {
+		return 0, 0, errors.New("nobody has placed a tile yet")
+	}
+	return firstMs, lastMs, nil
+}
+
+// dots streams the node's placements, which arrive as CSV in the 2017 format.
+func (r *remoteSource) dots(ctx context.Context, rect board.Rect, toMs int64) iter.Seq2[archive.Dot, error] {
+	return func(yield func(archive.Dot, error) bool) {
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		in, out := io.Pipe()
+		go func() {
+			_, err := r.admin.Export(ctx, client.ExportQuery{Format: "csv", ToMs: toMs, Rect: &rect, Names: true}, out)
+			out.CloseWithError(err)
+		}()
+		defer in.Close()
+		// This layout accepts every colour and tile.
+		layout := archive.Layout{Width: board.SideMax, Height: board.SideMax, Palette: make([]board.PaletteEntry, board.PaletteMax)}
+		rows, err := archive.NewReader(r.admin.URL, in, 1, &layout)
+		if err != nil {
+			yield(archive.Dot{}, err)
+			return
+		}
+		for dot, err := range archive.RowDots(rows) {
+			if !yield(dot, err) {
+				return
+			}
+		}
+	}
+}
+
+func (r *remoteSource) close() error { return nil }

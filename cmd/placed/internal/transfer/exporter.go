@@ -1,0 +1,102 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/placed-board/placed/actors"
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/transport/admin"
+)
+
+// exporter implements admin.Exporter on the node's store.
+type exporter struct {
+	store  store.Store
+	system *actors.System
+}
+
+// NewExporter returns the exporter for the downloads that a running node serves.
+func NewExporter(st store.Store, system *actors.System) admin.Exporter { return exporter{st, system} }
+
+// enlargedSideMax is the longest side of an enlarged picture or film, in pixels. A scale that exceeds it is refused.
+const enlargedSideMax = 4096
+
+// Export implements admin.Exporter.
+func (e exporter) Export(ctx context.Context, w io.Writer, query admin.ExportQuery) (int64, error) {
+	c := archive.ExportConfig{
+		Format: archive.Format(query.Format), Span: archive.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
+		Scale: max(query.Scale, 1),
+	}
+	records, err := archive.ReadSettings(ctx, e.store)
+	if err != nil {
+		return 0, err
+	}
+	settings := settingsBefore(records, query.ToMs) // a served board always has settings
+	c.Palette = settings.Palette
+	if query.Rect != nil {
+		c.Span.Rect = *query.Rect
+	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
+		c.Span.Rect = settings.Bounds()
+	}
+	if c.Scale > 1 && max(c.Span.Rect.Width, c.Span.Rect.Height) > enlargedSideMax/c.Scale {
+		return 0, fmt.Errorf("%w: an enlarged picture has at most %d pixels a side. Use a smaller scale", board.ErrRefused, enlargedSideMax)
+	}
+	if c.Format == formatGIF {
+		return 0, e.film(ctx, w, c.Span, c.Palette, c.Scale)
+	}
+	if err := c.Validate(); err != nil {
+		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)
+	}
+	report, err := archive.Export(ctx, e.store, w, c)
+	return report.Placements, err
+}
+
+// Bounds of a film that a serving node makes. placed export makes longer ones in a process of its own.
+const (
+	servedFilmFrames = 100
+	servedFilmDelay  = 10 // hundredths of a second per frame
+	servedFilmHold   = 30 // frames for which the finished picture stays before the film repeats
+	// servedFilmPixelsMax bounds the memory of all frames, at one byte per pixel. A larger board gets fewer frames.
+	servedFilmPixelsMax = 100_000_000
+)
+
+// film writes a time-lapse of the span as a GIF, without the placements that were rolled back.
+// Its last frame includes the last placement.
+func (e exporter) film(ctx context.Context, w io.Writer, span archive.Span, palette []board.PaletteEntry, scale int) error {
+	frames := min(servedFilmFrames, servedFilmPixelsMax/(span.Rect.Width*span.Rect.Height*scale*scale))
+	if frames < 2 {
+		return fmt.Errorf("%w: the board is too large for a film. Download the picture, or film a part with placed export --rect", board.ErrRefused)
+	}
+	firstMs, lastMs, ok, err := archive.Times(ctx, e.store)
+	if err != nil {
+		return err
+	}
+	firstMs = max(firstMs, span.FromMs)
+	if span.ToMs != 0 {
+		lastMs = min(lastMs, span.ToMs-1)
+	}
+	if !ok || lastMs < firstMs {
+		return fmt.Errorf("%w: there is nothing to film. Try again when somebody has placed a tile", board.ErrRefused)
+	}
+	steps := int64(frames - 1)
+	stepMs := (lastMs-firstMs)/steps + 1
+	film := archive.Film{Rect: span.Rect, FromMs: lastMs - steps*stepMs, ToMs: lastMs + servedFilmHold*stepMs, StepMs: stepMs, Scale: scale}
+	keep, err := e.system.RollbackFilter(ctx, span.Rect)
+	if err != nil {
+		return err
+	}
+	dots := func(yield func(archive.Dot, error) bool) {
+		for p, err := range archive.Placements(ctx, e.store, archive.Span{Rect: span.Rect, ToMs: lastMs + 1}) {
+			if err == nil && !keep(&p) {
+				continue
+			}
+			if !yield(archive.Dot{AtMs: p.AtMs, At: p.Point(), Colour: p.Colour}, err) {
+				return
+			}
+		}
+	}
+	return film.WriteGIF(w, dots, palette, servedFilmDelay)
+}

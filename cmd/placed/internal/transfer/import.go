@@ -1,0 +1,260 @@
+package transfer
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/parse"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// ImportCommand is placed import.
+type ImportCommand struct {
+	Files   []string `arg:"" optional:"" type:"path" help:"CSV files in the 2017, 2022 or 2023 format, optionally compressed, or folders of them."`
+	DataDir string   `default:"./placed-data" type:"path" help:"Data directory; it must not hold a board yet."`
+
+	Origin  string `placeholder:"X,Y" help:"Coordinate in the files that becomes tile (0,0): --origin=-1500,-1000 for 2023, else 0,0."`
+	Width   int    `help:"Width in tiles, 1 to 10000 (2017: 1000, 2022: 2000, 2023: 3000)."`
+	Height  int    `help:"Height in tiles, 1 to 10000 (2017: 1000, 2022 and 2023: 2000)."`
+	Palette string `type:"path" placeholder:"FILE" help:"Palette file, as for settings set --palette-file (default: the 16 colours of 2017, or the 32 of 2022)."`
+
+	Cooldown   time.Duration `default:"5m" help:"Cooldown of the new board, 0 to 24h."`
+	RegionSize int           `default:"100" help:"Region size of the new board in tiles, a multiple of 100."`
+	Frozen     bool          `help:"Freeze the new board, so people can only view it."`
+
+	BadRowsMax  int64  `default:"-1" placeholder:"N" help:"Maximum number of invalid rows to skip (default: 1,000, or one in a hundred)."`
+	BadRowsFile string `type:"path" placeholder:"FILE" help:"Write all invalid rows to this file, with their locations. The first 20 are also printed."`
+	TempDir     string `type:"path" help:"Directory for sorting; needs 24 bytes per placement."`
+	By          string `help:"Name to record in the audit log (default: your user name)."`
+	Quiet       bool   `help:"Do not show progress."`
+	Discard     bool   `help:"Remove what an interrupted import has left, instead of importing."`
+}
+
+// badRowsShown is how many invalid rows are printed.
+const badRowsShown = 20
+
+// Run imports, or removes what an interrupted import has left.
+func (c *ImportCommand) Run(ctx context.Context, s *cli.Streams) (err error) {
+	if c.Discard {
+		if len(c.Files) > 0 {
+			return cli.Usagef("--discard imports nothing: name no files")
+		}
+		return c.discard(ctx, s)
+	}
+	config, err := c.config(s)
+	if err != nil {
+		return err
+	}
+	bar := &progressBar{out: s.Err, quiet: c.Quiet}
+	config.Progress = bar.show
+	config.BadRow = badRows(bar, s.Err, io.Discard)
+	if c.BadRowsFile != "" {
+		file, fileErr := os.Create(c.BadRowsFile)
+		if fileErr != nil {
+			return fmt.Errorf("file for bad rows: %w", fileErr)
+		}
+		list := bufio.NewWriter(file) // keeps its first error for Flush
+		defer func() {
+			if fileErr := errors.Join(list.Flush(), file.Close()); fileErr != nil {
+				err = errors.Join(err, fmt.Errorf("the file for bad rows is incomplete: %w", fileErr))
+			}
+		}()
+		config.BadRow = badRows(bar, s.Err, list)
+	}
+	st, err := datadir.OpenQuietly(c.DataDir, s.Err)
+	if err != nil {
+		return err
+	}
+	start := time.Now()
+	report, err := archive.Import(ctx, st, config)
+	if err == nil {
+		_ = archive.WriteCheckpoints(ctx, st) // the board is complete; a node writes any checkpoints that are missing
+	}
+	bar.clear()
+	if err = errors.Join(err, st.Close()); err != nil {
+		return c.explain(ctx, err)
+	}
+	c.printReport(s, &report, time.Since(start))
+	return nil
+}
+
+func (c *ImportCommand) printReport(s *cli.Streams, report *archive.ImportReport, took time.Duration) {
+	if report.Resumed {
+		fmt.Fprintln(s.Out, "went on with an interrupted import of the same files")
+	}
+	for _, duplicate := range report.Copies {
+		fmt.Fprintf(s.Out, "left out %s: %s has the same placements\n", duplicate.Path, duplicate.Of)
+	}
+	fmt.Fprintf(s.Out, "imported %d placements of %d users from %d rows, %s to %s, in %v (%.0f rows/s); %d rows left out\n", report.Placements, report.Users,
+		report.Rows, cli.FormatTime(report.FirstMs), cli.FormatTime(report.LastMs), took.Round(100*time.Millisecond), float64(report.Rows)/took.Seconds(), report.BadRows)
+	fmt.Fprintf(s.Out, "the board (epoch %016x) is open: placed --data-dir %s\n", report.Epoch, c.DataDir)
+}
+
+// explain adds recovery advice to an error.
+func (c *ImportCommand) explain(ctx context.Context, err error) error {
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("%w: interrupted: run the same command to resume, or placed import --discard to remove the partial import", err)
+	case errors.Is(err, archive.ErrOtherImport):
+		return fmt.Errorf("%w: finish that import with the same files and flags, or remove it: placed import --discard --data-dir %s", err, c.DataDir)
+	case errors.Is(err, archive.ErrBoardExists):
+		return fmt.Errorf("%w: give an empty --data-dir (%s has a board)", err, c.DataDir)
+	case errors.Is(err, archive.ErrBadRows):
+		return fmt.Errorf("%w: nothing was imported. Check --origin, --width, --height and --palette, or raise --bad-rows-max", err)
+	}
+	return err
+}
+
+// config builds the import configuration from the flags. Invalid values are usage errors.
+func (c *ImportCommand) config(s *cli.Streams) (archive.ImportConfig, error) {
+	config := archive.ImportConfig{
+		NowMs: time.Now().UnixMilli(), TempDir: c.TempDir, BadRowsMax: c.BadRowsMax,
+		By: ctl.Operator(c.By), Settings: board.DefaultSettings(),
+	}
+	var err error
+	if config.Settings.CooldownMs, err = parse.WholeMs("cooldown", c.Cooldown); err != nil {
+		return config, err
+	}
+	config.Settings.RegionSize, config.Settings.Frozen = c.RegionSize, c.Frozen
+	if config.Paths, err = historyFiles(c.Files, s.Err); err != nil {
+		return config, err
+	}
+	if err := c.layout(&config); err != nil {
+		return config, err
+	}
+	if err := config.Validate(); err != nil {
+		return config, cli.UsageError(err)
+	}
+	return config, nil
+}
+
+// layout sets config.Layout if a flag overrides part of it. The format of the first file supplies the rest.
+func (c *ImportCommand) layout(config *archive.ImportConfig) error {
+	first, err := archive.OpenReader(config.Paths[0], 1, nil) // a wrong file ends the command before a directory is made
+	if err != nil {
+		return err
+	}
+	layout := first.Shape().Layout()
+	if err := first.Close(); err != nil {
+		return err
+	}
+	if c.Origin == "" && c.Width == 0 && c.Height == 0 && c.Palette == "" {
+		return nil
+	}
+	if c.Origin != "" {
+		x, y, ok := strings.Cut(c.Origin, ",")
+		var errX, errY error
+		layout.Origin.X, errX = strconv.Atoi(strings.TrimSpace(x))
+		layout.Origin.Y, errY = strconv.Atoi(strings.TrimSpace(y))
+		distance := max(layout.Origin.X, layout.Origin.Y, -layout.Origin.X, -layout.Origin.Y)
+		if !ok || errX != nil || errY != nil || distance > 10*board.SideMax {
+			return cli.Usagef("--origin %q is not a point: write it like --origin=-1500,-1000", c.Origin)
+		}
+	}
+	layout.Width = cmp.Or(c.Width, layout.Width)
+	layout.Height = cmp.Or(c.Height, layout.Height)
+	if c.Palette != "" {
+		if layout.Palette, err = parse.PaletteFile(c.Palette); err != nil {
+			return err
+		}
+	}
+	s := config.Settings
+	s.Width, s.Height, s.Palette = layout.Width, layout.Height, layout.Palette
+	if err := s.Validate(); err != nil {
+		return cli.Usagef("impossible board: %w", err)
+	}
+	config.Layout = &layout
+	return nil
+}
+
+// historyName matches the names of history files, ignoring case.
+var historyName = regexp.MustCompile(`(?i)\.(csv|tsv)(\.(gz|gzip|zst|bz2|zip))?$`)
+
+// historyFiles expands each folder in names to its history files, sorted by name. It reports skipped files to out.
+func historyFiles(names []string, out io.Writer) ([]string, error) {
+	if len(names) == 0 {
+		return nil, cli.Usagef("which files? Write: placed import FILE")
+	}
+	var paths []string
+	for _, name := range names {
+		entries, err := os.ReadDir(name)
+		if err != nil { // not a folder; opening it reports any error
+			paths = append(paths, name)
+			continue
+		}
+		before := len(paths)
+		var others []string
+		for _, e := range entries {
+			switch n := e.Name(); {
+			case strings.HasPrefix(n, "."): // hidden, such as the ._ files of macOS
+			case historyName.MatchString(n) && !e.IsDir():
+				paths = append(paths, filepath.Join(name, n))
+			default:
+				others = append(others, n)
+			}
+		}
+		if len(paths) == before {
+			return nil, cli.Usagef("no *.csv, *.csv.gz, *.csv.zst, *.csv.bz2 or *.csv.zip in %s: it has %s", name, cmp.Or(cli.FormatList(others), "no files"))
+		}
+		if len(others) > 0 {
+			fmt.Fprintf(out, "not imported from %s: %s. Histories end in .csv, or in .csv.gz, .csv.zst, .csv.bz2 or .csv.zip\n", name, cli.FormatList(others))
+		}
+	}
+	return paths, nil
+}
+
+// badRows returns a callback that prints the first invalid rows and writes all of them to file.
+func badRows(bar *progressBar, out, file io.Writer) func(*archive.RowError) {
+	n := 0
+	return func(e *archive.RowError) {
+		n++
+		fmt.Fprintln(file, e)
+		switch {
+		case n <= badRowsShown:
+			bar.clear()
+			fmt.Fprintln(out, "left out:", e)
+		case n == badRowsShown+1:
+			bar.clear()
+			fmt.Fprintln(out, "more rows are left out; use --bad-rows-file to list them all")
+		}
+	}
+}
+
+// discard removes the store of an unfinished import.
+func (c *ImportCommand) discard(ctx context.Context, s *cli.Streams) error {
+	dir := backup.DataDir{Dir: c.DataDir}.Board()
+	if _, err := os.Stat(dir); err != nil {
+		return fmt.Errorf("nothing to discard: %w", err)
+	}
+	st, err := datadir.OpenQuietly(c.DataDir, s.Err)
+	if err != nil {
+		return err
+	}
+	settings, err := archive.ReadSettings(ctx, st)
+	if err = errors.Join(err, st.Close()); err != nil {
+		return err
+	}
+	if n := len(settings); n > 0 && settings[n-1].State != board.StateLoading {
+		return fmt.Errorf("%s holds a complete board, so nothing is removed", dir)
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return fmt.Errorf("remove the unfinished board: %w", err)
+	}
+	fmt.Fprintf(s.Out, "removed the unfinished board in %s\n", dir)
+	return nil
+}

@@ -1,0 +1,81 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cli"
+	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/store/backup"
+)
+
+// RestoreCommand is placed restore.
+type RestoreCommand struct {
+	File    string `arg:"" help:"Archive written by placed backup; - for standard input."`
+	DataDir string `default:"./placed-data" type:"path" help:"Data directory of the stopped node; created if missing."`
+	Yes     bool   `env:"-" help:"Replace an existing board without asking."`
+	By      string `env:"-" help:"Name to record in the audit log (default: your user name)."`
+	Why     string `env:"-" help:"Note for the settings history."`
+}
+
+// Run replaces the board by the one in an archive. The old board is kept beside it.
+func (c *RestoreCommand) Run(ctx context.Context, s *cli.Streams) error {
+	by, err := board.ParseUserID(ctl.Operator(c.By))
+	if err != nil {
+		return cli.Usagef("--by: %w", err)
+	}
+	in := io.Reader(os.Stdin)
+	if c.File != "-" {
+		f, err := os.Open(c.File)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		in = f
+	}
+	dir := backup.DataDir{Dir: c.DataDir}
+	lock, err := datadir.Lock(dir)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	log := slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	if _, err := dir.Settle(log); err != nil {
+		return err
+	}
+	confirmReplace := func(m *backup.Manifest) error {
+		_, statErr := os.Stat(dir.Board())
+		if c.Yes || statErr != nil {
+			return nil
+		}
+		return cli.Confirm(s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%d MiB).", c.DataDir, m.Epoch, cli.FormatTime(m.AtMs), m.Bytes()>>20))
+	}
+	audit := backup.Audit{By: string(by), Why: "restored"}
+	if c.Why != "" {
+		audit.Why += ": " + c.Why
+	}
+	if len(audit.Why) > board.WhyBytesMax {
+		return cli.Usagef("--why: at most %d bytes", board.WhyBytesMax-len("restored: "))
+	}
+	m, err := dir.Restore(ctx, in, audit, log, confirmReplace)
+	if err != nil {
+		return err
+	}
+	settled, err := dir.Settle(log)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n", c.DataDir, cli.FormatTime(m.AtMs))
+	if settled.Bans+settled.Invites > 0 {
+		fmt.Fprintf(s.Out, "These changes are newer than the backup, and still apply: bans or unbans of %d users, %d changes of invites.\n", settled.Bans, settled.Invites)
+	}
+	if settled.Replaced != "" {
+		fmt.Fprintf(s.Out, "The previous board is kept in %s. Delete it when you no longer need it.\n", settled.Replaced)
+	}
+	return nil
+}
