@@ -11,19 +11,6 @@ import (
 	"github.com/placed-board/placed/transport"
 )
 
-// listenError explains why listening on an address failed, and which flag to change.
-func listenError(flag, address string, err error) error {
-	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
-		return fmt.Errorf("%s is in use. Is another placed running? Choose another address with %s", address, flag)
-	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return fmt.Errorf("this machine does not have the address %s. Choose another one with %s; :8080 stands for all of them", address, flag)
-	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the port of %s needs administrator rights. Choose one above 1023 with %s", address, flag)
-	}
-	return fmt.Errorf("%w. Choose another address with %s", err, flag)
-}
-
 // listen opens both listeners. An error names the flag to change.
 func (c *serveCommand) listen(server *transport.Server) error {
 	err := server.Listen()
@@ -62,4 +49,17 @@ func (c *serveCommand) checkAddresses() error {
 		return cli.Usagef("--listen and --admin-listen are both %s: give each a port of its own", c.Listen)
 	}
 	return nil
+}
+
+// listenError explains why listening on an address failed, and which flag to change.
+func listenError(flag, address string, err error) error {
+	switch {
+	case errors.Is(err, syscall.EADDRINUSE):
+		return fmt.Errorf("%s is in use. Is another placed running? Choose another address with %s", address, flag)
+	case errors.Is(err, syscall.EADDRNOTAVAIL):
+		return fmt.Errorf("this machine does not have the address %s. Choose another one with %s; :8080 stands for all of them", address, flag)
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Errorf("the port of %s needs administrator rights. Choose one above 1023 with %s", address, flag)
+	}
+	return fmt.Errorf("%w. Choose another address with %s", err, flag)
 }
