@@ -162,7 +162,10 @@ func (b *Book) follows(e *event) error {
 	}
 	for i, id := range e.IDs {
 		// The IDs of claims and of the first host are not random, so joined journals may repeat them. The repeat changes nothing.
-		if _, known := b.byID[id]; known && e.Kind == kindMade || !known && !e.creates() || slices.Contains(e.IDs[:i], id) {
+		_, exists := b.byID[id]
+		duplicate := exists && e.Kind == kindMade || slices.Contains(e.IDs[:i], id)
+		missing := !exists && !e.creates()
+		if duplicate || missing {
 			return fmt.Errorf("%s: invite %q", e.Kind, id)
 		}
 	}

@@ -3,7 +3,6 @@ package invites
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"testing"
 	"time"
@@ -77,12 +76,7 @@ func TestReportsAreBounded(t *testing.T) {
 func TestReportsSurviveARestartButNotAReset(t *testing.T) {
 	core := mem.NewCore()
 	start := func(epoch uint64) *Service {
-		s, err := Open(t.Context(), Config{Store: mem.Open(core), Epoch: epoch, Log: slog.New(slog.DiscardHandler)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(s.Close)
-		return s
+		return openWith(t, Config{Store: mem.Open(core), Epoch: epoch})
 	}
 	first := start(1)
 	for _, user := range []board.UserID{"troll", "other"} {

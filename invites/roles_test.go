@@ -3,7 +3,6 @@ package invites
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -11,17 +10,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 )
-
-// node opens a service with a sign-in mode on a shared store.
-func node(t *testing.T, core *mem.Core, signIn string) *Service {
-	t.Helper()
-	s, err := Open(t.Context(), Config{Store: mem.Open(core), SignIn: signIn, Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(s.Close)
-	return s
-}
 
 func claim(t *testing.T, s *Service, c board.Claim, want error) board.Invite {
 	t.Helper()

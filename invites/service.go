@@ -70,7 +70,10 @@ type change struct {
 
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax), ended: make(chan struct{}), book: NewBook()}
+	s := &Service{
+		cfg: cfg, book: NewBook(), ended: make(chan struct{}),
+		queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax),
+	}
 	s.book.signIn, s.book.reports.epoch = cfg.SignIn, cfg.Epoch
 	if _, err := s.read(ctx, nil); err != nil {
 		return nil, err
@@ -184,30 +187,28 @@ func (s *Service) commit(value []byte) (bool, error) {
 		Partition: store.Invites(), Rows: []store.Row{{Value: value}},
 		Head: store.Head{Version: s.book.version + 1, Attempt: randomAttempt(), Owner: s.cfg.Owner},
 	}
-	pause, sent := retryMin, false // sent: it may have been applied, or may yet be
-	own := false                   // a read has found the event, even if that read failed later
+	pause := retryMin
+	sent := false // the commit may have been applied, or may yet be
+	own := false  // the event is in the journal, even if the read that found it failed later
 	for {
 		ctx, cancel := context.WithTimeout(s.ctx, commitTimeout)
 		result, err := s.cfg.Store.Commit(ctx, commit)
-		if err == nil {
+		answered := err == nil
+		if answered {
 			var found bool
 			found, err = s.read(ctx, value)
 			own = own || found || result.Applied
-			if err == nil {
-				cancel()
-				return own, nil
-			}
-			if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat) {
-				cancel()
-				return false, err
-			}
-			sent = true
 		}
 		cancel()
-		if !sent && !errors.Is(err, store.ErrUnknown) && !errors.Is(err, context.DeadlineExceeded) {
+		sent = sent || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+		switch {
+		case err == nil:
+			return own, nil
+		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
+			return false, err
+		case !sent:
 			return false, fmt.Errorf("invites: %w", err)
 		}
-		sent = true
 		select {
 		case <-time.After(pause):
 			pause = min(2*pause, retryMax)

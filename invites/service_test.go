@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,45 +17,6 @@ import (
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
 )
-
-const within = 20 * time.Second
-
-func open(t testing.TB, st store.Store) *Service {
-	t.Helper()
-	k, err := Open(t.Context(), Config{Store: st, Owner: store.Owner{Address: "test", Incarnation: 1}, Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(k.Close)
-	return k
-}
-
-func makeInvites(t testing.TB, k *Service, r board.InviteRequest) []board.Invite {
-	t.Helper()
-	r.By = "zoe"
-	if len(r.Names) > 0 {
-		r.Count = len(r.Names)
-	}
-	list, err := k.CreateInvites(t.Context(), r)
-	if err != nil || len(list) != r.Count {
-		t.Fatalf("%d invites, %v", len(list), err)
-	}
-	return list
-}
-
-func use(t testing.TB, k *Service, id string, name, want board.UserID) {
-	t.Helper()
-	if got, err := k.UseInvite(t.Context(), id, name); err != nil || got.Name != want || got.UsedMs == 0 {
-		t.Fatalf("%s as %q: %+v %v, want %q", id, name, got, err, want)
-	}
-}
-
-func useFails(t testing.TB, k *Service, id string, name board.UserID, want error) {
-	t.Helper()
-	if got, err := k.UseInvite(t.Context(), id, name); !errors.Is(err, want) || got != (board.Invite{}) {
-		t.Fatalf("%s as %q: %+v %v, want %v", id, name, got, err, want)
-	}
-}
 
 // TestLifeOfAnInvite makes, uses, uses again and takes back; and finds it all again after a restart, on a real store.
 func TestLifeOfAnInvite(t *testing.T) {
@@ -156,21 +118,6 @@ func TestExpiredInvite(t *testing.T) {
 	}
 }
 
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.NewTimer(within)
-	defer deadline.Stop()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-deadline.C:
-			t.Fatalf("not within %v: %s", within, what)
-		}
-	}
-}
-
 // TestOneNameOneInvite has many guests want the same names at once, on several nodes: each name is one guest's, and a link used
 // on two devices at once is one user.
 func TestOneNameOneInvite(t *testing.T) {
@@ -255,15 +202,14 @@ func TestInviteOfAMomentAgo(t *testing.T) {
 // TestGuestsLookDifferent: nobody gets a name that people would take for another guest's. Guests of an older board whose names look
 // alike both stay, and a host can revoke either of them.
 func TestGuestsLookDifferent(t *testing.T) {
-	core := mem.NewCore()
 	const cyrillic, composed, apart = "\u0410da", "Ren\u00e9", "Rene\u0301"
 	old := event{Kind: kindMade, IDs: []string{"a", "b", "c"}, Names: []board.UserID{"Ada", cyrillic, apart}, AtMs: 1}
 	value, err := old.encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	core.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: value}}})
-	k := open(t, mem.Open(core))
+	st := storeWithEvent(value)
+	k := open(t, st)
 	for i, user := range old.Names {
 		use(t, k, old.IDs[i], "", user)
 		if err := k.CheckUser(t.Context(), user); err != nil {
@@ -302,13 +248,7 @@ func TestLostConflict(t *testing.T) {
 			t.Fatal(err)
 		}
 		rival := &store.Commit{Partition: store.Invites(), Head: store.Head{Version: version, Attempt: 7}, Rows: []store.Row{{Value: value}}}
-		var commits atomic.Int64
-		st.SetScript(func(c mem.Call) mem.Outcome {
-			if c.Op == mem.OpCommit && commits.Add(1) == 1 {
-				return mem.Conflict(rival)
-			}
-			return mem.Normal()
-		})
+		scriptCommits(st, 1, mem.Conflict(rival))
 	}
 	lose(2, event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{"Bob"}, AtMs: 1})
 	use(t, k, id, "Ann", "Bob") // the same person's other device was faster
@@ -324,18 +264,12 @@ func TestLostConflict(t *testing.T) {
 
 // TestUnknownOutcomes has commits end in every way that a store can end them: an invite is made once, or not at all.
 func TestUnknownOutcomes(t *testing.T) {
-	for name, outcome := range map[string]func() mem.Outcome{
-		"applied, answer lost": mem.UnknownApplied, "not applied": mem.UnknownNot, "applied later": func() mem.Outcome { return mem.AppliedLate(1) },
+	for name, outcome := range map[string]mem.Outcome{
+		"applied, answer lost": mem.UnknownApplied(), "not applied": mem.UnknownNot(), "applied later": mem.AppliedLate(1),
 	} {
 		st := mem.New()
 		k := open(t, st)
-		var commits atomic.Int64
-		st.SetScript(func(c mem.Call) mem.Outcome {
-			if c.Op == mem.OpCommit && commits.Add(1) == 1 {
-				return outcome()
-			}
-			return mem.Normal()
-		})
+		scriptCommits(st, 1, outcome)
 		invite := makeInvites(t, k, board.InviteRequest{Count: 1})[0]
 		use(t, k, invite.ID, "ann", "ann")
 		if list := k.ListInvites(); len(list) != 1 || list[0].Name != "ann" {
@@ -351,21 +285,11 @@ func TestUnknownOutcomes(t *testing.T) {
 func TestStoreAway(t *testing.T) {
 	st := mem.New()
 	k := open(t, st)
-	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Op == mem.OpCommit {
-			return mem.Refuse(store.ErrFull)
-		}
-		return mem.Normal()
-	})
+	scriptCommits(st, math.MaxInt64, mem.Refuse(store.ErrFull))
 	if list, err := k.CreateInvites(t.Context(), board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, store.ErrFull) || list != nil {
 		t.Errorf("%v %v", list, err)
 	}
-	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Op == mem.OpCommit {
-			return mem.UnknownNot()
-		}
-		return mem.Normal()
-	})
+	scriptCommits(st, math.MaxInt64, mem.UnknownNot())
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if list, err := k.CreateInvites(ctx, board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, board.ErrUnknown) || list != nil {
@@ -382,12 +306,7 @@ func TestStoreAway(t *testing.T) {
 func TestQueueIsBounded(t *testing.T) {
 	st := mem.New()
 	k := open(t, st)
-	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Op == mem.OpCommit {
-			return mem.UnknownNot()
-		}
-		return mem.Normal()
-	})
+	scriptCommits(st, math.MaxInt64, mem.UnknownNot())
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	var refused, unknown atomic.Int64
@@ -434,9 +353,8 @@ func TestCorruptJournal(t *testing.T) {
 		"no JSON": "x", "no ids": `{"kind":"made"}`, "unknown invite": `{"kind":"revoked","ids":["a"]}`,
 		"twice": `{"kind":"made","ids":["a","a"]}`, "names missing": `{"kind":"made","ids":["a","b"],"names":["c"]}`, "two takers": `{"kind":"taken","ids":["a"],"names":["b","c"]}`,
 	} {
-		core := mem.NewCore()
-		core.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(value)}}})
-		if _, err := Open(t.Context(), Config{Store: mem.Open(core), Log: slog.New(slog.DiscardHandler)}); !errors.Is(err, store.ErrCorrupt) {
+		st := storeWithEvent([]byte(value))
+		if _, err := Open(t.Context(), Config{Store: st, Log: slog.New(slog.DiscardHandler)}); !errors.Is(err, store.ErrCorrupt) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -444,9 +362,8 @@ func TestCorruptJournal(t *testing.T) {
 
 // TestNewerJournal: events of a newer placed are no damage.
 func TestNewerJournal(t *testing.T) {
-	core := mem.NewCore()
-	core.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: []byte(`{"kind":"lent","ids":["a"]}`)}}})
-	_, err := Open(t.Context(), Config{Store: mem.Open(core), Log: slog.New(slog.DiscardHandler)})
+	st := storeWithEvent([]byte(`{"kind":"lent","ids":["a"]}`))
+	_, err := Open(t.Context(), Config{Store: st, Log: slog.New(slog.DiscardHandler)})
 	if !errors.Is(err, store.ErrFormat) || errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), "start the newer placed") {
 		t.Errorf("%v, want ErrFormat", err)
 	}

@@ -1,0 +1,98 @@
+package invites
+
+import (
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+const within = 20 * time.Second
+
+// open starts a service on st.
+func open(t testing.TB, st store.Store) *Service {
+	t.Helper()
+	return openWith(t, Config{Store: st, Owner: store.Owner{Address: "test", Incarnation: 1}})
+}
+
+// node starts a service with a sign-in mode on a shared store.
+func node(t testing.TB, core *mem.Core, signIn string) *Service {
+	t.Helper()
+	return openWith(t, Config{Store: mem.Open(core), SignIn: signIn})
+}
+
+func openWith(t testing.TB, cfg Config) *Service {
+	t.Helper()
+	cfg.Log = slog.New(slog.DiscardHandler)
+	k, err := Open(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(k.Close)
+	return k
+}
+
+func makeInvites(t testing.TB, k *Service, r board.InviteRequest) []board.Invite {
+	t.Helper()
+	r.By = "zoe"
+	if len(r.Names) > 0 {
+		r.Count = len(r.Names)
+	}
+	list, err := k.CreateInvites(t.Context(), r)
+	if err != nil || len(list) != r.Count {
+		t.Fatalf("%d invites, %v", len(list), err)
+	}
+	return list
+}
+
+func use(t testing.TB, k *Service, id string, name, want board.UserID) {
+	t.Helper()
+	if got, err := k.UseInvite(t.Context(), id, name); err != nil || got.Name != want || got.UsedMs == 0 {
+		t.Fatalf("%s as %q: %+v %v, want %q", id, name, got, err, want)
+	}
+}
+
+func useFails(t testing.TB, k *Service, id string, name board.UserID, want error) {
+	t.Helper()
+	if got, err := k.UseInvite(t.Context(), id, name); !errors.Is(err, want) || got != (board.Invite{}) {
+		t.Fatalf("%s as %q: %+v %v, want %v", id, name, got, err, want)
+	}
+}
+
+func eventually(t testing.TB, what string, ok func() bool) {
+	t.Helper()
+	deadline := time.NewTimer(within)
+	defer deadline.Stop()
+	tick := time.NewTicker(2 * time.Millisecond)
+	defer tick.Stop()
+	for !ok() {
+		select {
+		case <-tick.C:
+		case <-deadline.C:
+			t.Fatalf("not within %v: %s", within, what)
+		}
+	}
+}
+
+// scriptCommits gives the store's next count commits the outcome.
+func scriptCommits(st *mem.Store, count int64, outcome mem.Outcome) {
+	var commits atomic.Int64
+	st.SetScript(func(c mem.Call) mem.Outcome {
+		if c.Op == mem.OpCommit && commits.Add(1) <= count {
+			return outcome
+		}
+		return mem.Normal()
+	})
+}
+
+// storeWithEvent returns a store whose journal holds one encoded event.
+func storeWithEvent(value []byte) *mem.Store {
+	core := mem.NewCore()
+	core.Commit(&store.Commit{Partition: store.Invites(), Head: store.Head{Version: 1, Attempt: 1}, Rows: []store.Row{{Value: value}}})
+	return mem.Open(core)
+}
