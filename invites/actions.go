@@ -16,8 +16,8 @@ func (s *Service) Actions() []board.Action {
 	return slices.Clone(s.book.actions)
 }
 
-// record remembers an applied event, if it is an action.
-func (b *Book) record(e *event) {
+// recordAction remembers an applied event, if it is an action.
+func (b *Book) recordAction(e *event) {
 	a := board.Action{AtMs: e.AtMs, By: e.By, Why: e.Why, Count: len(e.IDs), Role: e.Role}
 	switch {
 	case e.Kind == kindRole || e.Role != board.RoleNone:

@@ -1,8 +1,9 @@
-// Package invites keeps the book that says who owns which name, and who has a role. An entry begins as a host's invite, as a name that a
-// player claims, or as an account at a provider. Begin reading at Book.
+// Package invites records who owns which name, who has a role, and what players have reported. This registry is called the book.
+// An entry (a board.Invite) begins as a host's invite, as a name that a player claims, or as an account at a provider.
 //
 // The book is a journal of events in the store, one conditional commit each (ADR 0014). A node writes version n only after it has read
 // all earlier ones, so a name has one owner even with several nodes. Book is the state after all events; Service commits and reads them.
+// Begin reading at Book.
 package invites
 
 import (
@@ -51,13 +52,13 @@ func NewBook() *Book {
 // external reports whether names come from an identity provider or a proxy. The book then holds only their roles.
 func (b *Book) external() bool { return b.signIn == "jwt" || b.signIn == "proxy" }
 
-// apply applies the next event, and returns the users whose sign-ins it ends. An event that does not fit the state is corrupt, and changes
+// apply applies the next event, and returns the users whose sign-ins it ends. An event that contradicts the state is corrupt, and changes
 // nothing.
 func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 	if version != b.version+1 {
 		return nil, fmt.Errorf("invites: event %d after %d: %w", version, b.version, store.ErrCorrupt)
 	}
-	if err := b.follows(e); err != nil {
+	if err := b.validate(e); err != nil {
 		return nil, fmt.Errorf("invites: event %d: %w: %w", version, store.ErrCorrupt, err)
 	}
 	b.version = version
@@ -70,22 +71,22 @@ func (b *Book) apply(version uint64, e *event) ([]board.UserID, error) {
 	case kindBanned:
 		b.bans = appendLatest(b.bans, *e.Ban, actionsMax)
 	}
-	var gone []board.UserID
+	var signedOut []board.UserID
 	for i := range e.IDs {
 		if user := b.applyTo(e, i); user != "" {
-			gone = append(gone, user)
+			signedOut = append(signedOut, user)
 		}
 	}
-	b.record(e)
-	return gone, nil
+	b.recordAction(e)
+	return signedOut, nil
 }
 
 // applyTo applies the event to its i-th entry, and returns the user whose sign-ins end, if any.
-func (b *Book) applyTo(e *event, i int) (gone board.UserID) {
+func (b *Book) applyTo(e *event, i int) (signedOut board.UserID) {
 	entry := b.byID[e.IDs[i]]
 	switch {
 	case entry == nil:
-		entry = b.create(e, e.IDs[i])
+		entry = b.addEntry(e, e.IDs[i])
 	case e.Kind == kindTaken:
 		entry.UsedMs = e.AtMs
 	case e.Kind == kindRole:
@@ -98,11 +99,11 @@ func (b *Book) applyTo(e *event, i int) (gone board.UserID) {
 	if entry.Name != "" || len(e.Names) == 0 {
 		return ""
 	}
-	return b.name(entry, e.Names[i], e)
+	return b.assignName(entry, e.Names[i], e)
 }
 
-// create adds an entry without a name.
-func (b *Book) create(e *event, id string) *board.Invite {
+// addEntry adds an entry without a name.
+func (b *Book) addEntry(e *event, id string) *board.Invite {
 	entry := &board.Invite{ID: id, AtMs: cmp.Or(e.SinceMs, e.AtMs), By: e.By, Why: e.Why, ExpiresMs: e.ExpiresMs, Role: e.Role, WaitMs: e.WaitMs}
 	if e.Kind != kindMade {
 		entry.UsedMs = e.AtMs
@@ -118,9 +119,9 @@ func (b *Book) create(e *event, id string) *board.Invite {
 	return entry
 }
 
-// name names an entry, and returns the name if another entry loses it. A host's invite and the first host replace an owner.
+// assignName gives an entry its name, and returns the name if another entry loses it. A host's invite and the first host replace an owner.
 // Other events find the name taken only after a restore has joined two journals; then the first owner stays.
-func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone board.UserID) {
+func (b *Book) assignName(entry *board.Invite, name board.UserID, e *event) (signedOut board.UserID) {
 	entry.Name = name
 	switch owner := b.byUser[name]; {
 	case owner != nil && e.Kind != kindMade && e.Kind != kindHosted, b.byAccount[e.Account] != nil:
@@ -129,10 +130,10 @@ func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone boar
 	case owner != nil:
 		owner.RevokedMs, b.moved[name] = cmp.Or(owner.RevokedMs, e.AtMs), true
 		if owner.ID != e.Replaces {
-			gone = name
+			signedOut = name
 			break
 		}
-		// A player has become the first host. Their page reconnects by itself, and their account leads to the new entry.
+		// A player has become the first host. Their page reconnects by itself, and their account now maps to the new entry.
 		for account, old := range b.byAccount {
 			if old == owner {
 				b.byAccount[account] = entry
@@ -145,11 +146,11 @@ func (b *Book) name(entry *board.Invite, name board.UserID, e *event) (gone boar
 	if e.Account != "" {
 		b.byAccount[e.Account] = entry
 	}
-	return gone
+	return signedOut
 }
 
-// follows checks that the event fits the book.
-func (b *Book) follows(e *event) error {
+// validate checks that the event is well formed and can be applied to the book.
+func (b *Book) validate(e *event) error {
 	switch {
 	case (e.Report != nil) != (e.Kind == kindReported || e.Kind == kindSettled), (e.Ban != nil) != (e.Kind == kindBanned):
 		return fmt.Errorf("%s: a report or ban is missing or misplaced", e.Kind)
@@ -183,34 +184,34 @@ func (b *Book) checkCapacity(count int) error {
 // checkFree returns an error if the name, or one that looks like it, has an owner.
 func (b *Book) checkFree(name board.UserID) error {
 	if like := b.names.Like(name); len(like) > 0 {
-		return taken(name, like)
+		return nameTakenError(name, like)
 	}
 	return nil
 }
 
-// fitsMode reports whether an entry counts in the node's sign-in mode. A name claimed on an open board is no invite to a closed one.
-func (b *Book) fitsMode(entry *board.Invite) bool {
+// validInMode reports whether an entry is valid in the node's sign-in mode. A name claimed in open mode gives no access in invite mode.
+func (b *Book) validInMode(entry *board.Invite) bool {
 	return entry.SignIn == b.signIn || entry.SignIn == "" && !b.external()
 }
 
-// make returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
-func (b *Book) make(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
+// createInvites returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
+func (b *Book) createInvites(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
 	if err := b.checkCapacity(len(ids)); err != nil {
 		return nil, err
 	}
-	asked := names.NewIndex()
+	requested := names.NewIndex()
 	for _, name := range r.Names {
-		owned := slices.DeleteFunc(b.names.Like(name), func(other board.UserID) bool { return !b.fitsMode(b.byUser[other]) })
-		if like := append(owned, asked.Like(name)...); len(like) > 0 {
-			return nil, taken(name, like)
+		owned := slices.DeleteFunc(b.names.Like(name), func(other board.UserID) bool { return !b.validInMode(b.byUser[other]) })
+		if like := append(owned, requested.Like(name)...); len(like) > 0 {
+			return nil, nameTakenError(name, like)
 		}
-		asked.Add(name)
+		requested.Add(name)
 	}
 	return &event{Kind: kindMade, IDs: ids, Names: r.Names, AtMs: nowMs, ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}, nil
 }
 
-// taken returns the error for a name that other guests' names look like.
-func taken(name board.UserID, like []board.UserID) error {
+// nameTakenError returns the error for a name that equals or resembles the names in like.
+func nameTakenError(name board.UserID, like []board.UserID) error {
 	if slices.Contains(like, name) {
 		return fmt.Errorf("%w: %q is taken", board.ErrNameTaken, name)
 	}
@@ -238,7 +239,7 @@ func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
 	return &event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
 }
 
-// check returns nil for an invite that is valid, else why it is not. nil is no invite.
+// check returns nil for a valid invite, or else the reason why it is invalid. invite may be nil.
 func (b *Book) check(invite *board.Invite, nowMs int64) error {
 	switch {
 	case invite == nil:
@@ -247,7 +248,7 @@ func (b *Book) check(invite *board.Invite, nowMs int64) error {
 		return board.ErrInviteRevoked
 	case invite.Expired(nowMs):
 		return board.ErrInviteExpired
-	case !b.fitsMode(invite):
+	case !b.validInMode(invite):
 		return fmt.Errorf("%w: people sign in to this board in another way now", board.ErrInviteExpired)
 	}
 	return nil
@@ -271,15 +272,15 @@ func (b *Book) revoke(wanted []string, by, why string, nowMs int64) (*event, err
 	return e, nil
 }
 
-// find returns the invite that an operator names by its id or by its user. Case and the way in which accents are stored do not matter;
-// a name that only looks like another guest's is refused, because it may be a slip.
+// find returns the invite that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter;
+// a name that only looks like another guest's is refused, because it may be a typo.
 func (b *Book) find(name string) (*board.Invite, error) {
 	user := board.UserID(name)
 	if invite := cmp.Or(b.byID[name], b.byUser[user]); invite != nil {
 		return invite, nil
 	}
 	like := b.names.Like(user)
-	same := slices.DeleteFunc(slices.Clone(like), func(other board.UserID) bool { return usual(other) != usual(user) })
+	same := slices.DeleteFunc(slices.Clone(like), func(other board.UserID) bool { return foldName(other) != foldName(user) })
 	switch {
 	case len(same) == 1:
 		return b.byUser[same[0]], nil
@@ -289,15 +290,15 @@ func (b *Book) find(name string) (*board.Invite, error) {
 	return nil, fmt.Errorf("%w: %q", board.ErrInviteUnknown, name)
 }
 
-// usual returns a name in small letters, as it would be stored today.
-func usual(name board.UserID) string {
-	if today, err := names.Parse(string(name)); err == nil {
-		name = today
+// foldName returns a name normalised and in lower case.
+func foldName(name board.UserID) string {
+	if normalised, err := names.Parse(string(name)); err == nil {
+		name = normalised
 	}
 	return name.FoldName()
 }
 
-// invites returns copies of the ones with the ids.
+// invites returns copies of the entries with the IDs.
 func (b *Book) invites(ids []string) []board.Invite {
 	var list []board.Invite
 	for _, id := range ids {

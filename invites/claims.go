@@ -12,15 +12,15 @@ import (
 const (
 	// claimsMax is the size of the book at which claims are refused. The rest of CountMax stays free for invites and moderators.
 	claimsMax = CountMax - 1000
-	// claimRetryMs is how long a claim can be repeated by somebody who missed its answer.
+	// claimRetryMs is how long a claim can be retried after a lost response.
 	claimRetryMs = 10 * 60 * 1000
 )
 
-// ClaimName gives the name to the first who asks. It returns board.ErrNameTaken if the name, or one that looks like it, has an owner.
+// ClaimName gives the name to the first caller who claims it. It returns board.ErrNameTaken if the name, or one that looks like it, has an owner.
 func (s *Service) ClaimName(ctx context.Context, c board.Claim) (board.Invite, error) {
 	c.ID = cmp.Or(c.ID, randomHex(idBytes))
 	var id string
-	err := s.askAsGuest(ctx, func(b *Book, nowMs int64) (e *event, err error) {
+	err := s.submitAsGuest(ctx, func(b *Book, nowMs int64) (e *event, err error) {
 		id, e, err = b.claim(&c, nowMs)
 		return e, err
 	})
@@ -84,7 +84,7 @@ func (s *Service) Moved(name board.UserID) bool {
 // Owner returns the entry that owns exactly this name. It reads only memory. The error is board.ErrInviteUnknown if there is none;
 // an entry that is no longer valid comes with ErrInviteRevoked or ErrInviteExpired.
 func (s *Service) Owner(name board.UserID) (board.Invite, error) {
-	return s.known(func(b *Book) *board.Invite { return b.byUser[name] })
+	return s.lookUpInMemory(func(b *Book) *board.Invite { return b.byUser[name] })
 }
 
 // Entry returns the used entry with this ID. Errors are those of Owner, or the store's.
@@ -104,7 +104,7 @@ func (s *Service) ByAccount(ctx context.Context, account string) (board.Invite, 
 
 // ByPassword returns the entry that claimed the name with this password hash. It reads only memory. Errors are those of Owner.
 func (s *Service) ByPassword(name board.UserID, hash string) (board.Invite, error) {
-	return s.known(func(b *Book) *board.Invite {
+	return s.lookUpInMemory(func(b *Book) *board.Invite {
 		if entry := b.byUser[name]; entry != nil && b.hasPassword(entry, hash) {
 			return entry
 		}
@@ -121,7 +121,7 @@ func (s *Service) Room() string {
 
 // SetRoom replaces the room code, or turns it off.
 func (s *Service) SetRoom(ctx context.Context, on bool, by, why string) error {
-	return s.ask(ctx, func(_ *Book, nowMs int64) (*event, error) {
+	return s.submit(ctx, func(_ *Book, nowMs int64) (*event, error) {
 		e := &event{Kind: kindRoom, AtMs: nowMs, By: by, Why: why}
 		if on {
 			e.Room = randomHex(idBytes) // a counter would bring old codes back after a restore

@@ -13,7 +13,7 @@ import (
 func TestRoleIsGoneWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		core := mem.NewCore()
-		a, b := node(t, core, "open"), node(t, core, "open")
+		a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 		setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleModerator}, nil)
 		setRole(t, a, board.RoleRequest{Name: "Ada"}, nil)
 		<-time.After(time.Second)

@@ -10,11 +10,11 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// kind of an event.
+// kind is the type of an event. Its values are stored, so they never change.
 type kind string
 
 const (
-	kindMade    kind = "made"
+	kindMade    kind = "made"  // a host or operator created invites
 	kindTaken   kind = "taken" // a link was used for the first time
 	kindRevoked kind = "revoked"
 	kindClaimed kind = "claimed" // somebody took a name without an invite

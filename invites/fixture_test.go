@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-const within = 20 * time.Second
+const waitTimeout = 20 * time.Second
 
 // open starts a service on st.
 func open(t testing.TB, st store.Store) *Service {
@@ -20,8 +20,8 @@ func open(t testing.TB, st store.Store) *Service {
 	return openWith(t, Config{Store: st, Owner: store.Owner{Address: "test", Incarnation: 1}})
 }
 
-// node starts a service with a sign-in mode on a shared store.
-func node(t testing.TB, core *mem.Core, signIn string) *Service {
+// openInMode starts a service with a sign-in mode on a shared store.
+func openInMode(t testing.TB, core *mem.Core, signIn string) *Service {
 	t.Helper()
 	return openWith(t, Config{Store: mem.Open(core), SignIn: signIn})
 }
@@ -29,44 +29,44 @@ func node(t testing.TB, core *mem.Core, signIn string) *Service {
 func openWith(t testing.TB, cfg Config) *Service {
 	t.Helper()
 	cfg.Log = slog.New(slog.DiscardHandler)
-	k, err := Open(t.Context(), cfg)
+	s, err := Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(k.Close)
-	return k
+	t.Cleanup(s.Close)
+	return s
 }
 
-func makeInvites(t testing.TB, k *Service, r board.InviteRequest) []board.Invite {
+func makeInvites(t testing.TB, s *Service, r board.InviteRequest) []board.Invite {
 	t.Helper()
 	r.By = "zoe"
 	if len(r.Names) > 0 {
 		r.Count = len(r.Names)
 	}
-	list, err := k.CreateInvites(t.Context(), r)
+	list, err := s.CreateInvites(t.Context(), r)
 	if err != nil || len(list) != r.Count {
-		t.Fatalf("%d invites, %v", len(list), err)
+		t.Fatalf("got %d invites, %v; want %d", len(list), err, r.Count)
 	}
 	return list
 }
 
-func use(t testing.TB, k *Service, id string, name, want board.UserID) {
+func mustUse(t testing.TB, s *Service, id string, name, want board.UserID) {
 	t.Helper()
-	if got, err := k.UseInvite(t.Context(), id, name); err != nil || got.Name != want || got.UsedMs == 0 {
-		t.Fatalf("%s as %q: %+v %v, want %q", id, name, got, err, want)
+	if got, err := s.UseInvite(t.Context(), id, name); err != nil || got.Name != want || got.UsedMs == 0 {
+		t.Fatalf("%s as %q: got %+v, %v; want %q", id, name, got, err, want)
 	}
 }
 
-func useFails(t testing.TB, k *Service, id string, name board.UserID, want error) {
+func useFails(t testing.TB, s *Service, id string, name board.UserID, want error) {
 	t.Helper()
-	if got, err := k.UseInvite(t.Context(), id, name); !errors.Is(err, want) || got != (board.Invite{}) {
-		t.Fatalf("%s as %q: %+v %v, want %v", id, name, got, err, want)
+	if got, err := s.UseInvite(t.Context(), id, name); !errors.Is(err, want) || got != (board.Invite{}) {
+		t.Fatalf("%s as %q: got %+v, %v; want %v", id, name, got, err, want)
 	}
 }
 
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.NewTimer(within)
+	deadline := time.NewTimer(waitTimeout)
 	defer deadline.Stop()
 	tick := time.NewTicker(2 * time.Millisecond)
 	defer tick.Stop()
@@ -74,7 +74,7 @@ func eventually(t testing.TB, what string, ok func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline.C:
-			t.Fatalf("not within %v: %s", within, what)
+			t.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
 		}
 	}
 }

@@ -27,13 +27,13 @@ func (s interruptedReads) Journal(ctx context.Context, p store.Partition, from u
 }
 
 // A node that forgot its own event would write it twice, and the journal would never open again.
-func TestEventsOfAnInterruptedReadCount(t *testing.T) {
+func TestInterruptedReadKeepsItsEvents(t *testing.T) {
 	st := mem.New()
 	s := open(t, interruptedReads{st})
 	signedOut := make(chan []board.UserID, 1)
 	s.WatchRevoked(func(users []board.UserID) { signedOut <- users })
 	invite := makeInvites(t, s, board.InviteRequest{Count: 1})[0]
-	use(t, s, invite.ID, "Ann", "Ann")
+	mustUse(t, s, invite.ID, "Ann", "Ann")
 	if revoked, err := s.RevokeInvites(t.Context(), []string{"Ann"}, "zoe", ""); err != nil || len(revoked) != 1 {
 		t.Fatalf("revoked %v, %v", revoked, err)
 	}

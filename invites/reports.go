@@ -127,13 +127,13 @@ func (s *Service) AddReport(ctx context.Context, report board.Report) error {
 	if len(s.guests) >= reportsQueuedMax {
 		return board.ErrInvitesBusy
 	}
-	return s.askAsGuest(ctx, func(b *Book, nowMs int64) (*event, error) { return b.reports.add(report, nowMs) })
+	return s.submitAsGuest(ctx, func(b *Book, nowMs int64) (*event, error) { return b.reports.add(report, nowMs) })
 }
 
 // SettleReport closes an open report and returns it. If somebody else was first, the error wraps board.ErrRefused and names them.
 func (s *Service) SettleReport(ctx context.Context, id string, state board.ReportState, by string) (board.Report, error) {
 	var e *event
-	err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (_ *event, err error) {
+	err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (_ *event, err error) {
 		e, err = b.reports.settle(id, state, by, nowMs)
 		return e, err
 	}))

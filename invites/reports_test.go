@@ -59,7 +59,7 @@ func TestReportsPerHour(t *testing.T) {
 	}
 }
 
-// A full queue refuses new places but still counts reports about known ones, up to the board's limit.
+// A full queue refuses reports about new locations but still counts reports about known ones, up to the board's limit.
 func TestReportsAreBounded(t *testing.T) {
 	b := NewBook()
 	for i := range reportsMax + 1 {
@@ -68,7 +68,7 @@ func TestReportsAreBounded(t *testing.T) {
 			t.Fatalf("report %d: %v", i, err)
 		}
 		if i == reportsOpenMax-1 && sendReport(b, board.Report{Reporter: "ann", Y: 100}, 1) == nil {
-			t.Fatal("a full queue accepts another place")
+			t.Fatal("a full queue accepts another location")
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 // SetRole gives a name a role or removes it, and returns the name's entry. A name without an entry gets a new one.
 func (s *Service) SetRole(ctx context.Context, r board.RoleRequest) (board.Invite, error) {
 	var id string
-	err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
+	err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
 		e, err := b.setRole(&r, randomHex(idBytes), nowMs)
 		if err == nil {
 			id = e.IDs[0]
@@ -37,7 +37,7 @@ func (b *Book) setRole(r *board.RoleRequest, newID string, nowMs int64) (*event,
 	case entry == nil && r.Existing && !b.external():
 		return nil, fmt.Errorf("%w: nobody owns the name %q. Check the spelling, or make a new link", board.ErrRefused, r.Name)
 	case entry == nil || r.NewLink || b.external():
-		return b.makeWithRole(r, newID, nowMs)
+		return b.createWithRole(r, newID, nowMs)
 	case b.check(entry, nowMs) != nil:
 		return nil, fmt.Errorf("%w: the link of %q is no longer valid. Make a new link", board.ErrNameTaken, r.Name)
 	case entry.Role == board.RoleNone && !r.Existing:
@@ -50,8 +50,8 @@ func (b *Book) setRole(r *board.RoleRequest, newID string, nowMs int64) (*event,
 	return &event{Kind: kindRole, IDs: []string{entry.ID}, Role: r.Role, AtMs: nowMs, By: r.By, Why: r.Why}, nil
 }
 
-// makeWithRole returns the event that creates an entry with a role. It replaces the entry that has the name now.
-func (b *Book) makeWithRole(r *board.RoleRequest, id string, nowMs int64) (*event, error) {
+// createWithRole returns the event that creates an entry with a role. It replaces the entry that has the name now.
+func (b *Book) createWithRole(r *board.RoleRequest, id string, nowMs int64) (*event, error) {
 	if err := b.checkCapacity(1); err != nil {
 		return nil, err
 	}
@@ -97,10 +97,10 @@ func (s *Service) HadHost() bool {
 }
 
 // UseHostLink is UseInvite for the link that nodes print at startup. Its first use creates the entry, unless the board has ever had a host.
-// own is the ID of the entry that the caller has as a player, if any: the host may keep that name.
-func (s *Service) UseHostLink(ctx context.Context, id, own string, name board.UserID) (board.Invite, error) {
+// playerID is the ID of the entry that the caller has as a player, if any: the host may keep that name.
+func (s *Service) UseHostLink(ctx context.Context, id, playerID string, name board.UserID) (board.Invite, error) {
 	if !s.HadHost() {
-		err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.firstHost(id, own, name, nowMs) }))
+		err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.firstHost(id, playerID, name, nowMs) }))
 		if err != nil {
 			return board.Invite{}, err
 		}
@@ -108,15 +108,16 @@ func (s *Service) UseHostLink(ctx context.Context, id, own string, name board.Us
 	return s.UseInvite(ctx, id, name)
 }
 
-func (b *Book) firstHost(id, own string, name board.UserID, nowMs int64) (*event, error) {
+// firstHost returns the event that creates the first host, or nil if the board has had one.
+func (b *Book) firstHost(id, playerID string, name board.UserID, nowMs int64) (*event, error) {
 	switch {
 	case b.hadHost:
 		return nil, nil
 	case name == "":
 		return nil, board.ErrNameNeeded
 	}
-	if err := b.checkFree(name); err != nil && (b.byID[own] == nil || b.byID[own] != b.byUser[name]) {
+	if err := b.checkFree(name); err != nil && (b.byID[playerID] == nil || b.byID[playerID] != b.byUser[name]) {
 		return nil, err
 	}
-	return &event{Kind: kindHosted, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, Replaces: own, AtMs: nowMs, By: string(name)}, nil
+	return &event{Kind: kindHosted, IDs: []string{id}, Names: []board.UserID{name}, Role: board.RoleHost, Replaces: playerID, AtMs: nowMs, By: string(name)}, nil
 }

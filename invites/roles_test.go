@@ -34,7 +34,7 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 	var won atomic.Int64
 	var wg sync.WaitGroup
 	for range 3 {
-		s := node(t, core, "open")
+		s := openInMode(t, core, "open")
 		for _, name := range []board.UserID{"Ann", "ann", "\u0410nn", "Bob", "B0b"} {
 			wg.Go(func() {
 				if _, err := s.ClaimName(t.Context(), board.Claim{Name: name}); err == nil {
@@ -52,10 +52,10 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 }
 
 func TestRepeatedClaimsGetOneName(t *testing.T) {
-	s := node(t, mem.NewCore(), "open")
+	s := openInMode(t, mem.NewCore(), "open")
 	for _, c := range []board.Claim{{ID: "01", Name: "Ann"}, {Account: "github:1", Name: "Bob"}, {Password: "hash", Name: "bot"}} {
 		if first, again := claim(t, s, c, nil), claim(t, s, c, nil); first != again {
-			t.Errorf("%+v, then %+v", first, again)
+			t.Errorf("got %+v, then %+v; want the same entry", first, again)
 		}
 	}
 	claim(t, s, board.Claim{ID: "01", Name: "Eve"}, board.ErrRefused)
@@ -69,7 +69,7 @@ func TestRepeatedClaimsGetOneName(t *testing.T) {
 // A troll who takes the name of a future moderator must not get the role by accident.
 func TestRoleForANameInUse(t *testing.T) {
 	core := mem.NewCore()
-	a, b := node(t, core, "open"), node(t, core, "open")
+	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	troll := claim(t, a, board.Claim{Name: "Ada"}, nil)
 	claim(t, a, board.Claim{Name: "Bob"}, nil)
 	claim(t, a, board.Claim{Name: "bot", Password: "hash"}, nil)
@@ -84,36 +84,36 @@ func TestRoleForANameInUse(t *testing.T) {
 	setRole(t, a, board.RoleRequest{Name: "Bob", By: "Ada"}, nil)
 	eventually(t, "the other node drops the role", func() bool { return b.RoleOf("Bob") == board.RoleNone })
 	if actions := b.Actions(); len(b.Moderators()) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
-		t.Errorf("moderators %+v, actions %+v", b.Moderators(), actions)
+		t.Errorf("got moderators %+v and actions %+v, want 1 and 3", b.Moderators(), actions)
 	}
 }
 
 func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	core := mem.NewCore()
-	ann := claim(t, node(t, core, "open"), board.Claim{Name: "Ann"}, nil)
-	setRole(t, node(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
-	setRole(t, node(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
+	ann := claim(t, openInMode(t, core, "open"), board.Claim{Name: "Ann"}, nil)
+	setRole(t, openInMode(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
+	setRole(t, openInMode(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
 	for mode, want := range map[string]string{"open": "host/", "invite": "host/", "accounts": "host/", "jwt": "/host", "proxy": "/"} {
-		s := node(t, core, mode)
+		s := openInMode(t, core, mode)
 		if got := fmt.Sprintf("%s/%s", s.RoleOf("Ada"), s.RoleOf("Joe")); got != want {
 			t.Errorf("%s: Ada/Joe are %q, want %q", mode, got, want)
 		}
 	}
-	closed := node(t, core, "invite")
+	closed := openInMode(t, core, "invite")
 	useFails(t, closed, ann.ID, "", board.ErrInviteExpired)
 	makeInvites(t, closed, board.InviteRequest{Names: []board.UserID{"Ann"}})
-	useFails(t, node(t, core, "open"), ann.ID, "", board.ErrInviteRevoked)
+	useFails(t, openInMode(t, core, "open"), ann.ID, "", board.ErrInviteRevoked)
 	if mode, err := FirstSignIn(t.Context(), mem.Open(core)); mode != "open" || err != nil {
-		t.Errorf("the book began as %q, %v", mode, err)
+		t.Errorf("FirstSignIn = %q, %v; want open", mode, err)
 	}
 }
 
 func TestOnlyOneFirstHost(t *testing.T) {
 	core := mem.NewCore()
-	a, b := node(t, core, "open"), node(t, core, "open")
+	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	for i, s := range []*Service{a, b} {
 		if got, err := s.UseHostLink(t.Context(), "01", "", board.UserID(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
-			t.Fatalf("%+v, %v", got, err)
+			t.Fatalf("got %+v, %v; want the host Zoe0", got, err)
 		}
 	}
 	setRole(t, a, board.RoleRequest{Name: "Zoe0"}, nil)
@@ -138,7 +138,7 @@ func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
 		}
 	}
 	if b.byUser["Ada"].ID != "a" || b.check(b.byID["b"], 4) == nil || b.byUser["Eve"] != nil {
-		t.Errorf("%+v", b.invites([]string{"a", "b"}))
+		t.Errorf("got %+v, want a to own Ada and b to be revoked", b.invites([]string{"a", "b"}))
 	}
 }
 

@@ -23,11 +23,11 @@ const (
 	queueMax = 64
 	// guestQueueMax is the same for guests. They have their own queue, so that a crowd cannot delay a revocation.
 	guestQueueMax = 1024
-	// pollEvery is how often the events of other nodes are read, where the store is shared.
+	// pollEvery is how often the events of other nodes are read, if the store is shared.
 	pollEvery = 400 * time.Millisecond
-	// commitTimeout is when one try of a commit is given up: its outcome is unknown then, and it is sent again.
+	// commitTimeout limits one attempt to commit. After a timeout, the outcome is unknown and the commit is retried.
 	commitTimeout = 5 * time.Second
-	// retryMin and retryMax are the pauses before a commit is sent again, doubling.
+	// retryMin and retryMax bound the exponential backoff between attempts.
 	retryMin = 20 * time.Millisecond
 	retryMax = time.Second
 )
@@ -43,15 +43,14 @@ type Config struct {
 	Epoch uint64
 }
 
-// Service serves the invites of one node. Its methods may be called from many goroutines; one goroutine of its own makes the
-// changes, one after the other.
+// Service serves the invites of one node. Its methods are safe for concurrent use. A single goroutine makes all changes, in order.
 type Service struct {
-	cfg    Config
-	queue  chan change
-	guests chan change
-	ctx    context.Context
-	cancel context.CancelFunc
-	ended  chan struct{}
+	cfg     Config
+	queue   chan change
+	guests  chan change
+	ctx     context.Context
+	cancel  context.CancelFunc
+	stopped chan struct{}
 
 	mu        sync.RWMutex // guards the fields below; only the service's goroutine changes them
 	book      *Book
@@ -71,7 +70,7 @@ type change struct {
 // Open reads all invites and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{
-		cfg: cfg, book: NewBook(), ended: make(chan struct{}),
+		cfg: cfg, book: NewBook(), stopped: make(chan struct{}),
 		queue: make(chan change, queueMax), guests: make(chan change, guestQueueMax),
 	}
 	s.book.signIn, s.book.reports.epoch = cfg.SignIn, cfg.Epoch
@@ -83,14 +82,14 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 	return s, nil
 }
 
-// Close stops the service. Changes under way end with an unknown outcome.
+// Close stops the service. Pending changes end with an unknown outcome.
 func (s *Service) Close() {
 	s.cancel()
-	<-s.ended
+	<-s.stopped
 }
 
 func (s *Service) run() {
-	defer close(s.ended)
+	defer close(s.stopped)
 	failing := false // an outage is logged once
 	var poll <-chan time.Time
 	if s.cfg.Store.Capabilities().Shared {
@@ -103,9 +102,9 @@ func (s *Service) run() {
 		case <-s.ctx.Done():
 			return
 		case c := <-s.queue:
-			c.done <- s.carryOut(c)
+			c.done <- s.execute(c)
 		case c := <-s.guests:
-			c.done <- s.carryOut(c)
+			c.done <- s.execute(c)
 		case <-poll:
 			_, err := s.read(s.ctx, nil)
 			if err != nil && !failing && s.ctx.Err() == nil && !errors.Is(err, store.ErrClosed) {
@@ -116,13 +115,13 @@ func (s *Service) run() {
 	}
 }
 
-// ask makes a change for a host or an operator, and waits for its outcome.
-func (s *Service) ask(ctx context.Context, decide decision) error {
+// submit queues a change by a host or an operator, and waits for its outcome.
+func (s *Service) submit(ctx context.Context, decide decision) error {
 	return s.enqueue(ctx, s.queue, decide)
 }
 
-// askAsGuest makes a change that anybody can ask for. It is dropped if the caller stops waiting before its turn.
-func (s *Service) askAsGuest(ctx context.Context, decide decision) error {
+// submitAsGuest is submit for changes that anybody may request. It is dropped if the caller stops waiting before its turn.
+func (s *Service) submitAsGuest(ctx context.Context, decide decision) error {
 	return s.enqueue(ctx, s.guests, func(b *Book, nowMs int64) (*event, error) {
 		if ctx.Err() != nil {
 			return nil, board.ErrInvitesBusy
@@ -131,7 +130,7 @@ func (s *Service) askAsGuest(ctx context.Context, decide decision) error {
 	})
 }
 
-// afterReading reads other nodes' events before it decides. Without that, a refusal could rest on an outdated book.
+// afterReading reads other nodes' events before it decides. Without that, a refusal could be based on an outdated book.
 func (s *Service) afterReading(decide decision) decision {
 	return func(b *Book, nowMs int64) (*event, error) {
 		if _, err := s.read(s.ctx, nil); err != nil {
@@ -141,6 +140,7 @@ func (s *Service) afterReading(decide decision) decision {
 	}
 }
 
+// enqueue queues a change and waits for its outcome. If the wait ends early, the error wraps board.ErrUnknown.
 func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decision) error {
 	c := change{decide: decide, done: make(chan error, 1)}
 	select {
@@ -153,19 +153,19 @@ func (s *Service) enqueue(ctx context.Context, queue chan<- change, decide decis
 		return err
 	case <-ctx.Done():
 		return fmt.Errorf("invites: %w: %w", board.ErrUnknown, ctx.Err())
-	case <-s.ended:
+	case <-s.stopped:
 		return fmt.Errorf("invites: %w: the node is stopping", board.ErrUnknown)
 	}
 }
 
-// carryOut decides, commits, and decides again when another node's event came first.
-func (s *Service) carryOut(c change) error {
+// execute decides, commits, and decides again when another node's event came first.
+func (s *Service) execute(c change) error {
 	for {
 		e, err := c.decide(s.book, time.Now().UnixMilli())
 		if err != nil || e == nil {
 			return err
 		}
-		if err := s.book.follows(e); err != nil { // no node could read past such an event
+		if err := s.book.validate(e); err != nil { // no node could read past such an event
 			return fmt.Errorf("invites: invalid event: %w", err)
 		}
 		e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
@@ -180,16 +180,16 @@ func (s *Service) carryOut(c change) error {
 	}
 }
 
-// commit writes the value as the next version. It returns false if another node's event took that version. The bytes are sent again until
-// their outcome is known: an event that was thought lost and came later would be obeyed by all nodes but this one.
+// commit writes the value as the next version. It returns false if another node's event took that version. It retries until the outcome
+// is known. Otherwise, an event that seemed lost could take effect later on every node except this one.
 func (s *Service) commit(value []byte) (bool, error) {
 	commit := &store.Commit{
 		Partition: store.Invites(), Rows: []store.Row{{Value: value}},
 		Head: store.Head{Version: s.book.version + 1, Attempt: randomAttempt(), Owner: s.cfg.Owner},
 	}
 	pause := retryMin
-	sent := false // the commit may have been applied, or may yet be
-	own := false  // the event is in the journal, even if the read that found it failed later
+	maybeApplied := false // the commit may have been applied, or may yet be
+	committed := false    // the event is in the journal, even if the read that found it failed later
 	for {
 		ctx, cancel := context.WithTimeout(s.ctx, commitTimeout)
 		result, err := s.cfg.Store.Commit(ctx, commit)
@@ -197,16 +197,16 @@ func (s *Service) commit(value []byte) (bool, error) {
 		if answered {
 			var found bool
 			found, err = s.read(ctx, value)
-			own = own || found || result.Applied
+			committed = committed || found || result.Applied
 		}
 		cancel()
-		sent = sent || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+		maybeApplied = maybeApplied || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
 		switch {
 		case err == nil:
-			return own, nil
+			return committed, nil
 		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
 			return false, err
-		case !sent:
+		case !maybeApplied:
 			return false, fmt.Errorf("invites: %w", err)
 		}
 		select {
@@ -218,31 +218,31 @@ func (s *Service) commit(value []byte) (bool, error) {
 	}
 }
 
-// read applies the events that came since, and reports whether one of them has the bytes of value.
-func (s *Service) read(ctx context.Context, value []byte) (own bool, err error) {
-	var gone, reassigned []board.UserID
-	defer func() { s.notify(gone, reassigned) }() // also after an error: no later read returns these events again
+// read applies the journal's new events, and reports whether one of them has the bytes of value.
+func (s *Service) read(ctx context.Context, value []byte) (committed bool, err error) {
+	var signedOut, reassigned []board.UserID
+	defer func() { s.notify(signedOut, reassigned) }() // also after an error: no later read returns these events again
 	for entry, err := range s.cfg.Store.Journal(ctx, store.Invites(), s.book.version+1) {
 		if err != nil {
-			return own, fmt.Errorf("invites: read: %w", err)
+			return committed, fmt.Errorf("invites: read: %w", err)
 		}
 		e, err := decode(entry.Value)
 		if err != nil {
-			return own, err
+			return committed, err
 		}
 		s.mu.Lock()
 		revoked, err := s.book.apply(entry.Version, e)
 		s.mu.Unlock()
 		if err != nil {
-			return own, err
+			return committed, err
 		}
-		gone = append(gone, revoked...)
+		signedOut = append(signedOut, revoked...)
 		if e.Kind == kindRole || (e.External && e.Role != board.RoleNone) {
 			reassigned = append(reassigned, s.book.byID[e.IDs[0]].Name)
 		}
-		own = own || bytes.Equal(entry.Value, value)
+		committed = committed || bytes.Equal(entry.Value, value)
 	}
-	return own, nil
+	return committed, nil
 }
 
 func randomHex(n int) string {
@@ -254,7 +254,7 @@ func randomHex(n int) string {
 func randomAttempt() uint64 {
 	var b [8]byte
 	rand.Read(b[:])
-	return max(binary.LittleEndian.Uint64(b[:]), 1) // 0 is no attempt
+	return max(binary.LittleEndian.Uint64(b[:]), 1) // 0 means no attempt
 }
 
 // CreateInvites makes invites, all of them or none.
@@ -263,7 +263,7 @@ func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]b
 	for i := range ids {
 		ids[i] = randomHex(idBytes)
 	}
-	err := s.ask(ctx, func(b *Book, nowMs int64) (*event, error) { return b.make(&r, ids, nowMs) })
+	err := s.submit(ctx, func(b *Book, nowMs int64) (*event, error) { return b.createInvites(&r, ids, nowMs) })
 	if err != nil {
 		return nil, err
 	}
@@ -275,9 +275,9 @@ func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (
 	s.mu.RLock()
 	e, err := s.book.use(id, name, time.Now().UnixMilli())
 	s.mu.RUnlock()
-	behind := errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrNameNeeded) // unless another node knows more
-	if (err == nil && e != nil) || (behind && s.cfg.Store.Capabilities().Shared) {
-		err = s.askAsGuest(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.use(id, name, nowMs) }))
+	maybeStale := errors.Is(err, board.ErrInviteUnknown) || errors.Is(err, board.ErrNameNeeded) // another node may have newer events
+	if (err == nil && e != nil) || (maybeStale && s.cfg.Store.Capabilities().Shared) {
+		err = s.submitAsGuest(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) { return b.use(id, name, nowMs) }))
 	}
 	if err != nil {
 		return board.Invite{}, err
@@ -288,7 +288,7 @@ func (s *Service) UseInvite(ctx context.Context, id string, name board.UserID) (
 // RevokeInvites revokes all of the named invites or none, and returns those that were valid until now.
 func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why string) ([]board.Invite, error) {
 	var ids []string
-	err := s.ask(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
+	err := s.submit(ctx, s.afterReading(func(b *Book, nowMs int64) (*event, error) {
 		e, err := b.revoke(names, by, why, nowMs)
 		ids = nil // another node may have revoked them since the last attempt
 		if e != nil {
@@ -302,14 +302,14 @@ func (s *Service) RevokeInvites(ctx context.Context, names []string, by, why str
 	return s.copies(ids), nil
 }
 
-// copies returns the invites with the ids as they are now.
+// copies returns copies of the entries with the IDs.
 func (s *Service) copies(ids []string) []board.Invite {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.book.invites(ids)
 }
 
-// ListInvites returns all, in the order in which they were made.
+// ListInvites returns all entries, oldest first.
 func (s *Service) ListInvites() []board.Invite {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -328,11 +328,11 @@ func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
 
 // lookUp searches the book, and rereads a shared store on a miss: another node may have made the entry a moment ago.
 func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (board.Invite, error) {
-	entry, err := s.known(find)
+	entry, err := s.lookUpInMemory(find)
 	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
 		return entry, err
 	}
-	err = s.askAsGuest(ctx, func(b *Book, _ int64) (_ *event, err error) {
+	err = s.submitAsGuest(ctx, func(b *Book, _ int64) (_ *event, err error) {
 		if find(b) == nil {
 			_, err = s.read(s.ctx, nil)
 		}
@@ -341,11 +341,11 @@ func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (b
 	if err != nil {
 		return board.Invite{}, err
 	}
-	return s.known(find)
+	return s.lookUpInMemory(find)
 }
 
-// known returns a copy of the entry that find picks, and an error unless it is valid.
-func (s *Service) known(find func(*Book) *board.Invite) (board.Invite, error) {
+// lookUpInMemory returns a copy of the entry that find picks, and an error unless it is valid.
+func (s *Service) lookUpInMemory(find func(*Book) *board.Invite) (board.Invite, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	entry := find(s.book)

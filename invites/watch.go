@@ -2,11 +2,11 @@ package invites
 
 import "github.com/placed-board/placed/board"
 
-// watcher is told which users an event affects.
+// watcher is called with the users that an event affects.
 type watcher func([]board.UserID)
 
 // WatchRevoked registers f to be called with the users whose sign-ins end from now on, by a change on any node.
-// f runs on the service's goroutine, so it must not ask for a change.
+// f runs on the service's goroutine, so it must not call a method that waits for that goroutine.
 func (s *Service) WatchRevoked(f func([]board.UserID)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
