@@ -194,49 +194,12 @@ func (b *Book) validInMode(entry *board.Invite) bool {
 	return entry.SignIn == b.signIn || entry.SignIn == "" && !b.external()
 }
 
-// createInvites returns the event that creates invites with the IDs. A host may hand out names that were claimed in another sign-in mode.
-func (b *Book) createInvites(r *board.InviteRequest, ids []string, nowMs int64) (*event, error) {
-	if err := b.checkCapacity(len(ids)); err != nil {
-		return nil, err
-	}
-	requested := names.NewIndex()
-	for _, name := range r.Names {
-		owned := slices.DeleteFunc(b.names.Like(name), func(other board.UserID) bool { return !b.validInMode(b.byUser[other]) })
-		if like := append(owned, requested.Like(name)...); len(like) > 0 {
-			return nil, nameTakenError(name, like)
-		}
-		requested.Add(name)
-	}
-	return &event{Kind: kindMade, IDs: ids, Names: r.Names, AtMs: nowMs, ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}, nil
-}
-
 // nameTakenError returns the error for a name that equals or resembles the names in like.
 func nameTakenError(name board.UserID, like []board.UserID) error {
 	if slices.Contains(like, name) {
 		return fmt.Errorf("%w: %q is taken", board.ErrNameTaken, name)
 	}
 	return fmt.Errorf("%w: %q looks like %q", board.ErrNameTaken, name, like[0])
-}
-
-// use returns the event for a use of the link, or nil if the link was used before.
-func (b *Book) use(id string, name board.UserID, nowMs int64) (*event, error) {
-	invite := b.byID[id]
-	if err := b.check(invite, nowMs); err != nil {
-		return nil, err
-	}
-	switch {
-	case invite.UsedMs != 0:
-		return nil, nil
-	case invite.Name != "":
-		name = invite.Name
-	case name == "":
-		return nil, board.ErrNameNeeded
-	default:
-		if err := b.checkFree(name); err != nil {
-			return nil, err
-		}
-	}
-	return &event{Kind: kindTaken, IDs: []string{id}, Names: []board.UserID{name}, AtMs: nowMs}, nil
 }
 
 // check returns nil for a valid invite, or else the reason why it is invalid. invite may be nil.
@@ -252,50 +215,6 @@ func (b *Book) check(invite *board.Invite, nowMs int64) error {
 		return fmt.Errorf("%w: people sign in to this board in another way now", board.ErrInviteExpired)
 	}
 	return nil
-}
-
-// revoke returns the event that revokes invites, named by ID or by user, or nil if all of them are revoked already.
-func (b *Book) revoke(wanted []string, by, why string, nowMs int64) (*event, error) {
-	e := &event{Kind: kindRevoked, AtMs: nowMs, By: by, Why: why}
-	for _, name := range wanted {
-		invite, err := b.find(name)
-		if err != nil {
-			return nil, err
-		}
-		if invite.RevokedMs == 0 && !slices.Contains(e.IDs, invite.ID) {
-			e.IDs = append(e.IDs, invite.ID)
-		}
-	}
-	if len(e.IDs) == 0 {
-		return nil, nil
-	}
-	return e, nil
-}
-
-// find returns the invite that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter;
-// a name that only looks like another guest's is refused, because it may be a typo.
-func (b *Book) find(name string) (*board.Invite, error) {
-	user := board.UserID(name)
-	if invite := cmp.Or(b.byID[name], b.byUser[user]); invite != nil {
-		return invite, nil
-	}
-	like := b.names.Like(user)
-	same := slices.DeleteFunc(slices.Clone(like), func(other board.UserID) bool { return foldName(other) != foldName(user) })
-	switch {
-	case len(same) == 1:
-		return b.byUser[same[0]], nil
-	case len(like) > 0:
-		return nil, fmt.Errorf("%w: %q; did you mean one of these? %q", board.ErrInviteUnknown, name, like)
-	}
-	return nil, fmt.Errorf("%w: %q", board.ErrInviteUnknown, name)
-}
-
-// foldName returns a name normalised and in lower case.
-func foldName(name board.UserID) string {
-	if normalised, err := names.Parse(string(name)); err == nil {
-		name = normalised
-	}
-	return name.FoldName()
 }
 
 // invites returns copies of the entries with the IDs.

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
@@ -158,4 +160,18 @@ func TestFirstHostTakesOverAName(t *testing.T) {
 			t.Errorf("replacing %q: the name belongs to %s, the account to %s", replaces, name, account)
 		}
 	}
+}
+
+// TestRoleIsGoneWithinASecond uses a fake clock, so a busy machine does not affect the result.
+func TestRoleIsGoneWithinASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		core := mem.NewCore()
+		a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
+		setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleModerator}, nil)
+		setRole(t, a, board.RoleRequest{Name: "Ada"}, nil)
+		<-time.After(time.Second)
+		if role := b.RoleOf("Ada"); role != board.RoleNone {
+			t.Errorf("after a second, Ada is still a %s on the other node", role)
+		}
+	})
 }

@@ -1,0 +1,103 @@
+package invites
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/placed-board/placed/board"
+)
+
+// CheckFree returns board.ErrNameTaken if the name, or one that looks like it, has an owner. It reads only memory.
+func (s *Service) CheckFree(name board.UserID) error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.checkFree(name)
+}
+
+// Has reports whether the book has an entry with this ID, valid or not. It reads only memory.
+func (s *Service) Has(id string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.byID[id] != nil
+}
+
+// Moved reports whether a host has ever moved the name to a new link. It reads only memory.
+func (s *Service) Moved(name board.UserID) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.moved[name]
+}
+
+// Owner returns the entry that owns exactly this name. It reads only memory. The error is board.ErrInviteUnknown if there is none;
+// an entry that is no longer valid comes with ErrInviteRevoked or ErrInviteExpired.
+func (s *Service) Owner(name board.UserID) (board.Invite, error) {
+	return s.lookUpInMemory(func(b *Book) *board.Invite { return b.byUser[name] })
+}
+
+// Entry returns the used entry with this ID. Errors are those of Owner, or the store's.
+func (s *Service) Entry(ctx context.Context, id string) (board.Invite, error) {
+	return s.lookUp(ctx, func(b *Book) *board.Invite {
+		if entry := b.byID[id]; entry != nil && entry.Name != "" {
+			return entry
+		}
+		return nil
+	})
+}
+
+// ByAccount returns the entry of an account. Errors are those of Entry.
+func (s *Service) ByAccount(ctx context.Context, account string) (board.Invite, error) {
+	return s.lookUp(ctx, func(b *Book) *board.Invite { return b.byAccount[account] })
+}
+
+// ByPassword returns the entry that claimed the name with this password hash. It reads only memory. Errors are those of Owner.
+func (s *Service) ByPassword(name board.UserID, hash string) (board.Invite, error) {
+	return s.lookUpInMemory(func(b *Book) *board.Invite {
+		if entry := b.byUser[name]; entry != nil && b.hasPassword(entry, hash) {
+			return entry
+		}
+		return nil
+	})
+}
+
+// CheckUser returns nil if the name has a valid entry. Errors are those of Entry.
+func (s *Service) CheckUser(ctx context.Context, user board.UserID) error {
+	_, err := s.lookUp(ctx, func(b *Book) *board.Invite { return b.byUser[user] })
+	return err
+}
+
+// lookUp searches the book, and rereads a shared store on a miss: another node may have made the entry a moment ago.
+func (s *Service) lookUp(ctx context.Context, find func(*Book) *board.Invite) (board.Invite, error) {
+	entry, err := s.lookUpInMemory(find)
+	if !errors.Is(err, board.ErrInviteUnknown) || !s.cfg.Store.Capabilities().Shared {
+		return entry, err
+	}
+	err = s.submitAsGuest(ctx, func(b *Book, _ int64) (_ *event, err error) {
+		if find(b) == nil {
+			_, err = s.read(s.ctx, nil)
+		}
+		return nil, err
+	})
+	if err != nil {
+		return board.Invite{}, err
+	}
+	return s.lookUpInMemory(find)
+}
+
+// lookUpInMemory returns a copy of the entry that find picks, and an error unless it is valid.
+func (s *Service) lookUpInMemory(find func(*Book) *board.Invite) (board.Invite, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	entry := find(s.book)
+	if entry == nil {
+		return board.Invite{}, board.ErrInviteUnknown
+	}
+	return *entry, s.book.check(entry, time.Now().UnixMilli())
+}
+
+// copies returns copies of the entries with the IDs.
+func (s *Service) copies(ids []string) []board.Invite {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.book.invites(ids)
+}
