@@ -4,6 +4,8 @@
 // run:
 //
 //	go test ./internal/contract ./cmd/placed -run 'TestPackages|TestReleased' -update
+//
+// Begin reading at Check. imports_test.go says which package may import which.
 package contract
 
 import (
@@ -16,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "add what is new to the lists of the released interface")
 
-// Check compares what the program offers now with a list of testdata. It fails for every line of the list that current lacks.
+// Check compares what the program offers now with a list in testdata. It fails for every line of the list that current lacks.
 // With -update it first adds what is new to the list.
 func Check(t testing.TB, list string, current []string) {
 	t.Helper()

@@ -8,68 +8,69 @@ import (
 	"testing"
 )
 
-// mayImport lists the other top-level folders that each one may import. "Packages" in ARCHITECTURE.md gives the rough order.
-var mayImport = map[string]string{
-	"board":     "",
-	"wire":      "board",
-	"client":    "board wire",
-	"store":     "board",
-	"internal":  "board wire client",
-	"archive":   "board store internal",
-	"invites":   "board store internal",
-	"cluster":   "internal",
-	"actors":    "board wire store",
-	"transport": "board wire internal",
-	"bench":     "board wire client store internal archive",
-	"cmd":       "board wire client store internal archive invites cluster actors transport",
+// The three tables below say which package may import which. Read a row as "the left side may import the right side".
+// Each table begins with its highest layer, and imports only go down. Test files may import anything.
+
+// folderImports has the top-level folders. Each name includes the packages below it, which may import each other.
+var folderImports = map[string][]string{
+	// Programs. Only cmd connects transport, actors and cluster.
+	"cmd":   {"transport", "actors", "cluster", "archive", "invites", "internal", "store", "client", "wire", "board"},
+	"bench": {"archive", "internal", "store", "client", "wire", "board"},
+
+	// The parts of a node. None imports another.
+	"transport": {"internal", "wire", "board"},
+	"actors":    {"store", "wire", "board"},
+	"cluster":   {"internal"},
+	"archive":   {"internal", "store", "board"},
+	"invites":   {"internal", "store", "board"},
+
+	// Libraries.
+	"internal": {"client", "wire", "board"},
+	"store":    {"board"},
+	"client":   {"wire", "board"},
+	"wire":     {"board"},
+	"board":    {},
 }
 
-const ours = "github.com/placed-board/placed/"
+// coreImports has the packages below actors/. All of them may also import board and store.
+var coreImports = map[string][]string{
+	"actors/envelope":          {"actors/feed", "actors/region", "actors/user", "wire"},
+	"actors/feed":              {"actors/region", "actors/user", "actors/partition", "wire"},
+	"actors/region":            {"actors/user", "actors/partition"},
+	"actors/user":              {"actors/partition", "wire"},
+	"actors/settings":          {"actors/partition"},
+	"actors/internal/coretest": {"actors/partition", "wire"},
+	"actors/partition":         {},
+}
 
-// listImports returns a row for each package: its path, then those of its imports.
-func listImports(t *testing.T, pattern string) (rows [][]string) {
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, pattern).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(out)) {
-		rows = append(rows, strings.Fields(line))
-	}
-	return rows
+// commandImports has the packages below cmd/placed/internal/. For their other imports, see the row "cmd" of folderImports.
+var commandImports = map[string][]string{
+	"transfer": {"ctl", "datadir", "parse", "cli"},
+	"ctl":      {"datadir", "parse", "cli"},
+	"cmdline":  {"parse", "cli"},
+	"datadir":  {},
+	"parse":    {"cli"},
+	"cli":      {},
 }
 
 func TestImportsGoDown(t *testing.T) {
-	folder := func(path string) string {
-		first, _, _ := strings.Cut(strings.TrimPrefix(path, ours), "/")
-		return first
-	}
 	found := 0
-	for _, paths := range listImports(t, "../../...") {
-		from := folder(paths[0])
-		for _, path := range paths[1:] {
-			if !strings.HasPrefix(path, ours) || folder(path) == from {
+	for pkg, imports := range listImports(t, "") {
+		from, _, _ := strings.Cut(pkg, "/")
+		for _, path := range below(module, imports) {
+			to, _, _ := strings.Cut(path, "/")
+			if to == from {
 				continue
 			}
 			found++
-			if !slices.Contains(strings.Fields(mayImport[from]), folder(path)) {
-				t.Errorf("%s imports %s", paths[0], path)
+			if !slices.Contains(folderImports[from], to) {
+				t.Errorf("%s imports %s, which folderImports does not allow", pkg, path)
 			}
 		}
 	}
 	if found < 50 {
-		t.Errorf("found only %d imports between folders", found)
+		t.Errorf("found %d imports between folders, want at least 50", found)
 	}
-}
-
-// coreMayImport lists what each package below actors/ may import of this module, besides board and store.
-var coreMayImport = map[string]string{
-	"partition":         "",
-	"settings":          "actors/partition",
-	"user":              "actors/partition wire",
-	"region":            "actors/partition actors/user",
-	"feed":              "actors/partition actors/user actors/region wire",
-	"envelope":          "actors/user actors/region actors/feed wire",
-	"internal/coretest": "actors/partition wire",
 }
 
 // impure matches what no core may import: other modules such as protoactor, clocks, locks, randomness and I/O.
@@ -77,22 +78,62 @@ var impure = regexp.MustCompile(`\.|^(time|context|sync|math/rand|crypto/rand|os
 
 // The simulation can replay a seed only while the cores depend on nothing but their arguments.
 func TestCoresImportOnlyLowerCores(t *testing.T) {
-	found := 0
-	for _, paths := range listImports(t, "../../actors/...") {
-		core, ok := strings.CutPrefix(paths[0], ours+"actors/")
-		if !ok {
-			continue
-		}
-		found++
-		allowed := strings.Fields("board store " + coreMayImport[core])
-		for _, path := range paths[1:] {
-			own, isOwn := strings.CutPrefix(path, ours)
-			if isOwn && !slices.Contains(allowed, own) || !isOwn && impure.MatchString(path) && core != "internal/coretest" {
-				t.Errorf("%s imports %s", paths[0], path)
+	cores := listImports(t, "actors/")
+	if len(cores) != len(coreImports) {
+		t.Errorf("found %d packages below actors/, but coreImports lists %d", len(cores), len(coreImports))
+	}
+	for name, imports := range cores {
+		pkg := "actors/" + name
+		allowed := append([]string{"board", "store"}, coreImports[pkg]...)
+		for _, path := range imports {
+			switch path, inModule := strings.CutPrefix(path, module); {
+			case inModule && !slices.Contains(allowed, path):
+				t.Errorf("%s imports %s, which coreImports does not allow", pkg, path)
+			case !inModule && impure.MatchString(path) && pkg != "actors/internal/coretest":
+				t.Errorf("%s imports %s, but a core must be deterministic", pkg, path)
 			}
 		}
 	}
-	if found != len(coreMayImport) {
-		t.Errorf("found %d packages below actors/, but coreMayImport lists %d", found, len(coreMayImport))
+}
+
+func TestCommandImportsGoDown(t *testing.T) {
+	const dir = "cmd/placed/internal/"
+	packages := listImports(t, dir)
+	if len(packages) != len(commandImports) {
+		t.Errorf("found %d packages below %s, but commandImports lists %d", len(packages), dir, len(commandImports))
 	}
+	for pkg, imports := range packages {
+		for _, path := range below(module+dir, imports) {
+			if !slices.Contains(commandImports[pkg], path) {
+				t.Errorf("%s imports %s, which commandImports does not allow", dir+pkg, path)
+			}
+		}
+	}
+}
+
+// listImports returns the imports of each package below dir, keyed by its path relative to dir. dir is empty or ends in a slash.
+func listImports(t *testing.T, dir string) map[string][]string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../../"+dir+"...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	imports := map[string][]string{}
+	for line := range strings.Lines(string(out)) {
+		paths := strings.Fields(line)
+		if pkg, ok := strings.CutPrefix(paths[0], module+dir); ok {
+			imports[pkg] = paths[1:]
+		}
+	}
+	return imports
+}
+
+// below returns the paths that begin with prefix, without it.
+func below(prefix string, paths []string) (relative []string) {
+	for _, path := range paths {
+		if rest, ok := strings.CutPrefix(path, prefix); ok {
+			relative = append(relative, rest)
+		}
+	}
+	return relative
 }

@@ -21,14 +21,14 @@ const module = "github.com/placed-board/placed/"
 // TestPackages: programs that import board, wire or client still compile, and find the same fields in JSON.
 func TestPackages(t *testing.T) {
 	var lines []string
-	for _, p := range exported(t, "board", "wire", "client") {
-		lines = append(lines, linesOf(p)...)
+	for _, p := range loadPackages(t, "board", "wire", "client") {
+		lines = append(lines, apiLines(p)...)
 	}
 	Check(t, "testdata/packages.txt", lines)
 }
 
-// exported returns the types of packages of this module, as the compiler wrote them into the build cache.
-func exported(t *testing.T, names ...string) []*types.Package {
+// loadPackages returns the types of packages of this module, as the compiler wrote them into the build cache.
+func loadPackages(t *testing.T, names ...string) []*types.Package {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}")
 	for _, name := range names {
@@ -60,9 +60,9 @@ func exported(t *testing.T, names ...string) []*types.Package {
 	return packages
 }
 
-// linesOf returns one line for everything that p exports.
-func linesOf(p *types.Package) []string {
-	w := &writer{p: p}
+// apiLines returns one line for everything that p exports.
+func apiLines(p *types.Package) []string {
+	w := &apiWriter{p: p}
 	for _, name := range p.Scope().Names() {
 		if !token.IsExported(name) {
 			continue
@@ -81,18 +81,18 @@ func linesOf(p *types.Package) []string {
 	return w.lines
 }
 
-// writer collects the lines of a package.
-type writer struct {
+// apiWriter collects the lines of a package.
+type apiWriter struct {
 	p     *types.Package
 	lines []string
 }
 
-func (w *writer) add(format string, args ...any) {
+func (w *apiWriter) add(format string, args ...any) {
 	w.lines = append(w.lines, w.p.Name()+" "+fmt.Sprintf(format, args...))
 }
 
-// text writes a type; those of other packages with the package's name.
-func (w *writer) text(t types.Type) string {
+// text formats a type. Types of other packages are qualified with the package's name.
+func (w *apiWriter) text(t types.Type) string {
 	return types.TypeString(t, func(p *types.Package) string {
 		if p == w.p {
 			return ""
@@ -101,8 +101,8 @@ func (w *writer) text(t types.Type) string {
 	})
 }
 
-// constant writes a constant with its value. An upper limit may rise, so its value is left out; those of wire are part of the protocol.
-func (w *writer) constant(c *types.Const) {
+// constant writes a constant with its value. It omits the values of upper limits, which may rise. The limits in wire are fixed.
+func (w *apiWriter) constant(c *types.Const) {
 	line := "const " + c.Name()
 	if basic, ok := c.Type().(*types.Basic); !ok || basic.Info()&types.IsUntyped == 0 {
 		line += " " + w.text(c.Type())
@@ -114,7 +114,7 @@ func (w *writer) constant(c *types.Const) {
 }
 
 // variable writes a variable. An array's length is left out: the table of refusals grows.
-func (w *writer) variable(v *types.Var) {
+func (w *apiWriter) variable(v *types.Var) {
 	if array, ok := v.Type().(*types.Array); ok {
 		w.add("var %s [...]%s", v.Name(), w.text(array.Elem()))
 		return
@@ -122,12 +122,12 @@ func (w *writer) variable(v *types.Var) {
 	w.add("var %s %s", v.Name(), w.text(v.Type()))
 }
 
-// signature writes a function's parameters and results.
-func (w *writer) signature(o types.Object) string {
+// signature formats a function's parameters and results.
+func (w *apiWriter) signature(o types.Object) string {
 	return strings.TrimPrefix(w.text(unnamed(o.Type())), "func")
 }
 
-// unnamed returns the type of a function without the names of its parameters, which callers do not need; other types as they are.
+// unnamed returns the type of a function without the names of its parameters, which callers do not depend on. Other types are unchanged.
 func unnamed(t types.Type) types.Type {
 	s, ok := t.(*types.Signature)
 	if !ok {
@@ -144,7 +144,7 @@ func unnamed(t types.Type) types.Type {
 }
 
 // typeName writes a type with its fields and methods.
-func (w *writer) typeName(o *types.TypeName) {
+func (w *apiWriter) typeName(o *types.TypeName) {
 	name := o.Name()
 	if o.IsAlias() {
 		w.add("type %s = %s", name, w.text(types.Unalias(o.Type())))
@@ -177,7 +177,7 @@ func (w *writer) typeName(o *types.TypeName) {
 }
 
 // interfaceType writes an interface. Others may implement one that is not sealed. It must not grow, so its methods share a line.
-func (w *writer) interfaceType(name string, i *types.Interface) {
+func (w *apiWriter) interfaceType(name string, i *types.Interface) {
 	var methods []string
 	for m := range i.Methods() {
 		if !m.Exported() {
@@ -190,7 +190,7 @@ func (w *writer) interfaceType(name string, i *types.Interface) {
 	w.add("type %s interface{%s}", name, strings.Join(methods, "; "))
 }
 
-func (w *writer) fields(name string, s *types.Struct) {
+func (w *apiWriter) fields(name string, s *types.Struct) {
 	for i := range s.NumFields() {
 		f := s.Field(i)
 		if !f.Exported() {
