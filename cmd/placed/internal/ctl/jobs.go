@@ -2,8 +2,8 @@ package ctl
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -18,27 +18,22 @@ const jobPollEvery = 200 * time.Millisecond
 
 // waitForJob polls until the job is done.
 func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job, error) {
-	var err error
-	for err == nil && !job.Done {
-		if job, err = findJob(ctx, a, job.ID); err == nil && !job.Done {
-			select {
-			case <-ctx.Done():
-				err = ctx.Err()
-			case <-time.After(jobPollEvery):
-			}
+	ticker := time.NewTicker(jobPollEvery)
+	defer ticker.Stop()
+	for !job.Done {
+		jobs, err := a.Jobs(ctx) // fails once ctx has ended
+		if err != nil {
+			return job, fmt.Errorf("job %s has started and may still be running (see placed ctl jobs), but waiting for it failed: %w", job.ID, err)
+		}
+		i := slices.IndexFunc(jobs, func(j board.Job) bool { return j.ID == job.ID })
+		if i < 0 {
+			return job, fmt.Errorf("job %s is not listed any more", job.ID)
+		}
+		if job = jobs[i]; !job.Done {
+			<-ticker.C
 		}
 	}
-	return job, err
-}
-
-func findJob(ctx context.Context, a *client.Admin, id string) (board.Job, error) {
-	jobs, err := a.Jobs(ctx)
-	for _, j := range jobs {
-		if j.ID == id {
-			return j, err
-		}
-	}
-	return board.Job{}, errors.Join(err, fmt.Errorf("job %s is not listed any more", id))
+	return job, nil
 }
 
 type jobsCommand struct{}
