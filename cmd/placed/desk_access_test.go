@@ -90,7 +90,7 @@ func TestDeskRefusesOtherSites(t *testing.T) {
 		wantAllRefused(browser, 403, `"origin"`)
 	}
 	browser.header = http.Header{"Origin": {n.url}, "Cookie": {cookie}}
-	browser.change(`"patch":{"frozen":true}`).want(200)
+	browser.change(`"patch":{"frozen":true,"paused":true}`).want(200)
 }
 
 func TestDeskRefusesOldLinks(t *testing.T) {
@@ -136,7 +136,7 @@ func TestDeskLimitsSettingsByRole(t *testing.T) {
 		change          string
 		moderator, host int
 	}{
-		{`"patch":{"frozen":true}`, 200, 200},
+		{`"patch":{"frozen":true}`, 403, 200},
 		{`"patch":{"frozen":false,"cooldown_ms":5}`, 403, 200},
 		{`"patch":{"width":1100,"height":1100,"announcement":"Hello"}`, 403, 200},
 		{`"patch":{"frozen":true,"paused":true,"protected":[]}`, 200, 200},
@@ -161,10 +161,10 @@ func TestDeskLimitsBansByRole(t *testing.T) {
 	ada.desk("POST", "/bans", `{"user":"Hal","unseen":true}`).want(403, "Hal is a host")
 	hal.desk("POST", "/bans", `{"user":"Hal","unseen":true}`).want(403)
 	hal.desk("POST", "/bans", `{"user":"Mia","unseen":true}`).want(200)
-	mia.change(`"patch":{"frozen":true}`).want(403, "you are banned")
+	mia.change(`"patch":{"frozen":true,"paused":true}`).want(403, "you are banned")
 	ada.desk("DELETE", "/bans/Mia", "").want(403)
 	hal.desk("DELETE", "/bans/Mia", "").want(200)
-	mia.change(`"patch":{"frozen":true}`).want(200)
+	mia.change(`"patch":{"frozen":true,"paused":true}`).want(200)
 }
 
 func TestDeskKeepsLinksPersonal(t *testing.T) {

@@ -109,13 +109,13 @@ func TestDeskEvening(t *testing.T) {
 	hal.change(`"patch":{"protected":[{"x":0,"y":0,"width":4,"height":1}]}`).want(200)
 	finish()
 
-	ada.change(`"patch":{"frozen":true}`).want(200)
+	ada.change(`"patch":{"frozen":true,"paused":true}`).want(200)
 	hal.change(`"patch":{"announcement":"Back soon"}`).want(200)
 	if o := hal.overview(); o.FrozenBy != "Ada" || o.OpenReports != 0 || o.URL != nodes[1].url {
 		t.Errorf("overview: %+v", o)
 	}
 	want := []string{
-		"Ada ban tick", "Ada ban track", "Ada ban trick", "Ada rollback tick, trick, track", "Ada settings frozen", "Ada settled track", "Ada undo ",
+		"Ada ban tick", "Ada ban track", "Ada ban trick", "Ada rollback tick, trick, track", "Ada settings frozen,paused", "Ada settled track", "Ada undo ",
 		"Hal settings announcement", "Hal settings protected", "Hal unban tick",
 	}
 	if got := slices.Sorted(slices.Values(ada.log())); !slices.Equal(got, want) {
@@ -151,7 +151,7 @@ func TestDeskTwoModeratorsAtOnce(t *testing.T) {
 	nodes[0].awaitRow(5)
 	mia.desk("POST", "/rollback", `{"users":["troll"],"since_ms":1,"dry_run":true}`).want(200, `"tiles":0`)
 
-	replies = both("PUT", "/settings", fmt.Sprintf(`{"base":%d,"patch":{"frozen":true}}`, ada.overview().Settings.Version))
+	replies = both("PUT", "/settings", fmt.Sprintf(`{"base":%d,"patch":{"frozen":true,"paused":true}}`, ada.overview().Settings.Version))
 	replies[0].want(200)
 	replies[1].want(409, "read them again")
 }
@@ -192,13 +192,13 @@ func TestDeskPauseWhileTheStoreIsDown(t *testing.T) {
 	ada := n.staff("Ada", board.RoleModerator)
 	st := n.store.(*mem.Store)
 	st.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(errors.New("no connection")) })
-	ada.change(`"patch":{"frozen":true}`).want(503, `"outcome_unknown"`, "again")
+	ada.change(`"patch":{"frozen":true,"paused":true}`).want(503, `"outcome_unknown"`, "again")
 	if ada.overview().Settings.Frozen {
 		t.Error("the desk shows a pause that is not stored")
 	}
 	st.SetScript(nil)
 	await(t, "the node to finish the commit", func() bool { return ada.overview().FrozenBy == "Ada" })
-	if got := ada.log(); !slices.Equal(got, []string{"Ada settings frozen"}) {
+	if got := ada.log(); !slices.Equal(got, []string{"Ada settings frozen,paused"}) {
 		t.Errorf("log: %q", got)
 	}
 }
