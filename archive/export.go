@@ -199,7 +199,7 @@ func appendJSON(b []byte, p *board.Placement, user string) []byte {
 // pseudonyms replaces user names with a keyed hash, as 28 characters of base64.
 type pseudonyms struct {
 	hash hash.Hash
-	sum  []byte
+	buf  []byte // reused for the name and its hash
 }
 
 func newPseudonyms(key []byte) *pseudonyms {
@@ -212,7 +212,8 @@ func newPseudonyms(key []byte) *pseudonyms {
 
 func (n *pseudonyms) of(user board.UserID) string {
 	n.hash.Reset()
-	_, _ = io.WriteString(n.hash, string(user))
-	n.sum = n.hash.Sum(n.sum[:0])
-	return base64.StdEncoding.EncodeToString(n.sum[:pseudonymBytes])
+	n.buf = append(n.buf[:0], user...)
+	n.hash.Write(n.buf)
+	n.buf = n.hash.Sum(n.buf[:0])
+	return base64.StdEncoding.EncodeToString(n.buf[:pseudonymBytes])
 }

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -183,7 +182,7 @@ func newCursorHeap(cursors []*cursor) cursorHeap {
 }
 
 func (h cursorHeap) before(i, j int) bool {
-	return cmp.Or(cmp.Compare(h[i].keyMs, h[j].keyMs), cmp.Compare(h[i].block, h[j].block)) < 0
+	return h[i].keyMs < h[j].keyMs || h[i].keyMs == h[j].keyMs && h[i].block < h[j].block
 }
 
 // siftDown moves the cursor at index i down to restore the heap order.

@@ -39,7 +39,10 @@ func (r *record) user() uint32 { return uint32(r[2]) }
 
 // compare orders by time, then by position in the files, then by tile.
 func (r *record) compare(o *record) int {
-	return cmp.Or(cmp.Compare(r[0]>>16, o[0]>>16), cmp.Compare(r[1], o[1]), cmp.Compare(r[2], o[2]))
+	if r.atMs() != o.atMs() {
+		return cmp.Compare(r.atMs(), o.atMs())
+	}
+	return cmp.Or(cmp.Compare(r[1], o[1]), cmp.Compare(r[2], o[2]))
 }
 
 const recordBytes = 24

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -218,6 +219,7 @@ func DecodeBlockCommit(b []byte) (BlockCommit, error) {
 	}
 	n := int(d.upTo(CommitRowBytesMax))
 	var previous board.Placement
+	c.Placements = slices.Grow(c.Placements, min(n, len(d.b)/placementBytesMin)) // a damaged count must not allocate much
 	for ; n > 0 && d.err == nil; n-- {
 		p := d.placement(&previous)
 		c.Placements = append(c.Placements, p)
@@ -245,6 +247,9 @@ func (d *decoder) placement(previous *board.Placement) board.Placement {
 	}
 	return p
 }
+
+// placementBytesMin is the smallest encoded size of one placement in a BlockCommit.
+const placementBytesMin = 24
 
 // PlacementBytesMax bounds the encoded size of one placement in a BlockCommit.
 const PlacementBytesMax = 7 + 10 + 1 + board.UserBytesMax + 10 + 8 + 10 + 10 + 8 + 10 + 3 + 10 + 13
