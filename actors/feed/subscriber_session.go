@@ -16,15 +16,15 @@ type session struct {
 	id             wire.SessionID
 	conn           wire.Conn
 	user           board.UserID
-	orderIndex     int // index in Subscriber.order
+	orderIndex     int            // index in Subscriber.order
+	chunks         wire.ChunkRect // the subscribed chunks, unless whole is set
 	state          sessionState
-	chunks         wire.ChunkRect           // the subscribed chunks, unless whole is set
 	whole          bool                     // the session subscribes to the whole board
 	lagging        bool                     // a message is only partly sent, or frames were skipped
+	settingsUnsent bool                     // the settings changed while the socket was full
 	missed         map[board.ChunkID]uint64 // sequence that the client holds of each chunk that it misses
 	repairID       uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs  int64                    // when the feed was asked last
-	settingsUnsent bool                     // the settings changed while the socket was full
 	basesUnsent    int                      // wire.Base messages that the session still has to get: one for each wire.Subscribe, at most sessionRepliesMax
 	replies        []wire.Sealed            // answers that wait for the socket
 	heartbeatAtMs  int64                    // when the last heartbeat was sent

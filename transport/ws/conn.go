@@ -39,10 +39,10 @@ type conn struct {
 
 	// Only the reading goroutine uses the fields below.
 	in          net.Conn // nc without our own wrapper around it
-	upgraded    bool
 	cfg         *Config
 	lastReadAt  time.Time // when bytes last arrived
 	bytesBucket limit.Bucket
+	upgraded    bool
 	flooded     bool // bytesPerSecond was exceeded
 	silent      bool // nothing came for DeadAfter
 }

@@ -12,15 +12,10 @@ import (
 func (s *session) recheck(longest time.Duration) {
 	within := longest / 10
 	after := longest/2 + rand.N(longest/2-within)
-	s.rechecks = []*time.Timer{
-		time.AfterFunc(after, func() { s.Send(wire.SealServer(&wire.Move{WithinMs: within.Milliseconds()})) }),
-		time.AfterFunc(after+within, func() { s.Close(wire.CloseRestart, "connect again, so that the proxy signs you in again") }),
-	}
-}
-
-// stopRecheck stops the timers of recheck.
-func (s *session) stopRecheck() {
-	for _, timer := range s.rechecks {
-		timer.Stop()
+	move := time.AfterFunc(after, func() { s.Send(wire.SealServer(&wire.Move{WithinMs: within.Milliseconds()})) })
+	deadline := time.AfterFunc(after+within, func() { s.Close(wire.CloseRestart, "connect again, so that the proxy signs you in again") })
+	s.stopRecheck = func() {
+		move.Stop()
+		deadline.Stop()
 	}
 }

@@ -26,15 +26,14 @@ import (
 // needs only a few KiB.
 type session struct {
 	conn
-	server *Server
-	ws     *websocket.Conn
-	br     *bufio.Reader // gorilla's
-	id     wire.SessionID
-	user   User
-	legacy bool // of the 2017 API (session2017.go)
-	local  bool // a page on this machine, exempt from limits
-
-	rechecks []*time.Timer // see recheck
+	server      *Server
+	ws          *websocket.Conn
+	br          *bufio.Reader // gorilla's
+	id          wire.SessionID
+	user        User
+	stopRecheck func() // nil unless recheck has started its timers
+	legacy      bool   // of the 2017 API (session2017.go)
+	local       bool   // a page on this machine, exempt from limits
 
 	// Only the reading goroutine uses the fields below.
 	unlimited  bool
@@ -45,10 +44,10 @@ type session struct {
 	flood      limit.Bucket // floodFactor times that
 }
 
-// Buffer sizes for gorilla. It reuses our reader only if that is larger than 256 bytes, and a much larger one would waste memory.
-// Only the handshake uses the write buffer.
+// Buffer sizes for the handshake. gorilla reuses our reader only if that is larger than 256 bytes. Afterwards, attach shrinks it
+// to the size of a control frame, which is all that gorilla needs.
 const (
-	readBufferBytes  = 288
+	readBufferBytes  = 512
 	writeBufferBytes = 1024
 )
 
@@ -60,6 +59,7 @@ var (
 // attach takes the upgraded connection over.
 func (s *session) attach(ws *websocket.Conn) {
 	s.ws = ws
+	*s.br = *bufio.NewReaderSize((*readHalf)(&s.conn), controlBytesMax) // shrink the buffer, which is still empty
 	ws.SetReadLimit(wire.ClientMessageBytesMax)
 	ws.SetPingHandler(s.handlePing)
 	ws.SetCloseHandler(s.handleClose)
@@ -139,7 +139,9 @@ func (s *session) wait() (pong bool, err error) {
 // end closes the session after a read error and unregisters it.
 func (s *session) end(err error) {
 	code := s.readFailed(err)
-	s.stopRecheck()
+	if s.stopRecheck != nil {
+		s.stopRecheck()
+	}
 	s.shut()
 	s.server.metrics.closed(s.endedWith(code))
 	s.server.deps.Sessions.Disconnect(s.id)
