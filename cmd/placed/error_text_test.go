@@ -46,7 +46,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		{statusAt(s.board), "is not for operators"},
 		{statusAt("http://127.0.0.1:1"), "Is placed running?"},
 		{statusAt(strings.Replace(s.admin, "http:", "https:", 1)), "write http://"},
-		{statusAt("http://no.such.host.invalid"), `no host called "no.such.host.invalid"`},
+		{statusAt("http://no..such.host"), `no host called "no..such.host"`},
 		{statusAt("localhost:8081"), "http://localhost:8081"},
 		{[]string{"ctl", "--admin", s.admin, "--data-dir", other, "status"}, "--data-dir"},
 		{[]string{"export", "--data-dir", s.dir}, "--admin http://"},

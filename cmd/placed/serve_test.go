@@ -111,7 +111,7 @@ func TestStartupErrors(t *testing.T) {
 	}
 	failsWith(t, serveIn(filepath.Join(dir, "a"), "--listen", taken), taken, "in use", "with --listen")
 	failsWith(t, serveIn(filepath.Join(dir, "b"), "--admin-listen", taken), taken, "in use", "with --admin-listen")
-	failsWith(t, serveIn(filepath.Join(dir, "c"), "--listen", "no.such.host.invalid:80"), "no.such.host.invalid")
+	failsWith(t, serveIn(filepath.Join(dir, "c"), "--listen", "no..such.host:80"), "no..such.host")
 	failsWith(t, serveIn(file), file)
 	if runtime.GOOS != "windows" {
 		open := filepath.Join(dir, "open")
