@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
@@ -164,7 +165,7 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 		if n.metrics()[`placed_cluster_members{state="serving"}`] == float64(members) {
 			return true
 		}
-		pause(c.t.Context(), scrapePause)
+		load.Sleep(c.t.Context(), scrapePause)
 		return false
 	})
 }

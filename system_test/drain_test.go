@@ -19,6 +19,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 )
 
 // Times of a drain.
@@ -195,7 +196,7 @@ func (w *watch) overSocket(ctx context.Context) {
 		}
 		select {
 		case <-w.answered:
-			pause(ctx, watchPause)
+			load.Sleep(ctx, watchPause)
 		case <-time.After(retryAfter):
 		case <-ctx.Done():
 		}
@@ -237,7 +238,7 @@ func (w *watch) overHTTP(ctx context.Context) {
 		began := time.Now()
 		o, err := w.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
 		w.requestDone(began, nonce, at, colour, o, err)
-		pause(ctx, watchPause)
+		load.Sleep(ctx, watchPause)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/testcert"
 )
 
@@ -54,7 +55,7 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 func (n *node) awaitOwnerLost() {
 	n.t.Helper()
 	eventually(n.t, moreWithin, "the edge to miss its owner", func() bool {
-		pause(n.t.Context(), scrapePause)
+		load.Sleep(n.t.Context(), scrapePause)
 		metrics := n.metrics()
 		return metrics["placed_edge_connected"] == 0 && metrics[`placed_cluster_members{state="serving"}`] == 0
 	})

@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 )
 
 // sharedSessionKey gives an owner and its edges the same session key.
@@ -109,7 +110,7 @@ func placeUntil(t *testing.T, session *client.Session, at board.Point, colour bo
 		if outcome.Code == code {
 			return
 		}
-		pause(ctx, refusedPause)
+		load.Sleep(ctx, refusedPause)
 	}
 }
 

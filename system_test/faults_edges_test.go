@@ -6,6 +6,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/placed-board/placed/internal/load"
 )
 
 // edgeScenarios run an owner and two edges as if on separate machines: each has its own network namespace, and all use the cluster's keys.
@@ -67,7 +69,7 @@ func edgesCutOff(f *trial) {
 	}
 	disconnected := func() {
 		eventually(f.t, moreWithin, "the edge to report the cut", func() bool {
-			pause(f.t.Context(), scrapePause)
+			load.Sleep(f.t.Context(), scrapePause)
 			return edge.metrics()["placed_edge_connected"] == 0
 		})
 	}
@@ -77,7 +79,7 @@ func edgesCutOff(f *trial) {
 	f.s.stayedConnected()
 	cut("the machine of an edge sleeps", isolated, func() {
 		edge.signal(syscall.SIGSTOP)
-		pause(f.t.Context(), edgeSleep)
+		load.Sleep(f.t.Context(), edgeSleep)
 		o.awaitEdges(1)
 		edge.signal(syscall.SIGCONT)
 	})
@@ -91,7 +93,7 @@ func edgesWithoutOwner(f *trial) {
 	over := f.fault("the owner's machine is off for %v", ownerOutage)
 	w.cut(w.between(0, []int{1, 2}, "", true, true)...)
 	o.kill()
-	pause(f.t.Context(), ownerOutage)
+	load.Sleep(f.t.Context(), ownerOutage)
 	for _, edge := range f.c.list[1:] {
 		edge.awaitOwnerLost()
 		if _, err := edge.api().Board(f.t.Context()); err != nil || !edge.isReady() {

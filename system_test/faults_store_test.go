@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/testproxy"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
@@ -391,7 +392,7 @@ func cassandraStutters(f *trial) {
 	for i := range stutterTimes * cassandratest.RingNodes {
 		n := ring.Nodes[i%cassandratest.RingNodes]
 		f.must(n.Pause())
-		pause(f.t.Context(), stutterFor)
+		load.Sleep(f.t.Context(), stutterFor)
 		f.must(n.Resume())
 	}
 	over()

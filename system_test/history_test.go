@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/load/ledger"
 )
 
@@ -52,7 +53,7 @@ func (s *storm) reader(loop context.Context, api *client.API, random *rand.Rand)
 		for range readsOfRound {
 			s.readTile(loop, api, s.contestedTile(random))
 		}
-		pause(loop, readPause)
+		load.Sleep(loop, readPause)
 	}
 }
 

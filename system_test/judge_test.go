@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/internal/measure"
@@ -115,7 +114,7 @@ func (s *storm) converged(placements uint64) *wire.BoardBody {
 			return fmt.Sprintf("the board shows %d placements of %d", shown, placements)
 		}
 		for i, session := range s.mirroring() {
-			if why := differs(session, body); why != "" {
+			if why := load.MirrorDiff(session, body); why != "" {
 				return fmt.Sprintf("mirror %d: %s", i, why)
 			}
 		}
@@ -126,25 +125,6 @@ func (s *storm) converged(placements uint64) *wire.BoardBody {
 		s.t.FailNow()
 	}
 	return body
-}
-
-// differs says how a session's mirror differs from a board; "" when it does not.
-func differs(session *client.Session, body *wire.BoardBody) (why string) {
-	state := session.State()
-	err := session.View(func(m *client.Mirror) {
-		switch settings := m.Settings(); {
-		case m.Epoch() != body.Epoch:
-			why = fmt.Sprintf("epoch %x, the board's is %x", m.Epoch(), body.Epoch)
-		case settings.Width != body.Width || settings.Height != body.Height:
-			why = fmt.Sprintf("%dx%d, the board has %dx%d", settings.Width, settings.Height, body.Width, body.Height)
-		case len(m.Diff(body)) > 0:
-			why = fmt.Sprintf("chunks %v differ, the session is %v", m.Diff(body), state)
-		}
-	})
-	if err != nil {
-		return err.Error()
-	}
-	return why
 }
 
 // details asks for some of the tiles that were accepted last.

@@ -3,8 +3,6 @@
 package system_test
 
 import (
-	"fmt"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -16,7 +14,6 @@ import (
 // TestListenersHearEverything checks that a client without a mirror receives every placement exactly once, across reconnects.
 func TestListenersHearEverything(t *testing.T) {
 	t.Parallel()
-	const users, each = 8, 60
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--region-size", "100")
 	listen := func(o client.Options) (*client.Session, *atomic.Int64) {
 		var heard atomic.Int64
@@ -35,36 +32,22 @@ func TestListenersHearEverything(t *testing.T) {
 	}
 	whole, all := listen(client.Options{Whole: true})
 	part, some := listen(client.Options{Chunks: wire.ChunkRect{Cols: 4, Rows: 4}}) // gets no resumed connection
-	var placing sync.WaitGroup
-	for user := range users {
-		placing.Go(func() {
-			s, err := client.Dial(t.Context(), n.url, client.Options{Name: fmt.Sprintf("painter %d", user)})
-			if err != nil {
-				t.Error(err)
-				return
-			}
-			defer s.Close()
-			for i := range each {
-				at := board.Point{X: (user*50 + i*7) % 200, Y: i * 3}
-				if o, err := s.Place(t.Context(), at, board.Colour(i%16)); err != nil || o.Verdict != board.VerdictAccepted {
-					t.Errorf("%+v, %v", o, err)
-				}
-				if i%10 == 5 {
-					whole.Drop()
-					part.Drop()
-				}
-			}
-		})
+	s := startStorm(t, n, workload{users: 8, area: board.Rect{Width: 200, Height: 200}, colours: 16})
+	eventually(t, moreWithin, "both listeners to reconnect several times", func() bool {
+		s.awaitAccepted(20)
+		whole.Drop()
+		part.Drop()
+		return s.ledger.acceptances() >= 480 && min(whole.Stats().Connects, part.Stats().Connects) >= 3
+	})
+	s.stop()
+	if outcomes := s.ledger.outcomes(); len(outcomes) != 1 {
+		t.Errorf("got outcomes %v, want only accepted", outcomes)
 	}
-	placing.Wait()
+	want := int64(s.ledger.acceptances())
 	for name, heard := range map[string]*atomic.Int64{"whole board": all, "all chunks": some} {
-		eventually(t, moreWithin, name+": every placement to arrive", func() bool { return heard.Load() >= users*each })
-		if got := heard.Load(); got != users*each {
-			t.Errorf("%s: received %d placements, want %d", name, got, users*each)
+		eventually(t, moreWithin, name+": every placement to arrive", func() bool { return heard.Load() >= want })
+		if got := heard.Load(); got != want {
+			t.Errorf("%s: received %d placements, want %d", name, got, want)
 		}
-	}
-	t.Logf("connections: %d and %d", whole.Stats().Connects, part.Stats().Connects)
-	if whole.Stats().Connects < 3 || part.Stats().Connects < 3 {
-		t.Error("the connections were hardly ever lost")
 	}
 }

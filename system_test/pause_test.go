@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/placed-board/placed/internal/load"
 )
 
 // pauseFor is longer than any retry interval, and shorter than the time after which sessions give up on a node.
@@ -21,7 +23,7 @@ func TestPauseInAStorm(t *testing.T) {
 	s.awaitAccepted(200)
 	n.signal(syscall.SIGSTOP)
 	was := s.ledger.acceptances()
-	pause(t.Context(), pauseFor) // the fault itself takes this long
+	load.Sleep(t.Context(), pauseFor) // the fault itself takes this long
 	if now := s.ledger.acceptances(); now > was+len(s.users) {
 		t.Errorf("%d acceptances came from a paused node", now-was)
 	}

@@ -59,7 +59,7 @@ func TestSlowReaders(t *testing.T) {
 	slow.Stop()
 	fillSockets(t, n)
 	frames, accepted := healthy.Stats().Frames, s.ledger.acceptances()
-	pause(t.Context(), slowFor) // the fault itself takes this long
+	load.Sleep(t.Context(), slowFor) // the fault itself takes this long
 	frames, accepted = healthy.Stats().Frames-frames, s.ledger.acceptances()-accepted
 	if least := uint64(slowFor / time.Second); frames < least || accepted < len(s.users) {
 		t.Errorf("while some did not read, the others got %d frames and %d acceptances in %v", frames, accepted, slowFor)

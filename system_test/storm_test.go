@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/load"
 	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/wire"
 )
@@ -223,7 +224,7 @@ func (s *storm) place(loop context.Context, u *painter) {
 		u.setActivity("handling %+v", o)
 		s.ledger.heard(u.name, o)
 		if o.Verdict != board.VerdictAccepted {
-			pause(loop, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
+			load.Sleep(loop, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
 			attacked = false
 			continue
 		}
@@ -286,16 +287,6 @@ func (s *storm) contestedTile(random *rand.Rand) board.Point {
 		return min(max(at, from), from+length-1)
 	}
 	return board.Point{X: side(a.X, a.Width), Y: side(a.Y, a.Height)}
-}
-
-// pause waits for d, or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }
 
 // awaitAccepted waits until that many more placements have been accepted.

@@ -259,7 +259,7 @@ func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Le
 		if len(divergent) == 0 && holds(after, book) || time.Now().After(deadline) {
 			return after, divergent, nil
 		}
-		if err := sleep(ctx, settlePollEvery); err != nil {
+		if err := Sleep(ctx, settlePollEvery); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -279,16 +279,34 @@ func holds(body *wire.BoardBody, book *ledger.Ledger) bool {
 	return true
 }
 
+// compare describes each mirror that differs from body or still waits for a repair.
 func (l *Listeners) compare(body *wire.BoardBody) (divergent []string) {
 	for k, one := range l.sessions {
-		var differ []board.ChunkID
-		settled := false
-		err := one.session.View(func(m *client.Mirror) { differ, settled = m.Diff(body), m.Settled() })
-		if err != nil || len(differ) > 0 || !settled {
-			divergent = append(divergent, fmt.Sprintf("listener %d: %s, %d chunks differ, settled %v, error %v", k/l.perListener(), one.session.State(), len(differ), settled, err))
+		diff := MirrorDiff(one.session, body)
+		if _, _, settled := one.session.Hashes(); diff != "" || !settled {
+			divergent = append(divergent, fmt.Sprintf("listener %d: %s", k/l.perListener(), cmp.Or(diff, "not settled")))
 		}
 	}
 	return divergent
+}
+
+// MirrorDiff describes how a session's mirror differs from a fetched board. It returns "" if they are equal.
+func MirrorDiff(session *client.Session, body *wire.BoardBody) (diff string) {
+	state := session.State()
+	err := session.View(func(m *client.Mirror) {
+		switch settings, chunks := m.Settings(), m.Diff(body); {
+		case m.Epoch() != body.Epoch:
+			diff = fmt.Sprintf("epoch %x, want %x", m.Epoch(), body.Epoch)
+		case settings.Width != body.Width || settings.Height != body.Height:
+			diff = fmt.Sprintf("size %dx%d, want %dx%d", settings.Width, settings.Height, body.Width, body.Height)
+		case len(chunks) > 0:
+			diff = fmt.Sprintf("%d chunks differ, starting with chunk %d; the session is %v", len(chunks), chunks[0], state)
+		}
+	})
+	if err != nil {
+		return err.Error()
+	}
+	return diff
 }
 
 // ListenerStats are the sums of what the listeners went through.

@@ -201,18 +201,15 @@ func (s *Storm) runClosed(ctx context.Context) error {
 	}
 }
 
+// drain waits up to drainWait for the remaining answers.
 func (s *Storm) drain(ctx context.Context) error {
 	deadline := time.Now().Add(drainWait)
-	for {
-		if s.Unanswered() == 0 || time.Now().After(deadline) {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(drainPollEvery):
+	for s.Unanswered() > 0 && !time.Now().After(deadline) {
+		if err := Sleep(ctx, drainPollEvery); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // sweep periodically resends placements that have no final answer.

@@ -123,7 +123,7 @@ func (s *Sessions) Churn(ctx context.Context) (churned, failed int64) {
 	var workers sync.WaitGroup
 	for _, d := range s.doublers {
 		workers.Go(func() {
-			for round := 1; sleep(ctx, d.draws.Up(churnPauseMax)) == nil; round++ {
+			for round := 1; Sleep(ctx, d.draws.Up(churnPauseMax)) == nil; round++ {
 				if round%churnDropShare == 0 {
 					// Never the first: it is the one that late answers and retries travel on.
 					d.sessions[1+int(d.draws.Uint64()%uint64(len(d.sessions)-1))].Drop()
@@ -152,7 +152,8 @@ func comeAndGo(ctx context.Context, url, token string) error {
 	return session.Close()
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
+// Sleep waits for d. If ctx ends first, it returns the context's error.
+func Sleep(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

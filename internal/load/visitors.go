@@ -51,7 +51,7 @@ func (r Rush) Run(ctx context.Context) (RushResult, error) {
 	start := time.Now()
 	for i := range visitors {
 		due := start.Add(r.Within * time.Duration(i) / time.Duration(r.Visitors))
-		if err = sleep(ctx, time.Until(due)); err != nil {
+		if err = Sleep(ctx, time.Until(due)); err != nil {
 			break
 		}
 		slots <- struct{}{}
