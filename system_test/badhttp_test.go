@@ -31,27 +31,26 @@ type badRequest struct {
 	counter string // besides that of the code
 }
 
-func (b *badBoard) request(url string, c *badRequest) *http.Request {
-	b.t.Helper()
-	request, err := http.NewRequestWithContext(b.t.Context(), c.method, url+c.path, strings.NewReader(c.body))
-	if err != nil {
-		b.t.Fatal(err)
-	}
+// send expands the shorthands in c.headers and sends the request.
+func (b *badBoard) send(t *testing.T, url string, c badRequest) *answer {
+	t.Helper()
+	var lines []string
 	for line := range strings.SplitSeq(c.headers, "\n") {
-		switch name, value, ok := strings.Cut(line, ": "); {
-		case line == "as bad":
-			request.Header.Set("Authorization", "Bearer "+b.token)
-		case line == "admin":
-			request.Header.Set("Authorization", "Bearer "+b.node.token())
-		case line == "json":
-			request.Header.Set("Content-Type", "application/json")
-		case line == "key":
-			request.Header.Set("Idempotency-Key", rand.Text())
-		case ok:
-			request.Header.Add(name, value)
+		switch line {
+		case "":
+			continue
+		case "as bad":
+			line = b.bearer()
+		case "admin":
+			line = "Authorization: Bearer " + b.node.token()
+		case "json":
+			line = "Content-Type: application/json"
+		case "key":
+			line = "Idempotency-Key: " + rand.Text()
 		}
+		lines = append(lines, line)
 	}
-	return request
+	return mustRequest(t, http.DefaultClient, c.method, url+c.path, c.body, lines...)
 }
 
 // refused sends a request and checks that it gets the expected problem, is counted, and changes nothing.
@@ -62,7 +61,7 @@ func (b *badBoard) refused(url string, c badRequest) {
 		counters = append(counters, c.counter)
 	}
 	b.try(c.name, counters, func(t *testing.T) {
-		a := do(t, b.request(url, &c))
+		a := b.send(t, url, c)
 		if a.status != c.status || a.problem() != c.code {
 			t.Errorf("%s %s: %d %s, want %d with code %q", c.method, c.path, a.status, a.body, c.status, c.code)
 		}
@@ -100,10 +99,10 @@ func sign(key []byte, user string, expires time.Time) string {
 // TestBadInputOverHTTP sends invalid requests to the public and the admin listener.
 func TestBadInputOverHTTP(t *testing.T) {
 	t.Parallel()
-	b := newBadBoardWith(t, []string{"PLACED_SESSION_KEY=" + hex.EncodeToString(key[:])})
-	good := do(t, b.request(b.node.url, &badRequest{
+	b := newBadBoard(t, []string{"PLACED_SESSION_KEY=" + hex.EncodeToString(key[:])})
+	good := b.send(t, b.node.url, badRequest{
 		method: "GET", path: "/api/v1/me", headers: "Authorization: Bearer " + sign(key[:], badUser, time.Now().Add(time.Hour)),
-	}))
+	})
 	if good.status != http.StatusOK || !strings.Contains(string(good.body), badUser) {
 		t.Fatalf("the test cannot sign tokens: %d %s", good.status, good.body)
 	}
@@ -301,7 +300,7 @@ func (b *badBoard) adminToken() {
 	}
 	b.try("guessing tokens", []string{denied, `placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
 		eventually(t, rawWithin, "guesses to be slowed down", func() bool {
-			a := do(t, b.request(b.node.adminURL, &badRequest{method: http.MethodGet, path: "/admin/v1/settings"}))
+			a := b.send(t, b.node.adminURL, badRequest{method: http.MethodGet, path: "/admin/v1/settings"})
 			return a.status == http.StatusTooManyRequests
 		})
 	})

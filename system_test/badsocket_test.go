@@ -3,6 +3,7 @@
 package system_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,12 +33,7 @@ type badBoard struct {
 
 const badUser = "bad"
 
-func newBadBoard(t *testing.T, flags ...string) *badBoard {
-	t.Helper()
-	return newBadBoardWith(t, nil, flags...)
-}
-
-func newBadBoardWith(t *testing.T, env []string, flags ...string) *badBoard {
+func newBadBoard(t *testing.T, env []string, flags ...string) *badBoard {
 	t.Helper()
 	n := newNode(t, append([]string{"--cooldown", "24h"}, flags...)...)
 	n.env = env
@@ -62,10 +58,7 @@ func newBadBoardWith(t *testing.T, env []string, flags ...string) *badBoard {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = b.witness.Close() })
-	eventually(t, moreWithin, "the placement to be shown", func() bool {
-		c, _ := b.witness.Tile(b.first.At)
-		return c == b.first.Colour
-	})
+	awaitTile(t, b.witness, b.first.At, b.first.Colour)
 	b.etag, b.version = b.look()
 	return b
 }
@@ -76,14 +69,9 @@ func (b *badBoard) bearer() string { return "Authorization: Bearer " + b.token }
 // look returns the board's ETag and the version of the settings.
 func (b *badBoard) look() (etag string, version uint64) {
 	b.t.Helper()
-	request, err := http.NewRequestWithContext(b.t.Context(), http.MethodHead, b.node.url+"/api/v1/board", nil)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	request.Header.Set("Accept-Encoding", "identity")
 	var a *answer
 	eventually(b.t, rawWithin, "the board to be served", func() bool { // it may have been asked for too often
-		a = do(b.t, request)
+		a = mustRequest(b.t, http.DefaultClient, http.MethodHead, b.node.url+"/api/v1/board", "", "Accept-Encoding: identity")
 		return a.status == http.StatusOK
 	})
 	settings, err := b.node.admin().Settings(b.t.Context())
@@ -152,7 +140,7 @@ func closes(code int) string { return fmt.Sprintf("placed_ws_closes_total{code=\
 // TestBadInputOnSockets sends invalid input over real websockets.
 func TestBadInputOnSockets(t *testing.T) {
 	t.Parallel()
-	b := newBadBoard(t)
+	b := newBadBoard(t, nil)
 	b.placements()
 	b.undecodable()
 	b.brokenFrames()
@@ -187,10 +175,7 @@ func (b *badBoard) placements() {
 		{"the highest turn", false, wire.Place{Turn: math.MaxUint64, Nonce: 14, X: 5, Y: 5}, board.CodeTurn, ""},
 		{"a spectator", true, wire.Place{Turn: 1, Nonce: 15, X: 5, Y: 5}, board.CodeSignIn, badMessages("spectator")},
 	} {
-		counter := c.counter
-		if counter == "" {
-			counter = placements(c.want.String())
-		}
+		counter := cmp.Or(c.counter, placements(c.want.String()))
 		b.try(c.name, []string{counter}, func(t *testing.T) {
 			lines := []string{b.bearer()}
 			if c.spectator {
@@ -250,9 +235,7 @@ func (b *badBoard) undecodable() {
 		for range 10 {
 			r.frame(final|opBinary, []byte{0x7f})
 		}
-		if code := r.closed(); code != wire.CloseMalformed {
-			t.Errorf("closed with %d", code)
-		}
+		r.expectClose(wire.CloseMalformed)
 	})
 }
 
@@ -279,9 +262,7 @@ func (b *badBoard) brokenFrames() {
 		b.try(c.name, []string{badMessages(c.counter), closes(c.code)}, func(t *testing.T) {
 			r := dialRaw(t, b.node, b.bearer())
 			c.send(r)
-			if code := r.closed(); code != c.code {
-				t.Errorf("closed with %d, want %d", code, c.code)
-			}
+			r.expectClose(c.code)
 		})
 	}
 }
@@ -305,9 +286,7 @@ func (b *badBoard) fragments() {
 		for range 10 {
 			r.frame(opContinuation, make([]byte, 100))
 		}
-		if code := r.closed(); code != wire.CloseTooBig {
-			t.Errorf("closed with %d", code)
-		}
+		r.expectClose(wire.CloseTooBig)
 	})
 	b.try("endless empty fragments", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
@@ -334,9 +313,7 @@ func (b *badBoard) fragments() {
 		r := dialRaw(t, b.node, b.bearer())
 		r.frame(opBinary, hashes[:1])
 		r.frame(final|opBinary, hashes)
-		if code := r.closed(); code != wire.CloseProtocol {
-			t.Errorf("closed with %d", code)
-		}
+		r.expectClose(wire.CloseProtocol)
 	})
 }
 

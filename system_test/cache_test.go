@@ -68,9 +68,7 @@ func nginxArgs(t *testing.T, dir, site string) []string {
 		fmt.Fprintf(&main, "%s_temp_path %s/%s;\n", kind, dir, kind)
 	}
 	path := filepath.Join(dir, "nginx.conf")
-	if err := os.WriteFile(path, []byte(main.String()+site+"}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, path, main.String()+site+"}\n")
 	return []string{"-p", dir, "-e", "stderr", "-c", path}
 }
 
@@ -91,9 +89,7 @@ func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	words := map[string]string{`.host = "127.0.0.1"`: `.host = "` + host + `"`, `.port = "8080"`: `.port = "` + port + `"`}
 	maps.Copy(words, replace)
 	vcl := configuration(t, "varnish.vcl", words)
-	if err := os.WriteFile(path, []byte(vcl), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, path, vcl)
 	// Disable the jail and the console, which need privileges that a test may lack.
 	return startCache(t, n, address, program(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
 }
@@ -101,11 +97,7 @@ func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 // configuration returns a file of docs/cache with some of its words replaced, each of which must be there.
 func configuration(t *testing.T, name string, replace map[string]string) string {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join("..", "docs", "cache", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(b)
+	text := readFile(t, filepath.Join("..", "docs", "cache", name))
 	for old, value := range replace {
 		if !strings.Contains(text, old) {
 			t.Fatalf("docs/cache/%s has no %q", name, old)
@@ -148,13 +140,8 @@ func startCache(t *testing.T, n *node, address, binary string, args ...string) *
 			t.Fatalf("%s ended:\n%s", binary, log)
 		default:
 		}
-		res, err := c.http.Get(c.url + "/api/v1/board")
-		if err != nil {
-			return false
-		}
-		defer res.Body.Close()
-		_, err = io.Copy(io.Discard, res.Body)
-		return err == nil && res.StatusCode == http.StatusOK
+		a, err := tryRequest(t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board", "")
+		return err == nil && a.status == http.StatusOK
 	})
 	return c
 }
@@ -190,28 +177,15 @@ func startProgram(t *testing.T, binary string, args ...string) (ended <-chan str
 	return gone, log
 }
 
-// get asks through the cache, with header lines as "Name: value".
-func (c *cache) get(path string, header ...string) (*answer, error) {
-	request, err := http.NewRequest(http.MethodGet, c.url+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	for _, line := range header {
-		name, value, _ := strings.Cut(line, ": ")
-		request.Header.Set(name, value)
-	}
-	response, err := c.http.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	return &answer{response.StatusCode, response.Header, body}, err
+// get sends a request with the given header lines through the cache.
+func (c *cache) get(path string, lines ...string) *answer {
+	c.t.Helper()
+	return mustRequest(c.t, c.http, http.MethodGet, c.url+path, "", lines...)
 }
 
-// board asks for the board and decodes the answer.
-func (c *cache) board(query string, header ...string) (*wire.BoardBody, error) {
-	a, err := c.get("/api/v1/board"+query, header...)
+// tryBoard asks for the board and decodes the answer.
+func (c *cache) tryBoard(query string, header ...string) (*wire.BoardBody, error) {
+	a, err := tryRequest(c.t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board"+query, "", header...)
 	if err != nil {
 		return nil, err
 	}
@@ -238,6 +212,26 @@ func (c *cache) board(query string, header ...string) (*wire.BoardBody, error) {
 		}
 	}
 	return wire.DecodeBoard(body)
+}
+
+// board fetches the board through the cache.
+func (c *cache) board() *wire.BoardBody {
+	c.t.Helper()
+	body, err := c.tryBoard("")
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return body
+}
+
+// signIn returns a client that sends the user's requests through the cache.
+func (c *cache) signIn(user string) *client.API {
+	c.t.Helper()
+	api := &client.API{URL: c.url}
+	if _, err := api.Login(c.t.Context(), user); err != nil {
+		c.t.Fatal(err)
+	}
+	return api
 }
 
 // requests returns how many board requests the node has received.
@@ -284,7 +278,7 @@ func (c *cache) crowd() {
 		clients.Go(func() {
 			<-gate
 			for round := 0; round < 3 || time.Since(began) < cacheStorm; round++ {
-				_, err := c.board(fmt.Sprintf("?nocache=%d-%d", i, round), kinds[i%len(kinds)]...)
+				_, err := c.tryBoard(fmt.Sprintf("?nocache=%d-%d", i, round), kinds[i%len(kinds)]...)
 				mu.Lock()
 				asked++
 				if err != nil && len(faults) < 5 {
@@ -332,20 +326,14 @@ func (c *cache) paint(stop chan struct{}) int {
 
 // fresh places one tile through the cache: it shows in the cached board before long.
 func (c *cache) fresh() {
-	api := &client.API{URL: c.url}
-	if _, err := api.Login(c.t.Context(), "visitor"); err != nil {
-		c.t.Fatal(err)
-	}
+	api := c.signIn("visitor")
 	at := board.Point{X: 777, Y: 555}
 	outcome, err := api.PostPlacement(c.t.Context(), "through", client.PostRequest{X: at.X, Y: at.Y, Colour: 7})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	eventually(c.t, cacheFreshWithin, "a placement to show in the cached board", func() bool {
-		body, err := c.board("")
-		if err != nil {
-			c.t.Fatal(err)
-		}
+		body := c.board()
 		for i := range body.Chunks {
 			if body.Chunks[i].Chunk == at.Chunk() {
 				return body.Chunks[i].Sequence >= outcome.Sequence
@@ -359,14 +347,8 @@ func (c *cache) fresh() {
 func (c *cache) revalidation() {
 	t := c.t
 	for _, encoding := range []string{"gzip", "identity"} {
-		first, err := c.get("/api/v1/board", "Accept-Encoding: "+encoding)
-		if err != nil {
-			t.Fatal(err)
-		}
-		again, err := c.get("/api/v1/board?x", "Accept-Encoding: "+encoding, "If-None-Match: "+first.header.Get("ETag"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		first := c.get("/api/v1/board", "Accept-Encoding: "+encoding)
+		again := c.get("/api/v1/board?x", "Accept-Encoding: "+encoding, "If-None-Match: "+first.header.Get("ETag"))
 		if again.status != http.StatusNotModified || len(again.body) != 0 {
 			t.Errorf("%s: asked with its own tag %s: status %d, %d bytes", encoding, first.header.Get("ETag"), again.status, len(again.body))
 		}
@@ -377,16 +359,12 @@ func (c *cache) revalidation() {
 	}
 	known := count("304")
 	eventually(t, cacheFreshWithin, "the cache to ask the node by tag", func() bool {
-		if _, err := c.board(""); err != nil {
-			t.Fatal(err)
-		}
+		c.board()
 		return count("304") > known
 	})
 	bodies, before := count("hit")+count("miss"), count("304")
 	eventually(t, cacheFreshWithin, "the cache to ask again", func() bool {
-		if _, err := c.board(""); err != nil {
-			t.Fatal(err)
-		}
+		c.board()
 		return count("304") >= before+2
 	})
 	if after := count("hit") + count("miss"); after != bodies {
@@ -408,19 +386,13 @@ func (c *cache) sessions() {
 	if _, err := session.Place(c.t.Context(), at, 5); err != nil {
 		c.t.Fatal(err)
 	}
-	eventually(c.t, cacheFreshWithin, "a placement to arrive", func() bool {
-		colour, ok := session.Tile(at)
-		return ok && colour == 5
-	})
+	awaitTile(c.t, session, at, 5)
 }
 
 // sessions2017 opens a websocket of 2017 at the address that the page names, and sees a placement arrive.
 func (c *cache) sessions2017() {
 	t := c.t
-	page, err := c.get("/r/place")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := c.get("/r/place")
 	found := regexp.MustCompile(`"place_websocket_url": "([^"]+)"`).FindSubmatch(page.body)
 	if found == nil {
 		t.Fatalf("status %d, no address of a websocket in %.500s", page.status, page.body)
@@ -431,10 +403,7 @@ func (c *cache) sessions2017() {
 		return
 	}
 	defer ws.Close()
-	api := &client.API{URL: c.url}
-	if _, err := api.Login(t.Context(), "viewer"); err != nil {
-		t.Fatal(err)
-	}
+	api := c.signIn("viewer")
 	if _, err := api.PostPlacement(t.Context(), "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
 		t.Fatal(err)
 	}
@@ -456,9 +425,9 @@ func (c *cache) bitmap() {
 	t := c.t
 	ask := func(query string, header ...string) (a *answer, hit bool) {
 		t.Helper()
-		a, err := c.get("/api/place/board-bitmap"+query, header...)
-		if err != nil || a.status != http.StatusOK || len(a.body) != 4+500_000 {
-			t.Fatalf("a bitmap%s: %v, %+.300v", query, err, a)
+		a = c.get("/api/place/board-bitmap"+query, header...)
+		if a.status != http.StatusOK || len(a.body) != 4+500_000 {
+			t.Fatalf("GET bitmap%s: got status %d and %d bytes", query, a.status, len(a.body))
 		}
 		return a, a.header.Get("X-Cache") == "HIT"
 	}
@@ -468,10 +437,7 @@ func (c *cache) bitmap() {
 		_, hit := ask(fmt.Sprint("?", n), "Cookie: a=b")
 		return hit
 	})
-	api := &client.API{URL: c.url}
-	if _, err := api.Login(t.Context(), "painter of 2017"); err != nil {
-		t.Fatal(err)
-	}
+	api := c.signIn("painter of 2017")
 	for i := range 5 { // the left tile of a byte is in its high bits
 		if _, err := api.PostPlacement(t.Context(), fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
 			t.Fatal(err)
@@ -496,15 +462,12 @@ func (c *cache) bitmap() {
 // stopped checks that the cache serves the last board while the node is down, and the new one after a restart.
 func (c *cache) stopped() {
 	t := c.t
-	body, err := c.board("")
-	if err != nil {
-		t.Fatal(err)
-	}
+	body := c.board()
 	c.node.stop()
 	end := time.Now().Add(cacheStaleFor)
 	asked := 0
 	for tick := time.NewTicker(100 * time.Millisecond); time.Now().Before(end); <-tick.C {
-		last, err := c.board(fmt.Sprint("?", asked), "Accept-Encoding: gzip")
+		last, err := c.tryBoard(fmt.Sprint("?", asked), "Accept-Encoding: gzip")
 		if err != nil {
 			t.Fatalf("after the node's end: %v", err)
 		}
@@ -513,15 +476,12 @@ func (c *cache) stopped() {
 		}
 		asked++
 	}
-	if a, err := c.get("/api/v1/me"); err != nil || a.status < http.StatusInternalServerError {
-		t.Errorf("what is not cached: %v, error %v", a, err)
+	if a := c.get("/api/v1/me"); a.status < http.StatusInternalServerError {
+		t.Errorf("uncached route: got status %d, want 5xx", a.status)
 	}
 	c.node.start()
 	eventually(t, cacheReadyWithin, "the board of the node's next run", func() bool {
-		next, err := c.board("")
-		if err != nil {
-			t.Fatal(err)
-		}
+		next := c.board()
 		return next.Incarnation != body.Incarnation
 	})
 }

@@ -3,6 +3,7 @@
 package system_test
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/load"
 )
 
 // progressEvery is how often a trial of the long campaign says how far it is.
@@ -154,21 +156,17 @@ func (f *trial) progress() (stop func()) {
 	if !long {
 		return func() {}
 	}
-	done := make(chan struct{})
-	var told sync.WaitGroup
-	told.Go(func() {
-		tick := time.NewTicker(progressEvery)
-		defer tick.Stop()
-		for {
-			select {
-			case <-done:
-				return
-			case <-tick.C:
-				f.logProgress()
-			}
+	ctx, cancel := context.WithCancel(f.t.Context())
+	var logger sync.WaitGroup
+	logger.Go(func() {
+		for load.Sleep(ctx, progressEvery) == nil {
+			f.logProgress()
 		}
 	})
-	return func() { close(done); told.Wait() }
+	return func() {
+		cancel()
+		logger.Wait()
+	}
 }
 
 // logProgress prints the trial's progress.

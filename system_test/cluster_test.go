@@ -87,12 +87,6 @@ func sharedHost(t *testing.T) string {
 	return server.Addr()
 }
 
-// startNodes starts nodes of a board on the Cassandra that tests share.
-func startNodes(t *testing.T, flags ...string) *testCluster {
-	t.Helper()
-	return startCluster(t, setup{flags: flags})
-}
-
 // startCluster starts a cluster's nodes one at a time. The first creates the board.
 func startCluster(t *testing.T, o setup) *testCluster {
 	t.Helper()
@@ -170,49 +164,6 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 	})
 }
 
-// usersOf returns the users who do not place through the given node.
-func (c *testCluster) usersOf(s *storm, without *node) []*painter {
-	var users []*painter
-	for _, u := range s.users {
-		if u.first.HTTP().URL != without.url {
-			users = append(users, u)
-		}
-	}
-	return users
-}
-
-// finish ends a scenario as storm.finish does, for every node that runs. It returns the journals.
-func (c *testCluster) finish(s *storm) *journals {
-	c.t.Helper()
-	s.stop()
-	nodes := c.running()
-	if len(nodes) == 0 {
-		c.t.Fatal("no node is running")
-	}
-	s.node = nodes[0]
-	s.settle()
-	for _, n := range nodes {
-		eventually(c.t, moreWithin, "the outboxes to be empty", func() bool { return n.status().OpenCharges == 0 })
-	}
-	report := s.verify(s.node)
-	body := s.converged(report.Placements)
-	s.details()
-	for _, n := range nodes[1:] {
-		if why := awaitThat(equalWithin, func() string { return unlike(n, body) }); why != "" {
-			s.violated("I5", "%s: %s", n.url, why)
-		}
-		s.verify(n)
-	}
-	s.closeSessions()
-	for _, n := range nodes {
-		n.stop()
-	}
-	j := c.journals()
-	j.check(c.t, s.ledger, body)
-	c.t.Logf("%d placements on the board, answers %v", len(j.placements), s.ledger.answers)
-	return j
-}
-
 // unlike says how a node's board differs from a body.
 func unlike(n *node, body *wire.BoardBody) string {
 	other, err := n.api().Board(n.t.Context())
@@ -248,7 +199,7 @@ func (c *testCluster) journals() *journals {
 // be able to continue each time (I1 to I6, I9).
 func TestClusterInAStorm(t *testing.T) {
 	t.Parallel()
-	c := startNodes(t, "--width", "300", "--height", "250", "--cooldown", "200ms")
+	c := startCluster(t, setup{flags: usualFlags})
 	first, second, third := c.list[0], c.list[1], c.list[2]
 	s := startStormOn(t, c.list, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
 	s.awaitEveryone()
@@ -257,7 +208,7 @@ func TestClusterInAStorm(t *testing.T) {
 	for range clusterKills {
 		begin := time.Now()
 		third.kill()
-		s.awaitUsers(c.usersOf(s, third))
+		s.awaitUsersNotOn(third)
 		outages = append(outages, time.Since(begin).Round(time.Millisecond))
 		c.awaitMembers(first, 2)
 		third.start()
@@ -269,7 +220,7 @@ func TestClusterInAStorm(t *testing.T) {
 
 	second.signal(syscall.SIGSTOP)
 	c.awaitMembers(first, 2)
-	s.awaitUsers(c.usersOf(s, second))
+	s.awaitUsersNotOn(second)
 	second.signal(syscall.SIGCONT)
 	c.awaitMembers(second, 3)
 	s.awaitEveryone()
@@ -278,11 +229,11 @@ func TestClusterInAStorm(t *testing.T) {
 	}
 
 	for _, size := range []string{"200", "100"} {
-		c.list[len(size)%2].set("--region-size", size)
+		second.set("--region-size", size)
 		s.awaitAccepted(50)
 	}
 
-	c.report(s)
+	c.checkReports()
 	third.ctl(nil, "cluster", "drain")
 	if code := third.awaitEnd(stopWithin); code != 0 {
 		t.Errorf("a drained node ended with code %d", code)
@@ -290,15 +241,15 @@ func TestClusterInAStorm(t *testing.T) {
 	if n := s.ledger.answered("draining"); n > 0 {
 		t.Errorf("%d placements were refused while others could place them", n)
 	}
-	s.awaitUsers(c.usersOf(s, third))
+	s.awaitUsersNotOn(third)
 	third.start()
 	c.awaitMembers(first, 3)
 	s.awaitEveryone()
-	c.finish(s)
+	s.finishOn(c)
 }
 
-// report checks that every node reports the same members and regions.
-func (c *testCluster) report(s *storm) {
+// checkReports checks that every node reports the same members and regions.
+func (c *testCluster) checkReports() {
 	c.t.Helper()
 	for _, n := range c.list {
 		eventually(c.t, moreWithin, "every member to report its status", func() bool {
@@ -340,7 +291,7 @@ func TestEmbeddedStoreJoinsNobody(t *testing.T) {
 	} {
 		n := newNode(t, flags...)
 		n.launch()
-		if code := n.awaitEnd(readyWithin); code != 2 || !strings.Contains(n.stderr.String(), want) || !oneLine(n.stderr.String()) {
+		if code := n.awaitEnd(readyWithin); code != 2 || !n.logged(want) || !oneLine(n.stderr.String()) {
 			t.Errorf("%v: code %d, %q", flags, code, n.stderr.String())
 		}
 	}

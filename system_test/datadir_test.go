@@ -4,10 +4,13 @@ package system_test
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,9 +91,7 @@ func TestNewerDataIsRefused(t *testing.T) {
 			t.Errorf("the refused start changed the data directory from\n%sto\n%s", before, after)
 		}
 	}
-	if err := os.WriteFile(path, ours, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, path, string(ours))
 	n.start()
 	n.verify()
 	n.stop()
@@ -134,10 +135,7 @@ func TestCorruptSnapshots(t *testing.T) {
 			t.Fatal("there was no snapshot to damage")
 		}
 		n.start()
-		got, err := n.api().Board(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		got := n.board()
 		if !sameBoard(got, want) {
 			t.Errorf("the board differs with %d intact snapshots per block", keep)
 		}
@@ -197,12 +195,9 @@ func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 		t.Fatal(err)
 	}
 	for _, keys := range slots {
-		newest := keys[0]
-		for _, key := range keys {
-			if versionOf(values[string(key)]) > versionOf(values[string(newest)]) {
-				newest = key
-			}
-		}
+		newest := slices.MaxFunc(keys, func(a, b []byte) int {
+			return cmp.Compare(versionOf(values[string(a)]), versionOf(values[string(b)]))
+		})
 		for _, key := range keys {
 			if keep > 0 && !bytes.Equal(key, newest) {
 				continue
@@ -223,12 +218,7 @@ func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 	return damaged
 }
 
-func versionOf(snapshot []byte) (version uint64) {
-	for i := 11; i >= 4; i-- {
-		version = version<<8 | uint64(snapshot[i])
-	}
-	return version
-}
+func versionOf(snapshot []byte) uint64 { return binary.LittleEndian.Uint64(snapshot[4:]) }
 
 // quiet discards the storage engine's log.
 type quiet struct{}

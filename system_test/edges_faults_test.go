@@ -95,7 +95,7 @@ func TestEdgesWithWrongClocks(t *testing.T) {
 	o := startOwner(t)
 	o.ctl(nil, "settings", "plan", "add", "--cooldown", "1h", "--at", "30m", "--why", "system test")
 	clock := filepath.Join(t.TempDir(), "clock")
-	writeSecret(t, clock, "1h")
+	writeFile(t, clock, "1h")
 	var edge *node
 	for range 2 {
 		edge = newEdge(t, o.remote)
@@ -103,7 +103,7 @@ func TestEdgesWithWrongClocks(t *testing.T) {
 		edge.start()
 	}
 	for _, hours := range []float64{1, 2} {
-		writeSecret(t, clock, fmt.Sprintf("%vh", hours))
+		writeFile(t, clock, fmt.Sprintf("%vh", hours))
 		eventually(t, moreWithin, "the owner to see the edges' clocks", func() bool { return o.metrics()["placed_clock_ahead_seconds"] < 60-3600*hours })
 	}
 	placeUntil(t, edge.connect(client.Options{Name: "ada"}), board.Point{}, 1, board.CodeOK)
@@ -154,12 +154,12 @@ func TestEdgesAndACopiedDirectory(t *testing.T) {
 func (n *node) refusesToStart(text string) {
 	n.t.Helper()
 	n.launch()
-	if code := n.awaitEnd(moreWithin); code <= 0 || !strings.Contains(n.stderr.String(), text) {
+	if code := n.awaitEnd(moreWithin); code <= 0 || !n.logged(text) {
 		n.t.Errorf("exit code %d, want a failure with %q", code, text)
 	}
 }
 
-func writeSecret(t *testing.T, path, text string) {
+func writeFile(t *testing.T, path, text string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -170,7 +170,7 @@ func writeSecret(t *testing.T, path, text string) {
 func clusterKeys(t *testing.T, hexByte string) (gossip, tls []string) {
 	dir := t.TempDir()
 	keys := filepath.Join(dir, "gossip.keys")
-	writeSecret(t, keys, strings.Repeat(hexByte, 32))
+	writeFile(t, keys, strings.Repeat(hexByte, 32))
 	authority := testcert.NewAuthority(t, dir)
 	cert, key := authority.Sign("placed", "placed")
 	return []string{"--gossip-keys", keys}, []string{"--cluster-cert", cert, "--cluster-key", key, "--cluster-ca", authority.File}

@@ -80,7 +80,7 @@ func (o *owner) awaitEdges(count int) {
 
 func (n *node) awaitLog(text string) {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "the log to say: "+text, func() bool { return strings.Contains(n.stderr.String(), text) })
+	eventually(n.t, moreWithin, "the log to say: "+text, func() bool { return n.logged(text) })
 }
 
 // connect opens a session that lasts until the test ends.
@@ -125,14 +125,11 @@ func awaitTile(t *testing.T, session *client.Session, at board.Point, want board
 // fetch makes a request to the public listener. The token may be empty.
 func (n *node) fetch(method, path, token string) *answer {
 	n.t.Helper()
-	request, err := http.NewRequestWithContext(n.t.Context(), method, n.url+path, nil)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	var lines []string
 	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
+		lines = append(lines, "Authorization: Bearer "+token)
 	}
-	return do(n.t, request)
+	return mustRequest(n.t, http.DefaultClient, method, n.url+path, "", lines...)
 }
 
 // TestEdgeServesPagesAndPrograms: people must not notice whether they reach the owner or an edge. The edge starts first.

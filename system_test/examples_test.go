@@ -61,9 +61,7 @@ func copyExamples(t *testing.T, dir string, addresses *strings.Replacer) map[str
 		t.Fatal(err)
 	}
 	write := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, filepath.Join(dir, name), text)
 	}
 	const module = "github.com/placed-board/placed"
 	// Reuse placed's dependency versions, which are already in the module cache.
@@ -96,7 +94,7 @@ func copyExamples(t *testing.T, dir string, addresses *strings.Replacer) map[str
 	return prints
 }
 
-func readFile(t *testing.T, path string) string {
+func readFile(t testing.TB, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {

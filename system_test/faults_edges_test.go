@@ -63,7 +63,7 @@ func edgesCutOff(f *trial) {
 		over := f.fault("%s", what)
 		w.cut(drops...)
 		meanwhile()
-		f.s.awaitUsers(f.c.usersOf(f.s, edge))
+		f.s.awaitUsersNotOn(edge)
 		f.healEdges(w, o)
 		over()
 	}
@@ -73,8 +73,8 @@ func edgesCutOff(f *trial) {
 			return edge.metrics()["placed_edge_connected"] == 0
 		})
 	}
-	isolated := w.between(2, []int{0, 1}, "", true, true)
-	cut("the link between the owner and an edge is cut", w.between(2, []int{0}, "", true, true), disconnected)
+	isolated := w.between(2, []int{0, 1}, allPorts, bothWays)
+	cut("the link between the owner and an edge is cut", w.between(2, []int{0}, allPorts, bothWays), disconnected)
 	cut("an edge is cut off from all nodes", isolated, edge.awaitOwnerLost)
 	f.s.stayedConnected()
 	cut("the machine of an edge sleeps", isolated, func() {
@@ -91,7 +91,7 @@ func edgesCutOff(f *trial) {
 func edgesWithoutOwner(f *trial) {
 	w, o := f.startEdges()
 	over := f.fault("the owner's machine is off for %v", ownerOutage)
-	w.cut(w.between(0, []int{1, 2}, "", true, true)...)
+	w.cut(w.between(0, []int{1, 2}, allPorts, bothWays)...)
 	o.kill()
 	load.Sleep(f.t.Context(), ownerOutage)
 	for _, edge := range f.c.list[1:] {

@@ -28,6 +28,7 @@ var networkScenarios = []scenario{
 const (
 	publicPort, adminPort   = "8080", "8081"
 	gossipPort, messagePort = "7946", "7947"
+	allPorts                = ""
 )
 
 // partition describes a network partition of three nodes.
@@ -44,45 +45,52 @@ type partition struct {
 // Partitions that isolate a node isolate the third.
 var (
 	minority = partition{
-		what:  "the third node is cut off from both others",
-		drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", true, true) }, members: [...]int{2, 2, 1}, available: []int{0, 1},
+		what:    "the third node is cut off from both others",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, bothWays) },
+		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
 	apart = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
-			return slices.Concat(w.between(2, []int{0, 1}, "", true, true), w.between(0, []int{1}, "", true, true))
+			return slices.Concat(w.between(2, []int{0, 1}, allPorts, bothWays), w.between(0, []int{1}, allPorts, bothWays))
 		},
 		members: [...]int{1, 1, 1}, available: []int{0, 1, 2},
 	}
 	triangle = partition{
-		what: "the first two nodes are cut off from each other, the third reaches both", drops: func(w *network) []drop { return w.between(0, []int{1}, "", true, true) },
+		what:      "the first two nodes are cut off from each other, the third reaches both",
+		drops:     func(w *network) []drop { return w.between(0, []int{1}, allPorts, bothWays) },
 		available: []int{0, 1, 2},
 	}
 	deaf = partition{
-		what: "the third node hears neither of the others", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", true, false) },
+		what:    "the third node hears neither of the others",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, inbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
 	mute = partition{
-		what: "neither of the others hears the third node", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, "", false, true) },
+		what:    "neither of the others hears the third node",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, outbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
 	gossipOnly = partition{
-		what: "the third node's gossip is cut, messages pass", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, true, true) },
+		what:    "the third node's gossip is cut, messages pass",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, bothWays) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
 	messagesOnly = partition{
-		what: "the third node's messages are cut, gossip passes", drops: func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort, true, true) },
+		what:    "the third node's messages are cut, gossip passes",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort, bothWays) },
 		members: [...]int{2, 2, 2}, available: []int{0, 1},
 	}
 	noMessages = partition{
 		what: "all messages are cut, gossip passes",
 		drops: func(w *network) []drop {
-			return slices.Concat(w.between(2, []int{0, 1}, messagePort, true, true), w.between(0, []int{1}, messagePort, true, true))
+			return slices.Concat(w.between(2, []int{0, 1}, messagePort, bothWays), w.between(0, []int{1}, messagePort, bothWays))
 		},
 		available: []int{0}, // the first of them serves alone
 	}
 	noStore = partition{
-		what: "the third node is cut off from Cassandra alone", drops: func(w *network) []drop { return w.fromStore(2) },
+		what:      "the third node is cut off from Cassandra alone",
+		drops:     func(w *network) []drop { return w.fromStore(2) },
 		members:   [...]int{2, 2, 2}, // that serve
 		available: []int{0, 1, 2},
 	}
@@ -140,16 +148,25 @@ func (f *trial) usersOn(nodes []int) []*painter {
 	})
 }
 
+// direction says which traffic of a node is dropped.
+type direction int
+
+const (
+	bothWays direction = iota
+	inbound
+	outbound
+)
+
 // between returns rules that drop a node's inbound or outbound traffic with others, on one port or all. The receiver drops the packets,
 // so the sender gets no error.
-func (w *network) between(node int, others []int, port string, in, out bool) []drop {
+func (w *network) between(node int, others []int, port string, d direction) []drop {
 	var drops []drop
 	for _, other := range others {
 		for _, match := range ofPort(port) {
-			if in {
+			if d != outbound {
 				drops = append(drops, drop{node, true, w.address(other), match})
 			}
-			if out {
+			if d != inbound {
 				drops = append(drops, drop{other, true, w.address(node), match})
 			}
 		}
@@ -159,7 +176,7 @@ func (w *network) between(node int, others []int, port string, in, out bool) []d
 
 // ofPort matches what goes to and comes from a port, by UDP and TCP.
 func ofPort(port string) []string {
-	if port == "" {
+	if port == allPorts {
 		return []string{""}
 	}
 	var matches []string

@@ -9,9 +9,6 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/load"
-	"github.com/placed-board/placed/internal/testproxy"
 )
 
 // overloadScenarios ask for more than the board can take.
@@ -46,22 +43,13 @@ func overload(f *trial) {
 	s := f.s
 	healthy := s.mirrors
 
-	var asleep load.Stall
-	f.t.Cleanup(asleep.Resume) // before the sessions are closed
-	for range slowReaders * clusterNodes {
-		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: asleep.Dial})
-		f.must(session.Live(f.t.Context()))
-		s.mirrors = append(s.mirrors, session)
-	}
+	slow := s.addSlowReaders(slowReaders * clusterNodes)
 	readersOver := f.fault("%d readers on each node stop reading", slowReaders)
-	asleep.Stop()
+	slow.Stop()
 	fillSockets(f.t, f.c.list...)
 
 	storeOver := f.fault("traffic to and from the store is delayed by %v, and %d users place in one block", storeSlowBy, overloadUsers)
-	each(proxies, func(p *testproxy.Proxy) {
-		p.Delay(testproxy.ToServer, storeSlowBy)
-		p.Delay(testproxy.ToClient, storeSlowBy)
-	})
+	proxies.delay(storeSlowBy)
 	busy, frames := s.ledger.answered(board.CodeBusy.String()), make([]uint64, len(healthy))
 	for i, session := range healthy {
 		frames[i] = session.Stats().Frames
@@ -84,9 +72,9 @@ func overload(f *trial) {
 		}
 	}
 	f.note("%d placements were answered busy.", busy)
-	each(proxies, func(p *testproxy.Proxy) { p.Delay(testproxy.ToServer, 0); p.Delay(testproxy.ToClient, 0) })
+	proxies.delay(0)
 	storeOver()
-	asleep.Resume()
+	slow.Resume()
 	readersOver()
 	f.finish()
 	f.bounded = true

@@ -41,7 +41,7 @@ func validLoad() workload {
 // processesInARow runs the process faults one after another on one cluster.
 func processesInARow(f *trial) {
 	f.begin(setup{binary: crashing}, usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	f.killed(f.c.list[2])
 	f.crashed(f.c.list[1], actors.CrashAfterShardCommit)
 	f.crashed(f.c.list[0], actors.CrashAfterBlockCommit)
@@ -49,18 +49,16 @@ func processesInARow(f *trial) {
 	f.c.list[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
 	f.allKilled()
 	f.drained(f.c.list[2])
-	stopResizing()
 	f.finish()
 }
 
 // killedNode is kill -9 of each node in turn.
 func killedNode(f *trial) {
 	f.begin(setup{}, usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	for _, n := range f.c.list {
 		f.killed(n)
 	}
-	stopResizing()
 	f.finish()
 }
 
@@ -69,7 +67,7 @@ func (f *trial) killed(n *node) {
 	f.t.Helper()
 	over := f.fault("kill -9 of node %d", f.number(n))
 	n.kill()
-	f.s.awaitUsers(f.c.usersOf(f.s, n))
+	f.s.awaitUsersNotOn(n)
 	n.start()
 	over()
 	f.awaitRecovery()
@@ -105,7 +103,7 @@ func (f *trial) crashed(n *node, point string) {
 	back := f.restartsWith(n, fmt.Sprintf("PLACED_CRASH_AT=%s:%d", point, 1+rand.IntN(40)))
 	n.awaitCrash(point)
 	back()
-	f.s.awaitUsers(f.c.usersOf(f.s, n))
+	f.s.awaitUsersNotOn(n)
 	n.start()
 	over()
 	f.awaitRecovery()
@@ -113,12 +111,12 @@ func (f *trial) crashed(n *node, point string) {
 
 func crashPointsOfNodes(f *trial) {
 	f.begin(setup{binary: crashing}, usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	for i, point := range placementPoints {
 		f.crashed(f.c.list[i%clusterNodes], point)
 		f.crashed(f.c.list[(i+1)%clusterNodes], point)
 	}
-	stopResizing()
+	f.stopResizing()
 	for i, point := range []string{actors.CrashBeforeSettingsCommit, actors.CrashAfterSettingsCommit} {
 		n, other := f.c.list[i], f.c.list[2]
 		before := other.settings()
@@ -150,7 +148,7 @@ func (f *trial) paused(n *node, d time.Duration) {
 	awake := time.After(d)
 	n.signal(syscall.SIGSTOP)
 	if d >= 10*time.Second {
-		f.s.awaitUsers(f.c.usersOf(f.s, n))
+		f.s.awaitUsersNotOn(n)
 	}
 	<-awake
 	n.signal(syscall.SIGCONT)
@@ -164,11 +162,11 @@ func (f *trial) paused(n *node, d time.Duration) {
 func pausedFor(d time.Duration) func(*trial) {
 	return func(f *trial) {
 		f.begin(setup{}, usual())
-		stopResizing := f.resizing(time.Second)
+		f.resizing(time.Second)
 		for _, n := range f.c.list {
 			f.paused(n, d)
 		}
-		stopResizing()
+		f.stopResizing()
 		f.finish()
 	}
 }
@@ -196,11 +194,10 @@ func (f *trial) allKilled() {
 
 func allKilledAtOnce(f *trial) {
 	f.begin(setup{}, usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	for range 3 {
 		f.allKilled()
 	}
-	stopResizing()
 	f.finish()
 }
 
@@ -212,7 +209,7 @@ func (f *trial) drained(n *node) {
 	if code := n.awaitEnd(stopWithin); code != 0 {
 		f.t.Errorf("a drained node ended with code %d:\n%s", code, tail(n.stderr.String(), 4000))
 	}
-	f.s.awaitUsers(f.c.usersOf(f.s, n))
+	f.s.awaitUsersNotOn(n)
 	n.start()
 	over()
 	f.awaitRecovery()
@@ -230,20 +227,19 @@ func (f *trial) noneFailed() {
 
 func rollingRestart(f *trial) {
 	f.begin(setup{}, validLoad())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	for range 2 {
 		for _, n := range f.c.list {
 			f.drained(n)
 		}
 	}
-	stopResizing()
 	f.finish()
 	f.noneFailed()
 }
 
 func joinAndDrain(f *trial) {
 	f.begin(setup{}, validLoad())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	over := f.fault("a fourth node joins")
 	fourth := f.c.join()
 	over()
@@ -254,7 +250,6 @@ func joinAndDrain(f *trial) {
 	fourth.stop()
 	over()
 	f.awaitRecovery()
-	stopResizing()
 	f.finish()
 	f.noneFailed()
 }
@@ -262,7 +257,7 @@ func joinAndDrain(f *trial) {
 // flappingNode starts a node again and again and kills it before or soon after it serves.
 func flappingNode(f *trial) {
 	f.begin(setup{}, usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	n := f.c.list[2]
 	over := f.fault("node 3 comes and goes")
 	n.kill()
@@ -273,12 +268,11 @@ func flappingNode(f *trial) {
 			f.t.Fatalf("the node ended by itself:\n%s", tail(n.stderr.String(), 4000))
 		}
 		n.kill()
-		f.s.awaitUsers(f.c.usersOf(f.s, n))
+		f.s.awaitUsersNotOn(n)
 	}
 	n.start()
 	over()
 	f.awaitRecovery()
-	stopResizing()
 	f.finish()
 }
 

@@ -22,9 +22,9 @@ import (
 // resizeTimeout is how long an operator waits for a node to change the size of the regions before asking the next one.
 const resizeTimeout = 3 * time.Second
 
-// resizing periodically changes the region size through any node that answers, until stop or finish is called. Refusals and timeouts are
-// tolerated, since a node or the store may be down.
-func (f *trial) resizing(every time.Duration) (stop func()) {
+// resizing periodically changes the region size through any node that answers, until stopResizing or finish is called.
+// Refusals and timeouts are tolerated, since a node or the store may be down.
+func (f *trial) resizing(every time.Duration) {
 	f.t.Helper()
 	var admins []*client.Admin
 	for _, n := range f.c.list {
@@ -67,7 +67,6 @@ func (f *trial) resizing(every time.Duration) (stop func()) {
 			f.t.Error("nobody could change the size of the regions")
 		}
 	})
-	return f.stopResizing
 }
 
 // regionSizes checks that changing the region size causes no refusals and little extra latency.
@@ -80,10 +79,10 @@ func regionSizes(f *trial) {
 	baseline := f.slowest(from, time.Now())
 	from = time.Now()
 	over := f.fault("the size of the regions changes twice a second")
-	stopResizing := f.resizing(500 * time.Millisecond)
+	f.resizing(500 * time.Millisecond)
 	<-time.After(phase)
 	f.s.awaitEveryone()
-	stopResizing()
+	f.stopResizing()
 	over()
 	changing := f.slowest(from, time.Now())
 	f.note("The slowest placement took %v, and %v while the size of the regions changed.", baseline, changing)
@@ -180,13 +179,9 @@ func (c *clocks) arrange(i int, n *node) {
 
 func (c *clocks) set(i int, wrong time.Duration) {
 	c.f.t.Helper()
-	whole := c.files[i] + ".new"
-	if err := os.WriteFile(whole, []byte((clockErrors[i] + wrong).String()), 0o600); err != nil {
-		c.f.t.Fatal(err)
-	}
-	if err := os.Rename(whole, c.files[i]); err != nil {
-		c.f.t.Fatal(err)
-	}
+	temporary := c.files[i] + ".new"
+	writeFile(c.f.t, temporary, (clockErrors[i] + wrong).String())
+	c.f.must(os.Rename(temporary, c.files[i]))
 }
 
 // wrongClocks shifts clocks by ten minutes, at startup and under load. Nobody may place early by the ledger's clock. The affected node
@@ -195,7 +190,7 @@ func wrongClocks(f *trial) {
 	k := &clocks{f: f}
 	flags := []string{"--width", "300", "--height", "250", "--cooldown", "2s"}
 	f.use(startCluster(f.t, setup{binary: crashing, arrange: k.arrange, flags: flags}), usual())
-	stopResizing := f.resizing(time.Second)
+	f.resizing(time.Second)
 	first, second, third := f.c.list[0], f.c.list[1], f.c.list[2]
 
 	over := f.fault("node 3 starts with a clock ten minutes ahead")
@@ -224,7 +219,6 @@ func wrongClocks(f *trial) {
 	eventually(f.t, 2*time.Minute, "the node to trust its clock", first.isReady)
 	over()
 	f.awaitRecovery()
-	stopResizing()
 	f.finish()
 }
 
@@ -254,7 +248,7 @@ func (f *trial) awaitClockError(n *node, ahead float64) {
 }
 
 // reasons returns why a node is not ready.
-func (n *node) reasons() string { return strings.Join(readyReasons(n.t, n), "; ") }
+func (n *node) reasons() string { return strings.Join(n.readyReasons(), "; ") }
 
 // stormLength is how long the long storm takes; PLACED_SYSTEM_STORM sets it.
 var stormLength = func() time.Duration {

@@ -4,10 +4,8 @@ package system_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -44,18 +42,35 @@ const (
 	stutterTimes        = 6
 )
 
+// storeProxies holds the proxy between each node and Cassandra.
+type storeProxies [clusterNodes]*testproxy.Proxy
+
+func (ps storeProxies) each(do func(*testproxy.Proxy)) {
+	for _, p := range ps {
+		do(p)
+	}
+}
+
+// delay delays all traffic by d in each direction.
+func (ps storeProxies) delay(d time.Duration) {
+	for _, p := range ps {
+		p.Delay(testproxy.ToServer, d)
+		p.Delay(testproxy.ToClient, d)
+	}
+}
+
 // proxiedSetup is a board whose nodes each reach the shared Cassandra through a proxy of their own.
-func proxiedSetup(t *testing.T) (setup, *[clusterNodes]*testproxy.Proxy) {
+func proxiedSetup(t *testing.T) (setup, storeProxies) {
 	t.Helper()
 	host := sharedHost(t)
-	var proxies [clusterNodes]*testproxy.Proxy
+	var proxies storeProxies
 	for i := range proxies {
 		proxies[i] = testproxy.New(t, host)
 	}
 	return setup{
 		flags:   []string{"--cassandra-timeout", storeTimeout.String()},
 		arrange: func(i int, n *node) { n.setFlag("--cassandra-hosts", proxies[i].Addr()) },
-	}, &proxies
+	}, proxies
 }
 
 // slowAndSilentStore delays traffic to the store, drops replies to successful commits, and delivers commits after their timeout. Then it
@@ -67,12 +82,9 @@ func slowAndSilentStore(f *trial) {
 	first, second := f.c.list[0], f.c.list[1]
 
 	over := f.fault("traffic to and from the store is delayed by %v", storeSlowBy)
-	each(proxies, func(p *testproxy.Proxy) {
-		p.Delay(testproxy.ToServer, storeSlowBy)
-		p.Delay(testproxy.ToClient, storeSlowBy)
-	})
+	proxies.delay(storeSlowBy)
 	f.s.awaitEveryone()
-	each(proxies, func(p *testproxy.Proxy) { p.Delay(testproxy.ToServer, 0); p.Delay(testproxy.ToClient, 0) })
+	proxies.delay(0)
 	over()
 
 	for _, fault := range []struct {
@@ -96,7 +108,7 @@ func slowAndSilentStore(f *trial) {
 
 	over = f.fault("all connections to the store break, twice")
 	for range 2 {
-		each(proxies, (*testproxy.Proxy).Cut)
+		proxies.each((*testproxy.Proxy).Cut)
 		f.s.awaitAccepted(20)
 	}
 	over()
@@ -104,22 +116,16 @@ func slowAndSilentStore(f *trial) {
 
 	idleUsers := f.idleUsers()
 	over = f.fault("no node reaches the store")
-	each(proxies, func(p *testproxy.Proxy) { p.Hold(testproxy.ToServer) })
+	proxies.each(func(p *testproxy.Proxy) { p.Hold(testproxy.ToServer) })
 	for _, n := range f.c.list {
 		f.awaitStoreDown(n)
 	}
 	f.checkStoreRefusals(idleUsers)
-	each(proxies, func(p *testproxy.Proxy) { p.Release(testproxy.ToServer) })
+	proxies.each(func(p *testproxy.Proxy) { p.Release(testproxy.ToServer) })
 	over()
 	f.s.awaitEveryone()
 	f.resent()
 	f.finish()
-}
-
-func each(proxies *[clusterNodes]*testproxy.Proxy, do func(*testproxy.Proxy)) {
-	for _, p := range proxies {
-		do(p)
-	}
 }
 
 // unknownCommits is how many commits of a node ended without a known outcome.
@@ -153,7 +159,7 @@ func (f *trial) resent() {
 func (f *trial) awaitStoreDown(n *node) {
 	f.t.Helper()
 	why := awaitThat(storeReportedWithin, func() string {
-		reasons := readyReasons(f.t, n)
+		reasons := n.readyReasons()
 		for _, reason := range reasons {
 			if strings.HasPrefix(reason, "store: ") {
 				return ""
@@ -208,27 +214,6 @@ func (f *trial) checkStoreRefusals(users []*painter) {
 	if heard[board.CodeStore.String()] != len(users) {
 		f.s.violated("I8", "the store was down, but %d idle users got the answers %v", len(users), heard)
 	}
-}
-
-// readyReasons returns the reasons from /readyz; a ready node has none.
-func readyReasons(t testing.TB, n *node) []string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.url+"/readyz", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return []string{err.Error()}
-	}
-	defer response.Body.Close()
-	var answer struct{ Reasons []string }
-	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
-		return []string{err.Error()}
-	}
-	return answer.Reasons
 }
 
 // sharedRing starts the three Cassandra nodes of the scenarios that need them, once. Each scenario leaves all three up.

@@ -116,7 +116,7 @@ func (f *trial) finish() {
 		f.stopResizing()
 	}
 	f.s.awaitEveryone()
-	f.linear(f.c.finish(f.s))
+	f.linear(f.s.finishOn(f.c))
 	f.checked = true
 }
 

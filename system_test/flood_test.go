@@ -16,7 +16,7 @@ var limited = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "
 // TestFloods sends valid traffic beyond the rate limits, which it enables for loopback.
 func TestFloods(t *testing.T) {
 	t.Parallel()
-	b := newBadBoard(t, limited...)
+	b := newBadBoard(t, nil, limited...)
 	hashes := &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}}
 	b.try("messages above the rate", []string{badMessages("rate"), `placed_ws_messages_total{kind="get_hashes"}`}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
@@ -40,9 +40,7 @@ func TestFloods(t *testing.T) {
 				r.send(hashes)
 			}
 		}()
-		if code := r.closed(); code != wire.CloseFlood {
-			t.Errorf("closed with %d", code)
-		}
+		r.expectClose(wire.CloseFlood)
 	})
 	b.try("pings far above the rate", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
@@ -51,9 +49,7 @@ func TestFloods(t *testing.T) {
 				r.frame(final|opPing, []byte("x"))
 			}
 		}()
-		if code := r.closed(); code != wire.CloseFlood {
-			t.Errorf("closed with %d", code)
-		}
+		r.expectClose(wire.CloseFlood)
 	})
 	b.connections()
 	b.requests()
@@ -88,13 +84,13 @@ func (b *badBoard) connections() {
 func (b *badBoard) requests() {
 	b.try("too many requests", []string{`placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
 		ask := func() *answer {
-			return do(t, b.request(b.node.url, &badRequest{method: http.MethodGet, path: "/api/v1/config"}))
+			return b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/api/v1/config"})
 		}
 		eventually(t, rawWithin, "a request to be refused", func() bool {
 			a := ask()
 			return a.status == http.StatusTooManyRequests && a.problem() == "rate" && a.header.Get("Retry-After") != ""
 		})
-		if a := do(t, b.request(b.node.url, &badRequest{method: http.MethodGet, path: "/readyz"})); a.status != http.StatusOK {
+		if a := b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/readyz"}); a.status != http.StatusOK {
 			t.Errorf("a probe is limited: %d", a.status)
 		}
 		eventually(t, rawWithin, "a request to be served again", func() bool { return ask().status == http.StatusOK })

@@ -54,7 +54,7 @@ func TestFullDisk(t *testing.T) {
 	n.signal(syscall.SIGTERM) // even if cleanup fails, it must not hang or lose data
 	t.Logf("SIGTERM on a full disk: code %d", n.awaitEnd(stopWithin))
 	n.launch()
-	if code := n.awaitEnd(refusedWithin); code != 1 || !strings.Contains(n.stderr.String(), "no space left") {
+	if code := n.awaitEnd(refusedWithin); code != 1 || !n.logged("no space left") {
 		t.Errorf("a start on a full disk ended with code %d:\n%s", code, n.stderr.String())
 	}
 	giveBack()
@@ -122,11 +122,7 @@ func (s *storm) storeRefuses() {
 func (n *node) awaitNotReady(words string) {
 	n.t.Helper()
 	eventually(n.t, moreWithin, "readyz to mention "+words, func() bool {
-		request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, n.url+"/readyz", nil)
-		if err != nil {
-			n.t.Fatal(err)
-		}
-		a := do(n.t, request)
+		a := n.fetch(http.MethodGet, "/readyz", "")
 		return a.status == http.StatusServiceUnavailable && strings.Contains(string(a.body), words)
 	})
 }

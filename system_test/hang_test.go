@@ -34,7 +34,7 @@ func TestCachesWithAHungNode(t *testing.T) {
 		for _, c := range patient {
 			for _, path := range paths {
 				for _, encoding := range []string{"identity", "gzip"} {
-					if status := c.statusOf(path, "Accept-Encoding: "+encoding); status != http.StatusOK {
+					if status := c.get(path, "Accept-Encoding: "+encoding).status; status != http.StatusOK {
 						t.Fatalf("%s%s: status %d", c.url, path, status)
 					}
 				}
@@ -63,7 +63,7 @@ func TestBitmapWithAHungNode(t *testing.T) {
 	nginx, varnish := startNginxCache(t, n), startVarnish(t, n, nil)
 	await := func(path string, class int) {
 		for _, c := range []*cache{nginx, varnish} {
-			eventually(t, cacheClientsWait, fmt.Sprintf("status %dxx for %s", class, path), func() bool { return c.statusOf(path)/100 == class })
+			eventually(t, cacheClientsWait, fmt.Sprintf("status %dxx for %s", class, path), func() bool { return c.get(path).status/100 == class })
 		}
 	}
 	await(bitmap, 2)
@@ -72,17 +72,7 @@ func TestBitmapWithAHungNode(t *testing.T) {
 	defer n.signal(syscall.SIGCONT)
 	await(bitmap, 5)
 	eventually(t, cacheClientsWait, "nginx to refuse without waiting", func() bool {
-		return nginx.statusOf(bitmap) == http.StatusBadGateway && strings.Contains(nginx.log.String(), "no live upstreams")
+		return nginx.get(bitmap).status == http.StatusBadGateway && strings.Contains(nginx.log.String(), "no live upstreams")
 	})
 	await("/api/v1/config", 2)
-}
-
-// statusOf returns the status of a request through the cache. It fails the test if there is no complete answer.
-func (c *cache) statusOf(path string, header ...string) int {
-	c.t.Helper()
-	a, err := c.get(path, header...)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return a.status
 }

@@ -77,7 +77,7 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 	}
 	chunks := chunksOf(s.t, body)
 	var reads []tileRead
-	for at := range s.contestedTiles() {
+	for at := range s.contestedTiles {
 		r := tileRead{at: at, whole: true, called: called, returned: returned}
 		if c := chunks[at.Chunk()]; c != nil {
 			r.sequence, r.colour = c.Sequence, c.Tiles[at.Tile()]
@@ -88,14 +88,13 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 }
 
 // contestedTiles yields the contested tiles.
-func (s *storm) contestedTiles() func(yield func(board.Point) bool) {
-	return func(yield func(board.Point) bool) {
-		a := s.load.area
-		for y := a.Y; y < a.Y+a.Height; y++ {
-			for x := a.X; x < a.X+a.Width; x++ {
-				if x%board.BlockSize < s.load.contested && y%board.BlockSize < s.load.contested && !yield(board.Point{X: x, Y: y}) {
-					return
-				}
+func (s *storm) contestedTiles(yield func(board.Point) bool) {
+	a := s.load.area
+	for y := a.Y; y < a.Y+a.Height; y++ {
+		for x := a.X; x < a.X+a.Width; x++ {
+			contested := x%board.BlockSize < s.load.contested && y%board.BlockSize < s.load.contested
+			if contested && !yield(board.Point{X: x, Y: y}) {
+				return
 			}
 		}
 	}

@@ -42,9 +42,7 @@ func TestKilledImportResumes(t *testing.T) {
 	n := newNode(t)
 	lines := historyLines(importedRows)
 	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, []byte("ts,user,x_coordinate,y_coordinate,color\n"+strings.Join(lines, "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, path, "ts,user,x_coordinate,y_coordinate,color\n"+strings.Join(lines, ""))
 	killed := 0
 	for round := range killRounds {
 		if killImport(t, n, path, int64(round+1)*writtenAtOnce) {
@@ -55,7 +53,7 @@ func TestKilledImportResumes(t *testing.T) {
 		t.Error("no import was killed: the test proves nothing")
 	}
 	n.launch()
-	if code := n.awaitEnd(stopWithin); code != 1 || !strings.Contains(n.stderr.String(), "has not ended") {
+	if code := n.awaitEnd(stopWithin); code != 1 || !n.logged("has not ended") {
 		t.Fatalf("a server on half a board: code %d, %s", code, n.stderr.String())
 	}
 	if out := n.tool("import", "--data-dir", n.dir, path); !strings.Contains(out, "went on with an interrupted import") {

@@ -29,23 +29,46 @@ const (
 	detailsChecked = 25               // tiles whose details are asked for
 )
 
-// finish ends a scenario. It stops the storm, waits for all boards to converge, runs verify and stops the node. Then it compares the
-// journals with the answers that users got.
+// finish ends a test whose board is in the embedded store of s.node.
 func (s *storm) finish() {
 	s.t.Helper()
+	s.finishOn(&testCluster{t: s.t, list: []*node{s.node}})
+}
+
+// finishOn stops the storm, waits for all boards to converge, runs verify and stops the nodes. Then it compares the journals with the
+// answers that users got, and returns the journals.
+func (s *storm) finishOn(c *testCluster) *journals {
+	s.t.Helper()
 	s.stop()
+	nodes := c.running()
+	if len(nodes) == 0 {
+		s.t.Fatal("no node is running")
+	}
+	s.node = nodes[0]
 	s.settle()
+	for _, n := range nodes {
+		eventually(s.t, moreWithin, "the outboxes to be empty", func() bool { return n.status().OpenCharges == 0 })
+	}
 	report := s.verify(s.node)
 	body := s.converged(report.Placements)
 	s.details()
+	for _, n := range nodes[1:] {
+		if why := awaitThat(equalWithin, func() string { return unlike(n, body) }); why != "" {
+			s.violated("I5", "%s: %s", n.url, why)
+		}
+		s.verify(n)
+	}
 	s.closeSessions()
-	s.node.stop()
-	j := readJournals(s.t, s.node.dir)
+	for _, n := range nodes {
+		n.stop()
+	}
+	j := c.journals()
 	j.check(s.t, s.ledger, body)
 	if int(report.Placements) != len(j.placements) {
 		s.t.Errorf("ctl verify counts %d placements, the journals hold %d", report.Placements, len(j.placements))
 	}
 	s.t.Logf("%d placements on the board, answers %v", len(j.placements), s.ledger.answers)
+	return j
 }
 
 // verify runs placed ctl verify on a node, and records the violations.

@@ -4,8 +4,6 @@ package system_test
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -140,10 +138,4 @@ func (s *storm) killWhileClearing(area board.Rect) int {
 	return job.Placed
 }
 
-func rectText(r board.Rect) string {
-	var parts []string
-	for _, n := range []int{r.X, r.Y, r.Width, r.Height} {
-		parts = append(parts, strconv.Itoa(n))
-	}
-	return strings.Join(parts, ",")
-}
+func rectText(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }

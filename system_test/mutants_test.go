@@ -33,7 +33,7 @@ func ownersChange(f *trial) {
 		over := f.fault("SIGSTOP of a node until the others have its share")
 		third.signal(syscall.SIGSTOP)
 		f.c.awaitMembers(first, clusterNodes-1)
-		f.s.awaitUsers(f.c.usersOf(f.s, third))
+		f.s.awaitUsersNotOn(third)
 		third.signal(syscall.SIGCONT)
 		f.c.awaitMembers(third, clusterNodes)
 		over()
@@ -41,7 +41,7 @@ func ownersChange(f *trial) {
 	}
 	over := f.fault("kill -9 of a node")
 	third.kill()
-	f.s.awaitUsers(f.c.usersOf(f.s, third))
+	f.s.awaitUsersNotOn(third)
 	third.start()
 	over()
 	f.c.awaitMembers(first, clusterNodes)

@@ -6,8 +6,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -25,6 +25,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/wire"
 )
 
 // Timeouts and limits. They allow for a busy machine.
@@ -164,19 +165,29 @@ func (n *node) awaitReady() {
 	})
 }
 
-func (n *node) isReady() bool {
+// readyz requests /readyz, with a short timeout because the node may be paused or cut off.
+func (n *node) readyz() (*answer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.url+"/readyz", nil)
-	if err != nil {
-		n.t.Fatal(err)
+	return tryRequest(ctx, http.DefaultClient, http.MethodGet, n.url+"/readyz", "")
+}
+
+func (n *node) isReady() bool {
+	a, err := n.readyz()
+	return err == nil && a.status == http.StatusOK
+}
+
+// readyReasons returns the reasons from /readyz; a ready node has none.
+func (n *node) readyReasons() []string {
+	var body struct{ Reasons []string }
+	a, err := n.readyz()
+	if err == nil {
+		err = json.Unmarshal(a.body, &body)
 	}
-	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return false
+		return []string{err.Error()}
 	}
-	defer response.Body.Close()
-	return response.StatusCode == http.StatusOK
+	return body.Reasons
 }
 
 func (n *node) running() bool {
@@ -235,11 +246,7 @@ func (n *node) stop() {
 // token returns the operators' token.
 func (n *node) token() string {
 	n.t.Helper()
-	b, err := os.ReadFile(filepath.Join(n.dir, "admin-token"))
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return strings.TrimSpace(string(b))
+	return strings.TrimSpace(readFile(n.t, filepath.Join(n.dir, "admin-token")))
 }
 
 // tryCtl runs placed ctl and returns what it prints, and its exit code.
@@ -250,13 +257,10 @@ func (n *node) tryCtl(args ...string) (stdout, stderr string, code int) {
 	cmd := exec.CommandContext(ctx, n.binary, append([]string{"ctl", "--admin", n.adminURL, "--data-dir", n.dir}, args...)...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := cmd.Run()
-	if exit, ok := errors.AsType[*exec.ExitError](err); !ok && err != nil {
+	if err := cmd.Run(); cmd.ProcessState == nil {
 		n.t.Fatalf("placed ctl %s: %v", strings.Join(args, " "), err)
-	} else if ok {
-		code = exit.ExitCode()
 	}
-	return out.String(), errs.String(), code
+	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
 }
 
 // ctl runs placed ctl -o json, which has to succeed, and decodes its answer into answer unless that is nil.
@@ -304,6 +308,16 @@ func (n *node) admin() *client.Admin {
 
 func (n *node) api() *client.API { return &client.API{URL: n.url} }
 
+// board fetches the board.
+func (n *node) board() *wire.BoardBody {
+	n.t.Helper()
+	body, err := n.api().Board(n.t.Context())
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return body
+}
+
 // verify runs placed ctl verify and expects no violations.
 func (n *node) verify() board.VerifyReport {
 	n.t.Helper()
@@ -321,8 +335,12 @@ func (n *node) verify() board.VerifyReport {
 // metrics returns every series of /metrics on the operators' listener, by name with labels.
 func (n *node) metrics() map[string]float64 {
 	n.t.Helper()
+	a := mustRequest(n.t, http.DefaultClient, http.MethodGet, n.adminURL+"/metrics", "", "Authorization: Bearer "+n.token())
+	if a.status != http.StatusOK {
+		n.t.Fatalf("GET /metrics: %d %s", a.status, a.body)
+	}
 	series := map[string]float64{}
-	for line := range strings.Lines(string(n.adminGet("/metrics"))) {
+	for line := range strings.Lines(string(a.body)) {
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
@@ -335,20 +353,6 @@ func (n *node) metrics() map[string]float64 {
 		series[line[:space]] = v
 	}
 	return series
-}
-
-func (n *node) adminGet(path string) []byte {
-	n.t.Helper()
-	request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, n.adminURL+path, nil)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	request.Header.Set("Authorization", "Bearer "+n.token())
-	answer := do(n.t, request)
-	if answer.status != http.StatusOK {
-		n.t.Fatalf("GET %s: %d %s", path, answer.status, answer.body)
-	}
-	return answer.body
 }
 
 // answer is a whole HTTP answer.
@@ -369,18 +373,40 @@ func (a *answer) problem() string {
 	return p.Code
 }
 
-func do(t testing.TB, request *http.Request) *answer {
+// headerOf parses lines of the form "Name: value".
+func headerOf(lines []string) http.Header {
+	header := http.Header{}
+	for _, line := range lines {
+		name, value, _ := strings.Cut(line, ": ")
+		header.Add(name, value)
+	}
+	return header
+}
+
+// tryRequest sends a request with the given header lines and reads the whole response.
+func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, lines ...string) (*answer, error) {
+	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header = headerOf(lines)
+	response, err := hc.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	content, err := io.ReadAll(response.Body)
+	return &answer{response.StatusCode, response.Header, content}, err
+}
+
+// mustRequest is like tryRequest, but fails the test if there is no complete response.
+func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines ...string) *answer {
 	t.Helper()
-	response, err := http.DefaultClient.Do(request)
+	a, err := tryRequest(t.Context(), hc, method, url, body, lines...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
-	var body bytes.Buffer
-	if _, err := body.ReadFrom(response.Body); err != nil {
-		t.Fatal(err)
-	}
-	return &answer{response.StatusCode, response.Header, body.Bytes()}
+	return a
 }
 
 // eventually waits for a condition, within a bound.

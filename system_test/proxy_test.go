@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -28,7 +27,6 @@ const proxyWithin = 30 * time.Second
 // proxy is an nginx that runs docs/proxy/nginx.conf in front of a node.
 type proxy struct {
 	t       *testing.T
-	node    *node
 	address string
 	trust   *tls.Config
 	http    *http.Client
@@ -37,16 +35,14 @@ type proxy struct {
 // startProxy runs nginx with its own certificate. signsIn enables the lines that authenticate users.
 func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	t.Helper()
-	p := &proxy{t: t, node: n, address: freeAddress(t)}
+	p := &proxy{t: t, address: freeAddress(t)}
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
 	p.trust = pair.Trust()
 	p.http = &http.Client{Timeout: proxyWithin, Transport: &http.Transport{TLSClientConfig: p.trust}}
 	t.Cleanup(p.http.CloseIdleConnections)
 	users := filepath.Join(dir, "users")
-	if err := os.WriteFile(users, []byte("ada:{PLAIN}lovelace\nbob:{PLAIN}builder\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, users, "ada:{PLAIN}lovelace\nbob:{PLAIN}builder\n")
 	replace := map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 443 ssl;": "listen " + p.address + " ssl;",
 		"/etc/ssl/placed/fullchain.pem": pair.CertFile, "/etc/ssl/placed/privkey.pem": pair.KeyFile, "/etc/nginx/placed.users": users,
@@ -61,40 +57,13 @@ func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 			t.Fatalf("nginx ended:\n%s", log)
 		default:
 		}
-		res, err := p.http.Get(p.url() + "/readyz")
-		if err != nil {
-			return false
-		}
-		res.Body.Close()
-		return res.StatusCode == http.StatusOK || res.StatusCode == http.StatusUnauthorized
+		a, err := tryRequest(t.Context(), p.http, http.MethodGet, p.url()+"/readyz", "")
+		return err == nil && (a.status == http.StatusOK || a.status == http.StatusUnauthorized)
 	})
 	return p
 }
 
 func (p *proxy) url() string { return "https://" + p.address }
-
-// ask sends a request with header lines as "Name: value" and returns status, header and body.
-func (p *proxy) ask(hc *http.Client, method, url, body string, lines ...string) *answer {
-	p.t.Helper()
-	request, err := http.NewRequest(method, url, strings.NewReader(body))
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	for _, line := range lines {
-		name, value, _ := strings.Cut(line, ": ")
-		request.Header.Add(name, value)
-	}
-	response, err := hc.Do(request)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	defer response.Body.Close()
-	content, err := io.ReadAll(response.Body)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	return &answer{response.StatusCode, response.Header, content}
-}
 
 // dial opens a session through nginx with header lines, and returns its hello.
 func (p *proxy) dial(lines ...string) (*wire.Hello, int, error) {
@@ -105,13 +74,8 @@ func (p *proxy) dial(lines ...string) (*wire.Hello, int, error) {
 // dialHello opens a session at a base address with header lines, and returns its hello.
 func dialHello(t *testing.T, d websocket.Dialer, url string, lines ...string) (*wire.Hello, int, error) {
 	t.Helper()
-	header := http.Header{}
-	for _, line := range lines {
-		name, value, _ := strings.Cut(line, ": ")
-		header.Add(name, value)
-	}
 	d.Subprotocols, d.HandshakeTimeout = []string{"placed.v1"}, proxyWithin
-	ws, res, err := d.Dial(url+"/api/v1/ws", header)
+	ws, res, err := d.Dial(url+"/api/v1/ws", headerOf(lines))
 	if err != nil {
 		status := 0
 		if res != nil {
@@ -154,9 +118,9 @@ func TestNginxWithTLS(t *testing.T) {
 	if outcome, err := ann.Place(ctx, at, 5); err != nil || outcome.Verdict == board.VerdictRefused {
 		t.Fatalf("%+v %v", outcome, err)
 	}
-	eventually(t, proxyWithin, "the other one to see the tile", func() bool { colour, known := bob.Tile(at); return known && colour == 5 })
+	awaitTile(t, bob, at, 5)
 
-	page := p.ask(p.http, "GET", p.url()+"/", "", "Sec-Fetch-Dest: document", "X-Forwarded-For: 192.0.2.1")
+	page := mustRequest(t, p.http, "GET", p.url()+"/", "", "Sec-Fetch-Dest: document", "X-Forwarded-For: 192.0.2.1")
 	cookie := page.header.Get("Set-Cookie")
 	if page.status != http.StatusOK || !strings.Contains(cookie, "; Secure") {
 		t.Errorf("the page's cookie is not for TLS only: %d %q", page.status, cookie)
@@ -182,8 +146,7 @@ func TestNginxSignsIn(t *testing.T) {
 	var taken struct {
 		JSON struct{ Data struct{ Modhash string } }
 	}
-	direct := &proxy{t: t, node: n}
-	if a := direct.ask(http.DefaultClient, "POST", n.url+"/api/login/ada", ""); json.Unmarshal(a.body, &taken) != nil || taken.JSON.Data.Modhash == "" {
+	if a := mustRequest(t, http.DefaultClient, "POST", n.url+"/api/login/ada", ""); json.Unmarshal(a.body, &taken) != nil || taken.JSON.Data.Modhash == "" {
 		t.Fatalf("no modhash: %d %s", a.status, a.body)
 	}
 	n.stop()
@@ -192,21 +155,21 @@ func TestNginxSignsIn(t *testing.T) {
 	p := startProxy(t, n, true)
 	const ada = "Authorization: Basic YWRhOmxvdmVsYWNl" // ada:lovelace
 	const eve = "X-Forwarded-User: eve"
-	if a := p.ask(p.http, "GET", p.url()+"/api/v1/me", "", eve); a.status != http.StatusUnauthorized {
+	if a := mustRequest(t, p.http, "GET", p.url()+"/api/v1/me", "", eve); a.status != http.StatusUnauthorized {
 		t.Errorf("without a password: %d %s", a.status, a.body)
 	}
 	var me struct{ User string }
-	a := p.ask(p.http, "GET", p.url()+"/api/v1/me", "", ada, eve)
+	a := mustRequest(t, p.http, "GET", p.url()+"/api/v1/me", "", ada, eve)
 	if err := json.Unmarshal(a.body, &me); err != nil || me.User != "ada" {
 		t.Errorf("%d %s", a.status, a.body)
 	}
-	a = p.ask(p.http, "POST", p.url()+"/api/v1/placements", `{"x":1,"y":2,"colour":5}`, ada, eve, "Idempotency-Key: a", "Content-Type: application/json")
+	a = mustRequest(t, p.http, "POST", p.url()+"/api/v1/placements", `{"x":1,"y":2,"colour":5}`, ada, eve, "Idempotency-Key: a", "Content-Type: application/json")
 	if a.status != http.StatusOK && a.status != http.StatusAccepted {
 		t.Errorf("a placement: %d %s", a.status, a.body)
 	}
 	// A browser also sends ada's password with cross-site requests.
 	for _, site := range []string{"Origin: https://evil.example", "Referer: https://evil.example/"} {
-		a = p.ask(p.http, "POST", p.url()+"/api/place/draw.json", "x=1&y=3&color=5&uh="+taken.JSON.Data.Modhash, ada, site, "Content-Type: application/x-www-form-urlencoded")
+		a = mustRequest(t, p.http, "POST", p.url()+"/api/place/draw.json", "x=1&y=3&color=5&uh="+taken.JSON.Data.Modhash, ada, site, "Content-Type: application/x-www-form-urlencoded")
 		if a.status != http.StatusForbidden {
 			t.Errorf("another site places for ada: %d %s", a.status, a.body)
 		}
@@ -218,7 +181,7 @@ func TestNginxSignsIn(t *testing.T) {
 		t.Errorf("a session of another page: %d %v", status, err)
 	}
 	eventually(t, proxyWithin, "the tile to be ada's", func() bool {
-		a := p.ask(p.http, "GET", p.url()+"/api/v1/tiles/1/2", "", ada)
+		a := mustRequest(t, p.http, "GET", p.url()+"/api/v1/tiles/1/2", "", ada)
 		return strings.Contains(string(a.body), `"user":"ada"`)
 	})
 
@@ -228,7 +191,7 @@ func TestNginxSignsIn(t *testing.T) {
 	}}
 	t.Cleanup(around.CloseIdleConnections)
 	for _, more := range []string{"X-Forwarded-For: 127.0.0.1", "Accept: */*"} {
-		if a := p.ask(around, "GET", n.url+"/api/v1/me", "", eve, more); a.status != http.StatusForbidden || !strings.Contains(string(a.body), `"code":"proxy"`) {
+		if a := mustRequest(t, around, "GET", n.url+"/api/v1/me", "", eve, more); a.status != http.StatusForbidden || !strings.Contains(string(a.body), `"code":"proxy"`) {
 			t.Errorf("around the proxy: %d %s", a.status, a.body)
 		}
 	}
@@ -243,8 +206,7 @@ func TestNobodyNamesThemselves(t *testing.T) {
 	t.Parallel()
 	const eve = "X-Forwarded-User: eve"
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy")
-	direct := &proxy{t: t, node: n}
-	if a := direct.ask(http.DefaultClient, "GET", n.url+"/api/v1/me", "", eve, "X-Forwarded-For: 192.0.2.1"); !strings.Contains(string(a.body), `"eve"`) {
+	if a := mustRequest(t, http.DefaultClient, "GET", n.url+"/api/v1/me", "", eve, "X-Forwarded-For: 192.0.2.1"); !strings.Contains(string(a.body), `"eve"`) {
 		t.Fatalf("a proxy that passes the header on is not believed, so this test shows nothing: %d %s", a.status, a.body)
 	}
 	for name, start := range map[string]func() (hc *http.Client, d websocket.Dialer, address string){
@@ -262,7 +224,7 @@ func TestNobodyNamesThemselves(t *testing.T) {
 		},
 	} {
 		hc, d, url := start()
-		if a := direct.ask(hc, "GET", url+"/api/v1/me", "", eve); a.status != http.StatusOK || !strings.Contains(string(a.body), `"user":""`) {
+		if a := mustRequest(t, hc, "GET", url+"/api/v1/me", "", eve); a.status != http.StatusOK || !strings.Contains(string(a.body), `"user":""`) {
 			t.Errorf("%s: %d %s", name, a.status, a.body)
 		}
 		if hello, status, err := dialHello(t, d, "ws"+strings.TrimPrefix(url, "http"), eve); err != nil || hello.User != "" {
@@ -270,11 +232,8 @@ func TestNobodyNamesThemselves(t *testing.T) {
 		}
 	}
 	// Caddy is not installed for the tests, so only its configuration is checked.
-	file, err := os.ReadFile(filepath.Join("..", "docs", "proxy", "Caddyfile"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, route, _ := strings.Cut(string(file), "\troute {\n")
+	file := readFile(t, filepath.Join("..", "docs", "proxy", "Caddyfile"))
+	_, route, _ := strings.Cut(file, "\troute {\n")
 	taken, passed := strings.Index(route, "\t\trequest_header -X-Forwarded-User\n"), strings.Index(route, "\t\treverse_proxy ")
 	if taken < 0 || passed < taken {
 		t.Error("proxy/Caddyfile does not take the header away before it passes requests on")

@@ -27,7 +27,6 @@ const (
 	opReserved     = 0x3
 	opClose        = 0x8
 	opPing         = 0x9
-	opPong         = 0xa
 	final          = 0x80
 	reservedBit    = 0x40
 )
@@ -177,5 +176,13 @@ func (r *raw) closed() int {
 			_ = r.conn.Close()
 			return code
 		}
+	}
+}
+
+// expectClose checks that the node closes the connection with the given code.
+func (r *raw) expectClose(want int) {
+	r.t.Helper()
+	if got := r.closed(); got != want {
+		r.t.Errorf("got close code %d, want %d", got, want)
 	}
 }

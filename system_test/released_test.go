@@ -3,7 +3,6 @@
 package system_test
 
 import (
-	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
@@ -29,7 +28,7 @@ func TestReleasedBoardsOpen(t *testing.T) {
 		unpack(t, "data-stopped.tar.gz", n.dir)
 		n.isAsReleased("running", false)
 		n.tool("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
-		same(t, "the history", filepath.Join(n.dir, "history.csv"), gunzipped(t, "history.csv.gz"))
+		checkSameFile(t, filepath.Join(n.dir, "history.csv"), gunzipped(t, "history.csv.gz"))
 	})
 	t.Run("data directory of a killed node", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
@@ -46,7 +45,7 @@ func TestReleasedBoardsOpen(t *testing.T) {
 		n := newNode(t)
 		n.tool("import", gunzipped(t, "history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
 		n.tool("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
-		same(t, "the picture", filepath.Join(dir, "board.png"), filepath.Join(releasedBoard, "board.png"))
+		checkSameFile(t, filepath.Join(dir, "board.png"), filepath.Join(releasedBoard, "board.png"))
 	})
 }
 
@@ -61,11 +60,8 @@ func (n *node) isAsReleased(then string, restored bool) {
 		"invites": "invite list", "jobs": "jobs", "plan": "settings plan list",
 	} {
 		var was, is any
-		text, err := os.ReadFile(filepath.Join(releasedBoard, then, file+".json"))
-		if err == nil {
-			err = json.Unmarshal(text, &was)
-		}
-		if err != nil {
+		text := readFile(n.t, filepath.Join(releasedBoard, then, file+".json"))
+		if err := json.Unmarshal([]byte(text), &was); err != nil {
 			n.t.Fatal(err)
 		}
 		n.ctl(&is, strings.Fields(command)...)
@@ -134,15 +130,9 @@ func code(value any) any {
 // sameTiles compares the board with a recorded body, skipping the first 32 bytes, which change with each start.
 func (n *node) sameTiles(path string) {
 	n.t.Helper()
-	want, err := os.ReadFile(path)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	body, err := n.api().Board(n.t.Context())
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	if !bytes.Equal(wire.AppendBoard(nil, body)[32:], want) {
+	want := readFile(n.t, path)
+	body := n.board()
+	if string(wire.AppendBoard(nil, body)[32:]) != want {
 		n.t.Error("the board shows other tiles")
 	}
 }
@@ -162,12 +152,8 @@ func unpack(t *testing.T, archive, dir string) {
 // gunzipped returns the path of an unpacked copy.
 func gunzipped(t *testing.T, name string) string {
 	t.Helper()
-	packed, err := os.Open(filepath.Join(releasedBoard, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer packed.Close()
-	r, err := gzip.NewReader(packed)
+	packed := readFile(t, filepath.Join(releasedBoard, name))
+	r, err := gzip.NewReader(strings.NewReader(packed))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,24 +162,13 @@ func gunzipped(t *testing.T, name string) string {
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), strings.TrimSuffix(name, ".gz"))
-	if err := os.WriteFile(path, content, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, path, string(content))
 	return path
 }
 
-// same compares two files.
-func same(t *testing.T, what, path, want string) {
+func checkSameFile(t *testing.T, got, want string) {
 	t.Helper()
-	is, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	was, err := os.ReadFile(want)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(is, was) {
-		t.Errorf("%s is another one than in %s", what, want)
+	if readFile(t, got) != readFile(t, want) {
+		t.Errorf("%s differs from %s", got, want)
 	}
 }

@@ -46,10 +46,7 @@ func TestRestartWithManyPlacements(t *testing.T) {
 		if n.readyAfter > restartWithin {
 			t.Errorf("ready after %v", n.readyAfter)
 		}
-		body, err := n.api().Board(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		body := n.board()
 		j.replay(t, newRecorder(), chunksOf(t, body))
 		end()
 	}

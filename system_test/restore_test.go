@@ -15,10 +15,7 @@ import (
 // everyoneOnThisBoard waits until each user has placed tiles on the board that the node serves now, and returns its epoch.
 func (s *storm) everyoneOnThisBoard() uint64 {
 	s.t.Helper()
-	body, err := s.node.api().Board(s.t.Context())
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	body := s.node.board()
 	for _, session := range s.sessions() {
 		eventually(s.t, moreWithin, "every session to follow the board", func() bool { return session.Hello().Epoch == body.Epoch })
 	}

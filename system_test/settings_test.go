@@ -27,10 +27,6 @@ type settingsArrivals struct {
 	heard map[uint64]map[int]time.Time
 }
 
-func newSettingsArrivals() *settingsArrivals {
-	return &settingsArrivals{heard: map[uint64]map[int]time.Time{}}
-}
-
 func (w *settingsArrivals) hear(session int, settings board.Settings) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -56,7 +52,7 @@ func (w *settingsArrivals) of(version uint64) (sessions int, last time.Time) {
 // reconnects (I1, I5, I9). It measures time, so it does not run in parallel.
 func TestLiveSettings(t *testing.T) {
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")
-	told := newSettingsArrivals()
+	told := &settingsArrivals{heard: map[uint64]map[int]time.Time{}}
 	load := singleNodeLoad()
 	load.onSettings = told.hear
 	s := startStorm(t, n, load)
@@ -97,7 +93,7 @@ func TestLiveSettings(t *testing.T) {
 }
 
 // change changes settings by placed ctl and measures until every session has heard of it.
-func (s *storm) change(told *settingsArrivals, args ...string) board.SettingsRecord {
+func (s *storm) change(told *settingsArrivals, args ...string) {
 	s.t.Helper()
 	began := time.Now()
 	s.node.settings()
@@ -115,7 +111,6 @@ func (s *storm) change(told *settingsArrivals, args ...string) board.SettingsRec
 	if took := last.Sub(began); took > limit {
 		s.t.Errorf("%v: the last session received it after %v, the limit was %v", args, took, limit)
 	}
-	return record
 }
 
 // frozen freezes the board: once ctl calls it frozen nothing changes any more, and all boards are equal in the middle of

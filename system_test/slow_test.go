@@ -21,6 +21,21 @@ const (
 	slowWithin  = 30 * time.Second // until the node notices full sockets
 )
 
+// addSlowReaders adds n mirrors, and returns the Stall that stops and resumes their reading.
+func (s *storm) addSlowReaders(n int) *load.Stall {
+	s.t.Helper()
+	stall := &load.Stall{}
+	for range n {
+		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: stall.Dial})
+		if err := session.Live(s.t.Context()); err != nil {
+			s.t.Fatal(err)
+		}
+		s.mirrors = append(s.mirrors, session)
+	}
+	s.t.Cleanup(stall.Resume) // before the sessions are closed
+	return stall
+}
+
 // fillSockets changes large settings, which every session is sent, until the sockets of those who do not read are full on each node.
 func fillSockets(t *testing.T, nodes ...*node) {
 	t.Helper()
@@ -45,16 +60,8 @@ func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
 	s := startStorm(t, n, workload{users: 24, mirrors: readers - slowReaders, area: board.Rect{Width: 200, Height: 200}, colours: 16})
-	var slow load.Stall
 	healthy := s.mirrors[0]
-	for range slowReaders {
-		session := s.dial(client.Options{Mirror: true, Whole: true, Dial: slow.Dial})
-		if err := session.Live(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		s.mirrors = append(s.mirrors, session)
-	}
-	t.Cleanup(slow.Resume) // before the sessions are closed
+	slow := s.addSlowReaders(slowReaders)
 	s.awaitEveryone()
 	slow.Stop()
 	fillSockets(t, n)

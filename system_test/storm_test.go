@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -196,22 +197,11 @@ func (s *storm) place(loop context.Context, u *painter) {
 		if attacked {
 			s.attackBefore(u, before)
 		}
-		at, colour := s.point(u), board.Colour(u.random.Int64N(s.colours.Load()))
-		patience := cmp.Or(s.load.patience, finalWithin)
-		if u.random.Float64() < s.load.impatient {
-			patience = impatientTimeout
-		}
-		final, cancel := context.WithTimeout(context.Background(), patience)
-		sent, epoch := time.Since(s.ledger.began), u.first.Hello().Epoch
-		u.setActivity("waiting up to %v for the answer to %v", patience, at)
-		o, err := u.first.Place(final, at, colour)
-		cancel()
-		p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
-		if err != nil {
-			p.Copies = uncounted
-		}
-		s.ledger.Account(u.name).Sent(p)
-		if errors.Is(err, context.DeadlineExceeded) && s.load.impatient > 0 || errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil {
+		epoch := u.first.Hello().Epoch
+		o, err := s.placeOne(u)
+		gaveUp := errors.Is(err, context.DeadlineExceeded) && s.load.impatient > 0
+		boardReplaced := errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil
+		if gaveUp || boardReplaced {
 			continue
 		}
 		if errors.Is(err, client.ErrClosed) && loop.Err() != nil {
@@ -241,6 +231,26 @@ func (s *storm) place(loop context.Context, u *painter) {
 			s.raw(u, o.NextTurn+5, u.random.Uint64(), s.point(u), 0)
 		}
 	}
+}
+
+// placeOne places a random tile with Session.Place, and records it as sent. Stopping the storm does not cancel it.
+func (s *storm) placeOne(u *painter) (board.PlaceOutcome, error) {
+	at, colour := s.point(u), board.Colour(u.random.Int64N(s.colours.Load()))
+	patience := cmp.Or(s.load.patience, finalWithin)
+	if u.random.Float64() < s.load.impatient {
+		patience = impatientTimeout
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	sent := time.Since(s.ledger.began)
+	u.setActivity("waiting up to %v for the answer to %v", patience, at)
+	o, err := u.first.Place(ctx, at, colour)
+	p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
+	if err != nil {
+		p.Copies = uncounted
+	}
+	s.ledger.Account(u.name).Sent(p)
+	return o, err
 }
 
 // attackBefore races the next placement with a repeat of an old turn and a second placement for the same turn.
@@ -300,6 +310,12 @@ func (s *storm) awaitAccepted(n int) {
 func (s *storm) awaitEveryone() {
 	s.t.Helper()
 	s.awaitUsers(s.users)
+}
+
+// awaitUsersNotOn waits until every user who places through a node other than n has had another placement accepted.
+func (s *storm) awaitUsersNotOn(n *node) {
+	s.t.Helper()
+	s.awaitUsers(slices.DeleteFunc(slices.Clone(s.users), func(u *painter) bool { return u.first.HTTP().URL == n.url }))
 }
 
 // awaitUsers waits until each of the users has had another placement accepted.
@@ -362,7 +378,7 @@ func (s *storm) stop() {
 
 // sessions returns every session of the storm.
 func (s *storm) sessions() []*client.Session {
-	all := append([]*client.Session{}, s.mirrors...)
+	all := slices.Clone(s.mirrors)
 	for _, u := range s.users {
 		all = append(all, u.first)
 		if u.second != nil {
@@ -374,7 +390,7 @@ func (s *storm) sessions() []*client.Session {
 
 // mirroring returns the sessions that keep a mirror.
 func (s *storm) mirroring() []*client.Session {
-	all := append([]*client.Session{}, s.mirrors...)
+	all := slices.Clone(s.mirrors)
 	for _, u := range s.users {
 		if u.mirror {
 			all = append(all, u.first)
