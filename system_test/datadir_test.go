@@ -169,8 +169,10 @@ func sameBoard(a, b *wire.BoardBody) bool {
 	return bytes.Equal(plain(a), plain(b))
 }
 
-// damageSnapshots flips bytes of the snapshots in a stopped store, all but the oldest few of each block, and returns how
-// many it damaged. Keys of snapshots are 's', the block in two bytes, and a slot; values begin with a checksum and the
+// damageSnapshots changes bytes of the snapshots in a stopped store, and returns how many it damaged. If keep is 1, it spares the older
+// of each block's two snapshots.
+//
+// Keys of snapshots are 's', the block in two bytes, and a slot; values begin with a checksum and the
 // version, both little-endian.
 func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 	t.Helper()
@@ -204,7 +206,7 @@ func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 			}
 			value := values[string(key)]
 			for i := 12; i < len(value); i += 97 {
-				value[i] ^= 0x55
+				value[i]++ // unlike flipping bits, doing this twice does not repair the snapshot
 			}
 			if err := db.Set(key, value, engine.Sync); err != nil {
 				t.Fatal(err)
