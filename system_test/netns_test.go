@@ -261,7 +261,7 @@ func heldCapabilities(status string) (uint64, error) {
 
 // TestNetworksAreRemoved checks that networks are removed after a test, even a killed one.
 func TestNetworksAreRemoved(t *testing.T) {
-	var number int
+	number := -1
 	t.Run("in use", func(t *testing.T) {
 		w := newNetwork(t, 2)
 		number = w.number
@@ -270,8 +270,8 @@ func TestNetworksAreRemoved(t *testing.T) {
 			t.Errorf("a network with 2 nodes has %v", left)
 		}
 	})
-	if t.Failed() || t.Skipped() {
-		return
+	if t.Failed() || number < 0 {
+		t.Skip("the subtest failed or was skipped")
 	}
 	if left := namesOf(t, number); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
