@@ -87,7 +87,7 @@ func regionSizes(f *trial) {
 	changing := f.slowest(from, time.Now())
 	f.note("The slowest placement took %v, and %v while the size of the regions changed.", baseline, changing)
 	if limit := baseline + time.Second; changing > limit {
-		f.t.Errorf("I9: while the size of the regions changed a placement took %v, before at most %v: over %v", changing, baseline, limit)
+		f.s.violated("I9", "a placement took %v while the region size changed, want at most %v", changing, limit)
 	}
 	f.finish()
 	f.noneFailed()
