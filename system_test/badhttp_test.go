@@ -24,11 +24,11 @@ type badRequest struct {
 	name    string
 	method  string
 	path    string
-	headers string // "Name: value" lines; "as bad" signs in as the bad user, "admin" as an operator
+	headers string // "Name: value" lines, or the shorthands that send expands
 	body    string
 	status  int
 	code    string // of the problem
-	counter string // besides that of the code
+	counter string // a metric that must rise, in addition to the one for the code
 }
 
 // send expands the shorthands in c.headers and sends the request.
@@ -157,7 +157,7 @@ func (b *badBoard) identities() {
 	}
 	foreign := with(session, "a session from a foreign page", upgrade+"Origin: https://evil.example\n"+cookie+own, "")
 	foreign.status, foreign.code = 403, "origin"
-	nowhere := with(session, "a session with a cookie from nowhere", upgrade+cookie+own, "")
+	nowhere := with(session, "a session with a cookie and no origin", upgrade+cookie+own, "")
 	nowhere.status, nowhere.code = 403, "origin"
 	posted := with(placing, "a placement from a foreign page", "json\nkey\nOrigin: https://evil.example\nSec-Fetch-Site: cross-site\n"+cookie+own, "")
 	posted.status, posted.code = 403, "origin"
@@ -181,20 +181,20 @@ func badPlacements() []badRequest {
 		refused("too soon", `{"x":5,"y":5,"colour":3}`, board.CodeCooldown),
 		refused("an old turn", `{"x":5,"y":5,"colour":3,"turn":1}`, board.CodeSuperseded),
 		refused("a turn too high", `{"x":5,"y":5,"colour":3,"turn":7}`, board.CodeTurn),
-		{name: "nobody", headers: "json\nkey", body: `{"x":5,"y":5,"colour":3}`, status: 401, code: "sign_in"},
+		{name: "not signed in", headers: "json\nkey", body: `{"x":5,"y":5,"colour":3}`, status: 401, code: "sign_in"},
 		{name: "text", headers: "as bad\nkey\nContent-Type: text/plain", body: `{"x":5,"y":5,"colour":3}`, status: 415, code: "media_type"},
 		{name: "a form", headers: "as bad\nkey\nContent-Type: application/x-www-form-urlencoded", body: `x=5&y=5&colour=3`, status: 415, code: "media_type"},
 		{name: "no type", headers: "as bad\nkey", body: `{"x":5,"y":5,"colour":3}`, status: 415, code: "media_type"},
-		{name: "packed", headers: as + "\nContent-Encoding: gzip", body: `{"x":5,"y":5,"colour":3}`, status: 415, code: "media_type"},
+		{name: "compressed", headers: as + "\nContent-Encoding: gzip", body: `{"x":5,"y":5,"colour":3}`, status: 415, code: "media_type"},
 		{name: "no key", headers: "as bad\njson", body: `{"x":5,"y":5,"colour":3}`, status: 400, code: "idempotency_key"},
 		{name: "two keys", headers: as + "\nIdempotency-Key: b", body: `{"x":5,"y":5,"colour":3}`, status: 400, code: "idempotency_key"},
 		{name: "a key of 129 characters", headers: "as bad\njson\nIdempotency-Key: " + strings.Repeat("k", 129), body: `{"x":5,"y":5,"colour":3}`, status: 400, code: "idempotency_key"},
 		{name: "an empty body", headers: as, body: ``, status: 400, code: "bad_request"},
 		{name: "half a body", headers: as, body: `{"x":5,"y":`, status: 400, code: "bad_request"},
 		{name: "a list", headers: as, body: `[5,5,3]`, status: 400, code: "bad_request"},
-		{name: "words for numbers", headers: as, body: `{"x":"five","y":5,"colour":3}`, status: 400, code: "bad_request"},
-		{name: "half a tile", headers: as, body: `{"x":5.5,"y":5,"colour":3}`, status: 400, code: "bad_request"},
-		{name: "a number beyond all", headers: as, body: `{"x":1e99,"y":5,"colour":3}`, status: 400, code: "bad_request"},
+		{name: "a string as x", headers: as, body: `{"x":"five","y":5,"colour":3}`, status: 400, code: "bad_request"},
+		{name: "a fraction as x", headers: as, body: `{"x":5.5,"y":5,"colour":3}`, status: 400, code: "bad_request"},
+		{name: "an overflowing x", headers: as, body: `{"x":1e99,"y":5,"colour":3}`, status: 400, code: "bad_request"},
 		{name: "no colour", headers: as, body: `{"x":5,"y":5}`, status: 400, code: "bad_request"},
 		{name: "somebody else's name", headers: as, body: `{"x":5,"y":5,"colour":3,"user":"witness"}`, status: 400, code: "bad_request"},
 		{name: "two at once", headers: as, body: `{"x":5,"y":5,"colour":3}{"x":6,"y":6,"colour":3}`, status: 400, code: "bad_request"},
@@ -254,21 +254,21 @@ func badSettings() []badRequest {
 		text,
 		put("no base", `{"patch":{"width":500}}`, 400, "bad_request"),
 		put("an old base", `{"base":0,"patch":{"width":500}}`, 409, "conflict"),
-		put("a base to come", `{"base":2,"patch":{"width":500}}`, 409, "conflict"),
+		put("a future base", `{"base":2,"patch":{"width":500}}`, 409, "conflict"),
 		put("no change", `{"base":1}`, 400, "bad_request"),
 		put("an unknown setting", `{"base":1,"patch":{"depth":500}}`, 400, "bad_request"),
 		put("the state", `{"base":1,"patch":{"state":"loading"}}`, 400, "bad_request"),
 		put("null", `{"base":1,"patch":{"width":null}}`, 400, "bad_request"),
-		put("words", `{"base":1,"patch":{"width":"wide"}}`, 400, "bad_request"),
+		put("a string as width", `{"base":1,"patch":{"width":"wide"}}`, 400, "bad_request"),
 		put("an unprintable reason", `{"base":1,"patch":{"width":500},"why":"\u0000"}`, 400, "bad_request"),
-		put("a novel for a reason", `{"base":1,"patch":{"width":500},"why":"`+strings.Repeat("n", board.WhyBytesMax+1)+`"}`, 400, "bad_request"),
+		put("an overlong reason", `{"base":1,"patch":{"width":500},"why":"`+strings.Repeat("n", board.WhyBytesMax+1)+`"}`, 400, "bad_request"),
 		put("a megabyte", `{"base":1,"patch":{"width":500},"why":"`+strings.Repeat("n", 1<<20)+`"}`, 413, "too_large"),
 		other("a ban in the past", "POST", "/admin/v1/bans", `{"user":"bad","until_ms":1,"why":"test"}`, 400, "bad_request"),
-		other("a ban of nobody", "POST", "/admin/v1/bans", `{"user":"","why":"test"}`, 422, "user_name"),
-		other("a clearing of nothing", "POST", "/admin/v1/clear", `{"why":"test"}`, 400, "bad_request"),
-		other("a clearing without width", "POST", "/admin/v1/clear", `{"rect":{"x":1,"y":1,"width":0,"height":5}}`, 400, "bad_request"),
-		other("a clearing left of the board", "POST", "/admin/v1/clear", `{"rect":{"x":-1,"y":1,"width":5,"height":5}}`, 400, "bad_request"),
-		other("a clearing of the world", "POST", "/admin/v1/clear", `{"rect":{"x":0,"y":0,"width":9223372036854775807,"height":5}}`, 400, "bad_request"),
+		other("a ban without a user", "POST", "/admin/v1/bans", `{"user":"","why":"test"}`, 422, "user_name"),
+		other("clear without a rectangle", "POST", "/admin/v1/clear", `{"why":"test"}`, 400, "bad_request"),
+		other("clear without width", "POST", "/admin/v1/clear", `{"rect":{"x":1,"y":1,"width":0,"height":5}}`, 400, "bad_request"),
+		other("clear left of the board", "POST", "/admin/v1/clear", `{"rect":{"x":-1,"y":1,"width":5,"height":5}}`, 400, "bad_request"),
+		other("clear with an overflowing width", "POST", "/admin/v1/clear", `{"rect":{"x":0,"y":0,"width":9223372036854775807,"height":5}}`, 400, "bad_request"),
 		other("no such route", "POST", "/admin/v1/reboot", `{}`, 404, "not_found"),
 		other("another method", "PATCH", "/admin/v1/settings", `{}`, 405, "method"),
 	}

@@ -28,7 +28,7 @@ type badBoard struct {
 	first   board.PlaceOutcome // the user's only placement
 	etag    string
 	version uint64
-	witness *client.Session // a session that behaves: nothing may disturb it
+	witness *client.Session // a well-behaved session, which must not be affected
 }
 
 const badUser = "bad"
@@ -70,7 +70,7 @@ func (b *badBoard) bearer() string { return "Authorization: Bearer " + b.token }
 func (b *badBoard) look() (etag string, version uint64) {
 	b.t.Helper()
 	var a *answer
-	eventually(b.t, rawWithin, "the board to be served", func() bool { // it may have been asked for too often
+	eventually(b.t, rawWithin, "the board to be served", func() bool { // the request may be rate limited
 		a = mustRequest(b.t, http.DefaultClient, http.MethodHead, b.node.url+"/api/v1/board", "", "Accept-Encoding: identity")
 		return a.status == http.StatusOK
 	})
@@ -186,7 +186,7 @@ func (b *badBoard) placements() {
 			r.send(&c.place)
 			o := awaitMessage[*wire.Placed](r)
 			if o.Verdict != board.VerdictRefused || o.Code != c.want || o.Nonce != c.place.Nonce {
-				t.Errorf("answered %+v, want the refusal %v", o, c.want)
+				t.Errorf("got %+v, want the refusal %v", o, c.want)
 			}
 			if c.want == board.CodeTurn && o.NextTurn != 2 {
 				t.Errorf("the next turn is %d, want 2", o.NextTurn)
@@ -198,7 +198,7 @@ func (b *badBoard) placements() {
 		defer r.conn.Close()
 		r.send(&wire.Place{Turn: 1, Nonce: b.first.Nonce, X: corner.X, Y: corner.Y, Colour: 1})
 		if o := awaitMessage[*wire.Placed](r); o.Verdict != board.VerdictAccepted || o.Sequence != b.first.Sequence || o.At != b.first.At {
-			t.Errorf("answered %+v, want the first answer %+v", o, b.first)
+			t.Errorf("got %+v, want the first answer %+v", o, b.first)
 		}
 	})
 }
@@ -224,7 +224,7 @@ func (b *badBoard) undecodable() {
 			defer r.conn.Close()
 			r.frame(final|opBinary, payload)
 			if m := awaitMessage[*wire.Notice](r); m.Code != board.CodeBadMessage || m.Detail == "" {
-				t.Errorf("answered %+v", m)
+				t.Errorf("got %+v, want a bad-message notice with details", m)
 			}
 			r.send(&wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}})
 			awaitMessage[*wire.ChunkHashes](r) // one alone does not end the session
@@ -301,7 +301,7 @@ func (b *badBoard) fragments() {
 			select {
 			case code := <-ended:
 				if code != wire.CloseFlood {
-					t.Errorf("closed with %d", code)
+					t.Errorf("got close code %d, want %d", code, wire.CloseFlood)
 				}
 				return
 			default:

@@ -54,15 +54,14 @@ func TestBenchOverCassandra(t *testing.T) {
 			report := measured(t, bench, append(c.args, "--placed", placed(), "--cassandra-hosts", server.Addr(), "--keyspace", "bench_"+name)...)
 			for _, figure := range c.figures {
 				if report.Figures[figure] <= 0 {
-					t.Errorf("%s is %v", figure, report.Figures[figure])
+					t.Errorf("%s is %v, want more than 0", figure, report.Figures[figure])
 				}
 			}
 		})
 	}
 }
 
-// measured runs a command of bench to its end and returns its report; a broken invariant fails the test, a figure off its limit
-// does not.
+// measured runs a bench command and returns its report. A broken invariant fails the test, but a missed performance limit does not.
 func measured(t *testing.T, bench string, args ...string) *measure.Report {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), benchWithin)

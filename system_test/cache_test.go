@@ -32,7 +32,7 @@ import (
 const (
 	cacheClients      = 200
 	cacheStorm        = 4 * time.Second
-	cacheRequestsMax  = 2 // a second, at the node
+	cacheRequestsMax  = 2 // per second that may reach the node
 	cacheReadyWithin  = 30 * time.Second
 	cacheFreshWithin  = 20 * time.Second // until a placement shows; a second on a quiet machine
 	cacheStaleFor     = 5 * time.Second  // longer than max-age, and than the probe in varnish.vcl needs to mark a node down
@@ -77,7 +77,7 @@ func TestVarnishInFront(t *testing.T) {
 	startVarnish(t, startNode(t, "--cooldown=0s", "--trusted-proxies=127.0.0.1/32"), nil).test()
 }
 
-// startVarnish runs docs/cache/varnish.vcl in front of a node, with some of its words replaced.
+// startVarnish runs docs/cache/varnish.vcl in front of a node, with the given replacements.
 func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	t.Helper()
 	dir, address := t.TempDir(), freeAddress(t)
@@ -94,7 +94,7 @@ func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 	return startCache(t, n, address, program(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
 }
 
-// configuration returns a file of docs/cache with some of its words replaced, each of which must be there.
+// configuration returns a file of docs/cache with the given replacements, each of which must match.
 func configuration(t *testing.T, name string, replace map[string]string) string {
 	t.Helper()
 	text := readFile(t, filepath.Join("..", "docs", "cache", name))
@@ -134,7 +134,7 @@ func startCache(t *testing.T, n *node, address, binary string, args ...string) *
 	c := &cache{t: t, node: n, url: "http://" + address, log: log}
 	c.http = &http.Client{Timeout: cacheClientsWait, Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: cacheClients}}
 	t.Cleanup(c.http.CloseIdleConnections)
-	eventually(t, cacheReadyWithin, "the cache to pass a board on", func() bool {
+	eventually(t, cacheReadyWithin, "the cache to serve the board", func() bool {
 		select {
 		case <-ended:
 			t.Fatalf("%s ended:\n%s", binary, log)
@@ -146,7 +146,7 @@ func startCache(t *testing.T, n *node, address, binary string, args ...string) *
 	return c
 }
 
-// startProgram runs a server of the system until the test ends.
+// startProgram runs an installed server until the test ends.
 func startProgram(t *testing.T, binary string, args ...string) (ended <-chan struct{}, log *output) {
 	t.Helper()
 	cmd := exec.Command(binary, args...)
@@ -171,7 +171,7 @@ func startProgram(t *testing.T, binary string, args ...string) (ended <-chan str
 			t.Errorf("%s did not end", binary)
 		}
 		if t.Failed() {
-			t.Logf("%s said:\n%s", binary, tail(log.String(), 4000))
+			t.Logf("output of %s:\n%s", binary, tail(log.String(), 4000))
 		}
 	})
 	return gone, log
@@ -183,7 +183,7 @@ func (c *cache) get(path string, lines ...string) *answer {
 	return mustRequest(c.t, c.http, http.MethodGet, c.url+path, "", lines...)
 }
 
-// tryBoard asks for the board and decodes the answer.
+// tryBoard fetches the board, checks its caching headers and decodes it.
 func (c *cache) tryBoard(query string, header ...string) (*wire.BoardBody, error) {
 	a, err := tryRequest(c.t.Context(), c.http, http.MethodGet, c.url+"/api/v1/board"+query, "", header...)
 	if err != nil {
@@ -272,7 +272,7 @@ func (c *cache) crowd() {
 	before, began := c.requests(), time.Now()
 	gate := make(chan struct{})
 	var clients sync.WaitGroup
-	var mu sync.Mutex // guards asked and faults
+	var mu sync.Mutex // guards sent and failures
 	asked, faults := 0, []string{}
 	for i := range cacheClients {
 		clients.Go(func() {
@@ -292,12 +292,12 @@ func (c *cache) crowd() {
 	clients.Wait()
 	took, requests := time.Since(began), c.requests()-before
 	close(placing)
-	t.Logf("%d answers to %d clients in %v, %v placements: the node was asked %v times", asked, cacheClients, took.Round(time.Millisecond), <-placed, requests)
+	t.Logf("%d answers to %d clients in %v, %v placements: the node got %v requests", asked, cacheClients, took.Round(time.Millisecond), <-placed, requests)
 	for _, fault := range faults {
 		t.Error(fault)
 	}
 	if most := cacheRequestsMax * math.Ceil(took.Seconds()); requests > most || requests < 1 {
-		t.Errorf("the node was asked %v times in %v, and %v are allowed", requests, took, most)
+		t.Errorf("the node got %v requests in %v, want 1 to %v", requests, took, most)
 	}
 }
 
@@ -324,7 +324,7 @@ func (c *cache) paint(stop chan struct{}) int {
 	}
 }
 
-// fresh places one tile through the cache: it shows in the cached board before long.
+// fresh places one tile through the cache, and waits for it to appear in the cached board.
 func (c *cache) fresh() {
 	api := c.signIn("visitor")
 	at := board.Point{X: 777, Y: 555}
@@ -350,7 +350,7 @@ func (c *cache) revalidation() {
 		first := c.get("/api/v1/board", "Accept-Encoding: "+encoding)
 		again := c.get("/api/v1/board?x", "Accept-Encoding: "+encoding, "If-None-Match: "+first.header.Get("ETag"))
 		if again.status != http.StatusNotModified || len(again.body) != 0 {
-			t.Errorf("%s: asked with its own tag %s: status %d, %d bytes", encoding, first.header.Get("ETag"), again.status, len(again.body))
+			t.Errorf("%s: If-None-Match %s: got status %d and %d bytes, want an empty 304", encoding, first.header.Get("ETag"), again.status, len(again.body))
 		}
 	}
 	// The board no longer changes, so every revalidation by the cache must get a 304.
@@ -358,12 +358,12 @@ func (c *cache) revalidation() {
 		return c.node.metrics()[`placed_snapshot_requests_total{cache="`+result+`"}`]
 	}
 	known := count("304")
-	eventually(t, cacheFreshWithin, "the cache to ask the node by tag", func() bool {
+	eventually(t, cacheFreshWithin, "the cache to revalidate", func() bool {
 		c.board()
 		return count("304") > known
 	})
 	bodies, before := count("hit")+count("miss"), count("304")
-	eventually(t, cacheFreshWithin, "the cache to ask again", func() bool {
+	eventually(t, cacheFreshWithin, "the cache to revalidate again", func() bool {
 		c.board()
 		return count("304") >= before+2
 	})
@@ -389,7 +389,7 @@ func (c *cache) sessions() {
 	awaitTile(c.t, session, at, 5)
 }
 
-// sessions2017 opens a websocket of 2017 at the address that the page names, and sees a placement arrive.
+// sessions2017 opens a 2017 websocket at the address that the page names, and sees a placement arrive.
 func (c *cache) sessions2017() {
 	t := c.t
 	page := c.get("/r/place")
@@ -399,7 +399,7 @@ func (c *cache) sessions2017() {
 	}
 	ws, res, err := websocket.DefaultDialer.DialContext(t.Context(), string(found[1]), nil)
 	if err != nil {
-		t.Errorf("a websocket of 2017 at %s: %v, %+v", found[1], err, res)
+		t.Errorf("a 2017 websocket at %s: %v, %+v", found[1], err, res)
 		return
 	}
 	defer ws.Close()
@@ -411,7 +411,7 @@ func (c *cache) sessions2017() {
 	for {
 		_, message, err := ws.ReadMessage()
 		if err != nil {
-			t.Errorf("a placement to a websocket of 2017: %v", err)
+			t.Errorf("a placement to a 2017 websocket: %v", err)
 			return
 		}
 		if strings.Contains(string(message), `"author":"viewer"`) {
@@ -432,7 +432,7 @@ func (c *cache) bitmap() {
 		return a, a.header.Get("X-Cache") == "HIT"
 	}
 	n := 0
-	eventually(t, cacheFreshWithin, "a bitmap that was kept", func() bool {
+	eventually(t, cacheFreshWithin, "a cached bitmap", func() bool {
 		n++
 		_, hit := ask(fmt.Sprint("?", n), "Cookie: a=b")
 		return hit
@@ -442,20 +442,20 @@ func (c *cache) bitmap() {
 		if _, err := api.PostPlacement(t.Context(), fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, cacheFreshWithin, "a tile in the bitmap as it is now", func() bool {
+		eventually(t, cacheFreshWithin, "a tile in the uncached bitmap", func() bool {
 			a, hit := ask("?x&nocache")
 			if hit {
-				t.Fatal("a bitmap that was kept, for who wants none")
+				t.Fatal("got a cached bitmap despite nocache")
 			}
 			return int(a.body[4+250_000]>>4) == 1+i
 		})
 	}
-	eventually(t, cacheFreshWithin, "a tile in the bitmap that is kept", func() bool { a, _ := ask(""); return a.body[4+250_000]>>4 == 5 })
+	eventually(t, cacheFreshWithin, "a tile in the cached bitmap", func() bool { a, _ := ask(""); return a.body[4+250_000]>>4 == 5 })
 	if a, hit := ask("", "Origin: "+c.url); hit || a.header.Get("Access-Control-Allow-Origin") != c.url {
-		t.Errorf("to a page: kept %v, %v", hit, a.header)
+		t.Errorf("with an Origin: got cache hit %v and header %v, want a miss that allows the origin", hit, a.header)
 	}
 	if a, _ := ask(""); a.header.Get("Access-Control-Allow-Origin") != "" {
-		t.Errorf("a page's answer was kept: %v", a.header)
+		t.Errorf("a CORS response was cached: %v", a.header)
 	}
 }
 
@@ -469,10 +469,10 @@ func (c *cache) stopped() {
 	for tick := time.NewTicker(100 * time.Millisecond); time.Now().Before(end); <-tick.C {
 		last, err := c.tryBoard(fmt.Sprint("?", asked), "Accept-Encoding: gzip")
 		if err != nil {
-			t.Fatalf("after the node's end: %v", err)
+			t.Fatalf("while the node is down: %v", err)
 		}
 		if last.Epoch != body.Epoch || last.Incarnation != body.Incarnation || len(last.Chunks) == 0 {
-			t.Fatal("after the node's end: another board")
+			t.Fatal("the cached board changed while the node was down")
 		}
 		asked++
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/internal/load"
 )
 
-// progressEvery is how often a trial of the long campaign says how far it is.
+// progressEvery is how often a trial of the long campaign logs its progress.
 const progressEvery = 10 * time.Second
 
 // campaignReport writes a Markdown report to the file in PLACED_SYSTEM_REPORT, if that is set. It rewrites the file after each scenario,
@@ -50,7 +50,7 @@ func (r *campaignReport) add(f *trial) {
 	case f.t.Skipped():
 		outcome = "SKIPPED"
 		if r.skipped++; long {
-			r.t.Errorf("%s was skipped: the long campaign needs all of it", f.name)
+			r.t.Errorf("%s was skipped: the long campaign must run every scenario", f.name)
 		}
 	}
 	f.mu.Lock()
@@ -143,7 +143,7 @@ func (r *campaignReport) summary() string {
 		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n" + strings.Join(r.rows, "\n") + "\n"
 }
 
-// end prints the summary, and fails if the short campaign took too long.
+// end prints the summary.
 func (r *campaignReport) end() {
 	r.t.Log(r.summary())
 	if r.path != "" {

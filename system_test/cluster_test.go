@@ -29,7 +29,7 @@ import (
 // Timeouts and limits. They allow for a busy machine.
 const (
 	cassandraWithin = 3 * time.Minute
-	takeOverWithin  = 30 * time.Second      // of a dead node's share; on a quiet machine about 2 s
+	takeOverWithin  = 30 * time.Second      // for taking over a dead node's partitions; on a quiet machine about 2 s
 	scrapePause     = 50 * time.Millisecond // between two polls of /metrics, which are expensive
 	clusterNodes    = 3
 )
@@ -42,7 +42,7 @@ var clusterKills = func() int {
 	return 1
 }()
 
-// testCluster are the nodes that serve one board. Without hosts, the first has the embedded store and the others are its edges.
+// testCluster is the set of nodes that serve one board. Without hosts, the first has the embedded store and the others are its edges.
 type testCluster struct {
 	t        *testing.T
 	hosts    []string // of Cassandra
@@ -52,12 +52,12 @@ type testCluster struct {
 	list     []*node
 }
 
-// setup says what a board of several nodes runs on. Its zero value is usable.
+// setup configures a testCluster. Its zero value is usable.
 type setup struct {
 	nodes   int                    // 0: clusterNodes
-	flags   []string               // of each node, beyond those that make it one of the cluster
+	flags   []string               // for each node, in addition to the cluster flags
 	env     []string               // of each node
-	binary  func() (string, error) // nil: the program as it is released
+	binary  func() (string, error) // nil: the normal build
 	hosts   []string               // of Cassandra; nil: the shared one
 	arrange func(i int, n *node)   // changes a node before its first start
 }
@@ -164,7 +164,7 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 	})
 }
 
-// unlike says how a node's board differs from a body.
+// unlike describes how a node's board differs from body. It returns "" if they are equal.
 func unlike(n *node, body *wire.BoardBody) string {
 	other, err := n.api().Board(n.t.Context())
 	switch {
@@ -239,7 +239,7 @@ func TestClusterInAStorm(t *testing.T) {
 		t.Errorf("a drained node ended with code %d", code)
 	}
 	if n := s.ledger.answered("draining"); n > 0 {
-		t.Errorf("%d placements were refused while others could place them", n)
+		t.Errorf("%d placements were refused as draining, although other nodes were serving", n)
 	}
 	s.awaitUsersNotOn(third)
 	third.start()
@@ -272,7 +272,7 @@ func (c *testCluster) checkReports() {
 			rate += r.PerSecond
 		}
 		if len(regions) != 9 || owners[""] || rate == 0 {
-			c.t.Errorf("regions %+v", regions)
+			c.t.Errorf("got regions %+v, want 9 with owners and traffic", regions)
 		}
 	}
 	if _, stderr, code := c.list[0].tryCtl("region", "list"); code != 0 {
@@ -292,7 +292,7 @@ func TestEmbeddedStoreJoinsNobody(t *testing.T) {
 		n := newNode(t, flags...)
 		n.launch()
 		if code := n.awaitEnd(readyWithin); code != 2 || !n.logged(want) || !oneLine(n.stderr.String()) {
-			t.Errorf("%v: code %d, %q", flags, code, n.stderr.String())
+			t.Errorf("%v: got exit code %d and %q, want 2 and one line with %q", flags, code, n.stderr.String(), want)
 		}
 	}
 }

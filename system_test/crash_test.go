@@ -56,7 +56,7 @@ func (n *node) awaitCrash(point string) {
 	}
 }
 
-// TestCrashPointsAreAllTested fails when a crash point is added that no test here goes to.
+// TestCrashPointsAreAllTested fails when a crash point is added that no test here covers.
 func TestCrashPointsAreAllTested(t *testing.T) {
 	tested := strings.Join(append(placementPoints, actors.CrashBeforeSettingsCommit, actors.CrashAfterSettingsCommit), " ")
 	if all := strings.Join(actors.CrashPoints, " "); all != tested {
@@ -76,7 +76,7 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 		recorded := point != actors.CrashBeforeShardCommit
 		n.crashAt(point)
 		n.start()
-		lone := newSingleSender(t, n, told, fmt.Sprintf("singleSender %d", i), board.Point{X: 7 * i, Y: 60})
+		lone := newSingleSender(t, n, told, fmt.Sprintf("sender %d", i), board.Point{X: 7 * i, Y: 60})
 		lone.send()
 		n.awaitCrash(point)
 		if answered := lone.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
@@ -131,7 +131,7 @@ func (l *singleSender) send() {
 	}
 }
 
-// awaitOutcome waits until the placement is on the board without anybody's help, or, if it was not recorded, checks that the user
+// awaitOutcome waits until the placement is on the board without a retry, or, if it was not recorded, checks that the user
 // still has the first turn.
 func (l *singleSender) awaitOutcome(point string, recorded bool) {
 	l.t.Helper()

@@ -20,7 +20,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// refusedWithin bounds a start that is refused.
+// refusedWithin is the timeout for a node that must refuse to start.
 const refusedWithin = 20 * time.Second
 
 // awaitRefusal starts a process that must not serve: it says why in one line, and ends with code 1.
@@ -97,7 +97,7 @@ func TestNewerDataIsRefused(t *testing.T) {
 	n.stop()
 }
 
-// listing names every file in a directory with its time, but for the lock.
+// listing names every file in a directory with its time and mode, except the lock file.
 func listing(t *testing.T, dir string) string {
 	t.Helper()
 	var out strings.Builder
@@ -117,7 +117,7 @@ func listing(t *testing.T, dir string) string {
 	return out.String()
 }
 
-// TestCorruptSnapshots: snapshots are derived. Whichever of them are damaged, the journal gives the same board.
+// TestCorruptSnapshots: whichever snapshots are damaged, the node must rebuild the same board from the journal.
 func TestCorruptSnapshots(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "100", "--cooldown", "0s")

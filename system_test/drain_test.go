@@ -22,10 +22,10 @@ import (
 	"github.com/placed-board/placed/internal/load"
 )
 
-// Times of a drain.
+// Timing of a graceful shutdown.
 const (
 	drainWithin = 10 * time.Second
-	drainSlack  = 2 * time.Second // of a busy machine, for the end of the process
+	drainSlack  = 2 * time.Second // extra time to exit on a busy machine
 	// inFlightGrace is the time before a connection closes in which a sent message may go unanswered.
 	inFlightGrace = 500 * time.Millisecond
 	watchPause    = 10 * time.Millisecond // between an answer and the next placement
@@ -57,13 +57,13 @@ func TestTermInAStorm(t *testing.T) {
 	}
 	w.stop()
 	if w.sockets == 0 || w.requests == 0 {
-		t.Errorf("%d answers on sockets and %d over HTTP were watched", w.sockets, w.requests)
+		t.Errorf("got %d answers on the websocket and %d over HTTP, want some of each", w.sockets, w.requests)
 	}
 	s.checkNoRefetch()
 	s.finish()
 }
 
-// heldRequest is a placement by POST whose body is on its way while the node is told to end.
+// heldRequest is a POST of a placement whose body is held back until the node shuts down.
 type heldRequest struct {
 	t      *testing.T
 	conn   net.Conn
@@ -116,18 +116,18 @@ func (h *heldRequest) finish() {
 	}
 	response, err := http.ReadResponse(h.reader, nil)
 	if err != nil {
-		h.t.Errorf("no answer to a placement that was on its way: %v", err)
+		h.t.Errorf("no answer to the held request: %v", err)
 		return
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	a := answer{response.StatusCode, response.Header, body}
 	if err != nil || a.status != http.StatusServiceUnavailable || a.problem() != board.CodeDraining.String() {
-		h.t.Errorf("a placement that was on its way: %d %s, %v", a.status, a.body, err)
+		h.t.Errorf("the held request: %d %s, %v", a.status, a.body, err)
 	}
 }
 
-// watch places one tile after the other by hand, over a socket and over HTTP, and notes what gets no answer.
+// watch places tiles without retries, over a websocket and over HTTP, and records the placements that get no answer.
 type watch struct {
 	t       *testing.T
 	ledger  *recorder
@@ -138,7 +138,7 @@ type watch struct {
 
 	mu       sync.Mutex // guards the fields below
 	open     map[uint64]time.Time
-	lost     []time.Duration // how long before the end of the connection those were sent that got no answer
+	lost     []time.Duration // the age of each unanswered placement when its connection ended
 	failed   []failedRequest
 	sockets  int // answers
 	requests int
@@ -151,8 +151,8 @@ type failedRequest struct {
 }
 
 const (
-	socketWatcher  = "watcher of sockets"
-	requestWatcher = "watcher of requests"
+	socketWatcher  = "websocket prober"
+	requestWatcher = "http prober"
 )
 
 func startWatch(t *testing.T, s *storm) *watch {
@@ -270,7 +270,7 @@ func (w *watch) requestDone(began time.Time, nonce uint64, at board.Point, colou
 	w.mu.Unlock()
 }
 
-// away checks the placements that went unanswered after the shutdown signal at told. On the socket, they must have raced with the close.
+// away checks the placements that went unanswered after the shutdown signal. On the socket, they must have raced with the close.
 // Over HTTP, they must not have been in flight before the signal.
 func (w *watch) away(told time.Time) {
 	w.t.Helper()

@@ -54,14 +54,14 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 // awaitOwnerLost waits until an edge reports that it cannot reach its owner. The edge must not start serving in its place.
 func (n *node) awaitOwnerLost() {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "the edge to miss its owner", func() bool {
+	eventually(n.t, moreWithin, "the edge to report its owner as lost", func() bool {
 		load.Sleep(n.t.Context(), scrapePause)
 		metrics := n.metrics()
 		return metrics["placed_edge_connected"] == 0 && metrics[`placed_cluster_members{state="serving"}`] == 0
 	})
 }
 
-// TestEdgeIsKilledAndPaused kills an edge in a storm, and then pauses it until the owner takes it for dead, as if its machine slept.
+// TestEdgeIsKilledAndPaused kills an edge in a storm, and then pauses it until the owner declares it dead, as if its machine slept.
 func TestEdgeIsKilledAndPaused(t *testing.T) {
 	t.Parallel()
 	o := startOwner(t)

@@ -24,7 +24,7 @@ var networkScenarios = []scenario{
 	{name: "network cut from the store", run: func(f *trial) { f.cuts(noStore, flapping) }},
 }
 
-// Ports of every node: each has an address of its own.
+// All nodes use the same ports, since each has its own address.
 const (
 	publicPort, adminPort   = "8080", "8081"
 	gossipPort, messagePort = "7946", "7947"
@@ -35,7 +35,7 @@ const (
 type partition struct {
 	what  string
 	drops func(w *network) []drop
-	// members are how many each node sees serve afterwards, itself included; 0: not looked at.
+	// members is how many serving members each node must see during the partition. 0 means not checked.
 	members [clusterNodes]int
 	// available lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
 	available []int
@@ -62,12 +62,12 @@ var (
 		available: []int{0, 1, 2},
 	}
 	deaf = partition{
-		what:    "the third node hears neither of the others",
+		what:    "the third node receives nothing from the others",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, inbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
 	mute = partition{
-		what:    "neither of the others hears the third node",
+		what:    "the others receive nothing from the third node",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, outbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
@@ -91,7 +91,7 @@ var (
 	noStore = partition{
 		what:      "the third node is cut off from Cassandra alone",
 		drops:     func(w *network) []drop { return w.fromStore(2) },
-		members:   [...]int{2, 2, 2}, // that serve
+		members:   [...]int{2, 2, 2},
 		available: []int{0, 1, 2},
 	}
 	flapping = partition{
@@ -100,7 +100,7 @@ var (
 	}
 )
 
-// cuts lets people place on three nodes with an address each, and cuts and heals their network in several ways.
+// cuts runs a storm on three nodes in separate namespaces, and applies and heals each partition in turn.
 func (f *trial) cuts(ways ...partition) {
 	w := newNetwork(f.t, clusterNodes)
 	f.begin(w.setup(f.t), usual())
@@ -126,7 +126,7 @@ func (f *trial) cut(w *network, way partition) {
 			}
 		}
 		seen := time.Since(begin)
-		f.s.awaitUsers(f.usersOn(way.available)) // in the view that the cut leads to
+		f.s.awaitUsers(f.usersOn(way.available)) // again, now that membership has settled
 		settled := time.Since(begin)
 		w.cut()
 		over()
@@ -174,7 +174,7 @@ func (w *network) between(node int, others []int, port string, d direction) []dr
 	return drops
 }
 
-// ofPort matches what goes to and comes from a port, by UDP and TCP.
+// ofPort returns iptables matches for UDP and TCP traffic to and from a port.
 func ofPort(port string) []string {
 	if port == allPorts {
 		return []string{""}
@@ -188,7 +188,7 @@ func ofPort(port string) []string {
 	return matches
 }
 
-// fromStore are the drops between a node and Cassandra. The people's connections come from the same address and live on.
+// fromStore returns rules that cut a node off from Cassandra. They match its port, because users connect from the same address.
 func (w *network) fromStore(node int) []drop {
 	return []drop{
 		{node, true, w.home(), "-p tcp --sport " + w.storePort},

@@ -23,7 +23,7 @@ const (
 	residentMax         = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
 )
 
-// neighbours are names of users who fall into the same shard.
+// neighbours returns n user names that hash to the same shard.
 func neighbours(n int) []board.UserID {
 	var names []board.UserID
 	for i := 0; len(names) < n; i++ {

@@ -73,7 +73,7 @@ func (f *trial) killed(n *node) {
 	f.awaitRecovery()
 }
 
-// number is a node's place in the cluster.
+// number returns a node's position in the cluster, starting at 1.
 func (f *trial) number(n *node) int { return slices.Index(f.c.list, n) + 1 }
 
 // awaitRecovery waits until all nodes that run see each other, and everybody places.
@@ -86,7 +86,7 @@ func (f *trial) awaitRecovery() {
 	f.s.awaitEveryone()
 }
 
-// restartsWith stops a node gracefully and launches it with an extra environment variable, without waiting. back removes the variable.
+// restartsWith stops a node gracefully and launches it with an extra environment variable, without waiting. undo removes the variable.
 func (f *trial) restartsWith(n *node, env string) (back func()) {
 	f.t.Helper()
 	n.stop()
@@ -276,5 +276,5 @@ func flappingNode(f *trial) {
 	f.finish()
 }
 
-// logged reports whether a node's log has a text.
+// logged reports whether a node's log contains text.
 func (n *node) logged(text string) bool { return strings.Contains(n.stderr.String(), text) }

@@ -19,7 +19,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// resizeTimeout is how long an operator waits for a node to change the size of the regions before asking the next one.
+// resizeTimeout is how long an operator waits for a node to change the region size before asking the next one.
 const resizeTimeout = 3 * time.Second
 
 // resizing periodically changes the region size through any node that answers, until stopResizing or finish is called.
@@ -62,9 +62,9 @@ func (f *trial) resizing(every time.Duration) {
 		f.t.Helper()
 		close(done)
 		operator.Wait()
-		f.note("The size of the regions was changed %d times meanwhile.", changed)
+		f.note("The region size was changed %d times meanwhile.", changed)
 		if changed == 0 {
-			f.t.Error("nobody could change the size of the regions")
+			f.t.Error("nobody could change the region size")
 		}
 	})
 }
@@ -78,14 +78,14 @@ func regionSizes(f *trial) {
 	f.s.awaitEveryone()
 	baseline := f.slowest(from, time.Now())
 	from = time.Now()
-	over := f.fault("the size of the regions changes twice a second")
+	over := f.fault("the region size changes twice a second")
 	f.resizing(500 * time.Millisecond)
 	<-time.After(phase)
 	f.s.awaitEveryone()
 	f.stopResizing()
 	over()
 	changing := f.slowest(from, time.Now())
-	f.note("The slowest placement took %v, and %v while the size of the regions changed.", baseline, changing)
+	f.note("The slowest placement took %v, and %v while the region size changed.", baseline, changing)
 	if limit := baseline + time.Second; changing > limit {
 		f.s.violated("I9", "a placement took %v while the region size changed, want at most %v", changing, limit)
 	}
@@ -93,7 +93,7 @@ func regionSizes(f *trial) {
 	f.noneFailed()
 }
 
-// slowest returns the longest time between sending a placement within a span of time and hearing of its acceptance.
+// slowest returns the longest latency of the accepted placements that were sent between from and to.
 func (f *trial) slowest(from, to time.Time) time.Duration {
 	var slowest time.Duration
 	for _, p := range f.s.ledger.All {

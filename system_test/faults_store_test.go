@@ -172,7 +172,7 @@ func (f *trial) awaitStoreDown(n *node) {
 	}
 }
 
-// idleUsers are users with a turn and nothing under way, one on every node.
+// idleUsers connects one user to each node. They are ready to place, but send nothing.
 func (f *trial) idleUsers() []*painter {
 	f.t.Helper()
 	var users []*painter
@@ -285,7 +285,7 @@ func (f *trial) withoutStoreRefusals(do func()) {
 	}
 }
 
-// logLines returns the lines of a node's log that have one of some texts.
+// logLines returns the lines of a node's log that contain any of the texts.
 func (n *node) logLines(texts ...string) []string {
 	return slices.DeleteFunc(slices.Collect(strings.Lines(n.stderr.String())), func(line string) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })

@@ -31,7 +31,7 @@ var (
 
 // trial is one run of a scenario.
 //
-// A scenario starts with begin, or with use if it builds its own cluster. It injects each fault between f.fault and the function that
+// A scenario starts with begin, or with beginOn if it builds its own cluster. It injects each fault between f.fault and the function that
 // this returns, checks progress with awaitUsers or awaitEveryone, and ends with finish.
 type trial struct {
 	t            *testing.T
@@ -39,13 +39,13 @@ type trial struct {
 	c            *testCluster
 	s            *storm // set under mu by stormOn
 	began        time.Time
-	stopResizing func() // set by resizing; may be nil
+	stopResizing func() // set by startResizing; may be nil
 
 	mu      sync.Mutex // guards what follows
 	faults  []faultNote
 	notes   []string
 	checked bool
-	// bounded is whether the trial also looked at what grows under load (I7); finish does not.
+	// bounded is whether the trial also checked queues and memory under load (I7); finish does not.
 	bounded bool
 }
 
@@ -63,21 +63,21 @@ func usual() workload {
 // usualFlags make a board of nine blocks on which people place often.
 var usualFlags = []string{"--width", "300", "--height", "250", "--cooldown", "200ms"}
 
-// begin starts nodes as o says, with usualFlags before its flags, lets people place and returns when everybody has.
+// begin starts a cluster with usualFlags and o.flags, and a storm on it. It returns when every user has placed a tile.
 func (f *trial) begin(o setup, l workload) {
 	f.t.Helper()
 	o.flags = append(slices.Clone(usualFlags), o.flags...)
 	f.use(startCluster(f.t, o), l)
 }
 
-// use lets people place on a cluster that runs, and returns when everybody has.
+// use is like begin, for a cluster that is already running.
 func (f *trial) use(c *testCluster, l workload) {
 	f.t.Helper()
 	f.c = c
 	f.stormOn(c.list, l)
 }
 
-// stormOn lets people place through some of the nodes, and returns when everybody has.
+// stormOn starts the storm on the given nodes, and returns when every user has placed a tile.
 func (f *trial) stormOn(nodes []*node, l workload) {
 	f.t.Helper()
 	s := startStormOn(f.t, nodes, l)
@@ -136,7 +136,7 @@ func (f *trial) checkAborted() {
 	j.checkCooldowns(f.t, f.s.ledger)
 }
 
-// linear checks the histories of the trial.
+// linear checks that the history of every user and of every tile that was read is linearizable.
 func (f *trial) linear(j *journals) {
 	f.t.Helper()
 	var faults []span

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// limited makes a node's limits hold on loopback too.
+// limited are flags that apply a node's limits to loopback too.
 var limited = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "20", "--requests-per-second", "100", "--connections-per-address", "40"}
 
 // TestFloods sends valid traffic beyond the rate limits, which it enables for loopback.
@@ -25,12 +25,12 @@ func TestFloods(t *testing.T) {
 			r.send(hashes)
 		}
 		if m := awaitMessage[*wire.Notice](r); m.Code != board.CodeRate || m.RetryMs <= 0 {
-			t.Errorf("answered %+v", m)
+			t.Errorf("got %+v, want a rate refusal with a wait", m)
 		}
 		r.send(&wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5})
 		o := awaitMessage[*wire.Placed](r)
 		if o.Verdict != board.VerdictRefused || o.Code != board.CodeRate || o.WaitMs <= 0 {
-			t.Errorf("answered %+v", o)
+			t.Errorf("got %+v, want a rate refusal with a wait", o)
 		}
 	})
 	b.try("messages far above the rate", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {

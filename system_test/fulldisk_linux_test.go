@@ -17,7 +17,7 @@ import (
 // Sizes of the small disk. With less than 256 MiB free, a node accepts no new placements.
 const (
 	smallDiskBytes = 512 << 20
-	leaveBytes     = 200 << 20 // what is left of it when it is low
+	leaveBytes     = 200 << 20 // free space when the disk is nearly full
 )
 
 // TestFullDisk fills a node's disk under load, first nearly and then completely. New placements must be refused with the reason,
@@ -63,7 +63,7 @@ func TestFullDisk(t *testing.T) {
 	s.finish()
 }
 
-// takeSpace makes a file that leaves so many bytes, 0 for none at all.
+// takeSpace grows the file filler until only leave bytes are free.
 func takeSpace(t *testing.T, filler string, leave int64) {
 	t.Helper()
 	var stat unix.Statfs_t

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// staleAllowed is for how long a cache may show an old board while it asks for the next one, by the board's own header.
+// staleAllowed is the stale-while-revalidate time in the board's Cache-Control header.
 const staleAllowed = 30 * time.Second
 
 // TestCachesWithAHungNode suspends a node until the cached board has expired. Nobody may wait for a refresh, or for a connection that a

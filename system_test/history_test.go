@@ -17,7 +17,7 @@ import (
 	"github.com/placed-board/placed/internal/load/ledger"
 )
 
-// Reading while users place.
+// Timing of the readers, which poll tiles during a storm.
 const (
 	readWithin   = 10 * time.Second
 	readPause    = 50 * time.Millisecond // between two rounds of a reader
@@ -25,11 +25,11 @@ const (
 	boardEvery   = 20                    // rounds
 )
 
-// readLag is how old the answer about a tile may be: board, tile details and history may lag, and never contradict each
-// other (I6). What is read on a node that is cut off or has just come back may be as old as the fault.
+// readLag is how stale a read may be. Reads may lag, but must never contradict each other (I6). During and just after a fault,
+// the lag counts from the start of the fault.
 const readLag = 10 * time.Second
 
-// tileRead is what a node said of a tile.
+// tileRead is the result of reading one tile.
 type tileRead struct {
 	at               board.Point
 	whole            bool   // from a whole board: sequence is the chunk's, else it is the tile's
@@ -134,7 +134,7 @@ func historiesOf(l *recorder, j *journals, faults []span) *histories {
 	return h
 }
 
-// ns is a time of the history.
+// ns converts t to nanoseconds since the start of the history.
 func (h *histories) ns(t time.Time) int64 { return max(0, t.Sub(h.begin).Nanoseconds()) }
 
 // interval returns an attempt's call and return times. Without an acceptance, it lasts until the end of the history.
@@ -142,7 +142,7 @@ func (h *histories) interval(p ledger.Placement) (call, ret int64) {
 	return int64(p.Sent), cmp.Or(int64(p.Heard), h.end)
 }
 
-// addUsers makes each user's turns: those on the board, and those that were accepted and are not.
+// addUsers adds each user's turns: those in the journals, and any that were accepted but lost.
 func (h *histories) addUsers(l *recorder, j *journals) {
 	turns := map[board.UserID][]turnTaken{}
 	landed, count := map[attempt]bool{}, map[board.UserID]uint64{}

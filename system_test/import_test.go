@@ -26,7 +26,7 @@ const (
 	writtenAtOnce   = 2 << 20 // bytes by which the store grows before each kill
 )
 
-// historyLines are rows of the shape of 2017 in no order, no two alike.
+// historyLines returns distinct, unsorted CSV rows in the 2017 format.
 func historyLines(rows int) []string {
 	r := rand.New(rand.NewPCG(17, 4))
 	lines := make([]string, rows)
@@ -54,10 +54,10 @@ func TestKilledImportResumes(t *testing.T) {
 	}
 	n.launch()
 	if code := n.awaitEnd(stopWithin); code != 1 || !n.logged("has not ended") {
-		t.Fatalf("a server on half a board: code %d, %s", code, n.stderr.String())
+		t.Fatalf("serving a partly imported board: code %d, %s", code, n.stderr.String())
 	}
 	if out := n.tool("import", "--data-dir", n.dir, path); !strings.Contains(out, "went on with an interrupted import") {
-		t.Errorf("the import said %q", out)
+		t.Errorf("got output %q, want a resumed import", out)
 	}
 	n.start()
 	if report := n.verify(); report.Placements != importedRows || report.Users != 5000 {
@@ -105,7 +105,7 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 	}
 }
 
-// written is how many bytes the files of a store have.
+// written returns the total size of the files in dir.
 func written(dir string) (sum int64) {
 	entries, _ := os.ReadDir(dir) // none yet: nothing is written
 	for _, e := range entries {
@@ -128,7 +128,7 @@ func (n *node) tool(args ...string) string {
 	return out.String()
 }
 
-// TestExportInAStorm exports a board while people place on it: what comes out is whole, in order, and can be imported.
+// TestExportInAStorm exports a board while people place on it. The export must be complete, ordered and importable.
 func TestExportInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "20ms")

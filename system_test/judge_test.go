@@ -26,7 +26,7 @@ import (
 // Limits of the final checks.
 const (
 	equalWithin    = 30 * time.Second // from the last answer until all boards are equal
-	detailsChecked = 25               // tiles whose details are asked for
+	detailsChecked = 25               // how many tiles checkTileDetails requests
 )
 
 // finish ends a test whose board is in the embedded store of s.node.
@@ -150,7 +150,7 @@ func (s *storm) converged(placements uint64) *wire.BoardBody {
 	return body
 }
 
-// details asks for some of the tiles that were accepted last.
+// details compares the details of some tiles with their last accepted placements (I6).
 func (s *storm) details() {
 	s.t.Helper()
 	looked := 0
@@ -177,7 +177,7 @@ type journals struct {
 	settings   []board.SettingsRecord
 }
 
-// readJournals reads the store of a node that does not run.
+// readJournals reads the store of a stopped node.
 func readJournals(t testing.TB, dataDir string) *journals {
 	t.Helper()
 	return readStore(t, filepath.Join(dataDir, "board"))
@@ -235,7 +235,7 @@ func journalsOf(t testing.TB, st store.Store) *journals {
 	return j
 }
 
-// check compares the journals with what the users were told (I2, I3), with themselves (I1, I4), and with the board (I5).
+// check compares the journals with the users' answers (I2, I3), with themselves (I1, I4), and with the board (I5).
 func (j *journals) check(t testing.TB, l *recorder, body *wire.BoardBody) {
 	t.Helper()
 	j.checkAnswers(t, l)

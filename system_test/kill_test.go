@@ -12,12 +12,12 @@ import (
 // kills is how often a node is killed in one storm.
 const kills = 4
 
-// singleNodeLoad is the usual load.
+// singleNodeLoad is the load of most tests with one node.
 func singleNodeLoad() workload {
 	return workload{users: 32, mirrors: 5, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.15}
 }
 
-// TestKillInAStorm is kill -9 at random moments, again and again, on one data directory (I1 to I5, I9).
+// TestKillInAStorm repeatedly kills and restarts a node at random moments (I1 to I5, I9).
 func TestKillInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")

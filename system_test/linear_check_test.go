@@ -35,7 +35,7 @@ func (m *fakeHistory) at(s float64) time.Time {
 	return m.l.began.Add(time.Duration(s * float64(time.Second)))
 }
 
-// took adds a placement with its send and acceptance times. If heard is 0, it was never answered.
+// took adds a placement with its send and acceptance times. If accepted is 0, it was never answered.
 func (m *fakeHistory) took(user string, turn, sequence uint64, at board.Point, sent, heard float64, onBoard bool) {
 	m.nonce++
 	colour := board.Colour(1 + m.nonce%15)
@@ -87,7 +87,7 @@ func TestLinearizabilityChecker(t *testing.T) {
 			m.saw(here, 1, 120, 121)
 			m.saw(here, 2, 130, 131)
 		}, ""},
-		"old, while a fault lasts": {func(m *fakeHistory) {
+		"stale read during a fault": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.saw(here, 0, 150, 151)
 			m.faults = []span{{m.at(100), m.at(145)}}
@@ -121,7 +121,7 @@ func TestLinearizabilityChecker(t *testing.T) {
 			m.took("a", 1, 1, here, 200, 201, true)
 			m.took("a", 2, 2, here, 100, 101, true)
 		}, "user a"},
-		"told of a turn before the one before": {func(m *fakeHistory) {
+		"next turn announced too early": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.l.claims = append(m.l.claims, claim{"a", 2, m.at(99)})
 		}, "user a"},
@@ -130,11 +130,11 @@ func TestLinearizabilityChecker(t *testing.T) {
 			m.took("b", 1, 2, here, 102, 103, true)
 			m.saw(here, 1, 150, 151)
 		}, "tile (3,4)"},
-		"read of what nobody had sent": {func(m *fakeHistory) {
+		"read before the write was sent": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.saw(here, 1, 98, 99)
 		}, "tile (3,4)"},
-		"read of what is not on the board": {func(m *fakeHistory) {
+		"read of an unknown write": {func(m *fakeHistory) {
 			m.took("a", 1, 1, here, 100, 101, true)
 			m.l.reads = append(m.l.reads, tileRead{at: here, sequence: 7, colour: 1, called: m.at(102), returned: m.at(103)})
 		}, "tile (3,4)"},
@@ -143,7 +143,7 @@ func TestLinearizabilityChecker(t *testing.T) {
 			m.saw(here, 1, 102, 103)
 			m.l.reads[0].colour++
 		}, "tile (3,4)"},
-		"sequences against the times": {func(m *fakeHistory) {
+		"sequences contradict real time": {func(m *fakeHistory) {
 			m.took("a", 1, 2, here, 100, 101, true)
 			m.took("b", 1, 1, here, 102, 103, true)
 			m.saw(here, 1, 104, 105)
@@ -162,7 +162,7 @@ func TestLinearizabilityChecker(t *testing.T) {
 				why = append(why, w.why)
 			}
 			if said := strings.Join(why, "; "); c.want == "" && said != "" || !strings.Contains(said, c.want) {
-				t.Errorf("found %q, want %q", said, c.want)
+				t.Errorf("got %q, want %q", said, c.want)
 			}
 		})
 	}
@@ -201,7 +201,7 @@ func TestLinearizabilityOfLargeHistories(t *testing.T) {
 	}
 }
 
-// TestUncheckedHistoriesAreWrong: what could not be checked in time does not pass.
+// TestUncheckedHistoriesAreWrong: a history that was not checked in time must not pass.
 func TestUncheckedHistoriesAreWrong(t *testing.T) {
 	t.Parallel()
 	m := newFakeHistory()
@@ -209,6 +209,6 @@ func TestUncheckedHistoriesAreWrong(t *testing.T) {
 	m.took("a", 1, 1, here, 100, 101, true)
 	m.saw(here, 1, 102, 103)
 	if wrong, _ := historiesOf(m.l, m.j, nil).check(0); len(wrong) != 2 {
-		t.Errorf("found %v", wrong)
+		t.Errorf("got %v, want 2 violations", wrong)
 	}
 }

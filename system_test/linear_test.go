@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// linearWithin bounds the check of all histories of a trial; what is not checked by then counts as wrong.
+// linearWithin is the timeout for checking all histories of a trial.
 const linearWithin = 60 * time.Second
 
 // turnTaken is a placement that took a turn of its user.
@@ -36,7 +36,7 @@ type userState struct {
 	at   int64 // ns
 }
 
-// userModel is a register that counts: each turn follows the one before, and not sooner than the cooldown (I1, I2, I3).
+// userModel is a counter: each turn follows the one before, and not sooner than the cooldown (I1, I2, I3).
 var userModel = porcupine.Model{
 	Init: func() any { return userState{next: 1} },
 	Step: func(state, input, _ any) (bool, any) {
@@ -83,7 +83,7 @@ type tileState struct {
 	colour        board.Colour
 }
 
-// tileModel is a register: each read shows a write that had begun when the read returned, and none that was covered by
+// tileModel is a register: each read shows a write that had begun when the read returned, and none that was overwritten by
 // another before the read was allowed to begin (I2, I4, I6).
 var tileModel = porcupine.Model{
 	Init: func() any { return tileState{} },

@@ -1,15 +1,5 @@
 //go:build unix
 
-// Package system_test runs real placed processes on real stores, lets people place tiles on them, and injects faults: it kills processes, cuts the
-// network between them, and stops the store. Then it checks every promise of ARCHITECTURE.md.
-//
-// The fault campaign (TestFaults) has a function for each scenario, in faults_*_test.go. A scenario calls begin, injects faults between fault and
-// the function that this returns, and ends with finish: everybody places again, all boards are equal to a replay of the journals, `placed ctl verify`
-// finds nothing, and porcupine finds what users saw linearizable. Short scenarios run in `make test`, all of them in `make system-test`, which
-// writes a report to results/system-test.md.
-//
-// TestMutants (`make system-mutants`) proves that the campaign can fail. It runs programs in which one rule is broken, and names the scenario that
-// has to notice.
 package system_test
 
 import (
@@ -22,10 +12,10 @@ import (
 	"testing"
 )
 
-// binaries is where the programs under test are.
+// binaries is the directory of the programs under test.
 var binaries string
 
-// placed is the program as it is released.
+// placed returns the path of the normal build.
 func placed() string { return filepath.Join(binaries, "placed") }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }

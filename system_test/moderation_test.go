@@ -10,8 +10,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// TestModerationInAStorm bans and unbans a user, protects and clears an area, and kills the node in the middle of a clearing,
-// while many place.
+// TestModerationInAStorm bans and unbans a user, protects and clears an area, and kills the node during a clear job,
+// all under load.
 func TestModerationInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "50ms")
@@ -44,7 +44,7 @@ func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 	eventually(s.t, moreWithin, "the banned user to be refused", func() bool { return s.ledger.answered("banned") >= was+2 })
 	s.awaitAccepted(100)
 	if me, err := u.first.HTTP().Me(s.t.Context()); err != nil || me.BannedUntilMs != board.BannedForever {
-		s.t.Errorf("a banned user is told %+v, %v", me, err)
+		s.t.Errorf("got %+v, %v, want a permanent ban", me, err)
 	}
 	toMs = time.Now().UnixMilli()
 	s.node.ctl(nil, "unban", string(u.name), "--why", "system test")
@@ -77,7 +77,7 @@ func (s *storm) protectAndClear(area board.Rect) int {
 func (s *storm) isClear(area board.Rect) {
 	s.t.Helper()
 	if why := awaitThat(moreWithin, func() string { return s.painted(area) }); why != "" {
-		s.t.Errorf("after the clearing %s", why)
+		s.t.Errorf("after the clear job, %s", why)
 	}
 	kinds := map[string]int{}
 	for i := range 20 {
@@ -92,7 +92,7 @@ func (s *storm) isClear(area board.Rect) {
 	}
 }
 
-// painted names a tile of an area that has another colour than 0.
+// painted describes a tile in area whose colour is not 0. It returns "" if there is none.
 func (s *storm) painted(area board.Rect) string {
 	body, err := s.node.api().Board(s.t.Context())
 	if err != nil {
@@ -108,7 +108,7 @@ func (s *storm) painted(area board.Rect) string {
 	return ""
 }
 
-// killWhileClearing kills the node when a clearing has begun: the next process finishes it. It returns how many tiles were
+// killWhileClearing kills the node during a clear job, which the next process must finish. It returns how many tiles were
 // cleared.
 func (s *storm) killWhileClearing(area board.Rect) int {
 	s.t.Helper()
@@ -118,7 +118,7 @@ func (s *storm) killWhileClearing(area board.Rect) int {
 	}
 	s.node.kill()
 	s.node.start()
-	eventually(s.t, moreWithin, "the clearing to be finished", func() bool {
+	eventually(s.t, moreWithin, "the clear job to finish", func() bool {
 		jobs, err := s.node.admin().Jobs(s.t.Context())
 		if err != nil {
 			s.t.Fatal(err)

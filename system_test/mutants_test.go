@@ -30,7 +30,7 @@ func ownersChange(f *trial) {
 	f.resizing(time.Second)
 	first, third := f.c.list[0], f.c.list[2]
 	for range 2 {
-		over := f.fault("SIGSTOP of a node until the others have its share")
+		over := f.fault("SIGSTOP of a node until the others take over")
 		third.signal(syscall.SIGSTOP)
 		f.c.awaitMembers(first, clusterNodes-1)
 		f.s.awaitUsersNotOn(third)
@@ -76,7 +76,7 @@ var mutants = []struct {
 	violated       []string
 }{
 	{"fence", "unknown nodes", []string{"I1", "I2", "I3"}},
-	{"early", "killed node", []string{"I2", "I3"}}, // what is lost, or an acceptance that was not final
+	{"early", "killed node", []string{"I2", "I3"}}, // a lost placement, or an acceptance that was not final
 	{"gap", "owners change", []string{"I5"}},
 	{"stale", "owners change", []string{"I1", "I3"}},
 	{"room", "overload", []string{"I7"}},

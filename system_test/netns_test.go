@@ -21,7 +21,7 @@ import (
 
 // Bounds of a network of namespaces.
 const (
-	networksMax   = 256              // on one machine at a time: each has 198.18.N.0/24, of the range that is kept for tests
+	networksMax   = 256              // on one machine at a time: each has 198.18.N.0/24, in the range reserved for tests
 	hostFirst     = 11               // last byte of the address of the first node
 	commandWithin = 20 * time.Second // of one call of ip or iptables
 )
@@ -112,7 +112,7 @@ func inSpace(space string, args ...string) []string {
 // home is the address of the test itself.
 func (w *network) home() string { return fmt.Sprintf("198.18.%d.1", w.number) }
 
-// address is that of a node.
+// address returns a node's IP address.
 func (w *network) address(node int) string {
 	return fmt.Sprintf("198.18.%d.%d", w.number, hostFirst+node)
 }
@@ -126,9 +126,9 @@ func (w *network) within(node int) []string { return []string{"ip", "netns", "ex
 // drop is a firewall rule that silently drops packets.
 type drop struct {
 	node  int
-	in    bool   // what comes to the node; otherwise what it sends
-	peer  string // from or to whom
-	match string // further conditions, as iptables wants them; "" for everything
+	in    bool   // whether to drop inbound or outbound packets
+	peer  string // the address of the other side
+	match string // further conditions, in iptables syntax; "" for everything
 }
 
 func (d drop) rule() string {
@@ -154,7 +154,7 @@ func (w *network) cut(drops ...drop) {
 	}
 }
 
-// The names of networks, of their namespaces and of the devices in this one.
+// networkNames matches the namespaces and devices of test networks.
 var networkNames = regexp.MustCompile(`\bplnet(\d+)(hub|n\d+)?\b`)
 
 func networkName(number int) string { return "plnet" + strconv.Itoa(number) }

@@ -130,7 +130,7 @@ func (n *node) launch() {
 	args := append([]string{"serve", "--listen", hostOf(n.url), "--admin-listen", hostOf(n.adminURL), "--data-dir", n.dir}, n.flags...)
 	line := slices.Concat(n.within, []string{n.binary}, args)
 	n.cmd = exec.Command(line[0], line[1:]...)
-	own := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // of these tests: placed would warn of them
+	own := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // placed would warn about these
 	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), own), n.env...)
 	n.cmd.SysProcAttr = childAttributes()
 	n.stdout, n.stderr = &output{}, &output{}
@@ -263,17 +263,17 @@ func (n *node) tryCtl(args ...string) (stdout, stderr string, code int) {
 	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
 }
 
-// ctl runs placed ctl -o json, which has to succeed, and decodes its answer into answer unless that is nil.
-func (n *node) ctl(answer any, args ...string) {
+// ctl runs placed ctl -o json, which has to succeed, and decodes its output into result unless that is nil.
+func (n *node) ctl(result any, args ...string) {
 	n.t.Helper()
 	stdout, stderr, code := n.tryCtl(append([]string{"-o", "json"}, args...)...)
 	if code != 0 {
 		n.t.Fatalf("placed ctl %s: code %d\n%s%s", strings.Join(args, " "), code, stderr, stdout)
 	}
-	if answer == nil {
-		answer = new(any)
+	if result == nil {
+		result = new(any)
 	}
-	if err := json.Unmarshal([]byte(stdout), answer); err != nil {
+	if err := json.Unmarshal([]byte(stdout), result); err != nil {
 		n.t.Fatalf("placed ctl %s: %v in %q", strings.Join(args, " "), err, stdout)
 	}
 }
@@ -355,7 +355,7 @@ func (n *node) metrics() map[string]float64 {
 	return series
 }
 
-// answer is a whole HTTP answer.
+// answer is an HTTP response with its whole body.
 type answer struct {
 	status int
 	header http.Header
@@ -409,7 +409,7 @@ func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines 
 	return a
 }
 
-// eventually waits for a condition, within a bound.
+// eventually polls ok until it returns true, and fails the test on a timeout.
 func eventually(t testing.TB, within time.Duration, what string, ok func() bool) {
 	t.Helper()
 	if why := awaitThat(within, func() string {

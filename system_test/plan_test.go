@@ -10,8 +10,8 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestPlanIsCarriedOutOnce lets the node die right before and right after the commit that carries a planned change out: after
-// the restart it is carried out, and only once. A session that lives through all of it hears of each change.
+// TestPlanIsCarriedOutOnce crashes the node just before and just after the commit that applies a planned change. After the restart,
+// the change must be applied exactly once. First it checks that a connected session receives a planned change.
 func TestPlanIsCarriedOutOnce(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "100", "--height", "100", "--cooldown", "0s")
@@ -44,7 +44,7 @@ func TestPlanIsCarriedOutOnce(t *testing.T) {
 			}
 		}
 		if times != 1 {
-			t.Errorf("%s: carried out %d times", point, times)
+			t.Errorf("%s: applied %d times, want once", point, times)
 		}
 	}
 	n.verify()

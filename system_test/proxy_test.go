@@ -92,7 +92,7 @@ func dialHello(t *testing.T, d websocket.Dialer, url string, lines ...string) (*
 	m, err := wire.DecodeServer(b)
 	hello, ok := m.(*wire.Hello)
 	if err != nil || !ok {
-		t.Fatalf("%T %v", m, err)
+		t.Fatalf("got %T, %v, want a hello", m, err)
 	}
 	return hello, http.StatusSwitchingProtocols, nil
 }
@@ -116,7 +116,7 @@ func TestNginxWithTLS(t *testing.T) {
 	ann, bob := dial("ann"), dial("bob")
 	at := board.Point{X: 7, Y: 9}
 	if outcome, err := ann.Place(ctx, at, 5); err != nil || outcome.Verdict == board.VerdictRefused {
-		t.Fatalf("%+v %v", outcome, err)
+		t.Fatalf("place: %+v, %v", outcome, err)
 	}
 	awaitTile(t, bob, at, 5)
 
@@ -134,7 +134,7 @@ func TestNginxWithTLS(t *testing.T) {
 	}
 	m := n.metrics()
 	if used, claimed := m[`placed_forwarded_requests_total{result="used"}`], m[`placed_forwarded_requests_total{result="claimed"}`]; used < 5 || claimed != 0 {
-		t.Errorf("%v requests with a true address, %v with a made-up one: nginx passes on what clients write", used, claimed)
+		t.Errorf("got %v requests with the real address and %v with a spoofed one, want at least 5 and 0", used, claimed)
 	}
 }
 
@@ -161,7 +161,7 @@ func TestNginxSignsIn(t *testing.T) {
 	var me struct{ User string }
 	a := mustRequest(t, p.http, "GET", p.url()+"/api/v1/me", "", ada, eve)
 	if err := json.Unmarshal(a.body, &me); err != nil || me.User != "ada" {
-		t.Errorf("%d %s", a.status, a.body)
+		t.Errorf("got %d %s, want user ada", a.status, a.body)
 	}
 	a = mustRequest(t, p.http, "POST", p.url()+"/api/v1/placements", `{"x":1,"y":2,"colour":5}`, ada, eve, "Idempotency-Key: a", "Content-Type: application/json")
 	if a.status != http.StatusOK && a.status != http.StatusAccepted {
@@ -196,7 +196,7 @@ func TestNginxSignsIn(t *testing.T) {
 		}
 	}
 	if counted := n.metrics()[`placed_bad_tokens_total{reason="untrusted"}`]; counted != 2 {
-		t.Errorf("%v counted", counted)
+		t.Errorf("got %v untrusted requests, want 2", counted)
 	}
 }
 
@@ -207,7 +207,7 @@ func TestNobodyNamesThemselves(t *testing.T) {
 	const eve = "X-Forwarded-User: eve"
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy")
 	if a := mustRequest(t, http.DefaultClient, "GET", n.url+"/api/v1/me", "", eve, "X-Forwarded-For: 192.0.2.1"); !strings.Contains(string(a.body), `"eve"`) {
-		t.Fatalf("a proxy that passes the header on is not believed, so this test shows nothing: %d %s", a.status, a.body)
+		t.Fatalf("the node ignores the header from a trusted proxy, so this test proves nothing: %d %s", a.status, a.body)
 	}
 	for name, start := range map[string]func() (hc *http.Client, d websocket.Dialer, address string){
 		"cache/nginx.conf": func() (*http.Client, websocket.Dialer, string) {
@@ -236,7 +236,7 @@ func TestNobodyNamesThemselves(t *testing.T) {
 	_, route, _ := strings.Cut(file, "\troute {\n")
 	taken, passed := strings.Index(route, "\t\trequest_header -X-Forwarded-User\n"), strings.Index(route, "\t\treverse_proxy ")
 	if taken < 0 || passed < taken {
-		t.Error("proxy/Caddyfile does not take the header away before it passes requests on")
+		t.Error("proxy/Caddyfile does not strip the header before it forwards requests")
 	}
 }
 

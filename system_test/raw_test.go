@@ -31,7 +31,7 @@ const (
 	reservedBit    = 0x40
 )
 
-// raw is a websocket of a client that may break every rule.
+// raw is a websocket client that can violate the protocol.
 type raw struct {
 	t      testing.TB
 	conn   net.Conn
@@ -46,7 +46,7 @@ func dialRaw(t testing.TB, n *node, lines ...string) *raw {
 		t.Fatalf("the upgrade was answered %s", response.Status)
 	}
 	if _, ok := r.message().(*wire.Hello); !ok {
-		t.Fatal("the first message is no hello")
+		t.Fatal("the first message is not a hello")
 	}
 	return r
 }
@@ -75,7 +75,7 @@ func upgradeRaw(t testing.TB, n *node, lines ...string) (*raw, *http.Response) {
 	return r, response
 }
 
-// frame writes one frame: the first byte as given, masked.
+// frame writes a masked frame. first holds its flags and opcode.
 func (r *raw) frame(first byte, payload []byte) {
 	b := append(header(first, 0x80, uint64(len(payload))), 1, 2, 3, 4)
 	for i, p := range payload {
@@ -84,7 +84,7 @@ func (r *raw) frame(first byte, payload []byte) {
 	r.bytes(b)
 }
 
-// unmasked writes one frame as only a node may.
+// unmasked writes an unmasked frame, which only servers may send.
 func (r *raw) unmasked(first byte, payload []byte) {
 	r.bytes(append(header(first, 0, uint64(len(payload))), payload...))
 }
@@ -105,7 +105,7 @@ func header(first, mask byte, size uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{first, mask | 127}, size)
 }
 
-// send writes one message as it should be.
+// send writes a valid message.
 func (r *raw) send(m wire.ClientMessage) { r.frame(final|opBinary, wire.AppendClient(nil, m)) }
 
 // next reads one frame of the node.

@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestProxySignsOut places tile after tile through a proxy that signs people in, while the session has to connect again every second:
-// none is lost. After the proxy has signed the user out the session ends.
+// TestProxySignsOut places tiles through an authenticating proxy, while the session must reconnect every second. No tile may be lost.
+// Once the proxy signs the user out, the session must end.
 func TestProxySignsOut(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy", "--auth-recheck=1s")

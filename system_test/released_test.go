@@ -133,7 +133,7 @@ func (n *node) sameTiles(path string) {
 	want := readFile(n.t, path)
 	body := n.board()
 	if string(wire.AppendBoard(nil, body)[32:]) != want {
-		n.t.Error("the board shows other tiles")
+		n.t.Error("the board differs from the recorded one")
 	}
 }
 

@@ -29,7 +29,7 @@ const (
 )
 
 // TestRestartWithManyPlacements restarts a board of 1000x1000 tiles with 200,000 placements in its journals, after a clean
-// stop and after kill -9: it is the same board.
+// stop and after kill -9. The board must not change.
 func TestRestartWithManyPlacements(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
@@ -44,7 +44,7 @@ func TestRestartWithManyPlacements(t *testing.T) {
 		n.start()
 		t.Logf("ready after %v", n.readyAfter.Round(time.Millisecond))
 		if n.readyAfter > restartWithin {
-			t.Errorf("ready after %v", n.readyAfter)
+			t.Errorf("ready after %v, want at most %v", n.readyAfter, restartWithin)
 		}
 		body := n.board()
 		j.replay(t, newRecorder(), chunksOf(t, body))
@@ -57,7 +57,7 @@ func TestRestartWithManyPlacements(t *testing.T) {
 	n.stop()
 }
 
-// fill makes a store with many placements by the same actors as the program's, without its sockets.
+// fill creates a store with many placements. It calls the actors directly, which is faster than using sockets.
 func fill(t *testing.T, dir string) {
 	t.Helper()
 	config := pebble.DefaultConfig(dir)

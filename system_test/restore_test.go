@@ -72,7 +72,7 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 	s.stop()
 	s.settle()
 	if first == second || second == third || first == third {
-		t.Errorf("epochs are %x, %x, %x", first, second, third)
+		t.Errorf("got epochs %x, %x and %x, want three different ones", first, second, third)
 	}
 	s.converged(n.verify().Placements)
 	if history := n.history(); len(history) != 1 || history[0].Why != "reset: system test" || history[0].CooldownMs != 50 || history[0].Width != 300 {

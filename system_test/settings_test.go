@@ -18,12 +18,12 @@ import (
 // allow for running ctl on a busy machine.
 const heardWithin = time.Second
 
-// hearWithin bounds the wait for those that are late.
+// hearWithin is when a test stops waiting for new settings.
 const hearWithin = 30 * time.Second
 
 // settingsArrivals records when each session received each version of the settings.
 type settingsArrivals struct {
-	mu    sync.Mutex // guards heard
+	mu    sync.Mutex // guards received
 	heard map[uint64]map[int]time.Time
 }
 
@@ -36,7 +36,7 @@ func (w *settingsArrivals) hear(session int, settings board.Settings) {
 	w.heard[settings.Version][session] = time.Now()
 }
 
-// of returns how many sessions have heard of a version, and when the last of them did.
+// of returns how many sessions have received a version, and when the last of them did.
 func (w *settingsArrivals) of(version uint64) (sessions int, last time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -92,7 +92,7 @@ func TestLiveSettings(t *testing.T) {
 	s.finish()
 }
 
-// change changes settings by placed ctl and measures until every session has heard of it.
+// change changes settings by placed ctl and measures until every session has received them.
 func (s *storm) change(told *settingsArrivals, args ...string) {
 	s.t.Helper()
 	began := time.Now()
@@ -106,15 +106,14 @@ func (s *storm) change(told *settingsArrivals, args ...string) {
 		return heard == all
 	})
 	_, last := told.of(record.Version)
-	s.t.Logf("%v: ctl took %v, the last of %d sessions heard after %v of %v", args[0],
+	s.t.Logf("%v: ctl took %v, the last of %d sessions received it after %v (limit %v)", args[0],
 		time.Since(began).Round(time.Millisecond), all, last.Sub(began).Round(time.Millisecond), limit.Round(time.Millisecond))
 	if took := last.Sub(began); took > limit {
 		s.t.Errorf("%v: the last session received it after %v, the limit was %v", args, took, limit)
 	}
 }
 
-// frozen freezes the board: once ctl calls it frozen nothing changes any more, and all boards are equal in the middle of
-// the storm.
+// frozen freezes and unfreezes the board. While it is frozen, nothing may change and all mirrors must converge.
 func (s *storm) frozen(told *settingsArrivals) {
 	s.t.Helper()
 	s.change(told, "--frozen")

@@ -36,7 +36,7 @@ func (s *storm) addSlowReaders(n int) *load.Stall {
 	return stall
 }
 
-// fillSockets changes large settings, which every session is sent, until the sockets of those who do not read are full on each node.
+// fillSockets keeps sending a large palette to all sessions, until the sockets of the slow readers are full on each node.
 func fillSockets(t *testing.T, nodes ...*node) {
 	t.Helper()
 	admin, settings := nodes[0].admin(), nodes[0].settings()
@@ -75,6 +75,6 @@ func TestSlowReaders(t *testing.T) {
 	s.awaitEveryone()
 	s.stop()
 	s.stayedConnected()
-	t.Logf("%d frames and %d placements in %v beside full sockets", frames, accepted, slowFor)
+	t.Logf("%d frames and %d placements in %v while sockets were full", frames, accepted, slowFor)
 	s.finish()
 }

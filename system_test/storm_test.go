@@ -27,7 +27,7 @@ import (
 const (
 	dialWithin       = 30 * time.Second
 	finalWithin      = 60 * time.Second // for the final answer of one placement, outages included
-	moreWithin       = 60 * time.Second // for the storm to go on
+	moreWithin       = 60 * time.Second // for any other condition
 	retryAfter       = time.Second      // without an answer
 	impatientTimeout = 3 * time.Second
 	refusedPause     = 20 * time.Millisecond
@@ -36,7 +36,7 @@ const (
 // quickly is the reconnect backoff of test sessions.
 var quickly = client.Backoff{Base: 20 * time.Millisecond, Max: 250 * time.Millisecond}
 
-// workload says what a storm consists of.
+// workload configures a storm.
 type workload struct {
 	users   int
 	names   []board.UserID // of the users; nil: "painter 0" and so on
@@ -45,16 +45,16 @@ type workload struct {
 	colours int
 	// attack is the share of placements during which the user's second session also sends repeated, duplicate and invalid turns.
 	attack float64
-	// contested is the side of a contested square in each block's top left corner. Half of all placements go there, and watch reads those
-	// tiles. With 0, they go to the first 20x20 tiles of the area.
+	// contested is the side of a contested square in each block's top left corner. Half of all placements go there, and readers poll
+	// those tiles. With 0, they go to the first 20x20 tiles of the area.
 	contested int
 	// impatient is the share of placements whose user goes on after impatientTimeout, with or without an answer.
 	impatient float64
-	// patience is for the final answer of one placement, outages included; 0: finalWithin.
+	// patience limits the wait for the final answer to one placement, outages included. 0 means finalWithin.
 	patience time.Duration
 	// epochs, if set, allows the board to be replaced. The storm stores the epoch of each accepted attempt in it.
 	epochs *sync.Map
-	// onSettings hears of new settings on every session, by its number.
+	// onSettings is called whenever a session receives new settings.
 	onSettings func(session int, settings board.Settings)
 }
 
@@ -66,7 +66,7 @@ type storm struct {
 	nodes   []*node
 	load    workload
 	ledger  *recorder
-	colours atomic.Int64 // that users place
+	colours atomic.Int64 // how many colours the users choose from
 	users   []*painter
 	mirrors []*client.Session
 	dialled int
@@ -182,7 +182,7 @@ func (s *storm) dial(o client.Options) *client.Session {
 	return to.connect(o)
 }
 
-// place places tiles until loop ends, and records what it sends and hears.
+// place places tiles until ctx ends, and records them and their answers.
 func (s *storm) place(loop context.Context, u *painter) {
 	var before, last *board.PlaceOutcome
 	attacked := false
@@ -224,7 +224,7 @@ func (s *storm) place(loop context.Context, u *painter) {
 		u.placed.Add(1)
 		before, last = last, &o
 		if attacked {
-			s.resend(u, last) // late, on another connection: the same answer
+			s.resend(u, last) // a late retry on another connection must get the same answer
 		}
 		if attacked = u.second != nil && u.random.Float64() < s.load.attack; attacked {
 			// Send a future turn, so that any other node that believes it owns the user reloads the turn before the attack.
@@ -270,9 +270,10 @@ func (s *storm) attackBefore(u *painter, before *board.PlaceOutcome) {
 // resend sends an accepted placement once more.
 func (s *storm) resend(u *painter, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
 
+// raw records one copy of a placement and sends it on the user's second session, without retries.
 func (s *storm) raw(u *painter, turn, nonce uint64, at board.Point, colour board.Colour) {
 	s.ledger.sent(u.name, turn, nonce, at, colour)
-	_ = u.second.PlaceAs(turn, nonce, at, colour) // not connected: it was not sent, which is as good as lost
+	_ = u.second.PlaceAs(turn, nonce, at, colour) // a failed send counts as a lost message
 }
 
 // point returns a random tile, which is a contested one half of the time.
@@ -343,7 +344,7 @@ func (s *storm) awaitReconnected() {
 	s.t.Helper()
 	incarnation := s.node.status().Incarnation
 	for _, session := range s.sessions() {
-		eventually(s.t, moreWithin, "every session to be back", func() bool {
+		eventually(s.t, moreWithin, "every session to reconnect", func() bool {
 			return fmt.Sprintf("%016x", session.Hello().Incarnation) == incarnation
 		})
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Bounds of listeners.
+// Limits of the listeners.
 const (
 	// fanoutSamplesMax limits how many placements are sampled for fan-out latency.
 	fanoutSamplesMax = 20_000
-	// listenWait is how long all listeners together may take until they hold the board.
+	// listenWait is the timeout for all listeners to load the board.
 	listenWait = 2 * time.Minute
 	// settlePollEvery is how often Settle fetches the board.
 	settlePollEvery = 100 * time.Millisecond
@@ -32,15 +32,15 @@ const (
 // listener has one session per part.
 type Listeners struct {
 	nodes    int              // listener i is at node i%nodes, the witness at 0
-	parts    []wire.ChunkRect // of the board; nil: it is sent whole
-	sessions []*listener      // perListener() of each listener, one listener after the other
+	parts    []wire.ChunkRect // nil if the board is sent whole
+	sessions []*listener      // ordered by listener, then by part
 	witness  *witness
 }
 
 // perListener is how many sessions a listener has.
 func (l *Listeners) perListener() int { return max(len(l.parts), 1) }
 
-// parts cuts a board that is not sent whole into rows of chunks that one session may subscribe to; nil for any other.
+// parts splits a large board into bands of chunks that one session may subscribe to. It returns nil if the board is sent whole.
 func parts(s *board.Settings) (out []wire.ChunkRect) {
 	if s.Whole() {
 		return nil
@@ -66,12 +66,12 @@ type arrival struct {
 	at   time.Time
 }
 
-// witness notes the placements in frames.
+// witness records the placements in frames.
 type witness struct {
 	mu       sync.Mutex
 	sessions []*client.Session // by part; each is set before its first frame of interest
 	seen     []ledger.Seen
-	from     []sighting // of seen
+	from     []sighting // parallel to seen
 }
 
 // sighting is where and when the witness saw a placement.
@@ -83,15 +83,15 @@ type sighting struct {
 // DialFunc opens a connection.
 type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
-// ListenOptions change some of the listeners.
+// ListenOptions say how the listeners connect.
 type ListenOptions struct {
-	// Dial opens the connection of listener i; nil, or a nil result, for a plain one.
+	// Dial returns the dialer of listener i. If Dial or its result is nil, the listener uses the default dialer.
 	Dial func(i int) DialFunc
 	// Balancer moves the listeners of a dead node to the others.
 	Balancer Balancer
 }
 
-// Listen opens n listeners, spread over the nodes of urls, and waits until each holds the whole board, which has these settings.
+// Listen opens n listeners, spread over the nodes of urls, and waits until each has loaded the whole board.
 func Listen(ctx context.Context, urls []string, settings *board.Settings, n int, o ListenOptions) (*Listeners, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, listenWait, fmt.Errorf("no board after %v", listenWait))
 	defer cancel()
@@ -161,7 +161,7 @@ func (w *witness) attach(part int, session *client.Session) {
 	w.sessions[part] = session
 }
 
-// section notes the placements of a run whose first sequence number is certain: that of a mirror without gaps, plus one.
+// section records the placements in a section. It skips them unless the mirror is settled, since only then are their sequences known.
 func (w *witness) section(part int, f client.FrameInfo, s *wire.Section) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -201,8 +201,7 @@ type FanoutConfig struct {
 	Timeline *measure.Timeline   // also records each latency at its send time; may be nil
 }
 
-// Fanout returns the times from the sending of placements to their arrival at listeners. With very many placements a sample
-// is taken.
+// Fanout returns the latency from sending a placement to its arrival at the listeners. It samples about fanoutSamplesMax placements at most.
 func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary {
 	type key struct {
 		chunk    board.ChunkID
@@ -246,10 +245,10 @@ func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary 
 	return recorder.Summary()
 }
 
-// Settle waits up to most until the fetched board includes every acceptance and all mirrors equal it. It returns the last board fetched,
+// Settle waits up to timeout until the fetched board includes every acceptance and all mirrors equal it. It returns the last board fetched,
 // and the differences of listeners that did not converge.
-func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, most time.Duration) (after *wire.BoardBody, divergent []string, err error) {
-	deadline := time.Now().Add(most)
+func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, timeout time.Duration) (after *wire.BoardBody, divergent []string, err error) {
+	deadline := time.Now().Add(timeout)
 	for {
 		after, err = api.Board(ctx)
 		if err != nil {
@@ -309,7 +308,7 @@ func MirrorDiff(session *client.Session, body *wire.BoardBody) (diff string) {
 	return diff
 }
 
-// ListenerStats are the sums of what the listeners went through.
+// ListenerStats are the sums of the listeners' session statistics.
 type ListenerStats struct {
 	Frames, Bytes, Repairs, Fetches, Divergences, Losses, Undecodable uint64
 }

@@ -2,6 +2,9 @@
 // doublers, submit on several connections at once. Listeners mirror the board.
 //
 // Sessions use package client. Every answer goes into a ledger, and latency counts from the intended send time.
+// The system tests share the ledger, MirrorDiff and Stall.
+//
+// Begin reading at Storm.Run, then player.go.
 package load
 
 import (
@@ -19,11 +22,11 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// Bounds of a run's users.
+// Limits and timeouts of the users.
 const (
 	playerQueueMax   = 64                     // events that wait for one user's earlier answers; more are not sent
 	resendAfter      = 5 * time.Second        // without a final answer the same turn and nonce go out again
-	resendSweepEvery = 250 * time.Millisecond // how often that is looked at
+	resendSweepEvery = 250 * time.Millisecond // how often to look for such placements
 	retryWaitMin     = 10 * time.Millisecond  // before a placement that was answered "busy" goes out again
 	retryWaitMax     = 5 * time.Second
 	lateRetryMax     = 3 * time.Second // after an acceptance, its nonce is retried within this time
@@ -44,22 +47,22 @@ type Config struct {
 	Wait measure.Waiter
 }
 
-// Storm is a run under way. Make one with New, give each user its connections, then call Run.
+// Storm is one run of the load generator. Call New, then OpenSessions, then Run.
 type Storm struct {
 	config Config
 	Ledger *ledger.Ledger // names each user by its number
 	// Latencies covers the users with one connection. Doublers drop connections on purpose, so their latency says nothing about the
 	// server.
 	Latencies *measure.Latencies
-	// Refused counts refusals second by second; nil for not at all.
+	// Refused counts refusals per second. It may be nil.
 	Refused *measure.Timeline
 	players []*player
 
 	start  time.Time     // set by Run before anything is sent
-	until  atomic.Int64  // closed loop: nothing is begun this long after the start, in nanoseconds
+	until  atomic.Int64  // closed loop: when users stop placing, in nanoseconds since the start
 	early  chan struct{} // closed by EndEarly
 	once   sync.Once
-	ending atomic.Bool // nothing new is begun and nothing sent again
+	ending atomic.Bool // set when Run is done: nothing more is sent
 
 	counts   counters
 	accepted atomic.Int64 // placements accepted
@@ -72,10 +75,10 @@ type counters struct {
 	charged  atomic.Int64
 	unknown  atomic.Int64
 	resent   atomic.Int64 // copies resent because no final answer came
-	doubled  atomic.Int64 // copies sent beside another of the same user at the same moment
+	doubled  atomic.Int64 // extra copies sent by doublers
 	late     atomic.Int64 // retries of settled placements
-	unsent   atomic.Int64 // events that found too many others waiting for their user
-	sendFail atomic.Int64 // copies that found no connection
+	unsent   atomic.Int64 // events dropped because their user's queue was full
+	sendFail atomic.Int64 // copies that could not be sent
 	notices  atomic.Int64 // Notice messages from the server
 }
 
@@ -135,7 +138,7 @@ func (s *Storm) Start() time.Time { return s.start }
 // Accepted is how many placements were accepted so far.
 func (s *Storm) Accepted() int64 { return s.accepted.Load() }
 
-// EndEarly ends a closed loop before its time: nothing more is begun.
+// EndEarly ends a closed loop now. Run still waits for pending answers.
 func (s *Storm) EndEarly() {
 	s.once.Do(func() {
 		s.until.Store(0)
@@ -154,8 +157,8 @@ func (s *Storm) Unanswered() int {
 	return waiting
 }
 
-// Run plays the plan, warm-up included, and then waits until every placement has its final answer, for at most 15 s; what
-// has none by then stays in doubt in the ledger.
+// Run plays the plan, warm-up included, and then waits until every placement has its final answer, for at most drainWait.
+// The ledger counts placements that are still unanswered as Doubtful.
 func (s *Storm) Run(ctx context.Context) error {
 	s.Begin()
 	plan := s.config.Plan
@@ -232,14 +235,14 @@ func (s *Storm) sweep(ctx context.Context) {
 type Result struct {
 	PerSecond float64          // placements accepted within the measured time
 	InWindow  int64            // the same as a count
-	Refused   map[string]int64 // by label, every code named; one per copy sent
+	Refused   map[string]int64 // refused copies by label; every label is present
 	Charged   int64            // answers "charged, not on the board yet"
 	Unknown   int64            // answers "unknown"
 	Resent    int64            // copies resent because no final answer came
-	Doubled   int64            // copies sent beside another of the same user
+	Doubled   int64            // extra copies sent by doublers
 	Late      int64            // retries of settled placements
-	Unsent    int64            // events whose user had too many others waiting
-	SendFail  int64            // copies that found no connection
+	Unsent    int64            // events dropped because their user's queue was full
+	SendFail  int64            // copies that could not be sent
 	Notices   int64            // Notice messages from the server
 	Totals    ledger.Counts
 }

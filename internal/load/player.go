@@ -10,19 +10,19 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// player is one user. It has one move under way at a time; further events wait in its queue.
+// player is one user. It has one move in progress at a time; further events wait in its queue.
 type player struct {
 	storm   *Storm
 	number  int
 	account *ledger.Account
 
 	mu      sync.Mutex // guards what follows
-	senders []Sender   // its connections; the first is the one it uses unless it doubles
+	senders []Sender   // its connections; only doublers use more than the first
 	draws   *measure.Draws
 	queue   []measure.Event
 	move    *move               // nil while the user is free
 	freed   time.Duration       // when the last move ended
-	open    map[uint64]*attempt // by nonce: what has copies under way
+	open    map[uint64]*attempt // by nonce: attempts with unanswered copies
 }
 
 // move executes one event of the plan: one placement, or several concurrent ones of which at most one may be accepted.
@@ -42,10 +42,10 @@ type attempt struct {
 	firstSent   time.Duration
 	lastSent    time.Duration
 	underWay    []int // copies without an answer, by connection
-	settled     bool  // its move waits for it no longer
+	settled     bool  // its move no longer waits for it
 }
 
-// submit takes an event of the plan: at once when the user is free, else after its earlier ones.
+// submit starts an event of the plan, or queues it if the user is busy.
 func (p *player) submit(e measure.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -140,7 +140,7 @@ func (p *player) send(a *attempt, connection int) {
 	}
 }
 
-// answered takes an answer, or a notice of what another connection of the user was answered.
+// answered handles an answer, which may be to a copy that the user sent on another connection.
 func (p *player) answered(connection int, o board.PlaceOutcome) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -270,7 +270,7 @@ func (p *player) resendOlder(age time.Duration) {
 	}
 }
 
-// endMove goes on to the next event when the move under way is settled.
+// endMove goes on to the next event when the current move is settled.
 func (p *player) endMove(now time.Duration) {
 	m := p.move
 	if m == nil || m.left > 0 {

@@ -18,7 +18,7 @@ type fakeServer struct {
 	delay    time.Duration
 	stall    func(copy int) time.Duration // extra delay of the n-th copy received
 	answer   func(copy int, o *board.PlaceOutcome) (drop bool)
-	busy     func(copy int) bool // turn this copy away
+	busy     func(copy int) bool // whether to refuse this copy as busy
 
 	mu     sync.Mutex
 	copies int
@@ -154,7 +154,7 @@ func TestOpenLoopAgainstAnHonestServer(t *testing.T) {
 		wantAllPass(t, checks)
 		r := storm.Result()
 		if r.Doubled < 100 || r.Late < 50 || r.Refused["cooldown"] == 0 || r.Refused["superseded"] == 0 {
-			t.Errorf("the storm was too tame: %+v", r)
+			t.Errorf("too few concurrent copies, retries or refusals: %+v", r)
 		}
 		if got := measure.Schedule(storm.Latencies); got.Outcome != measure.Pass || storm.Latencies.MeasuredSent() < 680 || storm.Latencies.MeasuredSent() > 720 {
 			t.Errorf("%s: %s, %d events measured, want 7 in 8 of 800", got.Outcome, got.Value, storm.Latencies.MeasuredSent())
@@ -201,10 +201,10 @@ func TestServerThatLosesAnswersIsAskedAgain(t *testing.T) {
 		wantAllPass(t, checks)
 		r := storm.Result()
 		if r.Resent == 0 || r.Unknown == 0 {
-			t.Errorf("nothing was sent again: %+v", r)
+			t.Errorf("want retries and unknown answers: %+v", r)
 		}
 		if p := storm.Latencies.Response.Summary(); p.Max < resendAfter {
-			t.Errorf("slowest response %v: what was answered only after 5 s should show", p.Max)
+			t.Errorf("slowest response %v, want at least %v", p.Max, resendAfter)
 		}
 	})
 }
@@ -219,7 +219,7 @@ func TestWhoIsTurnedAwayComesAgain(t *testing.T) {
 		wantAllPass(t, checks)
 		p := storm.Latencies.Response.Summary()
 		if p.Count != 800 || p.P90 < 30*time.Millisecond {
-			t.Errorf("%d of 800 events were accepted in the end, p90 %v; being turned away for 30ms should show", p.Count, p.P90)
+			t.Errorf("got %d acceptances with p90 %v, want 800 with at least 30ms", p.Count, p.P90)
 		}
 		if r := storm.Result(); r.Totals.Doubtful != 0 {
 			t.Errorf("%d placements in doubt although every copy was answered", r.Totals.Doubtful)
@@ -261,7 +261,7 @@ func TestDishonestServersAreCaught(t *testing.T) {
 	}
 }
 
-// The run must not end before what is under way has its answer, and must end although one answer never comes.
+// Run must wait for pending answers, but time out if one never comes.
 func TestRunWaitsForAnswersButNotForEver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := configForTest()
@@ -303,7 +303,7 @@ func TestQueueOfOneUserIsBounded(t *testing.T) {
 			t.Errorf("%d events were dropped, want about 336", r.Unsent)
 		}
 		if got := measure.Schedule(storm.Latencies); got.Outcome != measure.Invalid {
-			t.Errorf("%s: a plan of which a third was not sent must be INVALID", got.Outcome)
+			t.Errorf("got %s, want INVALID because a third of the plan was not sent", got.Outcome)
 		}
 	})
 }

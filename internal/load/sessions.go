@@ -15,8 +15,8 @@ import (
 
 // Timing of the doublers' connection churn.
 const (
-	churnPauseMax   = 250 * time.Millisecond // between two of one user
-	churnDropShare  = 4                      // every so many, a lasting connection is dropped instead
+	churnPauseMax   = 250 * time.Millisecond // between two rounds of one user
+	churnDropShare  = 4                      // every nth round drops a long-lived connection
 	churnDialWait   = 10 * time.Second
 	sessionReadSize = 512 // bytes of a session's own read buffer
 )
@@ -116,8 +116,8 @@ func parallel(n int, do func(i int) error) error {
 	return errors.Join(errs...)
 }
 
-// Churn opens and closes further connections of every doubler, and now and then drops a lasting one, until the context
-// ends. It returns how many connections came and went, and how many could not be opened.
+// Churn opens and closes extra connections of every doubler, and sometimes drops a long-lived one, until the context
+// ends. It returns how many connections it opened, and how many it failed to open.
 func (s *Sessions) Churn(ctx context.Context) (churned, failed int64) {
 	var came, missed atomic.Int64
 	var workers sync.WaitGroup
@@ -125,7 +125,7 @@ func (s *Sessions) Churn(ctx context.Context) (churned, failed int64) {
 		workers.Go(func() {
 			for round := 1; Sleep(ctx, d.draws.Up(churnPauseMax)) == nil; round++ {
 				if round%churnDropShare == 0 {
-					// Never the first: it is the one that late answers and retries travel on.
+					// Never drop the first connection, which carries retries and their answers.
 					d.sessions[1+int(d.draws.Uint64()%uint64(len(d.sessions)-1))].Drop()
 					continue
 				}

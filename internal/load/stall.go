@@ -25,7 +25,7 @@ func (s *Stall) Stop() {
 	}
 }
 
-// Resume lets the reads go on.
+// Resume unblocks the reads.
 func (s *Stall) Resume() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,7 +43,7 @@ func (s *Stall) Dial(ctx context.Context, network, address string) (net.Conn, er
 		return nil, err
 	}
 	if tcp, ok := conn.(*net.TCPConn); ok {
-		_ = tcp.SetReadBuffer(stallReadBuffer) // a larger one only makes the stop felt later
+		_ = tcp.SetReadBuffer(stallReadBuffer) // on failure, the socket only takes longer to fill
 	}
 	return &stallConn{Conn: conn, stall: s, closed: make(chan struct{})}, nil
 }

@@ -28,7 +28,7 @@ type Rush struct {
 	Within   time.Duration
 }
 
-// RushResult says how the visitors fared.
+// RushResult is the result of a Rush.
 type RushResult struct {
 	Waits      measure.Summary // from the planned start of a visit to the last byte of the board
 	Bytes      int64           // of all response bodies, compressed

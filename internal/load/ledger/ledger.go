@@ -1,5 +1,7 @@
 // Package ledger records the answers to a run's placements and checks them against the final board. It finds extra tiles, lost
 // acknowledgements, changed answers, sequence gaps and differing boards. It does no I/O. bench and the system tests both use it.
+//
+// Begin reading at Account, then Ledger.Verdict.
 package ledger
 
 import (
@@ -75,7 +77,8 @@ func (a *Account) Heard(o board.PlaceOutcome, now time.Duration) (first bool) {
 		if first = !p.Accepted(); first {
 			p.Turn, p.Sequence, p.Heard = cmp.Or(p.Turn, o.Turn), o.Sequence, now
 		}
-		valid = sent && p.Accepted() && o.Turn == p.Turn && o.Sequence == p.Sequence && o.At == p.At && o.Chunk == p.At.Chunk() && o.Colour == p.Colour
+		sameTile := o.At == p.At && o.Chunk == p.At.Chunk() && o.Colour == p.Colour
+		valid = sent && p.Accepted() && sameTile && o.Turn == p.Turn && o.Sequence == p.Sequence
 	case board.VerdictRefused:
 		p.Copies--
 		p.Refusal = o.Code

@@ -13,7 +13,7 @@ import (
 
 const cooldownForTest = 100 * time.Millisecond
 
-// world is a tiny honest server: it gives out sequence numbers and paints.
+// world is a minimal correct server with a ledger: it assigns sequence numbers and sets tiles.
 type world struct {
 	ledger *Ledger
 	before Board
@@ -58,7 +58,7 @@ func (w *world) place(user int, chunk board.ChunkID, tile int, colour board.Colo
 	return a
 }
 
-// storm is an honest run: users place every cooldown and a little, on few tiles, so that many are painted over.
+// storm is a valid run. Users place slightly slower than the cooldown allows, on few tiles, so many placements are overwritten.
 func (w *world) storm() {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for round := range 20 {
@@ -107,7 +107,7 @@ func TestExtraTileBetweenTwoAnswers(t *testing.T) {
 	w := newWorld()
 	w.storm()
 	w.place(150, 1, 1, 1, 0, 10*time.Millisecond)
-	w.place(150, 1, 2, 1, 20*time.Millisecond, 98*time.Millisecond) // heard 98 ms after the first left: impossible
+	w.place(150, 1, 2, 1, 20*time.Millisecond, 98*time.Millisecond) // accepted 98 ms after the first was sent: impossible
 	w.place(151, 1, 3, 1, 0, 90*time.Millisecond)
 	w.place(151, 1, 4, 1, 91*time.Millisecond, 99*time.Millisecond) // just possible: the server's 100 ms may be a little over 99
 	onlyFails(t, w.verdict(t, true), "extra tiles", "1")
@@ -157,7 +157,7 @@ func TestPlacementInDoubtMayBeOnTheBoardOrNot(t *testing.T) {
 	w.account(151).Sent(Placement{Nonce: 99, Copies: 1}) // sent, not on the board, never answered
 	refused := w.put(152, 4, 2, 1, 0)
 	w.account(152).Sent(Placement{Nonce: refused.Nonce, Copies: 1})
-	w.refuse(152, refused, board.CodeBusy) // one copy was turned away, another was not
+	w.refuse(152, refused, board.CodeBusy) // one copy was refused, another was not
 	onlyFails(t, w.verdict(t, true), "", "")
 	if c := w.ledger.Counts(); c.Doubtful != 3 {
 		t.Errorf("%d placements in doubt, want 3", c.Doubtful)
@@ -172,7 +172,7 @@ func TestLostAcknowledgements(t *testing.T) {
 			delete(w.after, 40)
 		},
 		"another colour": func(w *world) { w.after[3].Tiles[w.place(150, 3, 11, 5, 0, 1).At.Tile()] = 6 },
-		"a place from before the run": func(w *world) {
+		"a sequence from before the run": func(w *world) {
 			a := w.put(150, 3, 11, 5, 0)
 			w.after[3].Sequence--
 			w.after[3].Tiles[11] = w.before[3].Tiles[11]

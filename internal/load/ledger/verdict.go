@@ -26,7 +26,7 @@ type Evidence struct {
 	After  Board // fetched after all activity has stopped
 	// Sole means that nobody else placed tiles during the run, so every sequence number must have an answer.
 	Sole bool
-	Seen []Seen // placements as a listener was sent them, as far as it could tell their sequence numbers
+	Seen []Seen // placements that a listener received, if it knew their sequence numbers
 }
 
 // Seen is one placement in a frame.
@@ -82,8 +82,7 @@ func (l *Ledger) Verdict(e Evidence) []measure.Check {
 	}
 }
 
-// How far the server's clock may be from this run's: it truncates to clockStep, and runs faster by one part in clockDrift at
-// most.
+// The server's clock truncates to clockStep, and may run faster than ours by one part in clockDrift.
 const (
 	clockStep  = time.Millisecond
 	clockDrift = 2000
@@ -97,7 +96,7 @@ const (
 func extraTiles(list []acceptance, cooldown time.Duration, extra *findings) {
 	slices.SortFunc(list, func(p, q acceptance) int { return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.Heard, q.Heard)) })
 	counted := 0
-	latest := time.Duration(0) // over the counted ones so far: the latest of (Sent - index x cooldown)
+	latest := time.Duration(0) // the maximum of Sent - index*cooldown over the acceptances counted so far
 	for i, a := range list {
 		if i > 0 && a.Turn != 0 && a.Turn == list[i-1].Turn {
 			extra.add("user %s placed twice in turn %d", a.User, a.Turn)
@@ -147,7 +146,7 @@ func lostAcknowledgements(all []acceptance, taken map[place]*acceptance, e Evide
 		for sequence := after.Sequence; sequence > e.Before[chunk].sequence(); sequence-- {
 			a := taken[place{chunk, sequence}]
 			if a == nil {
-				break // what lies below may have been painted over by this one
+				break // this unknown placement may have overwritten earlier ones
 			}
 			if shown[a.At.Tile()] {
 				continue
