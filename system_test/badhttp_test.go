@@ -32,7 +32,7 @@ type badRequest struct {
 }
 
 // send expands the shorthands in c.headers and sends the request.
-func (b *badBoard) send(t *testing.T, url string, c badRequest) *answer {
+func (b *badInputFixture) send(t *testing.T, url string, c badRequest) *httpResult {
 	t.Helper()
 	var lines []string
 	for line := range strings.SplitSeq(c.headers, "\n") {
@@ -53,8 +53,8 @@ func (b *badBoard) send(t *testing.T, url string, c badRequest) *answer {
 	return mustRequest(t, http.DefaultClient, c.method, url+c.path, c.body, lines...)
 }
 
-// refused sends a request and checks that it gets the expected problem, is counted, and changes nothing.
-func (b *badBoard) refused(url string, c badRequest) {
+// expectRefusal sends a request and checks that it gets the expected problem, is counted, and changes nothing.
+func (b *badInputFixture) expectRefusal(url string, c badRequest) {
 	b.t.Helper()
 	counters := []string{fmt.Sprintf("placed_http_refusals_total{code=%q}", c.code)}
 	if c.counter != "" {
@@ -74,8 +74,8 @@ func (b *badBoard) refused(url string, c badRequest) {
 	})
 }
 
-// key is the node's session key. The test uses it to sign tokens of its own.
-var key = sha256.Sum256([]byte("a key that everybody knows"))
+// sessionKey is the node's session key. The test uses it to sign tokens of its own.
+var sessionKey = sha256.Sum256([]byte("a key that everybody knows"))
 
 // signature returns the HMAC-SHA256 over a fixed text and b, as the node makes it.
 func signature(key, b []byte) []byte {
@@ -85,8 +85,8 @@ func signature(key, b []byte) []byte {
 	return mac.Sum(nil)
 }
 
-// cookie begins a header with the node's session cookie, which is named after its key.
-var cookie = "Cookie: placed_session_" + hex.EncodeToString(signature(key[:], []byte("cookie"))[:4]) + "="
+// cookiePrefix begins a header with the node's session cookie, which is named after its key.
+var cookiePrefix = "Cookie: placed_session_" + hex.EncodeToString(signature(sessionKey[:], []byte("cookie"))[:4]) + "="
 
 // sign makes a session token as the node does: version, flags, expiry in Unix seconds, 8 random bytes and the name, then
 // the signature of these.
@@ -99,20 +99,20 @@ func sign(key []byte, user string, expires time.Time) string {
 // TestBadInputOverHTTP sends invalid requests to the public and the admin listener.
 func TestBadInputOverHTTP(t *testing.T) {
 	t.Parallel()
-	b := newBadBoard(t, []string{"PLACED_SESSION_KEY=" + hex.EncodeToString(key[:])})
+	b := newBadInputFixture(t, []string{"PLACED_SESSION_KEY=" + hex.EncodeToString(sessionKey[:])})
 	good := b.send(t, b.node.url, badRequest{
-		method: "GET", path: "/api/v1/me", headers: "Authorization: Bearer " + sign(key[:], badUser, time.Now().Add(time.Hour)),
+		method: "GET", path: "/api/v1/me", headers: "Authorization: Bearer " + sign(sessionKey[:], badUser, time.Now().Add(time.Hour)),
 	})
 	if good.status != http.StatusOK || !strings.Contains(string(good.body), badUser) {
 		t.Fatalf("the test cannot sign tokens: %d %s", good.status, good.body)
 	}
-	b.identities()
+	b.testIdentities()
 	for _, c := range badPlacements() {
 		c.method, c.path = http.MethodPost, "/api/v1/placements"
-		b.refused(b.node.url, c)
+		b.expectRefusal(b.node.url, c)
 	}
 	for _, c := range badQueries() {
-		b.refused(b.node.url, c)
+		b.expectRefusal(b.node.url, c)
 	}
 	for _, c := range badSettings() {
 		if c.method == "" {
@@ -122,47 +122,47 @@ func TestBadInputOverHTTP(t *testing.T) {
 		if !strings.Contains(c.headers, "Content-Type") {
 			c.headers += "\njson"
 		}
-		b.refused(b.node.adminURL, c)
+		b.expectRefusal(b.node.adminURL, c)
 	}
-	b.adminToken()
-	b.end()
+	b.testAdminToken()
+	b.finish()
 }
 
-// identities tries tokens that are forged, expired, or sent from where they are not allowed.
-func (b *badBoard) identities() {
+// testIdentities tries tokens that are forged, expired, or sent from where they are not allowed.
+func (b *badInputFixture) testIdentities() {
 	const forged, expired = `placed_bad_tokens_total{reason="forged"}`, `placed_bad_tokens_total{reason="expired"}`
 	later := time.Now().Add(time.Hour)
-	own := sign(key[:], badUser, later)
+	own := sign(sessionKey[:], badUser, later)
 	other := sign(make([]byte, 32), badUser, later)
-	old := sign(key[:], badUser, time.Now().Add(-time.Second))
+	old := sign(sessionKey[:], badUser, time.Now().Add(-time.Second))
 	upgrade := "Connection: Upgrade\nUpgrade: websocket\nSec-WebSocket-Version: 13\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\n"
 	placing := badRequest{method: http.MethodPost, path: "/api/v1/placements", body: `{"x":5,"y":5,"colour":3}`, status: 401, code: "token"}
 	session := badRequest{method: http.MethodGet, path: "/api/v1/ws", status: 401, code: "token"}
-	asking := badRequest{method: http.MethodGet, path: "/api/v1/me", status: 401, code: "token"}
+	me := badRequest{method: http.MethodGet, path: "/api/v1/me", status: 401, code: "token"}
 	with := func(c badRequest, name, headers, counter string) badRequest {
 		c.name, c.headers, c.counter = name, headers, counter
 		return c
 	}
 	list := []badRequest{
-		with(placing, "a cookie of another key", "json\nkey\n"+cookie+other, forged),
-		with(placing, "an expired cookie", "json\nkey\n"+cookie+old, expired),
-		with(placing, "a cookie of letters", "json\nkey\n"+cookie+"abcdef", forged),
-		with(placing, "a cookie cut short", "json\nkey\n"+cookie+own[:len(own)-2], forged),
-		with(placing, "a cookie of 4,000 characters", "json\nkey\n"+cookie+strings.Repeat("A", 4000), forged),
-		with(asking, "a bearer token of another key", "Authorization: Bearer "+other, forged),
-		with(asking, "an expired bearer token", "Authorization: Bearer "+old, expired),
-		with(asking, "a password", "Authorization: Basic YTpi", forged),
+		with(placing, "a cookie of another key", "json\nkey\n"+cookiePrefix+other, forged),
+		with(placing, "an expired cookie", "json\nkey\n"+cookiePrefix+old, expired),
+		with(placing, "a cookie of letters", "json\nkey\n"+cookiePrefix+"abcdef", forged),
+		with(placing, "a cookie cut short", "json\nkey\n"+cookiePrefix+own[:len(own)-2], forged),
+		with(placing, "a cookie of 4,000 characters", "json\nkey\n"+cookiePrefix+strings.Repeat("A", 4000), forged),
+		with(me, "a bearer token of another key", "Authorization: Bearer "+other, forged),
+		with(me, "an expired bearer token", "Authorization: Bearer "+old, expired),
+		with(me, "a password", "Authorization: Basic YTpi", forged),
 		with(session, "a session with a forged token", upgrade+"Authorization: Bearer "+other, forged),
-		with(session, "a session with an expired cookie", upgrade+cookie+old, expired),
+		with(session, "a session with an expired cookie", upgrade+cookiePrefix+old, expired),
 	}
-	foreign := with(session, "a session from a foreign page", upgrade+"Origin: https://evil.example\n"+cookie+own, "")
+	foreign := with(session, "a session from a foreign page", upgrade+"Origin: https://evil.example\n"+cookiePrefix+own, "")
 	foreign.status, foreign.code = 403, "origin"
-	nowhere := with(session, "a session with a cookie and no origin", upgrade+cookie+own, "")
-	nowhere.status, nowhere.code = 403, "origin"
-	posted := with(placing, "a placement from a foreign page", "json\nkey\nOrigin: https://evil.example\nSec-Fetch-Site: cross-site\n"+cookie+own, "")
+	noOrigin := with(session, "a session with a cookie and no origin", upgrade+cookiePrefix+own, "")
+	noOrigin.status, noOrigin.code = 403, "origin"
+	posted := with(placing, "a placement from a foreign page", "json\nkey\nOrigin: https://evil.example\nSec-Fetch-Site: cross-site\n"+cookiePrefix+own, "")
 	posted.status, posted.code = 403, "origin"
-	for _, c := range append(list, foreign, nowhere, posted) {
-		b.refused(b.node.url, c)
+	for _, c := range append(list, foreign, noOrigin, posted) {
+		b.expectRefusal(b.node.url, c)
 	}
 }
 
@@ -235,7 +235,7 @@ func badQueries() []badRequest {
 }
 
 func badSettings() []badRequest {
-	impossible := func(patch string) badRequest {
+	invalid := func(patch string) badRequest {
 		return badRequest{name: patch[:min(len(patch), 40)], body: `{"base":1,"patch":` + patch + `,"why":"test"}`, status: 422, code: "settings"}
 	}
 	colours := func(n int) string {
@@ -280,26 +280,26 @@ func badSettings() []badRequest {
 		`{"protected":[{"x":1,"y":1,"width":0,"height":1}]}`, `{"protected":[{"x":9999,"y":1,"width":2,"height":1}]}`, areas,
 		`{"announcement":"` + strings.Repeat("a", board.AnnouncementBytesMax+1) + `"}`,
 	} {
-		list = append(list, impossible(patch))
+		list = append(list, invalid(patch))
 	}
 	return list
 }
 
-// adminToken checks that the admin API refuses requests without the token, and rate limits them.
-func (b *badBoard) adminToken() {
+// testAdminToken checks that the admin API refuses requests without the token, and rate limits them.
+func (b *badInputFixture) testAdminToken() {
 	const denied = `placed_admin_requests_total{result="denied"}`
 	for name, headers := range map[string]string{
 		"no token": "", "a wrong token": "Authorization: Bearer " + strings.Repeat("0", 64), "a user's token": "as bad",
 		"the token as a password": "Authorization: Basic " + b.node.token(),
 	} {
 		for _, path := range []string{"/admin/v1/settings", "/metrics"} {
-			b.refused(b.node.adminURL, badRequest{
+			b.expectRefusal(b.node.adminURL, badRequest{
 				name: name + " for " + path, method: http.MethodGet, path: path, headers: headers, status: 401, code: "admin_token", counter: denied,
 			})
 		}
 	}
 	b.try("guessing tokens", []string{denied, `placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
-		eventually(t, rawWithin, "guesses to be slowed down", func() bool {
+		eventually(t, rawTimeout, "guesses to be slowed down", func() bool {
 			a := b.send(t, b.node.adminURL, badRequest{method: http.MethodGet, path: "/admin/v1/settings"})
 			return a.status == http.StatusTooManyRequests
 		})

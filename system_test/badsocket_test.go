@@ -20,8 +20,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// badBoard is a node that bad input must not change, with a user who has placed once and has a day to wait.
-type badBoard struct {
+// badInputFixture is a node that bad input must not change, with a user who has placed once and has a day to wait.
+type badInputFixture struct {
 	t       *testing.T
 	node    *node
 	token   string
@@ -33,14 +33,14 @@ type badBoard struct {
 
 const badUser = "bad"
 
-func newBadBoard(t *testing.T, env []string, flags ...string) *badBoard {
+func newBadInputFixture(t *testing.T, env []string, flags ...string) *badInputFixture {
 	t.Helper()
 	n := newNode(t, append([]string{"--cooldown", "24h"}, flags...)...)
 	n.env = env
 	n.start()
-	ctx, cancel := context.WithTimeout(t.Context(), dialWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), dialTimeout)
 	defer cancel()
-	b := &badBoard{t: t, node: n}
+	b := &badInputFixture{t: t, node: n}
 	signedIn, err := n.api().Login(ctx, badUser)
 	if err != nil {
 		t.Fatal(err)
@@ -59,18 +59,18 @@ func newBadBoard(t *testing.T, env []string, flags ...string) *badBoard {
 	}
 	t.Cleanup(func() { _ = b.witness.Close() })
 	awaitTile(t, b.witness, b.first.At, b.first.Colour)
-	b.etag, b.version = b.look()
+	b.etag, b.version = b.state()
 	return b
 }
 
 // bearer is the header line of the bad user.
-func (b *badBoard) bearer() string { return "Authorization: Bearer " + b.token }
+func (b *badInputFixture) bearer() string { return "Authorization: Bearer " + b.token }
 
-// look returns the board's ETag and the version of the settings.
-func (b *badBoard) look() (etag string, version uint64) {
+// state returns the board's ETag and the version of the settings.
+func (b *badInputFixture) state() (etag string, version uint64) {
 	b.t.Helper()
-	var a *answer
-	eventually(b.t, rawWithin, "the board to be served", func() bool { // the request may be rate limited
+	var a *httpResult
+	eventually(b.t, rawTimeout, "the board to be served", func() bool { // the request may be rate limited
 		a = mustRequest(b.t, http.DefaultClient, http.MethodHead, b.node.url+"/api/v1/board", "", "Accept-Encoding: identity")
 		return a.status == http.StatusOK
 	})
@@ -82,11 +82,11 @@ func (b *badBoard) look() (etag string, version uint64) {
 }
 
 // try runs one piece of bad input: the named counters must rise by at least one, and nothing else may change.
-func (b *badBoard) try(name string, counters []string, input func(t *testing.T)) {
+func (b *badInputFixture) try(name string, counters []string, input func(t *testing.T)) {
 	b.t.Run(name, func(t *testing.T) {
 		before := b.node.metrics()
 		input(t)
-		why := awaitThat(rawWithin, func() string {
+		why := poll(rawTimeout, func() string {
 			after := b.node.metrics()
 			for _, c := range counters {
 				was, known := before[c]
@@ -102,19 +102,19 @@ func (b *badBoard) try(name string, counters []string, input func(t *testing.T))
 		if why != "" {
 			t.Error(why)
 		}
-		if etag, version := b.look(); etag != b.etag || version != b.version {
+		if etag, version := b.state(); etag != b.etag || version != b.version {
 			t.Errorf("the board was %s under settings %d, and is %s under settings %d", b.etag, b.version, etag, version)
 		}
 	})
 }
 
-// end checks that the witness was not disturbed and can place, and that the node is healthy.
-func (b *badBoard) end() {
+// finish checks that the witness was not disturbed and can place, and that the node is healthy.
+func (b *badInputFixture) finish() {
 	b.t.Helper()
 	if stats := b.witness.Stats(); stats.Losses > 0 || stats.Undecodable > 0 {
 		b.t.Errorf("the witness was disturbed: %+v", stats)
 	}
-	ctx, cancel := context.WithTimeout(b.t.Context(), moreWithin)
+	ctx, cancel := context.WithTimeout(b.t.Context(), waitTimeout)
 	defer cancel()
 	o, err := b.witness.Place(ctx, board.Point{X: 20, Y: 20}, 7)
 	if err != nil || o.Verdict != board.VerdictAccepted {
@@ -127,30 +127,30 @@ func (b *badBoard) end() {
 	b.node.stop()
 }
 
-func badMessages(reason string) string {
+func badMessagesMetric(reason string) string {
 	return fmt.Sprintf("placed_ws_bad_messages_total{reason=%q}", reason)
 }
 
-func placements(result string) string {
+func placementsMetric(result string) string {
 	return fmt.Sprintf("placed_placements_total{result=%q}", result)
 }
 
-func closes(code int) string { return fmt.Sprintf("placed_ws_closes_total{code=\"%d\"}", code) }
+func closesMetric(code int) string { return fmt.Sprintf("placed_ws_closes_total{code=\"%d\"}", code) }
 
 // TestBadInputOnSockets sends invalid input over real websockets.
 func TestBadInputOnSockets(t *testing.T) {
 	t.Parallel()
-	b := newBadBoard(t, nil)
-	b.placements()
-	b.undecodable()
-	b.brokenFrames()
-	b.fragments()
-	b.halfOpen()
-	b.end()
+	b := newBadInputFixture(t, nil)
+	b.testPlacements()
+	b.testMalformedMessages()
+	b.testBrokenFrames()
+	b.testFragments()
+	b.testHalfOpen()
+	b.finish()
 }
 
-// placements sends well-formed placements that must be refused.
-func (b *badBoard) placements() {
+// testPlacements sends well-formed placements that must be refused.
+func (b *badInputFixture) testPlacements() {
 	corner := board.Point{X: 3, Y: 3}
 	for _, c := range []struct {
 		name      string
@@ -173,9 +173,9 @@ func (b *badBoard) placements() {
 		{"an old turn", false, wire.Place{Turn: 1, Nonce: 12, X: 5, Y: 5}, board.CodeSuperseded, ""},
 		{"a turn too high", false, wire.Place{Turn: 3, Nonce: 13, X: 5, Y: 5}, board.CodeTurn, ""},
 		{"the highest turn", false, wire.Place{Turn: math.MaxUint64, Nonce: 14, X: 5, Y: 5}, board.CodeTurn, ""},
-		{"a spectator", true, wire.Place{Turn: 1, Nonce: 15, X: 5, Y: 5}, board.CodeSignIn, badMessages("spectator")},
+		{"a spectator", true, wire.Place{Turn: 1, Nonce: 15, X: 5, Y: 5}, board.CodeSignIn, badMessagesMetric("spectator")},
 	} {
-		counter := cmp.Or(c.counter, placements(c.want.String()))
+		counter := cmp.Or(c.counter, placementsMetric(c.want.String()))
 		b.try(c.name, []string{counter}, func(t *testing.T) {
 			lines := []string{b.bearer()}
 			if c.spectator {
@@ -193,7 +193,7 @@ func (b *badBoard) placements() {
 			}
 		})
 	}
-	b.try("the last placement again", []string{placements("accepted")}, func(t *testing.T) {
+	b.try("the last placement again", []string{placementsMetric("accepted")}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		defer r.conn.Close()
 		r.send(&wire.Place{Turn: 1, Nonce: b.first.Nonce, X: corner.X, Y: corner.Y, Colour: 1})
@@ -203,8 +203,8 @@ func (b *badBoard) placements() {
 	})
 }
 
-// undecodable sends malformed messages. Each gets a Notice, and ten end the session.
-func (b *badBoard) undecodable() {
+// testMalformedMessages sends malformed messages. Each gets a Notice, and ten end the session.
+func (b *badInputFixture) testMalformedMessages() {
 	whole := wire.AppendClient(nil, &wire.Place{Turn: 2, Nonce: 1, X: 5, Y: 5, Colour: 3})
 	bad := map[string][]byte{
 		"an empty message":      {},
@@ -219,10 +219,10 @@ func (b *badBoard) undecodable() {
 		"too many chunks":       {0x03, 0xff, 0x7f},
 	}
 	for name, payload := range bad {
-		b.try(name, []string{badMessages("malformed")}, func(t *testing.T) {
+		b.try(name, []string{badMessagesMetric("malformed")}, func(t *testing.T) {
 			r := dialRaw(t, b.node, b.bearer())
 			defer r.conn.Close()
-			r.frame(final|opBinary, payload)
+			r.writeFrame(finBit|opBinary, payload)
 			if m := awaitMessage[*wire.Notice](r); m.Code != board.CodeBadMessage || m.Detail == "" {
 				t.Errorf("got %+v, want a bad-message notice with details", m)
 			}
@@ -230,36 +230,36 @@ func (b *badBoard) undecodable() {
 			awaitMessage[*wire.ChunkHashes](r) // one alone does not end the session
 		})
 	}
-	b.try("ten in a row", []string{badMessages("malformed"), closes(wire.CloseMalformed)}, func(t *testing.T) {
+	b.try("ten in a row", []string{badMessagesMetric("malformed"), closesMetric(wire.CloseMalformed)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		for range 10 {
-			r.frame(final|opBinary, []byte{0x7f})
+			r.writeFrame(finBit|opBinary, []byte{0x7f})
 		}
 		r.expectClose(wire.CloseMalformed)
 	})
 }
 
-// brokenFrames sends frames that violate the websocket protocol.
-func (b *badBoard) brokenFrames() {
+// testBrokenFrames sends frames that violate the websocket protocol.
+func (b *badInputFixture) testBrokenFrames() {
 	hashes := wire.AppendClient(nil, &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}})
 	for _, c := range []struct {
 		name    string
-		send    func(r *raw)
+		send    func(r *rawSocket)
 		code    int
 		counter string
 	}{
-		{"a text message", func(r *raw) { r.frame(final|opText, []byte("hello")) }, wire.CloseText, "text"},
-		{"1025 bytes", func(r *raw) { r.frame(final|opBinary, make([]byte, wire.ClientMessageBytesMax+1)) }, wire.CloseTooBig, "too_big"},
-		{"a length of 1 TiB", func(r *raw) { r.bytes(append(header(final|opBinary, 0x80, 1<<40), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
-		{"a negative length", func(r *raw) { r.bytes(append(header(final|opBinary, 0x80, 1<<63), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
-		{"an unmasked frame", func(r *raw) { r.unmasked(final|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
-		{"a reserved bit", func(r *raw) { r.frame(final|reservedBit|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
-		{"a reserved opcode", func(r *raw) { r.frame(final|opReserved, hashes) }, wire.CloseProtocol, "websocket"},
-		{"a continuation without a first frame", func(r *raw) { r.frame(final|opContinuation, hashes) }, wire.CloseProtocol, "websocket"},
-		{"a fragmented ping", func(r *raw) { r.frame(opPing, nil) }, wire.CloseProtocol, "websocket"},
-		{"a ping of 126 bytes", func(r *raw) { r.frame(final|opPing, make([]byte, 126)) }, wire.CloseProtocol, "websocket"},
+		{"a text message", func(r *rawSocket) { r.writeFrame(finBit|opText, []byte("hello")) }, wire.CloseText, "text"},
+		{"1025 bytes", func(r *rawSocket) { r.writeFrame(finBit|opBinary, make([]byte, wire.ClientMessageBytesMax+1)) }, wire.CloseTooBig, "too_big"},
+		{"a length of 1 TiB", func(r *rawSocket) { r.write(append(frameHeader(finBit|opBinary, 0x80, 1<<40), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
+		{"a negative length", func(r *rawSocket) { r.write(append(frameHeader(finBit|opBinary, 0x80, 1<<63), 1, 2, 3, 4)) }, wire.CloseTooBig, "too_big"},
+		{"an unmasked frame", func(r *rawSocket) { r.writeUnmasked(finBit|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
+		{"a reserved bit", func(r *rawSocket) { r.writeFrame(finBit|reservedBit|opBinary, hashes) }, wire.CloseProtocol, "websocket"},
+		{"a reserved opcode", func(r *rawSocket) { r.writeFrame(finBit|opReserved, hashes) }, wire.CloseProtocol, "websocket"},
+		{"a continuation without a first frame", func(r *rawSocket) { r.writeFrame(finBit|opContinuation, hashes) }, wire.CloseProtocol, "websocket"},
+		{"a fragmented ping", func(r *rawSocket) { r.writeFrame(opPing, nil) }, wire.CloseProtocol, "websocket"},
+		{"a ping of 126 bytes", func(r *rawSocket) { r.writeFrame(finBit|opPing, make([]byte, 126)) }, wire.CloseProtocol, "websocket"},
 	} {
-		b.try(c.name, []string{badMessages(c.counter), closes(c.code)}, func(t *testing.T) {
+		b.try(c.name, []string{badMessagesMetric(c.counter), closesMetric(c.code)}, func(t *testing.T) {
 			r := dialRaw(t, b.node, b.bearer())
 			c.send(r)
 			r.expectClose(c.code)
@@ -267,36 +267,36 @@ func (b *badBoard) brokenFrames() {
 	}
 }
 
-// fragments checks that a small fragmented message is accepted and an endless one is not.
-func (b *badBoard) fragments() {
+// testFragments checks that a small fragmented message is accepted and an endless one is not.
+func (b *badInputFixture) testFragments() {
 	hashes := wire.AppendClient(nil, &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}})
 	b.try("a message in pieces, with a ping between", nil, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		defer r.conn.Close()
-		r.frame(opBinary, hashes[:1])
-		r.frame(opContinuation, hashes[1:3])
-		r.frame(final|opPing, []byte("are you there"))
-		r.frame(opContinuation, nil)
-		r.frame(final|opContinuation, hashes[3:])
+		r.writeFrame(opBinary, hashes[:1])
+		r.writeFrame(opContinuation, hashes[1:3])
+		r.writeFrame(finBit|opPing, []byte("are you there"))
+		r.writeFrame(opContinuation, nil)
+		r.writeFrame(finBit|opContinuation, hashes[3:])
 		awaitMessage[*wire.ChunkHashes](r)
 	})
-	b.try("fragments that exceed the limit", []string{badMessages("too_big"), closes(wire.CloseTooBig)}, func(t *testing.T) {
+	b.try("fragments that exceed the limit", []string{badMessagesMetric("too_big"), closesMetric(wire.CloseTooBig)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
-		r.frame(opBinary, make([]byte, 500))
+		r.writeFrame(opBinary, make([]byte, 500))
 		for range 10 {
-			r.frame(opContinuation, make([]byte, 100))
+			r.writeFrame(opContinuation, make([]byte, 100))
 		}
 		r.expectClose(wire.CloseTooBig)
 	})
-	b.try("endless empty fragments", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
+	b.try("endless empty fragments", []string{badMessagesMetric("flood"), closesMetric(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
-		r.frame(opBinary, nil)
+		r.writeFrame(opBinary, nil)
 		var many []byte
 		for range 100 {
-			many = append(append(many, header(opContinuation, 0x80, 0)...), 1, 2, 3, 4)
+			many = append(append(many, frameHeader(opContinuation, 0x80, 0)...), 1, 2, 3, 4)
 		}
 		ended := make(chan int, 1)
-		go func() { ended <- r.closed() }()
+		go func() { ended <- r.awaitClose() }()
 		for {
 			select {
 			case code := <-ended:
@@ -305,54 +305,54 @@ func (b *badBoard) fragments() {
 				}
 				return
 			default:
-				r.bytes(many)
+				r.write(many)
 			}
 		}
 	})
-	b.try("a new message inside of another", []string{badMessages("websocket"), closes(wire.CloseProtocol)}, func(t *testing.T) {
+	b.try("a new message inside of another", []string{badMessagesMetric("websocket"), closesMetric(wire.CloseProtocol)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
-		r.frame(opBinary, hashes[:1])
-		r.frame(final|opBinary, hashes)
+		r.writeFrame(opBinary, hashes[:1])
+		r.writeFrame(finBit|opBinary, hashes)
 		r.expectClose(wire.CloseProtocol)
 	})
 }
 
-// halfOpen opens connections that stall or disappear midway.
-func (b *badBoard) halfOpen() {
+// testHalfOpen opens connections that stall or disappear midway.
+func (b *badInputFixture) testHalfOpen() {
 	b.try("connections that stop in the middle of a request", nil, func(t *testing.T) {
 		var open sync.WaitGroup // each waits for the node's header timeout
 		for _, text := range []string{"", "GET /api/v1/board HTTP/1.1\r\nHos", "GET /api/v1/ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"} {
 			open.Go(func() {
-				if err := untilClosed(b.node, text); err != nil {
+				if err := sendAndAwaitClose(b.node, text); err != nil {
 					t.Errorf("after %q: %v", text, err)
 				}
 			})
 		}
 		open.Wait()
 	})
-	b.try("a session that vanishes in the middle of a frame", []string{closes(1006)}, func(t *testing.T) {
+	b.try("a session that vanishes in the middle of a frame", []string{closesMetric(1006)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
-		r.bytes(header(final|opBinary, 0x80, 100))
+		r.write(frameHeader(finBit|opBinary, 0x80, 100))
 		_ = r.conn.(*net.TCPConn).SetLinger(0) // a reset, as from a machine that restarted
 		_ = r.conn.Close()
 	})
-	eventually(b.t, rawWithin, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
+	eventually(b.t, rawTimeout, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
 }
 
-// untilClosed sends text over a fresh connection and waits until the node closes it.
-func untilClosed(n *node, text string) error {
+// sendAndAwaitClose sends text over a fresh connection and waits until the node closes it.
+func sendAndAwaitClose(n *node, text string) error {
 	conn, err := net.Dial("tcp", hostOf(n.url))
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(rawWithin))
+	_ = conn.SetDeadline(time.Now().Add(rawTimeout))
 	if _, err := conn.Write([]byte(text)); err != nil {
 		return err
 	}
 	_, err = io.Copy(io.Discard, conn)
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
-		return fmt.Errorf("still open after %v", rawWithin)
+		return fmt.Errorf("still open after %v", rawTimeout)
 	}
 	return nil
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/internal/measure"
 )
 
-// benchWithin is the timeout of one short bench command.
-const benchWithin = 4 * time.Minute
+// benchTimeout is the timeout of one short bench command.
+const benchTimeout = 4 * time.Minute
 
 // TestBenchOverCassandra runs the bench commands that need Cassandra. It ignores their figures, since the machine may be busy.
 func TestBenchOverCassandra(t *testing.T) {
@@ -51,7 +51,7 @@ func TestBenchOverCassandra(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			report := measured(t, bench, append(c.args, "--placed", placed(), "--cassandra-hosts", server.Addr(), "--keyspace", "bench_"+name)...)
+			report := runBench(t, bench, append(c.args, "--placed", placedBinary(), "--cassandra-hosts", server.Addr(), "--keyspace", "bench_"+name)...)
 			for _, figure := range c.figures {
 				if report.Figures[figure] <= 0 {
 					t.Errorf("%s is %v, want more than 0", figure, report.Figures[figure])
@@ -61,16 +61,16 @@ func TestBenchOverCassandra(t *testing.T) {
 	}
 }
 
-// measured runs a bench command and returns its report. A broken invariant fails the test, but a missed performance limit does not.
-func measured(t *testing.T, bench string, args ...string) *measure.Report {
+// runBench runs a bench command and returns its report. A broken invariant fails the test, but a missed performance limit does not.
+func runBench(t *testing.T, bench string, args ...string) *measure.Report {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), benchWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), benchTimeout)
 	defer cancel()
 	results := filepath.Join(t.TempDir(), "results.json")
-	out, failed := exec.CommandContext(ctx, bench, append(args, "--results", results)...).CombinedOutput()
+	out, runErr := exec.CommandContext(ctx, bench, append(args, "--results", results)...).CombinedOutput()
 	body, err := os.ReadFile(results)
 	if err != nil {
-		t.Fatalf("%v: %v, %v\n%s", args, failed, err, out)
+		t.Fatalf("%v: %v, %v\n%s", args, runErr, err, out)
 	}
 	report := &measure.Report{}
 	if err := json.Unmarshal(body, report); err != nil {

@@ -33,8 +33,8 @@ const (
 	cacheClients      = 200
 	cacheStorm        = 4 * time.Second
 	cacheRequestsMax  = 2 // per second that may reach the node
-	cacheReadyWithin  = 30 * time.Second
-	cacheFreshWithin  = 20 * time.Second // until a placement shows; a second on a quiet machine
+	cacheReadyTimeout = 30 * time.Second
+	cacheFreshTimeout = 20 * time.Second // until a placement shows; a second on a quiet machine
 	cacheStaleFor     = 5 * time.Second  // longer than max-age, and than the probe in varnish.vcl needs to mark a node down
 	cacheClientsWait  = 60 * time.Second
 	cacheNodeInConfig = "127.0.0.1:8080"
@@ -49,10 +49,10 @@ func TestNginxInFront(t *testing.T) {
 func startNginxCache(t *testing.T, n *node) *cache {
 	t.Helper()
 	dir, address := t.TempDir(), freeAddress(t)
-	site := configuration(t, "nginx.conf", map[string]string{
+	site := configFile(t, "nginx.conf", map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
 	})
-	return startCache(t, n, address, program(t, "nginx"), nginxArgs(t, dir, site)...)
+	return startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, site)...)
 }
 
 // nginxArgs wraps a site's configuration in a complete one, and returns the arguments to run nginx with it.
@@ -86,16 +86,16 @@ func startVarnish(t *testing.T, n *node, replace map[string]string) *cache {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "placed.vcl")
-	words := map[string]string{`.host = "127.0.0.1"`: `.host = "` + host + `"`, `.port = "8080"`: `.port = "` + port + `"`}
-	maps.Copy(words, replace)
-	vcl := configuration(t, "varnish.vcl", words)
+	replacements := map[string]string{`.host = "127.0.0.1"`: `.host = "` + host + `"`, `.port = "8080"`: `.port = "` + port + `"`}
+	maps.Copy(replacements, replace)
+	vcl := configFile(t, "varnish.vcl", replacements)
 	writeFile(t, path, vcl)
 	// Disable the jail and the console, which need privileges that a test may lack.
-	return startCache(t, n, address, program(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
+	return startCache(t, n, address, findProgram(t, "varnishd"), "-F", "-j", "none", "-T", "none", "-n", filepath.Join(dir, "work"), "-s", "malloc,64m", "-a", address, "-f", path)
 }
 
-// configuration returns a file of docs/cache with the given replacements, each of which must match.
-func configuration(t *testing.T, name string, replace map[string]string) string {
+// configFile returns a file of docs/cache with the given replacements, each of which must match.
+func configFile(t *testing.T, name string, replace map[string]string) string {
 	t.Helper()
 	text := readFile(t, filepath.Join("..", "docs", "cache", name))
 	for old, value := range replace {
@@ -107,8 +107,8 @@ func configuration(t *testing.T, name string, replace map[string]string) string 
 	return text
 }
 
-// program returns the path of an installed server program.
-func program(t *testing.T, name string) string {
+// findProgram returns the path of an installed server program.
+func findProgram(t *testing.T, name string) string {
 	t.Helper()
 	for _, path := range []string{name, "/usr/sbin/" + name} {
 		if found, err := exec.LookPath(path); err == nil {
@@ -134,7 +134,7 @@ func startCache(t *testing.T, n *node, address, binary string, args ...string) *
 	c := &cache{t: t, node: n, url: "http://" + address, log: log}
 	c.http = &http.Client{Timeout: cacheClientsWait, Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: cacheClients}}
 	t.Cleanup(c.http.CloseIdleConnections)
-	eventually(t, cacheReadyWithin, "the cache to serve the board", func() bool {
+	eventually(t, cacheReadyTimeout, "the cache to serve the board", func() bool {
 		select {
 		case <-ended:
 			t.Fatalf("%s ended:\n%s", binary, log)
@@ -165,7 +165,7 @@ func startProgram(t *testing.T, binary string, args ...string) (ended <-chan str
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		select {
 		case <-gone:
-		case <-time.After(stopWithin):
+		case <-time.After(stopTimeout):
 			_ = cmd.Process.Kill()
 			<-gone
 			t.Errorf("%s did not end", binary)
@@ -178,7 +178,7 @@ func startProgram(t *testing.T, binary string, args ...string) (ended <-chan str
 }
 
 // get sends a request with the given header lines through the cache.
-func (c *cache) get(path string, lines ...string) *answer {
+func (c *cache) get(path string, lines ...string) *httpResult {
 	c.t.Helper()
 	return mustRequest(c.t, c.http, http.MethodGet, c.url+path, "", lines...)
 }
@@ -240,17 +240,17 @@ func (c *cache) requests() float64 {
 }
 
 func (c *cache) test() {
-	c.crowd()
-	c.fresh()
-	c.revalidation()
-	c.sessions()
-	c.sessions2017()
-	c.bitmap()
-	c.stopped()
+	c.testCrowd()
+	c.testFreshness()
+	c.testRevalidation()
+	c.testSessions()
+	c.testSessions2017()
+	c.testBitmap()
+	c.testNodeDown()
 }
 
-// crowd has 200 clients repeatedly send differing requests at once, while the board changes.
-func (c *cache) crowd() {
+// testCrowd has 200 clients repeatedly send differing requests at once, while the board changes.
+func (c *cache) testCrowd() {
 	t := c.t
 	kinds := [][]string{
 		{"Accept-Encoding: gzip, deflate, br, zstd"},
@@ -273,16 +273,16 @@ func (c *cache) crowd() {
 	gate := make(chan struct{})
 	var clients sync.WaitGroup
 	var mu sync.Mutex // guards sent and failures
-	asked, faults := 0, []string{}
+	sent, failures := 0, []string{}
 	for i := range cacheClients {
 		clients.Go(func() {
 			<-gate
 			for round := 0; round < 3 || time.Since(began) < cacheStorm; round++ {
 				_, err := c.tryBoard(fmt.Sprintf("?nocache=%d-%d", i, round), kinds[i%len(kinds)]...)
 				mu.Lock()
-				asked++
-				if err != nil && len(faults) < 5 {
-					faults = append(faults, fmt.Sprintf("%v: %v", kinds[i%len(kinds)], err))
+				sent++
+				if err != nil && len(failures) < 5 {
+					failures = append(failures, fmt.Sprintf("%v: %v", kinds[i%len(kinds)], err))
 				}
 				mu.Unlock()
 			}
@@ -292,9 +292,9 @@ func (c *cache) crowd() {
 	clients.Wait()
 	took, requests := time.Since(began), c.requests()-before
 	close(placing)
-	t.Logf("%d answers to %d clients in %v, %v placements: the node got %v requests", asked, cacheClients, took.Round(time.Millisecond), <-placed, requests)
-	for _, fault := range faults {
-		t.Error(fault)
+	t.Logf("%d answers to %d clients in %v, %v placements: the node got %v requests", sent, cacheClients, took.Round(time.Millisecond), <-placed, requests)
+	for _, failure := range failures {
+		t.Error(failure)
 	}
 	if most := cacheRequestsMax * math.Ceil(took.Seconds()); requests > most || requests < 1 {
 		t.Errorf("the node got %v requests in %v, want 1 to %v", requests, took, most)
@@ -324,15 +324,15 @@ func (c *cache) paint(stop chan struct{}) int {
 	}
 }
 
-// fresh places one tile through the cache, and waits for it to appear in the cached board.
-func (c *cache) fresh() {
+// testFreshness places one tile through the cache, and waits for it to appear in the cached board.
+func (c *cache) testFreshness() {
 	api := c.signIn("visitor")
 	at := board.Point{X: 777, Y: 555}
 	outcome, err := api.PostPlacement(c.t.Context(), "through", client.PostRequest{X: at.X, Y: at.Y, Colour: 7})
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	eventually(c.t, cacheFreshWithin, "a placement to show in the cached board", func() bool {
+	eventually(c.t, cacheFreshTimeout, "a placement to show in the cached board", func() bool {
 		body := c.board()
 		for i := range body.Chunks {
 			if body.Chunks[i].Chunk == at.Chunk() {
@@ -343,8 +343,8 @@ func (c *cache) fresh() {
 	})
 }
 
-// revalidation checks that conditional requests transfer no body, on either side of the cache.
-func (c *cache) revalidation() {
+// testRevalidation checks that conditional requests transfer no body, on either side of the cache.
+func (c *cache) testRevalidation() {
 	t := c.t
 	for _, encoding := range []string{"gzip", "identity"} {
 		first := c.get("/api/v1/board", "Accept-Encoding: "+encoding)
@@ -358,12 +358,12 @@ func (c *cache) revalidation() {
 		return c.node.metrics()[`placed_snapshot_requests_total{cache="`+result+`"}`]
 	}
 	known := count("304")
-	eventually(t, cacheFreshWithin, "the cache to revalidate", func() bool {
+	eventually(t, cacheFreshTimeout, "the cache to revalidate", func() bool {
 		c.board()
 		return count("304") > known
 	})
 	bodies, before := count("hit")+count("miss"), count("304")
-	eventually(t, cacheFreshWithin, "the cache to revalidate again", func() bool {
+	eventually(t, cacheFreshTimeout, "the cache to revalidate again", func() bool {
 		c.board()
 		return count("304") >= before+2
 	})
@@ -372,8 +372,8 @@ func (c *cache) revalidation() {
 	}
 }
 
-// sessions opens a session through the cache and sees a placement arrive.
-func (c *cache) sessions() {
+// testSessions opens a session through the cache and sees a placement arrive.
+func (c *cache) testSessions() {
 	session, err := client.Dial(c.t.Context(), c.url, client.Options{Name: "guest", Whole: true, Mirror: true})
 	if err != nil {
 		c.t.Fatal(err)
@@ -389,8 +389,8 @@ func (c *cache) sessions() {
 	awaitTile(c.t, session, at, 5)
 }
 
-// sessions2017 opens a 2017 websocket at the address that the page names, and sees a placement arrive.
-func (c *cache) sessions2017() {
+// testSessions2017 opens a 2017 websocket at the address that the page names, and sees a placement arrive.
+func (c *cache) testSessions2017() {
 	t := c.t
 	page := c.get("/r/place")
 	found := regexp.MustCompile(`"place_websocket_url": "([^"]+)"`).FindSubmatch(page.body)
@@ -407,7 +407,7 @@ func (c *cache) sessions2017() {
 	if _, err := api.PostPlacement(t.Context(), "of 2017", client.PostRequest{X: 4, Y: 998, Colour: 6}); err != nil {
 		t.Fatal(err)
 	}
-	_ = ws.SetReadDeadline(time.Now().Add(cacheFreshWithin))
+	_ = ws.SetReadDeadline(time.Now().Add(cacheFreshTimeout))
 	for {
 		_, message, err := ws.ReadMessage()
 		if err != nil {
@@ -420,10 +420,10 @@ func (c *cache) sessions2017() {
 	}
 }
 
-// bitmap checks that the 2017 bitmap is cached, except for requests with nocache or an Origin header.
-func (c *cache) bitmap() {
+// testBitmap checks that the 2017 bitmap is cached, except for requests with nocache or an Origin header.
+func (c *cache) testBitmap() {
 	t := c.t
-	ask := func(query string, header ...string) (a *answer, hit bool) {
+	get := func(query string, header ...string) (a *httpResult, hit bool) {
 		t.Helper()
 		a = c.get("/api/place/board-bitmap"+query, header...)
 		if a.status != http.StatusOK || len(a.body) != 4+500_000 {
@@ -432,9 +432,9 @@ func (c *cache) bitmap() {
 		return a, a.header.Get("X-Cache") == "HIT"
 	}
 	n := 0
-	eventually(t, cacheFreshWithin, "a cached bitmap", func() bool {
+	eventually(t, cacheFreshTimeout, "a cached bitmap", func() bool {
 		n++
-		_, hit := ask(fmt.Sprint("?", n), "Cookie: a=b")
+		_, hit := get(fmt.Sprint("?", n), "Cookie: a=b")
 		return hit
 	})
 	api := c.signIn("painter of 2017")
@@ -442,45 +442,45 @@ func (c *cache) bitmap() {
 		if _, err := api.PostPlacement(t.Context(), fmt.Sprint("bitmap ", i), client.PostRequest{X: 0, Y: 500, Colour: 1 + i}); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, cacheFreshWithin, "a tile in the uncached bitmap", func() bool {
-			a, hit := ask("?x&nocache")
+		eventually(t, cacheFreshTimeout, "a tile in the uncached bitmap", func() bool {
+			a, hit := get("?x&nocache")
 			if hit {
 				t.Fatal("got a cached bitmap despite nocache")
 			}
 			return int(a.body[4+250_000]>>4) == 1+i
 		})
 	}
-	eventually(t, cacheFreshWithin, "a tile in the cached bitmap", func() bool { a, _ := ask(""); return a.body[4+250_000]>>4 == 5 })
-	if a, hit := ask("", "Origin: "+c.url); hit || a.header.Get("Access-Control-Allow-Origin") != c.url {
+	eventually(t, cacheFreshTimeout, "a tile in the cached bitmap", func() bool { a, _ := get(""); return a.body[4+250_000]>>4 == 5 })
+	if a, hit := get("", "Origin: "+c.url); hit || a.header.Get("Access-Control-Allow-Origin") != c.url {
 		t.Errorf("with an Origin: got cache hit %v and header %v, want a miss that allows the origin", hit, a.header)
 	}
-	if a, _ := ask(""); a.header.Get("Access-Control-Allow-Origin") != "" {
+	if a, _ := get(""); a.header.Get("Access-Control-Allow-Origin") != "" {
 		t.Errorf("a CORS response was cached: %v", a.header)
 	}
 }
 
-// stopped checks that the cache serves the last board while the node is down, and the new one after a restart.
-func (c *cache) stopped() {
+// testNodeDown checks that the cache serves the last board while the node is down, and the new one after a restart.
+func (c *cache) testNodeDown() {
 	t := c.t
 	body := c.board()
 	c.node.stop()
 	end := time.Now().Add(cacheStaleFor)
-	asked := 0
+	sent := 0
 	for tick := time.NewTicker(100 * time.Millisecond); time.Now().Before(end); <-tick.C {
-		last, err := c.tryBoard(fmt.Sprint("?", asked), "Accept-Encoding: gzip")
+		last, err := c.tryBoard(fmt.Sprint("?", sent), "Accept-Encoding: gzip")
 		if err != nil {
 			t.Fatalf("while the node is down: %v", err)
 		}
 		if last.Epoch != body.Epoch || last.Incarnation != body.Incarnation || len(last.Chunks) == 0 {
 			t.Fatal("the cached board changed while the node was down")
 		}
-		asked++
+		sent++
 	}
 	if a := c.get("/api/v1/me"); a.status < http.StatusInternalServerError {
 		t.Errorf("uncached route: got status %d, want 5xx", a.status)
 	}
 	c.node.start()
-	eventually(t, cacheReadyWithin, "the board of the node's next run", func() bool {
+	eventually(t, cacheReadyTimeout, "the board of the node's next run", func() bool {
 		next := c.board()
 		return next.Incarnation != body.Incarnation
 	})

@@ -41,53 +41,53 @@ func newCampaignReport(t *testing.T) *campaignReport {
 var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9"}
 
 // add records a finished trial.
-func (r *campaignReport) add(f *trial) {
+func (r *campaignReport) add(tr *trial) {
 	outcome := "passed"
 	switch {
-	case f.t.Failed():
+	case tr.t.Failed():
 		outcome = "FAILED"
 		r.failed++
-	case f.t.Skipped():
+	case tr.t.Skipped():
 		outcome = "SKIPPED"
 		if r.skipped++; long {
-			r.t.Errorf("%s was skipped: the long campaign must run every scenario", f.name)
+			r.t.Errorf("%s was skipped: the long campaign must run every scenario", tr.name)
 		}
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	l := newRecorder()
-	if f.s != nil {
-		l = f.s.ledger
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	rec := newRecorder()
+	if tr.storm != nil {
+		rec = tr.storm.recorder
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	took := time.Since(f.began).Round(time.Second)
-	finals, sent := l.outcomes(), 0
-	for _, n := range finals {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	took := time.Since(tr.began).Round(time.Second)
+	outcomes, sent := rec.outcomes(), 0
+	for _, n := range outcomes {
 		sent += n
 	}
-	r.rows = append(r.rows, fmt.Sprintf("| [%s](#%s) | %s | %v | %d | %d | %d | %d | %v | %s |", f.name, anchor(f.name), outcome, took,
-		sent, l.accepted, finals[board.VerdictUnknown.String()], len(f.faults), l.silence.Round(time.Millisecond), verdict(f, l, true)))
+	r.rows = append(r.rows, fmt.Sprintf("| [%s](#%s) | %s | %v | %d | %d | %d | %d | %v | %s |", tr.name, anchor(tr.name), outcome, took,
+		sent, rec.accepted, outcomes[board.VerdictUnknown.String()], len(tr.faults), rec.longestGap.Round(time.Millisecond), verdict(tr, rec, true)))
 	var b strings.Builder
-	fmt.Fprintf(&b, "## %s\n\n%s in %v, seed %d.\n\n| answer | placements |\n| --- | --- |\n", f.name, outcome, took, seed)
-	for _, answer := range slices.Sorted(maps.Keys(finals)) {
-		fmt.Fprintf(&b, "| %s | %d |\n", answer, finals[answer])
+	fmt.Fprintf(&b, "## %s\n\n%s in %v, seed %d.\n\n| answer | placements |\n| --- | --- |\n", tr.name, outcome, took, seed)
+	for _, answer := range slices.Sorted(maps.Keys(outcomes)) {
+		fmt.Fprintf(&b, "| %s | %d |\n", answer, outcomes[answer])
 	}
 	fmt.Fprint(&b, "\n| fault | from | to |\n| --- | --- | --- |\n")
-	for _, n := range f.faults {
+	for _, n := range tr.faults {
 		to := n.to.Round(time.Millisecond).String()
 		if n.to == 0 {
 			to = "the end"
 		}
 		fmt.Fprintf(&b, "| %s | %v | %s |\n", n.what, n.from.Round(time.Millisecond), to)
 	}
-	fmt.Fprintf(&b, "\nVerdicts: %s.\n", verdict(f, l, false))
+	fmt.Fprintf(&b, "\nVerdicts: %s.\n", verdict(tr, rec, false))
 	for _, i := range invariants {
-		for _, text := range l.violations[i][:min(len(l.violations[i]), violationsMax)] {
+		for _, text := range rec.violations[i][:min(len(rec.violations[i]), violationsMax)] {
 			fmt.Fprintf(&b, "- %s: %s\n", i, text)
 		}
 	}
-	for _, n := range f.notes {
+	for _, n := range tr.notes {
 		fmt.Fprintf(&b, "\n%s\n", n)
 	}
 	r.parts = append(r.parts, b.String())
@@ -95,25 +95,25 @@ func (r *campaignReport) add(f *trial) {
 }
 
 // verdict describes the result for each checked invariant. With short, it lists only the problems.
-func verdict(f *trial, l *recorder, short bool) string {
+func verdict(tr *trial, rec *recorder, short bool) string {
 	var all []string
 	for _, i := range invariants {
-		switch n := len(l.violations[i]); {
+		switch n := len(rec.violations[i]); {
 		case n > 0:
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
-		case !f.checked:
+		case !tr.checked:
 			all = append(all, i+" not checked")
-		case i == "I7" && !f.bounded: // not checked
+		case i == "I7" && !tr.bounded: // not checked
 		case !short:
 			all = append(all, i+" holds")
 		}
 	}
 	switch {
-	case len(all) == 0 && f.bounded:
+	case len(all) == 0 && tr.bounded:
 		return "I1 to I9 hold"
 	case len(all) == 0:
 		return "I1 to I6, I8 and I9 hold"
-	case !f.checked && len(l.violations) == 0 && short:
+	case !tr.checked && len(rec.violations) == 0 && short:
 		return "not checked"
 	}
 	return strings.Join(all, ", ")
@@ -152,15 +152,15 @@ func (r *campaignReport) end() {
 }
 
 // progress periodically prints the progress of a trial in the long campaign, until stop is called.
-func (f *trial) progress() (stop func()) {
+func (tr *trial) progress() (stop func()) {
 	if !long {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(f.t.Context())
+	ctx, cancel := context.WithCancel(tr.t.Context())
 	var logger sync.WaitGroup
 	logger.Go(func() {
 		for load.Sleep(ctx, progressEvery) == nil {
-			f.logProgress()
+			tr.logProgress()
 		}
 	})
 	return func() {
@@ -170,19 +170,19 @@ func (f *trial) progress() (stop func()) {
 }
 
 // logProgress prints the trial's progress.
-func (f *trial) logProgress() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	var lasting []string
-	for _, n := range f.faults {
+func (tr *trial) logProgress() {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	var active []string
+	for _, n := range tr.faults {
 		if n.to == 0 {
-			lasting = append(lasting, n.what)
+			active = append(active, n.what)
 		}
 	}
 	accepted := 0
-	if s := f.s; s != nil {
-		accepted = s.ledger.acceptances()
+	if s := tr.storm; s != nil {
+		accepted = s.recorder.acceptances()
 	}
-	f.t.Logf("%v: %d placements accepted, %d faults so far, now: %s", time.Since(f.began).Round(time.Second), accepted, len(f.faults),
-		strings.Join(lasting, ", "))
+	tr.t.Logf("%v: %d placements accepted, %d faults so far, now: %s", time.Since(tr.began).Round(time.Second), accepted, len(tr.faults),
+		strings.Join(active, ", "))
 }

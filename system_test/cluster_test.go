@@ -28,10 +28,10 @@ import (
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	cassandraWithin = 3 * time.Minute
-	takeOverWithin  = 30 * time.Second      // for taking over a dead node's partitions; on a quiet machine about 2 s
-	scrapePause     = 50 * time.Millisecond // between two polls of /metrics, which are expensive
-	clusterNodes    = 3
+	cassandraTimeout = 3 * time.Minute
+	takeOverTimeout  = 30 * time.Second      // for taking over a dead node's partitions; on a quiet machine about 2 s
+	scrapePause      = 50 * time.Millisecond // between two polls of /metrics, which are expensive
+	clusterNodes     = 3
 )
 
 // clusterKills is how often a node of a cluster is killed; PLACED_SYSTEM_KILLS sets it.
@@ -49,30 +49,30 @@ type testCluster struct {
 	keyspace string
 	setup    setup
 	gossip   []string // addresses of all nodes, including stopped ones
-	list     []*node
+	nodes    []*node
 }
 
 // setup configures a testCluster. Its zero value is usable.
 type setup struct {
-	nodes   int                    // 0: clusterNodes
-	flags   []string               // for each node, in addition to the cluster flags
-	env     []string               // of each node
-	binary  func() (string, error) // nil: the normal build
-	hosts   []string               // of Cassandra; nil: the shared one
-	arrange func(i int, n *node)   // changes a node before its first start
+	nodes     int                    // 0: clusterNodes
+	flags     []string               // for each node, in addition to the cluster flags
+	env       []string               // of each node
+	binary    func() (string, error) // nil: the normal build
+	hosts     []string               // of Cassandra; nil: the shared one
+	configure func(i int, n *node)   // changes a node before its first start
 }
 
 // sharedCassandra starts one Cassandra for all tests that do not disrupt it. Each test has its own keyspace.
 var sharedCassandra = sync.OnceValues(func() (*cassandratest.Node, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), cassandraWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), cassandraTimeout)
 	defer cancel()
 	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: filepath.Join(binaries, "cassandra")})
-	theCassandra = server
+	startedCassandra = server
 	return server, err
 })
 
-// theCassandra is what sharedCassandra has started; it ends with the tests.
-var theCassandra *cassandratest.Node
+// startedCassandra is what sharedCassandra has started; it ends with the tests.
+var startedCassandra *cassandratest.Node
 
 // sharedHost returns the address in PLACED_SYSTEM_CASSANDRA, or else that of sharedCassandra.
 func sharedHost(t *testing.T) string {
@@ -104,7 +104,7 @@ func startCluster(t *testing.T, o setup) *testCluster {
 	for _, gossip := range slices.Clone(c.gossip) {
 		c.startNode(gossip, c.gossip)
 	}
-	for _, n := range c.list {
+	for _, n := range c.nodes {
 		c.awaitMembers(n, nodes)
 	}
 	return c
@@ -118,8 +118,8 @@ func (c *testCluster) join() *node {
 	return c.startNode(gossip, c.gossip)
 }
 
-// outsider starts one more node on the same keyspace. It knows no other node, and no other node knows it.
-func (c *testCluster) outsider() *node {
+// startNonMember starts one more node on the same keyspace. It knows no other node, and no other node knows it.
+func (c *testCluster) startNonMember() *node {
 	c.t.Helper()
 	gossip := freeAddress(c.t)
 	return c.startNode(gossip, []string{gossip})
@@ -139,23 +139,23 @@ func (c *testCluster) startNode(gossip string, join []string) *node {
 		}
 		n.binary = binary
 	}
-	if c.setup.arrange != nil {
-		c.setup.arrange(len(c.list), n)
+	if c.setup.configure != nil {
+		c.setup.configure(len(c.nodes), n)
 	}
 	n.start()
-	c.list = append(c.list, n)
+	c.nodes = append(c.nodes, n)
 	return n
 }
 
 // running returns the nodes whose process runs.
 func (c *testCluster) running() []*node {
-	return slices.DeleteFunc(slices.Clone(c.list), func(n *node) bool { return !n.running() })
+	return slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return !n.running() })
 }
 
 // awaitMembers waits until a node counts that many serving members.
 func (c *testCluster) awaitMembers(n *node, members int) {
 	c.t.Helper()
-	eventually(c.t, takeOverWithin, fmt.Sprintf("%d members", members), func() bool {
+	eventually(c.t, takeOverTimeout, fmt.Sprintf("%d members", members), func() bool {
 		if n.metrics()[`placed_cluster_members{state="serving"}`] == float64(members) {
 			return true
 		}
@@ -164,8 +164,8 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 	})
 }
 
-// unlike describes how a node's board differs from body. It returns "" if they are equal.
-func unlike(n *node, body *wire.BoardBody) string {
+// boardDiff describes how a node's board differs from body. It returns "" if they are equal.
+func boardDiff(n *node, body *wire.BoardBody) string {
 	other, err := n.api().Board(n.t.Context())
 	switch {
 	case err != nil:
@@ -179,7 +179,7 @@ func unlike(n *node, body *wire.BoardBody) string {
 func (c *testCluster) journals() *journals {
 	c.t.Helper()
 	if c.hosts == nil {
-		return readJournals(c.t, c.list[0].dir)
+		return readJournals(c.t, c.nodes[0].dir)
 	}
 	config := cassandra.DefaultConfig()
 	config.Hosts, config.Keyspace, config.Log = c.hosts, c.keyspace, slog.New(slog.DiscardHandler)
@@ -199,9 +199,9 @@ func (c *testCluster) journals() *journals {
 // be able to continue each time (I1 to I6, I9).
 func TestClusterInAStorm(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, setup{flags: usualFlags})
-	first, second, third := c.list[0], c.list[1], c.list[2]
-	s := startStormOn(t, c.list, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
+	c := startCluster(t, setup{flags: defaultFlags})
+	first, second, third := c.nodes[0], c.nodes[1], c.nodes[2]
+	s := startStormOn(t, c.nodes, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
 	s.awaitEveryone()
 
 	var outages []time.Duration
@@ -235,10 +235,10 @@ func TestClusterInAStorm(t *testing.T) {
 
 	c.checkReports()
 	third.ctl(nil, "cluster", "drain")
-	if code := third.awaitEnd(stopWithin); code != 0 {
+	if code := third.awaitExit(stopTimeout); code != 0 {
 		t.Errorf("a drained node ended with code %d", code)
 	}
-	if n := s.ledger.answered("draining"); n > 0 {
+	if n := s.recorder.answerCount("draining"); n > 0 {
 		t.Errorf("%d placements were refused as draining, although other nodes were serving", n)
 	}
 	s.awaitUsersNotOn(third)
@@ -251,18 +251,18 @@ func TestClusterInAStorm(t *testing.T) {
 // checkReports checks that every node reports the same members and regions.
 func (c *testCluster) checkReports() {
 	c.t.Helper()
-	for _, n := range c.list {
-		eventually(c.t, moreWithin, "every member to report its status", func() bool {
+	for _, n := range c.nodes {
+		eventually(c.t, waitTimeout, "every member to report its status", func() bool {
 			var report board.ClusterReport
 			n.ctl(&report, "cluster", "status")
-			shards, heard := 0, 0
+			shards, healthy := 0, 0
 			for _, m := range report.Members {
 				shards += m.Shards
 				if m.Heard && m.Serving && m.Ready && m.Sessions > 0 {
-					heard++
+					healthy++
 				}
 			}
-			return heard == clusterNodes && shards == board.Shards
+			return healthy == clusterNodes && shards == board.Shards
 		})
 		var regions []board.RegionReport
 		n.ctl(&regions, "region", "list")
@@ -275,13 +275,13 @@ func (c *testCluster) checkReports() {
 			c.t.Errorf("got regions %+v, want 9 with owners and traffic", regions)
 		}
 	}
-	if _, stderr, code := c.list[0].tryCtl("region", "list"); code != 0 {
+	if _, stderr, code := c.nodes[0].tryCtl("region", "list"); code != 0 {
 		c.t.Errorf("region list: %s", stderr)
 	}
 }
 
-// TestEmbeddedStoreJoinsNobody checks that a node with the embedded store refuses to join a cluster.
-func TestEmbeddedStoreJoinsNobody(t *testing.T) {
+// TestInvalidClusterFlags checks that a node with the embedded store refuses to join a cluster.
+func TestInvalidClusterFlags(t *testing.T) {
 	t.Parallel()
 	for want, flags := range map[string][]string{
 		"cannot join others":           {"--gossip-listen", "127.0.0.1:0", "--join", "127.0.0.1:7946"},
@@ -291,7 +291,7 @@ func TestEmbeddedStoreJoinsNobody(t *testing.T) {
 	} {
 		n := newNode(t, flags...)
 		n.launch()
-		if code := n.awaitEnd(readyWithin); code != 2 || !n.logged(want) || !oneLine(n.stderr.String()) {
+		if code := n.awaitExit(readyTimeout); code != 2 || !n.logged(want) || !oneLine(n.stderr.String()) {
 			t.Errorf("%v: got exit code %d and %q, want 2 and one line with %q", flags, code, n.stderr.String(), want)
 		}
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// dieWithin is the timeout for reaching a crash point.
-const dieWithin = 30 * time.Second
+// crashTimeout is the timeout for reaching a crash point.
+const crashTimeout = 30 * time.Second
 
 // placementPoints are the crash points that a placement passes, in their order.
 var placementPoints = []string{
@@ -30,14 +30,14 @@ var placementPoints = []string{
 // first commits of its shards are done.
 func newCrashingNode(t *testing.T, flags ...string) *node {
 	t.Helper()
-	binary, err := crashing()
+	binary, err := crashingBinary()
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := newNode(t, flags...)
 	n.binary = binary
 	n.start()
-	eventually(t, readyWithin, "the settings to be active on every shard", func() bool { return n.status().InForce })
+	eventually(t, readyTimeout, "the settings to be active on every shard", func() bool { return n.status().InForce })
 	n.stop()
 	return n
 }
@@ -49,7 +49,7 @@ func (n *node) noCrash() { n.env = nil }
 // awaitCrash waits until SIGKILL has ended the process.
 func (n *node) awaitCrash(point string) {
 	n.t.Helper()
-	n.awaitEnd(dieWithin)
+	n.awaitExit(crashTimeout)
 	status, ok := n.cmd.ProcessState.Sys().(syscall.WaitStatus)
 	if !ok || !status.Signaled() || status.Signal() != syscall.SIGKILL {
 		n.t.Fatalf("at %s placed ended with %v:\n%s", point, n.cmd.ProcessState, tail(n.stderr.String(), 4000))
@@ -70,28 +70,28 @@ func TestCrashPointsAreAllTested(t *testing.T) {
 func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "200", "--height", "200", "--cooldown", "0s")
-	told := newRecorder()
+	rec := newRecorder()
 	var body *wire.BoardBody
 	for i, point := range placementPoints {
 		recorded := point != actors.CrashBeforeShardCommit
 		n.crashAt(point)
 		n.start()
-		lone := newSingleSender(t, n, told, fmt.Sprintf("sender %d", i), board.Point{X: 7 * i, Y: 60})
-		lone.send()
+		sender := newSingleSender(t, n, rec, fmt.Sprintf("sender %d", i), board.Point{X: 7 * i, Y: 60})
+		sender.send()
 		n.awaitCrash(point)
-		if answered := lone.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
+		if answered := sender.accepted.Load() != nil; answered != (point == actors.CrashBeforeRemoval) {
 			t.Errorf("died at %s: answered is %v", point, answered)
 		}
 		n.noCrash()
 		n.start()
-		lone.awaitOutcome(point, recorded)
-		lone.retryUntilAccepted(point)
-		body = (&storm{t: t, node: n, ledger: told}).converged(n.verify().Placements)
-		_ = lone.session.Close()
+		sender.awaitOutcome(point, recorded)
+		sender.retryUntilAccepted(point)
+		body = (&storm{t: t, node: n, recorder: rec}).awaitConverged(n.verify().Placements)
+		_ = sender.session.Close()
 		n.stop()
 	}
 	j := readJournals(t, n.dir)
-	j.check(t, told, body)
+	j.check(t, rec, body)
 	if len(j.placements) != len(placementPoints) {
 		t.Errorf("%d placements, want %d", len(j.placements), len(placementPoints))
 	}
@@ -101,7 +101,7 @@ func TestCrashAtEveryPointOfOnePlacement(t *testing.T) {
 type singleSender struct {
 	t        *testing.T
 	node     *node
-	told     *recorder
+	rec      *recorder
 	session  *client.Session
 	name     board.UserID
 	nonce    uint64
@@ -111,61 +111,61 @@ type singleSender struct {
 
 const singleColour = 5
 
-func newSingleSender(t *testing.T, n *node, told *recorder, name string, at board.Point) *singleSender {
+func newSingleSender(t *testing.T, n *node, rec *recorder, name string, at board.Point) *singleSender {
 	t.Helper()
-	l := &singleSender{t: t, node: n, told: told, name: board.UserID(name), nonce: rand.Uint64(), at: at}
-	l.session = n.connect(client.Options{Name: name, Hooks: client.Hooks{OnPlaced: func(o board.PlaceOutcome) {
+	s := &singleSender{t: t, node: n, rec: rec, name: board.UserID(name), nonce: rand.Uint64(), at: at}
+	s.session = n.connect(client.Options{Name: name, Hooks: client.Hooks{OnPlaced: func(o board.PlaceOutcome) {
 		if o.Verdict == board.VerdictAccepted {
-			l.accepted.CompareAndSwap(nil, &o)
+			s.accepted.CompareAndSwap(nil, &o)
 		}
-		told.heard(l.name, o)
+		rec.recordAnswer(s.name, o)
 	}}})
-	return l
+	return s
 }
 
-func (l *singleSender) send() {
-	l.t.Helper()
-	l.told.sent(l.name, 1, l.nonce, l.at, singleColour)
-	if err := l.session.PlaceAs(1, l.nonce, l.at, singleColour); err != nil {
-		l.t.Fatal(err)
+func (s *singleSender) send() {
+	s.t.Helper()
+	s.rec.recordSent(s.name, 1, s.nonce, s.at, singleColour)
+	if err := s.session.PlaceAs(1, s.nonce, s.at, singleColour); err != nil {
+		s.t.Fatal(err)
 	}
 }
 
 // awaitOutcome waits until the placement is on the board without a retry, or, if it was not recorded, checks that the user
 // still has the first turn.
-func (l *singleSender) awaitOutcome(point string, recorded bool) {
-	l.t.Helper()
-	eventually(l.t, moreWithin, "every accepted placement to be on the board", func() bool { return l.node.status().OpenCharges == 0 })
-	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
+func (s *singleSender) awaitOutcome(point string, recorded bool) {
+	s.t.Helper()
+	eventually(s.t, waitTimeout, "every accepted placement to be on the board", func() bool { return s.node.status().OpenCharges == 0 })
+	tile, err := s.node.api().Tile(s.t.Context(), s.at.X, s.at.Y)
 	if err != nil {
-		l.t.Fatal(err)
+		s.t.Fatal(err)
 	}
-	me, err := l.session.HTTP().Me(l.t.Context())
+	me, err := s.session.HTTP().Me(s.t.Context())
 	if err != nil {
-		l.t.Fatal(err)
+		s.t.Fatal(err)
 	}
 	if tile.Placed != recorded || (me.Turn == 2) != recorded {
-		l.t.Errorf("died at %s: turn %d is next, the tile is %+v", point, me.Turn, tile)
+		s.t.Errorf("died at %s: turn %d is next, the tile is %+v", point, me.Turn, tile)
 	}
 }
 
 // retryUntilAccepted resends the placement and checks that the acceptance matches the board.
-func (l *singleSender) retryUntilAccepted(point string) {
-	l.t.Helper()
-	was := l.told.answered("accepted")
+func (s *singleSender) retryUntilAccepted(point string) {
+	s.t.Helper()
+	was := s.rec.answerCount("accepted")
 	var again time.Time
-	eventually(l.t, moreWithin, "the retry to be accepted", func() bool {
+	eventually(s.t, waitTimeout, "the retry to be accepted", func() bool {
 		if now := time.Now(); now.After(again) {
 			again = now.Add(retryAfter)
-			l.told.sent(l.name, 1, l.nonce, l.at, singleColour)
-			_ = l.session.PlaceAs(1, l.nonce, l.at, singleColour) // until there is a connection
+			s.rec.recordSent(s.name, 1, s.nonce, s.at, singleColour)
+			_ = s.session.PlaceAs(1, s.nonce, s.at, singleColour) // until there is a connection
 		}
-		return l.told.answered("accepted") > was
+		return s.rec.answerCount("accepted") > was
 	})
-	o := l.accepted.Load()
-	tile, err := l.node.api().Tile(l.t.Context(), l.at.X, l.at.Y)
-	if err != nil || tile.User != l.name || tile.Sequence != o.Sequence || o.Turn != 1 || o.NextTurn != 2 {
-		l.t.Errorf("died at %s: the answer was %+v, the board has %+v (%v)", point, o, tile, err)
+	o := s.accepted.Load()
+	tile, err := s.node.api().Tile(s.t.Context(), s.at.X, s.at.Y)
+	if err != nil || tile.User != s.name || tile.Sequence != o.Sequence || o.Turn != 1 || o.NextTurn != 2 {
+		s.t.Errorf("died at %s: the answer was %+v, the board has %+v (%v)", point, o, tile, err)
 	}
 }
 
@@ -179,8 +179,8 @@ func TestCrashAtEveryPointInAStorm(t *testing.T) {
 	n.kill()
 	random := rand.New(rand.NewPCG(seed, 2))
 	for _, point := range placementPoints {
-		passage := 1 + random.IntN(150)
-		n.crashAt(fmt.Sprintf("%s:%d", point, passage))
+		hits := 1 + random.IntN(150)
+		n.crashAt(fmt.Sprintf("%s:%d", point, hits))
 		n.launch()
 		n.awaitCrash(point)
 	}

@@ -20,23 +20,23 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// refusedWithin is the timeout for a node that must refuse to start.
-const refusedWithin = 20 * time.Second
+// refusedTimeout is the timeout for a node that must refuse to start.
+const refusedTimeout = 20 * time.Second
 
-// awaitRefusal starts a process that must not serve: it says why in one line, and ends with code 1.
-func (n *node) awaitRefusal(words ...string) {
+// checkStartFailsInOneLine starts a process that must not serve: it says why in one line, and ends with code 1.
+func (n *node) checkStartFailsInOneLine(words ...string) {
 	n.t.Helper()
 	n.launch()
-	if code := n.awaitEnd(refusedWithin); code != 1 {
+	if code := n.awaitExit(refusedTimeout); code != 1 {
 		n.t.Errorf("code %d, want 1", code)
 	}
-	said := n.stderr.String()
-	if !oneLine(said) || n.stdout.String() != "" {
-		n.t.Errorf("want one line on stderr and none on stdout, got %q and %q", said, n.stdout.String())
+	stderr := n.stderr.String()
+	if !oneLine(stderr) || n.stdout.String() != "" {
+		n.t.Errorf("want one line on stderr and none on stdout, got %q and %q", stderr, n.stdout.String())
 	}
 	for _, word := range words {
-		if !strings.Contains(said, word) {
-			n.t.Errorf("%q does not mention %q", said, word)
+		if !strings.Contains(stderr, word) {
+			n.t.Errorf("%q does not mention %q", stderr, word)
 		}
 	}
 }
@@ -48,7 +48,7 @@ func TestSecondProcessOnTheSameData(t *testing.T) {
 	s := startStorm(t, n, smallLoad())
 	second := newNode(t)
 	second.dir = n.dir
-	second.awaitRefusal(n.dir, "another placed uses the data")
+	second.checkStartFailsInOneLine(n.dir, "another placed uses the data")
 	s.awaitEveryone()
 	s.finish()
 }
@@ -86,7 +86,7 @@ func TestNewerDataIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := listing(t, n.dir)
-		n.awaitRefusal(n.dir, "newer")
+		n.checkStartFailsInOneLine(n.dir, "newer")
 		if after := listing(t, n.dir); before != after {
 			t.Errorf("the refused start changed the data directory from\n%sto\n%s", before, after)
 		}
@@ -121,9 +121,9 @@ func listing(t *testing.T, dir string) string {
 func TestCorruptSnapshots(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "100", "--cooldown", "0s")
-	load := smallLoad()
-	load.area.Width = 200
-	s := startStorm(t, n, load)
+	l := smallLoad()
+	l.area.Width = 200
+	s := startStorm(t, n, l)
 	s.awaitAccepted(500)
 	n.stop() // writes snapshots
 	n.start()
@@ -152,11 +152,11 @@ func TestCorruptSnapshots(t *testing.T) {
 func (s *storm) freeze() *wire.BoardBody {
 	s.t.Helper()
 	s.node.set("--frozen")
-	eventually(s.t, moreWithin, "the board to be frozen", func() bool {
+	eventually(s.t, waitTimeout, "the board to be frozen", func() bool {
 		status := s.node.status()
 		return status.FrozenFully && status.OpenCharges == 0
 	})
-	return s.converged(s.node.verify().Placements)
+	return s.awaitConverged(s.node.verify().Placements)
 }
 
 // sameBoard compares two boards, ignoring the fields that differ between processes.
@@ -177,7 +177,7 @@ func sameBoard(a, b *wire.BoardBody) bool {
 func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 	t.Helper()
 	db, err := engine.Open(filepath.Join(dataDir, "board"), &engine.Options{
-		FormatMajorVersion: engine.FormatNewest, Logger: quiet{},
+		FormatMajorVersion: engine.FormatNewest, Logger: discardLogger{},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -222,13 +222,13 @@ func damageSnapshots(t *testing.T, dataDir string, keep int) (damaged int) {
 
 func versionOf(snapshot []byte) uint64 { return binary.LittleEndian.Uint64(snapshot[4:]) }
 
-// quiet discards the storage engine's log.
-type quiet struct{}
+// discardLogger discards the storage engine's log.
+type discardLogger struct{}
 
-func (quiet) Infof(string, ...any)  {}
-func (quiet) Errorf(string, ...any) {}
+func (discardLogger) Infof(string, ...any)  {}
+func (discardLogger) Errorf(string, ...any) {}
 
-func (quiet) Fatalf(format string, args ...any) {
+func (discardLogger) Fatalf(format string, args ...any) {
 	slog.Error("store engine", "format", format, "args", args)
 	os.Exit(1)
 }

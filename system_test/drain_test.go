@@ -24,11 +24,11 @@ import (
 
 // Timing of a graceful shutdown.
 const (
-	drainWithin = 10 * time.Second
-	drainSlack  = 2 * time.Second // extra time to exit on a busy machine
+	drainTimeout = 10 * time.Second
+	drainSlack   = 2 * time.Second // extra time to exit on a busy machine
 	// inFlightGrace is the time before a connection closes in which a sent message may go unanswered.
 	inFlightGrace = 500 * time.Millisecond
-	watchPause    = 10 * time.Millisecond // between an answer and the next placement
+	probePause    = 10 * time.Millisecond // between an answer and the next placement
 )
 
 // TestTermInAStorm sends SIGTERM under load. The node must answer every placement in flight, if only with "unknown", and exit with code
@@ -37,7 +37,7 @@ func TestTermInAStorm(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "100ms")
 	s := startStorm(t, n, singleNodeLoad())
-	w := startWatch(t, s)
+	p := startProber(t, s)
 	s.awaitEveryone()
 	for range 2 {
 		s.awaitAccepted(100)
@@ -45,19 +45,19 @@ func TestTermInAStorm(t *testing.T) {
 		began := time.Now()
 		n.signal(syscall.SIGTERM)
 		held.finish()
-		code := n.awaitEnd(drainWithin + drainSlack)
+		code := n.awaitExit(drainTimeout + drainSlack)
 		t.Logf("ended %v after SIGTERM", time.Since(began).Round(time.Millisecond))
 		if code != 0 {
 			t.Errorf("code %d after SIGTERM", code)
 		}
 		n.start()
-		w.away(began)
+		p.checkUnanswered(began)
 		s.awaitEveryone()
 		s.awaitReconnected()
 	}
-	w.stop()
-	if w.sockets == 0 || w.requests == 0 {
-		t.Errorf("got %d answers on the websocket and %d over HTTP, want some of each", w.sockets, w.requests)
+	p.stop()
+	if p.sockets == 0 || p.requests == 0 {
+		t.Errorf("got %d answers on the websocket and %d over HTTP, want some of each", p.sockets, p.requests)
 	}
 	s.checkNoRefetch()
 	s.finish()
@@ -85,7 +85,7 @@ func holdRequest(t *testing.T, n *node) *heldRequest {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(drainWithin + drainSlack))
+	_ = conn.SetDeadline(time.Now().Add(drainTimeout + drainSlack))
 	_, err = fmt.Fprintf(conn, "POST /api/v1/placements HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nIdempotency-Key: held\r\n"+
 		"Content-Type: application/json\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", hostOf(n.url), signedIn.Token, len(heldBody))
 	if err != nil {
@@ -104,7 +104,7 @@ func holdRequest(t *testing.T, n *node) *heldRequest {
 // finish waits until the node drains, sends the body and checks that the answer says so.
 func (h *heldRequest) finish() {
 	h.t.Helper()
-	eventually(h.t, drainWithin, "new connections to be refused", func() bool {
+	eventually(h.t, drainTimeout, "new connections to be refused", func() bool {
 		conn, err := net.Dial("tcp", h.conn.RemoteAddr().String())
 		if err == nil {
 			_ = conn.Close()
@@ -121,23 +121,23 @@ func (h *heldRequest) finish() {
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	a := answer{response.StatusCode, response.Header, body}
+	a := httpResult{response.StatusCode, response.Header, body}
 	if err != nil || a.status != http.StatusServiceUnavailable || a.problem() != board.CodeDraining.String() {
 		h.t.Errorf("the held request: %d %s, %v", a.status, a.body, err)
 	}
 }
 
-// watch places tiles without retries, over a websocket and over HTTP, and records the placements that get no answer.
-type watch struct {
-	t       *testing.T
-	ledger  *recorder
-	session *client.Session
-	api     *client.API
-	cancel  context.CancelFunc
-	done    sync.WaitGroup
+// prober places tiles without retries, over a websocket and over HTTP, and records the placements that get no answer.
+type prober struct {
+	t        *testing.T
+	recorder *recorder
+	session  *client.Session
+	api      *client.API
+	cancel   context.CancelFunc
+	done     sync.WaitGroup
 
 	mu       sync.Mutex // guards the fields below
-	open     map[uint64]time.Time
+	pending  map[uint64]time.Time
 	lost     []time.Duration // the age of each unanswered placement when its connection ended
 	failed   []failedRequest
 	sockets  int // answers
@@ -151,98 +151,98 @@ type failedRequest struct {
 }
 
 const (
-	socketWatcher  = "websocket prober"
-	requestWatcher = "http prober"
+	socketUser = "websocket prober"
+	httpUser   = "http prober"
 )
 
-func startWatch(t *testing.T, s *storm) *watch {
+func startProber(t *testing.T, s *storm) *prober {
 	t.Helper()
-	w := &watch{t: t, ledger: s.ledger, open: map[uint64]time.Time{}, answered: make(chan struct{}, 1), api: s.node.api()}
-	if _, err := w.api.Login(t.Context(), requestWatcher); err != nil {
+	p := &prober{t: t, recorder: s.recorder, pending: map[uint64]time.Time{}, answered: make(chan struct{}, 1), api: s.node.api()}
+	if _, err := p.api.Login(t.Context(), httpUser); err != nil {
 		t.Fatal(err)
 	}
-	w.session = s.dial(client.Options{Name: socketWatcher, Hooks: client.Hooks{
+	p.session = s.dial(client.Options{Name: socketUser, Hooks: client.Hooks{
 		OnPlaced: func(o board.PlaceOutcome) {
-			s.ledger.heard(socketWatcher, o)
-			w.heard(o.Nonce, true)
+			s.recorder.recordAnswer(socketUser, o)
+			p.resolve(o.Nonce, true)
 		},
 		OnState: func(state client.State) {
 			if state != client.StateLive {
-				w.connectionEnded()
+				p.connectionEnded()
 			}
 		},
 	}})
 	ctx, cancel := context.WithCancel(context.Background())
-	w.cancel = cancel
-	t.Cleanup(w.stop)
-	w.done.Go(func() { w.overSocket(ctx) })
-	w.done.Go(func() { w.overHTTP(ctx) })
-	return w
+	p.cancel = cancel
+	t.Cleanup(p.stop)
+	p.done.Go(func() { p.overSocket(ctx) })
+	p.done.Go(func() { p.overHTTP(ctx) })
+	return p
 }
 
-func (w *watch) stop() {
-	w.cancel()
-	w.done.Wait()
+func (p *prober) stop() {
+	p.cancel()
+	p.done.Wait()
 }
 
-func (w *watch) overSocket(ctx context.Context) {
+func (p *prober) overSocket(ctx context.Context) {
 	for ctx.Err() == nil {
-		nonce, at, colour := w.placement(socketWatcher)
-		w.mu.Lock()
-		w.open[nonce] = time.Now()
-		w.mu.Unlock()
-		if w.session.PlaceAs(0, nonce, at, colour) != nil {
-			w.heard(nonce, false) // it was not sent
+		nonce, at, colour := p.placement(socketUser)
+		p.mu.Lock()
+		p.pending[nonce] = time.Now()
+		p.mu.Unlock()
+		if p.session.PlaceAs(0, nonce, at, colour) != nil {
+			p.resolve(nonce, false) // it was not sent
 		}
 		select {
-		case <-w.answered:
-			load.Sleep(ctx, watchPause)
+		case <-p.answered:
+			load.Sleep(ctx, probePause)
 		case <-time.After(retryAfter):
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (w *watch) placement(user board.UserID) (nonce uint64, at board.Point, colour board.Colour) {
+func (p *prober) placement(user board.UserID) (nonce uint64, at board.Point, colour board.Colour) {
 	nonce, at, colour = rand.Uint64(), board.Point{X: rand.IntN(300), Y: rand.IntN(250)}, board.Colour(rand.IntN(16))
-	w.ledger.sent(user, 0, nonce, at, colour)
+	p.recorder.recordSent(user, 0, nonce, at, colour)
 	return nonce, at, colour
 }
 
-func (w *watch) heard(nonce uint64, answered bool) {
-	w.mu.Lock()
-	delete(w.open, nonce)
+func (p *prober) resolve(nonce uint64, answered bool) {
+	p.mu.Lock()
+	delete(p.pending, nonce)
 	if answered {
-		w.sockets++
+		p.sockets++
 	}
-	w.mu.Unlock()
+	p.mu.Unlock()
 	select {
-	case w.answered <- struct{}{}:
+	case p.answered <- struct{}{}:
 	default:
 	}
 }
 
 // connectionEnded counts the unanswered placements as lost.
-func (w *watch) connectionEnded() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, at := range w.open {
-		w.lost = append(w.lost, time.Since(at))
+func (p *prober) connectionEnded() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, at := range p.pending {
+		p.lost = append(p.lost, time.Since(at))
 	}
-	clear(w.open)
+	clear(p.pending)
 }
 
-func (w *watch) overHTTP(ctx context.Context) {
+func (p *prober) overHTTP(ctx context.Context) {
 	for ctx.Err() == nil {
-		nonce, at, colour := w.placement(requestWatcher)
+		nonce, at, colour := p.placement(httpUser)
 		began := time.Now()
-		o, err := w.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
-		w.requestDone(began, nonce, at, colour, o, err)
-		load.Sleep(ctx, watchPause)
+		o, err := p.api.PostPlacement(context.Background(), fmt.Sprintf("%016x", nonce), client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
+		p.requestDone(began, nonce, at, colour, o, err)
+		load.Sleep(ctx, probePause)
 	}
 }
 
-func (w *watch) requestDone(began time.Time, nonce uint64, at board.Point, colour board.Colour, o client.PostOutcome, err error) {
+func (p *prober) requestDone(began time.Time, nonce uint64, at board.Point, colour board.Colour, o client.PostOutcome, err error) {
 	outcome := board.PlaceOutcome{
 		Verdict: board.VerdictAccepted, Nonce: nonce, At: at, Colour: colour, Chunk: at.Chunk(), Turn: o.Turn, Sequence: o.Sequence,
 	}
@@ -253,38 +253,38 @@ func (w *watch) requestDone(began time.Time, nonce uint64, at board.Point, colou
 	case isProblem:
 		code, known := problem.Refusal()
 		if !known {
-			w.t.Errorf("a placement by POST was answered %v", problem)
+			p.t.Errorf("a placement by POST was answered %v", problem)
 		}
 		outcome.Verdict, outcome.Code = board.VerdictRefused, code
 	case err != nil:
-		w.mu.Lock()
-		w.failed = append(w.failed, failedRequest{began, err})
-		w.mu.Unlock()
+		p.mu.Lock()
+		p.failed = append(p.failed, failedRequest{began, err})
+		p.mu.Unlock()
 		return
 	case o.Verdict == "charged":
 		outcome.Verdict = board.VerdictCharged
 	}
-	w.ledger.heard(requestWatcher, outcome)
-	w.mu.Lock()
-	w.requests++
-	w.mu.Unlock()
+	p.recorder.recordAnswer(httpUser, outcome)
+	p.mu.Lock()
+	p.requests++
+	p.mu.Unlock()
 }
 
-// away checks the placements that went unanswered after the shutdown signal. On the socket, they must have raced with the close.
+// checkUnanswered checks the placements that went unanswered after the shutdown signal. On the socket, they must have raced with the close.
 // Over HTTP, they must not have been in flight before the signal.
-func (w *watch) away(told time.Time) {
-	w.t.Helper()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, before := range w.lost {
+func (p *prober) checkUnanswered(signalled time.Time) {
+	p.t.Helper()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, before := range p.lost {
 		if before > inFlightGrace {
-			w.t.Errorf("a placement that was sent %v before the end of its connection got no answer", before)
+			p.t.Errorf("a placement that was sent %v before the end of its connection got no answer", before)
 		}
 	}
-	for _, f := range w.failed {
-		if f.began.Before(told.Add(-watchPause)) {
-			w.t.Errorf("a request that began %v before SIGTERM got no answer: %v", told.Sub(f.began), f.err)
+	for _, f := range p.failed {
+		if f.began.Before(signalled.Add(-probePause)) {
+			p.t.Errorf("a request that began %v before SIGTERM got no answer: %v", signalled.Sub(f.began), f.err)
 		}
 	}
-	w.lost, w.failed = nil, nil
+	p.lost, p.failed = nil, nil
 }

@@ -47,14 +47,14 @@ func TestEdgesOutliveTheirOwner(t *testing.T) {
 	}
 	s.awaitEveryone()
 	o.awaitEdges(2)
-	s.stayedConnected()
+	s.checkStayedConnected()
 	s.finish()
 }
 
 // awaitOwnerLost waits until an edge reports that it cannot reach its owner. The edge must not start serving in its place.
 func (n *node) awaitOwnerLost() {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "the edge to report its owner as lost", func() bool {
+	eventually(n.t, waitTimeout, "the edge to report its owner as lost", func() bool {
 		load.Sleep(n.t.Context(), scrapePause)
 		metrics := n.metrics()
 		return metrics["placed_edge_connected"] == 0 && metrics[`placed_cluster_members{state="serving"}`] == 0
@@ -81,14 +81,14 @@ func TestEdgeIsKilledAndPaused(t *testing.T) {
 	edge.signal(syscall.SIGCONT)
 	o.awaitEdges(1)
 	s.awaitEveryone()
-	eventually(t, moreWithin, "the edge to get the settings", func() bool { return edge.status().SettingsVersion == version })
+	eventually(t, waitTimeout, "the edge to get the settings", func() bool { return edge.status().SettingsVersion == version })
 	s.finish()
 }
 
 // TestEdgesWithWrongClocks: edges whose clocks jump, as after sleep, stay ready. They neither outvote the owner nor run planned changes early.
 func TestEdgesWithWrongClocks(t *testing.T) {
 	t.Parallel()
-	binary, err := crashing() // this build can also shift its clock
+	binary, err := crashingBinary() // this build can also shift its clock
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestEdgesWithWrongClocks(t *testing.T) {
 	}
 	for _, hours := range []float64{1, 2} {
 		writeFile(t, clock, fmt.Sprintf("%vh", hours))
-		eventually(t, moreWithin, "the owner to see the edges' clocks", func() bool { return o.metrics()["placed_clock_ahead_seconds"] < 60-3600*hours })
+		eventually(t, waitTimeout, "the owner to see the edges' clocks", func() bool { return o.metrics()["placed_clock_ahead_seconds"] < 60-3600*hours })
 	}
 	placeUntil(t, edge.connect(client.Options{Name: "ada"}), board.Point{}, 1, board.CodeOK)
 	o.awaitReady()
@@ -136,7 +136,7 @@ func TestEdgesAndACopiedDirectory(t *testing.T) {
 	command(t, "", "cp", "-pR", o.dir, second.dir)
 	o.start()
 	edge := o.startEdge()
-	second.refusesToStart("is a copy of the board that " + o.remote + " is serving")
+	second.checkStartFails("is a copy of the board that " + o.remote + " is serving")
 	placeUntil(t, edge.connect(client.Options{Name: "ada"}), board.Point{}, 5, board.CodeOK)
 	watcher := edge.connect(client.Options{Whole: true, Mirror: true})
 	awaitTile(t, watcher, board.Point{}, 5)
@@ -144,17 +144,17 @@ func TestEdgesAndACopiedDirectory(t *testing.T) {
 	o.stop()
 	o.dir = second.dir
 	o.start()
-	eventually(t, moreWithin, "the edge to show the board of the copy", func() bool {
+	eventually(t, waitTimeout, "the edge to show the board of the copy", func() bool {
 		body, err := edge.api().Board(t.Context())
 		return err == nil && len(body.Chunks) == 0
 	})
 }
 
-// refusesToStart launches the node and expects it to fail with the text.
-func (n *node) refusesToStart(text string) {
+// checkStartFails launches the node and expects it to fail with the text.
+func (n *node) checkStartFails(text string) {
 	n.t.Helper()
 	n.launch()
-	if code := n.awaitEnd(moreWithin); code <= 0 || !n.logged(text) {
+	if code := n.awaitExit(waitTimeout); code <= 0 || !n.logged(text) {
 		n.t.Errorf("exit code %d, want a failure with %q", code, text)
 	}
 }
@@ -176,8 +176,8 @@ func clusterKeys(t *testing.T, hexByte string) (gossip, tls []string) {
 	return []string{"--gossip-keys", keys}, []string{"--cluster-cert", cert, "--cluster-key", key, "--cluster-ca", authority.File}
 }
 
-// TestEdgesThatDoNotFit: each mistake ends the edge with an error that says what to do, and the board carries on.
-func TestEdgesThatDoNotFit(t *testing.T) {
+// TestMisconfiguredEdges: each mistake ends the edge with an error that says what to do, and the board carries on.
+func TestMisconfiguredEdges(t *testing.T) {
 	t.Parallel()
 	gossip, tls := clusterKeys(t, "01")
 	otherGossip, otherTLS := clusterKeys(t, "02")
@@ -207,7 +207,7 @@ func TestEdgesThatDoNotFit(t *testing.T) {
 		c.edge.launch()
 	}
 	for _, c := range cases {
-		if code := c.edge.awaitEnd(moreWithin); code != 1 || !strings.Contains(c.edge.stderr.String(), c.want) {
+		if code := c.edge.awaitExit(waitTimeout); code != 1 || !strings.Contains(c.edge.stderr.String(), c.want) {
 			t.Errorf("%s: exit code %d, want 1 and %q", c.mistake, code, c.want)
 		}
 	}
@@ -223,7 +223,7 @@ func TestEdgeFindsAnotherBoard(t *testing.T) {
 	o.kill()
 	o.dir, o.env = filepath.Join(t.TempDir(), "other"), nil
 	o.start()
-	if code := edge.awaitEnd(moreWithin); code != 1 || !edge.logged("that board has another session key") {
+	if code := edge.awaitExit(waitTimeout); code != 1 || !edge.logged("that board has another session key") {
 		t.Errorf("exit code %d, want 1 and an error about the session key", code)
 	}
 	o.awaitEdges(0)
@@ -233,9 +233,9 @@ func TestEdgeFindsAnotherBoard(t *testing.T) {
 func TestOpenFileLimit(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
-	n.within = []string{"sh", "-c", `ulimit -n 200 && exec "$@"`, "sh"}
+	n.execPrefix = []string{"sh", "-c", `ulimit -n 200 && exec "$@"`, "sh"}
 	n.start()
-	eventually(t, moreWithin, "the limit to be reported", func() bool {
+	eventually(t, waitTimeout, "the limit to be reported", func() bool {
 		return strings.Contains(n.stdout.String(), "at most 100, because this process may open only 200 files")
 	})
 	ada := n.connect(client.Options{Name: "ada"})

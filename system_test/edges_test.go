@@ -31,8 +31,8 @@ type owner struct {
 // newOwner returns an owner that is not running yet.
 func newOwner(t *testing.T, flags ...string) *owner {
 	o := &owner{remote: freeAddress(t)}
-	usual := []string{"--gossip-listen", freeAddress(t), "--remote-listen", o.remote, "--width", "300", "--height", "250", "--cooldown", "100ms"}
-	o.node = newNode(t, append(usual, flags...)...)
+	defaults := []string{"--gossip-listen", freeAddress(t), "--remote-listen", o.remote, "--width", "300", "--height", "250", "--cooldown", "100ms"}
+	o.node = newNode(t, append(defaults, flags...)...)
 	o.env = []string{sharedSessionKey}
 	return o
 }
@@ -67,7 +67,7 @@ func (o *owner) awaitEdges(count int) {
 		}
 		return !m.Edge || !m.Heard || m.Shards+m.Users+m.Regions > 0
 	}
-	if why := awaitThat(moreWithin, func() string {
+	if why := poll(waitTimeout, func() string {
 		report, err := o.admin().Cluster(o.t.Context())
 		if len(report.Members) != 1+count || slices.ContainsFunc(report.Members, wrong) {
 			return fmt.Sprintf("%+v, %v", report, err)
@@ -80,14 +80,14 @@ func (o *owner) awaitEdges(count int) {
 
 func (n *node) awaitLog(text string) {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "the log to say: "+text, func() bool { return n.logged(text) })
+	eventually(n.t, waitTimeout, "the log to say: "+text, func() bool { return n.logged(text) })
 }
 
 // connect opens a session that lasts until the test ends.
 func (n *node) connect(options client.Options) *client.Session {
 	n.t.Helper()
-	options.Backoff, options.RetryAfter = quickly, retryAfter
-	ctx, cancel := context.WithTimeout(n.t.Context(), dialWithin)
+	options.Backoff, options.RetryAfter = quickBackoff, retryAfter
+	ctx, cancel := context.WithTimeout(n.t.Context(), dialTimeout)
 	defer cancel()
 	session, err := client.Dial(ctx, n.url, options)
 	if err != nil {
@@ -100,7 +100,7 @@ func (n *node) connect(options client.Options) *client.Session {
 // placeUntil repeats a placement until its answer has the code. CodeOK means accepted.
 func placeUntil(t *testing.T, session *client.Session, at board.Point, colour board.Colour, code board.Code) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), moreWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	for {
 		outcome, err := session.Place(ctx, at, colour)
@@ -116,14 +116,14 @@ func placeUntil(t *testing.T, session *client.Session, at board.Point, colour bo
 
 func awaitTile(t *testing.T, session *client.Session, at board.Point, want board.Colour) {
 	t.Helper()
-	eventually(t, moreWithin, fmt.Sprintf("colour %d at %v", want, at), func() bool {
+	eventually(t, waitTimeout, fmt.Sprintf("colour %d at %v", want, at), func() bool {
 		colour, ok := session.Tile(at)
 		return ok && colour == want
 	})
 }
 
 // fetch makes a request to the public listener. The token may be empty.
-func (n *node) fetch(method, path, token string) *answer {
+func (n *node) fetch(method, path, token string) *httpResult {
 	n.t.Helper()
 	var lines []string
 	if token != "" {
@@ -158,7 +158,7 @@ func TestEdgeServesPagesAndPrograms(t *testing.T) {
 		"/api/v1/past/" + o.status().Epoch: "", "/api/me.json": `"ada"`, "/api/place/board-bitmap": "",
 		"/api/place/pixel.json?x=7&y=8": `"ada"`, "/api/place/time.json": "wait_seconds",
 	} {
-		eventually(t, moreWithin, "GET "+path+" to answer with "+want, func() bool {
+		eventually(t, waitTimeout, "GET "+path+" to answer with "+want, func() bool {
 			a := late.fetch(http.MethodGet, path, ada.Token())
 			return a.status == http.StatusOK && strings.Contains(string(a.body), want)
 		})
@@ -177,10 +177,10 @@ func drawAsIn2017(t *testing.T, drawing, watching *node) {
 	}
 	defer socket.Close()
 	token := drawing.connect(client.Options{Name: "old bot"}).Token()
-	eventually(t, moreWithin, "the cooldown of the old bot to start", func() bool {
+	eventually(t, waitTimeout, "the cooldown of the old bot to start", func() bool {
 		return drawing.fetch(http.MethodPost, "/api/place/draw.json?x=123&y=2&color=3", token).status == http.StatusTooManyRequests
 	})
-	_ = socket.SetReadDeadline(time.Now().Add(moreWithin))
+	_ = socket.SetReadDeadline(time.Now().Add(waitTimeout))
 	for message := []byte{}; !strings.Contains(string(message), "123"); {
 		if _, message, err = socket.ReadMessage(); err != nil {
 			t.Fatal(err)
@@ -203,7 +203,7 @@ func TestEdgeTakesOperatorsCommands(t *testing.T) {
 	edge.set("--region-size", "200")
 	version := edge.set("--width", "400").Version
 	for _, session := range s.sessions() {
-		eventually(t, moreWithin, "every session to get the settings", func() bool { return session.Settings().Version == version })
+		eventually(t, waitTimeout, "every session to get the settings", func() bool { return session.Settings().Version == version })
 	}
 	s.awaitEveryone()
 	s.stop()
@@ -242,7 +242,7 @@ func TestEdgeInvites(t *testing.T) {
 		placeUntil(t, guest, board.Point{}, 1, board.CodeOK)
 		placeUntil(t, n.host.connect(client.Options{Token: guest.Token()}), board.Point{}, 2, board.CodeOK)
 		n.host.ctl(nil, "invite", "revoke", name, "--why", "system test")
-		eventually(t, moreWithin, "the revoked guest to be signed out", func() bool {
+		eventually(t, waitTimeout, "the revoked guest to be signed out", func() bool {
 			return n.guest.fetch(http.MethodGet, "/api/v1/me", guest.Token()).status == http.StatusUnauthorized
 		})
 	}
@@ -250,7 +250,7 @@ func TestEdgeInvites(t *testing.T) {
 	o.stop()
 	o.flags = append(o.flags, "--auth", "open")
 	o.start()
-	eventually(t, moreWithin, "the edge to follow the owner's --auth", func() bool {
+	eventually(t, waitTimeout, "the edge to follow the owner's --auth", func() bool {
 		_, err := edge.api().Anonymous(t.Context())
 		return err == nil
 	})
@@ -280,7 +280,7 @@ func TestEdgeNamesAndRoles(t *testing.T) {
 	placeUntil(t, edge.connect(client.Options{Token: token}), board.Point{}, 1, board.CodeOK)
 	awaitDesk := func(path string, status int) {
 		t.Helper()
-		eventually(t, moreWithin, fmt.Sprintf("status %d from the desk's /%s", status, path), func() bool {
+		eventually(t, waitTimeout, fmt.Sprintf("status %d from the desk's /%s", status, path), func() bool {
 			return edge.fetch(http.MethodGet, "/api/v1/desk/"+path, token).status == status
 		})
 	}

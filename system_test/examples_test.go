@@ -14,17 +14,17 @@ import (
 	"time"
 )
 
-// buildWithin bounds the build of another module's program.
-const buildWithin = 3 * time.Minute
+// buildTimeout bounds the build of another module's program.
+const buildTimeout = 3 * time.Minute
 
-// TestExamplesOfTheClient copies the examples of package client into a separate module, runs them and checks their output.
-func TestExamplesOfTheClient(t *testing.T) {
+// TestClientExamples copies the examples of package client into a separate module, runs them and checks their output.
+func TestClientExamples(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	n := newNode(t, "--cooldown", "0s")
 	expected := copyExamples(t, dir, strings.NewReplacer("http://localhost:8080", n.url, "http://localhost:8081", n.adminURL))
 	program := filepath.Join(dir, "examples")
-	ctx, cancel := context.WithTimeout(t.Context(), buildWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), buildTimeout)
 	defer cancel()
 	build := exec.CommandContext(ctx, "go", "build", "-o", program)
 	build.Dir = dir
@@ -37,7 +37,7 @@ func TestExamplesOfTheClient(t *testing.T) {
 			n.dir = filepath.Join(home, "placed-data") // where the node has its data if nobody says otherwise
 			n.start()
 			defer n.stop()
-			ctx, cancel := context.WithTimeout(t.Context(), ctlWithin)
+			ctx, cancel := context.WithTimeout(t.Context(), ctlTimeout)
 			defer cancel()
 			example := exec.CommandContext(ctx, program, name)
 			example.Dir = home

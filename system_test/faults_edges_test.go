@@ -24,99 +24,99 @@ const (
 )
 
 // startEdges starts the owner, as the trial's first node, and its edges, which choose their own cluster ports. Users connect to the edges.
-func (f *trial) startEdges() (*network, *owner) {
-	f.t.Helper()
-	w, keys := newNetwork(f.t, spareMachine+1), slices.Concat(clusterKeys(f.t, "01"))
-	o := newOwner(f.t, keys...)
+func (tr *trial) startEdges() (*network, *owner) {
+	tr.t.Helper()
+	w, keys := newNetwork(tr.t, spareMachine+1), slices.Concat(clusterKeys(tr.t, "01"))
+	o := newOwner(tr.t, keys...)
 	o.remote = w.listen(0, w.host(0, o.node))
-	f.c = &testCluster{t: f.t, list: []*node{o.node, w.host(1, newEdge(f.t, o.remote, keys...)), w.host(2, newEdge(f.t, o.remote, keys...))}}
-	for _, n := range f.c.list {
+	tr.cluster = &testCluster{t: tr.t, nodes: []*node{o.node, w.host(1, newEdge(tr.t, o.remote, keys...)), w.host(2, newEdge(tr.t, o.remote, keys...))}}
+	for _, n := range tr.cluster.nodes {
 		n.start()
 	}
 	o.awaitEdges(2)
-	l := usual()
-	l.users, l.patience = 12, ownerOutage+finalWithin
-	f.stormOn(f.c.list[1:], l)
+	l := defaultLoad()
+	l.users, l.answerTimeout = 12, ownerOutage+defaultAnswerTimeout
+	tr.stormOn(tr.cluster.nodes[1:], l)
 	return w, o
 }
 
 // edgesCutOff starts nodes that must be refused, cuts the links of the second edge, and lets its machine sleep. Users of the first edge must
 // be able to place throughout.
-func edgesCutOff(f *trial) {
-	w, o := f.startEdges()
-	f.resizing(time.Second)
-	edge := f.c.list[2]
+func edgesCutOff(tr *trial) {
+	w, o := tr.startEdges()
+	tr.startResizing(time.Second)
+	edge := tr.cluster.nodes[2]
 
-	over := f.fault("the owner restarts, and a copy of its data starts on another machine")
-	copied := w.host(spareMachine, newNode(f.t, slices.Clone(o.flags)...))
+	endFault := tr.fault("the owner restarts, and a copy of its data starts on another machine")
+	copied := w.host(spareMachine, newNode(tr.t, slices.Clone(o.flags)...))
 	w.listen(spareMachine, copied)
 	copied.env = o.env
 	o.stop()
-	command(f.t, "", "cp", "-pR", o.dir, copied.dir)
+	command(tr.t, "", "cp", "-pR", o.dir, copied.dir)
 	o.start()
-	copied.refusesToStart("is a copy of the board that " + o.remote + " is serving")
-	over()
-	w.host(spareMachine, newEdge(f.t, o.remote)).refusesToStart("needs the cluster's keys")
-	w.host(spareMachine, newEdge(f.t, o.remote, "--insecure")).refusesToStart("the same --cluster-ca")
+	copied.checkStartFails("is a copy of the board that " + o.remote + " is serving")
+	endFault()
+	w.host(spareMachine, newEdge(tr.t, o.remote)).checkStartFails("needs the cluster's keys")
+	w.host(spareMachine, newEdge(tr.t, o.remote, "--insecure")).checkStartFails("the same --cluster-ca")
 
 	cut := func(what string, drops []drop, meanwhile func()) {
-		over := f.fault("%s", what)
+		endFault := tr.fault("%s", what)
 		w.cut(drops...)
 		meanwhile()
-		f.s.awaitUsersNotOn(edge)
-		f.healEdges(w, o)
-		over()
+		tr.storm.awaitUsersNotOn(edge)
+		tr.healEdges(w, o)
+		endFault()
 	}
 	disconnected := func() {
-		eventually(f.t, moreWithin, "the edge to report the cut", func() bool {
-			load.Sleep(f.t.Context(), scrapePause)
+		eventually(tr.t, waitTimeout, "the edge to report the cut", func() bool {
+			load.Sleep(tr.t.Context(), scrapePause)
 			return edge.metrics()["placed_edge_connected"] == 0
 		})
 	}
 	isolated := w.between(2, []int{0, 1}, allPorts, bothWays)
 	cut("the link between the owner and an edge is cut", w.between(2, []int{0}, allPorts, bothWays), disconnected)
 	cut("an edge is cut off from all nodes", isolated, edge.awaitOwnerLost)
-	f.s.stayedConnected()
+	tr.storm.checkStayedConnected()
 	cut("the machine of an edge sleeps", isolated, func() {
 		edge.signal(syscall.SIGSTOP)
-		load.Sleep(f.t.Context(), edgeSleep)
+		load.Sleep(tr.t.Context(), edgeSleep)
 		o.awaitEdges(1)
 		edge.signal(syscall.SIGCONT)
 	})
-	f.finish()
+	tr.finish()
 }
 
 // edgesWithoutOwner turns the owner's machine off for minutes. Unlike a killed process on loopback, it closes no connections. The edges must
 // keep their sessions and serve the board.
-func edgesWithoutOwner(f *trial) {
-	w, o := f.startEdges()
-	over := f.fault("the owner's machine is off for %v", ownerOutage)
+func edgesWithoutOwner(tr *trial) {
+	w, o := tr.startEdges()
+	endFault := tr.fault("the owner's machine is off for %v", ownerOutage)
 	w.cut(w.between(0, []int{1, 2}, allPorts, bothWays)...)
 	o.kill()
-	load.Sleep(f.t.Context(), ownerOutage)
-	for _, edge := range f.c.list[1:] {
+	load.Sleep(tr.t.Context(), ownerOutage)
+	for _, edge := range tr.cluster.nodes[1:] {
 		edge.awaitOwnerLost()
-		if _, err := edge.api().Board(f.t.Context()); err != nil || !edge.isReady() {
-			f.t.Errorf("node %d does not serve the board without its owner: %v, readyz says %q", f.number(edge), err, edge.reasons())
+		if _, err := edge.api().Board(tr.t.Context()); err != nil || !edge.isReady() {
+			tr.t.Errorf("node %d does not serve the board without its owner: %v, readyz says %q", tr.number(edge), err, edge.whyNotReady())
 		}
 	}
 	o.start()
-	f.healEdges(w, o)
-	over()
-	f.c.list[1].set("--announcement", "the owner is back")
-	f.s.stayedConnected()
-	f.finish()
+	tr.healEdges(w, o)
+	endFault()
+	tr.cluster.nodes[1].set("--announcement", "the owner is back")
+	tr.storm.checkStayedConnected()
+	tr.finish()
 }
 
 // healEdges heals the network, and waits until both edges are connected and all users have placed again.
-func (f *trial) healEdges(w *network, o *owner) {
-	f.t.Helper()
+func (tr *trial) healEdges(w *network, o *owner) {
+	tr.t.Helper()
 	w.cut()
 	healed := time.Now()
 	o.awaitEdges(2)
-	f.s.awaitEveryone()
-	for _, edge := range f.c.list[1:] {
-		eventually(f.t, moreWithin, "the edge to reach its owner", func() bool { return edge.metrics()["placed_edge_connected"] == 1 })
+	tr.storm.awaitEveryone()
+	for _, edge := range tr.cluster.nodes[1:] {
+		eventually(tr.t, waitTimeout, "the edge to reach its owner", func() bool { return edge.metrics()["placed_edge_connected"] == 1 })
 	}
-	f.note("The edges recovered %v after the network did.", time.Since(healed).Round(time.Millisecond))
+	tr.note("The edges recovered %v after the network did.", time.Since(healed).Round(time.Millisecond))
 }

@@ -17,11 +17,11 @@ import (
 
 // networkScenarios cut nodes off from each other and from the store.
 var networkScenarios = []scenario{
-	{name: "network", short: true, run: func(f *trial) { f.cuts(minority, noStore) }},
-	{name: "network cut both ways", run: func(f *trial) { f.cuts(minority, apart, triangle) }},
-	{name: "network cut one way", run: func(f *trial) { f.cuts(deaf, mute) }},
-	{name: "network cut by port", run: func(f *trial) { f.cuts(gossipOnly, messagesOnly, noMessages) }},
-	{name: "network cut from the store", run: func(f *trial) { f.cuts(noStore, flapping) }},
+	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority, storeCut) }},
+	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(minority, allIsolated, oneLinkCut) }},
+	{name: "network cut one way", run: func(tr *trial) { tr.runPartitions(inboundCut, outboundCut) }},
+	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut, allMessagesCut) }},
+	{name: "network cut from the store", run: func(tr *trial) { tr.runPartitions(storeCut, flapping) }},
 }
 
 // All nodes use the same ports, since each has its own address.
@@ -49,46 +49,46 @@ var (
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, bothWays) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	apart = partition{
+	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
 			return slices.Concat(w.between(2, []int{0, 1}, allPorts, bothWays), w.between(0, []int{1}, allPorts, bothWays))
 		},
 		members: [...]int{1, 1, 1}, available: []int{0, 1, 2},
 	}
-	triangle = partition{
+	oneLinkCut = partition{
 		what:      "the first two nodes are cut off from each other, the third reaches both",
 		drops:     func(w *network) []drop { return w.between(0, []int{1}, allPorts, bothWays) },
 		available: []int{0, 1, 2},
 	}
-	deaf = partition{
+	inboundCut = partition{
 		what:    "the third node receives nothing from the others",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, inbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	mute = partition{
+	outboundCut = partition{
 		what:    "the others receive nothing from the third node",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, outbound) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	gossipOnly = partition{
+	gossipCut = partition{
 		what:    "the third node's gossip is cut, messages pass",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, bothWays) },
 		members: [...]int{2, 2, 1}, available: []int{0, 1},
 	}
-	messagesOnly = partition{
+	messagesCut = partition{
 		what:    "the third node's messages are cut, gossip passes",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort, bothWays) },
 		members: [...]int{2, 2, 2}, available: []int{0, 1},
 	}
-	noMessages = partition{
+	allMessagesCut = partition{
 		what: "all messages are cut, gossip passes",
 		drops: func(w *network) []drop {
 			return slices.Concat(w.between(2, []int{0, 1}, messagePort, bothWays), w.between(0, []int{1}, messagePort, bothWays))
 		},
 		available: []int{0}, // the first of them serves alone
 	}
-	noStore = partition{
+	storeCut = partition{
 		what:      "the third node is cut off from Cassandra alone",
 		drops:     func(w *network) []drop { return w.fromStore(2) },
 		members:   [...]int{2, 2, 2},
@@ -100,51 +100,51 @@ var (
 	}
 )
 
-// cuts runs a storm on three nodes in separate namespaces, and applies and heals each partition in turn.
-func (f *trial) cuts(ways ...partition) {
-	w := newNetwork(f.t, clusterNodes)
-	f.begin(w.setup(f.t), usual())
-	f.resizing(time.Second)
-	for _, way := range ways {
-		f.cut(w, way)
+// runPartitions runs a storm on three nodes in separate namespaces, and applies and heals each partition in turn.
+func (tr *trial) runPartitions(partitions ...partition) {
+	w := newNetwork(tr.t, clusterNodes)
+	tr.begin(w.setup(tr.t), defaultLoad())
+	tr.startResizing(time.Second)
+	for _, p := range partitions {
+		tr.cut(w, p)
 	}
-	f.finish()
+	tr.finish()
 }
 
 // cut partitions the network and checks that the expected users can place. Then it heals the network and checks all users.
-func (f *trial) cut(w *network, way partition) {
-	f.t.Helper()
-	for range max(way.times, 1) {
-		over := f.fault("%s", way.what)
-		w.cut(way.drops(w)...)
+func (tr *trial) cut(w *network, p partition) {
+	tr.t.Helper()
+	for range max(p.times, 1) {
+		endFault := tr.fault("%s", p.what)
+		w.cut(p.drops(w)...)
 		begin := time.Now()
-		f.s.awaitUsers(f.usersOn(way.available))
+		tr.storm.awaitUsers(tr.usersOn(p.available))
 		placedAgain := time.Since(begin)
-		for i, n := range f.c.list {
-			if way.members[i] > 0 {
-				f.c.awaitMembers(n, way.members[i])
+		for i, n := range tr.cluster.nodes {
+			if p.members[i] > 0 {
+				tr.cluster.awaitMembers(n, p.members[i])
 			}
 		}
 		seen := time.Since(begin)
-		f.s.awaitUsers(f.usersOn(way.available)) // again, now that membership has settled
+		tr.storm.awaitUsers(tr.usersOn(p.available)) // again, now that membership has settled
 		settled := time.Since(begin)
 		w.cut()
-		over()
+		endFault()
 		healed := time.Now()
-		for _, n := range f.c.list {
-			f.c.awaitMembers(n, clusterNodes)
+		for _, n := range tr.cluster.nodes {
+			tr.cluster.awaitMembers(n, clusterNodes)
 		}
-		f.s.awaitEveryone()
+		tr.storm.awaitEveryone()
 		round := func(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
-		f.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
-			way.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
+		tr.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
+			p.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
 	}
 }
 
 // usersOn returns the users who place through some of the nodes.
-func (f *trial) usersOn(nodes []int) []*painter {
-	return slices.DeleteFunc(slices.Clone(f.s.users), func(u *painter) bool {
-		return !slices.ContainsFunc(nodes, func(i int) bool { return f.c.list[i].url == u.first.HTTP().URL })
+func (tr *trial) usersOn(nodes []int) []*painter {
+	return slices.DeleteFunc(slices.Clone(tr.storm.users), func(u *painter) bool {
+		return !slices.ContainsFunc(nodes, func(i int) bool { return tr.cluster.nodes[i].url == u.first.HTTP().URL })
 	})
 }
 
@@ -162,7 +162,7 @@ const (
 func (w *network) between(node int, others []int, port string, d direction) []drop {
 	var drops []drop
 	for _, other := range others {
-		for _, match := range ofPort(port) {
+		for _, match := range portMatches(port) {
 			if d != outbound {
 				drops = append(drops, drop{node, true, w.address(other), match})
 			}
@@ -174,8 +174,8 @@ func (w *network) between(node int, others []int, port string, d direction) []dr
 	return drops
 }
 
-// ofPort returns iptables matches for UDP and TCP traffic to and from a port.
-func ofPort(port string) []string {
+// portMatches returns iptables matches for UDP and TCP traffic to and from a port.
+func portMatches(port string) []string {
 	if port == allPorts {
 		return []string{""}
 	}
@@ -191,17 +191,17 @@ func ofPort(port string) []string {
 // fromStore returns rules that cut a node off from Cassandra. They match its port, because users connect from the same address.
 func (w *network) fromStore(node int) []drop {
 	return []drop{
-		{node, true, w.home(), "-p tcp --sport " + w.storePort},
-		{node, false, w.home(), "-p tcp --dport " + w.storePort},
+		{node, true, w.testAddress(), "-p tcp --sport " + w.storePort},
+		{node, false, w.testAddress(), "-p tcp --dport " + w.storePort},
 	}
 }
 
 // setup runs each node in its namespace, with keys. It starts another Cassandra, because the shared one advertises a loopback address.
 func (w *network) setup(t *testing.T) setup {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), cassandraWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), cassandraTimeout)
 	defer cancel()
-	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: t.TempDir(), ListenAddress: w.home()})
+	server, err := cassandratest.Start(ctx, cassandratest.Options{Dir: t.TempDir(), ListenAddress: w.testAddress()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +214,7 @@ func (w *network) setup(t *testing.T) setup {
 	}
 	gossip, _ := clusterKeys(t, "01")
 	authority := testcert.NewAuthority(t, t.TempDir())
-	return setup{hosts: []string{store}, flags: gossip, arrange: func(i int, n *node) {
+	return setup{hosts: []string{store}, flags: gossip, configure: func(i int, n *node) {
 		cert, key := authority.Sign(fmt.Sprintf("node-%d", i), "placed")
 		n.flags = append(n.flags, "--cluster-cert", cert, "--cluster-key", key, "--cluster-ca", authority.File)
 		w.host(i, n)
@@ -225,9 +225,9 @@ func (w *network) setup(t *testing.T) setup {
 
 // host makes n run in namespace i, and returns it.
 func (w *network) host(i int, n *node) *node {
-	n.within = w.within(i)
+	n.execPrefix = w.execPrefix(i)
 	n.url, n.adminURL = "http://"+net.JoinHostPort(w.address(i), publicPort), "http://"+net.JoinHostPort(w.address(i), adminPort)
-	n.setFlag("--unlimited", w.home()) // the storm signs in several times under each name
+	n.setFlag("--unlimited", w.testAddress()) // the storm signs in several times under each name
 	return n
 }
 

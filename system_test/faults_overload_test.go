@@ -23,8 +23,8 @@ const (
 	residentMax         = 256 << 20             // bytes per node, even with stalled readers; about 60 MiB is usual
 )
 
-// neighbours returns n user names that hash to the same shard.
-func neighbours(n int) []board.UserID {
+// sameShardUsers returns n user names that hash to the same shard.
+func sameShardUsers(n int) []board.UserID {
 	var names []board.UserID
 	for i := 0; len(names) < n; i++ {
 		if name := board.UserID(fmt.Sprintf("neighbour %d", i)); name.Shard() == 0 {
@@ -36,85 +36,85 @@ func neighbours(n int) []board.UserID {
 
 // overload sends more placements through one shard and block than a slow store can take, while some readers stall. Queues must stay
 // bounded, excess placements must get "busy" without being recorded, and healthy readers must be served (I7).
-func overload(f *trial) {
-	o, proxies := proxiedSetup(f.t)
+func overload(tr *trial) {
+	o, proxies := proxiedSetup(tr.t)
 	o.flags = append(o.flags, "--width", "100", "--height", "100", "--cooldown", "0s")
-	f.use(startCluster(f.t, o), workload{users: overloadUsers, names: neighbours(overloadUsers), mirrors: clusterNodes, area: board.Rect{Width: 100, Height: 100}, colours: 16})
-	s := f.s
+	tr.beginOn(startCluster(tr.t, o), workload{users: overloadUsers, names: sameShardUsers(overloadUsers), mirrors: clusterNodes, area: board.Rect{Width: 100, Height: 100}, colours: 16})
+	s := tr.storm
 	healthy := s.mirrors
 
 	slow := s.addSlowReaders(slowReaders * clusterNodes)
-	readersOver := f.fault("%d readers on each node stop reading", slowReaders)
+	endStall := tr.fault("%d readers on each node stop reading", slowReaders)
 	slow.Stop()
-	fillSockets(f.t, f.c.list...)
+	fillSockets(tr.t, tr.cluster.nodes...)
 
-	storeOver := f.fault("traffic to and from the store is delayed by %v, and %d users place in one block", storeSlowBy, overloadUsers)
+	endDelay := tr.fault("traffic to and from the store is delayed by %v, and %d users place in one block", storeSlowBy, overloadUsers)
 	proxies.delay(storeSlowBy)
-	busy, frames := s.ledger.answered(board.CodeBusy.String()), make([]uint64, len(healthy))
+	busy, frames := s.recorder.answerCount(board.CodeBusy.String()), make([]uint64, len(healthy))
 	for i, session := range healthy {
 		frames[i] = session.Stats().Frames
 	}
-	f.samplePending()
-	if busy = s.ledger.answered(board.CodeBusy.String()) - busy; busy == 0 {
-		f.t.Error("no placement was refused as busy, so the board was not overloaded")
+	tr.samplePending()
+	if busy = s.recorder.answerCount(board.CodeBusy.String()) - busy; busy == 0 {
+		tr.t.Error("no placement was refused as busy, so the board was not overloaded")
 	}
 	for i, session := range healthy {
 		if got := session.Stats().Frames - frames[i]; got < uint64(overloadFor/time.Second) {
 			s.violated("I7", "a reader got %d frames in %v while others were stalled", got, overloadFor)
 		}
 	}
-	for _, n := range f.c.list {
+	for _, n := range tr.cluster.nodes {
 		m := n.metrics()
 		resident := m["process_resident_memory_bytes"]
-		f.note("Node %d has %.0f MiB resident, and %v sessions that do not read.", f.number(n), resident/(1<<20), m["placed_ws_lagging_sessions"])
+		tr.note("Node %d has %.0f MiB resident, and %v sessions that do not read.", tr.number(n), resident/(1<<20), m["placed_ws_lagging_sessions"])
 		if resident == 0 || resident > residentMax {
-			s.violated("I7", "node %d has %.0f bytes resident, at most %d are allowed", f.number(n), resident, residentMax)
+			s.violated("I7", "node %d has %.0f bytes resident, at most %d are allowed", tr.number(n), resident, residentMax)
 		}
 	}
-	f.note("%d placements were answered busy.", busy)
+	tr.note("%d placements were answered busy.", busy)
 	proxies.delay(0)
-	storeOver()
+	endDelay()
 	slow.Resume()
-	readersOver()
-	f.finish()
-	f.bounded = true
+	endStall()
+	tr.finish()
+	tr.bounded = true
 }
 
 // samplePending samples the number of pending placements on each node. A sample is unreliable if a shard changes owners or does not answer
 // within actors.OpenWait.
-func (f *trial) samplePending() {
-	f.t.Helper()
+func (tr *trial) samplePending() {
+	tr.t.Helper()
 	for range overloadTries {
-		views, most, looks, late := f.viewChanges(), 0, 0, 0
+		views, peak, samples, late := tr.viewChanges(), 0, 0, 0
 		tick := time.NewTicker(overloadSampleEvery)
 		for end := time.Now().Add(overloadFor); time.Now().Before(end); <-tick.C {
-			for _, n := range f.c.list {
-				asked := time.Now()
-				open := n.status().OpenCharges
-				if time.Since(asked) >= actors.OpenWait {
+			for _, n := range tr.cluster.nodes {
+				start := time.Now()
+				pending := n.status().OpenCharges
+				if time.Since(start) >= actors.OpenWait {
 					late++
 					continue
 				}
-				looks++
-				most = max(most, open)
+				samples++
+				peak = max(peak, pending)
 			}
 		}
 		tick.Stop()
-		f.note("At most %d placements were pending in %d samples; %d more took too long.", most, looks, late)
-		if looks == 0 || f.viewChanges() != views {
+		tr.note("At most %d placements were pending in %d samples; %d more took too long.", peak, samples, late)
+		if samples == 0 || tr.viewChanges() != views {
 			continue
 		}
-		if most > user.ShardBlockUnconfirmedMax {
-			f.s.violated("I7", "%d placements of a shard were pending for one block, want at most %d", most, user.ShardBlockUnconfirmedMax)
+		if peak > user.ShardBlockUnconfirmedMax {
+			tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, user.ShardBlockUnconfirmedMax)
 		}
 		return
 	}
-	f.t.Errorf("the owners of shards changed in each of %d tries, or no node answered", overloadTries)
+	tr.t.Errorf("the owners of shards changed in each of %d tries, or no node answered", overloadTries)
 }
 
 // viewChanges counts how often nodes saw others come or go.
-func (f *trial) viewChanges() (changes float64) {
-	for _, n := range f.c.list {
+func (tr *trial) viewChanges() (changes float64) {
+	for _, n := range tr.cluster.nodes {
 		changes += n.metrics()["placed_cluster_view_changes_total"]
 	}
 	return changes

@@ -21,7 +21,7 @@ var processScenarios = []scenario{
 	{name: "paused for 1 s", run: pausedFor(time.Second)},
 	{name: "paused for 10 s", run: pausedFor(10 * time.Second)},
 	{name: "paused for 60 s", run: pausedFor(time.Minute)},
-	{name: "crash points of several nodes", run: crashPointsOfNodes},
+	{name: "crash points of several nodes", run: clusterCrashPoints},
 	{name: "rolling restart", run: rollingRestart},
 	{name: "join and drain", run: joinAndDrain},
 	{name: "flapping node", run: flappingNode},
@@ -33,62 +33,62 @@ var processScenarios = []scenario{
 
 // validLoad is a load without invalid placements, for scenarios in which none may fail.
 func validLoad() workload {
-	l := usual()
+	l := defaultLoad()
 	l.attack, l.impatient = 0, 0
 	return l
 }
 
 // processesInARow runs the process faults one after another on one cluster.
-func processesInARow(f *trial) {
-	f.begin(setup{binary: crashing}, usual())
-	f.resizing(time.Second)
-	f.killed(f.c.list[2])
-	f.crashed(f.c.list[1], actors.CrashAfterShardCommit)
-	f.crashed(f.c.list[0], actors.CrashAfterBlockCommit)
-	f.paused(f.c.list[1], 2*time.Second)
-	f.c.list[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
-	f.allKilled()
-	f.drained(f.c.list[2])
-	f.finish()
+func processesInARow(tr *trial) {
+	tr.begin(setup{binary: crashingBinary}, defaultLoad())
+	tr.startResizing(time.Second)
+	tr.killAndRestart(tr.cluster.nodes[2])
+	tr.crashAndRestart(tr.cluster.nodes[1], actors.CrashAfterShardCommit)
+	tr.crashAndRestart(tr.cluster.nodes[0], actors.CrashAfterBlockCommit)
+	tr.pauseAndResume(tr.cluster.nodes[1], 2*time.Second)
+	tr.cluster.nodes[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
+	tr.killAllAndRestart()
+	tr.drainAndRestart(tr.cluster.nodes[2])
+	tr.finish()
 }
 
 // killedNode is kill -9 of each node in turn.
-func killedNode(f *trial) {
-	f.begin(setup{}, usual())
-	f.resizing(time.Second)
-	for _, n := range f.c.list {
-		f.killed(n)
+func killedNode(tr *trial) {
+	tr.begin(setup{}, defaultLoad())
+	tr.startResizing(time.Second)
+	for _, n := range tr.cluster.nodes {
+		tr.killAndRestart(n)
 	}
-	f.finish()
+	tr.finish()
 }
 
-// killed kills a node with kill -9, waits until the others place, and starts it again.
-func (f *trial) killed(n *node) {
-	f.t.Helper()
-	over := f.fault("kill -9 of node %d", f.number(n))
+// killAndRestart kills a node with kill -9, waits until the others place, and starts it again.
+func (tr *trial) killAndRestart(n *node) {
+	tr.t.Helper()
+	endFault := tr.fault("kill -9 of node %d", tr.number(n))
 	n.kill()
-	f.s.awaitUsersNotOn(n)
+	tr.storm.awaitUsersNotOn(n)
 	n.start()
-	over()
-	f.awaitRecovery()
+	endFault()
+	tr.awaitRecovery()
 }
 
 // number returns a node's position in the cluster, starting at 1.
-func (f *trial) number(n *node) int { return slices.Index(f.c.list, n) + 1 }
+func (tr *trial) number(n *node) int { return slices.Index(tr.cluster.nodes, n) + 1 }
 
 // awaitRecovery waits until all nodes that run see each other, and everybody places.
-func (f *trial) awaitRecovery() {
-	f.t.Helper()
-	nodes := f.c.running()
+func (tr *trial) awaitRecovery() {
+	tr.t.Helper()
+	nodes := tr.cluster.running()
 	for _, n := range nodes {
-		f.c.awaitMembers(n, len(nodes))
+		tr.cluster.awaitMembers(n, len(nodes))
 	}
-	f.s.awaitEveryone()
+	tr.storm.awaitEveryone()
 }
 
-// restartsWith stops a node gracefully and launches it with an extra environment variable, without waiting. undo removes the variable.
-func (f *trial) restartsWith(n *node, env string) (back func()) {
-	f.t.Helper()
+// restartWithEnv stops a node gracefully and launches it with an extra environment variable, without waiting. undo removes the variable.
+func (tr *trial) restartWithEnv(n *node, env string) (undo func()) {
+	tr.t.Helper()
 	n.stop()
 	before := n.env
 	n.env = append(slices.Clone(before), env)
@@ -96,184 +96,184 @@ func (f *trial) restartsWith(n *node, env string) (back func()) {
 	return func() { n.env = before }
 }
 
-// crashed crashes a node at a placement's crash point, while other nodes own some of the shards and regions involved.
-func (f *trial) crashed(n *node, point string) {
-	f.t.Helper()
-	over := f.fault("node %d dies at %s", f.number(n), point)
-	back := f.restartsWith(n, fmt.Sprintf("PLACED_CRASH_AT=%s:%d", point, 1+rand.IntN(40)))
+// crashAndRestart crashes a node at a placement's crash point, while other nodes own some of the shards and regions involved.
+func (tr *trial) crashAndRestart(n *node, point string) {
+	tr.t.Helper()
+	endFault := tr.fault("node %d dies at %s", tr.number(n), point)
+	undo := tr.restartWithEnv(n, fmt.Sprintf("PLACED_CRASH_AT=%s:%d", point, 1+rand.IntN(40)))
 	n.awaitCrash(point)
-	back()
-	f.s.awaitUsersNotOn(n)
+	undo()
+	tr.storm.awaitUsersNotOn(n)
 	n.start()
-	over()
-	f.awaitRecovery()
+	endFault()
+	tr.awaitRecovery()
 }
 
-func crashPointsOfNodes(f *trial) {
-	f.begin(setup{binary: crashing}, usual())
-	f.resizing(time.Second)
+func clusterCrashPoints(tr *trial) {
+	tr.begin(setup{binary: crashingBinary}, defaultLoad())
+	tr.startResizing(time.Second)
 	for i, point := range placementPoints {
-		f.crashed(f.c.list[i%clusterNodes], point)
-		f.crashed(f.c.list[(i+1)%clusterNodes], point)
+		tr.crashAndRestart(tr.cluster.nodes[i%clusterNodes], point)
+		tr.crashAndRestart(tr.cluster.nodes[(i+1)%clusterNodes], point)
 	}
-	f.stopResizing()
+	tr.stopResizing()
 	for i, point := range []string{actors.CrashBeforeSettingsCommit, actors.CrashAfterSettingsCommit} {
-		n, other := f.c.list[i], f.c.list[2]
+		n, other := tr.cluster.nodes[i], tr.cluster.nodes[2]
 		before := other.settings()
-		over := f.fault("node %d dies at %s", i+1, point)
-		back := f.restartsWith(n, "PLACED_CRASH_AT="+point)
+		endFault := tr.fault("node %d dies at %s", i+1, point)
+		undo := tr.restartWithEnv(n, "PLACED_CRASH_AT="+point)
 		n.awaitReady()
 		if _, stderr, code := n.tryCtl("settings", "set", "--announcement", point); code != 1 || !oneLine(stderr) {
-			f.t.Errorf("ctl of a node that dies at %s: code %d, %q", point, code, stderr)
+			tr.t.Errorf("ctl of a node that dies at %s: code %d, %q", point, code, stderr)
 		}
 		n.awaitCrash(point)
-		back()
+		undo()
 		n.start()
-		over()
-		f.awaitRecovery()
+		endFault()
+		tr.awaitRecovery()
 		want := before.Version + uint64(i) // the version advances only if the crash follows the commit
-		for _, n := range f.c.list {
+		for _, n := range tr.cluster.nodes {
 			if got := n.settings(); got.Version != want || (got.Announcement == point) != (i > 0) {
-				f.t.Errorf("%s after a crash at %s: version %d with announcement %q, want %d", n.url, point, got.Version, got.Announcement, want)
+				tr.t.Errorf("%s after a crash at %s: version %d with announcement %q, want %d", n.url, point, got.Version, got.Announcement, want)
 			}
 		}
 	}
-	f.finish()
+	tr.finish()
 }
 
-// paused suspends a node for d. It resumes believing that it still owns its partitions.
-func (f *trial) paused(n *node, d time.Duration) {
-	f.t.Helper()
-	over := f.fault("node %d is paused for %v", f.number(n), d)
+// pauseAndResume suspends a node for d. It resumes believing that it still owns its partitions.
+func (tr *trial) pauseAndResume(n *node, d time.Duration) {
+	tr.t.Helper()
+	endFault := tr.fault("node %d is paused for %v", tr.number(n), d)
 	awake := time.After(d)
 	n.signal(syscall.SIGSTOP)
 	if d >= 10*time.Second {
-		f.s.awaitUsersNotOn(n)
+		tr.storm.awaitUsersNotOn(n)
 	}
 	<-awake
 	n.signal(syscall.SIGCONT)
-	over()
-	f.awaitRecovery()
+	endFault()
+	tr.awaitRecovery()
 	if d > time.Second && n.metrics()["placed_cluster_pauses_total"] == 0 {
-		f.t.Errorf("node %d did not notice that it was paused for %v", f.number(n), d)
+		tr.t.Errorf("node %d did not notice that it was paused for %v", tr.number(n), d)
 	}
 }
 
 func pausedFor(d time.Duration) func(*trial) {
-	return func(f *trial) {
-		f.begin(setup{}, usual())
-		f.resizing(time.Second)
-		for _, n := range f.c.list {
-			f.paused(n, d)
+	return func(tr *trial) {
+		tr.begin(setup{}, defaultLoad())
+		tr.startResizing(time.Second)
+		for _, n := range tr.cluster.nodes {
+			tr.pauseAndResume(n, d)
 		}
-		f.stopResizing()
-		f.finish()
+		tr.stopResizing()
+		tr.finish()
 	}
 }
 
-// allKilled kills all nodes at once and starts them in any order.
-func (f *trial) allKilled() {
-	f.t.Helper()
-	over := f.fault("all nodes are killed")
-	for _, n := range f.c.list {
+// killAllAndRestart kills all nodes at once and starts them in any order.
+func (tr *trial) killAllAndRestart() {
+	tr.t.Helper()
+	endFault := tr.fault("all nodes are killed")
+	for _, n := range tr.cluster.nodes {
 		n.signal(syscall.SIGKILL)
 	}
-	for _, n := range f.c.list {
+	for _, n := range tr.cluster.nodes {
 		<-n.ended
 	}
-	for _, i := range rand.Perm(len(f.c.list)) {
-		f.c.list[i].launch()
+	for _, i := range rand.Perm(len(tr.cluster.nodes)) {
+		tr.cluster.nodes[i].launch()
 		<-time.After(rand.N(500 * time.Millisecond))
 	}
-	for _, n := range f.c.list {
+	for _, n := range tr.cluster.nodes {
 		n.awaitReady()
 	}
-	over()
-	f.awaitRecovery()
+	endFault()
+	tr.awaitRecovery()
 }
 
-func allKilledAtOnce(f *trial) {
-	f.begin(setup{}, usual())
-	f.resizing(time.Second)
+func allKilledAtOnce(tr *trial) {
+	tr.begin(setup{}, defaultLoad())
+	tr.startResizing(time.Second)
 	for range 3 {
-		f.allKilled()
+		tr.killAllAndRestart()
 	}
-	f.finish()
+	tr.finish()
 }
 
-// drained stops a node gracefully while the others serve, and starts it again.
-func (f *trial) drained(n *node) {
-	f.t.Helper()
-	over := f.fault("drain of node %d", f.number(n))
+// drainAndRestart stops a node gracefully while the others serve, and starts it again.
+func (tr *trial) drainAndRestart(n *node) {
+	tr.t.Helper()
+	endFault := tr.fault("drain of node %d", tr.number(n))
 	n.ctl(nil, "cluster", "drain")
-	if code := n.awaitEnd(stopWithin); code != 0 {
-		f.t.Errorf("a drained node ended with code %d:\n%s", code, tail(n.stderr.String(), 4000))
+	if code := n.awaitExit(stopTimeout); code != 0 {
+		tr.t.Errorf("a drained node ended with code %d:\n%s", code, tail(n.stderr.String(), 4000))
 	}
-	f.s.awaitUsersNotOn(n)
+	tr.storm.awaitUsersNotOn(n)
 	n.start()
-	over()
-	f.awaitRecovery()
+	endFault()
+	tr.awaitRecovery()
 }
 
-// noneFailed checks that every placement was accepted eventually. Cooldown refusals from clock differences are allowed.
-func (f *trial) noneFailed() {
-	f.t.Helper()
-	for end, n := range f.s.ledger.outcomes() {
+// checkNoneFailed checks that every placement was accepted eventually. Cooldown refusals from clock differences are allowed.
+func (tr *trial) checkNoneFailed() {
+	tr.t.Helper()
+	for end, n := range tr.storm.recorder.outcomes() {
 		if end != "accepted" && end != "cooldown" {
-			f.s.violated("I9", "%d placements ended as %s", n, end)
+			tr.storm.violated("I9", "%d placements ended as %s", n, end)
 		}
 	}
 }
 
-func rollingRestart(f *trial) {
-	f.begin(setup{}, validLoad())
-	f.resizing(time.Second)
+func rollingRestart(tr *trial) {
+	tr.begin(setup{}, validLoad())
+	tr.startResizing(time.Second)
 	for range 2 {
-		for _, n := range f.c.list {
-			f.drained(n)
+		for _, n := range tr.cluster.nodes {
+			tr.drainAndRestart(n)
 		}
 	}
-	f.finish()
-	f.noneFailed()
+	tr.finish()
+	tr.checkNoneFailed()
 }
 
-func joinAndDrain(f *trial) {
-	f.begin(setup{}, validLoad())
-	f.resizing(time.Second)
-	over := f.fault("a fourth node joins")
-	fourth := f.c.join()
-	over()
-	f.awaitRecovery()
-	f.drained(f.c.list[0])
-	f.drained(fourth)
-	over = f.fault("the fourth node leaves for good")
+func joinAndDrain(tr *trial) {
+	tr.begin(setup{}, validLoad())
+	tr.startResizing(time.Second)
+	endFault := tr.fault("a fourth node joins")
+	fourth := tr.cluster.join()
+	endFault()
+	tr.awaitRecovery()
+	tr.drainAndRestart(tr.cluster.nodes[0])
+	tr.drainAndRestart(fourth)
+	endFault = tr.fault("the fourth node leaves for good")
 	fourth.stop()
-	over()
-	f.awaitRecovery()
-	f.finish()
-	f.noneFailed()
+	endFault()
+	tr.awaitRecovery()
+	tr.finish()
+	tr.checkNoneFailed()
 }
 
 // flappingNode starts a node again and again and kills it before or soon after it serves.
-func flappingNode(f *trial) {
-	f.begin(setup{}, usual())
-	f.resizing(time.Second)
-	n := f.c.list[2]
-	over := f.fault("node 3 comes and goes")
+func flappingNode(tr *trial) {
+	tr.begin(setup{}, defaultLoad())
+	tr.startResizing(time.Second)
+	n := tr.cluster.nodes[2]
+	endFault := tr.fault("node 3 comes and goes")
 	n.kill()
 	for range 10 {
 		n.launch()
 		<-time.After(rand.N(3 * time.Second))
 		if !n.running() {
-			f.t.Fatalf("the node ended by itself:\n%s", tail(n.stderr.String(), 4000))
+			tr.t.Fatalf("the node ended by itself:\n%s", tail(n.stderr.String(), 4000))
 		}
 		n.kill()
-		f.s.awaitUsersNotOn(n)
+		tr.storm.awaitUsersNotOn(n)
 	}
 	n.start()
-	over()
-	f.awaitRecovery()
-	f.finish()
+	endFault()
+	tr.awaitRecovery()
+	tr.finish()
 }
 
 // logged reports whether a node's log contains text.

@@ -33,13 +33,13 @@ var storeScenarios = []scenario{
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	ringWithin          = 6 * time.Minute        // for three Cassandra nodes to be up
-	storeSlowBy         = 150 * time.Millisecond // each way
-	storeTimeout        = time.Second            // --cassandra-timeout behind proxies
-	storeReportedWithin = 20 * time.Second       // until a node says that its store is down
-	idleUserTimeout     = 10 * time.Second       // for an answer, while the store is down
-	stutterFor          = 1500 * time.Millisecond
-	stutterTimes        = 6
+	ringTimeout          = 6 * time.Minute        // for three Cassandra nodes to be up
+	storeSlowBy          = 150 * time.Millisecond // each way
+	storeTimeout         = time.Second            // --cassandra-timeout behind proxies
+	storeReportedTimeout = 20 * time.Second       // until a node says that its store is down
+	idleUserTimeout      = 10 * time.Second       // for an answer, while the store is down
+	stutterFor           = 1500 * time.Millisecond
+	stutterTimes         = 6
 )
 
 // storeProxies holds the proxy between each node and Cassandra.
@@ -68,64 +68,64 @@ func proxiedSetup(t *testing.T) (setup, storeProxies) {
 		proxies[i] = testproxy.New(t, host)
 	}
 	return setup{
-		flags:   []string{"--cassandra-timeout", storeTimeout.String()},
-		arrange: func(i int, n *node) { n.setFlag("--cassandra-hosts", proxies[i].Addr()) },
+		flags:     []string{"--cassandra-timeout", storeTimeout.String()},
+		configure: func(i int, n *node) { n.setFlag("--cassandra-hosts", proxies[i].Addr()) },
 	}, proxies
 }
 
 // slowAndSilentStore delays traffic to the store, drops replies to successful commits, and delivers commits after their timeout. Then it
 // breaks connections, and finally cuts all nodes off from the store.
-func slowAndSilentStore(f *trial) {
-	o, proxies := proxiedSetup(f.t)
-	f.begin(o, usual())
-	f.resizing(time.Second)
-	first, second := f.c.list[0], f.c.list[1]
+func slowAndSilentStore(tr *trial) {
+	o, proxies := proxiedSetup(tr.t)
+	tr.begin(o, defaultLoad())
+	tr.startResizing(time.Second)
+	first, second := tr.cluster.nodes[0], tr.cluster.nodes[1]
 
-	over := f.fault("traffic to and from the store is delayed by %v", storeSlowBy)
+	endFault := tr.fault("traffic to and from the store is delayed by %v", storeSlowBy)
 	proxies.delay(storeSlowBy)
-	f.s.awaitEveryone()
+	tr.storm.awaitEveryone()
 	proxies.delay(0)
-	over()
+	endFault()
 
 	for _, fault := range []struct {
-		what  string
-		node  *node
-		proxy *testproxy.Proxy
-		way   testproxy.Direction
+		what      string
+		node      *node
+		proxy     *testproxy.Proxy
+		direction testproxy.Direction
 	}{
 		{"answers of the store to a node are held back: commits time out although applied", second, proxies[1], testproxy.ToClient},
 		{"a node's requests to the store are held back: commits time out and are applied late", first, proxies[0], testproxy.ToServer},
 	} {
 		unknown := unknownCommits(fault.node)
-		over := f.fault("%s", fault.what)
-		fault.proxy.Hold(fault.way)
-		eventually(f.t, moreWithin, "commits of unknown outcome", func() bool { return unknownCommits(fault.node) > unknown })
-		f.awaitStoreDown(fault.node)
-		fault.proxy.Release(fault.way)
-		over()
-		f.s.awaitEveryone()
+		endFault := tr.fault("%s", fault.what)
+		fault.proxy.Hold(fault.direction)
+		eventually(tr.t, waitTimeout, "commits of unknown outcome", func() bool { return unknownCommits(fault.node) > unknown })
+		tr.awaitStoreDown(fault.node)
+		fault.proxy.Release(fault.direction)
+		endFault()
+		tr.storm.awaitEveryone()
 	}
 
-	over = f.fault("all connections to the store break, twice")
+	endFault = tr.fault("all connections to the store break, twice")
 	for range 2 {
 		proxies.each((*testproxy.Proxy).Cut)
-		f.s.awaitAccepted(20)
+		tr.storm.awaitAccepted(20)
 	}
-	over()
-	f.s.awaitEveryone()
+	endFault()
+	tr.storm.awaitEveryone()
 
-	idleUsers := f.idleUsers()
-	over = f.fault("no node reaches the store")
+	idleUsers := tr.idleUsers()
+	endFault = tr.fault("no node reaches the store")
 	proxies.each(func(p *testproxy.Proxy) { p.Hold(testproxy.ToServer) })
-	for _, n := range f.c.list {
-		f.awaitStoreDown(n)
+	for _, n := range tr.cluster.nodes {
+		tr.awaitStoreDown(n)
 	}
-	f.checkStoreRefusals(idleUsers)
+	tr.checkStoreRefusals(idleUsers)
 	proxies.each(func(p *testproxy.Proxy) { p.Release(testproxy.ToServer) })
-	over()
-	f.s.awaitEveryone()
-	f.resent()
-	f.finish()
+	endFault()
+	tr.storm.awaitEveryone()
+	tr.checkCommitsResent()
+	tr.finish()
 }
 
 // unknownCommits is how many commits of a node ended without a known outcome.
@@ -138,27 +138,27 @@ func unknownCommits(n *node) (count float64) {
 	return count
 }
 
-// resent checks that commits were sent again, and puts the number into the report.
-func (f *trial) resent() {
-	f.t.Helper()
+// checkCommitsResent checks that commits were sent again, and puts the number into the report.
+func (tr *trial) checkCommitsResent() {
+	tr.t.Helper()
 	count := 0.0
-	for _, n := range f.c.list {
+	for _, n := range tr.cluster.nodes {
 		for name, v := range n.metrics() {
 			if strings.HasPrefix(name, "placed_store_commits_resent_total{") {
 				count += v
 			}
 		}
 	}
-	f.note("%v commits of unknown outcome were sent again", count)
+	tr.note("%v commits of unknown outcome were sent again", count)
 	if count == 0 {
-		f.t.Error("no commit was retried, so the faults had no effect")
+		tr.t.Error("no commit was retried, so the faults had no effect")
 	}
 }
 
 // awaitStoreDown waits until a node's readyz reports the store as unavailable.
-func (f *trial) awaitStoreDown(n *node) {
-	f.t.Helper()
-	why := awaitThat(storeReportedWithin, func() string {
+func (tr *trial) awaitStoreDown(n *node) {
+	tr.t.Helper()
+	why := poll(storeReportedTimeout, func() string {
 		reasons := n.readyReasons()
 		for _, reason := range reasons {
 			if strings.HasPrefix(reason, "store: ") {
@@ -168,90 +168,90 @@ func (f *trial) awaitStoreDown(n *node) {
 		return fmt.Sprintf("readyz of %s says %q", n.url, reasons)
 	})
 	if why != "" {
-		f.s.violated("I8", "the store has been down for %v, but %s", storeReportedWithin, why)
+		tr.storm.violated("I8", "the store has been down for %v, but %s", storeReportedTimeout, why)
 	}
 }
 
 // idleUsers connects one user to each node. They are ready to place, but send nothing.
-func (f *trial) idleUsers() []*painter {
-	f.t.Helper()
+func (tr *trial) idleUsers() []*painter {
+	tr.t.Helper()
 	var users []*painter
-	for i := range f.c.list {
+	for i := range tr.cluster.nodes {
 		u := &painter{name: board.UserID(fmt.Sprintf("idle user %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}
-		u.first = f.s.dialUser(u, client.Options{})
-		ctx, cancel := context.WithTimeout(f.t.Context(), moreWithin)
+		u.first = tr.storm.dialUser(u, client.Options{})
+		ctx, cancel := context.WithTimeout(tr.t.Context(), waitTimeout)
 		err := u.first.WaitReady(ctx)
 		cancel()
-		f.must(err)
+		tr.must(err)
 		users = append(users, u)
 	}
 	return users
 }
 
 // checkStoreRefusals has each user send one placement while the store is down, and checks that it is refused for that reason.
-func (f *trial) checkStoreRefusals(users []*painter) {
-	f.t.Helper()
+func (tr *trial) checkStoreRefusals(users []*painter) {
+	tr.t.Helper()
 	sent, begin := map[*painter]attempt{}, time.Now()
 	for _, u := range users {
 		turn, _ := u.first.Turn()
 		sent[u] = attempt{u.name, u.random.Uint64()}
-		at := f.s.point(u)
-		f.s.ledger.sent(u.name, turn, sent[u].nonce, at, 1)
-		f.must(u.first.PlaceAs(turn, sent[u].nonce, at, 1))
+		at := tr.storm.randomTile(u)
+		tr.storm.recorder.recordSent(u.name, turn, sent[u].nonce, at, 1)
+		tr.must(u.first.PlaceAs(turn, sent[u].nonce, at, 1))
 	}
-	heard := map[string]int{}
-	_ = awaitThat(idleUserTimeout, func() string {
-		clear(heard)
+	outcomes := map[string]int{}
+	_ = poll(idleUserTimeout, func() string {
+		clear(outcomes)
 		for _, key := range sent {
-			heard[outcome(f.s.ledger.placement(key))]++
+			outcomes[outcome(tr.storm.recorder.placement(key))]++
 		}
-		if n := heard[board.VerdictUnknown.String()]; n > 0 {
+		if n := outcomes[board.VerdictUnknown.String()]; n > 0 {
 			return fmt.Sprintf("%d wait", n)
 		}
 		return ""
 	})
-	f.note("Idle users placed once while the store was down. Their answers after %v: %v", time.Since(begin).Round(time.Millisecond), heard)
-	if heard[board.CodeStore.String()] != len(users) {
-		f.s.violated("I8", "the store was down, but %d idle users got the answers %v", len(users), heard)
+	tr.note("Idle users placed once while the store was down. Their answers after %v: %v", time.Since(begin).Round(time.Millisecond), outcomes)
+	if outcomes[board.CodeStore.String()] != len(users) {
+		tr.storm.violated("I8", "the store was down, but %d idle users got the answers %v", len(users), outcomes)
 	}
 }
 
 // sharedRing starts the three Cassandra nodes of the scenarios that need them, once. Each scenario leaves all three up.
 var sharedRing = sync.OnceValues(func() (*cassandratest.Ring, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), ringWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), ringTimeout)
 	defer cancel()
 	ring, err := cassandratest.StartRing(ctx, cassandratest.Options{Dir: filepath.Join(binaries, "ring")})
-	theRing = ring
+	startedRing = ring
 	return ring, err
 })
 
-// theRing is what sharedRing has started; it ends with the tests.
-var theRing *cassandratest.Ring
+// startedRing is what sharedRing has started; it ends with the tests.
+var startedRing *cassandratest.Ring
 
-// onRing begins a trial on three Cassandra nodes, each with a copy of everything.
-func (f *trial) onRing() *cassandratest.Ring {
-	f.t.Helper()
+// beginOnRing begins a trial on three Cassandra nodes, each with a copy of everything.
+func (tr *trial) beginOnRing() *cassandratest.Ring {
+	tr.t.Helper()
 	ring, err := sharedRing()
 	if err == nil {
-		err = restartRing(f.t, ring) // another scenario may have failed half way
+		err = restartRing(tr.t, ring) // another scenario may have failed half way
 	}
 	if err != nil {
-		f.t.Fatal(err)
+		tr.t.Fatal(err)
 	}
-	f.begin(setup{hosts: ring.Hosts(), flags: []string{"--cassandra-replication", strconv.Itoa(cassandratest.RingNodes)}}, ringLoad())
-	f.resizing(time.Second)
+	tr.begin(setup{hosts: ring.Hosts(), flags: []string{"--cassandra-replication", strconv.Itoa(cassandratest.RingNodes)}}, ringLoad())
+	tr.startResizing(time.Second)
 	return ring
 }
 
 // ringLoad is light enough for three Cassandra nodes on one small machine.
 func ringLoad() workload {
-	l := usual()
-	l.users, l.mirrors, l.patience = 12, 3, ringWithin
+	l := defaultLoad()
+	l.users, l.mirrors, l.answerTimeout = 12, 3, ringTimeout
 	return l
 }
 
 func restartRing(t *testing.T, ring *cassandratest.Ring) error {
-	ctx, cancel := context.WithTimeout(t.Context(), ringWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), ringTimeout)
 	defer cancel()
 	for _, n := range ring.Nodes {
 		_ = n.Resume() // one that is down does not need it
@@ -259,27 +259,27 @@ func restartRing(t *testing.T, ring *cassandratest.Ring) error {
 	return ring.Restart(ctx)
 }
 
-func (f *trial) must(err error) {
-	f.t.Helper()
+func (tr *trial) must(err error) {
+	tr.t.Helper()
 	if err != nil {
-		f.t.Fatal(err)
+		tr.t.Fatal(err)
 	}
 }
 
 // withoutStoreRefusals checks that do causes no store refusals. It ignores "busy", which duplicate turns get anyway.
-func (f *trial) withoutStoreRefusals(do func()) {
-	f.t.Helper()
-	noticed := []string{board.CodeStore.String(), board.CodeLoading.String()}
+func (tr *trial) withoutStoreRefusals(do func()) {
+	tr.t.Helper()
+	refusals := []string{board.CodeStore.String(), board.CodeLoading.String()}
 	before := map[string]int{}
-	for _, answer := range noticed {
-		before[answer] = f.s.ledger.answered(answer)
+	for _, answer := range refusals {
+		before[answer] = tr.storm.recorder.answerCount(answer)
 	}
 	do()
-	for _, answer := range noticed {
-		if n := f.s.ledger.answered(answer) - before[answer]; n > 0 {
-			f.t.Errorf("%d placements were answered %q although two of three replicas were up", n, answer)
-			for _, node := range f.c.list {
-				f.t.Logf("node %d says:\n%s", f.number(node), strings.Join(node.logLines("store health changed", "the store failed"), ""))
+	for _, answer := range refusals {
+		if n := tr.storm.recorder.answerCount(answer) - before[answer]; n > 0 {
+			tr.t.Errorf("%d placements were answered %q although two of three replicas were up", n, answer)
+			for _, node := range tr.cluster.nodes {
+				tr.t.Logf("node %d says:\n%s", tr.number(node), strings.Join(node.logLines("store health changed", "the store failed"), ""))
 			}
 		}
 	}
@@ -293,94 +293,94 @@ func (n *node) logLines(texts ...string) []string {
 }
 
 // cassandraNodeKilled kills one Cassandra node after the other: placements go on with two of three replicas.
-func cassandraNodeKilled(f *trial) {
-	ring := f.onRing()
+func cassandraNodeKilled(tr *trial) {
+	ring := tr.beginOnRing()
 	for i, n := range ring.Nodes {
-		f.withoutStoreRefusals(func() {
-			over := f.fault("kill -9 of Cassandra node %d of 3", i+1)
-			f.must(n.Kill())
-			f.s.awaitEveryone()
-			f.must(ring.Await(f.t.Context(), cassandratest.RingNodes-1))
-			f.s.awaitEveryone()
-			f.must(ring.Restart(f.t.Context()))
-			over()
+		tr.withoutStoreRefusals(func() {
+			endFault := tr.fault("kill -9 of Cassandra node %d of 3", i+1)
+			tr.must(n.Kill())
+			tr.storm.awaitEveryone()
+			tr.must(ring.Await(tr.t.Context(), cassandratest.RingNodes-1))
+			tr.storm.awaitEveryone()
+			tr.must(ring.Restart(tr.t.Context()))
+			endFault()
 		})
-		f.s.awaitEveryone()
+		tr.storm.awaitEveryone()
 	}
-	f.finish()
+	tr.finish()
 }
 
 // cassandraNodePaused suspends each Cassandra node in turn. Its connections stay open but get no replies.
-func cassandraNodePaused(f *trial) {
-	ring := f.onRing()
+func cassandraNodePaused(tr *trial) {
+	ring := tr.beginOnRing()
 	for i, n := range ring.Nodes {
-		over := f.fault("SIGSTOP of Cassandra node %d of 3", i+1)
-		f.must(n.Pause())
+		endFault := tr.fault("SIGSTOP of Cassandra node %d of 3", i+1)
+		tr.must(n.Pause())
 		for range 3 {
-			f.s.awaitEveryone()
+			tr.storm.awaitEveryone()
 		}
-		f.must(n.Resume())
-		over()
-		f.must(ring.Await(f.t.Context(), cassandratest.RingNodes))
-		f.s.awaitEveryone()
+		tr.must(n.Resume())
+		endFault()
+		tr.must(ring.Await(tr.t.Context(), cassandratest.RingNodes))
+		tr.storm.awaitEveryone()
 	}
-	f.resent()
-	f.finish()
+	tr.checkCommitsResent()
+	tr.finish()
 }
 
 // twoCassandraNodesDown leaves one replica of three. Nodes must report that, refuse placements without recording them, and recover when
 // a replica returns.
-func twoCassandraNodesDown(f *trial) {
-	ring := f.onRing()
-	idleUsers := f.idleUsers()
-	over := f.fault("kill -9 of two Cassandra nodes of 3")
-	f.must(ring.Nodes[1].Kill())
-	f.must(ring.Nodes[2].Kill())
-	for _, n := range f.c.list {
-		f.awaitStoreDown(n)
+func twoCassandraNodesDown(tr *trial) {
+	ring := tr.beginOnRing()
+	idleUsers := tr.idleUsers()
+	endFault := tr.fault("kill -9 of two Cassandra nodes of 3")
+	tr.must(ring.Nodes[1].Kill())
+	tr.must(ring.Nodes[2].Kill())
+	for _, n := range tr.cluster.nodes {
+		tr.awaitStoreDown(n)
 	}
-	f.checkStoreRefusals(idleUsers)
-	accepted := f.s.ledger.acceptances()
-	for _, n := range f.c.list {
-		if _, err := n.api().Board(f.t.Context()); err != nil {
-			f.t.Errorf("the board is no longer shown: %v", err)
+	tr.checkStoreRefusals(idleUsers)
+	accepted := tr.storm.recorder.acceptances()
+	for _, n := range tr.cluster.nodes {
+		if _, err := n.api().Board(tr.t.Context()); err != nil {
+			tr.t.Errorf("the board is no longer shown: %v", err)
 		}
 	}
-	f.note("%d placements were accepted with one of three replicas", f.s.ledger.acceptances()-accepted)
-	f.must(ring.Nodes[1].Restart(f.t.Context()))
-	f.must(ring.Await(f.t.Context(), cassandratest.RingNodes-1))
-	f.s.awaitEveryone()
-	f.must(ring.Restart(f.t.Context()))
-	over()
-	f.finish()
+	tr.note("%d placements were accepted with one of three replicas", tr.storm.recorder.acceptances()-accepted)
+	tr.must(ring.Nodes[1].Restart(tr.t.Context()))
+	tr.must(ring.Await(tr.t.Context(), cassandratest.RingNodes-1))
+	tr.storm.awaitEveryone()
+	tr.must(ring.Restart(tr.t.Context()))
+	endFault()
+	tr.finish()
 }
 
 // cassandraRestarted kills all three nodes at once and brings them back.
-func cassandraRestarted(f *trial) {
-	ring := f.onRing()
-	over := f.fault("kill -9 of all Cassandra nodes")
-	f.must(ring.Kill())
-	for _, n := range f.c.list {
-		f.awaitStoreDown(n)
+func cassandraRestarted(tr *trial) {
+	ring := tr.beginOnRing()
+	endFault := tr.fault("kill -9 of all Cassandra nodes")
+	tr.must(ring.Kill())
+	for _, n := range tr.cluster.nodes {
+		tr.awaitStoreDown(n)
 	}
-	f.must(ring.Restart(f.t.Context()))
-	over()
-	f.s.awaitEveryone()
-	f.resent()
-	f.finish()
+	tr.must(ring.Restart(tr.t.Context()))
+	endFault()
+	tr.storm.awaitEveryone()
+	tr.checkCommitsResent()
+	tr.finish()
 }
 
 // cassandraStutters briefly pauses each Cassandra node in turn, like a long garbage collection.
-func cassandraStutters(f *trial) {
-	ring := f.onRing()
-	over := f.fault("each Cassandra node is paused for %v in turn, %d times", stutterFor, stutterTimes)
+func cassandraStutters(tr *trial) {
+	ring := tr.beginOnRing()
+	endFault := tr.fault("each Cassandra node is paused for %v in turn, %d times", stutterFor, stutterTimes)
 	for i := range stutterTimes * cassandratest.RingNodes {
 		n := ring.Nodes[i%cassandratest.RingNodes]
-		f.must(n.Pause())
-		load.Sleep(f.t.Context(), stutterFor)
-		f.must(n.Resume())
+		tr.must(n.Pause())
+		load.Sleep(tr.t.Context(), stutterFor)
+		tr.must(n.Resume())
 	}
-	over()
-	f.s.awaitEveryone()
-	f.finish()
+	endFault()
+	tr.storm.awaitEveryone()
+	tr.finish()
 }

@@ -31,13 +31,13 @@ var (
 
 // trial is one run of a scenario.
 //
-// A scenario starts with begin, or with beginOn if it builds its own cluster. It injects each fault between f.fault and the function that
+// A scenario starts with begin, or with beginOn if it builds its own cluster. It injects each fault between tr.fault and the function that
 // this returns, checks progress with awaitUsers or awaitEveryone, and ends with finish.
 type trial struct {
 	t            *testing.T
 	name         string
-	c            *testCluster
-	s            *storm // set under mu by stormOn
+	cluster      *testCluster
+	storm        *storm // set under mu by stormOn
 	began        time.Time
 	stopResizing func() // set by startResizing; may be nil
 
@@ -55,106 +55,106 @@ type faultNote struct {
 	from, to time.Duration // to is 0 while it lasts
 }
 
-// usual is the load of most scenarios, for a board made with usualFlags.
-func usual() workload {
+// defaultLoad is the load of most scenarios, for a board made with defaultFlags.
+func defaultLoad() workload {
 	return workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1, contested: 6, impatient: 0.1}
 }
 
-// usualFlags make a board of nine blocks on which people place often.
-var usualFlags = []string{"--width", "300", "--height", "250", "--cooldown", "200ms"}
+// defaultFlags make a board of nine blocks on which people place often.
+var defaultFlags = []string{"--width", "300", "--height", "250", "--cooldown", "200ms"}
 
-// begin starts a cluster with usualFlags and o.flags, and a storm on it. It returns when every user has placed a tile.
-func (f *trial) begin(o setup, l workload) {
-	f.t.Helper()
-	o.flags = append(slices.Clone(usualFlags), o.flags...)
-	f.use(startCluster(f.t, o), l)
+// begin starts a cluster with defaultFlags and o.flags, and a storm on it. It returns when every user has placed a tile.
+func (tr *trial) begin(o setup, l workload) {
+	tr.t.Helper()
+	o.flags = append(slices.Clone(defaultFlags), o.flags...)
+	tr.beginOn(startCluster(tr.t, o), l)
 }
 
-// use is like begin, for a cluster that is already running.
-func (f *trial) use(c *testCluster, l workload) {
-	f.t.Helper()
-	f.c = c
-	f.stormOn(c.list, l)
+// beginOn is like begin, for a cluster that is already running.
+func (tr *trial) beginOn(c *testCluster, l workload) {
+	tr.t.Helper()
+	tr.cluster = c
+	tr.stormOn(c.nodes, l)
 }
 
 // stormOn starts the storm on the given nodes, and returns when every user has placed a tile.
-func (f *trial) stormOn(nodes []*node, l workload) {
-	f.t.Helper()
-	s := startStormOn(f.t, nodes, l)
-	f.mu.Lock()
-	f.s = s
-	f.mu.Unlock()
+func (tr *trial) stormOn(nodes []*node, l workload) {
+	tr.t.Helper()
+	s := startStormOn(tr.t, nodes, l)
+	tr.mu.Lock()
+	tr.storm = s
+	tr.mu.Unlock()
 	s.awaitEveryone()
 }
 
 // fault records the start of a fault. Calling end records its end.
-func (f *trial) fault(format string, a ...any) (end func()) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	i := len(f.faults)
-	f.faults = append(f.faults, faultNote{what: fmt.Sprintf(format, a...), from: time.Since(f.began)})
-	f.t.Logf("%s: %s", f.faults[i].from.Round(time.Millisecond), f.faults[i].what)
+func (tr *trial) fault(format string, a ...any) (end func()) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	i := len(tr.faults)
+	tr.faults = append(tr.faults, faultNote{what: fmt.Sprintf(format, a...), from: time.Since(tr.began)})
+	tr.t.Logf("%s: %s", tr.faults[i].from.Round(time.Millisecond), tr.faults[i].what)
 	return func() {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.faults[i].to = time.Since(f.began)
+		tr.mu.Lock()
+		defer tr.mu.Unlock()
+		tr.faults[i].to = time.Since(tr.began)
 	}
 }
 
 // note puts a figure or a remark into the report.
-func (f *trial) note(format string, a ...any) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.notes = append(f.notes, fmt.Sprintf(format, a...))
-	f.t.Log(f.notes[len(f.notes)-1])
+func (tr *trial) note(format string, a ...any) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	tr.notes = append(tr.notes, fmt.Sprintf(format, a...))
+	tr.t.Log(tr.notes[len(tr.notes)-1])
 }
 
 // finish ends the trial. Every user must place again (I9), and every running node must agree with the answers that users got.
-func (f *trial) finish() {
-	f.t.Helper()
-	if f.stopResizing != nil {
-		f.stopResizing()
+func (tr *trial) finish() {
+	tr.t.Helper()
+	if tr.stopResizing != nil {
+		tr.stopResizing()
 	}
-	f.s.awaitEveryone()
-	f.linear(f.s.finishOn(f.c))
-	f.checked = true
+	tr.storm.awaitEveryone()
+	tr.checkLinearizable(tr.storm.finishOn(tr.cluster))
+	tr.checked = true
 }
 
 // checkAborted checks the journals of a trial that gave up, for example because a user was stuck. They often show the cause.
-func (f *trial) checkAborted() {
-	if f.checked || f.s == nil {
+func (tr *trial) checkAborted() {
+	if tr.checked || tr.storm == nil {
 		return
 	}
-	f.s.loop()
-	f.s.closeSessions()
-	f.s.stop()
-	for _, n := range f.c.running() {
+	tr.storm.cancel()
+	tr.storm.closeSessions()
+	tr.storm.stop()
+	for _, n := range tr.cluster.running() {
 		n.kill()
 	}
-	j := f.c.journals()
-	j.checkAnswers(f.t, f.s.ledger)
-	j.checkCooldowns(f.t, f.s.ledger)
+	j := tr.cluster.journals()
+	j.checkAnswers(tr.t, tr.storm.recorder)
+	j.checkCooldowns(tr.t, tr.storm.recorder)
 }
 
-// linear checks that the history of every user and of every tile that was read is linearizable.
-func (f *trial) linear(j *journals) {
-	f.t.Helper()
+// checkLinearizable checks that the history of every user and of every tile that was read is linearizable.
+func (tr *trial) checkLinearizable(j *journals) {
+	tr.t.Helper()
 	var faults []span
-	for _, n := range f.faults {
-		s := span{from: f.began.Add(n.from)}
+	for _, n := range tr.faults {
+		s := span{from: tr.began.Add(n.from)}
 		if n.to > 0 {
-			s.to = f.began.Add(n.to)
+			s.to = tr.began.Add(n.to)
 		}
 		faults = append(faults, s)
 	}
 	begin := time.Now()
-	h := historiesOf(f.s.ledger, j, faults)
-	wrong, operations := h.check(linearWithin)
+	h := historiesOf(tr.storm.recorder, j, faults)
+	wrong, operations := h.check(linearizeTimeout)
 	for _, w := range wrong {
-		f.s.violated(w.invariant, "%s", w.why)
+		tr.storm.violated(w.invariant, "%s", w.why)
 	}
-	f.note("Histories of %d users and %d tiles with %d operations (%d reads went unanswered), checked in %v; %d are wrong.",
-		len(h.users), len(h.tiles), operations, f.s.ledger.missed, time.Since(begin).Round(time.Millisecond), len(wrong))
+	tr.note("Histories of %d users and %d tiles with %d operations (%d reads went unanswered), checked in %v; %d are wrong.",
+		len(h.users), len(h.tiles), operations, tr.storm.recorder.failedReads, time.Since(begin).Round(time.Millisecond), len(wrong))
 }
 
 // TestFaults is the campaign.
@@ -176,13 +176,13 @@ func TestFaults(t *testing.T) {
 	report := newCampaignReport(t)
 	for i, s := range chosen {
 		t.Run(s.name, func(t *testing.T) {
-			f := &trial{t: t, name: s.name, began: time.Now()}
+			tr := &trial{t: t, name: s.name, began: time.Now()}
 			t.Logf("scenario %d of %d", i+1, len(chosen))
-			defer report.add(f)
-			defer f.progress()()
-			defer f.checkAborted()
-			s.run(f)
-			if !f.checked {
+			defer report.add(tr)
+			defer tr.progress()()
+			defer tr.checkAborted()
+			s.run(tr)
+			if !tr.checked {
 				t.Error("the scenario did not call finish")
 			}
 		})

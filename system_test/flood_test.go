@@ -10,15 +10,15 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// limited are flags that apply a node's limits to loopback too.
-var limited = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "20", "--requests-per-second", "100", "--connections-per-address", "40"}
+// limitFlags are flags that apply a node's limits to loopback too.
+var limitFlags = []string{"--unlimited", "192.0.2.0/24", "--messages-per-second", "20", "--requests-per-second", "100", "--connections-per-address", "40"}
 
 // TestFloods sends valid traffic beyond the rate limits, which it enables for loopback.
 func TestFloods(t *testing.T) {
 	t.Parallel()
-	b := newBadBoard(t, nil, limited...)
+	b := newBadInputFixture(t, nil, limitFlags...)
 	hashes := &wire.GetHashes{Chunks: wire.ChunkRect{Cols: 1, Rows: 1}}
-	b.try("messages above the rate", []string{badMessages("rate"), `placed_ws_messages_total{kind="get_hashes"}`}, func(t *testing.T) {
+	b.try("messages above the rate", []string{badMessagesMetric("rate"), `placed_ws_messages_total{kind="get_hashes"}`}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		defer r.conn.Close()
 		for range 40 {
@@ -33,7 +33,7 @@ func TestFloods(t *testing.T) {
 			t.Errorf("got %+v, want a rate refusal with a wait", o)
 		}
 	})
-	b.try("messages far above the rate", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
+	b.try("messages far above the rate", []string{badMessagesMetric("flood"), closesMetric(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		go func() {
 			for range 1000 {
@@ -42,24 +42,24 @@ func TestFloods(t *testing.T) {
 		}()
 		r.expectClose(wire.CloseFlood)
 	})
-	b.try("pings far above the rate", []string{badMessages("flood"), closes(wire.CloseFlood)}, func(t *testing.T) {
+	b.try("pings far above the rate", []string{badMessagesMetric("flood"), closesMetric(wire.CloseFlood)}, func(t *testing.T) {
 		r := dialRaw(t, b.node, b.bearer())
 		go func() {
 			for range 1000 {
-				r.frame(final|opPing, []byte("x"))
+				r.writeFrame(finBit|opPing, []byte("x"))
 			}
 		}()
 		r.expectClose(wire.CloseFlood)
 	})
-	b.connections()
-	b.requests()
-	b.end()
+	b.testConnectionLimit()
+	b.testRequestLimit()
+	b.finish()
 }
 
-// connections exceeds the connection limit of an address.
-func (b *badBoard) connections() {
+// testConnectionLimit exceeds the connection limit of an address.
+func (b *badInputFixture) testConnectionLimit() {
 	b.try("too many connections", []string{`placed_http_refusals_total{code="connections"}`}, func(t *testing.T) {
-		var open []*raw
+		var open []*rawSocket
 		defer func() {
 			for _, r := range open {
 				_ = r.conn.Close()
@@ -77,22 +77,22 @@ func (b *badBoard) connections() {
 		}
 		t.Errorf("%d connections of one address are open", len(open))
 	})
-	eventually(b.t, rawWithin, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
+	eventually(b.t, rawTimeout, "only the witness to be left", func() bool { return b.node.metrics()["placed_ws_connections"] == 1 })
 }
 
-// requests exceeds the request limit, and checks that a retry after the stated wait succeeds.
-func (b *badBoard) requests() {
+// testRequestLimit exceeds the request limit, and checks that a retry after the stated wait succeeds.
+func (b *badInputFixture) testRequestLimit() {
 	b.try("too many requests", []string{`placed_http_refusals_total{code="rate"}`}, func(t *testing.T) {
-		ask := func() *answer {
+		get := func() *httpResult {
 			return b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/api/v1/config"})
 		}
-		eventually(t, rawWithin, "a request to be refused", func() bool {
-			a := ask()
+		eventually(t, rawTimeout, "a request to be refused", func() bool {
+			a := get()
 			return a.status == http.StatusTooManyRequests && a.problem() == "rate" && a.header.Get("Retry-After") != ""
 		})
 		if a := b.send(t, b.node.url, badRequest{method: http.MethodGet, path: "/readyz"}); a.status != http.StatusOK {
 			t.Errorf("a probe is limited: %d", a.status)
 		}
-		eventually(t, rawWithin, "a request to be served again", func() bool { return ask().status == http.StatusOK })
+		eventually(t, rawTimeout, "a request to be served again", func() bool { return get().status == http.StatusOK })
 	})
 }

@@ -31,40 +31,40 @@ func TestFullDisk(t *testing.T) {
 	n := newNode(t, "--width", "300", "--height", "250", "--cooldown", "50ms")
 	n.dir = filepath.Join(disk, "data")
 	n.start()
-	load := singleNodeLoad()
-	load.attack = 0 // transient refusals would hide those of this test
-	s := startStorm(t, n, load)
+	l := singleNodeLoad()
+	l.attack = 0 // transient refusals would hide those of this test
+	s := startStorm(t, n, l)
 	s.awaitEveryone()
 	filler := filepath.Join(disk, "filler")
-	giveBack := func() {
+	freeSpace := func() {
 		if err := os.Remove(filler); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, leave := range []int64{leaveBytes, 0} {
-		takeSpace(t, filler, leave)
-		s.storeRefuses()
+		fillDisk(t, filler, leave)
+		s.awaitStoreRefusals()
 		n.awaitNotReady("store: ")
-		giveBack()
+		freeSpace()
 		s.awaitEveryone()
 		n.awaitReady()
 	}
-	takeSpace(t, filler, 0)
-	s.storeRefuses()
+	fillDisk(t, filler, 0)
+	s.awaitStoreRefusals()
 	n.signal(syscall.SIGTERM) // even if cleanup fails, it must not hang or lose data
-	t.Logf("SIGTERM on a full disk: code %d", n.awaitEnd(stopWithin))
+	t.Logf("SIGTERM on a full disk: code %d", n.awaitExit(stopTimeout))
 	n.launch()
-	if code := n.awaitEnd(refusedWithin); code != 1 || !n.logged("no space left") {
+	if code := n.awaitExit(refusedTimeout); code != 1 || !n.logged("no space left") {
 		t.Errorf("a start on a full disk ended with code %d:\n%s", code, n.stderr.String())
 	}
-	giveBack()
+	freeSpace()
 	n.start()
 	s.awaitEveryone()
 	s.finish()
 }
 
-// takeSpace grows the file filler until only leave bytes are free.
-func takeSpace(t *testing.T, filler string, leave int64) {
+// fillDisk grows the file filler until only leave bytes are free.
+func fillDisk(t *testing.T, filler string, leave int64) {
 	t.Helper()
 	var stat unix.Statfs_t
 	if err := unix.Statfs(filepath.Dir(filler), &stat); err != nil {
@@ -93,23 +93,23 @@ func takeSpace(t *testing.T, filler string, leave int64) {
 	}
 }
 
-// storeRefuses waits until every user gets a store refusal, or "unknown" for a commit that waits for space. It checks that acceptances
+// awaitStoreRefusals waits until every user gets a store refusal, or "unknown" for a commit that waits for space. It checks that acceptances
 // stop and that the board stays readable.
-func (s *storm) storeRefuses() {
+func (s *storm) awaitStoreRefusals() {
 	s.t.Helper()
-	refused := func() int { return s.ledger.answered("store") + s.ledger.answered("unknown") }
+	refused := func() int { return s.recorder.answerCount("store") + s.recorder.answerCount("unknown") }
 	was := refused()
-	eventually(s.t, moreWithin, "placements to be refused", func() bool { return refused() >= was+len(s.users) })
-	accepted := s.ledger.acceptances()
+	eventually(s.t, waitTimeout, "placements to be refused", func() bool { return refused() >= was+len(s.users) })
+	accepted := s.recorder.acceptances()
 	was = refused()
-	eventually(s.t, moreWithin, "more to be refused", func() bool { return refused() >= was+len(s.users) })
-	if now := s.ledger.acceptances(); now > accepted+len(s.users) { // pending placements land
+	eventually(s.t, waitTimeout, "more to be refused", func() bool { return refused() >= was+len(s.users) })
+	if now := s.recorder.acceptances(); now > accepted+len(s.users) { // pending placements land
 		s.t.Errorf("%d placements were accepted while the store had no space", now-accepted)
 	}
 	if _, err := s.node.api().Board(s.t.Context()); err != nil {
 		s.t.Errorf("the board of a node without space: %v", err)
 	}
-	for at, key := range s.ledger.newest() {
+	for at, key := range s.recorder.newest() {
 		tile, err := s.node.api().Tile(s.t.Context(), at.X, at.Y)
 		if err != nil || tile.User != key.user {
 			s.t.Errorf("a tile of a node without space: %+v, %v", tile, err)
@@ -121,7 +121,7 @@ func (s *storm) storeRefuses() {
 // awaitNotReady waits until readyz says why placements are refused.
 func (n *node) awaitNotReady(words string) {
 	n.t.Helper()
-	eventually(n.t, moreWithin, "readyz to mention "+words, func() bool {
+	eventually(n.t, waitTimeout, "readyz to mention "+words, func() bool {
 		a := n.fetch(http.MethodGet, "/readyz", "")
 		return a.status == http.StatusServiceUnavailable && strings.Contains(string(a.body), words)
 	})

@@ -22,16 +22,16 @@ func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
 	dir, address := t.TempDir(), freeAddress(t)
-	site := configuration(t, "nginx.conf", map[string]string{
+	site := configFile(t, "nginx.conf", map[string]string{
 		cacheNodeInConfig: hostOf(n.url), "listen 80;": "listen " + address + ";", "/var/cache/placed": filepath.Join(dir, "cache"),
 		"proxy_read_timeout 2s": "proxy_read_timeout 1h",
 	})
-	patient := []*cache{
-		startCache(t, n, address, program(t, "nginx"), nginxArgs(t, dir, site)...),
+	caches := []*cache{
+		startCache(t, n, address, findProgram(t, "nginx"), nginxArgs(t, dir, site)...),
 		startVarnish(t, n, map[string]string{"first_byte_timeout = 10s": "first_byte_timeout = 1h"}),
 	}
-	ask := func(paths ...string) {
-		for _, c := range patient {
+	get := func(paths ...string) {
+		for _, c := range caches {
 			for _, path := range paths {
 				for _, encoding := range []string{"identity", "gzip"} {
 					if status := c.get(path, "Accept-Encoding: "+encoding).status; status != http.StatusOK {
@@ -41,15 +41,15 @@ func TestCachesWithAHungNode(t *testing.T) {
 			}
 		}
 	}
-	ask("/api/v1/board", "/api/v1/chunks/0/0", "/api/v1/board.png", "/api/v1/overview.png")
+	get("/api/v1/board", "/api/v1/chunks/0/0", "/api/v1/board.png", "/api/v1/overview.png")
 	n.signal(syscall.SIGSTOP)
 	defer n.signal(syscall.SIGCONT)
 	for end := time.Now().Add(staleAllowed + 2*time.Second); time.Now().Before(end); <-time.After(time.Second) {
-		ask("/api/v1/chunks/0/0", "/api/v1/board.png")
+		get("/api/v1/chunks/0/0", "/api/v1/board.png")
 	}
-	ask("/api/v1/board")
+	get("/api/v1/board")
 	eventually(t, cacheClientsWait, "nginx to delete the picture that nobody asks for", func() bool {
-		ask("/api/v1/board.png")
+		get("/api/v1/board.png")
 		pictures, err := os.ReadDir(filepath.Join(dir, "cache-pictures"))
 		return err == nil && len(pictures) == 1
 	})

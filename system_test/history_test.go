@@ -19,10 +19,10 @@ import (
 
 // Timing of the readers, which poll tiles during a storm.
 const (
-	readWithin   = 10 * time.Second
-	readPause    = 50 * time.Millisecond // between two rounds of a reader
-	readsOfRound = 3                     // tile details of one round
-	boardEvery   = 20                    // rounds
+	readTimeout   = 10 * time.Second
+	readPause     = 50 * time.Millisecond // between two rounds of a reader
+	readsPerRound = 3                     // tile details of one round
+	boardEvery    = 20                    // rounds
 )
 
 // readLag is how stale a read may be. Reads may lag, but must never contradict each other (I6). During and just after a fault,
@@ -38,41 +38,41 @@ type tileRead struct {
 	called, returned time.Time
 }
 
-// watch reads the contested tiles from every node until the storm stops.
-func (s *storm) watch(loop context.Context) {
+// startReaders reads the contested tiles from every node until the storm stops.
+func (s *storm) startReaders(ctx context.Context) {
 	for i, n := range s.nodes {
-		s.placing.Go(func() { s.reader(loop, n.api(), rand.New(rand.NewPCG(seed, 1<<32+uint64(i)))) })
+		s.placing.Go(func() { s.readLoop(ctx, n.api(), rand.New(rand.NewPCG(seed, 1<<32+uint64(i)))) })
 	}
 }
 
-func (s *storm) reader(loop context.Context, api *client.API, random *rand.Rand) {
-	for round := 0; loop.Err() == nil; round++ {
+func (s *storm) readLoop(ctx context.Context, api *client.API, random *rand.Rand) {
+	for round := 0; ctx.Err() == nil; round++ {
 		if round%boardEvery == 0 {
-			s.readBoard(loop, api)
+			s.readBoard(ctx, api)
 		}
-		for range readsOfRound {
-			s.readTile(loop, api, s.contestedTile(random))
+		for range readsPerRound {
+			s.readTile(ctx, api, s.contestedTile(random))
 		}
-		load.Sleep(loop, readPause)
+		load.Sleep(ctx, readPause)
 	}
 }
 
-func (s *storm) readTile(loop context.Context, api *client.API, at board.Point) {
-	ctx, cancel := context.WithTimeout(loop, readWithin)
+func (s *storm) readTile(ctx context.Context, api *client.API, at board.Point) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	called := time.Now()
 	d, err := api.Tile(ctx, at.X, at.Y)
-	s.ledger.read(err, tileRead{at: at, sequence: d.Sequence, colour: d.Colour, called: called, returned: time.Now()})
+	s.recorder.recordReads(err, tileRead{at: at, sequence: d.Sequence, colour: d.Colour, called: called, returned: time.Now()})
 }
 
-func (s *storm) readBoard(loop context.Context, api *client.API) {
-	ctx, cancel := context.WithTimeout(loop, readWithin)
+func (s *storm) readBoard(ctx context.Context, api *client.API) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	called := time.Now()
 	body, err := api.Board(ctx)
 	returned := time.Now()
 	if err != nil {
-		s.ledger.read(err)
+		s.recorder.recordReads(err)
 		return
 	}
 	chunks := chunksOf(s.t, body)
@@ -84,15 +84,15 @@ func (s *storm) readBoard(loop context.Context, api *client.API) {
 		}
 		reads = append(reads, r)
 	}
-	s.ledger.read(nil, reads...)
+	s.recorder.recordReads(nil, reads...)
 }
 
 // contestedTiles yields the contested tiles.
 func (s *storm) contestedTiles(yield func(board.Point) bool) {
-	a := s.load.area
+	a := s.workload.area
 	for y := a.Y; y < a.Y+a.Height; y++ {
 		for x := a.X; x < a.X+a.Width; x++ {
-			contested := x%board.BlockSize < s.load.contested && y%board.BlockSize < s.load.contested
+			contested := x%board.BlockSize < s.workload.contested && y%board.BlockSize < s.workload.contested
 			if contested && !yield(board.Point{X: x, Y: y}) {
 				return
 			}
@@ -100,12 +100,12 @@ func (s *storm) contestedTiles(yield func(board.Point) bool) {
 	}
 }
 
-// read records the results of a read, or its failure.
-func (r *recorder) read(err error, reads ...tileRead) {
+// recordReads records the results of a read, or its failure.
+func (r *recorder) recordReads(err error, reads ...tileRead) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err != nil {
-		r.missed++
+		r.failedReads++
 		return
 	}
 	r.reads = append(r.reads, reads...)
@@ -124,13 +124,13 @@ type histories struct {
 }
 
 // historiesOf builds the histories from a ledger. The journals give the order of operations, so porcupine need not search for one.
-func historiesOf(l *recorder, j *journals, faults []span) *histories {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	h := &histories{users: map[board.UserID][]porcupine.Operation{}, tiles: map[board.Point][]porcupine.Operation{}, begin: l.began}
+func historiesOf(rec *recorder, j *journals, faults []span) *histories {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	h := &histories{users: map[board.UserID][]porcupine.Operation{}, tiles: map[board.Point][]porcupine.Operation{}, begin: rec.began}
 	h.end = h.ns(time.Now())
-	h.addUsers(l, j)
-	h.addTiles(l, j, faults)
+	h.addUsers(rec, j)
+	h.addTiles(rec, j, faults)
 	return h
 }
 
@@ -139,13 +139,13 @@ func (h *histories) ns(t time.Time) int64 { return max(0, t.Sub(h.begin).Nanosec
 
 // interval returns an attempt's call and return times. Without an acceptance, it lasts until the end of the history.
 func (h *histories) interval(p ledger.Placement) (call, ret int64) {
-	return int64(p.Sent), cmp.Or(int64(p.Heard), h.end)
+	return int64(p.Sent), cmp.Or(int64(p.AcceptedAt), h.end)
 }
 
 // addUsers adds each user's turns: those in the journals, and any that were accepted but lost.
-func (h *histories) addUsers(l *recorder, j *journals) {
+func (h *histories) addUsers(rec *recorder, j *journals) {
 	turns := map[board.UserID][]turnTaken{}
-	landed, count := map[attempt]bool{}, map[board.UserID]uint64{}
+	inJournal, count := map[attempt]bool{}, map[board.UserID]uint64{}
 	for i := range j.placements {
 		p := &j.placements[i]
 		if p.Kind != board.KindUser {
@@ -153,13 +153,13 @@ func (h *histories) addUsers(l *recorder, j *journals) {
 		}
 		key := attempt{p.User, p.Nonce}
 		t := turnTaken{turn: p.Turn, version: p.SettingsVersion}
-		t.call, t.ret = h.interval(l.placement(key))
+		t.call, t.ret = h.interval(rec.placement(key))
 		turns[p.User] = append(turns[p.User], t)
-		landed[key] = true
+		inJournal[key] = true
 		count[p.User]++
 	}
-	for user, p := range l.All {
-		if p.Accepted() && !landed[attempt{user, p.Nonce}] {
+	for user, p := range rec.All {
+		if p.Accepted() && !inJournal[attempt{user, p.Nonce}] {
 			t := turnTaken{turn: p.Turn}
 			t.call, t.ret = h.interval(p)
 			turns[user] = append(turns[user], t)
@@ -174,7 +174,7 @@ func (h *histories) addUsers(l *recorder, j *journals) {
 			h.users[user] = append(h.users[user], porcupine.Operation{Input: t, Call: t.call, Return: t.ret})
 		}
 	}
-	for _, c := range l.claims {
+	for _, c := range rec.claims {
 		at := h.ns(c.at)
 		h.users[c.user] = append(h.users[c.user], porcupine.Operation{Input: turnNamed(c.nextTurn), Call: at, Return: at})
 	}
@@ -185,33 +185,33 @@ func (h *histories) addUsers(l *recorder, j *journals) {
 }
 
 // addTiles adds the writes and reads of every tile that was read.
-func (h *histories) addTiles(l *recorder, j *journals, faults []span) {
-	looked := map[board.Point][]tileRead{}
-	for _, r := range l.reads {
-		looked[r.at] = append(looked[r.at], r)
+func (h *histories) addTiles(rec *recorder, j *journals, faults []span) {
+	readsByTile := map[board.Point][]tileRead{}
+	for _, r := range rec.reads {
+		readsByTile[r.at] = append(readsByTile[r.at], r)
 	}
 	writes, onBoard := map[board.Point][]tileWrite{}, map[board.Point]int{}
-	landed := map[attempt]bool{}
+	inJournal := map[attempt]bool{}
 	for i := range j.placements {
 		p := &j.placements[i]
 		key := attempt{p.User, p.Nonce}
-		landed[key] = true
-		if looked[p.Point()] == nil {
+		inJournal[key] = true
+		if readsByTile[p.Point()] == nil {
 			continue
 		}
 		w := tileWrite{sequence: p.Sequence, colour: p.Colour}
-		w.call, w.ret = h.interval(l.placement(key))
+		w.call, w.ret = h.interval(rec.placement(key))
 		writes[p.Point()] = append(writes[p.Point()], w)
 		onBoard[p.Point()]++
 	}
-	for user, p := range l.All {
-		if p.Accepted() && !landed[attempt{user, p.Nonce}] && looked[p.At] != nil {
+	for user, p := range rec.All {
+		if p.Accepted() && !inJournal[attempt{user, p.Nonce}] && readsByTile[p.At] != nil {
 			w := tileWrite{sequence: p.Sequence, colour: p.Colour}
 			w.call, w.ret = h.interval(p)
 			writes[p.At] = append(writes[p.At], w)
 		}
 	}
-	for at, reads := range looked {
+	for at, reads := range readsByTile {
 		h.tiles[at] = h.tile(writes[at], reads, onBoard[at], faults)
 	}
 }
@@ -220,20 +220,20 @@ func (h *histories) addTiles(l *recorder, j *journals, faults []span) {
 // saw it, by the time of their call.
 func (h *histories) tile(writes []tileWrite, reads []tileRead, onBoard int, faults []span) []porcupine.Operation {
 	slices.SortFunc(writes, func(a, b tileWrite) int { return cmp.Compare(a.sequence, b.sequence) })
-	saw := make([][]tileSeen, len(writes)+1)
+	readsAfter := make([][]tileSeen, len(writes)+1)
 	var ops []porcupine.Operation
 	for i := range reads {
 		r := &reads[i]
-		seen := tileSeen{colour: r.colour, call: h.ns(since(r, faults)), ret: h.ns(r.returned)}
+		seen := tileSeen{colour: r.colour, call: h.ns(earliestValid(r, faults)), ret: h.ns(r.returned)}
 		after, exact := slices.BinarySearchFunc(writes, r.sequence, func(w tileWrite, s uint64) int { return cmp.Compare(w.sequence, s) })
 		if exact {
 			after++
 		} else if !r.whole && r.sequence > 0 {
 			seen.unknownWrite = true
 		}
-		saw[after] = append(saw[after], seen)
+		readsAfter[after] = append(readsAfter[after], seen)
 	}
-	for i, list := range saw {
+	for i, list := range readsAfter {
 		slices.SortFunc(list, func(a, b tileSeen) int { return cmp.Compare(a.call, b.call) })
 		for rank, seen := range list {
 			seen.writes, seen.rank = i, rank
@@ -248,8 +248,8 @@ func (h *histories) tile(writes []tileWrite, reads []tileRead, onBoard int, faul
 	return append(ops, porcupine.Operation{Input: tileAtEnd(onBoard), Call: h.end + 1, Return: h.end + 1})
 }
 
-// since is the earliest time at which the answer to a read may have been right.
-func since(r *tileRead, faults []span) time.Time {
+// earliestValid is the earliest time at which the answer to a read may have been right.
+func earliestValid(r *tileRead, faults []span) time.Time {
 	earliest := r.called.Add(-readLag)
 	for _, f := range faults {
 		if f.from.Before(r.returned) && (f.to.IsZero() || f.to.After(r.called.Add(-readLag))) {

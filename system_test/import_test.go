@@ -21,9 +21,9 @@ import (
 const (
 	importedRows    = 200_000
 	exportsInAStorm = 3
-	importWithin    = 2 * time.Minute
+	importTimeout   = 2 * time.Minute
 	killRounds      = 3
-	writtenAtOnce   = 2 << 20 // bytes by which the store grows before each kill
+	bytesPerKill    = 2 << 20 // bytes by which the store grows before each kill
 )
 
 // historyLines returns distinct, unsorted CSV rows in the 2017 format.
@@ -45,7 +45,7 @@ func TestKilledImportResumes(t *testing.T) {
 	writeFile(t, path, "ts,user,x_coordinate,y_coordinate,color\n"+strings.Join(lines, ""))
 	killed := 0
 	for round := range killRounds {
-		if killImport(t, n, path, int64(round+1)*writtenAtOnce) {
+		if killImport(t, n, path, int64(round+1)*bytesPerKill) {
 			killed++
 		}
 	}
@@ -53,20 +53,20 @@ func TestKilledImportResumes(t *testing.T) {
 		t.Error("no import was killed: the test proves nothing")
 	}
 	n.launch()
-	if code := n.awaitEnd(stopWithin); code != 1 || !n.logged("has not ended") {
+	if code := n.awaitExit(stopTimeout); code != 1 || !n.logged("has not ended") {
 		t.Fatalf("serving a partly imported board: code %d, %s", code, n.stderr.String())
 	}
-	if out := n.tool("import", "--data-dir", n.dir, path); !strings.Contains(out, "went on with an interrupted import") {
+	if out := n.run("import", "--data-dir", n.dir, path); !strings.Contains(out, "went on with an interrupted import") {
 		t.Errorf("got output %q, want a resumed import", out)
 	}
 	n.start()
 	if report := n.verify(); report.Placements != importedRows || report.Users != 5000 {
 		t.Errorf("verify counted %d placements of %d users", report.Placements, report.Users)
 	}
-	back := strings.SplitAfter(n.tool("export", "--names", "--admin", n.adminURL, "--data-dir", n.dir), "\n")
-	slices.Sort(back)
+	exported := strings.SplitAfter(n.run("export", "--names", "--admin", n.adminURL, "--data-dir", n.dir), "\n")
+	slices.Sort(exported)
 	slices.Sort(lines)
-	if got := back[1 : len(back)-1]; !slices.Equal(got, lines) { // without the header and what follows the last line end
+	if got := exported[1 : len(exported)-1]; !slices.Equal(got, lines) { // without the header and what follows the last line end
 		t.Errorf("the %d exported rows differ from the %d imported ones", len(got), len(lines))
 	}
 	n.stop()
@@ -82,7 +82,7 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	limit, tick := time.NewTimer(importWithin), time.NewTicker(2*time.Millisecond)
+	limit, tick := time.NewTimer(importTimeout), time.NewTicker(2*time.Millisecond)
 	defer limit.Stop()
 	defer tick.Stop()
 	for {
@@ -94,10 +94,10 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 			return false
 		case <-limit.C:
 			_ = cmd.Process.Kill()
-			t.Fatalf("the import has not written %d bytes within %v", bytesMin, importWithin)
+			t.Fatalf("the import has not written %d bytes within %v", bytesMin, importTimeout)
 		case <-tick.C:
 		}
-		if written(filepath.Join(n.dir, "board")) >= bytesMin {
+		if dirSize(filepath.Join(n.dir, "board")) >= bytesMin {
 			_ = cmd.Process.Kill()
 			<-ended
 			return true
@@ -105,8 +105,8 @@ func killImport(t *testing.T, n *node, path string, bytesMin int64) bool {
 	}
 }
 
-// written returns the total size of the files in dir.
-func written(dir string) (sum int64) {
+// dirSize returns the total size of the files in dir.
+func dirSize(dir string) (sum int64) {
 	entries, _ := os.ReadDir(dir) // none yet: nothing is written
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
@@ -116,8 +116,8 @@ func written(dir string) (sum int64) {
 	return sum
 }
 
-// tool runs a command of the program that must succeed, and returns what it prints.
-func (n *node) tool(args ...string) string {
+// run runs a command of the program that must succeed, and returns what it prints.
+func (n *node) run(args ...string) string {
 	n.t.Helper()
 	var out, errs bytes.Buffer
 	cmd := exec.CommandContext(n.t.Context(), n.binary, args...)
@@ -137,8 +137,8 @@ func TestExportInAStorm(t *testing.T) {
 	for i := range exportsInAStorm {
 		s.awaitAccepted(100)
 		path := filepath.Join(t.TempDir(), "export.csv.gz")
-		n.tool("export", "-o", path, "--admin", n.adminURL, "--data-dir", n.dir)
-		out := n.tool("import", "--quiet", "--data-dir", filepath.Join(t.TempDir(), "imported"), "--width", "200", "--height", "200", path)
+		n.run("export", "-o", path, "--admin", n.adminURL, "--data-dir", n.dir)
+		out := n.run("import", "--quiet", "--data-dir", filepath.Join(t.TempDir(), "imported"), "--width", "200", "--height", "200", path)
 		placements := 0
 		if _, err := fmt.Sscanf(out, "imported %d placements", &placements); err != nil || placements < before+100 || !strings.Contains(out, " 0 rows left out") {
 			t.Errorf("export %d was imported as %q, after %d placements before", i, out, before)

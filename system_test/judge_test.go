@@ -25,14 +25,14 @@ import (
 
 // Limits of the final checks.
 const (
-	equalWithin    = 30 * time.Second // from the last answer until all boards are equal
-	detailsChecked = 25               // how many tiles checkTileDetails requests
+	convergeTimeout = 30 * time.Second // from the last answer until all boards are equal
+	detailsChecked  = 25               // how many tiles checkTileDetails requests
 )
 
 // finish ends a test whose board is in the embedded store of s.node.
 func (s *storm) finish() {
 	s.t.Helper()
-	s.finishOn(&testCluster{t: s.t, list: []*node{s.node}})
+	s.finishOn(&testCluster{t: s.t, nodes: []*node{s.node}})
 }
 
 // finishOn stops the storm, waits for all boards to converge, runs verify and stops the nodes. Then it compares the journals with the
@@ -47,13 +47,13 @@ func (s *storm) finishOn(c *testCluster) *journals {
 	s.node = nodes[0]
 	s.settle()
 	for _, n := range nodes {
-		eventually(s.t, moreWithin, "the outboxes to be empty", func() bool { return n.status().OpenCharges == 0 })
+		eventually(s.t, waitTimeout, "the outboxes to be empty", func() bool { return n.status().OpenCharges == 0 })
 	}
 	report := s.verify(s.node)
-	body := s.converged(report.Placements)
-	s.details()
+	body := s.awaitConverged(report.Placements)
+	s.checkTileDetails()
 	for _, n := range nodes[1:] {
-		if why := awaitThat(equalWithin, func() string { return unlike(n, body) }); why != "" {
+		if why := poll(convergeTimeout, func() string { return boardDiff(n, body) }); why != "" {
 			s.violated("I5", "%s: %s", n.url, why)
 		}
 		s.verify(n)
@@ -63,11 +63,11 @@ func (s *storm) finishOn(c *testCluster) *journals {
 		n.stop()
 	}
 	j := c.journals()
-	j.check(s.t, s.ledger, body)
+	j.check(s.t, s.recorder, body)
 	if int(report.Placements) != len(j.placements) {
 		s.t.Errorf("ctl verify counts %d placements, the journals hold %d", report.Placements, len(j.placements))
 	}
-	s.t.Logf("%d placements on the board, answers %v", len(j.placements), s.ledger.answers)
+	s.t.Logf("%d placements on the board, answers %v", len(j.placements), s.recorder.answers)
 	return j
 }
 
@@ -95,7 +95,7 @@ func (s *storm) closeSessions() {
 // violated fails the test and names the broken invariant.
 func (s *storm) violated(invariant, format string, a ...any) {
 	s.t.Helper()
-	s.ledger.violated(s.t, invariant, format, a...)
+	s.recorder.violated(s.t, invariant, format, a...)
 }
 
 // settle waits until no placement is in flight or pending. It flushes each second session by waiting for the answer to an out-of-bounds
@@ -107,24 +107,24 @@ func (s *storm) settle() {
 			continue
 		}
 		nonce := u.random.Uint64()
-		s.ledger.sent(u.name, 0, nonce, board.Point{X: -1, Y: -1}, 0)
+		s.recorder.recordSent(u.name, 0, nonce, board.Point{X: -1, Y: -1}, 0)
 		var again time.Time
-		eventually(s.t, moreWithin, "the second session to be answered", func() bool {
+		eventually(s.t, waitTimeout, "the second session to be answered", func() bool {
 			if now := time.Now(); now.After(again) {
 				again = now.Add(retryAfter)
 				_ = u.second.PlaceAs(0, nonce, board.Point{X: -1, Y: -1}, 0)
 			}
-			return s.ledger.placement(attempt{u.name, nonce}).Refused()
+			return s.recorder.placement(attempt{u.name, nonce}).Refused()
 		})
 	}
-	eventually(s.t, moreWithin, "the outboxes to be empty", func() bool { return s.node.status().OpenCharges == 0 })
+	eventually(s.t, waitTimeout, "the outboxes to be empty", func() bool { return s.node.status().OpenCharges == 0 })
 }
 
-// converged waits until the fetched board has that many placements and every mirror equals it. It returns that board.
-func (s *storm) converged(placements uint64) *wire.BoardBody {
+// awaitConverged waits until the fetched board has that many placements and every mirror equals it. It returns that board.
+func (s *storm) awaitConverged(placements uint64) *wire.BoardBody {
 	s.t.Helper()
 	var body *wire.BoardBody
-	why := awaitThat(equalWithin, func() string {
+	why := poll(convergeTimeout, func() string {
 		var err error
 		if body, err = s.node.api().Board(s.t.Context()); err != nil {
 			return err.Error()
@@ -144,21 +144,21 @@ func (s *storm) converged(placements uint64) *wire.BoardBody {
 		return ""
 	})
 	if why != "" {
-		s.violated("I5", "boards are not equal after %v: %s", equalWithin, why)
+		s.violated("I5", "boards are not equal after %v: %s", convergeTimeout, why)
 		s.t.FailNow()
 	}
 	return body
 }
 
-// details compares the details of some tiles with their last accepted placements (I6).
-func (s *storm) details() {
+// checkTileDetails compares the details of some tiles with their last accepted placements (I6).
+func (s *storm) checkTileDetails() {
 	s.t.Helper()
-	looked := 0
-	for at, key := range s.ledger.newest() {
-		if looked++; looked > detailsChecked {
+	checked := 0
+	for at, key := range s.recorder.newest() {
+		if checked++; checked > detailsChecked {
 			return
 		}
-		want := s.ledger.placement(key)
+		want := s.recorder.placement(key)
 		got, err := s.node.api().Tile(s.t.Context(), at.X, at.Y)
 		if err != nil {
 			s.t.Errorf("tile %v: %v", at, err)
@@ -236,22 +236,22 @@ func journalsOf(t testing.TB, st store.Store) *journals {
 }
 
 // check compares the journals with the users' answers (I2, I3), with themselves (I1, I4), and with the board (I5).
-func (j *journals) check(t testing.TB, l *recorder, body *wire.BoardBody) {
+func (j *journals) check(t testing.TB, rec *recorder, body *wire.BoardBody) {
 	t.Helper()
-	j.checkAnswers(t, l)
-	j.checkCooldowns(t, l)
+	j.checkAnswers(t, rec)
+	j.checkCooldowns(t, rec)
 	shown := chunksOf(t, body)
-	j.replay(t, l, shown)
-	l.Cooldown = time.Duration(leastCooldown(j.settings, 0, 1<<62)) * time.Millisecond
-	for i, check := range l.Verdict(ledger.Evidence{After: shown}) {
+	j.replay(t, rec, shown)
+	rec.Cooldown = time.Duration(leastCooldown(j.settings, 0, 1<<62)) * time.Millisecond
+	for i, check := range rec.Verdict(ledger.Evidence{After: shown}) {
 		if check.Outcome != measure.Pass {
-			l.violated(t, invariants[i], "%s %s: %s", check.Value, check.Name, check.Detail)
+			rec.violated(t, invariants[i], "%s %s: %s", check.Value, check.Name, check.Detail)
 		}
 	}
 }
 
 // checkAnswers compares every placement with the answers that it got.
-func (j *journals) checkAnswers(t testing.TB, l *recorder) {
+func (j *journals) checkAnswers(t testing.TB, rec *recorder) {
 	found := map[attempt]bool{}
 	for i := range j.placements {
 		p := &j.placements[i]
@@ -259,30 +259,30 @@ func (j *journals) checkAnswers(t testing.TB, l *recorder) {
 			continue
 		}
 		key := attempt{p.User, p.Nonce}
-		sent, ok := l.Account(p.User).Placement(p.Nonce)
+		sent, ok := rec.Account(p.User).Placement(p.Nonce)
 		switch {
 		case !ok:
-			l.violated(t, "I3", "user %s: the journal has a placement that was never sent: %+v", p.User, *p)
+			rec.violated(t, "I3", "user %s: the journal has a placement that was never sent: %+v", p.User, *p)
 		case found[key]:
-			l.violated(t, "I3", "user %s: turn %d nonce %x is on the board twice", p.User, p.Turn, p.Nonce)
+			rec.violated(t, "I3", "user %s: turn %d nonce %x is on the board twice", p.User, p.Turn, p.Nonce)
 		case p.Point() != sent.At || p.Colour != sent.Colour || sent.Turn != 0 && p.Turn != sent.Turn || sent.Accepted() && p.Sequence != sent.Sequence:
-			l.violated(t, "I3", "the journal has %+v, but its user knows it as %+v", *p, sent)
+			rec.violated(t, "I3", "the journal has %+v, but its user knows it as %+v", *p, sent)
 		case sent.Refused() && sent.Refusal == board.CodeBusy:
-			l.violated(t, "I7", "the journal has %+v, which was refused as busy", *p)
+			rec.violated(t, "I7", "the journal has %+v, which was refused as busy", *p)
 		case sent.Refused():
-			l.violated(t, "I8", "the journal has %+v, which was refused as %v", *p, sent.Refusal)
+			rec.violated(t, "I8", "the journal has %+v, which was refused as %v", *p, sent.Refusal)
 		}
 		found[key] = true
 	}
-	for user, p := range l.All {
+	for user, p := range rec.All {
 		if p.Accepted() && !found[attempt{user, p.Nonce}] {
-			l.violated(t, "I2", "user %s: the accepted placement %+v is lost", user, p)
+			rec.violated(t, "I2", "user %s: the accepted placement %+v is lost", user, p)
 		}
 	}
 }
 
 // checkCooldowns checks that each user's turns have no gaps, and are at least the smallest applicable cooldown apart.
-func (j *journals) checkCooldowns(t testing.TB, l *recorder) {
+func (j *journals) checkCooldowns(t testing.TB, rec *recorder) {
 	byUser := map[board.UserID][]*board.Placement{}
 	for i := range j.placements {
 		if p := &j.placements[i]; p.Kind == board.KindUser {
@@ -293,7 +293,7 @@ func (j *journals) checkCooldowns(t testing.TB, l *recorder) {
 		slices.SortFunc(turns, func(a, b *board.Placement) int { return cmp.Compare(a.Turn, b.Turn) })
 		for i, p := range turns {
 			if p.Turn != uint64(i+1) {
-				l.violated(t, "I1", "user %s: turn %d, want %d", user, p.Turn, i+1)
+				rec.violated(t, "I1", "user %s: turn %d, want %d", user, p.Turn, i+1)
 				break
 			}
 			if i == 0 {
@@ -301,7 +301,7 @@ func (j *journals) checkCooldowns(t testing.TB, l *recorder) {
 			}
 			before := turns[i-1]
 			if wait := leastCooldown(j.settings, before.SettingsVersion, p.SettingsVersion); p.AtMs < before.AtMs+wait {
-				l.violated(t, "I1", "user %s: turn %d came %d ms after the one before, the cooldown was %d ms", user, p.Turn, p.AtMs-before.AtMs, wait)
+				rec.violated(t, "I1", "user %s: turn %d came %d ms after the one before, the cooldown was %d ms", user, p.Turn, p.AtMs-before.AtMs, wait)
 			}
 		}
 	}
@@ -319,7 +319,7 @@ func leastCooldown(records []board.SettingsRecord, from, to uint64) int64 {
 }
 
 // replay checks the order in every chunk, and compares the result with the board that a node showed.
-func (j *journals) replay(t testing.TB, l *recorder, shown ledger.Board) {
+func (j *journals) replay(t testing.TB, rec *recorder, shown ledger.Board) {
 	replayed := ledger.Board{}
 	for i := range j.placements {
 		p := &j.placements[i]
@@ -328,13 +328,13 @@ func (j *journals) replay(t testing.TB, l *recorder, shown ledger.Board) {
 		}
 		c := replayed[p.Chunk]
 		if c.Sequence++; p.Sequence != c.Sequence {
-			l.violated(t, "I4", "chunk %d: sequence %d, want %d", p.Chunk, p.Sequence, c.Sequence)
+			rec.violated(t, "I4", "chunk %d: sequence %d, want %d", p.Chunk, p.Sequence, c.Sequence)
 			return
 		}
 		c.Tiles[p.Tile] = p.Colour
 	}
 	if why := ledger.Divergence(shown, replayed); why != "" || len(shown) != len(replayed) {
-		l.violated(t, "I5", "the board (%d chunks) differs from the journals (%d chunks): %s", len(shown), len(replayed), why)
+		rec.violated(t, "I5", "the board (%d chunks) differs from the journals (%d chunks): %s", len(shown), len(replayed), why)
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// linearWithin is the timeout for checking all histories of a trial.
-const linearWithin = 60 * time.Second
+// linearizeTimeout is the timeout for checking all histories of a trial.
+const linearizeTimeout = 60 * time.Second
 
 // turnTaken is a placement that took a turn of its user.
 type turnTaken struct {
@@ -106,32 +106,32 @@ var tileModel = porcupine.Model{
 
 // check verifies each user and tile against its model. It returns the violations and the number of operations. A timeout counts as a
 // violation.
-func (h *histories) check(within time.Duration) (wrong []wrongHistory, operations int) {
-	end := time.Now().Add(within)
+func (h *histories) check(timeout time.Duration) (violations []violation, operations int) {
+	end := time.Now().Add(timeout)
 	for user, ops := range h.users {
 		operations += len(ops)
-		if why := linear(userModel, ops, time.Until(end)); why != "" {
-			wrong = append(wrong, wrongHistory{"I3", fmt.Sprintf("history of user %s: %s", user, why)})
+		if why := linearize(userModel, ops, time.Until(end)); why != "" {
+			violations = append(violations, violation{"I3", fmt.Sprintf("history of user %s: %s", user, why)})
 		}
 	}
 	for at, ops := range h.tiles {
 		operations += len(ops)
-		if why := linear(tileModel, ops, time.Until(end)); why != "" {
-			wrong = append(wrong, wrongHistory{"I6", fmt.Sprintf("history of tile %v: %s", at, why)})
+		if why := linearize(tileModel, ops, time.Until(end)); why != "" {
+			violations = append(violations, violation{"I6", fmt.Sprintf("history of tile %v: %s", at, why)})
 		}
 	}
-	return wrong, operations
+	return violations, operations
 }
 
-// wrongHistory is a history that is not linearizable.
-type wrongHistory struct{ invariant, why string }
+// violation is a history that is not linearizable.
+type violation struct{ invariant, why string }
 
-// linear returns why the operations are not linearizable, or "" if they are.
-func linear(model porcupine.Model, ops []porcupine.Operation, within time.Duration) string {
-	if within <= 0 {
+// linearize returns why the operations are not linearizable, or "" if they are.
+func linearize(model porcupine.Model, ops []porcupine.Operation, timeout time.Duration) string {
+	if timeout <= 0 {
 		return "not checked in time"
 	}
-	result, info := porcupine.CheckOperationsVerbose(model, ops, within)
+	result, info := porcupine.CheckOperationsVerbose(model, ops, timeout)
 	switch result {
 	case porcupine.Ok:
 		return ""

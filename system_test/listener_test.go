@@ -11,42 +11,42 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// TestListenersHearEverything checks that a client without a mirror receives every placement exactly once, across reconnects.
-func TestListenersHearEverything(t *testing.T) {
+// TestListenersReceiveEveryPlacement checks that a client without a mirror receives every placement exactly once, across reconnects.
+func TestListenersReceiveEveryPlacement(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--region-size", "100")
 	listen := func(o client.Options) (*client.Session, *atomic.Int64) {
-		var heard atomic.Int64
+		var received atomic.Int64
 		o.Hooks.OnSection = func(_ client.FrameInfo, s *wire.Section) {
 			if s.Kind == wire.SectionRun {
-				heard.Add(int64(len(s.Tiles)))
+				received.Add(int64(len(s.Tiles)))
 			} else {
-				heard.Add(int64(s.Advance))
+				received.Add(int64(s.Advance))
 			}
 		}
 		session := n.connect(o)
 		if err := session.Live(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		return session, &heard
+		return session, &received
 	}
 	whole, all := listen(client.Options{Whole: true})
 	part, some := listen(client.Options{Chunks: wire.ChunkRect{Cols: 4, Rows: 4}}) // gets no resumed connection
 	s := startStorm(t, n, workload{users: 8, area: board.Rect{Width: 200, Height: 200}, colours: 16})
-	eventually(t, moreWithin, "both listeners to reconnect several times", func() bool {
+	eventually(t, waitTimeout, "both listeners to reconnect several times", func() bool {
 		s.awaitAccepted(20)
 		whole.Drop()
 		part.Drop()
-		return s.ledger.acceptances() >= 480 && min(whole.Stats().Connects, part.Stats().Connects) >= 3
+		return s.recorder.acceptances() >= 480 && min(whole.Stats().Connects, part.Stats().Connects) >= 3
 	})
 	s.stop()
-	if outcomes := s.ledger.outcomes(); len(outcomes) != 1 {
+	if outcomes := s.recorder.outcomes(); len(outcomes) != 1 {
 		t.Errorf("got outcomes %v, want only accepted", outcomes)
 	}
-	want := int64(s.ledger.acceptances())
-	for name, heard := range map[string]*atomic.Int64{"whole board": all, "all chunks": some} {
-		eventually(t, moreWithin, name+": every placement to arrive", func() bool { return heard.Load() >= want })
-		if got := heard.Load(); got != want {
+	want := int64(s.recorder.acceptances())
+	for name, received := range map[string]*atomic.Int64{"whole board": all, "all chunks": some} {
+		eventually(t, waitTimeout, name+": every placement to arrive", func() bool { return received.Load() >= want })
+		if got := received.Load(); got != want {
 			t.Errorf("%s: received %d placements, want %d", name, got, want)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 // binaries is the directory of the programs under test.
 var binaries string
 
-// placed returns the path of the normal build.
-func placed() string { return filepath.Join(binaries, "placed") }
+// placedBinary returns the path of the normal build.
+func placedBinary() string { return filepath.Join(binaries, "placed") }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
@@ -28,16 +28,16 @@ func run(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	binaries = cmp.Or(os.Getenv("PLACED_SYSTEM_BINARIES"), dir) // the children of TestMutants share them, which saves linking
-	if err := build(placed()); err != nil {
+	if err := build(placedBinary()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
 	defer func() {
-		if theRing != nil {
-			_ = theRing.Kill()
+		if startedRing != nil {
+			_ = startedRing.Kill()
 		}
-		if theCassandra != nil {
-			_ = theCassandra.Kill()
+		if startedCassandra != nil {
+			_ = startedCassandra.Kill()
 		}
 	}()
 	return m.Run()
@@ -52,8 +52,8 @@ func build(path string, flags ...string) error {
 	return nil
 }
 
-// crashing builds the program that dies at the crash point named by PLACED_CRASH_AT, once.
-var crashing = sync.OnceValues(func() (string, error) {
+// crashingBinary builds the program that dies at the crash point named by PLACED_CRASH_AT, once.
+var crashingBinary = sync.OnceValues(func() (string, error) {
 	path := filepath.Join(binaries, "placed-crashing")
 	return path, build(path, "-tags", "crashpoints")
 })

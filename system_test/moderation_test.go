@@ -40,8 +40,8 @@ func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 	s.t.Helper()
 	s.node.ctl(nil, "ban", string(u.name), "--why", "system test")
 	fromMs = time.Now().UnixMilli()
-	was := s.ledger.answered("banned")
-	eventually(s.t, moreWithin, "the banned user to be refused", func() bool { return s.ledger.answered("banned") >= was+2 })
+	was := s.recorder.answerCount("banned")
+	eventually(s.t, waitTimeout, "the banned user to be refused", func() bool { return s.recorder.answerCount("banned") >= was+2 })
 	s.awaitAccepted(100)
 	if me, err := u.first.HTTP().Me(s.t.Context()); err != nil || me.BannedUntilMs != board.BannedForever {
 		s.t.Errorf("got %+v, %v, want a permanent ban", me, err)
@@ -49,7 +49,7 @@ func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 	toMs = time.Now().UnixMilli()
 	s.node.ctl(nil, "unban", string(u.name), "--why", "system test")
 	placed := u.placed.Load()
-	eventually(s.t, moreWithin, "the user to place again", func() bool { return u.placed.Load() > placed })
+	eventually(s.t, waitTimeout, "the user to place again", func() bool { return u.placed.Load() > placed })
 	return fromMs, toMs
 }
 
@@ -58,25 +58,25 @@ func (s *storm) ban(u *painter) (fromMs, toMs int64) {
 func (s *storm) protectAndClear(area board.Rect) int {
 	s.t.Helper()
 	s.node.set("--protect", rectText(area))
-	eventually(s.t, moreWithin, "the protection to be active", func() bool { return s.node.status().InForce })
-	was := s.ledger.answered("protected")
+	eventually(s.t, waitTimeout, "the protection to be active", func() bool { return s.node.status().InForce })
+	was := s.recorder.answerCount("protected")
 	var job board.Job
 	s.node.ctl(&job, "clear", rectText(area), "--wait", "--why", "system test")
 	if !job.Done || job.Placed == 0 || job.Placed != job.Charged || job.Rect != area {
 		s.t.Errorf("clearing %v: %+v", area, job)
 	}
 	s.awaitAccepted(100)
-	eventually(s.t, moreWithin, "somebody to be refused", func() bool { return s.ledger.answered("protected") > was })
-	s.isClear(area)
+	eventually(s.t, waitTimeout, "somebody to be refused", func() bool { return s.recorder.answerCount("protected") > was })
+	s.checkCleared(area)
 	s.node.set("--no-protect")
 	s.awaitEveryone()
 	return job.Placed
 }
 
-// isClear checks that the board and the tile details show an area as cleared.
-func (s *storm) isClear(area board.Rect) {
+// checkCleared checks that the board and the tile details show an area as cleared.
+func (s *storm) checkCleared(area board.Rect) {
 	s.t.Helper()
-	if why := awaitThat(moreWithin, func() string { return s.painted(area) }); why != "" {
+	if why := poll(waitTimeout, func() string { return s.findPainted(area) }); why != "" {
 		s.t.Errorf("after the clear job, %s", why)
 	}
 	kinds := map[string]int{}
@@ -92,8 +92,8 @@ func (s *storm) isClear(area board.Rect) {
 	}
 }
 
-// painted describes a tile in area whose colour is not 0. It returns "" if there is none.
-func (s *storm) painted(area board.Rect) string {
+// findPainted describes a tile in area whose colour is not 0. It returns "" if there is none.
+func (s *storm) findPainted(area board.Rect) string {
 	body, err := s.node.api().Board(s.t.Context())
 	if err != nil {
 		return err.Error()
@@ -118,7 +118,7 @@ func (s *storm) killWhileClearing(area board.Rect) int {
 	}
 	s.node.kill()
 	s.node.start()
-	eventually(s.t, moreWithin, "the clear job to finish", func() bool {
+	eventually(s.t, waitTimeout, "the clear job to finish", func() bool {
 		jobs, err := s.node.admin().Jobs(s.t.Context())
 		if err != nil {
 			s.t.Fatal(err)

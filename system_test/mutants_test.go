@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// mutantWithin bounds one run of a scenario with a mutant.
-const mutantWithin = 6 * time.Minute
+// mutantTimeout bounds one run of a scenario with a mutant.
+const mutantTimeout = 6 * time.Minute
 
 // ownerScenarios move partitions back and forth between nodes.
 var ownerScenarios = []scenario{
@@ -25,49 +25,49 @@ var ownerScenarios = []scenario{
 }
 
 // ownersChange pauses a node until others take over its partitions, resumes it, and finally kills it.
-func ownersChange(f *trial) {
-	f.begin(setup{}, usual())
-	f.resizing(time.Second)
-	first, third := f.c.list[0], f.c.list[2]
+func ownersChange(tr *trial) {
+	tr.begin(setup{}, defaultLoad())
+	tr.startResizing(time.Second)
+	first, third := tr.cluster.nodes[0], tr.cluster.nodes[2]
 	for range 2 {
-		over := f.fault("SIGSTOP of a node until the others take over")
+		endFault := tr.fault("SIGSTOP of a node until the others take over")
 		third.signal(syscall.SIGSTOP)
-		f.c.awaitMembers(first, clusterNodes-1)
-		f.s.awaitUsersNotOn(third)
+		tr.cluster.awaitMembers(first, clusterNodes-1)
+		tr.storm.awaitUsersNotOn(third)
 		third.signal(syscall.SIGCONT)
-		f.c.awaitMembers(third, clusterNodes)
-		over()
-		f.s.awaitEveryone()
+		tr.cluster.awaitMembers(third, clusterNodes)
+		endFault()
+		tr.storm.awaitEveryone()
 	}
-	over := f.fault("kill -9 of a node")
+	endFault := tr.fault("kill -9 of a node")
 	third.kill()
-	f.s.awaitUsersNotOn(third)
+	tr.storm.awaitUsersNotOn(third)
 	third.start()
-	over()
-	f.c.awaitMembers(first, clusterNodes)
-	f.finish()
+	endFault()
+	tr.cluster.awaitMembers(first, clusterNodes)
+	tr.finish()
 }
 
 // unknownNodes runs two nodes that share a store but no cluster, so each believes that it owns everything. Then one restarts as a
 // member.
-func unknownNodes(f *trial) {
-	c := startCluster(f.t, setup{nodes: 1, flags: usualFlags})
-	first, second := c.list[0], c.outsider()
-	over := f.fault("two nodes do not know of each other")
-	l := usual()
+func unknownNodes(tr *trial) {
+	c := startCluster(tr.t, setup{nodes: 1, flags: defaultFlags})
+	first, second := c.nodes[0], c.startNonMember()
+	endFault := tr.fault("two nodes do not know of each other")
+	l := defaultLoad()
 	l.attack = 0.3
-	f.use(c, l)
-	f.s.awaitAccepted(placementsOfUnknownNodes)
+	tr.beginOn(c, l)
+	tr.storm.awaitAccepted(conflictPlacements)
 	second.stop()
 	second.flags[slices.Index(second.flags, "--join")+1] = c.gossip[0]
 	second.start()
 	c.awaitMembers(first, 2)
-	over()
-	f.finish()
+	endFault()
+	tr.finish()
 }
 
-// placementsOfUnknownNodes is the length of that conflict, in placements.
-const placementsOfUnknownNodes = 600
+// conflictPlacements is the length of that conflict, in placements.
+const conflictPlacements = 600
 
 // mutants lists the builds with one rule broken (testdata/mutants). Each names a scenario, which must report one of the listed
 // invariants.
@@ -91,10 +91,10 @@ func TestMutants(t *testing.T) {
 		t.Skip("this is make system-mutants")
 	}
 	host := sharedHost(t)
-	var sound []string
+	var baselines []string
 	for _, m := range mutants {
-		if !slices.Contains(sound, m.scenario) {
-			sound = append(sound, m.scenario)
+		if !slices.Contains(baselines, m.scenario) {
+			baselines = append(baselines, m.scenario)
 			t.Run("none: "+m.scenario, func(t *testing.T) {
 				if found, passed, output := tryMutant(t, host, "", m.scenario); !passed || len(found) > 0 {
 					t.Errorf("passed is %v, violated %v, without a mutant:\n%s", passed, found, tail(output, 4000))
@@ -116,9 +116,9 @@ func TestMutants(t *testing.T) {
 func tryMutant(t *testing.T, host, mutant, scenario string) (violated []string, passed bool, output string) {
 	t.Helper()
 	report := filepath.Join(t.TempDir(), "report.md")
-	ctx, cancel := context.WithTimeout(t.Context(), mutantWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), mutantTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestFaults$", "-test.v", "-test.timeout="+mutantWithin.String())
+	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestFaults$", "-test.v", "-test.timeout="+mutantTimeout.String())
 	cmd.Env = append(os.Environ(), "PLACED_SYSTEM_MUTANT="+mutant, "PLACED_SYSTEM_SCENARIO="+scenario, "PLACED_SYSTEM_CASSANDRA="+host,
 		"PLACED_SYSTEM_REPORT="+report, "PLACED_SYSTEM_BINARIES="+binaries, "PLACED_SYSTEM_MUTANTS=")
 	out, err := cmd.CombinedOutput()

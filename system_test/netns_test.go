@@ -21,9 +21,9 @@ import (
 
 // Bounds of a network of namespaces.
 const (
-	networksMax   = 256              // on one machine at a time: each has 198.18.N.0/24, in the range reserved for tests
-	hostFirst     = 11               // last byte of the address of the first node
-	commandWithin = 20 * time.Second // of one call of ip or iptables
+	networksMax    = 256              // on one machine at a time: each has 198.18.N.0/24, in the range reserved for tests
+	firstHost      = 11               // last byte of the address of the first node
+	commandTimeout = 20 * time.Second // of one call of ip or iptables
 )
 
 // Capabilities of the kernel, by their bits.
@@ -51,8 +51,8 @@ func newNetwork(t testing.TB, nodes int) *network {
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces need Linux")
 	}
-	if lacks := missingCapabilities(t); lacks != "" {
-		t.Skipf("network namespaces need %s: run the test as root", lacks)
+	if missing := missingCapabilities(t); missing != "" {
+		t.Skipf("network namespaces need %s: run the test as root", missing)
 	}
 	for _, program := range []string{"ip", "iptables-restore"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -84,44 +84,46 @@ func (w *network) build() {
 	command(w.t, "", "ip", "netns", "add", hub)
 	command(w.t, "", "ip", "-n", hub, "link", "add", "switch", "type", "bridge", "forward_delay", "0")
 	command(w.t, "", "ip", "-n", hub, "link", "set", "switch", "up")
-	plug := func(port, space, device, address string) {
+	plug := func(port, namespace, device, address string) {
 		command(w.t, "", "ip", "link", "add", device, "type", "veth", "peer", "name", port, "netns", hub)
 		command(w.t, "", "ip", "-n", hub, "link", "set", port, "master", "switch", "up")
-		if space != "" {
-			command(w.t, "", "ip", "link", "set", device, "netns", space)
+		if namespace != "" {
+			command(w.t, "", "ip", "link", "set", device, "netns", namespace)
 		}
-		command(w.t, "", "ip", inSpace(space, "address", "add", address+"/24", "dev", device)...)
-		command(w.t, "", "ip", inSpace(space, "link", "set", device, "up")...)
+		command(w.t, "", "ip", inNamespace(namespace, "address", "add", address+"/24", "dev", device)...)
+		command(w.t, "", "ip", inNamespace(namespace, "link", "set", device, "up")...)
 	}
-	plug("test", "", networkName(w.number), w.home())
+	plug("test", "", networkName(w.number), w.testAddress())
 	for i := range w.nodes {
-		command(w.t, "", "ip", "netns", "add", w.space(i))
-		command(w.t, "", "ip", "-n", w.space(i), "link", "set", "lo", "up")
-		plug("node"+strconv.Itoa(i), w.space(i), w.space(i), w.address(i))
+		command(w.t, "", "ip", "netns", "add", w.namespace(i))
+		command(w.t, "", "ip", "-n", w.namespace(i), "link", "set", "lo", "up")
+		plug("node"+strconv.Itoa(i), w.namespace(i), w.namespace(i), w.address(i))
 	}
 }
 
-// inSpace returns arguments for ip in a namespace; "" is the test's own.
-func inSpace(space string, args ...string) []string {
-	if space == "" {
+// inNamespace returns arguments for ip in a namespace; "" is the test's own.
+func inNamespace(namespace string, args ...string) []string {
+	if namespace == "" {
 		return args
 	}
-	return append([]string{"-n", space}, args...)
+	return append([]string{"-n", namespace}, args...)
 }
 
-// home is the address of the test itself.
-func (w *network) home() string { return fmt.Sprintf("198.18.%d.1", w.number) }
+// testAddress is the address of the test itself.
+func (w *network) testAddress() string { return fmt.Sprintf("198.18.%d.1", w.number) }
 
 // address returns a node's IP address.
 func (w *network) address(node int) string {
-	return fmt.Sprintf("198.18.%d.%d", w.number, hostFirst+node)
+	return fmt.Sprintf("198.18.%d.%d", w.number, firstHost+node)
 }
 
-// space is the name of a node's namespace, and of the network device in it.
-func (w *network) space(node int) string { return networkName(w.number) + "n" + strconv.Itoa(node) }
+// namespace is the name of a node's namespace, and of the network device in it.
+func (w *network) namespace(node int) string { return networkName(w.number) + "n" + strconv.Itoa(node) }
 
-// within is the command that runs another one in a node's namespace, with the same process id.
-func (w *network) within(node int) []string { return []string{"ip", "netns", "exec", w.space(node)} }
+// execPrefix is the command that runs another one in a node's namespace, with the same process id.
+func (w *network) execPrefix(node int) []string {
+	return []string{"ip", "netns", "exec", w.namespace(node)}
+}
 
 // drop is a firewall rule that silently drops packets.
 type drop struct {
@@ -150,7 +152,7 @@ func (w *network) cut(drops ...drop) {
 			}
 		}
 		rules = append(rules, "COMMIT", "")
-		command(w.t, strings.Join(rules, "\n"), "ip", append(w.within(i)[1:], "iptables-restore", "-w")...)
+		command(w.t, strings.Join(rules, "\n"), "ip", append(w.execPrefix(i)[1:], "iptables-restore", "-w")...)
 	}
 }
 
@@ -216,7 +218,7 @@ func command(t testing.TB, stdin, name string, args ...string) string {
 }
 
 func tryCommand(stdin, name string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), commandWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Stdin = strings.NewReader(stdin)
@@ -239,14 +241,14 @@ func missingCapabilities(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var lacks []string
+	var missing []string
 	for bit, name := range map[int]string{capNetAdmin: "CAP_NET_ADMIN", capSysAdmin: "CAP_SYS_ADMIN"} {
 		if held&(1<<bit) == 0 {
-			lacks = append(lacks, name)
+			missing = append(missing, name)
 		}
 	}
-	slices.Sort(lacks)
-	return strings.Join(lacks, " and ")
+	slices.Sort(missing)
+	return strings.Join(missing, " and ")
 }
 
 // heldCapabilities reads the bits of the effective capabilities out of /proc/self/status.
@@ -278,13 +280,13 @@ func TestNetworksAreRemoved(t *testing.T) {
 	}
 	killed := &network{t: t, nodes: 1}
 	var claim net.Listener
-	eventually(t, commandWithin, "a concurrent run of this test to end", func() (ok bool) {
+	eventually(t, commandTimeout, "a concurrent run of this test to end", func() (ok bool) {
 		var err error
 		claim, err = claimNetwork(networksMax) // a number that no other test takes
 		return err == nil
 	})
 	killed.number = networksMax
-	command(t, "", "ip", "netns", "add", killed.space(0))
+	command(t, "", "ip", "netns", "add", killed.namespace(0))
 	command(t, "", "ip", "link", "add", networkName(killed.number), "type", "bridge")
 	_ = claim.Close()
 	clearNetworks(t)
@@ -296,13 +298,13 @@ func TestNetworksAreRemoved(t *testing.T) {
 // namesOf lists namespaces and devices of a network.
 func namesOf(t testing.TB, number int) []string {
 	t.Helper()
-	var things []string
+	var names []string
 	for _, list := range []string{command(t, "", "ip", "netns", "list"), command(t, "", "ip", "-o", "link", "show")} {
 		for _, found := range networkNames.FindAllStringSubmatch(list, -1) {
-			if found[1] == strconv.Itoa(number) && !slices.Contains(things, found[0]) {
-				things = append(things, found[0])
+			if found[1] == strconv.Itoa(number) && !slices.Contains(names, found[0]) {
+				names = append(names, found[0])
 			}
 		}
 	}
-	return things
+	return names
 }

@@ -30,19 +30,19 @@ import (
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	readyWithin = 90 * time.Second // the first node on a cold Cassandra also creates the schema
-	stopWithin  = 15 * time.Second
-	ctlWithin   = 30 * time.Second
+	readyTimeout = 90 * time.Second // the first node on a cold Cassandra also creates the schema
+	stopTimeout  = 15 * time.Second
+	ctlTimeout   = 30 * time.Second
 )
 
 // node runs a placed process. It keeps its data directory and ports across restarts.
 type node struct {
-	t      testing.TB
-	binary string
-	dir    string // data directory
-	flags  []string
-	env    []string
-	within []string // a command prefix, such as one that enters a namespace; nil for none
+	t          testing.TB
+	binary     string
+	dir        string // data directory
+	flags      []string
+	env        []string
+	execPrefix []string // a command prefix, such as one that enters a namespace; nil for none
 
 	url, adminURL string
 	cmd           *exec.Cmd
@@ -76,7 +76,7 @@ var crashReport = regexp.MustCompile(`(?m)^(panic|fatal error): (.*\n){1,40}`)
 // newNode returns a node that is not running yet. flags are those of placed serve, beyond addresses and data directory.
 func newNode(t testing.TB, flags ...string) *node {
 	t.Helper()
-	n := &node{t: t, binary: placed(), dir: filepath.Join(t.TempDir(), "data"), flags: flags}
+	n := &node{t: t, binary: placedBinary(), dir: filepath.Join(t.TempDir(), "data"), flags: flags}
 	n.url, n.adminURL = "http://"+freeAddress(t), "http://"+freeAddress(t)
 	t.Cleanup(func() {
 		if n.running() {
@@ -128,10 +128,10 @@ func hostOf(url string) string { return strings.TrimPrefix(url, "http://") }
 func (n *node) launch() {
 	n.t.Helper()
 	args := append([]string{"serve", "--listen", hostOf(n.url), "--admin-listen", hostOf(n.adminURL), "--data-dir", n.dir}, n.flags...)
-	line := slices.Concat(n.within, []string{n.binary}, args)
+	line := slices.Concat(n.execPrefix, []string{n.binary}, args)
 	n.cmd = exec.Command(line[0], line[1:]...)
-	own := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // placed would warn about these
-	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), own), n.env...)
+	testOnly := func(variable string) bool { return strings.HasPrefix(variable, "PLACED_SYSTEM_") } // placed would warn about these
+	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), testOnly), n.env...)
 	n.cmd.SysProcAttr = childAttributes()
 	n.stdout, n.stderr = &output{}, &output{}
 	n.cmd.Stdout, n.cmd.Stderr = n.stdout, n.stderr
@@ -141,7 +141,7 @@ func (n *node) launch() {
 	ended := make(chan struct{})
 	n.ended = ended
 	go func() {
-		_ = n.cmd.Wait() // awaitEnd reads the exit code
+		_ = n.cmd.Wait() // awaitExit reads the exit code
 		close(ended)
 	}()
 }
@@ -157,7 +157,7 @@ func (n *node) start() {
 
 func (n *node) awaitReady() {
 	n.t.Helper()
-	eventually(n.t, readyWithin, "the node to be ready", func() bool {
+	eventually(n.t, readyTimeout, "the node to be ready", func() bool {
 		if !n.running() {
 			n.t.Fatalf("placed ended (%v) before it was ready:\n%s", n.cmd.ProcessState, n.stderr.String())
 		}
@@ -166,7 +166,7 @@ func (n *node) awaitReady() {
 }
 
 // readyz requests /readyz, with a short timeout because the node may be paused or cut off.
-func (n *node) readyz() (*answer, error) {
+func (n *node) readyz() (*httpResult, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	return tryRequest(ctx, http.DefaultClient, http.MethodGet, n.url+"/readyz", "")
@@ -210,19 +210,19 @@ func (n *node) signal(s syscall.Signal) {
 	}
 }
 
-// awaitEnd waits until the process is gone and returns its exit code, -1 when a signal ended it.
-func (n *node) awaitEnd(within time.Duration) int {
+// awaitExit waits until the process is gone and returns its exit code, -1 when a signal ended it.
+func (n *node) awaitExit(timeout time.Duration) int {
 	n.t.Helper()
 	select {
 	case <-n.ended:
-	case <-time.After(within):
+	case <-time.After(timeout):
 		n.signal(syscall.SIGQUIT) // prints where it hangs
 		select {
 		case <-n.ended:
 		case <-time.After(5 * time.Second):
 			n.signal(syscall.SIGKILL)
 		}
-		n.t.Fatalf("placed did not end within %v:\n%s", within, tail(n.stderr.String(), 20_000))
+		n.t.Fatalf("placed did not end within %v:\n%s", timeout, tail(n.stderr.String(), 20_000))
 	}
 	return n.cmd.ProcessState.ExitCode()
 }
@@ -238,7 +238,7 @@ func (n *node) kill() {
 func (n *node) stop() {
 	n.t.Helper()
 	n.signal(syscall.SIGTERM)
-	if code := n.awaitEnd(stopWithin); code != 0 {
+	if code := n.awaitExit(stopTimeout); code != 0 {
 		n.t.Errorf("placed ended with code %d after SIGTERM:\n%s", code, tail(n.stderr.String(), 4000))
 	}
 }
@@ -252,7 +252,7 @@ func (n *node) token() string {
 // tryCtl runs placed ctl and returns what it prints, and its exit code.
 func (n *node) tryCtl(args ...string) (stdout, stderr string, code int) {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), ctlWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), ctlTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, n.binary, append([]string{"ctl", "--admin", n.adminURL, "--data-dir", n.dir}, args...)...)
 	var out, errs bytes.Buffer
@@ -355,15 +355,15 @@ func (n *node) metrics() map[string]float64 {
 	return series
 }
 
-// answer is an HTTP response with its whole body.
-type answer struct {
+// httpResult is an HTTP response with its whole body.
+type httpResult struct {
 	status int
 	header http.Header
 	body   []byte
 }
 
 // problem returns the code of a problem+json body, "" for something else.
-func (a *answer) problem() string {
+func (a *httpResult) problem() string {
 	var p struct {
 		Code string `json:"code"`
 	}
@@ -384,7 +384,7 @@ func headerOf(lines []string) http.Header {
 }
 
 // tryRequest sends a request with the given header lines and reads the whole response.
-func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, lines ...string) (*answer, error) {
+func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, lines ...string) (*httpResult, error) {
 	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
 		return nil, err
@@ -396,11 +396,11 @@ func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, 
 	}
 	defer response.Body.Close()
 	content, err := io.ReadAll(response.Body)
-	return &answer{response.StatusCode, response.Header, content}, err
+	return &httpResult{response.StatusCode, response.Header, content}, err
 }
 
 // mustRequest is like tryRequest, but fails the test if there is no complete response.
-func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines ...string) *answer {
+func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines ...string) *httpResult {
 	t.Helper()
 	a, err := tryRequest(t.Context(), hc, method, url, body, lines...)
 	if err != nil {
@@ -410,21 +410,21 @@ func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines 
 }
 
 // eventually polls ok until it returns true, and fails the test on a timeout.
-func eventually(t testing.TB, within time.Duration, what string, ok func() bool) {
+func eventually(t testing.TB, timeout time.Duration, what string, ok func() bool) {
 	t.Helper()
-	if why := awaitThat(within, func() string {
+	if why := poll(timeout, func() string {
 		if ok() {
 			return ""
 		}
 		return "not yet"
 	}); why != "" {
-		t.Fatalf("waited %v for %s", within, what)
+		t.Fatalf("waited %v for %s", timeout, what)
 	}
 }
 
-// awaitThat polls reason until it returns "". On a timeout, it returns the last reason.
-func awaitThat(within time.Duration, reason func() string) string {
-	end := time.Now().Add(within)
+// poll polls reason until it returns "". On a timeout, it returns the last reason.
+func poll(timeout time.Duration, reason func() string) string {
+	end := time.Now().Add(timeout)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for {

@@ -22,9 +22,9 @@ func TestPauseInAStorm(t *testing.T) {
 	s.awaitEveryone()
 	s.awaitAccepted(200)
 	n.signal(syscall.SIGSTOP)
-	was := s.ledger.acceptances()
+	was := s.recorder.acceptances()
 	load.Sleep(t.Context(), pauseFor) // the fault itself takes this long
-	if now := s.ledger.acceptances(); now > was+len(s.users) {
+	if now := s.recorder.acceptances(); now > was+len(s.users) {
 		t.Errorf("%d acceptances came from a paused node", now-was)
 	}
 	n.signal(syscall.SIGCONT)
@@ -34,7 +34,7 @@ func TestPauseInAStorm(t *testing.T) {
 	for _, session := range s.sessions() {
 		resent += session.Stats().PlacesResent
 	}
-	s.stayedConnected()
+	s.checkStayedConnected()
 	if resent == 0 {
 		t.Error("nobody sent a placement again")
 	}

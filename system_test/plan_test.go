@@ -10,15 +10,15 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestPlanIsCarriedOutOnce crashes the node just before and just after the commit that applies a planned change. After the restart,
+// TestPlannedChangeIsAppliedOnce crashes the node just before and just after the commit that applies a planned change. After the restart,
 // the change must be applied exactly once. First it checks that a connected session receives a planned change.
-func TestPlanIsCarriedOutOnce(t *testing.T) {
+func TestPlannedChangeIsAppliedOnce(t *testing.T) {
 	t.Parallel()
 	n := newCrashingNode(t, "--width", "100", "--height", "100", "--cooldown", "0s")
 	n.start()
 	session := n.connect(client.Options{Mirror: true, Whole: true})
 	n.ctl(nil, "settings", "plan", "add", "--at", "+300ms", "--frozen", "--why", "live")
-	eventually(t, hearWithin, "the session to receive a planned change", func() bool { return session.Settings().Frozen })
+	eventually(t, settingsTimeout, "the session to receive a planned change", func() bool { return session.Settings().Frozen })
 	if hello := session.Hello(); hello.Settings.Frozen {
 		t.Error("the session got the change only by reconnecting")
 	}
@@ -32,13 +32,13 @@ func TestPlanIsCarriedOutOnce(t *testing.T) {
 		n.awaitCrash(point)
 		n.noCrash()
 		n.start()
-		eventually(t, hearWithin, "the planned change to be applied", func() bool { return len(n.settings().Plan) == 0 })
+		eventually(t, settingsTimeout, "the planned change to be applied", func() bool { return len(n.settings().Plan) == 0 })
 		n.stop()
 	}
 	n.start()
 	for point := range cooldowns {
 		times := 0
-		for _, r := range n.history() {
+		for _, r := range n.settingsHistory() {
 			if strings.HasPrefix(r.Why, "planned as ") && strings.HasSuffix(r.Why, point) {
 				times++
 			}

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-const proxyWithin = 30 * time.Second
+const proxyTimeout = 30 * time.Second
 
 // proxy is an nginx that runs docs/proxy/nginx.conf in front of a node.
 type proxy struct {
@@ -39,7 +39,7 @@ func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	dir := t.TempDir()
 	pair := testcert.Written(t, dir)
 	p.trust = pair.Trust()
-	p.http = &http.Client{Timeout: proxyWithin, Transport: &http.Transport{TLSClientConfig: p.trust}}
+	p.http = &http.Client{Timeout: proxyTimeout, Transport: &http.Transport{TLSClientConfig: p.trust}}
 	t.Cleanup(p.http.CloseIdleConnections)
 	users := filepath.Join(dir, "users")
 	writeFile(t, users, "ada:{PLAIN}lovelace\nbob:{PLAIN}builder\n")
@@ -50,8 +50,8 @@ func startProxy(t *testing.T, n *node, signsIn bool) *proxy {
 	if signsIn {
 		replace["#auth: "] = ""
 	}
-	ended, log := startProgram(t, program(t, "nginx"), nginxArgs(t, dir, configuration(t, "../proxy/nginx.conf", replace))...)
-	eventually(t, cacheReadyWithin, "nginx to pass requests on", func() bool {
+	ended, log := startProgram(t, findProgram(t, "nginx"), nginxArgs(t, dir, configFile(t, "../proxy/nginx.conf", replace))...)
+	eventually(t, cacheReadyTimeout, "nginx to pass requests on", func() bool {
 		select {
 		case <-ended:
 			t.Fatalf("nginx ended:\n%s", log)
@@ -74,7 +74,7 @@ func (p *proxy) dial(lines ...string) (*wire.Hello, int, error) {
 // dialHello opens a session at a base address with header lines, and returns its hello.
 func dialHello(t *testing.T, d websocket.Dialer, url string, lines ...string) (*wire.Hello, int, error) {
 	t.Helper()
-	d.Subprotocols, d.HandshakeTimeout = []string{"placed.v1"}, proxyWithin
+	d.Subprotocols, d.HandshakeTimeout = []string{"placed.v1"}, proxyTimeout
 	ws, res, err := d.Dial(url+"/api/v1/ws", headerOf(lines))
 	if err != nil {
 		status := 0
@@ -84,7 +84,7 @@ func dialHello(t *testing.T, d websocket.Dialer, url string, lines ...string) (*
 		return nil, status, err
 	}
 	defer ws.Close()
-	_ = ws.SetReadDeadline(time.Now().Add(proxyWithin))
+	_ = ws.SetReadDeadline(time.Now().Add(proxyTimeout))
 	_, b, err := ws.ReadMessage()
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func TestNginxWithTLS(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1")
 	p := startProxy(t, n, false)
-	ctx, cancel := context.WithTimeout(t.Context(), proxyWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), proxyTimeout)
 	defer cancel()
 	dial := func(name string) *client.Session {
 		t.Helper()
@@ -180,18 +180,18 @@ func TestNginxSignsIn(t *testing.T) {
 	if _, status, err := p.dial(ada, "Origin: https://evil.example"); err == nil || status != http.StatusForbidden {
 		t.Errorf("a session of another page: %d %v", status, err)
 	}
-	eventually(t, proxyWithin, "the tile to be ada's", func() bool {
+	eventually(t, proxyTimeout, "the tile to be ada's", func() bool {
 		a := mustRequest(t, p.http, "GET", p.url()+"/api/v1/tiles/1/2", "", ada)
 		return strings.Contains(string(a.body), `"user":"ada"`)
 	})
 
 	// Bypass the proxy, from an untrusted address.
-	around := &http.Client{Timeout: proxyWithin, Transport: &http.Transport{
+	bypass := &http.Client{Timeout: proxyTimeout, Transport: &http.Transport{
 		DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext,
 	}}
-	t.Cleanup(around.CloseIdleConnections)
+	t.Cleanup(bypass.CloseIdleConnections)
 	for _, more := range []string{"X-Forwarded-For: 127.0.0.1", "Accept: */*"} {
-		if a := mustRequest(t, around, "GET", n.url+"/api/v1/me", "", eve, more); a.status != http.StatusForbidden || !strings.Contains(string(a.body), `"code":"proxy"`) {
+		if a := mustRequest(t, bypass, "GET", n.url+"/api/v1/me", "", eve, more); a.status != http.StatusForbidden || !strings.Contains(string(a.body), `"code":"proxy"`) {
 			t.Errorf("around the proxy: %d %s", a.status, a.body)
 		}
 	}
@@ -200,9 +200,9 @@ func TestNginxSignsIn(t *testing.T) {
 	}
 }
 
-// TestNobodyNamesThemselves spoofs the user header through each configuration in docs/ that has no sign-in. placed trusts these proxies,
+// TestProxiesStripUserHeader spoofs the user header through each configuration in docs/ that has no sign-in. placed trusts these proxies,
 // so they must strip the header.
-func TestNobodyNamesThemselves(t *testing.T) {
+func TestProxiesStripUserHeader(t *testing.T) {
 	t.Parallel()
 	const eve = "X-Forwarded-User: eve"
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy")
@@ -255,7 +255,7 @@ func TestHostWithoutAHeader(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer nc.Close()
-		_ = nc.SetDeadline(time.Now().Add(proxyWithin))
+		_ = nc.SetDeadline(time.Now().Add(proxyTimeout))
 		_, port, _ := net.SplitHostPort(address)
 		_, _ = io.WriteString(nc, "GET http://board.example:"+port+"/r/place HTTP/1.0\r\n\r\n")
 		page, err := io.ReadAll(nc)

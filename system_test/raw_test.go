@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// rawWithin bounds the wait for an answer to one message.
-const rawWithin = 20 * time.Second
+// rawTimeout bounds the wait for an answer to one message.
+const rawTimeout = 20 * time.Second
 
 // Opcodes of RFC 6455.
 const (
@@ -27,40 +27,40 @@ const (
 	opReserved     = 0x3
 	opClose        = 0x8
 	opPing         = 0x9
-	final          = 0x80
+	finBit         = 0x80
 	reservedBit    = 0x40
 )
 
-// raw is a websocket client that can violate the protocol.
-type raw struct {
+// rawSocket is a websocket client that can violate the protocol.
+type rawSocket struct {
 	t      testing.TB
 	conn   net.Conn
 	reader *bufio.Reader
 }
 
 // dialRaw opens a session with the given additional header lines and reads its hello.
-func dialRaw(t testing.TB, n *node, lines ...string) *raw {
+func dialRaw(t testing.TB, n *node, lines ...string) *rawSocket {
 	t.Helper()
 	r, response := upgradeRaw(t, n, lines...)
 	if response.StatusCode != http.StatusSwitchingProtocols {
 		t.Fatalf("the upgrade was answered %s", response.Status)
 	}
-	if _, ok := r.message().(*wire.Hello); !ok {
+	if _, ok := r.readMessage().(*wire.Hello); !ok {
 		t.Fatal("the first message is not a hello")
 	}
 	return r
 }
 
 // upgradeRaw asks for a session and returns the answer, whatever it is.
-func upgradeRaw(t testing.TB, n *node, lines ...string) (*raw, *http.Response) {
+func upgradeRaw(t testing.TB, n *node, lines ...string) (*rawSocket, *http.Response) {
 	t.Helper()
 	conn, err := net.Dial("tcp", hostOf(n.url))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	r := &raw{t: t, conn: conn, reader: bufio.NewReader(conn)}
-	_ = conn.SetDeadline(time.Now().Add(rawWithin))
+	r := &rawSocket{t: t, conn: conn, reader: bufio.NewReader(conn)}
+	_ = conn.SetDeadline(time.Now().Add(rawTimeout))
 	request := append([]string{
 		"GET /api/v1/ws HTTP/1.1", "Host: " + hostOf(n.url), "Connection: Upgrade", "Upgrade: websocket",
 		"Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==",
@@ -75,27 +75,27 @@ func upgradeRaw(t testing.TB, n *node, lines ...string) (*raw, *http.Response) {
 	return r, response
 }
 
-// frame writes a masked frame. first holds its flags and opcode.
-func (r *raw) frame(first byte, payload []byte) {
-	b := append(header(first, 0x80, uint64(len(payload))), 1, 2, 3, 4)
+// writeFrame writes a masked frame. first holds its flags and opcode.
+func (r *rawSocket) writeFrame(first byte, payload []byte) {
+	b := append(frameHeader(first, 0x80, uint64(len(payload))), 1, 2, 3, 4)
 	for i, p := range payload {
 		b = append(b, p^byte(i%4+1))
 	}
-	r.bytes(b)
+	r.write(b)
 }
 
-// unmasked writes an unmasked frame, which only servers may send.
-func (r *raw) unmasked(first byte, payload []byte) {
-	r.bytes(append(header(first, 0, uint64(len(payload))), payload...))
+// writeUnmasked writes an unmasked frame, which only servers may send.
+func (r *rawSocket) writeUnmasked(first byte, payload []byte) {
+	r.write(append(frameHeader(first, 0, uint64(len(payload))), payload...))
 }
 
-// bytes writes b. It ignores a closed connection, because the node's last messages can still be read.
-func (r *raw) bytes(b []byte) {
-	_ = r.conn.SetDeadline(time.Now().Add(rawWithin))
+// write writes b. It ignores a closed connection, because the node's last messages can still be read.
+func (r *rawSocket) write(b []byte) {
+	_ = r.conn.SetDeadline(time.Now().Add(rawTimeout))
 	_, _ = r.conn.Write(b)
 }
 
-func header(first, mask byte, size uint64) []byte {
+func frameHeader(first, mask byte, size uint64) []byte {
 	switch {
 	case size < 126:
 		return []byte{first, mask | byte(size)}
@@ -106,17 +106,19 @@ func header(first, mask byte, size uint64) []byte {
 }
 
 // send writes a valid message.
-func (r *raw) send(m wire.ClientMessage) { r.frame(final|opBinary, wire.AppendClient(nil, m)) }
+func (r *rawSocket) send(m wire.ClientMessage) {
+	r.writeFrame(finBit|opBinary, wire.AppendClient(nil, m))
+}
 
-// next reads one frame of the node.
-func (r *raw) next() (opcode byte, payload []byte, err error) {
+// readFrame reads one frame of the node.
+func (r *rawSocket) readFrame() (opcode byte, payload []byte, err error) {
 	var head [2]byte
-	_ = r.conn.SetDeadline(time.Now().Add(rawWithin))
+	_ = r.conn.SetDeadline(time.Now().Add(rawTimeout))
 	if _, err := io.ReadFull(r.reader, head[:]); err != nil {
 		return 0, nil, err
 	}
 	size := uint64(head[1] & 0x7f)
-	if head[1]&0x80 != 0 || head[0]&final == 0 {
+	if head[1]&0x80 != 0 || head[0]&finBit == 0 {
 		return 0, nil, fmt.Errorf("a masked or fragmented frame: % x", head)
 	}
 	if extra := map[uint64]int{126: 2, 127: 8}[size]; extra > 0 {
@@ -128,14 +130,14 @@ func (r *raw) next() (opcode byte, payload []byte, err error) {
 	}
 	payload = make([]byte, size)
 	_, err = io.ReadFull(r.reader, payload)
-	return head[0] &^ final, payload, err
+	return head[0] &^ finBit, payload, err
 }
 
-// message returns the next message of the node; it fails the test when there is none.
-func (r *raw) message() wire.ServerMessage {
+// readMessage returns the next message of the node; it fails the test when there is none.
+func (r *rawSocket) readMessage() wire.ServerMessage {
 	r.t.Helper()
 	for {
-		opcode, payload, err := r.next()
+		opcode, payload, err := r.readFrame()
 		if err != nil {
 			r.t.Fatalf("wait for a message: %v", err)
 		}
@@ -154,25 +156,25 @@ func (r *raw) message() wire.ServerMessage {
 }
 
 // awaitMessage returns the next message of a type.
-func awaitMessage[M wire.ServerMessage](r *raw) M {
+func awaitMessage[M wire.ServerMessage](r *rawSocket) M {
 	r.t.Helper()
 	for {
-		if m, ok := r.message().(M); ok {
+		if m, ok := r.readMessage().(M); ok {
 			return m
 		}
 	}
 }
 
-// closed reads on until the node closes and returns its code; 0 when the connection ended without a close frame.
-func (r *raw) closed() int {
+// awaitClose reads on until the node closes and returns its code; 0 when the connection ended without a close frame.
+func (r *rawSocket) awaitClose() int {
 	for {
-		opcode, payload, err := r.next()
+		opcode, payload, err := r.readFrame()
 		switch {
 		case err != nil:
 			return 0
 		case opcode == opClose && len(payload) >= 2:
 			code := int(binary.BigEndian.Uint16(payload))
-			r.frame(final|opClose, payload[:2])
+			r.writeFrame(finBit|opClose, payload[:2])
 			_ = r.conn.Close()
 			return code
 		}
@@ -180,9 +182,9 @@ func (r *raw) closed() int {
 }
 
 // expectClose checks that the node closes the connection with the given code.
-func (r *raw) expectClose(want int) {
+func (r *rawSocket) expectClose(want int) {
 	r.t.Helper()
-	if got := r.closed(); got != want {
+	if got := r.awaitClose(); got != want {
 		r.t.Errorf("got close code %d, want %d", got, want)
 	}
 }

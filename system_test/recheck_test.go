@@ -52,7 +52,7 @@ func TestProxySignsOut(t *testing.T) {
 			t.Fatalf("placement %d: %+v %v", placed, outcome, err)
 		}
 	}
-	eventually(t, proxyWithin, "every tile to show", func() bool {
+	eventually(t, proxyTimeout, "every tile to show", func() bool {
 		for i := range placed {
 			if colour, ok := session.Tile(board.Point{X: i % 200, Y: i / 200}); !ok || colour != board.Colour(1+i%15) {
 				return false
@@ -64,7 +64,7 @@ func TestProxySignsOut(t *testing.T) {
 	signedOut.Store(true)
 	select {
 	case <-session.Done():
-	case <-time.After(proxyWithin):
+	case <-time.After(proxyTimeout):
 		t.Fatal("the session is still open")
 	}
 	if _, err := session.Place(t.Context(), board.Point{}, 1); err == nil || errors.Is(err, client.ErrClosed) {

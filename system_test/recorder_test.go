@@ -17,15 +17,15 @@ type recorder struct {
 	ledger.Ledger
 	began time.Time
 
-	mu         sync.Mutex // guards the fields below
-	accepted   int
-	acceptedAt time.Time      // of the newest acceptance
-	silence    time.Duration  // the longest time between two acceptances
-	answers    map[string]int // by verdict or refusal
-	claims     []claim
-	reads      []tileRead
-	missed     int                 // reads without an answer
-	violations map[string][]string // by invariant
+	mu          sync.Mutex // guards the fields below
+	accepted    int
+	acceptedAt  time.Time      // of the newest acceptance
+	longestGap  time.Duration  // the longest time between two acceptances
+	answers     map[string]int // by verdict or refusal
+	claims      []claim
+	reads       []tileRead
+	failedReads int                 // reads without an answer
+	violations  map[string][]string // by invariant
 }
 
 // attempt identifies a placement by user and nonce.
@@ -63,19 +63,19 @@ func (r *recorder) violated(t testing.TB, invariant, format string, a ...any) {
 	}
 }
 
-// sent records that a copy of a placement is being sent.
-func (r *recorder) sent(user board.UserID, turn, nonce uint64, at board.Point, colour board.Colour) {
+// recordSent records that a copy of a placement is being sent.
+func (r *recorder) recordSent(user board.UserID, turn, nonce uint64, at board.Point, colour board.Colour) {
 	r.Account(user).Sent(ledger.Placement{Turn: turn, Nonce: nonce, At: at, Colour: colour, Copies: 1, Sent: time.Since(r.began)})
 }
 
-// heard records an answer on any of the user's sessions.
-func (r *recorder) heard(user board.UserID, o board.PlaceOutcome) {
-	first := r.Account(user).Heard(o, time.Since(r.began))
+// recordAnswer records an answer on any of the user's sessions.
+func (r *recorder) recordAnswer(user board.UserID, o board.PlaceOutcome) {
+	first := r.Account(user).Answered(o, time.Since(r.began))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if first {
 		if r.accepted++; r.accepted > 1 {
-			r.silence = max(r.silence, time.Since(r.acceptedAt))
+			r.longestGap = max(r.longestGap, time.Since(r.acceptedAt))
 		}
 		r.acceptedAt = time.Now()
 	}
@@ -122,8 +122,8 @@ func (r *recorder) acceptances() int {
 	return r.accepted
 }
 
-// answered returns how often an answer was received.
-func (r *recorder) answered(label string) int {
+// answerCount returns how often an answer was received.
+func (r *recorder) answerCount(label string) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.answers[label]

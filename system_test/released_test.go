@@ -26,32 +26,32 @@ func TestReleasedBoardsOpen(t *testing.T) {
 	t.Run("data directory of a stopped node", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
 		unpack(t, "data-stopped.tar.gz", n.dir)
-		n.isAsReleased("running", false)
-		n.tool("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
+		n.checkAgainstRelease("running", false)
+		n.run("export", "--data-dir", n.dir, "--names", "-o", filepath.Join(n.dir, "history.csv"))
 		checkSameFile(t, filepath.Join(n.dir, "history.csv"), gunzipped(t, "history.csv.gz"))
 	})
 	t.Run("data directory of a killed node", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
 		unpack(t, "data-killed.tar.gz", n.dir)
-		n.isAsReleased("after-kill", false)
+		n.checkAgainstRelease("after-kill", false)
 	})
 	t.Run("backup", func(t *testing.T) {
 		n := newNode(t, "--auth", "invite")
-		n.tool("restore", gunzipped(t, "backup.tar.gz"), "--data-dir", n.dir)
-		n.isAsReleased("running", true)
+		n.run("restore", gunzipped(t, "backup.tar.gz"), "--data-dir", n.dir)
+		n.checkAgainstRelease("running", true)
 	})
 	t.Run("exported history", func(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "data")
 		n := newNode(t)
-		n.tool("import", gunzipped(t, "history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
-		n.tool("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
+		n.run("import", gunzipped(t, "history.csv.gz"), "--width", "130", "--height", "80", "--data-dir", dir)
+		n.run("export", "--data-dir", dir, "-o", filepath.Join(dir, "board.png"))
 		checkSameFile(t, filepath.Join(dir, "board.png"), filepath.Join(releasedBoard, "board.png"))
 	})
 }
 
-// isAsReleased starts the node and compares its output with the recorded output, allowing new fields. A restored board has one more
+// checkAgainstRelease starts the node and compares its output with the recorded output, allowing new fields. A restored board has one more
 // settings version, and new links because backups omit secrets.
-func (n *node) isAsReleased(then string, restored bool) {
+func (n *node) checkAgainstRelease(goldenDir string, restored bool) {
 	n.t.Helper()
 	n.start()
 	defer n.stop()
@@ -59,76 +59,76 @@ func (n *node) isAsReleased(then string, restored bool) {
 		"verify": "verify", "settings-history": "settings history", "settings": "settings get", "bans": "ban list --all",
 		"invites": "invite list", "jobs": "jobs", "plan": "settings plan list",
 	} {
-		var was, is any
-		text := readFile(n.t, filepath.Join(releasedBoard, then, file+".json"))
-		if err := json.Unmarshal([]byte(text), &was); err != nil {
+		var want, got any
+		text := readFile(n.t, filepath.Join(releasedBoard, goldenDir, file+".json"))
+		if err := json.Unmarshal([]byte(text), &want); err != nil {
 			n.t.Fatal(err)
 		}
-		n.ctl(&is, strings.Fields(command)...)
+		n.ctl(&got, strings.Fields(command)...)
 		if restored {
 			switch file {
 			case "settings":
 				continue
 			case "settings-history":
-				is = is.([]any)[:len(was.([]any))]
+				got = got.([]any)[:len(want.([]any))]
 			case "invites":
-				for _, invite := range was.([]any) {
+				for _, invite := range want.([]any) {
 					delete(invite.(map[string]any), "link")
 				}
 			}
 		}
-		if why := lost(was, is); why != "" {
+		if why := jsonDiff(want, got); why != "" {
 			n.t.Errorf("placed ctl %s%s", command, why)
 		}
 	}
-	n.sameTiles(filepath.Join(releasedBoard, then, "board.bin"))
+	n.checkTiles(filepath.Join(releasedBoard, goldenDir, "board.bin"))
 }
 
-// lost describes a value of the old output that the new output lacks, or returns "".
-func lost(was, is any) string {
-	switch was := was.(type) {
+// jsonDiff describes a value of the old output that the new output lacks, or returns "".
+func jsonDiff(want, got any) string {
+	switch want := want.(type) {
 	case map[string]any:
-		is, _ := is.(map[string]any)
-		for name, value := range was {
+		got, _ := got.(map[string]any)
+		for name, value := range want {
 			if name == "elapsed_ms" {
 				continue
 			}
-			if _, ok := is[name]; !ok {
+			if _, ok := got[name]; !ok {
 				return fmt.Sprintf(".%s is gone", name)
 			}
-			if why := lost(value, is[name]); why != "" {
+			if why := jsonDiff(value, got[name]); why != "" {
 				return "." + name + why
 			}
 		}
 		return ""
 	case []any:
-		is, _ := is.([]any)
-		if len(is) != len(was) {
-			return fmt.Sprintf(" has %d entries, it had %d", len(is), len(was))
+		got, _ := got.([]any)
+		if len(got) != len(want) {
+			return fmt.Sprintf(" has %d entries, it had %d", len(got), len(want))
 		}
-		for i := range was {
-			if why := lost(was[i], is[i]); why != "" {
+		for i := range want {
+			if why := jsonDiff(want[i], got[i]); why != "" {
 				return fmt.Sprintf("[%d]%s", i, why)
 			}
 		}
 		return ""
 	}
-	if code(was) != code(is) {
-		return fmt.Sprintf(" is %v, it was %v", is, was)
+	if stripInviteHost(want) != stripInviteHost(got) {
+		return fmt.Sprintf(" is %v, it was %v", got, want)
 	}
 	return ""
 }
 
-// code returns the secret part of an invite's link, which is the same on every address, and any other value as it is.
-func code(value any) any {
+// stripInviteHost returns the secret part of an invite's link, which is the same on every address, and any other value as it is.
+func stripInviteHost(value any) any {
 	if text, ok := value.(string); ok {
 		return text[strings.Index(text, "#invite=")+1:]
 	}
 	return value
 }
 
-// sameTiles compares the board with a recorded body, skipping the first 32 bytes, which change with each start.
-func (n *node) sameTiles(path string) {
+// checkTiles compares the board with a recorded body, skipping the first 32 bytes, which change with each start.
+func (n *node) checkTiles(path string) {
 	n.t.Helper()
 	want := readFile(n.t, path)
 	body := n.board()

@@ -24,8 +24,8 @@ import (
 const (
 	manyPlacements = 200_000
 	manyUsers      = 3_000
-	fillWithin     = 2 * time.Minute
-	restartWithin  = 20 * time.Second // generous: bench/RESULTS.md has the figures
+	fillTimeout    = 2 * time.Minute
+	restartTimeout = 20 * time.Second // generous: bench/RESULTS.md has the figures
 )
 
 // TestRestartWithManyPlacements restarts a board of 1000x1000 tiles with 200,000 placements in its journals, after a clean
@@ -43,8 +43,8 @@ func TestRestartWithManyPlacements(t *testing.T) {
 	for _, end := range []func(){n.stop, n.kill, n.stop} {
 		n.start()
 		t.Logf("ready after %v", n.readyAfter.Round(time.Millisecond))
-		if n.readyAfter > restartWithin {
-			t.Errorf("ready after %v, want at most %v", n.readyAfter, restartWithin)
+		if n.readyAfter > restartTimeout {
+			t.Errorf("ready after %v, want at most %v", n.readyAfter, restartTimeout)
 		}
 		body := n.board()
 		j.replay(t, newRecorder(), chunksOf(t, body))
@@ -74,7 +74,7 @@ func fill(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), fillWithin)
+	ctx, cancel := context.WithTimeout(t.Context(), fillTimeout)
 	defer cancel()
 	var left atomic.Int64
 	left.Store(manyPlacements)

@@ -12,12 +12,12 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// everyoneOnThisBoard waits until each user has placed tiles on the board that the node serves now, and returns its epoch.
-func (s *storm) everyoneOnThisBoard() uint64 {
+// awaitCurrentEpoch waits until each user has placed tiles on the board that the node serves now, and returns its epoch.
+func (s *storm) awaitCurrentEpoch() uint64 {
 	s.t.Helper()
 	body := s.node.board()
 	for _, session := range s.sessions() {
-		eventually(s.t, moreWithin, "every session to follow the board", func() bool { return session.Hello().Epoch == body.Epoch })
+		eventually(s.t, waitTimeout, "every session to follow the board", func() bool { return session.Hello().Epoch == body.Epoch })
 	}
 	for range 3 {
 		s.awaitEveryone()
@@ -33,9 +33,9 @@ func (s *storm) checkStore(dir string, epoch uint64, from, to time.Duration) {
 	for _, p := range readStore(s.t, dir).placements {
 		turns[attempt{p.User, p.Nonce}] = p.Turn
 	}
-	for key, acceptedIn := range s.load.epochs.Range {
-		p, turn := s.ledger.placement(key.(attempt)), turns[key.(attempt)]
-		if acceptedIn == epoch || p.Heard < from {
+	for key, acceptedIn := range s.workload.epochs.Range {
+		p, turn := s.recorder.placement(key.(attempt)), turns[key.(attempt)]
+		if acceptedIn == epoch || p.AcceptedAt < from {
 			if checked++; turn != p.Turn {
 				s.t.Errorf("%s lacks %+v", filepath.Base(dir), p)
 			}
@@ -54,28 +54,28 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "200", "--cooldown", "50ms")
 	s := startStorm(t, n, workload{users: 16, mirrors: 4, area: board.Rect{Width: 300, Height: 200}, colours: 16, epochs: &sync.Map{}})
-	first := s.everyoneOnThisBoard()
+	first := s.awaitCurrentEpoch()
 
 	archive := filepath.Join(t.TempDir(), "board.tar")
-	began := time.Since(s.ledger.began)
-	n.tool("backup", archive, "--admin", n.adminURL, "--data-dir", n.dir)
-	backedUp := time.Since(s.ledger.began)
+	began := time.Since(s.recorder.began)
+	n.run("backup", archive, "--admin", n.adminURL, "--data-dir", n.dir)
+	backedUp := time.Since(s.recorder.began)
 	s.awaitAccepted(100)
 	n.kill()
-	n.tool("restore", archive, "--data-dir", n.dir, "--yes", "--why", "system test")
+	n.run("restore", archive, "--data-dir", n.dir, "--yes", "--why", "system test")
 	n.start()
-	second := s.everyoneOnThisBoard()
+	second := s.awaitCurrentEpoch()
 	n.verify()
 
 	n.ctl(nil, "board", "reset", "--yes", "--why", "system test", "--backup", filepath.Join(t.TempDir(), "second.tar"))
-	third := s.everyoneOnThisBoard()
+	third := s.awaitCurrentEpoch()
 	s.stop()
 	s.settle()
 	if first == second || second == third || first == third {
 		t.Errorf("got epochs %x, %x and %x, want three different ones", first, second, third)
 	}
-	s.converged(n.verify().Placements)
-	if history := n.history(); len(history) != 1 || history[0].Why != "reset: system test" || history[0].CooldownMs != 50 || history[0].Width != 300 {
+	s.awaitConverged(n.verify().Placements)
+	if history := n.settingsHistory(); len(history) != 1 || history[0].Why != "reset: system test" || history[0].CooldownMs != 50 || history[0].Width != 300 {
 		t.Errorf("the settings after the reset are %+v", history)
 	}
 	n.stop()
@@ -94,7 +94,7 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 	}
 }
 
-func (n *node) history() []board.SettingsRecord {
+func (n *node) settingsHistory() []board.SettingsRecord {
 	n.t.Helper()
 	var records []board.SettingsRecord
 	n.ctl(&records, "settings", "history")

@@ -14,58 +14,58 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// heardWithin is how soon every session must receive new settings. The test adds twice the duration of `placed ctl settings get`, to
+// settingsLatencyMax is how soon every session must receive new settings. The test adds twice the duration of `placed ctl settings get`, to
 // allow for running ctl on a busy machine.
-const heardWithin = time.Second
+const settingsLatencyMax = time.Second
 
-// hearWithin is when a test stops waiting for new settings.
-const hearWithin = 30 * time.Second
+// settingsTimeout is when a test stops waiting for new settings.
+const settingsTimeout = 30 * time.Second
 
 // settingsArrivals records when each session received each version of the settings.
 type settingsArrivals struct {
-	mu    sync.Mutex // guards received
-	heard map[uint64]map[int]time.Time
+	mu       sync.Mutex // guards received
+	received map[uint64]map[int]time.Time
 }
 
-func (w *settingsArrivals) hear(session int, settings board.Settings) {
+func (w *settingsArrivals) record(session int, settings board.Settings) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.heard[settings.Version] == nil {
-		w.heard[settings.Version] = map[int]time.Time{}
+	if w.received[settings.Version] == nil {
+		w.received[settings.Version] = map[int]time.Time{}
 	}
-	w.heard[settings.Version][session] = time.Now()
+	w.received[settings.Version][session] = time.Now()
 }
 
-// of returns how many sessions have received a version, and when the last of them did.
-func (w *settingsArrivals) of(version uint64) (sessions int, last time.Time) {
+// count returns how many sessions have received a version, and when the last of them did.
+func (w *settingsArrivals) count(version uint64) (sessions int, last time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, at := range w.heard[version] {
+	for _, at := range w.received[version] {
 		if at.After(last) {
 			last = at
 		}
 	}
-	return len(w.heard[version]), last
+	return len(w.received[version]), last
 }
 
 // TestLiveSettings changes every setting under load. Every session must receive each change within a second, without losses or
 // reconnects (I1, I5, I9). It measures time, so it does not run in parallel.
 func TestLiveSettings(t *testing.T) {
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")
-	told := &settingsArrivals{heard: map[uint64]map[int]time.Time{}}
-	load := singleNodeLoad()
-	load.onSettings = told.hear
-	s := startStorm(t, n, load)
+	arrivals := &settingsArrivals{received: map[uint64]map[int]time.Time{}}
+	l := singleNodeLoad()
+	l.onSettings = arrivals.record
+	s := startStorm(t, n, l)
 	change := func(args ...string) {
 		t.Helper()
-		s.change(told, args...)
+		s.changeSettings(arrivals, args...)
 		s.awaitAccepted(50)
 	}
 	s.awaitEveryone()
 
-	bounds := s.ledger.answered("bounds")
+	bounds := s.recorder.answerCount("bounds")
 	change("--width", "150", "--height", "100", "--yes")
-	eventually(t, moreWithin, "somebody to place off the shrunk board", func() bool { return s.ledger.answered("bounds") > bounds })
+	eventually(t, waitTimeout, "somebody to place off the shrunk board", func() bool { return s.recorder.answerCount("bounds") > bounds })
 	change("--width", "520", "--height", "430")
 	s.awaitEveryone()
 	change("--cooldown", "1s")
@@ -75,7 +75,7 @@ func TestLiveSettings(t *testing.T) {
 	change("--palette-file", paletteFile(t, 40))
 	s.colours.Store(40)
 	s.awaitEveryone()
-	s.frozen(told)
+	s.checkFreeze(arrivals)
 	for _, size := range []string{"300", "1000", "100"} {
 		change("--region-size", size)
 		s.awaitEveryone()
@@ -92,20 +92,20 @@ func TestLiveSettings(t *testing.T) {
 	s.finish()
 }
 
-// change changes settings by placed ctl and measures until every session has received them.
-func (s *storm) change(told *settingsArrivals, args ...string) {
+// changeSettings changes settings by placed ctl and measures until every session has received them.
+func (s *storm) changeSettings(arrivals *settingsArrivals, args ...string) {
 	s.t.Helper()
 	began := time.Now()
 	s.node.settings()
-	limit := heardWithin + 2*time.Since(began)
+	limit := settingsLatencyMax + 2*time.Since(began)
 	began = time.Now()
 	record := s.node.set(args...)
 	all := len(s.sessions())
-	eventually(s.t, hearWithin, fmt.Sprintf("all sessions to receive %v", args), func() bool {
-		heard, _ := told.of(record.Version)
-		return heard == all
+	eventually(s.t, settingsTimeout, fmt.Sprintf("all sessions to receive %v", args), func() bool {
+		received, _ := arrivals.count(record.Version)
+		return received == all
 	})
-	_, last := told.of(record.Version)
+	_, last := arrivals.count(record.Version)
 	s.t.Logf("%v: ctl took %v, the last of %d sessions received it after %v (limit %v)", args[0],
 		time.Since(began).Round(time.Millisecond), all, last.Sub(began).Round(time.Millisecond), limit.Round(time.Millisecond))
 	if took := last.Sub(began); took > limit {
@@ -113,22 +113,22 @@ func (s *storm) change(told *settingsArrivals, args ...string) {
 	}
 }
 
-// frozen freezes and unfreezes the board. While it is frozen, nothing may change and all mirrors must converge.
-func (s *storm) frozen(told *settingsArrivals) {
+// checkFreeze freezes and unfreezes the board. While it is frozen, nothing may change and all mirrors must converge.
+func (s *storm) checkFreeze(arrivals *settingsArrivals) {
 	s.t.Helper()
-	s.change(told, "--frozen")
-	eventually(s.t, moreWithin, "the board to be frozen", func() bool {
+	s.changeSettings(arrivals, "--frozen")
+	eventually(s.t, waitTimeout, "the board to be frozen", func() bool {
 		status := s.node.status()
 		return status.FrozenFully && status.OpenCharges == 0
 	})
 	placements := s.node.verify().Placements
-	refused := s.ledger.answered("frozen")
-	s.converged(placements)
-	eventually(s.t, moreWithin, "everybody to be refused", func() bool { return s.ledger.answered("frozen") > refused+len(s.users) })
+	refused := s.recorder.answerCount("frozen")
+	s.awaitConverged(placements)
+	eventually(s.t, waitTimeout, "everybody to be refused", func() bool { return s.recorder.answerCount("frozen") > refused+len(s.users) })
 	if now := s.node.verify().Placements; now != placements {
 		s.t.Errorf("a frozen board grew from %d to %d placements", placements, now)
 	}
-	s.change(told, "--no-frozen")
+	s.changeSettings(arrivals, "--no-frozen")
 	s.awaitEveryone()
 }
 

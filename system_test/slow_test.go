@@ -18,7 +18,7 @@ const (
 	readers     = 200
 	slowReaders = 2 // 1%
 	slowFor     = 3 * time.Second
-	slowWithin  = 30 * time.Second // until the node notices full sockets
+	slowTimeout = 30 * time.Second // until the node notices full sockets
 )
 
 // addSlowReaders adds n mirrors, and returns the Stall that stops and resumes their reading.
@@ -44,7 +44,7 @@ func fillSockets(t *testing.T, nodes ...*node) {
 	for i := len(palette); i < board.PaletteMax; i++ {
 		palette = append(palette, board.PaletteEntry{Name: fmt.Sprintf("colour with a rather long name %d", i)[:board.PaletteNameBytesMax], RGB: uint32(i)})
 	}
-	eventually(t, slowWithin, "the slow readers' sockets to be full", func() bool {
+	eventually(t, slowTimeout, "the slow readers' sockets to be full", func() bool {
 		record, err := admin.ChangeSettings(t.Context(), settings.Version, client.SettingsPatch{Palette: palette}, "fill sockets")
 		if err != nil {
 			t.Fatal(err)
@@ -65,16 +65,16 @@ func TestSlowReaders(t *testing.T) {
 	s.awaitEveryone()
 	slow.Stop()
 	fillSockets(t, n)
-	frames, accepted := healthy.Stats().Frames, s.ledger.acceptances()
+	frames, accepted := healthy.Stats().Frames, s.recorder.acceptances()
 	load.Sleep(t.Context(), slowFor) // the fault itself takes this long
-	frames, accepted = healthy.Stats().Frames-frames, s.ledger.acceptances()-accepted
+	frames, accepted = healthy.Stats().Frames-frames, s.recorder.acceptances()-accepted
 	if least := uint64(slowFor / time.Second); frames < least || accepted < len(s.users) {
 		t.Errorf("while some did not read, the others got %d frames and %d acceptances in %v", frames, accepted, slowFor)
 	}
 	slow.Resume()
 	s.awaitEveryone()
 	s.stop()
-	s.stayedConnected()
+	s.checkStayedConnected()
 	t.Logf("%d frames and %d placements in %v while sockets were full", frames, accepted, slowFor)
 	s.finish()
 }

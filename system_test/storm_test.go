@@ -25,16 +25,16 @@ import (
 
 // Timeouts and limits. They allow for a busy machine.
 const (
-	dialWithin       = 30 * time.Second
-	finalWithin      = 60 * time.Second // for the final answer of one placement, outages included
-	moreWithin       = 60 * time.Second // for any other condition
-	retryAfter       = time.Second      // without an answer
-	impatientTimeout = 3 * time.Second
-	refusedPause     = 20 * time.Millisecond
+	dialTimeout          = 30 * time.Second
+	defaultAnswerTimeout = 60 * time.Second // for the final answer of one placement, outages included
+	waitTimeout          = 60 * time.Second // for any other condition
+	retryAfter           = time.Second      // without an answer
+	impatientTimeout     = 3 * time.Second
+	refusedPause         = 20 * time.Millisecond
 )
 
-// quickly is the reconnect backoff of test sessions.
-var quickly = client.Backoff{Base: 20 * time.Millisecond, Max: 250 * time.Millisecond}
+// quickBackoff is the reconnect backoff of test sessions.
+var quickBackoff = client.Backoff{Base: 20 * time.Millisecond, Max: 250 * time.Millisecond}
 
 // workload configures a storm.
 type workload struct {
@@ -50,8 +50,8 @@ type workload struct {
 	contested int
 	// impatient is the share of placements whose user goes on after impatientTimeout, with or without an answer.
 	impatient float64
-	// patience limits the wait for the final answer to one placement, outages included. 0 means finalWithin.
-	patience time.Duration
+	// answerTimeout limits the wait for the final answer to one placement, outages included. 0 means defaultAnswerTimeout.
+	answerTimeout time.Duration
 	// epochs, if set, allows the board to be replaced. The storm stores the epoch of each accepted attempt in it.
 	epochs *sync.Map
 	// onSettings is called whenever a session receives new settings.
@@ -61,17 +61,17 @@ type workload struct {
 // storm is a group of users who place tiles, and of sessions that mirror the board. Unlike bench's users, they call the client's WaitReady
 // and Place, so every fault also tests the client's retries.
 type storm struct {
-	t       *testing.T
-	node    *node
-	nodes   []*node
-	load    workload
-	ledger  *recorder
-	colours atomic.Int64 // how many colours the users choose from
-	users   []*painter
-	mirrors []*client.Session
-	dialled int
-	loop    context.CancelFunc // ends the users' loops
-	placing sync.WaitGroup
+	t        *testing.T
+	node     *node
+	nodes    []*node
+	workload workload
+	recorder *recorder
+	colours  atomic.Int64 // how many colours the users choose from
+	users    []*painter
+	mirrors  []*client.Session
+	dialled  int
+	cancel   context.CancelFunc // ends the users' loops
+	placing  sync.WaitGroup
 }
 
 // painter is a user who places tiles, with two sessions.
@@ -115,7 +115,7 @@ func startStorm(t *testing.T, n *node, l workload) *storm {
 // startStormOn spreads the sessions over several nodes of one board.
 func startStormOn(t *testing.T, nodes []*node, l workload) *storm {
 	t.Helper()
-	s := &storm{t: t, node: nodes[0], nodes: nodes, load: l, ledger: newRecorder()}
+	s := &storm{t: t, node: nodes[0], nodes: nodes, workload: l, recorder: newRecorder()}
 	s.colours.Store(int64(l.colours))
 	t.Logf("PLACED_SYSTEM_SEED=%d", seed)
 	for i := range l.mirrors {
@@ -128,26 +128,26 @@ func startStormOn(t *testing.T, nodes []*node, l workload) *storm {
 	for i := range l.users {
 		s.users = append(s.users, s.newUser(i))
 	}
-	loop, cancel := context.WithCancel(context.Background())
-	s.loop = cancel
+	ctx, cancel := context.WithCancel(context.Background())
+	s.cancel = cancel
 	t.Cleanup(s.stop)
 	for _, u := range s.users {
-		s.placing.Go(func() { s.place(loop, u) })
+		s.placing.Go(func() { s.place(ctx, u) })
 	}
 	if l.contested > 0 {
-		s.watch(loop)
+		s.startReaders(ctx)
 	}
 	return s
 }
 
 func (s *storm) newUser(i int) *painter {
 	u := &painter{name: board.UserID(fmt.Sprintf("painter %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i))), mirror: i%8 == 0}
-	if s.load.names != nil {
-		u.name = s.load.names[i]
+	if s.workload.names != nil {
+		u.name = s.workload.names[i]
 	}
 	u.setActivity("connecting")
 	u.first = s.dialUser(u, client.Options{Mirror: u.mirror, Whole: u.mirror})
-	if s.load.attack > 0 {
+	if s.workload.attack > 0 {
 		u.second = s.dialUser(u, client.Options{})
 		if len(s.nodes) == 2 {
 			s.dialled++ // so that not all users place through the same node
@@ -158,14 +158,14 @@ func (s *storm) newUser(i int) *painter {
 
 func (s *storm) dialUser(u *painter, o client.Options) *client.Session {
 	o.Name = string(u.name)
-	account := s.ledger.Account(u.name)
+	account := s.recorder.Account(u.name)
 	o.Hooks.OnPlaced = func(a board.PlaceOutcome) {
 		// Place picks its own nonce, which the ledger learns from an acceptance or when Place returns. Until then, Place may retry a refusal.
 		if a.Verdict == board.VerdictAccepted {
 			account.Sent(ledger.Placement{Turn: a.Turn, Nonce: a.Nonce, At: a.At, Colour: a.Colour})
 		}
 		if _, known := account.Placement(a.Nonce); known || a.Verdict == board.VerdictUnknown {
-			s.ledger.heard(u.name, a)
+			s.recorder.recordAnswer(u.name, a)
 		}
 	}
 	return s.dial(o)
@@ -176,20 +176,20 @@ func (s *storm) dial(o client.Options) *client.Session {
 	number := s.dialled
 	s.dialled++
 	to := s.nodes[number%len(s.nodes)]
-	if hear := s.load.onSettings; hear != nil {
-		o.Hooks.OnSettings = func(settings board.Settings) { hear(number, settings) }
+	if onSettings := s.workload.onSettings; onSettings != nil {
+		o.Hooks.OnSettings = func(settings board.Settings) { onSettings(number, settings) }
 	}
 	return to.connect(o)
 }
 
 // place places tiles until ctx ends, and records them and their answers.
-func (s *storm) place(loop context.Context, u *painter) {
+func (s *storm) place(ctx context.Context, u *painter) {
 	var before, last *board.PlaceOutcome
 	attacked := false
-	for loop.Err() == nil {
+	for ctx.Err() == nil {
 		u.setActivity("waiting for its turn")
-		if err := u.first.WaitReady(loop); err != nil {
-			if loop.Err() == nil {
+		if err := u.first.WaitReady(ctx); err != nil {
+			if ctx.Err() == nil {
 				s.t.Errorf("user %s: wait for the turn: %v", u.name, err)
 			}
 			return
@@ -199,12 +199,12 @@ func (s *storm) place(loop context.Context, u *painter) {
 		}
 		epoch := u.first.Hello().Epoch
 		o, err := s.placeOne(u)
-		gaveUp := errors.Is(err, context.DeadlineExceeded) && s.load.impatient > 0
-		boardReplaced := errors.Is(err, client.ErrEpochChanged) && s.load.epochs != nil
+		gaveUp := errors.Is(err, context.DeadlineExceeded) && s.workload.impatient > 0
+		boardReplaced := errors.Is(err, client.ErrEpochChanged) && s.workload.epochs != nil
 		if gaveUp || boardReplaced {
 			continue
 		}
-		if errors.Is(err, client.ErrClosed) && loop.Err() != nil {
+		if errors.Is(err, client.ErrClosed) && ctx.Err() != nil {
 			return // the test was aborted
 		}
 		if err != nil {
@@ -212,44 +212,44 @@ func (s *storm) place(loop context.Context, u *painter) {
 			return
 		}
 		u.setActivity("handling %+v", o)
-		s.ledger.heard(u.name, o)
+		s.recorder.recordAnswer(u.name, o)
 		if o.Verdict != board.VerdictAccepted {
-			load.Sleep(loop, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
+			load.Sleep(ctx, max(refusedPause, min(time.Duration(o.WaitMs)*time.Millisecond, time.Second)))
 			attacked = false
 			continue
 		}
-		if s.load.epochs != nil && u.first.Hello().Epoch == epoch {
-			s.load.epochs.Store(attempt{u.name, o.Nonce}, epoch)
+		if s.workload.epochs != nil && u.first.Hello().Epoch == epoch {
+			s.workload.epochs.Store(attempt{u.name, o.Nonce}, epoch)
 		}
 		u.placed.Add(1)
 		before, last = last, &o
 		if attacked {
 			s.resend(u, last) // a late retry on another connection must get the same answer
 		}
-		if attacked = u.second != nil && u.random.Float64() < s.load.attack; attacked {
+		if attacked = u.second != nil && u.random.Float64() < s.workload.attack; attacked {
 			// Send a future turn, so that any other node that believes it owns the user reloads the turn before the attack.
-			s.raw(u, o.NextTurn+5, u.random.Uint64(), s.point(u), 0)
+			s.sendRaw(u, o.NextTurn+5, u.random.Uint64(), s.randomTile(u), 0)
 		}
 	}
 }
 
 // placeOne places a random tile with Session.Place, and records it as sent. Stopping the storm does not cancel it.
 func (s *storm) placeOne(u *painter) (board.PlaceOutcome, error) {
-	at, colour := s.point(u), board.Colour(u.random.Int64N(s.colours.Load()))
-	patience := cmp.Or(s.load.patience, finalWithin)
-	if u.random.Float64() < s.load.impatient {
-		patience = impatientTimeout
+	at, colour := s.randomTile(u), board.Colour(u.random.Int64N(s.colours.Load()))
+	answerTimeout := cmp.Or(s.workload.answerTimeout, defaultAnswerTimeout)
+	if u.random.Float64() < s.workload.impatient {
+		answerTimeout = impatientTimeout
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
-	sent := time.Since(s.ledger.began)
-	u.setActivity("waiting up to %v for the answer to %v", patience, at)
+	sent := time.Since(s.recorder.began)
+	u.setActivity("waiting up to %v for the answer to %v", answerTimeout, at)
 	o, err := u.first.Place(ctx, at, colour)
 	p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
 	if err != nil {
 		p.Copies = uncounted
 	}
-	s.ledger.Account(u.name).Sent(p)
+	s.recorder.Account(u.name).Sent(p)
 	return o, err
 }
 
@@ -262,26 +262,28 @@ func (s *storm) attackBefore(u *painter, before *board.PlaceOutcome) {
 	if !known {
 		return
 	}
-	nonce, at := u.random.Uint64(), s.point(u)
-	s.raw(u, turn, nonce, at, 1)
-	s.raw(u, turn, nonce, at, 1)
+	nonce, at := u.random.Uint64(), s.randomTile(u)
+	s.sendRaw(u, turn, nonce, at, 1)
+	s.sendRaw(u, turn, nonce, at, 1)
 }
 
 // resend sends an accepted placement once more.
-func (s *storm) resend(u *painter, o *board.PlaceOutcome) { s.raw(u, o.Turn, o.Nonce, o.At, o.Colour) }
+func (s *storm) resend(u *painter, o *board.PlaceOutcome) {
+	s.sendRaw(u, o.Turn, o.Nonce, o.At, o.Colour)
+}
 
-// raw records one copy of a placement and sends it on the user's second session, without retries.
-func (s *storm) raw(u *painter, turn, nonce uint64, at board.Point, colour board.Colour) {
-	s.ledger.sent(u.name, turn, nonce, at, colour)
+// sendRaw records one copy of a placement and sends it on the user's second session, without retries.
+func (s *storm) sendRaw(u *painter, turn, nonce uint64, at board.Point, colour board.Colour) {
+	s.recorder.recordSent(u.name, turn, nonce, at, colour)
 	_ = u.second.PlaceAs(turn, nonce, at, colour) // a failed send counts as a lost message
 }
 
-// point returns a random tile, which is a contested one half of the time.
-func (s *storm) point(u *painter) board.Point {
-	a := s.load.area
+// randomTile returns a random tile, which is a contested one half of the time.
+func (s *storm) randomTile(u *painter) board.Point {
+	a := s.workload.area
 	w, h := a.Width, a.Height
 	if u.random.IntN(2) == 0 {
-		if s.load.contested > 0 {
+		if s.workload.contested > 0 {
 			return s.contestedTile(u.random)
 		}
 		w, h = min(w, 20), min(h, 20)
@@ -291,10 +293,10 @@ func (s *storm) point(u *painter) board.Point {
 
 // contestedTile returns a random contested tile in any block of the area.
 func (s *storm) contestedTile(random *rand.Rand) board.Point {
-	a := s.load.area
+	a := s.workload.area
 	side := func(from, length int) int {
 		first, past := from/board.BlockSize, (from+length-1)/board.BlockSize+1
-		at := (first+random.IntN(past-first))*board.BlockSize + random.IntN(s.load.contested)
+		at := (first+random.IntN(past-first))*board.BlockSize + random.IntN(s.workload.contested)
 		return min(max(at, from), from+length-1)
 	}
 	return board.Point{X: side(a.X, a.Width), Y: side(a.Y, a.Height)}
@@ -303,8 +305,8 @@ func (s *storm) contestedTile(random *rand.Rand) board.Point {
 // awaitAccepted waits until that many more placements have been accepted.
 func (s *storm) awaitAccepted(n int) {
 	s.t.Helper()
-	want := s.ledger.acceptances() + n
-	eventually(s.t, moreWithin, fmt.Sprintf("%d acceptances", want), func() bool { return s.ledger.acceptances() >= want })
+	want := s.recorder.acceptances() + n
+	eventually(s.t, waitTimeout, fmt.Sprintf("%d acceptances", want), func() bool { return s.recorder.acceptances() >= want })
 }
 
 // awaitEveryone waits until every user has had another placement accepted.
@@ -326,7 +328,7 @@ func (s *storm) awaitUsers(users []*painter) {
 	for i, u := range users {
 		was[i] = u.placed.Load()
 	}
-	if why := awaitThat(moreWithin, func() string {
+	if why := poll(waitTimeout, func() string {
 		for i, u := range users {
 			if u.placed.Load() == was[i] {
 				return fmt.Sprintf("%s has not placed again: %s", u.name, u.activity())
@@ -334,7 +336,7 @@ func (s *storm) awaitUsers(users []*painter) {
 		}
 		return ""
 	}); why != "" {
-		s.violated("I9", "after %v %s", moreWithin, why)
+		s.violated("I9", "after %v %s", waitTimeout, why)
 		s.t.FailNow()
 	}
 }
@@ -344,7 +346,7 @@ func (s *storm) awaitReconnected() {
 	s.t.Helper()
 	incarnation := s.node.status().Incarnation
 	for _, session := range s.sessions() {
-		eventually(s.t, moreWithin, "every session to reconnect", func() bool {
+		eventually(s.t, waitTimeout, "every session to reconnect", func() bool {
 			return fmt.Sprintf("%016x", session.Hello().Incarnation) == incarnation
 		})
 	}
@@ -360,8 +362,8 @@ func (s *storm) checkNoRefetch() {
 	}
 }
 
-// stayedConnected checks that no session has lost its connection.
-func (s *storm) stayedConnected() {
+// checkStayedConnected checks that no session has lost its connection.
+func (s *storm) checkStayedConnected() {
 	s.t.Helper()
 	for _, session := range s.sessions() {
 		if stats := session.Stats(); stats.Losses > 0 || stats.Connects != 1 {
@@ -373,7 +375,7 @@ func (s *storm) stayedConnected() {
 // stop stops the users, and waits for the final answers to their last placements.
 func (s *storm) stop() {
 	s.t.Helper()
-	s.loop()
+	s.cancel()
 	s.placing.Wait()
 }
 

@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// TestNobodyGetsPastTheProxy requests an upgrade through each configuration in docs/, then spoofs the user header on the same
+// TestUpgradeOpensNoTunnel requests an upgrade through each configuration in docs/, then spoofs the user header on the same
 // connection. The node trusts these proxies, so a tunnel through one would allow impersonation. One Varnish variant forwards anything
 // that resembles an upgrade, which tests the node's own defence.
-func TestNobodyGetsPastTheProxy(t *testing.T) {
+func TestUpgradeOpensNoTunnel(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--cooldown=0s", "--width=200", "--height=200", "--trusted-proxies=127.0.0.1", "--auth=proxy")
 	plain := func(c *cache) func() (net.Conn, error) {
@@ -31,10 +31,10 @@ func TestNobodyGetsPastTheProxy(t *testing.T) {
 	} {
 		for _, first := range []string{"GET /api/v1/me", "GET /api/v1/board", "GET /nothing", "GET /place", "GET /place?m=x", "POST /api/v1/ws", "GET /api/v1/ws", "OPTIONS *"} {
 			for _, connection := range []string{"Upgrade", "keep-alive"} {
-				for _, together := range []bool{false, true} {
+				for _, pipelined := range []bool{false, true} {
 					request := fmt.Sprintf("%s HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nUpgrade: websocket\r\nConnection: %s\r\n\r\n", first, connection)
-					if said := spoofUser(t, dial, request, together); strings.Contains(said, `"eve"`) {
-						t.Errorf("%s: the spoofed user was accepted after %q (pipelined: %v):\n%s", name, request, together, said)
+					if responses := spoofUser(t, dial, request, pipelined); strings.Contains(responses, `"eve"`) {
+						t.Errorf("%s: the spoofed user was accepted after %q (pipelined: %v):\n%s", name, request, pipelined, responses)
 					}
 				}
 			}
@@ -44,7 +44,7 @@ func TestNobodyGetsPastTheProxy(t *testing.T) {
 
 // spoofUser sends a request, then one with a spoofed user header, either pipelined or after the first response. It returns all
 // responses.
-func spoofUser(t *testing.T, dial func() (net.Conn, error), request string, together bool) string {
+func spoofUser(t *testing.T, dial func() (net.Conn, error), request string, pipelined bool) string {
 	t.Helper()
 	const eve = "GET /api/v1/me HTTP/1.1\r\nHost: x\r\nX-Forwarded-User: eve\r\nConnection: close\r\n\r\n"
 	nc, err := dial()
@@ -52,14 +52,14 @@ func spoofUser(t *testing.T, dial func() (net.Conn, error), request string, toge
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	_ = nc.SetDeadline(time.Now().Add(proxyWithin))
-	if together {
+	_ = nc.SetDeadline(time.Now().Add(proxyTimeout))
+	if pipelined {
 		request += eve
 	}
 	_, _ = io.WriteString(nc, request)
 	first := make([]byte, 64*1024)
 	size, _ := nc.Read(first)
-	if !together {
+	if !pipelined {
 		_, _ = io.WriteString(nc, eve) // fails where the connection is closed already
 	}
 	rest, err := io.ReadAll(nc)

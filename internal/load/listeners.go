@@ -46,9 +46,9 @@ func parts(s *board.Settings) (out []wire.ChunkRect) {
 		return nil
 	}
 	cols, rows := (s.Width+board.ChunkSize-1)/board.ChunkSize, (s.Height+board.ChunkSize-1)/board.ChunkSize
-	most := wire.SubscribeChunksMax / cols
-	for row := 0; row < rows; row += most {
-		out = append(out, wire.ChunkRect{Row: row, Cols: cols, Rows: min(most, rows-row)})
+	rowsPerPart := wire.SubscribeChunksMax / cols
+	for row := 0; row < rows; row += rowsPerPart {
+		out = append(out, wire.ChunkRect{Row: row, Cols: cols, Rows: min(rowsPerPart, rows-row)})
 	}
 	return out
 }
@@ -71,11 +71,11 @@ type witness struct {
 	mu       sync.Mutex
 	sessions []*client.Session // by part; each is set before its first frame of interest
 	seen     []ledger.Seen
-	from     []sighting // parallel to seen
+	from     []frameRef // parallel to seen
 }
 
-// sighting is where and when the witness saw a placement.
-type sighting struct {
+// frameRef is where and when the witness saw a placement.
+type frameRef struct {
 	part int
 	tick uint64
 }
@@ -101,7 +101,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 	err := parallel(n*each, func(k int) error {
 		i, part := k/each, k%each
 		one := &listener{}
-		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.frame}, Backoff: quickBackoff}
+		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.onFrame}, Backoff: quickBackoff}
 		if l.parts != nil {
 			options.Chunks = l.parts[part]
 		}
@@ -110,7 +110,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 			options.Dial = o.Dial(i)
 		}
 		if i == 0 {
-			options.Hooks.OnSection = func(f client.FrameInfo, s *wire.Section) { l.witness.section(part, f, s) }
+			options.Hooks.OnSection = func(f client.FrameInfo, s *wire.Section) { l.witness.onSection(part, f, s) }
 		}
 		var err error
 		if one.session, err = client.Dial(ctx, urls[i%len(urls)], options); err != nil {
@@ -135,7 +135,7 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 	return l, nil
 }
 
-func (l *listener) frame(f client.FrameInfo) {
+func (l *listener) onFrame(f client.FrameInfo) {
 	if f.Repair {
 		return
 	}
@@ -146,8 +146,8 @@ func (l *listener) frame(f client.FrameInfo) {
 	}
 }
 
-// at returns when the listener had the tick: the arrival of the first frame that is not older.
-func (l *listener) at(tick uint64) (time.Time, bool) {
+// arrivalOf returns when the listener had the tick: the arrival of the first frame that is not older.
+func (l *listener) arrivalOf(tick uint64) (time.Time, bool) {
 	i, _ := slices.BinarySearchFunc(l.ticks, tick, func(a arrival, tick uint64) int { return cmp.Compare(a.tick, tick) })
 	if i == len(l.ticks) {
 		return time.Time{}, false
@@ -161,8 +161,8 @@ func (w *witness) attach(part int, session *client.Session) {
 	w.sessions[part] = session
 }
 
-// section records the placements in a section. It skips them unless the mirror is settled, since only then are their sequences known.
-func (w *witness) section(part int, f client.FrameInfo, s *wire.Section) {
+// onSection records the placements in a section. It skips them unless the mirror is settled, since only then are their sequences known.
+func (w *witness) onSection(part int, f client.FrameInfo, s *wire.Section) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	session := w.sessions[part]
@@ -181,7 +181,7 @@ func (w *witness) section(part int, f client.FrameInfo, s *wire.Section) {
 	}
 	for i, tile := range s.Tiles {
 		w.seen = append(w.seen, ledger.Seen{Chunk: s.Chunk, Sequence: sequence + 1 + uint64(i), Tile: int(tile.Index), Colour: tile.Colour})
-		w.from = append(w.from, sighting{part, f.Tick})
+		w.from = append(w.from, frameRef{part, f.Tick})
 	}
 }
 
@@ -202,13 +202,13 @@ type FanoutConfig struct {
 }
 
 // Fanout returns the latency from sending a placement to its arrival at the listeners. It samples about fanoutSamplesMax placements at most.
-func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary {
+func (l *Listeners) Fanout(answers *ledger.Ledger, c FanoutConfig) measure.Summary {
 	type key struct {
 		chunk    board.ChunkID
 		sequence uint64
 	}
 	sent := map[key]time.Duration{}
-	for user, p := range book.All {
+	for user, p := range answers.All {
 		number, _ := strconv.Atoi(string(user))
 		if p.Accepted() && p.Sent >= c.From && p.Sent < c.To && (c.User == nil || c.User(number)) {
 			sent[key{p.At.Chunk(), p.Sequence}] = p.Sent
@@ -234,7 +234,7 @@ func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary 
 				continue
 			}
 			one.mu.Lock()
-			arrived, ok := one.at(from.tick)
+			arrived, ok := one.arrivalOf(from.tick)
 			one.mu.Unlock()
 			if ok {
 				recorder.Record(n, arrived.Sub(c.Start.Add(at)))
@@ -247,7 +247,7 @@ func (l *Listeners) Fanout(book *ledger.Ledger, c FanoutConfig) measure.Summary 
 
 // Settle waits up to timeout until the fetched board includes every acceptance and all mirrors equal it. It returns the last board fetched,
 // and the differences of listeners that did not converge.
-func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Ledger, timeout time.Duration) (after *wire.BoardBody, divergent []string, err error) {
+func (l *Listeners) Settle(ctx context.Context, api *client.API, answers *ledger.Ledger, timeout time.Duration) (after *wire.BoardBody, divergent []string, err error) {
 	deadline := time.Now().Add(timeout)
 	for {
 		after, err = api.Board(ctx)
@@ -255,7 +255,7 @@ func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Le
 			return nil, nil, fmt.Errorf("fetch the board: %w", err)
 		}
 		divergent = l.compare(after)
-		if len(divergent) == 0 && holds(after, book) || time.Now().After(deadline) {
+		if len(divergent) == 0 && hasAllAccepted(after, answers) || time.Now().After(deadline) {
 			return after, divergent, nil
 		}
 		if err := Sleep(ctx, settlePollEvery); err != nil {
@@ -264,13 +264,13 @@ func (l *Listeners) Settle(ctx context.Context, api *client.API, book *ledger.Le
 	}
 }
 
-// holds reports whether the board has reached the sequence of every acceptance.
-func holds(body *wire.BoardBody, book *ledger.Ledger) bool {
+// hasAllAccepted reports whether the board has reached the sequence of every acceptance.
+func hasAllAccepted(body *wire.BoardBody, answers *ledger.Ledger) bool {
 	sequences := make(map[board.ChunkID]uint64, len(body.Chunks))
 	for i := range body.Chunks {
 		sequences[body.Chunks[i].Chunk] = body.Chunks[i].Sequence
 	}
-	for _, p := range book.All {
+	for _, p := range answers.All {
 		if p.Sequence > sequences[p.At.Chunk()] {
 			return false
 		}

@@ -91,7 +91,7 @@ func New(config Config) *Storm {
 	s.players = make([]*player, config.Plan.Users)
 	for i := range s.players {
 		account := s.Ledger.Account(board.UserID(strconv.Itoa(i)))
-		s.players[i] = &player{storm: s, number: i, account: account, draws: config.Plan.Draws(uint64(i) + 1), open: map[uint64]*attempt{}}
+		s.players[i] = &player{storm: s, number: i, account: account, draws: config.Plan.Draws(uint64(i) + 1), pending: map[uint64]*attempt{}}
 	}
 	return s
 }

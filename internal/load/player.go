@@ -16,21 +16,21 @@ type player struct {
 	number  int
 	account *ledger.Account
 
-	mu      sync.Mutex // guards what follows
-	senders []Sender   // its connections; only doublers use more than the first
-	draws   *measure.Draws
-	queue   []measure.Event
-	move    *move               // nil while the user is free
-	freed   time.Duration       // when the last move ended
-	open    map[uint64]*attempt // by nonce: attempts with unanswered copies
+	mu        sync.Mutex // guards what follows
+	senders   []Sender   // its connections; only doublers use more than the first
+	draws     *measure.Draws
+	queue     []measure.Event
+	move      *move               // nil while the user is free
+	idleSince time.Duration       // when the last move ended
+	pending   map[uint64]*attempt // by nonce: attempts with unanswered copies
 }
 
 // move executes one event of the plan: one placement, or several concurrent ones of which at most one may be accepted.
 type move struct {
-	event    measure.Event
-	left     int // attempts without an answer that settles them
-	accepted bool
-	wait     time.Duration // until the user may place again, by the newest answer
+	event     measure.Event
+	unsettled int // attempts without an answer that settles them
+	accepted  bool
+	wait      time.Duration // until the user may place again, by the newest answer
 }
 
 // attempt is one placement.
@@ -41,7 +41,7 @@ type attempt struct {
 	colour      board.Colour
 	firstSent   time.Duration
 	lastSent    time.Duration
-	underWay    []int // copies without an answer, by connection
+	inFlight    []int // copies without an answer, by connection
 	settled     bool  // its move no longer waits for it
 }
 
@@ -64,7 +64,7 @@ func (p *player) placeNow() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if now := p.storm.now(); p.move == nil && now < time.Duration(p.storm.until.Load()) && !p.storm.ending.Load() {
-		p.freed = now
+		p.idleSince = now
 		p.begin(p.draws.Event(now, p.number))
 	}
 }
@@ -102,7 +102,7 @@ func (p *player) begin(e measure.Event) {
 		p.send(a, 0) // a client that did not wait for the answer
 	}
 	if e.Act != measure.ActDouble { // see Storm.Latencies
-		p.storm.Latencies.Sent(p.number, e.At, p.freed, a.firstSent)
+		p.storm.Latencies.Sent(p.number, e.At, p.idleSince, a.firstSent)
 	}
 }
 
@@ -111,12 +111,12 @@ func (p *player) begin(e measure.Event) {
 func (p *player) attempt(m *move, turn uint64, index int) *attempt {
 	plan := &p.storm.config.Plan
 	a := &attempt{
-		move: m, turn: turn, nonce: p.draws.Uint64(), underWay: make([]int, len(p.senders)),
+		move: m, turn: turn, nonce: p.draws.Uint64(), inFlight: make([]int, len(p.senders)),
 		at:     board.Point{X: (m.event.X + index) % plan.Width, Y: m.event.Y},
 		colour: board.Colour((int(m.event.Colour) + index) % plan.Colours),
 	}
-	m.left++
-	p.open[a.nonce] = a
+	m.unsettled++
+	p.pending[a.nonce] = a
 	return a
 }
 
@@ -132,7 +132,7 @@ func (p *player) send(a *attempt, connection int) {
 	sender := p.senders[connection]
 	err := errNoConnection
 	if sender != nil {
-		a.underWay[connection]++ // before the write, since the answer may arrive before it returns
+		a.inFlight[connection]++ // before the write, since the answer may arrive before it returns
 		err = sender.PlaceAs(a.turn, a.nonce, a.at, a.colour)
 	}
 	if err != nil {
@@ -145,7 +145,7 @@ func (p *player) answered(connection int, o board.PlaceOutcome) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := p.storm.now()
-	a := p.open[o.Nonce]
+	a := p.pending[o.Nonce]
 	switch o.Verdict {
 	case board.VerdictAccepted:
 		p.accepted(a, o, now)
@@ -166,11 +166,11 @@ func (p *player) answered(connection int, o board.PlaceOutcome) {
 
 func (p *player) accepted(a *attempt, o board.PlaceOutcome, now time.Duration) {
 	s := p.storm
-	p.account.Heard(o, now)
+	p.account.Answered(o, now)
 	if a == nil {
 		return
 	}
-	delete(p.open, a.nonce)
+	delete(p.pending, a.nonce)
 	s.accepted.Add(1)
 	if plan := s.config.Plan; now >= plan.Warmup && now < plan.Warmup+plan.Duration {
 		s.inWindow.Add(1)
@@ -203,14 +203,14 @@ func (p *player) retryLate(turn uint64, a *attempt) {
 }
 
 func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now time.Duration) {
-	if a != nil && a.underWay[connection] == 0 {
+	if a != nil && a.inFlight[connection] == 0 {
 		return // the answer to another connection's copy
 	}
-	p.account.Heard(o, now)
+	p.account.Answered(o, now)
 	if a == nil {
 		return
 	}
-	a.underWay[connection]--
+	a.inFlight[connection]--
 	alone := a.move.event.Act != measure.ActDouble
 	switch {
 	case a.settled || p.storm.ending.Load():
@@ -225,8 +225,8 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now t
 		}
 		p.settle(a)
 	}
-	if a.settled && slices.Max(a.underWay) == 0 {
-		delete(p.open, a.nonce)
+	if a.settled && slices.Max(a.inFlight) == 0 {
+		delete(p.pending, a.nonce)
 		p.account.Forget(a.nonce)
 	}
 }
@@ -234,7 +234,7 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now t
 func (p *player) settle(a *attempt) {
 	if !a.settled {
 		a.settled = true
-		a.move.left--
+		a.move.unsettled--
 	}
 }
 
@@ -252,7 +252,7 @@ func (p *player) resend(a *attempt) {
 		return
 	}
 	p.storm.counts.resent.Add(1)
-	p.open[a.nonce] = a
+	p.pending[a.nonce] = a
 	p.send(a, 0)
 }
 
@@ -263,7 +263,7 @@ func (p *player) resendOlder(age time.Duration) {
 	if p.move == nil {
 		return
 	}
-	for _, a := range p.open {
+	for _, a := range p.pending {
 		if a.move == p.move && p.storm.now()-a.lastSent >= age {
 			p.resend(a)
 		}
@@ -273,10 +273,10 @@ func (p *player) resendOlder(age time.Duration) {
 // endMove goes on to the next event when the current move is settled.
 func (p *player) endMove(now time.Duration) {
 	m := p.move
-	if m == nil || m.left > 0 {
+	if m == nil || m.unsettled > 0 {
 		return
 	}
-	p.move, p.freed = nil, now
+	p.move, p.idleSince = nil, now
 	switch {
 	case len(p.queue) > 0:
 		next := p.queue[0]

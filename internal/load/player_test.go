@@ -146,7 +146,7 @@ func wantAllPass(t *testing.T, checks map[string]measure.Check) {
 	}
 }
 
-func TestOpenLoopAgainstAnHonestServer(t *testing.T) {
+func TestOpenLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := configForTest()
 		server := newFakeServer(config.Plan.Users, config.Cooldown)
@@ -181,7 +181,7 @@ func TestClosedLoopPlacesWheneverItMay(t *testing.T) {
 	})
 }
 
-func TestServerThatLosesAnswersIsAskedAgain(t *testing.T) {
+func TestLostAnswersAreRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := configForTest()
 		config.Plan.Doublers = 0
@@ -209,7 +209,7 @@ func TestServerThatLosesAnswersIsAskedAgain(t *testing.T) {
 	})
 }
 
-func TestWhoIsTurnedAwayComesAgain(t *testing.T) {
+func TestBusyRefusalsAreRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := configForTest()
 		config.Cooldown, config.Plan.Doublers, config.Plan.RetryShare = 0, 0, 0
@@ -227,8 +227,8 @@ func TestWhoIsTurnedAwayComesAgain(t *testing.T) {
 	})
 }
 
-func TestDishonestServersAreCaught(t *testing.T) {
-	for broken, spoil := range map[string]func(*fakeServer){
+func TestServerBugsAreDetected(t *testing.T) {
+	for broken, injectBug := range map[string]func(*fakeServer){
 		"extra tiles": func(s *fakeServer) { s.cooldown = 60 * time.Millisecond },
 		"lost acknowledgements": func(s *fakeServer) {
 			s.answer = func(copy int, o *board.PlaceOutcome) bool {
@@ -251,7 +251,7 @@ func TestDishonestServersAreCaught(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				config := configForTest()
 				server := newFakeServer(config.Plan.Users, config.Cooldown)
-				spoil(server)
+				injectBug(server)
 				_, checks := play(t, config, server)
 				if check := checks[broken]; check.Outcome != measure.Fail || check.Detail == "" {
 					t.Errorf("%s: %s with %s (%s)", broken, check.Outcome, check.Value, check.Detail)

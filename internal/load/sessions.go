@@ -16,7 +16,7 @@ import (
 // Timing of the doublers' connection churn.
 const (
 	churnPauseMax   = 250 * time.Millisecond // between two rounds of one user
-	churnDropShare  = 4                      // every nth round drops a long-lived connection
+	churnDropEvery  = 4                      // every nth round drops a long-lived connection
 	churnDialWait   = 10 * time.Second
 	sessionReadSize = 512 // bytes of a session's own read buffer
 )
@@ -119,30 +119,30 @@ func parallel(n int, do func(i int) error) error {
 // Churn opens and closes extra connections of every doubler, and sometimes drops a long-lived one, until the context
 // ends. It returns how many connections it opened, and how many it failed to open.
 func (s *Sessions) Churn(ctx context.Context) (churned, failed int64) {
-	var came, missed atomic.Int64
+	var opened, failures atomic.Int64
 	var workers sync.WaitGroup
 	for _, d := range s.doublers {
 		workers.Go(func() {
 			for round := 1; Sleep(ctx, d.draws.Up(churnPauseMax)) == nil; round++ {
-				if round%churnDropShare == 0 {
+				if round%churnDropEvery == 0 {
 					// Never drop the first connection, which carries retries and their answers.
 					d.sessions[1+int(d.draws.Uint64()%uint64(len(d.sessions)-1))].Drop()
 					continue
 				}
-				switch err := comeAndGo(ctx, s.urls[round%len(s.urls)], d.sessions[0].Token()); {
+				switch err := dialAndClose(ctx, s.urls[round%len(s.urls)], d.sessions[0].Token()); {
 				case err == nil:
-					came.Add(1)
+					opened.Add(1)
 				case ctx.Err() == nil:
-					missed.Add(1)
+					failures.Add(1)
 				}
 			}
 		})
 	}
 	workers.Wait()
-	return came.Load(), missed.Load()
+	return opened.Load(), failures.Load()
 }
 
-func comeAndGo(ctx context.Context, url, token string) error {
+func dialAndClose(ctx context.Context, url, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, churnDialWait)
 	defer cancel()
 	session, err := client.Dial(ctx, url, client.Options{Token: token, ReadBufferBytes: sessionReadSize})

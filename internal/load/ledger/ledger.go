@@ -15,15 +15,15 @@ import (
 
 // Placement is what a user knows about one placement. Times count from the start of the run.
 type Placement struct {
-	Turn     uint64 // 0: any turn, until the acceptance names it
-	Nonce    uint64
-	At       board.Point
-	Colour   board.Colour
-	Refusal  board.Code    // the latest one
-	Copies   int32         // sent and not refused
-	Sequence uint64        // in its chunk; 0 until it is accepted
-	Sent     time.Duration // when the first copy left; 0: not known
-	Heard    time.Duration // when the first acceptance arrived
+	Turn       uint64 // 0: any turn, until the acceptance names it
+	Nonce      uint64
+	At         board.Point
+	Colour     board.Colour
+	Refusal    board.Code    // the latest one
+	Copies     int32         // sent and not refused
+	Sequence   uint64        // in its chunk; 0 until it is accepted
+	Sent       time.Duration // when the first copy left; 0: not known
+	AcceptedAt time.Duration // when the first acceptance arrived
 }
 
 // Accepted reports whether the server said that the placement is on the board.
@@ -65,9 +65,9 @@ func (a *Account) Sent(p Placement) {
 	a.placements[p.Nonce] = p
 }
 
-// Heard records an answer, and reports whether it is the placement's first acceptance. An acceptance must match the request and any
+// Answered records an answer, and reports whether it is the placement's first acceptance. An acceptance must match the request and any
 // earlier acceptance. After it, only "superseded" and transient refusals are valid.
-func (a *Account) Heard(o board.PlaceOutcome, now time.Duration) (first bool) {
+func (a *Account) Answered(o board.PlaceOutcome, now time.Duration) (first bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p, sent := a.placements[o.Nonce]
@@ -75,7 +75,7 @@ func (a *Account) Heard(o board.PlaceOutcome, now time.Duration) (first bool) {
 	switch o.Verdict {
 	case board.VerdictAccepted:
 		if first = !p.Accepted(); first {
-			p.Turn, p.Sequence, p.Heard = cmp.Or(p.Turn, o.Turn), o.Sequence, now
+			p.Turn, p.Sequence, p.AcceptedAt = cmp.Or(p.Turn, o.Turn), o.Sequence, now
 		}
 		sameTile := o.At == p.At && o.Chunk == p.At.Chunk() && o.Colour == p.Colour
 		valid = sent && p.Accepted() && sameTile && o.Turn == p.Turn && o.Sequence == p.Sequence

@@ -43,8 +43,8 @@ type acceptance struct {
 	Placement
 }
 
-// place is a position in the order of a chunk.
-type place struct {
+// position is a position in the order of a chunk.
+type position struct {
 	chunk    board.ChunkID
 	sequence uint64
 }
@@ -66,16 +66,16 @@ func (l *Ledger) Verdict(e Evidence) []measure.Check {
 		}
 	}
 	var gaps, lost findings
-	taken := duplicates(all, &gaps)
+	byPosition := indexByPosition(all, &gaps)
 	for _, seen := range e.Seen {
-		if a := taken[place{seen.Chunk, seen.Sequence}]; a != nil && (a.At.Tile() != seen.Tile || a.Colour != seen.Colour) {
+		if a := byPosition[position{seen.Chunk, seen.Sequence}]; a != nil && (a.At.Tile() != seen.Tile || a.Colour != seen.Colour) {
 			gaps.add("chunk %d sequence %d was answered as tile %d colour %d and sent to listeners as tile %d colour %d",
 				seen.Chunk, seen.Sequence, a.At.Tile(), a.Colour, seen.Tile, seen.Colour)
 		}
 	}
-	lostAcknowledgements(all, taken, e, &lost)
+	lostAcknowledgements(all, byPosition, e, &lost)
 	if e.Sole {
-		unexplained(taken, l.Counts().Doubtful, e, &extra)
+		unexplained(byPosition, l.Counts().Doubtful, e, &extra)
 	}
 	return []measure.Check{
 		extra.check("extra tiles"), lost.check("lost acknowledgements"), changed.check("answers that changed"), gaps.check("sequence gaps"),
@@ -94,7 +94,9 @@ const (
 //
 // The server uses a wall clock in whole milliseconds, so the check allows clockDrift and one clockStep in total.
 func extraTiles(list []acceptance, cooldown time.Duration, extra *findings) {
-	slices.SortFunc(list, func(p, q acceptance) int { return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.Heard, q.Heard)) })
+	slices.SortFunc(list, func(p, q acceptance) int {
+		return cmp.Or(cmp.Compare(p.Turn, q.Turn), cmp.Compare(p.AcceptedAt, q.AcceptedAt))
+	})
 	counted := 0
 	latest := time.Duration(0) // the maximum of Sent - index*cooldown over the acceptances counted so far
 	for i, a := range list {
@@ -103,7 +105,7 @@ func extraTiles(list []acceptance, cooldown time.Duration, extra *findings) {
 			continue
 		}
 		step := time.Duration(counted) * cooldown
-		if early := latest - (a.Heard + a.Heard/clockDrift + clockStep - step); counted > 0 && early > 0 {
+		if early := latest - (a.AcceptedAt + a.AcceptedAt/clockDrift + clockStep - step); counted > 0 && early > 0 {
 			extra.add("user %s: turn %d was on the board %v too early at least", a.User, a.Turn, early)
 			continue
 		}
@@ -114,24 +116,24 @@ func extraTiles(list []acceptance, cooldown time.Duration, extra *findings) {
 	}
 }
 
-// duplicates indexes the acceptances by chunk and sequence, and reports sequences that were assigned twice.
-func duplicates(all []acceptance, gaps *findings) map[place]*acceptance {
-	taken := make(map[place]*acceptance, len(all))
+// indexByPosition indexes the acceptances by chunk and sequence, and reports sequences that were assigned twice.
+func indexByPosition(all []acceptance, gaps *findings) map[position]*acceptance {
+	byPosition := make(map[position]*acceptance, len(all))
 	for i := range all {
 		a := &all[i]
-		at := place{a.At.Chunk(), a.Sequence}
-		if other := taken[at]; other != nil {
+		at := position{a.At.Chunk(), a.Sequence}
+		if other := byPosition[at]; other != nil {
 			gaps.add("chunk %d sequence %d was given to user %s and to user %s", a.At.Chunk(), a.Sequence, other.User, a.User)
 			continue
 		}
-		taken[at] = a
+		byPosition[at] = a
 	}
-	return taken
+	return byPosition
 }
 
 // lostAcknowledgements finds acceptances that the board does not show. It checks colours only above a chunk's highest unacknowledged
 // sequence, since that placement may have overwritten earlier ones.
-func lostAcknowledgements(all []acceptance, taken map[place]*acceptance, e Evidence, lost *findings) {
+func lostAcknowledgements(all []acceptance, byPosition map[position]*acceptance, e Evidence, lost *findings) {
 	for _, a := range all {
 		after := e.After[a.At.Chunk()]
 		switch before := e.Before[a.At.Chunk()]; {
@@ -144,7 +146,7 @@ func lostAcknowledgements(all []acceptance, taken map[place]*acceptance, e Evide
 	for chunk, after := range e.After {
 		shown := map[int]bool{}
 		for sequence := after.Sequence; sequence > e.Before[chunk].sequence(); sequence-- {
-			a := taken[place{chunk, sequence}]
+			a := byPosition[position{chunk, sequence}]
 			if a == nil {
 				break // this unknown placement may have overwritten earlier ones
 			}
@@ -160,12 +162,12 @@ func lostAcknowledgements(all []acceptance, taken map[place]*acceptance, e Evide
 }
 
 // unexplained counts sequence numbers without an acceptance, minus the unanswered placements that may account for them.
-func unexplained(taken map[place]*acceptance, doubtful int, e Evidence, extra *findings) {
+func unexplained(byPosition map[position]*acceptance, doubtful int, e Evidence, extra *findings) {
 	holes := 0
 	example := ""
 	for chunk, after := range e.After {
 		for sequence := e.Before[chunk].sequence() + 1; sequence <= after.Sequence; sequence++ {
-			if taken[place{chunk, sequence}] == nil {
+			if byPosition[position{chunk, sequence}] == nil {
 				holes++
 				example = fmt.Sprintf("chunk %d sequence %d", chunk, sequence)
 			}
