@@ -20,10 +20,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/load"
-	"github.com/placed-board/placed/internal/load/ledger"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
-	"github.com/placed-board/placed/wire"
 )
 
 // Timeouts and limits. They allow for a busy machine.
@@ -162,18 +160,6 @@ func (c *testCluster) awaitMembers(n *node, members int) {
 		load.Sleep(c.t.Context(), scrapePause)
 		return false
 	})
-}
-
-// boardDiff describes how a node's board differs from body. It returns "" if they are equal.
-func boardDiff(n *node, body *wire.BoardBody) string {
-	other, err := n.api().Board(n.t.Context())
-	switch {
-	case err != nil:
-		return err.Error()
-	case other.Epoch != body.Epoch || len(other.Chunks) != len(body.Chunks):
-		return fmt.Sprintf("epoch %x with %d chunks, the first node's is %x with %d", other.Epoch, len(other.Chunks), body.Epoch, len(body.Chunks))
-	}
-	return ledger.Divergence(chunksOf(n.t, other), chunksOf(n.t, body))
 }
 
 func (c *testCluster) journals() *journals {

@@ -78,25 +78,6 @@ func (o *owner) awaitEdges(count int) {
 	}
 }
 
-func (n *node) awaitLog(text string) {
-	n.t.Helper()
-	eventually(n.t, waitTimeout, "the log to say: "+text, func() bool { return n.logged(text) })
-}
-
-// connect opens a session that lasts until the test ends.
-func (n *node) connect(options client.Options) *client.Session {
-	n.t.Helper()
-	options.Backoff, options.RetryAfter = quickBackoff, retryAfter
-	ctx, cancel := context.WithTimeout(n.t.Context(), dialTimeout)
-	defer cancel()
-	session, err := client.Dial(ctx, n.url, options)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	n.t.Cleanup(func() { _ = session.Close() })
-	return session
-}
-
 // placeUntil repeats a placement until its answer has the code. CodeOK means accepted.
 func placeUntil(t *testing.T, session *client.Session, at board.Point, colour board.Colour, code board.Code) {
 	t.Helper()
@@ -120,16 +101,6 @@ func awaitTile(t *testing.T, session *client.Session, at board.Point, want board
 		colour, ok := session.Tile(at)
 		return ok && colour == want
 	})
-}
-
-// fetch makes a request to the public listener. The token may be empty.
-func (n *node) fetch(method, path, token string) *httpResult {
-	n.t.Helper()
-	var lines []string
-	if token != "" {
-		lines = append(lines, "Authorization: Bearer "+token)
-	}
-	return mustRequest(n.t, http.DefaultClient, method, n.url+path, "", lines...)
 }
 
 // TestEdgeServesPagesAndPrograms: people must not notice whether they reach the owner or an edge. The edge starts first.

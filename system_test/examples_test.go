@@ -5,7 +5,6 @@ package system_test
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -92,13 +91,4 @@ func copyExamples(t *testing.T, dir string, addresses *strings.Replacer) map[str
 		t.Fatalf("only %d examples were found", len(prints))
 	}
 	return prints
-}
-
-func readFile(t testing.TB, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
 }

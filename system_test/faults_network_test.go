@@ -238,12 +238,3 @@ func (w *network) listen(i int, n *node) string {
 	n.setFlag("--remote-listen", remote)
 	return remote
 }
-
-// setFlag gives a flag of the process another value, from its next start on.
-func (n *node) setFlag(flag, value string) {
-	if i := slices.Index(n.flags, flag); i >= 0 {
-		n.flags[i+1] = value
-		return
-	}
-	n.flags = append(n.flags, flag, value)
-}

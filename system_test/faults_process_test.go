@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -71,19 +70,6 @@ func (tr *trial) killAndRestart(n *node) {
 	n.start()
 	endFault()
 	tr.awaitRecovery()
-}
-
-// number returns a node's position in the cluster, starting at 1.
-func (tr *trial) number(n *node) int { return slices.Index(tr.cluster.nodes, n) + 1 }
-
-// awaitRecovery waits until all nodes that run see each other, and everybody places.
-func (tr *trial) awaitRecovery() {
-	tr.t.Helper()
-	nodes := tr.cluster.running()
-	for _, n := range nodes {
-		tr.cluster.awaitMembers(n, len(nodes))
-	}
-	tr.storm.awaitEveryone()
 }
 
 // restartWithEnv stops a node gracefully and launches it with an extra environment variable, without waiting. undo removes the variable.
@@ -275,6 +261,3 @@ func flappingNode(tr *trial) {
 	tr.awaitRecovery()
 	tr.finish()
 }
-
-// logged reports whether a node's log contains text.
-func (n *node) logged(text string) bool { return strings.Contains(n.stderr.String(), text) }

@@ -247,9 +247,6 @@ func (tr *trial) awaitClockError(n *node, ahead float64) {
 	tr.storm.awaitEveryone()
 }
 
-// whyNotReady returns why a node is not ready.
-func (n *node) whyNotReady() string { return strings.Join(n.readyReasons(), "; ") }
-
 // stormLength is how long the long storm takes; PLACED_SYSTEM_STORM sets it.
 var stormLength = func() time.Duration {
 	if d, err := time.ParseDuration(os.Getenv("PLACED_SYSTEM_STORM")); err == nil {

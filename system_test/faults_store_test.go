@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -259,13 +258,6 @@ func restartRing(t *testing.T, ring *cassandratest.Ring) error {
 	return ring.Restart(ctx)
 }
 
-func (tr *trial) must(err error) {
-	tr.t.Helper()
-	if err != nil {
-		tr.t.Fatal(err)
-	}
-}
-
 // withoutStoreRefusals checks that do causes no store refusals. It ignores "busy", which duplicate turns get anyway.
 func (tr *trial) withoutStoreRefusals(do func()) {
 	tr.t.Helper()
@@ -283,13 +275,6 @@ func (tr *trial) withoutStoreRefusals(do func()) {
 			}
 		}
 	}
-}
-
-// logLines returns the lines of a node's log that contain any of the texts.
-func (n *node) logLines(texts ...string) []string {
-	return slices.DeleteFunc(slices.Collect(strings.Lines(n.stderr.String())), func(line string) bool {
-		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
-	})
 }
 
 // cassandraNodeKilled kills one Cassandra node after the other: placements go on with two of three replicas.

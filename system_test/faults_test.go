@@ -189,3 +189,23 @@ func TestFaults(t *testing.T) {
 	}
 	report.end()
 }
+
+func (tr *trial) must(err error) {
+	tr.t.Helper()
+	if err != nil {
+		tr.t.Fatal(err)
+	}
+}
+
+// number returns a node's position in the cluster, starting at 1.
+func (tr *trial) number(n *node) int { return slices.Index(tr.cluster.nodes, n) + 1 }
+
+// awaitRecovery waits until all nodes that run see each other, and everybody places.
+func (tr *trial) awaitRecovery() {
+	tr.t.Helper()
+	nodes := tr.cluster.running()
+	for _, n := range nodes {
+		tr.cluster.awaitMembers(n, len(nodes))
+	}
+	tr.storm.awaitEveryone()
+}

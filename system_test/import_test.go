@@ -3,7 +3,6 @@
 package system_test
 
 import (
-	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -114,18 +113,6 @@ func dirSize(dir string) (sum int64) {
 		}
 	}
 	return sum
-}
-
-// run runs a command of the program that must succeed, and returns what it prints.
-func (n *node) run(args ...string) string {
-	n.t.Helper()
-	var out, errs bytes.Buffer
-	cmd := exec.CommandContext(n.t.Context(), n.binary, args...)
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); err != nil {
-		n.t.Fatalf("placed %s: %v: %s", strings.Join(args, " "), err, tail(errs.String(), 1000))
-	}
-	return out.String()
 }
 
 // TestExportInAStorm exports a board while people place on it. The export must be complete, ordered and importable.

@@ -8,8 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // binaries is the directory of the programs under test.
@@ -57,3 +59,58 @@ var crashingBinary = sync.OnceValues(func() (string, error) {
 	path := filepath.Join(binaries, "placed-crashing")
 	return path, build(path, "-tags", "crashpoints")
 })
+
+// eventually polls ok until it returns true, and fails the test on a timeout.
+func eventually(t testing.TB, timeout time.Duration, what string, ok func() bool) {
+	t.Helper()
+	if why := poll(timeout, func() string {
+		if ok() {
+			return ""
+		}
+		return "not yet"
+	}); why != "" {
+		t.Fatalf("waited %v for %s", timeout, what)
+	}
+}
+
+// poll polls reason until it returns "". On a timeout, it returns the last reason.
+func poll(timeout time.Duration, reason func() string) string {
+	end := time.Now().Add(timeout)
+	tick := time.NewTicker(5 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		why := reason()
+		if why == "" || time.Now().After(end) {
+			return why
+		}
+		<-tick.C
+	}
+}
+
+func tail(text string, n int) string {
+	if len(text) > n {
+		return fmt.Sprintf("... (%d bytes)\n%s", len(text)-n, text[len(text)-n:])
+	}
+	return text
+}
+
+// oneLine reports whether text is exactly one line that is not empty.
+func oneLine(text string) bool {
+	return strings.TrimSpace(text) != "" && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
+}
+
+func readFile(t testing.TB, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}

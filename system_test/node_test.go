@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
-	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -23,7 +21,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/wire"
 )
@@ -243,69 +240,6 @@ func (n *node) stop() {
 	}
 }
 
-// token returns the operators' token.
-func (n *node) token() string {
-	n.t.Helper()
-	return strings.TrimSpace(readFile(n.t, filepath.Join(n.dir, "admin-token")))
-}
-
-// tryCtl runs placed ctl and returns what it prints, and its exit code.
-func (n *node) tryCtl(args ...string) (stdout, stderr string, code int) {
-	n.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), ctlTimeout)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, n.binary, append([]string{"ctl", "--admin", n.adminURL, "--data-dir", n.dir}, args...)...)
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); cmd.ProcessState == nil {
-		n.t.Fatalf("placed ctl %s: %v", strings.Join(args, " "), err)
-	}
-	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
-}
-
-// ctl runs placed ctl -o json, which has to succeed, and decodes its output into result unless that is nil.
-func (n *node) ctl(result any, args ...string) {
-	n.t.Helper()
-	stdout, stderr, code := n.tryCtl(append([]string{"-o", "json"}, args...)...)
-	if code != 0 {
-		n.t.Fatalf("placed ctl %s: code %d\n%s%s", strings.Join(args, " "), code, stderr, stdout)
-	}
-	if result == nil {
-		result = new(any)
-	}
-	if err := json.Unmarshal([]byte(stdout), result); err != nil {
-		n.t.Fatalf("placed ctl %s: %v in %q", strings.Join(args, " "), err, stdout)
-	}
-}
-
-// set changes settings by ctl and returns the new version.
-func (n *node) set(args ...string) board.SettingsRecord {
-	n.t.Helper()
-	var record board.SettingsRecord
-	n.ctl(&record, append([]string{"settings", "set", "--why", "system test"}, args...)...)
-	return record
-}
-
-func (n *node) settings() board.SettingsRecord {
-	n.t.Helper()
-	var record board.SettingsRecord
-	n.ctl(&record, "settings", "get")
-	return record
-}
-
-func (n *node) status() board.Status {
-	n.t.Helper()
-	status, err := n.admin().Status(n.t.Context())
-	if err != nil {
-		n.t.Fatalf("status: %v", err)
-	}
-	return status
-}
-
-func (n *node) admin() *client.Admin {
-	return &client.Admin{URL: n.adminURL, Token: n.token(), By: "system-test"}
-}
-
 func (n *node) api() *client.API { return &client.API{URL: n.url} }
 
 // board fetches the board.
@@ -318,127 +252,52 @@ func (n *node) board() *wire.BoardBody {
 	return body
 }
 
-// verify runs placed ctl verify and expects no violations.
-func (n *node) verify() board.VerifyReport {
+// connect opens a session that lasts until the test ends.
+func (n *node) connect(options client.Options) *client.Session {
 	n.t.Helper()
-	stdout, stderr, code := n.tryCtl("-o", "json", "verify")
-	var report board.VerifyReport
-	if err := json.Unmarshal([]byte(stdout), &report); err != nil {
-		n.t.Fatalf("ctl verify: %v, code %d\n%s%s", err, code, stderr, stdout)
+	options.Backoff, options.RetryAfter = quickBackoff, retryAfter
+	ctx, cancel := context.WithTimeout(n.t.Context(), dialTimeout)
+	defer cancel()
+	session, err := client.Dial(ctx, n.url, options)
+	if err != nil {
+		n.t.Fatal(err)
 	}
-	if code != 0 || report.Count != 0 {
-		n.t.Errorf("ctl verify: code %d, %d violations: %v", code, report.Count, report.Violations)
-	}
-	return report
+	n.t.Cleanup(func() { _ = session.Close() })
+	return session
 }
 
-// metrics returns every series of /metrics on the operators' listener, by name with labels.
-func (n *node) metrics() map[string]float64 {
+// whyNotReady returns why a node is not ready.
+func (n *node) whyNotReady() string { return strings.Join(n.readyReasons(), "; ") }
+
+// setFlag gives a flag of the process another value, from its next start on.
+func (n *node) setFlag(flag, value string) {
+	if i := slices.Index(n.flags, flag); i >= 0 {
+		n.flags[i+1] = value
+		return
+	}
+	n.flags = append(n.flags, flag, value)
+}
+
+// logged reports whether a node's log contains text.
+func (n *node) logged(text string) bool { return strings.Contains(n.stderr.String(), text) }
+
+func (n *node) awaitLog(text string) {
 	n.t.Helper()
-	a := mustRequest(n.t, http.DefaultClient, http.MethodGet, n.adminURL+"/metrics", "", "Authorization: Bearer "+n.token())
-	if a.status != http.StatusOK {
-		n.t.Fatalf("GET /metrics: %d %s", a.status, a.body)
-	}
-	series := map[string]float64{}
-	for line := range strings.Lines(string(a.body)) {
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		space := strings.LastIndexByte(line, ' ') // labels may have spaces
-		v, err := strconv.ParseFloat(line[space+1:], 64)
-		if err != nil {
-			n.t.Fatalf("metrics: %q: %v", line, err)
-		}
-		series[line[:space]] = v
-	}
-	return series
+	eventually(n.t, waitTimeout, "the log to say: "+text, func() bool { return n.logged(text) })
 }
 
-// httpResult is an HTTP response with its whole body.
-type httpResult struct {
-	status int
-	header http.Header
-	body   []byte
+// logLines returns the lines of a node's log that contain any of the texts.
+func (n *node) logLines(texts ...string) []string {
+	return slices.DeleteFunc(slices.Collect(strings.Lines(n.stderr.String())), func(line string) bool {
+		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) })
+	})
 }
 
-// problem returns the code of a problem+json body, "" for something else.
-func (a *httpResult) problem() string {
-	var p struct {
-		Code string `json:"code"`
+// checkStartFails launches the node and expects it to fail with the text.
+func (n *node) checkStartFails(text string) {
+	n.t.Helper()
+	n.launch()
+	if code := n.awaitExit(waitTimeout); code <= 0 || !n.logged(text) {
+		n.t.Errorf("exit code %d, want a failure with %q", code, text)
 	}
-	if a.header.Get("Content-Type") != "application/problem+json" || json.Unmarshal(a.body, &p) != nil {
-		return ""
-	}
-	return p.Code
-}
-
-// headerOf parses lines of the form "Name: value".
-func headerOf(lines []string) http.Header {
-	header := http.Header{}
-	for _, line := range lines {
-		name, value, _ := strings.Cut(line, ": ")
-		header.Add(name, value)
-	}
-	return header
-}
-
-// tryRequest sends a request with the given header lines and reads the whole response.
-func tryRequest(ctx context.Context, hc *http.Client, method, url, body string, lines ...string) (*httpResult, error) {
-	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	request.Header = headerOf(lines)
-	response, err := hc.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	content, err := io.ReadAll(response.Body)
-	return &httpResult{response.StatusCode, response.Header, content}, err
-}
-
-// mustRequest is like tryRequest, but fails the test if there is no complete response.
-func mustRequest(t testing.TB, hc *http.Client, method, url, body string, lines ...string) *httpResult {
-	t.Helper()
-	a, err := tryRequest(t.Context(), hc, method, url, body, lines...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a
-}
-
-// eventually polls ok until it returns true, and fails the test on a timeout.
-func eventually(t testing.TB, timeout time.Duration, what string, ok func() bool) {
-	t.Helper()
-	if why := poll(timeout, func() string {
-		if ok() {
-			return ""
-		}
-		return "not yet"
-	}); why != "" {
-		t.Fatalf("waited %v for %s", timeout, what)
-	}
-}
-
-// poll polls reason until it returns "". On a timeout, it returns the last reason.
-func poll(timeout time.Duration, reason func() string) string {
-	end := time.Now().Add(timeout)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		why := reason()
-		if why == "" || time.Now().After(end) {
-			return why
-		}
-		<-tick.C
-	}
-}
-
-func tail(text string, n int) string {
-	if len(text) > n {
-		return fmt.Sprintf("... (%d bytes)\n%s", len(text)-n, text[len(text)-n:])
-	}
-	return text
 }

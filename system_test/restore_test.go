@@ -93,10 +93,3 @@ func TestBoardIsReplacedUnderLoad(t *testing.T) {
 		t.Errorf("the history of the restored board ends with %+v", last)
 	}
 }
-
-func (n *node) settingsHistory() []board.SettingsRecord {
-	n.t.Helper()
-	var records []board.SettingsRecord
-	n.ctl(&records, "settings", "history")
-	return records
-}

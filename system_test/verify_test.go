@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -348,7 +347,14 @@ func chunksOf(t testing.TB, body *wire.BoardBody) ledger.Board {
 	return chunks
 }
 
-// oneLine reports whether text is exactly one line that is not empty.
-func oneLine(text string) bool {
-	return strings.TrimSpace(text) != "" && strings.Count(text, "\n") == 1 && strings.HasSuffix(text, "\n")
+// boardDiff describes how a node's board differs from body. It returns "" if they are equal.
+func boardDiff(n *node, body *wire.BoardBody) string {
+	other, err := n.api().Board(n.t.Context())
+	switch {
+	case err != nil:
+		return err.Error()
+	case other.Epoch != body.Epoch || len(other.Chunks) != len(body.Chunks):
+		return fmt.Sprintf("epoch %x with %d chunks, the first node's is %x with %d", other.Epoch, len(other.Chunks), body.Epoch, len(body.Chunks))
+	}
+	return ledger.Divergence(chunksOf(n.t, other), chunksOf(n.t, body))
 }

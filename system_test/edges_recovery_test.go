@@ -5,7 +5,6 @@ package system_test
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -148,22 +147,6 @@ func TestEdgesAndACopiedDirectory(t *testing.T) {
 		body, err := edge.api().Board(t.Context())
 		return err == nil && len(body.Chunks) == 0
 	})
-}
-
-// checkStartFails launches the node and expects it to fail with the text.
-func (n *node) checkStartFails(text string) {
-	n.t.Helper()
-	n.launch()
-	if code := n.awaitExit(waitTimeout); code <= 0 || !n.logged(text) {
-		n.t.Errorf("exit code %d, want a failure with %q", code, text)
-	}
-}
-
-func writeFile(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // clusterKeys returns the flags for a gossip key that repeats one byte, and for a certificate of a new authority.
