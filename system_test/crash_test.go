@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// crashTimeout is the timeout for reaching a crash point.
-const crashTimeout = 30 * time.Second
+// crashTimeout is the timeout for reaching a crash point. It includes the time that the node takes to start.
+const crashTimeout = readyTimeout
 
 // placementPoints are the crash points that a placement passes, in their order.
 var placementPoints = []string{
