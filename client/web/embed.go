@@ -1,5 +1,5 @@
-// Package web holds the page of the board: TypeScript in src, built into dist by esbuild. dist is committed, so that the
-// program builds without Node.js or esbuild; its test fails when dist does not belong to the sources.
+// Package web embeds the browser client. esbuild compiles the TypeScript in src into dist, which is committed so that placed builds
+// without Node.js or esbuild. Begin reading with src/app.ts.
 package web
 
 import (
@@ -12,12 +12,12 @@ import (
 //go:embed dist
 var files embed.FS
 
-// FS returns the files of the built page: index.html, and under assets/ what it names by relative addresses
-// ("assets/app.js"). A server may rewrite those to addresses that change with the content. SOURCE_HASH belongs to the build.
+// FS returns the built page: index.html and assets/. index.html uses relative URLs such as "assets/app.js", which a server may
+// rewrite to include a content hash. SOURCE_HASH is not part of the page.
 func FS() fs.FS {
 	dist, err := fs.Sub(files, "dist")
 	if err != nil {
-		panic("web: " + err.Error()) // the name is a valid one
+		panic("web: " + err.Error()) // unreachable: "dist" is a valid path
 	}
 	return dist
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/client/web/internal/source"
 )
 
-// The page's weight, as it travels.
+// Size limits of the first load.
 const (
 	scriptGzipBytesMax = 60_000
 	styleGzipBytesMax  = 10_000
@@ -70,7 +70,7 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 		}
 		seen[hash] = what
 	}
-	note("the sources as they are")
+	note("unchanged sources")
 	for _, name := range []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"} {
 		f, err := os.OpenFile(filepath.Join(dir, name), os.O_APPEND|os.O_WRONLY, 0)
 		if err != nil {
@@ -90,10 +90,10 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 	note("main.ts renamed")
 }
 
-// keys matches where the sources name a text: t("key") in scripts, data-t="key" in the page.
+// textKeys matches the uses of a text: t("key") in scripts, and data-t="key" in HTML.
 var keys = regexp.MustCompile(`(?:\bt\(|data-t="|data-t-label=")"?([a-zA-Z]+\.[a-zA-Z.]+)"`)
 
-// TestTextsExist checks that every text that is named literally has its English words.
+// TestTextsExist checks that every literal text key has an English text.
 func TestTextsExist(t *testing.T) {
 	body, err := os.ReadFile("lang/en.json")
 	if err != nil {
@@ -119,12 +119,12 @@ func TestTextsExist(t *testing.T) {
 			found++
 			key := string(m[1])
 			if english[key]+english[key+".other"]+feature.En[key]+feature.En[key+".other"] == "" {
-				t.Errorf("%s names the text %q, which has no English text", name, key)
+				t.Errorf("%s uses the key %q, which has no English text", name, key)
 			}
 		}
 	}
 	if found < 100 {
-		t.Errorf("only %d texts are named: the check does not see them", found)
+		t.Errorf("found %d text keys, want at least 100", found)
 	}
 }
 
@@ -137,20 +137,20 @@ func TestIndexNamesFilesThatExist(t *testing.T) {
 	}
 	found := addresses.FindAllSubmatch(index, -1)
 	if len(found) < 3 {
-		t.Fatalf("index.html names %d files, want its script, style and icon", len(found))
+		t.Fatalf("index.html refers to %d files, want at least its script, style and icon", len(found))
 	}
 	for _, m := range found {
 		name := string(m[1])
 		if !strings.HasPrefix(name, "assets/") {
-			t.Errorf("index.html names %q: every address is relative and below assets/", name)
+			t.Errorf("index.html refers to %q, want a relative URL under assets/", name)
 		}
 		if _, err := fs.Stat(FS(), name); err != nil {
-			t.Errorf("index.html names %q: %v", name, err)
+			t.Errorf("index.html refers to %q: %v", name, err)
 		}
 	}
 }
 
-// inline matches what a strict Content-Security-Policy forbids, and elsewhere what would reach a third party.
+// inline matches what a strict Content-Security-Policy forbids. thirdParty matches URLs of other hosts.
 var (
 	inline     = regexp.MustCompile(`(?i)<style|\sstyle=|\son[a-z]+=|javascript:|<script(?:\s[^>]*)?>\s*[^<\s]`)
 	thirdParty = regexp.MustCompile(`(?i)(?:https?:)?//[a-z0-9-]+\.[a-z]`)
@@ -170,7 +170,7 @@ func TestPageKeepsToAStrictPolicy(t *testing.T) {
 			t.Errorf("%s: inline code or style: %q", name, m)
 		}
 		if m := thirdParty.Find(xmlns.ReplaceAll(body, nil)); m != nil {
-			t.Errorf("%s: an address elsewhere: %q", name, m)
+			t.Errorf("%s: third-party URL %q", name, m)
 		}
 		if filepath.Ext(name) == ".js" {
 			for _, forbidden := range []string{"innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval(", "new Function"} {
@@ -186,7 +186,7 @@ func TestPageKeepsToAStrictPolicy(t *testing.T) {
 	}
 	for _, bad := range []string{`<p style="a">`, `<b onclick="x()">`, `<script>x()</script>`} {
 		if !inline.MatchString(bad) {
-			t.Errorf("the check for inline code does not see %q", bad)
+			t.Errorf("the pattern for inline code does not match %q", bad)
 		}
 	}
 }
@@ -203,12 +203,12 @@ func TestPageIsLight(t *testing.T) {
 		}
 		t.Logf("%v: %d bytes gzip", names, sum)
 		if sum > most {
-			t.Errorf("%v: %d bytes gzip, more than %d", names, sum, most)
+			t.Errorf("%v: %d bytes gzip, want at most %d", names, sum, most)
 		}
 	}
 }
 
-// gzipSize returns how many bytes a file of the page has as it travels.
+// gzipSize returns the compressed size of a file in dist.
 func gzipSize(t *testing.T, name string) int {
 	body, err := fs.ReadFile(FS(), name)
 	if err != nil {
@@ -225,7 +225,7 @@ func gzipSize(t *testing.T, name string) int {
 	return packed.Len()
 }
 
-// refusalsJSON is board's table as the TypeScript tests read it.
+// refusalsJSON encodes board.Refusals for the TypeScript tests.
 func refusalsJSON(t *testing.T) string {
 	type refusal struct {
 		Code  board.Code `json:"code"`

@@ -13,7 +13,7 @@ import (
 // iconSides are the sides of the icons that the manifest names, in pixels.
 var iconSides = []int{192, 512}
 
-// writeIcons draws the icon of icon.svg as PNG files: four tiles on a light ground, within the part that no launcher's mask cuts.
+// writeIcons draws the four tiles of icon.svg as PNG files. They stay inside the safe zone, which launchers never crop.
 func writeIcons(dir string) error {
 	for _, side := range iconSides {
 		if err := writePNG(filepath.Join(dir, fmt.Sprintf("icon-%d.png", side)), icon(side)); err != nil {

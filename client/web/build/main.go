@@ -1,7 +1,5 @@
-// Command build makes client/web/dist from the sources: the script, the service worker, the style sheet, icons, the manifest, index.html, and
-// the hash of the sources. It needs esbuild, which it runs as the Go tool that tools.mod pins, and nothing else.
-//
-// It is run in client/web, by `go generate ./client/web` or `make web`.
+// Command build compiles the page into client/web/dist and records the hash of its sources. It needs only esbuild, which
+// tools.mod pins. Run it with `make web` or `go generate ./client/web`.
 package main
 
 import (
@@ -80,7 +78,7 @@ func build(dir string) error {
 	return report(filepath.Join(assets, "app.js"), filepath.Join(assets, "worker.js"), filepath.Join(assets, "app.css"))
 }
 
-// copyTables copies the tables of texts, without their white space; English is in the script.
+// copyTranslations minifies and copies the translations. English is bundled into the script instead.
 func copyTables(from, to string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
@@ -121,7 +119,7 @@ func esbuild(args []string) error {
 	return nil
 }
 
-// report prints the size of every file as it travels.
+// printSizes prints each file's size, plain and gzipped.
 func report(names ...string) error {
 	for _, name := range names {
 		body, err := os.ReadFile(name)

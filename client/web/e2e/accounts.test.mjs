@@ -12,7 +12,7 @@ async function visit(page, provider, answer) {
 
 let desktop;
 
-check("an account keeps its name, and failures at the provider are put into words", async () => {
+check("an account keeps its name, and failures at the provider are explained", async () => {
   const room = await adminApi("room", "POST", { on: true });
   const phone = await open(PHONE, "", undefined, new URL(room.link).hash);
   await visit(phone, "oidc", "No");
@@ -31,7 +31,7 @@ check("an account keeps its name, and failures at the provider are put into word
   await desktop.click("#account");
   await visit(desktop, "oidc", "Yes");
   await signedInAs(desktop, "Ann Lee");
-  await finish(new RegExp(`^asked ${process.env.PLACED_PROVIDER_URL}/`), phone);
+  await finish(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`), phone);
 });
 
 check("an account can host", () => hostAs(desktop, "Ann Lee", { links: true }));

@@ -1,13 +1,13 @@
-// A server that is away: what the page says, and what it shows to who opens it meanwhile (harness.mjs). Run by page_test.go.
+// The page while the server or the network is down. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { check, control, DESKTOP, goTo, live, open, placeAs, RED, shot, text, WAIT, waitAsync, waitPixel, world } from "./harness.mjs";
 
-check("offline is said, with the time of the board, and ends by itself", async () => {
+check("an offline page shows the board's age, and recovers by itself", async () => {
   const page = await open(DESKTOP, "");
   world.pages.away = page;
   world.serverAway = true;
-  await control("stop"); // what the browser calls offline leaves open sockets alone
+  await control("stop"); // the browser's offline mode does not close open sockets
   await page.waitForSelector('#status[data-state="waiting"]', WAIT);
   await page.context().setOffline(true);
   await page.waitForFunction(() => /^Offline/.test(document.getElementById("status-text").textContent), null, WAIT);
@@ -20,19 +20,19 @@ check("offline is said, with the time of the board, and ends by itself", async (
   await page.context().close();
 });
 
-check("a browser without a network says so at once, and is live again with it", async () => {
+check("the status follows the network at once", async () => {
   const page = await open(DESKTOP, "");
   const says = (words, wait) => page.waitForFunction((w) => document.getElementById("status-text").textContent.startsWith(w), words, wait);
   world.serverAway = true;
   await page.context().setOffline(true);
-  await says("Offline", { timeout: 5000 }); // a silent link is given up after 25 s
+  await says("Offline", { timeout: 5000 }); // well before the 25 s timeout of a silent connection
   await page.context().setOffline(false);
   await says("Live", WAIT);
   world.serverAway = false;
   await page.context().close();
 });
 
-check("a page that is opened while the server is away shows the last board, and goes live when it is back", async () => {
+check("a page opened while the server is down shows the saved board, and goes live later", async () => {
   await placeAs("keeper", 600, 600, 5);
   const page = await open({ ...DESKTOP, serviceWorkers: "allow" }, "");
   world.pages.away = page;
@@ -52,7 +52,7 @@ check("a page that is opened while the server is away shows the last board, and 
   await page.click('label[title="red"]');
   await page.mouse.click(600, 330);
   await shot(page, "desktop-cold-offline");
-  assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "nobody places on it");
+  assert.deepEqual(await page.evaluate(() => window.pending_.filter((n) => n !== "0")), [], "a saved board takes no placements");
   await control("start");
   await placeAs("later", 600, 600, 13);
   await live(page, { timeout: 40_000 });

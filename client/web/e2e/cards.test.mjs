@@ -1,10 +1,9 @@
-// What the page says of tiles and places on them, and where it leads: the card of a tile, a placement that waits, links opened in
-// a tab that shows the board already, a board of which only a part is followed (harness.mjs). Run by page_test.go.
+// The tile card, queued placements, camera moves and links. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { adminApi, apart, api, check, coords, DESKTOP, goTo, open, PHONE, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel } from "./harness.mjs";
 
-/** Writes down everything that screen readers are told from now on. */
+/** Records all announcements for screen readers from now on. */
 const listen = (page) => page.evaluate(() => {
   window.heard_ = [];
   const spoken = document.getElementById("spoken");
@@ -12,7 +11,7 @@ const listen = (page) => page.evaluate(() => {
 });
 const focused = (page) => page.evaluate(() => document.activeElement.id);
 
-/** A picture of red tiles as a template's address has it. */
+/** Returns the link parameters of an all-red template. */
 const redTemplate = (page, width, height, x, y) => page.evaluate(([w, h, tx, ty]) => {
   const canvas = document.createElement("canvas");
   [canvas.width, canvas.height] = [w, h];
@@ -22,7 +21,7 @@ const redTemplate = (page, width, height, x, y) => page.evaluate(([w, h, tx, ty]
   return `&template=${encodeURIComponent(canvas.toDataURL())}&tx=${tx}&ty=${ty}`;
 }, [width, height, x, y]);
 
-check("the card tells who placed its tile, also in a busy chunk, and asks and speaks only when that tile changes", async () => {
+check("the card shows who placed its tile, and reloads only when that tile changes, even in a busy chunk", async () => {
   await settings({ cooldown_ms: 0 });
   await placeAs("alice", 410, 710, 5);
   const page = await open(DESKTOP, "");
@@ -37,8 +36,8 @@ check("the card tells who placed its tile, also in a busy chunk, and asks and sp
   await who("alice");
   await placeAs("carol", 411, 710, 5);
   await waitPixel(page, 640 + 24, 400, RED);
-  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600))); // longer than the page waits before it asks
-  assert.equal(asked, 1, "a neighbour is no reason to ask");
+  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 600))); // longer than the card's reload delay
+  assert.equal(asked, 1, "a change of a neighbouring tile causes no request");
   let told = false;
   const busy = ["carol", "dave", "erin", "frank"].map(async (name, n) => {
     for (let i = 0; !told && i < 300; i++) await placeAs(name, 400 + (i % 50), 701 + n, 1 + (i % 15));
@@ -56,11 +55,11 @@ check("the card tells who placed its tile, also in a busy chunk, and asks and sp
   await page.focus("#tile-close");
   await page.keyboard.press("Enter");
   await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
-  assert.equal(await focused(page), "board", "the keyboard goes on there");
+  assert.equal(await focused(page), "board", "the focus returns to the board");
   await page.context().close();
 });
 
-check("while one tile waits for the cooldown another can be chosen in its place, and given up", async () => {
+check("a queued tile can be replaced and cancelled", async () => {
   const page = await open({ ...PHONE, viewport: { width: 360, height: 740 }, locale: "de-DE" }, "later"); // the longest words on the narrowest screen
   await goTo(page, 220, 720);
   await page.locator('label[title="Rot"]').tap();
@@ -100,7 +99,7 @@ check("while one tile waits for the cooldown another can be chosen in its place,
   await page.context().close();
 });
 
-check("nobody is told that a tile is ready while the board is frozen", async () => {
+check("the end of the cooldown is not announced on a frozen board", async () => {
   const page = await open(DESKTOP, "patient");
   await listen(page);
   await placeAs("patient", 240, 740, 5);
@@ -137,7 +136,7 @@ check("a phone says in full why a tile cannot be placed", async () => {
   await page.context().close();
 });
 
-check("the camera follows the action until a hand moves the view", async () => {
+check("the camera follows the action until the user moves the view", async () => {
   const page = await open(DESKTOP, "");
   const follows = () => page.evaluate(() => document.getElementById("show-follow").checked);
   const hands = {
@@ -160,13 +159,13 @@ check("the camera follows the action until a hand moves the view", async () => {
     await page.mouse.move(600, 300);
     await move();
     await page.waitForFunction(() => !document.getElementById("show-follow").checked, null, WAIT).catch((err) => {
-      throw new Error(`it goes on after: ${hand}`, { cause: err });
+      throw new Error(`still following after: ${hand}`, { cause: err });
     });
   }
   await page.context().close();
 });
 
-check("a board that still glides goes where it is sent", async () => {
+check("a link interrupts a glide", async () => {
   const page = await open(DESKTOP, "");
   await goTo(page, 300, 300, 16);
   await page.mouse.move(500, 300);
@@ -179,7 +178,7 @@ check("a board that still glides goes where it is sent", async () => {
   await page.context().close();
 });
 
-check("of a board that is followed in part, nothing is said that is not known", async () => {
+check("on a huge board, tiles that are not loaded get no colour and keep their template progress", async () => {
   await settings({ width: 3000, height: 3000, cooldown_ms: 0 });
   for (const x of [300, 301]) await placeAs("tracer", x, 780, 5);
   const page = await open(DESKTOP, "");
@@ -200,7 +199,7 @@ check("of a board that is followed in part, nothing is said that is not known", 
   await settings({ width: 1000, height: 1000, cooldown_ms: 6000 });
 });
 
-check("where pages may not use the clipboard, links are copied all the same, or shown to be copied", async () => {
+check("without the Clipboard API, a link is still copied, or else shown", async () => {
   const page = await open({ ...DESKTOP, permissions: ["clipboard-read", "clipboard-write"] }, "", (p) =>
     p.addInitScript(() => {
       const { clipboard } = navigator;
@@ -225,7 +224,7 @@ check("where pages may not use the clipboard, links are copied all the same, or 
   await page.context().close();
 });
 
-check("everything that a thumb presses is 44 px wide and high", async () => {
+check("all touch targets are at least 44 px wide and high", async () => {
   const page = await open(PHONE, "");
   await placeAs("thumbs", 250, 750, 5);
   await goTo(page, 250, 750);

@@ -29,7 +29,7 @@ async function paint(tiles) {
   return newest();
 }
 
-check("a newcomer loads nothing of it, and has an empty list", async () => {
+check("a newcomer does not load the feature until asked, and has an empty list", async () => {
   await settings({ cooldown_ms: 0 });
   page = world.pages.back = await open({ ...MOUSE, hasTouch: true }, NAME, (p) => p.on("request", (r) => requests.push(r.url())), "#200,200,24");
   await page.route("**/history?*", (route) => route.continue()); // turns the browser's cache off

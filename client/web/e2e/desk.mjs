@@ -1,4 +1,4 @@
-// What the tests of the desk share: people with a role, and their hands on a desktop or a phone.
+// Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
 import { accessible, adminApi, api, faults, open, shot, still, world } from "./harness.mjs";

@@ -1,7 +1,6 @@
-// Package e2e drives the real page in a real Chromium against a real server. Its tests build and run cmd/placed and hand node
-// a script (*.test.mjs) that does what people do, with playwright-core steering the browser. firefox.test.mjs steers a Firefox.
+// Package e2e tests the page in real browsers against a real server. Each Go test starts cmd/placed and runs a Node.js script
+// (*.test.mjs), which drives Chromium through playwright-core, or Firefox. Begin reading with page_test.go and harness.mjs.
 //
-// It needs Node.js, Debian's Chromium and Firefox (or the programs that PLACED_CHROMIUM and PLACED_FIREFOX name) and the packages of
-// package-lock.json: `make deps` installs them all. Screenshots of desktop and phone are the test's artifacts (go test -artifacts);
-// TestScreenshots takes those of README.md (make screenshots).
+// `make deps` installs Node.js, the browsers and the npm packages. PLACED_CHROMIUM and PLACED_FIREFOX select other browser binaries.
+// `go test -artifacts` keeps the screenshots.
 package e2e

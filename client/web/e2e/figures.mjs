@@ -1,5 +1,5 @@
-// The page's figures, printed as a table: run by `make web-figures`. Times are processor time of the page's main thread out of
-// Chromium's own trace, with its processor slowed down four times, so that what else the machine does counts little.
+// Measures the page and prints a table (`make web-figures`). Times are CPU time of the main thread, taken from Chromium's trace, so
+// other load on the machine matters little. The CPU is throttled to a quarter of its speed.
 
 import { chromium } from "playwright-core";
 import { nodeFor } from "./node.mjs";
@@ -13,16 +13,16 @@ const THROTTLE = 4;
 const SECONDS = 5;
 const LOADS = 12;
 const FRAME_US = 1e6 / 60;
-const WARMUP_MS = 2000; // of the storm: until then the browser is still compiling what it runs
+const WARMUP_MS = 2000; // lets the JIT compiler warm up under load
 const PHONE = { viewport: { width: 412, height: 915 }, deviceScaleFactor: 1, isMobile: true, hasTouch: true };
 const say = (...cells) => console.log(`FIGURE | ${cells.join(" | ")} |`);
 const percentile = (list, p) => (list.length === 0 ? 0 : [...list].sort((a, b) => a - b)[Math.min(list.length - 1, Math.floor(list.length * p))]);
-const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); // here: what the page runs is what is measured
+const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); // waits outside the page, which is being measured
 
-/** What a trace calls JavaScript: handlers, timers, promises, and the collection of what they left. */
+/** The trace events that count as JavaScript, including garbage collection. */
 const JAVASCRIPT = ["FunctionCall", "EvaluateScript", "RunMicrotasks", "MinorGC", "MajorGC"];
 
-/** Traces what a page does meanwhile and returns the processor time of JavaScript in each frame that had any, and of the longest task with any. */
+/** Traces the browser during action. Returns the JavaScript time of each frame that ran any, and the longest such task, in ms of CPU. */
 async function traced(browser, page, doing) {
   const cdp = await browser.newBrowserCDPSession();
   const events = [];
@@ -65,7 +65,7 @@ function watch() {
   };
 }
 
-/** For the page's worker: self.bytesMs_ is when the bytes of a board were there, self.drawnMs_ when the first picture of tiles was drawn. */
+/** Runs in the worker. It records when the board was downloaded (self.bytesMs_) and first drawn (self.drawnMs_). */
 function hook() {
   const read = Response.prototype.arrayBuffer;
   Response.prototype.arrayBuffer = async function () {
@@ -87,7 +87,7 @@ function hook() {
   });
 }
 
-/** Opens the page on a board of its own; closing it ends both. */
+/** Opens the page on a fake node. close ends both. */
 async function pageOn(browser, side, hash) {
   const context = await browser.newContext({ ...PHONE, bypassCSP: true }); // the websocket is at another port than the page
   const page = await context.newPage();
@@ -102,7 +102,7 @@ async function pageOn(browser, side, hash) {
   return { page, node, close };
 }
 
-/** How long it takes from the bytes of a whole board to its picture, in ms. */
+/** Returns the time from downloading a board to drawing it, in ms. */
 async function load(browser) {
   const { page, close } = await pageOn(browser, 1000, "");
   await painted(page);
@@ -137,7 +137,7 @@ async function measured(browser, side, hash, pans) {
   return { ...result, heapMB: (usedSize + backingStorageSize) / 1e6 };
 }
 
-/** An empty page that asks for every frame, in the same browser. */
+/** Measures the baseline: an empty page that requests every animation frame. */
 async function empty(browser) {
   const context = await browser.newContext(PHONE);
   const page = await context.newPage();

@@ -4,8 +4,8 @@ package e2e
 
 import "testing"
 
-// TestFigures prints the page's figures: `make web-figures`, which names the build tag. They need a quiet machine and hold nothing to
-// a limit, so they are no test that passes or is skipped among the others.
+// TestFigures prints measurements of the page (`make web-figures`). It has a build tag because it needs a quiet machine and
+// asserts nothing.
 func TestFigures(t *testing.T) {
 	runScript(t, startServer(t, 0), "figures.mjs", t.ArtifactDir())
 }

@@ -1,4 +1,4 @@
-// Drives Debian's Firefox by WebDriver BiDi, which it speaks itself: no driver program is needed. https://w3c.github.io/webdriver-bidi/
+// Drives Firefox over WebDriver BiDi, which needs no separate driver. https://w3c.github.io/webdriver-bidi/
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -8,10 +8,10 @@ import { join } from "node:path";
 
 const WebSocket = createRequire(import.meta.url)("playwright-core/lib/utilsBundle").ws; // Node.js 18 and 20 have none
 
-/** How often, and how many times, a condition is looked at. */
+/** The interval and the limit for polling a condition. */
 const POLL_MS = 100;
 const POLLS_MAX = 300;
-/** Started for tests, Firefox sets most of this itself. What is here keeps it from asking hosts elsewhere, and pictures still. */
+/** These turn off animations and Firefox's own network requests. */
 const PREFS = {
   "ui.prefersReducedMotion": 1,
   "services.settings.server": "data:,#remote-settings-dummy/v1",
@@ -21,7 +21,7 @@ const PREFS = {
   "app.normandy.enabled": false,
 };
 
-/** Starts a Firefox with a profile of its own and returns its only tab. Everything that a page logs as an error comes into faults. */
+/** Starts Firefox with a fresh profile and returns its only tab. The tab collects logged errors in faults. */
 export async function startFirefox(program) {
   const profile = mkdtempSync(join(tmpdir(), "placed-firefox-"));
   const lines = Object.entries(PREFS).map(([name, value]) => `user_pref(${JSON.stringify(name)}, ${JSON.stringify(value)});\n`);
@@ -52,11 +52,11 @@ function addressOf(firefox) {
       if (address !== null) resolve(address[1]);
     });
     firefox.on("error", reject);
-    firefox.on("exit", () => reject(new Error(`Firefox has ended: ${said}`)));
+    firefox.on("exit", () => reject(new Error(`Firefox exited: ${said}`)));
   });
 }
 
-/** Opens a session and returns what tests do with its tab. */
+/** Opens a session and returns the functions that control its tab. */
 async function openTab(address) {
   const socket = new WebSocket(`${address}/session`);
   await new Promise((resolve, reject) => socket.on("open", resolve).on("error", reject));
@@ -75,7 +75,7 @@ async function openTab(address) {
   await ask("session.new", { capabilities: {} });
   await ask("session.subscribe", { events: ["log.entryAdded"] });
   const { context } = (await ask("browsingContext.getTree", {})).contexts[0];
-  /** Runs fn(...args) in the page and returns its result as JSON has it. */
+  /** Runs fn(...args) in the page. The result must be serializable as JSON. */
   const run = async (fn, ...args) => {
     const expression = `Promise.resolve((${fn})(...${JSON.stringify(args)})).then((v) => JSON.stringify(v ?? null))`;
     const { result, exceptionDetails } = await ask("script.evaluate", { expression, target: { context }, awaitPromise: true });
@@ -86,13 +86,13 @@ async function openTab(address) {
     faults,
     run,
     resize: (width, height) => ask("browsingContext.setViewport", { context, viewport: { width, height } }),
-    /** Has fn run in every page before its own scripts. */
+    /** Runs fn in every page before its own scripts. */
     prepare: (fn) => ask("script.addPreloadScript", { functionDeclaration: String(fn) }),
     open: (url) => ask("browsingContext.navigate", { context, url, wait: "complete" }),
     /** Waits until fn(...args) is true in the page. */
     async until(fn, ...args) {
       for (let i = 0; !(await run(fn, ...args)); i++) {
-        if (i === POLLS_MAX) throw new Error(`never: ${fn} ${JSON.stringify(args)}; logged: ${faults.join("; ")}`);
+        if (i === POLLS_MAX) throw new Error(`timed out: ${fn} ${JSON.stringify(args)}; logged: ${faults.join("; ")}`);
         await new Promise((resolve) => setTimeout(resolve, POLL_MS));
       }
     },

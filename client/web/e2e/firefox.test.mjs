@@ -1,4 +1,4 @@
-// The page in Debian's Firefox: what is seen is where tiles are placed. Run by page_test.go.
+// Drawing and placing in Firefox. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -52,12 +52,12 @@ test("Firefox shows the board live, the right tile after each jump, and places w
   await shows("timer", "state", "waiting");
   const tile = await api("/api/v1/tiles/700/650");
   assert.equal(tile.colour, 13, "the tile that was seen there is the one that is placed");
-  await tab.click(x + 240, y); // the mouse shows the colour in hand under it
+  await tab.click(x + 240, y); // moves the colour preview off the tile
   await seen(x, y, BLUE);
   assert.deepEqual(tab.faults, []);
 });
 
-// Firefox asks people for a password only where it loads a page itself. No test can fill that dialog in, so this one looks at who loads the page.
+// Firefox prompts for a password only if it loads the page itself. A test cannot fill in that prompt, so this one checks who sends the request.
 test("where a proxy asks for a password, Firefox loads the page itself, not by the service worker", async () => {
   const worker = readFileSync(new URL("../dist/assets/worker.js", import.meta.url));
   let refuses = false;

@@ -33,7 +33,7 @@ check("on the smallest phone, a newcomer who taps the board first still sees the
   await goTo(phone, 500, 500, 12);
 });
 
-check("three taps on the pill place a tile, and the hints go away for good", async () => {
+check("three taps on the step button place a tile, and the hints go away for good", async () => {
   for (const [step, hint] of [["Pick a colour", "colour"], ["Tap a tile", "Tap"], ["Place red", "every"]]) {
     await says(phone, "#step", step);
     await says(phone, '#hints [aria-current="step"]', hint);
@@ -71,7 +71,7 @@ check("on a huge board a phone finds the drawing in the overview", async () => {
   delete world.pages.phone;
 });
 
-check("the pill works by mouse and keyboard, and avoids protected tiles", async () => {
+check("the step button works by mouse and keyboard, and avoids protected tiles", async () => {
   await settings({ width: 1000, height: 1000, protected: [{ x: 400, y: 400, width: 110, height: 200 }] });
   const page = await open(MOUSE, "");
   await says(page, "#hints", "Zoom in and click a tile");

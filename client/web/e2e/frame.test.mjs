@@ -1,4 +1,4 @@
-// The page in a frame of another site, which gives it cookies of its own. Run by setup_test.go.
+// The page in a frame of another site, where its cookies are partitioned. Run by setup_test.go.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

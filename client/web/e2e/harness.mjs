@@ -1,6 +1,6 @@
-// What the tests of the page share: a browser whose pages are watched for faults, and hands. Run by page_test.go, which says in
-// the environment where things are. Every wait is for a condition and has a bound; a page that logs an error, breaks its
-// Content-Security-Policy or asks another host fails the test that it happens in.
+// The harness of the browser tests. It launches Chromium, opens pages and waits for conditions. runScript (page_test.go) passes the
+// server's addresses in the environment. A test fails if its page logs an error, violates the Content-Security-Policy or contacts
+// another host.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -26,44 +26,44 @@ export const WHITE = "255,255,255";
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 let browser;
 export const faults = [];
-/** What the tests tell the harness: while the server is away, a refused connection is no fault. */
+/** Set by tests. While serverDown is true, connection errors are not faults. If a test fails, each of the pages gets a screenshot. */
 export const world = { serverAway: false, pages: {} };
 
-/** A script that a test has changed (everywhere) comes from nowhere for the browser, which would keep it away from this machine's own ports. */
+/** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
 export const BROWSER_ARGS = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP board.test 127.0.0.1"];
 
 before(async () => {
   browser = await chromium.launch({
     executablePath: PLACED_CHROMIUM,
     args: BROWSER_ARGS,
-    ignoreDefaultArgs: ["--disable-back-forward-cache"], // people's browsers have it
+    ignoreDefaultArgs: ["--disable-back-forward-cache"], // real browsers have this cache
   });
 });
 after(() => browser?.close());
 
-/** The server as guests on a Wi-Fi reach it: by plain HTTP and a name that browsers do not trust. */
+/** The server as guests on a Wi-Fi reach it: over plain HTTP, which is not a secure context. */
 export const WIFI = { url: PLACED_URL.replace(/\/\/[^:/]+/, "//board.test") };
 
-/** Opens the page as somebody new; name "" stays anonymous. Waits until it is live. */
+/** Opens the page in a new browser context and waits until it is live. It signs in unless name is "". */
 export async function open({ url = PLACED_URL, ...options }, name, prepare, hash = "") {
   const context = await browser.newContext({ serviceWorkers: "block", ...options });
   const page = await context.newPage();
   page.on("console", (m) => {
     if (m.type() !== "error" && m.type() !== "warning") return;
     if (world.serverAway && /WebSocket|ERR_CONNECTION|ERR_INTERNET_DISCONNECTED/.test(m.text())) return;
-    if (/willReadFrequently|Service Worker registration blocked/.test(m.text())) return; // what the tests do, not the page
+    if (/willReadFrequently|Service Worker registration blocked/.test(m.text())) return; // caused by the tests
     faults.push(m.text());
   });
   page.on("pageerror", (e) => faults.push(String(e)));
   page.on("request", (r) => {
-    if (!r.url().startsWith(url) && !/^(data|blob):/.test(r.url())) faults.push(`asked ${r.url()}`);
+    if (!r.url().startsWith(url) && !/^(data|blob):/.test(r.url())) faults.push(`requested ${r.url()}`);
   });
   await page.addInitScript(see);
   await page.addInitScript(() => {
-    // Counts animation frames, and writes down every number of pending placements that the board shows.
+    // Count animation frames, and record each change of the number of pending placements.
     const ask = window.requestAnimationFrame.bind(window);
     window.frames_ = 0;
-    window.frame_ = () => new Promise(ask); // one that is not counted
+    window.frame_ = () => new Promise(ask); // waits for a frame without counting it
     window.requestAnimationFrame = (fn) => (window.frames_++, ask(fn));
     window.pending_ = [];
     document.addEventListener("DOMContentLoaded", () => {
@@ -115,7 +115,7 @@ export async function waitPixel(page, x, y, colour) {
   );
 }
 
-/** The tile that the coordinates name: they follow the mouse with the next picture or, when they have just changed, a tenth of a second later. */
+/** Waits until the displayed coordinates are stable, and returns their tile. They lag by up to 100 ms. */
 export async function coords(page) {
   await page.evaluate(async () => {
     const coords = document.getElementById("coords");
@@ -147,7 +147,7 @@ export async function still(page) {
   await painted(page);
 }
 
-/** Waits until every device pixel of the viewport is drawn: the browser tells a canvas's size when it shows a frame. */
+/** Waits until the canvas has the viewport's size in device pixels. */
 export async function drawn(page) {
   const size = () => {
     const { width, height } = document.getElementById("board");
@@ -158,11 +158,11 @@ export async function drawn(page) {
     return Math.abs(width - innerWidth * devicePixelRatio) <= 1 && Math.abs(height - innerHeight * devicePixelRatio) <= 1;
   };
   await page.waitForFunction(fits, null, WAIT).catch(async (err) => {
-    throw new Error(`not every device pixel is drawn: ${JSON.stringify(await page.evaluate(size))}`, { cause: err });
+    throw new Error(`wrong canvas size: ${JSON.stringify(await page.evaluate(size))}`, { cause: err });
   });
 }
 
-/** Taps until a condition of the page holds: on a machine that is busy a tap may last too long to be one. */
+/** Taps until a condition holds in the page. On a busy machine, a tap can turn into a long press. */
 export async function tapUntil(page, x, y, condition) {
   for (let i = 0; ; i++) {
     await page.touchscreen.tap(x, y);
@@ -174,7 +174,7 @@ export async function tapUntil(page, x, y, condition) {
   }
 }
 
-/** Goes close enough to a point of the viewport to hit single tiles there. */
+/** Clicks or taps a point until the zoom is high enough to hit single tiles. */
 export async function goClose(page, x, y, touch = false) {
   for (let zoom; (zoom = await zoomOf(page)) < 20; await coords(page)) {
     await (touch ? page.touchscreen.tap(x, y) : page.mouse.click(x, y));
@@ -185,7 +185,7 @@ export async function goClose(page, x, y, touch = false) {
 
 export const shot = (page, name) => page.screenshot({ path: join(PLACED_ARTIFACTS, `${name}.png`) });
 
-/** Fails when anything around the board lies under something else or outside the viewport, or a banner's close button cannot be hit. */
+/** Fails if panels overlap or leave the viewport, or if a button at the top is covered. */
 export async function apart(page, what) {
   const wrong = await page.evaluate(() => {
     const seen = [...document.querySelectorAll(".top > :not(.gap), .banner, .zoom, .minimap, .dock > *")].filter((e) => e.getClientRects().length > 0);
@@ -206,16 +206,17 @@ export async function apart(page, what) {
   assert.deepEqual(wrong, [], what);
 }
 
-/** Fails on anything that axe-core finds wrong with the page as it is. */
+/** Fails on any violation that axe-core finds. */
 export async function accessible(page, what) {
   await page.evaluate(`${axe};0`);
   const { violations, passes } = await page.evaluate(() => window.axe.run());
-  assert.ok(passes.length > 10, `${what}: axe has looked at something`);
+  assert.ok(passes.length > 10, `${what}: axe ran too few checks`);
   assert.deepEqual(violations.map((v) => `${v.id}: ${v.nodes.map((n) => n.html.slice(0, 120)).join(" | ")}`), [], what);
 }
 
-/** A test that also fails on anything the pages complained of. */
 let checks = 0;
+
+/** Declares a test that also fails if a page reports a fault. */
 export function check(name, fn) {
   const number = ++checks;
   test(name, { timeout: 100_000 }, async () => {
@@ -234,7 +235,7 @@ export function check(name, fn) {
 export async function goTo(page, x, y, zoom = 24) {
   await page.evaluate((hash) => (location.hash = "", location.hash = hash), `#${x},${y},${zoom}`);
   await page.waitForFunction((z) => document.getElementById("coords").textContent.endsWith(` ${z}×`), zoom, WAIT).catch(async (err) => {
-    throw new Error(`not there: ${JSON.stringify(await page.evaluate(() => [location.hash, document.getElementById("coords").textContent, document.hidden]))}`, { cause: err });
+    throw new Error(`the view did not arrive: ${JSON.stringify(await page.evaluate(() => [location.hash, document.getElementById("coords").textContent, document.hidden]))}`, { cause: err });
   });
   await still(page);
 }

@@ -1,4 +1,4 @@
-// Invites as people open them, against a real server that takes nobody else (harness.mjs). Run by page_test.go.
+// Invite links on a board that requires them. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
@@ -20,13 +20,13 @@ check("an invite's link asks for a name once, and greets on every other device",
   await named(second, "Guest3");
   await live(second);
   assert.match(await text(second, "#toasts"), /Welcome, Guest3!/);
-  assert.ok(await second.locator("#account-dialog").isHidden(), "nobody asks for a name that does not count");
+  assert.ok(await second.locator("#account-dialog").isHidden(), "the name is asked for only once");
   await shot(second, "invite-second");
   const third = await open(DESKTOP, "", undefined, `${hash.slice(0, -4)}AAAA`);
   await third.waitForSelector("#account-error", WAIT);
   assert.match(await text(third, "#account-error"), /^This invite is not good: ask the host for another one\. It was not made by this board/);
   for (const page of [first, second, third]) await page.context().close();
-  const refused = faults.splice(0).filter((f) => !/status of (422|403)/.test(f)); // what the browser says of the two refusals
+  const refused = faults.splice(0).filter((f) => !/status of (422|403)/.test(f)); // the browser logs both refusals
   assert.deepEqual(refused, []);
 });
 
@@ -43,8 +43,8 @@ check("an invite's link works in a tab that shows the board already", async () =
   await page.click("#sign-in-submit");
   await named(page, "Guest4");
   await live(page);
-  assert.ok(!page.url().includes("invite"), "the address forgets it");
+  assert.ok(!page.url().includes("invite"), "the invite is removed from the URL");
   await hostAs(page, "Guest4", { links: true });
   await page.context().close();
-  assert.deepEqual(faults.splice(0).filter((f) => !/status of 422/.test(f)), []); // the invite was nobody's yet
+  assert.deepEqual(faults.splice(0).filter((f) => !/status of 422/.test(f)), []); // the first attempt had no name
 });

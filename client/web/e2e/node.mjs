@@ -1,6 +1,5 @@
-// A node in a few lines for the figures: it greets, answers subscriptions and sends frames of random tiles, so that what is measured
-// is the page and not a server on the same cores. See docs/protocol.md for the bytes. Its websocket is a real one: a socket that
-// Playwright plays would hand messages over outside of what a trace calls JavaScript.
+// A fake node that sends frames of random tiles (docs/protocol.md), so that no real server competes for the CPU. It uses a real
+// websocket, because a trace would not count the handlers of Playwright's mock sockets as JavaScript.
 
 import { createHash } from "node:crypto";
 import { createServer } from "node:http";
@@ -99,7 +98,7 @@ async function listen(onSocket) {
   return { url: `ws://127.0.0.1:${server.address().port}`, close: () => (server.closeAllConnections(), server.close()) };
 }
 
-/** Speaks to a page over a websocket: `rate` placements a second, spread over the chunks that it has subscribed to. */
+/** Sends `rate` placements a second, spread over the chunks that the page has subscribed to. */
 class FakeNode {
   rate = 0;
   #settings;
@@ -109,7 +108,7 @@ class FakeNode {
   #random = seeded(2);
   #timer = null;
   #socket = null;
-  #ticks = Infinity; // frames to send yet
+  #ticks = Infinity; // frames left to send
   #over = () => {};
 
   constructor(width, height) {
@@ -138,7 +137,7 @@ class FakeNode {
     });
   }
 
-  /** Sends so many frames and no more; resolves when the last one is on its way. */
+  /** Sends `ticks` frames, and resolves after the last one. */
   storm(rate, ticks) {
     this.#ticks = ticks;
     this.rate = rate;
@@ -195,7 +194,7 @@ function rectOf(m) {
   return out;
 }
 
-/** Has a page that is still to be opened talk to a node of its own, with a board that it fetches when `ready` is; returns the node, and stop to end it. */
+/** Connects a page to a new fake node. Call it before opening the page. The board's download waits for the promise `ready`. */
 export async function nodeFor(page, side, ready = null) {
   const node = new FakeNode(side, side);
   const body = boardBody(1000, 1000);

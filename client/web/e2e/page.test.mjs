@@ -1,4 +1,4 @@
-// What people do with the page, on a desktop and on a phone, against a real server (harness.mjs).
+// Viewing and placing, on a desktop and on a phone. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { adminApi, apart, api, BLUE, check, control, coords, DESKTOP, drawn, goClose, goTo, live, open, PHONE, pixel, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel, WHITE, world, zoomOf } from "./harness.mjs";
@@ -8,7 +8,7 @@ let desktop;
 let phone;
 const MIDDLE = { x: 640, y: 360 };
 
-check("the board is shown, small and whole, with its palette and a live connection", async () => {
+check("the page shows the whole board, the palette and a live connection", async () => {
   const picture = ["..rr.rr..", ".rrrrrrr.", ".rrrrrrr.", "..rrrrr..", "...rrr...", "....r...."];
   let n = 0;
   for (const [dy, row] of picture.entries()) {
@@ -27,7 +27,7 @@ check("the board is shown, small and whole, with its palette and a live connecti
 
 check("a click places a tile: a pending mark, then the tile, and the cooldown counts down", async () => {
   const page = await open(DESKTOP, "ann", (p) =>
-    // The node's words can be held back, so that the time between sending and the answer can be looked at.
+    // Let the test delay the node's messages, to inspect the page while a placement is pending.
     everywhere(p, () => {
       self.held_ = null;
       self.WebSocket = class extends WebSocket {
@@ -132,7 +132,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   await still(phone); // a finger that rests before it is lifted flings nothing
   await fingers("touchEnd");
   assert.equal((await coords(phone)).x - before.x, 4, "one finger pans: 96 px of 24 px tiles");
-  assert.ok(await phone.locator("#tile").isHidden(), "a pan is no tap");
+  assert.ok(await phone.locator("#tile").isHidden(), "panning does not select a tile");
 
   await tapUntil(phone, 210, 420, () => !document.getElementById("tile").hidden);
   await phone.waitForFunction(() => /Nobody|placed by/.test(document.getElementById("tile").textContent), null, WAIT);
@@ -150,7 +150,7 @@ check("the phone: pinch, pan, choose a spot, confirm", async () => {
   await shot(phone, "phone-placed");
 });
 
-check("tiles are crisp at any device pixel ratio: no colour is shown that is neither a tile's nor the grid's", async () => {
+check("tiles are crisp at a fractional pixel ratio: only palette and grid colours appear", async () => {
   await phone.locator('label[title="Look at tiles"]').tap();
   await still(phone);
   const seen = await phone.evaluate(async () => {
@@ -163,7 +163,7 @@ check("tiles are crisp at any device pixel ratio: no colour is shown that is nei
   const lined = (list) => list.map((t) => t.map((v, i) => v + ([110, 120, 135][i] - v) * 0.22));
   const known = [...tiles, ...lined(tiles), ...lined(lined(tiles))]; // where lines cross, too
   const strange = seen.filter((c) => !known.some((k) => c.split(",").every((v, i) => Math.abs(Number(v) - k[i]) <= 2)));
-  assert.ok(seen.length >= 4, "there is something to see");
+  assert.ok(seen.length >= 4, "too few colours on screen");
   assert.deepEqual(strange, []);
 });
 
@@ -210,7 +210,7 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   palette.push({ name: "navy", rgb: 0x001f54 });
   await settings({ announcement: "", frozen: false, palette, width: 1200 });
   await desktop.waitForSelector('label[title="navy"]', WAIT);
-  assert.equal(await desktop.locator('label[title="red"] input').isChecked(), true, "the colour in hand stays");
+  assert.equal(await desktop.locator('label[title="red"] input').isChecked(), true, "the selected colour stays");
   await desktop.click("#zoom-fit");
   await still(desktop);
   await waitPixel(desktop, MIDDLE.x, 250, "255,244,214");
@@ -221,7 +221,7 @@ check("settings arrive without a reload: announcement, frozen, palette, size", a
   assert.equal(await text(desktop, "#status-text"), "Live");
 });
 
-check("a restart of the server, in peace and by force, without a reload", async () => {
+check("the page survives a graceful restart and a crash of the server without a reload", async () => {
   await desktop.bringToFront();
   await settings({ announcement: "Tonight at nine we all paint stars in the upper left corner: come and help!" });
   await phone.waitForSelector("#announcement:not([hidden])", WAIT);
@@ -245,7 +245,7 @@ check("a restart of the server, in peace and by force, without a reload", async 
     await control("start");
     await placeAs(`missed-${end}`, 500, 500, end === "stop" ? 13 : 5);
     if (end === "kill") await desktop.evaluate(() => document.getElementById("retry").click());
-    await live(desktop, { timeout: 40_000 }); // the pauses grow while a slow machine starts the server
+    await live(desktop, { timeout: 40_000 }); // the backoff grows while a slow machine starts the server
     await live(phone, { timeout: 40_000 });
     world.serverAway = false;
     await desktop.click("#zoom-fit");
@@ -257,7 +257,7 @@ check("a restart of the server, in peace and by force, without a reload", async 
   assert.equal(await desktop.evaluate(() => window.mark_), "the same page");
 });
 
-check("after all this the pages still hold what the node holds", async () => {
+check("the pages never diverged from the node", async () => {
   await Promise.all([desktop, phone].map((page) => page.waitForFunction(() => document.documentElement.dataset.divergences !== undefined, null, WAIT)));
   for (const page of [desktop, phone]) assert.equal(await page.evaluate(() => document.documentElement.dataset.divergences), "0");
 });

@@ -17,8 +17,7 @@ const (
 	scriptTimeout = 6 * time.Minute
 )
 
-// TestPageInChromium runs each script against a server of its own, as many at a time as there are processors: see there
-// for what they check.
+// TestPageInChromium runs each script against its own server. The scripts say what they check.
 func TestPageInChromium(t *testing.T) {
 	t.Parallel()
 	for _, script := range []string{"people.test.mjs", "cards.test.mjs", "ways.test.mjs", "page.test.mjs", "storm.test.mjs", "past.test.mjs", "away.test.mjs", "touch.test.mjs"} {
@@ -29,7 +28,7 @@ func TestPageInChromium(t *testing.T) {
 	}
 }
 
-// TestInvitesInChromium runs invite.test.mjs against a server that people need an invite for.
+// TestInvitesInChromium runs invite.test.mjs against a server that requires invites.
 func TestInvitesInChromium(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, cooldown)
@@ -43,7 +42,7 @@ func TestInvitesInChromium(t *testing.T) {
 	runScript(t, s, "invite.test.mjs", t.ArtifactDir())
 }
 
-// TestPageInFirefox runs firefox.test.mjs, which steers a Firefox.
+// TestPageInFirefox runs firefox.test.mjs, which drives Firefox.
 func TestPageInFirefox(t *testing.T) {
 	t.Parallel()
 	firefox := os.Getenv("PLACED_FIREFOX")
@@ -53,8 +52,8 @@ func TestPageInFirefox(t *testing.T) {
 	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+firefox)
 }
 
-// runScript has node run one of the scripts, which steers Chromium against the server; every check in it must run and pass.
-// Screenshots go to the folder artifacts. The script gets env on top of the usual environment.
+// runScript runs a Node.js test script against the server, and fails if any of its tests fails or is skipped.
+// Screenshots go to the directory artifacts. env is added to the script's environment.
 func runScript(t *testing.T, s *server, script, artifacts string, env ...string) {
 	t.Helper()
 	node := program(t, "Node.js", "node")
@@ -82,7 +81,7 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	t.Logf("%s", out)
 }
 
-// program returns the path of the first of names that is installed.
+// findProgram returns the path of the first of names that is installed.
 func program(t *testing.T, what string, names ...string) string {
 	t.Helper()
 	for _, name := range names {

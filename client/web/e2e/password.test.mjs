@@ -1,5 +1,5 @@
-// The page in Chromium behind an nginx that asks for passwords (docs/proxy/nginx.conf). Chromium also asks people when a service worker passes
-// the refusal on; Firefox does not, see firefox.test.mjs. Run by password_test.go.
+// The page behind nginx with basic authentication (docs/proxy/nginx.conf). Chromium prompts for the password even if the 401 comes
+// through a service worker. Firefox does not; see firefox.test.mjs. Run by password_test.go.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -13,16 +13,16 @@ const WAIT = { timeout: 30_000 };
 const profile = mkdtempSync(join(tmpdir(), "placed-chromium-"));
 after(() => rmSync(profile, { recursive: true, force: true }));
 
-/** Starts the browser anew: it keeps its service worker, but no passwords. */
+/** Starts the browser. The profile keeps the service worker across restarts, but no passwords. */
 const start = () => chromium.launchPersistentContext(profile, {
   executablePath: PLACED_CHROMIUM,
   args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--ignore-certificate-errors"],
 });
 
-/** What a navigation ends with when the browser shows its password dialog, and what one ends with that comes while it does. */
+/** The errors of a navigation that runs into the browser's password dialog. */
 const DIALOG = /ERR_INVALID_AUTH_CREDENTIALS|interrupted by another navigation/;
 
-/** Opens the page as Ada and returns whether the browser asked for the password: by its dialog, or this test in its place. */
+/** Opens the page as Ada, and returns whether the browser asked for the password. */
 async function open(page) {
   let asked = false;
   const session = await page.context().newCDPSession(page);
@@ -58,7 +58,7 @@ test("the browser asks for the password on the first visit, and again after a re
       await page.waitForSelector('#status[data-state="live"]', WAIT);
       await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
       await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT);
-      await page.reload(WAIT); // with the password at hand nobody is asked
+      await page.reload(WAIT); // the browser now has the password
       await page.waitForFunction(() => document.getElementById("account")?.textContent === "ada", null, WAIT);
     } finally {
       await browser.close();

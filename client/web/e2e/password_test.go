@@ -36,7 +36,7 @@ func startNginx(t *testing.T, s *server) string {
 	).Replace(string(config))
 	main := fmt.Sprintf("daemon off;\npid pid;\nerror_log stderr;\nevents {}\nhttp {\naccess_log off;\n%s}\n", site)
 	if os.Getuid() == 0 {
-		main = "user root;\n" + main // the folder of a test is not for everybody
+		main = "user root;\n" + main // only its owner can read the test's directory
 	}
 	for name, text := range map[string]string{"nginx.conf": main, "users": "ada:{PLAIN}lovelace\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

@@ -1,5 +1,4 @@
-// The board's past as people look at it: a slider back to the first tile, playing, and the live board again (harness.mjs). Run by
-// page_test.go.
+// The history view: seeking, playback, and returning to the live board. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { accessible, apart, BLUE, check, DESKTOP, goTo, live, open, PHONE, pixel, placeAs, RED, shot, still, text, WAIT, waitPixel, WHITE, world } from "./harness.mjs";
@@ -7,7 +6,7 @@ import { accessible, apart, BLUE, check, DESKTOP, goTo, live, open, PHONE, pixel
 const GREEN = "2,190,1";
 const MIDDLE = { x: 640, y: 400 };
 
-/** Waits until the clock has come to the next second but one: boards of the past are asked for by whole seconds. */
+/** Waits until a whole second has passed on the clock, because past boards exist only for whole seconds. */
 const nextSecond = async (page) => {
   const from = Math.floor(Date.now() / 1000);
   await page.waitForFunction((s) => Math.floor(Date.now() / 1000) > s + 1, from, WAIT);
@@ -23,7 +22,7 @@ const shown = (page, stop) => page.waitForFunction((s) => {
   return document.getElementById("history").dataset.shown !== "" && Number(slider.value) === (s === "last" ? Number(slider.max) : s);
 }, stop, WAIT);
 
-check("the past: back to the begin, played to its end, while the live board goes on behind it", async () => {
+check("the history seeks and plays while the live board keeps updating", async () => {
   let busy = 0;
   const page = await open(DESKTOP, "history", (p) =>
     p.route(/\/past\/[0-9a-f]+\/board/, (route) => {

@@ -1,5 +1,4 @@
-// The page for everybody: keyboards alone, screen readers, other languages, thumbs, groups with a template; and pages that sleep,
-// are put aside, and meet a storm. Run by page_test.go like page.test.mjs.
+// Keyboards, screen readers, languages, banners, and pages that are suspended or under load. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -8,7 +7,7 @@ import { everywhere } from "./picture.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
 
-check("a keyboard alone: steer, hear, choose, place, inspect", async () => {
+check("the keyboard alone moves, places and inspects, with announcements", async () => {
   const page = await open(DESKTOP, "keys");
   const focused = () => page.evaluate(() => document.activeElement.id);
   for (let i = 0; i < 12 && (await focused()) !== "board"; i++) await page.keyboard.press("Shift+Tab");
@@ -75,7 +74,7 @@ check("axe finds nothing wrong, on a desktop and on a phone, in the dark too", a
   await phone.context().close();
 });
 
-check("the browser's language, and another by choice, without a reload", async () => {
+check("the page uses the browser's language, and switches without a reload", async () => {
   const page = await open({ ...DESKTOP, locale: "pl-PL" }, "");
   assert.equal(await text(page, "#status-text"), "Na żywo");
   assert.equal(await page.evaluate(() => document.documentElement.lang), "pl");
@@ -88,7 +87,7 @@ check("the browser's language, and another by choice, without a reload", async (
   await page.context().close();
 });
 
-check("a finger chooses under the loupe and places exactly there", async () => {
+check("the loupe moves the selection, and the tile is placed there", async () => {
   const page = await open(PHONE, "thumb");
   await goTo(page, 200, 200);
   await page.locator('label[title="red"]').tap();
@@ -105,7 +104,7 @@ check("a finger chooses under the loupe and places exactly there", async () => {
   await page.context().close();
 });
 
-check("a page put aside and a machine that slept come back by themselves with what they missed", async () => {
+check("the page reconnects and catches up after suspension and after system sleep", async () => {
   let sockets = 0;
   const page = await open(DESKTOP, "", (p) => p.on("websocket", () => sockets++));
   await goTo(page, 150, 150);
@@ -119,15 +118,15 @@ check("a page put aside and a machine that slept come back by themselves with wh
   assert.equal(sockets, 2);
   await page.evaluate(() => {
     const now = Date.now;
-    Date.now = () => now() + 600_000; // the time of day leaps, the timers do not: the machine has slept
+    Date.now = () => now() + 600_000; // simulates sleep: the wall clock jumps, and timers do not
   });
   for (let i = 0; sockets < 3 && i < 150; i++) await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 100)));
-  assert.equal(sockets, 3, "the link is tried anew");
+  assert.equal(sockets, 3, "the page reconnects");
   await live(page);
   await page.context().close();
 });
 
-check("a page that was left is kept, and back again it is at once what it was, with what it missed", async () => {
+check("the back-forward cache restores the page, which then catches up", async () => {
   const page = await open(DESKTOP, "");
   await goTo(page, 160, 150);
   await page.evaluate(() => {
@@ -142,12 +141,12 @@ check("a page that was left is kept, and back again it is at once what it was, w
   await live(page);
   await waitPixel(page, 640, 400, RED);
   const { kept, states } = await page.evaluate(() => ({ kept: window.kept_, states: window.states_ }));
-  assert.equal(kept, true, "the browser has kept it");
-  assert.deepEqual([states.includes("parked"), states.at(-1)], [true, "live"], "its link was closed: with an open one many browsers would not");
+  assert.equal(kept, true, "the page came from the cache");
+  assert.deepEqual([states.includes("parked"), states.at(-1)], [true, "live"], "it disconnected, as many browsers require for caching");
   await page.context().close();
 });
 
-check("a tab that is hidden for long closes its link, and opens it when somebody looks", async () => {
+check("a tab disconnects after being hidden for long, and reconnects when it is shown", async () => {
   const page = await open(DESKTOP, "", (p) => p.clock.install());
   await goTo(page, 170, 150);
   const hide = (hidden) => page.evaluate((h) => {
@@ -156,7 +155,7 @@ check("a tab that is hidden for long closes its link, and opens it when somebody
   }, hidden);
   await hide(true);
   await page.clock.fastForward(290_000);
-  await live(page, { timeout: 40_000 }); // so long a leap is a silent link as well: it is made anew, and stays
+  await live(page, { timeout: 40_000 }); // the jump may time the connection out, but the page reconnects
   await page.clock.fastForward(11_000);
   await page.waitForSelector('#status[data-state="parked"]', WAIT);
   await placeAs("unseen", 170, 150, 5);
@@ -166,7 +165,7 @@ check("a tab that is hidden for long closes its link, and opens it when somebody
   await page.context().close();
 });
 
-check("the board as a picture, and a link to a spot", async () => {
+check("the menu saves a PNG, copies a link and goes to coordinates", async () => {
   const page = await open({ ...DESKTOP, permissions: ["clipboard-read", "clipboard-write"] }, "");
   await goTo(page, 321, 654);
   await page.click("#menu-open");
@@ -178,7 +177,7 @@ check("the board as a picture, and a link to a spot", async () => {
   await page.click("#copy-link");
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);
   assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\?at=321,654,24$/);
-  assert.equal(await page.evaluate(() => history.length), 3, "moving about leaves no trail in the history");
+  assert.equal(await page.evaluate(() => history.length), 3, "moving the view adds no history entries");
   await page.click("#menu-open");
   await page.fill("#goto-text", "99999, 1");
   await page.keyboard.press("Enter");
@@ -193,7 +192,7 @@ check("the board as a picture, and a link to a spot", async () => {
   await page.context().close();
 });
 
-check("a frozen board says when it opens, and in how long", async () => {
+check("a frozen board shows its opening time and a countdown", async () => {
   const page = await open({ ...DESKTOP, locale: "de-DE" }, "");
   const patch = { frozen: false };
   await settings({ frozen: true }, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch }] });
@@ -210,12 +209,12 @@ check("a frozen board says when it opens, and in how long", async () => {
   await page.context().close();
 });
 
-check("an open board says when it closes, and in how long", async () => {
+check("an open board shows its closing time and a countdown", async () => {
   const page = await open({ ...DESKTOP, locale: "fr-FR" }, "");
   await settings({}, { plan_add: [{ at_ms: Date.now() + 7_490_000, patch: { frozen: true } }] });
   await page.waitForSelector("#frozen", { state: "visible", ...WAIT });
   assert.match(await text(page, "#frozen"), /^Le tableau ferme à .*\d\d:\d\d\.\s*Dans 2\sh 5\smin$/);
-  await ready(page); // until then people place
+  await ready(page); // placing is still allowed
   await shot(page, "desktop-closes");
   const { plan } = await adminApi("settings", "GET");
   await settings({}, { plan_remove: plan.map(({ id }) => id) });
@@ -223,7 +222,7 @@ check("an open board says when it closes, and in how long", async () => {
   await page.context().close();
 });
 
-check("who placed a tile leads to where they have placed", async () => {
+check("a tile's card leads to the list of its user's tiles", async () => {
   const page = await open(DESKTOP, "");
   await settings({ cooldown_ms: 0 });
   for (let i = 0; i < 60; i++) await placeAs("wanderer", 700 + (i % 8), 100 + Math.floor(i / 8), 1 + (i % 3));
@@ -241,7 +240,7 @@ check("who placed a tile leads to where they have placed", async () => {
   await shot(page, "desktop-trail");
   await page.click("#trail-more");
   await listed(60);
-  assert.ok(await page.locator("#trail-more").isHidden(), "these were all");
+  assert.ok(await page.locator("#trail-more").isHidden(), "there is no further page");
   await page.locator("#trail-list button").last().click();
   await page.waitForFunction(() => location.hash.startsWith("#700,100,"), null, WAIT);
   await page.setViewportSize({ width: 360, height: 740 });
@@ -253,7 +252,7 @@ check("who placed a tile leads to where they have placed", async () => {
   await page.context().close();
 });
 
-check("two pages converge under a storm", async () => {
+check("two pages converge under load", async () => {
   const pages = [await open(DESKTOP, ""), await open(DESKTOP, "")];
   await settings({ cooldown_ms: 0 });
   const people = await Promise.all(Array.from({ length: 12 }, (_, i) => placeAs(`storm${i}`, 400 + i, 400, 1).then(() => `storm${i}`)));
@@ -280,7 +279,7 @@ check("two pages converge under a storm", async () => {
   }
 });
 
-check("nothing covers anything: a long announcement, frozen, close up, on every width", async () => {
+check("panels do not overlap at any width, even with two banners", async () => {
   const page = await open(PHONE, "");
   await settings({ announcement: "Tonight at nine we all paint stars in the upper left corner: come and help!" });
   await page.waitForSelector("#announcement:not([hidden])", WAIT);
@@ -309,7 +308,7 @@ check("nothing covers anything: a long announcement, frozen, close up, on every 
   await page.context().close();
 });
 
-check("the number of people is there before any heartbeat", async () => {
+check("the online count appears before the first heartbeat", async () => {
   const HEARTBEAT = 0x84;
   const page = await open(DESKTOP, "", (p) =>
     everywhere(p, (heartbeat) => {

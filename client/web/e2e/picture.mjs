@@ -1,4 +1,4 @@
-// What the board shows, for tests: it is drawn in a worker (start-engine.ts), so it has to be waited for, and its pixels are read from a copy.
+// Reads the board's pixels. A worker draws the canvas (start-engine.ts), so tests wait for that worker and read from a copy.
 
 /** For addInitScript: window.seen_() gives the picture of the board as ImageData, window.colours_() the colours at points of the viewport. */
 export function see() {
@@ -18,25 +18,22 @@ export function see() {
   };
 }
 
-/**
- * Runs fn(arg) before the page's script wherever that is run: in a page that is still to be opened, and in its worker, where its websocket
- * is and where Playwright's own means do not reach.
- */
+/** Runs fn(arg) before app.js, both in the page and in its worker, which addInitScript cannot reach. Call it before opening the page. */
 export async function everywhere(page, fn, arg) {
   await page.addInitScript(fn, arg);
   await page.route(/\/app\.js$/, async (route) => {
     const response = await route.fetch();
     const first = `if (typeof document === "undefined") (${fn})(${JSON.stringify(arg)});\n`;
     const headers = { ...response.headers() };
-    delete headers["content-security-policy"]; // the node of node.mjs is at another port, and bypassCSP is for pages only
+    delete headers["content-security-policy"]; // the fake node has another port, and bypassCSP does not cover workers
     await route.fulfill({ response, headers, body: first + (await response.text()) });
   });
 }
 
-/** The worker that paints and has the link; undefined where the page does that itself. */
+/** Returns the engine's worker, or undefined if the engine runs on the main thread. */
 export const painterOf = (page) => page.workers().find((w) => w.url().endsWith("/app.js"));
 
-/** Waits until the painter has drawn all that it was told of. */
+/** Waits until the painter is idle. */
 export async function painted(page) {
   await painterOf(page)?.evaluate(async () => {
     if (self.frames_ === undefined) {

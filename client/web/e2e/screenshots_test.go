@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// Sizes of the board on the screenshots.
+// The imported history of the board in the screenshots.
 const (
 	painters    = 60
-	paintedOver = time.Hour // the picture came about within the last of these
+	paintedOver = time.Hour // the time that the history spans
 )
 
-// TestScreenshots takes the screenshots of README.md into the folder that PLACED_SCREENSHOTS names (`make screenshots`): a board
-// with the picture of testdata/board.png on it, imported as a history of one placement a tile.
+// TestScreenshots writes the screenshots of README.md to the directory PLACED_SCREENSHOTS (`make screenshots`).
+// The board shows testdata/board.png.
 func TestScreenshots(t *testing.T) {
 	t.Parallel()
 	folder := os.Getenv("PLACED_SCREENSHOTS")

@@ -1,5 +1,4 @@
-// The page over TLS, in a real browser against a real server: it goes live over wss, its cookie never goes out without TLS, and
-// somebody signs in under a name. Run by secure_test.go.
+// The page over TLS: it connects over wss, gets a secure cookie, and can sign in and place. Run by secure_test.go.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -25,7 +24,7 @@ test("the page over TLS", async () => {
   page.on("pageerror", (e) => faults.push(String(e)));
   page.on("websocket", (ws) => sockets.push(ws.url()));
   page.on("request", (r) => {
-    if (!r.url().startsWith(PLACED_URL) && !/^(data|blob):/.test(r.url())) faults.push(`asked ${r.url()}`);
+    if (!r.url().startsWith(PLACED_URL) && !/^(data|blob):/.test(r.url())) faults.push(`requested ${r.url()}`);
   });
   await page.goto(PLACED_URL + "/", WAIT);
   const live = () => page.waitForSelector('#status[data-state="live"]', WAIT);

@@ -1,2 +1,2 @@
-/** Numbers in [0, 1) that a seed decides. */
+/** Returns a deterministic generator of numbers in [0, 1). */
 export function seeded(seed: number): () => number;

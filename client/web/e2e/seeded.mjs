@@ -1,6 +1,6 @@
-// Random numbers of the tests, without a browser and within one.
+// Seeded random numbers for the unit tests and the browser tests.
 
-/** Numbers in [0, 1) that a seed decides. */
+/** Returns a deterministic generator of numbers in [0, 1). */
 export function seeded(seed) {
   let s = seed >>> 0;
   return () => {

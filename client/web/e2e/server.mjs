@@ -1,4 +1,4 @@
-// What tests of the page ask the server themselves, without a browser. page_test.go says in the environment where it is.
+// Requests that tests send directly to the server. runScript (page_test.go) passes its addresses in the environment.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -24,7 +24,7 @@ export async function placeAs(name, x, y, colour) {
   });
 }
 
-/** Asks the operators' listener. */
+/** Sends a request to the admin API. */
 export async function adminApi(path, method, body = undefined) {
   const headers = { Authorization: `Bearer ${PLACED_ADMIN_TOKEN}`, "Content-Type": "application/json" };
   const r = await fetch(`${PLACED_ADMIN_URL}/admin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
@@ -33,7 +33,7 @@ export async function adminApi(path, method, body = undefined) {
   return JSON.parse(answer);
 }
 
-/** Changes the board's settings as an operator; plan: what comes to the plan and goes from it. */
+/** Changes the board's settings as an operator. plan may have plan_add and plan_remove. */
 export async function settings(patch, plan = {}) {
   const headers = { Authorization: `Bearer ${PLACED_ADMIN_TOKEN}`, "Content-Type": "application/json" };
   const now = await (await fetch(`${PLACED_ADMIN_URL}/admin/v1/settings`, { headers })).json();

@@ -18,13 +18,13 @@ import (
 	"time"
 )
 
-// Bounds of waiting for the server.
+// Timeouts for starting and stopping the server.
 const (
 	readyTimeout = 30 * time.Second
 	stopTimeout  = 30 * time.Second
 )
 
-// server is one placed process after another on the same addresses and data.
+// server runs placed, and can restart it with the same addresses and data.
 type server struct {
 	program string
 	args    []string
@@ -36,7 +36,7 @@ type server struct {
 	log     *lockedBuffer
 }
 
-// lockedBuffer keeps what processes print.
+// lockedBuffer collects a process's output. It is safe for concurrent use.
 type lockedBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -54,7 +54,7 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-var programs string // the folder of the built program, gone with the tests
+var programs string // holds the built binary; TestMain removes it
 
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "placed-e2e-")
@@ -67,7 +67,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// built builds cmd/placed, once for all tests.
+// buildPlaced builds cmd/placed, once for all tests.
 var built = sync.OnceValues(func() (string, error) {
 	program := filepath.Join(programs, "placed")
 	if runtime.GOOS == "windows" {
@@ -113,7 +113,7 @@ func startServerOn(t *testing.T, cooldown time.Duration, prepare func(program, d
 			t.Error(err)
 		}
 		if t.Failed() {
-			t.Logf("the server said:\n%s", s.log)
+			t.Logf("server log:\n%s", s.log)
 		}
 	})
 	return s
@@ -128,7 +128,7 @@ func freeAddresses(t *testing.T, n int) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close() // after the last one is found
+		defer l.Close() // deferred, so that the ports differ
 		addresses[i] = l.Addr().String()
 	}
 	return addresses
@@ -159,7 +159,7 @@ func (s *server) start(ctx context.Context) error {
 	}
 }
 
-// readyClient takes any certificate: it asks nothing that matters.
+// readyClient skips certificate checks, since it only polls for readiness.
 var readyClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
 func (s *server) ready(ctx context.Context) bool {
@@ -175,7 +175,7 @@ func (s *server) ready(ctx context.Context) bool {
 	return res.StatusCode == http.StatusOK
 }
 
-// stop ends the process with a signal and waits for its end.
+// stop signals the process and waits for it to exit.
 func (s *server) stop(signal syscall.Signal) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -192,7 +192,7 @@ func (s *server) stop(signal syscall.Signal) error {
 	select {
 	case err := <-ended:
 		if signal == syscall.SIGTERM && err != nil {
-			return fmt.Errorf("the server ended badly: %w", err)
+			return fmt.Errorf("graceful shutdown: %w", err)
 		}
 		return nil
 	case <-time.After(stopTimeout):
@@ -212,7 +212,7 @@ func (s *server) adminToken(t *testing.T) string {
 	return strings.TrimSpace(string(b))
 }
 
-// control lets the script stop and start the server: POST /stop, /kill and /start answer when it is done.
+// control serves POST /stop, /kill and /start for the script, and returns the base URL. Each request blocks until it is done.
 func (s *server) control(t *testing.T) string {
 	t.Helper()
 	mux := http.NewServeMux()

@@ -1,5 +1,4 @@
-// The page as an operator sets it up: below a path, in another page's frame, signed in by a provider's token, on a board of
-// 10,000x10,000. Run by setup_test.go.
+// The page with a base path, JWT sign-in, embedding and a 10,000x10,000 board. Run by setup_test.go.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
@@ -16,14 +15,14 @@ before(async () => {
 });
 after(() => browser?.close());
 
-/** A provider's token for somebody. */
+/** Returns a JWT for a user. */
 function token(user) {
   const part = (v) => Buffer.from(JSON.stringify(v)).toString("base64url");
   const text = `${part({ alg: "HS256", typ: "JWT" })}.${part({ iss: "provider", aud: "placed", sub: user, exp: Math.floor(Date.now() / 1000) + 600 })}`;
   return `${text}.${createHmac("sha256", PLACED_JWT_SECRET).update(text).digest("base64url")}`;
 }
 
-test("below a path, by a provider's token, on a board of 10,000x10,000", async () => {
+test("the page works with a base path and a JWT on a 10,000x10,000 board", async () => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, serviceWorkers: "block" });
   await context.addCookies([{ name: "provider", value: token("ada"), url: PLACED_URL }]);
   const page = await context.newPage();
@@ -34,12 +33,12 @@ test("below a path, by a provider's token, on a board of 10,000x10,000", async (
   await page.waitForFunction(() => document.getElementById("account").textContent === "ada", null, WAIT);
   await page.waitForSelector('#timer[data-state="ready"]', WAIT);
   await page.waitForFunction(() => document.getElementById("coords").textContent.endsWith(" 24×"), null, WAIT);
-  assert.deepEqual(asked.filter((a) => !a.startsWith(`${PLACED_URL}/`) && !/^(data|blob):/.test(a)), [], "everything is below the path");
-  assert.ok(asked.some((a) => a.endsWith("/api/v1/overview.png")), "a board of this size is shown in small");
-  assert.ok(!asked.some((a) => a.endsWith("/api/v1/board")), "and never sent whole");
+  assert.deepEqual(asked.filter((a) => !a.startsWith(`${PLACED_URL}/`) && !/^(data|blob):/.test(a)), [], "all requests use the base path");
+  assert.ok(asked.some((a) => a.endsWith("/api/v1/overview.png")), "the overview is fetched");
+  assert.ok(!asked.some((a) => a.endsWith("/api/v1/board")), "the whole board is not fetched");
   await page.click("#account");
   await page.waitForSelector("#account-dialog[open]", WAIT);
-  assert.ok(await page.locator("#name").isHidden(), "names are the provider's");
+  assert.ok(await page.locator("#name").isHidden(), "the name comes from the JWT");
   await page.keyboard.press("Escape");
   await page.click('label[title="red"]');
   await page.mouse.click(600, 330);
@@ -48,12 +47,12 @@ test("below a path, by a provider's token, on a board of 10,000x10,000", async (
   await page.waitForFunction(() => document.getElementById("board").dataset.pending === "0", null, WAIT);
   assert.equal(await pixel(page, 600, 330), "229,0,0");
   await page.click("#menu-open");
-  assert.ok(await page.locator("#history-open").isHidden(), "such a board's past is not to be had");
+  assert.ok(await page.locator("#history-open").isHidden(), "a huge board has no history view");
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "setup-large.png") });
   await context.close();
 });
 
-test("in a frame of the page that may, and of no other", async () => {
+test("only an allowed origin can embed the page", async () => {
   for (const [url, shown] of [[PLACED_EMBED_URL, true], [PLACED_FOREIGN_URL, false]]) {
     const page = await browser.newPage();
     await page.goto(url, WAIT);

@@ -11,8 +11,7 @@ import (
 	"github.com/placed-board/placed/internal/testcert"
 )
 
-// TestPageBySetup runs setup.test.mjs against a server that is set up in every way that reaches the page: a path, a provider's
-// tokens, another page's frame, a large board.
+// TestPageBySetup runs setup.test.mjs against a server with a base path, JWT sign-in, an embedding origin and a huge board.
 func TestPageBySetup(t *testing.T) {
 	const secret = "a secret of at least 32 bytes: 0123456789"
 	t.Setenv("PLACED_JWT_SECRET", secret)
@@ -32,7 +31,7 @@ func TestPageBySetup(t *testing.T) {
 	runScript(t, s, "setup.test.mjs", t.ArtifactDir())
 }
 
-// framing serves a page that shows the server's in a frame, and returns its address.
+// startEmbedder serves a page that embeds the board in a frame, and returns its URL.
 func framing(t *testing.T, s *server) string {
 	t.Helper()
 	page := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -1,5 +1,5 @@
-// What a storm of 5,000 placements a second may cost a frame, in calls and not in time, so that it holds on any machine: how many
-// tiles and pictures are painted, and that nothing is painted twice. The figures themselves: figures.mjs.
+// Painting work per frame during a storm of 5,000 placements a second. These tests count canvas calls, so they hold on any machine.
+// figures.mjs measures times. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { check, open, PHONE, still, WAIT } from "./harness.mjs";
@@ -11,7 +11,7 @@ const TICKS = 20;
 /** FRAME_COST_MAX of backlog.ts. */
 const FRAME_TILES_MAX = 128;
 
-/** Has the painter count, per animation frame, tiles painted one by one and calls of putImageData. */
+/** Runs in the worker. It counts single tiles and putImageData calls for each animation frame. */
 function count() {
   self.painted_ = [];
   let now = { tiles: 0, puts: 0, ms: 0 };
@@ -32,7 +32,7 @@ function count() {
   };
 }
 
-/** A page on a board of its own, whose storm ends after some ticks; returns its frames. Something may be done before and after it. */
+/** Runs a storm against a new page, between the callbacks before and after. Returns the counts of its frames. */
 async function storm(hash, before = async () => {}, after = async () => {}) {
   let own;
   const options = { ...PHONE, deviceScaleFactor: 1, reducedMotion: "reduce", bypassCSP: true }; // the websocket is at another port than the page
@@ -52,7 +52,7 @@ async function storm(hash, before = async () => {}, after = async () => {}) {
   return frames;
 }
 
-/** Fails when a frame paints more than its share, unless the one before it had as much as it may and left the rest: that is late then. */
+/** Fails if a frame exceeds the limit. After a busy frame that is allowed, because overdue work ignores the budget. */
 function shared(frames, of, most) {
   frames.forEach((f, i) => {
     const before = i === 0 ? 0 : of(frames[i - 1]);
@@ -68,7 +68,7 @@ check("a storm is painted a little in each frame, and every tile once", async ()
   shared(frames, (f) => f.tiles, FRAME_TILES_MAX);
 });
 
-check("from afar a storm costs a frame a few pictures", async () => {
+check("zoomed out, a storm costs only a few image copies per frame", async () => {
   const frames = await storm("#500,500,0.15");
   assert.equal(frames.reduce((n, f) => n + f.tiles, 0), 0, "no tile is painted by itself");
   assert.ok(frames.reduce((n, f) => n + f.puts, 0) > 0, "nothing was painted");
@@ -77,17 +77,17 @@ check("from afar a storm costs a frame a few pictures", async () => {
   shared(frames, (f) => f.puts, 6);
 });
 
-check("a small map that comes and goes during a storm does not stop the painter", async () => {
+check("toggling the minimap during a storm does not stop the painter", async () => {
   const frames = await storm("#500,500,8", async (page) => {
     for (let i = 0; i < 12; i++) {
       await visit(page, i % 2 === 0 ? "#500,500,0.2" : "#500,500,8");
       await page.locator("#minimap").waitFor({ ...WAIT, state: i % 2 === 1 ? "visible" : "hidden" });
     }
   });
-  assert.ok(frames.length > TICKS / 2, `${frames.length} pictures of a storm of ${TICKS} ticks`);
+  assert.ok(frames.length > TICKS / 2, `${frames.length} frames for ${TICKS} ticks`);
 });
 
-/** Does something that changes the picture, and waits until it has. */
+/** Runs fn in the page, and waits for the redraw. */
 async function changed(page, fn, value) {
   const before = await page.evaluate(() => window.frames_);
   await page.evaluate(fn, value);
@@ -98,14 +98,14 @@ async function changed(page, fn, value) {
 /** Follows a link to a spot of the board. */
 const visit = (page, hash) => changed(page, (h) => (location.hash = h), hash);
 
-/** Shows colours in another way, for which all in view is painted anew. */
+/** Sets the colour mode, which repaints everything in view. */
 const colours = (page, mode) => changed(page, (value) => {
   const select = document.getElementById("colour-mode");
   select.value = value;
   select.dispatchEvent(new Event("change"));
 }, mode);
 
-/** Counts the pixels of the board that are others than when this was asked last. */
+/** Counts the board's pixels that have changed since the last call. */
 const others = (page) => page.evaluate(async () => {
   const now = new Uint32Array((await window.seen_()).data.buffer);
   const before = window.pixels_;
@@ -119,12 +119,12 @@ check("what a storm changes out of view is shown when it comes into view", async
     await visit(page, "#200,200,8");
   }, async (page) => {
     await visit(page, "#700,700,8");
-    assert.ok((await others(page)) > 0, "the storm has passed by this spot");
+    assert.ok((await others(page)) > 0, "the storm changed nothing here");
     await painterOf(page).evaluate(() => (self.painted_.length = 0));
     await colours(page, "contrast");
     await colours(page, "painted");
-    assert.ok((await painterOf(page).evaluate(() => self.painted_.reduce((n, f) => n + f.puts, 0))) > 0, "nothing was painted anew");
-    assert.equal(await others(page), 0, "pixels that are others when all is painted anew from the board");
+    assert.ok((await painterOf(page).evaluate(() => self.painted_.reduce((n, f) => n + f.puts, 0))) > 0, "nothing was repainted");
+    assert.equal(await others(page), 0, "a full repaint changed pixels");
   });
   const tiles = frames.reduce((n, f) => n + f.tiles, 0);
   assert.ok(tiles < ((RATE / 10) * TICKS) / 10, `${tiles} tiles painted for a view of a hundredth of the board`);

@@ -8,7 +8,7 @@ const DONE = "100 % · all tiles are right";
 const FACE = ["bbbyyyybbb", "byyyyyyyyb", "byyyyyyyyb", "yyykyykyyy", "yyykyykyyy", "yyyyyyyyyy", "yyryyyyryy", "byyrrrryyb", "byyyyyyyyb", "bbbyyyybbb"];
 let page;
 
-/** Loads the page anew, with nothing in localStorage but `stored`. */
+/** Reloads the page, with nothing in localStorage but `stored`. */
 async function visit({ viewport }, address = "", stored = {}) {
   page = world.pages.page ??= await open({ ...TOUCH, ...CLIPBOARD, reducedMotion: "reduce" }, "");
   await page.setViewportSize(viewport);
@@ -79,7 +79,7 @@ check("Next, hovering, one colour at a time, and tiles that others paint", async
   assert.equal((await api("/api/v1/tiles/303/300")).placed, false, "a tile out of sight is not placed");
 });
 
-check("the pill leads to the template, whose colours of another palette become the nearest ones", async () => {
+check("the step button leads to the template, whose colours map to the nearest ones in the palette", async () => {
   await follow(`#800,800,2${param(await art(page, "n"), 350, 350)}`);
   await ringed(350, 350);
   await page.tap('label[title="Look at tiles"]');

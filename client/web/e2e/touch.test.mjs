@@ -1,11 +1,11 @@
-// Fingers on the board, by real touch events: a tap chooses a tile, and only the card's button places it (harness.mjs). Run by page_test.go.
+// With real touch events, a tap selects a tile and only the card's button places it. Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { apart, check, goTo, open, PHONE, ready, settings, shot, WAIT } from "./harness.mjs";
 
 const SCREENS = { "a phone": [390, 844], "a phone on its side": [844, 390], "a small phone": [320, 568], "a small phone on its side": [568, 320] };
 
-/** Counts the clicks that the browser makes of taps, before the page hears of them. */
+/** Counts the click events of taps, before the page can drop them. */
 const countClicks = (page) => page.addInitScript(() => {
   window.clicks_ = 0;
   window.addEventListener("click", () => window.clicks_++, true);
@@ -19,7 +19,7 @@ async function closeCard(page) {
 /** How long a finger touches, and how long it pauses before the second tap of a double tap, in seconds. */
 const [TOUCH_S, PAUSE_S] = [0.05, 0.1];
 
-/** Taps a point once or twice, and waits for the clicks. The browser is told when each touch is, so that a busy machine makes none too long. */
+/** Taps a point once or twice, and waits for the clicks. Explicit timestamps prevent long presses on a busy machine. */
 async function tap(page, x, y, times = 1) {
   const before = await page.evaluate(() => window.clicks_);
   const session = await page.context().newCDPSession(page);
@@ -48,10 +48,10 @@ for (const [name, [width, height]] of Object.entries(SCREENS)) {
     const button = await page.locator("#place").boundingBox();
     await closeCard(page);
     const before = await turn();
-    // One spot in each column: two that are near would make a double tap.
+    // Use one spot per column, because two close taps would count as a double tap.
     const columns = [0.1, 0.5, 0.9].map((right) => [0.2, 0.8].map((down) => [button.x + button.width * right, button.y + button.height * down]));
     const spots = await page.evaluate((c) => c.flatMap((points) => points.filter(([x, y]) => document.elementFromPoint(x, y).id === "board").slice(0, 1)), columns);
-    assert.ok(spots.length > 0, "where the button comes up there is the board before");
+    assert.ok(spots.length > 0, "the button must appear over the board");
     for (const [x, y] of spots) {
       await tap(page, x, y);
       await page.waitForSelector("#place", { state: "visible", ...WAIT });
@@ -63,7 +63,7 @@ for (const [name, [width, height]] of Object.entries(SCREENS)) {
     await page.locator("#place").tap();
     await page.waitForSelector("#tile", { state: "hidden", ...WAIT });
     await page.waitForFunction(() => window.pending_.at(-1) === "0", null, WAIT);
-    assert.equal((await turn()) - before, 1, "only what the button was pressed for is placed");
+    assert.equal((await turn()) - before, 1, "only the button places a tile");
     await page.context().close();
   });
 }

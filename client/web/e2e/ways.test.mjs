@@ -1,5 +1,5 @@
-// The page in the ways that people have it: forced colours, less motion, colours for colour-blind eyes, several tabs with a bell
-// (harness.mjs). Run by page_test.go.
+// The page with different browser settings and limits: alerts, colour modes, reduced motion, lost cookies and missing APIs.
+// Run by page_test.go.
 
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
@@ -15,7 +15,7 @@ async function skipCooldown(tabs) {
   await settings({ cooldown_ms: COOLDOWN_MS });
 }
 
-/** Has somebody place, and waits until all their tabs have seen the cooldown's end and one has rung. With skip, it ends early. */
+/** Places a tile, and waits until the cooldown has ended in all tabs and one has rung. With skip, it ends early. */
 async function cooldownOf(name, x, tabs, { skip = false } = {}) {
   const before = await tabs[0].evaluate(() => localStorage.getItem("placed.rang"));
   await placeAs(name, x, 20, 5);
@@ -23,11 +23,11 @@ async function cooldownOf(name, x, tabs, { skip = false } = {}) {
   if (skip) await skipCooldown(tabs);
   for (const tab of tabs) await ready(tab);
   await tabs[0].waitForFunction((b) => localStorage.getItem("placed.rang") !== b, before, { ...WAIT, polling: 50 });
-  // The other tab decides within half a second; it has by the time that its own timers of a second have run.
+  // The other tab decides within half a second, so it has decided when its own one-second timer fires.
   await Promise.all(tabs.map((tab) => tab.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1000)))));
 }
 
-check("of two tabs one tells that the next tile is ready", async () => {
+check("only one of two tabs shows a notification", async () => {
   const prepare = (page) => page.addInitScript(() => {
     localStorage.setItem("placed.prefs", JSON.stringify({ notify: true }));
     window.told_ = [];
@@ -53,7 +53,7 @@ check("of two tabs one tells that the next tile is ready", async () => {
   await page.context().close();
 });
 
-check("a phone, which takes no notifications from pages, shows them by the service worker", async () => {
+check("notifications go through the service worker, as phones require", async () => {
   const prepare = (page) => page.addInitScript(() => {
     localStorage.setItem("placed.prefs", JSON.stringify({ notify: true }));
     window.told_ = [];
@@ -76,7 +76,7 @@ check("a phone, which takes no notifications from pages, shows them by the servi
   await page.context().close();
 });
 
-check("of two tabs one chimes, and none that browsers keep silent takes its place", async () => {
+check("only one of two tabs chimes, and never one that may not play sound", async () => {
   const prepare = (page) => page.addInitScript(() => {
     localStorage.setItem("placed.prefs", JSON.stringify({ sound: true }));
     window.tones_ = 0;
@@ -86,7 +86,7 @@ check("of two tabs one chimes, and none that browsers keep silent takes its plac
       start.call(this, at);
     };
   });
-  const page = await open(DESKTOP, "chimer", prepare); // signing in has touched it
+  const page = await open(DESKTOP, "chimer", prepare); // signing in counts as a user gesture
   const other = await page.context().newPage();
   await prepare(other);
   await other.goto(page.url(), WAIT);
@@ -95,14 +95,14 @@ check("of two tabs one chimes, and none that browsers keep silent takes its plac
   const tones = () => Promise.all(tabs.map((tab) => tab.evaluate(() => window.tones_)));
   await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true })); // the other one decides first
   await cooldownOf("chimer", 21, tabs, { skip: true });
-  assert.deepEqual(await tones(), [2, 0], "nobody has touched the other one");
+  assert.deepEqual(await tones(), [2, 0], "the other tab has had no user gesture");
   await other.keyboard.press("ArrowRight");
   await cooldownOf("chimer", 22, tabs);
   assert.deepEqual(await tones(), [2, 2]);
   await page.context().close();
 });
 
-check("a browser that does not allow the websocket at first says so and tries again", async () => {
+check("a blocked websocket is logged and retried", async () => {
   const page = await open(DESKTOP, "", (p) =>
     everywhere(p, () => {
       let allowed = false;
@@ -110,7 +110,7 @@ check("a browser that does not allow the websocket at first says so and tries ag
         constructor(...args) {
           if (!allowed) {
             allowed = true;
-            throw new DOMException("The operation is insecure.", "SecurityError"); // as Safari 15 has it
+            throw new DOMException("The operation is insecure.", "SecurityError"); // as in Safari 15
           }
           super(...args);
         }
@@ -122,12 +122,12 @@ check("a browser that does not allow the websocket at first says so and tries ag
   await page.context().close();
 });
 
-check("forced colours keep the palette, less motion gets there at once", async () => {
+check("forced colours keep the palette, and reduced motion turns off animations", async () => {
   const page = await open({ ...DESKTOP, forcedColors: "active", reducedMotion: "reduce" }, "");
   const chip = (name) => page.evaluate((n) => getComputedStyle(document.querySelector(`label[title="${n}"] .chip`)).backgroundColor, name);
   assert.equal(await chip("red"), "rgb(229, 0, 0)");
   await page.click('label[title="red"]');
-  assert.notEqual(await page.evaluate(() => getComputedStyle(document.querySelector("#palette :checked + .chip")).outlineStyle), "none", "the choice is to be seen");
+  assert.notEqual(await page.evaluate(() => getComputedStyle(document.querySelector("#palette :checked + .chip")).outlineStyle), "none", "the selected colour is outlined");
   await accessible(page, "forced colours");
   await shot(page, "desktop-forced");
   await page.evaluate(() => document.activeElement.blur());
@@ -135,11 +135,11 @@ check("forced colours keep the palette, less motion gets there at once", async (
   const frames = await page.evaluate(() => window.frames_);
   await page.keyboard.press("+");
   await still(page);
-  assert.ok((await page.evaluate(() => window.frames_)) - frames <= 3, "zooming takes no flight");
+  assert.ok((await page.evaluate(() => window.frames_)) - frames <= 3, "zooming is not animated");
   await page.context().close();
 });
 
-check("colours for colour-blind eyes are shown alike on the board and in the palette, and are nobody else's business", async () => {
+check("colour modes apply equally to the board and the palette", async () => {
   await placeAs("painter", 30, 30, 5);
   const page = await open(DESKTOP, "");
   await goTo(page, 30, 30);
@@ -164,7 +164,7 @@ check("colours for colour-blind eyes are shown alike on the board and in the pal
   await page.context().close();
 });
 
-check("who signs out, or whose cookie is gone, gets another name at once, also when the service worker loads the page", async () => {
+check("signing out or losing the cookie gives a new anonymous name, also under the service worker", async () => {
   const page = await open({ ...DESKTOP, serviceWorkers: "allow" }, "leaver");
   const name = () => text(page, "#account");
   const anonymous = async () => {
@@ -186,7 +186,7 @@ check("who signs out, or whose cookie is gone, gets another name at once, also w
   await page.context().close();
 });
 
-/** Passes connections on to the server, each way so much later, as a network does; open tells how many there are. */
+/** Starts a TCP proxy to the server that adds ms of latency each way. Its field `open` counts connections. */
 async function network(ms) {
   const net = { open: 0, url: "" };
   const { hostname, port } = new URL(PLACED_URL);
@@ -206,11 +206,11 @@ async function network(ms) {
   return net;
 }
 
-check("a page keeps two connections: its websocket, and one for all else", async () => {
+check("a page keeps two connections: the websocket and one for HTTP", async () => {
   const net = await network(50);
   const page = await open({ ...DESKTOP, url: net.url, serviceWorkers: "allow" }, "");
   await ready(page);
-  await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT); // it is the last to ask for anything
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT); // the service worker makes the last requests
   for (let i = 0; net.open > 2 && i < 50; i++) await new Promise((resolve) => setTimeout(resolve, 100));
   assert.equal(net.open, 2);
   await page.context().close();
@@ -219,7 +219,7 @@ check("a page keeps two connections: its websocket, and one for all else", async
 
 const DRAWN_HERE = {
   "a browser that cannot draw in a worker": () => delete HTMLCanvasElement.prototype.transferControlToOffscreen,
-  "a page whose worker does not come": () => {
+  "a page whose worker fails to load": () => {
     window.Worker = class {
       constructor() {
         setTimeout(() => this.onerror());
@@ -233,7 +233,7 @@ for (const [what, script] of Object.entries(DRAWN_HERE)) {
   check(`${what} draws the board in the page`, async () => {
     await placeAs(`first, ${what.slice(0, 20)}`, 40, 40, 5);
     const page = await open(DESKTOP, "", (p) => p.addInitScript(script));
-    assert.equal(painterOf(page), undefined, "nothing else draws");
+    assert.equal(painterOf(page), undefined, "there is no worker");
     await goTo(page, 40, 40);
     await waitPixel(page, 640, 400, RED);
     await placeAs(`then, ${what.slice(0, 20)}`, 40, 40, 13);

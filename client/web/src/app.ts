@@ -1,10 +1,11 @@
-// The script of the page and of its painter's worker: one file, so that both are always of one version and the second comes out of the
-// browser's cache.
+// The entry point of both the page and the engine's worker. Sharing one file keeps their versions equal, and the browser downloads it
+// only once. Begin reading with page/main.ts or engine/engine.ts.
 
 import { openPage } from "./page/main.ts";
 import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
 
-// What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to this list.
+// What features may import from the running page (page/features.ts). Open pages load the features of a newer server, so only add to
+// this list. For the same reason, never rename a method or field of the page that a feature uses.
 export { Refused, url } from "./engine/http.ts";
 export { fetchPastBoard, fetchPastSpan, fetchUserHistory, problem } from "./page/api.ts";
 export { copyLink } from "./page/copy.ts";

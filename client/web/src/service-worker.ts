@@ -87,7 +87,7 @@ worker.addEventListener("fetch", (e) => {
   } else if (request.url.startsWith(scope) && HASHED.test(request.url)) e.respondWith(file(request));
 });
 
-/** Somebody pressed the notification that ready-alert.ts shows: back to the board. */
+/** A click on the notification of ready-alert.ts brings up the board. */
 worker.addEventListener("notificationclick", (e) => {
   e.notification.close();
   e.waitUntil(worker.clients.matchAll({ type: "window" }).then((pages) => (pages.find((p) => p.url.startsWith(scope))?.focus() ?? worker.clients.openWindow(scope))));

@@ -1,4 +1,4 @@
-// What a frame paints of what has changed: so much and no more, in order, and nothing waits for long.
+// The painting budget: each frame does limited work, oldest first, and no change waits for long.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { chunkID } from "../src/protocol/grid.ts";
 const FRAME_MS = 16;
 const TICK_MS = 100;
 
-/** Backlogs painted at the cost of one a tile, as Pages does. */
+/** Paints backlogs at a cost of 1 per tile, as Pages does. */
 function painter(count: number) {
   const all = Array.from({ length: count }, () => ({ backlog: new Backlog() }));
   const painted: string[] = [];
@@ -21,7 +21,7 @@ function painter(count: number) {
   return { all, painted, frame };
 }
 
-test("a storm of 5,000 tiles a second is spread over its frames, and each tick is painted before the next one is", () => {
+test("5,000 tiles a second are spread over frames, and each tick is painted before the next", () => {
   const { all, painted, frame } = painter(16);
   let most = 0;
   for (let tick = 0; tick < 20; tick++) {
@@ -32,13 +32,13 @@ test("a storm of 5,000 tiles a second is spread over its frames, and each tick i
       most = Math.max(most, f.tiles);
       done = f.done;
     }
-    assert.ok(done, `tick ${tick} is left over`);
+    assert.ok(done, `tick ${tick} is unfinished`);
     assert.equal(painted.length, 500 * (tick + 1));
   }
   assert.ok(most <= FRAME_COST_MAX, `${most} tiles in one frame`);
 });
 
-test("what has waited for long is painted whatever it costs, the oldest first otherwise", () => {
+test("the oldest changes come first, and overdue ones ignore the budget", () => {
   const { all, painted, frame } = painter(3);
   const tiles = Array.from({ length: FRAME_COST_MAX }, (_, i) => i << 8);
   all[2]!.backlog.note(7, tiles);
@@ -47,12 +47,12 @@ test("what has waited for long is painted whatever it costs, the oldest first ot
   assert.deepEqual(frame(1000), { tiles: FRAME_COST_MAX, done: false });
   all[0]!.backlog.note(7, tiles);
   assert.deepEqual(frame(1016), { tiles: FRAME_COST_MAX, done: false });
-  assert.ok(painted.slice(FRAME_COST_MAX).every((t) => t.startsWith("0 ")), "one after the other");
+  assert.ok(painted.slice(FRAME_COST_MAX).every((t) => t.startsWith("0 ")), "one backlog is finished before the next starts");
   const { tiles: rest, done } = frame(1000 + PAINT_MS_MAX);
   assert.ok(done && rest === 5 * FRAME_COST_MAX, `${rest} tiles late`);
 });
 
-test("more tiles than can be told apart become whole chunks, and a whole chunk takes in its tiles", () => {
+test("a queued chunk absorbs its tiles, and too many tiles become whole chunks", () => {
   const b = new Backlog();
   b.note(chunkID(1, 2), null);
   b.note(chunkID(1, 2), [1 << 8, 2 << 8]);

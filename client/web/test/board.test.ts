@@ -1,5 +1,4 @@
-// The board: gaps, repairs, boards from HTTP that are older or newer than the frames, lags, resumes with repeats; and that it
-// always ends equal to the model, hashes included.
+// The board must converge to the model despite gaps, lags, repeated frames, and downloads that are older or newer than the frames.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,14 +15,14 @@ type Tiles = readonly (readonly [index: number, colour: number])[];
 
 const packed = (tiles: Tiles) => Uint32Array.from(tiles, ([i, c]) => (i << 8) | c);
 const run = (tick: number, ...tiles: Tiles) => frame(tick, { kind: "run", chunk: C, start: null, tiles: packed(tiles) });
-// A repair carries the newest tick when it was made: a chunk's later frames have higher ones.
+// A repair carries the tick at which it was made. Later frames have higher ticks.
 const repair = (tick: number, start: number, ...tiles: Tiles): Frame => ({ ...frame(tick, { kind: "run", chunk: C, start, tiles: packed(tiles) }), repair: true });
 
 function frame(tick: number, ...sections: Section[]): Frame {
   return { type: "frame", tick, repair: false, sections };
 }
 
-/** A board of which the base has said that chunk C stands at a sequence; nothing is held of it. */
+/** Returns an empty board whose Base message put chunk C at this sequence. */
 function based(sequence: number): Board {
   const b = new Board();
   b.scope = SCOPE;
@@ -51,16 +50,16 @@ test("a run applies in order and a tile placed twice keeps its last colour", () 
   assert.equal(b.heldOf(C), 3);
   assert.deepEqual(changes, [[C, packed([[7, 1], [7, 2], [8, 3]])]]);
   b.apply(run(12, [8, 3]));
-  assert.deepEqual(changes.at(-1), [C, packed([[8, 3]])], "somebody has placed the colour that was there");
+  assert.deepEqual(changes.at(-1), [C, packed([[8, 3]])], "placing the same colour again is reported too");
 });
 
-test("a chunk that misses something is behind, keeps its tiles, and is level after the repair", () => {
+test("a chunk with a gap keeps its tiles until a repair brings it in sync", () => {
   const b = based(5);
   assert.equal(b.behind(), 1);
   b.apply(run(11, [7, 1]));
   assert.equal(b.colourAt(57, 100), 0, "nothing is drawn over a gap");
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
-  assert.deepEqual(b.takeRepairs(100), [], "asked for once");
+  assert.deepEqual(b.takeRepairs(100), [], "the repair is requested once");
   b.apply(run(12, [9, 9]));
   b.apply(repair(12, 0, [1, 1], [2, 2], [3, 3], [4, 4], [5, 5], [7, 1], [9, 9]));
   assert.ok(b.level());
@@ -69,11 +68,11 @@ test("a chunk that misses something is behind, keeps its tiles, and is level aft
   assert.equal(b.colourAt(60, 100), 4);
 });
 
-test("tiles are known where the board is followed and nothing is still to come", () => {
+test("a chunk is known once it is in scope and fully loaded", () => {
   const b = new Board();
   assert.ok(!b.knows(C));
   b.scope = SCOPE;
-  assert.ok(!b.knows(C), "no base has told of it");
+  assert.ok(!b.knows(C), "before the Base message");
   b.base(10, [{ chunk: C, sequence: 1 }]);
   assert.ok(!b.knows(C));
   assert.ok(b.knows(chunkID(0, 0)), "nobody has placed there");
@@ -81,17 +80,17 @@ test("tiles are known where the board is followed and nothing is still to come",
   b.apply(repair(11, 0, [7, 1]));
   assert.ok(b.knows(C));
   b.expectBoard();
-  assert.ok(!b.knows(C), "a board is on its way");
+  assert.ok(!b.knows(C), "during a download");
 });
 
-test("other chunks flow while one is behind", () => {
+test("other chunks keep updating while one is behind", () => {
   const b = based(5);
   b.apply(frame(11, { kind: "run", chunk: 0, start: null, tiles: packed([[3, 6]]) }));
   assert.equal(b.colourAt(3, 0), 6);
   assert.equal(b.behind(), 1);
 });
 
-test("a repair that got no answer, or one that does not help, is asked for again from nothing", () => {
+test("an expired repair is requested again from sequence 0", () => {
   const b = based(2);
   b.apply(repair(10, 0, [7, 1], [8, 2]));
   b.base(20, [{ chunk: C, sequence: 5 }]);
@@ -105,7 +104,7 @@ test("a repair that got no answer, or one that does not help, is asked for again
   assert.equal(b.colourAt(58, 100), 8);
 });
 
-test("a frame that comes twice counts once", () => {
+test("a duplicate frame is ignored", () => {
   const b = based(0);
   b.apply(run(11, [7, 1]));
   b.apply(run(11, [7, 1]));
@@ -113,7 +112,7 @@ test("a frame that comes twice counts once", () => {
   assert.ok(b.level());
 });
 
-test("an unasked repair ends a lag where the frames stopped", () => {
+test("an unrequested repair replaces skipped frames", () => {
   const b = based(0);
   b.apply(run(11, [7, 1], [8, 1]));
   b.apply(repair(13, 2, [7, 3], [9, 3]));
@@ -121,11 +120,11 @@ test("an unasked repair ends a lag where the frames stopped", () => {
   assert.ok(b.level());
 });
 
-test("a resume after a lag repeats what its repair has brought: nothing counts twice", () => {
+test("frames that a repair has covered are ignored after a resume", () => {
   const b = based(0);
   b.apply(run(11, [7, 1]));
   b.apply(repair(13, 1, [8, 2], [9, 3])); // ticks 12 and 13 were not sent: the session lagged
-  b.apply(run(12, [8, 2])); // the link broke, and the resume asks for what came after tick 11
+  b.apply(run(12, [8, 2])); // the connection dropped, and the resume asks for what came after tick 11
   b.apply(run(13, [9, 3]));
   b.apply(run(14, [9, 4]));
   assert.equal(b.behind(), 0);
@@ -133,12 +132,12 @@ test("a resume after a lag repeats what its repair has brought: nothing counts t
   assert.ok(b.level());
 });
 
-test("hashes say where the frames have come: a chunk whose frames were miscounted does not stay behind", () => {
+test("comparing hashes corrects a wrong sent sequence", () => {
   const m = new Model(seeded(7));
   const b = new Board();
   b.scope = SCOPE;
   m.place(C, 3, 3);
-  b.base(m.tick, [{ chunk: C, sequence: 5 }]); // more than there is
+  b.base(m.tick, [{ chunk: C, sequence: 5 }]); // the model is only at 1
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
   m.told.set(C, 1);
   b.apply(m.repair([{ chunk: C, sequence: 0 }]));
@@ -147,10 +146,10 @@ test("hashes say where the frames have come: a chunk whose frames were miscounte
   assertConverged(b, m);
 });
 
-test("repairs may come twice, cross each other, and begin before or after what is held", () => {
+test("repairs may be duplicated, reordered or overlapping", () => {
   const b = based(6);
   b.takeRepairs(100);
-  b.apply(repair(10, 4, [5, 5], [6, 6])); // that of a lag: what comes before is still missing
+  b.apply(repair(10, 4, [5, 5], [6, 6])); // sequences 1 to 4 are still missing
   assert.equal(b.heldOf(C), 0);
   assert.equal(b.behind(), 1);
   const whole = repair(10, 0, [1, 1], [2, 2], [3, 3], [4, 4], [5, 5], [6, 6]);
@@ -163,7 +162,7 @@ test("repairs may come twice, cross each other, and begin before or after what i
   assert.ok(b.level());
 });
 
-test("frames that came while the board was on its way are applied to it, older ones are not", () => {
+test("frames buffered during a download are applied unless the download includes them", () => {
   const m = new Model(seeded(1));
   const b = new Board();
   b.scope = SCOPE;
@@ -189,12 +188,12 @@ test("a board newer than the frames lets them catch up", () => {
   m.placeSome(200, SCOPE);
   b.load(m.body());
   assert.equal(b.behind(), 0);
-  assert.equal(b.level(), false, "ahead of its frames: not to be compared yet");
+  assert.equal(b.level(), false, "a board that is ahead of its frames is not in sync");
   b.apply(m.frame());
   assertConverged(b, m);
 });
 
-test("a board from HTTP that is older than what is held takes nothing back", () => {
+test("an outdated download does not overwrite newer tiles", () => {
   const m = new Model(seeded(6));
   const b = new Board();
   b.scope = SCOPE;
@@ -208,7 +207,7 @@ test("a board from HTTP that is older than what is held takes nothing back", () 
   assertConverged(b, m);
 });
 
-test("wrong tiles are found by hashes and repaired from nothing, a tile that was never placed included", () => {
+test("hashes find a corrupt chunk, which is repaired from sequence 0", () => {
   const m = new Model(seeded(3));
   for (let i = 0; i < 30; i++) m.place(C, i, 1 + (i % 15));
   const wrong = new Board();
@@ -225,14 +224,14 @@ test("wrong tiles are found by hashes and repaired from nothing, a tile that was
   wrong.apply(run(m.tick + 1, [0, 9]));
   m.place(C, 0, 9);
   m.told.set(C, 31);
-  wrong.apply(repair(m.tick + 1, 30, [0, 9])); // that of a lag does not make the rest right
+  wrong.apply(repair(m.tick + 1, 30, [0, 9])); // a partial repair does not fix it
   assert.equal(wrong.behind(), 1);
-  assert.equal(wrong.colourAt(51, 100), 2, "what is held stays on show until the repair is here");
+  assert.equal(wrong.colourAt(51, 100), 2, "the old tiles stay until the full repair arrives");
   wrong.apply(repair(m.tick + 1, 0, ...m.logs.get(C)!));
   assertConverged(wrong, m);
 });
 
-test("a chunk that the node knows nothing of is blanked", () => {
+test("a chunk that the node does not list is marked for repair", () => {
   const m = new Model(seeded(4));
   const b = new Board();
   b.scope = SCOPE;
@@ -245,7 +244,7 @@ test("a chunk that the node knows nothing of is blanked", () => {
   assert.equal(b.behind(), 0);
 });
 
-test("tiles of chunks that no base has spoken of are not guessed", () => {
+test("frames are skipped for chunks without a base sequence", () => {
   const b = new Board();
   b.scope = { col: 0, row: 0, cols: 1, rows: 1 };
   b.base(10, []);
@@ -256,7 +255,7 @@ test("tiles of chunks that no base has spoken of are not guessed", () => {
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
 });
 
-test("chunks outside the scope are forgotten and told as changed", () => {
+test("chunks that leave the scope are dropped and reported", () => {
   const b = based(0);
   b.apply(run(11, [7, 1]));
   const changed: number[] = [];
@@ -266,7 +265,7 @@ test("chunks outside the scope are forgotten and told as changed", () => {
   assert.equal(b.colourAt(57, 100), 0);
 });
 
-test("too many frames while the board is on its way are made up for by repairs", () => {
+test("repairs fill in for frames that overflow the download buffer", () => {
   const m = new Model(seeded(5));
   const b = new Board();
   b.scope = SCOPE;
@@ -287,7 +286,7 @@ test("too many frames while the board is on its way are made up for by repairs",
   assertConverged(b, m);
 });
 
-/** One connection after another with everything that can happen to them; returns what happened, for the failure's message. */
+/** Runs a random sequence of frames, downloads, repairs, lags and reconnects, and checks that the board converges. */
 function storm(seed: number): void {
   const random = seeded(seed);
   const m = new Model(random);
@@ -300,7 +299,7 @@ function storm(seed: number): void {
     sent.push(f);
     b.apply(f);
   };
-  // Frames that are not sent; a resume may ask for them all the same.
+  // Skips some frames and returns their repair. A resume may still deliver them.
   const lag = (): Frame => {
     const before = new Map(m.told);
     for (let i = m.int(3); i >= 0; i--) {
@@ -341,7 +340,7 @@ function storm(seed: number): void {
         answer();
         asked = b.takeRepairs(100);
         break;
-      case 6: // a lag, ended by a repair that nobody asked for; it may come before or after the answer to one
+      case 6: // a lag, whose repair comes before or after a requested one
         if (m.int(2) === 0) answer();
         b.apply(lag());
         break;
@@ -371,6 +370,6 @@ function storm(seed: number): void {
   assert.equal(b.compare(SCOPE, m.tick, m.chunkHashes(SCOPE)), 0, `seed ${seed}`);
 }
 
-test("whatever happens to connections, the board ends equal to the node's: 2,000 seeds", () => {
+test("the board converges under random faults, for 2,000 seeds", () => {
   for (let seed = 1; seed <= 2000; seed++) storm(seed);
 });

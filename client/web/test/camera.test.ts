@@ -1,4 +1,4 @@
-// The camera's arithmetic: what is under a finger stays there, the view never leaves the board, and tiles are whole device pixels.
+// Zooming keeps its anchor, the view never leaves the board, and tiles cover whole device pixels.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,7 +15,7 @@ function camera(ratio = 1): Camera {
 
 const near = (got: number, want: number, slack = 1e-6) => assert.ok(Math.abs(got - want) <= slack, `${got}, want ${want}`);
 
-test("fit shows the whole board, between what is covered", () => {
+test("fit shows the whole board between the panels", () => {
   const c = camera();
   const corner = c.toBoard(0, 0);
   const opposite = c.toBoard(800, 600);
@@ -26,7 +26,7 @@ test("fit shows the whole board, between what is covered", () => {
   assert.ok(c.toBoard(400, 460).y > 1000, "nor under the lower ones");
 });
 
-test("the spot that is shown and linked is a tile of the board", () => {
+test("spot is always a tile of the board", () => {
   const c = new Camera();
   c.setViewport(800, 600, 1, 60, 200);
   c.setBoard(1, 1);
@@ -37,7 +37,7 @@ test("the spot that is shown and linked is a tile of the board", () => {
   assert.deepEqual(c.spot, { x: 29, y: 19, zoom: ZOOM_MAX });
 });
 
-test("a small board is not enlarged beyond the closest look", () => {
+test("fit does not exceed the maximum zoom", () => {
   const c = new Camera();
   c.setViewport(800, 600, 1);
   c.setBoard(5, 5);
@@ -58,7 +58,7 @@ test("zooming keeps the point under the pointer, whatever the view", () => {
   const random = seeded(7);
   const c = camera();
   for (let i = 0; i < 500; i++) {
-    // Stay away from edges: there the view is clamped and the anchor gives way.
+    // Avoid the edges, where clamping moves the anchor.
     c.zoomAt(400, 300, 4 + random() * 30);
     c.flyTo({ x: 300 + random() * 400, y: 300 + random() * 400, zoom: c.view.zoom }, 0, 0);
     const [px, py] = [random() * 800, random() * 600];
@@ -84,7 +84,7 @@ test("panning moves the board with the finger and stops with the middle on the b
   assert.deepEqual([c.view.x, c.view.y], [1000, 1000]);
 });
 
-test("steps and rests are whole device pixels per tile, and every step changes the zoom", () => {
+test("zoomStep and snapZoom give whole device pixels per tile, and every step changes the zoom", () => {
   for (const ratio of [1, 1.25, 1.5, 2, 2.625, 3]) {
     const c = camera(ratio);
     const whole = () => near((c.view.zoom * ratio) % 1 < 0.5 ? (c.view.zoom * ratio) % 1 : 1 - ((c.view.zoom * ratio) % 1), 0);
@@ -112,7 +112,7 @@ test("neighbouring tiles share their edge in device pixels", () => {
   }
 });
 
-test("the tile under a point, and none off the board", () => {
+test("tileAt returns the tile under a point, or null off the board", () => {
   const c = camera();
   c.flyTo({ x: 10.5, y: 20.5, zoom: 20 }, 0, 0);
   assert.deepEqual(c.tileAt(400, 300), { x: 10, y: 20 });
@@ -135,10 +135,10 @@ test("a flight ends where it should, on time, and keeps its anchor on the way", 
   assert.equal(c.step(1200), false);
   assert.equal(c.view.zoom, 16);
   near(c.toBoard(700, 100).x, anchor.x);
-  assert.equal(c.step(1300), false, "and nothing runs afterwards");
+  assert.equal(c.step(1300), false, "the flight is over");
 });
 
-test("a board that grows keeps the view; one that shrinks pulls it in", () => {
+test("growing the board keeps the view, and shrinking clamps it", () => {
   const c = camera();
   c.flyTo({ x: 900, y: 900, zoom: 10 }, 0, 0);
   c.setBoard(2000, 2000);
@@ -147,7 +147,7 @@ test("a board that grows keeps the view; one that shrinks pulls it in", () => {
   assert.deepEqual(c.view, { x: 500, y: 900, zoom: 10 });
 });
 
-test("a tile is brought into view and away from what panels cover; one that shows moves nothing", () => {
+test("flyToShow moves a tile clear of the panels, and leaves a visible one alone", () => {
   const c = camera();
   c.zoomAt(400, 300, 16);
   c.setViewport(800, 600, 1, 60, 200);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { clockText, Cooldown } from "../src/engine/cooldown.ts";
 import { TestClock } from "./support.ts";
 
-test("counts down from what the node says, to zero and no further", () => {
+test("the cooldown counts down and stops at zero", () => {
   const clock = new TestClock();
   const c = new Cooldown(clock);
   assert.equal(c.known, false);
@@ -17,7 +17,7 @@ test("counts down from what the node says, to zero and no further", () => {
   assert.ok(c.known);
 });
 
-test("a later word of the node wins, shorter or longer", () => {
+test("a new wait replaces the old one, whether shorter or longer", () => {
   const clock = new TestClock();
   const c = new Cooldown(clock);
   c.set(300_000);
@@ -27,7 +27,7 @@ test("a later word of the node wins, shorter or longer", () => {
   assert.equal(c.leftMs(), 20_000);
 });
 
-test("a clock that stood still in a sleep is put right by the node's time", () => {
+test("the node's time corrects the deadline after system sleep", () => {
   const clock = new TestClock();
   const c = new Cooldown(clock);
   c.observe(1_790_000_000_000);
@@ -50,7 +50,7 @@ test("the network's small delays do not make the countdown jump", () => {
   assert.equal(c.leftMs(), 290_000);
 });
 
-test("a sleep before the first time of the node is not made up", () => {
+test("the first timestamp from the node does not move the deadline", () => {
   const clock = new TestClock();
   const c = new Cooldown(clock);
   c.set(60_000);
@@ -61,7 +61,7 @@ test("a sleep before the first time of the node is not made up", () => {
   assert.equal(c.known, false);
 });
 
-test("the text of a wait", () => {
+test("clockText rounds up to whole seconds", () => {
   for (const [ms, text] of [[1, "0:01"], [1000, "0:01"], [1001, "0:02"], [59_999, "1:00"], [300_000, "5:00"], [3_599_001, "1:00:00"], [86_400_000, "24:00:00"]] as const) {
     assert.equal(clockText(ms), text, String(ms));
   }

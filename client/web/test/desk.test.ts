@@ -14,7 +14,7 @@ test("closing cancels planned openings and closings, and nothing else", () => {
   assert.deepEqual(change.plan_add, [{ at_ms: 200, patch: { announcement: "Goodbye" } }]);
 });
 
-test("a later closing takes its goodbye along", () => {
+test("moving a closing also moves its announcement", () => {
   assert.deepEqual(planAt(board(grows, closes), true, 300), { plan_remove: ["closes"], plan_add: [{ at_ms: 300, patch: closes.patch }] });
 });
 

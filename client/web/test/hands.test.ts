@@ -32,7 +32,7 @@ test("a link shows the spot that it was copied at", () => {
   assert.deepEqual(parseHash("#1,2,3&t=a"), { x: 1.5, y: 2.5, zoom: 3 });
 });
 
-test("tiles as people write them", () => {
+test("parseTile accepts the usual ways to write coordinates", () => {
   for (const text of ["12, 34", "12,34", "(12, 34)", " 12 34 ", "#12,34", "12;34", "12/34"]) assert.deepEqual(parseTile(text, 100, 100), { x: 12, y: 34 }, text);
   const more = [
     "12x34", "12 × 34", "12:34", "12.34", "12 - 34", "12|34", "[12, 34]", "（12，34）", "x=12 y=34", "X: 12, Y: 34", "x12y34", "y=34&x=12", "12, 34.",
@@ -45,7 +45,7 @@ test("tiles as people write them", () => {
   }
 });
 
-test("a tile is found in every text in which the page itself names one", () => {
+test("parseTile accepts every text in which the page shows coordinates", () => {
   let found = 0;
   for (const [code, table] of Object.entries({ de, en, es, fr, pl }) as [Language, Table][]) {
     speak(code, table);
@@ -70,12 +70,12 @@ test("a random spot keeps away from the edges where there is room", () => {
   assert.deepEqual(randomTile(1, 1, () => 0.999), { x: 0, y: 0 });
 });
 
-test("arrows steer or pan, WASD pans by place, letters and digits choose colours by print", () => {
+test("arrows move the cursor or pan, WASD goes by key position, and other keys by character", () => {
   assert.deepEqual(keyOf(press("ArrowLeft", "ArrowLeft"), true), { kind: "move", dx: -1, dy: 0 });
   assert.deepEqual(keyOf(press("ArrowDown", "ArrowDown", true), true), { kind: "move", dx: 0, dy: 10 });
   assert.deepEqual(keyOf(press("ArrowLeft", "ArrowLeft"), false), { kind: "pan" });
   assert.deepEqual(keyOf(press("KeyW", "z"), true), { kind: "pan" }, "a French keyboard");
-  assert.deepEqual(keyOf(press("KeyS", "o"), false), { kind: "pan" }, "Dvorak: the place wins");
+  assert.deepEqual(keyOf(press("KeyS", "o"), false), { kind: "pan" }, "Dvorak: the position wins");
   assert.deepEqual(keyOf(press("Digit1", "1"), false), { kind: "colour", index: 0 });
   assert.deepEqual(keyOf(press("KeyP", "P"), false), { kind: "colour", index: 15 });
   assert.equal(new Set(COLOUR_KEYS).size, 16);
@@ -96,7 +96,7 @@ test("the symbol of a colour is the key that chooses it, and no two colours shar
   assert.deepEqual(symbols.slice(15, 18), ["p", "17", "18"]);
 });
 
-test("keys of digits choose colours also where digits need Shift", () => {
+test("digit keys select colours even on layouts where digits need Shift", () => {
   assert.deepEqual(keyOf(press("Digit1", "&"), false), { kind: "colour", index: 0 }, "a French keyboard");
   assert.deepEqual(keyOf(press("Digit6", "-"), false), { kind: "colour", index: 5 });
   assert.deepEqual(keyOf(press("Digit0", "à"), false), { kind: "colour", index: 9 });
@@ -104,7 +104,7 @@ test("keys of digits choose colours also where digits need Shift", () => {
   assert.deepEqual(keyOf(press("Digit1", "+", true), false), { kind: "zoomIn" }, "a Swiss keyboard");
 });
 
-test("a board let go of in motion glides on and comes to rest; one held still does not", () => {
+test("a release in motion glides to a stop, and a release at rest does not glide", () => {
   const glide = new Glide();
   for (let i = 0; i <= 10; i++) glide.sample(100 - 10 * i, 50, 1000 + 10 * i);
   assert.ok(glide.release(1105));
@@ -112,7 +112,7 @@ test("a board let go of in motion glides on and comes to rest; one held still do
   for (let step = glide.step(ms); step !== null; step = glide.step((ms += 16))) {
     assert.ok(step.dx < 0 && step.dy === 0);
     x += step.dx;
-    assert.ok(++steps < 300, "it never rests");
+    assert.ok(++steps < 300, "the glide never stops");
   }
   assert.ok(x < -150 && x > -700, `it went ${x} px`);
   for (let i = 0; i <= 10; i++) glide.sample(100 - 10 * i, 50, 1000 + 10 * i);

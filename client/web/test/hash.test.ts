@@ -1,4 +1,4 @@
-// The hashes against vectors that the Go tests write.
+// Checks the hashes against the vectors that the Go tests write.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -22,7 +22,7 @@ interface Vector {
 const vectors = testdata<Vector[]>("hashes.json");
 
 for (const kind of ["tile", "sequence", "chunk"] as const) {
-  test(`hashes of a ${kind} are those of Go`, () => {
+  test(`${kind} hashes match Go's`, () => {
     const list = vectors.filter((v) => v.of === kind);
     assert.ok(list.length > 0);
     for (const v of list) {

@@ -1,4 +1,4 @@
-// The tables of texts: every language says everything that English says, in all forms that it needs, with the same blanks.
+// Every language has all English texts, with the same placeholders and with its own plural forms.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -43,14 +43,14 @@ test("every language has every text, with the same placeholders and all its plur
   for (const feature of existsSync("src/features") ? readdirSync("src/features") : []) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
 });
 
-test("numbers take their form, names their language, and English stands in", () => {
+test("translations use plural forms and number formats, and fall back to English", () => {
   assert.equal(t("status.catchingUp", { n: 1 }), "Catching up: 1 area");
   speak("pl", pl);
   assert.deepEqual([1, 3, 5, 22].map((n) => t("status.catchingUp", { n })), [
     "Nadrabianie: 1 obszar", "Nadrabianie: 3 obszary", "Nadrabianie: 5 obszarów", "Nadrabianie: 22 obszary",
   ]);
   assert.equal(colourName("light green"), "jasnozielony");
-  assert.equal(colourName("gold"), "gold", "the board's own name");
+  assert.equal(colourName("gold"), "gold", "a custom name is not translated");
   speak("de", { "status.live": "Da" });
   assert.equal(t("status.live"), "Da");
   assert.equal(t("status.loading"), "Loading the board…");
@@ -58,7 +58,7 @@ test("numbers take their form, names their language, and English stands in", () 
   assert.equal(t("online", { n: 1234567 }), "1.234.567 people are here");
 });
 
-test("the language is the first of the browser's that the page speaks", () => {
+test("the browser's first supported language is chosen", () => {
   assert.equal(choose(["de-AT", "en"]), "de");
   assert.equal(choose(["it", "FR-ca"]), "fr");
   assert.equal(choose(["xx"]), "en");

@@ -1,4 +1,4 @@
-// A copy of the board elsewhere equals it whenever it has been told, whatever happened meanwhile.
+// After each full report, the mirror must equal the board.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,7 +11,7 @@ import { seeded } from "./support.ts";
 
 const SCOPES: readonly ChunkRect[] = [{ col: 0, row: 0, cols: 4, rows: 3 }, { col: 2, row: 1, cols: 4, rows: 3 }, { col: 0, row: 0, cols: 1, rows: 1 }];
 
-/** Does with a copy what remote.ts does with a report. */
+/** Applies a report's tiles as remote.ts does. */
 function carryOut(mirror: Mirror, tiles: readonly (Chunks | Runs)[]): void {
   for (const o of tiles) {
     if (o.kind === "chunks") mirror.replace(o);
@@ -25,13 +25,13 @@ function assertSame(mirror: Mirror, board: Board, what: string): void {
 }
 
 for (let seed = 1; seed <= 40; seed++) {
-  test(`the copy follows runs, images, other scopes and other boards, seed ${seed}`, () => {
+  test(`the mirror follows placements, images, scope changes and resets, seed ${seed}`, () => {
     const random = seeded(seed);
     const int = (below: number) => Math.floor(random() * below);
     const board = new Board();
     const mirror = new Mirror();
     const news = new ChangeTracker(board);
-    const close = chunkID(2, 1); // what is placed there is told at once, as engine.ts does where people look closely
+    const close = chunkID(2, 1); // reported at once, like a chunk near the cursor in engine.ts
     let all = true;
     board.onChange = (chunk, tiles) => {
       if (chunk === close && tiles !== null) return news.place(chunk, tiles);
@@ -60,11 +60,11 @@ for (let seed = 1; seed <= 40; seed++) {
       all ||= int(3) === 0;
       carryOut(mirror, news.take(all));
       if (all) assertSame(mirror, board, `step ${step}`);
-      else assert.deepEqual(mirror.tilesOf(close), board.tilesOf(close), `step ${step}, close`);
+      else assert.deepEqual(mirror.tilesOf(close), board.tilesOf(close), `step ${step}, urgent chunk`);
       all = false;
     }
     carryOut(mirror, news.take(true));
     assertSame(mirror, board, "at the end");
-    assert.deepEqual(news.take(true), [], "nothing is told twice");
+    assert.deepEqual(news.take(true), [], "nothing is reported twice");
   });
 }

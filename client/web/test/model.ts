@@ -1,5 +1,4 @@
-// A node in a few lines, for tests of the board and the session: per chunk the list of all placements, how far the frames of the
-// one session have come, and answers made from these. It keeps to the protocol and has none of a node's machinery.
+// A minimal model of a node with one session. It keeps a log of placements for each chunk, and builds protocol messages from them.
 
 import { CHUNK_TILES, rectChunks, rectHas, type ChunkRect } from "../src/protocol/grid.ts";
 import { sequenceHash, tilesHash, xorWord, ZERO_WORD, type Word } from "../src/protocol/hash.ts";
@@ -14,7 +13,7 @@ export class Model {
   width = 200;
   height = 150;
   readonly logs = new Map<number, (readonly [index: number, colour: number])[]>();
-  /** Where the frames of the session stand, per chunk. */
+  /** The last sequence sent to the session, by chunk. */
   readonly told = new Map<number, number>();
   readonly #random: () => number;
 
@@ -33,7 +32,7 @@ export class Model {
     return log.length;
   }
 
-  /** Places n tiles anywhere in a rectangle of chunks, few enough indexes that they often meet. */
+  /** Places n random tiles in a rectangle of chunks. Most use a few indices, so they often overwrite each other. */
   placeSome(n: number, rect: ChunkRect): void {
     const chunks = [...rectChunks(rect)];
     for (let i = 0; i < n; i++) this.place(chunks[this.int(chunks.length)]!, this.int(3) === 0 ? this.int(CHUNK_TILES) : this.int(12), this.int(16));
@@ -62,7 +61,7 @@ export class Model {
     return { kind: "run", chunk, start, tiles: Uint32Array.from(part, ([i, c]) => (i << 8) | c) };
   }
 
-  /** The frame of the next tick: everything that the session has not been told. */
+  /** Returns the next frame, with all unsent placements. */
   frame(repair = false): Frame {
     if (!repair) this.tick++;
     const sections: Section[] = [];
@@ -76,7 +75,7 @@ export class Model {
     return { type: "frame", tick: this.tick, repair, sections };
   }
 
-  /** What the session has been told since, as the repair that ends a lag. */
+  /** Returns a repair with everything sent since `before`, as after a lag. */
   since(before: ReadonlyMap<number, number>): Frame {
     const sections = [...this.told].sort((a, b) => a[0] - b[0]).flatMap(([chunk, to]) => {
       const from = before.get(chunk) ?? 0;
@@ -94,7 +93,7 @@ export class Model {
     return [...this.logs].map(([chunk, log]) => ({ chunk, sequence: log.length })).sort((a, b) => a.chunk - b.chunk);
   }
 
-  /** The answer to a repair: from what the client holds to where the session's frames stand. */
+  /** Answers a repair request, up to the sent sequences. */
   repair(chunks: readonly ChunkAt[]): Frame {
     const sections: Section[] = [];
     for (const { chunk, sequence } of chunks) {
@@ -122,7 +121,7 @@ export class Model {
     return { tiles, sequences };
   }
 
-  /** The hashes of what the session has been told. */
+  /** Returns the chunks' hashes at the sent sequences. */
   chunkHashes(rect: ChunkRect): ChunkHash[] {
     return [...this.told]
       .filter(([chunk]) => rectHas(rect, chunk))

@@ -5,7 +5,7 @@ import { TestClock } from "./support.ts";
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test("an overview is kept fresh while somebody looks, tried again after a failure, and let go of", async () => {
+test("the overview retries after a failure, refreshes only while visible, and drops late images", async () => {
   const clock = new TestClock();
   const shown: (string | null)[] = [];
   const world = { fetches: 0, fails: true, looking: true };

@@ -1,11 +1,11 @@
-// Hidden tabs, pages that the browser puts aside, machines that sleep.
+// The connection of hidden tabs, suspended pages and sleeping machines.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LOOK_EVERY_MS, PARK_AFTER_MS, Presence } from "../src/page/presence.ts";
 import { TestClock } from "./support.ts";
 
-/** A presence whose time of day goes with the clock, except where a test says otherwise. */
+/** Returns a Presence that records its calls. Its wall clock is state.aheadMs ahead of the test clock. */
 function watched() {
   const clock = new TestClock();
   const told: string[] = [];
@@ -22,7 +22,7 @@ function watched() {
   return { clock, told, world, presence };
 }
 
-test("a hidden tab goes on for a while, is parked, and wakes when it is looked at", () => {
+test("a hidden tab parks after a delay, and wakes when it is shown", () => {
   const { clock, told, presence } = watched();
   presence.hidden();
   clock.pass(PARK_AFTER_MS - 1);
@@ -34,7 +34,7 @@ test("a hidden tab goes on for a while, is parked, and wakes when it is looked a
   clock.pass(1000);
   presence.visible();
   clock.pass(2 * PARK_AFTER_MS);
-  assert.deepEqual(told, ["park", "wake", "wake"], "looked at in time, it is not parked");
+  assert.deepEqual(told, ["park", "wake", "wake"], "a briefly hidden tab does not park");
 });
 
 test("a hidden tab stays connected until its queued tile is sent", () => {
@@ -48,19 +48,19 @@ test("a hidden tab stays connected until its queued tile is sent", () => {
   assert.deepEqual(told, ["park"]);
 });
 
-test("a page that is put aside lets its link go at once, so that the browser can keep it", () => {
+test("a suspended page disconnects at once, so that the browser can cache it", () => {
   const { clock, told, presence } = watched();
   presence.putAside();
   presence.visible();
   presence.online();
-  assert.deepEqual(told, ["park"], "nothing is opened while it is aside");
+  assert.deepEqual(told, ["park"], "it does not connect while suspended");
   clock.pass(60_000);
   presence.takenUp();
   presence.takenUp();
   assert.deepEqual(told, ["park", "wake"]);
 });
 
-test("a machine that sleeps with the page on show is noticed by its clocks", () => {
+test("a jump of the wall clock counts as system sleep while the page is visible", () => {
   const { clock, told, world, presence } = watched();
   clock.pass(10 * LOOK_EVERY_MS);
   assert.deepEqual(told, []);
@@ -75,10 +75,10 @@ test("a machine that sleeps with the page on show is noticed by its clocks", () 
   presence.hidden();
   world.aheadMs += 600_000;
   clock.pass(LOOK_EVERY_MS);
-  assert.equal(told.length, 1, "a hidden tab's timers are late by the browser's will");
+  assert.equal(told.length, 1, "a hidden tab's late timers do not count as sleep");
 });
 
-test("a network that goes or comes back is a hint to try at once", () => {
+test("offline and online events cause an immediate reconnect", () => {
   const { told, presence } = watched();
   presence.offline();
   presence.online();

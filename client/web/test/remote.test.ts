@@ -1,4 +1,4 @@
-// The session as the page sees it: what reports say, in the page's own time.
+// How the page's proxy of the session handles the engine's reports.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -20,7 +20,7 @@ function remote(): { session: RemoteSession; clock: TestClock; calls: Call[]; ta
   return { session, clock, calls, take: (r) => session.take({ tiles: [], status: null, happened: [], ...r }) };
 }
 
-test("times are told as what is left, whatever the other clock says", () => {
+test("reported durations become deadlines on the page's clock", () => {
   const { session, clock, take } = remote();
   take({ status: { ...STATUS, state: { kind: "waiting", untilMs: 2500 } }, happened: [{ kind: "state" }] });
   assert.deepEqual(session.state, { kind: "waiting", untilMs: clock.now() + 2500 });
@@ -30,27 +30,27 @@ test("times are told as what is left, whatever the other clock says", () => {
   assert.equal(session.cooldown.serverMs, 1_790_000_001_500);
   clock.pass(4500);
   take({ status: { ...STATUS, leftMs: 20, serverMs: 1_790_000_006_000 }, happened: [{ kind: "online", people: 2 }] });
-  assert.equal(session.cooldown.leftMs(), 0, "what is over stays over");
+  assert.equal(session.cooldown.leftMs(), 0, "a late report does not restart the cooldown");
   take({ status: { ...STATUS, leftMs: null }, happened: [{ kind: "me" }] });
   assert.equal(session.cooldown.known, false);
 });
 
-test("who hears of something finds the board and the session as they are since", () => {
+test("listeners run after the board and the status are updated", () => {
   const { session, take } = remote();
   const heard: string[] = [];
   const [painted, blank] = [chunkID(0, 0), chunkID(1, 0)];
-  session.onChange = (chunk, tiles) => heard.push(`${chunk} ${tiles === null ? "anew" : tiles.length}`);
+  session.onChange = (chunk, tiles) => heard.push(`${chunk} ${tiles === null ? "replaced" : tiles.length}`);
   session.onEvent = (h) => heard.push(`${h.kind} ${session.user} ${session.board.colourAt(3, 0)}`);
   const chunks = { kind: "chunks", scope: SCOPE, ids: [painted], tiles: new Uint8Array(CHUNK_TILES).fill(7), blank: [blank] } as const;
   take({ tiles: [{ ...chunks, anew: [painted] }], status: { ...STATUS, unknown: [blank] }, happened: [{ kind: "state" }] });
-  assert.deepEqual(heard.splice(0), [`${painted} anew`, `${blank} 0`, "state ann 7"]);
+  assert.deepEqual(heard.splice(0), [`${painted} replaced`, `${blank} 0`, "state ann 7"]);
   assert.deepEqual([painted, blank, chunkID(2, 0)].map((c) => session.knows(c)), [true, false, false]);
   take({ tiles: [{ kind: "runs", runs: Uint32Array.of(painted, 2, (3 << 8) | 5, (4 << 8) | 6) }] });
   assert.deepEqual(heard, [`${painted} 2`]);
   assert.deepEqual([session.board.colourAt(3, 0), session.board.colourAt(4, 0), session.board.colourAt(5, 0)], [5, 6, 7]);
 });
 
-test("answers find who has asked, in any order", async () => {
+test("answers are matched to their calls in any order", async () => {
   const { session, calls, take } = remote();
   const placed = session.place(1, 2, 3);
   const hottest = session.hottest({ x: 5, y: 6 });

@@ -1,4 +1,4 @@
-// Going through the past: the stops of a span, boards asked for one at a time, playing, and what goes wrong.
+// Replaying the history: stops, seeking, playback and failed requests.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,7 +11,7 @@ const HOUR = 3_600_000;
 const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);
 const body = (chunks: BoardBody["chunks"] = []): BoardBody => ({ epoch: { hi: 0, lo: 0 }, incarnation: { hi: 0, lo: 0 }, tick: 0, width: 100, height: 50, chunks });
 
-/** A replay whose questions are answered by hand. */
+/** Returns a replay whose requests the test answers. */
 function rig(lastMs = BEGIN + 72 * HOUR) {
   const clock = new TestClock();
   const asked: { atMs: number; answer(b?: BoardBody): Promise<void>; fail(t: Trouble): Promise<void> }[] = [];
@@ -36,7 +36,7 @@ function rig(lastMs = BEGIN + 72 * HOUR) {
   return { clock, asked, shown, replay };
 }
 
-test("a span has round stops, few of them, from the empty board to the last placement", () => {
+test("a span has a limited number of round stops, from the empty board to the last placement", () => {
   for (const [length, step] of [[0, 1], [1500, 1], [60_000, 1], [HOUR, 30], [72 * HOUR, 1800], [400 * 24 * HOUR, 2 * 86_400]] as const) {
     const stops = stopsOf({ firstMs: BEGIN + 250, lastMs: BEGIN + 250 + length });
     assert.ok(stops.length >= 1 && stops.length <= 242, `${length}: ${stops.length} stops`);
@@ -48,7 +48,7 @@ test("a span has round stops, few of them, from the empty board to the last plac
   }
 });
 
-test("it begins at the end; only where the slider rests is a board asked for, and none twice", async () => {
+test("a replay opens at the end, fetches only where the slider rests, and caches boards", async () => {
   const { clock, asked, shown, replay } = rig();
   const stops = replay.stops;
   assert.deepEqual(asked.map((a) => a.atMs), [stops.at(-1)]);
@@ -59,7 +59,7 @@ test("it begins at the end; only where the slider rests is a board asked for, an
   assert.equal(asked.length, 1);
   clock.pass(1);
   assert.deepEqual(asked.map((a) => a.atMs), [stops.at(-1), stops[10]]);
-  // While one is on its way no other is asked for; afterwards the newest wish is.
+  // Only one request is in flight. The next one is for the latest stop.
   replay.seek(20);
   clock.pass(SEEK_PAUSE_MS);
   replay.seek(30);
@@ -71,11 +71,11 @@ test("it begins at the end; only where the slider rests is a board asked for, an
   assert.deepEqual(shown, [stops.at(-1), stops[10], stops[30]]);
   replay.seek(10);
   clock.pass(0);
-  assert.equal(asked.length, 3, "a board that is kept is not asked for again");
+  assert.equal(asked.length, 3, "a cached board is not fetched again");
   assert.equal(replay.shownMs, stops[10]);
 });
 
-test("it plays from the begin to the end, waiting for each board, by the speed chosen", async () => {
+test("playback runs from start to end at the chosen speed, and waits for each board", async () => {
   const { clock, asked, replay } = rig();
   await asked[0]!.answer();
   replay.stride = 8;
@@ -90,15 +90,15 @@ test("it plays from the begin to the end, waiting for each board, by the speed c
   }
   const at = asked.slice(1).map((a) => replay.stops.indexOf(a.atMs));
   assert.deepEqual(at.slice(0, 4), [0, 8, 16, 24]);
-  assert.equal(replay.at, replay.stops.length - 1, "it ends at the end");
+  assert.equal(replay.at, replay.stops.length - 1, "playback stops at the last stop");
   replay.play();
-  assert.equal(replay.at, 0, "and begins anew from there");
+  assert.equal(replay.at, 0, "playing again restarts");
   replay.pause();
   clock.pass(10 * PLAY_MS);
   assert.equal(replay.at, 0);
 });
 
-test("a busy server is asked again when it says so, an absent one later; what is missing is left out while it plays", async () => {
+test("a busy or unreachable server is retried, and playback skips missing boards", async () => {
   const { clock, asked, replay } = rig();
   await asked[0]!.fail({ kind: "busy", retryMs: 700 });
   assert.equal(replay.trouble?.kind, "busy");
@@ -117,7 +117,7 @@ test("a busy server is asked again when it says so, an absent one later; what is
   assert.ok(replay.playing);
   clock.pass(PLAY_MS);
   assert.equal(asked[4]!.atMs, replay.stops[1]);
-  // Somebody who goes on while a question fails is not told of it.
+  // A failure is ignored if the user has moved to another stop.
   replay.seek(50);
   clock.pass(SEEK_PAUSE_MS);
   await asked[4]!.fail({ kind: "away" });
@@ -125,7 +125,7 @@ test("a busy server is asked again when it says so, an absent one later; what is
   assert.equal(asked[5]!.atMs, replay.stops[50]);
 });
 
-test("what comes after the end is dropped, and nothing is asked for any more", async () => {
+test("end drops late replies and stops all requests", async () => {
   const { clock, asked, shown, replay } = rig();
   replay.end();
   await asked[0]!.answer();
@@ -134,7 +134,7 @@ test("what comes after the end is dropped, and nothing is asked for any more", a
   assert.equal(asked.length, 1);
 });
 
-test("a still board tells which chunks differ from the one before", () => {
+test("replacing a snapshot returns the changed chunks", () => {
   const tiles = (colour: number) => new Uint8Array(2500).fill(colour);
   const still = new StillBoard();
   assert.deepEqual(still.take(body([{ chunk: 0, sequence: 1, image: tiles(3) }, { chunk: 1, sequence: 1, image: tiles(4) }])), [0, 1]);

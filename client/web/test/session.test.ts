@@ -18,7 +18,7 @@ const SETTINGS: Settings = {
   palette: Array.from({ length: 16 }, (_, i) => ({ name: `c${i}`, rgb: i, closed: i === 15 })),
 };
 
-/** A session, the node it talks to, and everything that was said. */
+/** A session with a model node and a test clock. It records the session's messages and events. */
 class Bench {
   readonly clock = new TestClock();
   readonly model = new Model(seeded(11));
@@ -31,7 +31,7 @@ class Bench {
   me: Hello["me"] = { turn: 1, waitMs: 0 };
   links = 0;
   random = 0.5;
-  hold = false; // board bodies wait for release
+  hold = false; // if set, downloads wait until the test resolves them
   bodies: { fresh: boolean; body: BoardBody; give: (b: BoardBody) => void; fail: (err?: Error) => void }[] = [];
   #events: LinkEvents | null = null;
   #nonce = 0;
@@ -92,7 +92,7 @@ class Bench {
   }
 
   receive(m: ServerMessage): void {
-    assert.ok(this.#events !== null, "the session has no link");
+    assert.ok(this.#events !== null, "the session is not connected");
     this.#events.message(m);
   }
 
@@ -136,7 +136,7 @@ class Bench {
   /** How long the session waits before it connects again. */
   waitMs(): number {
     const s = this.session.state;
-    assert.ok(s.kind === "waiting", `it is ${s.kind}`);
+    assert.ok(s.kind === "waiting", `state is ${s.kind}, want waiting`);
     return s.untilMs - this.clock.now();
   }
 
@@ -162,7 +162,7 @@ class Bench {
     });
   }
 
-  /** The node puts a placement on its board and says so; the frame follows when the test wants it. */
+  /** Applies a placement to the model and answers "accepted". The test sends the frame separately. */
   accept(place: Extract<ClientMessage, { type: "place" }>): void {
     const chunk = chunkOf(place.x, place.y);
     const sequence = this.model.place(chunk, tileIndex(place.x, place.y), place.colour);
@@ -190,7 +190,7 @@ test("connects, subscribes, loads and goes live", async () => {
   assert.equal(b.session.user, "ann");
 });
 
-test("frames that come while the board is on its way are kept, and gaps repaired", async () => {
+test("frames are buffered during the download, and gaps are repaired", async () => {
   const b = new Bench();
   b.hold = true;
   b.session.connect();
@@ -208,7 +208,7 @@ test("frames that come while the board is on its way are kept, and gaps repaired
   b.assertConverged();
 });
 
-test("a board of another epoch is fetched again past the caches, and so is one that cannot be had", async () => {
+test("a download that fails or has another epoch is retried, bypassing caches", async () => {
   const b = new Bench();
   b.hold = true;
   b.session.connect();
@@ -226,7 +226,7 @@ test("a board of another epoch is fetched again past the caches, and so is one t
   b.assertConverged();
 });
 
-test("a board that is refused is asked for when the server has said, else after longer and longer", async () => {
+test("a refused download is retried after the server's delay, or else with backoff", async () => {
   const b = new Bench();
   b.hold = true;
   b.session.connect();
@@ -241,7 +241,7 @@ test("a board that is refused is asked for when the server has said, else after 
   b.bodies[0]!.fail(new Refused("The board is being loaded.", "loading", 20_000));
   await settled();
   heard(20_000);
-  assert.equal(b.bodies.length, 1, "it was to wait");
+  assert.equal(b.bodies.length, 1, "retried too early");
   heard(1000);
   assert.equal(b.bodies.length, 2);
   assert.equal(b.bodies[1]!.fresh, false, "caches shield the server");
@@ -259,7 +259,7 @@ test("a board that is refused is asked for when the server has said, else after 
   b.assertConverged();
 });
 
-test("repairs are asked for a hundred chunks at a time, and again when no answer comes", async () => {
+test("repairs are requested in batches of 100 chunks, and retried after a timeout", async () => {
   const b = new Bench();
   b.settings = { ...SETTINGS, width: 1000, height: 1000 };
   b.hold = true;
@@ -271,16 +271,16 @@ test("repairs are asked for a hundred chunks at a time, and again when no answer
   await settled();
   assert.equal(b.last("repair").chunks.length, 100);
   b.clock.pass(1000);
-  assert.equal(b.count("repair"), 4, "the next hundreds follow within the node's limit");
+  assert.equal(b.count("repair"), 4, "the other batches follow");
   b.clock.pass(10_000);
   b.heartbeat();
-  assert.ok(b.count("repair") > 4, "asked again");
+  assert.ok(b.count("repair") > 4, "the requests are retried");
   const asked = new Map(b.sent.flatMap((m) => (m.type === "repair" ? m.chunks.map((c) => [c.chunk, c] as const) : [])));
   b.receive(b.model.repair([...asked.values()]));
   b.assertConverged();
 });
 
-test("resumes where it was: no board is fetched, frames that come twice count once", async () => {
+test("a resume fetches no board and ignores duplicate frames", async () => {
   const b = new Bench();
   await b.live();
   b.model.placeSome(40, b.scope());
@@ -297,7 +297,7 @@ test("resumes where it was: no board is fetched, frames that come twice count on
   assert.equal(b.links, 2);
   b.hello();
   const resume = b.last("subscribe").resume;
-  assert.equal(resume?.tick, first.tick, "the tick before the newest: that one may have come in parts");
+  assert.equal(resume?.tick, first.tick, "the newest tick may be incomplete, so it resumes from the one before");
   b.receive(second);
   b.receive(missed);
   b.base(true);
@@ -319,12 +319,12 @@ test("a resume that the node cannot serve compares with the base and repairs", a
   b.assertConverged();
 });
 
-test("a restarted node is caught up with without a fetch; another board is loaded anew", async () => {
+test("a restarted node needs only repairs, and a new epoch needs a download", async () => {
   const b = new Bench();
   await b.live();
   b.close(1012);
   b.model.incarnation = { hi: 8, lo: 8 };
-  b.model.tick = 1; // ticks begin anew
+  b.model.tick = 1; // ticks restart
   b.model.placeSome(40, b.scope());
   b.clock.pass(1000);
   b.hello();
@@ -361,7 +361,7 @@ test("a crowd spreads its reconnects, but a page with a tile under way comes bac
   }
 });
 
-test("waits longer after each failure, spread by chance, and anew after a link that held", async () => {
+test("reconnects back off with jitter, and a lasting connection resets the backoff", async () => {
   const b = new Bench();
   b.random = 0.999;
   b.session.connect();
@@ -387,10 +387,10 @@ test("waits longer after each failure, spread by chance, and anew after a link t
   b.close();
   assert.equal(b.waitMs(), 0);
   b.clock.pass(0);
-  assert.ok(b.connected, "full jitter reaches down to nothing");
+  assert.ok(b.connected, "full jitter allows a wait of zero");
 });
 
-test("a person may retry at once; a node that asks to go elsewhere or is full is heeded", async () => {
+test("retryNow, Move messages and close codes decide when the session reconnects", async () => {
   const b = new Bench();
   await b.live();
   b.close();
@@ -405,7 +405,7 @@ test("a person may retry at once; a node that asks to go elsewhere or is full is
   assert.equal(b.links, 2);
   b.model.placeSome(5, b.scope());
   b.frame();
-  b.assertConverged(); // until it goes it hears the node
+  b.assertConverged(); // frames still apply until it reconnects
   b.clock.pass(1);
   assert.equal(b.links, 3);
   b.close(1013);
@@ -417,7 +417,7 @@ test("a person may retry at once; a node that asks to go elsewhere or is full is
   assert.equal(b.links, 4);
 });
 
-test("a link that is silent for two and a half heartbeats is given up, also before hello", async () => {
+test("a silent connection times out, both after and before Hello", async () => {
   const b = new Bench();
   await b.live();
   b.heartbeat();
@@ -431,7 +431,7 @@ test("a link that is silent for two and a half heartbeats is given up, also befo
   assert.equal(b.kind, "waiting");
 });
 
-test("parks when nobody looks, wakes, and after a sleep does not trust the old link", async () => {
+test("park disconnects, and wake reconnects unless the connection is healthy", async () => {
   const b = new Bench();
   await b.live();
   b.session.park();
@@ -443,13 +443,13 @@ test("parks when nobody looks, wakes, and after a sleep does not trust the old l
   b.hello();
   b.base(true);
   b.session.wake();
-  assert.equal(b.links, 2, "a healthy link is kept");
+  assert.equal(b.links, 2, "a healthy connection is kept");
   b.clock.sleep(60_000);
   b.session.wake();
   assert.equal(b.links, 3);
 });
 
-test("when the network seems gone, only a page that has a link makes a new one", async () => {
+test("reconnect does nothing while the session is waiting or parked", async () => {
   const b = new Bench();
   await b.live();
   const { links } = b;
@@ -463,12 +463,12 @@ test("when the network seems gone, only a page that has a link makes a new one",
   assert.deepEqual([b.kind, b.links], ["parked", links + 1]);
 });
 
-test("heartbeats that agree ask for nothing; one that does not finds and heals the chunk", async () => {
+test("a heartbeat with other hashes starts an audit, which repairs the chunk", async () => {
   const b = new Bench();
   await b.live();
   b.heartbeat();
   assert.equal(b.count("getHashes"), 0);
-  // A tile goes wrong in memory.
+  // Corrupt a tile.
   const chunk = b.model.chunksAt()[0]!.chunk;
   const tiles = b.session.board.tilesOf(chunk) as Uint8Array;
   const wrong = { ...b.model.body() };
@@ -490,7 +490,7 @@ test("heartbeats that agree ask for nothing; one that does not finds and heals t
   assert.equal(b.session.divergences, 1);
 });
 
-test("a heartbeat whose sequences alone differ is not believed either", async () => {
+test("a different sequence hash alone starts an audit", async () => {
   const b = new Bench();
   await b.live();
   const h = b.model.hashes(b.session.board.scope);
@@ -498,7 +498,7 @@ test("a heartbeat whose sequences alone differ is not believed either", async ()
   assert.equal(b.count("getHashes"), 1);
 });
 
-test("a promised tile that a newer one of the same user has passed is let go without a word", async () => {
+test("a recorded placement that is superseded is dropped without a refusal", async () => {
   const b = new Bench();
   await b.live();
   b.session.place(60, 60, 4);
@@ -508,7 +508,7 @@ test("a promised tile that a newer one of the same user has passed is let go wit
   assert.deepEqual(b.refused, []);
 });
 
-test("hashes of a wide board are asked for in pieces that the node takes", async () => {
+test("hash requests for a large board stay within the node's limit", async () => {
   const b = new Bench();
   b.settings = { ...SETTINGS, width: 1900, height: 2000 };
   await b.live();
@@ -523,7 +523,7 @@ test("hashes of a wide board are asked for in pieces that the node takes", async
   assert.equal(chunks, 38 * 40);
 });
 
-test("a board that grows takes in what comes with repairs; one that shrinks forgets; nothing is subscribed anew", async () => {
+test("a resize keeps the subscription, but prevents a resume if it happens while disconnected", async () => {
   const b = new Bench();
   await b.live();
   const change = (width: number) => {
@@ -532,7 +532,7 @@ test("a board that grows takes in what comes with repairs; one that shrinks forg
   };
   const beyond = chunkID(6, 0);
   for (let i = 0; i < 9; i++) b.model.place(beyond, i, 3);
-  b.frame(); // is ignored: that chunk does not meet the board
+  b.frame(); // ignored, because that chunk is outside the board
   change(400);
   b.model.told.set(beyond, 0);
   b.receive(b.model.frame(true));
@@ -543,7 +543,7 @@ test("a board that grows takes in what comes with repairs; one that shrinks forg
   change(200);
   assert.equal(b.session.board.tilesOf(beyond), null);
   assert.equal(b.count("subscribe"), 1);
-  // Grown while away: the resume would not have its chunks.
+  // The board grows while the session is disconnected. A resume would miss the new chunks.
   b.close();
   b.settings = { ...b.settings, width: 400 };
   b.clock.pass(1000);
@@ -552,13 +552,13 @@ test("a board that grows takes in what comes with repairs; one that shrinks forg
   b.close(); // before the base
   b.clock.pass(1000);
   b.hello();
-  assert.equal(b.last("subscribe").resume, null, "no base has spoken of those chunks yet");
+  assert.equal(b.last("subscribe").resume, null, "the new chunks have no base sequence yet");
   b.base();
   b.receive(b.model.repair(b.last("repair").chunks));
   b.assertConverged();
 });
 
-test("a board too large to be sent whole is followed in view and loaded by repairs", async () => {
+test("a board too large to send whole subscribes to the view and loads by repairs", async () => {
   const b = new Bench();
   b.settings = { ...SETTINGS, width: 10_000, height: 10_000 };
   const view = { col: 0, row: 0, cols: 3, rows: 2 };
@@ -611,7 +611,7 @@ test("a frame that comes before its acceptance settles it too", async () => {
   assert.equal(b.session.pending.all.length, 0);
 });
 
-test("a refusal takes the mark away, says why, and leaves the board as it is", async () => {
+test("a refusal removes the pending tile, is reported, and leaves the board unchanged", async () => {
   const b = new Bench();
   await b.live();
   const before = b.session.board.colourAt(60, 60);
@@ -629,7 +629,7 @@ test("a refusal takes the mark away, says why, and leaves the board as it is", a
   assert.equal(b.last("place").turn, 5);
 });
 
-test("without an answer the same placement is sent again, over a new connection as well", async () => {
+test("an unanswered placement is retried, also after a reconnect", async () => {
   const b = new Bench();
   await b.live();
   b.session.place(60, 60, 4);
@@ -652,14 +652,14 @@ test("without an answer the same placement is sent again, over a new connection 
   assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: "unsettled" });
   b.answer(first, { verdict: "refused", code: Code.busy, waitMs: 100 });
   b.answer(first, { verdict: "refused", code: Code.cooldown, waitMs: 100 });
-  assert.equal(b.session.pending.all.length, 1, "what is promised is not taken back");
+  assert.equal(b.session.pending.all.length, 1, "a recorded placement stays pending");
   b.accept(first);
   b.frame();
   assert.equal(b.session.pending.all.length, 0);
   assert.deepEqual(b.refused, []);
 });
 
-test("a busy node is asked three times more, then its sentence is told", async () => {
+test("a busy refusal is retried three times, and then reported", async () => {
   const b = new Bench();
   await b.live();
   b.session.place(60, 60, 4);
@@ -709,14 +709,14 @@ test("a tile chosen during the cooldown waits for its end, and only the last one
   b.clock.pass(1);
   assert.equal(b.count("place"), 1);
   assert.deepEqual([b.last("place").x, b.last("place").turn, b.session.armed], [61, 3, null]);
-  // The node's clock says that it was a little early: the same copy goes again.
+  // By the node's clock it was slightly early, so it is retried.
   b.answer(b.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 120, nextTurn: 3 });
   b.clock.pass(1000);
   assert.equal(b.count("place"), 2);
   assert.deepEqual(b.refused, []);
 });
 
-test("an armed placement can be given up, and goes out after a lost connection", async () => {
+test("an armed placement can be cancelled, and survives a reconnect", async () => {
   const b = new Bench();
   b.me = { turn: 1, waitMs: 4000 };
   await b.live();
@@ -749,7 +749,7 @@ test("an armed placement that the board refuses by then is told", async () => {
   assert.equal(b.count("place"), 0);
 });
 
-test("a machine that slept tries its link anew, though the clock stood still", async () => {
+test("wake reconnects after a long sleep that the monotonic clock missed", async () => {
   const b = new Bench();
   await b.live();
   b.session.wake(5000);
@@ -758,7 +758,7 @@ test("a machine that slept tries its link anew, though the clock stood still", a
   assert.equal(b.links, 2);
 });
 
-test("a copy that was given up and comes through after all is told, and so is another page's tile", async () => {
+test("a dropped placement that is accepted later is reported like another tab's", async () => {
   const b = new Bench();
   await b.live();
   b.session.place(60, 60, 4);
@@ -769,7 +769,7 @@ test("a copy that was given up and comes through after all is told, and so is an
   assert.equal(b.session.cooldown.leftMs(), 60_000);
 });
 
-test("says at once what would be refused anyway", async () => {
+test("an invalid placement is refused without being sent", async () => {
   const b = new Bench();
   assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: "early" });
   b.me = null;
@@ -789,7 +789,7 @@ test("says at once what would be refused anyway", async () => {
   assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: Code.signIn });
 });
 
-test("another user's session does not send the last one's placement", async () => {
+test("a change of user drops the pending placement", async () => {
   const b = new Bench();
   await b.live();
   b.session.place(60, 60, 4);
@@ -804,7 +804,7 @@ test("another user's session does not send the last one's placement", async () =
   assert.equal(b.last("place").turn, 3);
 });
 
-test("a notice makes what was not acted on be sent again", async () => {
+test("a notice with a retry delay repeats the subscription or placement", async () => {
   const b = new Bench();
   b.session.connect();
   b.hello();
@@ -822,7 +822,7 @@ test("a notice makes what was not acted on be sent again", async () => {
   assert.equal(b.count("place"), 2);
 });
 
-test("an old link that still speaks is not heard", async () => {
+test("events of a replaced connection are ignored", async () => {
   const b = new Bench();
   await b.live();
   const old = b.events;

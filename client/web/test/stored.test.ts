@@ -1,4 +1,4 @@
-// The last board that this browser has seen, as bytes and back.
+// Encoding and decoding of the board that the browser saves for offline visits.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,14 +16,14 @@ function board(): StillBoard {
   return still;
 }
 
-test("a board comes back as it was stored", () => {
+test("a board survives a round trip", () => {
   const back = unpackBoard(packBoard(board(), SETTINGS, 12_345))!;
   assert.deepEqual(back.settings, SETTINGS);
   assert.equal(back.atMs, 12_345);
   assert.deepEqual([back.board.width, back.board.height, back.board.colourAt(51, 1), back.board.colourAt(50, 1), back.board.tilesOf(0)], [120, 60, 1, 0, null]);
 });
 
-test("what is cut, damaged, or of another version is no board", () => {
+test("truncated, damaged or newer data is rejected", () => {
   const bytes = packBoard(board(), SETTINGS, 1);
   const text = (s: string) => new TextEncoder().encode(s);
   for (const wrong of [bytes.subarray(0, bytes.length - 1), bytes.subarray(1), new Uint8Array(0), text("null\n"), text('{"version":2,"atMs":1,"chunks":[]}\n'), text('{"version":1,"atMs":1,"chunks":[],"settings":{"width":0}}\n')]) {
@@ -31,7 +31,7 @@ test("what is cut, damaged, or of another version is no board", () => {
   }
 });
 
-test("where there is no cache nothing is kept, and nothing fails", async () => {
+test("without Cache Storage, saving does nothing", async () => {
   await storeBoard(board(), SETTINGS, 1);
   assert.equal(await storedBoard(), null);
 });

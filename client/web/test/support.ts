@@ -1,5 +1,4 @@
-// What the tests share: the data that Go and TypeScript have in common, a clock that stands still until it is moved, and a
-// seeded source of random numbers.
+// Shared test helpers: golden files, a manual clock and seeded random numbers.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +16,7 @@ export function bytesOf(hex: string): Uint8Array {
   return Uint8Array.from(Buffer.from(hex, "hex"));
 }
 
-/** A 64-bit number in decimal digits. */
+/** Parses a decimal 64-bit number. */
 export function wordOf(decimal: string): Word {
   const v = BigInt(decimal);
   return { hi: Number(v >> 32n), lo: Number(v & 0xffffffffn) };
@@ -25,7 +24,7 @@ export function wordOf(decimal: string): Word {
 
 export { seeded } from "../e2e/seeded.mjs";
 
-/** A clock that moves when it is told to, running what falls due in order. */
+/** A clock that only the test advances. */
 export class TestClock implements Clock {
   #now = 1000;
   #due: { at: number; fn: () => void }[] = [];
@@ -42,7 +41,7 @@ export class TestClock implements Clock {
     };
   }
 
-  /** Moves on by ms. */
+  /** Advances by ms, and runs the timers that fall due, in order. */
   pass(ms: number): void {
     const end = this.#now + ms;
     for (;;) {
@@ -55,7 +54,7 @@ export class TestClock implements Clock {
     this.#now = end;
   }
 
-  /** Moves on without running anything: a machine that sleeps, its timers late. */
+  /** Advances without running timers, as during system sleep. */
   sleep(ms: number): void {
     this.#now += ms;
   }

@@ -14,7 +14,7 @@ const RED = 0xe50000;
 const GREEN = 0x02be01;
 const distance = (a: number, b: number) => Math.hypot((a >> 16) - (b >> 16), ((a >> 8) & 255) - ((b >> 8) & 255), (a & 255) - (b & 255));
 
-test("colours that an eye cannot tell apart are told apart as they are shown", () => {
+test("colour modes make similar colours easier to tell apart", () => {
   for (const kind of ["protan", "deutan"] as const) {
     const before = distance(simulate(RED, kind), simulate(GREEN, kind));
     const after = distance(simulate(display(RED, kind), kind), simulate(display(GREEN, kind), kind));
@@ -45,7 +45,7 @@ test("reduced pages are at least as fine as the screen", () => {
   }
 });
 
-test("heat rises where people paint, fades, and draws the camera to what is hot and near", () => {
+test("heat rises with placements and decays, and hottest prefers nearby cells", () => {
   const heat = new Heat();
   assert.equal(heat.hottest({ x: 0, y: 0 }, 0), null);
   heat.add(chunkID(0, 0), [0, 0, 1 << 8], 1000); // cell (0, 0)
@@ -63,7 +63,7 @@ test("heat rises where people paint, fades, and draws the camera to what is hot 
   assert.equal(heat.hottest({ x: 0, y: 0 }, 10 * 60_000), null);
 });
 
-test("choices are remembered; what makes no sense is not", () => {
+test("stored preferences are loaded, and invalid ones get their defaults", () => {
   const parsePrefs = (stored: string | null) => {
     Object.defineProperty(globalThis, "localStorage", { configurable: true, value: { getItem: () => stored } });
     return loadPrefs();
@@ -74,7 +74,7 @@ test("choices are remembered; what makes no sense is not", () => {
   assert.deepEqual(parsePrefs(JSON.stringify({ ...DEFAULT_PREFS, colours: "tritan" })).colours, "tritan");
 });
 
-test("of several tabs one rings", () => {
+test("only one of several tabs rings", () => {
   const shelf = new Map<string, string>();
   const tabs = { getItem: (k: string) => shelf.get(k) ?? null, setItem: (k: string, v: string) => void shelf.set(k, v) };
   assert.equal(mayRing(tabs, 100_000), true);

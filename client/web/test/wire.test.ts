@@ -1,5 +1,4 @@
-// The codec against the golden messages that the Go tests share: every one decodes to its value or encodes to its bytes, and
-// every message that Go refuses is refused here.
+// Checks the codec against the golden messages of the Go tests, both valid and invalid ones.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -101,7 +100,7 @@ function serverValue(g: Golden): unknown {
   }
 }
 
-/** The golden file leaves out or writes as numbers some small values; both sides are compared as text where they are given. */
+/** Converts all numbers to strings, because the golden file uses both forms. */
 function loosely(v: unknown): unknown {
   return JSON.parse(JSON.stringify(v, (_, x) => (typeof x === "number" ? String(x) : x)));
 }

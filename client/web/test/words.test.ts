@@ -9,14 +9,14 @@ import { parseSettings, type Settings } from "../src/protocol/settings.ts";
 import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing, sentence } from "../src/page/words.ts";
 import { refusals } from "./support.ts";
 
-test("every refusal of the product has its number, name and a sentence here", () => {
+test("every refusal of package board has the same code and name here, and a sentence", () => {
   const names = Object.entries(Code).map(([name, code]) => [code, name.replace(/[A-Z]/g, (c) => "_" + c.toLowerCase())]);
   assert.deepEqual(names, refusals().map((r) => [r.code, r.label]));
   for (const r of refusals()) assert.match(sentence(r.code), /^[A-Z].*\.$/);
   assert.equal(sentence(99), "The server refused that.");
 });
 
-test("a failed request says the sentence for people first, and only details that tell them more", () => {
+test("an error message is the title, followed by the detail if that is a phrase", () => {
   const title = "This invite is not good: ask the host for another one.";
   assert.equal(problemWords({ title, detail: "it is not complete" }), `${title} It is not complete.`);
   assert.equal(problemWords({ title, detail: "anon-" }), title);
@@ -25,7 +25,7 @@ test("a failed request says the sentence for people first, and only details that
   assert.equal(problemWords({ title: 7 }), "");
 });
 
-test("a failed request speaks the page's language, by its code", () => {
+test("an error message is translated by its code", () => {
   const title = "Names that begin like that are given by the server only.";
   assert.equal(problemWords({ title, code: "user_reserved" }), title);
   speak("de", de);
@@ -39,7 +39,7 @@ test("a failed request speaks the page's language, by its code", () => {
   }
 });
 
-test("every state of the connection has its words", () => {
+test("every connection state has a text", () => {
   const words = (s: SessionState, time = "") => stateWords(s, 10_000, time);
   assert.equal(words({ kind: "live" }), "Live");
   assert.equal(words({ kind: "loading" }), "Loading the board…");
@@ -53,7 +53,7 @@ test("every state of the connection has its words", () => {
   assert.match(words({ kind: "stopped" }), /reload/);
 });
 
-test("the timer says what stands between the user and the next tile", () => {
+test("the timer shows why the user cannot place yet", () => {
   const ready: Standing = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   const state = (s: Partial<Standing>) => timerWords({ ...ready, ...s }, 1000).state;
   assert.equal(state({}), "ready");
@@ -73,7 +73,7 @@ test("the timer says what stands between the user and the next tile", () => {
   assert.equal(titleWords(timerWords(ready, 0)), "Ready · placed");
 });
 
-test("a board that opens says when and in how long", () => {
+test("a scheduled opening shows its time and a countdown", () => {
   const s: Standing = { signedIn: true, connected: true, frozen: true, opensInMs: 7_500_000, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   assert.equal(timerWords(s, 0).text, "Opens in 2 hr 5 min");
   for (const [ms, words] of [[1, "1 sec"], [59_001, "1 min"], [60_000, "1 min"], [3_600_000, "1 hr"], [90_000_000, "1 day 1 hr"], [86_460_000, "1 day"]] as const) assert.equal(leftWords(ms), words);
@@ -82,7 +82,7 @@ test("a board that opens says when and in how long", () => {
   assert.match(momentWords(noon, noon - 86_400_000), /^Dec 1, 2026, 12:00.PM$/);
 });
 
-test("above the board stands why nothing can be placed, or when that changes", () => {
+test("the banner says why placing is blocked, or when that changes", () => {
   const noon = new Date(2026, 11, 1, 12).getTime();
   const open = parseSettings({ version: 1, width: 9, height: 9, palette: [{ name: "white", rgb: 0xffffff }], cooldown_ms: 0 });
   const nobody = { untilMs: 0, reason: "" };
@@ -111,21 +111,21 @@ test("a screen reader hears of the timer at a minute, at ten seconds and at the 
   assert.deepEqual(heard, ["60 seconds until your next tile.", "10 seconds until your next tile.", "Your next tile is ready."]);
 });
 
-test("the end of a cooldown is told to those who may place then, and to nobody else", () => {
+test("the end of a cooldown is announced only if the user may place", () => {
   const s: Standing = { signedIn: true, connected: true, frozen: false, opensInMs: 0, bannedUntilMs: 0, pending: null, armed: false, leftMs: 0 };
   assert.ok(mayPlace(s, 1000));
   for (const change of [{ frozen: true }, { signedIn: false }, { bannedUntilMs: 1001 }]) assert.ok(!mayPlace({ ...s, ...change }, 1000), JSON.stringify(change));
 });
 
-test("a page that nobody looks at counts the cooldown on to its end", () => {
+test("a parked page keeps counting the cooldown down", () => {
   assert.ok(knowsStanding({ kind: "live" }, "ann", true));
   assert.ok(knowsStanding({ kind: "parked" }, "ann", true));
-  assert.ok(knowsStanding({ kind: "live" }, "", false), "there is nothing to know of nobody");
+  assert.ok(knowsStanding({ kind: "live" }, "", false), "a signed-out user has no cooldown");
   for (const kind of ["live", "parked"] as const) assert.ok(!knowsStanding({ kind }, "ann", false));
   for (const kind of ["connecting", "stopped"] as const) assert.ok(!knowsStanding({ kind }, "ann", true));
 });
 
-test("who and when, for every kind of placement", () => {
+test("a tile's text says who placed it and when, for every kind of placement", () => {
   const t = { placed: true, colour: 1, user: "ann", atMs: 0, kind: "user" };
   assert.equal(tileWords(t, 180_000), "placed by ann, 3 minutes ago");
   assert.equal(tileWords({ ...t, user: "anon-k3f9abcdefgh" }, 1000), "placed by anon k3f9, just now");
@@ -138,7 +138,7 @@ test("who and when, for every kind of placement", () => {
   assert.equal(agoWords(-5000), "just now");
 });
 
-test("refusals before sending and people online", () => {
+test("texts of local refusals and of the online count", () => {
   assert.equal(refusalWords(Code.cooldown, 61_000), "Your next tile is ready in 1:01.");
   assert.equal(refusalWords(Code.cooldown, 0), sentence(Code.cooldown));
   assert.match(refusalWords("early", 0), /again/);

@@ -1,5 +1,5 @@
-// Package source names the files that the page is built from and hashes them, for the builder and for the test that dist is
-// not stale.
+// Package source lists and hashes the page's source files. The build stores the hash in dist, so that a test can detect a
+// stale dist.
 package source
 
 import (

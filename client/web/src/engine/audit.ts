@@ -23,7 +23,6 @@ export class Audit {
   #aheadBeats = 0;
   #rects: ChunkRect[] = []; // still to compare; the first has been requested
 
-  /** ask asks the node for the hashes of the chunks of a rectangle. */
   constructor(board: Board, timers: Timers, ask: (chunks: ChunkRect) => void) {
     this.#board = board;
     this.#timers = timers;

@@ -50,7 +50,7 @@ export class Backlog {
     return -1;
   }
 
-  /** Takes up to `most` tiles in the order in which they changed; returns how many. */
+  /** Dequeues up to `limit` tiles, oldest first, and returns their number. */
   takeTiles(most: number, paint: (chunk: number, index: number) => void): number {
     const from = this.#next;
     this.#next = Math.min(this.#tiles.length, from + Math.ceil(most));

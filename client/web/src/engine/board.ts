@@ -1,11 +1,11 @@
 // The engine's copy of the board. Each chunk has its colours and two sequence numbers:
 //
-//   held  the last placement that the colours include
-//   sent  the last placement that this session's frames have covered
+//   applied  the last placement that the colours include
+//   sent     the last placement that this session's frames have covered
 //
-// Frames carry no absolute sequences; they continue from `sent`. A chunk is level when held = sent. After a gap it is behind (held <
-// sent): frames only advance `sent` until a repair fills the gap. It is ahead (held > sent) when the board fetched over HTTP is newer
-// than the frames, which are skipped until they catch up.
+// Frames carry no absolute sequences; they continue from `sent`. A chunk is in sync when applied = sent. After a gap it is behind
+// (applied < sent): frames only advance `sent` until a repair fills the gap. It is ahead (applied > sent) when the board fetched over
+// HTTP is newer than the frames, which are skipped until they catch up.
 
 import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, rectWithin, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
 import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, sameWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
@@ -20,7 +20,7 @@ interface Chunk {
   held: number;
   sent: number;
   tick: number; // of the last frame that advanced sent; frames up to this tick are duplicates
-  asked: number; // the sequence named in the repair under way, -1 for none
+  asked: number; // the start sequence of the pending repair request; -1 if there is none
   blank: boolean; // the tiles may be wrong, so the repair starts from sequence 0
   hashed: boolean; // hi and lo are the hash of the tiles
   hi: number;
@@ -49,7 +49,7 @@ export class Board {
   #based: ChunkRect = EMPTY; // the part of the scope whose sequences are known from a Base message
   #behind = -1; // cached count of chunks that are behind; -1 if stale
 
-  /** The chunks that this session follows. Others are forgotten. */
+  /** The subscribed chunks. Setting it drops all others. */
   get scope(): ChunkRect {
     return this.#scope;
   }
@@ -158,7 +158,7 @@ export class Board {
     }
   }
 
-  /** Returns up to `most` chunks that need a repair request, in ascending order, and marks them as requested. */
+  /** Returns up to `limit` chunks that need a repair request, in ascending order, and marks them as requested. */
   takeRepairs(most: number): ChunkAt[] {
     const behind: Chunk[] = [];
     for (const c of this.#chunks.values()) {
@@ -194,14 +194,14 @@ export class Board {
     return this.#behind;
   }
 
-  /** Whether every chunk is level, so that hashes can be compared. */
+  /** Whether every chunk is in sync, so that hashes can be compared. */
   level(): boolean {
     if (this.#buffer !== null) return false;
     for (const c of this.#chunks.values()) if (isBehind(c) || c.held !== c.sent) return false;
     return true;
   }
 
-  /** Hashes up to `most` chunks that have no hash yet. Returns true if more remain. */
+  /** Hashes up to `limit` chunks that have no hash yet. Returns true if more remain. */
   hashSome(most: number): boolean {
     for (const c of this.#chunks.values()) {
       if (c.hashed) continue;
@@ -286,7 +286,7 @@ export class Board {
       if (chunk.blank || end > chunk.held) this.#setImage(chunk, section.image, end);
       return;
     }
-    if (end <= chunk.held || start > chunk.held) return; // start > held: a gap, behind until repaired
+    if (end <= chunk.held || start > chunk.held) return; // start > applied: a gap, behind until repaired
     // Reapplying placements that the chunk already includes is harmless: the last write to each tile wins.
     this.#setTiles(chunk, section.tiles);
     chunk.held = end;

@@ -1,5 +1,5 @@
-// The camera: moves what the viewport shows of the board (viewport.ts). Zoom is px per tile. At rest a tile covers a whole number of
-// device pixels wherever it covers at least one, so that every tile of the board looks the same size.
+// The camera pans and zooms the viewport (viewport.ts). Zoom is px per tile. At rest the zoom is "crisp": a tile covers a whole
+// number of device pixels, so that all tiles look the same size.
 
 import { Viewport, type View } from "./viewport.ts";
 
@@ -7,7 +7,7 @@ import { Viewport, type View } from "./viewport.ts";
 export const ZOOM_MAX = 64;
 /** Every board can zoom out this far. A board that would not fit can zoom out further. */
 export const ZOOM_FAR = 0.1;
-/** From here on a tile is large enough to be hit with a mouse, and the grid is drawn. */
+/** From this zoom on, a tile is large enough to click, and the grid is drawn. */
 export const ZOOM_AIM = 8;
 /** The zoom that a tap on a distant board goes to. */
 export const ZOOM_CLOSE = 24;
@@ -34,7 +34,7 @@ export class Camera {
   #fitted = false; // nobody has moved the view since it showed the whole board
   #flight: Flight | null = null;
 
-  /** The current viewport. Every change creates a new object. */
+  /** The current viewport. Every change creates a new object. Features use this name, so it has to stay (app.ts). */
   get sight(): Viewport {
     return this.#sight;
   }
@@ -84,7 +84,7 @@ export class Camera {
     return Math.min(ZOOM_MAX, FIT_SHARE * Math.min(this.width / this.#boardWidth, free / this.#boardHeight));
   }
 
-  /** Whether the whole board is on show because nobody has moved the view since fit. */
+  /** Whether the view shows the whole board and has not moved since fit was called. */
   get fitted(): boolean {
     return this.#fitted;
   }
@@ -124,7 +124,7 @@ export class Camera {
     return { x: this.#boardWidth / 2, y, zoom };
   }
 
-  /** Moves the view by px: the board follows a finger that moves by as much. */
+  /** Drags the board by (dx, dy) px. */
   panBy(dx: number, dy: number): void {
     this.onUserMove();
     this.#flight = null;
@@ -146,7 +146,7 @@ export class Camera {
     this.zoomAt(px, py, this.#stepped(this.view.zoom, factor));
   }
 
-  /** Goes to the nearest crisp zoom, with (px, py) fixed: the end of a pinch. */
+  /** Snaps to the nearest crisp zoom, with (px, py) fixed. Call this when a pinch ends. */
   settle(px: number, py: number): void {
     this.zoomAt(px, py, this.crisp(this.view.zoom, Math.round));
   }
@@ -181,7 +181,7 @@ export class Camera {
     this.flyTo(this.#anchored(px, py, this.#stepped(from, factor)), nowMs, lengthMs);
   }
 
-  /** Whether the view is on its way somewhere. */
+  /** Whether a flight is in progress. */
   get flying(): boolean {
     return this.#flight !== null;
   }
@@ -192,7 +192,7 @@ export class Camera {
     if (f === null) return false;
     const t = Math.min(1, Math.max(0, (nowMs - f.startMs) / f.lengthMs));
     const eased = 1 - (1 - t) ** 3;
-    // Zoom changes by factors; x and y follow so that the point that both views share stays where it is on the screen.
+    // Interpolate the zoom geometrically. x and y follow it, so that the anchor point stays still on the screen.
     const zoom = f.from.zoom * (f.to.zoom / f.from.zoom) ** eased;
     const share = f.to.zoom === f.from.zoom ? eased : (1 / f.from.zoom - 1 / zoom) / (1 / f.from.zoom - 1 / f.to.zoom);
     this.#set({ x: f.from.x + (f.to.x - f.from.x) * share, y: f.from.y + (f.to.y - f.from.y) * share, zoom });

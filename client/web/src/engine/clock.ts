@@ -3,7 +3,7 @@
 export interface Clock {
   /** Monotonic time in milliseconds. */
   now(): number;
-  /** Calls fn once after ms; the result cancels. */
+  /** Calls fn once after ms. Returns a function that cancels the timer. */
   after(ms: number, fn: () => void): () => void;
 }
 

@@ -57,7 +57,7 @@ export class Cooldown {
   }
 }
 
-/** "4:59", or "1:00:00" from an hour on. A started second counts whole, so that 0:00 is never shown while there is a wait. */
+/** Formats a duration as "4:59" or "1:00:00". It rounds up, so 0:00 never shows while time remains. */
 export function clockText(ms: number): string {
   const s = Math.ceil(ms / 1000);
   const two = (n: number) => String(n).padStart(2, "0");

@@ -5,7 +5,7 @@ import { HEAT_CELL, type Heat } from "./heat.ts";
 
 /** The refresh interval while any cell is warm. */
 const HEAT_EVERY_MS = 250;
-/** Heat above this shows as hot as it gets. */
+/** The heat that gets the brightest colour. */
 const HEAT_FULL = 12;
 
 export class HeatLayer {
@@ -13,7 +13,7 @@ export class HeatLayer {
   readonly #clock: Clock;
   readonly #show: (picture: ImageData | null) => void;
   #on = false;
-  #waiting = false; // for the next picture
+  #waiting = false; // a refresh is scheduled
   #width = 1; // cells
   #height = 1;
 
@@ -24,7 +24,7 @@ export class HeatLayer {
     this.#show = show;
   }
 
-  /** Takes the size of the board, in tiles. */
+  /** Sets the size of the board, in tiles. */
   setSize(width: number, height: number): void {
     this.#width = Math.ceil(width / HEAT_CELL);
     this.#height = Math.ceil(height / HEAT_CELL);

@@ -1,14 +1,15 @@
-// Where people paint: a grid of cells whose heat rises with each placement that arrives live and fades by half in a while. It
-// feeds the heat map and the camera that follows the action. Pure arithmetic; nothing here draws.
+// Tracks where people paint, for the heat map and for the camera that follows the action. Each live placement adds heat to a cell of
+// a grid, and heat decays exponentially.
 
 import { CHUNK_SIZE, chunkCol, chunkRow } from "../protocol/grid.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
-/** The side of a cell in tiles: a divisor of a chunk's. */
+/** The side of a cell in tiles. It divides CHUNK_SIZE. */
 export const HEAT_CELL = 10;
 const CELLS_CHUNK = CHUNK_SIZE / HEAT_CELL;
 /** Heat falls to half in this time. */
 const HALF_MS = 15_000;
+/** A cell with less heat counts as cold. */
 const GONE = 0.02;
 
 /** After this many half-lives, the values are rescaled to a new base time so that they cannot overflow. */
@@ -23,12 +24,12 @@ export class Heat {
   // The current batch, as chunk * 256 + cell. Tiles arrive far more often than the heat is read, so they are counted in batches.
   readonly #noted = new Uint32Array(NOTED_MAX);
   #notes = 0;
-  #notedMs = 0; // of the first
+  #notedMs = 0; // the time of the batch's first tile
   // The heat of each chunk's cells, scaled to the time #baseMs. Later tiles get a higher weight, so decay needs no update of each cell.
   readonly #chunks = new Map<number, Float64Array>();
   #baseMs = 0;
 
-  /** Notes tiles of a chunk that were placed just now. */
+  /** Records tiles of a chunk that were placed just now. */
   add(chunk: number, tiles: Tiles, nowMs: number): void {
     for (let i = 0; i < tiles.length; i++) {
       if (this.#notes === NOTED_MAX || (this.#notes > 0 && nowMs - this.#notedMs > NOTED_MS_MAX)) this.#count();
@@ -60,7 +61,7 @@ export class Heat {
     this.#notes = 0;
   }
 
-  /** Calls fn with every cell that is still warm; chunks that are cold are forgotten. */
+  /** Calls fn for every warm cell, and drops chunks that are cold. */
   each(nowMs: number, fn: (col: number, row: number, heat: number) => void): void {
     this.#count();
     const left = faded(nowMs - this.#baseMs);

@@ -21,7 +21,7 @@ export function socketURL(): URL {
   return u;
 }
 
-/** A request that the server refused; the message is for people, the code ("" for none) for the page. */
+/** A request that the server refused. The message is for the user. The code is the server's error code, or "". */
 export class Refused extends Error {
   readonly code: string;
   readonly retryMs: number; // the wait before a retry; 0 if the server gave none

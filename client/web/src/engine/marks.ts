@@ -16,7 +16,7 @@ export function symbolOf(colour: number): string {
   return COLOUR_KEYS[colour] ?? String(colour + 1);
 }
 
-/** The part of the board in view, in whole tiles: from the first up to the last, exclusive. */
+/** The visible tiles. x1 and y1 are exclusive. */
 function inView(c: Viewport, s: Size): { x0: number; y0: number; x1: number; y1: number } {
   const from = c.toBoard(0, 0);
   const to = c.toBoard(c.width, c.height);
@@ -73,7 +73,7 @@ export function drawMarks(ctx: Context2D, scene: Scene): void {
   for (const p of pending) ring(ctx, c, p, 2, true);
 }
 
-/** Draws rings around tiles, of those that are in view. */
+/** Draws a ring around each of the tiles that is in view. */
 export function drawRings(ctx: Context2D, c: Viewport, s: Size, tiles: readonly Point[]): void {
   const { x0, y0, x1, y1 } = inView(c, s);
   for (const p of tiles) if (p.x >= x0 && p.y >= y0 && p.x < x1 && p.y < y1) ring(ctx, c, p, 1, false);

@@ -26,13 +26,13 @@ export class Mirror implements Picture {
     return tiles;
   }
 
-  /** Takes tiles of a chunk that were placed, each as index * 256 + colour. */
+  /** Applies placements to a chunk, each as index * 256 + colour. */
   place(chunk: number, placed: Uint32Array): void {
     const tiles = this.#chunk(chunk);
     for (let i = 0; i < placed.length; i++) tiles[placed[i]! >> 8] = placed[i]!;
   }
 
-  /** Takes whole chunks. */
+  /** Replaces whole chunks. */
   replace({ scope, ids, tiles, blank }: Chunks): void {
     this.scope = scope;
     ids.forEach((id, i) => this.#chunk(id).set(tiles.subarray(i * CHUNK_TILES, (i + 1) * CHUNK_TILES)));
@@ -80,7 +80,7 @@ export class ChangeTracker {
     return [...this.#anew];
   }
 
-  /** Marks a chunk as changed. anew means that it was replaced or dropped. */
+  /** Marks a chunk as changed. `replaced` also covers a chunk that was dropped. */
   note(chunk: number, anew: boolean): void {
     this.#chunks.add(chunk);
     if (anew) this.#anew.add(chunk);

@@ -12,7 +12,7 @@ import type { Tiles } from "../protocol/wire.ts";
 const PAGE_CHUNKS = 5; // along a side
 export const PAGE_SIZE = PAGE_CHUNKS * CHUNK_SIZE; // tiles
 const PAGES_SIDE_MAX = CHUNKS_SIDE_MAX / PAGE_CHUNKS;
-/** Pages that are kept although out of view. */
+/** The most pages that stay cached while out of view. */
 const PAGES_KEPT_MAX = 96;
 /** Costs against the frame budget: painting a whole chunk, copying a reduced raster to its canvas, and updating one reduced tile. */
 const CHUNK_COST = 16;
@@ -53,7 +53,7 @@ export class Pages {
   readonly #pixels = new Uint32Array(this.#image.data.buffer);
   readonly #words = new Uint32Array(256); // 0xAABBGGRR
   #colours: readonly string[] = [];
-  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // what was in view when something was painted last
+  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // the visible chunks at the last call of paint
 
   constructor(board: Picture) {
     this.#board = board;
@@ -184,12 +184,12 @@ export class Pages {
   }
 
   #drop(id: number): void {
-    // A canvas without a size gives its memory back at once.
+    // Resizing a canvas to zero frees its memory at once.
     for (const p of this.#rasters(id)) p.canvas.width = p.canvas.height = 0;
     this.#pages.delete(id);
   }
 
-  /** Paints blank chunks inside `within` (null: anywhere), up to the budget `most`. Returns the cost. */
+  /** Paints blank chunks inside `within` (null: anywhere), up to the budget `limit`. Returns the cost. */
   #paintBlank(p: Raster, most: number, within: ChunkRect | null): number {
     let cost = 0;
     for (const chunk of p.blank) {
@@ -203,7 +203,7 @@ export class Pages {
     return this.#put(p, cost);
   }
 
-  /** Repaints queued chunks inside `within`, then single tiles, up to the budget `most`. Returns the cost. */
+  /** Repaints queued chunks inside `within`, then single tiles, up to the budget `limit`. Returns the cost. */
   #paint(p: Raster, most: number, within: ChunkRect): number {
     const tileCost = p.image === null ? 1 : REDUCED_TILE_COST;
     let cost = 0;
@@ -251,7 +251,7 @@ export class Pages {
 
   #paintTile(p: Raster, chunk: number, index: number): void {
     const colours = this.#board.tilesOf(chunk);
-    if (colours === null) return; // it is not followed any more, and was marked as a whole
+    if (colours === null) return; // the chunk has left the scope, and is queued for a full repaint
     p.context.fillStyle = this.#colours[colours[index]!] ?? "#f0f";
     p.context.fillRect(leftOf(chunk) + (index % CHUNK_SIZE), topOf(chunk) + Math.floor(index / CHUNK_SIZE), 1, 1);
   }
@@ -283,7 +283,7 @@ export class Pages {
   #reduce(p: Raster, chunk: number, colours: Uint8Array, x: number, y: number): void {
     const { by } = p;
     let even = 0; // sums of red and blue, 16 bits each
-    let odd = 0; // and of green
+    let odd = 0; // sum of green
     for (let row = y * by; row < (y + 1) * by; row++) {
       for (let i = row * CHUNK_SIZE + x * by, end = i + by; i < end; i++) {
         const word = this.#words[colours[i]!]!;
@@ -298,7 +298,7 @@ export class Pages {
   }
 }
 
-/** Where a chunk lies in its page. */
+/** A chunk's offset in its page, in tiles. */
 function leftOf(chunk: number): number {
   return (chunkCol(chunk) % PAGE_CHUNKS) * CHUNK_SIZE;
 }

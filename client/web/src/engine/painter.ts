@@ -60,7 +60,7 @@ export class Painter {
   #warm = false;
   readonly #map: MinimapLayer;
   #asked = false; // an animation frame is requested
-  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // drawn last; a view that moves is drawn again anyway
+  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // the visible chunks at the last draw
 
   /** Called once, when the first board has been drawn. */
   onFirstDraw: (() => void) | null = null;

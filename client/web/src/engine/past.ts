@@ -5,7 +5,7 @@ import type { BoardBody } from "../protocol/wire.ts";
 
 /** A board that can be drawn: the live one or a snapshot. */
 export interface Picture {
-  /** The chunks that it knows. */
+  /** The chunks that it covers. */
   readonly scope: ChunkRect;
   /** The colour of a tile; 0 where nobody has placed one. */
   colourAt(x: number, y: number): number;
@@ -38,7 +38,7 @@ export class StillBoard implements Picture {
     return this.#chunks.get(chunk) ?? null;
   }
 
-  /** Takes another board in place of this one, and returns the chunks that differ. */
+  /** Replaces the contents, and returns the chunks that changed. */
   take(body: Pick<BoardBody, "width" | "height" | "chunks">): number[] {
     const before = this.#chunks;
     this.#chunks = new Map(body.chunks.map((c) => [c.chunk, c.image]));

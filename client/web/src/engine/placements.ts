@@ -17,7 +17,7 @@ export interface Host {
   readonly settings: Settings | null;
   /** The signed-in user, "" for none. */
   readonly user: string;
-  /** Whether there is a link whose node has said Hello. */
+  /** Whether the session is connected and has received Hello. */
   readonly linked: boolean;
   send(m: wire.ClientMessage): void;
   /** The last sequence applied to a chunk; Infinity if it is not subscribed. */
@@ -93,7 +93,7 @@ export class Placements {
     this.#events.pending();
   }
 
-  /** What is left of the armed tile's time to undo. */
+  /** The remaining undo delay of the armed tile. */
   get heldMs(): number {
     return this.#armed === null ? 0 : Math.max(0, this.#heldUntilMs - this.#deps.clock.now());
   }
@@ -113,7 +113,7 @@ export class Placements {
     const waitMs = () => Math.max(this.cooldown.leftMs(), this.heldMs);
     this.#timers.after("armed", waitMs(), () => {
       const a = this.#armed;
-      if (a === null || !this.#host.linked || this.#turn === null) return; // me() tries again after reconnecting
+      if (a === null || !this.#host.linked || this.#turn === null) return; // setTurn tries again after reconnecting
       if (waitMs() > 0) return this.#aim();
       this.#armed = null;
       const result = this.place(a.x, a.y, a.colour, 0);
@@ -176,7 +176,7 @@ export class Placements {
     });
   }
 
-  /** Takes an answer of the node. */
+  /** Handles the node's answer to a placement. */
   placed(m: wire.Placed): void {
     if (m.nextTurn > 0) this.#turn = m.nextTurn;
     const onTheBoard = m.verdict === "accepted" || m.verdict === "charged";

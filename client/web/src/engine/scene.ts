@@ -10,7 +10,7 @@ export interface Size {
   readonly height: number;
 }
 
-/** A tile with a colour of its own over the board. */
+/** A coloured tile that is drawn over the board. */
 export interface Mark extends Point {
   readonly colour: number;
 }
@@ -18,7 +18,7 @@ export interface Mark extends Point {
 /** The colours of the palette as they are shown. */
 export interface Colours {
   readonly css: readonly string[];
-  readonly words: readonly number[]; // of an ImageData, 0xAABBGGRR
+  readonly words: readonly number[]; // as ImageData pixels, 0xAABBGGRR
   readonly light: readonly boolean[]; // true for colours that need dark text
 }
 
@@ -70,7 +70,7 @@ export function emptyScene(): Scene {
   };
 }
 
-/** What is printed on the keys of the first colours, in the order of the palette. */
+/** The shortcut keys of the first colours, in palette order. */
 export const COLOUR_KEYS = "1234567890rtyuop";
 
 /** How many tiles the loupe shows on each side of its middle. */

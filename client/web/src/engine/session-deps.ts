@@ -13,7 +13,7 @@ export interface Armed {
   readonly colour: number;
 }
 
-/** A connection to a node. After close no event comes any more. */
+/** A connection to a node. It emits no events after close. */
 export interface Link {
   send(m: wire.ClientMessage): void;
   close(): void;
@@ -21,7 +21,7 @@ export interface Link {
 
 export interface LinkEvents {
   message(m: wire.ServerMessage): void;
-  /** The link broke or could not be made. Code is the websocket's close code. */
+  /** The connection failed or was lost. code is the websocket's close code. */
   closed(code: number): void;
 }
 
@@ -46,7 +46,7 @@ export type SessionState =
   | { readonly kind: "parked" } // disconnected while the page is hidden or suspended
   | { readonly kind: "stopped" }; // after a protocol error; it does not reconnect by itself
 
-/** What the session tells the page. */
+/** The events that the session reports to the page. */
 export interface SessionEvents {
   state(s: SessionState): void;
   settings(s: Settings): void;

@@ -25,15 +25,15 @@ const BACKOFF_MS_PER_PERSON = 0.2; // a crowd of 100,000 comes back over 20 s
 const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the backoff
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
-const SILENT_BEATS = 2.5; // a link that is silent for so many heartbeats is dead, whatever the socket says
-const REPAIR_PAUSE_MS = 100; // between two repairs, within the node's limit of messages
+const SILENT_BEATS = 2.5; // a connection that is silent for this many heartbeat intervals is dropped
+const REPAIR_PAUSE_MS = 100; // between repair requests, to stay within the node's rate limit
 const REPAIR_ANSWER_MS_MAX = 5000;
-const FETCH_WAIT_MS_MAX = 120_000; // however long the node asks to wait
+const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks for
 
 const LIVE: SessionState = { kind: "live" };
 
 // Close codes, as docs/protocol.md lists them.
-const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // protocol errors: text, too big, malformed
+const CLOSE_FAULTY: readonly number[] = [1003, 1009, 4002]; // text frame, too big, malformed
 const CLOSE_TRY_LATER = 1013;
 const CLOSE_FLOOD = 4000;
 
@@ -46,7 +46,7 @@ export class Session {
   #epoch: Word | null = null;
   #incarnation: Word | null = null;
   #tick: number | null = null; // the last complete tick; a tick may have several frames
-  #newest = 0; // the tick of the newest frame
+  #newest = 0;
   #settings: Settings | null = null;
   #user = "";
   #bannedUntilMs = 0;
@@ -61,7 +61,7 @@ export class Session {
   #heartbeatMs = 15_000;
   #attempts = 0;
   #online = 0; // people on the board at the last heartbeat
-  #fetches = 0; // the number of the fetch under way; an older one is ignored
+  #fetches = 0; // identifies the current fetch; results of older ones are ignored
   #fetchFailures = 0; // consecutive
   #repairedMs = 0;
 
@@ -120,7 +120,7 @@ export class Session {
 
   // ---- connecting ----
 
-  /** Connects now, whatever the state: at the start, after signing in or out, and when a person asks for it. */
+  /** Opens a new connection, whatever the state. The page calls this at the start, and after signing in or out. */
   connect(): void {
     this.#unlink();
     this.#setState({ kind: "connecting" });
@@ -397,7 +397,7 @@ export class Session {
     this.#takeSettings(m.settings);
     if (sameRect(scope, this.board.scope)) return;
     if (whole && sentWhole(m.settings) && this.#based) {
-      this.board.grow(scope); // or shrinks: the subscription goes on
+      this.board.grow(scope); // the whole-board subscription continues
       return this.#look();
     }
     this.board.scope = scope;

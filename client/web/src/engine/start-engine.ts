@@ -45,7 +45,7 @@ export function startEngine(board: HTMLCanvasElement, map: HTMLCanvasElement, re
     if ("transferControlToOffscreen" in board) there();
     else here();
   } catch {
-    here(); // not allowed
+    here(); // the browser blocks workers
   }
   return (commands) => tell(commands);
 }

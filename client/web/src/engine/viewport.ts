@@ -1,5 +1,5 @@
-// Where the board lies in the viewport: plain numbers, so that they can be handed to the painter (painter.ts). Positions are board
-// coordinates (tiles, fractions included), distances on the screen are CSS pixels (px).
+// Converts between board and screen coordinates. Board positions are in tiles and may be fractional. Screen distances are in CSS
+// pixels (px).
 
 export interface View {
   readonly x: number; // board coordinates of the middle of the viewport

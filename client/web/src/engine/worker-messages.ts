@@ -67,7 +67,7 @@ export interface Status {
   readonly serverMs: number | null; // the node's time of day
   readonly pending: readonly Pending[];
   readonly armed: Armed | null;
-  readonly heldMs: number; // what is left of the armed tile's time to undo
+  readonly heldMs: number; // the remaining undo delay of the armed tile
   readonly unknown: readonly number[]; // chunks that are missing or incomplete in the page's copy
 }
 

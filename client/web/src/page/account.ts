@@ -41,7 +41,7 @@ export class Account {
     this.#joins = this.#anonymousAllowed = c.auth === "open" && !c.room;
   }
 
-  /** Acts on a sign-in link. It leaves the address bar at once, so that nobody shares it by accident. */
+  /** Handles a sign-in link, and removes it from the address bar so that nobody shares it by accident. */
   #follow(hash: string): void {
     if (!SIGN_IN_LINK.test(hash)) return;
     if (location.hash === hash) history.replaceState(history.state, "", location.pathname + location.search);

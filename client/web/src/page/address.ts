@@ -76,7 +76,7 @@ const RUN = /\d+(?:(?:\s*[,;.:x×/|-]\s*|\s+)\d+)*/gi;
  * exactly one tile on the board.
  */
 export function parseTile(text: string, width: number, height: number): Point | null {
-  const tile = tileOf(text.normalize("NFKC").trim()); // some keyboards write digits, commas and brackets of full width
+  const tile = tileOf(text.normalize("NFKC").trim()); // some keyboards type full-width digits, commas and brackets
   return tile !== null && tile.x < width && tile.y < height ? tile : null;
 }
 

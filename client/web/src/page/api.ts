@@ -86,19 +86,19 @@ export async function fetchConfig(): Promise<Config> {
   return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, online: Number(c["online"] ?? 0) };
 }
 
-/** Why the signed-in user is banned, in the moderators' words; "" when they gave no reason. */
+/** Fetches the reason for the signed-in user's ban, or "" if the moderators gave none. */
 export async function fetchBanReason(): Promise<string> {
   const r = await fetch(url("me"), { cache: "no-store" });
   if (!r.ok) throw await problem(r);
   return String(((await r.json()) as { reason?: unknown }).reason ?? "");
 }
 
-/** One placement of a tile's past. */
+/** One placement in a tile's history. */
 export interface PastTile extends TileDetails {
   readonly sequence: number;
 }
 
-/** The newest placements of a tile, the newest first. */
+/** Fetches a tile's latest placements, newest first. */
 export async function fetchTileHistory(x: number, y: number, limit: number): Promise<PastTile[]> {
   const r = await fetch(url(`tiles/${x}/${y}/history?limit=${limit}`), { cache: "no-store" });
   if (!r.ok) throw await problem(r);
@@ -109,7 +109,7 @@ export async function fetchTileHistory(x: number, y: number, limit: number): Pro
   }));
 }
 
-/** One placement of a user's past. */
+/** One placement in a user's history. */
 export interface UserTile {
   readonly x: number;
   readonly y: number;

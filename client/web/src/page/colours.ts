@@ -68,12 +68,12 @@ export function css(rgb: number): string {
   return "#" + rgb.toString(16).padStart(6, "0");
 }
 
-/** 0xRRGGBB as the word of an ImageData, 0xAABBGGRR. */
+/** Converts 0xRRGGBB to an ImageData pixel, 0xAABBGGRR. */
 export function word(rgb: number): number {
   return (0xff000000 | ((rgb & 0xff) << 16) | (rgb & 0xff00) | (rgb >> 16)) >>> 0;
 }
 
-/** Whether dark ink reads better on a colour than light ink. */
+/** Reports whether a colour needs dark text. */
 export function isLight(rgb: number): boolean {
   const [r, g, b] = split(rgb);
   return 0.2126 * r + 0.7152 * g + 0.0722 * b > 0.18;

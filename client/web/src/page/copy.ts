@@ -8,14 +8,14 @@ export async function copyLink(link: string): Promise<boolean> {
     await navigator.clipboard.writeText(link);
     return true;
   } catch {
-    // there is none, or it is not allowed
+    // The Clipboard API is missing or blocked.
   }
   const dialog = element("link", HTMLDialogElement);
   const field = element("link-text", HTMLInputElement);
   if (!dialog.open) dialog.showModal();
   field.value = link;
   field.select();
-  const copied = document.execCommand("copy"); // the old way: it copies what is selected
-  if (copied) dialog.close(); // before it was seen
+  const copied = document.execCommand("copy"); // copies the selection
+  if (copied) dialog.close(); // before the browser has drawn it
   return copied;
 }

@@ -46,7 +46,7 @@ export interface PageParts {
 export interface ExtrasEvents {
   /** The language has changed. */
   relabel(): void;
-  /** Somebody wants to see the board's past. */
+  /** The user has chosen the history view. */
   history(): void;
 }
 
@@ -114,7 +114,7 @@ export class Extras {
     this.#apply();
   }
 
-  /** Takes settings; the first ones decide where the view begins. */
+  /** Applies new settings. The first call also chooses the initial view. */
   setSettings(s: Settings): void {
     const first = this.#settings === null;
     this.#settings = s;
@@ -209,7 +209,7 @@ export class Extras {
     }
   }
 
-  /** Moves the view to wherever people paint, until somebody moves it by hand. */
+  /** Moves the view to wherever people paint, until the user moves it. */
   follow(on: boolean): void {
     if (!on && this.#followTimer === 0) return; // each step of a pan comes here
     clearInterval(this.#followTimer);

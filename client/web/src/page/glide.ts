@@ -21,7 +21,7 @@ export class Glide {
     while (this.#samples.length > 2 && ms - this.#samples[0]!.ms > SAMPLE_MS) this.#samples.shift();
   }
 
-  /** The pointer is lifted: true when the board glides on. */
+  /** Call this when the pointer is released. Returns true if a glide starts. */
   release(ms: number): boolean {
     const samples = this.#samples.filter((s) => ms - s.ms <= SAMPLE_MS);
     this.stop();

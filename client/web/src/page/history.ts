@@ -43,7 +43,7 @@ export class History {
   readonly #speed = element("history-speed", HTMLSelectElement);
   readonly #still = new StillBoard();
   readonly #replay: Replay;
-  #epoch = ZERO_WORD; // of the board whose past it is
+  #epoch = ZERO_WORD; // of the board that is being replayed
   #on = false;
 
   /** entered is called when the history view opens or closes. */
@@ -96,7 +96,7 @@ export class History {
     }
   }
 
-  /** Back to the live board. */
+  /** Returns to the live board. */
   close(): void {
     if (!this.#on) return;
     this.#on = false;

@@ -42,7 +42,7 @@ export function choose(wanted: readonly string[]): Language {
   return "en";
 }
 
-/** What a language is called by those who speak it. */
+/** The native name of each language. */
 export const LANGUAGE_NAMES: Readonly<Record<Language, string>> = { en: "English", pl: "Polski", es: "Español", de: "Deutsch", fr: "Français" };
 
 /** Loads a language and switches to it. On failure, the current language stays. */

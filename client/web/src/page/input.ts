@@ -75,7 +75,7 @@ export class Input {
   #restTimer = 0;
   #tapMs = -Infinity; // of the last tap of a finger
   #tapAt: Finger = { px: 0, py: 0 };
-  #pressed: Node | null = null; // where the newest press of a finger or a pen began, until its click comes
+  #pressed: Node | null = null; // the target of the last touch or pen press, until its click event
   #stepMs: number | null = null; // of the last step of held keys
   #wheelMs = -Infinity; // of the last wheel event
   #settleTimer = 0;
@@ -217,8 +217,8 @@ export class Input {
   }
 
   /**
-   * Drops a click on a button on which the press did not begin. Browsers click whatever lies under a finger that is lifted: without
-   * this, a tap on the board would press the button that the tap itself has just brought up there.
+   * Drops a click on a button if the press began elsewhere. Browsers click whatever is under a finger when it lifts. Otherwise a tap on
+   * the board could press the button of the card that it has just opened.
    */
   #click(e: MouseEvent): void {
     const button = (e.target as Element).closest("button, a, summary");
@@ -270,7 +270,7 @@ export class Input {
     if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented) return;
     const target = e.target as HTMLElement;
     if (target.closest("dialog, input:not([type=radio]), textarea, select, .loupe") !== null) return;
-    const onControl = target.closest("button, input, a, summary") !== null; // these have a use for arrows and Enter themselves
+    const onControl = target.closest("button, input, a, summary") !== null; // these handle arrows and Enter themselves
     const steered = this.#steered && target === this.#canvas;
     const key = keyOf(e, steered);
     if (key === null) return;

@@ -20,7 +20,7 @@ interface Pressed {
   readonly shiftKey: boolean;
 }
 
-/** The colour that a key chooses, by its index; -1 for none. */
+/** Returns the index of the colour that a key selects, or -1. */
 function colourOf(e: Pressed): number {
   // Digit keys match by position, so they work without Shift on layouts such as AZERTY.
   const digit = e.shiftKey ? null : /^Digit(\d)$/.exec(e.code);
@@ -28,7 +28,7 @@ function colourOf(e: Pressed): number {
   return print.length === 1 ? COLOUR_KEYS.indexOf(print.toLowerCase()) : -1;
 }
 
-/** Returns a key's action, or null. With steered, arrows move the cursor instead of panning. */
+/** Returns a key's action, or null. With hasCursor, arrows move the cursor instead of panning. */
 export function keyOf(e: Pressed, steered: boolean): Key | null {
   const arrow = ARROWS[e.code];
   if (arrow !== undefined) {
@@ -47,7 +47,7 @@ export function keyOf(e: Pressed, steered: boolean): Key | null {
     case "=":
     case "pageup":
       return { kind: "zoomIn" };
-    case "-": // on French keyboards it is the key of a digit
+    case "-": // on French keyboards, a digit shares this key
     case "pagedown":
       return { kind: "zoomOut" };
     case "i":

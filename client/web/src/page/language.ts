@@ -8,7 +8,7 @@ export async function loadChosenLanguage(chosen: string): Promise<void> {
   try {
     await learn(code);
   } catch {
-    // not reachable
+    // The server is unreachable.
   }
   document.documentElement.lang = spoken();
 }

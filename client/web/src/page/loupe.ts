@@ -10,7 +10,7 @@ const TILES = 2 * LOUPE_REACH + 1;
 const TAP_PX = 5;
 
 export interface LoupeEvents {
-  /** The chosen tile moves by so many tiles. */
+  /** Moves the selection by (dx, dy) tiles. */
   nudge(dx: number, dy: number): void;
   /** The colour to show at a tile, as CSS; null off the board. */
   colour(tile: Point): string | null;

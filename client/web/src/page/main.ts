@@ -152,7 +152,7 @@ class Page {
       case "me":
         return this.#showMe();
       case "online":
-        this.#onlineAsked++; // an answer that is still under way is older
+        this.#onlineAsked++; // the reply to a pending config request is now stale
         this.#ui.setOnline(h.people);
         document.documentElement.dataset["divergences"] = String(this.#session.divergences);
         return;
@@ -217,7 +217,7 @@ class Page {
     this.#showMe();
   }
 
-  /** Shows a board of these settings. */
+  /** Updates the palette, the stage and the tools from the settings. */
   #show(s: Settings): void {
     this.#palette.setEntries(s.palette);
     this.#stage.setSettings(this.#history.shaped(s));
@@ -318,7 +318,7 @@ class Page {
         return this.#extras.toggle(key.kind);
       case "nextWrong":
         return this.#extras.templates.next();
-      case "pan": // the input does that itself
+      case "pan": // handled by Input
     }
   }
 }

@@ -1,4 +1,4 @@
-// Leads players to their next tile. The pill names the next step and performs it. Until the first tile, three hints explain the steps.
+// Guides players to their next tile. A button names the next step and performs it. Until the first tile, three hints explain the steps.
 
 import type { Point } from "../protocol/grid.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
@@ -106,6 +106,6 @@ export class NextStep {
     const tile = guide?.target ?? nearestFreeTile(settings, this.#middle());
     if (tile === null) return this.#page.ui.toast(t("refusal.protected"));
     this.#page.placing.offer(tile);
-    if (this.#button.offsetParent === null) element("place", HTMLButtonElement).focus(); // on small screens the card replaces the pill
+    if (this.#button.offsetParent === null) element("place", HTMLButtonElement).focus(); // on small screens the card replaces the step button
   }
 }

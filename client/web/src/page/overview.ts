@@ -2,7 +2,7 @@
 
 /** The refresh interval. */
 export const OVERVIEW_EVERY_MS = 10_000;
-/** After a failure. */
+/** The retry delay after a failure. */
 const RETRY_MS = 3000;
 
 export interface OverviewDeps {
@@ -17,7 +17,7 @@ export interface OverviewDeps {
 export class Overview {
   readonly #deps: OverviewDeps;
   #on = false;
-  #run = 0; // the number of the run; answers to an older one are dropped
+  #run = 0; // incremented by setEnabled, so that late responses are dropped
   #cancel: () => void = () => {};
 
   constructor(deps: OverviewDeps) {

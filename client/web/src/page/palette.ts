@@ -75,7 +75,7 @@ export class Palette {
     this.#take(colour);
   }
 
-  /** Shows colours in another way, and with or without symbols. */
+  /** Sets the colour mode, and whether swatches show symbols. */
   setMode(mode: ColourMode, symbols: boolean): void {
     this.#mode = mode;
     this.#symbols = symbols;

@@ -16,7 +16,7 @@ import type { Tiles } from "../protocol/wire.ts";
 import type { TimerWords } from "./words.ts";
 import { clickZoom } from "./zoom.ts";
 
-/** Moving the cursor is spoken only when it rests this long, so that holding an arrow key does not chatter. */
+/** Screen readers hear the cursor's position after it rests this long, so holding an arrow key does not flood them. */
 const SPEAK_PAUSE_MS = 350;
 /** A second click on a tile within this time is ignored. It would queue the tile again and waste the next turn. */
 const DOUBLE_CLICK_MS = 400;
@@ -45,8 +45,8 @@ export class Placing {
   readonly #card: TileCard;
   #off = false; // a past or saved board is shown
   #selected: Point | null = null;
-  #chosen = false; // the selected tile was chosen to place on, not only to look at
-  #touched = false; // by a finger
+  #chosen = false; // the tile was selected for placing, not only for inspecting
+  #touched = false; // it was selected by touch
   #cursor: Point | null = null;
   #clicked = { x: -1, y: -1, ms: 0 }; // the last click that placed
   #queuedToast = ""; // the message about the tile that waits
@@ -89,7 +89,7 @@ export class Placing {
 
   /** Called when the selection has changed. */
   onSelect: () => void = () => {};
-  /** Called when somebody wants to see where a user has placed tiles. */
+  /** Opens the list of a user's tiles. Features use this name, so it has to stay (app.ts). */
   onWhose: (user: string) => void = () => {};
 
   /** Disables selecting and placing. Players can still move the view. */
@@ -112,7 +112,7 @@ export class Placing {
     return this.#cursor;
   }
 
-  /** Somebody tapped the board. */
+  /** Handles a tap or click on the board. */
   tap({ px, py, touch, look }: Tap, tile: Point | null): void {
     this.#setCursor(null);
     if (tile === null) return this.select(null);
@@ -123,13 +123,13 @@ export class Placing {
       return this.#stage.zoomAt(px, py, clickZoom(this.#stage.camera.target.zoom));
     }
     if (this.#off || (brush !== null && this.guide?.tap(tile))) return;
-    if (brush === null || touch) return this.select(tile, brush !== null, touch); // a finger chooses; the card's button places
+    if (brush === null || touch) return this.select(tile, brush !== null, touch); // a touch only selects; the card's button places
     if (same(tile, this.#clicked) && performance.now() - this.#clicked.ms < DOUBLE_CLICK_MS) return;
     this.#clicked = { ...tile, ms: performance.now() };
     void this.place(tile);
   }
 
-  /** Steers the keyboard's cursor by so many tiles. */
+  /** Moves the keyboard's cursor by (dx, dy) tiles. */
   steer(dx: number, dy: number): void {
     const s = this.#session.settings;
     if (s === null) return;
@@ -156,7 +156,7 @@ export class Placing {
     return tile !== null && settings !== null && isProtected(settings, tile);
   }
 
-  /** Enter: places on the cursor's tile, or on the chosen one; without a colour it inspects the tile. */
+  /** Handles Enter: places on the cursor's tile or the selected one. Without a colour, it inspects the tile. */
   act(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
     if (tile === null || this.#off) return;
@@ -166,7 +166,7 @@ export class Placing {
     else this.select(tile, true);
   }
 
-  /** Looks at the cursor's tile, or at the one in the middle, and says who placed it. */
+  /** Opens the card of the cursor's tile, or else of the selected or the middle one. */
   inspect(): void {
     const tile = this.#cursor ?? this.#selected ?? this.#stage.middleTile();
     if (tile !== null && !this.#off) this.select(tile);
@@ -275,7 +275,7 @@ export class Placing {
     this.show();
   }
 
-  /** Shows the card as things are now. */
+  /** Updates the card and the loupe. */
   show(): void {
     const tile = this.#selected;
     const fine = tile !== null && this.#chosen && this.#touched && this.#palette.colour !== null;
@@ -304,7 +304,7 @@ export class Placing {
     if (chunkOf(tile.x, tile.y) === chunk) this.show();
   }
 
-  /** Drops what lies outside a board of this size. */
+  /** Clears the selection and the cursor if they are outside a board of this size. */
   within(width: number, height: number): void {
     const outside = (p: Point | null) => p !== null && (p.x >= width || p.y >= height);
     if (outside(this.#selected)) this.select(null);

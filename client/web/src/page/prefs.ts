@@ -3,7 +3,7 @@
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
 
 export interface Prefs {
-  language: string; // "" for what the browser says
+  language: string; // "" for the browser's language
   grid: boolean;
   heat: boolean;
   symbols: boolean;

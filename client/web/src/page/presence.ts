@@ -90,7 +90,7 @@ export class Presence {
     this.#session.relink();
   }
 
-  /** The browser believes that there is a network again. It is a hint: it may be wrong. */
+  /** The browser reports that it is online again. That may be wrong. */
   online(): void {
     if (!this.#away) this.#session.retryNow();
   }

@@ -34,17 +34,17 @@ export class ReadyAlert {
   notify = false;
   #audio: AudioContext | null = null;
 
-  /** Browsers let a page make sounds only after somebody has touched it: call this from a gesture. */
+  /** Enables audio. Browsers allow that only during a user gesture. */
   prepare(): void {
     try {
       this.#audio ??= new AudioContext();
       void this.#audio.resume();
     } catch {
-      // no sound here
+      // This browser has no audio.
     }
   }
 
-  /** Asks whether notifications may be shown; from a gesture only. */
+  /** Requests permission for notifications. Call this during a user gesture. */
   async ask(): Promise<boolean> {
     if (typeof Notification === "undefined") return false;
     try {
@@ -93,7 +93,7 @@ export class ReadyAlert {
     try {
       const worker = await navigator.serviceWorker?.getRegistration();
       if (worker?.active) {
-        await worker.showNotification(title, options); // service-worker.ts hears the click
+        await worker.showNotification(title, options); // service-worker.ts handles the click
         setTimeout(() => void worker.getNotifications({ tag: TAG }).then((all) => all.forEach((n) => n.close())), NOTICE_MS);
         return;
       }

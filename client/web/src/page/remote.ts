@@ -16,7 +16,7 @@ import type { Armed, PlaceResult, SessionState } from "../engine/session-deps.ts
 const SAME_MS = 100;
 
 export class RemoteSession {
-  /** The live board, a moment late. */
+  /** The page's copy of the live board. */
   readonly board = new Mirror();
   readonly cooldown: Cooldown;
   /**
@@ -88,7 +88,7 @@ export class RemoteSession {
     return this.#status.armed;
   }
 
-  /** What is left of the armed tile's time to undo. */
+  /** The remaining undo delay of the armed tile. */
   get heldMs(): number {
     return Math.max(0, this.#heldUntilMs - this.#clock.now());
   }
@@ -100,7 +100,7 @@ export class RemoteSession {
 
   // ---- calls ----
 
-  /** Connects now, whatever the state: at the start, after signing in or out, and when a person asks for it. */
+  /** Opens a new connection, whatever the state. The page calls this at the start, and after signing in or out. */
   connect(): void {
     this.#send({ name: "connect" });
   }

@@ -18,7 +18,7 @@ export class Renderer {
   readonly #tell: (drawings: readonly Drawing[]) => void;
   readonly #told: Record<string, unknown> = {}; // the scene as the painter knows it
 
-  /** live is the page's copy of the live board. tell sends commands to the painter. */
+  /** live is the page's copy of the live board. send passes commands to the painter. */
   constructor(live: Picture, tell: (drawings: readonly Drawing[]) => void) {
     this.#live = this.#board = live;
     this.#tell = tell;
@@ -30,7 +30,7 @@ export class Renderer {
     return this.#settings;
   }
 
-  /** What is drawn. */
+  /** The board that is drawn: the live one or a snapshot. */
   get board(): Picture {
     return this.#board;
   }
@@ -41,7 +41,7 @@ export class Renderer {
     this.draw();
   }
 
-  /** Shows colours in another way. */
+  /** Sets the colour mode. */
   setMode(mode: ColourMode): void {
     this.#mode = mode;
     if (this.#settings !== null) this.setSettings(this.#settings);
@@ -63,7 +63,7 @@ export class Renderer {
   look(still: Picture | null): void {
     this.#board = still ?? this.#live;
     this.#tell(still === null ? [{ kind: "look", live: true }] : [{ kind: "look", live: false }, allOf(still)]);
-    this.draw(); // it may be of another size
+    this.draw(); // the snapshot may have another size
   }
 
   /** Sends changed chunks of the snapshot to the painter. */

@@ -11,13 +11,13 @@ export interface PastSpan {
 
 /** Why a request for a past board failed. */
 export type Trouble =
-  | { readonly kind: "busy"; readonly retryMs: number } // ask again after so long
+  | { readonly kind: "busy"; readonly retryMs: number } // retry after retryMs
   | { readonly kind: "away" } // the server cannot be reached
-  | { readonly kind: "missing" }; // there is none, and never will be
+  | { readonly kind: "missing" }; // retrying cannot help
 
 export interface ReplayDeps {
   readonly clock: Clock;
-  /** Fetches the board at a whole second. trouble classifies its errors. */
+  /** Fetches the board at a whole second. classify sorts its errors. */
   board(atMs: number): Promise<BoardBody>;
   trouble(err: unknown): Trouble;
 }
@@ -25,23 +25,23 @@ export interface ReplayDeps {
 export interface ReplayEvents {
   /** The replay's state has changed. */
   changed(): void;
-  /** A board is to be shown. */
+  /** Shows a board. */
   show(body: BoardBody): void;
 }
 
-/** A span is cut into at most so many stops. */
+/** The most stops of a span. */
 const STOPS_MAX = 240;
 /** The same for a replay that starts by itself. Each stop costs the node a past board. */
 const SHORT_STOPS_MAX = 16;
 /** The slider must rest this long before its board is fetched. */
 export const SEEK_PAUSE_MS = 180;
-/** From one stop to the next while it plays. */
+/** The time between stops during playback. */
 export const PLAY_MS = 400;
 /** The retry delay while the server is unreachable. */
 export const AWAY_MS = 3000;
 /** The number of cached boards. */
 const KEPT_MAX = 12;
-/** Stops per step, by the speed chosen. */
+/** The playback speeds, in stops per step. */
 export const SPEEDS = [1, 2, 4, 8] as const;
 
 const S = 1000;
@@ -68,8 +68,8 @@ export class Replay {
   readonly #events: ReplayEvents;
   readonly #kept = new Map<number, BoardBody>(); // by time; the least recently shown first
   #stops: readonly number[] = [];
-  #at = 0; // the stop that somebody wants to see
-  #shown: number | null = null; // the time that is on show
+  #at = 0; // the index of the current stop
+  #shown: number | null = null; // the time of the board on screen
   #playing = false;
   #stride = 1;
   #trouble: Trouble | null = null;
@@ -86,12 +86,12 @@ export class Replay {
     return this.#stops;
   }
 
-  /** The stop that is wanted. */
+  /** The index of the current stop. Its board may still be loading. */
   get at(): number {
     return this.#at;
   }
 
-  /** The time on show, Unix milliseconds; null before the first board has come. */
+  /** The time of the board on screen, in Unix milliseconds; null until the first one has loaded. */
   get shownMs(): number | null {
     return this.#shown;
   }
@@ -105,7 +105,7 @@ export class Replay {
     return this.#trouble;
   }
 
-  /** Begins with a span, at its end. */
+  /** Opens a span at its last stop. */
   begin(span: PastSpan): void {
     this.end();
     this.#stops = stopsOf(span);
@@ -123,7 +123,7 @@ export class Replay {
     this.#load();
   }
 
-  /** Ends and forgets everything. */
+  /** Stops playback and clears all state. */
   end(): void {
     this.#run++;
     this.#cancel();

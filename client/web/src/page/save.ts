@@ -1,4 +1,4 @@
-// The board as a PNG of one pixel per tile, made from what this page holds.
+// Saves the page's copy of the board as a PNG with one pixel per tile.
 
 import type { Picture } from "../engine/past.ts";
 import type { Settings } from "../protocol/settings.ts";

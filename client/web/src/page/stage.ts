@@ -12,13 +12,13 @@ import type { View } from "../engine/viewport.ts";
 import { ZOOM_STEP } from "./zoom.ts";
 
 const FLIGHT_MS = 220;
-/** A mouse may look at tiles from this zoom on without going closer first. */
+/** From this zoom on, a right click inspects a tile without zooming in first. */
 export const ZOOM_LOOK = 3;
 /** The space that uncover leaves between a tile and a panel, px. */
 const CLEARANCE_PX = 16;
 
 export interface StageEvents {
-  /** The view or what the mouse is over has changed; middle: the tile in the middle of the view. */
+  /** The view or the hovered tile has changed. middle is the tile at the centre of the view. */
   moved(hover: Point | null, middle: Point): void;
   tap(tap: Tap, tile: Point | null): void;
   key(key: Key): void;
@@ -65,12 +65,12 @@ export class Stage {
     return this.#hover;
   }
 
-  /** How long the camera takes to get somewhere, in ms. */
+  /** The duration of camera animations. */
   get flightMs(): number {
     return this.#calm.matches ? 0 : FLIGHT_MS;
   }
 
-  /** Asks for a frame. */
+  /** Schedules a redraw. */
   draw(): void {
     if (this.#asked) return;
     this.#asked = true;
@@ -115,7 +115,7 @@ export class Stage {
     this.#events.moved(this.#hover, { x, y });
   }
 
-  /** Takes the board's size and palette; the view stays where it is unless nobody has moved it yet. */
+  /** Applies the board's size and palette. It refits the view unless the user has moved it. */
   setSettings(s: Settings): void {
     const first = this.renderer.settings === null;
     this.renderer.setSettings(s);
@@ -135,7 +135,7 @@ export class Stage {
     this.moved();
   }
 
-  /** Brings a tile into view, at least that close. */
+  /** Brings a tile into view, at minZoom or closer. */
   show(tile: Point, zoomLeast = 0): void {
     this.camera.flyToShow(tile, zoomLeast, performance.now(), this.flightMs);
     this.moved();
@@ -201,7 +201,7 @@ export class Stage {
     if (scene.device.width !== width || scene.device.height !== height) scene.device = { width, height };
   }
 
-  /** Measures the viewport and the panels over it. With roughly, it also estimates the canvas's size in device pixels. */
+  /** Measures the viewport and the panels over it. With estimateSize, it also estimates the canvas's size in device pixels. */
   measure(roughly = false): void {
     const { clientWidth: width, clientHeight: height } = this.canvas;
     if (roughly) this.#resize(Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio));

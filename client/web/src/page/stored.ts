@@ -18,7 +18,7 @@ export interface StoredBoard {
   readonly board: StillBoard;
 }
 
-/** A board as bytes: a line of JSON, then 2,500 colours for each chunk that it names. */
+/** Encodes a board: a line of JSON, then 2,500 colours for each chunk that it lists. */
 export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array<ArrayBuffer> {
   const { cols, rows } = boardChunks(s.width, s.height);
   const chunks: number[] = [];
@@ -59,11 +59,11 @@ export async function storeBoard(board: Picture, s: Settings, atMs: number): Pro
   try {
     await (await caches.open(CACHE)).put(KEY, new Response(packBoard(board, s, atMs)));
   } catch {
-    // private browsing, or full: it works without
+    // The cache is full or blocked. The page works without it.
   }
 }
 
-/** The last board; null when there is none. */
+/** Loads the saved board, or returns null. */
 export async function storedBoard(): Promise<StoredBoard | null> {
   if (!("caches" in globalThis)) return null;
   try {

@@ -48,7 +48,7 @@ export class UI {
     });
   }
 
-  /** The connection: its kind for the colour of the dot, its words, and whether there is something to retry. */
+  /** Shows the connection's state. kind sets the dot's colour, and retry shows the Retry button. */
   setStatus(kind: string, words: string, retry: boolean): void {
     this.#status.dataset["state"] = kind;
     setText(this.#statusText, words);
@@ -70,7 +70,7 @@ export class UI {
     setText(this.#frozenLeft, left);
   }
 
-  /** left: the share of the cooldown that is left, 0 to 1; armed: a placement waits for its end. */
+  /** left is the remaining fraction of the cooldown. armed shows the Cancel button of a queued tile. */
   setTimer(words: TimerWords, left: number, armed: boolean): void {
     this.#disarm.hidden = !armed;
     const before = this.#timer.dataset["state"];

@@ -1,4 +1,4 @@
-// Where one user has placed tiles: a card that lists them, the newest first, page by page, and rings around them on the board.
+// The card that lists one user's placements, newest first, and outlines them on the board.
 
 import { Refused } from "../engine/http.ts";
 import { fetchUserHistory, type UserTile } from "./api.ts";
@@ -24,7 +24,7 @@ export class UserHistory {
   #user = "";
   #tiles: UserTile[] = [];
   #next = ""; // the cursor of the next page
-  #asked = 0; // changes whenever an older answer no longer counts
+  #asked = 0; // replies to earlier requests are ignored
 
   constructor(stage: Stage, palette: Palette, goTo: (tile: Point) => void) {
     this.#stage = stage;

@@ -36,6 +36,7 @@ export function refusalWords(code: number | "early" | "unsettled", leftMs: numbe
   return sentence(code);
 }
 
+/** Everything that decides whether the player may place now. */
 export interface Standing {
   readonly signedIn: boolean;
   readonly connected: boolean; // see knowsStanding
@@ -51,7 +52,7 @@ export interface Standing {
 export interface TimerWords {
   readonly state: "unknown" | "signedOut" | "banned" | "frozen" | "sending" | "waiting" | "ready";
   readonly text: string;
-  readonly clock: string; // what is left, "" for nothing
+  readonly clock: string; // the remaining time, or ""
 }
 
 /** Reports whether the session is connected and past the Hello. */
@@ -69,7 +70,7 @@ export function mayPlace(s: Standing, wallMs: number): boolean {
   return s.signedIn && !s.frozen && s.bannedUntilMs <= wallMs;
 }
 
-/** Bans this far ahead have no end. */
+/** The end time of a permanent ban. */
 const BAN_WITHOUT_END_MS = 2 ** 53 - 1;
 
 /** A user's ban. */
@@ -78,7 +79,7 @@ export interface Ban {
   readonly reason: string; // "" when there is none, or it is not known yet
 }
 
-/** The words above the board: why nothing can be placed, and when that changes. left counts down beside them. turnInMs: until the board opens or closes. */
+/** Returns the banner that says why placing is blocked, or when the board opens or closes. That happens in plannedInMs; left counts it down. */
 export function bannerWords(s: Settings, ban: Ban, turnInMs: number, wallMs: number): { readonly text: string; readonly left: string } {
   if (s.loading) return { text: t("banner.loading"), left: "" };
   if (ban.untilMs > wallMs) {
@@ -111,14 +112,14 @@ export function timerWords(s: Standing, wallMs: number): TimerWords {
 /** Seconds left at which the timer is spoken; it stays silent between them. */
 const SPOKEN_S = [60, 10];
 
-/** What a screen reader says when what is left of the cooldown goes from one value to the next; "" for nothing. */
+/** Returns what a screen reader announces when the cooldown drops from beforeMs to leftMs, or "". */
 export function timerSpoken(beforeMs: number, leftMs: number): string {
   if (beforeMs > 0 && leftMs <= 0) return t("timer.spokenReady");
   const passed = SPOKEN_S.find((s) => beforeMs > s * 1000 && leftMs <= s * 1000);
   return passed === undefined ? "" : t("timer.spoken", { n: passed });
 }
 
-/** A moment as date and time. */
+/** Formats a date and time. */
 export function timeWords(unixMs: number): string {
   return new Date(unixMs).toLocaleString(spoken());
 }
@@ -129,7 +130,7 @@ export function momentWords(unixMs: number, nowMs: number): string {
   return new Date(unixMs).toLocaleString(spoken(), today ? { timeStyle: "short" } : { dateStyle: "medium", timeStyle: "short" });
 }
 
-/** How long something takes, in its two largest units: "2 hr 5 min"; in seconds below a minute. */
+/** Formats a duration in its two largest units, such as "2 hr 5 min". Below a minute it uses seconds. */
 export function leftWords(ms: number): string {
   const s = Math.ceil(ms / 1000);
   const of = (n: number, unit: string) => t(`duration.${unit}`, { n }); // the first call of Intl.NumberFormat would delay the board's first picture
@@ -170,7 +171,7 @@ export function tileWords(d: TileDetails, wallMs: number): string {
   return t(`tile.${known}`, { user: userWords(d.user), ago: agoWords(wallMs - d.atMs) });
 }
 
-/** What a failed request's body may say (RFC 9457). */
+/** The body of an error response (RFC 9457). */
 export interface ProblemDocument {
   readonly title?: unknown; // a sentence for people
   readonly detail?: unknown;
@@ -209,7 +210,7 @@ export function sentence(code: number): string {
   return t(`refusal.${CODE_NAMES[code] ?? "unknown"}`);
 }
 
-/** The sentence for a refusal by its label, as HTTP has it; "" for other labels. */
+/** Returns the sentence for a refusal's HTTP label, such as "sign_in", or "" if the label is unknown. */
 export function refusalOf(label: string): string {
   const key = label.replace(/_(.)/g, (_, c: string) => c.toUpperCase());
   return CODE_NAMES.includes(key) ? t(`refusal.${key}`) : "";

@@ -52,12 +52,12 @@ export function tileIndex(x: number, y: number): number {
   return (y % CHUNK_SIZE) * CHUNK_SIZE + (x % CHUNK_SIZE);
 }
 
-/** The chunks that meet a board of this size. */
+/** The chunks that cover a board of this size. */
 export function boardChunks(width: number, height: number): ChunkRect {
   return { col: 0, row: 0, cols: Math.ceil(width / CHUNK_SIZE), rows: Math.ceil(height / CHUNK_SIZE) };
 }
 
-/** Whether a chunk has tiles within so many columns and rows of a tile. */
+/** Reports whether any tile of a chunk is at most `tiles` columns and rows away from `at`. */
 export function isNear(chunk: number, at: Point, tiles: number): boolean {
   const { x, y } = tileOrigin(chunk);
   const near = (v: number, first: number) => v + tiles >= first && v - tiles < first + CHUNK_SIZE;

@@ -65,7 +65,7 @@ function step(seed: number, at: number, before: number, after: number): number {
   return (before === 0 ? 0 : mix32(h ^ before)) ^ (after === 0 ? 0 : mix32(h ^ after));
 }
 
-/** The hash of a chunk that stands at a sequence number; zero for sequence 0. */
+/** The hash of a chunk's sequence number; zero for sequence 0. */
 export function sequenceHash(chunk: number, sequence: number): Word {
   if (sequence === 0) return ZERO_WORD;
   const a = 0x80000000 | chunk;

@@ -1,4 +1,4 @@
-// The closed list of refusals, numbered as on the wire (board/refusal.go).
+// All refusal codes, numbered as on the wire (board/refusal.go).
 
 export const Code = {
   ok: 0, cooldown: 1, bounds: 2, colour: 3, frozen: 4, protected: 5, banned: 6, superseded: 7, turn: 8, busy: 9, store: 10,

@@ -31,7 +31,7 @@ export interface Settings {
 }
 
 function whole(v: unknown, least: number, most: number, what: string): number {
-  if (typeof v !== "number" || !Number.isInteger(v) || v < least || v > most) throw new Error(`settings: impossible ${what}`);
+  if (typeof v !== "number" || !Number.isInteger(v) || v < least || v > most) throw new Error(`settings: invalid ${what}`);
   return v;
 }
 
@@ -45,12 +45,12 @@ function area(v: unknown): Area {
   return { x: field("x"), y: field("y"), width: field("width"), height: field("height") };
 }
 
-/** Reads settings from parsed JSON; throws when they cannot be those of a board. */
+/** Reads settings from parsed JSON. Throws if they are invalid. */
 export function parseSettings(json: unknown): Settings {
   if (typeof json !== "object" || json === null) throw new Error("settings: not an object");
   const s = json as Record<string, unknown>;
   const palette = s["palette"];
-  if (!Array.isArray(palette) || palette.length < 1 || palette.length > 256) throw new Error("settings: impossible palette");
+  if (!Array.isArray(palette) || palette.length < 1 || palette.length > 256) throw new Error("settings: invalid palette");
   return {
     version: whole(s["version"], 0, Number.MAX_SAFE_INTEGER, "version"),
     width: whole(s["width"], 1, SIDE_MAX, "width"),

@@ -1,9 +1,8 @@
-// The binary websocket protocol as a browser needs it: client messages are written, messages of a node and board bodies are
-// read. docs/protocol.md describes every byte; wire/testdata holds golden messages shared with the Go tests.
+// Encodes client messages, and decodes server messages and board bodies. docs/protocol.md describes every byte, and wire/testdata
+// holds golden messages shared with the Go tests.
 //
-// Decoders throw Malformed on anything that is not of this protocol, so a caller either gets a whole message or none.
-// Numbers of 64 bits that may use all bits are Words; counters (ticks, turns, sequences, milliseconds) are numbers, and one
-// above 2^53 is refused because it could not be kept exactly.
+// Decoders throw Malformed on invalid input, so a caller never gets a partial message. Values that may use all 64 bits are Words.
+// Counters (ticks, turns, sequences, milliseconds) are numbers. A counter above 2^53 is rejected, because it would lose precision.
 
 import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, SIDE_MAX, type ChunkRect } from "./grid.ts";
 import type { Word } from "./hash.ts";
@@ -55,6 +54,7 @@ export type Section =
   | { readonly kind: "patch"; readonly chunk: number; readonly start: number | null; readonly advance: number; readonly tiles: Tiles } // the last colours only
   | { readonly kind: "set"; readonly chunk: number; readonly sequence: number; readonly image: Uint8Array };
 
+/** The answer to a placement. "charged" means that it is recorded and the cooldown runs, but it is not on the board yet. */
 export type Verdict = "accepted" | "charged" | "unknown" | "refused";
 const VERDICTS: readonly Verdict[] = ["accepted", "charged", "unknown", "refused"];
 
@@ -70,6 +70,7 @@ export interface Hello {
   readonly settings: Settings;
 }
 
+/** The reply to a subscription: the sequence numbers from which later frames continue. */
 export interface Base {
   readonly type: "base";
   readonly tick: number;
@@ -93,6 +94,7 @@ export interface Heartbeat {
   readonly sequences: Word;
 }
 
+/** The signed-in user's next turn, remaining cooldown and ban. */
 export interface Me {
   readonly type: "me";
   readonly turn: number;
@@ -249,7 +251,7 @@ class Reader {
 
   byte(): number {
     const v = this.#b[this.#at];
-    if (v === undefined) throw new Malformed("it ends too early");
+    if (v === undefined) throw new Malformed("unexpected end of message");
     this.#at++;
     return v;
   }
@@ -283,9 +285,9 @@ class Reader {
       v += (b & 0x7f) * scale;
       if (b < 0x80) break;
       scale *= 0x80;
-      if (scale > 2 ** 56) throw new Malformed("a number above 53 bits");
+      if (scale > 2 ** 56) throw new Malformed("number exceeds 53 bits");
     }
-    if (b === 0) throw new Malformed("a number that is padded");
+    if (b === 0) throw new Malformed("padded varint");
     return exact(v);
   }
 
@@ -297,38 +299,38 @@ class Reader {
   /** How many entries follow, each of at least bytesMin bytes. */
   count(bytesMin: number): number {
     const n = this.varint();
-    if (n > this.left / bytesMin) throw new Malformed("a count beyond the end");
+    if (n > this.left / bytesMin) throw new Malformed("count exceeds the message length");
     return n;
   }
 
   take(n: number): Uint8Array {
-    if (n > this.left) throw new Malformed("it ends too early");
+    if (n > this.left) throw new Malformed("unexpected end of message");
     this.#at += n;
     return this.#b.subarray(this.#at - n, this.#at);
   }
 
   text(bytesMax = Infinity): string {
     const b = this.take(this.count(1));
-    if (b.length > bytesMax) throw new Malformed("a text that is too long");
+    if (b.length > bytesMax) throw new Malformed("text too long");
     try {
       return utf8.decode(b);
     } catch {
-      throw new Malformed("a text that is not UTF-8");
+      throw new Malformed("invalid UTF-8");
     }
   }
 
   flags(known: number): number {
     const v = this.byte();
-    if ((v & ~known) !== 0) throw new Malformed("an unknown flag");
+    if ((v & ~known) !== 0) throw new Malformed("unknown flag");
     return v;
   }
 
-  /** The chunk that lies delta after the previous one of its list (-1 before the first); chunks of a list ascend strictly. */
+  /** Decodes a delta-encoded chunk ID. previous is -1 for the first one. IDs must be strictly ascending. */
   chunkAfter(previous: number, delta: number): number {
-    if (previous >= 0 && delta <= 0) throw new Malformed("chunks that do not ascend");
+    if (previous >= 0 && delta <= 0) throw new Malformed("chunks not in ascending order");
     const chunk = Math.max(previous, 0) + delta;
     if (chunkCol(chunk) >= CHUNKS_SIDE_MAX || chunkRow(chunk) >= CHUNKS_SIDE_MAX || chunk > 0xffff) {
-      throw new Malformed("a chunk beyond the largest board");
+      throw new Malformed("chunk out of range");
     }
     return chunk;
   }
@@ -348,7 +350,7 @@ class Reader {
 }
 
 function exact(v: number): number {
-  if (v > Number.MAX_SAFE_INTEGER) throw new Malformed("a number above 53 bits");
+  if (v > Number.MAX_SAFE_INTEGER) throw new Malformed("number exceeds 53 bits");
   return v;
 }
 
@@ -367,7 +369,7 @@ export function unpackImage(image: Uint8Array, wide: boolean): Uint8Array {
 export function decodeServer(b: Uint8Array): ServerMessage {
   const r = new Reader(b);
   const m = decodeMessage(r);
-  if (r.left > 0) throw new Malformed("bytes after its end");
+  if (r.left > 0) throw new Malformed("trailing bytes");
   return m;
 }
 
@@ -398,12 +400,12 @@ function decodeMessage(r: Reader): ServerMessage {
     case 0x8a:
       return { type: "move", withinMs: r.varint() };
     default:
-      throw new Malformed("an unknown type of message");
+      throw new Malformed("unknown message type");
   }
 }
 
 function decodeHello(r: Reader): Hello {
-  if (r.varint() !== PROTOCOL) throw new OtherVersion("another version of the protocol");
+  if (r.varint() !== PROTOCOL) throw new OtherVersion("unsupported protocol version");
   const epoch = r.word();
   const incarnation = r.word();
   const tick = r.varint();
@@ -459,7 +461,7 @@ function decodeSections(r: Reader, repair: boolean): Section[] {
     const head = r.varint();
     chunk = r.chunkAfter(chunk, Math.floor(head / 2));
     if (head % 2 === 1) sections.push(decodeExtended(r, chunk, repair));
-    else if (repair) throw new Malformed("a repair that does not say where it begins");
+    else if (repair) throw new Malformed("repair without a start sequence");
     else sections.push({ kind: "run", chunk, start: null, tiles: decodeTiles(r, 1, false) });
   }
   return sections;
@@ -472,66 +474,66 @@ function decodeExtended(r: Reader, chunk: number, repair: boolean): Section {
   const wide = (descriptor & 4) !== 0;
   let n = descriptor >> 3;
   if (kind === 2) {
-    if (n !== 0) throw new Malformed("an image with a count of tiles");
+    if (n !== 0) throw new Malformed("image with a tile count");
     return { kind: "set", chunk, sequence: r.varint(), image: r.image(wide) };
   }
-  if (kind === 3) throw new Malformed("an unknown kind of section");
+  if (kind === 3) throw new Malformed("unknown section kind");
   if (n === 0) {
     n = r.varint();
-    if (n <= 31) throw new Malformed("a count of tiles that belongs into the descriptor");
+    if (n <= 31) throw new Malformed("small tile count outside the descriptor");
   }
   if (kind === 0) {
-    if (n === 1 && !wide && !repair) throw new Malformed("a single tile that needs no descriptor");
+    if (n === 1 && !wide && !repair) throw new Malformed("single tile with a descriptor");
     const start = repair ? r.varint() : null;
     return { kind: "run", chunk, start, tiles: decodeTiles(r, n, wide) };
   }
   const advance = r.varint();
-  if (advance < n) throw new Malformed("a patch that advances by less than its tiles");
+  if (advance < n) throw new Malformed("patch advances by less than its tile count");
   const start = repair ? r.varint() : null;
   return { kind: "patch", chunk, start, advance, tiles: decodeTiles(r, n, wide) };
 }
 
 function decodeTiles(r: Reader, n: number, wide: boolean): number[] {
   const size = wide ? 3 : 2;
-  if (n > r.left / size) throw new Malformed("it ends too early");
+  if (n > r.left / size) throw new Malformed("unexpected end of message");
   const tiles: number[] = new Array(n); // exact size, to limit garbage under load
   for (let i = 0; i < n; i++) {
     const v = r.u16();
     const index = wide ? v : v >> 4;
-    if (index >= CHUNK_TILES) throw new Malformed("a tile beyond its chunk");
+    if (index >= CHUNK_TILES) throw new Malformed("tile index out of range");
     tiles[i] = (index << 8) | (wide ? r.byte() : v & 0x0f);
   }
   return tiles;
 }
 
-const BODY_MAGIC = 0x44434c50; // "PLCD", the first byte lowest
+const BODY_MAGIC = 0x44434c50; // "PLCD", little-endian
 const BODY_VERSION = 1;
 
 /** Decodes the body of GET api/v1/board. */
 export function decodeBoard(b: Uint8Array): BoardBody {
   const r = new Reader(b);
   if (r.u32() !== BODY_MAGIC) throw new Malformed("not a board");
-  if (r.byte() !== BODY_VERSION) throw new Malformed("a board of an unknown version");
+  if (r.byte() !== BODY_VERSION) throw new Malformed("unknown board version");
   const width = r.byte();
-  if (width !== 4 && width !== 8) throw new Malformed("a board of an unknown colour width");
-  if (r.u16() !== 0) throw new Malformed("a board with an unknown flag");
+  if (width !== 4 && width !== 8) throw new Malformed("unknown colour width");
+  if (r.u16() !== 0) throw new Malformed("unknown board flag");
   const wide = width === 8;
   const body = { epoch: r.word(), incarnation: r.word(), tick: r.counter(), width: r.u32(), height: r.u32() };
   if (body.width < 1 || body.width > SIDE_MAX || body.height < 1 || body.height > SIDE_MAX) {
-    throw new Malformed("a board of an impossible size");
+    throw new Malformed("invalid board size");
   }
   const n = r.u32();
   if (r.left !== n * (10 + (wide ? CHUNK_TILES : CHUNK_TILES / 2))) {
-    throw new Malformed("a board whose length is not that of its chunks");
+    throw new Malformed("board length does not match its chunk count");
   }
   const chunks = [];
   for (let i = 0, chunk = -1; i < n; i++) {
     chunk = r.chunkAfter(chunk, r.u16() - Math.max(chunk, 0));
     if (chunkCol(chunk) * CHUNK_SIZE >= body.width || chunkRow(chunk) * CHUNK_SIZE >= body.height) {
-      throw new Malformed("a chunk outside its board");
+      throw new Malformed("chunk outside the board");
     }
     const sequence = r.counter();
-    if (sequence === 0) throw new Malformed("a chunk without placements");
+    if (sequence === 0) throw new Malformed("chunk without placements");
     chunks.push({ chunk, sequence, image: r.image(wide) });
   }
   return { ...body, chunks };

@@ -2,7 +2,7 @@
 
 import { problem, url } from "../../app.js";
 
-/** A busy server is asked again this often before the player hears of it. */
+/** How often a request to a busy server is retried before the player sees the error. */
 const BUSY_RETRIES = 5;
 const ROOM_KEY = "placed.room";
 
@@ -49,7 +49,7 @@ export async function post<Answer>(path: string, body: object = {}): Promise<Ans
   }
 }
 
-/** Asks anew each time, because the host can change the rules while the page is open. */
+/** Fetches the state each time, because the host can change the rules while the page is open. */
 export async function fetchState(): Promise<State> {
   const [config, who] = await Promise.all([fetch(url("config"), { cache: "no-cache" }), post<Pick<State, "user" | "anonymous" | "link">>("link")]);
   if (!config.ok) throw await problem(config);

@@ -117,7 +117,7 @@ export interface LogEntry {
   readonly changes?: Partial<Settings>;
 }
 
-/** A guest's or a moderator's entry in the book of names. */
+/** A name with its role and personal link. */
 export interface Invite {
   readonly id: string;
   readonly name?: string;
