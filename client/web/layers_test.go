@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"io/fs"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -16,7 +15,7 @@ import (
 // scripts returns the TypeScript files of the page.
 func scripts(t *testing.T) []string {
 	t.Helper()
-	names, err := source.Files(os.DirFS("."))
+	names, err := source.Files(sources)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,11 +29,7 @@ func TestImportsGoDown(t *testing.T) {
 	imports := regexp.MustCompile(`(?m)^import (type )?[^;]*from "(\.[^"]+)";`)
 	found := 0
 	for _, name := range scripts(t) {
-		body, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range imports.FindAllStringSubmatch(string(body), -1) {
+		for _, m := range imports.FindAllStringSubmatch(string(readFile(t, sources, name)), -1) {
 			found++
 			from, to := layerOf(name), layerOf(path.Join(path.Dir(name), m[2]))
 			if from < 0 || from >= to {
@@ -57,11 +52,7 @@ func TestFeaturesShareTheTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range names {
-		body, err := fs.ReadFile(FS(), name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if bytes.Contains(body, []byte(`"lang.name"`)) {
+		if bytes.Contains(readFile(t, FS(), name), []byte(`"lang.name"`)) {
 			t.Errorf("%s contains i18n.ts: import what needs texts from ../../app.js", name)
 		}
 	}

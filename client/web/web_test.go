@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -24,44 +25,38 @@ const (
 	styleGzipBytesMax  = 10_000
 )
 
+// sources is the directory client/web.
+var sources = os.DirFS(".")
+
+func readFile(t *testing.T, dir fs.FS, name string) []byte {
+	t.Helper()
+	body, err := fs.ReadFile(dir, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return body
+}
+
 func TestDistIsBuiltFromTheSources(t *testing.T) {
-	want, err := source.Hash(os.DirFS("."))
+	want, err := source.Hash(sources)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := fs.ReadFile(FS(), source.HashName)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.TrimSpace(string(got)) != want {
+	if got := readFile(t, FS(), source.HashName); strings.TrimSpace(string(got)) != want {
 		t.Error("client/web/dist is stale: run `make web` and commit dist")
 	}
 }
 
 func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
-	dir := t.TempDir()
-	for _, folder := range []string{"src", "lang"} {
-		if err := os.CopyFS(filepath.Join(dir, folder), os.DirFS(folder)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	names, err := source.Files(os.DirFS("."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	names := []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"}
+	dir := fstest.MapFS{}
 	for _, name := range names {
-		body, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, name), body, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		dir[name] = &fstest.MapFile{Data: []byte("old")}
 	}
 	seen := map[string]string{}
 	note := func(what string) {
 		t.Helper()
-		hash, err := source.Hash(os.DirFS(dir))
+		hash, err := source.Hash(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,22 +66,12 @@ func TestHashSeesEveryChangeOfTheSources(t *testing.T) {
 		seen[hash] = what
 	}
 	note("unchanged sources")
-	for _, name := range []string{"src/page/main.ts", "style.css", "index.html", "icon.svg", "manifest.webmanifest", "lang/en.json"} {
-		f, err := os.OpenFile(filepath.Join(dir, name), os.O_APPEND|os.O_WRONLY, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := f.WriteString("\n"); err != nil {
-			t.Fatal(err)
-		}
-		if err := f.Close(); err != nil {
-			t.Fatal(err)
-		}
+	for _, name := range names {
+		dir[name].Data = []byte("new")
 		note(name + " changed")
 	}
-	if err := os.Rename(filepath.Join(dir, "src/page/main.ts"), filepath.Join(dir, "src/other.ts")); err != nil {
-		t.Fatal(err)
-	}
+	dir["src/other.ts"] = dir["src/page/main.ts"]
+	delete(dir, "src/page/main.ts")
 	note("main.ts renamed")
 }
 
@@ -95,12 +80,8 @@ var keys = regexp.MustCompile(`(?:\bt\(|data-t="|data-t-label=")"?([a-zA-Z]+\.[a
 
 // TestTextsExist checks that every literal text key has an English text.
 func TestTextsExist(t *testing.T) {
-	body, err := os.ReadFile("lang/en.json")
-	if err != nil {
-		t.Fatal(err)
-	}
 	english := map[string]string{}
-	if err := json.Unmarshal(body, &english); err != nil {
+	if err := json.Unmarshal(readFile(t, sources, "lang/en.json"), &english); err != nil {
 		t.Fatal(err)
 	}
 	found := 0
@@ -111,11 +92,7 @@ func TestTextsExist(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		source, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range keys.FindAllSubmatch(source, -1) {
+		for _, m := range keys.FindAllSubmatch(readFile(t, sources, name), -1) {
 			found++
 			key := string(m[1])
 			if english[key]+english[key+".other"]+feature.En[key]+feature.En[key+".other"] == "" {
@@ -131,11 +108,7 @@ func TestTextsExist(t *testing.T) {
 var addresses = regexp.MustCompile(`\b(?:src|href)="([^"]*)"`)
 
 func TestIndexNamesFilesThatExist(t *testing.T) {
-	index, err := fs.ReadFile(FS(), "index.html")
-	if err != nil {
-		t.Fatal(err)
-	}
-	found := addresses.FindAllSubmatch(index, -1)
+	found := addresses.FindAllSubmatch(readFile(t, FS(), "index.html"), -1)
 	if len(found) < 3 {
 		t.Fatalf("index.html refers to %d files, want at least its script, style and icon", len(found))
 	}
@@ -162,10 +135,7 @@ func TestPageKeepsToAStrictPolicy(t *testing.T) {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		body, err := fs.ReadFile(FS(), name)
-		if err != nil {
-			return err
-		}
+		body := readFile(t, FS(), name)
 		if m := inline.Find(body); filepath.Ext(name) == ".html" && m != nil {
 			t.Errorf("%s: inline code or style: %q", name, m)
 		}
@@ -210,13 +180,9 @@ func TestPageIsLight(t *testing.T) {
 
 // gzipSize returns the compressed size of a file in dist.
 func gzipSize(t *testing.T, name string) int {
-	body, err := fs.ReadFile(FS(), name)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
-	if _, err := w.Write(body); err != nil {
+	if _, err := w.Write(readFile(t, FS(), name)); err != nil {
 		t.Fatal(err)
 	}
 	if err := w.Close(); err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"image"
 	"image/color"
@@ -16,7 +17,11 @@ var iconSides = []int{192, 512}
 // writeIcons draws the four tiles of icon.svg as PNG files. They stay inside the safe zone, which launchers never crop.
 func writeIcons(dir string) error {
 	for _, side := range iconSides {
-		if err := writePNG(filepath.Join(dir, fmt.Sprintf("icon-%d.png", side)), icon(side)); err != nil {
+		var encoded bytes.Buffer
+		if err := png.Encode(&encoded, icon(side)); err != nil {
+			return err
+		}
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("icon-%d.png", side)), encoded.Bytes(), 0o644); err != nil {
 			return err
 		}
 	}
@@ -38,16 +43,4 @@ func icon(side int) image.Image {
 		draw.Draw(img, image.Rect(x, y, x+tile, y+tile), image.NewUniform(palette[i+1]), image.Point{}, draw.Src)
 	}
 	return img
-}
-
-func writePNG(name string, img image.Image) error {
-	f, err := os.Create(name)
-	if err != nil {
-		return err
-	}
-	if err := png.Encode(f, img); err != nil {
-		f.Close()
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return f.Close()
 }

@@ -15,49 +15,29 @@ import (
 )
 
 func main() {
-	if err := build("."); err != nil {
+	if err := build(); err != nil {
 		fmt.Fprintln(os.Stderr, "build the page:", err)
 		os.Exit(1)
 	}
 }
 
-func build(dir string) error {
-	dist := filepath.Join(dir, source.Dist)
-	assets := filepath.Join(dist, "assets")
+// build expects client/web as the working directory.
+func build() error {
+	assets := filepath.Join(source.Dist, "assets")
 	if err := os.RemoveAll(filepath.Join(assets, "features")); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(assets, 0o755); err != nil {
 		return err
 	}
-	common := []string{"--bundle", "--minify", "--charset=utf8", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
-	bundles := [][]string{
-		{filepath.Join(dir, "src", "app.ts"), "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
-		{filepath.Join(dir, "src", "service-worker.ts"), "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
-		{filepath.Join(dir, "style.css"), "--outfile=" + filepath.Join(assets, "app.css")},
-	}
-	features, err := filepath.Glob(filepath.Join(dir, "src", "features", "*"))
-	if err != nil {
+	if err := bundle(assets); err != nil {
 		return err
-	}
-	if len(features) > 0 {
-		// A feature imports the running page as ../../app.js. That path is the same in src and in assets.
-		args := []string{"--format=esm", "--external:*/app.js", "--outbase=" + filepath.Join(dir, "src"), "--outdir=" + assets}
-		for _, feature := range features {
-			args = append(args, filepath.Join(feature, "index.ts"), filepath.Join(feature, "style.css"))
-		}
-		bundles = append(bundles, args)
-	}
-	for _, b := range bundles {
-		if err := esbuild(append(b, common...)); err != nil {
-			return err
-		}
 	}
 	if err := writeIcons(assets); err != nil {
 		return err
 	}
-	for from, to := range map[string]string{"index.html": dist, "icon.svg": assets, "manifest.webmanifest": assets} {
-		body, err := os.ReadFile(filepath.Join(dir, from))
+	for from, to := range map[string]string{"index.html": source.Dist, "icon.svg": assets, "manifest.webmanifest": assets} {
+		body, err := os.ReadFile(from)
 		if err != nil {
 			return err
 		}
@@ -65,17 +45,42 @@ func build(dir string) error {
 			return err
 		}
 	}
-	if err := copyTables(filepath.Join(dir, "lang"), filepath.Join(assets, "lang")); err != nil {
+	if err := copyTables("lang", filepath.Join(assets, "lang")); err != nil {
 		return err
 	}
-	hash, err := source.Hash(os.DirFS(dir))
+	hash, err := source.Hash(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(dist, source.HashName), []byte(hash+"\n"), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(source.Dist, source.HashName), []byte(hash+"\n"), 0o644); err != nil {
 		return err
 	}
 	return report(filepath.Join(assets, "app.js"), filepath.Join(assets, "worker.js"), filepath.Join(assets, "app.css"))
+}
+
+// bundle compiles the scripts and style sheets into the directory assets.
+func bundle(assets string) error {
+	features, err := filepath.Glob("src/features/*")
+	if err != nil {
+		return err
+	}
+	// A feature imports the running page as ../../app.js. That path is the same in src and in assets.
+	featureArgs := []string{"--format=esm", "--external:*/app.js", "--outbase=src", "--outdir=" + assets}
+	for _, feature := range features {
+		featureArgs = append(featureArgs, filepath.Join(feature, "index.ts"), filepath.Join(feature, "style.css"))
+	}
+	common := []string{"--bundle", "--minify", "--charset=utf8", "--target=es2022", "--log-level=warning", "--legal-comments=none"}
+	for _, args := range [][]string{
+		{"src/app.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "app.js")},
+		{"src/service-worker.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
+		{"style.css", "--outfile=" + filepath.Join(assets, "app.css")},
+		featureArgs,
+	} {
+		if err := esbuild(append(args, common...)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // copyTranslations minifies and copies the translations. English is bundled into the script instead.
@@ -107,11 +112,7 @@ func copyTables(from, to string) error {
 }
 
 func esbuild(args []string) error {
-	modfile, err := filepath.Abs(filepath.Join("..", "..", "tools.mod"))
-	if err != nil {
-		return err
-	}
-	cmd := exec.Command("go", append([]string{"tool", "-modfile=" + modfile, "esbuild"}, args...)...)
+	cmd := exec.Command("go", append([]string{"tool", "-modfile=../../tools.mod", "esbuild"}, args...)...)
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("esbuild: %w", err)

@@ -1,7 +1,6 @@
 // What the tests of the account dialog share.
 
-import assert from "node:assert/strict";
-import { accessible, faults, shot, WAIT } from "./harness.mjs";
+import { accessible, shot, WAIT } from "./harness.mjs";
 
 export const signedInAs = (page, prefix) => page.waitForSelector(`#account[data-user^="${prefix}"]`, WAIT);
 export const told = (page, words) => page.locator("#account-dialog[open]").getByText(words).waitFor(WAIT);
@@ -15,10 +14,4 @@ export async function submit(page, selector, value) {
 export async function inspect(page, name) {
   await accessible(page, name);
   await shot(page, name);
-}
-
-/** Closes the pages. The browser logs refusals as errors, so the expected ones are dropped. */
-export async function finish(expected, ...pages) {
-  for (const page of pages) await page.context().close();
-  assert.deepEqual(faults.splice(0).filter((fault) => !expected.test(fault)), []);
 }

@@ -1,9 +1,9 @@
 // Signing in at a provider on loopback. Run by signin_test.go.
 
 import assert from "node:assert/strict";
-import { finish, inspect, signedInAs, told } from "./account.mjs";
+import { inspect, signedInAs, told } from "./account.mjs";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, ready } from "./harness.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, ready, forgive } from "./harness.mjs";
 
 async function visit(page, provider, answer) {
   await page.getByRole("link", { name: `Sign in with ${provider}` }).click();
@@ -31,7 +31,8 @@ check("an account keeps its name, and failures at the provider are explained", a
   await desktop.click("#account");
   await visit(desktop, "oidc", "Yes");
   await signedInAs(desktop, "Ann Lee");
-  await finish(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`), phone);
+  await phone.context().close();
+  forgive(new RegExp(`^requested ${process.env.PLACED_PROVIDER_URL}/`));
 });
 
 check("an account can host", () => hostAs(desktop, "Ann Lee", { links: true }));

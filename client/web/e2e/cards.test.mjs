@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { adminApi, apart, api, check, coords, DESKTOP, goTo, open, PHONE, placeAs, ready, RED, settings, shot, still, tapUntil, text, WAIT, waitPixel } from "./harness.mjs";
+import { art, fromMenu } from "./panels.mjs";
 
 /** Records all announcements for screen readers from now on. */
 const listen = (page) => page.evaluate(() => {
@@ -11,15 +12,8 @@ const listen = (page) => page.evaluate(() => {
 });
 const focused = (page) => page.evaluate(() => document.activeElement.id);
 
-/** Returns the link parameters of an all-red template. */
-const redTemplate = (page, width, height, x, y) => page.evaluate(([w, h, tx, ty]) => {
-  const canvas = document.createElement("canvas");
-  [canvas.width, canvas.height] = [w, h];
-  const context = canvas.getContext("2d");
-  context.fillStyle = "#e50000";
-  context.fillRect(0, 0, w, h);
-  return `&template=${encodeURIComponent(canvas.toDataURL())}&tx=${tx}&ty=${ty}`;
-}, [width, height, x, y]);
+/** Returns the link parameters of a template of two red tiles. */
+const redTemplate = async (page, x, y) => `&template=${encodeURIComponent(await art(page, "rr"))}&tx=${x}&ty=${y}`;
 
 check("the card shows who placed its tile, and reloads only when that tile changes, even in a busy chunk", async () => {
   await settings({ cooldown_ms: 0 });
@@ -182,7 +176,7 @@ check("on a huge board, tiles that are not loaded get no colour and keep their t
   await settings({ width: 3000, height: 3000, cooldown_ms: 0 });
   for (const x of [300, 301]) await placeAs("tracer", x, 780, 5);
   const page = await open(DESKTOP, "");
-  await page.evaluate((hash) => (location.hash = hash), `#300,780,24${await redTemplate(page, 2, 1, 300, 780)}`);
+  await page.evaluate((hash) => (location.hash = hash), `#300,780,24${await redTemplate(page, 300, 780)}`);
   await page.reload(WAIT);
   const done = "100 % · all tiles are right";
   await page.waitForFunction((w) => document.getElementById("template-progress")?.textContent === w, done, WAIT);
@@ -209,8 +203,7 @@ check("without the Clipboard API, a link is still copied, or else shown", async 
   );
   await goTo(page, 333, 444);
   const copy = async () => {
-    await page.click("#menu-open");
-    await page.click("#copy-link");
+    await fromMenu(page, "#copy-link");
   };
   await copy();
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { api, BLUE, check, faults, live, open, placeAs, RED, settings, WAIT, waitPixel, world } from "./harness.mjs";
 import { MOUSE, onEveryScreen, says } from "./screens.mjs";
+import { art, fromMenu } from "./panels.mjs";
 
 const NAME = "W".repeat(32); // the widest name
 let page;
@@ -10,11 +11,6 @@ const requests = [];
 const requested = (part) => requests.filter((url) => url.includes(part)).length;
 const counts = async () => (await page.locator("#mine dd").allInnerTexts()).map(Number);
 const at = (x, y) => says(page, "#spoken", `x ${x}, y ${y}`);
-
-async function openList() {
-  await page.click("#menu-open");
-  await page.click("#mine-open");
-}
 
 async function until(condition) {
   for (const end = Date.now() + WAIT.timeout; !(await condition()); await page.evaluate(() => window.frame_())) assert.ok(Date.now() < end, String(condition));
@@ -34,7 +30,7 @@ check("a newcomer does not load the feature until asked, and has an empty list",
   page = world.pages.back = await open({ ...MOUSE, hasTouch: true }, NAME, (p) => p.on("request", (r) => requests.push(r.url())), "#200,200,24");
   await page.route("**/history?*", (route) => route.continue()); // turns the browser's cache off
   assert.equal(requested("my-tiles") + requested("/history"), 0);
-  await openList();
+  await fromMenu(page, "#mine-open");
   await says(page, "#mine", "You have not placed a tile yet.");
   await page.keyboard.press("Escape");
   assert.ok(await page.isHidden("#mine"));
@@ -48,12 +44,7 @@ check("after an hour away, one request tells what was painted over", async () =>
   const { at_ms } = await paint(tiles);
   await until(() => Date.now() > at_ms + 1000); // the past has a board for each second
   await Promise.all(tiles.slice(-14).map(([x, y], i) => placeAs(`rival${i}`, x, y, 13)));
-  const template = await page.evaluate(() => {
-    const pen = Object.assign(document.createElement("canvas"), { width: 10, height: 2 }).getContext("2d");
-    pen.fillStyle = "#e50000";
-    pen.fillRect(0, 0, 10, 2);
-    return encodeURIComponent(pen.canvas.toDataURL());
-  });
+  const template = encodeURIComponent(await art(page, "r".repeat(10), "r".repeat(10)));
   await page.addInitScript(() => (Date.now = ((now) => () => now() + 3_600_000)(Date.now)));
   requests.length = 0;
   await page.goto(`${process.env.PLACED_URL}/?later#205,204,24&template=${template}&tx=200&ty=203`, WAIT);
@@ -97,7 +88,7 @@ check("a failed request can be retried, and a huge board costs at most 16 chunks
   await live(page);
   requests.length = 0;
   await page.route("**/history?*", (route) => route.abort(), { times: 1 });
-  await openList();
+  await fromMenu(page, "#mine-open");
   await says(page, "#mine", "The server cannot be reached.");
   await page.click("#mine-more");
   await says(page, "#mine dl", "Not checked");

@@ -6,9 +6,6 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"testing"
 	"time"
 )
@@ -22,14 +19,8 @@ func TestComingBackCost(t *testing.T) {
 	for i := range int64(placements) {
 		fmt.Fprintf(history, "%d,user%d,%d,%d,%d\n", start+3*i, i%users, random.IntN(1000), random.IntN(1000), random.IntN(16))
 	}
-	path := filepath.Join(t.TempDir(), "history.csv")
-	if err := os.WriteFile(path, history.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	s := startServerOn(t, 0, func(program, data string) {
-		if out, err := exec.CommandContext(t.Context(), program, "import", path, "--data-dir", data, "--quiet", "--cooldown=0s").CombinedOutput(); err != nil {
-			t.Fatalf("import: %v\n%s", err, out)
-		}
-	})
+	s := newServer(t, 0)
+	s.importHistory(t, history.Bytes(), "--cooldown=0s")
+	s.mustStart(t)
 	runScript(t, s, "coming-back-cost.mjs", t.ArtifactDir())
 }

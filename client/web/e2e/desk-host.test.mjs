@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { agree, coloursOf, entry, forgive, inspect, leave, press, section, sees, staff, stored, tab, withLink } from "./desk.mjs";
-import { adminApi, check, control, DESKTOP, open, PHONE, placeAs, settings, world } from "./harness.mjs";
+import { agree, coloursOf, entry, inspect, leave, press, section, sees, staff, stored, tab, withLink } from "./desk.mjs";
+import { adminApi, check, control, DESKTOP, open, PHONE, placeAs, settings, world, forgive } from "./harness.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, deviceScaleFactor: 1, url: process.env.PLACED_EDGE_URL };

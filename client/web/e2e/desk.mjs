@@ -1,7 +1,7 @@
 // Helpers of the desk tests: signing in with a role, and input on a desktop or a phone.
 
 import assert from "node:assert/strict";
-import { accessible, adminApi, api, faults, open, shot, still, world } from "./harness.mjs";
+import { accessible, adminApi, api, open, shot, still, world } from "./harness.mjs";
 
 const setRole = (name, role) => adminApi("moderators", "POST", { name, role, by: "operator", why: "" });
 export const stored = () => adminApi("settings", "GET");
@@ -117,9 +117,4 @@ export async function coloursOf(rect) {
   const colours = [];
   for (const [x, y] of tilesOf(rect)) colours.push((await api(`/api/v1/tiles/${x}/${y}`)).colour ?? 0);
   return colours;
-}
-
-/** Forgets the failed requests that a test has provoked. */
-export function forgive(pattern) {
-  faults.splice(0, Infinity, ...faults.filter((fault) => !pattern.test(fault)));
 }

@@ -34,7 +34,7 @@ func TestDeskHost(t *testing.T) {
 func startOwnerAndEdge(t *testing.T) (owner, edge *server) {
 	t.Helper()
 	remote := freeAddresses(t, 1)[0]
-	owner = startServerOn(t, 0, nil, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge = startServerOn(t, 0, nil, "--edge-of", remote, "--data-dir", owner.data)
+	owner = startServer(t, 0, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge = startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
 	return owner, edge
 }

@@ -23,7 +23,7 @@ const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); // waits
 const JAVASCRIPT = ["FunctionCall", "EvaluateScript", "RunMicrotasks", "MinorGC", "MajorGC"];
 
 /** Traces the browser during action. Returns the JavaScript time of each frame that ran any, and the longest such task, in ms of CPU. */
-async function traced(browser, page, doing) {
+async function traced(browser, doing) {
   const cdp = await browser.newBrowserCDPSession();
   const events = [];
   cdp.on("Tracing.dataCollected", ({ value }) => events.push(...value));
@@ -121,7 +121,7 @@ async function measured(browser, side, hash, pans) {
   node.rate = RATE;
   const touch = (type, ...points) => cdp.send("Input.dispatchTouchEvent", { type, touchPoints: points.map(([x, y], id) => ({ x, y, id })) });
   await wait(WARMUP_MS);
-  const result = await traced(browser, page, async () => {
+  const result = await traced(browser, async () => {
     const end = Date.now() + SECONDS * 1000;
     if (!pans) return wait(SECONDS * 1000);
     while (Date.now() < end) {
@@ -144,7 +144,7 @@ async function empty(browser) {
   await page.goto("about:blank");
   const cdp = await context.newCDPSession(page);
   await cdp.send("Emulation.setCPUThrottlingRate", { rate: THROTTLE });
-  const result = await traced(browser, page, () => page.evaluate((ms) => new Promise((resolve) => {
+  const result = await traced(browser, () => page.evaluate((ms) => new Promise((resolve) => {
     const end = performance.now() + ms;
     const frame = () => (performance.now() < end ? requestAnimationFrame(frame) : resolve());
     requestAnimationFrame(frame);

@@ -29,6 +29,11 @@ export const faults = [];
 /** Set by tests. While serverDown is true, connection errors are not faults. If a test fails, each of the pages gets a screenshot. */
 export const world = { serverAway: false, pages: {} };
 
+/** Drops the faults that a test has caused on purpose. The browser logs each refused request as an error. */
+export function forgive(pattern) {
+  faults.splice(0, Infinity, ...faults.filter((fault) => !pattern.test(fault)));
+}
+
 /** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
 export const BROWSER_ARGS = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-features=LocalNetworkAccessChecks", "--host-resolver-rules=MAP board.test 127.0.0.1"];
 

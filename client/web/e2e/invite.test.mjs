@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { hostAs } from "./desk.mjs";
-import { adminApi, check, DESKTOP, faults, live, open, shot, text, WAIT } from "./harness.mjs";
+import { adminApi, check, DESKTOP, forgive, live, open, shot, text, WAIT } from "./harness.mjs";
 
 const named = (page, name) => page.waitForFunction((n) => document.getElementById("account").textContent === n, name, WAIT);
 
@@ -26,8 +26,7 @@ check("an invite's link asks for a name once, and greets on every other device",
   await third.waitForSelector("#account-error", WAIT);
   assert.match(await text(third, "#account-error"), /^This invite is not good: ask the host for another one\. It was not made by this board/);
   for (const page of [first, second, third]) await page.context().close();
-  const refused = faults.splice(0).filter((f) => !/status of (422|403)/.test(f)); // the browser logs both refusals
-  assert.deepEqual(refused, []);
+  forgive(/status of (422|403)/);
 });
 
 check("an invite's link works in a tab that shows the board already", async () => {
@@ -46,5 +45,5 @@ check("an invite's link works in a tab that shows the board already", async () =
   assert.ok(!page.url().includes("invite"), "the invite is removed from the URL");
   await hostAs(page, "Guest4", { links: true });
   await page.context().close();
-  assert.deepEqual(faults.splice(0).filter((f) => !/status of 422/.test(f)), []); // the first attempt had no name
+  forgive(/status of 422/); // the first attempt had no name
 });

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { finish, inspect, signedInAs, submit, told } from "./account.mjs";
-import { adminApi, check, DESKTOP, open, PHONE, settings, WAIT, WIFI } from "./harness.mjs";
+import { inspect, signedInAs, submit, told } from "./account.mjs";
+import { adminApi, check, DESKTOP, open, PHONE, settings, WAIT, WIFI, forgive } from "./harness.mjs";
 
 check("a name belongs to its first taker, on a second device too, and the host keeps it", async () => {
   const desktop = await open({ ...DESKTOP, ...WIFI }, "Ann");
@@ -31,7 +31,8 @@ check("a name belongs to its first taker, on a second device too, and the host k
   await submit(phone, "#name", "Ann");
   await phone.getByRole("button", { name: /^Desk/ }).first().waitFor(WAIT);
   assert.equal(await phone.evaluate(async () => (await (await fetch("api/v1/me")).json()).role), "host");
-  await finish(/status of (401|409|422)|WebSocket/, phone);
+  await phone.context().close();
+  forgive(/status of (401|409|422)|WebSocket/);
 });
 
 check("newcomers need the room code, typed or in a link, and see their wait", async () => {
@@ -46,5 +47,6 @@ check("newcomers need the room code, typed or in a link, and see their wait", as
   const desktop = await open(DESKTOP, "", undefined, new URL(room.link).hash);
   await signedInAs(desktop, "anon-");
   await desktop.waitForSelector('#timer[data-state="waiting"]', WAIT);
-  await finish(/status of 403/, phone, desktop);
+  for (const page of [phone, desktop]) await page.context().close();
+  forgive(/status of 403/);
 });

@@ -1,12 +1,12 @@
 // A fake node that sends frames of random tiles (docs/protocol.md), so that no real server competes for the CPU. It uses a real
 // websocket, because a trace would not count the handlers of Playwright's mock sockets as JavaScript.
 
-import { createHash } from "node:crypto";
-import { createServer } from "node:http";
-
+import { once } from "node:events";
+import { createRequire } from "node:module";
 import { everywhere } from "./picture.mjs";
 import { seeded } from "./seeded.mjs";
 
+const WebSocketServer = createRequire(import.meta.url)("playwright-core/lib/utilsBundle").wsServer;
 const text = new TextEncoder();
 
 class Writer {
@@ -59,45 +59,6 @@ function boardBody(width, height) {
   return body;
 }
 
-/** Serves websockets on loopback: calls onSocket with one that sends and receives whole binary messages. */
-async function listen(onSocket) {
-  const server = createServer((_, response) => response.writeHead(404).end());
-  server.on("upgrade", (request, stream) => {
-    const key = createHash("sha1").update(`${request.headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest("base64");
-    const protocol = request.headers["sec-websocket-protocol"];
-    stream.write(`HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${key}\r\nSec-WebSocket-Protocol: ${protocol}\r\n\r\n`);
-    let receive = () => {};
-    let bytes = Buffer.alloc(0);
-    stream.on("error", () => {});
-    stream.on("data", (more) => {
-      bytes = Buffer.concat([bytes, more]);
-      // A page's messages are short: a length of 7 bits, or of 16 behind 126, then the mask.
-      for (;;) {
-        const head = (bytes[1] & 127) === 126 ? 8 : 6;
-        if (bytes.length < head) return;
-        const size = head === 8 ? bytes.readUInt16BE(2) : bytes[1] & 127;
-        if (bytes.length < head + size) return;
-        const mask = bytes.subarray(head - 4, head);
-        const message = Buffer.from(bytes.subarray(head, head + size).map((v, i) => v ^ mask[i % 4]));
-        if ((bytes[0] & 15) === 2) receive(message);
-        bytes = bytes.subarray(head + size);
-      }
-    });
-    onSocket({
-      send(message) {
-        const n = message.length;
-        const size = n < 126 ? [n] : n < 65536 ? [126, n >> 8, n & 255] : [127, 0, 0, 0, 0, n >>> 24, (n >> 16) & 255, (n >> 8) & 255, n & 255];
-        stream.write(Buffer.concat([Buffer.from([0x82, ...size]), message]));
-      },
-      onMessage(fn) {
-        receive = fn;
-      },
-    });
-  });
-  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  return { url: `ws://127.0.0.1:${server.address().port}`, close: () => (server.closeAllConnections(), server.close()) };
-}
-
 /** Sends `rate` placements a second, spread over the chunks that the page has subscribed to. */
 class FakeNode {
   rate = 0;
@@ -120,7 +81,8 @@ class FakeNode {
 
   attach(socket) {
     socket.send(new Writer().u8(0x80).varint(1).u64(7, 0).u64(9, 0).varint(this.#tick).varint(1_790_000_000_000).varint(60_000).u8(1).varint(1).varint(0).text("ann").text(this.#settings).done());
-    socket.onMessage((m) => {
+    socket.on("error", () => {}); // a closing page may reset the connection
+    socket.on("message", (m) => {
       if (m[0] !== 1) return;
       if (!this.#whole) this.#rect = rectOf(m);
       const base = new Writer().u8(0x81).varint(this.#tick).u8(0);
@@ -198,14 +160,16 @@ function rectOf(m) {
 export async function nodeFor(page, side, ready = null) {
   const node = new FakeNode(side, side);
   const body = boardBody(1000, 1000);
-  const sockets = await listen((socket) => node.attach(socket));
+  const sockets = new WebSocketServer({ host: "127.0.0.1", port: 0 });
+  sockets.on("connection", (socket) => node.attach(socket));
+  await once(sockets, "listening");
   await everywhere(page, (url) => {
     self.WebSocket = class extends WebSocket {
       constructor(_, protocol) {
         super(url, protocol);
       }
     };
-  }, sockets.url);
+  }, `ws://127.0.0.1:${sockets.address().port}`);
   await page.route(/\/api\/v1\/board$/, async (route) => {
     await ready;
     await route.fulfill({ body, contentType: "application/octet-stream" });

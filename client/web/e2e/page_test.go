@@ -2,12 +2,12 @@ package e2e
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 )
@@ -32,13 +32,7 @@ func TestPageInChromium(t *testing.T) {
 func TestInvitesInChromium(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, cooldown)
-	if err := s.stop(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	s.args = append(s.args, "--auth", "invite")
-	if err := s.start(t.Context()); err != nil {
-		t.Fatalf("%v\n%s", err, s.log)
-	}
+	s.restart(t, "--auth", "invite")
 	runScript(t, s, "invite.test.mjs", t.ArtifactDir())
 }
 
@@ -69,7 +63,7 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	cmd := exec.CommandContext(ctx, node, "--test", "--test-reporter=spec", script)
 	cmd.Env = append(os.Environ(),
 		"PLACED_URL="+s.url, "PLACED_ADMIN_URL="+s.admin, "PLACED_ADMIN_TOKEN="+s.adminToken(t), "PLACED_CONTROL_URL="+s.control(t),
-		"PLACED_CHROMIUM="+chromium, "PLACED_ARTIFACTS="+artifacts, "PLACED_COOLDOWN_MS="+"6000")
+		"PLACED_CHROMIUM="+chromium, "PLACED_ARTIFACTS="+artifacts, fmt.Sprint("PLACED_COOLDOWN_MS=", cooldown.Milliseconds()))
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 // TestPasswordInFront runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
 func TestPasswordInFront(t *testing.T) {
 	t.Parallel()
-	s := startServerOn(t, cooldown, nil, "--auth=proxy", "--trusted-proxies=127.0.0.1")
+	s := startServer(t, cooldown, "--auth=proxy", "--trusted-proxies=127.0.0.1")
 	runScript(t, s, "password.test.mjs", t.ArtifactDir(), "PLACED_PROXY_URL="+startNginx(t, s))
 }
 

@@ -1,7 +1,11 @@
 // The history view: seeking, playback, and returning to the live board. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { accessible, apart, BLUE, check, DESKTOP, goTo, live, open, PHONE, pixel, placeAs, RED, shot, still, text, WAIT, waitPixel, WHITE, world } from "./harness.mjs";
+import {
+  accessible, apart, BLUE, check, DESKTOP, goTo, live, open, PHONE, pixel, placeAs, shot, still, text, WAIT, waitPixel, WHITE,
+  world,
+} from "./harness.mjs";
+import { fromMenu } from "./panels.mjs";
 
 const GREEN = "2,190,1";
 const MIDDLE = { x: 640, y: 400 };
@@ -13,8 +17,7 @@ const nextSecond = async (page) => {
 };
 
 const openPast = async (page) => {
-  await page.click("#menu-open");
-  await page.click("#history-open");
+  await fromMenu(page, "#history-open");
   await page.waitForSelector('#history[data-shown]:not([data-shown=""])', WAIT);
 };
 const shown = (page, stop) => page.waitForFunction((s) => {

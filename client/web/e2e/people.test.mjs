@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { accessible, adminApi, apart, api, check, DESKTOP, goTo, live, open, PHONE, placeAs, ready, settings, shot, still, tapUntil, text, WAIT, waitPixel, WIFI, RED } from "./harness.mjs";
 import { everywhere } from "./picture.mjs";
+import { fromMenu } from "./panels.mjs";
 
 const spoken = (page, pattern) => page.waitForFunction((p) => new RegExp(p).test(document.getElementById("spoken").textContent), pattern, WAIT);
 
@@ -173,8 +174,7 @@ check("the menu saves a PNG, copies a link and goes to coordinates", async () =>
   assert.match(download.suggestedFilename(), /^board-.*\.png$/);
   const png = readFileSync(await download.path());
   assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [1000, 1000]);
-  await page.click("#menu-open");
-  await page.click("#copy-link");
+  await fromMenu(page, "#copy-link");
   await page.waitForFunction(() => /copied/.test(document.getElementById("toasts").textContent), null, WAIT);
   assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\?at=321,654,24$/);
   assert.equal(await page.evaluate(() => history.length), 3, "moving the view adds no history entries");

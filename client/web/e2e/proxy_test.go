@@ -20,7 +20,7 @@ const signInElsewhere = "--sign-in-url=https://sso.example.org/in"
 // TestPageBehindAProxy runs proxy.test.mjs behind a real proxy, which takes the user's name from the cookie "sso".
 func TestPageBehindAProxy(t *testing.T) {
 	t.Parallel()
-	s := startServerOn(t, cooldown, nil, "--auth=proxy", "--trusted-proxies=127.0.0.1", signInElsewhere)
+	s := startServer(t, cooldown, "--auth=proxy", "--trusted-proxies=127.0.0.1", signInElsewhere)
 	target, err := url.Parse(s.url)
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func TestPageWithAJWT(t *testing.T) {
 	if err := os.WriteFile(file, secret, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := startServerOn(t, cooldown, nil, "--auth=jwt", "--jwt-alg=HS256", "--jwt-key-file", file,
+	s := startServer(t, cooldown, "--auth=jwt", "--jwt-alg=HS256", "--jwt-key-file", file,
 		"--jwt-issuer=club", "--jwt-audience=board", "--jwt-cookie=sso", signInElsewhere)
 	encode := base64.RawURLEncoding.EncodeToString
 	claims := fmt.Appendf(nil, `{"iss":"club","aud":"board","sub":"grace","exp":%d}`, time.Now().Add(time.Hour).Unix())

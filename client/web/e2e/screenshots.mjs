@@ -1,10 +1,10 @@
 // Takes the screenshots of README.md: the board on a desktop with the details of a tile, and close up on a phone. Run by
 // screenshots_test.go.
 
-import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import { placeAs } from "./server.mjs";
 
 const { PLACED_URL, PLACED_CHROMIUM, PLACED_ARTIFACTS } = process.env;
 const WAIT = { timeout: 30_000 };
@@ -38,17 +38,6 @@ test("the board on a desktop", async () => {
   await still(page);
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "board.png") });
 });
-
-/** Places one tile as somebody. */
-async function placeAs(name, x, y, colour) {
-  const { token } = await (await fetch(`${PLACED_URL}/api/login/${name}`, { method: "POST" })).json();
-  const res = await fetch(`${PLACED_URL}/api/v1/placements`, {
-    method: "POST",
-    headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json", "Idempotency-Key": `${x},${y}` },
-    body: JSON.stringify({ x, y, colour }),
-  });
-  assert.ok(res.ok, `${res.status} ${await res.text()}`);
-}
 
 test("close up on a phone, with the details of a tile", async () => {
   await placeAs("ada", 118, 143, 0);

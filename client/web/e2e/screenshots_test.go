@@ -6,7 +6,6 @@ import (
 	"image"
 	"image/png"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -30,14 +29,10 @@ func TestScreenshots(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := startServerOn(t, 5*time.Minute, func(program, data string) {
-		size, history := paint(t)
-		out, err := exec.CommandContext(t.Context(), program, "import", history, "--data-dir", data, "--quiet",
-			fmt.Sprint("--width=", size.X), fmt.Sprint("--height=", size.Y), "--cooldown=5m").CombinedOutput()
-		if err != nil {
-			t.Fatalf("import: %v\n%s", err, out)
-		}
-	})
+	size, history := paint(t)
+	s := newServer(t, 5*time.Minute)
+	s.importHistory(t, history, fmt.Sprint("--width=", size.X), fmt.Sprint("--height=", size.Y), "--cooldown=5m")
+	s.mustStart(t)
 	runScript(t, s, "screenshots.mjs", folder)
 	for _, name := range []string{"board.png", "phone.png"} {
 		if info, err := os.Stat(filepath.Join(folder, name)); err != nil || info.Size() == 0 {
@@ -46,8 +41,8 @@ func TestScreenshots(t *testing.T) {
 	}
 }
 
-// paint writes a history that ends with the picture, and returns its size.
-func paint(t *testing.T) (size image.Point, path string) {
+// paint returns the size of testdata/board.png, and a CSV history that paints each of its tiles once.
+func paint(t *testing.T) (size image.Point, csv []byte) {
 	t.Helper()
 	file, err := os.Open(filepath.Join("testdata", "board.png"))
 	if err != nil {
@@ -70,9 +65,5 @@ func paint(t *testing.T) (size image.Point, path string) {
 		at := now.Add(-paintedOver * time.Duration(i) / time.Duration(size.X*size.Y))
 		fmt.Fprintf(history, "%d,painter %d,%d,%d,%d\n", at.UnixMilli(), (x/7+y/5*11)%painters, x, y, picture.ColorIndexAt(x, y))
 	}
-	path = filepath.Join(t.TempDir(), "picture.csv")
-	if err := os.WriteFile(path, history.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return size, path
+	return size, history.Bytes()
 }

@@ -35,11 +35,8 @@ export async function adminApi(path, method, body = undefined) {
 
 /** Changes the board's settings as an operator. plan may have plan_add and plan_remove. */
 export async function settings(patch, plan = {}) {
-  const headers = { Authorization: `Bearer ${PLACED_ADMIN_TOKEN}`, "Content-Type": "application/json" };
-  const now = await (await fetch(`${PLACED_ADMIN_URL}/admin/v1/settings`, { headers })).json();
-  const body = JSON.stringify({ base: now.version, patch, ...plan, by: "e2e", why: "test" });
-  const r = await fetch(`${PLACED_ADMIN_URL}/admin/v1/settings`, { method: "PUT", headers, body });
-  assert.ok(r.ok, await r.text());
+  const { version } = await adminApi("settings", "GET");
+  await adminApi("settings", "PUT", { base: version, patch, ...plan, by: "e2e", why: "test" });
 }
 
 export const control = async (what) => assert.ok((await fetch(`${PLACED_CONTROL_URL}/${what}`, { method: "POST" })).ok, what);

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -82,32 +83,22 @@ var built = sync.OnceValues(func() (string, error) {
 })
 
 // startServer runs cmd/placed on loopback with an empty board and the given cooldown, until the test ends.
-func startServer(t *testing.T, cooldown time.Duration) *server {
+func startServer(t *testing.T, cooldown time.Duration, flags ...string) *server {
 	t.Helper()
-	return startServerOn(t, cooldown, nil)
+	s := newServer(t, cooldown)
+	s.mustStart(t, flags...)
+	return s
 }
 
-// startServerOn does the same on a board that prepare makes of an empty data folder, with the built program at hand; nil for an
-// empty board. Flags come on top.
-func startServerOn(t *testing.T, cooldown time.Duration, prepare func(program, data string), flags ...string) *server {
+// newServer returns a server that is not started yet. It is stopped when the test ends.
+func newServer(t *testing.T, cooldown time.Duration) *server {
 	t.Helper()
-	dir := t.TempDir()
 	program, err := built()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &server{program: program, data: filepath.Join(dir, "data"), log: &lockedBuffer{}}
-	if prepare != nil {
-		prepare(s.program, s.data)
-	}
-	addresses := freeAddresses(t, 2)
-	listen, admin := addresses[0], addresses[1]
-	s.url, s.admin = "http://"+listen, "http://"+admin
-	s.args = []string{"--listen", listen, "--admin-listen", admin, "--data-dir", s.data, "--cooldown", cooldown.String()}
-	s.args = append(s.args, flags...)
-	if err := s.start(t.Context()); err != nil {
-		t.Fatalf("%v\n%s", err, s.log)
-	}
+	s := &server{program: program, data: filepath.Join(t.TempDir(), "data"), log: &lockedBuffer{}}
+	s.args = []string{"--data-dir", s.data, "--cooldown", cooldown.String()}
 	t.Cleanup(func() {
 		if err := s.stop(syscall.SIGTERM); err != nil {
 			t.Error(err)
@@ -117,6 +108,41 @@ func startServerOn(t *testing.T, cooldown time.Duration, prepare func(program, d
 		}
 	})
 	return s
+}
+
+// importHistory imports a CSV history. Call it before mustStart.
+func (s *server) importHistory(t *testing.T, csv []byte, flags ...string) {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "history.csv")
+	if err := os.WriteFile(path, csv, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	args := append([]string{"import", path, "--data-dir", s.data, "--quiet"}, flags...)
+	if out, err := exec.CommandContext(t.Context(), s.program, args...).CombinedOutput(); err != nil {
+		t.Fatalf("import: %v\n%s", err, out)
+	}
+}
+
+// mustStart picks free addresses and starts the server for the first time.
+func (s *server) mustStart(t *testing.T, flags ...string) {
+	t.Helper()
+	addresses := freeAddresses(t, 2)
+	listen, admin := addresses[0], addresses[1]
+	s.url, s.admin = "http://"+listen, "http://"+admin
+	s.args = append(s.args, "--listen", listen, "--admin-listen", admin)
+	s.restart(t, flags...)
+}
+
+// restart stops the server if it is running, and starts it with additional flags.
+func (s *server) restart(t *testing.T, flags ...string) {
+	t.Helper()
+	if err := s.stop(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	s.args = append(s.args, flags...)
+	if err := s.start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // freeAddresses returns n different loopback addresses that nobody listens on at the moment.
@@ -138,11 +164,12 @@ func freeAddresses(t *testing.T, n int) []string {
 func (s *server) start(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.cmd = exec.Command(s.program, s.args...)
-	s.cmd.Stdout, s.cmd.Stderr = s.log, s.log
-	if err := s.cmd.Start(); err != nil {
+	cmd := exec.Command(s.program, s.args...)
+	cmd.Stdout, cmd.Stderr = s.log, s.log
+	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the server: %w", err)
 	}
+	s.cmd = cmd
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	tick := time.NewTicker(50 * time.Millisecond)
@@ -226,12 +253,7 @@ func (s *server) control(t *testing.T) string {
 	mux.HandleFunc("POST /stop", answer(func(context.Context) error { return s.stop(syscall.SIGTERM) }))
 	mux.HandleFunc("POST /kill", answer(func(context.Context) error { return s.stop(syscall.SIGKILL) }))
 	mux.HandleFunc("POST /start", answer(s.start))
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	h := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
-	go h.Serve(l)
-	t.Cleanup(func() { h.Close() })
-	return "http://" + l.Addr().String()
+	controller := httptest.NewServer(mux)
+	t.Cleanup(controller.Close)
+	return controller.URL
 }

@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/placed-board/placed/internal/testprovider"
@@ -27,13 +26,7 @@ func TestAccountsInChromium(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := startServer(t, cooldown)
-	if err := s.stop(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
 	s.url = strings.Replace(s.url, "127.0.0.1", "localhost", 1) // another site than the provider, so that SameSite applies
-	s.args = append(s.args, "--auth", "accounts", "--accounts-file", file, "--public-url", s.url)
-	if err := s.start(t.Context()); err != nil {
-		t.Fatalf("%v\n%s", err, s.log)
-	}
+	s.restart(t, "--auth", "accounts", "--accounts-file", file, "--public-url", s.url)
 	runScript(t, s, "accounts.test.mjs", t.ArtifactDir(), "PLACED_PROVIDER_URL="+provider.URL)
 }

@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Backlog, FRAME_COST_MAX, PAINT_MS_MAX, share, SINGLE_TILES_MAX } from "../src/engine/backlog.ts";
-import { chunkID } from "../src/protocol/grid.ts";
+import { chunkID, SIDE_MAX, boardChunks } from "../src/protocol/grid.ts";
 
 const FRAME_MS = 16;
 const TICK_MS = 100;
+const EVERYWHERE = boardChunks(SIDE_MAX, SIDE_MAX);
 
 /** Paints backlogs at a cost of 1 per tile, as Pages does. */
 function painter(count: number) {
@@ -14,7 +15,7 @@ function painter(count: number) {
   const painted: string[] = [];
   const frame = (nowMs: number) => {
     const before = painted.length;
-    const left = share(all.filter((p) => !p.backlog.empty), nowMs, FRAME_COST_MAX, null, (p, most) =>
+    const left = share(all.filter((p) => p.backlog.has(EVERYWHERE)), nowMs, FRAME_COST_MAX, EVERYWHERE, (p, most) =>
       p.backlog.takeTiles(most, (chunk, index) => painted.push(`${all.indexOf(p)} ${chunk} ${index}`)));
     return { tiles: painted.length - before, done: left !== -Infinity };
   };
@@ -59,9 +60,9 @@ test("a queued chunk absorbs its tiles, and too many tiles become whole chunks",
   assert.equal(b.takeTiles(10, () => {}), 0);
   assert.equal(b.takeChunk({ col: 5, row: 5, cols: 9, rows: 9 }), -1);
   assert.equal(b.takeChunk({ col: 0, row: 0, cols: 5, rows: 5 }), chunkID(1, 2));
-  assert.ok(b.empty);
+  assert.ok(!b.has(EVERYWHERE));
   for (let i = 0; i <= SINGLE_TILES_MAX; i++) b.note(chunkID(i % 3, 199), [2499 << 8]);
   assert.equal(b.takeTiles(Infinity, () => {}), 0);
-  assert.deepEqual([b.takeChunk(), b.takeChunk(), b.takeChunk(), b.takeChunk()], [0, 1, 2].map((c) => chunkID(c, 199)).concat(-1));
-  assert.ok(b.empty);
+  for (const want of [chunkID(0, 199), chunkID(1, 199), chunkID(2, 199), -1]) assert.equal(b.takeChunk(EVERYWHERE), want);
+  assert.ok(!b.has(EVERYWHERE));
 });

@@ -22,10 +22,15 @@ function frame(tick: number, ...sections: Section[]): Frame {
   return { type: "frame", tick, repair: false, sections };
 }
 
+function emptyBoard(): Board {
+  const board = new Board();
+  board.scope = SCOPE;
+  return board;
+}
+
 /** Returns an empty board whose Base message put chunk C at this sequence. */
 function based(sequence: number): Board {
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   b.base(10, sequence === 0 ? [] : [{ chunk: C, sequence }]);
   return b;
 }
@@ -134,8 +139,7 @@ test("frames that a repair has covered are ignored after a resume", () => {
 
 test("comparing hashes corrects a wrong sent sequence", () => {
   const m = new Model(seeded(7));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   m.place(C, 3, 3);
   b.base(m.tick, [{ chunk: C, sequence: 5 }]); // the model is only at 1
   assert.deepEqual(b.takeRepairs(100), [{ chunk: C, sequence: 0 }]);
@@ -164,8 +168,7 @@ test("repairs may be duplicated, reordered or overlapping", () => {
 
 test("frames buffered during a download are applied unless the download includes them", () => {
   const m = new Model(seeded(1));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   m.placeSome(300, SCOPE);
   b.expectBoard();
   b.base(m.tick, m.base());
@@ -181,8 +184,7 @@ test("frames buffered during a download are applied unless the download includes
 
 test("a board newer than the frames lets them catch up", () => {
   const m = new Model(seeded(2));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   b.expectBoard();
   b.base(m.tick, m.base());
   m.placeSome(200, SCOPE);
@@ -195,8 +197,7 @@ test("a board newer than the frames lets them catch up", () => {
 
 test("an outdated download does not overwrite newer tiles", () => {
   const m = new Model(seeded(6));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   m.placeSome(100, SCOPE);
   const old = m.body();
   b.base(m.tick, m.base());
@@ -210,8 +211,7 @@ test("an outdated download does not overwrite newer tiles", () => {
 test("hashes find a corrupt chunk, which is repaired from sequence 0", () => {
   const m = new Model(seeded(3));
   for (let i = 0; i < 30; i++) m.place(C, i, 1 + (i % 15));
-  const wrong = new Board();
-  wrong.scope = SCOPE;
+  const wrong = emptyBoard();
   wrong.expectBoard();
   wrong.base(m.tick, m.base());
   const body = m.body();
@@ -233,8 +233,7 @@ test("hashes find a corrupt chunk, which is repaired from sequence 0", () => {
 
 test("a chunk that the node does not list is marked for repair", () => {
   const m = new Model(seeded(4));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   m.place(C, 3, 3);
   b.base(m.tick, m.base());
   b.load(m.body());
@@ -267,8 +266,7 @@ test("chunks that leave the scope are dropped and reported", () => {
 
 test("repairs fill in for frames that overflow the download buffer", () => {
   const m = new Model(seeded(5));
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   b.expectBoard();
   b.base(m.tick, m.base());
   const body = m.body();
@@ -290,8 +288,7 @@ test("repairs fill in for frames that overflow the download buffer", () => {
 function storm(seed: number): void {
   const random = seeded(seed);
   const m = new Model(random);
-  const b = new Board();
-  b.scope = SCOPE;
+  const b = emptyBoard();
   let asked: { chunk: number; sequence: number }[] = [];
   let sent: Frame[] = []; // since the base, for resumes
   let body: BoardBody | null = null;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sequenceHash, tileHash, tilesHash, wordText } from "../src/protocol/hash.ts";
+import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, wordText } from "../src/protocol/hash.ts";
 import { unpackImage } from "../src/protocol/wire.ts";
 import { bytesOf, testdata } from "./support.ts";
 
@@ -27,7 +27,7 @@ for (const kind of ["tile", "sequence", "chunk"] as const) {
     assert.ok(list.length > 0);
     for (const v of list) {
       const got =
-        kind === "tile" ? tileHash(v.x, v.y, v.colour)
+        kind === "tile" ? { hi: tileStepHigh(v.x, v.y, 0, v.colour) >>> 0, lo: tileStepLow(v.x, v.y, 0, v.colour) >>> 0 }
         : kind === "sequence" ? sequenceHash(v.chunk, Number(v.sequence))
         : tilesHash(v.chunk, unpackImage(bytesOf(v.image), v.width === 8));
       assert.equal(wordText(got), wordText(v), JSON.stringify(v));

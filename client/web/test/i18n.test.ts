@@ -1,7 +1,7 @@
 // Every language has all English texts, with the same placeholders and with its own plural forms.
 
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, test } from "node:test";
 import de from "../lang/de.json";
 import en from "../lang/en.json";
@@ -40,7 +40,7 @@ function assertComplete(tables: Readonly<Record<Language, Table>>): void {
 test("every language has every text, with the same placeholders and all its plural forms", () => {
   assertComplete(tables);
   for (const code of LANGUAGES) assert.equal(tables[code]["lang.name"], LANGUAGE_NAMES[code]);
-  for (const feature of existsSync("src/features") ? readdirSync("src/features") : []) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
+  for (const feature of readdirSync("src/features")) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
 });
 
 test("translations use plural forms and number formats, and fall back to English", () => {

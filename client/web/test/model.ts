@@ -40,7 +40,7 @@ export class Model {
 
   tiles(chunk: number, upTo = Infinity): Uint8Array {
     const tiles = new Uint8Array(CHUNK_TILES);
-    (this.logs.get(chunk) ?? []).slice(0, upTo === Infinity ? undefined : upTo).forEach(([i, c]) => (tiles[i] = c));
+    (this.logs.get(chunk) ?? []).slice(0, upTo).forEach(([i, c]) => (tiles[i] = c));
     return tiles;
   }
 

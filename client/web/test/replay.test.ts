@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { StillBoard } from "../src/engine/past.ts";
 import { AWAY_MS, PLAY_MS, Replay, SEEK_PAUSE_MS, stopsOf, type Trouble } from "../src/page/replay.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
-import { TestClock } from "./support.ts";
+import { TestClock, settled } from "./support.ts";
 
 const HOUR = 3_600_000;
 const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);
@@ -16,7 +16,6 @@ function rig(lastMs = BEGIN + 72 * HOUR) {
   const clock = new TestClock();
   const asked: { atMs: number; answer(b?: BoardBody): Promise<void>; fail(t: Trouble): Promise<void> }[] = [];
   const shown: number[] = [];
-  const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
   const replay = new Replay(
     {
       clock,
@@ -86,7 +85,7 @@ test("playback runs from start to end at the chosen speed, and waits for each bo
     assert.equal(asked.length, i + 1, "the next board waits for this one");
     await asked[i]!.answer();
     clock.pass(PLAY_MS);
-    await new Promise((resolve) => setImmediate(resolve));
+    await settled();
   }
   const at = asked.slice(1).map((a) => replay.stops.indexOf(a.atMs));
   assert.deepEqual(at.slice(0, 4), [0, 8, 16, 24]);

@@ -7,11 +7,13 @@ import { Refused } from "../src/engine/http.ts";
 import { boardChunks, chunkID, chunkOf, tileIndex, type ChunkRect } from "../src/protocol/grid.ts";
 import { wordText, type Word } from "../src/protocol/hash.ts";
 import { Code } from "../src/protocol/refusals.ts";
-import { Session, type LinkEvents, type PlaceResult } from "../src/engine/session.ts";
+import type { LinkEvents, PlaceResult } from "../src/engine/session-deps.ts";
+import { Session } from "../src/engine/session.ts";
 import type { Settings } from "../src/protocol/settings.ts";
 import type { BoardBody, ClientMessage, Hello, Placed, ServerMessage } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
-import { seeded, TestClock } from "./support.ts";
+import { seeded, TestClock, settled } from "./support.ts";
+import type { Placements } from "../src/engine/placements.ts";
 
 const SETTINGS: Settings = {
   version: 1, width: 200, height: 150, cooldownMs: 60_000, frozen: false, paused: false, opensMs: 0, closesMs: 0, protected: [], announcement: "", loading: false,
@@ -69,7 +71,7 @@ class Bench {
         online: () => {},
         pending: () => {},
         accepted: (p) => this.told.push(`accepted ${p.x},${p.y}`),
-        refused: (_, code) => this.refused.push(code),
+        refused: (code) => this.refused.push(code),
         placedElsewhere: (m) => this.told.push(`elsewhere ${m.x},${m.y}`),
       },
     );
@@ -77,6 +79,10 @@ class Bench {
 
   scope(): ChunkRect {
     return boardChunks(this.settings.width, this.settings.height);
+  }
+
+  get placements(): Placements {
+    return this.session.placements;
   }
 
   get kind(): string {
@@ -170,9 +176,11 @@ class Bench {
   }
 }
 
-/** Lets promises run. */
-async function settled(): Promise<void> {
-  for (let i = 0; i < 5; i++) await Promise.resolve();
+/** Returns a fixture whose session is live. */
+async function liveFixture(): Promise<Bench> {
+  const fixture = new Bench();
+  await fixture.live();
+  return fixture;
 }
 
 const OK: PlaceResult = { ok: true, armed: false };
@@ -281,8 +289,7 @@ test("repairs are requested in batches of 100 chunks, and retried after a timeou
 });
 
 test("a resume fetches no board and ignores duplicate frames", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.model.placeSome(40, b.scope());
   const first = b.model.frame();
   b.receive(first);
@@ -306,8 +313,7 @@ test("a resume fetches no board and ignores duplicate frames", async () => {
 });
 
 test("a resume that the node cannot serve compares with the base and repairs", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.close();
   b.model.placeSome(40, b.scope());
   b.clock.pass(1000);
@@ -320,8 +326,7 @@ test("a resume that the node cannot serve compares with the base and repairs", a
 });
 
 test("a restarted node needs only repairs, and a new epoch needs a download", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.close(1012);
   b.model.incarnation = { hi: 8, lo: 8 };
   b.model.tick = 1; // ticks restart
@@ -351,11 +356,10 @@ test("a restarted node needs only repairs, and a new epoch needs a download", as
 
 test("a crowd spreads its reconnects, but a page with a tile under way comes back soon", async () => {
   for (const placing of [false, true]) {
-    const b = new Bench();
-    await b.live();
+    const b = await liveFixture();
     b.random = 0.999;
     b.heartbeat(100_000);
-    if (placing) b.session.place(60, 60, 4);
+    if (placing) b.placements.place(60, 60, 4);
     b.close();
     assert.equal(Math.round(b.waitMs() / 1000), placing ? 1 : 20);
   }
@@ -391,8 +395,7 @@ test("reconnects back off with jitter, and a lasting connection resets the backo
 });
 
 test("retryNow, Move messages and close codes decide when the session reconnects", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.close();
   b.session.retryNow();
   assert.equal(b.links, 2);
@@ -418,8 +421,7 @@ test("retryNow, Move messages and close codes decide when the session reconnects
 });
 
 test("a silent connection times out, both after and before Hello", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.heartbeat();
   b.clock.pass(24_900);
   assert.equal(b.kind, "live");
@@ -432,8 +434,7 @@ test("a silent connection times out, both after and before Hello", async () => {
 });
 
 test("park disconnects, and wake reconnects unless the connection is healthy", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.session.park();
   assert.equal(b.connected, false);
   b.clock.pass(1e6);
@@ -450,8 +451,7 @@ test("park disconnects, and wake reconnects unless the connection is healthy", a
 });
 
 test("reconnect does nothing while the session is waiting or parked", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   const { links } = b;
   b.session.relink();
   assert.deepEqual([b.kind, b.links], ["connecting", links + 1]);
@@ -464,8 +464,7 @@ test("reconnect does nothing while the session is waiting or parked", async () =
 });
 
 test("a heartbeat with other hashes starts an audit, which repairs the chunk", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.heartbeat();
   assert.equal(b.count("getHashes"), 0);
   // Corrupt a tile.
@@ -491,20 +490,18 @@ test("a heartbeat with other hashes starts an audit, which repairs the chunk", a
 });
 
 test("a different sequence hash alone starts an audit", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   const h = b.model.hashes(b.session.board.scope);
   b.receive({ type: "heartbeat", tick: b.model.tick, serverTimeMs: 0, online: 1, tiles: h.tiles, sequences: { hi: 5, lo: 5 } });
   assert.equal(b.count("getHashes"), 1);
 });
 
 test("a recorded placement that is superseded is dropped without a refusal", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   b.answer(b.last("place"), { verdict: "charged", waitMs: 0, nextTurn: 2 });
   b.answer(b.last("place"), { verdict: "refused", code: Code.superseded, nextTurn: 3 });
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
   assert.deepEqual(b.refused, []);
 });
 
@@ -524,8 +521,7 @@ test("hash requests for a large board stay within the node's limit", async () =>
 });
 
 test("a resize keeps the subscription, but prevents a resume if it happens while disconnected", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   const change = (width: number) => {
     b.settings = { ...b.settings, version: b.settings.version + 1, width };
     b.receive({ type: "settingsChanged", tick: b.model.tick, settings: b.settings });
@@ -578,61 +574,57 @@ test("a board too large to send whole subscribes to the view and loads by repair
 });
 
 test("a placement is shown until its sequence number is applied", async () => {
-  const b = new Bench();
-  await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4), OK);
+  const b = await liveFixture();
+  assert.deepEqual(b.placements.place(60, 60, 4), OK);
   const place = b.last("place");
   assert.deepEqual({ ...place, nonce: wordText(place.nonce) }, { type: "place", turn: 1, nonce: "0000000000000001", x: 60, y: 60, colour: 4 });
   b.accept(place);
-  assert.equal(b.session.pending.all.length, 1, "accepted, but not drawn yet");
+  assert.equal(b.placements.pending.all.length, 1, "accepted, but not drawn yet");
   assert.ok(b.told.includes("accepted 60,60"));
-  assert.equal(b.session.cooldown.leftMs(), 60_000);
+  assert.equal(b.placements.cooldown.leftMs(), 60_000);
   b.frame();
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
   assert.equal(b.session.board.colourAt(60, 60), 4);
   b.clock.pass(20_000);
   b.heartbeat();
   b.clock.pass(20_000);
   b.heartbeat();
   b.clock.pass(20_000);
-  assert.deepEqual(b.session.place(61, 60, 4), OK);
+  assert.deepEqual(b.placements.place(61, 60, 4), OK);
   assert.equal(b.last("place").turn, 2);
 });
 
 test("a frame that comes before its acceptance settles it too", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   const place = b.last("place");
   const chunk = chunkOf(60, 60);
   const sequence = b.model.place(chunk, tileIndex(60, 60), 4);
   b.frame();
   b.answer(place, { chunk, sequence, waitMs: 60_000, nextTurn: 2 });
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
 });
 
 test("a refusal removes the pending tile, is reported, and leaves the board unchanged", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   const before = b.session.board.colourAt(60, 60);
-  b.session.place(60, 60, 4);
+  b.placements.place(60, 60, 4);
   b.answer(b.last("place"), { verdict: "refused", code: Code.protected, nextTurn: 1 });
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
   assert.deepEqual(b.refused, [Code.protected]);
   assert.equal(b.session.board.colourAt(60, 60), before);
-  assert.equal(b.session.cooldown.leftMs(), 0);
-  b.session.place(60, 60, 4);
+  assert.equal(b.placements.cooldown.leftMs(), 0);
+  b.placements.place(60, 60, 4);
   b.answer(b.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 7000, nextTurn: 5 });
-  assert.equal(b.session.cooldown.leftMs(), 7000);
+  assert.equal(b.placements.cooldown.leftMs(), 7000);
   b.clock.pass(7000);
-  b.session.place(60, 60, 4);
+  b.placements.place(60, 60, 4);
   assert.equal(b.last("place").turn, 5);
 });
 
 test("an unanswered placement is retried, also after a reconnect", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   const first = b.last("place");
   b.clock.pass(5000);
   assert.deepEqual(b.sent.filter((m) => m.type === "place"), [first, first]);
@@ -648,21 +640,20 @@ test("an unanswered placement is retried, also after a reconnect", async () => {
   assert.deepEqual(b.last("place"), first);
   b.base(true);
   b.answer(first, { verdict: "charged", waitMs: 60_000, nextTurn: 2 });
-  assert.equal(b.session.pending.unsettled?.state, "charged");
-  assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: "unsettled" });
+  assert.equal(b.placements.pending.unsettled?.state, "charged");
+  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "unsettled" });
   b.answer(first, { verdict: "refused", code: Code.busy, waitMs: 100 });
   b.answer(first, { verdict: "refused", code: Code.cooldown, waitMs: 100 });
-  assert.equal(b.session.pending.all.length, 1, "a recorded placement stays pending");
+  assert.equal(b.placements.pending.all.length, 1, "a recorded placement stays pending");
   b.accept(first);
   b.frame();
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
   assert.deepEqual(b.refused, []);
 });
 
 test("a busy refusal is retried three times, and then reported", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   for (let i = 0; i < 4; i++) {
     assert.equal(b.count("place"), i + 1);
     assert.deepEqual(b.refused, []);
@@ -674,14 +665,13 @@ test("a busy refusal is retried three times, and then reported", async () => {
 });
 
 test("a held tile is sent after its time to undo, which starts again for a replacement", async () => {
-  const b = new Bench();
-  await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4, 3000), { ok: true, armed: true });
+  const b = await liveFixture();
+  assert.deepEqual(b.placements.place(60, 60, 4, 3000), { ok: true, armed: true });
   b.clock.pass(2000);
-  b.session.place(61, 60, 4, 3000);
+  b.placements.place(61, 60, 4, 3000);
   b.receive({ type: "me", turn: 1, waitMs: 0, bannedUntilMs: 0 });
   b.clock.pass(2999);
-  assert.deepEqual([b.count("place"), b.session.heldMs], [0, 1]);
+  assert.deepEqual([b.count("place"), b.placements.heldMs], [0, 1]);
   b.clock.pass(1);
   assert.deepEqual([b.count("place"), b.last("place").x], [1, 61]);
 });
@@ -689,11 +679,10 @@ test("a held tile is sent after its time to undo, which starts again for a repla
 test("a waiting tile is refused as soon as the settings forbid it", async () => {
   const changes = [[{ frozen: true }, Code.frozen], [{ width: 50 }, Code.bounds], [{ protected: [{ x: 60, y: 60, width: 1, height: 1 }] }, Code.protected]] as const;
   for (const [change, code] of changes) {
-    const b = new Bench();
-    await b.live();
-    b.session.place(60, 60, 4, 3000);
+    const b = await liveFixture();
+    b.placements.place(60, 60, 4, 3000);
     b.receive({ type: "settingsChanged", tick: b.model.tick, settings: { ...SETTINGS, version: 2, ...change } });
-    assert.deepEqual([b.refused, b.session.armed], [[code], null]);
+    assert.deepEqual([b.refused, b.placements.armed], [[code], null]);
   }
 });
 
@@ -701,14 +690,14 @@ test("a tile chosen during the cooldown waits for its end, and only the last one
   const b = new Bench();
   b.me = { turn: 3, waitMs: 9000 };
   await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4), { ok: true, armed: true });
-  assert.deepEqual(b.session.place(61, 60, 5), { ok: true, armed: true });
-  assert.deepEqual(b.session.armed, { x: 61, y: 60, colour: 5 });
-  b.clock.pass(b.session.cooldown.leftMs() - 1);
+  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
+  assert.deepEqual(b.placements.place(61, 60, 5), { ok: true, armed: true });
+  assert.deepEqual(b.placements.armed, { x: 61, y: 60, colour: 5 });
+  b.clock.pass(b.placements.cooldown.leftMs() - 1);
   assert.equal(b.count("place"), 0);
   b.clock.pass(1);
   assert.equal(b.count("place"), 1);
-  assert.deepEqual([b.last("place").x, b.last("place").turn, b.session.armed], [61, 3, null]);
+  assert.deepEqual([b.last("place").x, b.last("place").turn, b.placements.armed], [61, 3, null]);
   // By the node's clock it was slightly early, so it is retried.
   b.answer(b.last("place"), { verdict: "refused", code: Code.cooldown, waitMs: 120, nextTurn: 3 });
   b.clock.pass(1000);
@@ -720,15 +709,15 @@ test("an armed placement can be cancelled, and survives a reconnect", async () =
   const b = new Bench();
   b.me = { turn: 1, waitMs: 4000 };
   await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4), { ok: true, armed: true });
-  b.session.disarm();
+  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
+  b.placements.disarm();
   b.clock.pass(3500);
   assert.equal(b.count("place"), 0);
   b.receive({ type: "me", turn: 1, waitMs: 2000, bannedUntilMs: 0 });
-  b.session.place(60, 60, 4);
+  b.placements.place(60, 60, 4);
   b.close();
   b.clock.pass(400);
-  assert.equal(b.session.armed !== null, true);
+  assert.equal(b.placements.armed !== null, true);
   b.me = { turn: 1, waitMs: 100 };
   b.clock.pass(600);
   b.hello();
@@ -737,21 +726,20 @@ test("an armed placement can be cancelled, and survives a reconnect", async () =
   assert.equal(b.count("place"), 1);
 });
 
-test("an armed placement that the board refuses by then is told", async () => {
+test("a tile that waits for the cooldown is never sent after a freeze", async () => {
   const b = new Bench();
   b.me = { turn: 1, waitMs: 4000 };
   await b.live();
-  assert.deepEqual(b.session.place(60, 60, 4), { ok: true, armed: true });
+  assert.deepEqual(b.placements.place(60, 60, 4), { ok: true, armed: true });
   b.receive({ type: "settingsChanged", tick: b.model.tick, settings: { ...SETTINGS, version: 2, frozen: true } });
   b.clock.pass(2000);
   assert.deepEqual(b.refused, [Code.frozen]);
-  assert.equal(b.session.armed, null);
+  assert.equal(b.placements.armed, null);
   assert.equal(b.count("place"), 0);
 });
 
 test("wake reconnects after a long sleep that the monotonic clock missed", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   b.session.wake(5000);
   assert.equal(b.links, 1);
   b.session.wake(60_000);
@@ -759,48 +747,46 @@ test("wake reconnects after a long sleep that the monotonic clock missed", async
 });
 
 test("a dropped placement that is accepted later is reported like another tab's", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   const place = b.last("place");
   b.answer(place, { verdict: "refused", code: Code.store });
   b.accept(place);
   assert.ok(b.told.includes("elsewhere 60,60"));
-  assert.equal(b.session.cooldown.leftMs(), 60_000);
+  assert.equal(b.placements.cooldown.leftMs(), 60_000);
 });
 
 test("an invalid placement is refused without being sent", async () => {
   const b = new Bench();
-  assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: "early" });
+  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "early" });
   b.me = null;
   await b.live();
-  assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: "early" });
+  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: "early" });
   b.receive({ type: "me", turn: 9, waitMs: 0, bannedUntilMs: 0 });
-  assert.deepEqual(b.session.place(-1, 1, 1), { ok: false, code: Code.bounds });
-  assert.deepEqual(b.session.place(200, 1, 1), { ok: false, code: Code.bounds });
-  assert.deepEqual(b.session.place(1, 1, 16), { ok: false, code: Code.colour });
-  assert.deepEqual(b.session.place(1, 1, 15), { ok: false, code: Code.colour });
+  assert.deepEqual(b.placements.place(-1, 1, 1), { ok: false, code: Code.bounds });
+  assert.deepEqual(b.placements.place(200, 1, 1), { ok: false, code: Code.bounds });
+  assert.deepEqual(b.placements.place(1, 1, 16), { ok: false, code: Code.colour });
+  assert.deepEqual(b.placements.place(1, 1, 15), { ok: false, code: Code.colour });
   b.receive({ type: "settingsChanged", tick: 1, settings: { ...SETTINGS, frozen: true } });
-  assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: Code.frozen });
+  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: Code.frozen });
   assert.equal(b.count("place"), 0);
   b.user = "";
   b.session.connect();
   b.hello();
-  assert.deepEqual(b.session.place(1, 1, 1), { ok: false, code: Code.signIn });
+  assert.deepEqual(b.placements.place(1, 1, 1), { ok: false, code: Code.signIn });
 });
 
 test("a change of user drops the pending placement", async () => {
-  const b = new Bench();
-  await b.live();
-  b.session.place(60, 60, 4);
+  const b = await liveFixture();
+  b.placements.place(60, 60, 4);
   b.user = "bob";
   b.me = { turn: 3, waitMs: 0 };
   b.session.connect();
   b.hello();
-  assert.equal(b.session.pending.all.length, 0);
+  assert.equal(b.placements.pending.all.length, 0);
   assert.equal(b.count("place"), 1);
   b.base(true);
-  b.session.place(60, 60, 4);
+  b.placements.place(60, 60, 4);
   assert.equal(b.last("place").turn, 3);
 });
 
@@ -813,7 +799,7 @@ test("a notice with a retry delay repeats the subscription or placement", async 
   assert.equal(b.count("subscribe"), 2);
   b.base();
   await settled();
-  b.session.place(60, 60, 4);
+  b.placements.place(60, 60, 4);
   b.receive({ type: "notice", code: Code.rate, retryMs: 900, detail: "" });
   b.clock.pass(900);
   assert.equal(b.count("place"), 2);
@@ -823,8 +809,7 @@ test("a notice with a retry delay repeats the subscription or placement", async 
 });
 
 test("events of a replaced connection are ignored", async () => {
-  const b = new Bench();
-  await b.live();
+  const b = await liveFixture();
   const old = b.events;
   b.session.connect();
   b.hello();

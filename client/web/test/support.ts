@@ -24,6 +24,9 @@ export function wordOf(decimal: string): Word {
 
 export { seeded } from "../e2e/seeded.mjs";
 
+/** Waits until all pending promise callbacks have run. */
+export const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
+
 /** A clock that only the test advances. */
 export class TestClock implements Clock {
   #now = 1000;

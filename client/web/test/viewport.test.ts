@@ -6,7 +6,6 @@ import { mayRing } from "../src/page/ready-alert.ts";
 import { COLOUR_MODES, css, display, isLight, simulate, word } from "../src/page/colours.ts";
 import { chunkID } from "../src/protocol/grid.ts";
 import { Heat } from "../src/engine/heat.ts";
-import { symbolOf } from "../src/engine/marks.ts";
 import { reductionFor } from "../src/engine/pages.ts";
 import { DEFAULT_PREFS, holdMs, loadPrefs } from "../src/page/prefs.ts";
 
@@ -32,10 +31,6 @@ test("colour modes make similar colours easier to tell apart", () => {
   assert.equal(css(0x00ab01), "#00ab01");
   assert.equal(word(0x123456), 0xff563412);
   assert.deepEqual([isLight(0xffffff), isLight(0x000000)], [true, false]);
-});
-
-test("every colour of the palette has a symbol of its own", () => {
-  assert.equal(new Set(Array.from({ length: 256 }, (_, i) => symbolOf(i))).size, 256);
 });
 
 test("reduced pages are at least as fine as the screen", () => {

@@ -4,7 +4,7 @@ import de from "../lang/de.json";
 import en from "../lang/en.json";
 import { speak } from "../src/page/i18n.ts";
 import { Code } from "../src/protocol/refusals.ts";
-import type { SessionState } from "../src/engine/session.ts";
+import type { SessionState } from "../src/engine/session-deps.ts";
 import { parseSettings, type Settings } from "../src/protocol/settings.ts";
 import { agoWords, bannerWords, knowsStanding, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalWords, stateWords, tileWords, timerWords, titleWords, timerSpoken, userWords, type Standing, sentence } from "../src/page/words.ts";
 import { refusals } from "./support.ts";

@@ -18,14 +18,9 @@ export class Backlog {
   /** The time of the first frame that saw the oldest change; Infinity if there was none. */
   seenMs = Infinity;
 
-  get empty(): boolean {
-    return !this.has(null);
-  }
-
-  /** Reports whether any single tile, or a whole chunk inside `within`, is queued. Null means anywhere. */
-  has(within: ChunkRect | null): boolean {
+  /** Reports whether any single tile, or a whole chunk inside `within`, is queued. */
+  has(within: ChunkRect): boolean {
     if (this.#next < this.#tiles.length) return true;
-    if (within === null) return this.#chunks.size > 0;
     for (const chunk of this.#chunks) if (rectHas(within, chunk)) return true;
     return false;
   }
@@ -40,10 +35,10 @@ export class Backlog {
     this.#forget();
   }
 
-  /** Dequeues a whole chunk inside `within` (null: anywhere). Returns -1 if there is none. */
-  takeChunk(within: ChunkRect | null = null): number {
+  /** Dequeues a whole chunk inside `within`. Returns -1 if there is none. */
+  takeChunk(within: ChunkRect): number {
     for (const chunk of this.#chunks) {
-      if (within !== null && !rectHas(within, chunk)) continue;
+      if (!rectHas(within, chunk)) continue;
       this.#chunks.delete(chunk);
       return chunk;
     }
@@ -70,7 +65,7 @@ export class Backlog {
  * Divides a frame's budget among backlogs, oldest first. paint receives the remaining budget and returns its cost. Whole chunks outside
  * `within` are ignored. Returns the unused budget, which overdue work can make negative, or -Infinity if work remains.
  */
-export function share<T extends { readonly backlog: Backlog }>(waiting: T[], nowMs: number, left: number, within: ChunkRect | null, paint: (one: T, most: number) => number): number {
+export function share<T extends { readonly backlog: Backlog }>(waiting: T[], nowMs: number, left: number, within: ChunkRect, paint: (one: T, most: number) => number): number {
   for (const { backlog } of waiting) backlog.seenMs = Math.min(backlog.seenMs, nowMs);
   waiting.sort((a, b) => a.backlog.seenMs - b.backlog.seenMs);
   let done = true;

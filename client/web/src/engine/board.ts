@@ -7,7 +7,7 @@
 // (applied < sent): frames only advance `sent` until a repair fills the gap. It is ahead (applied > sent) when the board fetched over
 // HTTP is newer than the frames, which are skipped until they catch up.
 
-import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, rectWithin, tileIndex, tileOrigin, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_SIZE, CHUNK_TILES, chunkOf, rectHas, rectWithin, tileIndex, tileOrigin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
 import { sequenceHash, tilesHash, tileStepHigh, tileStepLow, xorWord, sameWord, ZERO_WORD, type Word } from "../protocol/hash.ts";
 import type { BoardBody, ChunkAt, ChunkHash, Frame, Section, Tiles } from "../protocol/wire.ts";
 
@@ -35,18 +35,16 @@ interface Buffered {
 /** Receives placed tiles, including those whose colour did not change. Null means the whole chunk. */
 export type ChunkListener = (chunk: number, tiles: Tiles | null) => void;
 
-const EMPTY: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
-
 export class Board {
   /** Called after tiles are placed, or a chunk is replaced or dropped. */
   onChange: ChunkListener = () => {};
 
   readonly #chunks = new Map<number, Chunk>();
-  #scope: ChunkRect = EMPTY;
+  #scope: ChunkRect = NO_CHUNKS;
   #buffer: Buffered[] | null = null;
   #buffered = 0;
   #baseTick = 0;
-  #based: ChunkRect = EMPTY; // the part of the scope whose sequences are known from a Base message
+  #based: ChunkRect = NO_CHUNKS; // the part of the scope whose sequences are known from a Base message
   #behind = -1; // cached count of chunks that are behind; -1 if stale
 
   /** The subscribed chunks. Setting it drops all others. */
@@ -76,7 +74,7 @@ export class Board {
     const ids = [...this.#chunks.keys()];
     this.#chunks.clear();
     this.#behind = -1;
-    this.#based = EMPTY;
+    this.#based = NO_CHUNKS;
     this.#buffer = null;
     this.#buffered = 0;
     for (const id of ids) this.onChange(id, null);

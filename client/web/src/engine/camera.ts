@@ -2,6 +2,7 @@
 // number of device pixels, so that all tiles look the same size.
 
 import { Viewport, type View } from "./viewport.ts";
+import { clamp } from "../protocol/grid.ts";
 
 /** The maximum zoom, px per tile. */
 export const ZOOM_MAX = 64;
@@ -50,7 +51,7 @@ export class Camera {
 
   /** The view, rounded to the tile at its centre and clamped to the board. */
   get spot(): View {
-    const within = (v: number, side: number) => Math.min(side - 1, Math.max(0, Math.floor(v)));
+    const within = (v: number, side: number) => clamp(Math.floor(v), 0, side - 1);
     return { x: within(this.view.x, this.#boardWidth), y: within(this.view.y, this.#boardHeight), zoom: this.view.zoom };
   }
 
@@ -168,10 +169,10 @@ export class Camera {
     const zoom = Math.max(this.target.zoom, zoomLeast);
     const from = this.target;
     const margin = Math.min(3 * zoom, this.height / 8, this.width / 8);
-    const clamp = (v: number, tileAt: number, before: number, after: number) =>
-      Math.min(Math.max(v, tileAt + 1 - (after - margin) / zoom), tileAt + (before - margin) / zoom);
-    const x = clamp(from.x, tile.x, this.width / 2, this.width / 2);
-    const y = clamp(from.y, tile.y, this.height / 2 - this.#coveredTop, this.height / 2 - this.#coveredBottom);
+    const axis = (v: number, tileAt: number, before: number, after: number) =>
+      clamp(v, tileAt + 1 - (after - margin) / zoom, tileAt + (before - margin) / zoom);
+    const x = axis(from.x, tile.x, this.width / 2, this.width / 2);
+    const y = axis(from.y, tile.y, this.height / 2 - this.#coveredTop, this.height / 2 - this.#coveredBottom);
     if (x !== from.x || y !== from.y || zoom !== from.zoom) this.flyTo({ x, y, zoom }, nowMs, lengthMs);
   }
 
@@ -190,7 +191,7 @@ export class Camera {
   step(nowMs: number): boolean {
     const f = this.#flight;
     if (f === null) return false;
-    const t = Math.min(1, Math.max(0, (nowMs - f.startMs) / f.lengthMs));
+    const t = clamp((nowMs - f.startMs) / f.lengthMs, 0, 1);
     const eased = 1 - (1 - t) ** 3;
     // Interpolate the zoom geometrically. x and y follow it, so that the anchor point stays still on the screen.
     const zoom = f.from.zoom * (f.to.zoom / f.from.zoom) ** eased;
@@ -239,12 +240,11 @@ export class Camera {
   }
 
   #clampedZoom(zoom: number): number {
-    return Math.min(ZOOM_MAX, Math.max(this.zoomMin, zoom));
+    return clamp(zoom, this.zoomMin, ZOOM_MAX);
   }
 
   #clamped(v: View): View {
-    const clamp = (p: number, most: number) => Math.min(most, Math.max(0, p));
-    return { x: clamp(v.x, this.#boardWidth), y: clamp(v.y, this.#boardHeight), zoom: this.#clampedZoom(v.zoom) };
+    return { x: clamp(v.x, 0, this.#boardWidth), y: clamp(v.y, 0, this.#boardHeight), zoom: this.#clampedZoom(v.zoom) };
   }
 
   #set(view: View): void {

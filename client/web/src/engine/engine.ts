@@ -58,7 +58,7 @@ export class Engine {
         online: (people) => happened({ kind: "online", people }),
         pending: () => happened({ kind: "pending" }),
         accepted: ({ x, y, colour }) => happened({ kind: "accepted", tile: { x, y, colour } }),
-        refused: (_, code) => happened({ kind: "refused", code }),
+        refused: (code) => happened({ kind: "refused", code }),
         placedElsewhere: ({ x, y }) => happened({ kind: "placedElsewhere", tile: { x, y } }),
       },
     );
@@ -130,11 +130,11 @@ export class Engine {
       case "wake":
         return s.wake(c.sleptMs);
       case "disarm":
-        return s.disarm();
+        return s.placements.disarm();
       case "hottest":
         return this.#answer(c.ask, this.#painter.heat.hottest(c.from, browserClock.now()));
       case "place":
-        return this.#answer(c.ask, s.place(c.x, c.y, c.colour, c.holdMs));
+        return this.#answer(c.ask, s.placements.place(c.x, c.y, c.colour, c.holdMs));
     }
   }
 
@@ -161,7 +161,8 @@ export class Engine {
   }
 
   #status(): Status {
-    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, cooldown, pending, armed, heldMs, board } = this.#session;
+    const { state, settings, epoch, user, bannedUntilMs, hasBoard, divergences, board } = this.#session;
+    const { cooldown, pending, armed, heldMs } = this.#session.placements;
     const now = browserClock.now();
     return {
       state: state.kind === "waiting" ? { kind: "waiting", untilMs: state.untilMs - now } : state,

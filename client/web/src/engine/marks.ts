@@ -2,9 +2,8 @@
 
 import { ZOOM_AIM } from "./camera.ts";
 import type { Point } from "../protocol/grid.ts";
-import { COLOUR_KEYS } from "./scene.ts";
 import type { Picture } from "./past.ts";
-import type { Mark, Scene, Size } from "./scene.ts";
+import { COLOUR_KEYS, type Mark, type Scene, type Size } from "./scene.ts";
 import type { Context2D } from "./canvas.ts";
 import type { Viewport } from "./viewport.ts";
 

@@ -1,15 +1,13 @@
 // Mirrors a board between the engine and the page, and tracks the changes that are not sent yet.
 
-import { CHUNK_TILES, chunkOf, rectChunks, sameRect, tileIndex, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_TILES, chunkOf, NO_CHUNKS, rectChunks, sameRect, tileIndex } from "../protocol/grid.ts";
 import type { Chunks, Runs } from "./worker-messages.ts";
 import type { Picture } from "./past.ts";
 import type { Tiles } from "../protocol/wire.ts";
 
-const NOWHERE: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
-
 /** A copy of a board, updated by messages. */
 export class Mirror implements Picture {
-  scope = NOWHERE;
+  scope = NO_CHUNKS;
   readonly #chunks = new Map<number, Uint8Array>();
 
   colourAt(x: number, y: number): number {
@@ -61,7 +59,7 @@ export function allOf(board: Picture): Chunks {
 /** Collects a board's changes until they are sent to its mirror. */
 export class ChangeTracker {
   readonly #board: Picture;
-  #scope = NOWHERE; // as last sent
+  #scope = NO_CHUNKS; // as last sent
   readonly #placed: number[] = []; // urgent placements, encoded as Runs
   readonly #chunks = new Set<number>(); // changed since they were last sent
   readonly #anew = new Set<number>(); // those that were replaced or dropped, rather than changed by placements

@@ -3,7 +3,7 @@
 // that it appears quickly, and averaged later.
 
 import { Backlog, FRAME_COST_MAX, share } from "./backlog.ts";
-import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_SIZE, CHUNK_TILES, CHUNKS_SIDE_MAX, chunkCol, chunkRow, rectChunks, rectHas, rectWithin, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
 import type { Picture } from "./past.ts";
 import type { Colours } from "./scene.ts";
 import { contextOf, createCanvas, type Context2D, type AnyCanvas } from "./canvas.ts";
@@ -42,18 +42,14 @@ interface Raster {
   readonly backlog: Backlog; // changes to chunks that are already painted
 }
 
-interface Page {
-  readonly rasters: Raster[];
-}
-
 export class Pages {
   readonly #board: Picture;
-  readonly #pages = new Map<number, Page>(); // by row * 256 + column, in pages; the least recently drawn first
+  readonly #pages = new Map<number, Raster[]>(); // by row * 256 + column, in pages; the least recently drawn first
   readonly #image = new ImageData(CHUNK_SIZE, CHUNK_SIZE);
   readonly #pixels = new Uint32Array(this.#image.data.buffer);
   readonly #words = new Uint32Array(256); // 0xAABBGGRR
   #colours: readonly string[] = [];
-  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // the visible chunks at the last call of paint
+  #view = NO_CHUNKS; // the visible chunks at the last call of paint
 
   constructor(board: Picture) {
     this.#board = board;
@@ -80,10 +76,8 @@ export class Pages {
 
   /** Marks tiles for repainting; null means the whole chunk. Chunks out of view wait until they are visible. */
   mark(chunk: number, tiles: Tiles | null): void {
-    const page = this.#pages.get(pageOf(chunk));
-    if (page === undefined) return;
     if (!rectHas(this.#view, chunk)) tiles = null;
-    for (const p of page.rasters) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
+    for (const p of this.#rasters(pageOf(chunk))) if (!p.blank.has(chunk)) p.backlog.note(chunk, tiles);
   }
 
   /**
@@ -134,7 +128,7 @@ export class Pages {
   }
 
   #rasters(id: number): readonly Raster[] {
-    return this.#pages.get(id)?.rasters ?? [];
+    return this.#pages.get(id) ?? [];
   }
 
   #paintAround({ col, row, cols, rows }: PageRect, by: Reduction, left: number): boolean {
@@ -168,7 +162,7 @@ export class Pages {
     if (page !== undefined) {
       this.#pages.delete(id); // it is the most recent one now
       this.#pages.set(id, page);
-      for (const p of page.rasters) if (p.by === by) return p;
+      for (const p of page) if (p.by === by) return p;
     }
     const chunks = rectWithin(chunksOf(id), this.#board.scope);
     if (chunks.cols === 0 || chunks.rows === 0) return null;
@@ -178,8 +172,8 @@ export class Pages {
     const image = by === 1 ? null : new ImageData(side, side);
     const pixels = image === null ? this.#pixels : new Uint32Array(image.data.buffer);
     const raster = { by, canvas, context, image, pixels, blank: new Set(rectChunks(chunks)), rough: new Set<number>(), backlog: new Backlog() };
-    if (page === undefined) this.#pages.set(id, (page = { rasters: [] }));
-    page.rasters.push(raster);
+    if (page === undefined) this.#pages.set(id, (page = []));
+    page.push(raster);
     return raster;
   }
 

@@ -4,7 +4,7 @@
 import { HeatLayer } from "./heat-layer.ts";
 import { ZOOM_AIM } from "./camera.ts";
 import { browserClock } from "./clock.ts";
-import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_SIZE, rectHas, rectWithin, sameRect, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
 import { Heat, HEAT_CELL } from "./heat.ts";
 import { drawTarget, TemplateLayer } from "./template-layer.ts";
 import { drawGrid, drawMarks, drawRings, drawSymbols } from "./marks.ts";
@@ -60,7 +60,7 @@ export class Painter {
   #warm = false;
   readonly #map: MinimapLayer;
   #asked = false; // an animation frame is requested
-  #view: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 }; // the visible chunks at the last draw
+  #view = NO_CHUNKS; // the visible chunks at the last draw
 
   /** Called once, when the first board has been drawn. */
   onFirstDraw: (() => void) | null = null;

@@ -3,7 +3,7 @@
 
 import { Cooldown } from "./cooldown.ts";
 import { ANSWER_MS_MAX, PendingPlacements, type Pending } from "./pending.ts";
-import { Code, isTransient } from "../protocol/refusals.ts";
+import { Code, isTransient, type Refusal } from "../protocol/refusals.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
 import type { Timers } from "./timers.ts";
 import type * as wire from "../protocol/wire.ts";
@@ -100,11 +100,10 @@ export class Placements {
 
   /** Refuses the armed tile as soon as new settings forbid it, so that the player can choose another. */
   recheck(s: Settings): void {
-    const tile = this.#armed;
-    const code = tile === null ? Code.ok : check(s, tile);
-    if (tile === null || code === Code.ok) return;
+    const code = this.#armed === null ? Code.ok : check(s, this.#armed);
+    if (code === Code.ok) return;
     this.disarm();
-    this.#events.refused(tile, code);
+    this.#events.refused(code);
   }
 
   /** Sends the armed tile when its wait is over and the node can be reached. */
@@ -116,17 +115,17 @@ export class Placements {
       if (a === null || !this.#host.linked || this.#turn === null) return; // setTurn tries again after reconnecting
       if (waitMs() > 0) return this.#aim();
       this.#armed = null;
-      const result = this.place(a.x, a.y, a.colour, 0);
+      const result = this.place(a.x, a.y, a.colour);
       if (result.ok) return;
       this.#events.pending();
-      this.#events.refused(a, result.code);
+      this.#events.refused(result.code);
     });
   }
 
   /** Sends a placement after holdMs and the cooldown, or refuses it at once. It replaces a tile that is still waiting. */
-  place(x: number, y: number, colour: number, holdMs: number): PlaceResult {
+  place(x: number, y: number, colour: number, holdMs = 0): PlaceResult {
     const s = this.#host.settings;
-    const refuse = (code: number | "early" | "unsettled"): PlaceResult => ({ ok: false, code });
+    const refuse = (code: Refusal): PlaceResult => ({ ok: false, code });
     if (s === null || !this.#host.linked) return refuse("early");
     if (this.#host.user === "") return refuse(Code.signIn);
     if (this.#turn === null) return refuse("early");
@@ -222,7 +221,7 @@ export class Placements {
       p.sendAgainMs = this.#deps.clock.now() + Math.max(NOTICE_RETRY_MS_MIN, m.waitMs) * (1 + this.#deps.random());
     } else {
       this.pending.remove(p);
-      this.#events.refused(p, m.code);
+      this.#events.refused(m.code);
     }
   }
 }

@@ -5,6 +5,7 @@ import type { Word } from "../protocol/hash.ts";
 import type { Pending } from "./pending.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
+import type { Refusal } from "../protocol/refusals.ts";
 
 /** A placement that is not sent yet. It waits for the cooldown and for the player's time to undo. */
 export interface Armed {
@@ -57,9 +58,9 @@ export interface SessionEvents {
   pending(): void;
   /** A placement of this page is final. */
   accepted(p: Pending): void;
-  refused(tile: Armed, code: number | "early" | "unsettled"): void;
+  refused(code: Refusal): void;
   /** The node accepted a placement from another tab of this user, or one that this page had dropped. */
   placedElsewhere(m: wire.Placed): void;
 }
 
-export type PlaceResult = { readonly ok: true; readonly armed: boolean } | { readonly ok: false; readonly code: number | "early" | "unsettled" };
+export type PlaceResult = { readonly ok: true; readonly armed: boolean } | { readonly ok: false; readonly code: Refusal };

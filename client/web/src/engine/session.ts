@@ -5,17 +5,13 @@
 import { Refused } from "./http.ts";
 import { Audit } from "./audit.ts";
 import { Board } from "./board.ts";
-import type { Cooldown } from "./cooldown.ts";
-import { boardChunks, rectHas, rectWithin, sameRect, type ChunkRect } from "../protocol/grid.ts";
+import { boardChunks, rectHas, rectWithin, sameRect, type ChunkRect, NO_CHUNKS, clamp } from "../protocol/grid.ts";
 import { sameWord, type Word } from "../protocol/hash.ts";
-import type { PendingPlacements } from "./pending.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import { Timers } from "./timers.ts";
 import * as wire from "../protocol/wire.ts";
-import type { Armed, Link, PlaceResult, SessionEvents, SessionState, SessionDeps } from "./session-deps.ts";
-
-export type { LinkEvents, PlaceResult, SessionState } from "./session-deps.ts";
+import type { Link, SessionDeps, SessionEvents, SessionState } from "./session-deps.ts";
 
 // Waits, in milliseconds.
 const HELLO_MS_MAX = 15_000;
@@ -39,6 +35,7 @@ const CLOSE_FLOOD = 4000;
 
 export class Session {
   readonly board = new Board();
+  readonly placements: Placements;
   readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   #state: SessionState = { kind: "connecting" };
@@ -50,7 +47,7 @@ export class Session {
   #settings: Settings | null = null;
   #user = "";
   #bannedUntilMs = 0;
-  #view: ChunkRect | null = null; // the chunks to subscribe to if the board is too large to send whole
+  #view = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
 
   #greeted = false; // Hello has arrived on this connection
   #based = false; // Base has arrived for the current subscription
@@ -66,7 +63,6 @@ export class Session {
   #repairedMs = 0;
 
   readonly #timers: Timers;
-  readonly #placements: Placements;
   readonly #audit: Audit;
 
   constructor(deps: SessionDeps, events: SessionEvents) {
@@ -75,7 +71,7 @@ export class Session {
     this.#timers = new Timers(deps.clock);
     this.#audit = new Audit(this.board, this.#timers, (chunks) => this.#link?.send({ type: "getHashes", chunks }));
     const session = this;
-    this.#placements = new Placements(deps, events, this.#timers, {
+    this.placements = new Placements(deps, events, this.#timers, {
       get settings() {
         return session.#settings;
       },
@@ -116,6 +112,11 @@ export class Session {
   /** Whether there is a board to show, even an outdated one. */
   get hasBoard(): boolean {
     return this.#held;
+  }
+
+  /** How often a heartbeat showed that the page's board differed from the node's. */
+  get divergences(): number {
+    return this.#audit.divergences;
   }
 
   // ---- connecting ----
@@ -194,7 +195,8 @@ export class Session {
     }
     // Full jitter: a hundred thousand pages that lose a node together come back spread out.
     // A page with a tile under way does not wait for the crowd.
-    const crowdMs = this.pending.unsettled === null && this.armed === null ? this.#online * BACKOFF_MS_PER_PERSON : 0;
+    const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
+    const crowdMs = placing ? 0 : this.#online * BACKOFF_MS_PER_PERSON;
     let most = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) most = BACKOFF_MS_MAX;
     this.#attempts++;
@@ -220,9 +222,10 @@ export class Session {
       case "heartbeat":
         return this.#heartbeat(m);
       case "me":
-        return this.#me(m.turn, m.waitMs, m.bannedUntilMs);
+        this.#bannedUntilMs = m.bannedUntilMs;
+        return this.placements.me(m.turn, m.waitMs);
       case "placed":
-        return this.#placements.placed(m);
+        return this.placements.placed(m);
       case "settingsChanged":
         return this.#changed(m);
       case "chunkHashes":
@@ -238,7 +241,7 @@ export class Session {
   #hello(m: wire.Hello): void {
     this.#greeted = true;
     this.#greetedMs = this.#heardMs;
-    this.#heartbeatMs = Math.min(HEARTBEAT_MS_MAX, Math.max(HEARTBEAT_MS_MIN, m.heartbeatMs));
+    this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
     this.#watch();
     if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#newBoard();
     if (m.user !== this.#user) this.#newUser(m.user);
@@ -246,14 +249,14 @@ export class Session {
     const sameNode = this.#incarnation !== null && sameWord(this.#incarnation, m.incarnation);
     this.#epoch = m.epoch;
     this.#incarnation = m.incarnation;
-    this.cooldown.observe(m.serverTimeMs);
-    if (m.me !== null) this.#me(m.me.turn, m.me.waitMs, this.#bannedUntilMs);
+    this.placements.cooldown.observe(m.serverTimeMs);
+    if (m.me !== null) this.placements.me(m.me.turn, m.me.waitMs);
     else this.#events.me();
     this.#takeSettings(m.settings);
     const resumes = this.#held && this.#tick !== null && sameNode && sameRect(scope, this.board.scope);
     this.board.scope = scope;
     this.#subscribe(resumes ? { epoch: m.epoch, incarnation: m.incarnation, tick: this.#tick! } : null);
-    this.#placements.resend();
+    this.placements.resend();
   }
 
   /** Discards all state of the previous epoch. */
@@ -262,24 +265,24 @@ export class Session {
     this.#held = false;
     this.#tick = null;
     this.#audit.forget();
-    this.#placements.drop();
+    this.placements.drop();
   }
 
   #newUser(user: string): void {
     this.#user = user;
     this.#bannedUntilMs = 0;
-    this.#placements.forget();
+    this.placements.forget();
   }
 
   #takeSettings(s: Settings): void {
     this.#settings = s;
     this.#events.settings(s);
-    this.#placements.recheck(s);
+    this.placements.recheck(s);
   }
 
   #wantedScope(s: Settings): ChunkRect {
     const all = boardChunks(s.width, s.height);
-    return sentWhole(s) ? all : rectWithin(this.#view ?? { col: 0, row: 0, cols: 0, rows: 0 }, all);
+    return sentWhole(s) ? all : rectWithin(this.#view, all);
   }
 
   /** Sets the visible chunks. They become the subscription if the board is too large to send whole. */
@@ -328,7 +331,7 @@ export class Session {
         this.board.load(body);
         this.#held = true;
         this.#audit.begin();
-        this.#placements.settle();
+        this.placements.settle();
         this.#look();
       },
       (err: unknown) => {
@@ -352,7 +355,7 @@ export class Session {
       if (this.#tick !== null) this.#tick = Math.max(this.#tick, this.#newest);
       this.#newest = m.tick;
     }
-    this.#placements.settle();
+    this.placements.settle();
     this.#look();
   }
 
@@ -380,7 +383,7 @@ export class Session {
   }
 
   #heartbeat(m: wire.Heartbeat): void {
-    this.cooldown.observe(m.serverTimeMs);
+    this.placements.cooldown.observe(m.serverTimeMs);
     this.#online = m.online;
     this.#events.online(m.online);
     if (this.#based) this.#tick = Math.max(this.#tick ?? 0, m.tick);
@@ -407,54 +410,12 @@ export class Session {
   #notice(m: wire.Notice): void {
     if (m.retryMs === 0) return; // trying again would change nothing
     const ms = Math.max(NOTICE_RETRY_MS_MIN, m.retryMs);
-    this.#placements.retryIn(ms);
+    this.placements.retryIn(ms);
     this.board.forgetRepairs();
     this.#audit.stop();
     if (!this.#based) this.#timers.after("resubscribe", ms, () => this.#subscribe(null));
     else if (this.board.behind() > 0) this.#timers.after("repair", ms, () => this.#repair());
   }
-
-  #me(turn: number, waitMs: number, bannedUntilMs: number): void {
-    this.#bannedUntilMs = bannedUntilMs;
-    this.#placements.me(turn, waitMs);
-  }
-
-  // ---- placing ----
-
-  /** The placements that are not on the board yet. */
-  get pending(): PendingPlacements {
-    return this.#placements.pending;
-  }
-
-  get cooldown(): Cooldown {
-    return this.#placements.cooldown;
-  }
-
-  /** The placement that waits for the cooldown or the undo delay, if any. */
-  get armed(): Armed | null {
-    return this.#placements.armed;
-  }
-
-  get heldMs(): number {
-    return this.#placements.heldMs;
-  }
-
-  /** Cancels the armed placement. */
-  disarm(): void {
-    this.#placements.disarm();
-  }
-
-  /** Sends a placement, arms it for later, or returns why it would be refused. */
-  place(x: number, y: number, colour: number, holdMs = 0): PlaceResult {
-    return this.#placements.place(x, y, colour, holdMs);
-  }
-
-  /** How often a heartbeat showed that the page's board differed from the node's. */
-  get divergences(): number {
-    return this.#audit.divergences;
-  }
-
-  // ---- helpers ----
 
   #setState(s: SessionState): void {
     const before = this.#state;

@@ -1,10 +1,9 @@
 // Chooses the chunks to subscribe to on a board that is too large to load whole.
 
-import { CHUNK_SIZE, type ChunkRect } from "../protocol/grid.ts";
+import { CHUNK_SIZE, type ChunkRect, NO_CHUNKS } from "../protocol/grid.ts";
 import { SUBSCRIBE_CHUNKS_MAX } from "../protocol/wire.ts";
 import type { Scene } from "./scene.ts";
 
-const NO_CHUNKS: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
 /** The overview is detailed enough while one of its pixels covers at most this many device pixels. */
 const OVERVIEW_ZOOM_MAX = 1.5;
 

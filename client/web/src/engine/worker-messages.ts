@@ -6,6 +6,7 @@ import type { Pending } from "./pending.ts";
 import type { Mark, Scene } from "./scene.ts";
 import type { Settings } from "../protocol/settings.ts";
 import type { Armed, PlaceResult, SessionState } from "./session-deps.ts";
+import type { Refusal } from "../protocol/refusals.ts";
 
 /** Whole chunks of a board. tiles holds the colours of ids, concatenated. blank lists chunks that have no data. */
 export interface Chunks {
@@ -50,7 +51,7 @@ export type EngineEvent =
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
   | { readonly kind: "accepted"; readonly tile: Mark }
-  | { readonly kind: "refused"; readonly code: number | "early" | "unsettled" }
+  | { readonly kind: "refused"; readonly code: Refusal }
   | { readonly kind: "placedElsewhere"; readonly tile: Point }
   | { readonly kind: "answer"; readonly ask: number; readonly answer: Answer };
 

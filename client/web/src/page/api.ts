@@ -1,7 +1,7 @@
 // The page's requests over HTTP.
 
 import { Refused, url } from "../engine/http.ts";
-import type { Word } from "../protocol/hash.ts";
+import { type Word, wordText } from "../protocol/hash.ts";
 import { t } from "./i18n.ts";
 import type { PastSpan } from "./replay.ts";
 import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
@@ -27,30 +27,32 @@ export async function problem(r: Response): Promise<Refused> {
   return new Refused(problemWords(p) || t("error.status", { status: String(r.status) }), typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0));
 }
 
-/** Formats an epoch for URLs. */
-function epochText({ hi, lo }: Word): string {
-  return [hi, lo].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
+/** Sends a request to a route below /api/v1. Throws Refused unless it succeeds. */
+async function request(path: string, init?: RequestInit): Promise<Response> {
+  const r = await fetch(url(path), init);
+  if (!r.ok) throw await problem(r);
+  return r;
 }
 
 /** Fetches the times of the first and last placement. Both are 0 if there is none. */
 export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
-  const r = await fetch(url(`past/${epochText(epoch)}`));
-  if (!r.ok) throw await problem(r);
+  const r = await request(`past/${wordText(epoch)}`);
   const s = (await r.json()) as Record<string, unknown>;
   return { firstMs: Number(s["first_ms"] ?? 0), lastMs: Number(s["last_ms"] ?? 0) };
 }
 
 /** Fetches the board as it was at atMs, which must be a whole second. The browser caches immutable responses. */
 export async function fetchPastBoard(epoch: Word, atMs: number): Promise<BoardBody> {
-  const r = await fetch(url(`past/${epochText(epoch)}/board?at_ms=${atMs}`));
-  if (!r.ok) throw await problem(r);
+  const r = await request(`past/${wordText(epoch)}/board?at_ms=${atMs}`);
   return decodeBoard(new Uint8Array(await r.arrayBuffer()));
 }
 
 export async function fetchTile(x: number, y: number): Promise<TileDetails> {
-  const r = await fetch(url(`tiles/${x}/${y}`), { cache: "no-store" });
-  if (!r.ok) throw await problem(r);
-  const t = (await r.json()) as Record<string, unknown>;
+  const r = await request(`tiles/${x}/${y}`, { cache: "no-store" });
+  return parseTileDetails((await r.json()) as Record<string, unknown>);
+}
+
+function parseTileDetails(t: Record<string, unknown>): TileDetails {
   return {
     placed: t["placed"] === true,
     colour: Number(t["colour"] ?? 0),
@@ -62,14 +64,8 @@ export async function fetchTile(x: number, y: number): Promise<TileDetails> {
 
 /** Fetches the scaled-down board, revalidating any cached copy. */
 export async function fetchOverview(): Promise<ImageBitmap> {
-  const r = await fetch(url("overview.png"), { cache: "no-cache" });
-  if (!r.ok) throw await problem(r);
+  const r = await request("overview.png", { cache: "no-cache" });
   return createImageBitmap(await r.blob());
-}
-
-/** The URL of the scaled-down board. */
-export function overviewURL(): string {
-  return url("overview.png").href;
 }
 
 /** Public server information that is not part of the board's settings. */
@@ -80,33 +76,22 @@ export interface Config {
 }
 
 export async function fetchConfig(): Promise<Config> {
-  const r = await fetch(url("config"), { cache: "no-cache" });
-  if (!r.ok) throw await problem(r);
+  const r = await request("config", { cache: "no-cache" });
   const c = (await r.json()) as Record<string, unknown>;
   return { auth: String(c["auth"] ?? "open"), room: c["room"] === true, online: Number(c["online"] ?? 0) };
 }
 
 /** Fetches the reason for the signed-in user's ban, or "" if the moderators gave none. */
 export async function fetchBanReason(): Promise<string> {
-  const r = await fetch(url("me"), { cache: "no-store" });
-  if (!r.ok) throw await problem(r);
+  const r = await request("me", { cache: "no-store" });
   return String(((await r.json()) as { reason?: unknown }).reason ?? "");
 }
 
-/** One placement in a tile's history. */
-export interface PastTile extends TileDetails {
-  readonly sequence: number;
-}
-
 /** Fetches a tile's latest placements, newest first. */
-export async function fetchTileHistory(x: number, y: number, limit: number): Promise<PastTile[]> {
-  const r = await fetch(url(`tiles/${x}/${y}/history?limit=${limit}`), { cache: "no-store" });
-  if (!r.ok) throw await problem(r);
+export async function fetchTileHistory(x: number, y: number, limit: number): Promise<TileDetails[]> {
+  const r = await request(`tiles/${x}/${y}/history?limit=${limit}`, { cache: "no-store" });
   const page = (await r.json()) as { items?: Record<string, unknown>[] };
-  return (page.items ?? []).map((t) => ({
-    placed: true, colour: Number(t["colour"] ?? 0), user: String(t["user"] ?? ""), atMs: Number(t["at_ms"] ?? 0), kind: String(t["kind"] ?? "user"),
-    sequence: Number(t["sequence"] ?? 0),
-  }));
+  return (page.items ?? []).map((item) => parseTileDetails({ ...item, placed: true }));
 }
 
 /** One placement in a user's history. */
@@ -124,8 +109,8 @@ export interface UserPage {
 }
 
 export async function fetchUserHistory(user: string, page: string, limit = 50): Promise<UserPage> {
-  const r = await fetch(url(`users/${encodeURIComponent(user)}/history?limit=${limit}${page === "" ? "" : `&page=${encodeURIComponent(page)}`}`));
-  if (!r.ok) throw await problem(r);
+  const cursor = page === "" ? "" : `&page=${encodeURIComponent(page)}`;
+  const r = await request(`users/${encodeURIComponent(user)}/history?limit=${limit}${cursor}`);
   const body = (await r.json()) as { items?: Record<string, unknown>[]; next?: unknown };
   const items = (body.items ?? []).map((t) => ({ x: Number(t["x"]), y: Number(t["y"]), colour: Number(t["colour"] ?? 0), atMs: Number(t["at_ms"] ?? 0) }));
   return { items, next: typeof body.next === "string" ? body.next : "" };
@@ -133,6 +118,5 @@ export async function fetchUserHistory(user: string, page: string, limit = 50): 
 
 /** Signs in anonymously. A user who is already signed in keeps their identity. */
 export async function signInAnonymously(): Promise<void> {
-  const r = await fetch(url("anonymous"), { method: "POST" });
-  if (!r.ok) throw await problem(r);
+  await request("anonymous", { method: "POST" });
 }

@@ -3,13 +3,13 @@
 import type * as share from "../features/share/index.ts";
 import type * as stream from "../features/stream/index.ts";
 import { addressAt, isStream, linkTo, randomTile, viewOfLink } from "./address.ts";
-import { fetchOverview, overviewURL } from "./api.ts";
+import { fetchOverview } from "./api.ts";
 import { ReadyAlert } from "./ready-alert.ts";
 import { ZOOM_CLOSE } from "../engine/camera.ts";
 import { browserClock } from "../engine/clock.ts";
 import { copyLink } from "./copy.ts";
 import { element } from "./dom.ts";
-import { loadFeature } from "./features.ts";
+import { loadFeature, type PageParts } from "./features.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import { loadChosenLanguage } from "./language.ts";
@@ -18,7 +18,6 @@ import { Minimap } from "./minimap.ts";
 import { Offers } from "./offers.ts";
 import { Overview } from "./overview.ts";
 import type { Palette } from "./palette.ts";
-import type { Placing } from "./placing.ts";
 import { savePrefs, type Prefs } from "./prefs.ts";
 import type { RemoteSession } from "./remote.ts";
 import { download, saveBoard } from "./save.ts";
@@ -26,6 +25,7 @@ import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type { Stage } from "./stage.ts";
 import { TemplateLoader } from "./template-loader.ts";
 import type { UI } from "./ui.ts";
+import { url } from "../engine/http.ts";
 
 /** The URL is updated once the view has been still for one whole interval of this length. */
 const ADDRESS_PAUSE_MS = 250;
@@ -33,15 +33,6 @@ const ADDRESS_PAUSE_MS = 250;
 const FOLLOW_EVERY_MS = 5000;
 /** The minimum zoom while following the action. */
 const ZOOM_FOLLOW = 12;
-
-/** The parts of the running page that features work with. */
-export interface PageParts {
-  readonly session: RemoteSession;
-  readonly stage: Stage;
-  readonly palette: Palette;
-  readonly ui: UI;
-  readonly placing: Placing;
-}
 
 export interface ExtrasEvents {
   /** The language has changed. */
@@ -199,7 +190,7 @@ export class Extras {
   async #save(): Promise<void> {
     const s = this.#settings;
     if (s === null) return;
-    if (!sentWhole(s)) return download(overviewURL(), "board.png");
+    if (!sentWhole(s)) return download(url("overview.png").href, "board.png");
     try {
       const { board, settings, scene } = this.#stage.renderer;
       await saveBoard(board, settings ?? s, scene.colours.words, `board-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.png`);

@@ -1,5 +1,20 @@
 // Features are the parts of the page that load on first use. Each is a folder in src/features, with index.ts, style.css and texts.json.
 
+import type { Palette } from "./palette.ts";
+import type { Placing } from "./placing.ts";
+import type { RemoteSession } from "./remote.ts";
+import type { Stage } from "./stage.ts";
+import type { UI } from "./ui.ts";
+
+/** The parts of the running page that features work with. */
+export interface PageParts {
+  readonly session: RemoteSession;
+  readonly stage: Stage;
+  readonly palette: Palette;
+  readonly ui: UI;
+  readonly placing: Placing;
+}
+
 const loading = new Map<string, Promise<unknown>>();
 let failures = 0;
 

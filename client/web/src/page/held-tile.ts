@@ -2,9 +2,9 @@
 
 import { pointAt } from "./callout.ts";
 import { element } from "./dom.ts";
-import type { PageParts } from "./extras.ts";
 import { t } from "./i18n.ts";
 import { recall, remember } from "./prefs.ts";
+import type { PageParts } from "./features.ts";
 
 const KEY = "placed.unsent";
 

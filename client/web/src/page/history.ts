@@ -20,7 +20,7 @@ const PLAY = "M7 4v16l13-8z";
 const PAUSE = "M7 4v16M17 4v16";
 
 /** Classifies a failed request for a past board. */
-export function troubleOf(err: unknown): Trouble {
+function troubleOf(err: unknown): Trouble {
   if (!(err instanceof Refused)) return { kind: "away" };
   if (err.code === "bad_request") return { kind: "busy", retryMs: 1000 }; // the second that the last placement fell into is not over
   if (err.code === "busy" || err.code === "rate" || err.code === "store" || err.code === "draining") {

@@ -10,7 +10,7 @@ export type Key =
 /** How far the cursor moves with Shift, in tiles. */
 const STRIDE = 10;
 
-const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
+export const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1],
 };
 

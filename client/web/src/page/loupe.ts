@@ -3,6 +3,7 @@
 import { LOUPE_REACH } from "../engine/scene.ts";
 import { element } from "./dom.ts";
 import { isNear, type Point } from "../protocol/grid.ts";
+import { ARROWS } from "./keys.ts";
 
 /** Tiles along a side of the loupe. */
 const TILES = 2 * LOUPE_REACH + 1;
@@ -28,7 +29,7 @@ export class Loupe {
     this.#context = this.#canvas.getContext("2d");
     this.#canvas.addEventListener("pointerdown", (e) => this.#press(e));
     this.#canvas.addEventListener("keydown", (e) => {
-      const step = ({ ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] } as Record<string, [number, number]>)[e.key];
+      const step = ARROWS[e.key];
       if (step === undefined) return;
       e.preventDefault();
       events.nudge(step[0], step[1]);

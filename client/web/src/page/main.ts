@@ -5,7 +5,7 @@ import { fetchConfig } from "./api.ts";
 import { browserClock } from "../engine/clock.ts";
 import { Countdowns } from "./countdowns.ts";
 import { element, translate } from "./dom.ts";
-import { Extras, type PageParts } from "./extras.ts";
+import { Extras } from "./extras.ts";
 import type { Point } from "../protocol/grid.ts";
 import { FirstView } from "./first-view.ts";
 import { HeldTile } from "./held-tile.ts";
@@ -21,7 +21,7 @@ import { NextStep } from "./next-step.ts";
 import { OfflineBoard } from "./offline-board.ts";
 import { loadPrefs, type Prefs } from "./prefs.ts";
 import { Presence, watch } from "./presence.ts";
-import { Code } from "../protocol/refusals.ts";
+import { Code, type Refusal } from "../protocol/refusals.ts";
 import { RemoteSession } from "./remote.ts";
 import { Renderer } from "./renderer.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
@@ -32,6 +32,7 @@ import { UI } from "./ui.ts";
 import { Visits } from "./visits.ts";
 import { isLinked, momentWords, refusalWords, stateWords } from "./words.ts";
 import type { SessionState } from "../engine/session-deps.ts";
+import type { PageParts } from "./features.ts";
 
 class Page {
   readonly #session: RemoteSession;
@@ -255,7 +256,7 @@ class Page {
     this.#showPending();
   }
 
-  #refuse(code: number | "early" | "unsettled"): void {
+  #refuse(code: Refusal): void {
     this.#ui.toast(refusalWords(code, this.#session.cooldown.leftMs()));
     if (code === Code.signIn) this.#account.open();
   }

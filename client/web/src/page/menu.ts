@@ -2,7 +2,7 @@
 
 import { parseTile } from "./address.ts";
 import { COLOUR_MODES, type ColourMode } from "./colours.ts";
-import { element } from "./dom.ts";
+import { element, h } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
 import { LANGUAGES, LANGUAGE_NAMES, t } from "./i18n.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "./prefs.ts";
@@ -109,11 +109,7 @@ export class Menu {
     this.#hold.replaceChildren(...HOLD_CHOICES.map((s) => new Option(holdName(s), String(s))));
     this.#language.replaceChildren(
       new Option(t("menu.byBrowser"), ""),
-      ...LANGUAGES.map((code) => {
-        const option = new Option(LANGUAGE_NAMES[code], code);
-        option.lang = code;
-        return option;
-      }),
+      ...LANGUAGES.map((code) => h("option", { value: code, lang: code }, LANGUAGE_NAMES[code])),
     );
     this.show();
   }

@@ -4,35 +4,21 @@ import { url } from "../engine/http.ts";
 import type * as Desk from "../features/desk/index.ts";
 import type * as Report from "../features/report/index.ts";
 import { element } from "./dom.ts";
-import { loadFeature } from "./features.ts";
+import { loadFeature, type PageParts } from "./features.ts";
 import { t } from "./i18n.ts";
-import type { Palette } from "./palette.ts";
-import type { Placing } from "./placing.ts";
-import type { RemoteSession } from "./remote.ts";
-import type { Stage } from "./stage.ts";
-import type { UI } from "./ui.ts";
 import { isLinked, isNamed } from "./words.ts";
 
 /** How long to wait before asking for the role again after a failure. */
 const RETRY_MS = 10_000;
 
-/** The parts of the page that the desk works with. */
-export interface DeskPage {
-  readonly session: RemoteSession;
-  readonly stage: Stage;
-  readonly placing: Placing;
-  readonly palette: Palette;
-  readonly ui: UI;
-}
-
 export class Moderation {
-  readonly #page: DeskPage;
+  readonly #page: PageParts;
   readonly #report = element("tile-report", HTMLButtonElement);
   #user = "";
   #linked = false;
   #desk: Desk.DeskHandle | undefined;
 
-  constructor(page: DeskPage) {
+  constructor(page: PageParts) {
     this.#page = page;
     this.#report.addEventListener("click", () => {
       const tile = page.placing.selected!;

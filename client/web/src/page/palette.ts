@@ -119,23 +119,15 @@ export class Palette {
   }
 
   #option(value: string, name: string, css: string | null): HTMLLabelElement {
-    const label = document.createElement("label");
-    const input = document.createElement("input");
-    input.type = "radio";
-    input.name = "colour";
-    input.value = value;
-    input.checked = value === (this.#colour === null ? LOOK : String(this.#colour));
-    const chip = document.createElement("span");
-    chip.className = css === null ? "chip look" : "chip";
+    const checked = value === (this.#colour === null ? LOOK : String(this.#colour));
+    const input = h("input", { type: "radio", name: "colour", value, checked, "aria-label": name });
+    const chip = h("span", { class: css === null ? "chip look" : "chip" });
     if (css !== null) chip.style.backgroundColor = css;
     else chip.append(eye());
-    input.setAttribute("aria-label", name);
-    label.title = name;
     if (this.#symbols && css !== null) chip.dataset["symbol"] = symbolOf(Number(value));
     const key = value === LOOK ? undefined : COLOUR_KEYS[Number(value)];
     if (key !== undefined) input.setAttribute("aria-keyshortcuts", key);
-    label.append(input, chip);
-    return label;
+    return h("label", { title: name }, input, chip);
   }
 
   #take(colour: number | null): void {

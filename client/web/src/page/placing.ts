@@ -1,7 +1,7 @@
 // Decides what a tap or a key does on the board: select a tile, inspect it or place on it. Keeps the selection and the keyboard's cursor.
 
 import { ZOOM_AIM, ZOOM_CLOSE } from "../engine/camera.ts";
-import { chunkOf, type Point } from "../protocol/grid.ts";
+import { chunkOf, type Point, clamp } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import { usesTouch, type Tap } from "./input.ts";
 import { Loupe } from "./loupe.ts";
@@ -15,6 +15,8 @@ import type { UI } from "./ui.ts";
 import type { Tiles } from "../protocol/wire.ts";
 import type { TimerWords } from "./words.ts";
 import { clickZoom } from "./zoom.ts";
+import type { Refusal } from "../protocol/refusals.ts";
+import type { Size } from "../engine/scene.ts";
 
 /** Screen readers hear the cursor's position after it rests this long, so holding an arrow key does not flood them. */
 const SPEAK_PAUSE_MS = 350;
@@ -40,7 +42,7 @@ export class Placing {
   readonly #palette: Palette;
   readonly #ui: UI;
   readonly #prefs: Prefs;
-  readonly #refused: (code: number | "early" | "unsettled") => void;
+  readonly #refused: (code: Refusal) => void;
   readonly #loupe: Loupe;
   readonly #card: TileCard;
   #off = false; // a past or saved board is shown
@@ -54,7 +56,7 @@ export class Placing {
   #speakTimer = 0;
   #timer: TimerWords = { state: "unknown", text: "", clock: "" };
 
-  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, refused: (code: number | "early" | "unsettled") => void) {
+  constructor(session: RemoteSession, stage: Stage, palette: Palette, ui: UI, prefs: Prefs, refused: (code: Refusal) => void) {
     this.#session = session;
     this.#stage = stage;
     this.#palette = palette;
@@ -134,9 +136,8 @@ export class Placing {
     const s = this.#session.settings;
     if (s === null) return;
     const from = this.#cursor ?? this.#selected ?? this.#stage.middleTile() ?? { x: Math.floor(s.width / 2), y: Math.floor(s.height / 2) };
-    const clamp = (v: number, side: number) => Math.min(side - 1, Math.max(0, v));
     const first = this.#cursor === null;
-    this.#setCursor(first ? from : { x: clamp(from.x + dx, s.width), y: clamp(from.y + dy, s.height) });
+    this.#setCursor(first ? from : moveWithin(s, from, dx, dy));
     this.#stage.show(this.#cursor!, this.#stage.closeEnough ? 0 : ZOOM_CLOSE);
     clearTimeout(this.#speakTimer);
     this.#speakTimer = window.setTimeout(() => this.#speakCursor(), SPEAK_PAUSE_MS);
@@ -172,13 +173,11 @@ export class Placing {
     if (tile !== null && !this.#off) this.select(tile);
   }
 
-  /** Escape: cancels the waiting tile, or else the selection, or else the colour. Returns false if there is none of them. */
-  unwind(): boolean {
+  /** Escape: cancels the waiting tile, or else the selection, or else the colour. */
+  unwind(): void {
     if (this.#session.armed !== null) this.cancel();
     else if (this.#selected !== null) this.select(null);
     else if (this.#palette.colour !== null) this.#palette.drop();
-    else return false;
-    return true;
   }
 
   /** Cancels the tile that waits to be sent. */
@@ -242,7 +241,7 @@ export class Placing {
     const s = this.#session.settings;
     const from = this.#selected;
     if (s === null || from === null) return;
-    const tile = { x: Math.min(s.width - 1, Math.max(0, from.x + dx)), y: Math.min(s.height - 1, Math.max(0, from.y + dy)) };
+    const tile = moveWithin(s, from, dx, dy);
     if (same(tile, from)) return;
     this.select(tile, this.#chosen, this.#touched);
     this.#stage.show(tile);
@@ -310,6 +309,11 @@ export class Placing {
     if (outside(this.#selected)) this.select(null);
     if (outside(this.#cursor)) this.#setCursor(null);
   }
+}
+
+/** Moves a tile by (dx, dy), and stops at the board's edges. */
+function moveWithin(board: Size, { x, y }: Point, dx: number, dy: number): Point {
+  return { x: clamp(x + dx, 0, board.width - 1), y: clamp(y + dy, 0, board.height - 1) };
 }
 
 function same(a: Point | null, b: Point | null): boolean {

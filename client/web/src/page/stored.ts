@@ -1,6 +1,6 @@
 // Saves the last board in Cache Storage, for visits while the server is unreachable. That works only on HTTPS and localhost.
 
-import { boardChunks, CHUNK_TILES, chunkID } from "../protocol/grid.ts";
+import { boardChunks, CHUNK_TILES, rectChunks } from "../protocol/grid.ts";
 import { StillBoard, type Picture } from "../engine/past.ts";
 import { parseSettings, sentWhole, type Settings } from "../protocol/settings.ts";
 
@@ -20,11 +20,7 @@ export interface StoredBoard {
 
 /** Encodes a board: a line of JSON, then 2,500 colours for each chunk that it lists. */
 export function packBoard(board: Picture, s: Settings, atMs: number): Uint8Array<ArrayBuffer> {
-  const { cols, rows } = boardChunks(s.width, s.height);
-  const chunks: number[] = [];
-  for (let row = 0; row < rows; row++) {
-    for (let col = 0; col < cols; col++) if (board.tilesOf(chunkID(col, row)) !== null) chunks.push(chunkID(col, row));
-  }
+  const chunks = [...rectChunks(boardChunks(s.width, s.height))].filter((chunk) => board.tilesOf(chunk) !== null);
   const settings = {
     version: s.version, width: s.width, height: s.height, palette: s.palette, cooldown_ms: s.cooldownMs, frozen: s.frozen,
     protected: s.protected, announcement: s.announcement, state: s.loading ? "loading" : "open",

@@ -3,8 +3,7 @@
 import type * as feature from "../features/templates/index.ts";
 import type { Settings } from "../protocol/settings.ts";
 import { isStream } from "./address.ts";
-import type { PageParts } from "./extras.ts";
-import { loadFeature } from "./features.ts";
+import { loadFeature, type PageParts } from "./features.ts";
 import { t } from "./i18n.ts";
 
 export class TemplateLoader {

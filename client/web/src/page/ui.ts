@@ -1,6 +1,6 @@
 // The panels around the board: connection, people, banners, timer, coordinates and toasts. They know nothing of the session.
 
-import { element, setText } from "./dom.ts";
+import { element, setText, h } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import { onlineWords, titleWords, type TimerWords } from "./words.ts";
@@ -108,9 +108,7 @@ export class UI {
   toast(text: string): void {
     this.dismiss(text);
     while (this.#toasts.children.length >= TOASTS_MAX) this.#toasts.firstElementChild!.remove();
-    const toast = document.createElement("p");
-    toast.className = "toast";
-    toast.textContent = text;
+    const toast = h("p", { class: "toast" }, text);
     this.#toasts.append(toast);
     setTimeout(() => toast.remove(), TOAST_MS);
   }

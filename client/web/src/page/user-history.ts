@@ -2,7 +2,7 @@
 
 import { Refused } from "../engine/http.ts";
 import { fetchUserHistory, type UserTile } from "./api.ts";
-import { element, setText } from "./dom.ts";
+import { element, setText, h } from "./dom.ts";
 import type { Point } from "../protocol/grid.ts";
 import { t } from "./i18n.ts";
 import type { Palette } from "./palette.ts";
@@ -10,7 +10,7 @@ import type { Stage } from "./stage.ts";
 import { agoWords, timeWords, userWords } from "./words.ts";
 
 /** The list stops loading pages at this many tiles. */
-export const TILES_MAX = 1000;
+const TILES_MAX = 1000;
 
 export class UserHistory {
   readonly #stage: Stage;
@@ -88,15 +88,8 @@ export class UserHistory {
   }
 
   #item(tile: UserTile): HTMLLIElement {
-    const item = document.createElement("li");
-    const button = document.createElement("button");
-    button.type = "button";
-    button.title = timeWords(tile.atMs);
-    const words = document.createElement("span");
-    words.textContent = `(${tile.x}, ${tile.y}) ${this.#palette.name(tile.colour)}, ${agoWords(Date.now() - tile.atMs)}`;
-    button.append(this.#palette.chip(tile.colour), words);
-    button.addEventListener("click", () => this.#goTo(tile));
-    item.append(button);
-    return item;
+    const text = h("span", {}, `(${tile.x}, ${tile.y}) ${this.#palette.name(tile.colour)}, ${agoWords(Date.now() - tile.atMs)}`);
+    const click = () => this.#goTo(tile);
+    return h("li", {}, h("button", { type: "button", title: timeWords(tile.atMs), click }, this.#palette.chip(tile.colour), text));
   }
 }

@@ -3,8 +3,8 @@
 import type { TileDetails } from "./api.ts";
 import { clockText } from "../engine/cooldown.ts";
 import { numberText, spoken, t, textOf } from "./i18n.ts";
-import { Code, CODE_NAMES } from "../protocol/refusals.ts";
-import type { SessionState } from "../engine/session.ts";
+import { Code, CODE_NAMES, type Refusal } from "../protocol/refusals.ts";
+import type { SessionState } from "../engine/session-deps.ts";
 import type { Settings } from "../protocol/settings.ts";
 
 /** Describes the connection. boardTime is when an outdated board was last live, or "". onLine is navigator.onLine. */
@@ -30,7 +30,7 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
 }
 
 /** Explains why the page or the node refused a placement. */
-export function refusalWords(code: number | "early" | "unsettled", leftMs: number): string {
+export function refusalWords(code: Refusal, leftMs: number): string {
   if (code === "early" || code === "unsettled") return t(`refusal.${code}`);
   if (code === Code.cooldown && leftMs > 0) return t("refusal.wait", { clock: clockText(leftMs) });
   return sentence(code);
@@ -211,7 +211,7 @@ export function sentence(code: number): string {
 }
 
 /** Returns the sentence for a refusal's HTTP label, such as "sign_in", or "" if the label is unknown. */
-export function refusalOf(label: string): string {
+function refusalOf(label: string): string {
   const key = label.replace(/_(.)/g, (_, c: string) => c.toUpperCase());
   return CODE_NAMES.includes(key) ? t(`refusal.${key}`) : "";
 }

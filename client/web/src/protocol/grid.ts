@@ -24,6 +24,12 @@ export interface ChunkRect {
   readonly rows: number;
 }
 
+export const NO_CHUNKS: ChunkRect = { col: 0, row: 0, cols: 0, rows: 0 };
+
+export function clamp(v: number, min: number, max: number): number {
+  return Math.min(max, Math.max(min, v));
+}
+
 /** A chunk's id: row * 256 + column. */
 export function chunkID(col: number, row: number): number {
   return (row << 8) | col;

@@ -40,17 +40,7 @@ function half(seed: number, a: number, b: number): number {
   return mix32((mix32(seed ^ a) + STEP) ^ b);
 }
 
-/** One half of a tile's hash; colour 0 hashes to 0, so an untouched board does too. */
-function tileHalf(seed: number, x: number, y: number, colour: number): number {
-  return colour === 0 ? 0 : half(seed, (y << 16) | x, colour);
-}
-
-/** The hash of one tile. */
-export function tileHash(x: number, y: number, colour: number): Word {
-  return { hi: tileHalf(SEED_HIGH, x, y, colour), lo: tileHalf(SEED_LOW, x, y, colour) };
-}
-
-/** Returns the value to XOR into the upper half of a chunk's hash when a tile changes colour. */
+/** Returns the value to XOR into the upper half of a chunk's hash when a tile changes colour. Colour 0 hashes to 0. */
 export function tileStepHigh(x: number, y: number, before: number, after: number): number {
   return step(SEED_HIGH, (y << 16) | x, before, after);
 }

@@ -5,6 +5,9 @@ export const Code = {
   signIn: 11, rate: 12, badMessage: 13, loading: 14, draining: 15, clock: 16,
 } as const;
 
+/** Why a placement failed: a Code, "early" if the page is not connected yet, or "unsettled" if the last one has no answer yet. */
+export type Refusal = number | "early" | "unsettled";
+
 /** The names of the codes, by number. */
 export const CODE_NAMES = Object.keys(Code);
 

@@ -1,7 +1,7 @@
 // Choosing a rectangle: one finger or the mouse draws it, its corners adjust it, and four fields serve the keyboard.
 
 import { h, t } from "../../app.js";
-import type { Point } from "../../protocol/grid.ts";
+import { type Point, clamp } from "../../protocol/grid.ts";
 import type { Desk } from "./desk.ts";
 import type { Marks } from "./overlay.ts";
 import type { Rect } from "./types.ts";
@@ -115,7 +115,7 @@ function grip(area: Rect | undefined, at: Point, reach: number): Grip {
 
 /** Returns the first tile and the number of tiles between two coordinates, both included, on a side of the board. */
 function span(a: number, b: number, side: number): [number, number] {
-  const tile = (p: number) => Math.min(side - 1, Math.max(0, Math.floor(p)));
+  const tile = (p: number) => clamp(Math.floor(p), 0, side - 1);
   return [Math.min(tile(a), tile(b)), Math.abs(tile(a) - tile(b)) + 1];
 }
 

@@ -1,11 +1,11 @@
 // What every tool uses: buttons that report failures, the notice, and the step that asks before anything changes.
 
 import { h, t } from "../../app.js";
-import type { DeskPage } from "../../page/moderation.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import { codeOf, messageOf, type Server } from "./server.ts";
 import type { Settings, SettingsChange } from "./types.ts";
 import { hint, question, stack, type Child } from "./widgets.ts";
+import type { PageParts } from "../../page/features.ts";
 
 type Look = "" | "main" | "danger";
 
@@ -20,7 +20,7 @@ export interface Step {
 }
 
 export class Desk {
-  readonly page: DeskPage;
+  readonly page: PageParts;
   readonly server: Server;
   readonly overlay: Overlay;
   readonly notice = h("div", { class: "desk-notice", role: "alert" });
@@ -32,7 +32,7 @@ export class Desk {
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
 
-  constructor(page: DeskPage, server: Server, overlay: Overlay) {
+  constructor(page: PageParts, server: Server, overlay: Overlay) {
     this.page = page;
     this.server = server;
     this.overlay = overlay;

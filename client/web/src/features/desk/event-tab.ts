@@ -7,9 +7,9 @@ import { plannedText } from "./log-tab.ts";
 import { MINUTE_MS, nextClosing, nextOpening, planAt, unplan } from "./schedule.ts";
 import type { Rect } from "./types.ts";
 import { duration, durationSelect, field, group, hint, item, list, moment, numberInput, rectText, row, section, select, type Child, type Part } from "./widgets.ts";
+import { SIDE_MAX } from "../../protocol/grid.ts";
 
-// The server's limits.
-const SIDE_TILES_MAX = 10_000;
+// The server refuses a longer announcement.
 const ANNOUNCEMENT_BYTES_MAX = 500;
 /** How long a downloaded file stays in memory for the browser to save it. */
 const DOWNLOAD_KEEP_MS = 5 * MINUTE_MS;
@@ -108,7 +108,7 @@ function cooldown(desk: Desk): Child[] {
 
 function size(desk: Desk): Child[] {
   const old = desk.settings;
-  const [width, height] = [numberInput(old.width, 1, SIDE_TILES_MAX), numberInput(old.height, 1, SIDE_TILES_MAX)];
+  const [width, height] = [numberInput(old.width, 1, SIDE_MAX), numberInput(old.height, 1, SIDE_MAX)];
   const preview = () => {
     const patch = { width: width.valueAsNumber, height: height.valueAsNumber };
     const effect = t("desk.resizeEffect", { from: `${old.width} × ${old.height}`, to: `${patch.width} × ${patch.height}` });

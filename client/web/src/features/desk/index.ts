@@ -1,12 +1,12 @@
 // The desk: the tools of moderators and hosts, beside the live board. Begin with desk.ts and panel.ts; each tab has its own file.
 
 import { addTexts, h, spoken, t } from "../../app.js";
-import type { DeskPage } from "../../page/moderation.ts";
 import { Desk } from "./desk.ts";
 import { Overlay } from "./overlay.ts";
 import { Panel } from "./panel.ts";
 import { Server } from "./server.ts";
 import texts from "./texts.json";
+import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 
@@ -21,7 +21,7 @@ export interface DeskHandle {
 }
 
 /** Adds the desk to the page. */
-export function addDesk(page: DeskPage): DeskHandle {
+export function addDesk(page: PageParts): DeskHandle {
   const server = new Server();
   const desk = new Desk(page, server, (overlay ??= new Overlay(page.stage)));
   let panel: Panel | undefined;

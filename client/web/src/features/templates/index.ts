@@ -2,7 +2,6 @@
 
 import { addTexts, copyLink, t } from "../../app.js";
 import { linkTo, viewOfLink } from "../../page/address.ts";
-import type { PageParts } from "../../page/extras.ts";
 import type { Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { Bar } from "./bar.ts";
@@ -17,6 +16,7 @@ import { percentOf, type Template } from "./template.ts";
 import texts from "./texts.json";
 import { showArea } from "./view.ts";
 import { nameOf } from "./widgets.ts";
+import type { PageParts } from "../../page/features.ts";
 
 addTexts(texts);
 

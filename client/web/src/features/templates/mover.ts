@@ -3,7 +3,7 @@
 import { element, h, setText, t } from "../../app.js";
 import { keyOf } from "../../page/keys.ts";
 import type { Stage } from "../../page/stage.ts";
-import type { Point } from "../../protocol/grid.ts";
+import { type Point, clamp } from "../../protocol/grid.ts";
 import type { TemplateList, Visible } from "./list.ts";
 import { onScreen } from "./view.ts";
 import { button } from "./widgets.ts";
@@ -77,8 +77,8 @@ export class Mover {
 
   #moveTo(x: number, y: number): void {
     const { width, height } = this.#list.settings;
-    this.#entry.x = Math.min(width - 1, Math.max(0, Math.round(x)));
-    this.#entry.y = Math.min(height - 1, Math.max(0, Math.round(y)));
+    this.#entry.x = clamp(Math.round(x), 0, width - 1);
+    this.#entry.y = clamp(Math.round(y), 0, height - 1);
     this.#list.changed();
   }
 

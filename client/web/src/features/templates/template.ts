@@ -7,7 +7,7 @@ import type { PaletteEntry } from "../../protocol/settings.ts";
 /** Marks a transparent tile. */
 export const NO_COLOUR = -1;
 /** Pixels with less alpha are transparent. */
-export const ALPHA_MIN = 128;
+const ALPHA_MIN = 128;
 /** Even without a cooldown, a player needs about this long for a tile. */
 const TILE_MS_MIN = 2000;
 
